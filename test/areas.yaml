@@ -67,6 +67,10 @@ areas:
     etcd: [3.7.4]
     tests:
       - bottlenecks/matrix
+  requirements:
+    etcd: [3.7.4]
+    tests:
+      - bottlenecks/requirements
   accuracy:
     etcd: [3.5.1, 3.6.4, 3.7.4]
     tests:

@@ -1,4 +1,5 @@
 /** The verdict of a run. `verdict.json` has it with facts joined to sentences: verdict-document.ts. */
+import type { MemberUsage, Resource } from '../bench/result/member-usage.ts';
 import type { RatioInterval } from '../bench/measure/statistics.ts';
 import type { Answer, Cause, Table } from './answer.ts';
 import type { Finding } from './check.ts';
@@ -60,6 +61,19 @@ export interface TargetVerdict extends Answer {
   readonly oldTool: readonly string[];
   /** Only of the rehearsal of an upgrade. Without a load if copies were only started. */
   readonly rehearsal?: { readonly stages: Table; readonly hadLoad: boolean };
+}
+
+export interface Requirements {
+  readonly members: readonly { readonly name: string; readonly used: Pick<MemberUsage, Resource> }[];
+  /** Of the run; null if it was disabled. */
+  readonly quotaBytes: number | null;
+  /** For each member, including `margin`. `databaseBytes` is the quota, and `writeIops` is extrapolated. */
+  readonly recommended: Readonly<Record<Resource, number | null> & Record<'cores' | 'memoryBytes', number>>;
+  readonly margin: number;
+  /** Null if the database had stopped growing. */
+  readonly growthBytesPerHour: number | null;
+  /** The most utilized resource of the tested hosts. Their bandwidths are unknown. */
+  readonly tightest: { readonly resource: Exclude<Resource, `${string}PerSec`>; readonly share: number };
 }
 
 /** What changed from one to another. `unclear`: chance or the machine may explain it. `same`: small, or within the limit of a gate. */
@@ -198,6 +212,8 @@ export interface RunVerdict extends Answer {
   readonly dots: Dots | null;
   /** Only with `--ssh` or `--kube`. */
   readonly placement?: HostComparison;
+  /** Only if etcd passed. */
+  readonly requirements?: Requirements;
   /** Only of a gate that has a pair. */
   readonly narrowing: Narrowing | null;
 }

@@ -8,6 +8,7 @@ import type { Answer } from '../checks/answer.ts';
 import { text } from '../troubles/text/verdict.gen.ts';
 import { html, type Markup, type MarkupValue, trusted } from './markup.ts';
 import type { ReportInput } from './report-input.ts';
+import { requirementsSection } from './requirements.ts';
 import { drillSection } from './sections/drill.ts';
 import { breakdownSection, figuresSection, generatorSection } from './sections/figures.ts';
 import { failuresSection, findingsSection, thresholdsSection } from './sections/findings.ts';
@@ -108,6 +109,7 @@ function page(input: ReportInput): Markup {
       <main>
         ${sizing === null ? verdictSection(overviewOf(answer)) : sizingSection(sizing, input)}
         ${hasLoad && picture(input)} ${tables.map((each) => answerTable(each, 'tight wraps'))} ${hostsSection(input)}
+        ${answer.requirements !== undefined && requirementsSection(answer.requirements)}
         ${hasAdvice && nextSteps(input)} ${open} ${!hasAdvice && nextSteps(input)} ${hasLoad && contextLine(input)}
         ${collapsed} ${result.pairs === undefined && findingsSection(input)} ${environmentSection(input)}
         ${workloadSection(input)} ${commandSection(input)}

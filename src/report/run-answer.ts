@@ -6,6 +6,7 @@ import type { Answer, Block, Table } from '../checks/answer.ts';
 import type { Recommendation, TargetVerdict } from '../checks/verdict.ts';
 import { hostTables } from './host-table.ts';
 import type { ReportInput } from './report-input.ts';
+import { requirementsBlocks } from './requirements.ts';
 import {
   duration,
   labelOf,
@@ -45,7 +46,7 @@ export function wholeAnswerOf(input: ReportInput): Answer {
     facts: [...answer.facts, ...(placement ? [...placement.warnings, ...placement.notes] : [])],
     causes: causes.map((cause) => ({ ...cause, words: '' })), // the facts have told them
     notes: [...answer.notes, ...(load === null ? [] : [`with ${load}`]), ...setupNotes(targets)],
-    blocks: [...answer.blocks, ...blocks, ...hostTables(answer)],
+    blocks: [...answer.blocks, ...blocks, ...hostTables(answer), ...requirementsBlocks(answer)],
   };
 }
 

@@ -8,6 +8,7 @@ import { type AnswerTextOptions, renderAnswer } from './answer-text.ts';
 import { hostTables } from './host-table.ts';
 import { limitTable } from './limit-table.ts';
 import type { ReportInput } from './report-input.ts';
+import { describeRequirements } from './requirements.ts';
 import { figureTable, hadLoad, stageTables, variantTable, wholeAnswerOf } from './run-answer.ts';
 import { renderSummary, type Summary } from './summary-text.ts';
 import { parameterWords, unique } from './words.ts';
@@ -38,6 +39,7 @@ function summaryOf(input: ReportInput): Summary {
     word: run.word ?? run.verdict,
     headline: run.meaning,
     evidence: evidenceOf(input),
+    ...(run.requirements && { sizing: describeRequirements(run.requirements) }),
     notes: [
       ...notes,
       ...(run.placement?.notes ?? []),

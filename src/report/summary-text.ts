@@ -9,6 +9,7 @@ export interface Summary {
   readonly word: string;
   readonly headline: string;
   readonly evidence: readonly string[];
+  readonly sizing?: readonly string[];
   /** What the result does not show. */
   readonly notes: readonly string[];
   readonly remedy: string | null;
@@ -30,10 +31,11 @@ export function renderSummary(summary: Summary, screen: { readonly width: number
 }
 
 function linesOf(summary: Summary, width: number): readonly string[] {
-  const { word, headline, evidence, notes, remedy, command, problems, tables, names } = summary;
+  const { word, headline, evidence, sizing = [], notes, remedy, command, problems, tables, names } = summary;
   const wrap = (words: string): readonly string[] => wrapText('', sentence(words, names), width - indent.length);
   const explanation = [
     ...labelled('Evidence', evidence.flatMap(wrap)),
+    ...labelled('Sizing', sizing.flatMap(wrap)),
     ...labelled('Note', notes.flatMap(wrap)),
     // A command is not wrapped, so that it can be copied.
     ...labelled('Next', [...(remedy === null ? [] : wrap(remedy)), ...(command === null ? [] : [singleLine(command)])]),

@@ -28,6 +28,10 @@ export class Cgroup {
     this.#squeezing = setInterval(() => this.#squeeze(memory), 20);
   }
 
+  capMemory(bytes: number): void {
+    this.#write('memory.limit_in_bytes', bytes);
+  }
+
   /** A killed process exits only after its throttled I/O. */
   async remove(): Promise<void> {
     clearInterval(this.#squeezing);

@@ -80,7 +80,7 @@ export async function runLimited(scenario: Scenario, disk: string) {
 }
 
 /** 0 until the server responds. */
-async function countKeys(pid: number): Promise<number> {
+export async function countKeys(pid: number): Promise<number> {
   try {
     const [, url] = /--listen-client-urls[=\0]([^\0,]+)/.exec(readFileSync(`/proc/${pid}/cmdline`, 'utf8'))!;
     const response = await fetch(`${url}/metrics`, { signal: AbortSignal.timeout(500) });

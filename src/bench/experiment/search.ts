@@ -187,7 +187,10 @@ async function narrowByWholeLoads<Outcome>(
     const isClosed = low > 0 && high !== noCeiling;
     const wholeLoads = isClosed ? halvings(low, high.value, precision) : count === 1 || !climbs ? 2 : usualWholeLoads;
     try {
-      const sent = await sender.whole(value, { tries: 0, wholeLoads: Math.min(wholeLoads, wholeLoadsMax - count) });
+      const sent = await sender.whole(value, {
+        tries: 0,
+        wholeLoads: Math.min(wholeLoads, Math.max(1, paceOf(spec).enough - count)),
+      });
       const usedUp = range.held === null ? null : spec.usedUp(sent.outcome);
       if (usedUp !== null) return { ...range, high: { value, notTried: usedUp } };
       narrow(range, value, sent);

@@ -9,6 +9,7 @@ import type { Route } from '../../collect/server-calls.ts';
 import { type Exposition, type Histogram, histogramQuantile, histogramSince } from '../../metrics/exposition.ts';
 import { readPaging } from '../../metrics/program-meter.ts';
 import { Scraper } from '../../metrics/scrape.ts';
+import { totalKnown } from '../measure/statistics.ts';
 import type { ScrapeFailure, ServerSample, ServerSeries } from '../result/result.ts';
 import type { MemberProcess } from './member-processes.ts';
 import { SmallCalls } from './small-calls.ts';
@@ -119,6 +120,7 @@ class MemberSeries {
 
 const walFsync = 'etcd_disk_wal_fsync_duration_seconds';
 const peerRoundTrip = 'etcd_network_peer_round_trip_time_seconds';
+const traffic = ['client_grpc_sent', 'client_grpc_received', 'peer_sent', 'peer_received'];
 const backendCommit = 'etcd_disk_backend_commit_duration_seconds';
 
 /**
@@ -143,6 +145,7 @@ export function serverSample(atMs: number, now: Exposition, before: Exposition |
     walFsyncsTotal: now.value(`${walFsync}_count`),
     walFsyncSecondsTotal: now.value(`${walFsync}_sum`),
     backendCommitSecondsTotal: now.value(`${backendCommit}_sum`),
+    networkBytesTotal: totalKnown(traffic.map((each) => now.sum(`etcd_network_${each}_bytes_total`))),
     cpusMax: now.value('go_sched_gomaxprocs_threads'),
     dbSizeBytes: now.value('etcd_mvcc_db_total_size_in_bytes'),
     rssBytes: now.value('process_resident_memory_bytes'),

@@ -20,7 +20,7 @@ import {
   memberStatus,
   type MemberStatus,
 } from '../../client/control.ts';
-import { defaultQuotaBytes } from './quota-guard.ts';
+import { defaultQuotaBytes } from '../../api/quota.ts';
 import { quotaBound, type WriteBound } from '../load/load-spec.ts';
 import { openFilesMax } from '../../metrics/process-metrics.ts';
 import { isUnbounded, plannedBytes } from '../plan/planned-bytes.ts';

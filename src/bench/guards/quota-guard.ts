@@ -11,12 +11,10 @@
  */
 import type { StatusResponse } from '../../api/gen/etcdserverpb/maintenance.ts';
 import { Maintenance } from '../../api/methods.ts';
+import { defaultQuotaBytes } from '../../api/quota.ts';
 import { formatBytes } from '../../base/figures.ts';
 import type { QuotaLimit, WrittenBytes } from '../load/load-spec.ts';
 import type { Caller } from '../../client/control.ts';
-
-/** etcd's quota when --quota-backend-bytes is not given: 2 GiB. */
-export const defaultQuotaBytes = 2 * 1024 ** 3;
 
 /** Left for other clients. */
 const reserveShare = 0.05;

@@ -336,6 +336,8 @@ const serverSample = z.object({
   ...each(numberOrNull.optional(), 'walFsyncsTotal', 'walFsyncSecondsTotal', 'backendCommitSecondsTotal'),
   /** Page faults that waited for the disk, and the bytes read from it. Only if bench can see the process. */
   ...each(numberOrNull.optional(), 'majorFaultsTotal', 'readBytesTotal'),
+  /** To and from clients and peers, without protocol overhead. */
+  networkBytesTotal: numberOrNull.optional(),
   /** GOMAXPROCS, which etcd reports since 3.6. */
   cpusMax: numberOrNull.optional(),
   ...each(numberOrNull, 'dbSizeBytes', 'rssBytes', 'cpuSecondsTotal'),

@@ -87,7 +87,7 @@ export function compute(text: string, parameters: Parameters): number | string {
     return Number.isFinite(value) ? value : 'divides by 0';
   } catch (thrown) {
     if (!(thrown instanceof Wrong)) throw thrown;
-    return `${thrown.message}: "${shortened(text)}" may contain numbers, parameters (${Object.keys(parameters).join(', ')}), + - * / and ( )`;
+    return `${thrown.message}: "${shortened(text)}" may contain numbers, parameters (${Object.keys(parameters).join(', ') || 'none so far'}), + - * / and ( )`;
   }
 
   function sum(depth: number): number {

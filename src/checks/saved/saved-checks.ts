@@ -1,4 +1,5 @@
 /** The findings for a saved cluster. The checks of a live cluster run wherever the files have their evidence. */
+import { defaultQuotaBytes } from '../../api/quota.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { unseen } from '../../collect/seen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
@@ -160,8 +161,6 @@ export function stateSignals(cluster: SavedCluster, findings: readonly Finding[]
     return signal;
   });
 }
-
-const defaultQuotaBytes = 2 ** 31;
 
 /** What fills the database is unknown, apart from its free pages. Most tables lack the quota, but an alarm at 2 GiB proves the default. */
 function describeSpace({ evidence }: SavedCluster): string {

@@ -1,4 +1,5 @@
 /** The diagnosis of etcd from the metrics of an API server, with what these metrics cannot show. */
+import { defaultQuotaBytes } from '../../api/quota.ts';
 import { formatBytes, formatNumber } from '../../base/figures.ts';
 import type { ApiServerEvidence } from '../../collect/kube/api-server.ts';
 import { apiserverRules } from '../../troubles/rules.gen.ts';
@@ -10,7 +11,6 @@ import { withAccessReport } from '../kube/access-report.ts';
 import { apiServerFindings, databaseBytesOf, providerOf } from '../kube/api-server-checks.ts';
 import { collectionPlan } from '../saved/collection-plans.ts';
 
-const defaultQuotaBytes = 2 * 2 ** 30;
 const sshCheck = 'bench check --ssh HOST1,HOST2,HOST3';
 
 export function judgeApiServer(evidence: ApiServerEvidence): Answer {

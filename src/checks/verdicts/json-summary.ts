@@ -11,7 +11,7 @@ import { decidingLoad } from '../decision/bad-moment.ts';
 import type { TargetDocument, VerdictDocument } from './verdict-document.ts';
 import type { Recommendation } from '../verdict.ts';
 
-export interface JsonSummary extends Pick<VerdictDocument, 'verdict' | 'cause' | 'placement'> {
+export interface JsonSummary extends Pick<VerdictDocument, 'verdict' | 'cause' | 'placement' | 'requirements'> {
   /** `variant` is the recommended one, or the better one of saved runs. */
   readonly recommendation?: Pick<
     Recommendation,
@@ -61,6 +61,7 @@ export function jsonSummary(
     rounds: Math.max(0, ...summaries.map((summary) => summary.rounds)),
     roundsAsked: result.roundsAsked,
     ...(document.placement && { placement: document.placement }),
+    ...(document.requirements && { requirements: document.requirements }),
     ratio: result.ratios,
     directory,
   };

@@ -30,6 +30,7 @@ import {
   dropAdviceForTransientCauses,
 } from '../decision/bad-moment.ts';
 import { describeMaintenance } from '../decision/headroom.ts';
+import { requirementsOf } from '../decision/requirements.ts';
 import { trendsOf } from '../decision/trends.ts';
 import { stageTable } from '../decision/upgrade-answer.ts';
 import { decide, type TargetEvidence } from '../decision/decision.ts';
@@ -109,8 +110,10 @@ export function judgeRun(result: RunResult, summaries: readonly TargetSummary[] 
   const advice = remedy ?? (deciding && remedyOfFailure(deciding, seen!, recommendation)) ?? null;
   const next = rerun ? rerunCommand(result, rerun) : deciding && nextCommand(word, seen!, deciding.causes);
   const placement = compareHosts(result);
+  const requirements = word === 'PASS' && subject !== null ? requirementsOf(evidence[subject]!) : null;
   return {
     ...(placement && { placement }),
+    ...(requirements && { requirements }),
     ...runHeadline(result, { verdict: word, meaning, comparison, recommendation, targets, subject }),
     subject,
     ...{ verdict: word, comparison, recommendation, targets, checkedAt: result.startedAt, causes: [], findings: [] },

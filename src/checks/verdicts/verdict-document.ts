@@ -13,7 +13,7 @@ import { text } from '../../troubles/text/verdict.gen.ts';
 
 export interface VerdictDocument extends Pick<
   RunVerdict,
-  'verdict' | 'meaning' | 'exitCode' | 'remedy' | 'next' | 'placement'
+  'verdict' | 'meaning' | 'exitCode' | 'remedy' | 'next' | 'placement' | 'requirements'
 > {
   readonly formatVersion: number;
   /** The reason for the verdict, with figures. */
@@ -50,6 +50,7 @@ export function verdictDocument(run: RunVerdict): VerdictDocument {
     ...(remedy !== undefined && { remedy }),
     targets: run.targets.map(documentOfTarget),
     ...(run.placement && { placement: run.placement }),
+    ...(run.requirements && { requirements: run.requirements }),
     next,
   };
 }

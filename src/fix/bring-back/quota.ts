@@ -3,8 +3,8 @@ import { Maintenance } from '../../api/methods.ts';
 import { nowMs, sleep } from '../../base/clock.ts';
 import { sum } from '../../base/sum.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
+import { defaultQuotaBytes } from '../../api/quota.ts';
 import {
-  defaultQuotaBytes,
   type GuardedMember,
   pollMs,
   QuotaGuard,

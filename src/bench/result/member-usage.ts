@@ -1,0 +1,72 @@
+/** The resources that each member used during the measured phases of a round. */
+import { maxOf } from '../../base/extremes.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { sum } from '../../base/sum.ts';
+import type { HostSample, RoundResult, ServerSeries } from './result.ts';
+import { type Counter, counterSteps, whileMeasured } from './server-summary.ts';
+
+/** Queues absorb a shorter burst. */
+export const peakWindowMs = 5_000;
+
+export interface Level {
+  readonly sustained: number;
+  readonly peak: number;
+}
+
+export const resources = [
+  'cores',
+  'memoryBytes',
+  'writeIops',
+  'diskBytesPerSec',
+  'networkBytesPerSec',
+  'databaseBytes',
+] as const;
+export type Resource = (typeof resources)[number];
+
+/** Null for what could not be measured. */
+export type MemberUsage = Readonly<Record<Resource | 'walFsyncsPerSec' | 'diskBusyShare', Level | null>>;
+
+type Point = readonly [atMs: number, value: number | null];
+
+export function memberUsage(round: RoundResult, member: ServerSeries): MemberUsage {
+  const samples = whileMeasured(member.samples, round);
+  const hostSamples = whileMeasured((member.host ?? round.host).samples, round);
+  const ofHost = (field: keyof HostSample): Level | null =>
+    levelOf(hostSamples.map((sample) => [sample.atMs, sample[field] ?? null]));
+  const size = (field: 'rssBytes' | 'dbSizeBytes'): Level | null =>
+    levelOf(
+      samples.map((sample) => [sample.atMs, sample[field]]),
+      1,
+    );
+  // Linux counts requests only per device, and its bytes per process include whole folios that were barely touched.
+  // Members write the same entries, so those on one host get equal shares of its disk.
+  const sharers = member.host ? 1 : round.server.series.length;
+  const share = (level: Level | null): Level | null =>
+    level && { sustained: level.sustained / sharers, peak: level.peak / sharers };
+  const rate = (counter: Counter): Level | null =>
+    levelOf(counterSteps(samples, counter).map(({ fromMs, toMs, by }) => [toMs, (by * 1e3) / (toMs - fromMs)]));
+  return {
+    cores: rate('cpuSecondsTotal'),
+    memoryBytes: size('rssBytes'),
+    writeIops: share(ofHost('diskWritesPerSec')),
+    diskBytesPerSec: share(ofHost('diskWriteBytesPerSec')),
+    networkBytesPerSec: rate('networkBytesTotal'),
+    databaseBytes: size('dbSizeBytes'),
+    walFsyncsPerSec: rate('walFsyncsTotal'),
+    diskBusyShare: ofHost('diskBusyFraction'),
+  };
+}
+
+/** Each point stands for the time since the one before. */
+function levelOf(points: readonly Point[], windowMs = peakWindowMs): Level | null {
+  const spans = points.slice(1).flatMap(([atMs, value], i) => {
+    const ms = atMs - points[i]![0];
+    return value === null || ms <= 0 ? [] : { atMs, ms, value };
+  });
+  if (spans.length === 0) return null;
+  const lengthOf = (all: typeof spans): number => sum(all, ({ ms }) => ms);
+  const mean = (all: typeof spans): number => sum(all, ({ ms, value }) => ms * value) / lengthOf(all);
+  const windows = [...groupBy(spans, ({ atMs }) => Math.floor(atMs / windowMs)).values()];
+  const complete = windows.filter((window) => lengthOf(window) >= 0.75 * windowMs);
+  return { sustained: mean(spans), peak: maxOf([spans, ...complete].map(mean)) };
+}

@@ -1,0 +1,129 @@
+/** What a member needs for a load that passed. docs/sizing.md explains the method; test/bottlenecks/requirements.test.ts checks it. */
+import { defaultQuotaBytes } from '../../api/quota.ts';
+import { maxOf } from '../../base/extremes.ts';
+import { sum } from '../../base/sum.ts';
+import { largestKnown } from '../../bench/measure/statistics.ts';
+import {
+  type Level,
+  type MemberUsage,
+  memberUsage,
+  type Resource,
+  resources,
+} from '../../bench/result/member-usage.ts';
+import type { RoundResult } from '../../bench/result/result.ts';
+import { whileMeasured } from '../../bench/result/server-summary.ts';
+import type { RunEvidence } from '../run/run-check.ts';
+import type { Requirements } from '../verdict.ts';
+
+const margin = 0.5;
+/** A shorter load has no sustained level. */
+const loadMsMin = 20_000;
+/** One WAL fsync per 10 ms, which is etcd's limit for their p99. */
+const batchedFsyncsPerSec = 100;
+/** The data and a cache flush. A journal adds more, which then counts as not batchable. */
+const writesPerFsync = 2;
+
+/** Null unless bench started etcd, and sent a load that does not adapt to the hardware. */
+export function requirementsOf(evidence: RunEvidence): Requirements | null {
+  const { target, summary, workload, rounds } = evidence;
+  if (target.kind !== 'etcd' || target.variant || summary.model !== 'open' || workload.events.length > 0) return null;
+  const round = rounds.at(-1);
+  if (round === undefined || sum(round.phases, (phase) => (phase.warmUp ? 0 : phase.elapsedMs)) < loadMsMin)
+    return null;
+  const usages = round.server.series.map((member) => memberUsage(round, member));
+  // Any member can become the leader.
+  const busiest = (field: keyof MemberUsage): Level | null => highest(usages.map((usage) => usage[field]));
+  const [cores, memory, database] = [busiest('cores'), busiest('memoryBytes'), busiest('databaseBytes')];
+  if (cores === null || memory === null || database === null) return null;
+  const [iops, disk, network] = [busiest('writeIops'), busiest('diskBytesPerSec'), busiest('networkBytesPerSec')];
+  const neededIops = iops && afterBatching(iops, busiest('walFsyncsPerSec')?.sustained ?? 0, evidence);
+  const quotaBytes = quotaOf(target.serverCommand ?? []);
+  const diskBusyShare = busiest('diskBusyShare')?.sustained ?? null;
+  return {
+    margin,
+    members: usages.map((usage, i) => ({
+      name: target.placement?.hosts[i]?.name ?? round.server.series[i]!.endpoint,
+      used: Object.fromEntries(resources.map((each) => [each, usage[each]])) as Pick<MemberUsage, Resource>,
+    })),
+    quotaBytes,
+    recommended: {
+      cores: withMargin(cores),
+      // The resident size has only those pages of the database that were read. A snapshot reads all of them.
+      memoryBytes: roundUp((1 + margin) * (memory.peak + database.peak), 2 ** 27),
+      writeIops: neededIops && withMargin(neededIops),
+      diskBytesPerSec: disk && withMargin(disk),
+      networkBytesPerSec: network && withMargin(network),
+      databaseBytes: Math.max(defaultQuotaBytes, roundUp(2 * database.peak, 2 ** 30)),
+    },
+    growthBytesPerHour: growthOf(round, database),
+    tightest: tightest({
+      ...hostUtilization(evidence, round, usages),
+      writeIops: iops?.sustained && diskBusyShare ? (diskBusyShare * neededIops!.sustained) / iops.sustained : null,
+      databaseBytes: quotaBytes && database.peak / quotaBytes,
+    }),
+  };
+}
+
+/**
+ * On a slower disk, etcd puts more entries into each WAL fsync, while the backend writes as much as before. A request
+ * then waits for about two fsyncs, so few clients or a tight latency limit leave less room for batching.
+ */
+function afterBatching(iops: Level, fsyncsPerSec: number, { workload, summary }: RunEvidence): Level {
+  const limitsMs = Object.entries(workload.thresholds).flatMap(([name, ms]) =>
+    name.endsWith('Ms') && typeof ms === 'number' ? ms : [],
+  );
+  const forClients = (4 * (summary.achievedPerSec ?? 0)) / workload.clients;
+  const neededPerSec = Math.max(batchedFsyncsPerSec, forClients, 10e3 / Math.min(...limitsMs));
+  if (fsyncsPerSec <= neededPerSec) return iops;
+  const saved = (fsyncsPerSec - neededPerSec) * Math.min(writesPerFsync, iops.sustained / fsyncsPerSec);
+  return { sustained: iops.sustained - saved, peak: iops.peak - saved };
+}
+
+/** Of the most utilized host. Local members share one. */
+function hostUtilization({ target, environment }: RunEvidence, round: RoundResult, usages: readonly MemberUsage[]) {
+  const hosts = round.server.series.map(({ process: [limits] = [] }, i) => {
+    const host = target.placement?.hosts[i];
+    const sharers = host ? [usages[i]!] : usages;
+    const cores = Math.min(host?.cores ?? limits?.cpus ?? environment.cpuCount, limits?.cpuLimit?.cores ?? Infinity);
+    const memoryBytes = Math.min((host ?? environment).memoryBytes, limits?.memoryLimit?.bytes ?? Infinity);
+    return {
+      cores: sum(sharers, (usage) => usage.cores?.sustained ?? 0) / cores,
+      memoryBytes: sum(sharers, (usage) => usage.memoryBytes?.peak ?? 0) / memoryBytes,
+    };
+  });
+  return { cores: maxOf(hosts.map((host) => host.cores)), memoryBytes: maxOf(hosts.map((host) => host.memoryBytes)) };
+}
+
+function tightest(shares: Record<Requirements['tightest']['resource'], number | null>): Requirements['tightest'] {
+  const [resource, share] = Object.entries(shares).sort(([, a], [, b]) => (b ?? 0) - (a ?? 0))[0]!;
+  return { resource: resource as keyof typeof shares, share: Math.min(1, share ?? 0) };
+}
+
+/** Null if the database had stopped growing, as it does once compactions free pages. */
+function growthOf(round: RoundResult, database: Level): number | null {
+  const samples = whileMeasured(round.server.series[0]!.samples, round);
+  const [from, to] = [samples[Math.floor(0.93 * samples.length) - 2], samples.at(-1)];
+  if (!from?.dbSizeBytes || !to?.dbSizeBytes || to.dbSizeBytes - from.dbSizeBytes < 0.02 * database.peak) return null;
+  return ((to.dbSizeBytes - (samples[0]!.dbSizeBytes ?? 0)) * 3_600_000) / (to.atMs - samples[0]!.atMs);
+}
+
+/** Null if the quota is disabled. */
+function quotaOf(command: readonly string[]): number | null {
+  const bytes = Number(command.findLast((word) => word.startsWith('--quota-backend-bytes='))?.split('=')[1]);
+  return bytes < 0 ? null : bytes || defaultQuotaBytes;
+}
+
+function highest(levels: readonly (Level | null)[]): Level | null {
+  const sustained = largestKnown(levels.map((level) => level?.sustained ?? null));
+  return sustained === null ? null : { sustained, peak: maxOf(levels.map((level) => level?.peak ?? 0)) };
+}
+
+/** With two significant digits. */
+function withMargin({ sustained, peak }: Level): number {
+  const value = Math.max((1 + margin) * sustained, peak);
+  return value && Number(roundUp(value, 10 ** (Math.floor(Math.log10(value)) - 1)).toPrecision(2));
+}
+
+function roundUp(value: number, step: number): number {
+  return Math.ceil(value / step) * step;
+}

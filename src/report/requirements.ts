@@ -1,0 +1,67 @@
+/** What each member used and needs, in sentences and as a table. */
+import { formatBytes, formatNumber } from '../base/figures.ts';
+import { peakWindowMs, type Resource, resources } from '../bench/result/member-usage.ts';
+import type { Block, Table } from '../checks/answer.ts';
+import type { Requirements, RunVerdict } from '../checks/verdict.ts';
+import { text } from '../troubles/text/requirements.gen.ts';
+import { sentence } from './answer-words.ts';
+import { html, type Markup } from './markup.ts';
+import { answerTable, openPart } from './page-parts.ts';
+
+/** Vendors state throughput in decimal units. */
+const megabytes = (bytes: number): string => formatNumber(bytes / 1e6);
+
+const formats: Readonly<Record<Resource, (value: number) => string>> = {
+  cores: formatNumber,
+  memoryBytes: formatBytes,
+  writeIops: (iops) => formatNumber(Math.round(iops)),
+  diskBytesPerSec: megabytes,
+  networkBytesPerSec: megabytes,
+  databaseBytes: formatBytes,
+};
+
+export function describeRequirements({ recommended, margin, tightest, growthBytesPerHour }: Requirements): string[] {
+  return [
+    text.recommended({ ...recommended, marginShare: margin }),
+    text.tightest({ resource: text.limit[tightest.resource], share: tightest.share }),
+    ...(growthBytesPerHour === null ? [] : [text.growing({ growthBytes: growthBytesPerHour })]),
+  ];
+}
+
+export function requirementsBlocks({ requirements }: RunVerdict): readonly Block[] {
+  if (requirements === undefined) return [];
+  const lines = [...describeRequirements(requirements), describeMethod(requirements)];
+  return [{ kind: 'remarks', title: text.title, lines }, requirementsTable(requirements)];
+}
+
+function describeMethod({ quotaBytes }: Requirements): string {
+  return text.method({ windowMs: peakWindowMs, quotaBytes });
+}
+
+function requirementsTable({ members, recommended }: Requirements): Table {
+  const cells = (valueOf: (resource: Resource) => number | null | undefined): string[] =>
+    resources.map((resource) => {
+      const value = valueOf(resource);
+      return typeof value === 'number' ? formats[resource](value) : '-';
+    });
+  const rows = members.flatMap(({ name, used }) => [
+    [name, ...cells((resource) => used[resource]?.sustained)],
+    [text.row.peak, ...cells((resource) => used[resource]?.peak)],
+  ]);
+  return {
+    ...{ kind: 'table', of: 'results', title: text.title },
+    columns: [text.column.member, ...resources.map((resource) => text.column[resource])],
+    rows: [...rows, [text.row.recommended, ...cells((resource) => recommended[resource])]],
+    chosen: [...rows.map(() => false), true],
+  };
+}
+
+export function requirementsSection(requirements: Requirements): Markup {
+  const lead = describeRequirements(requirements).map((words) => sentence(words, []));
+  return openPart(
+    text.title,
+    html`<p>${lead.join(' ')}</p>`,
+    answerTable(requirementsTable(requirements)),
+    html`<p class="lead">${sentence(describeMethod(requirements), [])}</p>`,
+  );
+}

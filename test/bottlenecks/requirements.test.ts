@@ -1,0 +1,68 @@
+/** A recommendation is right if etcd passes with it, and fails with much less. */
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect, it } from 'vitest';
+import type { VerdictDocument } from '../../src/checks/verdicts/verdict-document.ts';
+import { onlyRun, serversBelow, start } from '../tools/bench.ts';
+import { mountDisks } from '../tools/disks.ts';
+import { etcd37 } from '../tools/releases.ts';
+import { Cgroup } from './cgroup.ts';
+import { countKeys } from './limited-run.ts';
+
+const loads = [
+  { name: 'm', flags: [], preloadedKeys: 10 },
+  { name: 'kubernetes', flags: ['--set=nodes=600', '--set=podsPerNode=3'], preloadedKeys: 3_400 },
+  { name: 'soak', flags: ['--set=megabytes=40', '--set=compactionSeconds=10'], preloadedKeys: 10_000 },
+];
+
+type Hardware = { cores: number; memoryBytes: number; writeIops: number | null };
+
+/** Returns the first attempt: bench may repeat a load, with a new server that has no limits. */
+async function run({ name, flags, preloadedKeys }: (typeof loads)[number], disk: string, hardware?: Hardware) {
+  const device = execFileSync('findmnt', ['--noheadings', '--output=MAJ:MIN', disk], { encoding: 'utf8' }).trim();
+  const out = mkdtempSync(join(disk, 'run-'));
+  const bench = start(['run', name, ...flags, `--target=etcd@${etcd37.etcd}`, '--duration=22s', `--out=${out}`]);
+  let cgroup: Cgroup | undefined;
+  try {
+    while (!(await Promise.race([bench.ended, sleep(100)]))) {
+      const [pid] = serversBelow(out);
+      if (pid === undefined) continue;
+      cgroup ??= new Cgroup(pid);
+      if ((await countKeys(pid)) < preloadedKeys) continue;
+      if (hardware) cgroup.limit({ cpu: hardware.cores, iops: Math.round(hardware.writeIops!) }, device);
+      if (hardware) cgroup.capMemory(hardware.memoryBytes);
+      break;
+    }
+    const { stdout, stderr } = await bench.ended;
+    if (stdout === '') throw new Error(stderr);
+    const document = JSON.parse(readFileSync(join(await onlyRun(out), 'verdict.json'), 'utf8')) as VerdictDocument;
+    const { verdict, parts } = document.targets[0]!;
+    console.log(name, JSON.stringify(hardware ?? document.requirements), verdict, parts.what);
+    return { verdict, requirements: document.requirements };
+  } finally {
+    await bench.ended;
+    await cgroup?.remove();
+    rmSync(out, { recursive: true });
+  }
+}
+
+it.for(loads)(
+  '$name passes as recommended, and fails with a quarter',
+  { retry: 0, timeout: 600_000 },
+  async (load, test) => {
+    const disks = mountDisks(null);
+    test.onTestFinished(() => disks.remove());
+    expect(disks.refusal).toBe('');
+    const disk = disks.directories[0]!;
+    const { cores, memoryBytes, writeIops } = (await run(load, disk)).requirements!.recommended;
+    const verdictWith = async (changes: Partial<Hardware>) =>
+      (await run(load, disk, { cores, memoryBytes, writeIops, ...changes })).verdict;
+    expect({
+      recommended: await verdictWith({}),
+      fewerCores: await verdictWith({ cores: cores / 4 }),
+      fewerIops: await verdictWith({ writeIops: writeIops! / 4 }),
+    }).toEqual({ recommended: 'PASS', fewerCores: 'FAIL', fewerIops: 'FAIL' });
+  },
+);
