@@ -16,6 +16,7 @@ const inProcess = { ...common, isolate: false, setupFiles: [...common.setupFiles
 const folder = (name: string): string[] => [`test/${name}/**/*.test.ts`];
 const machine = [
   'test/bottlenecks/matrix.test.ts',
+  'test/bottlenecks/requirements.test.ts',
   'test/causes/machine.test.ts',
   'test/causes/incidents.test.ts',
   'test/peers/bench/disk-placement.test.ts',

@@ -70,6 +70,7 @@ export interface Requirements {
   /** For each member, including `margin`. `databaseBytes` is the quota, and `writeIops` is extrapolated. */
   readonly recommended: Readonly<Record<Resource, number | null> & Record<'cores' | 'memoryBytes', number>>;
   readonly margin: number;
+  readonly peakWindowMs: number;
   /** Null if the database had stopped growing. */
   readonly growthBytesPerHour: number | null;
   /** The most utilized resource of the tested hosts. Their bandwidths are unknown. */

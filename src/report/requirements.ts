@@ -1,6 +1,6 @@
 /** What each member used and needs, in sentences and as a table. */
 import { formatBytes, formatNumber } from '../base/figures.ts';
-import { peakWindowMs, type Resource, resources } from '../bench/result/member-usage.ts';
+import type { Resource } from '../bench/result/member-usage.ts';
 import type { Block, Table } from '../checks/answer.ts';
 import type { Requirements, RunVerdict } from '../checks/verdict.ts';
 import { text } from '../troubles/text/requirements.gen.ts';
@@ -19,6 +19,7 @@ const formats: Readonly<Record<Resource, (value: number) => string>> = {
   networkBytesPerSec: megabytes,
   databaseBytes: formatBytes,
 };
+const resources = Object.keys(formats) as Resource[];
 
 export function describeRequirements({ recommended, margin, tightest, growthBytesPerHour }: Requirements): string[] {
   return [
@@ -34,8 +35,8 @@ export function requirementsBlocks({ requirements }: RunVerdict): readonly Block
   return [{ kind: 'remarks', title: text.title, lines }, requirementsTable(requirements)];
 }
 
-function describeMethod({ quotaBytes }: Requirements): string {
-  return text.method({ windowMs: peakWindowMs, quotaBytes });
+function describeMethod({ quotaBytes, peakWindowMs, margin }: Requirements): string {
+  return text.method({ windowMs: peakWindowMs, quotaBytes, marginShare: margin });
 }
 
 function requirementsTable({ members, recommended }: Requirements): Table {

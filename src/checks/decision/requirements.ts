@@ -6,7 +6,7 @@ import { largestKnown } from '../../bench/measure/statistics.ts';
 import {
   type Level,
   type MemberUsage,
-  memberUsage,
+  memberUsage, peakWindowMs,
   type Resource,
   resources,
 } from '../../bench/result/member-usage.ts';
@@ -15,11 +15,11 @@ import { whileMeasured } from '../../bench/result/server-summary.ts';
 import type { RunEvidence } from '../run/run-check.ts';
 import type { Requirements } from '../verdict.ts';
 
-const margin = 0.5;
+const margin = 0.25;
 /** A shorter load has no sustained level. */
 const loadMsMin = 20_000;
-/** One WAL fsync per 10 ms, which is etcd's limit for their p99. */
-const batchedFsyncsPerSec = 100;
+/** Five WAL fsyncs for each heartbeat and each backend commit, at their default intervals. */
+const batchedFsyncsPerSec = 50;
 /** The data and a cache flush. A journal adds more, which then counts as not batchable. */
 const writesPerFsync = 2;
 
@@ -41,6 +41,7 @@ export function requirementsOf(evidence: RunEvidence): Requirements | null {
   const diskBusyShare = busiest('diskBusyShare')?.sustained ?? null;
   return {
     margin,
+    peakWindowMs,
     members: usages.map((usage, i) => ({
       name: target.placement?.hosts[i]?.name ?? round.server.series[i]!.endpoint,
       used: Object.fromEntries(resources.map((each) => [each, usage[each]])) as Pick<MemberUsage, Resource>,
@@ -73,7 +74,7 @@ function afterBatching(iops: Level, fsyncsPerSec: number, { workload, summary }:
     name.endsWith('Ms') && typeof ms === 'number' ? ms : [],
   );
   const forClients = (4 * (summary.achievedPerSec ?? 0)) / workload.clients;
-  const neededPerSec = Math.max(batchedFsyncsPerSec, forClients, 10e3 / Math.min(...limitsMs));
+  const neededPerSec = Math.max(batchedFsyncsPerSec, forClients, 5e3 / Math.min(...limitsMs));
   if (fsyncsPerSec <= neededPerSec) return iops;
   const saved = (fsyncsPerSec - neededPerSec) * Math.min(writesPerFsync, iops.sustained / fsyncsPerSec);
   return { sustained: iops.sustained - saved, peak: iops.peak - saved };

@@ -8,7 +8,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { on, onAll, onBusyHost, startOnLaptop, until, useLab } from './machines.mjs';
 import { table } from './table.mjs';
-import { measureTraffic, scrape } from './traffic.mjs';
+import { measureSlowShare, measureTraffic, scrape } from './traffic.mjs';
 
 /** The workload is fitted to the first two sizes. The third is the check, and nearly fills two cores. */
 const allSizes = [
@@ -70,13 +70,17 @@ async function measureControlPlane() {
     const recording = on('cp1', `bench record ${recordingOf(size)} --endpoints local --duration ${realSeconds}s`);
     await Promise.race([recording, until('the recording has begun', async () => (await watchStreams()) > streams)]);
     const before = await ask({});
-    const traffic = await measureTraffic(realSeconds - 5, { isRecording: true });
+    const [traffic, slowShare] = await Promise.all([
+      measureTraffic(realSeconds - 5, { isRecording: true }),
+      measureSlowShare(realSeconds - 5),
+    ]);
     const after = await ask({});
     await recording;
 
     const rateOf = (name) => (after[name] - before[name]) / (after.atSeconds - before.atSeconds);
     const reached = Math.min(rateOf('podsStarted') / size.podsPerSec, rateOf('renewals') / (size.nodes / 10));
     log(`control plane at ${Math.round(100 * reached)} % of the rates: ${JSON.stringify(traffic)}`);
+    log(`${(100 * slowShare).toFixed(2)} % of its requests to etcd took more than 100 ms`);
     if (reached < keptUpShare) throw new Error(`this machine cannot run a control plane for ${size.nodes} nodes`);
     results.push(traffic);
   }
@@ -94,7 +98,7 @@ function stopControlPlane() {
 
 /**
  * Measures the load first on an idle host, and then on one that is as busy as the control plane made it.
- * `bench run` opens its watches when the preload is done. Its verdict (exit code 1, 3 or 4) is about latency, which is not compared.
+ * `bench run` opens its watches when the preload is done. Its verdict (exit code 1, 3 or 4) is only logged.
  */
 async function measureLoad(workload) {
   await until('the last client has left', async () => (await watchStreams()) === 0);
@@ -104,8 +108,8 @@ async function measureLoad(workload) {
   await sleep(marginSeconds * 1e3);
   const measure = () => measureTraffic(loadSeconds);
   const measureBoth = async () => ({ idle: await measure(), busy: await onBusyHost(measure) });
-  const [traffic] = await Promise.all([measureBoth(), run]);
-  log(`${workload}: ${JSON.stringify(traffic)}`);
+  const [traffic, report] = await Promise.all([measureBoth(), run]);
+  log(`${workload}: ${JSON.stringify(traffic)}\n${report}`);
   return traffic;
 }
 

@@ -55,3 +55,18 @@ export async function measureTraffic(seconds, { isRecording = false } = {}) {
   };
   return Object.fromEntries(measures.map((measure) => [measure.name, valueOf(measure)]));
 }
+
+/** The share of the API servers' requests to etcd that took more than 100 ms. Above 1 %, they miss the workload's p99 limit. */
+export async function measureSlowShare(seconds) {
+  const metric = 'etcd_request_duration_seconds';
+  const script = `kubectl --server https://$HOSTNAME:6443 get --raw /metrics | grep ^${metric}`;
+  async function count() {
+    const pages = (await onAll(script)).map((text) => parseExposition(text));
+    const total = (suffix, labels) => pages.reduce((sum, page) => sum + page.sum(metric + suffix, labels), 0);
+    return { all: total('_count'), fast: total('_bucket', { le: '0.1' }) };
+  }
+  const before = await count();
+  await sleep(seconds * 1e3);
+  const after = await count();
+  return 1 - (after.fast - before.fast) / (after.all - before.all);
+}
