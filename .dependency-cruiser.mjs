@@ -250,15 +250,15 @@ export default {
     {
       name: 'nothing-imports-cli',
       severity: 'error',
-      comment: 'cli is the shell around everything.',
-      from: { pathNot: under('cli') },
+      comment: 'cli is the shell around everything, and the library offers it to programs.',
+      from: { pathNot: under('(cli|library)') },
       to: { path: under('cli') },
     },
     {
       name: 'only-cli-imports-report',
       severity: 'error',
       comment: 'Rendering is chosen at the edge.',
-      from: { pathNot: [under('cli'), under('report')] },
+      from: { pathNot: under('(cli|library|report)') },
       to: { path: under('report') },
     },
     {

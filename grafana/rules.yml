@@ -86,7 +86,7 @@ groups:
           summary: The database of {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its quota
           description: |
             At the quota, etcd raises the NOSPACE alarm and rejects every put.
-            To diagnose: bench check --endpoints URL --contents (in Kubernetes: bench check --kube --contents)
+            To diagnose: bench check --endpoints URL --contents (in Kubernetes: bench check --ssh NODES --contents)
             To confirm: Run "etcdctl endpoint status --cluster -w table" and compare DB SIZE with --quota-backend-bytes.
             What to do: Run "bench fix space": it checks what can be reclaimed, then compacts and defragments. If live keys fill the quota, delete some or raise --quota-backend-bytes.
       - alert: EtcdSpaceFull
@@ -98,7 +98,7 @@ groups:
           summary: The database of {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its quota
           description: |
             etcd is about to reject writes with "database space exceeded", or already rejects them.
-            To diagnose: bench check --endpoints URL --contents (in Kubernetes: bench check --kube --contents)
+            To diagnose: bench check --endpoints URL --contents (in Kubernetes: bench check --ssh NODES --contents)
             To confirm: Run "etcdctl alarm list". A NOSPACE alarm means that etcd is rejecting writes.
             What to do: Run "bench fix space": it checks what can be reclaimed, then compacts, defragments and disarms the alarm. Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, the member has caught up with the leader, and no snapshot is being streamed. If live keys fill the quota, delete some or raise --quota-backend-bytes.
       - alert: EtcdSpaceRunsOut
@@ -110,7 +110,7 @@ groups:
           summary: The database of {{ $labels.instance }} is projected to reach its quota within three days
           description: |
             The database uses more than half of its quota and has grown quickly over the last six hours. At the quota, etcd rejects writes.
-            To diagnose: bench check --endpoints URL --contents (in Kubernetes: bench check --kube --contents)
+            To diagnose: bench check --endpoints URL --contents (in Kubernetes: bench check --ssh NODES --contents)
             To confirm: Graph the database size over the last few days to distinguish steady growth from a one-time jump.
             What to do: Find out which keys are growing, and check that compaction runs (Kubernetes compacts every 5 minutes). Run "bench fix space": it checks what can be reclaimed, then compacts and defragments. If live keys fill the quota, delete some or raise --quota-backend-bytes.
       - alert: EtcdFsyncSlow

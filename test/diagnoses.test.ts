@@ -5,23 +5,16 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { brotliDecompressSync } from 'node:zlib';
 import { expect, it, onTestFinished } from 'vitest';
-import { filesIn } from '../src/archive/tar.ts';
 import { Failure } from '../src/base/failure.ts';
 import type { RunResult } from '../src/bench/result/result.ts';
 import type { Answer } from '../src/checks/answer.ts';
 import { checkDocument } from '../src/checks/check-verdict.ts';
+import type { Evidence } from '../src/checks/evidence/evidence.ts';
 import { judgeCluster } from '../src/checks/verdicts/cluster-verdict.ts';
-import { type Evidence, judgeEvidence } from '../src/checks/evidence/evidence.ts';
+import { judgeEvidence } from '../src/checks/evidence/judge.ts';
 import { judgeMachine } from '../src/checks/machine/machine-verdict.ts';
 import { judgeRun } from '../src/checks/verdicts/run-verdict.ts';
-import { readBundle } from '../src/cli/check-bundle.ts';
-import { gatherSaved } from '../src/cli/check-saved.ts';
-import { checkFlags } from '../src/cli/command-flags.ts';
-import { parseWords } from '../src/cli/flags.ts';
-import { LogStoryReader } from '../src/logs/story.ts';
-import type { Recording } from './causes/period/record.ts';
 import { lateCases, refusalCases, runWith } from './checks/cause-cases.ts';
 import { clientCases } from './checks/client-cases.ts';
 import { clusterCases } from './checks/cluster-cases.ts';
@@ -29,12 +22,18 @@ import { configCases, verdictOn } from './checks/config-cases.ts';
 import { machineCases } from './checks/machine-cases.ts';
 import { quorumCases } from './checks/quorum-cases.ts';
 import { checkCases, run, verdictCases } from './checks/run-cases.ts';
+import {
+  bundleCases,
+  collectFrom,
+  directoriesIn,
+  type Files,
+  filesOf,
+  parseIncident,
+  periodCases,
+  readStory,
+  savedMs,
+} from './tools/recorded-cases.ts';
 import { toldOf } from './tools/told.ts';
-
-/** Some log formats have no year. */
-const savedMs = Date.UTC(2026, 11, 31);
-
-type Files = ReadonlyMap<string, string>;
 
 function describeCause(id: string, problem: string | null | undefined, members: readonly string[]): string {
   return `${id}${problem && problem !== id ? `/${problem}` : ''}${members.length === 0 ? '' : `(${members.join()})`}`;
@@ -46,9 +45,7 @@ function ofAnswer(answer: Answer): string {
 }
 
 function ofLogs(files: Files): string {
-  const reader = new LogStoryReader();
-  for (const [name, text] of files) if (name.endsWith('.log')) text.split('\n').forEach(reader.file(name, savedMs));
-  const { exitCode, causes } = toldOf(reader.story);
+  const { exitCode, causes } = toldOf(readStory(files));
   return [
     exitCode,
     ...causes.map(({ id, trouble, member }) => describeCause(id, trouble, member ? [member] : [])),
@@ -59,21 +56,6 @@ function ofRun(result: RunResult): string {
   const { exitCode, targets } = judgeRun(result);
   const causes = targets.flatMap((target) => target.causes);
   return [exitCode, ...causes.map(({ id, members }) => describeCause(id, null, members))].join(' ');
-}
-
-/** The files of an archive, by directory. */
-function directoriesIn(path: string): readonly [string, Files][] {
-  const directories = new Map<string, Map<string, string>>();
-  for (const { name, content } of filesIn(brotliDecompressSync(readFileSync(new URL(path, import.meta.url))))) {
-    const [, directory = '', file = ''] = /^(.*)\/(.*)$/.exec(name) ?? [];
-    directories.set(directory, (directories.get(directory) ?? new Map<string, string>()).set(file, content.toString()));
-  }
-  return [...directories];
-}
-
-function filesOf(folder: string): readonly (readonly [name: string, content: Buffer])[] {
-  const path = join(import.meta.dirname, folder);
-  return readdirSync(path).map((name) => [name, readFileSync(join(path, name))]);
 }
 
 /** Adds the reasons, because the cause of most faults is just `member-down`. */
@@ -91,7 +73,7 @@ async function ofSavedFile(content: string | Buffer): Promise<string> {
   writeFileSync(path, content);
   utimesSync(path, new Date(savedMs), new Date(savedMs));
   try {
-    return ofEvidence(await gatherSaved({ ...parseWords([path], checkFlags), words: [path] }));
+    return ofEvidence(await collectFrom(path));
   } catch (thrown) {
     if (thrown instanceof Failure) return String(thrown.exitCode);
     throw thrown;
@@ -109,23 +91,6 @@ async function savedFileLines(): Promise<readonly string[]> {
   for (const [name, content] of [...filesOf('golden/released/logs'), ...transcripts])
     lines.push(`saved file, ${name}: ${await ofSavedFile(content)}`);
   return lines;
-}
-
-/** test/kubernetes/remote-checks.ts records `golden/faults`, through `--kube` and `--ssh`. */
-function bundleLines(): readonly string[] {
-  return ['golden/faults', 'golden/bundles-6', 'golden/bundles-7', 'docs/examples/recorded'].flatMap((folder) =>
-    filesOf(folder)
-      .filter(([name]) => name.endsWith('.tgz'))
-      .map(([name, content]) => `bundle, ${folder}/${name}: ${ofEvidence(readBundle(content, name))}`),
-  );
-}
-
-function prometheusLines(): readonly string[] {
-  return filesOf('causes/period/recordings').flatMap(([name, content]) =>
-    (JSON.parse(brotliDecompressSync(content).toString()) as Recording).evidence.map(
-      (evidence, i) => `prometheus, ${name} #${i + 1}: ${ofEvidence({ kind: 'period', evidence })}`,
-    ),
-  );
 }
 
 it('are in the golden file', async () => {
@@ -147,9 +112,7 @@ it('are in the golden file', async () => {
     ),
     ...incidents.flatMap(([title, files]) => {
       const evidence = files.get('evidence.json');
-      return evidence === undefined
-        ? []
-        : [`bundle, ${title}: ${ofAnswer(judgeEvidence(JSON.parse(evidence) as Evidence))}`];
+      return evidence === undefined ? [] : [`bundle, ${title}: ${ofAnswer(judgeEvidence(parseIncident(evidence)))}`];
     }),
     ...verdictCases.map(({ what, changes }) => `run, ${what}: ${ofRun(run(changes))}`),
     ...checkCases.map(({ id, what, changes }) => `run, ${id} ${what}: ${ofRun(run(changes))}`),
@@ -159,8 +122,7 @@ it('are in the golden file', async () => {
         `rejected requests, "${message}": ${ofRun(runWith({ failures: [{ code, message, count: 9 }] }))}`,
     ),
     ...(await savedFileLines()),
-    ...bundleLines(),
-    ...prometheusLines(),
+    ...[...bundleCases(), ...periodCases()].map(([name, evidence]) => `${name}: ${ofEvidence(evidence)}`),
   ];
   await expect(`${lines.join('\n')}\n`).toMatchFileSnapshot('golden/diagnoses.txt');
 });

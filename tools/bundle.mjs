@@ -4,16 +4,19 @@
 import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { rolldown } from 'rolldown';
+import { isolatedDeclarationSync } from 'rolldown/experimental';
 import { logCallers } from './log-callers.mjs';
 
 const manifest = JSON.parse(readFileSync('package.json', 'utf8'));
 const out = 'dist';
 /** In the bundle, so only needed to build. zrender and tslib come with echarts. */
 const bundledPackages = ['echarts', 'tslib', 'unbash', 'yaml', 'zod', 'zrender'];
-/** What is started by its name: the command, and the threads that `builtFile` finds. */
+/** What is started by its name: the command, the library, and the threads that `builtFile` finds. */
 const entries = [
   'cli/main',
   'cli/kubectl-plugin',
+  'library/index',
+  'library/collect-main',
   'collect/log-thread',
   'bench/load/lane-thread',
   'bench/load/pacer-thread',
@@ -43,8 +46,16 @@ for (const path of Object.values(manifest.bin)) chmodSync(path, 0o755);
 const made = new Set(output.map(({ fileName }) => fileName));
 writeFileSync(join(out, 'log-callers.json'), JSON.stringify(logCallers(output))); // src/node/logging/logger.ts reads it
 made.add('log-callers.json');
+declare('library/index');
 for (const name of bundledPackages) copyLicense(name);
 removeAllBut(made);
+
+function declare(entry) {
+  const { code, errors } = isolatedDeclarationSync(`${entry}.ts`, readFileSync(`src/${entry}.ts`, 'utf8'));
+  if (errors.length > 0) throw new Error(`src/${entry}.ts: ${errors[0].message}`);
+  writeFileSync(join(out, `${entry}.d.ts`), code);
+  made.add(`${entry}.d.ts`);
+}
 
 /** With the notice that Apache's licence wants passed on. */
 function copyLicense(name) {

@@ -88,6 +88,7 @@ try {
     'ARCHITECTURE.md',
     'CHANGELOG.md',
     'LICENSE',
+    'schemas',
     'workloads',
     'docs',
     'grafana',

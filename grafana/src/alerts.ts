@@ -52,7 +52,7 @@ const fromHistory = `bench check --prometheus {{ or $externalURL "URL" }} --sinc
 
 /** For problems that need the members' current state, logs or keys. */
 function live(flags = ''): string {
-  return `bench check --endpoints URL${flags} (in Kubernetes: bench check --kube${flags})`;
+  return `bench check --endpoints URL${flags} (in Kubernetes: bench check ${flags === '' ? '--kube' : `--ssh NODES${flags}`})`;
 }
 
 const onHosts = 'bench check --ssh HOST1,HOST2,HOST3';

@@ -13,7 +13,7 @@ import type { OutcomeWord, TargetVerdict, VerdictWord } from './verdict.ts';
 
 export interface Answer {
   /**
-   * A verdict such as `FAIL` (docs/exit-codes.md). Null for logs and run histories, which only describe what happened.
+   * A verdict such as `FAIL` (docs/exit-codes.md). Null for the history of runs, which only describes what happened.
    */
   readonly verdict: VerdictWord | CheckWord | null;
   /** Displayed instead of `verdict` when runs are compared, such as `BETTER`. */
@@ -21,6 +21,8 @@ export interface Answer {
   readonly exitCode: number;
   /** A one-sentence summary of the verdict, without the final period. */
   readonly meaning: string;
+  /** `meaning` answers the user's question, such as whether a host is ready. Otherwise the first cause is the headline. */
+  readonly isMeaningSpecific?: boolean;
   /** The time of the check, as an ISO timestamp; null for logs, which have their own timestamps. */
   readonly checkedAt: string | null;
   /** Supporting facts, most important first. */
@@ -54,12 +56,16 @@ export interface Cause {
   /** The names of the affected members; empty if the cause does not concern specific members. */
   readonly members: readonly string[];
   readonly words: string;
+  /** What `words` consists of, if it is more than one statement. */
+  readonly parts?: { readonly statements: readonly string[]; readonly impact: string | null };
   /** Null if the explained findings have their own remedies. */
   readonly remedy: string | null;
   /** The ids of the findings that this cause explains. */
   readonly explains: readonly string[];
   /** The ids of findings whose evidence `words` already includes, so that the report does not repeat it. */
   readonly tells?: readonly string[];
+  /** The problem still persists at the end of the logs. Only for causes from logs. */
+  readonly holds?: boolean;
   /** False if `words` only repeats the evidence of one finding. */
   readonly isNews?: boolean;
   /** Any value other than `confirmed` marks a symptom whose root cause was not found. */
@@ -90,7 +96,6 @@ export interface Reason {
 
 export interface TimedCause extends Cause, ToldSpan {
   readonly trouble: TroubleId;
-  /** The problem still persists at the end of the logs. */
   readonly holds: boolean;
   /** `words` as a clause, for use in other sentences. */
   readonly event: string;
@@ -105,14 +110,19 @@ export type Block =
   | { readonly kind: 'warnings'; readonly title: string; readonly findings: readonly Finding[] }
   /** What another program would have printed. */
   | { readonly kind: 'output'; readonly title: string; readonly lines: readonly string[] }
-  | { readonly kind: 'contents'; readonly contents: CheckContents }
-  | { readonly kind: 'traffic'; readonly traffic: CheckTraffic }
-  | { readonly kind: 'clients'; readonly clients: CheckClients }
+  | Usage
   | { readonly kind: 'outages'; readonly outages: readonly ToldOutage[] }
   | Remarks
   | Members
   | Timeline
   | Period;
+
+/** `isFollowUp`: the user did not ask for it, and a finding has what matters. */
+type Usage = { readonly isFollowUp: boolean } & (
+  | { readonly kind: 'contents'; readonly contents: CheckContents }
+  | { readonly kind: 'traffic'; readonly traffic: CheckTraffic }
+  | { readonly kind: 'clients'; readonly clients: CheckClients }
+);
 
 /** Additional observations that do not affect the verdict. */
 export interface Remarks {
@@ -120,6 +130,13 @@ export interface Remarks {
   /** Set for the remarks that `--json` includes. */
   readonly id?: 'follow-ups';
   readonly title: string;
+  /**
+   * Why the first screen shows them: what could not be checked, a hint while the cause is unknown, or the step that collects
+   * more evidence. The others need `--all`.
+   */
+  readonly role?: 'gap' | 'lead' | 'next';
+  /** Those of `lines` that `role` applies to. Default: all. */
+  readonly notable?: readonly string[];
   /** One sentence per line. */
   readonly lines: readonly string[];
   /** The terminal shows these only with `--all`. */
@@ -199,4 +216,9 @@ export function blockOf<Kind extends Block['kind']>(
   kind: Kind,
 ): Extract<Block, { readonly kind: Kind }> | undefined {
   return blocks.find((block): block is Extract<Block, { readonly kind: Kind }> => block.kind === kind);
+}
+
+/** The causes that logs show, the worst first. */
+export function timedCauses(answer: Answer): readonly TimedCause[] {
+  return blockOf(answer, 'members')?.causes ?? [];
 }

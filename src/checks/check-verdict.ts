@@ -112,7 +112,7 @@ export interface CheckTable extends Pick<Table, 'title' | 'columns' | 'rows'> {
 }
 
 /** One sentence for findings with the same cause. They have the remedies. */
-export type CheckCause = Omit<Cause, 'remedy' | 'tells' | 'isNews'>;
+export type CheckCause = Omit<Cause, 'remedy' | 'tells' | 'isNews' | 'parts' | 'holds'>;
 
 export const exitCodes: Readonly<Record<CheckWord, number>> = {
   PASS: ExitCode.pass,
@@ -123,24 +123,26 @@ export const exitCodes: Readonly<Record<CheckWord, number>> = {
   INCONCLUSIVE: ExitCode.inconclusive,
 };
 
-interface Checked extends Pick<Answer, 'meaning' | 'causes' | 'findings'> {
+interface Checked extends Pick<Answer, 'meaning' | 'isMeaningSpecific' | 'causes' | 'findings'> {
   readonly verdict: CheckWord;
   readonly checkedAt: string;
   readonly table: Table;
   readonly contents?: CheckContents | null;
   readonly traffic?: CheckTraffic | null;
   readonly clients?: CheckClients | null;
+  /** Which of these three were collected without being asked for. */
+  readonly followUps?: readonly string[];
   readonly facts?: readonly string[];
   readonly notes?: readonly string[];
   /** Of members. */
   readonly names?: readonly string[];
 }
 
-export function checkAnswer({ table, contents, traffic, clients, ...checked }: Checked): Answer {
+export function checkAnswer({ table, contents, traffic, clients, followUps = [], ...checked }: Checked): Answer {
   const blocks: Block[] = [table];
-  if (traffic) blocks.push({ kind: 'traffic', traffic });
-  if (clients) blocks.push({ kind: 'clients', clients });
-  if (contents) blocks.push({ kind: 'contents', contents });
+  if (traffic) blocks.push({ kind: 'traffic', traffic, isFollowUp: followUps.includes('traffic') });
+  if (clients) blocks.push({ kind: 'clients', clients, isFollowUp: followUps.includes('clients') });
+  if (contents) blocks.push({ kind: 'contents', contents, isFollowUp: followUps.includes('contents') });
   return { facts: [], notes: [], names: [], next: null, ...checked, exitCode: exitCodes[checked.verdict], blocks };
 }
 
@@ -157,7 +159,9 @@ export function checkDocument(answer: Answer): CheckVerdict {
   return {
     ...{ formatVersion: 1, verdict: verdict as CheckWord, exitCode, meaning, checkedAt: checkedAt ?? '' },
     causes: causes.map(causeDocument),
-    findings,
+    findings: findings.map(({ fix, ...finding }) =>
+      fix && finding.commands.length > 0 ? { ...finding, fix } : finding,
+    ),
     table: { title, kind, columns, rows },
     ...(contents === undefined ? {} : { contents }),
     ...(traffic === undefined ? {} : { traffic }),
@@ -175,9 +179,21 @@ function causeDocument(cause: Cause): CheckCause {
   return { id, trouble, members, words, explains, confidence, ...optional };
 }
 
-/** For a cluster or a configuration. The worst finding decides. */
-export function severityOf(findings: readonly Finding[]): 'FAIL' | 'WARNING' | 'PASS' {
+export type Verdict = Exclude<CheckWord, 'READY' | 'NOT READY'>;
+
+/**
+ * How much of its subject a check has seen. `partial` rules out a PASS. With `insufficient`, a warning would understate
+ * the doubt too.
+ */
+export type Coverage = 'full' | 'partial' | 'insufficient';
+
+/** The verdict of every check: the worst finding decides, and what could not be seen never passes. */
+export function verdictOf(findings: readonly Finding[]): Exclude<Verdict, 'INCONCLUSIVE'>;
+export function verdictOf(findings: readonly Pick<Finding, 'status'>[], coverage: Coverage): Verdict;
+export function verdictOf(findings: readonly Pick<Finding, 'status'>[], coverage: Coverage = 'full'): Verdict {
   const has = (status: Finding['status']): boolean => findings.some((finding) => finding.status === status);
   if (has('fail')) return 'FAIL';
-  return has('warn') || has('error') ? 'WARNING' : 'PASS';
+  if (coverage === 'insufficient') return 'INCONCLUSIVE';
+  if (has('warn') || has('error')) return 'WARNING';
+  return coverage === 'partial' ? 'INCONCLUSIVE' : 'PASS';
 }

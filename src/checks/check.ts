@@ -52,8 +52,20 @@ export interface CheckJudgement {
   readonly remedy?: string | null | undefined;
   /** Shell commands, to be run in this order. */
   readonly commands?: readonly string[];
+  readonly fix?: Fix | undefined;
+  /** The id of the finding that has the steps, if the remedy only refers to it. */
+  readonly defersTo?: string;
   /** The affected members, if the finding concerns specific members. */
   readonly members?: readonly { readonly name: string }[] | undefined;
+}
+
+/** The `bench fix` command that does the same as `commands`. It is void if those are withheld. */
+export interface Fix {
+  readonly command: string;
+  /** What the user must confirm first. */
+  readonly condition?: string;
+  /** Where it runs, if not where the check ran. */
+  readonly host?: string;
 }
 
 /** The result of a check. */
@@ -62,6 +74,8 @@ export interface Finding extends Required<Pick<Rule, 'id' | 'title' | 'threshold
   readonly evidence: string;
   readonly remedy: string | null;
   readonly commands: readonly string[];
+  readonly fix?: Fix | undefined;
+  readonly defersTo?: string;
   /** The problem that was found, if the status is `warn` or `fail`. `bench explain` describes it. */
   readonly trouble?: TroubleId;
   /** The names of the affected members. Absent if the finding does not concern specific members. */
@@ -146,6 +160,8 @@ export function findingOf(rule: Rule, { status, evidence, members, ...judgement 
     effect: judgement.effect ?? usual?.effect ?? 'later',
     remedy: judgement.remedy === undefined ? (usual?.remedy ?? null) : judgement.remedy,
     commands: judgement.commands ?? [],
+    ...(judgement.fix && { fix: judgement.fix }),
+    ...(judgement.defersTo && { defersTo: judgement.defersTo }),
     ...(trouble && { trouble }),
     ...(members && { members: members.map(({ name }) => name) }),
     ...(judgement.isOver === true && { isOver: true }),

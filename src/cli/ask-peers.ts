@@ -21,7 +21,7 @@ interface Connection {
 const peersMax = 8;
 
 /** Null if the member is running, or if no peer responds that has it in its member list. */
-export async function askPeers<Subject extends { readonly evidence: ClusterEvidence }>(
+export async function askPeers<Subject extends { readonly cluster: ClusterEvidence }>(
   local: LocalMember,
   connection: Connection,
   ask: (endpoints: readonly Endpoint[]) => Promise<Subject | null>,
@@ -32,8 +32,8 @@ export async function askPeers<Subject extends { readonly evidence: ClusterEvide
   try {
     const subject = await ask(endpoints);
     if (subject === null) return null;
-    const member = memberWith(etcd.settings, subject.evidence.members);
-    const isDown = member !== null && ['down', 'unknown'].includes(memberState(member, subject.evidence));
+    const member = memberWith(etcd.settings, subject.cluster.members);
+    const isDown = member !== null && ['down', 'unknown'].includes(memberState(member, subject.cluster));
     return isDown ? subject : null;
   } catch (thrown) {
     if (thrown instanceof Failure) return null;

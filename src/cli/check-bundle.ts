@@ -6,11 +6,12 @@ import { gunzipSync } from 'node:zlib';
 import { Failure, systemCodeOf } from '../base/failure.ts';
 import { formatBytes } from '../base/figures.ts';
 import { readTar } from '../archive/tar.ts';
-import { type Evidence, judgeEvidence } from '../checks/evidence/evidence.ts';
+import { judgeEvidence } from '../checks/evidence/judge.ts';
+import type { Evidence } from '../checks/evidence/evidence.ts';
 import { upgradeEvidence } from '../checks/evidence/migrate.ts';
 
 /** Increase it when fields of the evidence change, and add a step to checks/evidence/migrate.ts. */
-const formatVersion = 7;
+export const formatVersion = 8;
 const oldestVersion = 3;
 
 /** The bundle of three members has about a megabyte, or a tenth of that when compressed. Months of logs take more. */

@@ -5,6 +5,7 @@ import { formatDurationMs, parseDurationMs } from '../base/duration.ts';
 import { ExitCode, Failure } from '../base/failure.ts';
 import { formatShare } from '../base/figures.ts';
 import { withFlag } from '../base/shell-line.ts';
+import type { Evidence, EvidenceWith } from '../checks/evidence/evidence.ts';
 import type { CertificateEvidence } from '../collect/cluster-evidence.ts';
 import { gatherCluster, type GatherOptions } from '../collect/gather-cluster.ts';
 import { type Host, localHost, timeOn } from '../collect/host.ts';
@@ -13,13 +14,11 @@ import { etcdAt, localEtcds } from '../collect/local-etcds.ts';
 import { hasAddress, hostAt, hostsOf } from '../collect/member-hosts.ts';
 import { certificateAt, certificateEvidence } from '../collect/member-probe.ts';
 import type { ServerCalls } from '../collect/server-calls.ts';
-import type { Evidence } from '../checks/evidence/evidence.ts';
-import type { Beside, SilenceEvidence } from '../checks/beside.ts';
+import type { SilenceEvidence } from '../checks/beside.ts';
 import { servesAt } from '../checks/state/whose.ts';
 import { ConnectFailure } from '../client/connect-failure.ts';
 import type { Endpoint } from '../client/endpoint.ts';
 import type { User } from '../client/token-source.ts';
-import { readConfig } from './check-files.ts';
 import { type ClusterAccess, type NamedCluster, readClusterAccess, readUser } from './connection-options.ts';
 import type { Typed, TypedFlags } from './flags.ts';
 import { metricsFinderOf } from './metrics-sources.ts';
@@ -28,36 +27,34 @@ import { Progress, stderrSink } from './progress.ts';
 import { prometheusAtUrl } from './prometheus-options.ts';
 import { repeatingCommand } from './repeating-command.ts';
 
-export type ClusterSubject = Extract<Evidence, { readonly kind: 'cluster' }>;
+export type ClusterSubject = EvidenceWith<'cluster'>;
 
-const machineFlags = ['for', 'nodes', 'dir', 'no-load', 'quick', 'yes'];
 /** The default time limits of `--contents` and `--traffic`. */
 const contentsMs = 60_000;
 const trafficMs = 30_000;
 
 /** If nobody answers, and there is nothing else to look at, it throws the Failure that says so. */
-export async function examineCluster(typed: NamedCluster): Promise<Evidence> {
+export async function examineCluster(typed: NamedCluster, given: Evidence): Promise<Evidence> {
   const { flags, local } = typed;
   const access = (await readClusterAccess(flags))!;
-  const given = await readGiven(typed); // first, so that a wrong path is told at once
   const user = await readUser(flags, process.env);
   const metrics = metricsFinderOf(flags, given.config?.configurations);
-  const asked = await askCluster({ ...access, metrics }, typed, user).catch(async (thrown: unknown) => {
+  const asked: Evidence = await askCluster({ ...access, metrics }, typed, user).catch(async (thrown: unknown) => {
     const isSilent = thrown instanceof Failure && thrown.exitCode === ExitCode.unreachable;
     if (!isSilent || (local === undefined && Object.keys(given).length === 0)) throw thrown;
     const ofPeers = await askLocalPeers({ ...access, metrics }, typed, user);
-    return ofPeers ?? ({ kind: 'silence', evidence: await silenceOf(thrown, access, localHost) } as const);
+    return ofPeers ?? { silence: await silenceOf(thrown, access, localHost) };
   });
   const zoneMinutes = -new Date().getTimezoneOffset();
-  if (local === undefined) return { ...asked, ...given, ...(given.story && { zoneMinutes }) };
+  if (local === undefined) return { ...asked, ...(given.story && { zoneMinutes }) };
   const { gatherLocal } = await import('./check-local.ts');
-  const found = await gatherLocal(localHost, local, {
+  const { config, ...found } = await gatherLocal(localHost, local, {
     endpoints: access.endpoints.map(({ url }) => url),
-    cluster: asked.kind === 'cluster' ? asked.evidence : null,
+    cluster: asked.cluster ?? null,
     hasClientCertificate: Boolean(access.tls?.certPem),
     readsLogs: given.story === undefined,
   });
-  return { ...asked, ...found, ...given, zoneMinutes };
+  return { ...asked, ...found, ...(config && !given.config && { config }), zoneMinutes };
 }
 
 /** Printed commands get the peers' URLs too, because they would fail at the local one. */
@@ -74,16 +71,6 @@ async function askLocalPeers(
     const words = withFlag(typed.words, '--endpoints', endpoints.map((each) => each.url).join());
     return askCluster({ ...access, endpoints }, { ...typed, words }, user);
   });
-}
-
-async function readGiven(typed: Typed): Promise<Pick<Beside, 'config' | 'story'>> {
-  if (typed.positional.length > 0) return (await import('./check-saved.ts')).savedBesideCluster(typed);
-  const { flags } = typed;
-  const config = flags.text('config');
-  return {
-    ...(config !== null && { config: await readConfig(config) }),
-    ...(flags.has('log') && { story: await (await import('./check-log.ts')).storyOf(flags) }),
-  };
 }
 
 export async function silenceOf(
@@ -114,12 +101,6 @@ export async function askCluster(
   repeated?: ServerCalls,
   host: Host = localHost,
 ): Promise<ClusterSubject> {
-  const lost = machineFlags.find((name) => flags.has(name));
-  if (lost !== undefined) {
-    throw new Failure('USAGE', `--${lost} applies only to a check of this host`, {
-      remedy: 'omit either this flag or --endpoints',
-    });
-  }
   const progress = new Progress(stderrSink(), nowMs);
   const prometheus = await prometheusAtUrl(flags);
   const evidence = await gatherCluster({
@@ -136,7 +117,7 @@ export async function askCluster(
     probesNetwork: repeated === undefined,
     hashAll: flags.has('hash'),
     prometheus,
-    backup: flags.text('backup'),
+    backup: flags.all('backup').length === 1 ? flags.text('backup') : null,
     ...trafficOptions(flags, progress),
     contents: contentsOptions(flags, progress),
     ...(repeated === undefined ? { followUp: followUpOptions(flags, progress, hasContainerLimits) } : { repeated }),
@@ -145,7 +126,7 @@ export async function askCluster(
   for (const warning of prometheus?.warnings ?? [])
     progress.line(`warning: Prometheus may have returned partial data: ${warning}`);
   const [facts, withLimits] = await Promise.all([hostOf(endpoints, host), withLocalLimits(evidence, host)]);
-  return { kind: 'cluster', evidence: withLimits, host: facts };
+  return { cluster: withLimits, host: facts };
 }
 
 /**

@@ -1,6 +1,5 @@
 /** `bench check --every`: how the cluster is looked at again and again. check-watch.ts says when, and tells what changes. */
 import { nowMs } from '../base/clock.ts';
-import { Failure } from '../base/failure.ts';
 import { isLocal } from '../collect/ask-servers.ts';
 import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import type { Host } from '../collect/host.ts';
@@ -10,13 +9,13 @@ import { type Place, ServerCalls } from '../collect/server-calls.ts';
 import { WatchedWork } from '../collect/watched-work.ts';
 import type { Answer } from '../checks/answer.ts';
 import type { Beside } from '../checks/beside.ts';
-import { judgeEvidence } from '../checks/evidence/evidence.ts';
+import { judgeEvidence } from '../checks/evidence/judge.ts';
 import { withoutSecrets } from '../checks/evidence/redaction.ts';
 import type { Profile } from '../checks/profiles.ts';
 import { parseEndpoint } from '../client/endpoint.ts';
 import type { User } from '../client/token-source.ts';
 import { askCluster, type ClusterSubject } from './check-cluster.ts';
-import { type Look, rejectSingleCheckFlags, type Watched, watchCluster, watchOptionsOf } from './check-watch.ts';
+import { type Look, watchCluster, type Watched, watchOptionsOf } from './check-watch.ts';
 import { type ClusterAccess, readClusterAccess, readUser } from './connection-options.ts';
 import type { Typed } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
@@ -27,11 +26,6 @@ import type { Interrupts } from './interrupts.ts';
  */
 export async function checkEvery(typed: Typed, profile: Profile, interrupts: Interrupts): Promise<number> {
   const { flags } = typed;
-  rejectSingleCheckFlags(flags);
-  if (!flags.has('endpoints'))
-    throw new Failure('USAGE', '--every needs --endpoints', {
-      remedy: "pass the cluster's client URLs in --endpoints",
-    });
   let access = (await readClusterAccess(flags))!;
   const options = await watchOptionsOf(flags);
   const user = await readUser(flags, process.env);
@@ -65,8 +59,8 @@ export function watchAsClient(
     const current = await readAccess();
     const { endpoints, tls } = current;
     const gathered = await askCluster({ ...current, metrics: finder }, typed, user, calls, host);
-    const now = withoutSecrets({ ...gathered, ...(await beside?.(gathered.evidence)) }) as ClusterSubject;
-    const members = gathered.evidence.members.flatMap(({ id, endpoint: url, metrics }) => {
+    const now = withoutSecrets({ ...gathered, ...(await beside?.(gathered.cluster)) }) as ClusterSubject;
+    const members = gathered.cluster.members.flatMap(({ id, endpoint: url, metrics }) => {
       const endpoint = url === null ? null : parseEndpoint(url);
       if (endpoint === null) return [];
       const isNamed = endpoints.some((named) => named.url === endpoint.url);
@@ -79,13 +73,13 @@ export function watchAsClient(
       // First, so that an alarm is known before the writes that are refused because of it.
       await work.look(paged, finder);
       const seen = `${await quickLook(places, calls)}\n${(await readAccess()).tls?.certPem ?? ''}`;
-      return { seen, answer: judgeEvidence({ ...now, evidence: work.in(now.evidence) }, profile) };
+      return { seen, answer: judgeEvidence({ ...now, cluster: work.in(now.cluster) }, profile) };
     };
     if (last === null) await work.look(paged, finder);
     // What was refused while there was an alarm says nothing about the time after it.
-    if ((last?.evidence.alarms.value ?? []).length > 0) work.forget();
+    if ((last?.cluster.alarms.value ?? []).length > 0) work.forget();
     last = now;
-    return judgeEvidence({ ...now, evidence: work.before(now.evidence) }, profile);
+    return judgeEvidence({ ...now, cluster: work.before(now.cluster) }, profile);
   };
   return { check, look: () => look() };
 }

@@ -2,7 +2,7 @@
 import { ExitCode, Failure } from '../base/failure.ts';
 import type { Answer } from '../checks/answer.ts';
 import type { Beside } from '../checks/beside.ts';
-import { judgeEvidence } from '../checks/evidence/evidence.ts';
+import { judgeEvidence } from '../checks/evidence/judge.ts';
 import { withoutSecrets } from '../checks/evidence/redaction.ts';
 import type { Profile } from '../checks/profiles.ts';
 import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
@@ -16,13 +16,12 @@ import type { PortProbe } from '../collect/kube/pod-probe.ts';
 import { instanceOf, PodSampler, stateIn } from '../collect/kube/pod-sampler.ts';
 import { watchAsClient } from './check-every.ts';
 import { besideOf, findPods, needsPodCheck, openKubectl, type PodsEvidence, podsEvidenceOf } from './check-kube.ts';
-import { type Look, rejectSingleCheckFlags, type Watched, watchCluster, watchOptionsOf } from './check-watch.ts';
+import { type Look, watchCluster, type Watched, watchOptionsOf } from './check-watch.ts';
 import { readGivenCredentials } from './connection-options.ts';
 import type { Typed } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
 
 export async function watchKube(typed: Typed, profile: Profile, interrupts: Interrupts): Promise<number> {
-  rejectSingleCheckFlags(typed.flags);
   const options = await watchOptionsOf(typed.flags);
   let watched: WatchedPods | undefined;
   try {
@@ -130,10 +129,7 @@ class WatchedPods implements Watched {
     // The API server's metrics would make the problems of the pods seem resolved.
     if (this.#pods.length > 0)
       throw new Failure('KUBE_PODS', 'the etcd pods can no longer be listed', { exitCode: ExitCode.unreachable });
-    return judgeEvidence(
-      withoutSecrets({ kind: 'api-server', evidence: await gatherApiServer(session) }),
-      this.#profile,
-    );
+    return judgeEvidence(withoutSecrets({ apiServer: await gatherApiServer(session) }), this.#profile);
   }
 
   async #connect(session: KubeSession, instances: string): Promise<void> {

@@ -3,7 +3,7 @@ import { nowMs } from '../base/clock.ts';
 import { ExitCode, Failure } from '../base/failure.ts';
 import type { Beside } from '../checks/beside.ts';
 import { settingsOf } from '../checks/config/settings.ts';
-import type { Evidence } from '../checks/evidence/evidence.ts';
+import type { Evidence, EvidenceWith } from '../checks/evidence/evidence.ts';
 import { isLoginRequired } from '../client/control.ts';
 import { gatherApiServer } from '../collect/kube/api-server.ts';
 import { type ClientAccess, openClientAccess } from '../collect/kube/client-access.ts';
@@ -17,15 +17,17 @@ import { PodProber } from '../collect/kube/pod-probe.ts';
 import { askCluster, silenceOf } from './check-cluster.ts';
 import { readGivenCredentials } from './connection-options.ts';
 import type { Typed, TypedFlags } from './flags.ts';
+import { printLine } from './output.ts';
 import { Progress, stderrSink } from './progress.ts';
 
-export type PodsEvidence = Extract<Evidence, { readonly kind: 'pods' }>;
+export type PodsEvidence = EvidenceWith<'kube' | 'checkedAt'>;
 
 /** These read keys, or make a member read them. */
 const clientFlags = ['contents', 'traffic', 'hash'];
 
-export async function examineKube(typed: Typed): Promise<Evidence> {
+export async function examineKube(typed: Typed, earlier: Evidence): Promise<Evidence> {
   const { flags } = typed;
+  if (earlier.ssh) return podStates(flags, earlier);
   const given = await readGivenCredentials(flags);
   const progress = new Progress(stderrSink(), nowMs);
   const session: KubeSession = { kubectl: await openKubectl(flags), reads: [], gaps: [] };
@@ -36,13 +38,28 @@ export async function examineKube(typed: Typed): Promise<Evidence> {
     if (access === null) rejectClientFlags(flags, pods.length > 0);
     if (pods.length === 0) {
       progress.status("reading the API server's metrics");
-      return { kind: 'api-server', evidence: await gatherApiServer(session) };
+      return { apiServer: await gatherApiServer(session) };
     }
     progress.status(`checking ${pods.map(({ name }) => name).join(', ')}`);
     if (access === null) return await examinePods(session, pods);
     return await examineAsClient(session, pods, access, typed);
   } finally {
     progress.clear();
+  }
+}
+
+/** The hosts have supplied everything else. The API server may be down together with etcd, which must not cost the diagnosis. */
+async function podStates(flags: TypedFlags, { cluster }: Evidence): Promise<Evidence> {
+  try {
+    const session: KubeSession = { kubectl: await openKubectl(flags), reads: [], gaps: [] };
+    const members = Promise.resolve(cluster?.members ?? []);
+    const pods = await findPods(session, flags);
+    if (pods.length === 0) throw new Failure('KUBE_PODS', 'no etcd pod was found');
+    return { kube: (await gatherPods(session, pods, { members, isRepeated: false })).kube };
+  } catch (thrown) {
+    if (!(thrown instanceof Failure)) throw thrown;
+    printLine(`warning: the pods were not checked: ${thrown.message}`);
+    return {};
   }
 }
 
@@ -84,7 +101,7 @@ async function examinePods(session: KubeSession, pods: readonly FoundPod[]): Pro
 }
 
 export function podsEvidenceOf(gathered: GatheredPods): PodsEvidence {
-  return { kind: 'pods', checkedAt: new Date().toISOString(), ...besideOf(gathered) };
+  return { checkedAt: new Date().toISOString(), ...besideOf(gathered) };
 }
 
 async function examineAsClient(
@@ -94,15 +111,15 @@ async function examineAsClient(
   typed: Typed,
 ): Promise<Evidence> {
   const { user, host } = client;
-  const asking = askCluster(client, typed, user, undefined, host)
+  const asking: Promise<Evidence | null> = askCluster(client, typed, user, undefined, host)
     .catch(async (thrown: unknown) =>
       (await needsPodCheck(thrown, session, client, typed.flags))
         ? null
-        : ({ kind: 'silence', evidence: await silenceOf(thrown as Failure, client, host) } as const),
+        : { silence: await silenceOf(thrown as Failure, client, host) },
     )
     .finally(() => client.close());
   const members = asking.then(
-    (asked) => (asked?.kind === 'cluster' ? asked.evidence.members : []),
+    (asked) => asked?.cluster?.members ?? [],
     () => [],
   );
   const [asked, gathered] = await Promise.all([asking, gatherPods(session, pods, { members, isRepeated: false })]);

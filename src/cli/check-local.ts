@@ -19,10 +19,10 @@ import { isKnown, listOf, type Settings, settingsOf, valueOf } from '../checks/c
 import type { Beside, CertificateFile, LocalMemberEvidence, OtherEtcd } from '../checks/beside.ts';
 import { quorumStateOf } from '../checks/state/member-state.ts';
 import { memberWith, servesAt } from '../checks/state/whose.ts';
-import type { LogStory } from '../logs/story.ts';
+import { joinStories, type LogStory } from '../logs/story.ts';
 import { filesOn } from './config-files.ts';
 import { accessTo, apiServer } from './local-cluster.ts';
-import { hintsOf, readLog, together } from './local-logs.ts';
+import { hintsOf, readLog } from './local-logs.ts';
 import { requirementsOf } from './local-requirements.ts';
 import { waitingMember } from './waiting-member.ts';
 import { fromNode, lasting, type LocalMember, localMembers, wordsOf } from './local-members.ts';
@@ -77,7 +77,7 @@ export async function gatherLocal(host: Host, etcds: readonly LocalMember[], opt
   return {
     local: { members, others },
     ...(own.length > 0 && { config: { checkedAt, name: 'this host', configurations, leftOut: null } }),
-    ...(read.length > 0 && { story: together(read) }),
+    ...(read.length > 0 && { story: joinStories(read) }),
   };
 }
 

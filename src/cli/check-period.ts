@@ -24,7 +24,7 @@ export async function examinePeriod({ flags }: Typed): Promise<Evidence> {
   try {
     const cluster = await findCluster(prometheus, period, match);
     const evidence = await gatherPeriod(prometheus, cluster, period);
-    return { kind: 'period', evidence: { ...evidence, warnings: prometheus.warnings } };
+    return { period: { ...evidence, warnings: prometheus.warnings } };
   } catch (thrown) {
     if (!(thrown instanceof QueryError)) throw thrown;
     throw new Failure('UNREACHABLE', `cannot query Prometheus at ${prometheus.address}: ${thrown.message}`, {

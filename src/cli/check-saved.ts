@@ -1,11 +1,12 @@
 /** `bench check FILE…`: reads files, directories and archives, and recognizes each file by its content. */
+import { readdirSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { entriesOf } from '../archive/entries.ts';
 import { Failure, systemReason } from '../base/failure.ts';
 import type { Beside } from '../checks/beside.ts';
 import type { Evidence } from '../checks/evidence/evidence.ts';
-import { withoutSecrets } from '../checks/evidence/redaction.ts';
 import type { SavedInput } from '../checks/saved/saved-input.ts';
+import { isBareDirectory } from '../collect/backup.ts';
 import { type LogSource, readLogSources } from '../collect/log-sources.ts';
 import { logsAt } from '../collect/read-logs.ts';
 import { withHostEvents } from '../collect/saved/host-events.ts';
@@ -22,27 +23,26 @@ import { tellWaiting } from './output.ts';
 import { withReadProgress } from './progress.ts';
 import { savedConfigurations } from './saved-config.ts';
 
-const flagsForFiles = new Set(['log', 'config', 'json', 'html', 'bundle', 'junit', 'all', 'profile', 'show-keys']);
-
-/** Turns a lone snapshot into `--backup`. Throws a Failure for a missing file, and for a flag that does not apply to files. */
+/** Turns data directories, or one snapshot, into `--backup`. Throws a Failure for a missing file. */
 export async function resolveFiles(typed: Typed): Promise<Typed> {
   const { flags, positional } = typed;
+  const [snapshots, directories]: [string[], string[]] = [[], []];
   for (const path of positional.filter((each) => each !== '-')) {
     const found = await stat(path).catch((thrown: unknown) => {
       throw new Failure('CHECK_FILE', `${path} cannot be read: ${systemReason(thrown)}`, {
         remedy: 'pass another file, or check a cluster with --endpoints',
       });
     });
-    if (positional.length === 1 && !flags.has('backup') && found.isFile() && (await isSnapshotFile(path)))
-      return { ...typed, positional: [], flags: flags.with('backup', [path]) };
+    if (found.isFile() && (await isSnapshotFile(path))) snapshots.push(path);
+    else if (found.isDirectory() && (await isBareDirectory(path))) directories.push(path);
   }
-  const other = flags.has('endpoints')
-    ? ['every', 'upgrade-to'].find((name) => flags.has(name))
-    : flags.names.find((name) => !flagsForFiles.has(name));
-  if (other === undefined) return typed;
-  throw new Failure('USAGE', `--${other} cannot be combined with a file argument (${positional[0]})`, {
-    remedy: `omit --${other}, or pass the files in --log and --config`,
-  });
+  const backups = directories.length === 0 && snapshots.length === 1 ? snapshots : directories;
+  if (backups.length === 0 || flags.has('backup')) return typed;
+  // Some deployments keep a log or a configuration file next to `member`.
+  const hasFiles = (path: string): boolean =>
+    directories.includes(path) && readdirSync(path, { withFileTypes: true }).some((entry) => entry.isFile());
+  const others = positional.filter((path) => !backups.includes(path) || hasFiles(path));
+  return { ...typed, positional: others, flags: flags.with('backup', backups) };
 }
 
 async function isSnapshotFile(path: string): Promise<boolean> {
@@ -55,23 +55,25 @@ export async function gatherSaved(typed: Typed): Promise<Evidence> {
   const { bundles, ...input } = await readInputs(typed);
   const [bundle] = bundles;
   if (bundle === undefined) {
-    if (!input.config && !input.story && input.saved.files.every(({ uses }) => uses.every((use) => use === 'log')))
-      throw nothingRecognized(typed.positional, input.saved);
-    return withoutSecrets({ kind: 'saved', ...input });
+    if (input.config || input.story || input.saved.files.some(({ uses }) => uses.some((use) => use !== 'log')))
+      return input;
+    if (typed.positional.every((path) => typed.flags.all('backup').includes(path))) return {};
+    throw nothingRecognized(typed.positional, input.saved);
   }
-  const isAlone = typed.positional.length === 1 && !typed.flags.has('log') && !typed.flags.has('config');
+  const isAlone =
+    typed.positional.length === 1 && !['log', 'config', 'backup', 'prometheus'].some((name) => typed.flags.has(name));
   if (!isAlone || input.saved.files.some(({ uses }) => uses.length > 0)) throw bundleAmongOthers(bundle[0]);
   return parseBundleEvidence(bundle[1], nameOf(bundle[0]));
 }
 
-/** With `--endpoints`, the cluster itself supplies everything but logs and configuration. */
+/** A live cluster supplies everything but logs and configuration. */
 export async function savedBesideCluster(typed: Typed): Promise<Pick<Beside, 'config' | 'story'>> {
   const { bundles, config, story } = await readInputs(typed);
   const [bundle] = bundles.keys();
   if (bundle !== undefined) throw bundleAmongOthers(bundle);
   if (config ?? story) return { ...(config && { config }), ...(story && { story }) };
   throw new Failure('USAGE', `no etcd log or configuration was found in ${namesOf(typed.positional)}`, {
-    remedy: 'omit either the files or --endpoints',
+    remedy: 'check these files separately',
   });
 }
 

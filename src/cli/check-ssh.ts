@@ -2,8 +2,8 @@
 import { ExitCode, Failure } from '../base/failure.ts';
 import { formatList } from '../base/figures.ts';
 import { shellLine, withFlag, withoutFlag } from '../base/shell-line.ts';
-import type { Beside, HostGap, SilenceEvidence } from '../checks/beside.ts';
-import type { Evidence } from '../checks/evidence/evidence.ts';
+import type { Beside, HostGap } from '../checks/beside.ts';
+import { type Evidence, has } from '../checks/evidence/evidence.ts';
 import { describeGap } from '../checks/verdicts/ssh-report.ts';
 import { parseEndpoints } from '../client/endpoint.ts';
 import { urlsOf } from '../collect/ask-servers.ts';
@@ -11,7 +11,7 @@ import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import { joinHosts } from '../collect/member-hosts.ts';
 import { connectSsh, type SshHost } from '../collect/ssh/ssh-host.ts';
 import { askPeers } from './ask-peers.ts';
-import { askCluster, type ClusterSubject, silenceOf } from './check-cluster.ts';
+import { askCluster, silenceOf } from './check-cluster.ts';
 import { gatherLocal } from './check-local.ts';
 import { readGivenCredentials } from './connection-options.ts';
 import type { Typed } from './flags.ts';
@@ -23,7 +23,7 @@ import { advertisedUrlOf, arrangeSites, isRunning, peerUrlsOf, readTls, type Sit
 
 type Given = Awaited<ReturnType<typeof readGivenCredentials>>;
 type Sites = readonly [Site, ...Site[]];
-type LiveCheck = ClusterSubject | { readonly kind: 'silence'; readonly evidence: SilenceEvidence };
+type LiveCheck = Pick<Evidence, 'cluster' | 'host' | 'silence'>;
 
 /** More than any cluster has members, and few enough ssh processes for a laptop. */
 const hostsMax = 16;
@@ -65,7 +65,7 @@ async function examineHosts(surveyed: readonly (Site | HostGap)[], typed: Typed,
   if (first === undefined) throw noUsableHost(gaps);
   const sites: Sites = [first, ...others];
   const live = await checkLive(sites, typed, given);
-  const cluster = live.kind === 'cluster' ? live.evidence : null;
+  const cluster = live.cluster ?? null;
   const hasClientCertificate = Boolean(given.tls.certPem ?? first.access?.cert);
   const besides = await Promise.all(
     sites.map((site) =>
@@ -118,17 +118,17 @@ async function checkLive(sites: Sites, typed: Typed, given: Given): Promise<Live
       remedy: 'use --endpoints URL',
     });
   const live = await checkAt(urls, sites, typed, given);
-  if (live.kind === 'cluster') return live;
+  if (live.cluster) return live;
   const connection = { isSecure: urls[0]!.startsWith('https:'), hasPassword: given.user !== null };
   const ofPeers = await askPeers(first.etcds[0], connection, async (endpoints) => {
     const untried = endpoints.map(({ url }) => url).filter((url) => !urls.includes(url));
     const check = untried.length === 0 ? live : await checkAt(untried, sites, typed, given);
-    return check.kind === 'cluster' ? check : null;
+    return has(check, 'cluster') ? check : null;
   });
   if (ofPeers !== null) return ofPeers;
-  if (live.evidence.kind === 'timeout' || loopback === undefined || !isRunning(first)) return live;
+  if (live.silence?.kind === 'timeout' || loopback === undefined || !isRunning(first)) return live;
   const second = await checkAt([loopback], sites, typed, given);
-  return second.kind === 'cluster' ? second : live;
+  return second.cluster ? second : live;
 }
 
 async function checkAt(urls: readonly string[], sites: Sites, typed: Typed, given: Given): Promise<LiveCheck> {
@@ -146,7 +146,7 @@ async function checkAt(urls: readonly string[], sites: Sites, typed: Typed, give
     return await askCluster(access, asTypedOn(first, urls, typed), given.user, undefined, host);
   } catch (thrown) {
     if (!(thrown instanceof Failure) || thrown.exitCode !== ExitCode.unreachable) throw thrown;
-    return { kind: 'silence', evidence: await silenceOf(thrown, access, host) };
+    return { silence: await silenceOf(thrown, access, host) };
   }
 }
 

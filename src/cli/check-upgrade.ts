@@ -1,6 +1,7 @@
 /** Gathers what `bench check --upgrade-to` and `bench fix upgrade` judge, from a cluster or from files alone. */
 import { nowMs } from '../base/clock.ts';
 import { Failure } from '../base/failure.ts';
+import type { Evidence } from '../checks/evidence/evidence.ts';
 import { endpointOf } from '../collect/ask-servers.ts';
 import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import { localHost } from '../collect/host.ts';
@@ -9,7 +10,6 @@ import { upgradeInBackup } from '../collect/upgrade-backup.ts';
 import { gatherUpgrade } from '../collect/upgrade-gather.ts';
 import type { MemberDirectory } from '../collect/upgrade-stored-lists.ts';
 import { valueOf } from '../checks/config/settings.ts';
-import type { Evidence } from '../checks/evidence/evidence.ts';
 import { memberWith } from '../checks/state/whose.ts';
 import { targetOf, wantedFor } from '../checks/state/upgrade-route.ts';
 import type { UpgradeSubject } from '../checks/upgrade/subject.ts';
@@ -18,39 +18,29 @@ import { newestRelease, releases } from '../flags/releases.ts';
 import { text } from '../troubles/text/upgrade.gen.ts';
 import { describeNewer } from '../checks/newer-version.ts';
 import { text as newerText } from '../troubles/text/newer-version.gen.ts';
-import { examineBackup, readConfig } from './check-files.ts';
-import { storyOf } from './check-log.ts';
+import { examineBackup } from './check-files.ts';
 import { type NamedCluster, readClusterAccess } from './connection-options.ts';
 import { clusterFrom } from './fix-cluster.ts';
 import { localDataDirectories, type LocalMember, localMembers } from './local-members.ts';
 import { Progress, stderrSink } from './progress.ts';
 
-/** These ask other questions. */
-const otherFlags = ['prometheus', 'contents', 'traffic', 'for', 'nodes', 'dir', 'no-load', 'quick', 'yes'];
-
-export async function gatherForUpgrade(typed: NamedCluster): Promise<Evidence> {
+export async function gatherForUpgrade(typed: NamedCluster, files: Evidence): Promise<Evidence> {
   const { flags, local } = typed;
   const to = readTarget(typed, 'upgrade-to');
-  if (!['endpoints', 'backup', 'config', 'log'].some((name) => flags.has(name)))
+  if (!flags.has('endpoints') && !flags.has('backup') && !(files.config ?? files.story))
     throw new Failure('USAGE', text.usage.noInput, { remedy: text.usage.noInputFix });
-  const flag = otherFlags.find((name) => flags.has(name));
-  if (flag !== undefined)
-    throw new Failure('USAGE', text.usage.otherFlag({ flag }), { remedy: text.usage.otherFlagFix({ flag }) });
-  const files = {
-    ...(flags.has('config') && { config: await readConfig(flags.text('config')!) }),
-    ...(flags.has('log') && { story: await storyOf(flags) }),
-  };
+  if (flags.all('backup').length > 1) throw new Failure('USAGE', text.usage.severalBackups);
   if (!flags.has('endpoints')) {
     await readClusterAccess(flags); // rejects connection flags
     const backup = flags.has('backup') ? await examineBackup(flags.text('backup')!, false) : null;
     const upgrade = await upgradeInBackup(to, backup?.backup.value ?? null);
-    return { kind: 'files', checkedAt: new Date().toISOString(), upgrade, ...(backup && { backup }), ...files };
+    return { checkedAt: new Date().toISOString(), upgrade, ...(backup && { backup }) };
   }
   const cluster = await clusterFrom(typed);
   const evidence = await cluster.look();
   const { upgrade, configurations } = await lookBeforeUpgrade(to, evidence, { cluster, local });
   const config = { checkedAt: evidence.checkedAt, name: text.usage.localConfig, configurations, leftOut: null };
-  return { kind: 'cluster', evidence, host: null, upgrade, config, ...files };
+  return { cluster: evidence, host: null, upgrade, ...(!files.config && { config }) };
 }
 
 /** The version in a flag. Throws a Failure USAGE. */

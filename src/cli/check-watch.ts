@@ -51,14 +51,6 @@ const checksMax = 3;
 /** The cause while nobody answers. */
 const unreachable = 'unreachable';
 
-const singleCheckFlags = 'html bundle junit backup contents traffic hash log config upgrade-to'.split(' ');
-
-export function rejectSingleCheckFlags(flags: TypedFlags): void {
-  const flag = singleCheckFlags.find((name) => flags.has(name));
-  if (flag !== undefined)
-    throw new Failure('USAGE', `--${flag} applies only to a single check`, { remedy: 'omit --every' });
-}
-
 /** Binds the port of `--metrics-listen`. */
 export async function watchOptionsOf(flags: TypedFlags): Promise<WatchOptions> {
   const listen = async (address: string): Promise<MetricsListener> =>

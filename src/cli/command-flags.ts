@@ -405,7 +405,7 @@ export const checkFlags: readonly Flag[] = [
     },
     { name: 'prometheus-cacert', value: 'FILE', help: "CA bundle that verifies Prometheus' certificate." },
   ]),
-  ...group('Check logs, configuration and backups (with or without --endpoints)', [
+  ...group('Check logs, configuration and backups (with or without a cluster)', [
     {
       name: 'log',
       value: 'PATH',
@@ -470,7 +470,11 @@ export const checkFlags: readonly Flag[] = [
     },
   ]),
   ...group('Output', [
-    { name: 'all', value: null, help: 'Also list the checks that passed or were skipped.' },
+    {
+      name: 'all',
+      value: null,
+      help: 'Print every check, the causes that were ruled out, timelines and manual repair steps.',
+    },
     { name: 'json', value: null, help: 'Print the verdict and all findings as one JSON object.' },
     { name: 'html', value: 'FILE', help: 'Also write an HTML report.' },
     junit,

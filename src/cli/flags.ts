@@ -60,6 +60,10 @@ export class TypedFlags {
     return new TypedFlags(new Map([...this.#texts, [name, texts]]), this.#variables);
   }
 
+  without(names: readonly string[]): TypedFlags {
+    return new TypedFlags(new Map([...this.#texts].filter(([name]) => !names.includes(name))), this.#variables);
+  }
+
   /** The flag as given, for messages: `--cacert ca.crt`, or `ETCDCTL_CACERT=ca.crt`. */
   shown(name: string): string {
     const variable = this.#variables.get(name);

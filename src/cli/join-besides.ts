@@ -1,7 +1,7 @@
 /** Joins the evidence of several hosts, so that the same path on two hosts stays two files. */
 import type { Beside } from '../checks/beside.ts';
 import type { Settings } from '../checks/config/settings.ts';
-import { together } from './local-logs.ts';
+import { joinStories } from '../logs/story.ts';
 
 /** `byHost` has the result of `gatherLocal` for each host name. The order of the hosts is kept. */
 export function joinBesides(byHost: ReadonlyMap<string, Beside>): Beside {
@@ -16,7 +16,7 @@ export function joinBesides(byHost: ReadonlyMap<string, Beside>): Beside {
   return {
     local: { members, others },
     ...(config && { config: { ...config, name: [...byHost.keys()].join(', '), configurations } }),
-    ...(stories.length > 0 && { story: together(stories) }),
+    ...(stories.length > 0 && { story: joinStories(stories) }),
   };
 }
 

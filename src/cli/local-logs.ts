@@ -62,11 +62,6 @@ function isNamed(log: MemberLog): boolean {
   );
 }
 
-export function together(stories: readonly LogStory[]): LogStory {
-  const sum = (of: 'lines' | 'otherLines'): number => stories.reduce((all, story) => all + story[of], 0);
-  return { members: stories.flatMap(({ members }) => members), lines: sum('lines'), otherLines: sum('otherLines') };
-}
-
 export async function hintsOf({ host, settings, launch: { file }, pid, pathOf }: LocalMember): Promise<LogHints> {
   const outputs = listOf(settings, 'log-outputs').filter(
     (each) => !/^(default|(\/dev\/)?std(err|out)|systemd\/journal)$/.test(each),

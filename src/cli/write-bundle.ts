@@ -6,23 +6,17 @@ import type { Evidence } from '../checks/evidence/evidence.ts';
 import { renderAnswerPage } from '../report/answer-html.ts';
 import { renderAnswer } from '../report/answer-text.ts';
 import { text } from '../troubles/text/bundle.gen.ts';
+import { formatVersion } from './check-bundle.ts';
 import { toolName, toolVersion } from './flags.ts';
 
 /** `of` must have passed `withoutSecrets` and `forOthers`, and `answer` must be its diagnosis. */
 export function writeBundle(of: Evidence, answer: Answer): Buffer {
-  const benchCheck = formatOf(of);
   const files = {
     'README.txt': text.readme,
     'report.txt': renderAnswer(answer, { width: 120, all: true }),
     'report.html': renderAnswerPage(answer, `${toolName} ${toolVersion()}`),
-    'evidence.json': `${JSON.stringify({ benchCheck, ...of }, null, 1)}\n`,
+    'evidence.json': `${JSON.stringify({ benchCheck: formatVersion, ...of }, null, 1)}\n`,
   };
   const named = Object.entries(files).map(([name, text]) => [`bench-check/${name}`, text] as const);
   return gzipSync(writeTar(new Map(named), answer.checkedAt === null ? new Date() : new Date(answer.checkedAt)));
-}
-
-/** The oldest format that can hold the evidence, so that older versions still read it. */
-function formatOf(of: Evidence): number {
-  if ('kube' in of || 'ssh' in of || of.kind === 'api-server' || of.kind === 'period') return 7;
-  return of.kind === 'saved' ? 6 : 5;
 }

@@ -379,3 +379,8 @@ const isAbout = /etcd|raft/i;
 function otherFormOf(line: string): OtherForm | null {
   return isAbout.test(line) ? (forms.find(([pattern]) => pattern.test(line))?.[1] ?? null) : null;
 }
+
+export function joinStories(stories: readonly LogStory[]): LogStory {
+  const sum = (of: 'lines' | 'otherLines'): number => stories.reduce((all, story) => all + story[of], 0);
+  return { members: stories.flatMap(({ members }) => members), lines: sum('lines'), otherLines: sum('otherLines') };
+}

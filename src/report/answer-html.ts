@@ -18,6 +18,7 @@ import {
   targetsOf,
   troublesOf,
 } from './answer-words.ts';
+import { summarizeCheck } from './check-summary.ts';
 import { clientSection } from './clients.ts';
 import { contentsSection } from './contents.ts';
 import { statusIcon, tones, verdictIcon } from './icons.ts';
@@ -49,13 +50,14 @@ function toneOf({ verdict, word, causes, exitCode }: Answer): string {
 }
 
 /** A complete document, UTF-8. `writtenBy` is the tool with its version. */
-export function renderAnswerPage(answer: Answer, writtenBy: string): string {
+export function renderAnswerPage(checked: Answer, writtenBy: string): string {
+  const answer = withHeadline(checked);
   const { verdict, meaning, checkedAt, findings, blocks, names } = answer;
   const troubles = troublesOf(answer);
   const quiet = findings.filter((finding) => !troubles.includes(finding));
   const period = blocks.find((block) => block.kind === 'period');
   const page = html`<html lang="en">
-    ${pageHead(verdict === null ? meaning : `${verdict}: ${meaning}`, "'none'", blocks.some(({ kind }) => kind === 'members') ? style : '')}
+    ${pageHead(`${verdict}: ${meaning}`, "'none'", blocks.some(({ kind }) => kind === 'members') ? style : '')}
     <body>
       <div class="bar">
         <span><b>bench check</b></span
@@ -70,6 +72,18 @@ export function renderAnswerPage(answer: Answer, writtenBy: string): string {
     </body>
   </html>`;
   return `<!doctype html>\n${page.text}\n`;
+}
+
+/** With the terminal's headline. The cause that it comes from keeps only its other statements. */
+function withHeadline(answer: Answer): Answer {
+  const { headline: meaning } = summarizeCheck(answer);
+  if (meaning === answer.meaning) return answer;
+  const causes = answer.causes.map((cause) => {
+    const { statements: [first, ...others] = [], impact } = cause.parts ?? {};
+    return first === meaning ? { ...cause, words: [...others, impact].filter(Boolean).join('; ') || meaning } : cause;
+  });
+  const subject = answer.meaning === answer.causes[0]?.words ? [] : [answer.meaning];
+  return { ...answer, meaning, causes, facts: [...subject, ...answer.facts] };
 }
 
 /** The causes follow the timeline, so that it stays on the first screen. Gaps in the data must not be folded away. */
@@ -126,7 +140,7 @@ export function headline(text: string): Markup {
 
 function causeLines(cause: Cause, told: (lines: readonly string[]) => readonly Markup[]): Markup {
   const { words, remedy } = cause;
-  return html`${words !== '' && told([words, ...doubtLines(cause)])}
+  return html`${told([words, ...doubtLines(cause)].filter(Boolean))}
   ${remedy !== null && html`<p class="cause"><strong>${flowingText(remedy)}</strong></p>`}`;
 }
 

@@ -131,7 +131,7 @@ interface BlockOptions extends AnswerTextOptions {
   readonly isShown: boolean;
 }
 
-function blockLines(block: Block, options: BlockOptions): readonly string[] {
+export function blockLines(block: Block, options: BlockOptions): readonly string[] {
   const { isShown, all, width, troubles, names } = options;
   switch (block.kind) {
     case 'table':

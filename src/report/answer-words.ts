@@ -11,9 +11,9 @@ import { text } from '../troubles/text/diagnosis.gen.ts';
  * The causes that say more than the findings below them. One that repeats its finding is only there if a less grave one follows,
  * so that the gravest is always read first. The first cause of logs is their meaning, and needs no words any more.
  */
-export function newsOf({ verdict, causes }: Answer): readonly Cause[] {
+export function newsOf({ meaning, causes }: Answer): readonly Cause[] {
   const news = causes.slice(0, causes.findLastIndex(({ isNews }) => isNews !== false) + 1);
-  return verdict === null ? news.map((cause, i) => (i === 0 ? { ...cause, words: '' } : cause)) : news;
+  return news.map((cause) => (cause.words === meaning ? { ...cause, words: '' } : cause));
 }
 
 /**
@@ -72,7 +72,7 @@ export function capitalized(words: string, names: readonly string[] = []): strin
 
 /** With a capital and a full stop. */
 export function sentence(words: string, names: readonly string[] = []): string {
-  return `${capitalized(words, names)}${/[.!?]$/.test(words) ? '' : '.'}`;
+  return `${capitalized(words, names)}${/[.!?:]$/.test(words) ? '' : '.'}`;
 }
 
 export function remarksIn(

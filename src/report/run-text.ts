@@ -4,7 +4,7 @@ import type { Table } from '../checks/answer.ts';
 import type { Finding } from '../checks/check.ts';
 import type { TargetVerdict } from '../checks/verdict.ts';
 import { text } from '../troubles/text/verdict.gen.ts';
-import { type AnswerTextOptions, renderAnswer } from './answer-text.ts';
+import { type AnswerTextOptions, renderAnswer, tableLines } from './answer-text.ts';
 import { hostTables } from './host-table.ts';
 import { limitTable } from './limit-table.ts';
 import type { ReportInput } from './report-input.ts';
@@ -45,13 +45,13 @@ function summaryOf(input: ReportInput): Summary {
       ...(run.placement?.notes ?? []),
       ...(parameters === null ? [] : [`the workload ran with ${parameters}`]),
     ],
-    remedy: run.remedy ?? cause?.remedy ?? null,
-    command: run.next,
+    advice: [run.remedy ?? cause?.remedy ?? []].flat(),
+    commands: run.next === null ? [] : [run.next],
     problems: [
       ...(run.placement?.warnings ?? []).map((evidence) => ({ status: 'warn' as const, evidence })),
       ...problemsOf(shown, run.facts),
     ],
-    tables: [...tablesOf(input), ...hostTables(run).slice(0, 1)],
+    details: [...tablesOf(input), ...hostTables(run).slice(0, 1)].flatMap((table) => tableLines(table, false)),
     names: run.names,
   };
 }

@@ -1,24 +1,30 @@
 /** Lays out a result on one screen: the verdict, its evidence, one next step, and the numbers. */
-import type { Table } from '../checks/answer.ts';
 import type { Finding } from '../checks/check.ts';
-import { tableLines } from './answer-text.ts';
 import { sentence } from './answer-words.ts';
 import { printable, singleLine, wrapText } from './text.ts';
 
 export interface Summary {
   readonly word: string;
   readonly headline: string;
+  readonly impact?: string | null;
   readonly evidence: readonly string[];
   readonly sizing?: readonly string[];
   /** What the result does not show. */
   readonly notes: readonly string[];
-  readonly remedy: string | null;
-  readonly command: string | null;
+  readonly advice: readonly string[];
+  readonly commands: readonly string[];
   /** Problems that the cause does not explain, and important checks that were skipped. */
-  readonly problems: readonly Pick<Finding, 'status' | 'evidence'>[];
-  readonly tables: readonly Table[];
+  readonly problems: readonly OtherProblem[];
+  /** Finished lines, such as those of tables. */
+  readonly details: readonly string[];
   /** See `Answer.names`. */
   readonly names: readonly string[];
+}
+
+interface OtherProblem extends Pick<Finding, 'status' | 'evidence'> {
+  readonly commands?: readonly string[];
+  /** Cut off after one line. */
+  readonly isBrief?: boolean;
 }
 
 const indent = ' '.repeat('  Evidence  '.length);
@@ -31,20 +37,26 @@ export function renderSummary(summary: Summary, screen: { readonly width: number
 }
 
 function linesOf(summary: Summary, width: number): readonly string[] {
-  const { word, headline, evidence, sizing = [], notes, remedy, command, problems, tables, names } = summary;
+  const { word, headline, impact, evidence, sizing = [], notes, advice, commands, problems, details, names } = summary;
   const wrap = (words: string): readonly string[] => wrapText('', sentence(words, names), width - indent.length);
   const explanation = [
+    ...labelled('Impact', impact ? wrap(impact) : []),
     ...labelled('Evidence', evidence.flatMap(wrap)),
     ...labelled('Sizing', sizing.flatMap(wrap)),
     ...labelled('Note', notes.flatMap(wrap)),
     // A command is not wrapped, so that it can be copied.
-    ...labelled('Next', [...(remedy === null ? [] : wrap(remedy)), ...(command === null ? [] : [singleLine(command)])]),
+    ...labelled('Next', [...advice.flatMap(wrap), ...commands.map(singleLine)]),
   ];
-  const others = problems.flatMap((problem) => labelled(problem.status, wrap(problem.evidence)));
+  const others = problems.flatMap((problem) => {
+    const lines = wrap(problem.evidence);
+    const shown =
+      problem.isBrief && lines.length > 1 ? [`${wrapText('', lines[0]!, width - indent.length - 2)[0]} …`] : lines;
+    return labelled(problem.status, [...shown, ...(problem.commands ?? []).map(singleLine)]);
+  });
   return [
     ...wrapText(`${word}  `, headline, width),
     ...[explanation, others].flatMap((section) => (section.length === 0 ? [] : ['', ...section])),
-    ...tables.flatMap((table) => tableLines(table, false)),
+    ...details,
   ];
 }
 

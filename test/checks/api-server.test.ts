@@ -93,7 +93,7 @@ it('keeps custom resources, the context and the user out of a bundle', () => {
     kubectl: ['kubectl', '--context=acme-prod'],
     gaps: [{ evidence: 'pods', pod: null, reason: 'forbidden', right: 'list pods', message }],
   });
-  const json = JSON.stringify(forOthers({ kind: 'api-server', evidence }));
+  const json = JSON.stringify(forOthers({ apiServer: evidence }));
   expect(json).not.toMatch(/acme|payroll|alice/);
   expect(json).toContain('"name":"pods"');
 });

@@ -1,5 +1,6 @@
 /** Logs, configuration and certificate files explain a finding, or are one, only if they are of that member and of that time. */
 import { describe, expect, it } from 'vitest';
+import type { Evidence } from '../../src/checks/evidence/evidence.ts';
 import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';
 import { ownersIn } from '../../src/collect/member-log.ts';
 import { found, unseen } from '../../src/collect/seen.ts';
@@ -7,7 +8,7 @@ import { blockOf } from '../../src/checks/answer.ts';
 import type { ConfigEvidence } from '../../src/checks/config/config-verdict.ts';
 import { settingsOf } from '../../src/checks/config/settings.ts';
 import { emptyLaunch } from '../../src/config/start/launches.ts';
-import { type Evidence, judgeEvidence } from '../../src/checks/evidence/evidence.ts';
+import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
 import { forOthers } from '../../src/checks/evidence/redaction.ts';
 import type { Beside, SilenceEvidence } from '../../src/checks/beside.ts';
 import { judgeLogs } from '../../src/checks/log/log-verdict.ts';
@@ -58,8 +59,7 @@ function configOf(name: string, ...more: readonly string[]): ConfigEvidence {
 }
 
 const cluster = (evidence: ClusterEvidence, beside: Beside): Evidence => ({
-  kind: 'cluster',
-  evidence,
+  cluster: evidence,
   host: null,
   ...beside,
 });
@@ -295,7 +295,7 @@ it('an expired server certificate explains why its member is unreachable', () =>
 
 describe('logs and a configuration without a cluster', () => {
   const judge = (story: LogStory, config: ConfigEvidence) => {
-    const { exitCode, causes } = judgeEvidence({ kind: 'files', checkedAt: healthy.checkedAt, story, config });
+    const { exitCode, causes } = judgeEvidence({ checkedAt: healthy.checkedAt, story, config });
     return { exitCode, ids: causes.map(({ id }) => id) };
   };
   const sound = configOf('infra3', '--listen-client-urls=https://0.0.0.0:2379');
@@ -346,8 +346,7 @@ it.each([
 
 describe('nobody answers', () => {
   const silence = (kind: SilenceEvidence['kind'], beside: Beside): Evidence => ({
-    kind: 'silence',
-    evidence: {
+    silence: {
       checkedAt: healthy.checkedAt,
       endpoints: ['https://infra3:2379'],
       why: 'cannot reach it',

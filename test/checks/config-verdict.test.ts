@@ -53,7 +53,7 @@ it('an early bundle has the name of a StatefulSet only in words', async () => {
   const evidence = { name: 'kv.yaml', checkedAt: '', leftOut: null, configurations: [early] };
   expect(statefulSet).toBe('kv');
   expect(upgradeEvidence({ kind: 'config', evidence }, 4)).toMatchObject({
-    evidence: { configurations: [{ statefulSet }] },
+    config: { configurations: [{ statefulSet }] },
   });
 });
 

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { blockOf } from '../../src/checks/answer.ts';
 import { Changes } from '../../src/checks/changes.ts';
 import { checkDocument } from '../../src/checks/check-verdict.ts';
-import { judgeEvidence } from '../../src/checks/evidence/evidence.ts';
+import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
 import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
 import { readBundle } from '../../src/cli/check-bundle.ts';
 import { unseen } from '../../src/collect/seen.ts';

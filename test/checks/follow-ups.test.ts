@@ -158,7 +158,7 @@ it('the prefix of leaked leases is in the headline, but not in a bundle', () => 
     leaseSample: [{ ttlSeconds: 3_600, attached: { prefix: '/planted/', isKind: false } }],
   };
   expect(firstCause(evidence)!.words).toContain('/planted/');
-  expect(JSON.stringify(forOthers({ kind: 'cluster', evidence, host: null }))).not.toContain('planted');
+  expect(JSON.stringify(forOthers({ cluster: evidence, host: null }))).not.toContain('planted');
 });
 
 it("a long-running read explains the log's warnings about a slow snapshot", () => {

@@ -1,7 +1,7 @@
 /** Versions that are newer than bench knows, most of them invented. test/peers/cli/newer-version.test.ts runs a real one. */
 import { describe, expect, it } from 'vitest';
 import type { Answer } from '../../src/checks/answer.ts';
-import { judgeEvidence } from '../../src/checks/evidence/evidence.ts';
+import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
 import { describeNewer } from '../../src/checks/newer-version.ts';
 import { survivesFullDisk } from '../../src/checks/repairs/preconditions.ts';
 import { isAt, targetOf } from '../../src/checks/state/upgrade-route.ts';
@@ -29,7 +29,7 @@ function running(version: string, evidence: ClusterEvidence = healthy): ClusterE
   return { ...evidence, members };
 }
 
-const judge = (evidence: ClusterEvidence): Answer => judgeEvidence({ kind: 'cluster', evidence, host: null });
+const judge = (evidence: ClusterEvidence): Answer => judgeEvidence({ cluster: evidence, host: null });
 const newerNotes = ({ notes }: Answer): readonly string[] => notes.filter((note) => note.includes('newer than 3.7'));
 
 it.each([

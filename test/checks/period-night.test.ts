@@ -47,7 +47,7 @@ it('names the pod that wrote most of the bytes, but not in a bundle', () => {
     return { ...member, writers: { 'logs/shipper': share(0.1), 'ops/backup': share(0.8) } };
   });
   expect(judge({ ...evidence, members }).causes[0]!.words).toContain('The pod ops/backup wrote most of it');
-  expect(JSON.stringify(forOthers({ kind: 'period', evidence: { ...evidence, members } }))).not.toContain('ops/');
+  expect(JSON.stringify(forOthers({ period: { ...evidence, members } }))).not.toContain('ops/');
 });
 
 it.each<[string, Change, string]>([

@@ -1,8 +1,8 @@
 /** Who may be replaced, and the lines that do it. */
 import { describe, expect, it } from 'vitest';
+import { guidedFix, guidedReplacement, mayReplace, withFix } from '../../src/checks/cluster/remedies.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../src/collect/cluster-evidence.ts';
 import { found, unseen } from '../../src/collect/seen.ts';
-import { guidedFix, guidedReplacement, mayReplace } from '../../src/checks/cluster/remedies.ts';
 import { printSteps } from '../../src/checks/repairs/print-steps.ts';
 import { planReplacement } from '../../src/checks/repairs/replacement.ts';
 import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
@@ -44,7 +44,7 @@ describe('bench fix is named', () => {
   ];
 
   it('with the connection that was typed, and nothing else', () => {
-    expect(guidedFix({ ...healthy, command }, ['defrag'])).toEqual([
+    expect(withFix(guidedFix({ ...healthy, command }, ['defrag'])).commands).toEqual([
       "# bench can guide you through these steps: bench fix defrag --endpoints=https://infra1:2379 --cacert 'my ca.crt' --insecure-skip-tls-verify",
     ]);
   });
@@ -56,7 +56,7 @@ describe('bench fix is named', () => {
     { when: 'the others are no majority', changes: [{}, away, away], names: false },
   ])('for a replacement: $names when $when', ({ changes, names }) => {
     const evidence = cluster(...changes);
-    const [line = ''] = guidedReplacement(evidence, evidence.members[2]!);
+    const [line = ''] = withFix(guidedReplacement(evidence, evidence.members[2]!)).commands;
     expect(line.includes('bench fix replace infra3 --endpoints')).toBe(names);
   });
 });
@@ -64,7 +64,7 @@ describe('bench fix is named', () => {
 it('bench fix asks the others about a member that the user has named alone', () => {
   const alone = ['bench', 'check', '--endpoints', 'infra3:2379'];
   const evidence = { ...cluster({}, {}, otherData), command: alone };
-  const [line] = guidedReplacement(evidence, evidence.members[2]!);
+  const [line] = withFix(guidedReplacement(evidence, evidence.members[2]!)).commands;
   expect(line).toMatch(/: bench fix replace infra3 --endpoints https:\/\/infra1:2379,https:\/\/infra2:2379$/);
 });
 

@@ -261,7 +261,7 @@ it('keeps the names of pods, files and clients out of a bundle', () => {
     ],
     descriptors: { open: 900, max: 1_024, holder: { address: '10.9.8.7', program: null, connections: 800 } },
   };
-  const bundled = JSON.stringify(forOthers({ kind: 'cluster', evidence: at(healthy, { resources }), host: null }));
+  const bundled = JSON.stringify(forOthers({ cluster: at(healthy, { resources }), host: null }));
   expect(bundled).not.toMatch(/payroll|10\.9\.8\.7/);
   expect(bundled).toContain('rsync');
   expect(bundled).toContain('/member/snap/db');
@@ -283,8 +283,8 @@ describe('what could not be read', () => {
     const { meaning, finding } = judged(evidence);
     expect(ids.map((id) => finding(id)?.status)).toEqual(ids.map(() => 'skip'));
     expect(meaning).toContain('infra2');
-    const shared = forOthers({ kind: 'cluster', evidence, host: null });
-    expect(shared).toHaveProperty('evidence.members.1.unread', change.unread);
+    const shared = forOthers({ cluster: evidence, host: null });
+    expect(shared).toHaveProperty('cluster.members.1.unread', change.unread);
   });
 
   it('is not covered by the pass of another member', () => {

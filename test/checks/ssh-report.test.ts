@@ -5,7 +5,7 @@ import { type Answer, blockOf } from '../../src/checks/answer.ts';
 import type { Beside, HostGap } from '../../src/checks/beside.ts';
 import type { Finding } from '../../src/checks/check.ts';
 import { settingsOf } from '../../src/checks/config/settings.ts';
-import { judgeEvidence } from '../../src/checks/evidence/evidence.ts';
+import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
 import { withHostNames } from '../../src/checks/verdicts/ssh-report.ts';
 import { readBundle } from '../../src/cli/check-bundle.ts';
 import { hostNamesIn } from '../../src/cli/check-ssh.ts';

@@ -3,7 +3,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { brotliDecompressSync, gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { filesIn, readTar } from '../../src/archive/tar.ts';
-import { type Evidence, judgeEvidence } from '../../src/checks/evidence/evidence.ts';
+import type { Evidence } from '../../src/checks/evidence/evidence.ts';
+import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
 import { forOthers, withoutSecrets } from '../../src/checks/evidence/redaction.ts';
 import { readBundle } from '../../src/cli/check-bundle.ts';
 import { configurationsIn } from '../../src/cli/config-files.ts';
@@ -72,19 +73,19 @@ describe('logs in a bundle', () => {
   it.each(Object.entries(lines))('have no secret of %s', async (_, line) => {
     const story = storyOf([['etcd.log', line]]);
     const config = await configOf('name: a\ndata-dir: /d\n');
-    expect(plantedIn(bundleOf({ kind: 'log', story }))).toEqual([]);
-    expect(plantedIn(bundleOf({ kind: 'cluster', evidence: healthy, host: null, story }))).toEqual([]);
-    expect(plantedIn(bundleOf({ kind: 'files', checkedAt, config, story }))).toEqual([]);
+    expect(plantedIn(bundleOf({ story }))).toEqual([]);
+    expect(plantedIn(bundleOf({ cluster: healthy, host: null, story }))).toEqual([]);
+    expect(plantedIn(bundleOf({ checkedAt, config, story }))).toEqual([]);
   });
 
   it('have no quoted value that consists of known words', () => {
     const story = storyOf([['etcd.log', json('error', 'frobnicate', { error: 'value:"leader 4711" password=4712' })]]);
     expect(JSON.stringify(story)).toContain('leader 4711');
-    expect(JSON.stringify(forOthers({ kind: 'log', story }))).not.toMatch(/leader|471[12]/);
+    expect(JSON.stringify(forOthers({ story }))).not.toMatch(/leader|471[12]/);
   });
 
   it('have key prefixes and addresses with --show-keys, and still no value or password', () => {
-    const bundle = bundleOf({ kind: 'log', story: storyOf([['etcd.log', Object.values(lines).join('\n')]]) }, true);
+    const bundle = bundleOf({ story: storyOf([['etcd.log', Object.values(lines).join('\n')]]) }, true);
     expect(plantedIn(bundle)).toEqual(['plantedKey']);
     expect(JSON.stringify(readBundle(bundle, 'x'))).toContain('10.0.0.5');
   });
@@ -101,7 +102,7 @@ describe('logs in a bundle', () => {
       }
     }
     for (const [title, files] of cases) {
-      const of = { kind: 'log', story: storyOf(files) } as const;
+      const of = { story: storyOf(files) } as const;
       expect(diagnosisOf(forOthers(of)), title).toEqual(diagnosisOf(of));
     }
   });
@@ -151,13 +152,13 @@ describe('a configuration in a bundle', () => {
   it.each(Object.entries(configurations))('has no secret of %s', async (_, text) => {
     const config = await configOf(text);
     expect(config.configurations).not.toEqual([]);
-    expect(plantedIn(bundleOf({ kind: 'config', evidence: config }))).toEqual([]);
-    expect(plantedIn(bundleOf({ kind: 'cluster', evidence: healthy, host: null, config }))).toEqual([]);
-    expect(plantedIn(bundleOf({ kind: 'files', checkedAt, config }))).toEqual([]);
+    expect(plantedIn(bundleOf({ config: config }))).toEqual([]);
+    expect(plantedIn(bundleOf({ cluster: healthy, host: null, config }))).toEqual([]);
+    expect(plantedIn(bundleOf({ checkedAt, config }))).toEqual([]);
   });
 
   it.each(configCases)('gets the same diagnosis as the original: $what', async ({ text }) => {
-    const of = withoutSecrets({ kind: 'config', evidence: await configOf(text) });
+    const of = withoutSecrets({ config: await configOf(text) });
     expect(diagnosisOf(forOthers(of))).toEqual(diagnosisOf(of));
   });
 });
@@ -173,10 +174,10 @@ etcd_requests_total{type="plantedKey"} 5
 rest_client_requests_total{url="https://root:plantedPassword@h/",name="plantedKey"} 6
 `;
   const members = healthy.members.map((member) => ({ ...member, scrapes: [{ atMs: 1, text }] }));
-  const bundle = bundleOf({ kind: 'cluster', evidence: { ...healthy, members }, host: null });
+  const bundle = bundleOf({ cluster: { ...healthy, members }, host: null });
   expect(plantedIn(bundle)).toEqual([]);
   const of = readBundle(bundle, 'x');
-  const scrape = parseExposition(of.kind === 'cluster' ? of.evidence.members[0]!.scrapes![0]!.text : '');
+  const scrape = parseExposition(of.cluster!.members[0]!.scrapes![0]!.text);
   expect(scrape.sampleCount).toBe(6);
   expect(scrape.type('etcd_server_id')).toBe('gauge');
   expect(scrape.labelValue('etcd_server_id', 'server_id')).toBe('8e9e05c52164694d');

@@ -1,7 +1,8 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { readTar, writeTar } from '../../src/archive/tar.ts';
-import { type Evidence, judgeEvidence } from '../../src/checks/evidence/evidence.ts';
+import type { Evidence } from '../../src/checks/evidence/evidence.ts';
+import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
 import { forOthers, withoutSecrets } from '../../src/checks/evidence/redaction.ts';
 import { masker } from '../../src/checks/evidence/shared-story.ts';
 import { readBundle } from '../../src/cli/check-bundle.ts';
@@ -9,7 +10,7 @@ import { configurationsIn } from '../../src/cli/config-files.ts';
 import { readFileSync } from 'node:fs';
 import { checkDocument } from '../../src/checks/check-verdict.ts';
 import { writeBundle } from '../../src/cli/write-bundle.ts';
-import type { MemberEvidence } from '../../src/collect/cluster-evidence.ts';
+import type { ClusterEvidence, MemberEvidence } from '../../src/collect/cluster-evidence.ts';
 import { unseen } from '../../src/collect/seen.ts';
 import { parseExposition } from '../../src/metrics/exposition.ts';
 import { clusterCases, healthy } from '../checks/cluster-cases.ts';
@@ -17,7 +18,7 @@ import { machineCases } from '../checks/machine-cases.ts';
 
 async function configOf(text: string): Promise<Evidence> {
   const found = await configurationsIn(Buffer.from(text), '/nowhere/etcd.service');
-  return { kind: 'config', evidence: { name: 'etcd.service', checkedAt: healthy.checkedAt, ...found } };
+  return { config: { name: 'etcd.service', checkedAt: healthy.checkedAt, ...found } };
 }
 
 function packed(of: Evidence): Buffer {
@@ -29,7 +30,7 @@ function evidence(json: string): Buffer {
 }
 
 function membersOf(of: Evidence): readonly MemberEvidence[] {
-  return of.kind === 'cluster' ? of.evidence.members : [];
+  return of.cluster?.members ?? [];
 }
 
 /** Written by the first release, which had format 3. */
@@ -62,13 +63,15 @@ describe('a bundle of format 5', () => {
     const passed = findings.filter(({ status }) => status === 'pass').map(({ id }) => id);
     expect(passed).toEqual(expect.arrayContaining(['members', 'alarms', 'wal-fsync-latency', 'cpu']));
     expect(membersOf(of).map(({ name }) => name)).toEqual(['infra0', 'infra1', 'infra2']);
-    expect(readBundle(packed(forOthers(of)), 'x')).toMatchObject({ kind: 'cluster' });
+    expect(readBundle(packed(forOthers(of)), 'x')).toHaveProperty('cluster');
   });
 
   it('has its digest computed from the scrapes', () => {
-    const saved = JSON.parse(readTar(gunzipSync(golden('cluster'))).get('evidence.json')!) as Evidence;
-    const stored = membersOf(saved).map(({ metrics }) => metrics);
-    for (const member of membersOf(saved)) Object.assign(member, { metrics: unseen('removed') });
+    const saved = JSON.parse(readTar(gunzipSync(golden('cluster'))).get('evidence.json')!) as {
+      evidence: ClusterEvidence;
+    };
+    const stored = saved.evidence.members.map(({ metrics }) => metrics);
+    for (const member of saved.evidence.members) Object.assign(member, { metrics: unseen('removed') });
     expect(membersOf(readBundle(evidence(JSON.stringify(saved)), 'x')).map(({ metrics }) => metrics)).toMatchObject(
       stored,
     );
@@ -109,8 +112,8 @@ it.each([
 
 describe('a bundle', () => {
   it.each([
-    ...clusterCases.map(({ what, evidence }) => ({ what, of: { kind: 'cluster', evidence, host: null } as const })),
-    ...machineCases.map(({ what, evidence }) => ({ what, of: { kind: 'machine', evidence } as const })),
+    ...clusterCases.map(({ what, evidence }) => ({ what, of: { cluster: evidence, host: null } as const })),
+    ...machineCases.map(({ what, evidence }) => ({ what, of: { machine: evidence } as const })),
   ])('gives the same report again: $what', ({ of }) => {
     const shown = withoutSecrets(of);
     expect(judgeEvidence(readBundle(packed(shown), 'x'))).toEqual(judgeEvidence(of));
@@ -123,7 +126,7 @@ ExecStart=/usr/bin/etcd --name=a --discovery https://discovery.etcd.io/planted5 
   --initial-cluster a=http://me:planted7@10.0.0.5:2380,b=http://me:planted8@10.0.0.6:2380
 `);
     const command = [...healthy.command, '--prometheus', 'https://me:planted9@prom:9090/?token=planted10'];
-    for (const of of [config, { kind: 'cluster', evidence: { ...healthy, command }, host: null } as const]) {
+    for (const of of [config, { cluster: { ...healthy, command }, host: null } as const]) {
       const files = readTar(gunzipSync(packed(withoutSecrets(of))));
       expect([...files.keys()]).toEqual(['README.txt', 'report.txt', 'report.html', 'evidence.json']);
       for (const text of files.values()) expect(text).not.toContain('planted');
@@ -158,7 +161,7 @@ ExecStart=/opt/etcd-v3.6.1/etcd --discovery-token planted --discovery-endpoints 
     { what: 'a slow disk has to write what an operator reports', kind: '/registry/argoproj.io/workflows' },
   ])('names kinds of Kubernetes, and no other prefix or key: $what', ({ what, kind }) => {
     const { evidence } = clusterCases.find((each) => each.what === what)!;
-    const files = readTar(gunzipSync(packed(forOthers({ kind: 'cluster', evidence, host: null }))));
+    const files = readTar(gunzipSync(packed(forOthers({ cluster: evidence, host: null }))));
     for (const text of files.values()) expect(text).not.toContain('planted');
     expect(files.get('report.txt')).toContain(kind);
   });

@@ -6,9 +6,9 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
 import { writeTar } from '../../src/archive/tar.ts';
 import { valueOf } from '../../src/checks/config/settings.ts';
-import { type Evidence, judgeEvidence } from '../../src/checks/evidence/evidence.ts';
+import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
 import type { SavedInput } from '../../src/checks/saved/saved-input.ts';
-import { gatherSaved, resolveFiles } from '../../src/cli/check-saved.ts';
+import { resolveFiles } from '../../src/cli/check-saved.ts';
 import { checkFlags } from '../../src/cli/command-flags.ts';
 import { parseWords, type Typed } from '../../src/cli/flags.ts';
 import { writeBundle } from '../../src/cli/write-bundle.ts';
@@ -16,6 +16,7 @@ import { localHost } from '../../src/collect/host.ts';
 import { readLogAt } from '../../src/collect/member-log.ts';
 import { readLogs } from '../../src/collect/read-logs.ts';
 import { SavedRecords } from '../../src/collect/saved/saved-records.ts';
+import { collectFrom } from '../tools/recorded-cases.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'qb-saved-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -30,8 +31,7 @@ function file(name: string, content: string | Buffer): string {
 const archive = (name: string, files: Record<string, string>): string =>
   file(name, gzipSync(writeTar(new Map(Object.entries(files)), new Date('2026-03-09T00:00:00Z'))));
 const typed = (...words: string[]): Typed => ({ ...parseWords(words, checkFlags), words });
-const gather = async (...words: string[]): Promise<Evidence> => gatherSaved(await resolveFiles(typed(...words)));
-const read = (...words: string[]): Promise<SavedInput> => gather(...words) as Promise<SavedInput>;
+const read = (...words: string[]): Promise<SavedInput> => collectFrom(...words) as Promise<SavedInput>;
 
 const compaction = (minute: number): string =>
   `2026-03-01 10:${minute}:00.000000 I | mvcc: finished scheduled compaction at 5 (took 1.2ms)\n`;
@@ -140,20 +140,22 @@ it('does not check a masked configuration', async () => {
   expect([config, saved.files[0]?.problem]).toEqual([undefined, expect.stringContaining('masked') as string]);
 });
 
-it('checks a lone snapshot as a backup, and lists one among other files', async () => {
+it('checks a snapshot as a backup, also among other files', async () => {
   const snapshot = file('s.db', Buffer.concat([Buffer.alloc(16), Buffer.from('edda0ced', 'hex')]));
   expect((await resolveFiles(typed(snapshot, '--try'))).flags.all('backup')).toEqual([snapshot]);
-  expect((await read(snapshot, file('s.log', log('a')))).saved.files[0]?.problem).toContain('use --backup');
+  expect(Object.keys(await collectFrom(snapshot, file('s.log', log('a'))))).toEqual(
+    expect.arrayContaining(['backup', 'story']),
+  );
 });
 
 it('replays a bundle of any name, but only alone', async () => {
   const logFile = file('r.log', log('a'));
-  const evidence = { kind: 'log', story: await readLogs([logFile], () => {}) } as const;
+  const evidence = { story: await readLogs([logFile], () => {}) } as const;
   const bytes = writeBundle(evidence, judgeEvidence(evidence));
   const bundle = file('attachment', bytes);
-  expect(await gather(bundle)).toEqual(evidence);
-  await expect(gather(bundle, logFile)).rejects.toThrow('cannot be combined with other inputs');
-  await expect(gather(file('half', bytes.subarray(0, bytes.length / 2)))).rejects.toThrow('is corrupt');
+  expect(await collectFrom(bundle)).toEqual(evidence);
+  await expect(collectFrom(bundle, logFile)).rejects.toThrow('cannot be combined with other inputs');
+  await expect(collectFrom(file('half', bytes.subarray(0, bytes.length / 2)))).rejects.toThrow('is corrupt');
 });
 
 it.each([
@@ -167,9 +169,8 @@ it.each([
     'nothing about etcd was recognized',
   ],
   [() => [join(folder, 'missing')], 'no such file or directory'],
-  [() => [file('f.log', log('a')), '--hash'], '--hash cannot be combined with a file argument'],
 ])('rejects unusable input (%#)', async (words, message) => {
-  await expect(gather(...words())).rejects.toMatchObject({
+  await expect(collectFrom(...words())).rejects.toMatchObject({
     exitCode: 2,
     message: expect.stringContaining(message) as string,
   });

@@ -2,14 +2,16 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
-import { documentOf, type Evidence, judgeEvidence } from '../../src/checks/evidence/evidence.ts';
+import type { Evidence, EvidenceWith } from '../../src/checks/evidence/evidence.ts';
+import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
+import { documentOf } from '../../src/checks/evidence/document.ts';
 import { forOthers, withoutHotKeys, withoutSecrets } from '../../src/checks/evidence/redaction.ts';
 import { readBundle } from '../../src/cli/check-bundle.ts';
 import { writeBundle } from '../../src/cli/write-bundle.ts';
 import { healthy } from '../checks/cluster-cases.ts';
 import { checkedAt, onAll, probedPods } from '../checks/kube/probed-pods.ts';
 
-function withMessage(message: string): Extract<Evidence, { kind: 'pods' }> {
+function withMessage(message: string): EvidenceWith<'kube' | 'checkedAt'> {
   const events = [{ reason: 'Unhealthy', message, count: 1, at: checkedAt, ageMs: null }];
   const probe = { health: { isHealthy: false, reason: message } };
   return probedPods({ cp1: { pod: { events }, probe } }, [
@@ -32,9 +34,9 @@ it("writes format 7 without the user's name, context, files or unlisted texts", 
   const kubectl = ['kubectl', '--context=canary', '--kubeconfig=/srv/canary'];
   const kube = { ...pods.kube, kubectl, note: 'canary' };
   const live = { ...healthy, command: ['bench', 'check', '--kube', '--context', 'canary', '--kubeconfig=/srv/canary'] };
-  for (const evidence of [{ ...pods, kube }, { kind: 'cluster', evidence: live, host: null, kube } as const]) {
+  for (const evidence of [{ ...pods, kube }, { cluster: live, host: null, kube } as const]) {
     const unpacked = gunzipSync(bundleOf(evidence)).toString();
-    expect(unpacked).toContain('"benchCheck": 7');
+    expect(unpacked).toContain('"benchCheck": 8');
     expect(unpacked).not.toContain('canary');
   }
 });

@@ -46,7 +46,6 @@ export const mistakes: readonly (readonly string[])[] = [
   ['check', 'a', 'b'],
   ['check', '--endpoints', 'h:1,'],
   ['check', '--cacert', 'ca.crt'],
-  ['check', '--endpoints', 'h:1', '--for', 's'],
   ['check', '--for', 'xxl'],
   ['check', '--config', 'nowhere'],
   ['check', '--config', 'package.json'],

@@ -2,14 +2,14 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { blockOf } from '../../src/checks/answer.ts';
-import { judgeEvidence } from '../../src/checks/evidence/evidence.ts';
+import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
 import { readBundle } from '../../src/cli/check-bundle.ts';
 import { writeBundle } from '../../src/cli/write-bundle.ts';
 
 it('passes a quiet cluster on an overloaded host, and writes the same evidence again', () => {
   const evidence = readBundle(readFileSync(new URL('../golden/bundles-7/period.tgz', import.meta.url)), 'x');
   const answer = judgeEvidence(evidence);
-  expect([evidence.kind, answer.verdict]).toEqual(['period', 'PASS']);
+  expect([...Object.keys(evidence), answer.verdict]).toEqual(['period', 'PASS']);
   expect(readBundle(writeBundle(evidence, answer), 'x')).toEqual(evidence);
 });
 

@@ -49,7 +49,7 @@ etcd_disk_wal_fsync_duration_seconds_bucket{le="+Inf"} 99
     files: [{ path: 'metrics.txt', uses: [], problem: null, node: 'cp1', modifiedMs: null }],
     scrapes: [{ file: 0, atMs: 1_000_000 + 3 * 86_400_000, text }],
   };
-  const stalls = stallsIn({ kind: 'saved', checkedAt: '', saved }, 'b.tgz')!;
+  const stalls = stallsIn({ checkedAt: '', saved }, 'b.tgz')!;
   expect(describeBundle(stalls)).toBe('the bundle (b.tgz) covers at least 3 days: slowest WAL fsync over 8.19 s (cp1)');
   expect(stalls.series[0]!.buckets.map(({ count }) => count)).toEqual([2, 7, 90]);
   expect(stalls.isComplete).toBe(false);
@@ -63,7 +63,7 @@ describe('a server log', () => {
       read(
         JSON.stringify({ level: 'warn', ts: `2026-01-01T00:00:0${i}.000Z`, caller: 'etcdserver/raft.go:1', ...fields }),
       );
-    return { kind: 'log', story: reader.story };
+    return { story: reader.story };
   }
 
   it('counts a late heartbeat once, although it is logged for each follower', () => {

@@ -2,7 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
-import { documentOf, type Evidence, judgeEvidence } from '../../src/checks/evidence/evidence.ts';
+import type { Evidence } from '../../src/checks/evidence/evidence.ts';
+import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
+import { documentOf } from '../../src/checks/evidence/document.ts';
 import { forOthers, withoutHotKeys, withoutSecrets } from '../../src/checks/evidence/redaction.ts';
 import { readBundle } from '../../src/cli/check-bundle.ts';
 import { writeBundle } from '../../src/cli/write-bundle.ts';
@@ -15,7 +17,7 @@ const host = hostFiles(df('/dev/sda1 50G 50G 0 100% /var', '/dev/sdb 5G 1G 4G 20
 function withError(line: string): Evidence {
   const [error] = parseClientErrors('Error: etcdserver: request timed out', path).items;
   const saved = { ...host.saved, clientErrors: [{ ...error!, file: 0, line, message: line }] };
-  return { kind: 'saved', ...host, saved };
+  return { ...host, saved };
 }
 
 function bundleOf(evidence: Evidence): Buffer {
@@ -27,7 +29,7 @@ const causesOf = (of: Evidence): unknown =>
   judgeEvidence(of).causes.map(({ id, trouble, members }) => ({ id, trouble, members }));
 
 it('lists the files and the time of collection in the JSON document', () => {
-  const evidence: Evidence = { kind: 'saved', ...host };
+  const evidence: Evidence = { ...host };
   expect(documentOf(evidence, judgeEvidence(evidence))).toMatchObject({
     collectedAt,
     files: [{ path, uses: ['hosts'], problem: null }],
@@ -54,20 +56,15 @@ it.each(['failed to get /registry/secrets/default/private', 'request key:"privat
   },
 );
 
-it('writes format 6 without directories, labels or unlisted texts, and replays to the same causes', () => {
+it('writes a bundle without directories, labels or unlisted texts, and replays to the same causes', () => {
   const text = '# canary\netcd_server_has_leader 1\nrest_client_requests_total{host="canary"} 1\n';
   const unlisted = { note: 'canary', labels: { 'app/canary': 1 } };
   const saved = { ...host.saved, ...unlisted, scrapes: [{ file: 0, atMs: null, text }] };
-  const evidence = { kind: 'saved', ...host, ...unlisted, saved } as Evidence;
+  const evidence = { ...host, ...unlisted, saved } as Evidence;
   const bundle = bundleOf(evidence);
-  expect(gunzipSync(bundle).toString()).toContain('"benchCheck": 6');
+  expect(gunzipSync(bundle).toString()).toContain('"benchCheck": 8');
   expect(gunzipSync(bundle).toString()).not.toContain('canary');
   expect(causesOf(readBundle(bundle, 'x'))).toEqual(causesOf(evidence));
-});
-
-it('keeps format 5 for other evidence', () => {
-  const bundle = bundleOf({ kind: 'log', story: { members: [], lines: 0, otherLines: 0 } });
-  expect(gunzipSync(bundle).toString()).toContain('"benchCheck": 5');
 });
 
 it('reads the recorded bundle of format 6', () => {

@@ -6,14 +6,12 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
 import { writeTar } from '../../src/archive/tar.ts';
 import type { Answer, Remarks } from '../../src/checks/answer.ts';
-import { judgeEvidence } from '../../src/checks/evidence/evidence.ts';
-import { gatherSaved } from '../../src/cli/check-saved.ts';
-import { checkFlags } from '../../src/cli/command-flags.ts';
-import { parseWords } from '../../src/cli/flags.ts';
+import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
 import { renderAnswer } from '../../src/report/answer-text.ts';
 import { checkJunit } from '../../src/report/junit.ts';
 import { errorIn } from '../../src/troubles/find-trouble.ts';
 import { junitCases } from '../tools/junit.ts';
+import { collectFrom } from '../tools/recorded-cases.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'qb-diagnosis-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -21,7 +19,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 async function check(name: string, content: string | Buffer): Promise<Answer> {
   const words = [join(folder, name)];
   writeFileSync(words[0]!, content);
-  return judgeEvidence(await gatherSaved({ ...parseWords(words, checkFlags), words }));
+  return judgeEvidence(await collectFrom(...words));
 }
 
 const paste = (...lines: string[]): Promise<Answer> => check('paste.txt', `${lines.join('\n')}\n`);
@@ -149,7 +147,7 @@ it('does not blame the quota for the errors in a long log if the status shows no
     '$ etcdctl alarm list\n$ etcdctl endpoint health\n10.0.0.1:2379 is healthy: successfully committed proposal: took = 9ms\n',
   );
   const troublesIn = async (...words: string[]) =>
-    judgeEvidence(await gatherSaved({ ...parseWords(words, checkFlags), words })).causes.map(({ trouble }) => trouble);
+    judgeEvidence(await collectFrom(...words)).causes.map(({ trouble }) => trouble);
   expect(await troublesIn(log)).toEqual(['quota']);
   expect(await troublesIn(log, status)).toEqual([]);
 });
@@ -179,7 +177,7 @@ it('asks for the log of a member that is down, if a dump has an error in its pla
   const down = 'http://10.0.0.3:2379 is unhealthy: failed to commit proposal: context deadline exceeded';
   writeFileSync(status, `${[...rows, ...health, down].join('\n')}\n`);
   const words = [dump, status];
-  const answer = judgeEvidence(await gatherSaved({ ...parseWords(words, checkFlags), words }));
+  const answer = judgeEvidence(await collectFrom(...words));
   expect(answer.causes.map(({ trouble, members }) => [trouble, members])).toEqual([['member-down', ['cp3']]]);
   expect(
     remarksOf(answer)

@@ -57,6 +57,26 @@ it('installs for all users, and finds its workloads from any folder', async () =
   expect(own).toMatchObject({ code: 2, stderr: expect.stringContaining('s:1:1: clients must be') as unknown });
 });
 
+it('compiles and runs the example of docs/api.md in another project', () => {
+  const project = join(folder, 'consumer');
+  npm(
+    folder,
+    'install',
+    '--prefix',
+    project,
+    '--prefer-offline',
+    '--no-audit',
+    '--no-fund',
+    join(folder, packed.filename),
+  );
+  const [, example] = /```ts\n(.*?)```/s.exec(readFileSync(join(root, 'docs/api.md'), 'utf8'))!;
+  writeFileSync(join(project, 'example.mts'), example!);
+  cpSync(join(root, 'test/golden/released/logs/quota.log'), join(project, 'etcd.log'));
+  const node = (...args: string[]) => execFileSync(process.execPath, args, { cwd: project, encoding: 'utf8' });
+  node(join(root, 'node_modules/typescript/bin/tsc'), '--strict', '--module', 'nodenext', 'example.mts');
+  expect(node('example.mjs')).toMatch(/^quota Run "bench fix space".*\nWARNING .*\n[A-Z]+ [\d.]+\n$/s);
+});
+
 /** The working tree without what Git ignores, such as the generated modules. */
 function cleanCopy(name: string): string {
   const listed = git(root, 'ls-files', '-z', '--cached', '--others', '--exclude-standard').split('\0');

@@ -1,7 +1,7 @@
 /** Each alert names a command that diagnoses it. */
 import { expect, it } from 'vitest';
 import { alerts } from '../../grafana/src/alerts.ts';
-import { rejectUnusableFlags } from '../../src/cli/check-remote.ts';
+import { validateFlags } from '../../src/cli/check-sources.ts';
 import { checkFlags } from '../../src/cli/command-flags.ts';
 import { parseWords } from '../../src/cli/flags.ts';
 
@@ -12,6 +12,6 @@ it.each(alerts)('$name names a valid bench check command', ({ diagnose }) => {
   for (const words of commands) {
     const typed = parseWords(words, checkFlags);
     expect(typed.positional).toEqual([]);
-    rejectUnusableFlags({ ...typed, words });
+    validateFlags({ ...typed, words });
   }
 });

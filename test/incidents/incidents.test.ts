@@ -4,9 +4,10 @@ import { brotliDecompressSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { filesIn } from '../../src/archive/tar.ts';
 import { checkDocument } from '../../src/checks/check-verdict.ts';
-import { type Evidence, judgeEvidence } from '../../src/checks/evidence/evidence.ts';
+import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
 import { LogStoryReader } from '../../src/logs/story.ts';
 import type { TroubleId } from '../../src/troubles/table.gen.ts';
+import { parseIncident } from '../tools/recorded-cases.ts';
 import { toldOf } from '../tools/told.ts';
 import { draw, faultNamed, fits, simpler } from './draw.ts';
 import { faults } from './faults/index.ts';
@@ -46,7 +47,7 @@ function storyOf(title: string): Story {
   const reader = new LogStoryReader();
   for (const [name, text] of files) if (name.endsWith('.log')) text.split('\n').forEach(reader.file(name, Date.now()));
   const evidence = files.get('evidence.json');
-  const live = evidence === undefined ? null : checkDocument(judgeEvidence(JSON.parse(evidence) as Evidence));
+  const live = evidence === undefined ? null : checkDocument(judgeEvidence(parseIncident(evidence)));
   const log = toldOf(reader.story);
   return {
     ...(JSON.parse(files.get('story.json')!) as Story),

@@ -4,12 +4,14 @@ import type { CheckVerdict } from '../../src/checks/check-verdict.ts';
 import { eventually, on } from './lab.ts';
 
 // The verdict may be WARNING, because earlier tests leave elections and slow requests behind.
-it.each(['--kube', '--ssh cp1,cp2,cp3'])('sees the members, the leader and the alarms with %s', (source) =>
-  eventually(async () => {
-    const { stdout, stderr } = await on('laptop', `bench check ${source} --json`);
-    expect(stderr).toBe('');
-    const { findings } = JSON.parse(stdout) as CheckVerdict;
-    const passed = findings.filter(({ status }) => status === 'pass').map(({ id }) => id);
-    expect(passed).toEqual(expect.arrayContaining(['members', 'leader', 'alarms']));
-  }, 120_000),
+it.each(['--kube', '--ssh cp1,cp2,cp3', '--kube --ssh cp1,cp2,cp3'])(
+  'sees the members, the leader and the alarms with %s',
+  (source) =>
+    eventually(async () => {
+      const { stdout, stderr } = await on('laptop', `bench check ${source} --json`);
+      expect(stderr).toBe('');
+      const { findings } = JSON.parse(stdout) as CheckVerdict;
+      const passed = findings.filter(({ status }) => status === 'pass').map(({ id }) => id);
+      expect(passed).toEqual(expect.arrayContaining(['members', 'leader', 'alarms']));
+    }, 120_000),
 );

@@ -2,10 +2,10 @@
 import { expect } from 'vitest';
 import { etcdctl, eventually, kubectl, mustRun, type NodeName, nodes, on, type Running, start } from './lab.ts';
 
-/** The lines that `bench check --endpoints local` prints under a finding, as they appear in the terminal. */
+/** The lines that `bench check --endpoints local --all` prints under a finding, as they appear in the terminal. */
 export function advice(node: NodeName, finding: string, expected: RegExp): Promise<readonly string[]> {
   return eventually(async () => {
-    const { stdout } = await on(node, 'bench check --endpoints local');
+    const { stdout } = await on(node, 'bench check --endpoints local --all');
     const section = stdout.split('\n\n').find((each) => new RegExp(`^(fail|warn) +${finding}:`).test(each)) ?? '';
     expect(section, stdout).toMatch(expected);
     return section.split('\n').flatMap((line) => /^ {8}(\S.*)$/.exec(line)?.[1] ?? []);

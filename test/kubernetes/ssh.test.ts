@@ -1,6 +1,6 @@
 /** `bench check --ssh` from the laptop, which reaches the nodes only through their sshd. */
 import { describe, expect, it } from 'vitest';
-import type { CombinedDocument } from '../../src/checks/evidence/evidence.ts';
+import type { CombinedDocument } from '../../src/checks/evidence/document.ts';
 import { eventually, mustRun, nodes, on, start } from './lab.ts';
 
 const all = 'bench check --ssh cp1,cp2,cp3';

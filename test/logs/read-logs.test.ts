@@ -8,7 +8,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { writeBundle } from '../../src/cli/write-bundle.ts';
 import { readLogs } from '../../src/collect/read-logs.ts';
 import { toldOf } from '../tools/told.ts';
-import { judgeEvidence } from '../../src/checks/evidence/evidence.ts';
+import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
 import { readBundle } from '../../src/cli/check-bundle.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'qb-logs-'));
@@ -131,7 +131,7 @@ describe('says what lines about etcd are, if none is of its log', () => {
 
 it('a bundle gives the same answer again', async () => {
   const story = await readLogs([saved('again.log', text)], () => {});
-  const of = { kind: 'log', story } as const;
+  const of = { story } as const;
   const answer = judgeEvidence(of);
   expect(judgeEvidence(readBundle(writeBundle(of, answer), 'b.tgz'))).toEqual(answer);
 });

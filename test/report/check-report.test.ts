@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
 import { renderAnswerPage } from '../../src/report/answer-html.ts';
+import { renderCheck } from '../../src/report/check-text.ts';
 import { checkJunit } from '../../src/report/junit.ts';
-import { renderAnswer } from '../../src/report/answer-text.ts';
 import { clusterCases, healthy } from '../checks/cluster-cases.ts';
 
 const full = judgeCluster(clusterCases.find(({ what }) => what.startsWith('the quota is full'))!.evidence);
@@ -41,7 +41,7 @@ it('the name of a member keeps its case at the start of a sentence', () => {
     },
   ];
   for (const page of [
-    renderAnswer({ ...judged, causes }, { width: 100, all: false }),
+    ...[false, true].map((all) => renderCheck({ ...judged, causes }, { width: 100, all })),
     renderAnswerPage({ ...judged, causes }, 'x'),
   ]) {
     expect(page).toContain('master is cut off');

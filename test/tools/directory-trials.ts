@@ -5,7 +5,7 @@ import { KV, Maintenance } from '../../src/api/methods.ts';
 import { utf8, utf8Text } from '../../src/base/bytes.ts';
 import { Failure } from '../../src/base/failure.ts';
 import { createRandom, type Random } from '../../src/base/random.ts';
-import { judgeEvidence } from '../../src/checks/evidence/evidence.ts';
+import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
 import { logBeside } from '../../src/cli/check-directories.ts';
 import { examineBackup } from '../../src/cli/check-files.ts';
 import { Client } from '../../src/client/client.ts';
@@ -134,7 +134,7 @@ async function writeAndKill(etcd: Etcd, random: Random, round: number): Promise<
 
 async function judge(path: string): Promise<Pick<Trial, 'check' | 'fix' | 'report'>> {
   const evidence = await examineBackup(path, false);
-  const { meaning, facts, findings } = judgeEvidence({ kind: 'backup', evidence, ...(await logBeside(path)) });
+  const { meaning, facts, findings } = judgeEvidence({ backup: evidence, ...(await logBeside(path)) });
   const { words } = await wayBack([path], { members: null, now: new Date() }).catch((thrown: unknown) => {
     if (thrown instanceof Failure) return { words: [] };
     throw thrown;

@@ -5,6 +5,7 @@ ruledOut: 'Ruled out: {problems}.'
 ruledOutItem: '{problem} ({evidence})'
 suspect: 'To check for {problem}: {check}'
 checkFailed: 'the check failed with an internal error: {error}'
+unusedFlags: 'warning: {flags} {flags|has|have} no effect with these inputs'
 partlyKnown: '{evidence}; unknown for {members}'
 
 cluster:
@@ -137,7 +138,12 @@ files:
   PASS: no problem found in these files
   WARNING: these files need attention
   FAIL: these files show a failure
-  INCONCLUSIVE: some of these files could not be checked
+
+combined:
+  PASS: no problem found in these inputs
+  WARNING: these inputs need attention
+  FAIL: these inputs show a failure
+  INCONCLUSIVE: some of these inputs could not be checked
 
 remarks:
   log: In the log

@@ -2,8 +2,7 @@
 usage:
   noInput: --upgrade-to needs --endpoints, --backup or --config
   noInputFix: name the cluster, a snapshot or a configuration file
-  otherFlag: --{flag} cannot be combined with --upgrade-to
-  otherFlagFix: remove --{flag}
+  severalBackups: --upgrade-to accepts only one --backup
   noVersion: the target version is missing
   badVersion: --{flag} {value} is not a supported etcd version
   versionFix: use --{flag} 3.6 or --{flag} 3.6.14; bench supports {first} to {last}

@@ -7,10 +7,10 @@ import type { ContentsEvidence } from '../../collect/contents.ts';
 import type { Seen } from '../../collect/seen.ts';
 import { text } from '../../troubles/text/backup.gen.ts';
 import type { Answer } from '../answer.ts';
+import { checkAnswer, type Verdict, verdictOf } from '../check-verdict.ts';
 import { saveWords, snapshotChecks, isDated } from './backup-checks.ts';
 import { restoreFindings, restoreWords } from './backup-restore.ts';
 import { judgeAll } from '../check.ts';
-import { checkAnswer, severityOf } from '../check-verdict.ts';
 import { diagnoseFindings } from '../diagnosis/causes.ts';
 import { judgeContents } from '../cluster/contents.ts';
 
@@ -26,9 +26,8 @@ export function judgeBackup({ checkedAt, backup, contents }: SnapshotEvidence): 
   const subject = { checkedAt, backup, clusterRevision: null, members: [], saveCommand };
   const findings = [...judgeAll(snapshotChecks, subject), ...restoreFindings(backup)];
   const { value } = backup;
-  const severity = severityOf(findings);
   const isUnknown = value !== null && (value.unread !== null || value.tried?.outcome === 'untried');
-  const verdict = isUnknown && severity !== 'FAIL' ? 'INCONCLUSIVE' : severity;
+  const verdict = verdictOf(findings, isUnknown ? 'insufficient' : 'full');
   const rows = (value === null ? [] : [value]).map(({ file, savedAt, bytes, revision }) => {
     return [
       file,
@@ -50,7 +49,7 @@ export function judgeBackup({ checkedAt, backup, contents }: SnapshotEvidence): 
 }
 
 /** Includes the revision, because some remedies ask the user to compare the snapshots of several members. */
-function meaningOf(verdict: 'PASS' | 'WARNING' | 'FAIL' | 'INCONCLUSIVE', backup: BackupEvidence): string {
+function meaningOf(verdict: Verdict, backup: BackupEvidence): string {
   const restored = restoreWords(backup);
   if (restored !== null && verdict !== 'FAIL') return `${backup.file} ${restored}`;
   const packing = backup.packing && packedWords(backup.packing);

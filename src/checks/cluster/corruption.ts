@@ -11,10 +11,10 @@ import { hasMajority, quorumStateOf } from '../state/member-state.ts';
 import { type ClusterCheck, compared } from './needs.ts';
 import { etcdctl, etcdctlOn, snapshotFile } from '../repairs/print-steps.ts';
 import { hasNewerMember } from '../newer-version.ts';
-import { mayReplace, replacementCommands } from './remedies.ts';
+import { mayReplace, replacementOf } from './remedies.ts';
 import { undecidedAdvice } from './undecided-data.ts';
 
-type Advice = Pick<CheckJudgement, 'evidence' | 'remedy' | 'commands'>;
+type Advice = Pick<CheckJudgement, 'evidence' | 'remedy' | 'commands' | 'fix'>;
 
 export const corruption: ClusterCheck = check({
   ...clusterRules.corruption,
@@ -52,7 +52,7 @@ function replaceAdvice(evidence: ClusterEvidence, odd: readonly MemberEvidence[]
     ...(odd.length > 1 ? [text.odd.next] : []),
     ...(isCorrupting(member) ? [text.odd.upgrade] : []),
   ];
-  return { evidence: seen, remedy: sentences.join(' '), commands: replacementCommands(evidence, member) };
+  return { evidence: seen, remedy: sentences.join(' '), ...replacementOf(evidence, member) };
 }
 
 /** https://groups.google.com/a/kubernetes.io/g/dev/c/B7gJs88XtQc: fixed in 3.5.3. */
@@ -83,7 +83,7 @@ export function corruptAlarmAdvice(evidence: ClusterEvidence, alarm: string): Ad
     return { evidence: text.alarm.stale({ alarm, revision }), remedy: text.alarm.disarm, commands: disarm };
   }
   if (member !== undefined && more.length === 0 && mayReplace(evidence, member)) {
-    const commands = replacementCommands(evidence, member);
+    const { commands } = replacementOf(evidence, member);
     return { evidence: text.alarm.oneDown({ alarm, member }), remedy: text.alarm.start({ member }), commands };
   }
   const again = shellLine([...evidence.command.filter((word) => word !== '--hash'), '--hash']);

@@ -26,12 +26,12 @@ import {
 import { commonReason, stateWords, whoWords } from './member-words.ts';
 import { alone, type ClusterCheck, told } from './needs.ts';
 import { isLocalUrl, newUrlsOf } from './peer-address.ts';
+import { guidedFix, mayReplace, type Repair, replacementOf, withFix } from './remedies.ts';
 import { describeAbsence, describePeerFaults, hasWrongClientUrl, isPeerPortBlocked } from './url-faults.ts';
 import { onMachine } from '../repairs/plain.ts';
 import { printSteps } from '../repairs/print-steps.ts';
 import type { PrintedStep } from '../repairs/repair.ts';
 import { planReplacement } from '../repairs/replacement.ts';
-import { guidedFix, mayReplace, replacementCommands } from './remedies.ts';
 
 const { remedy: remedies, steps } = text.availability;
 
@@ -55,6 +55,10 @@ export const membersRun: ClusterCheck = {
       ...(state === 'hangs' ? describePeerFaults(members, evidence) : []),
     ]);
     const advice = helped.map((group) => remedyFor(group, evidence));
+    const repairs: readonly Partial<Repair>[] = [
+      ...helped.map((group) => stepsToReplace(group, evidence)),
+      ...unlisted,
+    ];
     const isMild = (group: Group): boolean =>
       group.members.every(({ isLearner }) => isLearner) || (group.state === 'unreached' && !isFull(group));
     const isOurPath = ({ status }: MemberEvidence): boolean => status.code === 'tunnel' || !isInside(evidence);
@@ -67,10 +71,8 @@ export const membersRun: ClusterCheck = {
       members: groups.flatMap(({ members }) => members),
       evidence: [...seen, ...unlisted.map((each) => each.seen)].join('; '),
       remedy: [...advice, ...unlisted.map(({ remedy }) => remedy)].join(' ') || null,
-      commands: [
-        ...helped.flatMap((group) => stepsToReplace(group, evidence)),
-        ...unlisted.flatMap(({ commands = [] }) => commands),
-      ],
+      commands: repairs.flatMap(({ commands = [] }) => commands),
+      fix: repairs.length === 1 ? repairs[0]!.fix : undefined,
     };
   },
 };
@@ -107,7 +109,7 @@ function strangerProblems(evidence: ClusterEvidence): readonly Problem[] {
     ...printSteps(evidence, [onMachine([only], steps.stopForced)]),
     comment(steps.startOthers({ urls: urls.map((url) => shellLine([url])) })),
     comment(steps.replaceForced({ name: shellLine([only.name]) })),
-    ...guidedFix(evidence, ['replace', only.name], withFlag(command, '--endpoints', urls.join(','))),
+    ...withFix(guidedFix(evidence, ['replace', only.name], withFlag(command, '--endpoints', urls.join(',')))).commands,
   ];
   return [{ seen, remedy: remedies.strangersOfOne({ only }), commands }];
 }
@@ -175,9 +177,10 @@ function remedyFor({ state, members }: Group, evidence: ClusterEvidence): string
 }
 
 /** Conditional, because only the server logs show whether the data is lost. */
-function stepsToReplace({ state, members }: Group, evidence: ClusterEvidence): readonly string[] {
-  if (state !== 'down' || !members.every((member) => mayReplace(evidence, member))) return [];
-  return [comment(steps.ifLost({ members })), ...replacementCommands(evidence, ...members)];
+function stepsToReplace({ state, members }: Group, evidence: ClusterEvidence): Repair {
+  if (state !== 'down' || !members.every((member) => mayReplace(evidence, member))) return { commands: [] };
+  const [{ fix, commands }, condition] = [replacementOf(evidence, ...members), steps.ifLost({ members })];
+  return { fix: fix && { ...fix, condition }, commands: [comment(condition), ...commands] };
 }
 
 const { connections } = text;

@@ -4,23 +4,29 @@ import { comment, isComment, shellLine, withFlag } from '../../base/shell-line.t
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
 import { valueOf } from '../../bench/guards/cleanup.ts';
 import { text } from '../../troubles/text/members.gen.ts';
-import type { Finding } from '../check.ts';
+import type { Finding, Fix } from '../check.ts';
 import { connectionOf, endpointsBeside, printSteps } from '../repairs/print-steps.ts';
 import { awayBeside, planReplacement } from '../repairs/replacement.ts';
 import { compareData } from '../state/data-comparison.ts';
 import { hasMajority, memberState, quorumStateOf } from '../state/member-state.ts';
 
-/**
- * `bench fix` as a comment above the equivalent commands, so that nobody pastes both. Empty without quorum and a leader, which
- * it requires.
- */
+/** Undefined without quorum and a leader, which `bench fix` requires. */
 export function guidedFix(
   evidence: ClusterEvidence,
   words: readonly string[],
   command = connectionOf(evidence),
-): readonly string[] {
-  if (!hasMajority(evidence)) return [];
-  return [comment(text.hints.guided({ command: fixLine(words, command) }))];
+): Fix | undefined {
+  return hasMajority(evidence) ? { command: fixLine(words, command) } : undefined;
+}
+
+export interface Repair {
+  readonly fix?: Fix | undefined;
+  readonly commands: readonly string[];
+}
+
+/** `bench fix` is a comment above the equivalent commands, so that nobody pastes both. */
+export function withFix(fix: Fix | undefined, commands: readonly string[] = []): Repair {
+  return { fix, commands: [...(fix ? [comment(text.hints.guided(fix))] : []), ...commands] };
 }
 
 /** `bench fix` with the connection of this command. */
@@ -41,13 +47,13 @@ const connectionFlags: ReadonlySet<string> = new Set([
   '--metrics-url',
 ]);
 
-/** Empty unless the other members are running and have equal data. A learner would come back as a voter. */
-export function guidedReplacement(evidence: ClusterEvidence, ...members: readonly MemberEvidence[]): readonly string[] {
+/** Undefined unless the other members are running and have equal data. A learner would come back as a voter. */
+export function guidedReplacement(evidence: ClusterEvidence, ...members: readonly MemberEvidence[]): Fix | undefined {
   const { voters, alive } = quorumStateOf(evidence);
   const { odd, differing } = compareData(evidence);
   const isInDoubt = odd.length === 0 ? differing.length > 0 : odd.some((other) => !members.includes(other));
   const areSafe = members.every(({ isLearner }) => !isLearner) && voters.length > 2;
-  if (isInDoubt || !areSafe || awayBeside(evidence, members).length > 0) return [];
+  if (isInDoubt || !areSafe || awayBeside(evidence, members).length > 0) return undefined;
   const isUnique = (member: MemberEvidence): boolean =>
     evidence.members.every((other) => other === member || other.name !== member.name);
   const words = ['replace', ...members.map((member) => (isUnique(member) ? member.name : member.id))];
@@ -58,11 +64,8 @@ export function guidedReplacement(evidence: ClusterEvidence, ...members: readonl
 }
 
 /** How members are replaced by empty ones, which get the data from the others. Only if `mayReplace`. */
-export function replacementCommands(
-  evidence: ClusterEvidence,
-  ...members: readonly MemberEvidence[]
-): readonly string[] {
-  return [...guidedReplacement(evidence, ...members), ...printSteps(evidence, planReplacement(evidence, members))];
+export function replacementOf(evidence: ClusterEvidence, ...members: readonly MemberEvidence[]): Repair {
+  return withFix(guidedReplacement(evidence, ...members), printSteps(evidence, planReplacement(evidence, members)));
 }
 
 /** Whether --endpoints has only this member. Once it is removed, the cluster cannot be found there. */

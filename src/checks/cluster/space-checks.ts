@@ -20,7 +20,7 @@ import {
 import { blockerOf } from '../repairs/preconditions.ts';
 import { answering, printSteps } from '../repairs/print-steps.ts';
 import { planCompaction } from '../repairs/space.ts';
-import { guidedFix } from './remedies.ts';
+import { guidedFix, withFix } from './remedies.ts';
 import {
   blockedRemedy,
   compactionObstacle,
@@ -61,7 +61,7 @@ export const quotaUsed: ClusterCheck = check({
     const used = limited.map(([member, share]) => text.quota.share({ member, share })).join(', ');
     if (most < quotaShareWarn) return { status: 'pass', evidence: text.quota.used({ shares: used }) };
     const contents = isSampleMinor(evidence) ? null : clusterContents(evidence);
-    const { remedy, commands } = nearlyFullAdvice(evidence);
+    const { remedy, ...repair } = nearlyFullAdvice(evidence);
     const first = compactionObstacle(evidence) === null ? contentsRemedy(evidence) : '';
     return {
       status: most < quotaShareFail ? 'warn' : 'fail',
@@ -71,7 +71,7 @@ export const quotaUsed: ClusterCheck = check({
         contents: describeSample(evidence) ?? (contents && fillingWords(contents)),
       }),
       remedy: `${first} ${remedy}`.trim(),
-      commands,
+      ...repair,
     };
   },
 });
@@ -91,7 +91,7 @@ export const fragmentation: ClusterCheck = check({
     );
     const seen = text.fragmentation.found({ uses: uses.join(', ') });
     const found = { status: 'warn', members: fragmented.map(([member]) => member), evidence: seen } as const;
-    if (isOutOfSpace(evidence)) return { ...found, remedy: text.alarms.seeAlarm };
+    if (isOutOfSpace(evidence)) return { ...found, remedy: text.alarms.seeAlarm, defersTo: 'alarms' };
     if (!hasMajority(evidence)) return { ...found, remedy: text.fragmentation.noQuorum };
     const down = missedMembers(evidence);
     if (down.length > 0) return { ...found, remedy: text.fragmentation.later({ down }) };
@@ -102,7 +102,7 @@ export const fragmentation: ClusterCheck = check({
     const remedy = [text.fragmentation.remedy({ pauses: defragPauses(steps) }), ...defragDangers(evidence, steps)].join(
       ' ',
     );
-    return { ...found, remedy, commands: [...guidedFix(evidence, ['defrag']), ...printSteps(evidence, steps)] };
+    return { ...found, remedy, ...withFix(guidedFix(evidence, ['defrag']), printSteps(evidence, steps)) };
   },
 });
 

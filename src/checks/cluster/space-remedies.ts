@@ -26,9 +26,9 @@ import {
   smallQuota,
   type SmallQuota,
 } from '../state/quota.ts';
-import { guidedFix } from './remedies.ts';
+import { guidedFix, type Repair, withFix } from './remedies.ts';
 
-type Advice = Required<Pick<CheckJudgement, 'remedy' | 'commands'>>;
+type Advice = Required<Pick<CheckJudgement, 'remedy'>> & Pick<CheckJudgement, 'defersTo'> & Repair;
 
 /** Why etcd cannot compact now; null if it can. Without quorum the command would hang. */
 export function compactionObstacle(evidence: Pick<ClusterEvidence, 'alarms' | 'members'>): string | null {
@@ -63,7 +63,7 @@ export function outOfSpaceAdvice(evidence: ClusterEvidence): Advice {
     ...(down.length > 0 ? [text.full.down({ down })] : []),
     text.full.ifItReturns,
   ];
-  return { remedy: sentences.join(' '), commands: guidedCommands(evidence, steps) };
+  return { remedy: sentences.join(' '), ...guidedRepair(evidence, steps) };
 }
 
 export const liveDataRemedy = text.reclaim.liveData;
@@ -89,16 +89,17 @@ function describeReclaim(evidence: ClusterEvidence, steps: readonly RepairStep[]
   return text.reclaim.compactAndDefragment({ kept: keptWords(evidence, compaction.revision) });
 }
 
-function guidedCommands(evidence: ClusterEvidence, steps: readonly RepairStep[]): readonly string[] {
+function guidedRepair(evidence: ClusterEvidence, steps: readonly RepairStep[]): Repair {
   const rest = restOfHistory(evidence, steps);
-  return [
+  const fix = guidedFix(evidence, ['space']);
+  const commands = [
     ...contentsCommands(evidence).map((command) => comment(text.reclaim.seeContents({ command }))),
-    ...guidedFix(evidence, ['space']),
-    ...printSteps(evidence, steps),
+    ...withFix(fix, printSteps(evidence, steps)).commands,
     ...printSteps(evidence, rest === null ? [] : [rest]).map((command) =>
       comment(text.reclaim.compactAll({ command })),
     ),
   ];
+  return { fix, commands };
 }
 
 /**
@@ -110,7 +111,7 @@ function deletionAdvice(evidence: ClusterEvidence): Advice | null {
   const share = keyBytes(evidence) / quota;
   if (!(share >= quotaShareWarn)) return null;
   const remedy = text.reclaim.deleteFirst({ share, advice: contentsRemedy(evidence) });
-  return { remedy, commands: guidedFix(evidence, ['space']) };
+  return { remedy, ...withFix(guidedFix(evidence, ['space'])) };
 }
 
 /** The command that shows which keys fill the database; none if they have been read. */
@@ -120,7 +121,7 @@ export function contentsCommands({ command, contents }: ClusterEvidence): readon
 
 /** Before the quota is reached, writes still work, and must go on. */
 export function nearlyFullAdvice(evidence: ClusterEvidence): Advice {
-  if (isOutOfSpace(evidence)) return { remedy: text.alarms.seeAlarm, commands: [] };
+  if (isOutOfSpace(evidence)) return { remedy: text.alarms.seeAlarm, defersTo: 'alarms', commands: [] };
   const obstacle = compactionObstacle(evidence);
   if (obstacle !== null) return { remedy: obstacle, commands: [] };
   const down = missedMembers(evidence);
@@ -142,7 +143,7 @@ export function nearlyFullAdvice(evidence: ClusterEvidence): Advice {
   const pauses = defragPauses(steps);
   if (large !== null) return { remedy: text.nearlyFull.largeFiles({ members: large.members, pauses }), commands };
   const remedy = text.nearlyFull.reclaim({ reclaim: describeReclaim(evidence, steps), pauses });
-  return { remedy, commands: guidedCommands(evidence, steps) };
+  return { remedy, ...guidedRepair(evidence, steps) };
 }
 
 export function largeFileWords({ members, bytes, neededBytes }: LargeFiles): string {

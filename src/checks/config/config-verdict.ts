@@ -4,9 +4,9 @@ import { minorVersionOf, sortVersions } from '../../base/version.ts';
 import { effects } from '../../troubles/rule.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
+import { checkAnswer, type Verdict, verdictOf } from '../check-verdict.ts';
 import { type Check, type CheckJudgement, type Finding, judgeAll } from '../check.ts';
 import type { Answer, Cause, Table } from '../answer.ts';
-import { checkAnswer, severityOf } from '../check-verdict.ts';
 import { diagnoseFindings } from '../diagnosis/causes.ts';
 import { isOldVersion } from '../../flags/releases.ts';
 import { hasBlank, isOpen, unparsed } from '../../config/launch.ts';
@@ -40,8 +40,7 @@ export function judgeSettings({ configurations, name, checkedAt, leftOut }: Conf
     .map((check) => ofEach(check, faultsOf));
   const judged = judgeAll([...checks, ...(configurations.length > 1 ? comparisonChecks : [])], configurations);
   const findings = withRootCauses(judged, faultsOf);
-  const severity = severityOf(findings);
-  const verdict = severity === 'PASS' && configurations.every(isUnchecked) ? 'INCONCLUSIVE' : severity;
+  const verdict = verdictOf(findings, configurations.every(isUnchecked) ? 'partial' : 'full');
   const contents = describeContents(configurations);
   const troubles = byImpact(findings, configurations);
   const rankOf = ({ explains }: Cause): number => troubles.findIndex(({ id }) => explains.includes(id));
@@ -53,6 +52,7 @@ export function judgeSettings({ configurations, name, checkedAt, leftOut }: Conf
   const consequence = first && !judged.includes(first) ? troubles.find((each) => judged.includes(each)) : undefined;
   return checkAnswer({
     verdict,
+    isMeaningSpecific: true,
     meaning:
       first === undefined
         ? text.verdict.headline({ meaning, name, contents, leftOut })
@@ -136,7 +136,7 @@ function byImpact(findings: readonly Finding[], configurations: readonly Setting
     .toSorted((a, b) => severityRank(a) - severityRank(b) || idRank(a) - idRank(b));
 }
 
-function meaningOf(troubles: readonly Finding[], verdict: ReturnType<typeof severityOf> | 'INCONCLUSIVE'): string {
+function meaningOf(troubles: readonly Finding[], verdict: Verdict): string {
   const [first] = troubles;
   if (verdict === 'INCONCLUSIVE') return text.verdict.nothingChecked;
   if (first?.status !== 'fail') {

@@ -144,6 +144,7 @@ function reportGroup(group: Group, byId: ReadonlyMap<string, Finding>): Diagnose
     trouble,
     members: [...new Set(blamed(heads, group).flatMap(membersOf))],
     words,
+    parts: { statements: doubt === null ? told : [headline], impact: effect?.impact ?? null },
     remedy: null,
     explains: explained.map((finding) => finding.id),
     tells: findings.flatMap((each) => ([...told, effect?.impact].includes(each.evidence) ? each.id : [])),
@@ -228,6 +229,7 @@ function withClues(finding: Finding, heads: readonly Head[]): Finding {
     ...finding,
     evidence,
     remedy: [...remedies].filter(Boolean).join(' '),
+    fix: commands.length === 0 ? finding.fix : undefined,
     commands: isOfData || isPartial ? [...commands, ...finding.commands] : commands,
   };
 }

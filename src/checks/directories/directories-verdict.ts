@@ -4,8 +4,8 @@ import type { DirectoryEvidence } from '../../collect/directories.ts';
 import { directoriesRules as rules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/directories.gen.ts';
 import type { Answer, Table } from '../answer.ts';
+import { checkAnswer, verdictOf } from '../check-verdict.ts';
 import { type Check, type Finding, judgeAll } from '../check.ts';
-import { checkAnswer, severityOf } from '../check-verdict.ts';
 import { diagnoseFindings } from '../diagnosis/causes.ts';
 import { type Choice, choose, lackOf, nameIn } from './choice.ts';
 import { lastOf } from './logs.ts';
@@ -66,7 +66,8 @@ export function judgeDirectories({ checkedAt, directories }: DirectoriesEvidence
   const subject = { directories, ...choose(directories) };
   const findings = judgeAll(directoryChecks, subject);
   const answer = checkAnswer({
-    verdict: subject.way.is === 'apart' ? 'INCONCLUSIVE' : severityOf(findings),
+    verdict: verdictOf(findings, subject.way.is === 'apart' ? 'insufficient' : 'full'),
+    isMeaningSpecific: true,
     meaning: meaningOf(subject),
     checkedAt,
     findings,
@@ -95,7 +96,7 @@ export function withLog(asBackup: Answer, directory: DirectoryEvidence): Answer 
   };
   if (asBackup.verdict !== 'WARNING' && directory.database.value !== null)
     return { ...asBackup, ...joined, facts: [...asBackup.facts, own.meaning] };
-  return { ...asBackup, ...joined, meaning: own.meaning, facts: own.facts, names: own.names };
+  return { ...asBackup, ...joined, isMeaningSpecific: true, meaning: own.meaning, facts: own.facts, names: own.names };
 }
 
 function meaningOf({ directories, way, able }: Subject): string {

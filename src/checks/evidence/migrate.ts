@@ -12,23 +12,34 @@ import { found, type Seen } from '../../collect/seen.ts';
 import { parseExposition } from '../../metrics/exposition.ts';
 import type { ConfigEvidence } from '../config/config-verdict.ts';
 import type { Setting, Settings } from '../config/settings.ts';
-import type { Evidence } from './evidence.ts';
+import { type Evidence, hasOnly } from './evidence.ts';
 
 /**
  * `version` is the bundle's format. Format 4 added what members see of each other; format 5, scrapes and reason codes; format 6, saved
- * files; format 7, evidence through Kubernetes or ssh, and periods from Prometheus.
+ * files; format 7, evidence through Kubernetes or ssh, and periods from Prometheus; format 8, any combination of artifacts.
  */
-export function upgradeEvidence(saved: Evidence, version: number): Evidence {
-  const of = version === 3 ? fromFormat3(saved) : saved;
-  if (of.kind === 'config' && version === 4) return { ...of, evidence: withStatefulSets(of.evidence) };
-  if (of.kind !== 'cluster') return of;
-  const { members } = of.evidence;
+export function upgradeEvidence(saved: object, version: number): Evidence {
+  const artifacts: Evidence = version < 8 ? fromKind(saved as OfOneKind) : saved;
+  const of = version === 3 ? fromFormat3(artifacts) : artifacts;
+  if (version === 4 && hasOnly(of, 'config')) return { config: withStatefulSets(of.config!) };
+  if (of.cluster === undefined) return of;
+  const { members } = of.cluster;
   const upgraded = members.map((member) =>
     version < 5
       ? { ...member, status: withCode(member.status), hash: withCode(member.hash) }
       : withDigest(member, members),
   );
-  return { ...of, evidence: { ...of.evidence, members: upgraded } };
+  return { ...of, cluster: { ...of.cluster, members: upgraded } };
+}
+
+/** Up to format 7, `kind` names the artifact in `evidence`. */
+interface OfOneKind extends Evidence {
+  readonly kind: string;
+  readonly evidence?: object;
+}
+
+function fromKind({ kind, evidence, ...others }: OfOneKind): Evidence {
+  return { ...others, ...(evidence && { [kind === 'api-server' ? 'apiServer' : kind]: evidence }) };
 }
 
 /** The stored digest is that of the version that wrote the bundle, and may lack what today's checks need. */
@@ -48,14 +59,17 @@ function withCode<T>(seen: Seen<T>): Seen<T> {
 }
 
 function fromFormat3(of: Evidence): Evidence {
-  if (of.kind === 'cluster') {
-    return { ...of, evidence: upgradeCluster(of.evidence), host: of.host === null ? null : upgradeHost(of.host) };
-  }
-  if (of.kind === 'config') return { ...of, evidence: upgradeConfig(of.evidence) };
-  if (of.kind === 'machine') return { ...of, evidence: { ...of.evidence, host: upgradeHost(of.evidence.host) } };
-  if (of.kind !== 'backup') return of;
-  const { backup, contents } = of.evidence;
-  return { ...of, evidence: { ...of.evidence, backup: withBackup(backup), contents: withContents(contents) } };
+  const { cluster, host, config, machine, backup } = of;
+  return {
+    ...of,
+    ...(cluster && { cluster: upgradeCluster(cluster) }),
+    ...(host && { host: upgradeHost(host) }),
+    ...(config && { config: upgradeConfig(config) }),
+    ...(machine && { machine: { ...machine, host: upgradeHost(machine.host) } }),
+    ...(backup && {
+      backup: { ...backup, backup: withBackup(backup.backup), contents: withContents(backup.contents) },
+    }),
+  };
 }
 
 /** Early bundles of format 4 have the name of a StatefulSet only in words. */

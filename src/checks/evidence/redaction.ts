@@ -5,14 +5,13 @@
 import { withoutFlag } from '../../base/shell-line.ts';
 import type { ClientsEvidence } from '../../collect/client-tallies.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
-import type { KubeEvidence } from '../../collect/kube/kube-evidence.ts';
 import { found } from '../../collect/seen.ts';
 import { etcdFlags } from '../../flags/flag-table.ts';
 import { text as texts } from '../../troubles/text/bundle.gen.ts';
 import type { SnapshotEvidence } from '../backup/backup-verdict.ts';
 import type { ConfigEvidence } from '../config/config-verdict.ts';
 import type { Setting, Settings } from '../config/settings.ts';
-import type { Evidence } from './evidence.ts';
+import { type Artifact, type Evidence, has, hasOnly } from './evidence.ts';
 import { sharedApiServer } from './shared-api-server.ts';
 import {
   kubeWithoutCredentials,
@@ -30,11 +29,8 @@ const secretName = /password|passwd|secret|token|credential|discovery/i;
 
 /** Removes passwords from URLs, commands and settings. It runs before the diagnosis, so that no report has them. */
 export function withoutSecrets(given: Evidence): Evidence {
-  if (given.kind === 'log') return given; // etcd logs no passwords
-  const of =
-    given.kind === 'saved'
-      ? { ...given, saved: withoutCredentials(given.saved) }
-      : mapKube(given, kubeWithoutCredentials);
+  if (hasOnly(given, 'story')) return given; // etcd logs no passwords
+  const of = reduced(given, { saved: withoutCredentials, kube: kubeWithoutCredentials });
   // Scrapes are large, and only a bundle shows them: they bypass the round trip.
   const scrapes: unknown[] = [];
   const json = JSON.stringify(of, (key, value: unknown) => (key === 'scrapes' ? scrapes.push(value) - 1 : value));
@@ -50,9 +46,18 @@ export function withoutSecrets(given: Evidence): Evidence {
   }) as Evidence;
 }
 
-function mapKube(of: Evidence, change: (kube: KubeEvidence) => KubeEvidence): Evidence {
-  return 'kube' in of ? { ...of, kube: change(of.kube) } : of;
+type Reducers = { readonly [Name in Artifact]: (artifact: NonNullable<Evidence[Name]>) => Evidence[Name] };
+
+function reduced(of: Evidence, reducers: Partial<Reducers>): Evidence {
+  const reduce = <Name extends Artifact>(name: Name): Evidence[Name] => {
+    const artifact = of[name];
+    const reducer = reducers[name];
+    return artifact && reducer ? reducer(artifact) : artifact;
+  };
+  return Object.fromEntries(Object.keys(of).map((name) => [name, reduce(name as Artifact)]));
 }
+
+const kept = <T>(artifact: T): T => artifact;
 
 /** etcd refuses a number where it wants text, so the type has to stay. */
 function ofSameType(value: unknown, text: string): unknown {
@@ -77,38 +82,24 @@ function isShown(name: string): boolean {
 
 /** What a bundle may hold of evidence that has passed `withoutSecrets`. `showsKeys` applies to logs without a cluster. */
 export function forOthers(given: Evidence, showsKeys = false): Evidence {
-  const keepsKeys = showsKeys && (given.kind === 'log' || given.kind === 'files' || given.kind === 'saved');
-  const { story, config } = { story: undefined, config: undefined, ...given };
-  const of = {
-    ...mapKube(withoutHostNames(given), sharedKube),
-    ...(story && { story: withKnownWords(keepsKeys ? story : withoutKeys(story)) }),
-    ...(config && { config: sharedConfig(config) }),
-  } as Evidence;
-  switch (of.kind) {
-    case 'cluster':
-      return { ...of, evidence: withKnownLabels(withoutTrafficKeys(withoutPrefixes(withoutContext(of.evidence)))) };
-    case 'backup':
-      return { ...of, evidence: withoutPrefixes(of.evidence) };
-    case 'files':
-      return { ...of, ...(of.backup && { backup: withoutPrefixes(of.backup) }) };
-    case 'config':
-      return { ...of, evidence: sharedConfig(of.evidence) };
-    case 'saved':
-      return { kind: 'saved', ...sharedFiles(of) };
-    case 'api-server':
-      return { ...of, evidence: sharedApiServer(of.evidence) };
-    case 'period':
-      return {
-        ...of,
-        evidence: { ...of.evidence, members: of.evidence.members.map((member) => ({ ...member, writers: {} })) },
-      };
-    case 'pods':
-    case 'log':
-    case 'silence':
-    case 'machine':
-    case 'directories':
-      return of;
-  }
+  const keepsKeys = showsKeys && !(given.cluster ?? given.silence ?? given.kube);
+  // A new artifact does not compile until it is listed here.
+  const reducers: Reducers = {
+    story: (story) => withKnownWords(keepsKeys ? story : withoutKeys(story)),
+    config: sharedConfig,
+    kube: sharedKube,
+    cluster: (cluster) => withKnownLabels(withoutTrafficKeys(withoutPrefixes(withoutContext(cluster)))),
+    backup: withoutPrefixes,
+    apiServer: sharedApiServer,
+    period: (period) => ({ ...period, members: period.members.map((member) => ({ ...member, writers: {} })) }),
+    // These two are reduced below, together with other artifacts.
+    ...{ local: kept, saved: kept },
+    ...{ checkedAt: kept, zoneMinutes: kept, ssh: kept, silence: kept, host: kept, machine: kept },
+    ...{ directory: kept, directories: kept, upgrade: kept },
+  };
+  const listed: Evidence = Object.fromEntries(Object.entries(given).filter(([name]) => Object.hasOwn(reducers, name)));
+  const of = reduced(withoutHostNames(listed), reducers);
+  return has(of, 'saved', 'checkedAt') ? { ...of, ...sharedFiles(of) } : of;
 }
 
 /** As in `sharedKube`: these flags name the user's context and files. */
@@ -158,14 +149,14 @@ function withoutAddresses(seen: ClientsEvidence): ClientsEvidence {
 }
 
 /** For an HTML page or a JUnit file: with prefixes, and without single keys. */
-export function withoutHotKeys(given: Evidence): Evidence {
-  const story = given.kind !== 'log' && 'story' in given ? given.story : undefined;
-  const withStory = story === undefined ? given : { ...given, story: withoutKeys(story) };
-  const of = mapKube(withStory, kubeWithoutKeyNames);
-  if (of.kind === 'saved') return { ...of, saved: withoutKeyNames(of.saved) };
-  return of.kind === 'cluster' && of.evidence.traffic?.value
-    ? { ...of, evidence: withoutTrafficKeys(of.evidence) }
-    : of;
+export function withoutHotKeys(of: Evidence, showsKeys = false): Evidence {
+  if (showsKeys && hasOnly(of, 'story')) return of;
+  return reduced(of, {
+    story: withoutKeys,
+    kube: kubeWithoutKeyNames,
+    saved: withoutKeyNames,
+    cluster: withoutTrafficKeys,
+  });
 }
 
 function withoutTrafficKeys(evidence: ClusterEvidence): ClusterEvidence {

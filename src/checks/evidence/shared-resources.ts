@@ -4,7 +4,6 @@ import type { Evidence } from './evidence.ts';
 import { numbering } from './shared-story.ts';
 
 export function withoutHostNames(evidence: Evidence): Evidence {
-  if (evidence.kind !== 'cluster' && evidence.kind !== 'silence') return evidence;
   const [workload, path, client] = [numbering('workload'), numbering('path'), numbering('client')];
   const reduced = (key: string, value: unknown): unknown => {
     if (value === null) return value;
@@ -21,8 +20,10 @@ export function withoutHostNames(evidence: Evidence): Evidence {
     const { resources, volumes } = member;
     return { ...member, ...(JSON.parse(JSON.stringify({ resources, volumes }), reduced) as object) };
   };
-  const { local } = evidence;
-  const beside = local && { local: { ...local, members: local.members.map(shared) } };
-  if (evidence.kind === 'silence') return { ...evidence, ...beside };
-  return { ...evidence, ...beside, evidence: { ...evidence.evidence, members: evidence.evidence.members.map(shared) } };
+  const { local, cluster } = evidence;
+  return {
+    ...evidence,
+    ...(local && { local: { ...local, members: local.members.map(shared) } }),
+    ...(cluster && { cluster: { ...cluster, members: cluster.members.map(shared) } }),
+  };
 }

@@ -11,19 +11,18 @@ import type { MemberLog } from '../../logs/story.ts';
 import { type Exposition, type Histogram, observations } from '../../metrics/exposition.ts';
 import { etcdDefaults } from '../compare/timeout-figures.ts';
 import { valueOf } from '../config/settings.ts';
-import { probedCluster } from '../kube/probed-cluster.ts';
 import { roundTripMs } from '../period/latencies.ts';
-import { savedMembers } from '../saved/saved-members.ts';
 import { uptimeSecondsOf } from '../saved/saved-scrapes.ts';
 import { flagOf } from '../state/member-flags.ts';
 import { scrapesOf } from '../state/scrape-window.ts';
 import type { Evidence } from './evidence.ts';
+import { reconstructedCluster } from './judge.ts';
 
 /** Null if the evidence says nothing about stalls. A log without any does not count, because it may be an excerpt. */
 export function stallsIn(evidence: Evidence, bundle: string): ClusterStalls | null {
   const members = metricsIn(evidence);
   const measured = members.filter((member) => member !== null);
-  const logs = ('story' in evidence ? evidence.story?.members : undefined) ?? [];
+  const logs = evidence.story?.members ?? [];
   const heartbeatMs = configuredMs(evidence, 'heartbeat-interval') ?? etcdDefaults.heartbeatMs;
   const series = [
     ...measured.map(({ member, periodMs, fsyncs }) => seriesOf({ member, kind: 'fsync', periodMs }, fsyncs)),
@@ -57,8 +56,8 @@ function seriesOf(source: Omit<StallSeries, 'buckets'>, buckets: readonly StallB
 
 /** The largest value on any member. */
 function configuredMs(evidence: Evidence, flag: string): number | null {
-  const running = evidence.kind === 'cluster' ? evidence.evidence.members : [];
-  const configured = ('config' in evidence ? evidence.config?.configurations : undefined) ?? [];
+  const running = evidence.cluster?.members ?? [];
+  const configured = evidence.config?.configurations ?? [];
   const texts = [...running.map((each) => flagOf(each, flag)), ...configured.map((each) => valueOf(each, flag))];
   return largestKnown(texts.map((text) => Number(text) || null));
 }
@@ -74,18 +73,10 @@ interface MemberMetrics {
 
 /** One entry for each member; null for a member without metrics. */
 function metricsIn(evidence: Evidence): readonly (MemberMetrics | null)[] {
-  switch (evidence.kind) {
-    case 'cluster':
-      return evidence.evidence.members.map((member) => fromScrape(member.name, scrapesOf(member).at(-1)));
-    case 'saved':
-      return savedMembers(evidence).map(({ name, metrics }) => fromScrape(name, metrics?.last));
-    case 'pods':
-      return probedCluster(evidence).members.map(({ name, metrics }) => fromScrape(name, metrics?.last));
-    case 'period':
-      return evidence.evidence.members.map((member) => fromHistory(member, evidence.evidence.range.step));
-    default:
-      return [];
-  }
+  const { cluster, period } = evidence;
+  if (cluster) return cluster.members.map((member) => fromScrape(member.name, scrapesOf(member).at(-1)));
+  if (period) return period.members.map((member) => fromHistory(member, period.range.step));
+  return reconstructedCluster(evidence)?.members.map(({ name, metrics }) => fromScrape(name, metrics?.last)) ?? [];
 }
 
 /** Counters and histograms cover the time since the member started. */

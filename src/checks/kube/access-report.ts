@@ -22,7 +22,7 @@ export function withKubeReport(answer: Answer, kube: KubeEvidence): Answer {
 /** `advice` follows the gaps, if there are any. */
 export function withAccessReport(answer: Answer, access: KubeAccess, advice: readonly string[] = []): Answer {
   const gaps = describeGaps(access.gaps);
-  const remarks: Remarks = { kind: 'remarks', title: text.access.title, lines: [...gaps, ...advice] };
+  const remarks: Remarks = { kind: 'remarks', role: 'gap', title: text.access.title, lines: [...gaps, ...advice] };
   return {
     ...answer,
     notes: [...answer.notes, ...describeReads(access)],

@@ -5,7 +5,7 @@ import type { KubeEvidence } from '../../collect/kube/kube-evidence.ts';
 import { text as diagnosis } from '../../troubles/text/diagnosis.gen.ts';
 import { text } from '../../troubles/text/kube-verdict.gen.ts';
 import type { Cause } from '../answer.ts';
-import type { SilenceEvidence } from '../beside.ts';
+import type { Beside, SilenceEvidence } from '../beside.ts';
 import type { Finding } from '../check.ts';
 import {
   type Clue,
@@ -29,7 +29,7 @@ type Observation = Measurement | Clue | Normal;
 
 /** Like `diagnoseFindings`, which it is without `kube`. */
 export function diagnoseWithPods(
-  kube: KubeEvidence | undefined,
+  { kube, ssh }: Beside,
   evidence: ClusterEvidence | SilenceEvidence,
   findings: readonly Finding[],
   observations: readonly Observation[],
@@ -56,13 +56,13 @@ export function diagnoseWithPods(
   const explained = down.filter((pod) => hasReason(pod, [...known, ...guesses]));
   const states = ofPods.findings.filter((finding) => !isRedundant(finding, down, explained));
   const shares = fullShares(down.length === pods.length ? ['unreachable'] : []);
-  const remedies = new PodRemedies(kube, pods, evidence);
+  const remedies = ssh ? null : new PodRemedies(kube, pods, evidence);
   const diagnosed = diagnoseFindings(
-    [...findings.filter(({ id }) => isDistinct(id)), ...ofContainers.findings, ...states].map((finding) =>
-      remedies.finding(finding),
+    [...findings.filter(({ id }) => isDistinct(id)), ...ofContainers.findings, ...states].map(
+      (finding) => remedies?.finding(finding) ?? finding,
     ),
     [...known, ...guesses, ...states.flatMap((finding) => measurementsOf(finding, { shares }))].map((each) =>
-      'reason' in each ? remedies.clue(each) : each,
+      remedies && 'reason' in each ? remedies.clue(each) : each,
     ),
   );
   const causes = diagnosed.causes.map(withConfidence);

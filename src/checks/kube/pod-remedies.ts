@@ -167,7 +167,7 @@ export class PodRemedies {
   }
 
   #withSteps(remedy: string): string {
-    return sentences(remedy, words.steps({ run: this.#run('check') }));
+    return sentences(remedy, words.steps({ run: this.#run('check', '--all') }));
   }
 
   /** Where and how to run a command that needs a direct connection to every member. */

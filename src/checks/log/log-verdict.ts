@@ -10,6 +10,7 @@ import { text } from '../../troubles/text/diagnosis.gen.ts';
 import { text as logText } from '../../troubles/text/log.gen.ts';
 import { text as clientText } from '../../troubles/text/saved-clients.gen.ts';
 import type { Answer, TimedCause } from '../answer.ts';
+import { exitCodes, verdictOf } from '../check-verdict.ts';
 import { clocksOf, withTimesOfFirst } from './clocks.ts';
 import { type ClusterStory, clusterStoryOf } from './cluster-story.ts';
 import { type DiagnosedCause, diagnoseStory, withPlannedOutages } from './diagnose-story.ts';
@@ -51,10 +52,15 @@ function judgeLines({ members: logs, lines, otherLines, otherForm, otherTold }: 
   const causes = diagnosed.map((cause) => timedCause(cause, { story, time }));
   const read = text.logs.read({ lines, members: members.length });
   const other = otherTold && clientError(otherTold);
+  const verdict = verdictOf(
+    causes.map(({ holds }) => ({ status: holds ? 'fail' : 'warn' })),
+    'full',
+  );
   return {
     ...common,
+    verdict,
     names: members.map(({ name }) => name),
-    exitCode: causes.some(({ holds }) => holds) ? ExitCode.fail : ExitCode.pass,
+    exitCode: exitCodes[verdict],
     meaning: causes[0]?.words ?? quietAnswer(story, { time, read, other }),
     facts: [],
     causes,
@@ -66,8 +72,8 @@ function judgeLines({ members: logs, lines, otherLines, otherForm, otherTold }: 
   };
 }
 
-/** What logs do not have: checks, a word, and a time of their own. */
-const common = { verdict: null, checkedAt: null, findings: [], notes: [], next: null, names: [] } as const;
+/** What logs do not have: checks, and a time of their own. */
+const common = { checkedAt: null, findings: [], notes: [], next: null, names: [] } as const;
 
 function nothingRead(otherLines: number, form: LogStory['otherForm'], told: LogStory['otherTold']): Answer {
   const noEtcd = text.logs.noEtcd({ lines: otherLines, form: form?.what });
@@ -77,6 +83,7 @@ function nothingRead(otherLines: number, form: LogStory['otherForm'], told: LogS
   const pointers = told === undefined ? [] : [clientText.checkAsFile];
   return {
     ...common,
+    verdict: 'INCONCLUSIVE',
     exitCode: ExitCode.inconclusive,
     causes: [],
     blocks: [{ kind: 'timeline', rows: [], otherLines }],
@@ -143,7 +150,8 @@ function timedCause(cause: DiagnosedCause, { story, time }: Telling): TimedCause
   ];
   const when = time.span(fromMs, toMs);
   const facts = { when, event: cause.words, consequences: consequences.join(', and ') };
-  const words = confidence === 'confirmed' ? text.logs.cause(facts) : text.logs.symptom(facts);
+  const describe = confidence === 'confirmed' ? text.logs.cause : text.logs.symptom;
+  const words = describe(facts);
   const event = text.logs.event({ ...facts, when: when[0]!.toLowerCase() + when.slice(1) });
   const span = { from: time.iso(fromMs), to: time.iso(toMs), holds };
   return {
@@ -152,6 +160,7 @@ function timedCause(cause: DiagnosedCause, { story, time }: Telling): TimedCause
     members: member === null ? [] : [member],
     ...span,
     words,
+    parts: { statements: [describe({ ...facts, consequences: '' })], impact: facts.consequences || null },
     event,
     remedy,
     confidence,

@@ -2,9 +2,9 @@
 import { formatDurationMs } from '../../base/duration.ts';
 import { formatNumber, formatShare } from '../../base/figures.ts';
 import { text } from '../../troubles/text/host.gen.ts';
+import { checkAnswer, type CheckWord, verdictOf } from '../check-verdict.ts';
 import { type Finding, judgeAll } from '../check.ts';
 import type { Answer, Table } from '../answer.ts';
-import { checkAnswer, type CheckWord } from '../check-verdict.ts';
 import { diagnoseFindings, fullShares, type Measurement, measurementsOf } from '../diagnosis/causes.ts';
 import { type Profile, profiles } from '../profiles.ts';
 import { loadClasses, type MachineEvidence, medianWindow } from './evidence.ts';
@@ -14,6 +14,7 @@ export function judgeMachine(evidence: MachineEvidence, profile: Profile = profi
   const findings = judgeAll(machineChecks(profile), evidence);
   return checkAnswer({
     verdict: wordOf(findings, evidence),
+    isMeaningSpecific: true,
     meaning: meaningOf(evidence, findings),
     facts: describeMeasurements(evidence),
     checkedAt: evidence.checkedAt,
@@ -27,10 +28,10 @@ export function judgeMachine(evidence: MachineEvidence, profile: Profile = profi
 }
 
 function wordOf(findings: readonly Finding[], { load }: MachineEvidence): CheckWord {
-  if (findings.some(isDoubt)) return 'INCONCLUSIVE';
-  if (findings.some(({ status }) => status === 'fail')) return 'NOT READY';
-  if (load !== null) return 'READY';
-  return findings.some(({ status }) => status === 'warn') ? 'WARNING' : 'PASS';
+  // Unlike in other checks, a doubt also applies to a failure.
+  const verdict = findings.some(isDoubt) ? 'INCONCLUSIVE' : verdictOf(findings);
+  if (verdict === 'FAIL') return 'NOT READY';
+  return load === null || verdict === 'INCONCLUSIVE' ? verdict : 'READY';
 }
 
 /** A skip with a remedy means unreliable evidence. */

@@ -73,6 +73,7 @@ export function causeOf(history: History, { kind, members, occurrences }: Period
   ];
   return {
     ...{ id: problem, trouble: problem, members, confidence, explains: [] },
+    parts: { statements: sentences, impact: null },
     words: sentences.join('. '),
     remedy: [onNode?.remedy ?? text.remedies[kind], ...(worst.isOngoing ? [text.checkNow] : [])].join(' '),
     ...(excluded.length > 0 && { ruledOut: excluded }),

@@ -74,5 +74,5 @@ function withoutScheme(endpoint: string): string {
 }
 
 function step(title: string, lines: readonly string[], commands: readonly string[]): Remarks {
-  return { kind: 'remarks', title, lines, commands, isVerbatim: true };
+  return { kind: 'remarks', role: 'next', title, lines, commands, isVerbatim: true };
 }

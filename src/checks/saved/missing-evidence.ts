@@ -86,7 +86,7 @@ function afterPass(plan: CollectionPlan, has: Present): readonly Remarks[] {
 }
 
 function remarks(title: string, lines: readonly string[], commands: readonly string[]): Remarks {
-  return { kind: 'remarks', title, lines, commands, isVerbatim: true };
+  return { kind: 'remarks', role: 'next', title, lines, commands, isVerbatim: true };
 }
 
 type Present = Readonly<Record<EvidenceKind, boolean>>;

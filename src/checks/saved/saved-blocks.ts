@@ -65,6 +65,8 @@ export function filesUsed({ saved, story }: SavedInput): Remarks {
     paths.length > filesMax || (paths.length > 1 && paths.join().length > pathsLengthMax);
   return {
     kind: 'remarks',
+    role: 'gap',
+    notable: problems.slice(0, filesMax),
     title: text.files.title,
     isVerbatim: true,
     lines: [

@@ -9,7 +9,7 @@ import type { Effect, Rule } from '../../troubles/rule.ts';
 import { troubles } from '../../troubles/table.gen.ts';
 import { text as logText } from '../../troubles/text/log.gen.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
-import { type Answer, blockOf, type Reason, type TimedCause } from '../answer.ts';
+import { type Answer, blockOf, type Reason, type TimedCause, timedCauses } from '../answer.ts';
 import type { Beside, LocalMemberEvidence } from '../beside.ts';
 import { type Finding, findingOf } from '../check.ts';
 import { type Clue, fullShares } from '../diagnosis/causes.ts';
@@ -149,7 +149,7 @@ export class Logs {
   }
 
   #causesOf(answer: Answer): readonly TimedCause[] {
-    return (blockOf(answer, 'members')?.causes ?? []).map((cause) => {
+    return timedCauses(answer).map((cause) => {
       const log = this.#logs.find(({ name }) => name === cause.members[0]);
       return log && this.#cluster ? { ...cause, remedy: remedyInCluster(cause, log, this.#cluster) } : cause;
     });

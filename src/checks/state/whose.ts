@@ -40,9 +40,10 @@ export function sortLogs(logs: readonly MemberLog[], members: readonly MemberEvi
     return fitting.length === 1 ? fitting[0]!.name : null;
   };
   const named = logs.map((log) => ({ log: { ...log, name: nameOf(log) ?? log.name }, isOwn: nameOf(log) !== null }));
-  const newest = named.filter(
-    ({ log }) => !named.some(({ log: other }) => other.name === log.name && other.toMs > log.toMs),
-  );
+  // The user may have passed a copy of a log that the check has also read itself.
+  const supersedes = (other: MemberLog, log: MemberLog, isEarlier: boolean): boolean =>
+    other.name === log.name && (other.toMs > log.toMs || (isEarlier && other.toMs === log.toMs && other.id === log.id));
+  const newest = named.filter(({ log }, i) => !named.some((other, at) => supersedes(other.log, log, at < i)));
   const those = (wanted: boolean): readonly MemberLog[] =>
     newest.flatMap(({ log, isOwn }) => (isOwn === wanted ? [log] : []));
   return { own: those(true), foreign: those(false) };

@@ -6,8 +6,8 @@ import { upgradeRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/upgrade.gen.ts';
 import type { Answer } from '../answer.ts';
 import { judgeBackup, type SnapshotEvidence } from '../backup/backup-verdict.ts';
+import { checkAnswer, verdictOf } from '../check-verdict.ts';
 import { type CheckJudgement, type Finding, findingOf } from '../check.ts';
-import { checkAnswer, severityOf } from '../check-verdict.ts';
 import { diagnoseFindings } from '../diagnosis/causes.ts';
 import type { ConfigEvidence } from '../config/config-verdict.ts';
 import { bridges, minorOf } from '../state/upgrade-route.ts';
@@ -30,14 +30,14 @@ export function judgeUpgradeOfFiles(files: Files): Answer {
   const integrity = backup && judgeBackup(backup).findings.filter(({ id }) => id === 'backup-integrity');
   const findings = [...findingsOf(files), ...(integrity ?? [])];
   const read = [upgrade.stored && backup?.backup.value?.file, config?.name].flatMap((name) => name ?? []);
-  const severity = severityOf(findings);
-  const verdict = read.length === 0 && severity !== 'FAIL' ? 'INCONCLUSIVE' : severity;
+  const verdict = verdictOf(findings, read.length === 0 ? 'insufficient' : 'full');
   const meaning = { ...text.verdict, ...say }[verdict]({ to: upgrade.to, files: read });
   const skipped = new Set(findings.flatMap(({ id, status }) => (status === 'skip' ? id : [])));
   const areas = Object.entries(say.areas).flatMap(([id, area]) => (skipped.has(id) ? area : []));
   const rows = versionsIn(files).map(({ name, version }) => [name, version]);
   return checkAnswer({
     verdict,
+    isMeaningSpecific: true,
     meaning: say.headline({ meaning, areas: [say.health, ...areas] }),
     checkedAt,
     causes: diagnoseFindings(findings).causes,

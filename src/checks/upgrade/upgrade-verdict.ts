@@ -1,8 +1,8 @@
 /** The verdict of `bench check --upgrade-to`: what blocks the upgrade. A pure function of the evidence. */
 import { text } from '../../troubles/text/upgrade.gen.ts';
 import type { Answer, Cause } from '../answer.ts';
+import { exitCodes, verdictOf } from '../check-verdict.ts';
 import { type Finding, judgeAll } from '../check.ts';
-import { exitCodes, severityOf } from '../check-verdict.ts';
 import { diagnoseFindings } from '../diagnosis/causes.ts';
 import { fixLine, withPasswordHint } from '../cluster/remedies.ts';
 import { withUniqueNames } from '../state/unique-names.ts';
@@ -22,12 +22,13 @@ export function judgeUpgrade(gathered: UpgradeSubject): Answer {
   const health = healthOf(cluster, subject.story);
   const own = judgeAll(checksFor(subject), subject).map((finding) => withPasswordHint(finding, cluster));
   const findings = [...health.findings, ...own];
-  const verdict = severityOf(findings);
+  const verdict = verdictOf(findings);
   const causes = [...health.causes, ...diagnoseFindings(own).causes];
   const versions = memberVersions(cluster);
   return {
     verdict,
     exitCode: exitCodes[verdict],
+    isMeaningSpecific: true,
     meaning: text.verdict.headline({
       meaning: meaningOf(verdict, subject, own),
       count: cluster.members.length,

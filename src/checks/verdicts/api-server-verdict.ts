@@ -5,7 +5,7 @@ import type { ApiServerEvidence } from '../../collect/kube/api-server.ts';
 import { apiserverRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/api-server.gen.ts';
 import type { Answer, Remarks, Table } from '../answer.ts';
-import { checkAnswer, severityOf } from '../check-verdict.ts';
+import { checkAnswer, verdictOf } from '../check-verdict.ts';
 import { diagnoseFindings } from '../diagnosis/causes.ts';
 import { withAccessReport } from '../kube/access-report.ts';
 import { apiServerFindings, databaseBytesOf, providerOf } from '../kube/api-server-checks.ts';
@@ -15,9 +15,8 @@ const sshCheck = 'bench check --ssh HOST1,HOST2,HOST3';
 
 export function judgeApiServer(evidence: ApiServerEvidence): Answer {
   const diagnosed = diagnoseFindings(apiServerFindings(evidence));
-  const severity = severityOf(diagnosed.findings);
   const acceptsWrites = diagnosed.findings.some(({ id, status }) => id === 'apiserver-errors' && status === 'pass');
-  const verdict = severity === 'PASS' && !acceptsWrites ? 'INCONCLUSIVE' : severity;
+  const verdict = verdictOf(diagnosed.findings, acceptsWrites ? 'full' : 'partial');
   const size = diagnosed.findings.find(({ id }) => id === 'apiserver-database-size')!;
   const showsSize = databaseBytesOf(evidence) !== null && size.status !== 'warn';
   const answer = checkAnswer({
@@ -58,7 +57,14 @@ function resourceTable({ samples }: ApiServerEvidence): Table {
 
 function unseen(evidence: ApiServerEvidence): Remarks {
   const [advice, ...commands] = fullCheck(evidence);
-  return { kind: 'remarks', title: text.unseen.title, lines: [text.unseen.areas, advice], commands, isVerbatim: true };
+  return {
+    kind: 'remarks',
+    role: 'gap',
+    title: text.unseen.title,
+    lines: [text.unseen.areas, advice],
+    commands,
+    isVerbatim: true,
+  };
 }
 
 function fullCheck(evidence: ApiServerEvidence): readonly [advice: string, ...commands: string[]] {

@@ -3,9 +3,10 @@ import { formatDurationMs } from '../../base/duration.ts';
 import { formatBytes, formatNumber } from '../../base/figures.ts';
 import { backupChecks, saveWords } from '../backup/backup-checks.ts';
 import { restoreFindings, restoreWords } from '../backup/backup-restore.ts';
+import { checkAnswer, verdictOf } from '../check-verdict.ts';
 import { type Finding, isFound, judgeAll } from '../check.ts';
 import type { Answer, Table } from '../answer.ts';
-import { checkAnswer, severityOf } from '../check-verdict.ts';
+import { followUpRemarks, wasFollowedUp } from '../cluster/follow-up-remarks.ts';
 import { type Profile, profiles } from '../profiles.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import type { Beside } from '../beside.ts';
@@ -25,7 +26,6 @@ import { clusterContents, objectSize } from '../cluster/contents.ts';
 import { cpu, tellsCpu } from '../cluster/cpu.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { firstSnapshots, waitsForSnapshot, withoutWaiting } from '../cluster/first-snapshot.ts';
-import { followUpRemarks } from '../cluster/follow-up-remarks.ts';
 import { isDisplaced, memberState, quorumStateOf, runs } from '../state/member-state.ts';
 import type { HostEvidence } from '../../collect/host-facts.ts';
 import { hostChecks } from '../machine/machine-checks.ts';
@@ -62,13 +62,13 @@ export function judgeCluster(
     ...backupFindings(evidence),
     ...settingsFindings(beside, stops),
   ].map((finding) => withPasswordHint(finding, evidence));
-  const { causes, findings } = diagnoseWithPods(beside.kube, settled, measured, [
+  const { causes, findings } = diagnoseWithPods(beside, settled, measured, [
     ...withObstacles(beside.local?.members ?? [], withHostStops(settled, beside, stops)),
     ...clusterSignals(settled, measured),
     ...resourceClues(settled),
     ...clues,
   ]);
-  const verdict = severityOf(findings);
+  const verdict = verdictOf(findings);
   const unchecked = verdict === 'FAIL' ? [] : uncheckedAreas(settled, findings, beside);
   const answer = checkAnswer({
     verdict,
@@ -80,6 +80,7 @@ export function judgeCluster(
     contents: clusterContents(evidence, findings),
     traffic: clusterTraffic(evidence, findings),
     clients: clusterClients(evidence),
+    followUps: (['contents', 'traffic', 'clients'] as const).filter((kind) => wasFollowedUp(evidence, kind)),
     notes: upgradeNotes(evidence),
     names: evidence.members.map(({ name }) => name),
   });

@@ -22,7 +22,13 @@ export function leads(evidence: ClusterEvidence, causes: readonly Cause[], local
     { title: text.changes, all: [...restarts(evidence), ...changedFiles(evidence, local)] },
   ]
     .filter(({ all }) => all.length > 0)
-    .map(({ title, all }) => ({ kind: 'remarks', title, lines: isOpen ? all : [], more: isOpen ? [] : all }));
+    .map(({ title, all }) => ({
+      kind: 'remarks',
+      role: 'lead',
+      title,
+      lines: isOpen ? all : [],
+      more: isOpen ? [] : all,
+    }));
 }
 
 type Trait = (member: MemberEvidence) => string | null | undefined;

@@ -6,7 +6,7 @@ import type { PeriodEvidence } from '../../collect/prometheus/period.ts';
 import { periodRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/period.gen.ts';
 import type { Answer, Cause, Incident, Period, Remarks, Table } from '../answer.ts';
-import { checkAnswer, severityOf } from '../check-verdict.ts';
+import { checkAnswer, verdictOf } from '../check-verdict.ts';
 import { type Finding, findingOf } from '../check.ts';
 import { chartsOf } from '../period/charts.ts';
 import { findConsensusEvents } from '../period/consensus.ts';
@@ -41,8 +41,7 @@ export function judgePeriod(evidence: PeriodEvidence, profile: Profile): Answer 
   );
   const findings = levels.map((level) => withIncidents(level, incidents, causes));
   const coverage = coverageOf(history, evidence, { blindSpots: outages.blindSpots, findings: levels });
-  const severity = severityOf(findings);
-  const verdict = severity === 'PASS' && coverage.shortfall !== null ? 'INCONCLUSIVE' : severity;
+  const verdict = verdictOf(findings, coverage.shortfall === null ? 'full' : 'partial');
   const answer = checkAnswer({
     ...{ verdict, causes, findings, checkedAt: evidence.checkedAt, notes: coverage.notes },
     meaning: headline(history, coverage, incidents),
@@ -128,6 +127,7 @@ function minorEvents(history: History, minor: readonly Occurrence[]): Remarks {
   const describe = (each: Occurrence): string => describeOccurrence(history, each);
   return {
     kind: 'remarks',
+    role: 'lead',
     title: text.minorEvents,
     lines: notable.map(describe),
     more: minor.filter((each) => !notable.includes(each)).map(describe),

@@ -2,8 +2,8 @@
 import { text as diagnosis } from '../../troubles/text/diagnosis.gen.ts';
 import { text } from '../../troubles/text/kube-verdict.gen.ts';
 import type { Answer } from '../answer.ts';
-import { type Finding, judgeAll } from '../check.ts';
-import { checkAnswer, severityOf } from '../check-verdict.ts';
+import { checkAnswer, type Verdict, verdictOf } from '../check-verdict.ts';
+import { judgeAll } from '../check.ts';
 import { certificates } from '../cluster/certificate-checks.ts';
 import { connections, watchers } from '../cluster/client-checks.ts';
 import { diskChecks } from '../cluster/latency.ts';
@@ -20,8 +20,6 @@ import { settingsFindings } from '../signals/settings.ts';
 import { memberVersions } from '../newer-version.ts';
 import { remarksOn } from './remarks.ts';
 
-type Verdict = 'PASS' | 'WARNING' | 'FAIL' | 'INCONCLUSIVE';
-
 export function judgePods(input: PodsInput, profile: Profile): Answer {
   const cluster = probedCluster(input);
   const { evidence, members } = cluster;
@@ -34,8 +32,10 @@ export function judgePods(input: PodsInput, profile: Profile): Answer {
     ...settingsFindings(input, stops),
   ];
   const observations = [...stops, ...stateSignals(cluster, measured), ...clues];
-  const { causes, findings } = diagnoseWithPods(input.kube, evidence, measured, observations);
-  const verdict = verdictOf(cluster, findings);
+  const { causes, findings } = diagnoseWithPods(input, evidence, measured, observations);
+  // Pods that are ready do not show that every member responds, and has a leader.
+  const isSeen = members.length > 0 && members.every(({ state, hasLeader }) => state === 'up' && hasLeader === true);
+  const verdict = verdictOf(findings, isSeen ? 'full' : 'partial');
   const answer = checkAnswer({
     verdict,
     meaning: headline(cluster, verdict),
@@ -47,13 +47,6 @@ export function judgePods(input: PodsInput, profile: Profile): Answer {
   });
   const names = new Map(evidence.members.map(({ id, name }) => [id, name]));
   return { ...answer, blocks: [...remarksOn(causes, { ...input, logs, foreign, names }), ...answer.blocks] };
-}
-
-/** A PASS needs a response from every member, and a leader. Pods that are ready do not show that. */
-function verdictOf({ members }: ProbedCluster, findings: readonly Finding[]): Verdict {
-  const severity = severityOf(findings);
-  const isSeen = members.length > 0 && members.every(({ state, hasLeader }) => state === 'up' && hasLeader === true);
-  return severity === 'PASS' && !isSeen ? 'INCONCLUSIVE' : severity;
 }
 
 function headline(cluster: ProbedCluster, verdict: Verdict): string {

@@ -57,11 +57,9 @@ function inLogs(
     .map(({ words }) => words.replace(/\bmember ([0-9a-f]{8,16})\b/g, (all, id: string) => names.get(id) ?? all));
   return {
     kind: 'remarks',
+    role: 'lead',
     title: text.remarks.log,
     lines: [
-      ...sources.flatMap(({ member, missing }) =>
-        missing === null ? [] : text.remarks.unread({ member, why: missing }),
-      ),
       ...(story?.members.length === 0 ? [logs.answer.meaning] : []),
       ...foreign.map(({ name, id }) => text.remarks.foreign({ name, id })),
       ...past.slice(0, linesMax),
@@ -84,6 +82,9 @@ function inSettings({ config, local, kube }: Seen, used: readonly Reason[]): Rem
 }
 
 function notChecked({ local, unchecked = [] }: Seen): Remarks {
+  const unread = (local?.members ?? []).flatMap(({ name: member, log }) =>
+    log?.missing ? text.remarks.unread({ member, why: log.missing }) : [],
+  );
   const others = local?.others ?? [];
   const byHost = [...new Set(others.map(({ host }) => host))].map((host) => {
     const etcds = others
@@ -95,8 +96,9 @@ function notChecked({ local, unchecked = [] }: Seen): Remarks {
   });
   return {
     kind: 'remarks',
+    role: 'gap',
     title: text.remarks.notChecked,
-    lines: [...unchecked.map(({ remedy }) => remedy), ...byHost],
+    lines: [...unchecked.map(({ remedy }) => remedy), ...unread, ...byHost],
     commands: others.map(({ command }) => command),
   };
 }

@@ -1,10 +1,10 @@
 /** One diagnosis from saved files of any kind. */
 import { text as diagnosis } from '../../troubles/text/diagnosis.gen.ts';
 import { text } from '../../troubles/text/saved-cluster.gen.ts';
-import { type Answer, blockOf, type Cause } from '../answer.ts';
+import { type Answer, type Cause, timedCauses } from '../answer.ts';
 import type { Beside } from '../beside.ts';
+import { checkAnswer, exitCodes, type Verdict, verdictOf } from '../check-verdict.ts';
 import type { Finding } from '../check.ts';
-import { checkAnswer, type CheckWord, exitCodes, severityOf } from '../check-verdict.ts';
 import { judgeSettings } from '../config/config-verdict.ts';
 import { type Clue, type Diagnosed, diagnoseFindings, type Measurement, measurementsOf } from '../diagnosis/causes.ts';
 import type { Normal } from '../diagnosis/observation.ts';
@@ -24,7 +24,7 @@ import { Logs } from '../signals/logs.ts';
 import { settingsFindings } from '../signals/settings.ts';
 import { sortLogs } from '../state/whose.ts';
 import { memberVersions } from '../newer-version.ts';
-import { combine, logFindings } from './files-verdict.ts';
+import { combine, logFindings, pastCauses } from './combine.ts';
 import { remarksOn } from './remarks.ts';
 
 export function judgeSavedFiles(input: SavedInput, profile: Profile): Answer {
@@ -38,7 +38,10 @@ export function judgeSavedFiles(input: SavedInput, profile: Profile): Answer {
 function withDoubts(answer: Answer, cluster: SavedCluster): Answer {
   const lines = doubtsAbout(cluster, answer.causes.length > 0);
   if (lines.length === 0) return answer;
-  const blocks: Answer['blocks'] = [...answer.blocks, { kind: 'remarks', title: text.doubts.title, lines, more: [] }];
+  const blocks: Answer['blocks'] = [
+    ...answer.blocks,
+    { kind: 'remarks', role: 'gap', title: text.doubts.title, lines, more: [] },
+  ];
   if (answer.verdict !== 'PASS') return { ...answer, blocks };
   const verdict = 'INCONCLUSIVE';
   return { ...answer, blocks, verdict, exitCode: exitCodes[verdict], meaning: clusterHeadline(cluster, verdict) };
@@ -51,7 +54,7 @@ function judgeSavedCluster(cluster: SavedCluster, profile: Profile): Answer {
   const own = savedFindings(cluster, profile);
   const others = contributions(cluster, logs, profile);
   const hasLeader = own.some(({ id, status }) => id === 'leader' && status === 'pass');
-  const isHealthy = hasLeader && severityOf(own) === 'PASS' && cluster.members.every(({ state }) => state === 'up');
+  const isHealthy = hasLeader && verdictOf(own) === 'PASS' && cluster.members.every(({ state }) => state === 'up');
   // The cluster runs with its distribution's manifests, whatever they look like.
   const risks = isHealthy && beside.local ? [] : settingsFindings(beside, stops);
   // No steps for a replacement are printed, so the log's remedy, which states its own conditions, is all there is.
@@ -61,7 +64,7 @@ function judgeSavedCluster(cluster: SavedCluster, profile: Profile): Answer {
     [...advised, ...savedSignals(cluster, [...own, ...risks]), ...clues],
     others,
   );
-  const verdict = verdictOf(diagnosed, others, hasLeader);
+  const verdict = verdictWithClients(diagnosed, others, hasLeader);
   const answer = checkAnswer({
     ...diagnosed,
     verdict,
@@ -86,21 +89,25 @@ function judgeOtherFiles(cluster: SavedCluster, profile: Profile): Answer {
   const findings = [...ongoing, ...(configured?.findings ?? settingsFindings(besideOf(input, true), []))];
 
   const logs = new Logs(sortLogs(story?.members ?? [], null).own, input, evidence.checkedAt);
-  const others = withoutRepeats(contributions(cluster, logs, profile), ongoing);
+  const others = withoutRepeats(contributions(cluster, logs, profile), logged);
   const measured = findings.flatMap((finding) => measurementsOf(finding));
   const joined = diagnose(findings, measured, others);
 
-  const alone = configured && story ? combine([configured], story) : (configured ?? logged);
+  const alone = configured && logged ? combine([configured, logged]) : (configured ?? logged);
   const answer =
     alone === undefined || addsTo([...ongoing, ...(configured?.findings ?? [])], joined)
       ? joinedAnswer(cluster, joined, others, logged)
-      : { ...alone, ...withVerdict(alone, input), findings: [...alone.findings, ...others.findings] };
+      : { ...alone, findings: [...alone.findings, ...others.findings] };
   const blocks = [...(configured?.blocks ?? [savedMemberTable(cluster)]), ...(logged?.blocks ?? [])];
   return { ...answer, checkedAt: saved.collectedAt ?? input.checkedAt, blocks };
 }
 
-/** A client's error adds nothing to a server log that shows the same problem. */
-function withoutRepeats(others: Contributions, logged: readonly Finding[]): Contributions {
+/**
+ * A client's error adds nothing to a server log that shows the same problem. The log reader also reads the kubelet's lines
+ * about a failed probe, and knows whether the member has recovered since.
+ */
+function withoutRepeats(others: Contributions, logs: Answer | undefined): Contributions {
+  const logged = (logs ? timedCauses(logs) : []).filter(({ holds, trouble }) => holds || trouble === 'failed-probe');
   const isRepeat = ({ reason }: Clue): boolean =>
     reason.from === 'log' && logged.some(({ trouble }) => trouble === reason.id);
   return { ...others, clues: others.clues.filter((clue) => !isRepeat(clue)) };
@@ -114,11 +121,11 @@ function addsTo(findings: readonly Finding[], { causes }: Diagnosed): boolean {
 
 function joinedAnswer(cluster: SavedCluster, joined: Diagnosed, others: Contributions, logged?: Answer): Answer {
   const { saved, checkedAt } = cluster.input;
-  const past = (logged && blockOf(logged, 'members')?.causes.filter(({ holds }) => !holds)) ?? [];
+  const past = logged ? pastCauses(logged) : [];
   const hasSymptoms = others.symptoms.size > 0;
   const isRunning = saved.pods.length > 0 && saved.pods.every((pod) => pod.isRunning === true);
   const isChecked = isRunning || saved.hosts.some(({ kind }) => kind === 'fio');
-  const verdict = verdictOf(joined, others, isChecked && !hasSymptoms);
+  const verdict = verdictWithClients(joined, others, isChecked && !hasSymptoms);
   const states = { ...diagnosis.files, INCONCLUSIVE: text.headline[hasSymptoms ? 'symptom' : 'INCONCLUSIVE'] };
   return checkAnswer({
     findings: joined.findings,
@@ -129,16 +136,6 @@ function joinedAnswer(cluster: SavedCluster, joined: Diagnosed, others: Contribu
     names: [...others.names, ...(logged?.names ?? [])],
     table: savedMemberTable(cluster),
   });
-}
-
-/** Logs alone have no verdict, and their first cause is their headline. */
-function withVerdict(answer: Answer, input: SavedInput): Pick<Answer, 'verdict' | 'meaning'> {
-  const { exitCode, causes, meaning } = answer;
-  if (answer.verdict !== null) return answer;
-  if (causes.length === 0) return { verdict: 'PASS', meaning: meaning.replace(/\.$/, '') };
-  const verdict = exitCode === exitCodes.FAIL ? 'FAIL' : 'WARNING';
-  const state = verdict === 'FAIL' ? diagnosis.files.FAIL : text.headline.past;
-  return { verdict, meaning: text.headline.files({ state, time: timeOf(input) }) };
 }
 
 /** A configuration that was collected with the rest is treated like one that `--endpoints local` has discovered. */
@@ -184,12 +181,13 @@ function symptomsLast(causes: readonly Cause[], { symptoms }: Contributions): re
   return causes.toSorted((a, b) => isLast(a) - isLast(b));
 }
 
-function verdictOf({ findings }: Diagnosed, { symptoms }: Contributions, showsHealth: boolean): Verdict {
-  const severity = severityOf(findings.filter(({ id }) => showsHealth || !symptoms.has(id)));
-  return severity === 'PASS' && !showsHealth ? 'INCONCLUSIVE' : severity;
+/** A client's error counts as a finding about etcd only if the files show the cluster too. */
+function verdictWithClients({ findings }: Diagnosed, { symptoms }: Contributions, showsHealth: boolean): Verdict {
+  return verdictOf(
+    findings.filter(({ id }) => showsHealth || !symptoms.has(id)),
+    showsHealth ? 'full' : 'partial',
+  );
 }
-
-type Verdict = Exclude<CheckWord, 'READY' | 'NOT READY'>;
 
 function clusterHeadline({ members, isComplete, leader, evidence, input }: SavedCluster, verdict: Verdict): string {
   const { headline } = text;

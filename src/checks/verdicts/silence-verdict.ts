@@ -70,7 +70,7 @@ function cluesOf(seen: Silence, logs: Logs): readonly Clue[] {
     ...clue,
     roles: ['voter'],
     // Pods have their own remedy for lost data.
-    reason: seen.kube ? clue.reason : { ...clue.reason, isOfData: false },
+    reason: seen.kube && !seen.ssh ? clue.reason : { ...clue.reason, isOfData: false },
   }));
 }
 
@@ -94,7 +94,7 @@ function diagnoseOne(seen: Silence, clues: readonly Clue[], risks: readonly Find
     : {};
   const probed = { members: clues.flatMap(({ reason }) => (reason.from === 'probe' ? reason.member : [])) };
   return diagnoseWithPods(
-    seen.kube,
+    seen,
     seen.evidence,
     [finding, ...risks],
     [

@@ -21,7 +21,7 @@ export function splitByMember(seen: Silence): readonly Silence[] {
   const { members } = local;
   const ownerOf = (log: { readonly name: string }): LocalMemberEvidence =>
     members.find(({ name }) => name === log.name) ?? members[0]!;
-  const isInOrder = config?.configurations.length === members.length;
+  const isInOrder = seen.ssh !== undefined || config?.configurations.length === members.length;
   return members.map((member, i) => ({
     ...seen,
     ...(i > 0 && { evidence: inferredFor(member, seen.evidence), isInferred: true }),
@@ -99,7 +99,8 @@ function joinGroup(group: readonly Absence[], names: readonly string[], id: stri
   const members = group.map(({ member }) => member.name);
   const reasons = group.flatMap(({ cause }) => cause.reasons ?? []);
   const isWaiting = group.every((each) => waitsFor(each, names));
-  const words = isWaiting ? text.waiting({ members }) : headlineOf(group);
+  const problems = [isWaiting ? text.waiting({ members }) : headlineOf(group)].flat();
+  const words = problems.join('; ');
   const errors = group.flatMap(({ seen }) => (seen.isInferred === true ? [] : seen.evidence.why));
   const proofs = [...new Set([...errors, ...reasons.flatMap(({ proof }) => proof ?? [])])];
   const own = merged(group.map(({ finding }) => finding));
@@ -113,7 +114,7 @@ function joinGroup(group: readonly Absence[], names: readonly string[], id: stri
   };
   const cause: Cause = {
     ...group[0]!.cause,
-    ...{ id, trouble: finding.trouble ?? null, members, words, reasons },
+    ...{ id, trouble: finding.trouble ?? null, members, words, parts: { statements: problems, impact: null }, reasons },
     ...{ explains: [id], tells: proofs.length > 0 ? [] : [id], isNews: true },
   };
   return { causes: [cause], findings: [finding] };
@@ -144,7 +145,8 @@ function waitsFor({ member, cause }: Absence, names: readonly string[]): boolean
   return cause.reasons?.[0]?.id === 'peer-down' && missing.every(({ name }) => names.includes(name));
 }
 
-function headlineOf(group: readonly Absence[]): string {
+/** One statement if the members have the same reason, and otherwise one for each. */
+function headlineOf(group: readonly Absence[]): string | string[] {
   const members = group.map(({ member }) => member.name);
   const isDown = group.every(({ member }) => member.startedAt === null);
   const [first] = group[0]!.cause.reasons ?? [];
@@ -154,7 +156,7 @@ function headlineOf(group: readonly Absence[]): string {
   // The words of such a reason contain the member and the time.
   const error = first.from === 'log' ? sharedBy(group, fatalErrorOf) : undefined;
   if (error !== undefined) return text.sameError({ members, quote: evidence(error) });
-  return [...new Set(group.map(({ cause }) => cause.words))].join('; ');
+  return [...new Set(group.map(({ cause }) => cause.words))];
 }
 
 /** Undefined unless there are several members, and all have the same value. */

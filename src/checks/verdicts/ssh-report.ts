@@ -80,7 +80,8 @@ function namedFinding(finding: Finding, causes: readonly Cause[], checked: OverS
   };
   const explained = causes.filter(({ explains }) => explains.includes(id)).flatMap((cause) => cause.members);
   const lines = commands.map((command) => recheckOverSsh(command, checked));
-  return naming({ ...finding, commands: withHeadings(lines, placeOf) }, hostsOf(members ?? explained, checked));
+  const fix = finding.fix && { ...finding.fix, host: checked.ssh.hosts[0]! };
+  return naming({ ...finding, fix, commands: withHeadings(lines, placeOf) }, hostsOf(members ?? explained, checked));
 }
 
 /** A command that repeats the check with another flag needs no `bench` on the host. */
@@ -128,7 +129,7 @@ function hostRemarks(checked: OverSsh): readonly Remarks[] {
   const login = /^.*@/.exec(hosts[0]!)?.[0] ?? '';
   const added = missing.map(({ name, address }) => login + (usesNames && isHostname(name) ? name : address));
   const all = shellLine(withFlag(command, '--ssh', [...new Set([...named, ...added])].join()));
-  return [{ kind: 'remarks', title: text.title, lines, commands: missing.length === 0 ? [] : [all] }];
+  return [{ kind: 'remarks', role: 'gap', title: text.title, lines, commands: missing.length === 0 ? [] : [all] }];
 }
 
 function isHostname(name: string): boolean {

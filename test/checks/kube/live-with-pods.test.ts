@@ -1,7 +1,7 @@
 /** What the pods of a StatefulSet add to the live check. */
 import { describe, expect, it } from 'vitest';
 import type { Answer } from '../../../src/checks/answer.ts';
-import { judgeEvidence } from '../../../src/checks/evidence/evidence.ts';
+import { judgeEvidence } from '../../../src/checks/evidence/judge.ts';
 import type { ClusterEvidence } from '../../../src/collect/cluster-evidence.ts';
 import type { KubeEvidence } from '../../../src/collect/kube/kube-evidence.ts';
 import { podWith } from '../../../src/outputs/kubernetes/pod.ts';
@@ -22,7 +22,7 @@ function statefulSet(...members: readonly Member[]): KubeEvidence {
 }
 
 const judge = (evidence: ClusterEvidence, kube: KubeEvidence): Answer =>
-  judgeEvidence({ kind: 'cluster', evidence, host: null, kube });
+  judgeEvidence({ cluster: evidence, host: null, kube });
 const adviceOf = ({ findings }: Answer): string => findings.flatMap(({ remedy }) => remedy ?? []).join('\n');
 
 const lastExit = { at: checkedAt, ageMs: null, code: 137, reason: 'OOMKilled', message: null, ranMs: 500 };
@@ -71,13 +71,11 @@ it.each([
   ['OOM kills', oomKilled, ['out-of-memory', 'out-of-memory', 'out-of-memory']],
   ['crash loops', { pod: crashing }, undefined],
 ])('explains by %s that no endpoint responds', (_, member, reasons) => {
-  const { causes } = judgeEvidence({ kind: 'silence', evidence: silence, kube: statefulSet(member, member, member) });
+  const { causes } = judgeEvidence({ silence: silence, kube: statefulSet(member, member, member) });
   expect(causes).toHaveLength(1);
   expect(causes[0]!.reasons?.map(({ id }) => id)).toEqual(reasons);
 });
 
 it('doubts the port-forward if no endpoint responds although every pod is ready', () => {
-  expect(adviceOf(judgeEvidence({ kind: 'silence', evidence: silence, kube: statefulSet() }))).toContain(
-    'port-forward',
-  );
+  expect(adviceOf(judgeEvidence({ silence: silence, kube: statefulSet() }))).toContain('port-forward');
 });

@@ -1,6 +1,8 @@
 /** The diagnosis of pods without client credentials, its remedies, and the report of what was read. */
 import { describe, expect, it } from 'vitest';
-import { documentOf, type Evidence, judgeEvidence } from '../../../src/checks/evidence/evidence.ts';
+import { judgeEvidence } from '../../../src/checks/evidence/judge.ts';
+import { documentOf } from '../../../src/checks/evidence/document.ts';
+import type { Evidence } from '../../../src/checks/evidence/evidence.ts';
 import type { Gap } from '../../../src/collect/kube/kube-evidence.ts';
 import { renderAnswer } from '../../../src/report/answer-text.ts';
 import { checkedAt, type Member, type Members, onAll, probedPods, stopped, unprobed } from './probed-pods.ts';

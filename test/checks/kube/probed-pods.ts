@@ -1,5 +1,5 @@
 /** Builds the evidence of three kubeadm pods that were checked without etcdctl. The series are those of etcd 3.6.4. */
-import type { Evidence } from '../../../src/checks/evidence/evidence.ts';
+import type { EvidenceWith } from '../../../src/checks/evidence/evidence.ts';
 import type { ContainerUsage, Gap, PodEvidence, PodProbe } from '../../../src/collect/kube/kube-evidence.ts';
 import { type EtcdPod, podWith } from '../../../src/outputs/kubernetes/pod.ts';
 
@@ -34,10 +34,10 @@ export function onAll(member: Member): Members {
   return { cp1: member, cp2: member, cp3: member };
 }
 
-export function probedPods(members: Members, gaps: readonly Gap[] = []): Extract<Evidence, { kind: 'pods' }> {
+export function probedPods(members: Members, gaps: readonly Gap[] = []): EvidenceWith<'kube' | 'checkedAt'> {
   const pods = nodes.filter((node) => members[node]?.pod !== null).map((node) => podOf(node, members));
   const reads = [{ resource: 'pods', names: [] }];
-  return { kind: 'pods', checkedAt, kube: { kubectl: ['kubectl'], namespace: 'kube-system', reads, gaps, pods } };
+  return { checkedAt, kube: { kubectl: ['kubectl'], namespace: 'kube-system', reads, gaps, pods } };
 }
 
 function podOf(node: Node, members: Members): PodEvidence {

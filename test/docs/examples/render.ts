@@ -48,8 +48,8 @@ async function reportResult(file: string): Promise<void> {
 /** `bench fix` cannot read a bundle, so this repeats what it does after it has checked the cluster. */
 async function showSpacePlan(bundle: string): Promise<void> {
   const saved = await openBundle(bundle);
-  if (saved.kind !== 'cluster') throw new Error(`${bundle} has no cluster`);
-  show(spaceProcedure(saved.evidence), saved.evidence);
+  if (!saved.cluster) throw new Error(`${bundle} has no cluster`);
+  show(spaceProcedure(saved.cluster), saved.cluster);
   await isAgreed(parseWords([], []).flags);
 }
 

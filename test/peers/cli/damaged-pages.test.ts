@@ -144,7 +144,7 @@ describe('a member whose database has', () => {
     }
     await server.stop(true);
     const file = join(server.dataDir, 'member/snap/db');
-    expect((await bench('check', '--backup', server.dataDir)).code).toBe(0);
+    expect((await bench('check', server.dataDir)).code).toBe(0);
     const bytes = readFileSync(file);
     const { pages, pageBytes } = BoltFile.open(bytes)!.layout;
     for (let at = 2; at < pages; at++) {

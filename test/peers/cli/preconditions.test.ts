@@ -106,7 +106,7 @@ describe.concurrent.each(cases([etcd37], [etcd35, etcd37]))('a full quota on etc
   it('is not defragmented if live keys fill it', () =>
     withCluster(release, 3, async (site, client) => {
       await fill(client, 10_000);
-      const { text } = await bench(site, 'check');
+      const { text } = await bench(site, 'check --all');
       expect(oneLine(text)).toMatch(/live keys fill the database: \/reports\/ .* larger --quota-backend-bytes/);
       expect(text).not.toMatch(/etcdctl .*(defrag|disarm)/);
       await paste(site, text);
@@ -128,7 +128,7 @@ describe.concurrent.each(cases([etcd37], [etcd35, etcd37]))('a full quota on etc
          timeout 100 etcdctl --endpoints=${site.first.url} snapshot save backup.db >/dev/null 2>&1 & echo $!; sleep 1`,
       );
       try {
-        const { text } = await bench(site, 'check');
+        const { text } = await bench(site, 'check --all');
         expect(oneLine(text)).toMatch(/snapshot \(backup\) is being streamed from infra0.* cancel it/);
         expect(text).not.toMatch(/etcdctl .*defrag/);
         await paste(site, text);
@@ -138,7 +138,7 @@ describe.concurrent.each(cases([etcd37], [etcd35, etcd37]))('a full quota on etc
       } finally {
         await site.shell(`kill ${backup.replaceAll('\n', ' ')}`);
       }
-      await paste(site, (await bench(site, 'check')).text);
+      await paste(site, (await bench(site, 'check --all')).text);
       await site.etcdctl('put a b');
     }));
 
@@ -146,7 +146,7 @@ describe.concurrent.each(cases([etcd37], [etcd35, etcd37]))('a full quota on etc
     withCluster(release, 3, async (site, client) => {
       await fill(client, 1_200);
       const leave = await confine(site, 4 * mib);
-      const { text } = await bench(site, 'check');
+      const { text } = await bench(site, 'check --all');
       expect(oneLine(text)).toMatch(/the disk of infra0 has [\d.]+ MiB free.* Enlarge the volume/);
       expect(text).not.toMatch(/etcdctl .*defrag/);
       await paste(site, text);
@@ -167,7 +167,7 @@ describe.skipIf(refusal !== '').concurrent(`a full disk that bench cannot see ${
       await fill(client, 1_200);
       await confine(site, 4 * mib);
       const repair = async (): Promise<string> => {
-        const { text } = await bench(site, how === 'bench fix' ? 'fix space --yes' : 'check', true);
+        const { text } = await bench(site, how === 'bench fix' ? 'fix space --yes' : 'check --all', true);
         return how === 'bench fix' ? text : text + (await paste(site, text));
       };
       // The test reaches the cluster at this member, and the leader is defragmented last.

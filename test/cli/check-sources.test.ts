@@ -1,6 +1,7 @@
-/** The flags of `bench check --kube`, `--ssh` and `--prometheus`. */
+/** Which flags of `bench check` combine. */
 import { expect, it } from 'vitest';
-import { isPeriod, rejectUnusableFlags } from '../../src/cli/check-remote.ts';
+import { isPeriod } from '../../src/cli/check-remote.ts';
+import { validateFlags } from '../../src/cli/check-sources.ts';
 import { checkFlags } from '../../src/cli/command-flags.ts';
 import { parseWords, type Typed } from '../../src/cli/flags.ts';
 
@@ -11,27 +12,35 @@ it.each([
   ['-n milvus', '--namespace needs --kube'],
   ['--ssh cp1 -l app=etcd', '--selector needs --kube'],
   ['--since 12h', '--since needs --prometheus'],
-  ['--kube --ssh cp1', '--ssh cannot be combined with --kube'],
   ['--kube --endpoints local', '--endpoints cannot be combined with --kube'],
-  ['--kube --log etcd.log', '--log cannot be combined with --kube'],
-  ['--kube etcd.log', '--kube cannot be combined with a file argument'],
-  ['--ssh cp1 --metrics-url URL', '--metrics-url cannot be combined with --ssh'],
   ['--prometheus P --since 1h --endpoints E', '--endpoints cannot be combined with --since'],
-  ['backup.db --prometheus P', '--prometheus cannot be combined with a file argument (backup.db)'],
-  ['--kube --prometheus P --every 30s', '--every does not apply'],
+  ['--kube --prometheus P --every 30s', '--every cannot be combined with --prometheus'],
+  ['--contents', '--contents needs --endpoints'],
+  ['--log etcd.log --try', '--try needs --backup'],
+  ['--ssh cp1 --upgrade-to 3.6', '--upgrade-to cannot be combined with --ssh'],
 ])('rejects %s', (line, message) => {
-  expect(() => rejectUnusableFlags(typed(line))).toThrow(message);
+  expect(() => validateFlags(typed(line))).toThrow(message);
 });
 
 it.each([
   ['--kube --context prod -n milvus --every 30s', false],
   ['--ssh cp1 --prometheus P', false],
   ['--endpoints E --prometheus P --every 30s', false],
+  ['--kube --ssh cp1 --log etcd.log --backup backup.db', false],
   ['--prometheus P', true],
+  ['etcd.log --prometheus P', true],
   ['--kube --prometheus P --since 12h', true],
 ])('accepts %s', (line, expected) => {
-  rejectUnusableFlags(typed(line));
+  expect(validateFlags(typed(line))).toEqual([]);
   expect(isPeriod(typed(line))).toBe(expected);
+});
+
+it.each([
+  ['--config FILE --hash --traffic --for xl', ['hash', 'traffic', 'for']],
+  ['--ssh cp1 --metrics-url URL', ['metrics-url']],
+  ['--backup FILE --contents --cacert ca.crt', ['cacert']],
+])('names the flags without effect in %s', (line, unused) => {
+  expect(validateFlags(typed(line))).toEqual(unused);
 });
 
 it('reads short flags', () => {

@@ -1,0 +1,30 @@
+/**
+ * Collection and load run in a child process. They time requests, which the caller's event loop would distort, and they
+ * handle signals to clean up.
+ */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { text } from 'node:stream/consumers';
+import { fileURLToPath } from 'node:url';
+import { builtFile } from '../base/files.ts';
+import type { Options } from './index.ts';
+
+/** `program` is a path in `dist` that prints one JSON document. */
+export async function runChild(program: string, args: readonly string[], { user, signal }: Options) {
+  signal?.throwIfAborted();
+  const child = spawn(process.execPath, [fileURLToPath(builtFile(program)), ...args], {
+    stdio: ['ignore', 'pipe', 'pipe'],
+    // Other users can read a command line.
+    env: { ...process.env, ...(user && { ETCDCTL_PASSWORD: user.password }) },
+  });
+  const stop = (): void => void child.kill();
+  signal?.addEventListener('abort', stop);
+  const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]).finally(
+    () => signal?.removeEventListener('abort', stop),
+  );
+  signal?.throwIfAborted();
+  const [messages, { exitCode }] = [stderr.split('\n').filter(Boolean), child];
+  if (exitCode === null) throw new Error(`bench was killed by ${child.signalCode}`);
+  if (stdout === '') throw Object.assign(new Error(messages.at(-1)), { exitCode });
+  return { output: JSON.parse(stdout) as unknown, messages, exitCode };
+}

@@ -1,0 +1,150 @@
+/** The library API (docs/api.md). Whatever this file exports is a promise, so its signatures use no internal type. */
+import type { Answer } from '../checks/answer.ts';
+import type { Evidence } from '../checks/evidence/evidence.ts';
+import { judgeEvidence } from '../checks/evidence/judge.ts';
+import { explain as explainMessage } from '../checks/explain.ts';
+import { type Profile, profileNamed } from '../checks/profiles.ts';
+import { formatCheck } from '../cli/check-formats.ts';
+import { summarizeCheck } from '../report/check-summary.ts';
+import { runChild } from './child.ts';
+
+export type Source =
+  /** Logs, configuration, saved output, archives, a bundle, a snapshot or data directories. */
+  | { readonly files: readonly string[] }
+  /** Client URLs, or `local`. */
+  | { readonly endpoints: readonly string[] }
+  | { readonly ssh: readonly string[] }
+  | { readonly kube: { readonly context?: string; readonly kubeconfig?: string; readonly namespace?: string } }
+  | { readonly prometheus: string; readonly since?: string; readonly until?: string };
+
+export interface Options {
+  /** Paths of PEM files. */
+  readonly tls?: { readonly cacert?: string; readonly cert?: string; readonly key?: string };
+  readonly user?: { readonly name: string; readonly password: string };
+  /** The call cleans up, and then rejects with the signal's reason. */
+  readonly signal?: AbortSignal;
+}
+
+/** The evidence itself is opaque, so only an object from `collect` can be diagnosed. */
+export interface Case {
+  /** What the command would have printed on stderr, such as a file that was read only in part. */
+  readonly messages: readonly string[];
+}
+
+export interface Report {
+  readonly verdict: 'PASS' | 'WARNING' | 'FAIL' | 'INCONCLUSIVE' | 'READY' | 'NOT READY';
+  readonly exitCode: number;
+  readonly headline: string;
+  /** The worst first. */
+  readonly causes: readonly {
+    /** An id that `explain` accepts. */
+    readonly problem: string;
+    readonly members: readonly string[];
+    readonly confidence: 'confirmed' | 'likely' | 'unknown';
+    readonly description: string;
+  }[];
+}
+
+export interface Explanation {
+  /** Null if the message is unknown or routine. */
+  readonly problem: string | null;
+  readonly isHarmless: boolean;
+  readonly description: string | null;
+  readonly remedy: string | null;
+}
+
+export interface RunOptions extends Options {
+  /** A server to start, such as `etcd:3`. Default: the built-in server. */
+  readonly target?: string;
+  /** A running cluster, in place of `target`. */
+  readonly endpoints?: readonly string[];
+  readonly duration?: string;
+  /** Overrides parameters and fields of the workload. */
+  readonly set?: Readonly<Record<string, string | number | boolean>>;
+  /** The parent of the run's directory. Default: `results`. */
+  readonly out?: string;
+}
+
+export interface RunSummary {
+  readonly verdict: string;
+  readonly exitCode: number;
+  readonly cause: string;
+  /** Contains result.json, verdict.json and report.html. */
+  readonly directory: string;
+  readonly targets: readonly {
+    readonly name: string;
+    readonly achievedPerSec: number | null;
+    readonly errors: number;
+    readonly latencyMs: Readonly<Record<'p50' | 'p90' | 'p99' | 'p999' | 'max', number | null>>;
+  }[];
+}
+
+const evidenceOf = new WeakMap<Case, Evidence>();
+const diagnosisOf = new WeakMap<Report, { evidence: Evidence; answer: Answer; profile: Profile }>();
+
+/** Only reads. Rejects with an Error that has the `exitCode` of `bench check`. */
+export async function collect(sources: readonly Source[], options: Options = {}): Promise<Case> {
+  const flags = sources.flatMap((source) =>
+    'files' in source ? [] : 'kube' in source ? ['--kube', ...flagsOf(source.kube)] : flagsOf(source),
+  );
+  const files = sources.flatMap((source) => ('files' in source ? source.files : []));
+  // Without an input, `bench check` would put load on this host.
+  if (flags.length + files.length === 0) throw new TypeError('collect needs a source');
+  const args = [...flags, ...loginFlags(options), ...(files.length === 0 ? [] : ['--', ...files])];
+  const { output, messages } = await runChild('library/collect-main.js', args, options);
+  const collected = { messages };
+  evidenceOf.set(collected, output as Evidence);
+  return collected;
+}
+
+/** Does no I/O. */
+export function diagnose(collected: Case, options: { readonly profile?: 'etcd' | 'cloud' | 'alerts' } = {}): Report {
+  const evidence = evidenceOf.get(collected);
+  if (evidence === undefined) throw new TypeError('diagnose needs the result of collect');
+  const profile = profileNamed(options.profile ?? 'etcd');
+  const answer = judgeEvidence(evidence, profile);
+  const report: Report = {
+    verdict: answer.verdict as Report['verdict'],
+    exitCode: answer.exitCode,
+    headline: summarizeCheck(answer).headline,
+    causes: answer.causes.map(({ id, trouble, members, confidence, words }) => ({
+      problem: trouble ?? id,
+      members,
+      confidence,
+      description: words,
+    })),
+  };
+  diagnosisOf.set(report, { evidence, answer, profile });
+  return report;
+}
+
+/** `details` is the text of `--all`. */
+export async function render(report: Report, format: 'text' | 'details' | 'html' | 'json' | 'junit'): Promise<string> {
+  const diagnosis = diagnosisOf.get(report);
+  if (diagnosis === undefined) throw new TypeError('render needs the result of diagnose');
+  return formatCheck(diagnosis, format);
+}
+
+/** `message` is an error of etcd or its clients, a log line, or the id of a problem. */
+export function explain(message: string): Explanation {
+  const { trouble, isHarmless, words, remedy } = explainMessage(message);
+  return { problem: trouble, isHarmless, description: words, remedy };
+}
+
+/** `workload` is a path, or the name of a shipped workload. Resolves with any verdict, and rejects if there is none. */
+export async function runWorkload(workload: string, options: RunOptions = {}): Promise<RunSummary> {
+  const { target, endpoints, duration, out, set = {} } = options;
+  const overrides = Object.entries(set).map(([name, value]) => `--set=${name}=${value}`);
+  const flags = [...flagsOf({ target, endpoints, duration, out }), ...overrides, ...loginFlags(options)];
+  const path = workload.startsWith('-') ? `./${workload}` : workload;
+  const { output, exitCode } = await runChild('cli/main.js', ['run', path, '--json', ...flags], options);
+  return { ...(output as RunSummary), exitCode };
+}
+
+function loginFlags({ tls, user }: Options): readonly string[] {
+  return flagsOf({ ...tls, user: user?.name });
+}
+
+function flagsOf(values: Readonly<Record<string, string | readonly string[] | undefined>>): readonly string[] {
+  return Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : `--${name}=${String(value)}`));
+}

@@ -1,0 +1,145 @@
+/** Chooses what the first screen of a check says: the worst problem, one next step, and a line for each other problem. */
+import { failFast } from '../base/shell-line.ts';
+import type { Answer, Cause, Remarks } from '../checks/answer.ts';
+import type { Finding } from '../checks/check.ts';
+import { text } from '../troubles/text/summary.gen.ts';
+import { troublesOf } from './answer-words.ts';
+import type { Summary } from './summary-text.ts';
+import { unique } from './words.ts';
+
+/** A cause with its findings, or a finding that has no cause. */
+interface Problem {
+  readonly status: Finding['status'];
+  readonly statements: readonly string[];
+  readonly findings: readonly Finding[];
+  readonly cause?: Cause;
+  /** The table of incidents has it too. */
+  readonly isListed?: boolean;
+}
+
+const worstFirst = ['fail', 'error', 'warn', 'skip'] as const;
+const warningsMax = 3;
+const evidenceMax = 3;
+
+export function summarizeCheck(answer: Answer): Omit<Summary, 'details'> {
+  const { meaning, facts, notes, names, isMeaningSpecific = false } = answer;
+  const problems = problemsOf(answer);
+  const [first] = problems;
+  // Neither a warning about a host that is ready nor a skipped check is the result, unless nothing could be decided.
+  const isAside = answer.verdict === 'READY' || (first?.status === 'skip' && answer.verdict !== 'INCONCLUSIVE');
+  const main = isAside ? undefined : first;
+  const headline = (isMeaningSpecific ? null : main?.statements[0]) ?? meaning;
+  const impact = main?.cause?.parts?.impact ?? null;
+  const isUnexplained = (main?.cause?.confidence ?? 'unknown') === 'unknown';
+  return {
+    word: answer.verdict!,
+    headline,
+    impact,
+    evidence: main ? evidenceOf(main, headline) : [],
+    notes: [
+      ...facts.filter((fact) => !fact.includes(headline)),
+      ...notes,
+      ...(isUnexplained ? remarksOf(answer, 'lead').flatMap(({ lines }) => lines) : []),
+    ],
+    ...nextStep(answer, main),
+    problems: [
+      ...otherLines(
+        problems.filter((problem) => problem !== main && !(main && problem.isListed && problem.status === 'warn')),
+      ),
+      ...remarksOf(answer, 'gap').flatMap(({ lines, commands = [] }) =>
+        lines.map((line, i) => ({
+          status: 'skip' as const,
+          evidence: line,
+          commands: i === lines.length - 1 ? commands : [],
+        })),
+      ),
+    ],
+    names,
+  };
+}
+
+function evidenceOf({ statements, findings, cause }: Problem, headline: string): readonly string[] {
+  const proofs = cause?.reasons?.flatMap(({ proof }) => proof ?? []) ?? [];
+  const measured = findings
+    .filter(({ id }) => !cause?.tells?.includes(id))
+    .flatMap(({ evidence }) => (proofs.length > 0 && evidence.startsWith(headline) ? proofs : evidence));
+  return unique([...statements, ...measured])
+    .filter((fact) => !headline.includes(fact))
+    .slice(0, evidenceMax);
+}
+
+/** Failures first, and otherwise in the order of the diagnosis. */
+function problemsOf(answer: Answer): readonly Problem[] {
+  const incidents = answer.blocks.find((block) => block.kind === 'period')?.incidents ?? [];
+  const ofCauses = answer.causes.map((cause, i): Problem => {
+    const statements = cause.parts?.statements ?? [cause.words];
+    const incident = incidents[i];
+    // The findings of a period mix all incidents of one kind.
+    if (incident)
+      return { status: incident.isOngoing ? incident.status : 'warn', statements, findings: [], cause, isListed: true };
+    const findings = cause.explains.flatMap((id) => answer.findings.filter((finding) => finding.id === id));
+    const worst = worstFirst.find((status) => findings.some((finding) => finding.status === status));
+    return { status: worst ?? (cause.holds === true ? 'fail' : 'warn'), statements, findings, cause };
+  });
+  const history = troublesOf(answer)
+    .filter(({ isHistory }) => isHistory)
+    .map((finding) => ({ status: finding.status, statements: [finding.evidence], findings: [finding] }));
+  const order = answer.verdict === 'INCONCLUSIVE' ? ['error', 'skip', 'fail', 'warn'] : worstFirst;
+  return order.flatMap((status) => [...ofCauses, ...history].filter((problem) => problem.status === status));
+}
+
+function otherLines(problems: readonly Problem[]): Summary['problems'] {
+  const warnings = problems.filter(({ status }) => status === 'warn');
+  const hidden = warnings.length > warningsMax ? warnings.slice(warningsMax - 1) : [];
+  const lines = problems
+    .filter((problem) => !hidden.includes(problem))
+    .map(({ status, statements }) => ({ status, evidence: statements.join('; '), isBrief: status === 'warn' }));
+  return hidden.length === 0
+    ? lines
+    : [...lines, { status: 'warn', evidence: text.moreWarnings({ count: hidden.length }) }];
+}
+
+function remarksOf({ blocks }: Answer, role: Remarks['role']): readonly Remarks[] {
+  return blocks.flatMap((block) =>
+    block.kind === 'remarks' && block.role === role ? { ...block, lines: block.notable ?? block.lines } : [],
+  );
+}
+
+type NextStep = Pick<Summary, 'advice' | 'commands'>;
+
+function nextStep(answer: Answer, problem: Problem | undefined): NextStep {
+  const own = problem && stepFor(problem);
+  const [collection] = remarksOf(answer, 'next');
+  if (own?.commands.length) return own;
+  if (collection === undefined)
+    return { advice: own?.advice ?? [], commands: answer.next === null ? [] : [answer.next] };
+  // Advice for a mere symptom would be a guess, so the evidence is collected first.
+  const advice = problem?.cause?.confidence === 'confirmed' ? own!.advice : [];
+  return { advice: [...advice, collection.lines.join(' ')], commands: collection.commands ?? [] };
+}
+
+/** A longer procedure is left to `--all` as a whole, because a part of it could do harm. */
+const shortProcedure = { lines: 3, characters: 400 };
+
+function stepFor({ cause, findings }: Problem): NextStep {
+  const advising = findings.filter(({ remedy }) => remedy !== null);
+  const finding = advising.find(({ id }) => id === advising[0]!.defersTo) ?? advising[0];
+  if (finding === undefined)
+    return { advice: [cause?.remedy ?? cause?.suspects?.[0]?.check ?? []].flat(), commands: [] };
+  const { commands, fix } = finding;
+  const advice = [finding.remedy!];
+  // A last resort must not be the only command on the screen, unless the evidence points to it.
+  const isLastResort = fix?.condition !== undefined && !cause?.reasons?.some(({ isOfData }) => isOfData);
+  const hasOtherSteps = commands.length === 0 && findings.some((other) => other.commands.length > 0);
+  if (hasOtherSteps || (isLastResort && commands.length > 0))
+    return { advice: [...advice, text.furtherSteps], commands: [] };
+  if (fix && commands.length > 0) {
+    const where = fix.host && `${text.onHost({ host: fix.host })}:`;
+    return {
+      advice: [...advice, ...[fix.condition, where].filter((each) => each !== undefined)],
+      commands: [fix.command],
+    };
+  }
+  const isShort = commands.length <= shortProcedure.lines && commands.join().length <= shortProcedure.characters;
+  return isShort ? { advice, commands: failFast(commands) } : { advice: [...advice, text.steps], commands: [] };
+}

@@ -1,0 +1,30 @@
+/** The recommendation for a recorded run. test/bottlenecks/requirements.test.ts tests recommendations on a real etcd. */
+import { readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import { expect, it } from 'vitest';
+import type { RunResult } from '../../src/bench/result/result.ts';
+import { judgeRun } from '../../src/checks/verdicts/run-verdict.ts';
+
+const read = (name: string) =>
+  JSON.parse(gunzipSync(readFileSync(`test/golden/runs/${name}.json.gz`)).toString()) as RunResult;
+const result = read('passing-m');
+
+it('covers the peak of the cores, but not the fsyncs that etcd would batch', () => {
+  const { members, recommended, growthBytesPerHour } = judgeRun(result).requirements!;
+  const { cores, writeIops, networkBytesPerSec } = members[0]!.used;
+  expect(recommended.cores).toBeGreaterThanOrEqual(cores!.peak);
+  expect(recommended.writeIops).toBeLessThan(writeIops!.sustained);
+  expect(networkBytesPerSec!.sustained / 1_000 / (256 + 1024)).toBeCloseTo(1, 0);
+  expect(growthBytesPerHour).toBeGreaterThan(3_600 * 1_000 * 1024);
+});
+
+it('assumes no batching with a single client', () => {
+  const { members, recommended } = judgeRun({ ...result, workload: { ...result.workload, clients: 1 } }).requirements!;
+  expect(recommended.writeIops).toBeGreaterThan(members[0]!.used.writeIops!.sustained);
+});
+
+it('recommends nothing after a failure, or for the built-in server', () => {
+  expect(judgeRun(read('cpu-bound-xl')).requirements).toBeUndefined();
+  const targets = result.targets.map((target) => ({ ...target, kind: 'embedded' as const }));
+  expect(judgeRun({ ...result, targets }).requirements).toBeUndefined();
+});
