@@ -19,7 +19,8 @@ interface Problem {
 
 const worstFirst = ['fail', 'error', 'warn', 'skip'] as const;
 const warningsMax = 3;
-const evidenceMax = 3;
+/** About three lines. The first piece of evidence is shown whatever its length. */
+const evidenceCharactersMax = 260;
 
 export function summarizeCheck(answer: Answer): Omit<Summary, 'details'> {
   const { meaning, facts, notes, names, isMeaningSpecific = false } = answer;
@@ -65,7 +66,7 @@ function evidenceOf({ statements, findings, cause }: Problem, headline: string):
     .flatMap(({ evidence }) => (proofs.length > 0 && evidence.startsWith(headline) ? proofs : evidence));
   return unique([...statements, ...measured])
     .filter((fact) => !headline.includes(fact))
-    .slice(0, evidenceMax);
+    .filter((_, i, all) => i === 0 || all.slice(0, i + 1).join().length <= evidenceCharactersMax);
 }
 
 /** Failures first, and otherwise in the order of the diagnosis. */

@@ -32,7 +32,7 @@ it('renews certificates that expire soon, one node at a time', async () => {
 it('renews a certificate that has expired', async () => {
   const keys = await keysOn('cp1');
   await reissue('cp2', '10 days ago');
-  const { stdout } = await on('cp2', 'bench check --endpoints local');
+  const { stdout } = await on('cp2', 'bench check --endpoints local --all');
   await paste('cp2', /^ +(\{ .*kubeadm certs renew.*)$/m.exec(stdout)?.[1] ?? expect.fail(stdout));
   await waitUntilHealthy();
   await expectRenewed('cp2');

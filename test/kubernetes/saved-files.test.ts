@@ -45,7 +45,7 @@ async function expectCauseOrMissingLog(node: NodeName, cause: RegExp): Promise<v
   expect(first?.members).toEqual([node]);
   if (cause.test(first!.words)) return;
   const { stdout } = await on('cp1', 'bench check /tmp/dump.txt /tmp/etcdctl.txt');
-  expect(stdout).toContain(`The input lacks etcd's server log from ${node}`);
+  expect(stdout.replace(/\s+/g, ' ')).toContain(`The input lacks etcd's server log from ${node}`);
   const collectLog = /^ +sudo (.* > etcd\.log)$/m.exec(stdout)?.[1] ?? expect.fail(stdout);
   // The log directory is briefly absent while the kubelet replaces the pod.
   await eventually(() => mustRun(node, `cd /tmp && ${collectLog}`), 60_000);

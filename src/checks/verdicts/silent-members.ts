@@ -114,7 +114,14 @@ function joinGroup(group: readonly Absence[], names: readonly string[], id: stri
   };
   const cause: Cause = {
     ...group[0]!.cause,
-    ...{ id, trouble: finding.trouble ?? null, members, words, parts: { statements: problems, impact: null }, reasons },
+    ...{
+      id,
+      trouble: finding.trouble ?? null,
+      members,
+      words,
+      parts: { statements: problems, impact: text.outage({ members: names }) },
+      reasons,
+    },
     ...{ explains: [id], tells: proofs.length > 0 ? [] : [id], isNews: true },
   };
   return { causes: [cause], findings: [finding] };

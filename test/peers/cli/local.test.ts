@@ -80,7 +80,7 @@ describe.skipIf(isRefused)(`--endpoints local${isRefused ? ': unshare is refused
       rm -r data
       ${start} >>log 2>&1 & until [ "$(grep -c 'serving client traffic' log)" -ge 2 ]; do sleep 0.1; done
       bench check --endpoints local; echo "exit $?"`);
-    expect(flat(printed)).toMatch(/fail log-restarted-empty: .* exit 1 $/);
+    expect(flat(printed)).toMatch(/FAIL .* restarted as a new, empty cluster.* exit 1 $/);
   });
 
   const secure = (ca: string, cert: string, key: string): string =>
@@ -114,7 +114,7 @@ describe.skipIf(isRefused)(`--endpoints local${isRefused ? ': unshare is refused
     const text = await said('check --endpoints local', '');
     expect(text).toContain('(source: /etc/kubernetes/manifests/etcd.yaml');
     expect(text).toContain('default is not running on this host');
-    expect(text).toContain('cannot reach https://127.0.0.1:2379: connection refused');
+    expect(text).toContain('Cannot reach https://127.0.0.1:2379: connection refused');
     expect(flat(text)).toContain('The log of default was not read: /var/log/pods: no such file or directory');
   });
 
@@ -129,7 +129,7 @@ describe.skipIf(isRefused)(`--endpoints local${isRefused ? ': unshare is refused
       echo '    - --initial-cluster-token=hunter2' >>/etc/kubernetes/manifests/etcd.yaml
       bench check --endpoints local --bundle b.tgz; echo "ends with $?"
       bench check b.tgz --json >json; tar xzOf b.tgz | grep -c hunter2; true`);
-    expect(flat(text)).toMatch(/FAIL no response from \S+ default is down: the WAL .* is corrupt/);
+    expect(flat(text)).toMatch(/FAIL default is down: the WAL .* is corrupt/);
     expect(flat(text)).toContain('managed by kubeadm');
     expect(text).toMatch(/\nends with 6\n0\n$/);
     expect(JSON.parse(await readFile(join(folder, 'json'), 'utf8'))).toMatchObject({
@@ -153,7 +153,7 @@ describe.skipIf(isRefused)(`--endpoints local${isRefused ? ': unshare is refused
   it('says when a certificate has ended, which file has it, and what renews it', async () => {
     await leaveKubeadm();
     await leave(pair(`${pki}/server`, 'ended'));
-    const text = flat(await said('check --endpoints local', 'etcd', kubeadm));
+    const text = flat(await said('check --endpoints local --all', 'etcd', kubeadm));
     const day = new Date(new X509Certificate(pems.ended.certPem).validTo).toISOString().slice(0, 10);
     expect(text).toContain(`Clients reject default: the certificate in ${pki}/server.crt expired on ${day} at`);
     expect(text).toContain('kubeadm certs renew all');
@@ -173,7 +173,7 @@ describe.skipIf(isRefused)(`--endpoints local${isRefused ? ': unshare is refused
       kill -9 $c; wait $c; start c 23 strange $all; start d 24 peer d=https://127.0.0.1:2480
       seen d.log 'ready to serve'; seen a.log 'prober detected unhealthy.*x509'
       bench check --endpoints local; echo "ends with $?"`);
-    expect(flat(text)).toContain('c is partitioned: its certificate is signed by another CA.');
+    expect(flat(text)).toContain('FAIL c is partitioned: its certificate is signed by another CA');
     expect(text).toContain(`bench check --endpoints http://127.0.0.1:2479 --log ${folder}/d.log\n`);
     expect(text).toMatch(/ends with 1\n$/);
   });

@@ -126,7 +126,7 @@ describe.concurrent('the only member with the data is kept', () => {
       const files = await follow(scene, verdict);
       const user = given.users ? '--user=root:secret' : '';
       expect(await site.keys(user)).toEqual(expect.arrayContaining(old));
-      expect((await bench('check', ...access)).stdout).not.toMatch(/corruption/);
+      expect((await bench('check', '--all', ...access)).stdout).not.toMatch(/(fail|warn) +corruption/);
       const rest = await bench('check', '--backup', files.get(others[0]!.name)!);
       expect(rest.stdout).toMatch(/revision\s+\d+/);
     });

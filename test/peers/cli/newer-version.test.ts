@@ -17,7 +17,7 @@ function expectOneNote(printed: string): string {
 it.concurrent('checks a cluster, its files and its data directories, and changes nothing', async () => {
   const site = await Site.start(etcd38, 3, { args: ['--snapshot-count=5'] });
   const check = async (words: string): Promise<string> =>
-    expectOneNote(await site.shell(`bench check ${words} || true`));
+    expectOneNote(await site.shell(`bench check --all ${words} || true`));
   try {
     const members = [...site.members];
     const snapshot = await site.save();

@@ -77,6 +77,6 @@ it('so does a check, with the code of its verdict, and a device stays one', asyn
     code: 4,
     lines: ['bench: cannot write /dev/full: no space left on device; free up space on that disk'],
   });
-  expect(stdout).toBe('No etcd log lines found in 1 line of input.\n');
+  expect(stdout).toMatch(/^INCONCLUSIVE {2}No etcd log lines found in 1 line of input/);
   expect(statSync('/dev/full').isCharacterDevice()).toBe(true);
 });

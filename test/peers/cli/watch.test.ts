@@ -76,7 +76,7 @@ it('goes on while nobody answers, and needs a cluster', async () => {
   const refused = await start(['check', '--every', '1s']).ended;
   expect([refused.code, refused.stderr]).toEqual([
     2,
-    "bench: --every needs --endpoints; pass the cluster's client URLs in --endpoints\n",
+    'bench: --every needs --endpoints; add --endpoints, or omit --every\n',
   ]);
 });
 

@@ -34,7 +34,10 @@ export function kernelResults(host: SavedHost, input: SavedInput): readonly Host
       results.find(({ isCurrent }) => isCurrent) ??
       results.find(({ finding }) => finding.status !== 'pass') ??
       results[0];
-    if (worst !== undefined) return isInServerLogs(worst.finding.trouble, host, input) ? [] : worst;
+    // Without a known victim, the log reader reports only that memory was scarce.
+    const isVague = id === 'kernel-oom-kill' && !events.some((event) => event.oom && concernsEtcd(event, host));
+    const problems = [worst?.finding.trouble ?? [], isVague ? (['scarce-memory'] as const) : []].flat();
+    if (worst !== undefined) return isInServerLogs(problems, host, input) ? [] : worst;
     const evidence = text.kernel.none[id]({ lines, host: host.name });
     return { finding: findingOf(hostsRules[id], { status: 'pass', evidence }), isCurrent: false };
   });
@@ -105,9 +108,11 @@ function diskOf(device: string): string | null {
 }
 
 /** The log reader gets kernel lines too, and knows when etcd exited and restarted. */
-function isInServerLogs(problem: TroubleId | undefined, { member }: SavedHost, { story }: SavedInput): boolean {
-  if (problem === undefined || story === undefined) return false;
+function isInServerLogs(problems: readonly TroubleId[], { member }: SavedHost, { story }: SavedInput): boolean {
+  if (problems.length === 0 || story === undefined) return false;
   const isOfHost = (names: readonly string[]): boolean =>
     member === null || story.lines === 0 || names.includes(member.name);
-  return judgeLogs(story).causes.some(({ trouble, members }) => trouble === problem && isOfHost(members));
+  return judgeLogs(story).causes.some(
+    ({ trouble, members }) => problems.some((problem) => problem === trouble) && isOfHost(members),
+  );
 }
