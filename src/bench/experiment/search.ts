@@ -28,17 +28,20 @@ interface Pace {
   /** The search ends when the range is smaller than this share of the value. */
   readonly precision: number;
   /** The factors from one full run to the next, while all pass or all fail. The last one repeats. */
-  readonly stepsUp: readonly number[];
-  readonly stepsDown: readonly number[];
+  readonly steps: readonly number[];
+  /** Whether full runs may exceed the highest trial that passed. */
+  readonly climbs: boolean;
   /** The search ends after this many full runs, if one has passed. */
   readonly enough: number;
 }
 
-const fineSteps = [1.07, 1.25, 1.5, 2];
 export const wholeLoadsMax = 9;
-const fine: Pace = { precision: 0.08, stepsUp: fineSteps, stepsDown: fineSteps, enough: wholeLoadsMax };
-/** For a parameter whose full runs take several minutes, with which a fine search would take an hour. */
-const coarse: Pace = { precision: 0.25, stepsUp: [1.3, 1.5], stepsDown: [1.7, 2.5], enough: 3 };
+const fine: Pace = { precision: 0.08, steps: [1.07, 1.25, 1.5, 2], climbs: true, enough: wholeLoadsMax };
+/**
+ * For a parameter whose full runs take several minutes, with which a fine search would take an hour. One step up would reach
+ * the trial that failed, where a pass is luck. The first step down stays within the precision.
+ */
+const coarse: Pace = { precision: 0.25, steps: [1.3, 1.7, 2.5], climbs: false, enough: 3 };
 const fineMsMax = 180_000;
 
 function paceOf<Outcome>({ loadAt, first }: SearchSpec<Outcome>): Pace {
@@ -149,7 +152,7 @@ function found<Outcome>({ outcome, workload }: Sent<Outcome>, search: Searched<O
 
 async function narrowByTries<Outcome>(spec: SearchSpec<Outcome>, sender: Sender<Outcome>): Promise<Range<Outcome>> {
   const { precision } = paceOf(spec);
-  const wholeLoads = spec.climbs ? usualWholeLoads : 2;
+  const wholeLoads = spec.climbs && paceOf(spec).climbs ? usualWholeLoads : 2;
   const last = await sender.try(spec.first, { tries: usualTries + 1, wholeLoads }, true);
   const range: Range<Outcome> = { low: 0, high: noCeiling, held: null, last };
   if (spec.first !== null) narrow(range, spec.first, last);
@@ -178,7 +181,7 @@ async function narrowByWholeLoads<Outcome>(
 ): Promise<Range<Outcome>> {
   const { value: triedHigh, othersTook, notTried } = tried.high;
   const { precision, enough } = paceOf(spec);
-  const climbs = spec.climbs && triedHigh !== Infinity && (othersTook ?? notTried) === undefined;
+  const climbs = spec.climbs && paceOf(spec).climbs && triedHigh !== Infinity && (othersTook ?? notTried) === undefined;
   const range: Range<Outcome> = { low: 0, high: noCeiling, held: null, last: tried.last };
   // If no try has held, one request a second shows whether anything does.
   let value: number | null = tried.held === null ? 1 : tried.low;
@@ -215,8 +218,7 @@ function nextWholeLoad<Outcome>(
   { low, high }: Range<Outcome>,
   count: number,
 ): number | null {
-  const [{ first, near }, { precision, stepsUp, stepsDown }] = [spec, paceOf(spec)];
-  const steps = low === 0 ? stepsDown : stepsUp;
+  const [{ first, near }, { precision, steps }] = [spec, paceOf(spec)];
   const isDisturbed = high.othersTook !== undefined;
   const step = Math.max(steps[count] ?? steps.at(-1)!, isDisturbed ? disturbedStep : 1);
   const between = (value: number): number | null => (value > low && value < high.value ? value : null);
