@@ -7,7 +7,7 @@ import { readConfig } from './check-files.ts';
 import { isPeriod } from './check-remote.ts';
 import type { NamedCluster } from './connection-options.ts';
 import type { Typed } from './flags.ts';
-import { Interrupts } from './interrupts.ts';
+import type { Interrupts } from './interrupts.ts';
 
 interface Source {
   /** Any of these flags selects it. */

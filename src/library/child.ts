@@ -9,8 +9,18 @@ import { fileURLToPath } from 'node:url';
 import { builtFile } from '../base/files.ts';
 import type { Options } from './index.ts';
 
+interface ChildResult {
+  readonly output: unknown;
+  readonly messages: string[];
+  readonly exitCode: number;
+}
+
 /** `program` is a path in `dist` that prints one JSON document. */
-export async function runChild(program: string, args: readonly string[], { user, signal }: Options) {
+export async function runChild(
+  program: string,
+  args: readonly string[],
+  { user, signal }: Options,
+): Promise<ChildResult> {
   signal?.throwIfAborted();
   const child = spawn(process.execPath, [fileURLToPath(builtFile(program)), ...args], {
     stdio: ['ignore', 'pipe', 'pipe'],

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { z } from 'zod';
 import type { Answer } from '../../src/checks/answer.ts';
 import { documentOf } from '../../src/checks/evidence/document.ts';
-import { type Evidence, joinEvidence } from '../../src/checks/evidence/evidence.ts';
+import { joinEvidence } from '../../src/checks/evidence/evidence.ts';
 import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
 import { summarizeCheck } from '../../src/report/check-summary.ts';
 import { renderCheck } from '../../src/report/check-text.ts';
@@ -54,7 +54,7 @@ it('never passes a failed check because an artifact is missing', () => {
   for (const { name, evidence, answer } of failures.filter((each) => each.evidence.cluster ?? each.evidence.kube)) {
     const failed = answer.findings.filter(({ status }) => status === 'fail').map(({ id }) => id);
     for (const artifact of (['story', 'config', 'local', 'host'] as const).filter((each) => evidence[each])) {
-      const { findings } = judgeEvidence({ ...evidence, [artifact]: undefined } as Evidence);
+      const { findings } = judgeEvidence({ ...evidence, [artifact]: undefined });
       expect
         .soft(
           findings.filter(({ id, status }) => status === 'pass' && failed.includes(id)),
@@ -63,6 +63,15 @@ it('never passes a failed check because an artifact is missing', () => {
         .toEqual([]);
     }
   }
+});
+
+it('advises no restore while a quorum has equal data', () => {
+  const intact = cases.filter(({ answer: { findings } }) =>
+    ['leader', 'corruption'].every((id) => findings.some((each) => each.id === id && each.status === 'pass')),
+  );
+  expect(intact.length).toBeGreaterThan(20);
+  for (const { name, answer } of intact)
+    expect.soft(renderCheck(answer, { width: 10_000, all: true }), name).not.toMatch(/fix restore|snapshot restore/);
 });
 
 it('has a JUnit failure for every FAIL', () => {

@@ -6,7 +6,8 @@ import { largestKnown } from '../../bench/measure/statistics.ts';
 import {
   type Level,
   type MemberUsage,
-  memberUsage, peakWindowMs,
+  memberUsage,
+  peakWindowMs,
   type Resource,
   resources,
 } from '../../bench/result/member-usage.ts';

@@ -173,6 +173,7 @@ describe("etcd's metrics", () => {
       walFsyncsTotal: 200,
       walFsyncSecondsTotal: 1,
       backendCommitSecondsTotal: null,
+      networkBytesTotal: null,
       cpusMax: null,
       dbSizeBytes: null,
       rssBytes: null,
