@@ -1,6 +1,7 @@
 told: automatic compaction failed, so the database keeps growing
 why: A compaction is a write, so it requires a leader.
 remedy: 'etcd retries automatically. If the retry also fails, check that the cluster has a leader ("etcdctl endpoint status --cluster"), and compact manually: "etcdctl compact REVISION".'
+destructive: true
 effect: later
 log:
   tells:

@@ -1,4 +1,4 @@
-told: a firewall or security policy on this host blocks outgoing connections
+told: a firewall or security policy on the host blocks outgoing connections
 why: The kernel returns this error when a local packet filter, SELinux or a network policy rejects a connection. With Cilium, it also means a Service without endpoints.
 remedy: Check the host's firewall rules, network policies and SELinux denials ("ausearch -m avc") for the address in the error.
 effect: away

@@ -2,7 +2,8 @@ told: the database file member/snap/db is corrupt, typically after a power loss 
 says: '{who} could not read its data: {told}'
 cause: broken-data
 why: etcd validates database pages as it reads them, and exits when it finds an invalid one.
-remedy: '{replace-or-restore-backup}'
+remedy: '{keep-data}'
+repair: rebuild-database
 effect: wrong-data
 log:
   only-at-end: true

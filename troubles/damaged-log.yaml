@@ -2,7 +2,8 @@ told: the WAL in member/wal is corrupt, typically after a power loss or a disk f
 says: '{who} could not read its data: {told}'
 cause: broken-data
 why: Every WAL record has a checksum. etcd repairs a truncated final record automatically, but cannot repair corruption before it.
-remedy: '{replace-or-restore}'
+remedy: '{keep-data}'
+repair: rebuild
 effect: wrong-data
 log:
   only-at-end: true

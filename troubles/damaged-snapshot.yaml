@@ -1,6 +1,7 @@
 told: etcd cannot read a required snapshot in member/snap
 why: A power loss, a full disk or a failing disk can corrupt the most recently written files.
-remedy: '{replace-or-restore}'
+remedy: '{keep-data}'
+repair: rebuild
 effect: does-not-start
 log:
   last-words:

@@ -1,6 +1,7 @@
 told: defragmentation failed, so the database file did not shrink
 why: Defragmentation writes a new file, which needs disk space for a second copy of the database.
 remedy: 'Do not retry until you have fixed the logged error. Check the free disk space with "df -h": defragmentation needs space for a copy of the data in use. Then run "bench fix defrag".'
+destructive: true
 effect: later
 log:
   tells:

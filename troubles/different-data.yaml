@@ -1,6 +1,7 @@
 told: the initial corruption check found that the member's data differs from its peers
 why: With --experimental-initial-corrupt-check or the InitialCorruptCheck feature gate, etcd compares its data with its peers before serving, and refuses to start on a mismatch.
-remedy: Run "etcdctl endpoint hashkv --cluster" on the other members. If they have quorum and their hashes agree, "bench fix replace" rebuilds this member from their data. The logs do not show which member has the latest writes, so before you replace this member, copy {its-data}. Delete nothing.
+remedy: Copy this member's data, which may have writes that the others lack. Delete nothing. Then check that the other members agree ("etcdctl endpoint hashkv --cluster").
+repair: replace
 effect: does-not-start
 log:
   follows:

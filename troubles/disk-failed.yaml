@@ -2,7 +2,8 @@ told: the disk failed
 says: '{who} exited because its disk failed'
 why: etcd exits when it cannot persist a write.
 check: '"dmesg" shows I/O errors for that disk.'
-remedy: '{repair-volume} If the disk is lost, run "bench check --endpoints ..." against any other members: a member can be replaced only while they have quorum.'
+remedy: Check "dmesg" for I/O errors. Repair or reattach the volume, and start etcd with its existing data, which may be intact.
+repair: rebuild
 effect: ends
 run:
   says: the disk of {who} is failing

@@ -1,6 +1,7 @@
 told: another k3s server is joining at the same time, and etcd adds only one at a time
 why: A new member is a learner until it has caught up, and the cluster allows only one learner.
 remedy: 'Wait: systemd restarts k3s, which joins once the other server has finished. Remove the other server ("etcdctl member remove ID") only if it is permanently gone and "etcdctl member list" shows it as a learner.'
+destructive: true
 effect: does-not-start
 log:
   outside:

@@ -2,7 +2,8 @@ told: the data directory was empty, but the member has already been bootstrapped
 cause: lost-data
 why: The member tried to start as a new one, but its peers report that it has run before. With an empty data directory, it would lose writes that it has acknowledged.
 check: '"etcdctl member list" on another member shows its name, and its data directory is empty.'
-remedy: 'If its data or WAL directory was just changed, or a volume is not mounted, correct the path or mount the volume: the data may still exist. If the data is lost: {replace}'
+remedy: '{check-path}'
+repair: replace
 effect: wrong-data
 log:
   only-at-end: true

@@ -1,6 +1,7 @@
 told: a slow backup or another long-running read makes a member's database grow
 why: etcd cannot reuse the pages that an open read transaction may still see, so every write extends the file until the read ends.
 remedy: Cancel the backup or let it finish, then run "bench fix space". Save future snapshots to a local disk first, and upload them afterwards.
+destructive: true
 effect: later
 explains:
   member: [slow-snapshot-stream]

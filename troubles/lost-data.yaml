@@ -2,7 +2,8 @@ told: the member has lost writes that it had acknowledged
 says: '{who} exited because it had lost acknowledged writes: its data was wiped or replaced with an older copy'
 why: The member's data was wiped or replaced with an older copy, while its peers still rely on what it had acknowledged. The member exits because it could otherwise vote for a leader that lacks those writes.
 check: Compare the size and age of its data directory with those of the other members.
-remedy: '{replace}'
+remedy: '{check-path}'
+repair: replace
 effect: wrong-data
 run:
   says: '{who} has lost data that it had acknowledged'

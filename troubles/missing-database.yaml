@@ -1,6 +1,7 @@
 told: the database file member/snap/db is missing, although the WAL exists
 why: Part of the data directory was deleted or moved.
-remedy: 'Look for the file, for example on a volume that is not mounted, and put it back. If the file is gone, the member must be replaced or restored. {replace-or-restore-backup}'
+remedy: Look for the file, for example on a volume that is not mounted, and put it back. Delete nothing.
+repair: rebuild-database
 effect: does-not-start
 log:
   last-words:

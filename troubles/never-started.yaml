@@ -2,6 +2,7 @@ told: a member was added but never started
 why: A voting member counts toward the quorum size as soon as it is added, and an unstarted learner blocks adding another one.
 check: '"etcdctl member list" shows the member as unstarted.'
 remedy: 'Start the member, or remove it if it is not needed: "bench check --endpoints ..." prints the commands.'
+destructive: true
 effect: later
 caused-by:
   member:

@@ -1,6 +1,6 @@
 told: systemd could not execute the etcd binary {what}
 why: The file in ExecStart= is missing, is not executable by the service user, or was built for another CPU architecture.
-check: Run that binary with --version on this host.
+check: Run that binary with --version on the host.
 remedy: Correct the path in the unit ("systemctl cat etcd"), or install etcd there and make it executable. Then run "systemctl daemon-reload", and start etcd.
 effect: does-not-start
 log:

@@ -1,6 +1,6 @@
-told: the listen address {what} does not belong to this host
+told: the listen address {what} does not belong to the host
 why: etcd can bind only to the addresses of local network interfaces, which excludes load balancer and NAT addresses.
-check: '"ip addr" lists the addresses of this host.'
+check: '"ip addr" lists the addresses of the host.'
 remedy: Use a local address, or 0.0.0.0, in --listen-peer-urls and --listen-client-urls. Peers and clients connect to the advertised URLs.
 effect: does-not-start
 log:

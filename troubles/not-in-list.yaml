@@ -2,6 +2,7 @@ told: the member cannot join, because it is missing from the cluster's member li
 why: A joining member fetches the member list from its peers, and that list must match --initial-cluster.
 check: '"etcdctl member list" on another member shows no entry with its peer URL.'
 remedy: Add the member first with "etcdctl member add". Start it with the --initial-cluster that this command prints, and with --initial-cluster-state=existing. Compare the peer URLs with "etcdctl member list".
+destructive: true
 effect: does-not-start
 log:
   only-at-end: true

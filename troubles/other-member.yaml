@@ -1,7 +1,8 @@
 told: a peer addresses this member by the wrong member ID
 says: '{peer} addressed {who} by the wrong member ID: their member lists differ, or a peer URL points to the wrong member'
 why: The member lists differ, or a peer URL points to the wrong member.
-remedy: Run "etcdctl member list" against each member separately, and compare the IDs and peer URLs. A peer URL must point to one member, not to a load balancer. If the other members have quorum, "bench fix replace" replaces a member whose list differs from the majority.
+remedy: Run "etcdctl member list" against each member separately, and compare the IDs and peer URLs. A peer URL must point to one member, not to a load balancer. A member whose list differs from that of the quorum has unusable data.
+repair: replace
 effect: away
 observed-by: [peer-connections]
 caused-by:

@@ -1,6 +1,6 @@
 told: 'this etcd version is incompatible with the data or the cluster: a minor version was skipped, or etcd was downgraded'
 why: Each minor version can read data written by the previous minor version, but never data written by a later one.
-remedy: 'Start the previous version again: the data is intact. Upgrade all members by one minor version at a time (3.4, 3.5, 3.6). To roll back, use "etcdctl downgrade" (3.6 and later), or restore a backup.'
+remedy: 'Start the previous version again: the data is intact. Upgrade all members by one minor version at a time (3.4, 3.5, 3.6). To roll back, use "etcdctl downgrade" (3.6 and later).'
 effect: does-not-start
 log:
   only-at-end: true

@@ -3,6 +3,7 @@ says: the database reached its quota[ {count} times], and all writes were reject
 why: Old revisions and free pages also count toward the quota.
 check: '"etcdctl alarm list" shows NOSPACE, and "etcdctl endpoint status --cluster -w table" shows the size of each database.'
 remedy: 'Run "bench fix space": it checks what can be reclaimed, then compacts, defragments and disarms the alarm. {defrag-preconditions} If live keys fill the quota, delete some or raise --quota-backend-bytes.'
+destructive: true
 effect: no-writes
 observed-by: [alarms]
 run:

@@ -1,7 +1,8 @@
 told: the data directory was wiped or moved while etcd was running
 says: '{who} exited: {told}'
 why: etcd scans its data directory every 30 s to purge old files, and exits if the directory is gone.
-remedy: 'Find out what removed the data: a /tmp cleaner, an unmounted volume, or a script. If the data still exists, put it back before you start etcd. Otherwise, restore a single-member cluster from its latest backup ("bench fix restore FILE"). In a larger cluster: {replace}'
+remedy: 'Find out what removed the data: a /tmp cleaner, an unmounted volume, or a script. If the data still exists, put it back before you start etcd.'
+repair: rebuild-database
 effect: ends
 log:
   errors:

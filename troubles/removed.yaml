@@ -1,7 +1,8 @@
 told: the member was removed from the cluster
 why: A removed member ID can never rejoin the cluster. The peers reject the member, and it exits.
 check: '"etcdctl member list" on another member does not show its ID.'
-remedy: '{join}'
+remedy: If the removal was intended, leave the member stopped.
+repair: rejoin
 effect: does-not-start
 run:
   says: '{who} was removed from the cluster'

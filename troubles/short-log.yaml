@@ -2,7 +2,8 @@ told: the WAL in member/wal is truncated before the last acknowledged write, typ
 says: '{who} could not read its data: {told}'
 cause: broken-data
 why: etcd records its commit index, and found that some committed entries are missing from the WAL.
-remedy: '{replace-or-restore}'
+remedy: '{keep-data}'
+repair: rebuild
 effect: wrong-data
 log:
   only-at-end: true

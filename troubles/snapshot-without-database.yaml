@@ -2,7 +2,8 @@ told: a Raft snapshot in member/snap has no matching database file, typically af
 says: '{who} could not read its data: {told}'
 cause: broken-data
 why: A Raft snapshot needs its matching database. etcd was interrupted after it had saved only one of the two.
-remedy: '{replace-or-restore}'
+remedy: '{keep-data}'
+repair: rebuild
 effect: wrong-data
 log:
   only-at-end: true

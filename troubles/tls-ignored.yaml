@@ -1,6 +1,7 @@
 told: etcd serves plain HTTP on one of its URLs, although a certificate is configured
 why: etcd uses TLS only for URLs that begin with https://.
 remedy: To encrypt the traffic, use https:// in --listen-client-urls or --listen-peer-urls, and in the advertised URLs. Change peer URLs one member at a time, with "etcdctl member update".
+destructive: true
 effect: later
 log:
   tells:

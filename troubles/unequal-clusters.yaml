@@ -1,6 +1,7 @@
 told: the member has a different cluster ID than its peers
 why: The member was once bootstrapped as a new cluster, or started with the data of another cluster. Members communicate only with peers that have the same cluster ID.
 remedy: '{find-stranger}'
+repair: rejoin
 effect: does-not-start
 log:
   errors:

@@ -1,6 +1,7 @@
 told: the WAL in member/wal and the database in member/snap are from different points in time
 why: The WAL or the database was copied, restored or wiped without the other, or lost its last writes in a crash.
-remedy: 'If the WAL or the database was replaced by an older copy and you still have the newer one, back up the data directory, and then put the newer one back. Otherwise the member must be replaced or restored. {replace-or-restore}'
+remedy: If the WAL or the database was replaced by an older copy and you still have the newer one, back up the data directory, and then put the newer one back.
+repair: rebuild
 effect: does-not-start
 log:
   tells:

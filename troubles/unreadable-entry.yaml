@@ -1,6 +1,7 @@
 told: 'etcd cannot decode a WAL entry: another version wrote it, or it is corrupt'
 why: Upgrading through two minor versions in quick succession leaves entries that the new version does not understand.
-remedy: 'If etcd was just upgraded, start the previous version again. {raft-snapshot} Otherwise the WAL is corrupt. {replace-or-restore}'
+remedy: If etcd was just upgraded, start the previous version again. {raft-snapshot} Otherwise the WAL is corrupt.
+repair: rebuild
 effect: does-not-start
 log:
   tells:

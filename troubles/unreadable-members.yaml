@@ -1,6 +1,7 @@
 told: etcd cannot read its stored member list
 why: etcd needs the member list to connect to its peers.
-remedy: 'In etcd 3.6.0 to 3.6.3, a bug causes this error after a member is removed and added again. In that case the data is intact, so start a later patch version. In other versions the member list is corrupt. {replace-or-restore}'
+remedy: In etcd 3.6.0 to 3.6.3, a bug causes this error after a member is removed and added again. In that case the data is intact, so start a later patch version. In other versions the member list is corrupt.
+repair: rebuild
 effect: does-not-start
 log:
   last-words:

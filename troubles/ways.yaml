@@ -4,33 +4,9 @@
 # no log tells whether a member has a WAL directory of its own.
 its-data: its data directory (and its --wal-dir, if set)
 
-# The order matters: a member that starts empty while it can still vote can lose acknowledged writes for the whole cluster.
-replace-steps: '(1) Stop the member, and copy {its-data}. (2) Run "etcdctl member remove ID". (3) Then move its data away. (4) Run "etcdctl member add". (5) Start the member with --initial-cluster-state=existing. Never start the member with an empty data directory before you have removed it from the cluster. "bench fix replace" guides you through these steps.'
+keep-data: Stop the member, and copy {its-data}. Delete nothing.
 
-# A member of a cluster with several members.
-replace: 'Check that the other members have a quorum, and that they still store the cluster''s data ("bench check --endpoints ..."). Only then replace this member: {replace-steps}'
-
-# A member that started on an empty directory can log that it is the only voter.
-only-member: 'The log shows a single-member cluster. If there are other members, do not continue: check them with "bench check --endpoints ...".'
-
-repair-volume: 'Check "dmesg" for I/O errors. Repair or reattach the volume, and start etcd with its existing data, which may be intact.'
-
-# The only member. An intact database lacks only the last seconds of writes, but the log cannot prove that it is intact.
-restore: '{only-member} Stop the member, and copy {its-data}. Delete nothing. {restore-if-intact}'
-
-restore-if-intact: 'Verify the member''s database with "bench check --backup DATA-DIR/member/snap/db". If the database is intact and newer than your latest backup, run "bench fix restore DATA-DIR", which prints the steps to recover from it. Otherwise restore the backup ("bench fix restore FILE").'
-
-# The only member, when member/snap/db is known to be corrupt or missing.
-restore-backup: '{only-member} Stop the member, and copy {its-data}. Delete nothing. The member''s database is unusable, so restore your latest backup: "bench fix restore FILE".'
-
-replace-if-quorum: 'Delete nothing yet. If the other members have a quorum ("bench check --endpoints ..."), replace this member: {replace-steps} If the quorum is permanently lost, run "bench fix restore" on a copy of each data directory, or on a backup.'
-
-# For logs that do not show whether there are other members.
-replace-or-restore: '{replace-if-quorum} In a single-member cluster, do this instead: {restore-if-intact}'
-
-replace-or-restore-backup: '{replace-if-quorum} In a single-member cluster, keep a copy of the member''s data, and restore your latest backup: "bench fix restore FILE".'
-
-join: To rejoin the member, first check that the other members have a quorum, and that they still store the cluster's data ("bench check --endpoints ..."). (1) Stop the member, move away {its-data}, and keep what you moved. (2) Run "etcdctl member add". (3) Start the member with --initial-cluster-state=existing and the --initial-cluster value that step 2 printed.
+check-path: Check that the volume is mounted, and that --data-dir, --wal-dir and any hostPath point to this member's data. If not, correct that and start etcd.
 
 # Without unused space nothing is freed, without free disk space etcd 3.5.1 can crash, and during a backup the member blocks until that ends.
 defrag-preconditions: 'Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, the member has caught up with the leader, and no snapshot is being streamed.'
@@ -53,7 +29,7 @@ raft-snapshot: 'Before the upgrade, force a Raft snapshot on each member, one at
 outside: 'Find out what stopped etcd: "kubectl describe pod" shows failed probes, and "journalctl -u etcd" shows a systemd start timeout (TimeoutStartSec=). Check that the probe uses the address, port and certificates of etcd, and increase its timeout. If other pods on the node restart too, check that the kubelet and the container runtime use the same cgroup driver.'
 
 # For a member of another cluster, if nothing tells which one it is.
-find-stranger: 'First find out which member is in the wrong cluster: "etcdctl endpoint status -w json", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. {join}'
+find-stranger: 'First find out which member is in the wrong cluster: "etcdctl endpoint status -w json", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone.'
 
 find-caller: 'Identify the caller by its address: it may be a client, a probe or a peer.'
 

@@ -72,6 +72,7 @@ export interface Fix {
 export interface Finding extends Required<Pick<Rule, 'id' | 'title' | 'threshold' | 'source' | 'why' | 'effect'>> {
   readonly status: FindingStatus;
   readonly evidence: string;
+  readonly at?: CheckJudgement['at'];
   readonly remedy: string | null;
   readonly commands: readonly string[];
   readonly fix?: Fix | undefined;
@@ -160,6 +161,7 @@ export function findingOf(rule: Rule, { status, evidence, members, ...judgement 
     effect: judgement.effect ?? usual?.effect ?? 'later',
     remedy: judgement.remedy === undefined ? (usual?.remedy ?? null) : judgement.remedy,
     commands: judgement.commands ?? [],
+    ...(judgement.at && { at: { file: judgement.at.file, line: judgement.at.line } }),
     ...(judgement.fix && { fix: judgement.fix }),
     ...(judgement.defersTo && { defersTo: judgement.defersTo }),
     ...(trouble && { trouble }),

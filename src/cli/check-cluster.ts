@@ -6,23 +6,23 @@ import { ExitCode, Failure } from '../base/failure.ts';
 import { formatShare } from '../base/figures.ts';
 import { withFlag } from '../base/shell-line.ts';
 import type { Evidence, EvidenceWith } from '../checks/evidence/evidence.ts';
-import type { CertificateEvidence } from '../collect/cluster-evidence.ts';
-import { gatherCluster, type GatherOptions } from '../collect/gather-cluster.ts';
-import { type Host, localHost, timeOn } from '../collect/host.ts';
-import { type HostEvidence, memberHostFacts, withLocalLimits } from '../collect/host-facts.ts';
-import { etcdAt, localEtcds } from '../collect/local-etcds.ts';
-import { hasAddress, hostAt, hostsOf } from '../collect/member-hosts.ts';
-import { certificateAt, certificateEvidence } from '../collect/member-probe.ts';
-import type { ServerCalls } from '../collect/server-calls.ts';
-import type { SilenceEvidence } from '../checks/beside.ts';
-import { servesAt } from '../checks/state/whose.ts';
 import { ConnectFailure } from '../client/connect-failure.ts';
 import type { Endpoint } from '../client/endpoint.ts';
 import type { User } from '../client/token-source.ts';
+import type { CertificateEvidence } from '../collect/cluster-evidence.ts';
+import { gatherCluster, type GatherOptions } from '../collect/gather-cluster.ts';
+import { type HostEvidence, memberHostFacts, withLocalLimits } from '../collect/host-facts.ts';
+import { type Host, localHost, timeOn } from '../collect/host.ts';
+import { etcdAt, localEtcds } from '../collect/local-etcds.ts';
+import type { SilenceEvidence } from '../collect/member-artifacts.ts';
+import { hasAddress, hostAt, hostsOf } from '../collect/member-hosts.ts';
+import { servesAt } from '../collect/member-identity.ts';
+import { certificateAt, certificateEvidence } from '../collect/member-probe.ts';
+import type { ServerCalls } from '../collect/server-calls.ts';
 import { type ClusterAccess, type NamedCluster, readClusterAccess, readUser } from './connection-options.ts';
 import type { Typed, TypedFlags } from './flags.ts';
-import { metricsFinderOf } from './metrics-sources.ts';
 import { followUpOptions } from './follow-up-options.ts';
+import { metricsFinderOf } from './metrics-sources.ts';
 import { Progress, stderrSink } from './progress.ts';
 import { prometheusAtUrl } from './prometheus-options.ts';
 import { repeatingCommand } from './repeating-command.ts';
@@ -47,7 +47,7 @@ export async function examineCluster(typed: NamedCluster, given: Evidence): Prom
   });
   const zoneMinutes = -new Date().getTimezoneOffset();
   if (local === undefined) return { ...asked, ...(given.story && { zoneMinutes }) };
-  const { gatherLocal } = await import('./check-local.ts');
+  const { gatherLocal } = await import('../collect/local/gather-local.ts');
   const { config, ...found } = await gatherLocal(localHost, local, {
     endpoints: access.endpoints.map(({ url }) => url),
     cluster: asked.cluster ?? null,
@@ -66,7 +66,7 @@ async function askLocalPeers(
   const { url, secure } = access.endpoints[0]!;
   const etcd = typed.local?.find(({ settings }) => servesAt(settings, [url]));
   if (etcd === undefined) return null;
-  const { askPeers } = await import('./ask-peers.ts');
+  const { askPeers } = await import('../collect/local/ask-peers.ts');
   return askPeers(etcd, { isSecure: secure, hasPassword: user !== null }, (endpoints) => {
     const words = withFlag(typed.words, '--endpoints', endpoints.map((each) => each.url).join());
     return askCluster({ ...access, endpoints }, { ...typed, words }, user);
@@ -103,7 +103,7 @@ export async function askCluster(
 ): Promise<ClusterSubject> {
   const progress = new Progress(stderrSink(), nowMs);
   const prometheus = await prometheusAtUrl(flags);
-  const evidence = await gatherCluster({
+  const options: GatherOptions = {
     endpoints,
     tls,
     user,
@@ -121,12 +121,16 @@ export async function askCluster(
     ...trafficOptions(flags, progress),
     contents: contentsOptions(flags, progress),
     ...(repeated === undefined ? { followUp: followUpOptions(flags, progress, hasContainerLimits) } : { repeated }),
-  });
+  };
+  const evidence = await gatherCluster(options);
   progress.clear();
   for (const warning of prometheus?.warnings ?? [])
     progress.line(`warning: Prometheus may have returned partial data: ${warning}`);
   const [facts, withLimits] = await Promise.all([hostOf(endpoints, host), withLocalLimits(evidence, host)]);
-  return { cluster: withLimits, host: facts };
+  const upgrade =
+    flags.has('upgrade-to') &&
+    (await (await import('./check-upgrade.ts')).upgradeThroughTunnel(flags, evidence, options));
+  return { cluster: withLimits, host: facts, ...(upgrade && { upgrade }) };
 }
 
 /**

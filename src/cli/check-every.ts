@@ -1,19 +1,19 @@
 /** `bench check --every`: how the cluster is looked at again and again. check-watch.ts says when, and tells what changes. */
 import { nowMs } from '../base/clock.ts';
-import { isLocal } from '../collect/ask-servers.ts';
-import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
-import type { Host } from '../collect/host.ts';
-import type { MetricsFinder } from '../collect/metrics-finder.ts';
-import { quickLook } from '../collect/quick-look.ts';
-import { type Place, ServerCalls } from '../collect/server-calls.ts';
-import { WatchedWork } from '../collect/watched-work.ts';
 import type { Answer } from '../checks/answer.ts';
-import type { Beside } from '../checks/beside.ts';
 import { judgeEvidence } from '../checks/evidence/judge.ts';
 import { withoutSecrets } from '../checks/evidence/redaction.ts';
 import type { Profile } from '../checks/profiles.ts';
 import { parseEndpoint } from '../client/endpoint.ts';
 import type { User } from '../client/token-source.ts';
+import { isLocal } from '../collect/ask-servers.ts';
+import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
+import type { Host } from '../collect/host.ts';
+import type { MemberArtifacts } from '../collect/member-artifacts.ts';
+import type { MetricsFinder } from '../collect/metrics-finder.ts';
+import { quickLook } from '../collect/quick-look.ts';
+import { type Place, ServerCalls } from '../collect/server-calls.ts';
+import { WatchedWork } from '../collect/watched-work.ts';
 import { askCluster, type ClusterSubject } from './check-cluster.ts';
 import { type Look, watchCluster, type Watched, watchOptionsOf } from './check-watch.ts';
 import { type ClusterAccess, readClusterAccess, readUser } from './connection-options.ts';
@@ -43,7 +43,7 @@ export interface WatchedAccess {
   /** Default: the local host. */
   readonly host?: Host;
   /** More evidence for each full check. */
-  readonly beside?: (cluster: ClusterEvidence) => Promise<Beside>;
+  readonly beside?: (cluster: ClusterEvidence) => Promise<MemberArtifacts>;
 }
 
 export function watchAsClient(

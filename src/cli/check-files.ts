@@ -1,14 +1,14 @@
 /** The files that `bench check` is given: a bundle, settings, a backup. */
 import { stat } from 'node:fs/promises';
 import { Failure, systemCodeOf, systemReason } from '../base/failure.ts';
-import { readStdin, readWhole } from '../base/files.ts';
 import { formatBytes } from '../base/figures.ts';
+import { readStdin, readWhole } from '../base/files.ts';
+import type { SnapshotEvidence } from '../checks/backup/backup-verdict.ts';
+import type { Evidence } from '../checks/evidence/evidence.ts';
 import { gatherBackup } from '../collect/backup.ts';
 import { snapshotContents } from '../collect/contents.ts';
 import { unseen } from '../collect/seen.ts';
-import type { SnapshotEvidence } from '../checks/backup/backup-verdict.ts';
-import type { ConfigEvidence } from '../checks/config/config-verdict.ts';
-import type { Evidence } from '../checks/evidence/evidence.ts';
+import type { ConfigEvidence } from '../collect/settings.ts';
 import { tellWaiting } from './output.ts';
 
 export async function openBundle(path: string): Promise<Evidence> {
@@ -26,7 +26,7 @@ export async function examineBackup(path: string, withContents: boolean): Promis
 }
 
 export async function readConfig(path: string): Promise<ConfigEvidence> {
-  const { configBytesMax, configurationsBelow, configurationsIn } = await import('./config-files.ts');
+  const { configBytesMax, configurationsBelow, configurationsIn } = await import('../collect/config-files.ts');
   if (path === '-') return readPastedConfig();
   const isFolder = (await stat(path).catch(() => null))?.isDirectory() === true;
   const found = isFolder
@@ -39,7 +39,7 @@ export async function readConfig(path: string): Promise<ConfigEvidence> {
 }
 
 async function readPastedConfig(): Promise<ConfigEvidence> {
-  const { configBytesMax, configurationsIn, noOtherFiles } = await import('./config-files.ts');
+  const { configBytesMax, configurationsIn, noOtherFiles } = await import('../collect/config-files.ts');
   const name = 'standard input';
   tellWaiting('the configuration');
   const text = await readStdin(configBytesMax);

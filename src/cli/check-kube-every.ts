@@ -1,7 +1,6 @@
 /** `bench check --kube --every`. Between full checks it lists the pods and scrapes each member. Only a login writes to the Raft log. */
 import { ExitCode, Failure } from '../base/failure.ts';
 import type { Answer } from '../checks/answer.ts';
-import type { Beside } from '../checks/beside.ts';
 import { judgeEvidence } from '../checks/evidence/judge.ts';
 import { withoutSecrets } from '../checks/evidence/redaction.ts';
 import type { Profile } from '../checks/profiles.ts';
@@ -14,6 +13,7 @@ import { gatherPods } from '../collect/kube/gather-pods.ts';
 import type { Kubectl } from '../collect/kube/kubectl.ts';
 import type { PortProbe } from '../collect/kube/pod-probe.ts';
 import { instanceOf, PodSampler, stateIn } from '../collect/kube/pod-sampler.ts';
+import type { MemberArtifacts } from '../collect/member-artifacts.ts';
 import { watchAsClient } from './check-every.ts';
 import { besideOf, findPods, needsPodCheck, openKubectl, type PodsEvidence, podsEvidenceOf } from './check-kube.ts';
 import { type Look, watchCluster, type Watched, watchOptionsOf } from './check-watch.ts';
@@ -139,7 +139,7 @@ class WatchedPods implements Watched {
     this.#sampler.close();
     this.#last = null;
     const { user, host, metrics: finder } = access;
-    const beside = async ({ members }: ClusterEvidence): Promise<Beside> =>
+    const beside = async ({ members }: ClusterEvidence): Promise<MemberArtifacts> =>
       besideOf(
         await gatherPods(this.#newSession(), this.#pods, { members: Promise.resolve(members), isRepeated: true }),
       );

@@ -1,8 +1,6 @@
 /** `bench check --kube`: checks etcd with nothing but a kubeconfig. */
 import { nowMs } from '../base/clock.ts';
 import { ExitCode, Failure } from '../base/failure.ts';
-import type { Beside } from '../checks/beside.ts';
-import { settingsOf } from '../checks/config/settings.ts';
 import type { Evidence, EvidenceWith } from '../checks/evidence/evidence.ts';
 import { isLoginRequired } from '../client/control.ts';
 import { gatherApiServer } from '../collect/kube/api-server.ts';
@@ -14,6 +12,8 @@ import type { KubeEvidence } from '../collect/kube/kube-evidence.ts';
 import { Kubectl } from '../collect/kube/kubectl.ts';
 import { flagOf } from '../collect/kube/pod-launch.ts';
 import { PodProber } from '../collect/kube/pod-probe.ts';
+import type { MemberArtifacts } from '../collect/member-artifacts.ts';
+import { settingsOf } from '../collect/settings.ts';
 import { askCluster, silenceOf } from './check-cluster.ts';
 import { readGivenCredentials } from './connection-options.ts';
 import type { Typed, TypedFlags } from './flags.ts';
@@ -23,7 +23,7 @@ import { Progress, stderrSink } from './progress.ts';
 export type PodsEvidence = EvidenceWith<'kube' | 'checkedAt'>;
 
 /** These read keys, or make a member read them. */
-const clientFlags = ['contents', 'traffic', 'hash'];
+const clientFlags = ['contents', 'traffic', 'hash', 'upgrade-to'];
 
 export async function examineKube(typed: Typed, earlier: Evidence): Promise<Evidence> {
   const { flags } = typed;
@@ -90,7 +90,7 @@ function rejectClientFlags(flags: TypedFlags, hasPods: boolean): void {
   if (flag === undefined) return;
   const reason = hasPods ? "kubectl cannot provide this etcd's credentials" : 'no etcd pod was found';
   throw new Failure('USAGE', `--${flag} needs a client connection to etcd, but ${reason}`, {
-    remedy: `omit --${flag}, or run bench check --ssh HOSTS --${flag} with the members' hosts`,
+    remedy: `omit --${flag}, or add --ssh with the members' hosts`,
   });
 }
 
@@ -153,12 +153,12 @@ export async function needsPodCheck(
   return true;
 }
 
-export function besideOf({ pods, kube, story }: GatheredPods): Beside & { readonly kube: KubeEvidence } {
+export function besideOf({ pods, kube, story }: GatheredPods): MemberArtifacts & { readonly kube: KubeEvidence } {
   const config = configOf(pods);
   return { kube, ...(config && { config }), ...(story && { story }) };
 }
 
-function configOf(pods: readonly FoundPod[]): Beside['config'] {
+function configOf(pods: readonly FoundPod[]): MemberArtifacts['config'] {
   // OpenShift computes the flags in a start script, so checking them would produce findings on a healthy cluster.
   const isOfOpenShift = ({ launch }: FoundPod): boolean =>
     /\/static-pod-certs\//.test(flagOf(launch, 'cert-file') ?? '');

@@ -3,16 +3,17 @@ import { readdirSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { entriesOf } from '../archive/entries.ts';
 import { Failure, systemReason } from '../base/failure.ts';
-import type { Beside } from '../checks/beside.ts';
 import type { Evidence } from '../checks/evidence/evidence.ts';
 import type { SavedInput } from '../checks/saved/saved-input.ts';
 import { isBareDirectory } from '../collect/backup.ts';
 import { type LogSource, readLogSources } from '../collect/log-sources.ts';
+import type { MemberArtifacts } from '../collect/member-artifacts.ts';
 import { logsAt } from '../collect/read-logs.ts';
 import { withHostEvents } from '../collect/saved/host-events.ts';
 import { Intake, isSnapshot, unrecognized } from '../collect/saved/intake.ts';
 import { inOrder } from '../collect/saved/log-order.ts';
 import { hasLogEvidence } from '../collect/saved/pasted.ts';
+import { savedConfigurations } from '../collect/saved/saved-config.ts';
 import type { SavedEvidence } from '../collect/saved/saved-evidence.ts';
 import { peek, sniffBytes } from '../collect/saved/streams.ts';
 import { parseBundleEvidence } from './check-bundle.ts';
@@ -21,7 +22,6 @@ import { warnIncomplete } from './check-log.ts';
 import type { Typed } from './flags.ts';
 import { tellWaiting } from './output.ts';
 import { withReadProgress } from './progress.ts';
-import { savedConfigurations } from './saved-config.ts';
 
 /** Turns data directories, or one snapshot, into `--backup`. Throws a Failure for a missing file. */
 export async function resolveFiles(typed: Typed): Promise<Typed> {
@@ -67,7 +67,7 @@ export async function gatherSaved(typed: Typed): Promise<Evidence> {
 }
 
 /** A live cluster supplies everything but logs and configuration. */
-export async function savedBesideCluster(typed: Typed): Promise<Pick<Beside, 'config' | 'story'>> {
+export async function savedBesideCluster(typed: Typed): Promise<Pick<MemberArtifacts, 'config' | 'story'>> {
   const { bundles, config, story } = await readInputs(typed);
   const [bundle] = bundles.keys();
   if (bundle !== undefined) throw bundleAmongOthers(bundle);

@@ -83,6 +83,7 @@ const sources: readonly Source[] = [
   },
   {
     selectedBy: ['upgrade-to'],
+    unless: ['ssh', 'kube'],
     uses: [...clientFlags, 'metrics-url'],
     collect: async (typed, earlier) => (await import('./check-upgrade.ts')).gatherForUpgrade(typed, earlier),
   },
@@ -110,10 +111,7 @@ const requirements: readonly Rule[] = [
 ];
 
 const conflicts: readonly Rule[] = [
-  [
-    ['kube', 'ssh'],
-    [...endpointFlags, 'upgrade-to'],
-  ],
+  [['kube', 'ssh'], endpointFlags],
   [
     ['since', 'until', 'match'],
     ['ssh', ...endpointFlags],

@@ -2,24 +2,32 @@
 import { ExitCode, Failure } from '../base/failure.ts';
 import { formatList } from '../base/figures.ts';
 import { shellLine, withFlag, withoutFlag } from '../base/shell-line.ts';
-import type { Beside, HostGap } from '../checks/beside.ts';
 import { type Evidence, has } from '../checks/evidence/evidence.ts';
 import { describeGap } from '../checks/verdicts/ssh-report.ts';
 import { parseEndpoints } from '../client/endpoint.ts';
 import { urlsOf } from '../collect/ask-servers.ts';
 import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
+import { askPeers } from '../collect/local/ask-peers.ts';
+import { gatherLocal } from '../collect/local/gather-local.ts';
+import { namedTlsFlags } from '../collect/local/local-cluster.ts';
+import type { MemberArtifacts, HostGap } from '../collect/member-artifacts.ts';
 import { joinHosts } from '../collect/member-hosts.ts';
+import { joinHostArtifacts } from '../collect/ssh/join-hosts.ts';
+import {
+  advertisedUrlOf,
+  arrangeSites,
+  isRunning,
+  peerUrlsOf,
+  readTls,
+  type Site,
+  surveyHost,
+} from '../collect/ssh/sites.ts';
 import { connectSsh, type SshHost } from '../collect/ssh/ssh-host.ts';
-import { askPeers } from './ask-peers.ts';
 import { askCluster, silenceOf } from './check-cluster.ts';
-import { gatherLocal } from './check-local.ts';
 import { readGivenCredentials } from './connection-options.ts';
 import type { Typed } from './flags.ts';
-import { joinBesides } from './join-besides.ts';
-import { namedTlsFlags } from './local-cluster.ts';
 import { metricsFinderOf } from './metrics-sources.ts';
 import { repeatingCommand } from './repeating-command.ts';
-import { advertisedUrlOf, arrangeSites, isRunning, peerUrlsOf, readTls, type Site, surveyHost } from './ssh-sites.ts';
 
 type Given = Awaited<ReturnType<typeof readGivenCredentials>>;
 type Sites = readonly [Site, ...Site[]];
@@ -83,7 +91,7 @@ async function examineHosts(surveyed: readonly (Site | HostGap)[], typed: Typed,
   );
   return {
     ...live,
-    ...joinBesides(new Map(sites.map(({ name }, i) => [name, besides[i]!]))),
+    ...joinHostArtifacts(new Map(sites.map(({ name }, i) => [name, besides[i]!]))),
     zoneMinutes: first.host.remote.zoneMinutes,
     ssh: {
       hosts: sites.map(({ name }) => name),
@@ -162,7 +170,7 @@ function asTypedOn({ name, access }: Site, urls: readonly string[], typed: Typed
 }
 
 /** An etcd whose configuration names a member is not rejected: if it runs as a separate cluster, that is a finding. */
-function rejectOtherClusters(sites: Sites, besides: readonly Beside[], { members }: ClusterEvidence): void {
+function rejectOtherClusters(sites: Sites, besides: readonly MemberArtifacts[], { members }: ClusterEvidence): void {
   const listed = members.flatMap(({ peerUrls }) => urlsOf({ clientURLs: [...peerUrls] }));
   const isForeign = (site: Site, i: number): boolean => {
     const peers = peerUrlsOf(site.etcds[0]);

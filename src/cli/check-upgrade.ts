@@ -2,26 +2,29 @@
 import { nowMs } from '../base/clock.ts';
 import { Failure } from '../base/failure.ts';
 import type { Evidence } from '../checks/evidence/evidence.ts';
-import { endpointOf } from '../collect/ask-servers.ts';
-import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
-import { localHost } from '../collect/host.ts';
-import { hasAddress } from '../collect/member-hosts.ts';
-import { upgradeInBackup } from '../collect/upgrade-backup.ts';
-import { gatherUpgrade } from '../collect/upgrade-gather.ts';
-import type { MemberDirectory } from '../collect/upgrade-stored-lists.ts';
-import { valueOf } from '../checks/config/settings.ts';
-import { memberWith } from '../checks/state/whose.ts';
+import { describeNewer } from '../checks/newer-version.ts';
 import { targetOf, wantedFor } from '../checks/state/upgrade-route.ts';
 import type { UpgradeSubject } from '../checks/upgrade/subject.ts';
-import type { FixedCluster } from '../fix/fixed-cluster.ts';
+import { endpointOf } from '../collect/ask-servers.ts';
+import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
+import type { GatherOptions } from '../collect/gather-cluster.ts';
+import { localHost } from '../collect/host.ts';
+import { localDataDirectories, type LocalMember, localMembers } from '../collect/local/local-members.ts';
+import { hasAddress } from '../collect/member-hosts.ts';
+import { memberWith } from '../collect/member-identity.ts';
+import { valueOf } from '../collect/settings.ts';
+import { upgradeInBackup } from '../collect/upgrade-backup.ts';
+import type { UpgradeEvidence } from '../collect/upgrade-evidence.ts';
+import { gatherUpgrade } from '../collect/upgrade-gather.ts';
+import type { MemberDirectory } from '../collect/upgrade-stored-lists.ts';
+import { FixedCluster } from '../fix/fixed-cluster.ts';
 import { newestRelease, releases } from '../flags/releases.ts';
-import { text } from '../troubles/text/upgrade.gen.ts';
-import { describeNewer } from '../checks/newer-version.ts';
 import { text as newerText } from '../troubles/text/newer-version.gen.ts';
+import { text } from '../troubles/text/upgrade.gen.ts';
 import { examineBackup } from './check-files.ts';
 import { type NamedCluster, readClusterAccess } from './connection-options.ts';
 import { clusterFrom } from './fix-cluster.ts';
-import { localDataDirectories, type LocalMember, localMembers } from './local-members.ts';
+import { TypedFlags } from './flags.ts';
 import { Progress, stderrSink } from './progress.ts';
 
 export async function gatherForUpgrade(typed: NamedCluster, files: Evidence): Promise<Evidence> {
@@ -43,8 +46,18 @@ export async function gatherForUpgrade(typed: NamedCluster, files: Evidence): Pr
   return { cluster: evidence, host: null, upgrade, ...(!files.config && { config }) };
 }
 
+/** For `--ssh` and `--kube`, through which no data directory can be opened. */
+export async function upgradeThroughTunnel(
+  flags: TypedFlags,
+  evidence: ClusterEvidence,
+  options: GatherOptions,
+): Promise<UpgradeEvidence> {
+  const cluster = new FixedCluster({ ...options, logsInAtEach: true });
+  return (await lookBeforeUpgrade(readTarget({ flags }, 'upgrade-to'), evidence, { cluster, local: [] })).upgrade;
+}
+
 /** The version in a flag. Throws a Failure USAGE. */
-export function readTarget({ flags }: NamedCluster, flag: string): string {
+export function readTarget({ flags }: Pick<NamedCluster, 'flags'>, flag: string): string {
   const value = flags.text(flag);
   const to = targetOf(value ?? '');
   if (to !== null) return to;

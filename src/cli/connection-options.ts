@@ -11,19 +11,19 @@ import { createInterface } from 'node:readline';
 import { Writable } from 'node:stream';
 import { Failure, messageOf, systemReason } from '../base/failure.ts';
 import { readText } from '../base/files.ts';
-import type { OldLetters } from '../base/text-file.ts';
 import { withFlag, withoutFlag } from '../base/shell-line.ts';
+import type { OldLetters } from '../base/text-file.ts';
 import type { TlsSettings } from '../client/channel.ts';
 import { parseEndpoints, type Endpoint } from '../client/endpoint.ts';
+import type { User } from '../client/token-source.ts';
 import { localHost } from '../collect/host.ts';
 import type { Credentials } from '../collect/kube/client-credentials.ts';
+import type { LocalMember } from '../collect/local/local-members.ts';
 import type { MetricsFinder } from '../collect/metrics-finder.ts';
 import { variableOf } from '../ctl/flags.ts';
 import { parseGoBool } from '../flags/go-values.ts';
-import type { User } from '../client/token-source.ts';
 import { isPeriod } from './check-remote.ts';
 import type { Typed, TypedFlags } from './flags.ts';
-import type { LocalMember } from './local-members.ts';
 import { metricsFinderOf } from './metrics-sources.ts';
 
 /** Flags that etcdctl has too, and reads from variables: `--cacert` from ETCDCTL_CACERT. */
@@ -53,8 +53,8 @@ export async function withNamedCluster(typed: Typed, environment: NodeJS.Process
 /** Says in one line what it has found, because the rest goes as if somebody had typed it. */
 async function withLocalCluster(typed: Typed, environment: NodeJS.ProcessEnv): Promise<NamedCluster> {
   if (typed.flags.text('endpoints') !== 'local') return typed;
-  const { discoveredFlags, findLocalCluster, namedTlsFlags } = await import('./local-cluster.ts');
-  const local = await (await import('./local-members.ts')).localMembers(localHost);
+  const { discoveredFlags, findLocalCluster, namedTlsFlags } = await import('../collect/local/local-cluster.ts');
+  const local = await (await import('../collect/local/local-members.ts')).localMembers(localHost);
   const given = withEtcdctlVariables(typed, environment).flags;
   const named = namedTlsFlags((flag) => given.has(flag));
   const found = await findLocalCluster(localHost, local, named, typed.words[0] === 'check');

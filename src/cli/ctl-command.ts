@@ -18,9 +18,9 @@ async function withLocalCluster(words: readonly string[]): Promise<readonly stri
     (word, i) => word === '--endpoints=local' || (word === 'local' && words[i - 1] === '--endpoints'),
   );
   if (at < 0) return words;
-  const { discoveredFlags, findLocalCluster, namedTlsFlags } = await import('./local-cluster.ts');
+  const { discoveredFlags, findLocalCluster, namedTlsFlags } = await import('../collect/local/local-cluster.ts');
   const { localHost } = await import('../collect/host.ts');
-  const members = await (await import('./local-members.ts')).localMembers(localHost);
+  const members = await (await import('../collect/local/local-members.ts')).localMembers(localHost);
   const options = words.includes('--') ? words.slice(0, words.indexOf('--')) : words;
   const named = namedTlsFlags(
     (flag) => Boolean(process.env[variableOf(flag)]) || options.some((word) => word.split('=')[0] === `--${flag}`),

@@ -1,6 +1,6 @@
 /** `bench explain 'MESSAGE'`: what a message or an error means, how to make sure, and what to do. */
 import { ExitCode, Failure } from '../base/failure.ts';
-import { explain } from '../checks/explain.ts';
+import { explain } from '../checks/advice/explain.ts';
 import { renderExplanation } from '../report/explanation-text.ts';
 import type { Typed } from './flags.ts';
 import { textWidth } from './output.ts';

@@ -1,6 +1,6 @@
 /** Connects the automatic follow-ups of `bench check` to the checks that call for them. */
 import { formatList } from '../base/figures.ts';
-import { planFollowUps } from '../checks/signals/follow-up-plan.ts';
+import { planFollowUps } from '../checks/rules/follow-ups/plan.ts';
 import type { FollowUpOptions } from '../collect/follow-ups.ts';
 import type { TypedFlags } from './flags.ts';
 import type { Progress } from './progress.ts';

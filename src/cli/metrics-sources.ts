@@ -1,14 +1,14 @@
 /** What a command knows about where members serve /metrics: `--metrics-url`, `--config`, and the etcds on this host. */
 import { Failure } from '../base/failure.ts';
 import { withoutLogin } from '../base/login-in-url.ts';
-import type { Settings } from '../checks/config/settings.ts';
 import type { Endpoint } from '../client/endpoint.ts';
 import { endpointOf } from '../collect/ask-servers.ts';
 import { localHost } from '../collect/host.ts';
+import type { LocalMember } from '../collect/local/local-members.ts';
 import { MetricsFinder } from '../collect/metrics-finder.ts';
 import { endpointsOf, type Listeners } from '../collect/metrics-routes.ts';
+import type { Settings } from '../collect/settings.ts';
 import type { TypedFlags } from './flags.ts';
-import type { LocalMember } from './local-members.ts';
 
 /** `configurations` are those of `--config`. `members` default to the etcds on the local host. Throws a Failure USAGE. */
 export function metricsFinderOf(
@@ -33,8 +33,8 @@ async function listenersOf(
   given: readonly Settings[],
   members?: readonly LocalMember[],
 ): Promise<readonly Listeners[]> {
-  const { listOf } = await import('../checks/config/settings.ts');
-  const local = members ?? (await (await import('./local-members.ts')).localMembers(localHost));
+  const { listOf } = await import('../collect/settings.ts');
+  const local = members ?? (await (await import('../collect/local/local-members.ts')).localMembers(localHost));
   return [...given, ...local.map(({ settings }) => settings)].map((settings) => {
     const urls = (flag: string): readonly Endpoint[] => endpointsOf(listOf(settings, flag));
     return {

@@ -110,6 +110,8 @@ export interface MemberEvidence {
    * none did, and null if this is not known.
    */
   readonly takesConnections: boolean | null;
+  /** The diagnosis adds it for `--ssh`. */
+  readonly dialledFrom?: string;
   /** Only for saved files, which show the state of a member in other ways than by its status and its peers. */
   readonly savedState?: 'up' | 'down' | 'unstarted' | 'unknown';
   readonly status: Seen<StatusEvidence>;

@@ -1,6 +1,6 @@
 /**
  * Looks at what fills the database, what is written and who the clients are: for as long as `--contents` and `--traffic` ask, or
- * briefly, as an automatic follow-up of what the check has found. checks/signals/follow-up-plan.ts decides which follow-ups run.
+ * briefly, as an automatic follow-up of what the check has found. checks/rules/follow-ups/plan.ts decides which follow-ups run.
  */
 import { nowMs, orAborted } from '../base/clock.ts';
 import type { Client } from '../client/client.ts';

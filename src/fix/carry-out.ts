@@ -4,8 +4,6 @@ import { AlarmRequest_AlarmAction, AlarmType } from '../api/gen/etcdserverpb/mai
 import { KV, Maintenance } from '../api/methods.ts';
 import { utf8 } from '../base/bytes.ts';
 import { Failure, messageOf } from '../base/failure.ts';
-import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
-import { quorumStateOf } from '../checks/state/member-state.ts';
 import { defragmented } from '../checks/repairs/defragmentation.ts';
 import {
   blockerOf,
@@ -18,6 +16,8 @@ import {
 } from '../checks/repairs/preconditions.ts';
 import { answering } from '../checks/repairs/print-steps.ts';
 import type { RepairStep } from '../checks/repairs/repair.ts';
+import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
+import { quorumStateOf } from '../collect/member-state.ts';
 import { text } from '../troubles/text/fix.gen.ts';
 import type { FixedCluster } from './fixed-cluster.ts';
 import { addMember, awaitHand, moveLeader, removeMember } from './member-steps.ts';

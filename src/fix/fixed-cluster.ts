@@ -3,16 +3,16 @@ import type { DeepPartial } from '../api/message.ts';
 import { Maintenance, type UnaryMethod } from '../api/methods.ts';
 import { nowMs, sleep } from '../base/clock.ts';
 import { ExitCode, Failure, messageOf } from '../base/failure.ts';
+import { withUniqueNames } from '../checks/state/unique-names.ts';
+import type { Client } from '../client/client.ts';
+import { targetFailure } from '../client/control.ts';
 import { endpointOf, isLocal } from '../collect/ask-servers.ts';
 import type { ClusterEvidence, MemberEvidence, StatusEvidence } from '../collect/cluster-evidence.ts';
 import { gatherCluster, type GatherOptions } from '../collect/gather-cluster.ts';
-import { localHost } from '../collect/host.ts';
 import { withLocalLimits } from '../collect/host-facts.ts';
+import { localHost } from '../collect/host.ts';
+import { quorumStateOf } from '../collect/member-state.ts';
 import { type Answer, type Place, ServerCalls } from '../collect/server-calls.ts';
-import { targetFailure } from '../client/control.ts';
-import { quorumStateOf } from '../checks/state/member-state.ts';
-import { withUniqueNames } from '../checks/state/unique-names.ts';
-import type { Client } from '../client/client.ts';
 import { text } from '../troubles/text/fix.gen.ts';
 import { onlyRoot, stuck } from './procedure.ts';
 
@@ -46,7 +46,7 @@ export class FixedCluster {
 
   /** Takes two or three seconds. */
   async look(): Promise<ClusterEvidence> {
-    return withUniqueNames(await withLocalLimits(await gatherCluster(this.#options), localHost));
+    return withUniqueNames(await withLocalLimits(await gatherCluster(this.#options), this.#options.host ?? localHost));
   }
 
   /** Calls this member and no other, also behind a load balancer. */
@@ -131,9 +131,9 @@ export class FixedCluster {
   #placeOf({ endpoint: url, name }: MemberEvidence): Place {
     const endpoint = url === null ? null : endpointOf(url);
     if (endpoint === null) throw stuck(text.cluster.noClientUrl({ member: name }), text.cluster.noClientUrlRemedy);
-    const { endpoints, tls, user } = this.#options;
+    const { endpoints, tls, user, host } = this.#options;
     const isGiven = endpoints.some((each) => each.url === endpoint.url);
-    return { endpoint, tls, isTrusted: isGiven || user === null || !isLocal(endpoint) };
+    return { endpoint, tls, host, isTrusted: isGiven || user === null || !isLocal(endpoint) };
   }
 }
 

@@ -2,10 +2,10 @@
 import { Cluster, Maintenance } from '../api/methods.ts';
 import { nowMs, sleep } from '../base/clock.ts';
 import { messageOf } from '../base/failure.ts';
-import type { MemberEvidence } from '../collect/cluster-evidence.ts';
-import { memberState, quorumStateOf } from '../checks/state/member-state.ts';
-import { quotaShareOf, quotaShareWarn } from '../checks/state/quota.ts';
 import type { HandStep, RepairStep } from '../checks/repairs/repair.ts';
+import { quotaShareOf, quotaShareWarn } from '../checks/state/quota.ts';
+import type { MemberEvidence } from '../collect/cluster-evidence.ts';
+import { memberState, quorumStateOf } from '../collect/member-state.ts';
 import { text } from '../troubles/text/fix.gen.ts';
 import { type FixedCluster, NoLeader } from './fixed-cluster.ts';
 import { demandMajority, type StepContext, stuck } from './procedure.ts';

@@ -3,12 +3,12 @@
  * what is still to do, so a procedure that was interrupted can be started again.
  */
 import { ExitCode, Failure } from '../base/failure.ts';
-import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
-import { quorumStateOf } from '../checks/state/member-state.ts';
+import { describeNewer, type MaybeVersion } from '../checks/newer-version.ts';
 import type { Blocker, Unknown } from '../checks/repairs/preconditions.ts';
 import type { RepairStep } from '../checks/repairs/repair.ts';
+import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
+import { quorumStateOf } from '../collect/member-state.ts';
 import { text } from '../troubles/text/fix.gen.ts';
-import { describeNewer, type MaybeVersion } from '../checks/newer-version.ts';
 import { text as newerText } from '../troubles/text/newer-version.gen.ts';
 import type { FixedCluster } from './fixed-cluster.ts';
 

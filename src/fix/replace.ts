@@ -1,9 +1,9 @@
 /** `bench fix replace`: replaces members with empty ones, which receive the data from the others. */
-import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
-import { unseen } from '../collect/seen.ts';
-import { memberState } from '../checks/state/member-state.ts';
 import { clusterList } from '../checks/repairs/initial-cluster.ts';
 import { planReplacement } from '../checks/repairs/replacement.ts';
+import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
+import { memberState } from '../collect/member-state.ts';
+import { unseen } from '../collect/seen.ts';
 import { text } from '../troubles/text/fix-replace.gen.ts';
 import { demandMajority, type Procedure, refused } from './procedure.ts';
 import { demandReplaceable } from './replaceable.ts';

@@ -1,11 +1,11 @@
 /** Refuses to replace members where that would lose data, or could not be finished. */
-import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
-import { compareData } from '../checks/state/data-comparison.ts';
-import { memberState, quorumStateOf } from '../checks/state/member-state.ts';
-import { whoWords } from '../checks/cluster/member-words.ts';
-import { isOnlyEndpoint } from '../checks/cluster/remedies.ts';
-import { differenceWords } from '../checks/cluster/undecided-data.ts';
+import { isOnlyEndpoint } from '../checks/advice/fix-commands.ts';
+import { differenceWords } from '../checks/rules/data/undecided-data.ts';
+import { whoWords } from '../checks/rules/member-words.ts';
 import { itsData } from '../checks/setting-words.ts';
+import { compareData } from '../checks/state/data-comparison.ts';
+import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
+import { memberState, quorumStateOf } from '../collect/member-state.ts';
 import { text } from '../troubles/text/fix-replace.gen.ts';
 import { refused } from './procedure.ts';
 

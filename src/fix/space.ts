@@ -1,11 +1,11 @@
 /** Frees space in a database at or near its quota. If the last hour of history does not fit, that is compacted too. */
-import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
-import { quorumStateOf } from '../checks/state/member-state.ts';
-import { isOutOfSpace, quotaShareOf, quotaShareWarn } from '../checks/state/quota.ts';
-import { liveDataRemedy } from '../checks/cluster/space-remedies.ts';
 import { defragmented } from '../checks/repairs/defragmentation.ts';
 import { spareVoter } from '../checks/repairs/preconditions.ts';
 import { planSpace, restOfHistory } from '../checks/repairs/space.ts';
+import { liveDataRemedy } from '../checks/rules/space/space-remedies.ts';
+import { isOutOfSpace, quotaShareOf, quotaShareWarn } from '../checks/state/quota.ts';
+import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
+import { quorumStateOf } from '../collect/member-state.ts';
 import { text } from '../troubles/text/fix.gen.ts';
 import { defragmentNotes } from './defragment.ts';
 import { blocked, demandMajority, type Procedure, refused, stuck } from './procedure.ts';

@@ -3,14 +3,14 @@
  * new version and has caught up. Members are matched by peer URL, because some distributions remove a member and add it again.
  */
 import { nowMs, sleep } from '../base/clock.ts';
-import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
-import { unanswered } from '../client/control.ts';
-import { quorumStateOf } from '../checks/state/member-state.ts';
 import { answering } from '../checks/repairs/print-steps.ts';
 import type { HandStep, Upgrades } from '../checks/repairs/repair.ts';
 import { successorOf } from '../checks/repairs/upgrade.ts';
-import { hindrances } from '../checks/upgrade/hindrances.ts';
 import { isAt, minorOf, versionOf } from '../checks/state/upgrade-route.ts';
+import { hindrances } from '../checks/upgrade/hindrances.ts';
+import { unanswered } from '../client/control.ts';
+import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
+import { quorumStateOf } from '../collect/member-state.ts';
 import { text } from '../troubles/text/fix-upgrade.gen.ts';
 import type { FixedCluster } from './fixed-cluster.ts';
 import { moveLeader } from './member-steps.ts';

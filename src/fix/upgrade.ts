@@ -1,14 +1,14 @@
 /** `bench fix upgrade`: a rolling upgrade. The operator replaces the binaries; bench says when, and monitors the cluster. */
-import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import type { Finding } from '../checks/check.ts';
-import { quorumStateOf } from '../checks/state/member-state.ts';
-import { membersLeft, planUpgrade, wayOf } from '../checks/repairs/upgrade.ts';
 import { isKubernetes } from '../checks/repairs/distribution.ts';
+import { membersLeft, planUpgrade, wayOf } from '../checks/repairs/upgrade.ts';
 import { whoRuns } from '../checks/repairs/who-runs-it.ts';
-import { lookThere, unreadNames } from '../checks/upgrade/replay-checks.ts';
 import { lowestMinor, minorOf, versionOf } from '../checks/state/upgrade-route.ts';
+import { lookThere, unreadNames } from '../checks/upgrade/replay-checks.ts';
 import type { UpgradeSubject } from '../checks/upgrade/subject.ts';
 import { judgeUpgrade } from '../checks/upgrade/upgrade-verdict.ts';
+import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
+import { quorumStateOf } from '../collect/member-state.ts';
 import { text } from '../troubles/text/fix-upgrade.gen.ts';
 import { demandMajority, type Procedure, refused } from './procedure.ts';
 

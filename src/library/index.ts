@@ -1,8 +1,8 @@
 /** The library API (docs/api.md). Whatever this file exports is a promise, so its signatures use no internal type. */
+import { explain as explainMessage } from '../checks/advice/explain.ts';
 import type { Answer } from '../checks/answer.ts';
 import type { Evidence } from '../checks/evidence/evidence.ts';
 import { judgeEvidence } from '../checks/evidence/judge.ts';
-import { explain as explainMessage } from '../checks/explain.ts';
 import { type Profile, profileNamed } from '../checks/profiles.ts';
 import { formatCheck } from '../cli/check-formats.ts';
 import { summarizeCheck } from '../report/check-summary.ts';

@@ -3,7 +3,7 @@
  * makes `table.gen.ts` of all.
  *
  * In the words of messages `…` is anything, and `{what}` a name, file, port or flag that the answer repeats, and
- * `{what.crt}` one with this end. In a remedy `{join}` stands for the words of this name in ways.yaml.
+ * `{what.crt}` one with this end. In a remedy `{its-data}` stands for the words of this name in ways.yaml.
  */
 export interface Trouble {
   /** What is wrong, after "infra1 did not start: " and the like: `another process uses its data directory`. */
@@ -18,6 +18,10 @@ export interface Trouble {
   /** What is behind it, in a sentence or two. */
   readonly why: string;
   readonly remedy: string;
+  /** What follows if `remedy` does not help. The state of the cluster decides its steps (src/checks/advice/plan.ts). */
+  readonly repair?: Repair;
+  /** `remedy` itself changes the data or the membership, and so may those of its findings. */
+  readonly destructive?: true;
   /** Steps that are too long for a remedy, which refers to them. `bench explain` prints them. */
   readonly procedure?: Procedure;
   /** How to make sure that it is this trouble, if the message alone does not say it. */
@@ -42,6 +46,16 @@ export interface Trouble {
   /** Lines that people have. Each must be found as this trouble: they are its tests. */
   readonly examples: readonly string[];
 }
+
+/**
+ * - `replace`: the member's data is lost, and the problem proves that it has peers.
+ * - `rebuild`: its data is unusable, but its database may be intact.
+ * - `rebuild-database`: its database is corrupt or gone.
+ * - `rejoin`: it is not in the member list.
+ * - `restore-quorum`: most members are down.
+ */
+export const repairs = ['replace', 'rebuild', 'rebuild-database', 'rejoin', 'restore-quorum'] as const;
+export type Repair = (typeof repairs)[number];
 
 /**
  * In order of precedence, if a line matches several problems.

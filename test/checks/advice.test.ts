@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
 import type { CheckContents } from '../../src/checks/check-verdict.ts';
-import { clusterContents, judgeContents } from '../../src/checks/cluster/contents.ts';
-import { clusterTraffic } from '../../src/checks/cluster/traffic.ts';
+import { clusterContents, judgeContents } from '../../src/checks/rules/space/contents.ts';
+import { clusterTraffic } from '../../src/checks/rules/clients/traffic.ts';
 import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';
 import { found } from '../../src/collect/seen.ts';
 import { healthy, newMetrics, newStatus, withAll } from './cluster-cases.ts';

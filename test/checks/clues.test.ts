@@ -5,12 +5,11 @@ import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';
 import { ownersIn } from '../../src/collect/member-log.ts';
 import { found, unseen } from '../../src/collect/seen.ts';
 import { blockOf } from '../../src/checks/answer.ts';
-import type { ConfigEvidence } from '../../src/checks/config/config-verdict.ts';
-import { settingsOf } from '../../src/checks/config/settings.ts';
+import { type ConfigEvidence, settingsOf } from '../../src/collect/settings.ts';
 import { emptyLaunch } from '../../src/config/start/launches.ts';
 import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
 import { forOthers } from '../../src/checks/evidence/redaction.ts';
-import type { Beside, SilenceEvidence } from '../../src/checks/beside.ts';
+import type { MemberArtifacts, SilenceEvidence } from '../../src/collect/member-artifacts.ts';
 import { judgeLogs } from '../../src/checks/log/log-verdict.ts';
 import { type LogStory, LogStoryReader } from '../../src/logs/story.ts';
 import { troubles } from '../../src/troubles/table.gen.ts';
@@ -58,7 +57,7 @@ function configOf(name: string, ...more: readonly string[]): ConfigEvidence {
   return { checkedAt: healthy.checkedAt, name: 'etcd.service', configurations: [settings], leftOut: null };
 }
 
-const cluster = (evidence: ClusterEvidence, beside: Beside): Evidence => ({
+const cluster = (evidence: ClusterEvidence, beside: MemberArtifacts): Evidence => ({
   cluster: evidence,
   host: null,
   ...beside,
@@ -66,7 +65,7 @@ const cluster = (evidence: ClusterEvidence, beside: Beside): Evidence => ({
 const reasonsIn = (of: Evidence): readonly string[] =>
   judgeEvidence(of).causes.flatMap(({ reasons = [] }) => reasons.map(({ member, id }) => `${member} ${id}`));
 
-const here = (startedAt: string | null): Pick<Beside, 'local'> => ({
+const here = (startedAt: string | null): Pick<MemberArtifacts, 'local'> => ({
   local: {
     members: [{ id: 'a3', name: 'infra3', startedAt, log: found('/var/log/etcd.log'), certificates: [] }],
     others: [],
@@ -78,7 +77,7 @@ describe('infra3 is down', () => {
   const down = without('a3');
   const taken = ['infra3 port-taken'];
 
-  it.each<{ what: string; beside: Beside; reasons: readonly string[] }>([
+  it.each<{ what: string; beside: MemberArtifacts; reasons: readonly string[] }>([
     { what: 'its own log', beside: { story: logOf(...endsWith(portTaken, hour)) }, reasons: taken },
     {
       what: 'its log without an id',
@@ -141,7 +140,7 @@ describe('infra3 is down', () => {
 });
 
 it('without a majority the remedies of the cluster stay, whatever a log advises', () => {
-  const remedies = (beside: Beside) =>
+  const remedies = (beside: MemberArtifacts) =>
     judgeEvidence(cluster(without('a2', 'a3'), beside)).findings.map(({ remedy }) => remedy);
   const beside = { story: logOf(...endsWith(damaged, hour)) };
   expect(reasonsIn(cluster(without('a2', 'a3'), beside))).toEqual(['infra3 damaged-log']);
@@ -181,12 +180,14 @@ describe('the quorum decides between a repair, a replacement and a restore', () 
   it('a failed volume is repaired first', () => {
     expect(adviceFor(without('a3'), exitWith(ioError))).toMatch(/reattach.*fix replace/);
     expect(adviceFor(without('a2', 'a3'), exitWith(ioError))).toMatch(/reattach/);
-    expect(judgeLogs(exitWith(ioError)).causes[0]!.remedy).not.toMatch(/fix replace/);
+    expect(judgeLogs(exitWith(ioError)).causes[0]!.remedy).toMatch(
+      /Repair or reattach.*remains unusable.*quorum.*fix replace/,
+    );
   });
 });
 
 describe('beside a cluster that serves', () => {
-  const idsOf = (beside: Beside, evidence = healthy) => {
+  const idsOf = (beside: MemberArtifacts, evidence = healthy) => {
     const { exitCode, causes } = judgeEvidence(cluster(evidence, beside));
     return [exitCode, ...causes.map(({ id }) => id)];
   };
@@ -273,7 +274,7 @@ describe('beside a cluster that serves', () => {
   it('the expired client certificate of the API server fails', () => {
     const path = '/etc/kubernetes/pki/apiserver-etcd-client.crt';
     const file = { path, of: 'kube-apiserver', isAuthority: false, isForeign: false };
-    const withFile = (validTo: string): Beside => ({
+    const withFile = (validTo: string): MemberArtifacts => ({
       local: { members: [{ ...here(null).local!.members[0]!, certificates: [{ ...file, validTo }] }], others: [] },
     });
     expect(idsOf(withFile('2026-04-30T00:00:00.000Z'))).toEqual([1, 'certificate-files']);
@@ -345,7 +346,7 @@ it.each([
 });
 
 describe('nobody answers', () => {
-  const silence = (kind: SilenceEvidence['kind'], beside: Beside): Evidence => ({
+  const silence = (kind: SilenceEvidence['kind'], beside: MemberArtifacts): Evidence => ({
     silence: {
       checkedAt: healthy.checkedAt,
       endpoints: ['https://infra3:2379'],

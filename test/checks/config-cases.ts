@@ -2,7 +2,7 @@
 
 import type { Answer } from '../../src/checks/answer.ts';
 import { judgeSettings } from '../../src/checks/config/config-verdict.ts';
-import { settingsOf } from '../../src/checks/config/settings.ts';
+import { settingsOf } from '../../src/collect/settings.ts';
 import { type Files, launchesOf } from '../config/launches.ts';
 
 export const kubeadmPod = `apiVersion: v1

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { configChecks } from '../../src/checks/config/config-checks.ts';
-import { type Settings, settingsOf } from '../../src/checks/config/settings.ts';
+import { type Settings, settingsOf } from '../../src/collect/settings.ts';
 import { upgradeEvidence } from '../../src/checks/evidence/migrate.ts';
 import { launchesOf } from '../config/launches.ts';
 import { brokenDeployments } from './config/deployment-cases.ts';

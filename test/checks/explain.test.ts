@@ -1,6 +1,6 @@
 /** `bench explain`: what people paste, from whatever program, and the trouble that it is. */
 import { expect, it } from 'vitest';
-import { explain } from '../../src/checks/explain.ts';
+import { explain } from '../../src/checks/advice/explain.ts';
 import { renderExplanation } from '../../src/report/explanation-text.ts';
 import { troubles } from '../../src/troubles/table.gen.ts';
 

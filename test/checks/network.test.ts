@@ -144,7 +144,7 @@ it("an MTU fault on every link of an outside host is that host's own", () => {
   const elections = withAll(newMetrics({ leaderChanges: 900 }));
   const { causes, findings } = judgeCluster(probed({ all: blackHole }, elections));
   expect(causes).toMatchObject([{ id: 'elections' }, { id: 'path-mtu', members: [], explains: ['path-mtu'] }]);
-  expect(findings.find(({ id }) => id === 'path-mtu')!.remedy).toContain("the MTU of this host's interface");
+  expect(findings.find(({ id }) => id === 'path-mtu')!.remedy).toContain("the MTU of that host's interface");
 });
 
 const jitter = withAll((member) => {

@@ -1,18 +1,19 @@
 /** Versions that are newer than bench knows, most of them invented. test/peers/cli/newer-version.test.ts runs a real one. */
 import { describe, expect, it } from 'vitest';
+import { planAdvice } from '../../src/checks/advice/plan.ts';
 import type { Answer } from '../../src/checks/answer.ts';
 import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
 import { describeNewer } from '../../src/checks/newer-version.ts';
 import { survivesFullDisk } from '../../src/checks/repairs/preconditions.ts';
 import { isAt, targetOf } from '../../src/checks/state/upgrade-route.ts';
 import { judgeRoute } from '../../src/checks/upgrade/step-checks.ts';
-import { withNewerVersions } from '../../src/checks/verdicts/newer-version-report.ts';
+import { withNewerVersions } from '../../src/checks/advice/newer-version.ts';
 import { judgeRun } from '../../src/checks/verdicts/run-verdict.ts';
 import { type ClusterEvidence, statusOf } from '../../src/collect/cluster-evidence.ts';
 import { digestOf } from '../../src/collect/metrics-digest.ts';
 import { found } from '../../src/collect/seen.ts';
 import { Exposition } from '../../src/metrics/exposition.ts';
-import { troubles } from '../../src/troubles/table.gen.ts';
+import { type TroubleId, troubles } from '../../src/troubles/table.gen.ts';
 import { sampleResult } from '../tools/sample-result.ts';
 import { clusterCases, healthy } from './cluster-cases.ts';
 import { verdictOn } from './config-cases.ts';
@@ -84,8 +85,10 @@ it('no problem of a newer cluster gets a destructive command', () => {
 
 it('no remedy of the catalogue keeps a destructive command, or half of a procedure', () => {
   const answer = judge(healthy);
-  const remedies = Object.values(troubles).flatMap(({ remedy }) => (destructive.test(remedy) ? remedy : []));
-  const findings = remedies.map((remedy) => ({ ...answer.findings[0]!, remedy }));
+  const remedies = (Object.keys(troubles) as TroubleId[]).map((trouble) => ({ trouble, remedy: planAdvice(trouble) }));
+  const findings = remedies
+    .filter(({ remedy }) => destructive.test(remedy))
+    .map((each) => ({ ...answer.findings[0]!, ...each }));
   const kept = withNewerVersions({ ...answer, findings }, ['4.0.0']).findings.map(({ remedy }) => remedy!);
   expect(kept.length).toBeGreaterThan(10);
   expect(kept.filter((remedy) => destructive.test(remedy) || remedy.includes('(1)'))).toEqual([]);

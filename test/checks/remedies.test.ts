@@ -1,6 +1,6 @@
 /** Who may be replaced, and the lines that do it. */
 import { describe, expect, it } from 'vitest';
-import { guidedFix, guidedReplacement, mayReplace, withFix } from '../../src/checks/cluster/remedies.ts';
+import { guidedFix, guidedReplacement, mayReplace, withFix } from '../../src/checks/advice/fix-commands.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../src/collect/cluster-evidence.ts';
 import { found, unseen } from '../../src/collect/seen.ts';
 import { printSteps } from '../../src/checks/repairs/print-steps.ts';

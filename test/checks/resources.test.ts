@@ -1,9 +1,9 @@
 /** The diagnosis of a member's process and host. The member with resources is infra2, a follower. */
 import { describe, expect, it } from 'vitest';
-import type { Beside, LocalMemberEvidence } from '../../src/checks/beside.ts';
+import type { MemberArtifacts, LocalMemberEvidence } from '../../src/collect/member-artifacts.ts';
 import { forOthers } from '../../src/checks/evidence/redaction.ts';
-import { describeShortage } from '../../src/checks/signals/resources/disk-space.ts';
-import { planFollowUps } from '../../src/checks/signals/follow-up-plan.ts';
+import { describeShortage } from '../../src/checks/rules/disk/disk-space.ts';
+import { planFollowUps } from '../../src/checks/rules/follow-ups/plan.ts';
 import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
 import { judgeSilence } from '../../src/checks/verdicts/silence-verdict.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../src/collect/cluster-evidence.ts';
@@ -181,7 +181,7 @@ it.each<[string, ClusterEvidence]>([
 });
 
 describe('an absent member', () => {
-  const beside = (change: Partial<LocalMemberEvidence>): Beside => ({
+  const beside = (change: Partial<LocalMemberEvidence>): MemberArtifacts => ({
     local: {
       members: [{ id: 'a2', name: 'infra2', startedAt: null, log: null, certificates: [], ...change }],
       others: [],

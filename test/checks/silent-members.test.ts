@@ -1,6 +1,6 @@
 /** A cluster that is completely down, seen from the hosts of all its members. */
 import { expect, it } from 'vitest';
-import type { LocalMemberEvidence, SilenceEvidence } from '../../src/checks/beside.ts';
+import type { LocalMemberEvidence, SilenceEvidence } from '../../src/collect/member-artifacts.ts';
 import { judgeSilence } from '../../src/checks/verdicts/silence-verdict.ts';
 import type { ListedMember } from '../../src/collect/network/startup-evidence.ts';
 import { previewLog } from '../../src/collect/saved/pasted.ts';

@@ -2,21 +2,23 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { type Answer, blockOf } from '../../src/checks/answer.ts';
-import type { Beside, HostGap } from '../../src/checks/beside.ts';
+import { vantageOf, withVantages } from '../../src/checks/state/vantage.ts';
+import type { MemberArtifacts, HostGap } from '../../src/collect/member-artifacts.ts';
 import type { Finding } from '../../src/checks/check.ts';
-import { settingsOf } from '../../src/checks/config/settings.ts';
+import { settingsOf } from '../../src/collect/settings.ts';
 import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
 import { withHostNames } from '../../src/checks/verdicts/ssh-report.ts';
 import { readBundle } from '../../src/cli/check-bundle.ts';
 import { hostNamesIn } from '../../src/cli/check-ssh.ts';
-import { noOtherFiles } from '../../src/cli/config-files.ts';
-import { joinBesides } from '../../src/cli/join-besides.ts';
+import { noOtherFiles } from '../../src/collect/config-files.ts';
+import { joinHostArtifacts } from '../../src/collect/ssh/join-hosts.ts';
 import { launchesIn } from '../../src/config/formats/index.ts';
 
-const recorded = judgeEvidence(readBundle(readFileSync('test/golden/bundles-5/cluster.tgz'), 'cluster.tgz'));
+const evidence = readBundle(readFileSync('test/golden/bundles-5/cluster.tgz'), 'cluster.tgz');
+const recorded = judgeEvidence(evidence);
 const peers = 'a=http://10.0.0.1:2380,b=http://10.0.0.2:2380,c=http://10.0.0.3:2380';
 
-async function besideOf(name: string): Promise<Beside> {
+async function besideOf(name: string): Promise<MemberArtifacts> {
   const file = `ETCD_NAME=${name}\nETCD_DATA_DIR=/var/lib/etcd\nETCD_INITIAL_CLUSTER=${peers}\n`;
   const configurations = (await launchesIn(file, '/etc/default/etcd', noOtherFiles)).map((each) => settingsOf(each));
   return {
@@ -26,7 +28,7 @@ async function besideOf(name: string): Promise<Beside> {
 }
 
 /** The members a and b, on the hosts ops@one and ops@two. */
-const joined = joinBesides(
+const joined = joinHostArtifacts(
   new Map([
     ['ops@one', await besideOf('a')],
     ['ops@two', await besideOf('b')],
@@ -53,12 +55,14 @@ it('keeps the same file on two hosts apart, and leaves the values alone', () => 
 });
 
 it.for([
-  [['b'], 'no route from ops@two'],
-  [['c'], 'no route from ops@one'],
-  [['a', 'b'], "no route from each member's host"],
-] as const)('names the host from which %j was checked', ([members, evidence]) => {
-  const { findings } = report({ findings: [finding({ members, evidence: 'no route from this host' })] });
-  expect(findings[0]!.evidence).toBe(evidence);
+  [['b'], 'ops@two'],
+  [['c'], 'ops@one'],
+  [['a', 'b'], 'ops@one and ops@two'],
+] as const)('names the host from which %j was checked', ([names, hosts]) => {
+  const cluster = { ...evidence.cluster!, members: names.map((name) => ({ ...evidence.cluster!.members[0]!, name })) };
+  const ssh = { hosts: ['ops@one', 'ops@two'], gaps: [], command: [] };
+  expect(vantageOf(withVantages(cluster, { ...joined, ssh }).members)).toBe(hosts);
+  expect(vantageOf(cluster.members)).toBe('this host');
 });
 
 it("runs a member's repair on its host, and cluster commands on the first host", () => {

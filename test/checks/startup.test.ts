@@ -1,6 +1,6 @@
 /** Why a member that runs on this host serves no clients, and when the probes must not name a cause. */
 import { expect, it } from 'vitest';
-import { type StartupCause, startupCause } from '../../src/checks/signals/startup.ts';
+import { type StartupCause, startupCause } from '../../src/checks/rules/quorum/startup.ts';
 import { lockHolders } from '../../src/collect/file-locks.ts';
 import type { PeerProbe, UrlFault } from '../../src/collect/network/network-evidence.ts';
 import type { ClusterView, ListedMember } from '../../src/collect/network/startup-evidence.ts';

@@ -1,7 +1,7 @@
 /** The advice for a slow link starts from the timeouts in use. */
 import { expect, it } from 'vitest';
-import type { Beside } from '../../src/checks/beside.ts';
-import { settingsOf } from '../../src/checks/config/settings.ts';
+import type { MemberArtifacts } from '../../src/collect/member-artifacts.ts';
+import { settingsOf } from '../../src/collect/settings.ts';
 import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
 import { launchOfPod } from '../../src/collect/kube/pod-launch.ts';
 import type { MemberFlags } from '../../src/collect/member-flags.ts';
@@ -10,7 +10,7 @@ import { text } from '../../src/troubles/text/network.gen.ts';
 import { healthy, newMetrics, withAll } from './cluster-cases.ts';
 
 /** The link needs 150 and 1,500 ms. */
-function advice(flags: MemberFlags | null, beside: Beside = {}): unknown {
+function advice(flags: MemberFlags | null, beside: MemberArtifacts = {}): unknown {
   const roundTrip = { count: 500, usualMs: 120, p99Ms: 140 };
   const evidence = withAll((member) => ({
     ...newMetrics({ peers: member.metrics.value!.peers.map((peer) => ({ ...peer, roundTrip })) })(member),
@@ -19,7 +19,7 @@ function advice(flags: MemberFlags | null, beside: Beside = {}): unknown {
   return judgeCluster(evidence, undefined, null, beside).findings.find(({ id }) => id === 'round-trip')?.remedy;
 }
 
-async function podWith(...flags: readonly string[]): Promise<Beside> {
+async function podWith(...flags: readonly string[]): Promise<MemberArtifacts> {
   const container = { name: 'etcd', image: 'etcd:3.5.30', command: ['etcd', ...flags] };
   const launch = await launchOfPod({ metadata: { name: 'etcd' }, spec: { containers: [container] } }, container);
   return {

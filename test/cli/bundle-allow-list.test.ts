@@ -7,7 +7,7 @@ import type { Evidence } from '../../src/checks/evidence/evidence.ts';
 import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
 import { forOthers, withoutSecrets } from '../../src/checks/evidence/redaction.ts';
 import { readBundle } from '../../src/cli/check-bundle.ts';
-import { configurationsIn } from '../../src/cli/config-files.ts';
+import { configurationsIn } from '../../src/collect/config-files.ts';
 import { writeBundle } from '../../src/cli/write-bundle.ts';
 import { type LogStory, LogStoryReader } from '../../src/logs/story.ts';
 import { parseExposition } from '../../src/metrics/exposition.ts';

@@ -6,7 +6,7 @@ import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
 import { forOthers, withoutSecrets } from '../../src/checks/evidence/redaction.ts';
 import { masker } from '../../src/checks/evidence/shared-story.ts';
 import { readBundle } from '../../src/cli/check-bundle.ts';
-import { configurationsIn } from '../../src/cli/config-files.ts';
+import { configurationsIn } from '../../src/collect/config-files.ts';
 import { readFileSync } from 'node:fs';
 import { checkDocument } from '../../src/checks/check-verdict.ts';
 import { writeBundle } from '../../src/cli/write-bundle.ts';

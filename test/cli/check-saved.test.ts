@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
 import { writeTar } from '../../src/archive/tar.ts';
-import { valueOf } from '../../src/checks/config/settings.ts';
+import { valueOf } from '../../src/collect/settings.ts';
 import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
 import type { SavedInput } from '../../src/checks/saved/saved-input.ts';
 import { resolveFiles } from '../../src/cli/check-saved.ts';

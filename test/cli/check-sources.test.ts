@@ -17,7 +17,6 @@ it.each([
   ['--kube --prometheus P --every 30s', '--every cannot be combined with --prometheus'],
   ['--contents', '--contents needs --endpoints'],
   ['--log etcd.log --try', '--try needs --backup'],
-  ['--ssh cp1 --upgrade-to 3.6', '--upgrade-to cannot be combined with --ssh'],
 ])('rejects %s', (line, message) => {
   expect(() => validateFlags(typed(line))).toThrow(message);
 });

@@ -10,7 +10,7 @@ import {
   filesAround,
   filesBelow,
   launchesBelow,
-} from '../../src/cli/config-files.ts';
+} from '../../src/collect/config-files.ts';
 
 let root: string;
 const write = async (files: Readonly<Record<string, string>>): Promise<void> => {

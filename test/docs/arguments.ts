@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { basename, join } from 'node:path';
 import { serverOf } from '../../src/bench/targets/targets.ts';
 import { readExperiment, shippedWorkloads } from '../../src/bench/workload/workload-file.ts';
-import { explain } from '../../src/checks/explain.ts';
+import { explain } from '../../src/checks/advice/explain.ts';
 import { commands } from '../../src/cli/commands.ts';
 import { parseWords, type TypedWords } from '../../src/cli/flags.ts';
 import { backupIn } from '../../src/cli/node-backup.ts';

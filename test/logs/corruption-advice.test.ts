@@ -8,7 +8,7 @@ const line = (level: string, msg: string, fields = {}): string =>
   JSON.stringify({ level, ts: '2026-03-01T10:00:00.000Z', caller: 'etcdserver/server.go:1', msg, ...fields });
 const fromOwnDatabase = 'bench fix restore DATA-DIR';
 const fromBackup = 'bench fix restore FILE';
-const verification = 'bench check --backup DATA-DIR/member/snap/db';
+const verification = 'bench check DATA-DIR';
 
 /** `voters` are member ids; empty if the log does not list them. */
 function causeIn(fatal: string, voters: string): { readonly trouble: string; readonly remedy: string | null } {
@@ -34,9 +34,9 @@ describe.each([
   },
 ])('$fatal', ({ trouble, fatal }) => {
   it.each([
-    { voters: '', advice: ['member remove', fromBackup] },
+    { voters: '', advice: ['fix replace', 'no other member', 'backup'] },
     { voters: '1', advice: [fromBackup] },
-    { voters: '1 2 3', advice: ['quorum', 'member remove', 'backup'] },
+    { voters: '1 2 3', advice: ['quorum', 'fix replace', 'backup'] },
   ])('with voters ($voters) leads to $advice', ({ voters, advice }) => {
     const cause = causeIn(fatal, voters);
     expect(cause.trouble).toBe(trouble);
@@ -51,11 +51,10 @@ it('the only member recovers from its own database if its WAL is corrupt', () =>
     '1',
   );
   expect(remedy).toMatch(new RegExp(`${verification}.*${fromOwnDatabase}`));
-  expect(remedy).not.toContain('member remove');
+  expect(remedy).not.toContain('fix replace');
 });
 
-it('every remedy that recovers from the own database verifies it first', () => {
-  const remedies = Object.entries(troubles).filter(([, { remedy }]) => remedy.includes(fromOwnDatabase));
-  expect(remedies.length).toBeGreaterThan(0);
-  expect(remedies.filter(([, { remedy }]) => !remedy.split(fromOwnDatabase)[0]!.includes(verification))).toEqual([]);
+it('no problem that a server log can show has its own restore advice', () => {
+  const own = Object.entries(troubles).filter(([, { log, remedy }]) => log && /fix restore|fix replace/.test(remedy));
+  expect(own.map(([id]) => id)).toEqual([]);
 });

@@ -136,7 +136,10 @@ it.each([
 ])('advises no restore while peers may have the data: a member that $what', ({ lines, after = '1', hasLeft }) => {
   const { causes } = told(...lines, stop(100), ...start(200).toSpliced(2, 0, voters(200, after)));
   expect(causes).toMatchObject([
-    { trouble: 'restarted-empty', remedy: expect.stringMatching(/^First check .*other members/) as string },
+    {
+      trouble: 'restarted-empty',
+      remedy: expect.stringMatching(/check that the other members.*fix replace.*Only if.*fix restore/) as string,
+    },
   ]);
   expect(causes[0]!.words.includes('left its cluster')).toBe(hasLeft);
   expect(causes[0]!.remedy!.includes('restore your latest backup')).toBe(!hasLeft);

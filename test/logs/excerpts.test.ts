@@ -1,7 +1,7 @@
 /** A lost quorum leads with its cause, and a short excerpt is never called healthy. */
 import { expect, it } from 'vitest';
 import { judgeLogs } from '../../src/checks/log/log-verdict.ts';
-import { Logs } from '../../src/checks/signals/logs.ts';
+import { Logs } from '../../src/checks/rules/log-clues.ts';
 import { type LogStory, LogStoryReader } from '../../src/logs/story.ts';
 import { toldOf } from '../tools/told.ts';
 

@@ -394,8 +394,8 @@ it('says that an only member is restored from its own database, after a copy, an
     await judged([voters('1'), zap(2, leads), zap(9, 'starting an etcd server'), damage]),
     await judged([voters('1 2 3'), zap(2, leads), zap(9, 'starting an etcd server'), damage]),
   ];
-  expect(one.remedy).toBe(ways.restore);
-  expect(three.remedy).toBe(ways['replace-if-quorum']);
+  expect(one.remedy).toContain('single-member cluster');
+  expect(three.remedy).toContain('bench fix replace');
 });
 
 describe('a member of another cluster', () => {
@@ -405,7 +405,7 @@ describe('a member of another cluster', () => {
   it('is not named by one log that may be its own, so nobody empties the others', async () => {
     const { answer, remedy } = await judged([ignored('ar 04 10:00:00'), ignored('Mar 04 10:00:05')]);
     expect(answer).toMatch(/^(At|From) [\d:to ]*10:00:0\d.* a member had a different cluster ID/); // a line that lacks its beginning has no time
-    expect(remedy).toBe(ways['find-stranger']);
+    expect(remedy).toContain(ways['find-stranger']);
   });
 
   it('is not named by a few lines of a member that may be healthy', async () => {
@@ -415,7 +415,7 @@ describe('a member of another cluster', () => {
       ),
     );
     expect(answer).toContain('a member had a different cluster ID');
-    expect(remedy).toBe(ways['find-stranger']);
+    expect(remedy).toContain(ways['find-stranger']);
   });
 });
 

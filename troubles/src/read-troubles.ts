@@ -2,7 +2,7 @@
 import { type Document, LineCounter, parse, parseDocument, visit } from 'yaml';
 import { z } from 'zod';
 import { effects as findingEffects } from '../../src/troubles/rule.ts';
-import { effects, messageKinds, scopes, type Trouble } from '../../src/troubles/trouble.ts';
+import { effects, messageKinds, repairs, scopes, type Trouble } from '../../src/troubles/trouble.ts';
 import { type Ways, withWays } from './read-ways.ts';
 
 const text = z.string().min(1);
@@ -38,6 +38,8 @@ const trouble = z.strictObject({
     .strictObject({ kind: z.enum(messageKinds).exactOptional(), messages: texts.exactOptional(), examples: texts })
     .exactOptional(),
   symptom: z.literal(true).exactOptional(),
+  repair: z.enum(repairs).exactOptional(),
+  destructive: z.literal(true).exactOptional(),
   'self-explanatory': z.literal(true).exactOptional(),
   explains: edges.exactOptional(),
   'caused-by': edges.exactOptional(),

@@ -76,7 +76,7 @@ identity:
 
 summary:
   unknown: 'the clients could not be identified: {why}'
-  none: no client is connected to the member on this host
+  none: no client is connected to the member
   withBytes: '{clients} {clients|client|clients} with {connections} {connections|connection|connections} {clients|receives|receive} {bytes}/s from {members}: {largest}'
   withoutBytes: '{clients} {clients|client has|clients have} {connections} {connections|connection|connections} to {members}: {largest}'
   bytes: '{share} of the bytes'

@@ -119,7 +119,7 @@ advertised:
   noneListening: >-
     {name} advertises {urls} to its peers but listens only on {listening}: no other member can connect to it, and the cluster cannot
     bootstrap because all {copies} replicas are configured this way
-  advertiseFix: Advertise this host's own address.
+  advertiseFix: Advertise the member's own address.
   listenFix: Listen on the advertised address, or on 0.0.0.0.
 
 noMismatch: no mismatch found
@@ -365,8 +365,7 @@ volume:
   wal: the WAL directory {folder} is not on a persistent volume
   walFix: >-
     Set --wal-dir to a subdirectory of a volume. An existing member does not start without its WAL files, and recreating the container
-    deletes them. Save a snapshot first. Then stop the container and copy the files to the volume, or replace the member
-    ("bench fix replace").
+    deletes them. Save a snapshot first. Then stop the container and copy the files to the volume.
 
 timeouts:
   values: the heartbeat interval is {heartbeat} ms and the election timeout is {election} ms[, unless {partOf} overrides them]

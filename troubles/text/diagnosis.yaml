@@ -107,7 +107,7 @@ clues:
   logThreshold: no problem that continues at the time of the check
 
 certificates:
-  title: The certificate files on this host are valid
+  title: The certificate files are valid
   threshold: not expired
   why: etcd and its clients, such as kube-apiserver, reject an expired certificate.
   expires: 'the certificate in {path} {isExpired|expired|expires} on {day} at {time} UTC'
@@ -131,7 +131,7 @@ silence:
   why: The state of the cluster is unknown. Members at other addresses may be working.
   whyOverSsh: None of the members on the checked hosts responds to clients.
   headline: 'no response from {endpoints}'
-  notRunning: '{member} is not running on this host'
+  notRunning: '{member} is not running on {here}'
   start: Find out why etcd was stopped or exited, and start it.
 
 files:

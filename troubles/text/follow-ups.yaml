@@ -5,7 +5,7 @@ budget: These extra checks run automatically to explain a problem, and are limit
 done:
   contents: Sampled the keys on {member} for {ms}. To read all keys, add --contents.
   traffic: Watched the writes on {member} for {ms}. To watch longer and see single keys, add --traffic.
-  clients: Watched the client connections on this host for {ms}. To watch longer, add --traffic.
+  clients: Watched the client connections for {ms}. To watch longer, add --traffic.
   leases: Sampled the leases on {member} for {ms}.
 
 skipped:

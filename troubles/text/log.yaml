@@ -77,7 +77,6 @@ circumstances:
   periodic: '; it recurred {count} times at intervals of {everyMs}, which points to a scheduled job or a probe'
 restarts:
   leftCluster: '{member} lost its data directory and left its cluster: it now serves a new, empty cluster of its own, so clients must be kept away from it'
-  leftClusterRemedy: 'First check that the other members still have a quorum and that their data is intact ("bench check --endpoints ..." with their URLs). Stop this member, so that no client uses it. Do not restore a backup while the others have the data: that would roll them back. Replace this member instead: (1) Move its new data directory away. (2) Run "etcdctl member remove" and "etcdctl member add" against the other members. (3) Start it with --initial-cluster-state=existing and the --initial-cluster that "member add" printed.'
   revisionFell: '{member} restarted with older data: its revision fell from {before} to {after}, as it does after a restore from a backup'
 # Values for the placeholders of the same name.
 was: '{members|was|were}'
@@ -99,10 +98,6 @@ after:
   quotaInUse: '; {member} had {inUseBytes} of its {limitBytes} quota in use'
   fileInUse: '; {member} had {inUseBytes} of its {limitBytes} database file in use'
 # Remedies that replace the manual steps when a distribution manages etcd.
-managed:
-  staticPod: 'If this is a Kubernetes static pod ({distributions}), delete nothing, and run "bench check --endpoints ..." for the procedure of that distribution. For a standalone etcd: {standalone}'
-  withCommands: This etcd is managed by {name}. Delete nothing yet. {danger} Run "bench check --endpoints ...", which prints the commands. See {source}
-  byVendor: This etcd is managed by {name}. Delete nothing yet. {danger} Run "bench check --endpoints ...", which prints the vendor's documented procedure and its known pitfalls. See {source}
 # The result when no cause was found.
 quiet:
   healthy: No problems found {period} ({read}).

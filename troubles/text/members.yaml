@@ -11,7 +11,7 @@ state:
   unstarted: '{who} {members|was|were} added but never started'
   waiting: '{who} {members|is|are} running, but will not serve clients until a leader is elected'
   servesNoClient: '{who} {members|accepts connections but serves|accept connections but serve} no clients, although {peers}'
-  unreached: '{who} {members|is|are} unreachable from this host[ ({why})] but running: {peers}'
+  unreached: '{who} {members|is|are} unreachable from {here}[ ({why})] but running: {peers}'
   failsTls: 'new client connections to {who} fail[ ({why})], but {peers}'
   unknown: '{who} {members|does|do} not respond[ ({why})], and no other member reports whether {members|it is|they are} running'
 
@@ -33,10 +33,10 @@ availability:
     partitioned: Check for a network partition first. If there is one, the other side has its own leader and accepts writes, and the cluster recovers once the network is fixed. If the members are down, start those whose data directories are intact.
     downWithoutQuorum: 'Check the server {members|log|logs} of {members} to find out why etcd stopped. Start etcd on each member whose data directory is intact. Do not start a member whose log says "tocommit ... is out of range" or "has already been bootstrapped": it has lost its data.'
     down: Check the server {members|log|logs} of {members} to find out why etcd stopped, then start etcd. Replace or remove a member only in one of three cases. (1) Its host is permanently lost. (2) Its log says "tocommit ... is out of range" or "has already been bootstrapped", which means that it has lost its data. (3) Its log says "forcing restart", which means that it ran with --force-new-cluster, and its old data would crash the other members.
-    unknown: Check whether etcd is running on {members}, and read the server log there (bench check --log FILE). If it is running, pass an endpoint that is reachable from this host.
+    unknown: Check whether etcd is running on {members}, and read the server log there (bench check --log FILE). If it is running, pass an endpoint that is reachable from {here}.
     noMetrics: The other members' /metrics would also show whether etcd is running there, but could not be read.
     waiting: '{members} will serve clients once quorum is restored.'
-    firewall: 'Check the firewall between this host and {members}: it may block clients too.'
+    firewall: 'Check the firewall between {here} and {members}: it may block clients too.'
   # Comments among commands. Tests carry out those that follow "on NAME:" (test/tools/hand-lines.ts).
   steps:
     # test/incidents/incident.ts recognizes this condition by "only ... lost:".
@@ -51,11 +51,11 @@ connections:
   passed: every running member is reachable by its peers
   partitioned: '{who} {urls|is partitioned: it has|are partitioned: they have} no leader, and the other members cannot connect to {urls|its peer URL|their peer URLs} {urls}'
   unreachable: '{who} {urls|is|are} running, but the other members cannot connect to {urls|its peer URL|their peer URLs} {urls}'
-  unknownName: the hostname of {member} does not resolve on this host
+  unknownName: the hostname of {member} does not resolve on {here}
   protocol: the peer port of {member} {hasTls|uses TLS|does not use TLS}, but the member list has an {hasTls|http|https} URL for it
   remedy:
     withoutQuorum: Changing the member list requires quorum. Start a member that the others can connect to, or restore the old address and TLS configuration of one of these members. Then update the peer URLs in the member list.
-    blocked: That URL is reachable from this host. Check the network, firewall and DNS between the members, and their peer certificates. The other members' logs show the dial errors.
+    blocked: That URL is reachable from {here}. Check the network, firewall and DNS between the members, and their peer certificates. The other members' logs show the dial errors.
     hasTls: Give the other members peer certificates from the same CA, one at a time, then change the peer URL to https. Alternatively, restart the member without peer TLS, as before.
     hasNoTls: Restart the member with TLS on its peer port, as before.
   steps:

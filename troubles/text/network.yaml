@@ -1,11 +1,11 @@
 # The network probes of a running cluster. Every probe starts on the host that runs the check.
-here: 'this host[ ({local})]'
+here: '{here}[ ({local})]'
 
 mtu:
   passed: '{largeBytes} requests arrive at {members}'
   found: 'large packets between {here} and {members|member|members} {members} are lost while small ones arrive, so the MTU is too large for the path: {proofs}'
-  ofThisHost: 'large packets between this host and every member are lost while small ones arrive, so the MTU is too large for the path from this host: {proofs}'
-  ofThisHostRemedy: Find the path MTU with "ping -M do -s SIZE ADDRESS", which sends SIZE + 28 bytes, and lower the MTU of this host's interface, VPN or tunnel to that value. To test the links between the members, run "bench check --endpoints local" on one of them.
+  ofThisHost: 'large packets between {here} and every member are lost while small ones arrive, so the MTU is too large for the path from {here}: {proofs}'
+  ofThisHostRemedy: Find the path MTU with "ping -M do -s SIZE ADDRESS", which sends SIZE + 28 bytes, and lower the MTU of that host's interface, VPN or tunnel to that value. To test the links between the members, run "bench check --endpoints local" on one of them.
   sizeLimit: 'on the {ports} {ports|port|ports}, packets of {delivered} bytes arrive and packets of {lost} bytes never do'
   handshake: the TLS handshake stalls on its first full-size packet
   responses: large HTTP responses never arrive
@@ -29,7 +29,7 @@ latency:
   toMember: '{ms} for {member}'
   timeouts: 'Find what delays packets on that path ("mtr", "tc -s qdisc"). If the latency is expected, as between regions, {advice}.'
   notDistance: Distance does not explain this latency. Look for a saturated link or traffic shaping on that path ("mtr", "tc -s qdisc", "iperf3").
-  fastLink: '{seen}, but a TCP handshake from this host to either member takes at most {ms}'
+  fastLink: '{seen}, but a TCP handshake from {here} to either member takes at most {ms}'
   slowMember: 'The network is fast now, so do not raise the timeouts. Check {members} for CPU starvation or throttling: run "bench check --endpoints local" on each host.'
 
 timeouts:
@@ -56,21 +56,21 @@ protocols:
 
 conntrack:
   passed: '{count} of {max} entries in use'
-  found: 'the connection tracking table of this host is full ({count} of {max} entries), and the kernel has dropped {drops} {drops|packet|packets} of new connections'
+  found: 'the connection tracking table of {here} is full ({count} of {max} entries), and the kernel has dropped {drops} {drops|packet|packets} of new connections'
 
 # How a URL fails from this host.
 faults:
-  unresolved: 'the hostname in {urls} does not resolve in DNS on this host'
-  dnsTimeout: 'DNS lookups for {urls} fail on this host: the name server does not respond'
+  unresolved: 'the hostname in {urls} does not resolve in DNS on {here}'
+  dnsTimeout: 'DNS lookups for {urls} fail on {here}: the name server does not respond'
   refused: '{urls} {urls|refuses|refuse} connections: etcd does not listen there, or a firewall rejects them'
   listensElsewhere: 'nothing listens at {urls}: etcd listens on {listeners} instead'
   rejected: 'a firewall rejects connections to {urls}, although etcd listens there'
-  firewall: 'a firewall drops packets to {urls}: connections from this host time out, while the {isPeer|client|peer} port responds'
-  dropped: 'packets from this host to {urls} get no reply: the host is down or has another address, or a firewall drops them'
-  droppedOnTheWay: 'a firewall or a wrong route drops packets from this host to {urls}'
-  noRoute: 'there is no route from this host to {urls}'
-  reset: '{urls} {urls|resets|reset} connections from this host'
-  tlsAlert: '{urls} {urls|rejects|reject} the TLS handshake from this host[ ({alert})]'
+  firewall: 'a firewall drops packets to {urls}: connections from {here} time out, while the {isPeer|client|peer} port responds'
+  dropped: 'packets from {here} to {urls} get no reply: the host is down or has another address, or a firewall drops them'
+  droppedOnTheWay: 'a firewall or a wrong route drops packets from {here} to {urls}'
+  noRoute: 'there is no route from {here} to {urls}'
+  reset: '{urls} {urls|resets|reset} connections from {here}'
+  tlsAlert: '{urls} {urls|rejects|reject} the TLS handshake from {here}[ ({alert})]'
   grpcOnly: 'only gRPC hangs: {urls} {urls|responds|respond} to HTTP requests'
   acceptQueue: '{queued} connections wait in the listen queue of {urls}, and etcd does not accept them'
   wrongAddress: 'the hostname in {urls} resolves to the address of {other}'

@@ -34,19 +34,6 @@ links:
   passed: all followers are connected
   broken: '{pairs} can reach the leader ({leader}), but not each other[: if {critical} stops, writes stop]'
 
-# For a member whose data may be unusable, when the state of the other members is known.
-advice:
-  withQuorum: '{step} Do not roll the cluster back to a backup: enough other members are running.[ Replace this member only if its data remains unusable. {replace}]'
-  withoutQuorum: '{step} Keep every data directory, and do not remove or replace a member until the cluster has quorum.'
-  first:
-    path: "Check that the volume is mounted, and that --data-dir, --wal-dir and any hostPath point to this member's data. If not, correct that and start etcd."
-    removed: 'Find out what removed the data: a /tmp cleaner, an unmounted volume, or a script. If the data still exists, put it back before you start etcd.'
-    compare: Copy this member's data, which may have writes that the others lack. Then check that the other members agree ("etcdctl endpoint hashkv --cluster").
-    newerFile: If the WAL or the database was replaced by an older copy and you still have the newer one, back up the data directory, and then put the newer one back.
-    previousVersion: 'Start the previous version again: the data is intact. Upgrade by one minor version at a time. To downgrade, use "etcdctl downgrade" (3.6 and later).'
-    upgraded: If etcd was just upgraded, start the previous version again.
-    patchVersion: 'On etcd 3.6.0 to 3.6.3, start a later patch version: a bug causes this error after a member is removed and added again.'
-
 # Comments among commands. Tests carry out those that follow "on NAME:" (test/tools/hand-lines.ts).
 recovery:
   # test/incidents/incident.ts recognizes this condition by "only ... lost:".

@@ -1,4 +1,4 @@
-# The findings about a member's process and host (src/checks/signals/resources). src/troubles/template.ts describes the syntax.
+# The findings about a member's process and host (src/checks/rules/resources). src/troubles/template.ts describes the syntax.
 headline:
   slow: 'writes are slow: {cause}'
   unresponsive: '{member} does not respond: {cause}'

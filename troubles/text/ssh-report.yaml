@@ -1,7 +1,5 @@
 # What a report says about the hosts of --ssh.
 title: Hosts
-# Replaces "this host" in a statement about several members.
-ownHosts: each member's host
 onHost: 'on {host}: {evidence}'
 runOn: 'Run as root on {hosts}:'
 

@@ -10,22 +10,22 @@ lock:
 
 listener:
   elsewhere: '{member} is running, but does not listen at {url}: it listens on {listeners}'
-  blocked: '{member} listens at {url}, but connections from this host fail: a firewall blocks them, or the listen queue is full'
+  blocked: '{member} listens at {url}, but connections from its own host fail: a firewall blocks them, or the listen queue is full'
   remedy:
     elsewhere: If --listen-client-urls was changed after the start, restart the member to apply it. Until then, pass the address in use to --endpoints.
-    blocked: Check the firewall of this host for the client port ("nft list ruleset", "iptables-save"), and the listen queue ("ss -ltn").
+    blocked: Check the firewall of the host for the client port ("nft list ruleset", "iptables-save"), and the listen queue ("ss -ltn").
 
 faults:
   moved: 'the member list in its data directory has stale peer URLs: {moves}'
   otherCluster: 'the cluster IDs differ: {member} belongs to {own}, but {peers} at {urls} {peers|belongs|belong} to {others}'
   unlisted: '{member} is not in the member list of {peers}'
-  unresolved: 'the {peers|hostname|hostnames} of {peers} {peers|does|do} not resolve in DNS on this host ({urls})'
-  dnsTimeout: 'DNS lookups for {peers} fail on this host, because the name server does not respond ({urls})'
-  resolvesHere: 'the {peers|hostname|hostnames} of {peers} {peers|resolves|resolve} to this host: {urls}'
+  unresolved: 'the {peers|hostname|hostnames} of {peers} {peers|does|do} not resolve in DNS on its host ({urls})'
+  dnsTimeout: 'DNS lookups for {peers} fail on its host, because the name server does not respond ({urls})'
+  resolvesHere: 'the {peers|hostname|hostnames} of {peers} {peers|resolves|resolve} to its host: {urls}'
   needsTls: '{peers} {peers|uses|use} TLS on the peer port, but {member} connects with plain HTTP ({urls})'
   lacksTls: '{peers} {peers|uses|use} plain HTTP on the peer port, but {member} connects with TLS ({urls})'
   expired: 'the peer {peers|certificate|certificates} of {peers}, or the CA, {peers|has|have} expired ({urls})'
-  not-yet-valid: 'the peer {peers|certificate|certificates} of {peers} {peers|is|are} not yet valid by the clock of this host ({urls})'
+  not-yet-valid: 'the peer {peers|certificate|certificates} of {peers} {peers|is|are} not yet valid by the clock of its host ({urls})'
   untrusted: 'the peer {peers|certificate|certificates} of {peers} {peers|is|are} not signed by the CA in the --peer-trusted-ca-file of {member} ({urls})'
   wrong-name: 'the peer {peers|certificate|certificates} of {peers} {peers|lacks|lack} a subject alternative name for {urls}'
   mtu: 'large packets to {peers} are lost while small ones arrive, so the MTU is too large for the path ({urls})'
@@ -46,14 +46,14 @@ remedy:
   resolvesHere: *dns
   needsTls: &scheme 'Make each member listen with the scheme that the member list has for it (--listen-peer-urls, --peer-cert-file). To change the scheme, run "etcdctl member update" while the cluster has a quorum.'
   lacksTls: *scheme
-  expired: 'Renew the peer certificates on those members ("kubeadm certs renew all" with kubeadm), and restart them. Also check the clock of this host.'
+  expired: 'Renew the peer certificates on those members ("kubeadm certs renew all" with kubeadm), and restart them. Also check the clock of the host.'
   not-yet-valid: Synchronize the clocks of all members, and of the host that issued the certificates.
   untrusted: Give all members the same --peer-trusted-ca-file and peer certificates signed by that CA, and restart them.
   wrong-name: Reissue the peer certificate of each of those members, with the host of its peer URL in subjectAltName.
   mtu: 'Lower the MTU of the interface to that of the path ("tracepath HOST"), or allow ICMP "fragmentation needed" messages.'
   firewall: 'Allow TCP traffic to the peer port between all members, in both directions. Check the firewall on each host ("nft list ruleset", "iptables-save"), and any security group or network policy.'
   closedPort: 'On those members, compare --listen-peer-urls ("ss -ltnp") with the peer URL, and check the firewall.'
-  rejected: "Check this member's peer certificate: its expiry, its CA, the clientAuth usage, and this host's address in subjectAltName. The logs of the peers have the exact reason."
+  rejected: "Check this member's peer certificate: its expiry, its CA, the clientAuth usage, and the host's address in subjectAltName. The logs of the peers have the exact reason."
   noRoute: &host 'Check that those hosts are up and still have these addresses, and that the routes and firewalls allow the peer port ("nc -zv HOST PORT").'
   dropped: *host
   hangs: 'Run "bench check --endpoints local" on those hosts to see why etcd does not respond there.'

@@ -8,11 +8,11 @@ import type { Seen } from '../../collect/seen.ts';
 import { text } from '../../troubles/text/backup.gen.ts';
 import type { Answer } from '../answer.ts';
 import { checkAnswer, type Verdict, verdictOf } from '../check-verdict.ts';
-import { saveWords, snapshotChecks, isDated } from './backup-checks.ts';
-import { restoreFindings, restoreWords } from './backup-restore.ts';
 import { judgeAll } from '../check.ts';
 import { diagnoseFindings } from '../diagnosis/causes.ts';
-import { judgeContents } from '../cluster/contents.ts';
+import { judgeContents } from '../rules/space/contents.ts';
+import { saveWords, snapshotChecks, isDated } from './backup-checks.ts';
+import { restoreFindings, restoreWords } from './backup-restore.ts';
 
 export interface SnapshotEvidence {
   readonly checkedAt: string;

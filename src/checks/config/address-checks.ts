@@ -1,11 +1,11 @@
 /** Checks of a member's addresses, and of who can connect to them. */
 import { isLoopback } from '../../base/loopback.ts';
+import { isKnown, isOn, listOf, type Setting, type Settings, settingOf, valueOf } from '../../collect/settings.ts';
 import { hasBlank, isOpen, variableOf } from '../../config/launch.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
 import { about, type Check, type CheckJudgement } from '../check.ts';
 import { asWritten, judgeProblems, type Problem, report, warnAt } from './places.ts';
-import { isKnown, isOn, listOf, type Setting, type Settings, settingOf, valueOf } from './settings.ts';
 
 export type ConfigCheck = Check<Settings>;
 

@@ -1,4 +1,13 @@
 /** Checks of etcd's settings. A missing setting has the default of its version. */
+import {
+  isKnown,
+  isOn,
+  type PassedOver,
+  type Setting,
+  settingOf,
+  type Settings,
+  valueOf,
+} from '../../collect/settings.ts';
 import { flagsByVariable, hasBlank, isOpen, variableOf } from '../../config/launch.ts';
 import { type EtcdFlag, etcdFlags } from '../../flags/flag-table.ts';
 import { hasFlag, isNewerVersion, isOldVersion, newestRelease } from '../../flags/releases.ts';
@@ -12,15 +21,14 @@ import { listenerCheck } from './listener-checks.ts';
 import { possiblyNewSettings } from './newer-settings.ts';
 import { ownerCheck, pathCheck } from './path-checks.ts';
 import { clusterSizeCheck, peerCheck } from './peer-checks.ts';
+import { asWritten, judgeProblems, type Problem, unplaced, warnAt } from './places.ts';
 import { imageCheck, probeCheck } from './probe-checks.ts';
 import { resourceCheck, unitsCheck } from './resource-checks.ts';
 import { serviceCheck } from './service-checks.ts';
+import { meantFlag, possibleReleases } from './start-faults.ts';
 import { tlsCheck } from './tls-checks.ts';
 import { unusualCheck } from './unusual-values.ts';
 import { valueMistake } from './value-mistakes.ts';
-import { asWritten, judgeProblems, type Problem, unplaced, warnAt } from './places.ts';
-import { isKnown, isOn, type PassedOver, type Setting, settingOf, type Settings, valueOf } from './settings.ts';
-import { meantFlag, possibleReleases } from './start-faults.ts';
 
 const unknown: CheckJudgement = { status: 'skip', evidence: text.unknown };
 

@@ -1,35 +1,33 @@
 /** The verdict on all that a file or a folder starts. */
 import { formatList } from '../../base/figures.ts';
 import { minorVersionOf, sortVersions } from '../../base/version.ts';
+import {
+  type ConfigEvidence,
+  isKnown,
+  isOn,
+  listOf,
+  settingOf,
+  type Settings,
+  valueOf,
+} from '../../collect/settings.ts';
+import { hasBlank, isOpen, unparsed } from '../../config/launch.ts';
+import { isOldVersion } from '../../flags/releases.ts';
 import { effects } from '../../troubles/rule.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
+import type { Answer, Cause, Table } from '../answer.ts';
 import { checkAnswer, type Verdict, verdictOf } from '../check-verdict.ts';
 import { type Check, type CheckJudgement, type Finding, judgeAll } from '../check.ts';
-import type { Answer, Cause, Table } from '../answer.ts';
 import { diagnoseFindings } from '../diagnosis/causes.ts';
-import { isOldVersion } from '../../flags/releases.ts';
-import { hasBlank, isOpen, unparsed } from '../../config/launch.ts';
-import { distinctMembers } from './distinct-members.ts';
-import { configChecks, hasRetention } from './config-checks.ts';
-import { isKnown, isOn, listOf, settingOf, type Settings, valueOf } from './settings.ts';
-import { judgeWithFaults, possibleReleases, type StartFault, startFaults } from './start-faults.ts';
 import { unboundPeerUrls } from './address-checks.ts';
-import { misspelledFlags, withRootCauses } from './root-cause.ts';
+import { configChecks, hasRetention } from './config-checks.ts';
+import { distinctMembers } from './distinct-members.ts';
 import { judgeProblems, locationOf, unplaced } from './places.ts';
+import { misspelledFlags, withRootCauses } from './root-cause.ts';
+import { judgeWithFaults, possibleReleases, type StartFault, startFaults } from './start-faults.ts';
 
 /** These checks fail only if the cluster cannot bootstrap. */
 const neverForms: ReadonlySet<string> = new Set(['pod-order', 'advertised-urls']);
-
-export interface ConfigEvidence {
-  readonly checkedAt: string;
-  /** Of the file or folder, as it was typed. */
-  readonly name: string;
-  /** One for each etcd that it starts. */
-  readonly configurations: readonly Settings[];
-  /** What was not read of a large folder; null if all was. */
-  readonly leftOut: string | null;
-}
 
 export function judgeSettings({ configurations, name, checkedAt, leftOut }: ConfigEvidence): Answer {
   const faultsOf = new Map(configurations.map((settings) => [settings, startFaults(settings)]));
@@ -183,8 +181,7 @@ function evidenceOf(reported: readonly Judged[], count: number): string {
   if (count === 1 || (all.length === 1 && reported.length === count)) return all.join();
   const words = all.map((evidence) => {
     const alike = reported.filter((each) => each.evidence === evidence);
-    const isPlaced =
-      alike[0]!.at?.file === alike[0]!.settings.file || evidence.startsWith(`${alike[0]!.settings.file}:`);
+    const isPlaced = alike[0]!.at?.file === alike[0]!.settings.file;
     return isPlaced ? evidence : `${formatList(alike.map(({ settings }) => labelOf(settings)))}: ${evidence}`;
   });
   return words.join('; ');

@@ -1,13 +1,12 @@
 /** Compares the members that one file starts side by side: they need their own names, ports and data, and a common network. */
 import { join, relative } from 'node:path/posix';
+import { isKnown, listOf, mountOf, settingOf, type Settings, valueOf } from '../../collect/settings.ts';
 import { hasBlank } from '../../config/launch.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
 import type { Check } from '../check.ts';
 import { isOnOneHost } from './address-checks.ts';
 import { judgeMismatches, type Mismatch, mismatch } from './mismatches.ts';
-import { mountOf } from './path-checks.ts';
-import { isKnown, listOf, settingOf, type Settings, valueOf } from './settings.ts';
 import { listenersOf, membersOf, overlaps } from './urls.ts';
 
 const say = text.distinct;

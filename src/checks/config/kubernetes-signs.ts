@@ -1,5 +1,5 @@
 /** Recognizes an external etcd that serves Kubernetes, whose API server compacts. */
-import type { Settings } from './settings.ts';
+import type { Settings } from '../../collect/settings.ts';
 
 /** kubernetes.io also appears in the paths of any pod. /etc/ssl/etcd/ssl is Kubespray's. */
 const sign = /kube(?!rnetes\.io)|k8s|k3s|rke2|api-?server|control-?plane|^\/etc\/ssl\/etcd\/ssl\//i;

@@ -1,11 +1,11 @@
 /** Compares the URLs that etcd listens on with each other, with those that it advertises, and with forwarded ports. */
 import { isLoopback } from '../../base/loopback.ts';
+import { isKnown, isOn, listOf, settingOf, type Settings } from '../../collect/settings.ts';
 import { isOldVersion } from '../../flags/releases.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
 import { type Mismatch, mismatch, mismatchCheck } from './mismatches.ts';
 import { orphanServices, unreachableEndpoints } from './route-checks.ts';
-import { isKnown, isOn, listOf, settingOf, type Settings } from './settings.ts';
 import {
   hasAllUrls,
   isInterfaceAddress,

@@ -1,9 +1,9 @@
 /** The form of the checks that compare one part of a deployment with another. */
+import type { Settings } from '../../collect/settings.ts';
 import type { Rule } from '../../troubles/rule.ts';
 import { text } from '../../troubles/text/config.gen.ts';
 import type { Check, CheckJudgement } from '../check.ts';
 import { type Problem, report } from './places.ts';
-import type { Settings } from './settings.ts';
 
 export interface Mismatch extends Problem {
   /** `no-start`: etcd exits. `broken`: etcd starts, but cannot be used as intended. `risk`: it depends on more than the file shows. */

@@ -1,9 +1,9 @@
 /** The settings of an etcd that is newer than the flag table. What the table lacks may be valid there, so it is not judged. */
+import type { Setting, Settings } from '../../collect/settings.ts';
 import { flagsByVariable } from '../../config/launch.ts';
 import { gatesFault } from '../../flags/feature-gates.ts';
 import { etcdFlags } from '../../flags/flag-table.ts';
 import { isNewerVersion } from '../../flags/releases.ts';
-import type { Setting, Settings } from './settings.ts';
 
 /** Flags, variables, keys and feature gates that a later version may have added. Empty for a known version. */
 export function possiblyNewSettings({ version, settings, passedOver }: Settings): readonly Setting[] {

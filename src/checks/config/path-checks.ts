@@ -1,24 +1,13 @@
 /** Compares the paths of etcd's data and TLS files with the mounts of its container and the sandbox of its unit. */
 import { join } from 'node:path/posix';
-import type { MountPoint } from '../../config/deployment.ts';
+import { isKnown, isWithin, mountOf, type Setting, settingOf, type Settings } from '../../collect/settings.ts';
 import { isOpen } from '../../config/launch.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
 import { type Mismatch, mismatch, mismatchCheck } from './mismatches.ts';
 import { asWritten } from './places.ts';
-import { isKnown, type Setting, settingOf, type Settings } from './settings.ts';
 
 const say = text.paths;
-
-function isWithin(path: string, directory: string): boolean {
-  return join(path, '/').startsWith(join(directory, '/'));
-}
-
-/** The innermost one. */
-export function mountOf(path: string, { deployment }: Settings): MountPoint | undefined {
-  const around = (deployment?.mounts ?? []).filter(({ target }) => isWithin(path, target));
-  return around.toSorted((a, b) => b.target.length - a.target.length)[0];
-}
 
 function absolutePaths(settings: Settings, names: RegExp): readonly Setting[] {
   return settings.settings.filter((each) => names.test(each.name) && each.text.startsWith('/') && !isOpen(each));

@@ -1,11 +1,11 @@
 /** Compares --initial-cluster with the member's own URLs, and with the DNS names that Kubernetes or Compose provide. */
 import { isLoopback } from '../../base/loopback.ts';
+import { isKnown, listOf, settingOf, type Settings, valueOf } from '../../collect/settings.ts';
 import type { PodNames } from '../../config/deployment.ts';
 import { hasBlank } from '../../config/launch.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
 import { type Mismatch, mismatch, mismatchCheck } from './mismatches.ts';
-import { isKnown, listOf, settingOf, type Settings, valueOf } from './settings.ts';
 import { listenersOf, membersOf, urlsOf } from './urls.ts';
 
 const say = text.peers;

@@ -1,8 +1,8 @@
 /** Prefixes a problem with `file:line`, as compilers do, so that editors and terminals can link to it. */
+import type { Setting } from '../../collect/settings.ts';
+import { type Placed, variableOf } from '../../config/launch.ts';
 import { etcdFlags } from '../../flags/flag-table.ts';
 import type { CheckJudgement } from '../check.ts';
-import { type Placed, variableOf } from '../../config/launch.ts';
-import type { Setting } from './settings.ts';
 
 /** `etcd.yaml:12: ` */
 export function locationOf({ file, line }: Pick<Placed, 'file' | 'line'>): string {

@@ -1,12 +1,12 @@
 /** Compares probes and health checks with etcd's listeners, and commands with the programs in etcd's image. */
 import { isIP } from 'node:net';
 import { isLoopback } from '../../base/loopback.ts';
+import { isOn, listOf, settingOf, type Settings, valueOf } from '../../collect/settings.ts';
 import type { Probe, ProbeTarget } from '../../config/deployment.ts';
 import { isOldVersion, patchOf } from '../../flags/releases.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
 import { type Mismatch, mismatch, mismatchCheck } from './mismatches.ts';
-import { isOn, listOf, settingOf, type Settings, valueOf } from './settings.ts';
 import { hasAllUrls, isWildcardHost, type Listener, listenersOf, listenFlags, textsOf } from './urls.ts';
 
 const say = text.probes;

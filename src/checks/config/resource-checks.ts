@@ -1,20 +1,13 @@
 /** Compares resource limits with what etcd needs, and finds numbers that were meant in another unit. */
-import type { Limits } from '../../config/deployment.ts';
+import { limitsOf, mountOf, settingOf, type Settings, valueOf } from '../../collect/settings.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
 import { type Mismatch, mismatch, mismatchCheck } from './mismatches.ts';
-import { mountOf } from './path-checks.ts';
 import { asWritten } from './places.ts';
-import { settingOf, type Settings, valueOf } from './settings.ts';
 
 const say = text.resources;
 const { cpuMillis, idleMiB, memoryMiB, descriptors: descriptorsMin } = configRules['resource-limits'].limits;
 const mib = 1024 ** 2;
-
-/** The limits of a unit that runs `docker run` apply only to Docker's client. */
-export function limitsOf({ deployment, unit }: Settings): Limits {
-  return deployment?.limits ?? (unit?.runs === 'etcd' ? unit.limits : {});
-}
 
 function memory(settings: Settings): readonly Mismatch[] {
   const limit = limitsOf(settings).memoryBytes;

@@ -1,9 +1,8 @@
 /** Finds the settings that were written but never reach etcd, and the start faults that are only their consequence. */
+import { type PassedOver, settingOf, type Settings } from '../../collect/settings.ts';
 import { flagsByVariable } from '../../config/launch.ts';
 import { etcdFlags } from '../../flags/flag-table.ts';
 import type { Finding } from '../check.ts';
-import { locationOf } from './places.ts';
-import { type PassedOver, settingOf, type Settings } from './settings.ts';
 import { meantFlag, type StartFault } from './start-faults.ts';
 
 /** The flags that misspelled or misplaced keys and variables were meant to set, and that nothing else sets. */
@@ -41,9 +40,9 @@ function alteredFlags({ dropped }: Settings): readonly string[] {
   return dropped.flatMap(({ flag }) => flag ?? []);
 }
 
-function isAboutAlteredFlag({ evidence }: Finding, settings: Settings): boolean {
+function isAboutAlteredFlag({ at }: Finding, settings: Settings): boolean {
   const places = alteredFlags(settings).flatMap((flag) => settingOf(settings, flag) ?? []);
-  return places.some((place) => evidence.startsWith(locationOf(place)));
+  return places.some(({ file, line }) => at?.file === file && at.line === line);
 }
 
 /** The ids of the checks whose findings explain one of `faults`. */

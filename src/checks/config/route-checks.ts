@@ -1,7 +1,7 @@
 /** Finds clients whose traffic never reaches etcd's container. */
+import type { Settings } from '../../collect/settings.ts';
 import { text } from '../../troubles/text/config.gen.ts';
 import { type Mismatch, mismatch } from './mismatches.ts';
-import type { Settings } from './settings.ts';
 
 const say = text.routes;
 

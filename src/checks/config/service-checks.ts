@@ -1,8 +1,8 @@
 /** Compares what systemd expects of a service with what etcd does: it stays in the foreground, and sends only READY=1. */
+import type { Settings } from '../../collect/settings.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
 import { type Mismatch, mismatch, mismatchCheck } from './mismatches.ts';
-import type { Settings } from './settings.ts';
 
 const say = text.service;
 

@@ -1,6 +1,17 @@
 /** Why an etcd does not start with its settings, with etcd's own error messages. Values with placeholders are not judged. */
 import { join } from 'node:path/posix';
 import { formatList } from '../../base/figures.ts';
+import { nearestWords } from '../../base/nearest-words.ts';
+import {
+  type BadWord,
+  isKnown,
+  listOf,
+  type Setting,
+  settingOf,
+  type Settings,
+  valueOf,
+} from '../../collect/settings.ts';
+import { isOpen, type Placed, unclosed, variableOf } from '../../config/launch.ts';
 import { assignFileValues } from '../../flags/file-values.ts';
 import { type EtcdFlag, etcdFlags } from '../../flags/flag-table.ts';
 import { FlagValues } from '../../flags/flag-values.ts';
@@ -14,13 +25,10 @@ import { configRules } from '../../troubles/rules.gen.ts';
 import { troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
 import { about, type Check, type CheckJudgement } from '../check.ts';
-import { isOpen, type Placed, unclosed, variableOf } from '../../config/launch.ts';
 import { possiblyNewSettings } from './newer-settings.ts';
 import { asWritten, locationOf, report } from './places.ts';
 import { hasAllUrls, membersOf } from './urls.ts';
 import { valueMistake } from './value-mistakes.ts';
-import { type BadWord, isKnown, listOf, type Setting, settingOf, type Settings, valueOf } from './settings.ts';
-import { nearestWords } from '../../base/nearest-words.ts';
 
 export interface StartFault {
   /** Where to correct it: `--name=a`, `ETCD_NAME=a`, `name: a`, or a stray word. */

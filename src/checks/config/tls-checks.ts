@@ -1,11 +1,11 @@
 /** Compares the TLS settings with each other and with the listen URLs. The files themselves are not read. */
 import { basename } from 'node:path/posix';
+import { isKnown, isOn, listOf, settingOf, type Settings, valueOf } from '../../collect/settings.ts';
 import { variableOf } from '../../config/launch.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
 import { type Mismatch, mismatch, mismatchCheck } from './mismatches.ts';
 import { asWritten } from './places.ts';
-import { isKnown, isOn, listOf, settingOf, type Settings, valueOf } from './settings.ts';
 import { listenersOf, textsOf } from './urls.ts';
 
 const say = text.tls;

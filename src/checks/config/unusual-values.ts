@@ -1,12 +1,12 @@
 /** Finds values that etcd accepts, but that are far from its defaults in the harmful direction. */
 import { join } from 'node:path/posix';
+import { isKnown, type Setting, settingOf, type Settings } from '../../collect/settings.ts';
 import { etcdFlags } from '../../flags/flag-table.ts';
 import { parseGoDurationMs } from '../../flags/go-values.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
 import { type Mismatch, mismatch, mismatchCheck } from './mismatches.ts';
 import { asWritten } from './places.ts';
-import { isKnown, type Setting, settingOf, type Settings } from './settings.ts';
 
 const say = text.unusual;
 const { heartbeatMs, electionMs, quotaMiB, requestKiB, txnOps, streams, keepaliveMs, batchMs } =

@@ -1,7 +1,7 @@
 /** The URLs in etcd's settings, as far as placeholders allow reading them. */
 import { isIP } from 'node:net';
 import { isLoopback } from '../../base/loopback.ts';
-import { isKnown, listOf, type Setting, settingOf, type Settings } from './settings.ts';
+import { isKnown, listOf, type Setting, settingOf, type Settings } from '../../collect/settings.ts';
 
 export interface Url {
   readonly text: string;

@@ -1,12 +1,12 @@
 /** The document that `bench check --json` prints. */
 import type { KubeAccess } from '../../collect/kube/kube-evidence.ts';
+import type { LocalEvidence } from '../../collect/member-artifacts.ts';
 import type { SavedFile } from '../../collect/saved/saved-evidence.ts';
 import { type Answer, blockOf, type Incident } from '../answer.ts';
 import { checkDocument, type CheckVerdict } from '../check-verdict.ts';
-import type { LocalEvidence } from '../beside.ts';
-import { risksIn } from '../signals/settings.ts';
 import type { Finding } from '../check.ts';
 import { type LogDocument, logDocument } from '../log/log-document.ts';
+import { risksIn } from '../rules/setup/settings.ts';
 import { backupIn, type Evidence, hasOnly } from './evidence.ts';
 import { judgeEvidence } from './judge.ts';
 

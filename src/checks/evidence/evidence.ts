@@ -4,16 +4,16 @@ import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { DirectoryEvidence } from '../../collect/directories.ts';
 import type { HostEvidence } from '../../collect/host-facts.ts';
 import type { ApiServerEvidence } from '../../collect/kube/api-server.ts';
+import type { MemberArtifacts, SilenceEvidence } from '../../collect/member-artifacts.ts';
 import type { PeriodEvidence } from '../../collect/prometheus/period.ts';
 import type { SavedEvidence } from '../../collect/saved/saved-evidence.ts';
 import type { UpgradeEvidence } from '../../collect/upgrade-evidence.ts';
 import { joinStories } from '../../logs/story.ts';
 import type { SnapshotEvidence } from '../backup/backup-verdict.ts';
 import type { DirectoriesEvidence } from '../directories/directories-verdict.ts';
-import type { Beside, SilenceEvidence } from '../beside.ts';
 import type { MachineEvidence } from '../machine/evidence.ts';
 
-export interface Evidence extends Beside {
+export interface Evidence extends MemberArtifacts {
   /** For the artifacts that have no time of their own: `saved`, `kube` and `upgrade`. */
   readonly checkedAt?: string;
   readonly cluster?: ClusterEvidence;

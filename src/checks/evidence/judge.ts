@@ -1,27 +1,27 @@
 /** The entry point of the diagnosis. The artifacts decide what is judged, whichever source they came from. */
 import { found } from '../../collect/seen.ts';
+import { withNewerVersions } from '../advice/newer-version.ts';
 import type { Answer } from '../answer.ts';
 import { judgeBackup } from '../backup/backup-verdict.ts';
-import { withAccessReport, withKubeReport } from '../kube/access-report.ts';
-import { type SavedCluster, savedCluster } from '../saved/saved-cluster.ts';
-import { judgeCluster } from '../verdicts/cluster-verdict.ts';
 import { judgeSettings } from '../config/config-verdict.ts';
 import { judgeDirectories, withLog } from '../directories/directories-verdict.ts';
-import { combine } from '../verdicts/combine.ts';
-import { judgeApiServer } from '../verdicts/api-server-verdict.ts';
-import { judgePeriod } from '../verdicts/period-verdict.ts';
+import { withAccessReport, withKubeReport } from '../kube/access-report.ts';
 import { probedCluster } from '../kube/probed-cluster.ts';
+import { judgeLogs } from '../log/log-verdict.ts';
+import { judgeMachine } from '../machine/machine-verdict.ts';
+import { type MaybeVersion, memberVersions } from '../newer-version.ts';
+import { type Profile, profiles } from '../profiles.ts';
+import { type SavedCluster, savedCluster } from '../saved/saved-cluster.ts';
+import { judgeUpgradeOfFiles } from '../upgrade/files-verdict.ts';
+import { judgeUpgrade } from '../upgrade/upgrade-verdict.ts';
+import { judgeApiServer } from '../verdicts/api-server-verdict.ts';
+import { judgeCluster } from '../verdicts/cluster-verdict.ts';
+import { combine } from '../verdicts/combine.ts';
+import { judgePeriod } from '../verdicts/period-verdict.ts';
 import { judgePods } from '../verdicts/pods-verdict.ts';
 import { judgeSavedFiles } from '../verdicts/saved-verdict.ts';
 import { judgeSilence } from '../verdicts/silence-verdict.ts';
 import { withHostNames } from '../verdicts/ssh-report.ts';
-import { judgeLogs } from '../log/log-verdict.ts';
-import { judgeMachine } from '../machine/machine-verdict.ts';
-import { type Profile, profiles } from '../profiles.ts';
-import { judgeUpgradeOfFiles } from '../upgrade/files-verdict.ts';
-import { judgeUpgrade } from '../upgrade/upgrade-verdict.ts';
-import { type MaybeVersion, memberVersions } from '../newer-version.ts';
-import { withNewerVersions } from '../verdicts/newer-version-report.ts';
 import { type Artifact, backupIn, type Evidence, type EvidenceWith, has } from './evidence.ts';
 
 interface Subject {
@@ -45,7 +45,7 @@ const ofMembers = ['story', 'config', 'kube'] as const;
 
 const subjects: readonly Subject[] = [
   subject(['cluster', 'upgrade'], ofMembers, (of) =>
-    judgeUpgrade({ ...of, configurations: of.config?.configurations ?? [] }),
+    withHostNames(judgeUpgrade({ ...of, configurations: of.config?.configurations ?? [] }, !!(of.ssh ?? of.kube)), of),
   ),
   subject(['cluster'], ofMembers, (of, profile) => withHostNames(judgeCluster(of.cluster, profile, of.host, of), of)),
   subject(['silence'], ofMembers, (of) =>

@@ -2,16 +2,15 @@
  * Brings the evidence of a bundle up to date. What an older format lacks becomes unknown, and what is derived from raw artifacts
  * is computed again.
  */
-import type { CertificateEvidence, ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
-import type { HistoryEvidence } from '../../collect/history-evidence.ts';
 import type { BackupEvidence } from '../../collect/backup.ts';
+import type { CertificateEvidence, ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
 import type { ContentsEvidence } from '../../collect/contents.ts';
+import type { HistoryEvidence } from '../../collect/history-evidence.ts';
 import type { HostEvidence } from '../../collect/host-facts.ts';
 import { digestOf } from '../../collect/metrics-digest.ts';
 import { found, type Seen } from '../../collect/seen.ts';
+import type { ConfigEvidence, Setting, Settings } from '../../collect/settings.ts';
 import { parseExposition } from '../../metrics/exposition.ts';
-import type { ConfigEvidence } from '../config/config-verdict.ts';
-import type { Setting, Settings } from '../config/settings.ts';
 import { type Evidence, hasOnly } from './evidence.ts';
 
 /**

@@ -6,11 +6,11 @@ import { text } from '../../troubles/text/kube-verdict.gen.ts';
 import type { Finding } from '../check.ts';
 import { type Measurement, measurementsOf } from '../diagnosis/causes.ts';
 import type { Normal } from '../diagnosis/observation.ts';
-import { rolesOf } from '../signals/cluster.ts';
-import { judgeResource, refineResource } from '../signals/resources.ts';
-import { formatCores, periodMs, type Throttling, throttlingEffect } from '../signals/resources/cpu.ts';
-import { harmOf } from '../signals/resources/harm.ts';
-import type { MemberSubject, ResourceCheck } from '../signals/resources/reading.ts';
+import { rolesOf } from '../rules/observations.ts';
+import { formatCores, periodMs, type Throttling, throttlingEffect } from '../rules/resources/cpu.ts';
+import { harmOf } from '../rules/resources/harm.ts';
+import type { MemberSubject, ResourceCheck } from '../rules/resources/reading.ts';
+import { judgeResource, refineResource } from '../rules/resources/resources.ts';
 import { rateOf, windowOf } from '../state/scrape-window.ts';
 import type { MemberPod } from './member-pods.ts';
 

@@ -2,10 +2,11 @@
 import { minOf } from '../../base/extremes.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { KubeEvidence } from '../../collect/kube/kube-evidence.ts';
+import type { MemberArtifacts, SilenceEvidence } from '../../collect/member-artifacts.ts';
+import { memberState } from '../../collect/member-state.ts';
 import { text as diagnosis } from '../../troubles/text/diagnosis.gen.ts';
 import { text } from '../../troubles/text/kube-verdict.gen.ts';
 import type { Cause } from '../answer.ts';
-import type { Beside, SilenceEvidence } from '../beside.ts';
 import type { Finding } from '../check.ts';
 import {
   type Clue,
@@ -19,7 +20,6 @@ import { catalogue } from '../diagnosis/graph.ts';
 import type { Normal } from '../diagnosis/observation.ts';
 import { diagnosePods, withoutAnsweredAdvice } from '../saved/pods.ts';
 import type { Contribution } from '../saved/saved-input.ts';
-import { memberState } from '../state/member-state.ts';
 import { scrapesOf } from '../state/scrape-window.ts';
 import { containerFindings } from './container-checks.ts';
 import { type MemberPod, memberPods } from './member-pods.ts';
@@ -29,7 +29,7 @@ type Observation = Measurement | Clue | Normal;
 
 /** Like `diagnoseFindings`, which it is without `kube`. */
 export function diagnoseWithPods(
-  { kube, ssh }: Beside,
+  { kube, ssh }: MemberArtifacts,
   evidence: ClusterEvidence | SilenceEvidence,
   findings: readonly Finding[],
   observations: readonly Observation[],
@@ -73,13 +73,10 @@ export function diagnoseWithPods(
 function withoutEffectAdvice(diagnosed: Diagnosed): readonly Finding[] {
   const findings = withoutAnsweredAdvice(diagnosed);
   const isAnswered = ({ id, members = [] }: Finding): boolean =>
-    diagnosed.causes.some(({ confidence, explains, reasons = [] }) => {
-      const cures = reasons.flatMap(({ remedy }) => remedy ?? []);
-      const curing = findings.filter(({ remedy }) => cures.some((cure) => remedy?.includes(cure))).map(({ id }) => id);
+    diagnosed.causes.some(({ id: head, confidence, explains, reasons = [] }) => {
+      const isCured = confidence === 'confirmed' && reasons.some(({ remedy }) => remedy !== null);
       const coversAll = members.every((name) => reasons.some(({ member }) => member === name));
-      return (
-        confidence === 'confirmed' && explains.includes(id) && coversAll && curing.length > 0 && !curing.includes(id)
-      );
+      return isCured && coversAll && head !== id && explains.includes(id);
     });
   return findings.map((finding) =>
     effectsOfDownMembers.includes(finding.id) && isAnswered(finding) ? { ...finding, remedy: null } : finding,

@@ -5,14 +5,14 @@
 import { shellLine } from '../../base/shell-line.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
 import type { KubeEvidence } from '../../collect/kube/kube-evidence.ts';
+import type { SilenceEvidence } from '../../collect/member-artifacts.ts';
 import { unnamedPod } from '../../outputs/kubernetes/pod.ts';
 import { statefulSetOf } from '../../outputs/kubernetes/servers.ts';
 import type { TroubleId } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/kube-verdict.gen.ts';
-import type { SilenceEvidence } from '../beside.ts';
 import type { Finding } from '../check.ts';
 import type { Clue } from '../diagnosis/causes.ts';
-import { sentences } from '../signals/resources/reading.ts';
+import { sentences } from '../rules/resources/reading.ts';
 import { kubectlLine, type MemberPod, nodesOf, sshCheck } from './member-pods.ts';
 
 const { remedy: words } = text;

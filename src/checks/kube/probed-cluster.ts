@@ -1,18 +1,18 @@
 /** Rebuilds the state of a cluster from its pods, without client credentials: from scrapes, /health, and etcdctl if it could run. */
 import { statusOf } from '../../collect/cluster-evidence.ts';
 import type { KubeEvidence, PodEvidence } from '../../collect/kube/kube-evidence.ts';
+import type { MemberArtifacts } from '../../collect/member-artifacts.ts';
 import { isConnected } from '../../collect/metrics-digest.ts';
 import type { SavedEvidence } from '../../collect/saved/saved-evidence.ts';
+import { listOf, valueOf } from '../../collect/settings.ts';
 import type { EtcdctlRecord, HealthRecord, MemberRecord } from '../../outputs/etcdctl/records.ts';
-import type { Beside } from '../beside.ts';
-import { listOf, valueOf } from '../config/settings.ts';
 import { clusterOf, hasLeader, type ObservedMember, type SavedCluster } from '../saved/saved-cluster.ts';
 import type { SavedInput } from '../saved/saved-input.ts';
 import { type SavedMember, savedMembers } from '../saved/saved-members.ts';
 import { type MemberScrapes, scrapesByMember } from '../saved/saved-scrapes.ts';
 import { memberPods } from './member-pods.ts';
 
-export interface PodsInput extends Pick<Beside, 'config' | 'story'> {
+export interface PodsInput extends Pick<MemberArtifacts, 'config' | 'story'> {
   readonly checkedAt: string;
   readonly kube: KubeEvidence;
 }
@@ -77,7 +77,7 @@ function impliedAlarms({ probe }: PodEvidence): readonly EtcdctlRecord[] {
 function inferMemberList(
   pods: readonly PodEvidence[],
   scraped: readonly MemberScrapes[],
-  { story, config }: Pick<Beside, 'story' | 'config'>,
+  { story, config }: Pick<MemberArtifacts, 'story' | 'config'>,
 ): readonly MemberRecord[] {
   const peerIds = [...new Set(scraped.flatMap(currentPeers))];
   const named = pods.map(({ pod }) => {

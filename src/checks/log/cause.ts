@@ -2,11 +2,12 @@
 import { maxOf } from '../../base/extremes.ts';
 import type { Life } from '../../logs/process-log.ts';
 import type { MemberLog } from '../../logs/story.ts';
-import { type TroubleId, troubles, ways } from '../../troubles/table.gen.ts';
+import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { type Sighting, tell } from '../../troubles/tell.ts';
 import type { Effect as MemberEffect } from '../../troubles/trouble.ts';
 import type { Effect } from '../../troubles/rule.ts';
 import { text } from '../../troubles/text/log.gen.ts';
+import { planAdvice, quorumAround, type Situation } from '../advice/plan.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
 
 export interface LogCause {
@@ -35,8 +36,8 @@ export interface Seen
     Partial<Pick<LogCause, 'id' | 'effect' | 'words' | 'remedy'>> {
   /** How it went on: `, and started again 5 s later`. */
   readonly after?: string;
-  /** The remedy is this one, where the logs tell which of those of the trouble fits. */
-  readonly way?: 'replace-if-quorum' | 'restore' | 'restore-backup' | 'join' | 'shrink-data' | 'free-disk';
+  /** Overrides what the member's log shows of its peers. */
+  readonly quorum?: Situation['quorum'];
 }
 
 const effects: Readonly<Record<MemberEffect, Effect>> = {
@@ -49,19 +50,32 @@ export function effectOf(trouble: TroubleId): Effect {
   return effects[troubles[trouble].effect];
 }
 
-export function causeOf(seen: Seen): LogCause {
-  const { trouble, members, fromMs, toMs, holds, stops, after = '', way } = seen;
+export function causeOf(seen: Seen, story: ClusterStory): LogCause {
+  const { members: logs, cluster } = story;
+  const { trouble, members, fromMs, toMs, holds, stops, after = '' } = seen;
   const { cause = trouble } = troubles[trouble];
   const { words, remedy: usual } = tell(seen);
-  const remedy = way === undefined ? usual : ways[way];
+  const log = logs.find(({ name }) => name === members[0]);
+  const quorum =
+    (log && cluster && quorumAround(log, trouble, cluster)) ??
+    seen.quorum ??
+    (log ? loggedQuorum(log, story) : 'unknown');
   return {
     ...{ id: seen.id ?? cause, trouble, member: members[0] ?? null, fromMs, toMs, holds, ...(stops && { stops }) },
     ...{
       effect: seen.effect ?? effectOf(trouble),
       words: (seen.words ?? words) + after,
-      remedy: seen.remedy ?? remedy,
+      remedy: planAdvice(trouble, { quorum, runner: log?.runner ?? logs[0]?.runner }, seen.remedy ?? usual),
     },
   };
+}
+
+function loggedQuorum(member: MemberLog, story: ClusterStory): Situation['quorum'] {
+  if (story.votersOf(member) === null) return 'unknown';
+  // Without its data, a member takes the voters from --initial-cluster, which may name only itself.
+  if (story.members.some((each) => (story.votersOf(each) ?? 0) > 1)) return 'has-peers';
+  const hasFollowed = member.entries.some(({ kind, facts }) => kind === 'has-leader' && facts.peer !== member.id);
+  return hasFollowed ? 'unknown' : 'single-member';
 }
 
 export interface Stop extends Life {

@@ -3,7 +3,7 @@
  * cannot choose between two.
  */
 import { formatDurationMs } from '../../base/duration.ts';
-import { about, type Finder, type LogCause, type Seen, spanOf } from './cause.ts';
+import { about, causeOf, type Finder, type LogCause, type Seen, spanOf } from './cause.ts';
 import { withCircumstances } from './circumstances.ts';
 import type { ClusterStory } from './cluster-story.ts';
 import { cutOffs } from './cut-offs.ts';
@@ -20,7 +20,6 @@ import {
   refusedCertificates,
   removedMembers,
 } from './refusals.ts';
-import { withOwnWay } from './own-way.ts';
 import { fullQuota } from './quota.ts';
 import { emptyRestarts, revisionFalls } from './restarts.ts';
 import {
@@ -42,7 +41,7 @@ export function causesIn(story: ClusterStory): readonly LogCause[] {
   if (found.length === 0) found.push(...failedDials(story));
   if (found.length === 0) found.push(...vainSearches(story));
   if (found.length === 0) found.push(...frequentWarnings(story));
-  return found.map((seen) => withOwnWay(withCircumstances(seen, story), story));
+  return found.map((seen) => causeOf(withCircumstances(seen, story), story));
 }
 
 /** These say more than the error of a single line does. */

@@ -1,5 +1,6 @@
 /** The merged logs of all members: who led when, how each process exited, and when writes were unavailable. */
 import { maxOf, minOf } from '../../base/extremes.ts';
+import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { LogEntry } from '../../logs/process-log.ts';
 import type { MemberLog } from '../../logs/story.ts';
 import { text } from '../../troubles/text/log.gen.ts';
@@ -17,6 +18,8 @@ export interface ClusterStory {
   readonly ends: readonly ProcessEnd[];
   readonly outages: readonly Outage[];
   readonly reigns: readonly Reign[];
+  /** What other evidence shows of the same cluster. */
+  readonly cluster: ClusterEvidence | null;
   /** The name of a member, or its id if no log has its name. Truncated lines may lack the id. */
   readonly nameOf: (id: string | undefined) => string;
   readonly leadsAt: (id: string | null, atMs: number) => boolean;
@@ -46,7 +49,7 @@ const earlierMs = 10_000;
 /** etcd's default election timeout. */
 const electionMsDefault = 1_000;
 
-export function clusterStoryOf(members: readonly MemberLog[]): ClusterStory {
+export function clusterStoryOf(members: readonly MemberLog[], cluster: ClusterEvidence | null = null): ClusterStory {
   const entries = entriesOf(members);
   const toMs = maxOf(members.map((member) => member.toMs));
   const ends = processEndsOf(members, entries);
@@ -63,9 +66,14 @@ export function clusterStoryOf(members: readonly MemberLog[]): ClusterStory {
     electionMs: (started?.seconds ?? 0) * 1e3 || electionMsDefault,
   });
   return {
-    ...{ members, entries, toMs, ends, outages, reigns: endedReigns(reigns, ends, outages) },
+    ...{ cluster, members, entries, toMs, ends, outages, reigns: endedReigns(reigns, ends, outages) },
     fromMs: minOf(members.map((member) => member.fromMs)),
-    nameOf: (id) => (id === undefined ? text.subject.anotherMember : (names.get(id) ?? text.subject.byId({ id }))),
+    nameOf: (id) =>
+      id === undefined
+        ? text.subject.anotherMember
+        : (names.get(id) ??
+          cluster?.members.find((each) => each.id === id && each.name !== id)?.name ??
+          text.subject.byId({ id })),
     leadsAt: (id, atMs) => id !== null && reigns[indexFrom(reigns, atMs + 1) - 1]?.leader === id,
     votersOf: (member) => known[members.indexOf(member)]!,
   };

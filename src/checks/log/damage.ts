@@ -1,7 +1,7 @@
 /** Members whose data is lost, corrupt, or inconsistent with their peers. */
 import { formatList } from '../../base/figures.ts';
 import type { MemberLog } from '../../logs/story.ts';
-import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
+import { troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/log.gen.ts';
 import { about, type Seen } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
@@ -42,26 +42,14 @@ function walBugOf({ version }: MemberLog, { facts }: Told): Pick<Seen, 'trouble'
 function damageCause(story: ClusterStory, { member, last: told }: ProcessEnd, last: ProcessEnd): Seen {
   const bug = walBugOf(member, told!);
   const damage = bug ?? damageOf(told!)!;
-  const hasOwnRemedy = bug !== null || troubles[damage.trouble].cause === 'lost-data';
   const back = story.entries.find(
     ({ by, kind, fromMs }) =>
       by.name === member.name && kind === 'has-leader' && fromMs > Math.max(last.atMs, last.life.toMs),
   );
   return {
     ...{ ...damage, members: [member.name], fromMs: told!.fromMs, toMs: back?.fromMs ?? story.toMs },
-    ...{ holds: back === undefined, ...(!hasOwnRemedy && recoveryOf(damage.trouble, member, story)) },
+    holds: back === undefined,
   };
-}
-
-/** Narrows the remedy if the log shows how many members there are. */
-function recoveryOf(trouble: TroubleId, member: MemberLog, story: ClusterStory): Pick<Seen, 'way'> {
-  if (story.votersOf(member) === null) return {};
-  // Without its data, a member takes the voters from --initial-cluster, which may name only itself.
-  // Only a message from a leader reveals lost writes, so that problem proves that there are peers.
-  if (trouble === 'lost-data' || story.members.some((each) => (story.votersOf(each) ?? 0) > 1))
-    return { way: 'replace-if-quorum' };
-  if (member.entries.some(({ kind, facts }) => kind === 'has-leader' && facts.peer !== member.id)) return {};
-  return { way: trouble === 'damaged-database' ? 'restore-backup' : 'restore' };
 }
 
 /** Only 3.6 and later identify the corrupt member, if a majority agrees. 3.5 blames any member that differs from the leader. */

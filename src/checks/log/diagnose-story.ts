@@ -89,7 +89,7 @@ function lostLeaders(outages: readonly Outage[], story: ClusterStory): Diagnosed
   const isOfNetwork = outages.every((outage) => wasAwake(outage, story));
   const trouble = members.length === 0 ? 'no-leader-known' : isOfNetwork ? 'lost-heartbeats' : 'lost-leader';
   const span = { fromMs: first.fromMs, toMs: last.toMs ?? story.toMs, holds: last.toMs === null };
-  return { ...causeOf({ trouble, members, ...span }), confidence: 'unknown', outages };
+  return { ...causeOf({ trouble, members, ...span }, story), confidence: 'unknown', outages };
 }
 
 const nearMs = 5_000;

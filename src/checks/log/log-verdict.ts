@@ -2,6 +2,7 @@
 import { ExitCode } from '../../base/failure.ts';
 import { roundNonZero } from '../../base/figures.ts';
 import { sum } from '../../base/sum.ts';
+import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { Life } from '../../logs/process-log.ts';
 import type { LogStory, MemberLog } from '../../logs/story.ts';
 import { troubles } from '../../troubles/table.gen.ts';
@@ -38,15 +39,18 @@ export interface ToldSpan {
   readonly to: string;
 }
 
-export function judgeLogs({ cutLines = 0, ...story }: LogStory): Answer {
-  const answer = judgeLines(story);
+export function judgeLogs({ cutLines = 0, ...story }: LogStory, cluster: ClusterEvidence | null = null): Answer {
+  const answer = judgeLines(story, cluster);
   return cutLines === 0 ? answer : { ...answer, notes: [text.logs.cut({ lines: cutLines })] };
 }
 
-function judgeLines({ members: logs, lines, otherLines, otherForm, otherTold }: LogStory): Answer {
+function judgeLines(
+  { members: logs, lines, otherLines, otherForm, otherTold }: LogStory,
+  cluster: ClusterEvidence | null,
+): Answer {
   const members = clocksOf(logs).map(withTimesOfFirst);
   if (members.length === 0) return nothingRead(otherLines, otherForm, otherTold);
-  const story = withPlannedOutages(clusterStoryOf(members));
+  const story = withPlannedOutages(clusterStoryOf(members, cluster));
   const time = timeWordsFor(story, members[0]!.zoneMinutes);
   const diagnosed = diagnoseStory(story);
   const causes = diagnosed.map((cause) => timedCause(cause, { story, time }));

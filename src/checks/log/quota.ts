@@ -4,6 +4,7 @@ import { maxOf } from '../../base/extremes.ts';
 import { fullDisk } from '../../logs/disk-errors.ts';
 import type { Life } from '../../logs/process-log.ts';
 import type { MemberLog } from '../../logs/story.ts';
+import { ways } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/log.gen.ts';
 import { about, endMs, longEndMs, type Seen } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
@@ -92,10 +93,10 @@ function reasonFor(
   episode: Life,
   full: ReadonlyMap<Told, Usage>,
   { members, entries }: ClusterStory,
-): Pick<Seen, 'way' | 'after'> {
+): Pick<Seen, 'remedy' | 'after'> {
   // Deleting keys and raising the quota both need disk space, so a full disk comes first.
   const starved = members.find((member) => ranOutOfDisk(member, episode, entries));
-  if (starved !== undefined) return { way: 'free-disk', after: text.after.diskFull({ member: starved }) };
+  if (starved !== undefined) return { remedy: ways['free-disk'], after: text.after.diskFull({ member: starved }) };
   for (const member of members) {
     // Only the latest size counts, because a compaction lowers the size in use.
     const latest = entries.findLast(
@@ -104,7 +105,7 @@ function reasonFor(
     const usage = latest && full.get(latest);
     if (usage === undefined || (!usage.isQuota && latest!.toMs < episode.fromMs - endMs)) continue;
     const describe = usage.isQuota ? text.after.quotaInUse : text.after.fileInUse;
-    return { way: 'shrink-data', after: describe({ member, ...usage }) };
+    return { remedy: ways['shrink-data'], after: describe({ member, ...usage }) };
   }
   return {};
 }

@@ -210,7 +210,7 @@ export function foreignMembers(story: ClusterStory): readonly Seen[] {
   // A short excerpt of a healthy member shows no leader either. Require failed campaigns before advising to wipe a member.
   const odd = suspect !== undefined && about(suspect, ['campaigned'], entries).length === 0 ? null : most;
   const name = odd === null ? null : (suspect?.name ?? nameOf(odd));
-  const whom = name === null ? { facts: { who: text.subject.someMember } } : { way: 'join' as const };
+  const whom = name === null ? { facts: { who: text.subject.someMember } } : { remedy: '' };
   return [{ trouble: 'other-cluster', members: name === null ? [] : [name], ...whom, ...spanOf(mismatches, story) }];
 }
 

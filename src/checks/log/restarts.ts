@@ -66,6 +66,7 @@ export function emptyRestarts(story: ClusterStory): readonly Seen[] {
     const span = { fromMs: empty.fromMs, toMs: restored?.fromMs ?? (holds ? story.toMs : empty.fromMs), holds };
     const seen: Seen = {
       trouble: 'restarted-empty',
+      quorum: 'unknown',
       members: [name],
       facts,
       ...span,
@@ -73,7 +74,7 @@ export function emptyRestarts(story: ClusterStory): readonly Seen[] {
     };
     // If it founded the new cluster together with its peers, they have lost their data too.
     if (!hasPeers(earlier) || hasPeers([empty], empty.logged('leads')[0]?.fromMs)) return [seen];
-    return [{ ...seen, words: text.restarts.leftCluster({ member: name }), remedy: text.restarts.leftClusterRemedy }];
+    return [{ ...seen, words: text.restarts.leftCluster({ member: name }), quorum: 'has-peers' }];
   });
 }
 

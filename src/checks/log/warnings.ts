@@ -1,6 +1,6 @@
 /** Warnings from members that keep running. The files in `troubles` list the messages. */
 import { fullDisk } from '../../logs/disk-errors.ts';
-import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
+import { type TroubleId, troubles, ways } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/log.gen.ts';
 import type { Effect } from '../../troubles/trouble.ts';
 import { about, type Seen, spanOf } from './cause.ts';
@@ -21,7 +21,7 @@ export function warnings(story: ClusterStory): readonly Seen[] {
       const facts = { how: text.how.warned, error: own[0]!.facts.why };
       const seen: Seen = { trouble, members: [member.name], facts, ...span, holds: span.holds && !mild.has(effect) };
       const lacksDiskSpace = trouble === 'defragmentation-failed' && fullDisk.test(own.at(-1)!.facts.why ?? '');
-      return [lacksDiskSpace ? { ...seen, way: 'free-disk' } : seen];
+      return [lacksDiskSpace ? { ...seen, remedy: ways['free-disk'] } : seen];
     });
   });
 }

@@ -5,9 +5,9 @@
 import { comment } from '../../base/shell-line.ts';
 import { isBetween } from '../../base/version.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
+import { quorumStateOf } from '../../collect/member-state.ts';
 import { text as distributions } from '../../troubles/text/distributions.gen.ts';
 import { text } from '../../troubles/text/repairs.gen.ts';
-import { quorumStateOf } from '../state/member-state.ts';
 import { byDistribution } from './by-distribution.ts';
 import { isVendor } from './distribution.ts';
 import { vendorGuides } from './distributions/vendors.ts';

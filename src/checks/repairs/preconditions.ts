@@ -4,8 +4,8 @@
  */
 import { isAtLeast, isBetween } from '../../base/version.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
+import { missedMembers, quorumStateOf } from '../../collect/member-state.ts';
 import { text } from '../../troubles/text/repairs.gen.ts';
-import { missedMembers, quorumStateOf } from '../state/member-state.ts';
 import { isOutOfSpace, quotaShareOf } from '../state/quota.ts';
 import { scrapesOf } from '../state/scrape-window.ts';
 import { defragmentedBytesMax, hasReclaimableSpace, mayHideFreeSpace } from './database-size.ts';

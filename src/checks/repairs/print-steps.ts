@@ -3,13 +3,13 @@
  * host is a comment, so that pasting all lines runs nothing in the wrong place.
  */
 import { comment, isComment, prompt, shellLine, withFlag } from '../../base/shell-line.ts';
-import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
 import { etcdctlCommand } from '../../bench/guards/cleanup.ts';
+import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
+import { quorumStateOf } from '../../collect/member-state.ts';
 import { isDenial } from '../../troubles/find-trouble.ts';
 import { text } from '../../troubles/text/repairs.gen.ts';
-import { compareData } from '../state/data-comparison.ts';
-import { quorumStateOf } from '../state/member-state.ts';
 import { hasNewerMember } from '../newer-version.ts';
+import { compareData } from '../state/data-comparison.ts';
 import { describeDistribution } from './by-distribution.ts';
 import { blockerOf, confirmationQuestion, type Unknown, unmetPreconditions } from './preconditions.ts';
 import type { HandStep, PrintedStep } from './repair.ts';

@@ -6,10 +6,10 @@
  */
 import { comment, shellLine } from '../../base/shell-line.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
+import { hasMajority, memberState, quorumStateOf } from '../../collect/member-state.ts';
 import { text as distributions } from '../../troubles/text/distributions.gen.ts';
 import { text } from '../../troubles/text/repairs.gen.ts';
 import { compareData, isCorrupt } from '../state/data-comparison.ts';
-import { hasMajority, memberState, quorumStateOf } from '../state/member-state.ts';
 import { byDistribution } from './by-distribution.ts';
 import { isVendor, type Replace, type Replacement, type Vendor } from './distribution.ts';
 import { replaceKubeadm } from './distributions/kubeadm.ts';

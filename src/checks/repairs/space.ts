@@ -3,8 +3,9 @@
  * watchers that were disconnected for less than that can resume.
  */
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
+import { quorumStateOf, highestRevision } from '../../collect/member-state.ts';
 import { text } from '../../troubles/text/repairs.gen.ts';
-import { quorumStateOf, highestRevision } from '../state/member-state.ts';
+import { flagWords } from '../setting-words.ts';
 import {
   isAlarmLeft,
   isOutOfSpace,
@@ -14,7 +15,6 @@ import {
   smallQuota,
   type SmallQuota,
 } from '../state/quota.ts';
-import { flagWords } from '../setting-words.ts';
 import { hasReclaimableSpace, mayHideFreeSpace } from './database-size.ts';
 import { defragmentSteps, hasUnusedSpace, learnerSteps } from './defragmentation.ts';
 import { onMachine, until } from './plain.ts';

@@ -1,9 +1,9 @@
 /** The steps of an upgrade, and the restarts that it may need before. */
 import { comment } from '../../base/shell-line.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
+import { quorumStateOf } from '../../collect/member-state.ts';
 import { text as distributions } from '../../troubles/text/distributions.gen.ts';
 import { text } from '../../troubles/text/repairs.gen.ts';
-import { quorumStateOf } from '../state/member-state.ts';
 import { isAt, versionOf } from '../state/upgrade-route.ts';
 import { type Distribution, isKubernetes } from './distribution.ts';
 import { plainWay, type UpgradeWay, upgradeWays } from './distributions/upgrades.ts';

@@ -2,7 +2,7 @@
 import { specificityOf } from '../../troubles/specificity.ts';
 import { troubles } from '../../troubles/table.gen.ts';
 import type { Profile } from '../profiles.ts';
-import type { Logs } from '../signals/logs.ts';
+import type { Logs } from '../rules/log-clues.ts';
 import { clientContribution } from './client-errors.ts';
 import { failedRequests } from './failed-requests.ts';
 import { hostContribution } from './hosts.ts';

@@ -8,9 +8,9 @@ import type {
 } from '../../collect/cluster-evidence.ts';
 import { digestOf } from '../../collect/metrics-digest.ts';
 import { known, unseen } from '../../collect/seen.ts';
+import { valueOf } from '../../collect/settings.ts';
 import { Exposition } from '../../metrics/exposition.ts';
 import { text } from '../../troubles/text/saved-cluster.gen.ts';
-import { valueOf } from '../config/settings.ts';
 import { withTimeouts } from '../state/timeouts.ts';
 import type { SavedInput } from './saved-input.ts';
 import { memberWithId, type SavedMember, savedMembers, settingsOf } from './saved-members.ts';

@@ -1,11 +1,11 @@
 /** The input of the diagnosis of files, and what each kind of saved evidence contributes to it. */
+import type { MemberArtifacts } from '../../collect/member-artifacts.ts';
 import type { SavedEvidence } from '../../collect/saved/saved-evidence.ts';
-import type { Beside } from '../beside.ts';
 import type { Finding } from '../check.ts';
 import type { Clue } from '../diagnosis/causes.ts';
 import type { Profile } from '../profiles.ts';
 
-export interface SavedInput extends Pick<Beside, 'config' | 'story'> {
+export interface SavedInput extends Pick<MemberArtifacts, 'config' | 'story'> {
   /** When `bench check` ran. Prefer `saved.collectedAt`. */
   readonly checkedAt: string;
   readonly saved: SavedEvidence;

@@ -1,14 +1,14 @@
 /** The clues that logs and configuration give about a saved cluster. */
+import type { MemberArtifacts } from '../../collect/member-artifacts.ts';
 import type { LogStory, MemberLog } from '../../logs/story.ts';
-import type { Beside } from '../beside.ts';
 import type { Clue } from '../diagnosis/causes.ts';
-import { type Gathered, gatherClues } from '../signals/beside.ts';
-import { findingFor, Logs } from '../signals/logs.ts';
+import { findingFor, Logs } from '../rules/log-clues.ts';
+import { type Gathered, gatherClues } from '../rules/member-clues.ts';
 import { type SavedCluster, unaskedMember } from './saved-cluster.ts';
 import type { SavedInput } from './saved-input.ts';
 import { memberWithId } from './saved-members.ts';
 
-export function savedClues(cluster: SavedCluster, beside: Beside): Gathered {
+export function savedClues(cluster: SavedCluster, beside: MemberArtifacts): Gathered {
   const { evidence, isComplete } = cluster;
   const logs = (beside.story?.members ?? []).map((log) => attributed(log, cluster));
   const isOfMember = (log: MemberLog): boolean => evidence.members.some(({ id }) => id === log.id);

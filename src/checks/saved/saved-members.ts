@@ -1,8 +1,8 @@
 /** Joins the rows of etcdctl, the scrapes, the pods and the configurations that describe the same member. */
 import { groupBy } from '../../base/group-by.ts';
 import { isLoopback } from '../../base/loopback.ts';
+import { listOf, type Settings, valueOf } from '../../collect/settings.ts';
 import type { HashRecord, HealthRecord, StatusRecord } from '../../outputs/etcdctl/records.ts';
-import { listOf, type Settings, valueOf } from '../config/settings.ts';
 import type { SavedInput } from './saved-input.ts';
 import { type MemberScrapes, scrapesByMember } from './saved-scrapes.ts';
 

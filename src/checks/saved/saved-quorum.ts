@@ -4,12 +4,12 @@
  */
 import { groupBy } from '../../base/group-by.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
-import { troubles } from '../../troubles/table.gen.ts';
 import { evidence as quoted } from '../../troubles/tell.ts';
 import { text as quorum } from '../../troubles/text/quorum.gen.ts';
 import { text } from '../../troubles/text/saved-cluster.gen.ts';
-import { type Check, type CheckJudgement } from '../check.ts';
-import { describeTolerance } from '../cluster/member-words.ts';
+import { planAdvice } from '../advice/plan.ts';
+import type { Check, CheckJudgement } from '../check.ts';
+import { describeTolerance } from '../rules/member-words.ts';
 import { errorOf, isRejection, type ObservedMember, type SavedCluster } from './saved-cluster.ts';
 import { isSameId, listedName, memberLists } from './saved-members.ts';
 import { describeLeaders, judgeRevisions, judgeTerms, separation } from './saved-statuses.ts';
@@ -56,7 +56,7 @@ const quorumMargin: Judge = ({ members, isComplete }) => {
       trouble: 'no-majority',
       effect: 'no-writes',
       evidence,
-      remedy: troubles['no-majority'].remedy,
+      remedy: planAdvice('no-majority'),
     };
   }
   if (!isComplete || !hasLeader || left.length < majority) return skipped;

@@ -1,6 +1,6 @@
 /** Whether members that are blocked in the kernel, as on a stalled disk or a frozen file system, account for a lost leader. */
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
-import { quorumStateOf } from './member-state.ts';
+import { quorumStateOf } from '../../collect/member-state.ts';
 
 export function isBlocked({ resources }: MemberEvidence): boolean {
   return resources !== undefined && resources.threads.halt === null && resources.threads.stuck !== null;

@@ -1,8 +1,8 @@
 /** The network probes of each member, and what they say about the latency between members. */
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
+import { viewsOf } from '../../collect/member-state.ts';
 import type { MemberNetwork } from '../../collect/network/network-evidence.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
-import { viewsOf } from './member-state.ts';
 
 export interface Probed extends MemberNetwork {
   readonly member: MemberEvidence;

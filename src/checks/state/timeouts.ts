@@ -1,16 +1,16 @@
 /** The heartbeat interval and election timeout that a cluster uses. Advice starts from them, not from etcd's defaults. */
 import type { ClusterEvidence, RaftTimeouts } from '../../collect/cluster-evidence.ts';
+import type { MemberArtifacts } from '../../collect/member-artifacts.ts';
+import { sortLogs } from '../../collect/member-identity.ts';
+import { isKnown, valueOf } from '../../collect/settings.ts';
 import { parseGoDurationMs } from '../../flags/go-values.ts';
 import type { MemberLog } from '../../logs/story.ts';
-import type { Beside } from '../beside.ts';
-import { isKnown, valueOf } from '../config/settings.ts';
 import { flagOf } from './member-flags.ts';
-import { sortLogs } from './whose.ts';
 
 /** Collects them from the members' command lines, configuration files and server logs. */
 export function withTimeouts(
   evidence: ClusterEvidence,
-  { config, story }: Pick<Beside, 'config' | 'story'>,
+  { config, story }: Pick<MemberArtifacts, 'config' | 'story'>,
 ): ClusterEvidence {
   const timeouts = [
     ...evidence.members.flatMap((member) => timeoutsIn((flag) => Number(flagOf(member, flag)))),

@@ -1,4 +1,5 @@
 /** The verdict of `bench check --upgrade-to` without a cluster: what a backup and a configuration show. */
+import type { ConfigEvidence } from '../../collect/settings.ts';
 import type { BackupUpgradeEvidence } from '../../collect/upgrade-backup.ts';
 import type { StoredList } from '../../collect/upgrade-evidence.ts';
 import { patchOf } from '../../flags/releases.ts';
@@ -9,7 +10,6 @@ import { judgeBackup, type SnapshotEvidence } from '../backup/backup-verdict.ts'
 import { checkAnswer, verdictOf } from '../check-verdict.ts';
 import { type CheckJudgement, type Finding, findingOf } from '../check.ts';
 import { diagnoseFindings } from '../diagnosis/causes.ts';
-import type { ConfigEvidence } from '../config/config-verdict.ts';
 import { bridges, minorOf } from '../state/upgrade-route.ts';
 import { judgeNewSettings } from './new-settings.ts';
 import { judgeBackupAge, judgeRoute, judgeUsers, type Running } from './step-checks.ts';

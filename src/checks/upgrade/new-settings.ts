@@ -1,4 +1,5 @@
 /** How the target version treats the members' current configuration. */
+import type { Settings } from '../../collect/settings.ts';
 import { etcdFlags } from '../../flags/flag-table.ts';
 import { hasFlag, patchOf, releaseOf } from '../../flags/releases.ts';
 import { upgradeRules } from '../../troubles/rules.gen.ts';
@@ -6,7 +7,6 @@ import { text } from '../../troubles/text/upgrade.gen.ts';
 import type { CheckJudgement } from '../check.ts';
 import { ofKubeadm } from '../config/config-checks.ts';
 import { asWritten, judgeProblems, type Problem } from '../config/places.ts';
-import type { Settings } from '../config/settings.ts';
 import { startFaults } from '../config/start-faults.ts';
 import { isKubernetes } from '../repairs/distribution.ts';
 import { whoRuns } from '../repairs/who-runs-it.ts';

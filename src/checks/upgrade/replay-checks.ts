@@ -8,9 +8,9 @@ import { upgradeRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/upgrade.gen.ts';
 import { formatAge, hoursBetween } from '../backup/backup-checks.ts';
 import { check } from '../check.ts';
-import type { Told } from '../cluster/needs.ts';
 import { printSteps } from '../repairs/print-steps.ts';
 import { planRaftSnapshots } from '../repairs/upgrade.ts';
+import type { Told } from '../rules/needs.ts';
 import { lowestMinor, minorOf, versionOf } from '../state/upgrade-route.ts';
 import type { UpgradeCheck, UpgradeSubject } from './subject.ts';
 

@@ -2,14 +2,14 @@
 import { comment } from '../../base/shell-line.ts';
 import { isAtLeast, sortVersions } from '../../base/version.ts';
 import type { BackupEvidence } from '../../collect/backup.ts';
-import { text as backupText } from '../../troubles/text/backup.gen.ts';
 import { foundExcept, type Seen, unseen } from '../../collect/seen.ts';
 import { upgradeRules } from '../../troubles/rules.gen.ts';
+import { text as backupText } from '../../troubles/text/backup.gen.ts';
 import { text } from '../../troubles/text/upgrade.gen.ts';
 import { formatAge, hoursBetween, saveWords, isDated } from '../backup/backup-checks.ts';
 import { allOf, check, type CheckJudgement, type Problem } from '../check.ts';
-import { asked } from '../cluster/needs.ts';
 import { answering, etcdctl } from '../repairs/print-steps.ts';
+import { asked } from '../rules/needs.ts';
 import { bridges, isAt, isBefore, minorOf, versionOf } from '../state/upgrade-route.ts';
 import type { UpgradeCheck } from './subject.ts';
 

@@ -1,9 +1,9 @@
 /** What the checks before an upgrade judge. */
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
+import type { Settings } from '../../collect/settings.ts';
 import type { UpgradeEvidence } from '../../collect/upgrade-evidence.ts';
 import type { LogStory } from '../../logs/story.ts';
 import type { Check } from '../check.ts';
-import type { Settings } from '../config/settings.ts';
 
 export interface UpgradeSubject {
   readonly cluster: ClusterEvidence;

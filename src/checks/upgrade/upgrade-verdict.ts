@@ -1,22 +1,23 @@
 /** The verdict of `bench check --upgrade-to`: what blocks the upgrade. A pure function of the evidence. */
 import { text } from '../../troubles/text/upgrade.gen.ts';
+import { fixLine, withPasswordHint } from '../advice/fix-commands.ts';
 import type { Answer, Cause } from '../answer.ts';
 import { exitCodes, verdictOf } from '../check-verdict.ts';
 import { type Finding, judgeAll } from '../check.ts';
 import { diagnoseFindings } from '../diagnosis/causes.ts';
-import { fixLine, withPasswordHint } from '../cluster/remedies.ts';
-import { withUniqueNames } from '../state/unique-names.ts';
+import { memberVersions } from '../newer-version.ts';
 import { connectionOf } from '../repairs/print-steps.ts';
+import { withUniqueNames } from '../state/unique-names.ts';
+import { isAt, versionOf } from '../state/upgrade-route.ts';
 import { healthOf } from './hindrances.ts';
 import { newSettings } from './new-settings.ts';
 import { lookThere, rejectingMinor, replayedLog, replaysOf, unreadNames, v2Keys } from './replay-checks.ts';
-import { isAt, versionOf } from '../state/upgrade-route.ts';
-import { memberVersions } from '../newer-version.ts';
 import { freshBackup, route, users } from './step-checks.ts';
 import { sourcesOf, storedMembers } from './stored-members.ts';
 import type { UpgradeCheck, UpgradeSubject } from './subject.ts';
 
-export function judgeUpgrade(gathered: UpgradeSubject): Answer {
+/** `isRemote`: the user has no direct connection, which `bench fix upgrade` needs. */
+export function judgeUpgrade(gathered: UpgradeSubject, isRemote = false): Answer {
   const subject = { ...gathered, cluster: withUniqueNames(gathered.cluster) };
   const { cluster, upgrade } = subject;
   const health = healthOf(cluster, subject.story);
@@ -41,7 +42,9 @@ export function judgeUpgrade(gathered: UpgradeSubject): Answer {
     findings,
     blocks: health.blocks,
     next:
-      verdict === 'FAIL' || isDone(subject) ? null : fixLine(['upgrade', '--to', upgrade.to], connectionOf(cluster)),
+      verdict === 'FAIL' || isRemote || isDone(subject)
+        ? null
+        : fixLine(['upgrade', '--to', upgrade.to], connectionOf(cluster)),
     names: cluster.members.map(({ name }) => name),
   };
 }

@@ -8,7 +8,7 @@ import type { Answer, Remarks, Table } from '../answer.ts';
 import { checkAnswer, verdictOf } from '../check-verdict.ts';
 import { diagnoseFindings } from '../diagnosis/causes.ts';
 import { withAccessReport } from '../kube/access-report.ts';
-import { apiServerFindings, databaseBytesOf, providerOf } from '../kube/api-server-checks.ts';
+import { apiServerFindings, databaseBytesOf, providerOf } from '../rules/requests/api-server-checks.ts';
 import { collectionPlan } from '../saved/collection-plans.ts';
 
 const sshCheck = 'bench check --ssh HOST1,HOST2,HOST3';

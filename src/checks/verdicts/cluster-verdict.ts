@@ -1,53 +1,54 @@
 /** The verdict on a running cluster: a pure function of its evidence. */
 import { formatDurationMs } from '../../base/duration.ts';
 import { formatBytes, formatNumber } from '../../base/figures.ts';
+import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
+import type { HostEvidence } from '../../collect/host-facts.ts';
+import type { MemberArtifacts } from '../../collect/member-artifacts.ts';
+import { isDisplaced, memberState, quorumStateOf, runs } from '../../collect/member-state.ts';
+import { text } from '../../troubles/text/diagnosis.gen.ts';
+import { withPasswordHint } from '../advice/fix-commands.ts';
+import type { Answer, Table } from '../answer.ts';
 import { backupChecks, saveWords } from '../backup/backup-checks.ts';
 import { restoreFindings, restoreWords } from '../backup/backup-restore.ts';
 import { checkAnswer, verdictOf } from '../check-verdict.ts';
 import { type Finding, isFound, judgeAll } from '../check.ts';
-import type { Answer, Table } from '../answer.ts';
-import { followUpRemarks, wasFollowedUp } from '../cluster/follow-up-remarks.ts';
-import { type Profile, profiles } from '../profiles.ts';
-import { text } from '../../troubles/text/diagnosis.gen.ts';
-import type { Beside } from '../beside.ts';
 import { diagnoseWithPods } from '../kube/diagnose-with-pods.ts';
-import { gatherClues } from '../signals/beside.ts';
-import { clusterSignals } from '../signals/cluster.ts';
-import { metricFindings } from '../signals/metrics.ts';
-import { withObstacles } from '../signals/obstacles.ts';
-import { producers } from '../signals/producers.ts';
-import { resourceClues, withHostStops } from '../signals/resources/clues.ts';
-import { settingsFindings } from '../signals/settings.ts';
+import { hostChecks } from '../machine/machine-checks.ts';
+import { memberVersions } from '../newer-version.ts';
+import { type Profile, profiles } from '../profiles.ts';
+import { etcdctl } from '../repairs/print-steps.ts';
+import { clusterClients } from '../rules/clients/clients.ts';
+import { heavyClient } from '../rules/clients/heavy-client.ts';
+import { clusterTraffic, heavyWriter } from '../rules/clients/traffic.ts';
+import { clusterChecks } from '../rules/cluster-checks.ts';
+import { followUpRemarks, wasFollowedUp } from '../rules/follow-ups/remarks.ts';
+import { historyChecks } from '../rules/history-checks.ts';
+import { gatherClues } from '../rules/member-clues.ts';
+import { firstSnapshots, waitsForSnapshot, withoutWaiting } from '../rules/membership/first-snapshot.ts';
+import { upgradeNotes } from '../rules/membership/setup-checks.ts';
+import { metricFindings } from '../rules/metrics.ts';
+import { clusterSignals } from '../rules/observations.ts';
+import { producers } from '../rules/producers.ts';
+import { resourceClues, withHostStops } from '../rules/resources/clues.ts';
+import { cpu, tellsCpu } from '../rules/resources/cpu-headroom.ts';
+import { withObstacles } from '../rules/setup/obstacles.ts';
+import { settingsFindings } from '../rules/setup/settings.ts';
+import { clusterContents, objectSize } from '../rules/space/contents.ts';
+import { withTimeouts } from '../state/timeouts.ts';
+import { withUniqueNames } from '../state/unique-names.ts';
+import { withVantages } from '../state/vantage.ts';
 import { leads } from './differences.ts';
 import { remarksOn } from './remarks.ts';
 import { type Unchecked, uncheckedAreas } from './unchecked.ts';
-import { clusterClients } from '../cluster/clients.ts';
-import { clusterContents, objectSize } from '../cluster/contents.ts';
-import { cpu, tellsCpu } from '../cluster/cpu.ts';
-import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
-import { firstSnapshots, waitsForSnapshot, withoutWaiting } from '../cluster/first-snapshot.ts';
-import { isDisplaced, memberState, quorumStateOf, runs } from '../state/member-state.ts';
-import type { HostEvidence } from '../../collect/host-facts.ts';
-import { hostChecks } from '../machine/machine-checks.ts';
-import { heavyClient } from '../cluster/heavy-client.ts';
-import { historyChecks } from '../cluster/history-checks.ts';
-import { clusterChecks } from '../cluster/index.ts';
-import { etcdctl } from '../repairs/print-steps.ts';
-import { withPasswordHint } from '../cluster/remedies.ts';
-import { upgradeNotes } from '../cluster/setup-checks.ts';
-import { clusterTraffic, heavyWriter } from '../cluster/traffic.ts';
-import { withTimeouts } from '../state/timeouts.ts';
-import { withUniqueNames } from '../state/unique-names.ts';
-import { memberVersions } from '../newer-version.ts';
 
 /** `host` has the facts about the host of a member, and `beside` the logs, configuration and certificate files of members. */
 export function judgeCluster(
   gathered: ClusterEvidence,
   profile: Profile = profiles.etcd,
   host: HostEvidence | null = null,
-  beside: Beside = {},
+  beside: MemberArtifacts = {},
 ): Answer {
-  const evidence = withTimeouts(withUniqueNames(gathered), beside);
+  const evidence = withTimeouts(withUniqueNames(withVantages(gathered, beside)), beside);
   // What a member cannot do yet, while it receives its first snapshot, is no problem of its own.
   const settled = withoutWaiting(evidence);
   const { stops, clues, logs, foreign } = gatherClues(evidence, beside);
@@ -84,12 +85,11 @@ export function judgeCluster(
     notes: upgradeNotes(evidence),
     names: evidence.members.map(({ name }) => name),
   });
-  const names = new Map(evidence.members.map(({ id, name }) => [id, name]));
   return {
     ...answer,
     blocks: [
       ...leads(evidence, causes, beside.local),
-      ...remarksOn(causes, { ...beside, logs, foreign, names, unchecked }),
+      ...remarksOn(causes, { ...beside, logs, foreign, unchecked }),
       ...answer.blocks,
       ...followUpRemarks(evidence),
     ],

@@ -6,7 +6,7 @@ import { type Answer, blockOf, type TimedCause, timedCauses } from '../answer.ts
 import { exitCodes, verdictOf } from '../check-verdict.ts';
 import { type Finding, merged } from '../check.ts';
 import { diagnoseFindings } from '../diagnosis/causes.ts';
-import { findingFor } from '../signals/logs.ts';
+import { findingFor } from '../rules/log-clues.ts';
 
 const statuses = { FAIL: 'fail', WARNING: 'warn' } as const;
 

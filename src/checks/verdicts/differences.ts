@@ -4,9 +4,9 @@
  */
 import { formatBytes, formatNumber } from '../../base/figures.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
+import type { LocalEvidence } from '../../collect/member-artifacts.ts';
 import { text } from '../../troubles/text/differences.gen.ts';
 import type { Cause, Remarks } from '../answer.ts';
-import type { LocalEvidence } from '../beside.ts';
 import { flagOf } from '../state/member-flags.ts';
 import { windowOf } from '../state/scrape-window.ts';
 

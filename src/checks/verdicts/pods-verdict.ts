@@ -4,20 +4,20 @@ import { text } from '../../troubles/text/kube-verdict.gen.ts';
 import type { Answer } from '../answer.ts';
 import { checkAnswer, type Verdict, verdictOf } from '../check-verdict.ts';
 import { judgeAll } from '../check.ts';
-import { certificates } from '../cluster/certificate-checks.ts';
-import { connections, watchers } from '../cluster/client-checks.ts';
-import { diskChecks } from '../cluster/latency.ts';
-import { elections, roundTrip } from '../cluster/speed-checks.ts';
 import { diagnoseWithPods } from '../kube/diagnose-with-pods.ts';
 import { type PodsInput, type ProbedCluster, probedCluster } from '../kube/probed-cluster.ts';
 import { probedMembersRun } from '../kube/probed-members.ts';
+import { memberVersions } from '../newer-version.ts';
 import type { Profile } from '../profiles.ts';
+import { connections, watchers } from '../rules/clients/client-checks.ts';
+import { diskChecks } from '../rules/disk/latency.ts';
+import { metricFindings } from '../rules/metrics.ts';
+import { elections, roundTrip } from '../rules/quorum/speed-checks.ts';
+import { settingsFindings } from '../rules/setup/settings.ts';
+import { certificates } from '../rules/tls/certificate-checks.ts';
 import { savedMemberTable } from '../saved/saved-blocks.ts';
 import { stateFindings, stateSignals } from '../saved/saved-checks.ts';
 import { savedClues } from '../saved/saved-logs.ts';
-import { metricFindings } from '../signals/metrics.ts';
-import { settingsFindings } from '../signals/settings.ts';
-import { memberVersions } from '../newer-version.ts';
 import { remarksOn } from './remarks.ts';
 
 export function judgePods(input: PodsInput, profile: Profile): Answer {
@@ -45,8 +45,7 @@ export function judgePods(input: PodsInput, profile: Profile): Answer {
     table: savedMemberTable(cluster),
     names: members.map(({ name }) => name),
   });
-  const names = new Map(evidence.members.map(({ id, name }) => [id, name]));
-  return { ...answer, blocks: [...remarksOn(causes, { ...input, logs, foreign, names }), ...answer.blocks] };
+  return { ...answer, blocks: [...remarksOn(causes, { ...input, logs, foreign }), ...answer.blocks] };
 }
 
 function headline(cluster: ProbedCluster, verdict: Verdict): string {

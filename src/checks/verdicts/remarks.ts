@@ -1,19 +1,17 @@
 /** What logs, configuration and the host show that is neither a finding nor the cause of one. It decides nothing. */
+import type { MemberArtifacts } from '../../collect/member-artifacts.ts';
 import type { MemberLog } from '../../logs/story.ts';
 import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import type { Block, Cause, Reason, Remarks, TimedCause } from '../answer.ts';
-import type { Beside } from '../beside.ts';
 import { catalogue } from '../diagnosis/graph.ts';
-import type { Logs } from '../signals/logs.ts';
-import { risksIn } from '../signals/settings.ts';
+import type { Logs } from '../rules/log-clues.ts';
+import { risksIn } from '../rules/setup/settings.ts';
 import type { Unchecked } from './unchecked.ts';
 
-interface Seen extends Beside {
+interface Seen extends MemberArtifacts {
   readonly logs: Logs;
   readonly foreign: readonly MemberLog[];
-  /** The names of the members, by id. */
-  readonly names: ReadonlyMap<string, string>;
   readonly unchecked?: readonly Unchecked[];
 }
 
@@ -37,11 +35,7 @@ function isExplained({ trouble: symptom, members, confidence }: TimedCause, caus
   return confidence !== 'confirmed' && found.some((id) => catalogue.scopesOf(id, symptom).length > 0);
 }
 
-function inLogs(
-  { logs, foreign, names, story, local }: Seen,
-  used: readonly Reason[],
-  causes: readonly Cause[],
-): Remarks {
+function inLogs({ logs, foreign, story, local }: Seen, used: readonly Reason[], causes: readonly Cause[]): Remarks {
   const sources = (local?.members ?? []).flatMap(({ name, log }) => (log === null ? [] : [{ member: name, ...log }]));
   const past = logs.causes
     .filter((cause) => logs.isOfLastDay(cause) && !isExplained(cause, causes))
@@ -53,8 +47,7 @@ function inLogs(
       ({ trouble, holds, members }) =>
         !(trouble === 'silent' && holds && used.some(({ member }) => member === members[0])),
     )
-    // A log knows the other members only by their ids.
-    .map(({ words }) => words.replace(/\bmember ([0-9a-f]{8,16})\b/g, (all, id: string) => names.get(id) ?? all));
+    .map(({ words }) => words);
   return {
     kind: 'remarks',
     role: 'lead',

@@ -1,15 +1,19 @@
 /** One diagnosis from saved files of any kind. */
+import type { MemberArtifacts } from '../../collect/member-artifacts.ts';
+import { sortLogs } from '../../collect/member-identity.ts';
 import { text as diagnosis } from '../../troubles/text/diagnosis.gen.ts';
 import { text } from '../../troubles/text/saved-cluster.gen.ts';
 import { type Answer, type Cause, timedCauses } from '../answer.ts';
-import type { Beside } from '../beside.ts';
 import { checkAnswer, exitCodes, type Verdict, verdictOf } from '../check-verdict.ts';
 import type { Finding } from '../check.ts';
 import { judgeSettings } from '../config/config-verdict.ts';
 import { type Clue, type Diagnosed, diagnoseFindings, type Measurement, measurementsOf } from '../diagnosis/causes.ts';
 import type { Normal } from '../diagnosis/observation.ts';
 import { judgeLogs } from '../log/log-verdict.ts';
+import { memberVersions } from '../newer-version.ts';
 import type { Profile } from '../profiles.ts';
+import { Logs } from '../rules/log-clues.ts';
+import { settingsFindings } from '../rules/setup/settings.ts';
 import { type Contributions, contributions } from '../saved/contributions.ts';
 import { missingEvidence } from '../saved/missing-evidence.ts';
 import { withoutAnsweredAdvice } from '../saved/pods.ts';
@@ -20,10 +24,6 @@ import { doubtsAbout } from '../saved/saved-doubts.ts';
 import type { SavedInput } from '../saved/saved-input.ts';
 import { savedClues, storyOfPods } from '../saved/saved-logs.ts';
 import { memberLists, memberWithId } from '../saved/saved-members.ts';
-import { Logs } from '../signals/logs.ts';
-import { settingsFindings } from '../signals/settings.ts';
-import { sortLogs } from '../state/whose.ts';
-import { memberVersions } from '../newer-version.ts';
 import { combine, logFindings, pastCauses } from './combine.ts';
 import { remarksOn } from './remarks.ts';
 
@@ -48,7 +48,7 @@ function withDoubts(answer: Answer, cluster: SavedCluster): Answer {
 }
 
 function judgeSavedCluster(cluster: SavedCluster, profile: Profile): Answer {
-  const { input, evidence } = cluster;
+  const { input } = cluster;
   const beside = besideOf(input, input.saved.collectors.length > 0 || input.saved.pods.length > 0);
   const { stops, clues, logs, foreign } = savedClues(cluster, beside);
   const own = savedFindings(cluster, profile);
@@ -73,8 +73,7 @@ function judgeSavedCluster(cluster: SavedCluster, profile: Profile): Answer {
     table: savedMemberTable(cluster),
     names: [...cluster.members.map(({ name }) => name), ...others.names],
   });
-  const names = new Map(evidence.members.map(({ id, name }) => [id, name]));
-  return { ...answer, blocks: [...remarksOn(answer.causes, { ...beside, logs, foreign, names }), ...answer.blocks] };
+  return { ...answer, blocks: [...remarksOn(answer.causes, { ...beside, logs, foreign }), ...answer.blocks] };
 }
 
 /** Without the state of a cluster, logs and configuration are judged as by `--log` and `--config`, unless other files add to them. */
@@ -139,7 +138,7 @@ function joinedAnswer(cluster: SavedCluster, joined: Diagnosed, others: Contribu
 }
 
 /** A configuration that was collected with the rest is treated like one that `--endpoints local` has discovered. */
-function besideOf({ config, story }: SavedInput, isDiscovered: boolean): Beside {
+function besideOf({ config, story }: SavedInput, isDiscovered: boolean): MemberArtifacts {
   return {
     ...(config && { config }),
     ...(story?.members.length && { story }),

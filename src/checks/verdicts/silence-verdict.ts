@@ -1,22 +1,22 @@
 /** The result when no endpoint responds. The exit code says only that; logs, configuration and certificates may say why. */
 import { ExitCode } from '../../base/failure.ts';
 import { capital } from '../../base/figures.ts';
+import { servesAt, sortLogs } from '../../collect/member-identity.ts';
+import { valueOf } from '../../collect/settings.ts';
 import type { Rule } from '../../troubles/rule.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import type { Answer } from '../answer.ts';
-import { type Finding, findingOf } from '../check.ts';
 import { checkAnswer } from '../check-verdict.ts';
-import { valueOf } from '../config/settings.ts';
+import { type Finding, findingOf } from '../check.ts';
 import { type Clue, type Diagnosed, diagnoseFindings, measurementsOf } from '../diagnosis/causes.ts';
 import { diagnoseWithPods } from '../kube/diagnose-with-pods.ts';
-import { expiryClues } from '../signals/certificates.ts';
-import { driftClues } from '../signals/drift.ts';
-import { Logs } from '../signals/logs.ts';
-import { handshakeClues, withObstacles } from '../signals/obstacles.ts';
-import { withSilenceClues } from '../signals/resources/clues.ts';
-import { settingsClues, settingsFindings } from '../signals/settings.ts';
-import { startupCause, startupClue } from '../signals/startup.ts';
-import { servesAt, sortLogs } from '../state/whose.ts';
+import { Logs } from '../rules/log-clues.ts';
+import { startupCause, startupClue } from '../rules/quorum/startup.ts';
+import { withSilenceClues } from '../rules/resources/clues.ts';
+import { driftClues } from '../rules/setup/drift.ts';
+import { handshakeClues, withObstacles } from '../rules/setup/obstacles.ts';
+import { settingsClues, settingsFindings } from '../rules/setup/settings.ts';
+import { expiryClues } from '../rules/tls/certificate-files.ts';
 import { remarksOn } from './remarks.ts';
 import { joinMembers, type Silence, splitByMember, together } from './silent-members.ts';
 
@@ -52,7 +52,7 @@ export function judgeSilence(seen: Silence): Answer {
       ...(seen.local?.members ?? []).map(({ name }) => name),
     ],
   });
-  const remarks = remarksOn(answer.causes, { ...seen, logs, foreign: [], names: new Map() });
+  const remarks = remarksOn(answer.causes, { ...seen, logs, foreign: [] });
   return { ...answer, exitCode: ExitCode.unreachable, blocks: [...remarks, ...answer.blocks] };
 }
 
@@ -90,7 +90,10 @@ function diagnoseOne(seen: Silence, clues: readonly Clue[], risks: readonly Find
     trouble: isTlsFailure(seen) && clues.length === 0 ? 'certificate' : undefined,
   });
   const state = isStopped
-    ? ({ problem: 'member-down', summary: text.silence.notRunning({ member: local.name }) } as const)
+    ? ({
+        problem: 'member-down',
+        summary: text.silence.notRunning({ member: local.name, here: local.host ?? text.remarks.thisHost }),
+      } as const)
     : {};
   const probed = { members: clues.flatMap(({ reason }) => (reason.from === 'probe' ? reason.member : [])) };
   return diagnoseWithPods(

@@ -1,14 +1,14 @@
 /** Splits the evidence of a cluster that does not respond by member, and joins the diagnoses of the members again. */
+import type { MemberArtifacts, LocalMemberEvidence, SilenceEvidence } from '../../collect/member-artifacts.ts';
 import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { evidence } from '../../troubles/tell.ts';
 import { text } from '../../troubles/text/silent-members.gen.ts';
 import type { Cause } from '../answer.ts';
-import type { Beside, LocalMemberEvidence, SilenceEvidence } from '../beside.ts';
 import { type Finding, merged } from '../check.ts';
 import { type Diagnosed, diagnoseFindings } from '../diagnosis/causes.ts';
-import { startupCause } from '../signals/startup.ts';
+import { startupCause } from '../rules/quorum/startup.ts';
 
-export interface Silence extends Beside {
+export interface Silence extends MemberArtifacts {
   readonly evidence: SilenceEvidence;
   /** The evidence has only the failure of the first endpoint. For other members, `kind` is inferred from their hosts. */
   readonly isInferred?: boolean;

@@ -5,15 +5,14 @@
 import { comment, isComment, shellLine, withFlag } from '../../base/shell-line.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { HostEvidence } from '../../collect/host-facts.ts';
-import { text as diagnosis } from '../../troubles/text/diagnosis.gen.ts';
+import type { MemberArtifacts, HostGap, SshEvidence } from '../../collect/member-artifacts.ts';
+import { listOf } from '../../collect/settings.ts';
 import { text } from '../../troubles/text/ssh-report.gen.ts';
 import type { Answer, Block, Cause, Remarks } from '../answer.ts';
-import type { Beside, HostGap, SshEvidence } from '../beside.ts';
 import type { Finding } from '../check.ts';
-import { listOf } from '../config/settings.ts';
 import { hostChecks } from '../machine/machine-checks.ts';
 
-interface Checked extends Beside {
+interface Checked extends MemberArtifacts {
   /** Null if no endpoint responds. */
   readonly cluster: ClusterEvidence | null;
   readonly host?: HostEvidence | null;
@@ -25,11 +24,10 @@ type OverSsh = Checked & { readonly ssh: SshEvidence };
 export function withHostNames(answer: Answer, { ssh, ...rest }: Checked): Answer {
   if (ssh === undefined) return answer;
   const checked = { ...rest, ssh };
-  const causes = answer.causes.map((cause) => namedCause(cause, checked));
   const findings = answer.findings.map((finding) => namedFinding(finding, answer.causes, checked));
   const blocks = [...hostRemarks(checked), ...answer.blocks.map((block) => namedBlock(block, checked))];
   const names = [...answer.names, ...ssh.hosts, ...ssh.gaps.map(({ host }) => host)];
-  return naming({ ...answer, causes, findings, blocks, names }, hostsOf(causes[0]?.members ?? [], checked));
+  return { ...answer, findings, blocks, names };
 }
 
 export function describeGap({ kind, host, why = '' }: HostGap): string {
@@ -42,35 +40,13 @@ function hostsOf(members: readonly string[], { local, ssh }: OverSsh): readonly 
   return members.length === 0 ? ssh.hosts : [...new Set(members.map(hostOf))];
 }
 
-/**
- * Templates say "this host" for the host on which evidence was collected. Replaces that phrase in a part of the report, except in
- * commands: they run on that host, and a name could break their quoting.
- */
-function naming<Part>(part: Part, hosts: readonly string[]): Part {
-  const name = hosts.length === 1 ? hosts[0]! : text.ownHosts;
-  const phrase = new RegExp(String.raw`\b${diagnosis.remarks.thisHost}\b`, 'gi');
-  const visit = (value: unknown): unknown => {
-    if (typeof value === 'string') return value.replace(phrase, () => name);
-    if (Array.isArray(value)) return value.map(visit);
-    if (typeof value !== 'object' || value === null) return value;
-    const entries = Object.entries(value as Record<string, unknown>);
-    return Object.fromEntries(entries.map(([key, inner]) => [key, key === 'commands' ? inner : visit(inner)]));
-  };
-  return visit(part) as Part;
-}
-
-function namedCause(cause: Cause, checked: OverSsh): Cause {
-  const reasons = cause.reasons?.map((reason) => naming(reason, hostsOf([reason.member], checked)));
-  return naming({ ...cause, ...(reasons && { reasons }) }, hostsOf(cause.members, checked));
-}
-
 function namedFinding(finding: Finding, causes: readonly Cause[], checked: OverSsh): Finding {
   const { id, members, evidence, commands } = finding;
   const host = members === undefined && hostChecks.some((check) => check.id === id) ? checked.host?.name : undefined;
   const isProblem = finding.status === 'warn' || finding.status === 'fail';
   if (host !== undefined && isProblem) {
     const placed = { evidence: text.onHost({ host, evidence }), commands: withHeadings(commands, () => [host]) };
-    return naming({ ...finding, ...placed }, [host]);
+    return { ...finding, ...placed };
   }
   const reasons = causes.flatMap((cause) => cause.reasons ?? []);
   // A reason's commands repair one member. All others connect to the cluster with the paths of the first host.
@@ -78,10 +54,9 @@ function namedFinding(finding: Finding, causes: readonly Cause[], checked: OverS
     const repaired = reasons.filter((reason) => reason.commands?.includes(command)).map(({ member }) => member);
     return repaired.length > 0 ? hostsOf(repaired, checked) : checked.ssh.hosts.slice(0, 1);
   };
-  const explained = causes.filter(({ explains }) => explains.includes(id)).flatMap((cause) => cause.members);
   const lines = commands.map((command) => recheckOverSsh(command, checked));
   const fix = finding.fix && { ...finding.fix, host: checked.ssh.hosts[0]! };
-  return naming({ ...finding, fix, commands: withHeadings(lines, placeOf) }, hostsOf(members ?? explained, checked));
+  return { ...finding, fix, commands: withHeadings(lines, placeOf) };
 }
 
 /** A command that repeats the check with another flag needs no `bench` on the host. */
@@ -104,14 +79,14 @@ function withHeadings(commands: readonly string[], placeOf: (command: string) =>
 }
 
 function namedBlock(block: Block, checked: OverSsh): Block {
-  if (block.kind !== 'remarks' || block.commands === undefined) return naming(block, checked.ssh.hosts);
+  if (block.kind !== 'remarks' || block.commands === undefined) return block;
   const { local, ssh } = checked;
   const placeOf = (line: string): readonly string[] => {
     const hosts = local?.others.flatMap(({ command, host }) => (command === line && host ? host : [])) ?? [];
     return hosts.length > 0 ? hosts : ssh.hosts.slice(0, 1);
   };
   const commands = [...new Set(block.commands)].map((command) => recheckOverSsh(command, checked));
-  return naming({ ...block, commands: withHeadings(commands, placeOf) }, ssh.hosts);
+  return { ...block, commands: withHeadings(commands, placeOf) };
 }
 
 function hostRemarks(checked: OverSsh): readonly Remarks[] {

@@ -1,11 +1,11 @@
 /** The important areas that a check of a cluster could not see. A result must name them, or it would pass for healthy. */
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
+import type { MemberArtifacts } from '../../collect/member-artifacts.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import { text as kubeText } from '../../troubles/text/kube-verdict.gen.ts';
 import { text as resourceText } from '../../troubles/text/resources.gen.ts';
-import type { Beside } from '../beside.ts';
 import type { Finding } from '../check.ts';
-import { unreadKind } from '../signals/resources/reading.ts';
+import { unreadKind } from '../rules/resources/reading.ts';
 
 export interface Unchecked {
   readonly area: string;
@@ -16,7 +16,7 @@ export interface Unchecked {
 export function uncheckedAreas(
   { members, alarms }: ClusterEvidence,
   findings: readonly Finding[],
-  { kube }: Beside = {},
+  { kube }: MemberArtifacts = {},
 ): Unchecked[] {
   const areas: Unchecked[] = [];
   const { metrics, hashes } = text.unchecked;

@@ -1,6 +1,6 @@
 /** Tools that start an etcd with settings of their own. */
 import { describe, expect, it } from 'vitest';
-import { settingsOf } from '../../../src/checks/config/settings.ts';
+import { settingsOf } from '../../../src/collect/settings.ts';
 import { verdictOn } from '../config-cases.ts';
 import { launchesOf } from '../../config/launches.ts';
 import { kindOf, launchesIn, wordsOf } from '../../config/yaml-launches.ts';

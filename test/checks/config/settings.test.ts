@@ -1,7 +1,7 @@
 /** From what starts an etcd to the settings that it takes. */
 import { describe, expect, it } from 'vitest';
 import type { Launch, Placed } from '../../../src/config/launch.ts';
-import { isKnown, isOn, listOf, settingOf, settingsOf, valueOf } from '../../../src/checks/config/settings.ts';
+import { isKnown, isOn, listOf, settingOf, settingsOf, valueOf } from '../../../src/collect/settings.ts';
 import { emptyLaunch } from '../../../src/config/start/launches.ts';
 
 function launch(parts: Partial<Launch>): Launch {

@@ -1,7 +1,7 @@
 /** Whether etcd starts, from what people started it with. Real etcds prove the rest: test/peers/checks/start-faults.test.ts. */
 import { describe, expect, it } from 'vitest';
 import type { Launch } from '../../../src/config/launch.ts';
-import { settingsOf } from '../../../src/checks/config/settings.ts';
+import { settingsOf } from '../../../src/collect/settings.ts';
 import { type StartFault, startFaults } from '../../../src/checks/config/start-faults.ts';
 
 interface Given {

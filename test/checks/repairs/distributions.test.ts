@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import type { ClusterEvidence, MemberEvidence } from '../../../src/collect/cluster-evidence.ts';
 import type { KeyMark } from '../../../src/collect/distribution-marks.ts';
 import { found, unseen } from '../../../src/collect/seen.ts';
-import { planForcedStart } from '../../../src/checks/cluster/disaster-remedies.ts';
+import { planForcedStart } from '../../../src/checks/rules/quorum/disaster-remedies.ts';
 import { about } from '../../../src/checks/repairs/about.ts';
 import { planDefragmentation } from '../../../src/checks/repairs/defragmentation.ts';
 import { printSteps } from '../../../src/checks/repairs/print-steps.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { createRandom, mixSeed } from '../../../src/base/random.ts';
 import { type Launch, variableOf } from '../../../src/config/launch.ts';
-import { settingsOf } from '../../../src/checks/config/settings.ts';
+import { settingsOf } from '../../../src/collect/settings.ts';
 import { startFaults } from '../../../src/checks/config/start-faults.ts';
 import { cases } from '../../tools/cases.ts';
 import { etcd34, etcd35, etcd36, etcd37 } from '../../tools/releases.ts';

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { ClusterEvidence } from '../../../src/collect/cluster-evidence.ts';
 import { gatherCluster, type GatherOptions } from '../../../src/collect/gather-cluster.ts';
 import { judgeCluster } from '../../../src/checks/verdicts/cluster-verdict.ts';
-import { memberState } from '../../../src/checks/state/member-state.ts';
+import { memberState } from '../../../src/collect/member-state.ts';
 import { parseEndpoints } from '../../../src/client/endpoint.ts';
 import { defaultTls } from '../../../src/client/tls.ts';
 import { TestCa } from '../../tools/certificates.ts';

@@ -9,7 +9,7 @@ import { KV } from '../../../src/api/methods.ts';
 import { utf8 } from '../../../src/base/bytes.ts';
 import { sleep } from '../../../src/base/clock.ts';
 import type { CheckVerdict } from '../../../src/checks/check-verdict.ts';
-import { writersCommands } from '../../../src/checks/cluster/traffic.ts';
+import { writersCommands } from '../../../src/checks/rules/clients/traffic.ts';
 import { Client } from '../../../src/client/client.ts';
 import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';

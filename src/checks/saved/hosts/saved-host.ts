@@ -1,7 +1,7 @@
 /** Groups the output of dmesg, df and fio by host, and finds the member and the data directory of each host. */
+import { settingOf, type Settings } from '../../../collect/settings.ts';
 import type { HostRecord, Mount } from '../../../outputs/host/records.ts';
 import type { Finding } from '../../check.ts';
-import { settingOf, type Settings } from '../../config/settings.ts';
 import type { KnownMember, SavedInput } from '../saved-input.ts';
 
 export interface SavedHost {

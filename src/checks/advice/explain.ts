@@ -1,0 +1,104 @@
+/** `bench explain`: what a message or an error means, whatever has printed it. */
+import { nearestWords } from '../../base/nearest-words.ts';
+import { readEtcdLine } from '../../logs/etcd-line.ts';
+import { Unwrapper } from '../../logs/wrappings.ts';
+import { isHarmless, loggedTroubleIn, troubleIn } from '../../troubles/find-trouble.ts';
+import { meaningOf } from '../../troubles/meanings.ts';
+import { type Rule, withLimits } from '../../troubles/rule.ts';
+import { rules } from '../../troubles/rules.gen.ts';
+import { nearestTroubles, troubleInFragment } from '../../troubles/similar-messages.ts';
+import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
+import { filled } from '../../troubles/tell.ts';
+import type { Procedure, Trouble } from '../../troubles/trouble.ts';
+import type { FoundWords } from '../../troubles/word-index.ts';
+import { planAdvice } from './plan.ts';
+
+/** What `bench explain --json` prints. Scripts read it: a field stays, with its meaning. */
+export interface Explanation {
+  readonly formatVersion: 1;
+  /** Null if bench does not know the message, or if a healthy etcd writes it. */
+  readonly trouble: TroubleId | null;
+  /** A healthy etcd, or a client of one, also prints the message. */
+  readonly isHarmless: boolean;
+  /** What is wrong, what is behind it, how to make sure, and what to do. */
+  readonly words: string | null;
+  readonly why: string | null;
+  readonly check: string | null;
+  readonly remedy: string | null;
+  /** The steps that the remedy refers to. */
+  readonly procedure: Procedure | null;
+  readonly effect: Trouble['effect'] | null;
+  /** Those with this id. Unless a trouble has it too, `trouble` is what the first of them finds. */
+  readonly checks: readonly ExplainedCheck[];
+  /** Of an unknown message: the problems that share its distinctive words. Of an unknown id: the nearest ids. */
+  readonly nearest: readonly string[];
+}
+
+export interface ExplainedCheck extends Required<Pick<Rule, 'id' | 'title' | 'threshold' | 'source' | 'why'>> {
+  /** What it checks: `cluster`, `config`. */
+  readonly of: string;
+  readonly remedy: string | null;
+  readonly trouble: TroubleId | null;
+}
+
+const allChecks = Object.entries(rules).flatMap(([of, own]) =>
+  Object.values(own).map(
+    ({ id, limits, source = 'own', why, remedy = null, trouble = null, ...rule }): ExplainedCheck => {
+      const [title, threshold] = [withLimits(rule.title, limits), withLimits(rule.threshold, limits)];
+      return { id, of, title, threshold, source, why, remedy, trouble };
+    },
+  ),
+);
+
+const unknown = {
+  trouble: null,
+  words: null,
+  why: null,
+  check: null,
+  remedy: null,
+  procedure: null,
+  effect: null,
+} as const;
+const nearestMax = 3;
+
+/** `text` is the id of a trouble or a check, a line of a log, or what a client has printed. */
+export function explain(text: string): Explanation {
+  const checks = allChecks.filter(({ id }) => id === text);
+  const common = { formatVersion: 1, isHarmless: false, checks, nearest: [] } as const;
+  const id = Object.hasOwn(troubles, text) ? (text as TroubleId) : checks[0]?.trouble;
+  if (id === null) return { ...common, ...unknown };
+  const found = id === undefined ? foundIn(text) : { id, what: '' };
+  if (found === 'harmless') return { ...common, ...unknown, isHarmless: true };
+  if (found !== null) {
+    const { told, why, check = null, procedure = null, effect } = troubles[found.id];
+    const words = filled(told, { what: found.what });
+    const problem = { trouble: found.id, words, why, check, remedy: planAdvice(found.id), procedure, effect };
+    return { ...common, ...problem, isHarmless: isHarmless(found.id) };
+  }
+  const ids = [...new Set([...Object.keys(troubles), ...allChecks.map((each) => each.id)])];
+  const nearest = text.includes(' ') ? nearestTroubles(text, nearestMax) : nearestWords(text, ids, nearestMax);
+  return { ...common, ...unknown, nearest };
+}
+
+/** The error of a line says more than its message. */
+function foundIn(text: string): FoundWords<TroubleId> | 'harmless' | null {
+  const unwrapped = new Unwrapper(0).unwrap(text);
+  const line = unwrapped === null ? null : readEtcdLine(unwrapped, () => true);
+  const error = line?.fields['error'];
+  const byError = knownIn(typeof error === 'string' ? error : text);
+  if (byError !== null) return byError;
+  const message = line?.message ?? text;
+  const meaning = meaningOf(message);
+  if (meaning?.how === 'harmless') return 'harmless';
+  const id = meaning?.trouble ?? null;
+  if (id !== null) return { id, what: '' };
+  // The Go client logs in the same format as etcd, and some of its patterns span the message and the error.
+  return line === null ? troubleInFragment(text) : (knownIn(message) ?? troubleIn(text));
+}
+
+/** The text may come from a client or from etcd, whose fatal errors `troubleIn` knows only in part. */
+function knownIn(text: string): FoundWords<TroubleId> | null {
+  const found = troubleIn(text);
+  const isOfClient = found !== null && troubles[found.id].log?.['only-at-end'] !== true;
+  return isOfClient ? found : (loggedTroubleIn(text) ?? found);
+}

@@ -1,0 +1,119 @@
+/** Which members may be replaced, and the `bench fix` hint that precedes the equivalent manual commands. */
+import { formatList } from '../../base/figures.ts';
+import { comment, isComment, shellLine, withFlag } from '../../base/shell-line.ts';
+import { valueOf } from '../../bench/guards/cleanup.ts';
+import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
+import { hasMajority, memberState, quorumStateOf } from '../../collect/member-state.ts';
+import { text } from '../../troubles/text/members.gen.ts';
+import type { Finding, Fix } from '../check.ts';
+import { connectionOf, endpointsBeside, printSteps } from '../repairs/print-steps.ts';
+import { awayBeside, planReplacement } from '../repairs/replacement.ts';
+import { compareData } from '../state/data-comparison.ts';
+
+/** Undefined without quorum and a leader, which `bench fix` requires. */
+export function guidedFix(
+  evidence: ClusterEvidence,
+  words: readonly string[],
+  command = connectionOf(evidence),
+): Fix | undefined {
+  return hasMajority(evidence) ? { command: fixLine(words, command) } : undefined;
+}
+
+export interface Repair {
+  readonly fix?: Fix | undefined;
+  readonly commands: readonly string[];
+}
+
+/** `bench fix` is a comment above the equivalent commands, so that nobody pastes both. */
+export function withFix(fix: Fix | undefined, commands: readonly string[] = []): Repair {
+  return { fix, commands: [...(fix ? [comment(text.hints.guided(fix))] : []), ...commands] };
+}
+
+/** `bench fix` with the connection of this command. */
+export function fixLine(words: readonly string[], command: readonly string[]): string {
+  const connection = command.filter((word, at) => {
+    const flag = word.startsWith('--') ? word.replace(/=.*$/s, '') : command[at - 1]!;
+    return word === '--insecure-skip-tls-verify' || connectionFlags.has(flag);
+  });
+  return shellLine(['bench', 'fix', ...words, ...connection]);
+}
+
+const connectionFlags: ReadonlySet<string> = new Set([
+  '--endpoints',
+  '--cacert',
+  '--cert',
+  '--key',
+  '--user',
+  '--metrics-url',
+]);
+
+/** Undefined unless the other members are running and have equal data. A learner would come back as a voter. */
+export function guidedReplacement(evidence: ClusterEvidence, ...members: readonly MemberEvidence[]): Fix | undefined {
+  const { voters, alive } = quorumStateOf(evidence);
+  const { odd, differing } = compareData(evidence);
+  const isInDoubt = odd.length === 0 ? differing.length > 0 : odd.some((other) => !members.includes(other));
+  const areSafe = members.every(({ isLearner }) => !isLearner) && voters.length > 2;
+  if (isInDoubt || !areSafe || awayBeside(evidence, members).length > 0) return undefined;
+  const isUnique = (member: MemberEvidence): boolean =>
+    evidence.members.every((other) => other === member || other.name !== member.name);
+  const words = ['replace', ...members.map((member) => (isUnique(member) ? member.name : member.id))];
+  const command = connectionOf(evidence);
+  const isLost = members.some((member) => isOnlyEndpoint(evidence, member) && alive.length > 0);
+  const endpoints = endpointsBeside(evidence, members).join(',');
+  return guidedFix(evidence, words, isLost ? withFlag(command, '--endpoints', endpoints) : command);
+}
+
+/** How members are replaced by empty ones, which get the data from the others. Only if `mayReplace`. */
+export function replacementOf(evidence: ClusterEvidence, ...members: readonly MemberEvidence[]): Repair {
+  return withFix(guidedReplacement(evidence, ...members), printSteps(evidence, planReplacement(evidence, members)));
+}
+
+/** Whether --endpoints has only this member. Once it is removed, the cluster cannot be found there. */
+export function isOnlyEndpoint(evidence: ClusterEvidence, member: MemberEvidence): boolean {
+  const typed = typedEndpoints(evidence);
+  return typed.length > 0 && typed.every((url) => isAt(member, url));
+}
+
+/** Whether --endpoints has a URL of this member. */
+export function isNamed(evidence: ClusterEvidence, member: MemberEvidence): boolean {
+  return typedEndpoints(evidence).some((url) => isAt(member, url));
+}
+
+function typedEndpoints({ command }: ClusterEvidence): readonly string[] {
+  return valueOf('--endpoints', command)?.split(',') ?? [];
+}
+
+function isAt({ endpoint, clientUrls }: MemberEvidence, url: string): boolean {
+  const placeOf = (each: string): string => each.replace(/^\w+:\/\//, '').replace(/\/$/, '');
+  return [endpoint ?? '', ...clientUrls].some((own) => placeOf(own) === placeOf(url));
+}
+
+/** When several commands are pasted, the password prompt of one would consume the next. */
+export function withPasswordHint(finding: Finding, evidence: ClusterEvidence): Finding {
+  if (valueOf('--user', connectionOf(evidence)) === null) return finding;
+  const asking = finding.commands.filter((line) => !isComment(line));
+  const hint = comment(text.hints.password);
+  return asking.length < 2 ? finding : { ...finding, commands: [hint, ...finding.commands] };
+}
+
+/** `infra1, infra2 and infra3` */
+export function namesOf(members: readonly Pick<MemberEvidence, 'name'>[]): string {
+  return formatList(members.map(({ name }) => name));
+}
+
+/**
+ * Whether this member can be removed, wiped or restored without data loss: a quorum was seen to have equal data, and this
+ * member differs from it or is down. Always false without quorum, where every data directory must be copied first.
+ */
+export function mayReplace(evidence: ClusterEvidence, member: MemberEvidence): boolean {
+  const { agreeing, odd } = compareData(evidence);
+  const { leader, alive, majority } = quorumStateOf(evidence);
+  const others = alive.filter((each) => each !== member);
+  if (agreeing.length === 0 || leader === null || others.length < majority) return false;
+  return odd.includes(member) || (member.status.value === null && memberState(member, evidence) !== 'unreached');
+}
+
+/** The value of each member: `infra1 97 %, infra2 96 %`. */
+export function each<T>(seen: readonly (readonly [MemberEvidence, T])[], words: (value: T) => string): string {
+  return seen.map(([{ name }, value]) => `${name} ${words(value)}`).join(', ');
+}

@@ -1,0 +1,83 @@
+/** The clients of the members on this host, from the evidence of `--traffic`. */
+import { capital } from '../../../base/figures.ts';
+import { sum } from '../../../base/sum.ts';
+import type { ClientEvidence, ClientsEvidence } from '../../../collect/client-tallies.ts';
+import type { ClusterEvidence } from '../../../collect/cluster-evidence.ts';
+import { nameWithId } from '../../../collect/member-state.ts';
+import { text } from '../../../troubles/text/clients.gen.ts';
+import type { CheckClients } from '../../check-verdict.ts';
+import { whatItIs, whoWords } from './client-words.ts';
+
+type Measure = 'connections' | 'bytes';
+
+/** Null without `--traffic`, and in bundles of older versions. */
+export function clusterClients(evidence: ClusterEvidence): CheckClients | null {
+  const { clients: seen = null } = evidence;
+  if (seen === null) return null;
+  const { value, missing } = seen;
+  if (value === null) {
+    const remedy = seen.remedy === undefined ? null : `${capital(seen.remedy)}.`;
+    return { words: text.summary.unknown({ why: missing }), remedy, note: null, clients: [] };
+  }
+  const { clients, seconds, withoutBytes } = value;
+  const weight = (client: ClientEvidence): number =>
+    Math.max(shareOf(client, 'connections', value), shareOf(client, 'bytes', value));
+  return {
+    words: summarize(value, evidence),
+    remedy: null,
+    note: withoutBytes === null ? null : text.summary.noBytes({ why: withoutBytes }),
+    clients: clients
+      .toSorted((a, b) => weight(b) - weight(a))
+      .map((client) => ({
+        member: nameWithId(evidence, client.member),
+        address: client.address,
+        program: client.program?.name ?? null,
+        pid: client.program?.pid ?? null,
+        processes: client.program?.processes ?? null,
+        what: whatItIs(client, evidence),
+        connections: client.connections,
+        opened: client.opened,
+        ended: client.ended,
+        bytesInPerSec: client.bytes && client.bytes.in / seconds,
+        bytesOutPerSec: client.bytes && client.bytes.out / seconds,
+      })),
+  };
+}
+
+function summarize(all: ClientsEvidence, evidence: ClusterEvidence): string {
+  const { clients, seconds, withoutBytes } = all;
+  if (clients.length === 0) return text.summary.none;
+  const measures = ['bytes', 'connections'] as const;
+  const largest = [...new Set(measures.flatMap((by) => mostOf(all, by) ?? []))].map((client) => {
+    const led = measures.filter((by) => mostOf(all, by) === client);
+    const shares = led.map((by) => text.summary[by]({ share: shareOf(client, by, all) }));
+    return text.summary.largest({ who: whoWords(client, evidence), shares });
+  });
+  return text.summary[withoutBytes === null ? 'withBytes' : 'withoutBytes']({
+    clients: clients.length,
+    connections: totalOf(clients, 'connections'),
+    bytes: totalOf(clients, 'bytes') / seconds,
+    members: evidence.members.filter(({ id }) => clients.some(({ member }) => member === id)),
+    largest: largest.join(', and ') || text.summary.even,
+  });
+}
+
+function amountOf({ connections, bytes }: ClientEvidence, by: Measure): number {
+  return by === 'connections' ? connections : (bytes?.out ?? 0);
+}
+
+function totalOf(clients: readonly ClientEvidence[], by: Measure): number {
+  return sum(clients, (client) => amountOf(client, by));
+}
+
+/** Among the clients of the same member. */
+export function shareOf(client: ClientEvidence, by: Measure, { clients }: ClientsEvidence): number {
+  const beside = clients.filter(({ member }) => member === client.member);
+  return amountOf(client, by) / Math.max(1, totalOf(beside, by));
+}
+
+/** The client that accounts for at least half; null if none does. */
+export function mostOf(all: ClientsEvidence, by: Measure): ClientEvidence | null {
+  const [first] = all.clients.toSorted((a, b) => amountOf(b, by) - amountOf(a, by));
+  return first !== undefined && shareOf(first, by, all) >= 0.5 ? first : null;
+}

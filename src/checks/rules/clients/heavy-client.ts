@@ -1,0 +1,91 @@
+/** Finds the one client that causes a problem, from the evidence of `--traffic` or of a follow-up. */
+import type { ClientEvidence, ClientsEvidence } from '../../../collect/client-tallies.ts';
+import { bulkBytesMin, type ClusterEvidence } from '../../../collect/cluster-evidence.ts';
+import { nameWithId } from '../../../collect/member-state.ts';
+import { known } from '../../../collect/seen.ts';
+import { clusterRules } from '../../../troubles/rules.gen.ts';
+import { text } from '../../../troubles/text/clients.gen.ts';
+import { allOf, check, type Finding, isFound, type Problem } from '../../check.ts';
+import { wasFollowedUp } from '../follow-ups/remarks.ts';
+import type { ClusterCheck } from '../needs.ts';
+import { isApiServer, isProxy, whoWords } from './client-words.ts';
+import { mostOf, shareOf } from './clients.ts';
+
+/** A lower rate causes no problem. */
+const heavyBytesPerSec = 1024 * 1024;
+const { connectionsMany } = clusterRules['heavy-client'].limits;
+
+interface ClientTrouble extends Problem {
+  /** The ids of findings that it causes. */
+  readonly explains: readonly string[];
+}
+
+/** Problems that a single client causes. `has` returns whether another check has a finding. */
+export function clientTroubles(evidence: ClusterEvidence, has: (id: string) => boolean): readonly ClientTrouble[] {
+  const all = evidence.clients?.value ?? null;
+  if (all === null) return [];
+  const about = (client: ClientEvidence) => ({
+    who: whoWords(client, evidence),
+    member: nameWithId(evidence, client.member),
+  });
+  const advise = (client: ClientEvidence, remedy: string): string =>
+    isProxy(client) ? `${remedy} ${text.heavy.behindProxy}` : remedy;
+  const troubles: ClientTrouble[] = unreadBy(evidence, all).map(({ client, isSure }) => ({
+    seen: text.heavy.unread({ ...about(client), isSure }),
+    remedy: advise(client, text.heavy.unreadRemedy),
+    trouble: 'slow-watcher',
+    explains: ['slow-watchers'],
+  }));
+  const [reader, holder] = [mostOf(all, 'bytes'), mostOf(all, 'connections')];
+  const bytes = (reader?.bytes?.out ?? 0) / all.seconds;
+  // The bytes of connections that have closed are not counted.
+  const isLowerBound = reader !== null && reader.ended > 0;
+  const isBrief = wasFollowedUp(evidence, 'clients');
+  // In a few seconds, the actual reader may be idle or use connections that neither reading sees.
+  const bytesMin = isBrief && !isLowerBound ? bulkBytesMin / 2 : heavyBytesPerSec;
+  if (reader !== null && has('bulk-reads') && bytes >= bytesMin) {
+    const facts = { ...about(reader), isLowerBound, bytes, share: shareOf(reader, 'bytes', all) };
+    troubles.push({
+      seen: isBrief && isLowerBound ? text.heavy.readsBriefly(facts) : text.heavy.reads(facts),
+      remedy: advise(reader, text.heavy.readsRemedy),
+      trouble: 'large-reads',
+      explains: ['bulk-reads'],
+    });
+  }
+  const isMany = holder !== null && holder.connections >= connectionsMany && !isApiServer(holder);
+  if (holder !== null && (has('connections') || isMany)) {
+    const share = shareOf(holder, 'connections', all);
+    troubles.push({
+      seen: text.heavy.connections({ ...about(holder), connections: holder.connections, share }),
+      remedy: advise(holder, text.heavy.connectionsRemedy),
+      explains: ['connections'],
+    });
+  }
+  return troubles;
+}
+
+/** From outside, a client that does not read looks like an idle one, so it is only named if it is the sole candidate. */
+function unreadBy(
+  { members }: ClusterEvidence,
+  { clients }: ClientsEvidence,
+): readonly { readonly client: ClientEvidence; readonly isSure: boolean }[] {
+  return members.flatMap(({ id, metrics }) => {
+    if ((metrics.value?.use.slowWatchers ?? 0) === 0) return [];
+    const own = clients.filter(({ member }) => member === id);
+    const sure = own.filter(({ unread }) => unread > 0);
+    const silent = own.filter((client) => client.silent > 0);
+    const isSure = sure.length > 0;
+    return (isSure ? sure : silent.length === 1 ? silent : []).map((client) => ({ client, isSure }));
+  });
+}
+
+/** Whether a single client causes one of `findings`. */
+export const heavyClient = (findings: readonly Finding[]): ClusterCheck =>
+  check({
+    ...clusterRules['heavy-client'],
+    needs: ({ clients }) => known(clients?.value, clients?.missing ?? text.heavy.notCollected),
+    judge: (_, evidence) => {
+      const problems = clientTroubles(evidence, (id) => isFound(findings, id));
+      return allOf(problems, text.heavy.passed);
+    },
+  });

@@ -1,0 +1,91 @@
+/** Different data on different members: the check, and the advice for the CORRUPT alarm. */
+import { comment, shellLine } from '../../../base/shell-line.ts';
+import { isBetween } from '../../../base/version.ts';
+import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../../collect/cluster-evidence.ts';
+import { hasMajority, quorumStateOf } from '../../../collect/member-state.ts';
+import { found, type Seen, unseen } from '../../../collect/seen.ts';
+import { clusterRules } from '../../../troubles/rules.gen.ts';
+import { text } from '../../../troubles/text/data.gen.ts';
+import { mayReplace, replacementOf } from '../../advice/fix-commands.ts';
+import { check, type CheckJudgement } from '../../check.ts';
+import { hasNewerMember } from '../../newer-version.ts';
+import { etcdctl, etcdctlOn, snapshotFile } from '../../repairs/print-steps.ts';
+import { compareData, type DataComparison } from '../../state/data-comparison.ts';
+import { type ClusterCheck, compared } from '../needs.ts';
+import { undecidedAdvice } from './undecided-data.ts';
+
+type Advice = Pick<CheckJudgement, 'evidence' | 'remedy' | 'commands' | 'fix'>;
+
+export const corruption: ClusterCheck = check({
+  ...clusterRules.corruption,
+  needs: comparedHashes,
+  judge: ({ agreeing, odd, differing, revision }, evidence) => {
+    if (odd.length > 0) return { status: 'fail', members: odd, ...replaceAdvice(evidence, odd, agreeing[0]!) };
+    if (differing.length > 0) return { status: 'fail', members: differing, ...undecidedAdvice(evidence) };
+    return { status: 'pass', evidence: text.passed({ revision }) };
+  },
+});
+
+/** The hashes, unless the data is known to differ without them. */
+function comparedHashes(evidence: ClusterEvidence): Seen<DataComparison & { readonly revision: number }> {
+  const comparison = compareData(evidence);
+  if (comparison.differing.length > 0) return found({ ...comparison, revision: 0 });
+  const seen = compared({ members: evidence.members.filter(({ isLearner }) => !isLearner) }, ({ hash }) => hash);
+  if (seen.value === null) return seen;
+  const [, first] = seen.value[0]!;
+  return seen.value.every(([, { compactRevision }]) => compactRevision === first.compactRevision)
+    ? { ...seen, value: { ...comparison, revision: first.revision } }
+    : unseen(text.compacted);
+}
+
+/** Members are replaced one at a time, so the advice is for the first of `odd`. */
+function replaceAdvice(evidence: ClusterEvidence, odd: readonly MemberEvidence[], good: MemberEvidence): Advice {
+  const member = odd[0]!;
+  const hash = member.hash.value;
+  const seen =
+    hash !== null && hash.compactRevision === good.hash.value?.compactRevision
+      ? text.odd.hash({ odd, revision: hash.revision })
+      : text.odd.revision({ odd, revision: statusOf(member)?.revision ?? 0, expected: statusOf(good)?.revision ?? 0 });
+  if (!hasMajority(evidence)) return { evidence: seen, remedy: text.odd.replaceLater({ member }) };
+  const sentences = [
+    text.odd.replace({ member, isLeader: quorumStateOf(evidence).leader === member }),
+    ...(odd.length > 1 ? [text.odd.next] : []),
+    ...(isCorrupting(member) ? [text.odd.upgrade] : []),
+  ];
+  return { evidence: seen, remedy: sentences.join(' '), ...replacementOf(evidence, member) };
+}
+
+/** https://groups.google.com/a/kubernetes.io/g/dev/c/B7gJs88XtQc: fixed in 3.5.3. */
+function isCorrupting(member: MemberEvidence): boolean {
+  return isBetween(statusOf(member)?.version, '3.5', '3.5.3');
+}
+
+/**
+ * While CORRUPT is raised, etcd rejects puts, deletes, compactions, and lease grants and revocations. It still serves reads,
+ * watches and membership changes (applierV3Corrupt; tested on 3.4 to 3.7). `alarm` describes the raised alarms.
+ */
+export function corruptAlarmAdvice(evidence: ClusterEvidence, alarm: string): Advice {
+  const { agreeing, odd, differing } = compareData(evidence);
+  const disarm = hasNewerMember(evidence) ? [] : [etcdctl(evidence, ['alarm', 'disarm'])];
+  const voters = evidence.members.filter(({ isLearner }) => !isLearner);
+  if (voters.length === 1) {
+    const member = voters[0]!;
+    const save = etcdctlOn(evidence, member, ['snapshot', 'save', snapshotFile(evidence, member)]);
+    const seen = text.alarm.alone({ alarm, member, hasLearners: evidence.members.length > 1 });
+    const commands = [save, ...disarm.flatMap((command) => [comment(text.alarm.ifCorrect), command])];
+    return { evidence: seen, remedy: text.alarm.aloneRemedy, commands };
+  }
+  if (differing.length > 0)
+    return { evidence: alarm, remedy: odd.length > 0 ? text.alarm.odd({ odd }) : text.alarm.undecided };
+  const [member, ...more] = voters.filter((voter) => !agreeing.includes(voter));
+  if (agreeing.length > 0 && member === undefined) {
+    const revision = agreeing[0]!.hash.value?.revision;
+    return { evidence: text.alarm.stale({ alarm, revision }), remedy: text.alarm.disarm, commands: disarm };
+  }
+  if (member !== undefined && more.length === 0 && mayReplace(evidence, member)) {
+    const { commands } = replacementOf(evidence, member);
+    return { evidence: text.alarm.oneDown({ alarm, member }), remedy: text.alarm.start({ member }), commands };
+  }
+  const again = shellLine([...evidence.command.filter((word) => word !== '--hash'), '--hash']);
+  return { evidence: text.alarm.uncompared({ alarm }), remedy: text.alarm.compare, commands: [again] };
+}

@@ -1,0 +1,78 @@
+/** Why the disk of a member is slow: a cgroup limit, or other processes on the same device. */
+import { clusterRules } from '../../../troubles/rules.gen.ts';
+import { text } from '../../../troubles/text/resources.gen.ts';
+import { type Abnormal, culpritAmong, type ResourceCheck, sentences, type Subject } from '../resources/reading.ts';
+
+const mib = 2 ** 20;
+
+/** Other kinds of slowness do not come from the disk. */
+function waitsForDisk({ harm, resources }: Subject): boolean {
+  return harm !== null && ((harm.fsyncMs ?? harm.commitMs) !== null || resources.threads.blockedShare >= 0.5);
+}
+
+/** etcd's default. */
+const electionTimeoutMs = 1_000;
+
+/** A leader that stalls for an election timeout is replaced, so the member may be a follower by now. */
+function delay({ harm }: Subject, cause: string, remedy: string): Abnormal {
+  const stalls = harm?.isUnresponsive === true || (harm?.fsyncMs ?? 0) >= electionTimeoutMs;
+  return { cause, remedy, effect: 'slow', alsoExplains: stalls ? ['elections'] : [] };
+}
+
+export const ioThrottled: ResourceCheck = {
+  rule: clusterRules['io-throttled'],
+  needs: ['files', 'blkio'],
+  resource: 'io',
+  read: (subject) => {
+    const { name: member, resources } = subject;
+    const { disk } = resources;
+    if (disk === null) return null;
+    if (disk.throttle === null) return { evidence: text.ioThrottle.none({ member }) };
+    const { kind, file, used, max, neighbours } = disk.throttle;
+    const rate = (value: number): string => text.ioThrottle.rate[kind]({ count: value, bytes: value });
+    const evidence = text.ioThrottle.evidence({ member, file, used: rate(used), max: rate(max) });
+    if (!waitsForDisk(subject) || used < clusterRules['io-throttled'].limits.usedShareMin * max) return { evidence };
+    const culprit = culpritAmong(neighbours, 'disk', disk.ownBytesPerSec);
+    const cause = text.ioThrottle.throttled({ member, max: rate(max), neighbour: culprit?.usage });
+    const remedy = sentences(text.ioThrottle.remedy({ member, file }), culprit && text.ioThrottle.shared(culprit));
+    return { evidence, abnormal: delay(subject, cause, remedy) };
+  },
+};
+
+/** Other members on the same disk write about as much as this one. */
+const otherToOwnMin = 5;
+/** The device also counts the file system's journal, so without a process to show for it, it takes more. */
+const unnamedBytesMin = 20 * mib;
+/** An fsync waits for the bursts of so much I/O, even if the disk is idle between them. */
+const heavyBytesMin = 50 * mib;
+
+export const otherWriters: ResourceCheck = {
+  rule: clusterRules['other-writers'],
+  needs: ['files'],
+  resource: 'io',
+  read: (subject) => {
+    const { name: member, resources, harm } = subject;
+    if (resources.disk === null) return null;
+    const { device, busyShare, bytesPerSec: bytes, ownBytesPerSec: ownBytes, neighbours } = resources.disk;
+    const evidence = text.otherWriters.evidence({ member, device, busyShare, bytes, ownBytes });
+    const { busyShareMin } = clusterRules['other-writers'].limits;
+    const isSaturated = busyShare >= busyShareMin;
+    const hasBursts = busyShare >= busyShareMin / 3 && bytes - ownBytes >= heavyBytesMin;
+    if (!waitsForDisk(subject) || !(isSaturated || hasBursts)) return { evidence };
+    const otherBytes = bytes - ownBytes;
+    const bytesMin = Math.max(mib, otherToOwnMin * ownBytes);
+    const culprit = culpritAmong(neighbours, 'disk', Math.max(bytesMin, otherBytes / 10));
+    if (otherBytes < (culprit === null ? Math.max(bytesMin, unnamedBytesMin) : bytesMin)) return { evidence };
+    const words = text.otherWriters;
+    const cause = words.saturated({
+      member,
+      isSaturated,
+      device,
+      busyShare,
+      fsyncMs: harm?.fsyncMs,
+      neighbour: culprit?.usage,
+    });
+    const remedy = culprit === null ? words.find({ member }) : words.move(culprit);
+    return { evidence, abnormal: delay(subject, cause, remedy) };
+  },
+};

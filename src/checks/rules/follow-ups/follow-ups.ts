@@ -1,0 +1,98 @@
+/** Brings what the follow-ups have found into the diagnosis, so that the headline names the prefix or the client. */
+import type { ClusterEvidence } from '../../../collect/cluster-evidence.ts';
+import { text } from '../../../troubles/text/follow-ups.gen.ts';
+import { type Finding, isFound } from '../../check.ts';
+import { fullShares } from '../../diagnosis/causes.ts';
+import { whoWords } from '../clients/client-words.ts';
+import { clientTroubles } from '../clients/heavy-client.ts';
+import { floodLimits } from '../clients/traffic.ts';
+import type { Producer, Refinement } from '../producer.ts';
+import { slowRequestFindings } from '../requests/slow-requests.ts';
+import { longReadFindings } from '../space/long-read.ts';
+import { wasFollowedUp } from './remarks.ts';
+
+/** Load explains a slow member only if nothing else does: any direct cause has a larger share. */
+const loadShare = 0.6;
+
+function loadShares(signals: readonly string[]): Readonly<Record<string, number>> {
+  return Object.fromEntries(signals.map((signal) => [signal, loadShare]));
+}
+
+/** A member with a CPU limit is slow because of that limit, whatever its load. */
+function cpuSignals({ members }: ClusterEvidence): readonly string[] {
+  return members.some(({ cpuQuota }) => cpuQuota !== undefined) ? [] : ['cpu', 'slow-applies'];
+}
+
+function withDetail({ evidence }: Finding, detail: string | null | undefined): ReturnType<Refinement> {
+  return detail ? { summary: `${evidence}; ${detail}` } : {};
+}
+
+const heavyClient: Refinement = (evidence, finding, all) => {
+  const explained = clientTroubles(evidence, (id) => isFound(all, id)).flatMap(({ explains }) => explains);
+  const readsMost = explained.includes('bulk-reads');
+  const shares = fullShares(readsMost ? [...explained, 'large-reads'] : explained);
+  if (!wasFollowedUp(evidence, 'clients')) return { shares };
+  if (readsMost) return { shares: { ...loadShares(cpuSignals(evidence)), ...shares } };
+  // Naming the client must not hide the problem that called for the follow-up, or its member.
+  const first = all.find(({ id }) => explained.includes(id) && isFound(all, id));
+  if (first === undefined) return { shares };
+  return {
+    shares,
+    problem: first.trouble ?? null,
+    members: first.members ?? [],
+    ...withDetail(first, finding.evidence),
+  };
+};
+
+const heavyWriter: Refinement = (evidence, finding, all) => {
+  if (!wasFollowedUp(evidence, 'traffic')) return {};
+  if (finding.effect !== 'slow') return { impact: finding.evidence };
+  // etcd batches fsyncs, so many small writes do not slow a disk down. Only their volume does.
+  const { prefixes, seconds } = evidence.traffic!.value!;
+  const isBulky = (prefixes[0]?.bytes ?? 0) / seconds >= floodLimits.bytesPerSec;
+  const isDiskSlow = isFound(all, 'wal-fsync-latency');
+  const signals = [
+    ...cpuSignals(evidence).filter((id) => id === 'cpu' || !isDiskSlow),
+    ...(isBulky && !isDiskSlow ? ['backend-commit-latency'] : []),
+  ];
+  const effects = all.filter(({ id }) => signals.includes(id) && isFound(all, id)).map((each) => each.evidence);
+  return { shares: loadShares(signals), ...withDetail(finding, effects[0]) };
+};
+
+/** Connections do not show who has which watch, so only a member's sole client can be named. */
+const watchers: Refinement = (evidence, finding) => {
+  if (!wasFollowedUp(evidence, 'clients')) return {};
+  const watchersOf = ({ metrics }: ClusterEvidence['members'][number]): number => metrics.value?.use.watchers ?? 0;
+  const member = evidence.members.reduce((a, b) => (watchersOf(b) > watchersOf(a) ? b : a));
+  const [client, ...others] = evidence.clients!.value!.clients.filter((each) => each.member === member.id);
+  if (client === undefined || others.length > 0) return {};
+  return withDetail(finding, text.soleClient({ member, who: whoWords(client, evidence) }));
+};
+
+const leases: Refinement = ({ leaseSample = [] }, finding) => {
+  const uses = leaseSample.map(({ attached }) => attached?.prefix ?? null);
+  const prefix = uses.find((use) => uses.filter((other) => other === use).length >= uses.length / 2);
+  if (prefix === undefined) return {};
+  const ttls = leaseSample.flatMap(({ ttlSeconds }, i) => (uses[i] === prefix ? ttlSeconds : [])).sort((a, b) => a - b);
+  const facts = { count: ttls.length, sampled: uses.length, ttlMs: ttls[ttls.length >> 1]! * 1e3 };
+  return withDetail(finding, prefix === null ? text.leases.unused(facts) : text.leases.attached({ ...facts, prefix }));
+};
+
+export const followUps: Producer = {
+  findings: (evidence, earlier, beside) => [
+    ...longReadFindings(evidence),
+    ...slowRequestFindings(evidence, earlier, beside),
+  ],
+  refinements: {
+    'heavy-client': heavyClient,
+    'heavy-writer': heavyWriter,
+    watchers,
+    leases,
+    'large-reads': (evidence, finding) => ({
+      impact: finding.evidence,
+      shares: { ...loadShares(cpuSignals(evidence)), 'bulk-reads': 1 },
+    }),
+    'slow-applies': (_, finding, all) =>
+      withDetail(finding, all.find(({ id, status }) => id === 'large-reads' && status === 'pass')?.evidence),
+  },
+};

@@ -1,0 +1,302 @@
+/** Clues from the logs of members. A log says something about the present only if it is recent, and from that member. */
+import { maxOf, minOf } from '../../base/extremes.ts';
+import { sum } from '../../base/sum.ts';
+import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
+import type { MemberArtifacts, LocalMemberEvidence } from '../../collect/member-artifacts.ts';
+import type { LogEntry } from '../../logs/process-log.ts';
+import type { MemberLog } from '../../logs/story.ts';
+import { errorIn } from '../../troubles/find-trouble.ts';
+import type { Effect, Rule } from '../../troubles/rule.ts';
+import { troubles } from '../../troubles/table.gen.ts';
+import { text } from '../../troubles/text/diagnosis.gen.ts';
+import { text as logText } from '../../troubles/text/log.gen.ts';
+import { isOfData } from '../advice/plan.ts';
+import { type Answer, blockOf, type Reason, type TimedCause, timedCauses } from '../answer.ts';
+import { type Finding, findingOf } from '../check.ts';
+import { type Clue, fullShares } from '../diagnosis/causes.ts';
+import { effectOf } from '../log/cause.ts';
+import { describeWarning, errorCause, ongoingWarnings, provenBy } from '../log/errors.ts';
+import { judgeLogs } from '../log/log-verdict.ts';
+
+const hourMs = 3_600_000;
+const dayMs = 24 * hourMs;
+/** A member logs a lasting problem every few seconds. The rest allows for clock skew, and for the time to copy a log. */
+const recentMs = 300_000;
+/** The same for a log that the check has read itself. */
+const liveMs = 60_000;
+/** Fewer lines may be a port scan, a mistyped password, a notice at start-up, or the probes of this check. */
+const repeatedLinesMin = 10;
+/** A problem that denies service fails the check once it has lasted this long. */
+const persistentMs = 10_000;
+/** The start time of a process is known to the second. */
+const startMs = 2_000;
+
+const stops: ReadonlySet<string> = new Set(['wrong-data', 'does-not-start', 'ends']);
+/** That a log ends says no more than the cluster does. */
+const guesses: ReadonlySet<string> = new Set(['silent', 'killed-unseen']);
+const rejections = /^(certificate|other-cluster$|other-member$)/;
+
+/** The logs of a cluster's members, diagnosed together, at the moment of a check. */
+export class Logs {
+  readonly answer: Answer;
+  /** The worst first. */
+  readonly causes: readonly TimedCause[];
+  readonly #logs: readonly MemberLog[];
+  readonly #beside: MemberArtifacts;
+  readonly #checkedMs: number;
+  readonly #cluster: ClusterEvidence | null;
+
+  /** `logs` have the names of their members, and no two the same. */
+  constructor(
+    logs: readonly MemberLog[],
+    beside: MemberArtifacts,
+    checkedAt: string,
+    cluster: ClusterEvidence | null = null,
+  ) {
+    const lines = logs.reduce((sum, log) => sum + log.lines, 0);
+    this.answer = judgeLogs({ otherLines: 0, ...beside.story, members: logs, lines }, cluster);
+    this.#logs = logs;
+    this.#cluster = cluster;
+    this.causes = timedCauses(this.answer);
+    this.#beside = beside;
+    this.#checkedMs = Date.parse(checkedAt);
+  }
+
+  get names(): readonly string[] {
+    return this.#logs.map(({ name }) => name);
+  }
+
+  /** What stopped a member that is not running, or keeps it from starting, according to its own last lines. */
+  stopClues(member: string, takesConnections: boolean): readonly Clue[] {
+    const log = this.#logs.find(({ name }) => name === member);
+    if (log === undefined || !this.#isComplete(log)) return [];
+    // After one fault is fixed, the next start may meet another. All starts together say more about the same one.
+    const last = stopIn(
+      timedCauses(judgeLogs({ members: [lastLifeOf(log)], lines: log.lines, otherLines: 0 }, this.#cluster)),
+      member,
+    );
+    const whole = stopIn(this.causes, member);
+    const cause = last === undefined || last.trouble === whole?.trouble ? whole : last;
+    const reason = cause === undefined ? askedToStop(log) : reasonOf(cause, member);
+    if (reason === null) return [];
+    const summary = text.clues[takesConnections ? 'hangs' : 'down']({ member, reason: reason.words });
+    const problem = cause?.trouble ?? 'stopped-once';
+    return [
+      { state: 'abnormal', signal: `log-${problem}`, problem, effect: 'later', members: [member], reason, summary },
+    ];
+  }
+
+  /** The problems of running members that continue at the time of the check. `ids` has the id of each member by its name. */
+  currentClues(ids: ReadonlyMap<string, string | null>): readonly Clue[] {
+    // A log knows the other members only by their ids. An id that is not in the list belongs to a member that was removed.
+    const names = new Map(
+      [...ids].flatMap(([name, id]) => [
+        [name, name],
+        [logText.subject.byId({ id: id ?? name }), name],
+      ]),
+    );
+    const current = this.causes
+      .filter(({ id, trouble }) => id === errorCause || !stops.has(troubles[trouble].effect))
+      .filter((cause) => this.#isCurrent(cause, recentMs))
+      .filter(({ members }) => members.every((member) => names.has(member)))
+      .flatMap((cause) => {
+        const members = cause.members.map((member) => names.get(member)!);
+        if (!rejections.test(cause.trouble)) return [this.#clueOf(cause, members, this.#findingOf(cause, members))];
+        // Clients are rejected for the same reasons as peers. Only a line about a peer can explain a partition, which the live
+        // checks see for themselves.
+        const rejected = (members.length > 0 ? members : [...ids.keys()]).filter((name) =>
+          this.#isRejected(name, ids.get(name) ?? null),
+        );
+        if (rejected.length === 0) return [this.#clueOf(cause, [], this.#findingOf(cause, members))];
+        return rejected.map((name) => this.#clueOf(cause, [name], null));
+      });
+    return [...this.#logs.flatMap((log) => this.#emptyRestartClues(log)), ...current];
+  }
+
+  /** A member that lost its data passes every live check. It may have a new id, so its earlier logs are found by name. */
+  #emptyRestartClues(log: MemberLog): readonly Clue[] {
+    const all = this.#beside.story?.members ?? [];
+    const name = all.find(({ id }) => id === log.id)?.name;
+    const members = all.filter((each) => each.name === name);
+    if (!log.entries.some(({ kind }) => kind === 'bootstrapped') || sum(members, ({ lives }) => lives.length) < 2)
+      return [];
+    return timedCauses(judgeLogs({ members, lines: log.lines, otherLines: 0 }, this.#cluster))
+      .filter(({ trouble, holds, from }) => trouble === 'restarted-empty' && holds && this.#ageOf(from) < dayMs)
+      .map((cause) => this.#clueOf(cause, [log.name], findingFor({ ...cause, members: [log.name] }, 'fail')));
+  }
+
+  /** What cost the cluster most of its leaders in the last hour. */
+  electionClues(): readonly Clue[] {
+    const outages = (blockOf(this.answer, 'outages')?.outages ?? []).filter(({ to }) => this.#ageOf(to) < hourMs);
+    const cause = this.causes.find(({ id, members: [name], to, confidence }) => {
+      const own = outages.filter((each) => each.cause === id && each.member === name).length;
+      return confidence === 'confirmed' && own >= 2 && own > outages.length / 2 && this.#ageOf(to) < hourMs;
+    });
+    if (cause === undefined) return [];
+    const reason = { ...reasonOf(cause, cause.members[0]!), words: cause.event, proof: null };
+    const summary = text.clues.elections({ reason: reason.words });
+    const seen = { state: 'abnormal', signal: 'log-elections', problem: null, effect: 'later', members: [] } as const;
+    return [{ ...seen, shares: fullShares(['elections']), reason, summary }];
+  }
+
+  /** Quotes the current floods and unknown errors. A known warning may belong to one of the causes, so it is left to them. */
+  unexplained(): readonly string[] {
+    const hasCause = this.causes.some(({ to }) => this.#ageOf(to) < recentMs);
+    return this.#logs
+      .flatMap((log) => ongoingWarnings(log, (atMs) => this.#ageMs(atMs, log) < recentMs))
+      .filter(([first]) => !hasCause || first!.kind.startsWith('unknown-'))
+      .map(describeWarning);
+  }
+
+  /** Also true if the log has no times. */
+  isOfLastDay({ to }: TimedCause): boolean {
+    return !(this.#ageOf(to) > dayMs) || msOf(to) === 0;
+  }
+
+  #clueOf(cause: TimedCause, members: readonly string[], finding: Finding | null): Clue {
+    const { trouble: problem, from, to } = cause;
+    const reason = reasonOf(cause, members[0] ?? cause.members[0] ?? this.names[0]!);
+    const effect = effectOf(problem);
+    const isPartition = effect === 'thin-margin' && cause.id !== errorCause;
+    const lead = isPartition ? text.clues.partitioned : text.clues.hangs;
+    return {
+      state: 'abnormal',
+      signal: `log-${problem}`,
+      problem,
+      effect,
+      fails: finding?.status === 'fail',
+      members,
+      interval: { fromMs: msOf(from), toMs: msOf(to), isOngoing: true },
+      reason,
+      ...(deniesService(effect) && { summary: lead({ member: reason.member, reason: reason.words }) }),
+      ...(finding && { finding }),
+    };
+  }
+
+  /** Null if the problem is not recent or not frequent enough to count for the verdict. */
+  #findingOf(cause: TimedCause, members: readonly string[]): Finding | null {
+    const { local, kube } = this.#beside;
+    const withinMs = kube !== undefined || local?.members.some(isRead) ? liveMs : recentMs;
+    if (!this.#isCurrent(cause, withinMs) || this.#precedesReadiness(cause)) return null;
+    const lines = this.#linesOf(cause, withinMs);
+    if (lines !== null && sum(lines, ({ count }) => count) < repeatedLinesMin) return null;
+    const times = lines?.flatMap(({ fromMs, toMs }) => [fromMs, toMs]) ?? [msOf(cause.from), msOf(cause.to)];
+    const fails = deniesService(effectOf(cause.trouble)) && maxOf(times) - minOf(times) >= persistentMs;
+    return findingFor({ ...cause, members }, fails ? 'fail' : 'warn');
+  }
+
+  /** The recent lines, since the last start, of a problem that a log reports from the first line on. Null if its finder has thresholds of its own. */
+  #linesOf({ id, trouble: problem }: TimedCause, withinMs: number): readonly LogEntry[] | null {
+    const isRejection = /^(certificate|no-tls$|no-client-certificate$)/.test(problem);
+    const isIt = (entry: LogEntry): boolean => {
+      const { kind, facts } = entry;
+      if (id === errorCause) return provenBy(entry)?.id === problem;
+      return isRejection
+        ? kind === 'refused-connection' && errorIn(facts.why ?? '')?.id === problem
+        : kind === 'trouble' && facts.name === problem;
+    };
+    if (!isRejection && !this.#logs.some(({ entries }) => entries.some(isIt))) return null;
+    return this.#logs.flatMap((log) =>
+      log.entries.filter(
+        (each) => isIt(each) && each.toMs >= log.lives.at(-1)!.fromMs && this.#ageMs(each.toMs, log) < withinMs,
+      ),
+    );
+  }
+
+  /** Logs alone never count a mild warning as ongoing, so that it does not change their exit code. */
+  #isCurrent({ id, holds, trouble, to }: TimedCause, withinMs: number): boolean {
+    const { effect, log } = troubles[trouble];
+    return (
+      (holds || (effect === 'later' && (id === errorCause || log?.tells !== undefined))) && this.#ageOf(to) < withinMs
+    );
+  }
+
+  /** A member that starts while the leader changes logs timeouts until it is ready. */
+  #precedesReadiness({ members, to }: TimedCause): boolean {
+    const logs = this.#logs.filter(({ name }) => members.includes(name));
+    const isReadySince = (log: MemberLog): boolean => {
+      const ready = log.entries.findLast(({ kind }) => kind === 'serves');
+      return ready !== undefined && this.#ageMs(ready.toMs, log) <= this.#ageOf(to);
+    };
+    return logs.length > 0 && logs.every(isReadySince);
+  }
+
+  #isRejected(name: string, id: string | null): boolean {
+    return this.#logs.some((log) =>
+      log.entries.some(({ kind, facts: { peer, why = '' }, toMs }) => {
+        const isRejection = kind === 'other-cluster' || kind === 'other-member' || /x509|tls:/.test(why);
+        const isAboutIt = peer !== undefined && (log.name === name || peer === id);
+        return isRejection && isAboutIt && this.#ageMs(toMs, log) < recentMs;
+      }),
+    );
+  }
+
+  /** Whether these are the last lines that the member wrote. That is unknown for a copy, so a copy must be recent. */
+  #isComplete(log: MemberLog): boolean {
+    const local = this.#beside.local?.members.find(
+      ({ id, name }) => (id !== null && id === log.id) || name === log.name,
+    );
+    const ageMs = this.#ageMs(log.toMs, log);
+    if (local?.startedAt) return ageMs <= this.#checkedMs - Date.parse(local.startedAt) + startMs;
+    return isRead(local) || ageMs < dayMs;
+  }
+
+  /** Causes use the clock of the first log. */
+  #ageOf(instant: string): number {
+    return this.#ageMs(msOf(instant), this.#logs[0]!);
+  }
+
+  /** A time without a zone is local time, or UTC as in a container. Infinity for a time in the future. */
+  #ageMs(atMs: number, { zoneMinutes }: MemberLog): number {
+    const zones = zoneMinutes === null ? [0, this.#beside.zoneMinutes ?? 0] : [0];
+    return Math.min(...zones.map((zone) => this.#checkedMs - atMs + zone * 60_000).filter((age) => !(age < -recentMs)));
+  }
+}
+
+function deniesService(effect: Effect): boolean {
+  return effect !== 'slow' && effect !== 'later';
+}
+
+export function findingFor({ trouble, event, remedy, members }: TimedCause, status: 'warn' | 'fail'): Finding {
+  const { logTitle: title, logThreshold: threshold } = text.clues;
+  const { why } = troubles[trouble];
+  const rule: Rule = { id: `log-${trouble}`, title, threshold, trouble, effect: effectOf(trouble), why };
+  const evidence = text.clues.logged({ event });
+  return findingOf(rule, { status, evidence, remedy, members: members.map((name) => ({ name })) });
+}
+
+function stopIn(causes: readonly TimedCause[], name: string): TimedCause | undefined {
+  return causes.find(({ holds, members, trouble }) => {
+    return holds && members.includes(name) && stops.has(troubles[trouble].effect) && !guesses.has(trouble);
+  });
+}
+
+function lastLifeOf(log: MemberLog): MemberLog {
+  const lives = log.lives.slice(-1);
+  const { fromMs } = lives[0]!;
+  return { ...log, fromMs, lives, entries: log.entries.filter((entry) => entry.fromMs >= fromMs) };
+}
+
+function isRead(local: LocalMemberEvidence | undefined): boolean {
+  return (local?.log?.value ?? null) !== null;
+}
+
+function msOf(instant: string): number {
+  return Date.parse(/(Z|[+-]\d\d:\d\d)$/.test(instant) ? instant : `${instant}Z`);
+}
+
+function reasonOf({ trouble, event, remedy }: TimedCause, member: string): Reason {
+  const { told } = troubles[trouble];
+  // Only the event has the flag or the file that stands for {what}.
+  const [words, proof] = told.includes('{') ? [event, null] : [told, text.clues.logged({ event })];
+  return { member, from: 'log', id: trouble, words, proof, remedy, isOfData: isOfData(trouble) };
+}
+
+/** An orderly stop is no problem in a log alone, but it is the most common reason why a member is down. */
+function askedToStop({ name, entries, lives, zoneMinutes }: MemberLog): Reason | null {
+  const asked = entries.findLast(({ kind }) => kind === 'asked-to-stop');
+  if (asked === undefined || asked.fromMs < lives.at(-1)!.fromMs) return null;
+  const [day = '', time = ''] = new Date(asked.fromMs + (zoneMinutes ?? 0) * 60_000).toISOString().split(/[T.]/);
+  const words = text.clues.askedToStop({ day, time });
+  return { member: name, from: 'log', id: 'stopped-once', words, proof: null, remedy: null };
+}

@@ -1,0 +1,77 @@
+/** Assigns logs, configurations and certificate files to the members of a cluster, and collects their clues. */
+import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
+import type { MemberArtifacts } from '../../collect/member-artifacts.ts';
+import { memberWith, sortLogs } from '../../collect/member-identity.ts';
+import { runs } from '../../collect/member-state.ts';
+import type { MemberLog } from '../../logs/story.ts';
+import type { Clue } from '../diagnosis/causes.ts';
+import { isKubernetes } from '../repairs/distribution.ts';
+import { whoRuns } from '../repairs/who-runs-it.ts';
+import { Logs } from './log-clues.ts';
+import { leaderlessClues } from './quorum/startup.ts';
+import { driftClues } from './setup/drift.ts';
+import { settingsClues } from './setup/settings.ts';
+import { certificateClues } from './tls/certificate-files.ts';
+
+export interface Gathered {
+  /** Why members are not running. Nothing explains their absence better. */
+  readonly stops: readonly Clue[];
+  readonly clues: readonly Clue[];
+  readonly logs: Logs;
+  /** The logs of servers that are not members. */
+  readonly foreign: readonly MemberLog[];
+}
+
+export function gatherClues(evidence: ClusterEvidence, beside: MemberArtifacts): Gathered {
+  const { members, outsiders, checkedAt } = evidence;
+  const { story, config, local } = beside;
+  const { own, foreign } = sortLogs(story?.members ?? [], members);
+  const named = own.map((log) => withRunner(log, evidence));
+  const logs = new Logs(named, beside, checkedAt, evidence);
+  const current = logs.currentClues(new Map(members.map(({ name, id }) => [name, id])));
+  const known = members.map((member) => {
+    const fitting = config?.configurations.filter((each) => memberWith(each, members) === member) ?? [];
+    return {
+      member,
+      isRunning: runs(member, evidence),
+      // Of two files for one member, it is unknown which is in use.
+      settings: fitting.length === 1 ? fitting[0]! : null,
+      files: local?.members.find(({ id }) => id === member.id)?.certificates ?? [],
+      isRejected: current.some((clue) => clue.problem?.startsWith('certificate') && clue.members.includes(member.name)),
+    };
+  });
+  const ofSettings = ({ member, settings, isRunning }: (typeof known)[number]): readonly Clue[] =>
+    settings === null ? [] : settingsClues({ member: member.name, settings, isRunning }, config!);
+  const [running, stopped] = [known.filter((each) => each.isRunning), known.filter((each) => !each.isRunning)];
+  const stops = stopped.flatMap((each) => [
+    ...logs.stopClues(each.member.name, each.member.takesConnections === true),
+    ...ofSettings(each),
+  ]);
+  const probed = leaderlessClues(local?.members ?? []);
+  // A log only knows that the quorum is lost, and its remedy is to start members.
+  const isSuperseded = ({ problem }: Clue): boolean =>
+    probed.length > 0 && (problem === 'no-majority' || problem === 'no-way-between');
+  const clues = [
+    ...probed,
+    ...(local?.members ?? []).flatMap((member) => driftClues(member, current)),
+    ...logs.electionClues(),
+    ...running.flatMap(ofSettings),
+    ...certificateClues(known, checkedAt),
+    ...current.filter(
+      (clue) => !isSuperseded(clue) && !stops.some(({ members: [name] }) => clue.members.includes(name!)),
+    ),
+  ];
+  return {
+    stops,
+    clues,
+    logs,
+    foreign: foreign.filter(({ id }) => !outsiders.some(({ memberId }) => memberId === id)),
+  };
+}
+
+/** What repairs a standalone etcd loses data under Kubernetes, and an excerpt of a log may not show which it is. */
+function withRunner(log: MemberLog, evidence: ClusterEvidence): MemberLog {
+  const [first, ...others] = whoRuns(evidence);
+  if (log.runner !== undefined || first === undefined || !isKubernetes(first)) return log;
+  return { ...log, runner: others.length === 0 ? first.id : 'static-pod' };
+}

@@ -1,0 +1,78 @@
+/** Checks that every server that responds belongs to the cluster, and plans how one that does not can rejoin. */
+import type { ClusterEvidence, OutsiderEvidence } from '../../../collect/cluster-evidence.ts';
+import { memberState, highestRevision } from '../../../collect/member-state.ts';
+import { clusterRules } from '../../../troubles/rules.gen.ts';
+import { text } from '../../../troubles/text/members.gen.ts';
+import { mayReplace } from '../../advice/fix-commands.ts';
+import type { Check } from '../../check.ts';
+import { describeDistribution } from '../../repairs/by-distribution.ts';
+import { printSteps } from '../../repairs/print-steps.ts';
+import type { PrintedStep } from '../../repairs/repair.ts';
+import { planReplacement } from '../../repairs/replacement.ts';
+import { itsData } from '../../setting-words.ts';
+import { planJoin, planReturn } from '../quorum/disaster-remedies.ts';
+
+export const outsiders: Check<ClusterEvidence> = {
+  ...clusterRules.outsiders,
+  judge: (evidence) => {
+    const all = evidence.outsiders;
+    if (all.length === 0) return { status: 'pass', evidence: text.outsiders.passed };
+    return {
+      status: 'fail',
+      effect: 'wrong-data',
+      trouble: troubleOf[all[0]!.kind],
+      members: evidence.members.filter(({ id }) => all.some(({ listedAs }) => listedAs === id)),
+      evidence: all.map((outsider) => describe(outsider, evidence)).join('; '),
+      remedy: [...new Set(all.map((outsider) => remedyFor(outsider, evidence)))].join(' '),
+      commands: all.flatMap((outsider) => printSteps(evidence, planRejoin(outsider, evidence))),
+    };
+  },
+};
+
+const troubleOf = {
+  'other-cluster': 'other-cluster',
+  'same-ids': 'other-cluster',
+  'own-list': 'forced',
+  removed: 'removed',
+} as const;
+
+function describe({ kind, endpoint, name, listedAs, memberId, ownList }: OutsiderEvidence, of: ClusterEvidence) {
+  const { server, twin, sameIds, removed, forced, listed, alone, otherCluster } = text.outsiders;
+  const facts = { who: name === '' ? endpoint : server({ name }), members: ownList };
+  if (kind === 'same-ids') return sameIds({ endpoint, twin: of.members.find(({ id }) => id === memberId) ?? twin });
+  if (kind === 'removed') return removed(facts);
+  if (kind === 'own-list') return forced(facts);
+  return (listedAs !== null ? listed : ownList.length === 1 ? alone : otherCluster)(facts);
+}
+
+function remedyFor(outsider: OutsiderEvidence, evidence: ClusterEvidence): string {
+  const { kind, listedAs, status } = outsider;
+  const { remedy } = text.outsiders;
+  if (kind === 'removed') return remedy.removed({ itsData });
+  if (kind === 'other-cluster' && listedAs === null) return remedy.otherCluster;
+  if (isNewer(outsider, evidence))
+    return remedy.newer({ revision: status!.revision, clusterRevision: highestRevision(evidence) });
+  if (ownWrites(outsider) > 0) return remedy.ownWrites({ writes: ownWrites(outsider), itsData });
+  if (kind === 'same-ids') return remedy.sameIds({ itsData });
+  return remedy[describeDistribution(evidence) === null ? 'rejoin' : 'rejoinManaged']({ itsData });
+}
+
+function isNewer({ status }: OutsiderEvidence, evidence: ClusterEvidence): boolean {
+  return status !== null && status.revision > highestRevision(evidence);
+}
+
+/** A new cluster starts at revision 1, so it can have writes of its own even if its revision is the lower one. */
+function ownWrites({ kind, status }: OutsiderEvidence): number {
+  return kind === 'other-cluster' && status !== null ? status.revision - 1 : 0;
+}
+
+/** The steps to rejoin as the member that the list has for it. */
+function planRejoin(outsider: OutsiderEvidence, evidence: ClusterEvidence): readonly PrintedStep[] {
+  const { kind, listedAs, name } = outsider;
+  const listed = evidence.members.find(({ id }) => id === listedAs);
+  if (listed === undefined || isNewer(outsider, evidence) || ownWrites(outsider) > 0) return [];
+  if (kind === 'own-list') return planReturn(evidence, outsider);
+  if (kind !== 'other-cluster') return [];
+  if (memberState(listed, evidence) === 'unstarted') return planJoin(evidence, listed, name === '' ? 'NAME' : name);
+  return mayReplace(evidence, listed) ? planReplacement(evidence, [listed]) : [];
+}

@@ -1,0 +1,45 @@
+/** A local member that serves a cluster of its own, while the peers in its `--initial-cluster` run another. */
+import type { ClusterEvidence } from '../../../collect/cluster-evidence.ts';
+import type { MemberArtifacts, LocalMemberEvidence } from '../../../collect/member-artifacts.ts';
+import { clusterRules } from '../../../troubles/rules.gen.ts';
+import { text } from '../../../troubles/text/obstacles.gen.ts';
+import { findingOf } from '../../check.ts';
+import { fullShares } from '../../diagnosis/causes.ts';
+import type { Producer } from '../producer.ts';
+
+/** Peers of another cluster retry several times per second. */
+const recentMs = 30_000;
+
+export const separateCluster: Producer = {
+  findings: (cluster, _earlier, beside) =>
+    (beside.local?.members ?? [])
+      .flatMap((local) => {
+        const evidence = describe(local, cluster, beside);
+        if (evidence === null) return [];
+        return findingOf(clusterRules['separate-cluster'], { status: 'fail', evidence, members: [local] });
+      })
+      .slice(0, 1),
+  refinements: {
+    'separate-cluster': () => ({ shares: fullShares(['log-other-cluster', 'quorum-margin']), replacesAdvice: true }),
+  },
+};
+
+function describe(local: LocalMemberEvidence, cluster: ClusterEvidence, beside: MemberArtifacts): string | null {
+  const unlisted = local.unlistedPeers ?? [];
+  const members = cluster.members.map(({ name }) => name);
+  // The hosts of former members may serve an unrelated cluster by now.
+  const foreign = unlisted.filter((peer) => peer.isInOtherCluster && (peer.listsLocal || members.length === 1));
+  const silent = unlisted.filter((peer) => peer.isInOtherCluster === null);
+  const peers = foreign.length > 0 ? foreign : logsMismatch(local, cluster, beside) ? silent : [];
+  return peers.length === 0
+    ? null
+    : text.separate({ members, member: local.name, peers: peers.map(({ name }) => name) });
+}
+
+function logsMismatch(local: LocalMemberEvidence, { checkedAt }: ClusterEvidence, beside: MemberArtifacts): boolean {
+  const log = beside.story?.members.findLast(({ id, name }) => id === local.id || name === local.name);
+  const zones = log?.zoneMinutes === null ? [0, beside.zoneMinutes ?? 0] : [0];
+  const isRecent = (atMs: number): boolean =>
+    zones.some((zone) => Math.abs(Date.parse(checkedAt) - atMs + zone * 60_000) < recentMs);
+  return log?.entries.some(({ kind, toMs }) => kind === 'other-cluster' && isRecent(toMs)) === true;
+}

@@ -1,0 +1,142 @@
+/** Checks of the cluster's setup: its members and their versions. */
+import { comment } from '../../../base/shell-line.ts';
+import { isAtLeast, isBetween } from '../../../base/version.ts';
+import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../../collect/cluster-evidence.ts';
+import { isDisplaced, memberState, quorumStateOf } from '../../../collect/member-state.ts';
+import { clusterRules } from '../../../troubles/rules.gen.ts';
+import { troubles, ways } from '../../../troubles/table.gen.ts';
+import { text } from '../../../troubles/text/members.gen.ts';
+import { mayReplace } from '../../advice/fix-commands.ts';
+import { allOf, check, type Problem } from '../../check.ts';
+import { memberVersions } from '../../newer-version.ts';
+import { describeDistribution } from '../../repairs/by-distribution.ts';
+import { printSteps } from '../../repairs/print-steps.ts';
+import { describeTolerance, stateWords, unstartedVoters, whoWords } from '../member-words.ts';
+import { asked, type ClusterCheck } from '../needs.ts';
+import { planJoin } from '../quorum/disaster-remedies.ts';
+import { isHidden, isLocalUrl } from './peer-address.ts';
+
+export const membership: ClusterCheck = {
+  ...clusterRules.membership,
+  judge: (evidence) => {
+    const { members } = evidence;
+    const voters = members.filter((member) => !member.isLearner).length;
+    const isEven = voters % 2 === 0 && voters > 2 && evidence.isPartial !== true;
+    const problems = [
+      ...members.flatMap((member) => memberProblem(member, evidence) ?? []),
+      ...(isEven && unstartedVoters(evidence).length === 0 && !isChanging(evidence)
+        ? [{ trouble: 'even-voters' as const, seen: describeTolerance(voters), remedy: troubles['even-voters'].remedy }]
+        : []),
+      ...versionProblem(evidence),
+      ...addressProblem(evidence),
+    ];
+    const silent = members.filter((member) => statusOf(member) === null);
+    const troubled = members.filter((member) => memberProblem(member, evidence) !== null);
+    return { ...allOf(problems, text.membership.passed({ voters, silent })), members: troubled };
+  },
+};
+
+/** A replacement may add the new member first, and remove the old one once the cluster is healthy. */
+const changeSecondsMax = 600;
+/** Members of a new cluster start together. */
+const togetherSecondsMax = 5;
+
+/** Whether one member has started a short time ago, and later than all others. */
+function isChanging({ members }: ClusterEvidence): boolean {
+  const uptimes = members.flatMap(({ metrics }) => metrics.value?.uptimeSeconds ?? []).sort((a, b) => a - b);
+  const [newest = Infinity, next = 0] = uptimes;
+  return newest < changeSecondsMax && next - newest > togetherSecondsMax;
+}
+
+/** A learner, or a member that never started. */
+function memberProblem(member: MemberEvidence, evidence: ClusterEvidence): Problem | null {
+  if (memberState(member, evidence) === 'unstarted' && !isDisplaced(member, evidence))
+    return unstartedProblem(member, evidence);
+  return member.isLearner && statusOf(member) !== null ? learnerProblem(member, evidence) : null;
+}
+
+function unstartedProblem(member: MemberEvidence, evidence: ClusterEvidence): Problem {
+  const { cannotJoin, unstartedLearner, unstartedVoter, start, or } = text.membership;
+  const canRemove = mayReplace(evidence, member);
+  const hidden = member.peerUrls.every(isLocalUrl) ? [] : evidence.members.filter(isHidden);
+  if (hidden.length > 0) {
+    const remedy = cannotJoin({ urls: hidden.flatMap(({ peerUrls }) => peerUrls), hidden });
+    return { trouble: 'never-started', seen: stateWords('unstarted', [member], evidence), remedy };
+  }
+  const join = describeDistribution(evidence) === null ? planJoin(evidence, member, 'NAME').slice(-1) : [];
+  return {
+    trouble: 'never-started',
+    seen: (member.isLearner ? unstartedLearner : unstartedVoter)({ who: whoWords([member]) }),
+    remedy: start({ canRemove }),
+    commands: [
+      ...printSteps(evidence, join),
+      ...(canRemove ? [comment(or), ...printSteps(evidence, [{ do: 'remove', member }])] : []),
+    ],
+  };
+}
+
+/** etcd promotes a learner that has this share of the leader's Raft log. */
+const readyShare = 0.9;
+
+function learnerProblem(member: MemberEvidence, evidence: ClusterEvidence): Problem {
+  const { leader } = quorumStateOf(evidence);
+  const ownIndex = statusOf(member)?.appliedIndex ?? 0;
+  const leaderIndex = (leader === null ? null : statusOf(leader))?.appliedIndex ?? Infinity;
+  const isReady = ownIndex >= readyShare * leaderIndex;
+  return {
+    trouble: 'learner-left',
+    seen: text.membership.learner({ member }),
+    remedy: text.membership.promote({ isReady }),
+    commands: isReady ? printSteps(evidence, [{ do: 'promote', member }]) : [],
+  };
+}
+
+function versionProblem({ members }: ClusterEvidence): readonly Problem[] {
+  const versions = memberVersions({ members });
+  const seen = text.membership.mixedVersions({ versions });
+  const isRisky = versions.some((version) => isAtLeast(version, '3.6')) && versions.some(isBeforeBridge);
+  return versions.length > 1
+    ? [{ trouble: 'upgrade-left', seen, remedy: isRisky ? ways.bridge : troubles['upgrade-left'].remedy }]
+    : [];
+}
+
+/** Nothing else warns of this before the upgrade. */
+export function upgradeNotes({ members }: ClusterEvidence): readonly string[] {
+  const isConcerned = members.some((member) => isBeforeBridge(statusOf(member)?.version ?? ''));
+  return isConcerned ? [text.membership.upgradeNote] : [];
+}
+
+/** A 3.5 version from which the upgrade to 3.6 is unsafe. */
+function isBeforeBridge(version: string): boolean {
+  return isBetween(version, '3.5', '3.5.26');
+}
+
+/** Many clients discover endpoints automatically, and connect to the advertised URLs. */
+function addressProblem({ members }: ClusterEvidence): readonly Problem[] {
+  const isNowhere = (url: string): boolean => /^https?:\/\/(0\.0\.0\.0|\[::\])(:|\/|$)/.test(url);
+  const lost = members.filter(({ clientUrls }) => clientUrls.length > 0 && clientUrls.every(isNowhere));
+  if (lost.length === 0) return [];
+  const facts = { members: lost, urls: [...new Set(lost.flatMap(({ clientUrls }) => clientUrls))] };
+  const { wildcardUrl, advertise } = text.membership;
+  return [{ trouble: 'no-client-address', seen: wildcardUrl(facts), remedy: advertise(facts) }];
+}
+
+/** etcd disables a downgrade by itself once all members run the older version. */
+export const downgrade: ClusterCheck = check({
+  ...clusterRules.downgrade,
+  needs: ({ downgrade: seen }) => asked(seen),
+  judge: ({ to }, evidence) => {
+    if (to === null) return { status: 'pass', evidence: text.downgrade.passed };
+    const isOlder = (member: MemberEvidence): boolean => statusOf(member)?.version.startsWith(`${to}.`) === true;
+    const done = evidence.members.filter(isOlder);
+    const left = evidence.members.filter((member) => !isOlder(member));
+    // etcd 3.5 exits at startup with "invalid downgrade; server version is not allowed to join when downgrade is enabled".
+    const blocksRestart = left.some((member) => statusOf(member)?.version.startsWith('3.5.') === true);
+    const facts = { to, done, blocksRestart };
+    const found = blocksRestart ? ({ status: 'fail', effect: 'thin-margin' } as const) : ({ status: 'warn' } as const);
+    const { unfinished, finish, notStarted, cancel, cancelFirst } = text.downgrade;
+    if (done.length > 0) return { ...found, evidence: unfinished(facts), remedy: finish };
+    const commands = printSteps(evidence, [{ do: 'cancel-downgrade' }]);
+    return { ...found, evidence: notStarted(facts), remedy: blocksRestart ? cancelFirst : cancel, commands };
+  },
+});

@@ -1,0 +1,86 @@
+/** The evidence that several cluster checks need, and the reason for skipping them if it is missing. */
+import {
+  type ClusterEvidence,
+  type MemberEvidence,
+  type MetricsEvidence,
+  type ServiceEvidence,
+  type StatusEvidence,
+  statusOf,
+} from '../../collect/cluster-evidence.ts';
+import { quorumStateOf } from '../../collect/member-state.ts';
+import { found, foundExcept, known, type Seen, unseen } from '../../collect/seen.ts';
+import { text } from '../../troubles/text/members.gen.ts';
+import type { Check } from '../check.ts';
+
+export type ClusterCheck = Check<ClusterEvidence>;
+
+const { skipped } = text;
+
+/** Members, each with the value that it reports. */
+export type Told<T> = readonly (readonly [member: MemberEvidence, value: T])[];
+
+/** Members that never started are left out. */
+export function told<T>(
+  { members }: Pick<ClusterEvidence, 'members'>,
+  of: (member: MemberEvidence) => Seen<T>,
+): Seen<Told<T>> {
+  const asked = members.filter(({ clientUrls }) => clientUrls.length > 0).map((member) => ({ member, ...of(member) }));
+  const all = asked.flatMap(({ member, value }) => (value === null ? [] : [[member, value] as const]));
+  const silent = asked.flatMap(({ member, missing }) => (missing === null ? [] : [{ ...member, missing }]));
+  // A member that responded to other requests has the more specific reason.
+  const { missing = skipped.notReported } = silent.find(({ later }) => later !== null) ?? silent[0] ?? {};
+  return all.length === 0 ? unseen(skipped.because({ why: missing })) : foundExcept(all, silent);
+}
+
+/** `of` returns null for a member that lacks the metrics. */
+export function inMetrics<T>(
+  evidence: ClusterEvidence,
+  of: (metrics: MetricsEvidence, member: MemberEvidence) => T | null | undefined,
+): Seen<Told<T>> {
+  return told(evidence, (member) => {
+    const { value, missing } = member.metrics;
+    return value === null ? unseen(missing) : known(of(value, member), skipped.noMetric);
+  });
+}
+
+/** Request counters, with the uptime that they cover. */
+export function services(evidence: ClusterEvidence): Seen<Told<ServiceEvidence & { readonly seconds: number }>> {
+  return inMetrics(
+    evidence,
+    ({ service, uptimeSeconds }) => service && { ...service, seconds: Math.max(1, uptimeSeconds ?? Infinity) },
+  );
+}
+
+export function statuses(evidence: ClusterEvidence): Seen<Told<StatusEvidence>> {
+  return told(evidence, (member) => known(statusOf(member), member.status.missing ?? skipped.noResponse));
+}
+
+/** For a cluster-wide value, which any member can report. */
+export function any<T>({ value, missing }: Seen<Told<T>>): Seen<T> {
+  return value === null ? unseen(missing) : found(value[0]![1]);
+}
+
+/** The result of a cluster-wide request. Older bundles lack some. */
+export function asked<T>(seen: Seen<T> | undefined): Seen<T> {
+  return seen?.missing === null ? seen : unseen(skipped.because({ why: seen?.missing ?? skipped.notCollected }));
+}
+
+/** For values that are only meaningful if at least two members report them. */
+export function compared<T>(
+  { members }: Pick<ClusterEvidence, 'members'>,
+  of: (member: MemberEvidence) => Seen<T>,
+): Seen<Told<T>> {
+  if (members.length === 1) return alone;
+  const seen = told({ members }, of);
+  if (seen.missing !== null || seen.value.length > 1) return seen;
+  return unseen(skipped.forMembers({ members: seen.except ?? skipped.others }));
+}
+
+export const alone = unseen(skipped.singleMember);
+export const leaderless = unseen(skipped.noLeader);
+
+/** For evidence that is meaningless without a leader. */
+export function withLeader<T>(evidence: ClusterEvidence, of: (leader: MemberEvidence) => Seen<T>): Seen<T> {
+  const { leader } = quorumStateOf(evidence);
+  return leader === null ? leaderless : of(leader);
+}

@@ -1,0 +1,218 @@
+/** Checks of the links to the members: MTU, packet loss, bandwidth and latency. Each returns null if nothing was measured. */
+import type { ClusterEvidence, MemberEvidence } from '../../../collect/cluster-evidence.ts';
+import { nameWithId } from '../../../collect/member-state.ts';
+import type { Backlog, Transfer } from '../../../collect/network/network-evidence.ts';
+import { clusterRules } from '../../../troubles/rules.gen.ts';
+import { text } from '../../../troubles/text/network.gen.ts';
+import { about, type CheckJudgement } from '../../check.ts';
+import { localMembers, peerLatencies, type Probed, probedMembers, slowLinks } from '../../state/network-state.ts';
+import { vantageOf } from '../../state/vantage.ts';
+import { roundTrips, timeoutAdvice } from '../quorum/speed-checks.ts';
+
+function hereOf(evidence: ClusterEvidence): string {
+  return text.here({ here: vantageOf(localMembers(evidence)), local: localMembers(evidence) });
+}
+
+/** A link has two ends. If every link of this host is affected, so is the member on it. */
+function endsOf(affected: readonly MemberEvidence[], evidence: ClusterEvidence): readonly MemberEvidence[] {
+  const local = localMembers(evidence);
+  const ends = evidence.members.filter((member) => affected.includes(member) || local.includes(member));
+  return ends.length === evidence.members.length ? ends : affected;
+}
+
+/** A fault on every link of a host that runs no member may be that host's own. */
+function isOfCluster(affected: readonly unknown[], measured: readonly unknown[], evidence: ClusterEvidence): boolean {
+  return affected.length > 0 && (affected.length < measured.length || localMembers(evidence).length > 0);
+}
+
+const { largeBytes } = clusterRules['path-mtu'].limits;
+
+function acceptsLarge({ peer, client }: Probed): boolean {
+  return [peer?.transfer, client?.grpc].some((transfer) => transfer?.large?.bytes === largeBytes);
+}
+
+/** Whether large packets are lost on the way to every member from a host that runs none, as behind a VPN. */
+export function isMtuOfThisHost(evidence: ClusterEvidence): boolean {
+  const all = probedMembers(evidence);
+  const affected = all.filter((probed) => mtuProofs([probed]).length > 0);
+  const measured = all.filter((probed) => affected.includes(probed) || acceptsLarge(probed));
+  return affected.length > 0 && !isOfCluster(affected, measured, evidence);
+}
+
+export function pathMtu(evidence: ClusterEvidence): CheckJudgement | null {
+  const all = probedMembers(evidence);
+  const affected = all.filter((probed) => mtuProofs([probed]).length > 0);
+  if (affected.length === 0) {
+    const members = all.filter(acceptsLarge).map(({ member }) => member);
+    return members.length === 0 ? null : { status: 'pass', evidence: text.mtu.passed({ largeBytes, members }) };
+  }
+  if (isMtuOfThisHost(evidence)) {
+    const seen = text.mtu.ofThisHost({
+      here: vantageOf(localMembers(evidence)),
+      proofs: mtuProofs(affected).join('; '),
+    });
+    return { status: 'warn', effect: 'later', evidence: seen, remedy: text.mtu.ofThisHostRemedy };
+  }
+  const stuck = all.flatMap(({ member, local }) => {
+    const queues = local?.backlogs.flatMap(({ queuedBytes, tcp }) => (tcp?.ackedBytes ? [] : queuedBytes)) ?? [];
+    return queues.length === 0 ? [] : text.mtu.stuck({ member, queuedBytes: Math.max(...queues) });
+  });
+  const remote = affected.filter(({ local }) => local === null);
+  const shown = (remote.length > 0 ? remote : affected).map(({ member }) => member);
+  const members = endsOf(shown, evidence);
+  const proofs = [...mtuProofs(affected), ...stuck].join('; ');
+  const seen = { members, evidence: text.mtu.found({ here: hereOf(evidence), members: shown, proofs }) };
+  // Raft traffic takes the same path, unless the peer port accepts large requests.
+  const stopsRaft =
+    localMembers(evidence).length > 0 && affected.some(({ peer }) => peer?.transfer?.large?.bytes !== largeBytes);
+  if (!stopsRaft) return { ...seen, status: 'warn', effect: 'slow' };
+  return { ...seen, status: 'fail', effect: members.length === all.length ? 'no-writes' : 'thin-margin' };
+}
+
+function mtuProofs(all: readonly Probed[]): readonly string[] {
+  const limits = all.flatMap(({ peer, client }) => [
+    ...(peer?.transfer?.sizeLimit ? [{ ...peer.transfer.sizeLimit, port: text.mtu.ports.peer }] : []),
+    ...(client?.grpc?.sizeLimit ? [{ ...client.grpc.sizeLimit, port: text.mtu.ports.client }] : []),
+  ]);
+  // Sizes on the peer port are exact, and those of gRPC approximate.
+  const limit = limits.find(({ port }) => port === text.mtu.ports.peer) ?? limits[0];
+  if (limit !== undefined) {
+    const ports = [...new Set(limits.map(({ port }) => port))];
+    return [text.mtu.sizeLimit({ ports, delivered: limit.deliveredBytes, lost: limit.lostBytes })];
+  }
+  if (all.some(({ peer }) => peer?.fault === 'handshake-lost')) return [text.mtu.handshake];
+  return all.some(({ client }) => client?.losesLargeResponses === true) ? [text.mtu.responses] : [];
+}
+
+/** Linux waits at least 200 ms before it resends the only packet in flight. */
+const retransmitMsMin = 190;
+
+export function packetLoss(evidence: ClusterEvidence): CheckJudgement | null {
+  const { lossShareMin, retransmitsMin } = clusterRules['packet-loss'].limits;
+  const measured = probedMembers(evidence).filter(({ peer }) => peer?.transfer && !peer.transfer.sizeLimit);
+  const lossy = measured.flatMap(({ member, peer }) => {
+    const { slowestMs } = peer!.transfer!.small;
+    // A rate limiter drops only the burst of a large request.
+    if (!peer!.tcp || slowestMs < retransmitMsMin) return [];
+    const { retransmits, segments } = peer!.tcp;
+    const share = retransmits / segments;
+    return retransmits >= retransmitsMin && share >= lossShareMin
+      ? { member, retransmits, segments, share, slowestMs }
+      : [];
+  });
+  const affected = lossy.map(({ member }) => member);
+  if (isOfCluster(lossy, measured, evidence) && isLossAt(affected, evidence)) {
+    const seen = lossy.map((facts) => text.loss.found({ ...facts, here: hereOf(evidence) }));
+    return { status: 'warn', members: endsOf(affected, evidence), evidence: seen.join('; ') };
+  }
+  const members = measured.flatMap(({ member, peer }) =>
+    peer!.transfer!.small.slowestMs < retransmitMsMin ? member : [],
+  );
+  return members.length === 0 ? null : { status: 'pass', evidence: text.loss.passed({ members }) };
+}
+
+/** Random loss on the link of an outside host may exceed the threshold for only some members. */
+function isLossAt(affected: readonly MemberEvidence[], evidence: ClusterEvidence): boolean {
+  const others = probedMembers(evidence).filter(({ member }) => !affected.includes(member));
+  if (localMembers(evidence).length > 0 || others.every(({ peer }) => !peer?.tcp?.retransmits)) return true;
+  return (roundTrips(evidence).value ?? []).some(
+    ({ from, to, usualMs, p99Ms }) =>
+      p99Ms - usualMs >= retransmitMsMin && affected.some(({ name }) => name === from || name === to),
+  );
+}
+
+const { delayMs } = clusterRules['low-bandwidth'].limits;
+
+export function lowBandwidth(evidence: ClusterEvidence): CheckJudgement | null {
+  const all = probedMembers(evidence);
+  const saturated = all.flatMap(({ member, local }) => {
+    const [worst] = (local?.backlogs ?? []).filter(isSaturated).toSorted((a, b) => b.queuedBytes - a.queuedBytes);
+    return worst === undefined ? [] : { ...worst, member };
+  });
+  if (saturated.length > 0) {
+    const seen = saturated.map(({ member, peerId, queuedBytes, intervalMs, tcp }) =>
+      text.bandwidth.backlog({
+        member,
+        peer: peerId === null ? text.bandwidth.somePeer : nameWithId(evidence, peerId),
+        rateBytes: Math.round((1e3 * tcp!.ackedBytes) / intervalMs),
+        queuedBytes,
+        retransmits: tcp!.retransmits || null,
+      }),
+    );
+    const members = evidence.members.filter((each) =>
+      saturated.some(({ member, peerId }) => member === each || peerId === each.id),
+    );
+    return { status: 'warn', members, evidence: seen.join('; ') };
+  }
+  const measured = all.flatMap(({ member, peer, client }) => {
+    const { small, large } = peer?.transfer ?? client?.grpc ?? {};
+    return small && large ? { member, small, large } : [];
+  });
+  const narrow = measured.filter(isNarrow);
+  if (!isOfCluster(narrow, measured, evidence))
+    return measured.length === 0 || narrow.length > 0 ? null : { status: 'pass', evidence: text.bandwidth.passed };
+  const seen = narrow.map(({ member, small: { medianMs: smallMs }, large }) => {
+    const rateBytes = Math.round((1e3 * large.bytes) / (large.ms - smallMs));
+    return text.bandwidth.probe({ here: hereOf(evidence), member, rateBytes, smallMs, ...large });
+  });
+  const members = narrow.map(({ member }) => member);
+  return { status: 'warn', members: endsOf(members, evidence), evidence: seen.join('; ') };
+}
+
+/** The queue drains, but slowly, and not because the receiving process does not read. */
+function isSaturated({ queuedBytes, intervalMs, tcp }: Backlog): boolean {
+  if (tcp === null || tcp.ackedBytes <= 0 || tcp.receiverLimitedMs > intervalMs / 5) return false;
+  const isSubstantial = queuedBytes >= largeBytes;
+  // What is in flight for one round trip is not waiting.
+  return isSubstantial && (queuedBytes / tcp.ackedBytes) * intervalMs >= delayMs + Math.min(tcp.rttMs, delayMs);
+}
+
+/** TCP slow start needs up to four round trips for a large request. A slow member delays small requests too. */
+function isNarrow({ small, large }: { small: Transfer['small']; large: NonNullable<Transfer['large']> }): boolean {
+  return large.ms >= delayMs + 4 * small.medianMs && large.ms > 2 * small.slowestMs;
+}
+
+/** Round trips between continents take up to 400 ms (etcd's tuning guide). */
+const distanceMsMax = 500;
+
+export function slowNetwork(evidence: ClusterEvidence): CheckJudgement | null {
+  const { roundTripMsMax } = clusterRules['slow-network'].limits;
+  const [all, slow, local] = [peerLatencies(evidence), slowLinks(evidence), localMembers(evidence)];
+  const trips = roundTrips(evidence).value ?? [];
+  const slowTrips = trips.filter(({ usualMs }) => usualMs > roundTripMsMax);
+  const here = hereOf(evidence);
+  // From another host, a detour to one member looks the same. Then etcd's own probes must not contradict it.
+  if (slow.length > 0 && (local.length > 0 || trips.length === 0 || slowTrips.length > 0)) {
+    const ms = Math.max(...slow.map(({ linkMs }) => linkMs));
+    const advice = timeoutAdvice({ usualMs: ms, p99Ms: ms }, evidence);
+    const times = slow.map(({ member, linkMs }) => text.latency.toMember({ member, ms: linkMs }));
+    const members = endsOf(
+      slow.map(({ member }) => member),
+      evidence,
+    );
+    if (slow.some(({ isCongested }) => isCongested))
+      return { status: 'warn', members, evidence: text.latency.congested({ here, times }), ...about('low-bandwidth') };
+    const remedy = advice === null || ms > distanceMsMax ? text.latency.notDistance : text.latency.timeouts({ advice });
+    return { status: 'warn', members, evidence: text.latency.found({ here, times }), remedy };
+  }
+  // The probes cover only the links of this host. They rule out a slow network if etcd finds one of these links slow.
+  const isCovered =
+    slowTrips.length === 0 || slowTrips.some(({ from, to }) => local.some(({ name }) => name === from || name === to));
+  const isFast = all.length === evidence.members.length && all.length > 1 && all.every((each) => each.isFast);
+  if (!isFast || !isCovered || local.length === 0) return null;
+  return { status: 'pass', evidence: text.latency.passed({ here, ms: Math.max(...all.map(({ linkMs }) => linkMs)) }) };
+}
+
+/** A member without a stall shows that this process itself was running. Null unless one is slow, because other checks cover the rest. */
+export function slowMember(evidence: ClusterEvidence): CheckJudgement | null {
+  const { stallsMin, stallMs } = clusterRules['slow-member'].limits;
+  const all = probedMembers(evidence);
+  const slow = all.flatMap(({ member, peer }) => {
+    if (!peer?.transfer || !peer.tcp || peer.tcp.retransmits > 0 || peer.transfer.small.stalls < stallsMin) return [];
+    const { connectMs = Infinity, linkMs = Infinity } =
+      peerLatencies(evidence).find((each) => each.member === member) ?? {};
+    return linkMs < stallMs / 4 ? { member, connectMs, stallMs, ...peer.transfer.small } : [];
+  });
+  if (slow.length === 0 || !all.some(({ peer }) => peer?.transfer?.small.stalls === 0)) return null;
+  return { status: 'warn', members: slow.map(({ member }) => member), evidence: slow.map(text.slowMember).join('; ') };
+}

@@ -1,0 +1,72 @@
+/** Checks that clients and peers can reach a running member at every URL and on every protocol. Each returns null if nothing was measured. */
+import { endpointOf } from '../../../collect/ask-servers.ts';
+import type { ClusterEvidence } from '../../../collect/cluster-evidence.ts';
+import { clusterRules } from '../../../troubles/rules.gen.ts';
+import { text } from '../../../troubles/text/network.gen.ts';
+import { type CheckJudgement, type Finding, isFound } from '../../check.ts';
+import { localMembers, probedMembers } from '../../state/network-state.ts';
+import { vantageOf } from '../../state/vantage.ts';
+import { describeFault, describePeerFaults, isAddressFault } from './url-faults.ts';
+
+/** Only on the member's own host: elsewhere, a tunnel, NAT or another DNS zone hides URLs that work for the real clients. */
+export function clientUrls(evidence: ClusterEvidence): CheckJudgement | null {
+  const local = probedMembers(evidence).filter(({ local, member }) => local !== null && member.status.value !== null);
+  const broken = local.flatMap((probed) =>
+    probed.failedClientUrls.flatMap((probe) => {
+      const isWildcard = ['0.0.0.0', '::'].includes(endpointOf(probe.url)?.host ?? ''); // see the membership check
+      const fault = isAddressFault(probe) && !isWildcard ? describeFault(probe, probed) : null;
+      return fault === null ? [] : { member: probed.member, fault };
+    }),
+  );
+  if (broken.length === 0)
+    return local.length > 0 && local.every(({ failedClientUrls }) => failedClientUrls.length === 0)
+      ? { status: 'pass', evidence: text.clientUrl.passed }
+      : null;
+  const members = [...new Set(broken.map(({ member }) => member))];
+  return { status: 'warn', members, evidence: broken.map(text.clientUrl.found).join('; ') };
+}
+
+/** These report a member that its peers have lost, and say how its peer URL fails. */
+const partitionChecks = ['peer-connections', 'peer-links', 'one-way-link', 'leader', 'reads'];
+
+/** etcd counts a peer as active if either side can connect, so its metrics hide a peer port that nobody reaches. */
+export function peerPorts(evidence: ClusterEvidence, earlier: readonly Finding[]): CheckJudgement | null {
+  if (evidence.members.length === 1 || partitionChecks.some((id) => isFound(earlier, id))) return null;
+  const running = probedMembers(evidence).filter(({ member }) => member.status.value !== null && member.later !== null);
+  const members = running.flatMap(({ member, peer }) => (peer && isAddressFault(peer) ? member : []));
+  const faults = describePeerFaults(members, evidence).join('; ');
+  if (faults !== '') return { status: 'warn', members, evidence: text.peerPort.found({ members, faults }) };
+  const isReached = running.length > 0 && running.every(({ peer }) => peer?.fault === null);
+  return isReached ? { status: 'pass', evidence: text.peerPort.passed } : null;
+}
+
+export function httpEndpoints(evidence: ClusterEvidence): CheckJudgement | null {
+  const probed = probedMembers(evidence).flatMap(({ member, client }) => (client?.grpc ? { member, ...client } : []));
+  const failing = probed.flatMap(({ member, url, failedPaths }) => {
+    // The certificates check reports a gateway that the member's own certificate locks out.
+    const isLockedOut = member.certificates.some(({ refusal }) => refusal !== null);
+    const failed = failedPaths.filter(({ status }) => status === null || !isLockedOut);
+    return (['hangs', 'fails'] as const).flatMap((kind) => {
+      const paths = failed.filter(({ status }) => (status === null) === (kind === 'hangs')).map(({ path }) => path);
+      return paths.length === 0 ? [] : { member, seen: text.protocols[kind]({ member, url, paths }) };
+    });
+  });
+  if (failing.length === 0) {
+    const members = probed.flatMap(({ member, failedPaths }) => (failedPaths.length === 0 ? member : []));
+    return members.length === 0 ? null : { status: 'pass', evidence: text.protocols.passed({ members }) };
+  }
+  const members = [...new Set(failing.map(({ member }) => member))];
+  return { status: 'warn', members, evidence: failing.map(({ seen }) => seen).join('; ') };
+}
+
+export function conntrack(evidence: ClusterEvidence): CheckJudgement | null {
+  const table = evidence.network?.conntrack;
+  if (table === undefined) return null;
+  return table.drops > 0 && table.count >= table.max * clusterRules['conntrack-full'].limits.usedShareMax
+    ? {
+        status: 'warn',
+        members: localMembers(evidence),
+        evidence: text.conntrack.found({ ...table, here: vantageOf(localMembers(evidence)) }),
+      }
+    : { status: 'pass', evidence: text.conntrack.passed(table) };
+}

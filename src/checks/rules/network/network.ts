@@ -1,0 +1,43 @@
+/** Findings from the network probes. */
+import type { ClusterEvidence } from '../../../collect/cluster-evidence.ts';
+import { clusterRules } from '../../../troubles/rules.gen.ts';
+import { type CheckJudgement, type Finding, findingOf } from '../../check.ts';
+import { probedMembers } from '../../state/network-state.ts';
+import type { Producer } from '../producer.ts';
+import { isMtuOfThisHost, lowBandwidth, packetLoss, pathMtu, slowMember, slowNetwork } from './link-checks.ts';
+import { clientUrls, conntrack, httpEndpoints, peerPorts } from './listener-checks.ts';
+import { oneWayLinks } from './one-way-links.ts';
+
+type Judge = (evidence: ClusterEvidence, earlier: readonly Finding[]) => CheckJudgement | null;
+
+/** Causes before their effects. */
+const judges: readonly (readonly [keyof typeof clusterRules, Judge])[] = [
+  ['path-mtu', pathMtu],
+  ['conntrack-full', conntrack],
+  ['packet-loss', packetLoss],
+  ['low-bandwidth', lowBandwidth],
+  ['slow-network', slowNetwork],
+  ['slow-member', slowMember],
+  ['one-way-link', oneWayLinks],
+  ['peer-port-unreachable', peerPorts],
+  ['wrong-client-url', clientUrls],
+  ['http-not-served', httpEndpoints],
+];
+
+export const network: Producer = {
+  findings: (evidence, earlier) =>
+    judges.flatMap(([id, judge]) => {
+      const judgement = judge(evidence, earlier);
+      return judgement === null ? [] : findingOf(clusterRules[id], judgement);
+    }),
+  refinements: {
+    // Without a problem, the finding has no edges in the graph, and so explains nothing in the cluster.
+    'path-mtu': (evidence) => (isMtuOfThisHost(evidence) ? { problem: null } : {}),
+    // etcd counts round trips since its start. What is normal now rules out a cause only if some member is still slow.
+    'round-trip': (evidence) => ({
+      isCumulative: !probedMembers(evidence).some(
+        ({ peer }) => (peer?.transfer?.small.slowestMs ?? 0) > clusterRules['round-trip'].limits.roundTripMsMax,
+      ),
+    }),
+  },
+};

@@ -1,0 +1,162 @@
+/**
+ * Says how the URLs of an unreachable or partitioned member fail from this host. It adds to findings, and never raises one: many
+ * healthy clusters admit only their members to the peer port.
+ */
+import { isIP } from 'node:net';
+import { endpointOf } from '../../../collect/ask-servers.ts';
+import type { ClusterEvidence, MemberEvidence } from '../../../collect/cluster-evidence.ts';
+import type { UrlProbe } from '../../../collect/network/network-evidence.ts';
+import type { SocketEnd } from '../../../collect/tcp-sockets.ts';
+import { text } from '../../../troubles/text/network.gen.ts';
+import { localMembers, type Probed, probedMembers } from '../../state/network-state.ts';
+import { vantageOf } from '../../state/vantage.ts';
+
+const { faults } = text;
+
+/** A sentence that waits for its URLs, so that URLs with the same fault can share it. */
+type Sentence = (urls: readonly string[]) => string;
+type Fault = readonly [probe: UrlProbe, sentence: Sentence | null];
+
+/** For members that serve no client here. A process that has exited refuses connections on both ports, which needs no comment. */
+export function describeAbsence(members: readonly MemberEvidence[], evidence: ClusterEvidence): readonly string[] {
+  const absent = probedMembers(evidence).filter(({ member }) => members.includes(member));
+  return joined(
+    absent.flatMap((probed) =>
+      probed.failedClientUrls.flatMap((probe): Fault[] => {
+        const { member, peer } = probed;
+        const isPeerPortUp = peer?.fault === null;
+        if (probe.fault === null)
+          return member.takesConnections === true && isPeerPortUp ? [[probe, (urls) => faults.grpcOnly({ urls })]] : [];
+        // The member's status already quotes the error, which is enough if it is down.
+        const addsFacts = probe.fault === 'dropped' || (probe.fault === 'no-route' && probe.addresses.length > 0);
+        return addsFacts || isMisaddressed(probed) ? [[probe, sentenceFor(probe, probed)]] : [];
+      }),
+    ),
+  );
+}
+
+/** For members that their peers cannot reach. If one of them runs on this host, its connections to the others count too. */
+export function describePeerFaults(members: readonly MemberEvidence[], evidence: ClusterEvidence): readonly string[] {
+  const all = probedMembers(evidence);
+  const isOnThisHost = localMembers(evidence).some((member) => members.includes(member));
+  const involved = all.filter(({ member, isRunning }) => members.includes(member) || (isOnThisHost && isRunning));
+  return joined(
+    involved.flatMap((probed): Fault[] => {
+      const { peer } = probed;
+      if (peer === null) return [];
+      const other = all.find((each) => each !== probed && each.peer !== null && isSamePort(peer, each.peer))?.member;
+      if (other !== undefined && members.includes(probed.member))
+        return [[peer, (urls) => faults.wrongAddress({ urls, other })]];
+      return isTelling(probed, evidence) ? [[peer, sentenceFor(peer, probed)]] : [];
+    }),
+  );
+}
+
+/** It runs, and the probes show that its client URLs lead to no listener. */
+export function hasWrongClientUrl(member: MemberEvidence, evidence: ClusterEvidence): boolean {
+  return probedMembers(evidence).some((probed) => probed.member === member && isMisaddressed(probed));
+}
+
+/** A member that was just starting has refused connections on both ports. */
+function isMisaddressed({ isRunning, failedClientUrls, peer }: Probed): boolean {
+  return (
+    isRunning && peer?.fault !== 'refused' && failedClientUrls.length > 0 && failedClientUrls.every(isAddressFault)
+  );
+}
+
+export function isAddressFault({ fault }: UrlProbe): boolean {
+  return fault !== null && ['unresolved', 'dns-timeout', 'refused', 'dropped', 'no-route'].includes(fault);
+}
+
+/** Its peer URL has the right address, so the member list needs no update. */
+export function isPeerPortBlocked(member: MemberEvidence, evidence: ClusterEvidence): boolean {
+  const probed = probedMembers(evidence).find((each) => each.member === member);
+  return probed?.peer?.fault === 'dropped' && isTelling(probed, evidence) && isHostUp(probed.peer, probed);
+}
+
+/** Null for a fault that says nothing about the address, such as a certificate that only this host rejects. */
+export function describeFault(probe: UrlProbe, probed: Probed): string | null {
+  return joined([[probe, sentenceFor(probe, probed)]])[0] ?? null;
+}
+
+/** A fault at every peer port counts only on a member's host: peer ports and their DNS names are often private to the members. */
+function isTelling({ peer }: Probed, evidence: ClusterEvidence): boolean {
+  if (probedMembers(evidence).some((each) => each.peer?.fault === null)) return true;
+  // Peer ports often trust another CA than client ports.
+  if (peer?.fault === 'tls-alert' || peer?.fault === 'reset') return false;
+  return localMembers(evidence).length > 0;
+}
+
+function sentenceFor(probe: UrlProbe, probed: Probed): Sentence | null {
+  const { local, peer } = probed;
+  const here = vantageOf([probed.member]);
+  const listener = local && listenerAt(probe, local.listeners);
+  const queued = listener?.queued ?? 0;
+  if (queued > 1) return (urls) => faults.acceptQueue({ urls, queued });
+  switch (probe.fault) {
+    case 'unresolved':
+      return (urls) => faults.unresolved({ urls, here });
+    case 'dns-timeout':
+      return (urls) => faults.dnsTimeout({ urls, here });
+    case 'reset':
+      return (urls) => faults.reset({ urls, here });
+    case 'tls-alert':
+      return (urls) => faults.tlsAlert({ urls, here, alert: probe.alert });
+    case 'refused':
+    case 'dropped':
+    case 'no-route': {
+      const listeners = describeListeners(local?.listeners ?? []);
+      if (listeners.length > 0 && !listener) return (urls) => faults.listensElsewhere({ urls, listeners });
+      if (probe.fault === 'refused') return (urls) => faults[listener ? 'rejected' : 'refused']({ urls });
+      if (probe.fault === 'no-route') return (urls) => faults.noRoute({ urls, here });
+      const isPeer = probe === peer;
+      if (isHostUp(probe, probed)) return (urls) => faults.firewall({ urls, here, isPeer });
+      return (urls) => faults[probed.isRunning ? 'droppedOnTheWay' : 'dropped']({ urls, here });
+    }
+    case 'handshake-lost':
+    case 'silent':
+    case 'other':
+    case null:
+      return null;
+  }
+}
+
+/** The member's other port responds at the same hostname. */
+function isHostUp(probe: UrlProbe, { member, peer, failedClientUrls }: Probed): boolean {
+  const clientUrls = member.clientUrls.filter(
+    (url) => member.status.value !== null && !failedClientUrls.some((failed) => failed.url === endpointOf(url)?.url),
+  );
+  const working = probe === peer ? clientUrls : peer?.fault === null ? [peer.url] : [];
+  return working.some((url) => endpointOf(url)?.host === endpointOf(probe.url)?.host);
+}
+
+function addressesOf({ url, addresses }: UrlProbe): readonly string[] {
+  const host = endpointOf(url)?.host ?? '';
+  return isIP(host) === 0 ? addresses : [host];
+}
+
+export function listenerAt<End extends SocketEnd>(probe: UrlProbe, listeners: readonly End[]): End | undefined {
+  const accepted = ['0.0.0.0', '::', ...addressesOf(probe)];
+  return listeners.find(({ address, port }) => port === endpointOf(probe.url)?.port && accepted.includes(address));
+}
+
+/** Whether the hostname of `probe` leads to the peer port of `other`. */
+function isSamePort(probe: UrlProbe, other: UrlProbe): boolean {
+  const hasSamePort = endpointOf(probe.url)?.port === endpointOf(other.url)?.port;
+  return hasSamePort && probe.addresses.some((address) => addressesOf(other).includes(address));
+}
+
+export function describeListeners(listeners: readonly SocketEnd[]): readonly string[] {
+  return listeners.map(({ address, port }) => `${address.includes(':') ? `[${address}]` : address}:${port}`);
+}
+
+function joined(all: readonly Fault[]): readonly string[] {
+  const groups = new Map<string, { readonly sentence: Sentence; readonly urls: string[] }>();
+  for (const [{ url, addresses }, sentence] of all) {
+    if (sentence === null) continue;
+    const key = sentence([]);
+    if (!groups.has(key)) groups.set(key, { sentence, urls: [] });
+    groups.get(key)!.urls.push(faults.resolved({ url, addresses }));
+  }
+  return [...groups.values()].map(({ sentence, urls }) => sentence(urls));
+}

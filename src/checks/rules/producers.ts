@@ -1,0 +1,21 @@
+/** The producers that follow the basic checks of a live cluster. */
+import { followUps } from './follow-ups/follow-ups.ts';
+import { separateCluster } from './membership/separate-cluster.ts';
+import { network } from './network/network.ts';
+import type { Producer } from './producer.ts';
+import { rpcErrors } from './requests/rpc-errors.ts';
+import { resources } from './resources/resources.ts';
+import { drift } from './setup/drift.ts';
+import { flags } from './setup/flags.ts';
+import { tlsFiles } from './setup/obstacles.ts';
+
+export const producers: readonly Producer[] = [
+  resources,
+  network,
+  followUps,
+  rpcErrors,
+  drift,
+  flags,
+  tlsFiles,
+  separateCluster,
+];

@@ -1,0 +1,83 @@
+/** Recovery from lost quorum, and from two clusters where there should be one. */
+import { comment, shellLine } from '../../../base/shell-line.ts';
+import {
+  type ClusterEvidence,
+  type MemberEvidence,
+  type OutsiderEvidence,
+  statusOf,
+} from '../../../collect/cluster-evidence.ts';
+import { highestRevision } from '../../../collect/member-state.ts';
+import { text } from '../../../troubles/text/quorum.gen.ts';
+import { byDistribution, describeDistribution } from '../../repairs/by-distribution.ts';
+import { isVendor } from '../../repairs/distribution.ts';
+import { findData, isStopped, stopControlPlane } from '../../repairs/distributions/kubeadm.ts';
+import { clusterList, startWords } from '../../repairs/initial-cluster.ts';
+import { byHand, namedMember, on, onMachine } from '../../repairs/plain.ts';
+import type { PrintedStep } from '../../repairs/repair.ts';
+import { planReplacement } from '../../repairs/replacement.ts';
+import { vendorSteps } from '../../repairs/vendor-steps.ts';
+import { itsData } from '../../setting-words.ts';
+
+/**
+ * For a quorum that is lost for good. Only the WALs show who has the newest acknowledged writes, so the members are stopped and
+ * `bench fix restore` decides. Empty if no voter responds.
+ */
+export function planForcedStart(evidence: ClusterEvidence): readonly PrintedStep[] {
+  const voters = evidence.members.filter(({ isLearner }) => !isLearner);
+  const applied = (member: MemberEvidence): number => statusOf(member)?.appliedIndex ?? -1;
+  const [survivor] = voters.toSorted((a, b) => applied(b) - applied(a));
+  if (survivor === undefined || survivor.endpoint === null || survivor.status.value === null) return [];
+  const all = on(...evidence.members.map(({ name }) => name));
+  const { recovery } = text;
+  return byDistribution(evidence, (distribution) => {
+    if (isVendor(distribution)) {
+      const task = { task: 'lostQuorum', affected: voters.map(namedMember), member: namedMember(survivor) } as const;
+      // That chart enables authentication, and no login works without a quorum.
+      const saving = distribution.id === 'bitnami' ? [] : [{ do: 'save', member: survivor } as const];
+      const found = comment(recovery.newest({ name: shellLine([survivor.name]) }));
+      return [byHand(recovery.before, [found]), ...saving, ...vendorSteps(distribution, task)];
+    }
+    const isKubeadm = distribution.id === 'kubeadm';
+    const restore = shellLine([`--initial-cluster=${clusterList([survivor], survivor)}`]);
+    return [
+      byHand(all, isKubeadm ? [comment(recovery.stopControlPlane), ...stopControlPlane] : [comment(recovery.stop)]),
+      byHand(on(survivor.name), [
+        ...(voters.length > 1 ? [comment(recovery.otherDirectories)] : []),
+        ...(isKubeadm ? [isStopped, findData] : [comment(recovery.separateWal)]),
+        `bench fix restore ${isKubeadm ? '"$DATA"' : 'DATA-DIR'} ${restore}`,
+      ]),
+    ];
+  });
+}
+
+/**
+ * The command that prints a restore plan. It lists the members because a snapshot may not. Members that never started are left
+ * out: the restored cluster would wait for them, and might not reach quorum.
+ */
+export function restoreCommand({ members }: ClusterEvidence, snapshot = 'SNAPSHOT'): string {
+  const voters = members.filter(({ isLearner, clientUrls }) => !isLearner && clientUrls.length > 0);
+  return shellLine(['bench', 'fix', 'restore', snapshot, `--initial-cluster=${clusterList(voters)}`]);
+}
+
+/**
+ * For a member that was added and has never taken part, also if it runs as a cluster of its own. It has acknowledged nothing
+ * in this cluster, so nothing of it can be lost. `name` is its own `--name`, which the list does not have yet.
+ */
+export function planJoin(evidence: ClusterEvidence, member: MemberEvidence, name: string): readonly PrintedStep[] {
+  if (describeDistribution(evidence) !== null) return planReplacement(evidence, [{ ...member, name }]);
+  const named = { name, peerUrls: member.peerUrls };
+  const members = evidence.members.map((each) => (each === member ? named : each));
+  return [onMachine([named], text.recovery.moveData({ itsData })), onMachine([named], startWords(members))];
+}
+
+/**
+ * For a member that `--force-new-cluster` made a cluster of its own, while the others have the newest writes. Empty if it has
+ * newer ones itself, or if that is not known: then somebody has to decide which writes to keep.
+ */
+export function planReturn(evidence: ClusterEvidence, outsider: OutsiderEvidence): readonly PrintedStep[] {
+  const listed = evidence.members.find(({ id }) => id === outsider.listedAs);
+  if (listed === undefined || outsider.status === null || outsider.status.revision > highestRevision(evidence))
+    return [];
+  const isPlain = describeDistribution(evidence) === null;
+  return [...(isPlain ? [onMachine([listed], text.recovery.unforce)] : []), ...planReplacement(evidence, [listed])];
+}

@@ -1,0 +1,85 @@
+/** Which requests are slow, from the "took too long" lines in the members' logs. */
+import { sum } from '../../../base/sum.ts';
+import type { ClusterEvidence } from '../../../collect/cluster-evidence.ts';
+import type { MemberArtifacts } from '../../../collect/member-artifacts.ts';
+import { sortLogs } from '../../../collect/member-identity.ts';
+import { parentOf } from '../../../collect/prefix-tallies.ts';
+import type { LogEntry } from '../../../logs/process-log.ts';
+import type { MemberLog } from '../../../logs/story.ts';
+import { clusterRules } from '../../../troubles/rules.gen.ts';
+import { text } from '../../../troubles/text/follow-ups.gen.ts';
+import { type Finding, findingOf, isFound } from '../../check.ts';
+
+const rule = clusterRules['large-reads'];
+const { countMin, responseBytesMin } = rule.limits;
+const recentMs = 60_000;
+const symptomIds = ['slow-applies', 'bulk-reads', 'cpu'];
+
+/** The slow requests of one method under one prefix. */
+interface RequestGroup {
+  readonly member: string;
+  readonly isRead: boolean;
+  readonly prefix: string;
+  readonly count: number;
+  readonly slowestMs: number;
+  readonly responseBytes: number;
+}
+
+/**
+ * Warns of large reads, which delay everything else. Other slow requests are usually victims, so the finding then passes, and only
+ * says which they are. Empty if requests are not slow now, or if no log shows a pattern.
+ */
+export function slowRequestFindings(
+  evidence: ClusterEvidence,
+  earlier: readonly Finding[],
+  beside: MemberArtifacts,
+): readonly Finding[] {
+  if (evidence.followUps === undefined || !symptomIds.some((id) => isFound(earlier, id))) return [];
+  const groups = sortLogs(beside.story?.members ?? [], evidence.members)
+    .own.flatMap((log) => groupsOf(log.name, recentEntries(log, evidence, beside)))
+    .sort((a, b) => b.count * b.slowestMs - a.count * a.slowestMs);
+  const large = groups.find((each) => each.isRead && each.responseBytes >= responseBytesMin && each.count >= countMin);
+  if (large !== undefined) {
+    const members = [{ name: large.member }];
+    return [findingOf(rule, { status: 'warn', members, evidence: text.slowRequests.large({ ...large }) })];
+  }
+  const [main] = groups;
+  if (main === undefined || main.count < countMin) return [];
+  const all = groups.filter(({ member }) => member === main.member);
+  const share = main.count / sum(all, ({ count }) => count);
+  return share < 0.5 ? [] : [findingOf(rule, { status: 'pass', evidence: text.slowRequests.most({ ...main, share }) })];
+}
+
+/** Times without a zone are UTC, as in a container, or local time. */
+function recentEntries(
+  log: MemberLog,
+  { checkedAt }: ClusterEvidence,
+  { zoneMinutes = 0 }: MemberArtifacts,
+): readonly LogEntry[] {
+  const offsets = log.zoneMinutes === null ? [0, zoneMinutes * 60_000] : [0];
+  const isRecent = (atMs: number): boolean =>
+    offsets.some((offset) => Math.abs(Date.parse(checkedAt) + offset - atMs) < recentMs);
+  return log.entries.filter(({ kind, toMs }) => kind === 'slow-request' && isRecent(toMs));
+}
+
+function groupsOf(member: string, entries: readonly LogEntry[]): readonly RequestGroup[] {
+  const groups = new Map<string, RequestGroup>();
+  for (const { facts, count, seconds } of entries) {
+    const [isRead, prefix, bytes] = [facts.why === 'read', prefixIn(facts.name ?? ''), facts.bytes ?? 0];
+    const id = JSON.stringify([isRead, prefix, bytes >= responseBytesMin]);
+    const known = groups.get(id);
+    groups.set(id, {
+      ...{ member, isRead, prefix },
+      count: count + (known?.count ?? 0),
+      slowestMs: Math.max((seconds ?? 0) * 1e3, known?.slowestMs ?? 0),
+      responseBytes: Math.max(bytes, known?.responseBytes ?? 0),
+    });
+  }
+  return [...groups.values()];
+}
+
+/** The log parser keeps the first two parts of a key. Outside Kubernetes, the second may be the rest of the key. */
+function prefixIn(name: string): string {
+  const isPrefix = name.endsWith('/') || /^\/(registry|kubernetes\.io|openshift\.io)\//.test(name);
+  return (isPrefix ? name : parentOf(name)).replace(/^\/$|\p{Cc}/gu, '');
+}

@@ -1,0 +1,48 @@
+/** What changed around a running member since it started, and the environment that it inherited. */
+import type { LocalMemberEvidence } from '../../../collect/member-artifacts.ts';
+import { clusterRules } from '../../../troubles/rules.gen.ts';
+import { type TroubleId, troubles } from '../../../troubles/table.gen.ts';
+import { text } from '../../../troubles/text/differences.gen.ts';
+import { findingOf } from '../../check.ts';
+import type { Clue } from '../../diagnosis/causes.ts';
+import type { Producer } from '../producer.ts';
+
+export const drift: Producer = {
+  findings: (_evidence, _earlier, { local }) => {
+    const members = (local?.members ?? []).filter((member) => member.drift?.detached);
+    if (members.length === 0) return [];
+    const evidence = members.map(({ name, drift }) =>
+      text.detached[drift!.detached!.how]({ name, ...drift!.detached! }),
+    );
+    return [findingOf(clusterRules['detached-data'], { status: 'fail', evidence: evidence.join('; '), members })];
+  },
+};
+
+/**
+ * A proxy may work, and a CA file may have been rewritten with the same content. So these are no findings of their own: they only
+ * explain a failure. `logged` are the current problems in the logs.
+ */
+export function driftClues({ name: member, drift }: LocalMemberEvidence, logged: readonly Clue[]): readonly Clue[] {
+  const clue = (problem: TroubleId, words: string, more: Partial<Clue>): Clue => ({
+    state: 'abnormal',
+    signal: problem,
+    problem,
+    effect: 'later',
+    members: [member],
+    summary: words,
+    reason: { member, from: 'settings', id: problem, words, proof: null, remedy: troubles[problem].remedy },
+    ...more,
+  });
+  const clues: Clue[] = [];
+  const ca = drift?.changed.find(({ kind }) => kind === 'ca');
+  const rejection = logged.find(({ problem }) => problem === 'certificate-ca');
+  if (ca !== undefined && rejection !== undefined) {
+    const words = text.staleCa({ member, path: ca.path });
+    const { finding, signal } = rejection;
+    const { why, remedy } = troubles['stale-ca'];
+    const own = finding && { ...finding, id: 'stale-ca', trouble: 'stale-ca' as const, evidence: words, why, remedy };
+    clues.push(clue('stale-ca', words, { shares: { [signal]: 1 }, ...(own && { finding: own }) }));
+  }
+  if (drift?.proxy) clues.push(clue('peer-proxy', text.proxy({ member, ...drift.proxy }), {}));
+  return clues;
+}

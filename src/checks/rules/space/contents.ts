@@ -1,0 +1,150 @@
+/** What fills the database, from the evidence of `--contents` or of an automatic sample. */
+import { sum } from '../../../base/sum.ts';
+import { type ClusterEvidence, statusOf } from '../../../collect/cluster-evidence.ts';
+import type { ContentsEvidence } from '../../../collect/contents.ts';
+import type { PrefixEvidence } from '../../../collect/prefix-tallies.ts';
+import { known, type Seen } from '../../../collect/seen.ts';
+import { clusterRules } from '../../../troubles/rules.gen.ts';
+import { text as followUpText } from '../../../troubles/text/follow-ups.gen.ts';
+import { text } from '../../../troubles/text/space.gen.ts';
+import type { CheckContents } from '../../check-verdict.ts';
+import { type Check, check, type Finding, isFound } from '../../check.ts';
+import { flagWords, hourlyCompaction } from '../../setting-words.ts';
+import { isOutOfSpace } from '../../state/quota.ts';
+
+/** Null without `--contents`. It advises deleting data only if space is short. */
+export function clusterContents(evidence: ClusterEvidence, findings: readonly Finding[] = []): CheckContents | null {
+  const isShort = isOutOfSpace(evidence) || ['quota-used', 'quota-forecast'].some((id) => isFound(findings, id));
+  return judgeContents(evidence.contents, inUseBytesOf(evidence), isShort && !isSampleMinor(evidence));
+}
+
+/** How to shrink the largest prefix. Empty if the contents are unknown. */
+export function contentsRemedy(evidence: ClusterEvidence): string {
+  if (isSampleMinor(evidence)) return '';
+  return judgeContents(evidence.contents, inUseBytesOf(evidence))?.remedy ?? '';
+}
+
+/** A sample is compared with the smallest size, because one member's excess is no data. */
+function inUseBytesOf({ members, contents }: ClusterEvidence): number {
+  const sizes = members.flatMap((member) => statusOf(member)?.dbSizeInUseBytes ?? []);
+  return contents?.value?.isSample === true ? Math.min(...sizes) : Math.max(0, ...sizes);
+}
+
+/** Partly filled pages can take up the other half. */
+const sampledShareMin = 0.5;
+
+/** Whether a sample accounts for so little of the database that none of its prefixes is to blame. */
+export function isSampleMinor(evidence: ClusterEvidence): boolean {
+  const sample = evidence.contents?.value;
+  if (sample?.isSample !== true) return false;
+  return sum(sample.prefixes, ({ bytes }) => bytes) < sampledShareMin * inUseBytesOf(evidence);
+}
+
+/** Whether live keys or their history fill the database, and under which prefix. Null without a sample that shows it. */
+export function describeSample(evidence: ClusterEvidence): string | null {
+  if (evidence.contents?.value?.isSample !== true || isSampleMinor(evidence)) return null;
+  const { prefixes } = clusterContents(evidence)!;
+  const [largest] = prefixes;
+  if (largest === undefined) return null;
+  const facts = {
+    ...largest,
+    prefix: largest.prefix || text.contents.unprefixed,
+    valueBytes: Math.round(largest.bytes / largest.revisions),
+  };
+  if (keyBytes(evidence) >= sum(prefixes, ({ bytes }) => bytes) / 2) return followUpText.contents.live(facts);
+  const isCompacted = evidence.members.some(({ metrics }) => (metrics.value?.compactRevision ?? 0) > 0);
+  return followUpText.contents.history({ ...facts, isCompacted });
+}
+
+/** The size of the live data that was read, which no compaction frees. 0 without `--contents`. */
+export function keyBytes({ contents }: Pick<ClusterEvidence, 'contents'>): number {
+  const prefixes = contents?.value?.prefixes ?? [];
+  return sum(prefixes, ({ bytes, keys, revisions }) => (bytes * keys) / revisions);
+}
+
+/** `usedBytes` is the used size of the database, with gaps in its pages. */
+export function judgeContents(
+  contents: Seen<ContentsEvidence> | null,
+  usedBytes: number,
+  isShort = false,
+): CheckContents | null {
+  if (contents === null) return null;
+  const { keys = 0, keysSeen = 0, stopped = null, prefixes = [], largest: value = null } = contents.value ?? {};
+  const isSample = contents.value?.isSample === true;
+  const [largest] = prefixes;
+  if (largest === undefined) {
+    const words = text.contents.unknown({ why: contents.missing ?? text.contents.empty });
+    return { words, remedy: null, isAdvised: false, note: null, prefixes: [], restShare: null, largest: null };
+  }
+  const readBytes = sum(prefixes, ({ bytes }) => bytes);
+  const inUseBytes = Math.max(readBytes, usedBytes);
+  const share = largest.bytes / inUseBytes;
+  const isKnown = stopped === null || share >= 0.5;
+  return {
+    words: text.contents.largest({
+      prefix: largest.prefix || text.contents.unprefixed,
+      share,
+      inUseBytes,
+      keys: largest.keys,
+      revisions: isMostlyHistory(largest) ? largest.revisions : null,
+      valueBytes: Math.round(largest.bytes / largest.revisions),
+    }),
+    remedy: isKnown ? remedyFor(largest) : text.contents.readMore,
+    isAdvised: isShort || !isKnown,
+    note: isSample
+      ? followUpText.contents.estimate({ keysSeen, keys })
+      : stopped && text.contents.partial({ share: keysSeen / keys, keys, why: stopped }),
+    prefixes: prefixes.map((prefix) => ({ ...prefix, share: prefix.bytes / inUseBytes })),
+    restShare: stopped === null && !(isSample && keysSeen < keys) ? 1 - readBytes / inUseBytes : null,
+    largest: value,
+  };
+}
+
+const { requestBytesMax, requestShareWarn } = clusterRules['object-size'].limits;
+
+export const objectSize: Check<ClusterEvidence> = check({
+  ...clusterRules['object-size'],
+  needs: ({ contents }) => known(contents?.value?.largest, contents?.missing ?? text.objectSize.notRead),
+  judge: ({ prefix, bytes }, { contents }) => {
+    const facts = { where: prefix || text.objectSize.unprefixed, bytes };
+    if (bytes < requestShareWarn * requestBytesMax) return { status: 'pass', evidence: text.objectSize.passed(facts) };
+    const isKind = contents?.value?.prefixes.some((each) => each.isKind && each.prefix === prefix);
+    return {
+      status: 'warn',
+      evidence: text.objectSize.large({ ...facts, fits: bytes < requestBytesMax, limitBytes: requestBytesMax }),
+      commands: isKind === true ? [largestCommand(resourceOf(prefix))] : [],
+    };
+  },
+});
+
+/** `/registry/example.com/things` is `things.example.com` for kubectl. */
+export function resourceOf(prefix: string): string {
+  const [kind = '', sub = ''] = prefix.split('/').slice(2);
+  if (sub === 'endpoints') return sub;
+  return kind.includes('.') ? `${sub}.${kind}` : kind === 'minions' ? 'nodes' : kind;
+}
+
+/** Lists the largest objects of a kind, with their sizes as JSON. */
+function largestCommand(resource: string): string {
+  const fields = '"\\(tojson | length) \\(.metadata.namespace) \\(.metadata.name)"';
+  return `kubectl get ${resource} -A -o json | jq -r '.items[] | ${fields}' | sort -n | tail -3`;
+}
+
+/** For a database that is nearly full: `events fill the database: /registry/events uses …`. */
+export function fillingWords({ words, prefixes: [largest] }: CheckContents): string {
+  if (largest === undefined || !largest.isKind || largest.share < 0.5) return words;
+  return text.contents.filledBy({ kind: largest.prefix.split('/').at(-1)!, largest: words });
+}
+
+/** More than half, as in `describeSample`, so that the remedy fits the headline. */
+function isMostlyHistory({ keys, revisions }: PrefixEvidence): boolean {
+  return revisions > 2 * keys;
+}
+
+function remedyFor(largest: PrefixEvidence): string {
+  const { remedy } = text.contents;
+  if (isMostlyHistory(largest)) return remedy.history({ flags: flagWords(hourlyCompaction) });
+  const kind = largest.isKind ? largest.prefix.split('/').slice(2).join('/') : '';
+  const byKind: Readonly<Record<string, string>> = text.contents.remedyByKind;
+  return kind.includes('.') ? remedy.customResources : (byKind[kind] ?? remedy.other);
+}

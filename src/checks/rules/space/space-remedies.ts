@@ -1,0 +1,171 @@
+/** Advice and commands for freeing space in the database. */
+import { capital } from '../../../base/figures.ts';
+import { comment, shellLine } from '../../../base/shell-line.ts';
+import type { ClusterEvidence, MemberEvidence } from '../../../collect/cluster-evidence.ts';
+import { hasMajority, missedMembers } from '../../../collect/member-state.ts';
+import { text } from '../../../troubles/text/space.gen.ts';
+import { guidedFix, type Repair, withFix } from '../../advice/fix-commands.ts';
+import type { CheckJudgement } from '../../check.ts';
+import { defragPauses } from '../../repairs/defragmentation.ts';
+import { onMachine } from '../../repairs/plain.ts';
+import { type Blocker, blockerOf } from '../../repairs/preconditions.ts';
+import { answering, printSteps } from '../../repairs/print-steps.ts';
+import type { RepairStep } from '../../repairs/repair.ts';
+import { isFullOfLiveData, keptWords, largerQuota, planSpace, restOfHistory } from '../../repairs/space.ts';
+import { fileLines, flagWords } from '../../setting-words.ts';
+import { isCorrupt } from '../../state/data-comparison.ts';
+import {
+  isAlarmLeft,
+  isOutOfSpace,
+  isUseOld,
+  largeFiles,
+  type LargeFiles,
+  quotaOf,
+  quotaShareOf,
+  quotaShareWarn,
+  smallQuota,
+  type SmallQuota,
+} from '../../state/quota.ts';
+import { contentsRemedy, keyBytes } from './contents.ts';
+
+type Advice = Required<Pick<CheckJudgement, 'remedy'>> & Pick<CheckJudgement, 'defersTo'> & Repair;
+
+/** Why etcd cannot compact now; null if it can. Without quorum the command would hang. */
+export function compactionObstacle(evidence: Pick<ClusterEvidence, 'alarms' | 'members'>): string | null {
+  if (!hasMajority(evidence)) return text.history.noQuorum;
+  return isCorrupt(evidence) ? text.history.corrupt : null;
+}
+
+/** Writes fail anyway, so blocking a member does no harm, even while others are down. */
+export function outOfSpaceAdvice(evidence: ClusterEvidence): Advice {
+  const obstacle = compactionObstacle(evidence);
+  if (obstacle !== null) return { remedy: obstacle, commands: [] };
+  const steps = planSpace(evidence);
+  const commands = printSteps(evidence, steps);
+  if (isAlarmLeft(evidence)) return { remedy: text.full.disarm, commands };
+  const small = smallQuota(evidence);
+  if (small !== null) {
+    const remedy = text.full.smallQuota({ restart: describeQuotaChange(small) });
+    return { remedy, commands: [fileHint(largerQuota(small)), ...commands] };
+  }
+  const other = adviceWithoutDefragmentation(evidence, steps);
+  if (other !== null) return other;
+  const large = largeFiles(evidence);
+  if (large !== null) return { remedy: text.full.largeFiles(large), commands };
+  const deletion = deletionAdvice(evidence);
+  if (deletion !== null) return deletion;
+  const down = evidence.members.filter(({ status }) => status.value === null);
+  const learners = answering(evidence).filter((each) => each.isLearner && (quotaShareOf(each) ?? 1) >= quotaShareWarn);
+  const sentences = [
+    text.full.reclaim({ reclaim: describeReclaim(evidence, steps) }),
+    ...(answering(evidence).some(isUseOld) ? [text.full.staleUse] : []),
+    ...(learners.length > 0 ? [text.full.learners({ learners })] : []),
+    ...(down.length > 0 ? [text.full.down({ down })] : []),
+    text.full.ifItReturns,
+  ];
+  return { remedy: sentences.join(' '), ...guidedRepair(evidence, steps) };
+}
+
+export const liveDataRemedy = text.reclaim.liveData;
+
+/** Null if a defragmentation is safe and may help. */
+function adviceWithoutDefragmentation(evidence: ClusterEvidence, steps: readonly RepairStep[]): Advice | null {
+  if (isFullOfLiveData(evidence))
+    return deletionAdvice(evidence) ?? { remedy: `${capital(liveDataRemedy)}.`, commands: contentsCommands(evidence) };
+  const blocker = blockerOf(evidence, steps);
+  if (blocker === null) return null;
+  const commands = printSteps(evidence, steps);
+  const meanwhile = commands.length === 0 ? '' : ` ${text.fragmentation.compactMeanwhile}`;
+  return { remedy: `${blockedRemedy(blocker)}${meanwhile}`, commands };
+}
+
+export function blockedRemedy({ reason, remedy }: Blocker): string {
+  return text.fragmentation.blocked({ reason, remedy: capital(remedy) });
+}
+
+function describeReclaim(evidence: ClusterEvidence, steps: readonly RepairStep[]): string {
+  const compaction = steps.find((step) => step.do === 'compact');
+  if (compaction === undefined) return text.reclaim.defragment;
+  return text.reclaim.compactAndDefragment({ kept: keptWords(evidence, compaction.revision) });
+}
+
+function guidedRepair(evidence: ClusterEvidence, steps: readonly RepairStep[]): Repair {
+  const rest = restOfHistory(evidence, steps);
+  const fix = guidedFix(evidence, ['space']);
+  const commands = [
+    ...contentsCommands(evidence).map((command) => comment(text.reclaim.seeContents({ command }))),
+    ...withFix(fix, printSteps(evidence, steps)).commands,
+    ...printSteps(evidence, rest === null ? [] : [rest]).map((command) =>
+      comment(text.reclaim.compactAll({ command })),
+    ),
+  ];
+  return { fix, commands };
+}
+
+/**
+ * Null unless `--contents` shows that live data alone fills the quota. The compaction command is not printed, because its
+ * revision must be later than the deletions.
+ */
+function deletionAdvice(evidence: ClusterEvidence): Advice | null {
+  const quota = Math.min(...evidence.members.flatMap((member) => quotaOf(member) ?? []));
+  const share = keyBytes(evidence) / quota;
+  if (!(share >= quotaShareWarn)) return null;
+  const remedy = text.reclaim.deleteFirst({ share, advice: contentsRemedy(evidence) });
+  return { remedy, ...withFix(guidedFix(evidence, ['space'])) };
+}
+
+/** The command that shows which keys fill the database; none if they have been read. */
+export function contentsCommands({ command, contents }: ClusterEvidence): readonly string[] {
+  return contents === null ? [shellLine([...command, '--contents'])] : [];
+}
+
+/** Before the quota is reached, writes still work, and must go on. */
+export function nearlyFullAdvice(evidence: ClusterEvidence): Advice {
+  if (isOutOfSpace(evidence)) return { remedy: text.alarms.seeAlarm, defersTo: 'alarms', commands: [] };
+  const obstacle = compactionObstacle(evidence);
+  if (obstacle !== null) return { remedy: obstacle, commands: [] };
+  const down = missedMembers(evidence);
+  const steps = planSpace(evidence);
+  const commands = printSteps(evidence, steps);
+  const small = smallQuota(evidence);
+  if (small !== null) {
+    const remedy = text.nearlyFull.smallQuota({ down, restart: describeQuotaChange(small) });
+    return { remedy, commands: [fileHint(largerQuota(small)), ...commands] };
+  }
+  // A member still acknowledges writes while it is defragmented, but it may crash.
+  if (down.length > 0) {
+    const now = commands.length === 0 ? '' : `${text.nearlyFull.compactNow} `;
+    return { remedy: now + text.fragmentation.later({ down }), commands };
+  }
+  const other = adviceWithoutDefragmentation(evidence, steps);
+  if (other !== null) return other;
+  const large = largeFiles(evidence);
+  const pauses = defragPauses(steps);
+  if (large !== null) return { remedy: text.nearlyFull.largeFiles({ members: large.members, pauses }), commands };
+  const remedy = text.nearlyFull.reclaim({ reclaim: describeReclaim(evidence, steps), pauses });
+  return { remedy, ...guidedRepair(evidence, steps) };
+}
+
+export function largeFileWords({ members, bytes, neededBytes }: LargeFiles): string {
+  return text.quota.largeFiles({ members, unusedShare: 1 - neededBytes / bytes });
+}
+
+function describeQuotaChange({ members, othersBytes: quotaBytes }: SmallQuota): string {
+  return text.reclaim[quotaBytes === Infinity ? 'noQuota' : 'sameQuota']({ members, quotaBytes });
+}
+
+type Settings = Readonly<Record<string, string | number>>;
+
+/** One step per member, because restarting all at once would lose quorum. */
+export function restartCommands(
+  evidence: ClusterEvidence,
+  members: readonly MemberEvidence[],
+  settings: Settings,
+): readonly string[] {
+  const steps = members.map((member) => onMachine([member], text.reclaim.restart({ flags: flagWords(settings) })));
+  return [fileHint(settings), ...printSteps(evidence, steps)];
+}
+
+function fileHint(settings: Settings): string {
+  return comment(text.reclaim.inFile({ lines: fileLines(settings) }));
+}

@@ -1,0 +1,155 @@
+/** Checks of the certificates of members and clients. */
+import type { CertificateEvidence, ClusterEvidence, MemberEvidence } from '../../../collect/cluster-evidence.ts';
+import { useAs } from '../../../collect/member-probe.ts';
+import { hasMajority, missedMembers } from '../../../collect/member-state.ts';
+import { foundExcept, type Seen, unseen } from '../../../collect/seen.ts';
+import { clusterRules } from '../../../troubles/rules.gen.ts';
+import { text } from '../../../troubles/text/certificates.gen.ts';
+import { allOf, check, type Problem } from '../../check.ts';
+import { isKubernetes } from '../../repairs/distribution.ts';
+import { renewCertificates } from '../../repairs/distributions/kubeadm.ts';
+import { byHand, on } from '../../repairs/plain.ts';
+import { printSteps } from '../../repairs/print-steps.ts';
+import { leaderLast } from '../../repairs/upgrade.ts';
+import { whoRuns } from '../../repairs/who-runs-it.ts';
+import type { ClusterCheck } from '../needs.ts';
+
+const dayMs = 24 * 3600 * 1e3;
+const { daysWarn, daysFail } = clusterRules.certificates.limits;
+
+export const certificates: ClusterCheck = check({
+  ...clusterRules.certificates,
+  needs: shownCertificates,
+  judge: (all, evidence) => {
+    const { members, checkedAt } = evidence;
+    const daysOf = ({ validTo }: CertificateEvidence): number =>
+      (new Date(validTo).getTime() - new Date(checkedAt).getTime()) / dayMs;
+    const byExpiry = all.map((each) => ({ of: each, days: daysOf(each) })).sort((a, b) => a.days - b.days);
+    return allOf(
+      [
+        ...expiringSoon(byExpiry, evidence),
+        ...refusedByMembers(evidence),
+        ...refusedByClients(members),
+        ...refusedApi(members),
+      ],
+      describeExpiry(byExpiry[0]!),
+    );
+  },
+});
+
+/** The members' certificates, and those passed to this command. */
+function shownCertificates({ members, ownCertificates }: ClusterEvidence): Seen<readonly CertificateEvidence[]> {
+  const all = [...members.flatMap((member) => member.certificates), ...ownCertificates];
+  const silent = members.filter((each) => each.clientUrls[0]?.startsWith('https:') && each.certificates.length === 0);
+  if (all.length === 0) return unseen(silent.length === 0 ? text.noTls : text.nonePresented);
+  const missing = silent.map(({ name, status }) => ({ name, missing: status.missing ?? text.notPresented }));
+  return foundExcept(all, missing);
+}
+
+interface Expiry {
+  readonly of: CertificateEvidence;
+  readonly days: number;
+}
+
+/** `byExpiry`: sorted by expiry. */
+function expiringSoon(byExpiry: readonly Expiry[], evidence: ClusterEvidence): readonly Problem[] {
+  const [first, ...others] = byExpiry.filter(({ days }) => days < daysWarn);
+  if (first === undefined) return [];
+  const expiry = describeExpiry(first);
+  const seen = others.length === 0 ? expiry : text.more({ first: expiry, others: others.length, days: daysWarn });
+  const trouble = first.days < 0 ? 'certificate-time' : 'certificate-ends';
+  return [{ trouble, fails: first.days < daysFail, seen, ...renewal(first, evidence) }];
+}
+
+function renewal({ of, days }: Expiry, evidence: ClusterEvidence): Pick<Problem, 'remedy' | 'commands'> {
+  const [runner, ...others] = whoRuns(evidence);
+  if (runner === undefined || others.length > 0 || !isKubernetes(runner)) return { remedy: text.renew.plain };
+  if (runner.id === 'k3s' || runner.id === 'rke2') return { remedy: text.renew.byRestart({ distribution: runner }) };
+  if (runner.id !== 'kubeadm') return { remedy: text.renew.byVendor({ distribution: runner }) };
+  if (of.subject === of.issuer) return { remedy: text.renew.ca };
+  const down = missedMembers(evidence);
+  if (down.length > 0 && days >= 0) return { remedy: text.renew.startFirst({ down }) };
+  // A member that is down may be down because of its certificate. The others can restart only once it is back.
+  const order = [...down, ...leaderLast(evidence, evidence.members).filter((member) => !down.includes(member))];
+  const steps = order.map(({ name }) => byHand(on(name), renewCertificates(hasMajority(evidence))));
+  return { remedy: text.renew.kubeadm, commands: printSteps(evidence, steps) };
+}
+
+function describeExpiry({ of: { of, validTo }, days }: Expiry): string {
+  return text[days < 0 ? 'expired' : 'expires']({ of, date: validTo.slice(0, 10), days: Math.floor(days) });
+}
+
+function refusedByMembers(evidence: ClusterEvidence): readonly Problem[] {
+  const refused = refusedMembers(evidence).filter(({ trouble }) => trouble !== 'certificate-time'); // reported as an expiry
+  if (refused.length === 0) return [];
+  const seen = refused.map(text.rejected.byPeers).join('; ');
+  return [{ trouble: refused[0]!.trouble, fails: true, seen, remedy: text.rejected.byPeersRemedy }];
+}
+
+interface RefusedMember {
+  readonly name: string;
+  /** What is wrong with the certificate of its peer port: `lacks the name 10.0.0.6`. */
+  readonly fault: string;
+  readonly trouble: 'certificate-time' | 'certificate-name' | 'certificate-use' | 'certificate-ca';
+}
+
+/** Members to which others have no connection, and that have a bad certificate. */
+export function refusedMembers({
+  members,
+  checkedAt,
+}: Pick<ClusterEvidence, 'members' | 'checkedAt'>): readonly RefusedMember[] {
+  const peers = members.flatMap(({ metrics }) => metrics.value?.peers ?? []);
+  return members
+    .filter(({ id }) => peers.some((peer) => peer.id === id && !peer.connected))
+    .map(({ id, name, certificates: all }): RefusedMember => {
+      const expired = all.find(({ port, validTo }) => port === 'peer' && new Date(validTo) < new Date(checkedAt));
+      if (expired !== undefined)
+        return { name, fault: text.fault.expired({ date: expired.validTo.slice(0, 10) }), trouble: 'certificate-time' };
+      const lacks = lackedAt('peer', all);
+      const [own] = issuersOf(all);
+      const others = members.flatMap((other) => (other.name === name ? [] : issuersOf(other.certificates)));
+      // With --peer-auto-tls all have the same issuer, and during a change of the CA the others are connected to it.
+      const isOdd =
+        own !== undefined && others.length > 1 && others.every((each) => each === others[0] && each !== own);
+      const views = peers.filter((peer) => peer.id === id);
+      if (isOdd && lacks === '' && views.filter(({ connected }) => connected).length < views.length / 2)
+        return { name, fault: text.fault.otherCa({ issuer: own }), trouble: 'certificate-ca' };
+      const lacksUse = all.some((each) => each.lacks.includes(useAs('server')) || each.lacks.includes(useAs('client')));
+      const fault = lacks && text.fault.lacks({ lacks });
+      return { name, fault, trouble: lacksUse ? 'certificate-use' : 'certificate-name' };
+    })
+    .filter(({ fault }) => fault !== '');
+}
+
+/** Whether the member presents an expired certificate to its clients. */
+export function hasExpiredServerCertificate(
+  { certificates: all }: MemberEvidence,
+  { checkedAt }: Pick<ClusterEvidence, 'checkedAt'>,
+): boolean {
+  return all.some(({ port, validTo }) => port === 'client' && new Date(validTo) < new Date(checkedAt));
+}
+
+function issuersOf(all: readonly CertificateEvidence[]): readonly string[] {
+  return all.flatMap(({ port, issuer }) => (port === 'peer' ? (issuer ?? []) : []));
+}
+
+function lackedAt(port: CertificateEvidence['port'], all: readonly CertificateEvidence[]): string {
+  return all.flatMap((each) => (each.port === port ? each.lacks : [])).join(' and ');
+}
+
+function refusedByClients(members: readonly MemberEvidence[]): readonly Problem[] {
+  const lacking = members.flatMap(({ name, certificates: all }) => {
+    const lacks = lackedAt('client', all);
+    return lacks === '' ? [] : [text.rejected.lacking({ name, lacks })];
+  });
+  const seen = text.rejected.byClients({ lacking: lacking.join(', ') });
+  return lacking.length === 0 ? [] : [{ trouble: 'certificate-name', seen, remedy: text.rejected.byClientsRemedy }];
+}
+
+/** Only the gateway is affected: gRPC clients have their own certificates. */
+function refusedApi(members: readonly MemberEvidence[]): readonly Problem[] {
+  const refused = members.filter((member) => member.certificates.some(({ refusal }) => refusal !== null));
+  const [why] = refused.flatMap((member) => member.certificates.flatMap(({ refusal }) => refusal ?? []));
+  if (why === undefined) return [];
+  return [{ seen: text.rejected.byGateway({ members: refused, why }), remedy: text.rejected.byGatewayRemedy }];
+}

@@ -1,0 +1,118 @@
+/** Clues from certificate files: which one expires or has the wrong issuer, and how the distribution that owns it renews it. */
+import type { MemberEvidence } from '../../../collect/cluster-evidence.ts';
+import type { CertificateFile } from '../../../collect/member-artifacts.ts';
+import { type Settings, valueOf } from '../../../collect/settings.ts';
+import { type Runner, runnerOfPath } from '../../../logs/runners.ts';
+import type { Rule } from '../../../troubles/rule.ts';
+import { clusterRules } from '../../../troubles/rules.gen.ts';
+import { text } from '../../../troubles/text/diagnosis.gen.ts';
+import type { Reason } from '../../answer.ts';
+import { findingOf } from '../../check.ts';
+import { type Clue, fullShares } from '../../diagnosis/causes.ts';
+import { renewCertificates } from '../../repairs/distributions/kubeadm.ts';
+
+const { title, threshold, why, renewal } = text.certificates;
+const rule: Rule = {
+  id: 'certificate-files',
+  title,
+  threshold,
+  why,
+  trouble: 'certificate-time',
+  effect: 'thin-margin',
+};
+
+const renewals: Partial<Readonly<Record<Runner, Pick<Reason, 'remedy' | 'commands'>>>> = {
+  kubeadm: { remedy: renewal.kubeadm, commands: [renewCertificates(false).join(' && ')] },
+  k3s: { remedy: renewal.atStart({ distribution: 'k3s' }), commands: ['systemctl restart k3s'] },
+  rke2: { remedy: renewal.atStart({ distribution: 'RKE2' }), commands: ['systemctl restart rke2-server'] },
+  k0s: { remedy: renewal.atStart({ distribution: 'k0s' }), commands: ['systemctl restart k0scontroller'] },
+  kubespray: {
+    remedy: renewal.kubespray,
+    commands: ['ansible-playbook -b -i INVENTORY cluster.yml -e force_etcd_cert_refresh=true'],
+  },
+  openshift: { remedy: renewal.openshift, commands: ['oc describe clusteroperator etcd'] },
+  kops: { remedy: renewal.kops },
+};
+
+interface ExpiringFile extends Pick<CertificateFile, 'path' | 'validTo' | 'isAuthority'> {
+  /** The other certificate files of the member. They show who issues a client's certificate that lies elsewhere. */
+  readonly others?: readonly CertificateFile[];
+}
+
+/** Empty if the certificate is valid for longer than `days`. */
+export function expiryClues(member: string, file: ExpiringFile, checkedAt: string, days = 0): readonly Clue[] {
+  const { path, validTo, isAuthority } = file;
+  const leftMs = Date.parse(validTo) - Date.parse(checkedAt);
+  if (leftMs > days * 86_400_000) return [];
+  const isExpired = leftMs <= 0;
+  const runner = runnerOfPath(path) ?? runnerOfPath((file.others ?? []).map((other) => other.path).join());
+  // While the cluster works, its own finding has the steps, because it knows whether a member can be spared.
+  const usual = runner === 'kubeadm' && !isExpired ? { remedy: null } : runner && renewals[runner];
+  const advice = isAuthority ? { remedy: renewal.authority } : (usual ?? { remedy: renewal.manual });
+  const words = text.certificates.expires({ path, isExpired, day: validTo.slice(0, 10), time: validTo.slice(11, 16) });
+  const reason: Reason = { member, from: 'certificate', id: 'certificate-time', words, proof: null, ...advice };
+  const finding = findingOf(rule, { status: 'fail', evidence: words, members: [{ name: member }], ...advice });
+  const problem = isExpired ? 'certificate-time' : 'certificate-ends';
+  const clue = { state: 'abnormal', signal: rule.id, problem, effect: 'later', members: [], reason } as const;
+  return [isExpired ? { ...clue, effect: finding.effect, fails: true, finding } : clue];
+}
+
+export interface MemberFiles {
+  readonly member: MemberEvidence;
+  readonly settings: Settings | null;
+  readonly files: readonly CertificateFile[];
+  /** The logs show that its peers reject a certificate. Without that, a file is not blamed: another one may be in use. */
+  readonly isRejected: boolean;
+}
+
+export function certificateClues(all: readonly MemberFiles[], checkedAt: string): readonly Clue[] {
+  const shown = shownFirst(all, checkedAt);
+  const others = all.flatMap((each) => [
+    ...each.files.flatMap((file) =>
+      expiryClues(each.member.name, { ...file, others: file.of.startsWith('--') ? [] : each.files }, checkedAt).map(
+        (clue) => (each.isRejected && file.of.startsWith('--peer-') ? asPartition(clue) : clue),
+      ),
+    ),
+    ...foreignPeer(each),
+  ]);
+  // The finding about the certificate that a member presents covers the rest of that member's renewal.
+  const isCovered = ({ reason }: Clue): boolean =>
+    shown.some(
+      (clue) => clue.reason.member === reason.member && clue.fails === true && clue.reason.remedy === reason.remedy,
+    );
+  return [...shown, ...others.filter((clue) => clue.members.length > 0 || !isCovered(clue))];
+}
+
+function asPartition(clue: Clue): Clue {
+  const { member, words } = clue.reason;
+  return { ...clue, members: [member], summary: text.clues.partitioned({ member, reason: words }) };
+}
+
+/** The file behind the certificate that expires first, of those that members present. */
+function shownFirst(all: readonly MemberFiles[], checkedAt: string): readonly Clue[] {
+  const clues = all
+    .flatMap((known) => known.member.certificates.map((certificate) => ({ ...known, ...certificate })))
+    .sort((a, b) => a.validTo.localeCompare(b.validTo))
+    .flatMap(({ member, settings, files, port, validTo }) => {
+      const flag = port === 'peer' ? 'peer-cert-file' : 'cert-file';
+      const file = files.find(({ of }) => of === `--${flag}`);
+      const path = file?.path ?? (settings === null ? '' : valueOf(settings, flag));
+      if (path === '' || (file !== undefined && file.validTo !== validTo)) return [];
+      const { daysWarn } = clusterRules.certificates.limits;
+      return expiryClues(member.name, { path, validTo, isAuthority: false }, checkedAt, daysWarn);
+    });
+  return clues.slice(0, 1).map((clue) => {
+    const proof = text.certificates.onMember({ member: clue.reason.member, expiry: clue.reason.words });
+    return { ...clue, shares: fullShares(['certificates']), reason: { ...clue.reason, proof } };
+  });
+}
+
+/** The members of a cluster trust the same CA, so the others reject what a member's own CA did not sign. */
+function foreignPeer({ member: { name: member }, files, isRejected }: MemberFiles): readonly Clue[] {
+  const file = files.find(({ of, isForeign }) => isForeign && of.startsWith('--peer-'));
+  if (file === undefined || !isRejected) return [];
+  const { foreign: words, foreignProof, foreignRemedy: remedy } = text.certificates;
+  const problem = 'certificate-ca';
+  const reason: Reason = { member, from: 'certificate', id: problem, words, proof: foreignProof(file), remedy };
+  return [asPartition({ state: 'abnormal', signal: rule.id, problem, effect: 'thin-margin', members: [], reason })];
+}

@@ -1,0 +1,217 @@
+/**
+ * The files around a configuration, on the disk, and the configurations in a folder. If a file is below another root, such as
+ * /mnt/etc/systemd/system/etcd.service, the files that it names are too.
+ */
+import { constants, realpath, stat } from 'node:fs/promises';
+import { basename, dirname, join, normalize, resolve } from 'node:path';
+import { Failure, systemReason } from '../base/failure.ts';
+import { formatCount } from '../base/figures.ts';
+import { decodeText } from '../base/text-file.ts';
+import { launchesIn } from '../config/formats/index.ts';
+import { plainSight } from '../config/formats/plain-sight.ts';
+import { type Launch, type OtherFiles, unparsed } from '../config/launch.ts';
+import { text as sentences } from '../troubles/text/config.gen.ts';
+import { readBytes } from './host-files.ts';
+import { type Host, localHost } from './host.ts';
+import { type ConfigEvidence, settingsOf } from './settings.ts';
+
+export const configBytesMax = 1024 * 1024;
+
+/** Folders that only machines have, each with the root before it. */
+const ofMachine =
+  /^(.*?)\/(?:(?:etc|run|usr\/local\/lib|usr\/lib|lib)\/systemd|etc\/(?:kubernetes|default|sysconfig|etcd|containers|rancher))(?:\/|$)/;
+
+/** For a configuration file that the user named. The real paths of all files that are read are added to `seen`. */
+export function filesAround(path: string, seen?: Set<string>): OtherFiles {
+  return filesOn(localHost, path, seen);
+}
+
+/** The files that the configuration at `path` refers to. By default, those at absolute paths. */
+export function filesOn(host: Host, path = '/etc/etcd/etcd.conf', seen?: Set<string>): OtherFiles {
+  const folder = dirname(resolve(path));
+  const before = ofMachine.exec(`${folder}/`)?.[1] ?? null;
+  const root = before === '' ? '/' : before;
+  const placeOf = (named: string): string => (named.startsWith('/') ? join(root ?? '/', named) : join(folder, named));
+  return {
+    async read(named, unread) {
+      const place = placeOf(named);
+      try {
+        const text = await readConfig(host, place);
+        if (unread !== null) seen?.add(await host.files.realpath(place));
+        return text;
+      } catch (thrown) {
+        unread?.push({ file: named, why: systemReason(thrown) });
+        return null;
+      }
+    },
+    async match(pattern) {
+      // A project keeps a unit's files beside it, whatever folder they get on the machine.
+      if (root === null && pattern.startsWith('/')) {
+        const beside = await matching(host, folder, [basename(pattern)]);
+        if (beside.length > 0) return beside;
+      }
+      const isAbsolute = pattern.startsWith('/');
+      const parts = normalize(pattern).split('/');
+      const found = await matching(
+        host,
+        isAbsolute ? (root ?? '/') : folder,
+        parts.filter((part) => part !== ''),
+      );
+      return isAbsolute ? found.map((each) => `/${each}`) : found;
+    },
+  };
+}
+
+/** For a configuration that may come from another host. */
+export const noOtherFiles: OtherFiles = {
+  read(file, unread) {
+    unread?.push({ file, why: 'it is not part of the input' });
+    return Promise.resolve(null);
+  },
+  match: () => Promise.resolve([]),
+};
+
+/** Reading a pipe would block, and a device has no end. */
+async function readConfig(host: Host, path: string): Promise<string> {
+  const found = await host.files.stat(path);
+  const isDirectory = (found.mode & constants.S_IFMT) === constants.S_IFDIR;
+  if (!found.isFile() && !isDirectory) throw new Error('it is not a regular file');
+  return decodeText(await readBytes(host, path, configBytesMax), path);
+}
+
+/** Paths below `folder`, sorted. Wildcards are those of a shell: `*`, `?` and `[ab]`. */
+async function matching(host: Host, folder: string, [part, ...rest]: readonly string[]): Promise<readonly string[]> {
+  if (part === undefined) return [];
+  const names = /[*?[]/.test(part) ? (await namesIn(host, folder)).filter(matcher(part)) : [part];
+  const found = await Promise.all(
+    names.map(async (name): Promise<readonly string[]> => {
+      if (rest.length > 0) return (await matching(host, join(folder, name), rest)).map((each) => join(name, each));
+      return (await host.files.stat(join(folder, name)).catch(() => null)) === null ? [] : [name];
+    }),
+  );
+  return found.flat();
+}
+
+function matcher(pattern: string): (name: string) => boolean {
+  const source = pattern.replace(/\[!?[^\]]+\]|[^]/g, (part) => {
+    if (part === '*') return '[^]*';
+    if (part === '?') return '[^]';
+    return part.length > 1 ? part.replace('[!', '[^').replaceAll('\\', '\\\\') : part.replace(/[^\w]/, '\\$&');
+  });
+  const whole = new RegExp(`^${source}$`);
+  return (name) => whole.test(name) && (pattern.startsWith('.') || !name.startsWith('.'));
+}
+
+async function namesIn(host: Host, folder: string): Promise<readonly string[]> {
+  return (await host.files.list(folder).catch(() => [])).toSorted();
+}
+
+const depthMax = 8;
+const filesMax = 2000;
+const passedFolders = new Set(['node_modules', '.git', 'vendor', '.terraform', 'member']);
+const endings = /\.(ya?ml|json|service|container|conf|env|sh|bash|config|cfg|default|sysconfig)$/;
+const names = /^(etcd[\w.-]*|\.env|Procfile[\w.-]*)$/;
+
+export interface FolderFiles {
+  /** As `folder` was typed, sorted. */
+  readonly paths: readonly string[];
+  /** More files are there than are looked at. */
+  readonly isCut: boolean;
+}
+
+/** The files in a folder that may start an etcd, by their names. A file with several links to it is there once. */
+export async function filesBelow(folder: string): Promise<FolderFiles> {
+  const paths: string[] = [];
+  const seen = new Set<string>();
+  let isCut = false;
+  const visit = async (path: string, depth: number): Promise<void> => {
+    for (const name of await namesIn(localHost, path)) {
+      const inner = join(path, name);
+      const found = await stat(inner).catch(() => null);
+      const isWanted = found?.isDirectory() ? !passedFolders.has(name) : found?.isFile() && mayBeConfig(name);
+      const real = isWanted ? await realpath(inner).catch(() => null) : null;
+      if (!found || real === null || seen.has(real)) continue;
+      seen.add(real);
+      if (paths.length >= filesMax || depth > depthMax) isCut = true;
+      else if (found.isDirectory()) await visit(inner, depth + 1);
+      else if (found.size <= configBytesMax) paths.push(inner);
+    }
+  };
+  await visit(folder, 1);
+  return { paths, isCut };
+}
+
+function mayBeConfig(name: string): boolean {
+  return (endings.test(name) || names.test(name)) && !/^(package(-lock)?|tsconfig)\.json$|~$/.test(name);
+}
+
+type Found = Pick<ConfigEvidence, 'configurations' | 'leftOut'>;
+
+/** Throws a Failure CONFIG for a file that starts no etcd. */
+export async function configurationsIn(bytes: Buffer, path: string, others = filesAround(path)): Promise<Found> {
+  const launches = await launchesIn(decodeText(bytes, path), path, others);
+  requireParsed(launches);
+  // Everything else takes them as plain ones.
+  const shell = /^#![^\r\n]*(?=\r\n)/.exec(bytes.toString('latin1', 0, 200))?.[0];
+  const text = `${shell} has a Windows line ending (CRLF), so Linux cannot find the interpreter and the script does not start`;
+  const dropped = shell === undefined ? [] : [{ text, file: path, line: 1 }];
+  const configurations = launches.map((launch) => settingsOf({ ...launch, dropped: [...launch.dropped, ...dropped] }));
+  return { configurations, leftOut: null };
+}
+
+/** Throws a Failure CONFIG if no file in the folder starts an etcd. */
+export async function configurationsBelow(folder: string): Promise<Found> {
+  const { launches, isCut } = await launchesBelow(folder);
+  if (launches.length === 0) {
+    throw new Failure('CONFIG', `no file in ${folder} starts etcd`, {
+      remedy: 'pass a single file to see how it is interpreted',
+    });
+  }
+  requireParsed(launches);
+  const leftOut = `only the first ${formatCount(filesMax, 'file')} and ${depthMax} directory levels were read`;
+  return {
+    configurations: launches.map((launch) => settingsOf(withUnreadVariables(launch, launches))),
+    leftOut: isCut ? leftOut : null,
+  };
+}
+
+/** Invalid YAML is a finding only if an etcd could be read too. Otherwise there is nothing to check. */
+function requireParsed(launches: readonly Launch[]): void {
+  const error = launches[0]?.rejected?.[0];
+  if (error === undefined || launches.some(({ format }) => format !== unparsed)) return;
+  throw new Failure('CONFIG', `${error.file}, line ${error.line}: ${error.text}`, {
+    remedy: 'correct the indentation or quoting at that line, and check the file again',
+  });
+}
+
+/** A unit that starts etcd without any setting, beside an environment file that no unit reads. */
+function withUnreadVariables(launch: Launch, all: readonly Launch[]): Launch {
+  const { unit, args, variables, configFile, unread, file } = launch;
+  const isBare = unit?.runs === 'etcd' && configFile === null && args.length + variables.length + unread.length === 0;
+  const beside = isBare && all.find((each) => each.isVariables === true && dirname(each.file) === dirname(file));
+  if (!beside) return launch;
+  const text = sentences.parsing.unreadVariables({ path: beside.file });
+  return { ...launch, dropped: [...launch.dropped, { text, file, line: null }] };
+}
+
+/** All that starts an etcd in a folder. What another file names is judged with that one, and not again by itself. */
+export async function launchesBelow(
+  folder: string,
+): Promise<{ readonly launches: readonly Launch[]; readonly isCut: boolean }> {
+  const { paths, isCut } = await filesBelow(folder);
+  const found: { readonly real: string; readonly launches: readonly Launch[] }[] = [];
+  const named = new Set<string>();
+  for (const path of paths) {
+    const text = await readConfig(localHost, path).catch(() => '');
+    if (!/etcd|listen-client-urls|initial-cluster/i.test(text)) continue;
+    try {
+      const launches = await launchesIn(text, path, filesAround(path, named));
+      // Many files of a project have a setting of etcd somewhere.
+      const started = launches.filter(({ format, rejected }) => format !== plainSight || rejected !== undefined);
+      found.push({ real: await realpath(path), launches: started });
+    } catch (thrown) {
+      if (!(thrown instanceof Failure)) throw thrown;
+    }
+  }
+  return { launches: found.filter(({ real }) => !named.has(real)).flatMap(({ launches }) => launches), isCut };
+}

@@ -1,0 +1,237 @@
+/** Collects the evidence on one host, for `--endpoints local` and `--ssh`: its members' configuration, logs and certificates, and other etcds. */
+import { join } from 'node:path';
+import { trustedIn } from '../../base/certificate-chain.ts';
+import { shellLine } from '../../base/shell-line.ts';
+import { joinStories, type LogStory } from '../../logs/story.ts';
+import { type ClusterEvidence, type MemberEvidence, statusOf } from '../cluster-evidence.ts';
+import { filesOn } from '../config-files.ts';
+import { type Host, timeOn } from '../host.ts';
+import { hasStartedAt, ownPath, startOf } from '../local-etcds.ts';
+import type { MemberArtifacts, CertificateFile, LocalMemberEvidence, OtherEtcd } from '../member-artifacts.ts';
+import { memberWith, servesAt } from '../member-identity.ts';
+import { type LogPlace, logPlaceOf } from '../member-log.ts';
+import { quorumStateOf } from '../member-state.ts';
+import { gatherStartup } from '../network/gather-startup.ts';
+import { findObstacles } from '../obstacles.ts';
+import { driftOf, type Started } from '../process-drift.ts';
+import { exitOf } from '../resources/oom-kills.ts';
+import { volumesOfStopped } from '../resources/volumes.ts';
+import { sampleProcess } from '../resources/watch-resources.ts';
+import type { Seen } from '../seen.ts';
+import { isKnown, limitsOf, listOf, type Settings, settingsOf, valueOf } from '../settings.ts';
+import { unlistedPeers } from '../unlisted-peers.ts';
+import { accessTo, apiServer } from './local-cluster.ts';
+import { hintsOf, readLog } from './local-logs.ts';
+import { fromNode, lasting, type LocalMember, localMembers, wordsOf } from './local-members.ts';
+import { requirementsOf } from './requirements.ts';
+import { waitingMember } from './waiting-member.ts';
+
+export interface LocalOptions {
+  /** The client URLs that were dialled on this host. */
+  readonly endpoints: readonly string[];
+  /** Null if no endpoint responds. */
+  readonly cluster: ClusterEvidence | null;
+  readonly hasClientCertificate: boolean;
+  readonly readsLogs: boolean;
+}
+
+export async function gatherLocal(
+  host: Host,
+  etcds: readonly LocalMember[],
+  options: LocalOptions,
+): Promise<MemberArtifacts> {
+  const { endpoints, cluster, hasClientCertificate, readsLogs } = options;
+  const asked = etcds.find(({ settings }) => servesAt(settings, endpoints)) ?? etcds[0];
+  const all = await Promise.all(etcds.map(async (etcd) => ({ etcd, member: await memberOf(etcd, cluster) })));
+  const own = all.filter(({ etcd, member }) => member !== null || etcd === asked);
+  const hasLeader = cluster !== null && quorumStateOf(cluster).leader !== null;
+  const members: LocalMemberEvidence[] = [];
+  const stories = new Map<string, Seen<LogStory>>(); // several members may write into one file
+  for (const { etcd, member } of own) {
+    const name = member?.name ?? nameOf(etcd);
+    const isWaiting = !hasLeader && etcd.pid !== null && servesAt(etcd.settings, endpoints.slice(0, 1));
+    const running = etcd.pid === null ? null : await waitingMember(etcd, etcd.pid, endpoints[0]!);
+    const startup = isWaiting && running && (await gatherStartup(running, host));
+    const unlisted = running && member && cluster ? await unlistedPeers(host, running, cluster) : [];
+    const present = await afterExit(etcd);
+    const startedMs = etcd.pid === null || present !== etcd ? null : await startOf(etcd.pid, host);
+    const [obstacles, log, certificates, drift] = await Promise.all([
+      requirementsOf(present).then((requirements) => (requirements === null ? [] : findObstacles(host, requirements))),
+      readsLogs ? readLog(present, name, stories) : null,
+      certificatesOf(present, etcd === asked),
+      startedMs === null ? null : driftOf({ ...startedWith(etcd, member, cluster), startedMs }, host),
+    ]);
+    members.push({
+      ...{ id: member?.id ?? null, name, startedAt: startedMs === null ? null : new Date(startedMs).toISOString() },
+      log,
+      certificates,
+      ...(drift && { drift }),
+      ...(await resourcesOf(etcd, cluster)),
+      ...(startup && { startup }),
+      ...(obstacles.length > 0 && { obstacles }),
+      ...(unlisted.length > 0 && { unlistedPeers: unlisted }),
+      ...(cluster === null && !hasClientCertificate && { lacksClientCertificate: true }),
+    });
+  }
+  const others = await Promise.all(all.filter((each) => !own.includes(each)).map(({ etcd }) => otherEtcd(etcd)));
+  const configurations = own.map(({ etcd, member }) => settingsWith(etcd, member, cluster));
+  const checkedAt = cluster?.checkedAt ?? new Date(timeOn(host)).toISOString();
+  const read = [...stories.values()].flatMap(({ value }) => value ?? []);
+  return {
+    local: { members, others },
+    ...(own.length > 0 && { config: { checkedAt, name: 'this host', configurations, leftOut: null } }),
+    ...(read.length > 0 && { story: joinStories(read) }),
+  };
+}
+
+/** In a crash loop, the process may exit during the check. Its manifest or unit, or its successor, then takes its place. */
+export async function afterExit(etcd: LocalMember): Promise<LocalMember> {
+  if (etcd.pid === null || (await wordsOf(etcd.host, etcd.pid)).length > 0) return etcd;
+  const isSame = (other: LocalMember): boolean =>
+    valueOf(other.settings, 'data-dir') === valueOf(etcd.settings, 'data-dir');
+  return (
+    (await localMembers(etcd.host)).find(isSame) ?? {
+      ...etcd,
+      pid: null,
+      pathOf: (named) => ownPath(etcd.pathOf(named)),
+    }
+  );
+}
+
+async function resourcesOf(
+  etcd: LocalMember,
+  cluster: ClusterEvidence | null,
+): Promise<Pick<LocalMemberEvidence, 'resources' | 'volumes' | 'exit'>> {
+  const { host, pid } = etcd;
+  const resources = pid !== null && cluster === null ? await sampleProcess(host, pid) : null;
+  if (resources !== null) return { resources };
+  if (pid !== null && (await startOf(pid, host)) !== null) return {};
+  const { settings, launch, pathOf } = await afterExit(etcd);
+  const [data = '', wal = ''] = ['data-dir', 'wal-dir'].map((flag) => {
+    const path = valueOf(settings, flag);
+    return path && ownPath(pathOf(path));
+  });
+  const limit = limitsOf(settings).memoryBytes;
+  const [volumes, exit] = await Promise.all([
+    volumesOfStopped(host, [data, wal].filter(Boolean)),
+    exitOf(host, {
+      dataDirectory: data,
+      walDirectory: wal || join(data, 'member/wal'),
+      limit: limit === undefined ? null : { bytes: limit.value, file: limit.file },
+      isStaticPod: launch.file.startsWith('/etc/kubernetes/'),
+    }),
+  ]);
+  return { volumes, exit };
+}
+
+/** Containers may have equal settings, but not the same start. */
+async function memberOf(
+  { host, settings, pid, from }: LocalMember,
+  cluster: ClusterEvidence | null,
+): Promise<MemberEvidence | null> {
+  const members = cluster?.members ?? [];
+  const fitting = memberWith(settings, members);
+  if (pid === null || from === fromNode) return fitting; // the built-in server reports its start time less precisely
+  const startOfMember = ({ metrics }: MemberEvidence): number | null => metrics.value?.startedAtSeconds ?? null;
+  const isIt = await Promise.all(members.map((member) => hasStartedAt(pid, startOfMember(member), host)));
+  const same = members.filter((_, i) => isIt[i]);
+  if (fitting !== null) return startOfMember(fitting) === null || same.includes(fitting) ? fitting : null;
+  // Without root its variables are not known.
+  return same.length === 1 && !isKnown(settings, 'advertise-client-urls') ? same[0]! : null;
+}
+
+function startedWith(
+  { pid, settings, launch, pathOf }: LocalMember,
+  member: MemberEvidence | null,
+  cluster: ClusterEvidence | null,
+): Omit<Started, 'startedMs'> {
+  const pathIn = (flag: string): readonly string[] => listOf(settings, flag).map(pathOf);
+  const own = listOf(settings, 'initial-advertise-peer-urls');
+  const initial = listOf(settings, 'initial-cluster').map((entry) => entry.replace(/^[^=]*=/, ''));
+  const listed = cluster?.members.flatMap((each) => (each === member ? [] : each.peerUrls));
+  return {
+    pid: pid!,
+    dataDirectory: isKnown(settings, 'data-dir') ? (pathIn('data-dir')[0] ?? null) : null,
+    files: [
+      ...['trusted-ca-file', 'peer-trusted-ca-file'].flatMap(pathIn).map((path) => ({ path, kind: 'ca' as const })),
+      ...(launch.configFile === null ? [] : [{ path: pathOf(launch.configFile.file), kind: 'configuration' as const }]),
+    ],
+    peerUrls: listed ?? initial.filter((url) => !own.includes(url)),
+  };
+}
+
+function nameOf({ settings }: LocalMember): string {
+  return isKnown(settings, 'name') ? valueOf(settings, 'name') : 'etcd';
+}
+
+/** Parsed by the rules of the running version. */
+function settingsWith(
+  { launch, pid }: LocalMember,
+  member: MemberEvidence | null,
+  cluster: ClusterEvidence | null,
+): Settings {
+  const running = pid === null || member === null ? undefined : statusOf(member)?.version;
+  const ofKubernetes = launch.ofKubernetes || (cluster?.keyMarks?.value ?? []).length > 0;
+  return settingsOf({ ...launch, ofKubernetes, version: running ?? launch.version });
+}
+
+/** Each with the flag of the CA that others check it by. */
+const certificateFlags = [
+  ['cert-file', null],
+  ['trusted-ca-file', null],
+  ['peer-cert-file', 'peer-trusted-ca-file'],
+  ['peer-client-cert-file', 'peer-trusted-ca-file'],
+  ['peer-trusted-ca-file', null],
+] as const;
+
+async function certificatesOf(
+  { host, settings, pathOf }: LocalMember,
+  withApiServer: boolean,
+): Promise<readonly CertificateFile[]> {
+  const at = (flag: string | null): string | null =>
+    flag === null || valueOf(settings, flag) === '' ? null : pathOf(valueOf(settings, flag));
+  const ofServer = withApiServer ? ((await apiServer(host))?.cert ?? null) : null;
+  const files = await Promise.all([
+    ...certificateFlags.map(([flag, ca]) => certificateFile(host, `--${flag}`, at(flag), at(ca))),
+    certificateFile(host, 'kube-apiserver', ofServer, null),
+  ]);
+  return files.flat();
+}
+
+async function certificateFile(
+  host: Host,
+  of: string,
+  path: string | null,
+  ca: string | null,
+): Promise<readonly CertificateFile[]> {
+  const [own = [], authorities = []] = await Promise.all(
+    [path, ca].map(async (each) =>
+      each === null ? [] : trustedIn((await filesOn(host).read(each, null)) ?? '').map(({ x509 }) => x509),
+    ),
+  );
+  const isAuthority = of.endsWith('ca-file');
+  // While a CA is replaced, its file also has the old one. Any other file begins with its own certificate.
+  const ends = (isAuthority ? own : own.slice(0, 1)).map(({ validTo }) => new Date(validTo).toISOString());
+  if (path === null || ends.length === 0) return [];
+  const isSigned = own.some((each) => authorities.some((by) => each.raw.equals(by.raw) || each.verify(by.publicKey)));
+  const shown = ownPath(path);
+  return [
+    { path: shown, of, validTo: ends.sort().at(-1)!, isAuthority, isForeign: authorities.length > 0 && !isSigned },
+  ];
+}
+
+async function otherEtcd(etcd: LocalMember): Promise<OtherEtcd> {
+  const { endpoints = 'URL', cacert = null, cert = null, key = null } = (await accessTo(etcd, null)) ?? {};
+  const place: LogPlace | null = (await logPlaceOf(await hintsOf(etcd), etcd.host)).value;
+  const log = place === null ? null : 'files' in place ? await lasting(etcd.host, place.files.at(-1)!) : '-';
+  const flags = Object.entries({
+    ...{ endpoints, cacert, cert, key },
+    log: /\/fd\/\d$/.test(log ?? '') ? place!.shown : log,
+    config: etcd.pid === null ? etcd.launch.file : null,
+  }).flatMap(([name, text]) => (text === null ? [] : [`--${name}`, text]));
+  const pipe =
+    place !== null && 'journal' in place
+      ? `${shellLine(['journalctl', ...place.journal, '--since', 'yesterday'])} | `
+      : '';
+  return { name: nameOf(etcd), pid: etcd.pid, command: pipe + shellLine(['bench', 'check', ...flags]) };
+}

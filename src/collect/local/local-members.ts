@@ -1,0 +1,213 @@
+/**
+ * Finds the etcds on a host, with their configuration: running ones by their process, and stopped ones by their manifest or unit.
+ * The configuration is parsed as for `--config`.
+ */
+import { basename, dirname, isAbsolute, join } from 'node:path';
+import { launchesIn } from '../../config/formats/index.ts';
+import { variablesStart } from '../../config/formats/variables-file.ts';
+import type { Launch, OtherFiles, Placed } from '../../config/launch.ts';
+import { launchesOf } from '../../config/start/launches.ts';
+import { assignmentOf } from '../../config/text/words.ts';
+import { filesOn } from '../config-files.ts';
+import { canList } from '../host-files.ts';
+import type { Host } from '../host.ts';
+import { type LocalEtcd, localEtcds, ownPath } from '../local-etcds.ts';
+import { isKnown, listOf, ofProcess, type Settings, settingsOf, valueOf } from '../settings.ts';
+import { processIds } from '../tcp-sockets.ts';
+
+export interface LocalMember {
+  readonly host: Host;
+  readonly launch: Launch;
+  readonly settings: Settings;
+  /** Null if it does not run. */
+  readonly pid: number | null;
+  /** The open database, as a path below /proc; null if it has none, or this user does not see it. */
+  readonly database: string | null;
+  /** Translates a path in its configuration to a path on the host: etcd may run in a container, or in another directory. */
+  readonly pathOf: (named: string) => string;
+  /** How it was found: `the etcd process on this host`, or a path. */
+  readonly from: string;
+}
+
+export const fromNode = 'the built-in server running on this host';
+
+/** Serving etcds come first, oldest first. Stopped ones come last. */
+export async function localMembers(host: Host): Promise<readonly LocalMember[]> {
+  const [servers, named] = await Promise.all([localEtcds(host), processesNamed(host, 'etcd')]);
+  // An etcd that waits at its start has no files open yet.
+  const pids = new Set([...servers.map(({ pid }) => pid), ...named]);
+  const serverOf = (pid: number): LocalEtcd | undefined => servers.find((each) => each.pid === pid);
+  const [ofProcesses, ofFiles] = await Promise.all([
+    Promise.all([...pids].map((pid) => running(host, pid, serverOf(pid)))),
+    configuredMembers(host, servers),
+  ]);
+  const members = ofProcesses.flat();
+  for (const configured of ofFiles) {
+    if (!members.some((member) => isSame(member, configured))) members.push(configured);
+  }
+  return members;
+}
+
+export interface DataDirectory {
+  /** The `--name` of its member. */
+  readonly name: string;
+  /** It has the folder `member`, and this process can read it. */
+  readonly path: string;
+}
+
+/** Of the members that have one, whether they run or not. */
+export async function localDataDirectories(members: readonly LocalMember[]): Promise<readonly DataDirectory[]> {
+  const found = members.map(async (member) => {
+    const path = await dataDirectoryOf(member);
+    return path === null ? [] : [{ name: valueOf(member.settings, 'name'), path }];
+  });
+  return (await Promise.all(found)).flat();
+}
+
+async function dataDirectoryOf({ host, settings, database, pathOf }: LocalMember): Promise<string | null> {
+  const open = database === null ? null : await host.files.link(database).catch(() => null);
+  const path = pathOf(open === null ? dataDirectoryIn(settings) : dirname(dirname(dirname(open))));
+  return (await canList(host, join(path, 'member'))) ? lasting(host, path) : null;
+}
+
+function dataDirectoryIn(settings: Settings): string {
+  return valueOf(settings, 'data-dir') || `${valueOf(settings, 'name')}.etcd`;
+}
+
+export async function processesNamed(host: Host, name: string): Promise<readonly number[]> {
+  const pids = await processIds(host);
+  const programs = await Promise.all(pids.map(async (pid) => (await wordsOf(host, pid))[0]?.split('/').at(-1)));
+  return pids.filter((_, i) => programs[i] === name);
+}
+
+/** Its command line. */
+export async function wordsOf(host: Host, pid: number): Promise<readonly string[]> {
+  return (await host.read(`/proc/${pid}/cmdline`)).split('\0').slice(0, -1);
+}
+
+/** Without the right to look into the process, its paths are taken for those of this machine. */
+export async function pathsOf(host: Host, pid: number): Promise<LocalMember['pathOf']> {
+  if (!(await canList(host, `/proc/${pid}/root`))) return (named) => named;
+  const folder = await host.files.link(`/proc/${pid}/cwd`).catch(() => '/');
+  return (named) => join(`/proc/${pid}/root`, isAbsolute(named) ? named : join(folder, named));
+}
+
+/** None for an etcd inside another program, such as k3s, and for a proxy. */
+async function running(host: Host, pid: number, server: LocalEtcd | undefined): Promise<readonly LocalMember[]> {
+  const words = await wordsOf(host, pid);
+  const start = words.findIndex((word, i) => /(^|\/)etcd[^/]*$/.test(word) || (i > 0 && word === 'node'));
+  const isNode = server?.name === 'bench node';
+  if (start < 0 || (start > 0 && !isNode)) return [];
+  const file = `/proc/${pid}/cmdline`;
+  const environment = await host.read(`/proc/${pid}/environ`);
+  const variables = environment
+    .split('\0')
+    .flatMap((text) => assignmentOf({ text, file: `/proc/${pid}/environ`, line: null }) ?? [])
+    .filter(({ name }) => name.startsWith('ETCD'));
+  const placed = (text: string): Placed => ({ text, file, line: null });
+  const pathOf = await pathsOf(host, pid);
+  const launches = await launchesOf(
+    {
+      ...{
+        format: ofProcess,
+        file,
+        commands: [{ words: ['etcd', ...words.slice(start + 1)].map(placed), variables }],
+      },
+      partOf: (await canList(host, `/proc/${pid}/root`)) ? null : 'the process environment (readable only by root)',
+    },
+    filesOf(host, pathOf),
+  );
+  const from = isNode ? fromNode : 'the etcd process on this host';
+  const database = server?.files?.database ?? null;
+  return launches.map((launch) => ({ host, launch, settings: settingsOf(launch), pid, database, pathOf, from }));
+}
+
+function filesOf(host: Host, pathOf: LocalMember['pathOf']): OtherFiles {
+  const machine = filesOn(host);
+  return { ...machine, read: (path, unread) => machine.read(pathOf(path), unread) };
+}
+
+/** OpenShift mounts this folder into its pods as static-pod-certs, which its files name. */
+const openShift = '/etc/kubernetes/static-pod-resources/etcd-certs';
+
+/** If two files describe the same etcd, the first one is used: a unit includes the files that it reads. */
+const places: readonly (readonly [pattern: string, from?: string])[] = [
+  ['/etc/kubernetes/manifests/etcd.yaml'],
+  ['/var/lib/rancher/k3s/server/db/etcd/config', 'the k3s etcd configuration'],
+  ['/var/lib/rancher/rke2/server/db/etcd/config', 'the rke2 etcd configuration'],
+  ['/etc/systemd/system/etcd*.service'],
+  ['/usr/lib/systemd/system/etcd.service'],
+  ['/lib/systemd/system/etcd.service'],
+  ['/etc/etcd.env', 'the configuration in /etc/etcd.env'],
+  ['/etc/etcd/etcd.conf.yml', 'the configuration in /etc/etcd'],
+  ['/etc/etcd/etcd.conf', 'the configuration in /etc/etcd'],
+  ['/etc/default/etcd', 'the configuration in /etc/default/etcd'],
+  [`${openShift}/configmaps/etcd-scripts/etcd.env`, 'the OpenShift etcd configuration'],
+];
+
+/** Reads all places at once, because each read of a remote host costs a round trip. */
+async function configuredMembers(host: Host, servers: readonly LocalEtcd[]): Promise<readonly LocalMember[]> {
+  const files = filesOn(host);
+  const pathOf = (named: string): string => named.replace('/etc/kubernetes/static-pod-certs', openShift);
+  const membersAt = async (path: string, from = path): Promise<readonly LocalMember[]> => {
+    if (await isAlias(host, path)) return [];
+    const k3s = servers.find(({ name }) => name.startsWith('k3s') && path.includes('/k3s/'));
+    const [pid, database] = [k3s?.pid ?? null, k3s?.files?.database ?? null];
+    const members: LocalMember[] = [];
+    for (const launch of await launchesAt(host, (await files.read(path, null)) ?? '', path)) {
+      const member = { host, launch, settings: settingsOf(launch), pid, database, pathOf, from };
+      if (await isInUse(member)) members.push(member);
+    }
+    return members;
+  };
+  const byPlace = places.map(async ([pattern, from]) =>
+    Promise.all((await files.match(pattern)).map((path) => membersAt(path, from))),
+  );
+  return (await Promise.all(byPlace)).flat(2);
+}
+
+async function launchesAt(host: Host, text: string, path: string): Promise<readonly Launch[]> {
+  const others = filesOn(host, path);
+  // OpenShift's file may have only the variables of etcdctl, and so start no etcd.
+  if (path.startsWith(openShift)) return launchesOf(await variablesStart(text, path, others), others);
+  return launchesIn(text, path, others).catch(() => []);
+}
+
+/** A package leaves a unit, also on a machine that needs only its etcdctl. A link to that unit is no more. */
+async function isInUse(member: LocalMember): Promise<boolean> {
+  const { host, launch, settings } = member;
+  const { file, args, variables, configFile } = launch;
+  const isOfPackage = file.startsWith('/etc/') ? await isLink(host, file) : file.endsWith('.service');
+  const isSetUp = configFile !== null || [...args, ...variables].some((each) => each.file !== file);
+  return !isOfPackage || isSetUp || (await host.files.stat(dataDirectoryIn(settings)).catch(() => null)) !== null;
+}
+
+/** Debian's etcd2.service. By that name the unit would read other files. */
+async function isAlias(host: Host, path: string): Promise<boolean> {
+  return path.endsWith('.service') && basename(await host.files.link(path).catch(() => path)) !== basename(path);
+}
+
+function isLink(host: Host, path: string): Promise<boolean> {
+  return host.files.link(path).then(
+    () => true,
+    () => false,
+  );
+}
+
+/** Two etcds of a machine have neither a data directory nor a port in common. What a file leaves open may be the same. */
+function isSame({ settings: one }: LocalMember, { settings: other }: LocalMember): boolean {
+  const portsOf = (settings: Settings): readonly string[] =>
+    listOf(settings, 'listen-client-urls').map((url) => url.replace(/^.*:/, ''));
+  if (![one, other].every((each) => isKnown(each, 'listen-client-urls') || portsOf(each).join() !== '2379'))
+    return true;
+  return dataDirectoryIn(one) === dataDirectoryIn(other) || portsOf(one).some((port) => portsOf(other).includes(port));
+}
+
+/** A path below /proc is valid only while its process runs. Returns the host's own path instead, if that is the same file. */
+export async function lasting(host: Host, path: string): Promise<string> {
+  const plain = ownPath(path);
+  const [here = null, there = null] = await Promise.all(
+    [plain, path].map((each) => host.files.stat(each).catch(() => null)),
+  );
+  return here !== null && here.ino === there?.ino && here.dev === there.dev ? plain : path;
+}

@@ -1,0 +1,96 @@
+/** Reads the configurations among saved files. A path that one of them names resolves only inside the same input. */
+import { basename, dirname, join } from 'node:path';
+import { Failure } from '../../base/failure.ts';
+import { launchesIn } from '../../config/formats/index.ts';
+import { plainSight } from '../../config/formats/plain-sight.ts';
+import type { Launch, OtherFiles } from '../../config/launch.ts';
+import { noOtherFiles } from '../config-files.ts';
+import { type Settings, settingsOf, valueOf } from '../settings.ts';
+import { type ConfigText, unrecognized } from './intake.ts';
+
+/** Checking these would produce findings on a healthy cluster. */
+const unevaluable: readonly (readonly [pattern: RegExp, problem: string | null])[] = [
+  [/\/etc\/kubernetes\/static-pod-(?:certs|resources)\//, null], // OpenShift computes the flags in a start script
+  [/^version: v1alpha1$|\.talos\.dev\b/m, 'Talos generates the etcd configuration, so it was not checked'],
+  [
+    /(?:\/\/|=)(?:[\d.]*[x*]{1,3}\.[\dx*]|<[\w -]{1,30}>|\[?REDACTED|\*{3})/i,
+    'its values are masked, so the configuration was not checked',
+  ],
+];
+
+/** Also records the use or the problem of each file. */
+export async function savedConfigurations(texts: readonly ConfigText[]): Promise<readonly Settings[]> {
+  const included = new Set<ConfigText>();
+  const found = new Map<ConfigText, readonly Launch[]>();
+  for (const each of texts) {
+    const obstacle = unevaluable.find(([pattern]) => pattern.test(each.text));
+    if (obstacle === undefined) found.set(each, await launchesOf(each, filesBeside(each, texts, included)));
+    else each.file.problem ??= obstacle[1];
+  }
+  const members = new Map<string, ConfigText>();
+  const configurations: Settings[] = [];
+  for (const [each, launches] of found) {
+    if (launches.length > 0 || included.has(each)) each.file.uses.add('config');
+    for (const settings of included.has(each) ? [] : launches.map((launch) => settingsOf(launch))) {
+      // A manifest and its running pod describe the same member.
+      const key = JSON.stringify(
+        ['name', 'initial-advertise-peer-urls', 'listen-peer-urls'].map((flag) => valueOf(settings, flag)),
+      );
+      if (!members.has(key)) members.set(key, each);
+      if (members.get(key) === each) configurations.push(settings);
+    }
+  }
+  for (const { file, container } of texts)
+    if (container === null && file.uses.size === 0) file.problem ??= unrecognized;
+  return configurations;
+}
+
+async function launchesOf({ file, text, isExcerpt }: ConfigText, others: OtherFiles): Promise<readonly Launch[]> {
+  // Pasting breaks indentation, so a syntax error counts only in an original file.
+  const isOriginal = /\.(?:ya?ml|json)$/.test(file.path) && file.uses.size === 0;
+  // Other output lists flags one per line too, which would look like a script without backslashes.
+  const listsFlags = file.uses.size > 0 && /^[ \t]*--\w/m.test(text) && !/^#!|\\[ \t]*$/m.test(text);
+  try {
+    const all = await launchesIn(text, file.path, others);
+    const launches = all.filter(({ format }) => !listsFlags || format !== 'a shell script');
+    return (isExcerpt ? launches.map(withoutLineNumbers) : launches).filter(({ format, rejected }) =>
+      rejected === undefined ? format !== plainSight : isOriginal,
+    );
+  } catch (thrown) {
+    if (thrown instanceof Failure) return [];
+    throw thrown;
+  }
+}
+
+function withoutLineNumbers(launch: Launch): Launch {
+  return JSON.parse(JSON.stringify(launch), (key, value: unknown) => (key === 'line' ? null : value)) as Launch;
+}
+
+/** `included` receives the files that become part of this configuration. */
+function filesBeside(own: ConfigText, all: readonly ConfigText[], included: Set<ConfigText>): OtherFiles {
+  const siblings = all.filter(({ file, container }) => container === own.container && file !== own.file);
+  const directory = dirname(own.file.path);
+  const find = (named: string): ConfigText | undefined => {
+    const at = (path: string): ConfigText | undefined => siblings.find(({ file }) => join(file.path) === path);
+    if (!named.startsWith('/')) return at(join(directory, named));
+    // The root of the host's file system is one of the directories above this file.
+    const roots = directory.split('/').map((_, i, parts) => parts.slice(0, parts.length - i).join('/'));
+    return roots.map((root) => at(join(root, named))).find(Boolean) ?? at(join(directory, basename(named)));
+  };
+  return {
+    read(named, unread) {
+      const found = find(named);
+      if (found === undefined) return noOtherFiles.read(named, unread);
+      if (unread !== null) included.add(found);
+      return Promise.resolve(found.text);
+    },
+    match(pattern) {
+      const [before = '', after] = basename(pattern).split('*');
+      const names = after === undefined ? [before] : siblings.map(({ file }) => basename(file.path));
+      const paths = names
+        .filter((name) => name.startsWith(before) && name.endsWith(after ?? ''))
+        .map((name) => join(dirname(pattern), name));
+      return Promise.resolve([...new Set(paths)].filter((path) => find(path) !== undefined).sort());
+    },
+  };
+}

@@ -1,0 +1,28 @@
+/** Joins the evidence of several hosts, so that the same path on two hosts stays two files. */
+import { joinStories } from '../../logs/story.ts';
+import type { MemberArtifacts } from '../member-artifacts.ts';
+import type { Settings } from '../settings.ts';
+
+/** `byHost` has the result of `gatherLocal` for each host name. The order of the hosts is kept. */
+export function joinHostArtifacts(byHost: ReadonlyMap<string, MemberArtifacts>): MemberArtifacts {
+  const all = [...byHost];
+  const members = all.flatMap(([host, { local }]) => local?.members.map((member) => ({ ...member, host })) ?? []);
+  const others = all.flatMap(([host, { local }]) => local?.others.map((other) => ({ ...other, host })) ?? []);
+  const configurations = all.flatMap(
+    ([host, { config }]) => config?.configurations.map((each) => onHost(host, each)) ?? [],
+  );
+  const [config] = all.flatMap(([, beside]) => beside.config ?? []);
+  const stories = all.flatMap(([, { story }]) => story ?? []);
+  return {
+    local: { members, others },
+    ...(config && { config: { ...config, name: [...byHost.keys()].join(', '), configurations } }),
+    ...(stories.length > 0 && { story: joinStories(stories) }),
+  };
+}
+
+/** Writes the location of each setting as scp does: `cp2:/etc/default/etcd`. The values of the settings stay as they are. */
+function onHost(host: string, settings: Settings): Settings {
+  return JSON.parse(JSON.stringify(settings), (key, value: unknown) =>
+    key === 'file' && typeof value === 'string' ? `${host}:${value}` : value,
+  ) as Settings;
+}

@@ -1,0 +1,29 @@
+# The repairs that can discard data. src/checks/advice/plan.ts chooses one by the state of the cluster.
+
+# A member that starts empty while it can still vote can lose acknowledged writes for the whole cluster.
+replace: >-
+  If its data remains unusable, check that the other members have a quorum and still store the cluster's data ("bench check --endpoints ...").
+  Only then run "bench fix replace". Never start a member with an empty data directory before it was removed from the cluster.
+noRollback: 'Do not roll the cluster back to a backup: enough other members are running.'
+withoutQuorum: Keep every data directory, and do not remove or replace a member until the cluster has quorum.
+lastResort: Only if {hasPeers|the|there is no other member, or the} quorum is permanently lost, run "bench fix restore" on a copy of each data directory, or on a backup.
+
+# A member that started on an empty directory can log that it is the only voter.
+onlyMember: 'The log shows a single-member cluster. If there are other members, do not continue: check them with "bench check --endpoints ...".'
+# An intact database lacks only the last seconds of writes, but the log cannot prove that it is intact.
+restoreDirectory: >-
+  Verify the database with "bench check DATA-DIR". If it is intact and newer than your latest backup, run "bench fix restore DATA-DIR".
+  Otherwise restore the backup ("bench fix restore FILE").
+restoreBackup: 'If the database remains unusable, restore your latest backup: "bench fix restore FILE".'
+restoreQuorum: >-
+  Run "bench fix restore" only if most members have lost their data. That command prints the steps to recover from the remaining data directories or from a snapshot.
+
+rejoin: >-
+  To rejoin the member, first check that the other members have a quorum, and that they still store the cluster's data ("bench check --endpoints ...").
+  (1) Stop the member, move away {itsData}, and keep what you moved. (2) Run "etcdctl member add".
+  (3) Start the member with --initial-cluster-state=existing and the --initial-cluster value that step 2 printed.
+
+managed:
+  staticPod: 'If this is a Kubernetes static pod ({distributions}), delete nothing, and run "bench check --all --endpoints ..." for the procedure of that distribution. For a standalone etcd: {standalone}'
+  withCommands: This etcd is managed by {name}. Delete nothing yet. {danger} Run "bench check --all --endpoints ...", which prints the commands. See {source}
+  byVendor: This etcd is managed by {name}. Delete nothing yet. {danger} Run "bench check --all --endpoints ...", which prints the vendor's documented procedure and its known pitfalls. See {source}
