@@ -15,3 +15,8 @@ it.each(['--kube', '--ssh cp1,cp2,cp3', '--kube --ssh cp1,cp2,cp3'])(
       expect(passed).toEqual(expect.arrayContaining(['members', 'leader', 'alarms']));
     }, 120_000),
 );
+
+it('checks an upgrade over ssh', async () => {
+  const { stdout } = await on('laptop', 'bench check --ssh cp1,cp2,cp3 --upgrade-to 3.7 --json');
+  expect((JSON.parse(stdout) as CheckVerdict).findings.map(({ id }) => id)).toContain('upgrade-backup');
+});

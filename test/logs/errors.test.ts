@@ -142,7 +142,7 @@ it.each([
     },
   ]);
   expect(causes[0]!.words.includes('left its cluster')).toBe(hasLeft);
-  expect(causes[0]!.remedy!.includes('restore your latest backup')).toBe(!hasLeft);
+  expect(causes[0]!.remedy!.includes('there is no other member')).toBe(!hasLeft);
 });
 
 it.each([
