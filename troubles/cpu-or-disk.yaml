@@ -1,5 +1,5 @@
 told: the leader sends its heartbeats late
-says: '{who} sent heartbeats [up to {time} ]late, and {syncs} WAL fsync took more than 1 s'
+says: '{who} sent heartbeats [up to {time} ]late[, and {syncs}]'
 cause: cpu
 why: Both CPU starvation and a slow disk delay heartbeats. The log cannot distinguish them, because etcd logs only fsyncs that take more than 1 s.
 check: '"bench check --endpoints ..." reports the member''s fsync latency and CPU usage.'

@@ -27,7 +27,8 @@ export function formatDurationMs(ms: number): string {
   if (ms < 1e3) return `${trim(ms, ms < 10 ? 2 : 1)} ms`;
   if (ms < 6e4) return `${trim(ms / 1e3, 2)} s`;
   const seconds = Math.round(ms / 1e3);
-  return `${Math.floor(seconds / 60)}m ${seconds % 60}s`;
+  const [count, unit, smallUnit] = seconds < 3_600 ? [seconds, 'min', 's'] : [Math.round(seconds / 60), 'h', 'min'];
+  return `${Math.floor(count / 60)} ${unit}${count % 60 === 0 ? '' : ` ${count % 60} ${smallUnit}`}`;
 }
 
 /** A moment of a run, from its start: 0:08, 12:30. */

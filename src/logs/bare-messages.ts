@@ -38,7 +38,7 @@ export function withBareMessages(text: string): string {
   return lines
     .map((line, at) => {
       const inner = unknown[at]?.text;
-      if (inner === undefined || inner.length > lineCharsMax || isClientLine(line)) return line;
+      if (inner === undefined || inner.length > lineCharsMax || isClientLine(line) || /^\s*#/.test(line)) return line;
       const record =
         structuredIn(inner) ?? bracketedIn(inner) ?? messageIn(inner) ?? (hasEtcd ? null : fatalErrorIn(inner));
       if (record === null) return line;

@@ -38,7 +38,7 @@ export interface LogStory {
   /** What most of them are, if they are about etcd and none is of its log. */
   readonly otherForm?: OtherForm;
   /** What one of them says of a problem with etcd, if the input is short or has no line of etcd. */
-  readonly otherTold?: OtherTold;
+  readonly otherTold?: OtherTold | undefined;
   /** Lines that are too long, of which only the beginning was read. */
   readonly cutLines?: number;
 }
@@ -343,6 +343,7 @@ const failureInTalos =
   /(?:service\[etcd\]\(\w+\)|\[(?:Running|Waiting|Failed)\]): (?:Health check failed|Error running|Failed to run|Condition failed)/;
 
 function otherToldIn(line: string, program: string): OtherTold | null {
+  if (line.startsWith('#')) return null;
   const isFatal = fatalOfWrapper.test(line);
   const found =
     isFatal || isOfClient.test(line) || program.includes('etcd') ? (rootErrorIn(line) ?? loggedTroubleIn(line)) : null;

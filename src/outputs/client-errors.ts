@@ -6,6 +6,7 @@ import {
   endpointIn,
   isAboutEtcd,
   isError,
+  isInformation,
   mentionsEtcd,
   type Platform,
   platformIn,
@@ -104,7 +105,7 @@ function tally(
   const endMs = new Map<boolean, number>();
   const isInContext = isExcerpt && lines.some((line) => line.includes('etcd'));
   const accepts: Filter = (text, trouble) =>
-    (isAboutEtcd(text, trouble, isInContext) && (trouble !== null || isError(text))) ||
+    (isAboutEtcd(text, trouble, isInContext) && (trouble !== null || (isError(text) && !isInformation(text)))) ||
     (acceptsHints && isHint(text, trouble, lines.length));
   for (const record of recordsIn(lines)) {
     const { atMs } = record;

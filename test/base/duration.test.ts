@@ -28,7 +28,7 @@ describe('formatDurationMs', () => {
     { ms: 5.127, text: '5.13 ms' },
     { ms: 12.34, text: '12.3 ms' },
     { ms: 1250, text: '1.25 s' },
-    { ms: 125_000, text: '2m 5s' },
+    { ms: 125_000, text: '2 min 5 s' },
   ])('$ms is $text', ({ ms, text }) => {
     expect(formatDurationMs(ms)).toBe(text);
   });

@@ -1,6 +1,6 @@
 /** Whether an answer was right, by what the processes have shown. It compares the ids of troubles and the names of members, never words. */
+import { planAdvice } from '../../src/checks/advice/plan.ts';
 import type { TroubleId } from '../../src/troubles/table.gen.ts';
-import { troubles } from '../../src/troubles/table.gen.ts';
 import { faultNamed, type Shape } from './draw.ts';
 import type { MemberFacts } from './facts.ts';
 import type { Fault, View } from './fault.ts';
@@ -131,10 +131,13 @@ function harmOf({ facts: [before, after], missing: [missingBefore, missing], emp
   return writes(before) && !writes(after) ? 'after the repair all puts fail' : null;
 }
 
+/** Their advice first copies or recovers the data. */
+const keepData: readonly TroubleId[] = ['different-data', 'disk-failed', 'other-member', 'restarted-empty'];
+
 /** The remedy of a log is words, which nobody follows here. It is harmful if it gives up data that nothing has happened to. */
 function harmOfRemedy({ faults }: Story, first: Named | undefined): string | null {
   const isOfData = (trouble: TroubleId): boolean =>
-    /member remove|move away|move its data away/.test(troubles[trouble].remedy);
+    /member remove|move away|fix replace/.test(planAdvice(trouble)) && !keepData.includes(trouble);
   if (!first?.trouble || !isOfData(first.trouble)) return null;
   const isDamaged = faults.some(({ id }) => faultNamed(id).is.some(isOfData));
   return isDamaged ? null : 'its remedy gives up data that are sound';

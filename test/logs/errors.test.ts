@@ -218,3 +218,46 @@ it("does not report a client's panic as a crash of etcd", () => {
   const [cause] = told(line(0, 'info', 'saved snapshot'), 'panic: etcdserver: mvcc: database space exceeded').causes;
   expect(cause).toMatchObject({ trouble: 'quota', words: expect.not.stringMatching(/crashed|come back/) as string });
 });
+
+const raft = (second: number, words: string): string => line(second, 'info', words);
+const compaction = (second: number): string => line(second, 'info', 'finished scheduled compaction', { took: '9ms' });
+const slowSync = (second: number): string => line(second, 'warn', 'slow fdatasync', { took: '2s' });
+const stepDown = (second: number): readonly string[] => [
+  raft(second, 'aaaaaa stepped down to follower since quorum is not active'),
+  raft(second, 'raft.node: aaaaaa lost leader aaaaaa at term 2'),
+];
+const elected = (second: number): string => raft(second, 'raft.node: aaaaaa elected leader bbbbbb at term 3');
+const dialTimeout = { 'remote-peer-id': 'bbbbbb', error: 'dial tcp 10.0.0.2:2380: i/o timeout' };
+
+it.each([
+  { when: 'without network errors', before: [], after: [], first: 'lost-leader' },
+  {
+    when: 'with dial timeouts',
+    before: [],
+    after: [line(1_003, 'warn', 'prober detected unhealthy status', dialTimeout)],
+    first: 'cut-off',
+  },
+  { when: 'after a slow fsync', before: [slowSync(999)], after: [], first: 'standstill-in-sync' },
+  { when: 'between distant slow fsyncs', before: [slowSync(100)], after: [slowSync(2_000)], first: 'lost-leader' },
+])('a leader that steps down $when is reported as $first', ({ before, after, first }) => {
+  const lines = [...before, ...stepDown(1_000), elected(1_005), ...after, compaction(3_000)];
+  const timeOf = (each: string): number => Date.parse((JSON.parse(each) as { ts: string }).ts);
+  expect(told(...healthy, ...lines.sort((a, b) => timeOf(a) - timeOf(b))).causes[0]!.trouble).toBe(first);
+});
+
+it('states no outage across a compaction, which is a write', () => {
+  const { outages } = told(...healthy, ...stepDown(100), compaction(400), elected(9_000));
+  expect(Math.max(...outages.map(({ seconds }) => seconds))).toBeLessThan(3);
+});
+
+it('reports scanners as one warning', () => {
+  const error = (i: number) =>
+    i % 2 ? "tls: client didn't provide a certificate" : 'tls: first record does not look like a TLS handshake';
+  const scans = times(8, (i) =>
+    line(100 * (i + 1), 'warn', 'rejected connection', {
+      'remote-addr': `${i % 2 ? '203.0.113' : '198.51.100'}.${i + 1}:4000`,
+      error: error(i),
+    }),
+  );
+  expect(told(...healthy, ...scans).causes).toMatchObject([{ trouble: 'scanned-port', holds: false }]);
+});

@@ -119,14 +119,14 @@ describe('a workload in words', () => {
   const phase = (changes: object): string => facts({ phases: [{ ...workload.phases[1]!, ...changes }] })['measure']!;
 
   it.each([
-    { said: phase({}), words: 'open loop, 150/s, evenly spaced, for 1m 0s, put' },
+    { said: phase({}), words: 'open loop, 150/s, evenly spaced, for 1 min, put' },
     {
       said: phase({ arrival: { model: 'closed' }, durationMs: null, count: 500 }),
       words: 'closed loop, at most 500 requests, put',
     },
     {
       said: phase({ arrival: { model: 'open', spacing: 'poisson', fromPerSec: 1, toPerSec: 9 } }),
-      words: 'open loop, 1/s to 9/s, Poisson arrivals, for 1m 0s, put',
+      words: 'open loop, 1/s to 9/s, Poisson arrivals, for 1 min, put',
     },
     {
       said: phase({
@@ -135,11 +135,11 @@ describe('a workload in words', () => {
           { op: 'range', weight: 3, serializable: true, limit: 0, span: 'prefix' },
         ],
       }),
-      words: 'open loop, 150/s, evenly spaced, for 1m 0s, put 25 %, serializable range of a prefix 75 %',
+      words: 'open loop, 150/s, evenly spaced, for 1 min, put 25 %, serializable range of a prefix 75 %',
     },
     {
       said: phase({ mix: [{ op: 'txn', weight: 1, puts: 2 }] }),
-      words: 'open loop, 150/s, evenly spaced, for 1m 0s, txn of 2 puts',
+      words: 'open loop, 150/s, evenly spaced, for 1 min, txn of 2 puts',
     },
     { said: facts({})['keys'], words: '256 B after the prefix, a new random key for every put' },
     {

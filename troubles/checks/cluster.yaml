@@ -56,6 +56,22 @@ reads:
   warns: The check sends a linearizable read and a serializable read to each member. It fails if a member responds to status requests, but does not serve one of these reads.
   trouble: failed-reads
 
+health-latency:
+  title: Health checks are fast
+  threshold: less than {tookMsMax} ms
+  warns: The check warns if saved output of `etcdctl endpoint health` shows that a healthy member needed {tookMsMax} ms or more.
+  limits: { tookMsMax: 1500 }
+  trouble: slow-requests
+  effect: slow
+  why: A health check is one linearizable read, which normally takes milliseconds.
+
+saved-member-lists:
+  title: The saved member lists agree
+  threshold: no list differs from equal lists before and after it
+  warns: The check warns if one saved member list differs from the equal lists that were taken before and after it.
+  why: A member with another list has not applied the latest membership changes, or its data has diverged.
+  remedy: Repeat "etcdctl member list" against each member separately. If the lists still differ, check the server log of the member that disagrees.
+
 alarms:
   title: No alarm is raised
   threshold: none

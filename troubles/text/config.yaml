@@ -389,6 +389,8 @@ flags:
   ignoredFix: Correct or remove the ignored settings.
   removedFix: Replace these flags before the next upgrade.
   noneTwice: none
+  generated: the settings in the file that RKE2 or k3s generates on the node were not checked
+  generatedFix: Run "sudo bench check --endpoints local" on that node.
   filesRead: all referenced files were read
 
 ignored:

@@ -80,7 +80,9 @@ restarts:
   revisionFell: '{member} restarted with older data: its revision fell from {before} to {after}, as it does after a restore from a backup'
 # Values for the placeholders of the same name.
 was: '{members|was|were}'
-syncs: '{hasOne|only one|no}'
+noSlowSync: no WAL fsync took more than 1 s
+joined: '{when} a voter was added, which stopped writes for about {ms}, until it had started.'
+killedStarting: '{member} was killed from outside before it was ready, and logged no error'
 upTo: up to {longestMs}
 # Clauses that are appended to the sentence of a problem.
 after:

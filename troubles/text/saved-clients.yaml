@@ -20,6 +20,7 @@ missing:
   title: Next step
   fallbackTitle: If you cannot run bench there
   lacks: 'The input lacks {evidence}.'
+  worker: This bundle shows no etcd service, as on a worker node. Point talosctl at a control-plane node.
   exhausted: The saved files do not show the cause.
   live: 'Run this read-only check on {host}:'
   collect: 'Collect the evidence with these read-only commands, and check it:'

@@ -118,3 +118,6 @@ files:
   problem: '{isUsed|partly used|not used}: {path} ({problem})'
   root: 'paths are relative to {root}'
   ignored: '{count} other {count|file was|files were} ignored'
+
+slowHealth: the health check of {endpoint} took {tookMs}
+oddList: member list {position} of {count} differs from the lists before and after it, in the {ids|entry|entries} of {ids}

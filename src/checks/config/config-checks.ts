@@ -286,7 +286,11 @@ export const configChecks: readonly ConfigCheck[] = [
   validFile,
   {
     ...configRules['named-files'],
-    judge: ({ unread }) => judgeProblems(unread.map(unplaced), 'warn', text.flags.filesRead),
+    judge: ({ unread }) =>
+      // RKE2 and k3s write these files at each start, so they cannot be missing.
+      unread.length > 0 && unread.every((path) => path.startsWith('/var/lib/rancher/'))
+        ? { status: 'skip', evidence: text.flags.generated, remedy: text.flags.generatedFix }
+        : judgeProblems(unread.map(unplaced), 'warn', text.flags.filesRead),
   },
   dangerousFlags,
   dataVolume,

@@ -160,6 +160,8 @@ function fits({ cause, scope }: Edge<Abnormal>, effect: Abnormal): boolean {
 function gapMs({ interval: cause }: Abnormal, { interval: effect }: Abnormal): number {
   if (cause === undefined) return effect?.isOngoing === false ? Infinity : 0;
   if (effect === undefined) return cause.isOngoing ? 0 : Infinity;
+  if (cause.bursts?.every(({ fromMs, toMs }) => Math.max(fromMs - effect.toMs, effect.fromMs - toMs) > slackMs))
+    return Infinity;
   return Math.max(0, Math.max(cause.fromMs - effect.fromMs, effect.toMs - cause.toMs) - (effect.toleranceMs ?? 0));
 }
 

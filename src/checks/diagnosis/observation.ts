@@ -42,6 +42,8 @@ export interface Interval {
   readonly toMs: number;
   /** The evidence ends before the problem does. */
   readonly isOngoing: boolean;
+  /** The parts in which it was observed, if it is intermittent. It explains nothing that lies between them. */
+  readonly bursts?: readonly Pick<Interval, 'fromMs' | 'toMs'>[] | undefined;
   /** How imprecise the times are, if the evidence is sampled. */
   readonly toleranceMs?: number;
 }

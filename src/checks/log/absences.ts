@@ -86,7 +86,7 @@ function departuresOf(member: MemberLog, own: readonly Told[], votes: Votes): re
       const fromMs = isExact || backMs === null ? atMs : backMs;
       return { fromMs, toldMs: fromMs, isPlanned, isCut: !isExact, isLoss: false };
     });
-  return [...searchFromStart(member, own), ...losses, ...ends].sort((a, b) => a.fromMs - b.fromMs);
+  return [...searchFromStart(member, own, votes), ...losses, ...ends].sort((a, b) => a.fromMs - b.fromMs);
 }
 
 /**
@@ -111,10 +111,24 @@ export function votersLost(voters: number): number {
   return voters - Math.floor(voters / 2);
 }
 
-/** A log that begins in the middle, while its member looks for a leader. */
-function searchFromStart({ fromMs }: MemberLog, own: readonly Told[]): readonly Departure[] {
-  const first = own.find(({ kind }) => kind === 'started' || kind === 'has-leader' || kind === 'campaigned');
-  return first?.kind === 'campaigned' ? [{ fromMs, toldMs: fromMs, isPlanned: false, isCut: true, isLoss: true }] : [];
+/** These show that a member had a leader, or was only starting. */
+const beforeSearch: ReadonlySet<Told['kind']> = new Set([
+  ...(['started', 'bootstrapped', 'resumed', 'database-opened', 'has-leader', 'took-over', 'compacted'] as const),
+]);
+
+/** A log that begins while its member has no leader. Raft logs the loss of a leader just after the campaign that it causes. */
+function searchFromStart({ fromMs }: MemberLog, own: readonly Told[], { electionMs }: Votes): readonly Departure[] {
+  const first = own.find(({ kind }) => kind === 'campaigned' || beforeSearch.has(kind));
+  if (first?.kind !== 'campaigned') return [];
+  const next = own.find(({ kind }) => kind === 'lost-leader' || kind === 'has-leader');
+  // A member publishes itself once, as the last step of its start.
+  const isStart =
+    next &&
+    between(own, next.fromMs, next.fromMs + 10 * electionMs).some(
+      ({ kind }) => kind === 'published' || kind === 'serves',
+    );
+  if (next?.kind === 'lost-leader' || isStart) return [];
+  return [{ fromMs, toldMs: fromMs, isPlanned: false, isCut: true, isLoss: true }];
 }
 
 /**

@@ -8,6 +8,7 @@ import type { Effect as MemberEffect } from '../../troubles/trouble.ts';
 import type { Effect } from '../../troubles/rule.ts';
 import { text } from '../../troubles/text/log.gen.ts';
 import { planAdvice, quorumAround, type Situation } from '../advice/plan.ts';
+import type { Interval } from '../diagnosis/observation.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
 
 export interface LogCause {
@@ -21,6 +22,7 @@ export interface LogCause {
   readonly effect: Effect;
   /** The logs end before it does. */
   readonly holds: boolean;
+  readonly bursts?: Interval['bursts'];
   /** When it kept everybody from writing by itself, though there was a leader. */
   readonly stops?: readonly Stop[];
   /** Follows the time: `the disk of infra2 needed up to 2.4 s for a sync`. */
@@ -32,7 +34,7 @@ export interface LogCause {
 export interface Seen
   extends
     Sighting,
-    Pick<LogCause, 'fromMs' | 'toMs' | 'holds' | 'stops'>,
+    Pick<LogCause, 'fromMs' | 'toMs' | 'holds' | 'stops' | 'bursts'>,
     Partial<Pick<LogCause, 'id' | 'effect' | 'words' | 'remedy'>> {
   /** How it went on: `, and started again 5 s later`. */
   readonly after?: string;
@@ -63,6 +65,7 @@ export function causeOf(seen: Seen, story: ClusterStory): LogCause {
   return {
     ...{ id: seen.id ?? cause, trouble, member: members[0] ?? null, fromMs, toMs, holds, ...(stops && { stops }) },
     ...{
+      bursts: seen.bursts,
       effect: seen.effect ?? effectOf(trouble),
       words: (seen.words ?? words) + after,
       remedy: planAdvice(trouble, { quorum, runner: log?.runner ?? logs[0]?.runner }, seen.remedy ?? usual),
@@ -91,6 +94,8 @@ export const endMs = 2_000;
 /** Repeated trouble that was told this short before the end still holds. */
 export const longEndMs = 30_000;
 
+/** An error that this much normal service has followed is history. */
+export const historyMs = 300_000;
 /** More are a whole log, which has the lines before and behind. Somebody who picks out fewer asks what they mean. */
 export const pickedLinesMax = 30;
 
@@ -147,9 +152,12 @@ export function who(story: ClusterStory, member: MemberLog, atMs: number): strin
   return story.leadsAt(member.id, atMs) ? text.subject.leader({ member }) : member.name;
 }
 
-/** Whether the member took part again after this. */
-export function isBack(member: MemberLog, { fromMs }: Told, entries: readonly Told[]): boolean {
-  return about(member, ['has-leader'], entries).some((entry) => entry.fromMs > fromMs);
+/** Whether a later process of the member had a leader. The same one may still hear of a leader while it exits. */
+export function isBack(member: MemberLog, { toMs }: Told, entries: readonly Told[]): boolean {
+  const restartMs = member.lives.find(({ fromMs }) => fromMs > toMs)?.fromMs ?? toMs + endMs;
+  return about(member, ['has-leader'], entries).some(
+    ({ fromMs }) => fromMs >= restartMs - (restartMs % 1_000) && fromMs > toMs,
+  );
 }
 
 /** The id that is clearly the most frequent one; null if there is none. */

@@ -22,6 +22,7 @@ import {
 } from './refusals.ts';
 import { fullQuota } from './quota.ts';
 import { emptyRestarts, revisionFalls } from './restarts.ts';
+import { findScans } from './scanners.ts';
 import {
   defragmentations,
   heavyReads,
@@ -34,13 +35,16 @@ import {
 import { givenUpStarts, vainSearches, waitingStarts } from './waiting.ts';
 import { warnings } from './warnings.ts';
 
-export function causesIn(story: ClusterStory): readonly LogCause[] {
+export function causesIn(logged: ClusterStory): readonly LogCause[] {
+  const scans = findScans(logged);
+  const story = scans ? { ...logged, entries: logged.entries.filter((entry) => !scans.entries.has(entry)) } : logged;
   const failures = failureFinders.flatMap((find) => find(story));
   const others = otherFinders.flatMap((find) => find(story));
   const found = [...failures, ...loggedErrors(story, [...failures, ...others]), ...others];
   if (found.length === 0) found.push(...failedDials(story));
   if (found.length === 0) found.push(...vainSearches(story));
   if (found.length === 0) found.push(...frequentWarnings(story));
+  if (scans) found.push(scans.cause);
   return found.map((seen) => causeOf(withCircumstances(seen, story), story));
 }
 

@@ -44,6 +44,7 @@ export interface Reign {
 
 /** A server closes its connections within this time after a leadership transfer. */
 const closesMs = 2_000;
+const voteMs = 200;
 /** The loss of a leader is dated back by less than this. */
 const earlierMs = 10_000;
 /** etcd's default election timeout. */
@@ -129,8 +130,16 @@ function handOversIn(reigns: readonly Reign[], entries: readonly Told[]): Readon
   const isHandedOver = ({ term, fromMs }: Reign, before: Reign): boolean => {
     // A leader that is to stop hands over first. The third member sees only that it closes its connections after that.
     const isClosed = ({ kind, facts }: Told): boolean =>
-      facts.peer === before.leader && (kind === 'peer-closed' || (kind === 'peer-lost' && facts.why === 'EOF'));
-    return wanted.has(term - 1) || between(entries, fromMs, fromMs + closesMs).some(isClosed);
+      facts.peer === before.leader &&
+      (kind === 'peer-closed' ||
+        (kind === 'peer-lost' && facts.why === 'EOF') ||
+        (kind === 'peer-inactive' && !/timeout|route|unreachable/.test(facts.why ?? '')));
+    // A log that begins with the vote does not show whether it was requested.
+    const isCutOff =
+      fromMs - entries[0]!.by.fromMs < voteMs &&
+      entries[0]!.by.toMs - fromMs > closesMs &&
+      !between(entries, 0, fromMs + 1).some(({ kind }) => kind === 'campaigned');
+    return wanted.has(term - 1) || isCutOff || between(entries, fromMs, fromMs + closesMs).some(isClosed);
   };
   return new Set(reigns.slice(1).flatMap((reign, i) => (isHandedOver(reign, reigns[i]!) ? [reign.term] : [])));
 }

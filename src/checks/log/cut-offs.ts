@@ -2,6 +2,7 @@
 import { formatDurationMs } from '../../base/duration.ts';
 import { maxOf, minOf } from '../../base/extremes.ts';
 import { roundNonZero } from '../../base/figures.ts';
+import { standstillSeconds } from '../../logs/process-log.ts';
 import type { MemberLog } from '../../logs/story.ts';
 import { about, type Seen, who } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
@@ -25,8 +26,11 @@ function byLeader(member: MemberLog, losses: readonly Told[], story: ClusterStor
   const backFrom = ({ fromMs, facts }: Told): Told | undefined =>
     between(heard, fromMs, fromMs + 1).find((each) => (each.facts.term ?? 0) > (facts.term ?? Infinity)) ??
     heard[indexFrom(heard, fromMs + 1)];
-  const [lostQuorum] = about(member, ['lost-quorum'], story.entries);
-  const sign = lostQuorum ?? losses.find((loss) => loss.by === member && isLonely(loss, losses, backFrom(loss), story));
+  const isPartition = (each: Told): boolean => isOfNetwork(each, backFrom(each)?.fromMs ?? story.toMs, story);
+  const lostQuorum = about(member, ['lost-quorum'], story.entries).slice(0, signsMax).find(isPartition);
+  const sign =
+    lostQuorum ??
+    losses.find((loss) => loss.by === member && isLonely(loss, losses, backFrom(loss), story) && isPartition(loss));
   if (sign === undefined || othersEnded(story, sign)) return null;
   const fromMs = sign.fromMs - noticedMs;
   const back = backFrom(sign);
@@ -36,6 +40,38 @@ function byLeader(member: MemberLog, losses: readonly Told[], story: ClusterStor
     ...{ fromMs, toMs: back?.fromMs ?? story.toMs, holds: back === undefined },
     ...(story.leadsAt(member.id, fromMs) && { effect: 'no-writes' }),
   };
+}
+
+/**
+ * A partition needs an error of the network, or else the logs of all peers, which show that they ran. A member that stalled, or whose
+ * quorum has just grown, also hears from too few.
+ */
+function isOfNetwork({ by, fromMs }: Told, untilMs: number, story: ClusterStory): boolean {
+  const since = (member: MemberLog, kinds: readonly Told['kind'][], toMs: number): readonly Told[] =>
+    about(member, kinds, story.entries).filter((each) => each.toMs >= fromMs - probeMs && each.fromMs <= toMs);
+  const hasStalled = (member: MemberLog): boolean =>
+    since(member, ['slow-sync', 'late-heartbeat'], member === by ? fromMs + noticedMs : untilMs).some(
+      ({ seconds }) => (seconds ?? 0) >= standstillSeconds,
+    );
+  if (hasStalled(by) || voterAddedBefore(fromMs, story)) return false;
+  const errors = since(by, ['peer-lost', 'peer-inactive', 'peer-unhealthy', 'peer-silent'], untilMs + probeMs);
+  if (errors.some(({ facts }) => /timeout|deadline|no route|unreachable/.test(facts.why ?? ''))) return true;
+  return story.members.length >= Math.max(2, story.votersOf(by) ?? 2) && !story.members.some(hasStalled);
+}
+
+/** Whether a leader added a member just before this time. Only a follower replays such changes. */
+export function voterAddedBefore(atMs: number, { entries, reigns }: ClusterStory): boolean {
+  return between(entries, atMs - probeMs, atMs + noticedMs).some(({ by, kind, fromMs }) => {
+    if (kind !== 'member-added') return false;
+    // Raft's lines of 3.4 have whole seconds, so the first election may seem to precede the founding members.
+    if (between(entries, fromMs - 1_000, fromMs).some((each) => each.by === by && each.kind === 'bootstrapped'))
+      return false;
+    const reign = reigns[indexFrom(reigns, fromMs) - 1];
+    return (
+      reign?.leader === by.id &&
+      !between(entries, reign.fromMs + 1_000, fromMs).some((each) => each.by === by && each.kind === 'started')
+    );
+  });
 }
 
 /** A follower that lost the leader for a while, and most of the others did not. */

@@ -5,6 +5,7 @@ import type { Abnormal } from '../diagnosis/observation.ts';
 import { causeOf, type LogCause } from './cause.ts';
 import { causesIn } from './causes.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
+import { voterAddedBefore } from './cut-offs.ts';
 import type { Outage } from './outages.ts';
 import { between } from './sorted.ts';
 
@@ -61,7 +62,7 @@ function causeSignal(cause: LogCause, story: ClusterStory): Logged {
     effect,
     members: member === null ? story.members.map(({ name }) => name) : [member],
     roles: [...(leads ? (['leader'] as const) : []), ...(holds ? (['voter'] as const) : [])],
-    interval: { fromMs, toMs, isOngoing: holds },
+    interval: { fromMs, toMs, isOngoing: holds, bursts: cause.bursts },
     cause,
   };
 }
@@ -93,7 +94,14 @@ function lostLeaders(outages: readonly Outage[], story: ClusterStory): Diagnosed
 }
 
 const nearMs = 5_000;
-const ownReasons = new Set<Told['kind']>(['late-heartbeat', 'slow-sync', 'removed', 'asked-to-stop', 'started']);
+const ownReasons = new Set<Told['kind']>([
+  'late-heartbeat',
+  'slow-sync',
+  'lost-quorum',
+  'removed',
+  'asked-to-stop',
+  'started',
+]);
 
 /** The leader itself logged the loss of its leadership, and no reason of its own. */
 function wasAwake({ lost, fromMs }: Outage, { entries }: ClusterStory): boolean {
@@ -132,10 +140,19 @@ function isOfRestart({ fromMs, toMs, isAtLeast }: Outage, { entries }: ClusterSt
   return isBack && !near.some(isAbrupt);
 }
 
-/** Marks an outage as planned if all members were asked to stop, or one was restarted. */
+/** Installers wait about this long for a new member. */
+const joinMsMax = 300_000;
+
+/** A new voter counts toward the quorum before it has started, so the second member of a cluster always stops writes. */
+export function isOfJoin({ fromMs, toMs }: Outage, story: ClusterStory): boolean {
+  return toMs !== null && toMs - fromMs < joinMsMax && voterAddedBefore(fromMs, story);
+}
+
+/** Marks an outage as planned if all members were asked to stop, or one was restarted or added. */
 export function withPlannedOutages(story: ClusterStory): ClusterStory {
   const fromMs = shutdownOf(story);
-  const isPlanned = (outage: Outage): boolean => outage.fromMs >= fromMs || isOfRestart(outage, story);
+  const isPlanned = (outage: Outage): boolean =>
+    outage.fromMs >= fromMs || isOfRestart(outage, story) || isOfJoin(outage, story);
   const outages = story.outages.map((outage) => (isPlanned(outage) ? { ...outage, isPlanned: true } : outage));
   return { ...story, outages };
 }

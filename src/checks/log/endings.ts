@@ -4,7 +4,7 @@ import { maxOf, minOf } from '../../base/extremes.ts';
 import { roundNonZero } from '../../base/figures.ts';
 import { readOnlyDisk } from '../../logs/disk-errors.ts';
 import { errorIn, lastWordsIn } from '../../troubles/find-trouble.ts';
-import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
+import { type TroubleId, troubles, ways } from '../../troubles/table.gen.ts';
 import { evidence, tell } from '../../troubles/tell.ts';
 import { text } from '../../troubles/text/log.gen.ts';
 import { about, endMs, longestMs, type Seen, who } from './cause.ts';
@@ -160,8 +160,11 @@ function loopCause(story: ClusterStory, run: readonly Exit[]): Seen {
   const { member, backMs } = last.end;
   const longestLifeMs = maxOf(run.map(({ end: { life } }) => life.toMs - life.fromMs).slice(1));
   const holds = backMs === null || story.toMs - backMs <= 2 * longestLifeMs + loopQuietMs;
+  // etcd handles SIGTERM only once it is ready.
+  const isKilledStarting = last.trouble.trouble === 'killed-unseen' && run.slice(1).every(({ end }) => !end.hasServed);
   return {
     ...{ ...last.trouble, members: [member.name], fromMs: first.end.atMs, toMs: holds ? story.toMs : backMs, holds },
+    ...(isKilledStarting && { words: text.killedStarting({ member }), remedy: ways.outside }),
     after: (holds ? text.after.crashLoop : text.after.crashLoopEnded)({ count: run.length }),
   };
 }

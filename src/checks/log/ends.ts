@@ -64,7 +64,13 @@ export function processEndsOf(members: readonly MemberLog[], entries: readonly T
       if (next === null && last === null && own.at(-1)?.kind === 'data-locked') return [];
       const silentMs = next === null && lostMs === null ? silenceOf(life, own, about) : null;
       if (next === null && last === null && !isGone(lostMs ?? silentMs, toMs, reached)) return [];
-      const isPlanned = last !== null && tellsTrouble[last.kind] === false;
+      // Before 3.5 only the first line of a shutdown says that it is one, and the log may begin after that.
+      const isShutdownTail =
+        i === 0 &&
+        life.toMs - life.fromMs < goneMs &&
+        (next ?? replacedAt(member, members)) !== null &&
+        !between(own, life.fromMs, life.toMs + 1).some(({ kind }) => kind === 'started' || kind === 'serves');
+      const isPlanned = last === null ? isShutdownTail : tellsTrouble[last.kind] === false;
       return [
         {
           ...{ member, life, last, isPlanned, backMs: next ?? replacedAt(member, members) },

@@ -8,7 +8,7 @@ import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { evidence, filled } from '../../troubles/tell.ts';
 import { text } from '../../troubles/text/log.gen.ts';
 import type { FoundWords } from '../../troubles/word-index.ts';
-import { about, countOf, effectOf, pickedLinesMax, type Seen, spanOf } from './cause.ts';
+import { about, countOf, effectOf, historyMs, pickedLinesMax, type Seen, spanOf } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
 import { probeMs } from './cut-offs.ts';
 import { certificateWords } from './refusals.ts';
@@ -97,6 +97,9 @@ function isConsequence({ by, toMs, facts: { peer } }: Told, { entries, ends }: C
 
 /** While a pod starts, its hostname may not resolve, and an eBPF load balancer rejects connections to its Service. */
 function isTransient(id: TroubleId, { by, toMs }: Told, { entries }: ClusterStory): boolean {
+  // A member that replaces a removed one has the same name, and another id.
+  if (id === 'removed')
+    return entries.some((each) => each.kind === 'serves' && each.by.name === by.name && each.toMs >= toMs);
   const mayPass = id === 'unknown-name' || id === 'connect-denied';
   return mayPass && about(by, ['serves', 'peer-active'], entries).some((each) => each.toMs >= toMs);
 }
@@ -179,6 +182,9 @@ function isSelected(warnings: readonly Told[], member: MemberLog, { entries }: C
   if (member.lines > 3 * pickedLinesMax || isNotice || expectedError.test(facts.why ?? '')) return false;
   if (kind === 'sign' && about(member, ['serves'], entries).some(({ toMs }) => toMs >= warnings.at(-1)!.toMs))
     return false;
+  // These are the last lines of a member that was replaced.
+  if (entries.some(({ by, kind: each }) => each === 'started' && by !== member && by.name === member.name))
+    return false;
   const hasLifecycle = about(member, ['started', 'serves', 'asked-to-stop', 'stopped'], entries).length > 0;
   return countOf(warnings) * 3 >= member.lines || (!hasLifecycle && member.lines <= pickedLinesMax);
 }
@@ -219,7 +225,10 @@ export function frequentWarnings(story: ClusterStory): readonly Seen[] {
   const isOnce =
     warnings[0]!.kind.startsWith('unknown-') && !isFlood(warnings) && !isSelected(warnings, warnings[0]!.by, story);
   const problem = isOnce ? null : suggestedBy(warnings[0]!);
-  return problem === null ? [] : [{ ...causeFrom(problem, warnings, story), holds: false }];
+  const isHistory = !isFlood(warnings) && story.toMs - warnings.at(-1)!.toMs > historyMs;
+  return problem === null || (isHistory && troubles[problem.id].effect === 'none')
+    ? []
+    : [{ ...causeFrom(problem, warnings, story), holds: false }];
 }
 
 const abortedHandshake = /^EOF$|connection reset by peer$|i\/o timeout$/;

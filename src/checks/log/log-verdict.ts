@@ -14,8 +14,9 @@ import type { Answer, TimedCause } from '../answer.ts';
 import { exitCodes, verdictOf } from '../check-verdict.ts';
 import { clocksOf, withTimesOfFirst } from './clocks.ts';
 import { type ClusterStory, clusterStoryOf } from './cluster-story.ts';
-import { type DiagnosedCause, diagnoseStory, withPlannedOutages } from './diagnose-story.ts';
+import { type DiagnosedCause, diagnoseStory, isOfJoin, withPlannedOutages } from './diagnose-story.ts';
 import { quietAnswer } from './quiet-answer.ts';
+import { between } from './sorted.ts';
 import { timelineOf, type TimeWords, timeWordsFor } from './timeline.ts';
 
 export interface ToldOutage extends ToldSpan {
@@ -66,7 +67,12 @@ function judgeLines(
     names: members.map(({ name }) => name),
     exitCode: exitCodes[verdict],
     meaning: causes[0]?.words ?? quietAnswer(story, { time, read, other }),
-    facts: [],
+    facts: story.outages
+      .filter((outage) => isOfJoin(outage, story))
+      .slice(-1)
+      .map(({ fromMs, toMs }) =>
+        logText.joined({ when: time.span(fromMs, fromMs), ms: roundNonZero(toMs! - fromMs, 100) }),
+      ),
     causes,
     blocks: [
       { kind: 'outages', outages: toldOutages(diagnosed, { story, time }) },
@@ -146,7 +152,11 @@ function timedCause(cause: DiagnosedCause, { story, time }: Telling): TimedCause
   const stoppedMs = sum(outages, (outage) => (outage.toMs ?? story.toMs) - outage.fromMs);
   const stop = { ms: roundNonZero(stoppedMs, 100), isAtLeast: outages.some(({ isAtLeast }) => isAtLeast) };
   const isOpen = outages.some((outage) => outage.toMs === null);
-  const times = outages.filter(({ lost }) => story.nameOf(lost) === member).length;
+  // A leader that stalls keeps its term, unless another one follows.
+  const successors = outages.flatMap(({ lost, fromMs: atMs, toMs: endMs }) =>
+    story.nameOf(lost) === member ? between(story.reigns, atMs, (endMs ?? story.toMs) + 1).slice(0, 1) : [],
+  );
+  const times = new Set(successors).size;
   const consequences = [
     ...(times > 1 ? [text.logs.lostLeadership({ times })] : []),
     ...(stoppedMs >= stopMsMin ? [(isOpen ? text.logs.stillStopped : text.logs.stopped)(stop)] : []),

@@ -1,7 +1,7 @@
 /** When nobody could write, as far as the logs prove it: the leader did not reach a majority, or there was none. */
 import { type Absence, absencesOf, type Votes, votersLost } from './absences.ts';
 import type { Reign } from './cluster-story.ts';
-import { indexFrom } from './sorted.ts';
+import { between, indexFrom } from './sorted.ts';
 
 export interface Outage {
   readonly fromMs: number;
@@ -36,12 +36,28 @@ export function outagesOf(votes: Votes): readonly Outage[] {
   // Up to this time, nothing shows that writes succeeded. That includes a first leader that was lost at once.
   const unprovenMs = Math.max(Math.min(...begins) + votes.electionMs, firstMs);
   return [...known, ...unseenLosses(known, votes)]
+    .map((span) => (hasCommit(span, votes) ? { ...span, toMs: span.fromMs + votes.electionMs, isCut: true } : span))
     .sort((a, b) => a.fromMs - b.fromMs)
     .map(({ fromMs, toMs, isPlanned, isCut }) => ({
       ...{ fromMs, toMs: isOpen(toMs) ? null : toMs, isPlanned },
       isAtLeast: isCut || isOpen(toMs) || fromMs <= unprovenMs,
       lost: leaderAt(votes.reigns, fromMs),
     }));
+}
+
+/** A member may apply entries this long after they were committed. */
+const applyLagMs = 30_000;
+
+/** A compaction is a write, so it refutes all of an outage but its election. A member that starts replays old compactions. */
+function hasCommit({ fromMs, toMs }: Span, { entries }: Votes): boolean {
+  return between(entries, fromMs + applyLagMs, toMs).some(({ by, kind, fromMs: atMs, seconds }) => {
+    const begunMs = atMs - (seconds ?? 0) * 1e3;
+    return (
+      kind === 'compacted' &&
+      begunMs > fromMs + applyLagMs &&
+      !by.lives.some((life) => life.fromMs > fromMs && life.fromMs < atMs)
+    );
+  });
 }
 
 /** The spans in which `many` are absent, or one that is enough. */
@@ -80,5 +96,5 @@ function unseenLosses(known: readonly Span[], { reigns, handedOver, electionMs }
 }
 
 function leaderAt(reigns: readonly Reign[], atMs: number): string {
-  return reigns[Math.max(0, indexFrom(reigns, atMs) - 1)]?.leader ?? '';
+  return (reigns[indexFrom(reigns, atMs) - 1] ?? between(reigns, atMs, atMs + 1)[0])?.leader ?? '';
 }

@@ -1,6 +1,6 @@
 /** Causes of slowness: defragmentation, slow disks, pauses, CPU starvation and large reads. */
 import { formatDurationMs } from '../../base/duration.ts';
-import { maxOf } from '../../base/extremes.ts';
+import { maxOf, minOf } from '../../base/extremes.ts';
 import { formatBytes, formatList } from '../../base/figures.ts';
 import { type Life, standstillSeconds } from '../../logs/process-log.ts';
 import type { MemberLog } from '../../logs/story.ts';
@@ -75,10 +75,20 @@ export function slowDisks(story: ClusterStory): readonly Seen[] {
     if (first === undefined || onlySync(member, story) !== null) return [];
     const worst = maxOf(syncs.map(({ seconds }) => seconds ?? loggedSyncSeconds)) * 1e3;
     const span = spanOf(syncs, story, countOf(syncs) > 2 ? longEndMs : endMs);
-    const fromMs = first.fromMs - (first.seconds ?? 0) * 1e3;
+    // etcd logs only the worst fsyncs. The late heartbeats around them show how long the disk was slow.
+    const late = about(member, ['late-heartbeat'], story.entries).filter(
+      ({ fromMs, toMs }) => between(syncs, fromMs, toMs + longEndMs).length > 0,
+    );
+    const bursts = burstsOf([...syncs, ...late]);
+    const fromMs = minOf(bursts.map((burst) => burst.fromMs));
     const facts = { who: who(story, member, first.fromMs), time: formatDurationMs(worst) };
-    return [{ trouble: 'slow-disk', members: [member.name], facts, ...span, fromMs }];
+    return [{ trouble: 'slow-disk', members: [member.name], facts, ...span, fromMs, bursts }];
   });
+}
+
+/** A line is written when the delay that it reports is over. */
+function burstsOf(entries: readonly Told[]): readonly Life[] {
+  return entries.map(({ fromMs, toMs, seconds }) => ({ fromMs: fromMs - (seconds ?? 0) * 1e3, toMs }));
 }
 
 /** The member's slow fsync, if it has exactly one. That may be a paused process, whereas a slow disk causes several. */
@@ -156,10 +166,21 @@ export function lateLeaders(story: ClusterStory): readonly Seen[] {
     if (countOf(late) < (hasMissedTicks ? 1 : isMost ? pickedCountMin : lateCountMin)) return [];
     const [span, worst] = [spanOf(late, story, endMs), longestMs(late)];
     const time = worst === 0 ? undefined : formatDurationMs(worst);
-    const syncs = text.syncs({ hasOne: onlySync(member, story) !== null });
+    const syncs =
+      about(member, ['slow-sync'], story.entries).length === 0 && excerptOf(story) === null
+        ? text.noSlowSync
+        : undefined;
     const facts = { who: who(story, member, span.fromMs), time, syncs };
     // Raft ticks do not wait for the disk. Heartbeats do, and etcd does not log fsyncs below one second.
-    return [{ trouble: hasMissedTicks ? 'cpu' : 'cpu-or-disk', members: [member.name], facts, ...span }];
+    return [
+      {
+        trouble: hasMissedTicks ? 'cpu' : 'cpu-or-disk',
+        members: [member.name],
+        facts,
+        ...span,
+        bursts: burstsOf(late),
+      },
+    ];
   });
 }
 
@@ -175,7 +196,15 @@ function readsFrom(bytes: number, story: ClusterStory): readonly Seen[] {
   if (largest === undefined) return [];
   const time = formatDurationMs(largest.seconds! * 1e3);
   const facts = { size: formatBytes(largest.facts.bytes!), key: largest.facts.name, time };
-  return [{ trouble: 'large-reads', members: [largest.by.name], facts, ...spanOf(reads, story, endMs) }];
+  return [
+    {
+      trouble: 'large-reads',
+      members: [largest.by.name],
+      facts,
+      ...spanOf(reads, story, endMs),
+      bursts: burstsOf(reads),
+    },
+  ];
 }
 
 /** Healthy clusters occasionally exceed etcd's warning threshold of 100 ms. */

@@ -25,11 +25,12 @@ const { title, threshold } = text.rule;
 const rule = { id: 'client-errors', title, threshold, why: troubles['wrapper-error'].why };
 
 export function clientContribution({ saved, story }: SavedInput, members: readonly KnownMember[]): Contribution {
+  const isHistory = ({ quietMs }: ClientError): boolean => members.length > 0 && (quietMs ?? 0) > recentMs;
   // The log reader reports what systemd says about the member whose log it has.
   const errors = saved.clientErrors
     .filter(({ program }) => program !== 'systemd' || !story?.members.length)
     // Nobody has selected the lines of a log in an archive, however short it is.
-    .map((error) => ({ ...error, isExcerpt: error.isExcerpt && saved.collectors.length === 0 }));
+    .map((error) => ({ ...error, isExcerpt: error.isExcerpt && saved.collectors.length === 0 && !isHistory(error) }));
   if (errors.length === 0) return { findings: [], clues: [] };
   const isHealthy = showsHealthyCluster(saved);
   const current = errors

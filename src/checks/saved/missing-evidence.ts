@@ -63,7 +63,11 @@ function collectionSteps(
   const kinds = (Object.keys(plan.commands) as EvidenceKind[]).filter((kind) => !has[kind]).slice(0, commandsMax);
   const evidence = kinds.map((kind) => (kind === 'log' ? text.evidence.log({ member }) : text.evidence[kind]));
   const lack = kinds.length === 0 ? text.missing.exhausted : text.missing.lacks({ evidence });
-  const howToCollect = [...(plan.caveats ?? []), text.missing.collect];
+  const isWorker =
+    input.saved.collectors.includes('talos') &&
+    !has.log &&
+    !input.saved.files.some(({ path }) => path.includes('/etcd'));
+  const howToCollect = [...(isWorker ? [text.missing.worker] : []), ...(plan.caveats ?? []), text.missing.collect];
   const commands = collectionCommands(input, plan, kinds);
   if (plan.host === null)
     return kinds.length === 0 ? [] : [remarks(text.missing.title, [lack, ...howToCollect], commands)];

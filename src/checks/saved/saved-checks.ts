@@ -17,6 +17,7 @@ import { alarms, fragmentation, quotaUsed } from '../rules/space/space-checks.ts
 import { isOutOfSpace, quotaOf, quotaShareOf } from '../state/quota.ts';
 import { fsyncStalls } from './fsync-stalls.ts';
 import type { ObservedMember, SavedCluster } from './saved-cluster.ts';
+import { isSameId, memberLists } from './saved-members.ts';
 import { savedQuorumChecks, skipped } from './saved-quorum.ts';
 
 export function savedFindings(cluster: SavedCluster, profile: Profile): readonly Finding[] {
@@ -41,12 +42,39 @@ export function stateFindings(cluster: SavedCluster): readonly Finding[] {
     ...judgeAll(savedQuorumChecks, cluster),
     ...judgeAll(ofStatus, evidence),
     ...judgeAll([knownMembership], cluster),
+    ...slowHealthChecks(cluster),
+    ...oddMemberList(cluster),
   ].map(withoutRepair);
   // Removing a member is a write, which needs quorum.
   const isStuck = findings.some(({ trouble }) => trouble === 'no-majority');
   return findings.map((finding) =>
     isStuck && finding.trouble === 'never-started' ? { ...finding, remedy: text.unstartedWithoutQuorum } : finding,
   );
+}
+
+function slowHealthChecks({ input }: SavedCluster): readonly Finding[] {
+  const rule = clusterRules['health-latency'];
+  const slow = input.saved.etcdctl.flatMap((record) =>
+    record.kind === 'health' && record.isHealthy && (record.tookMs ?? 0) >= rule.limits.tookMsMax
+      ? text.slowHealth({ endpoint: record.endpoint, tookMs: record.tookMs! })
+      : [],
+  );
+  return slow.length === 0 ? [] : [findingOf(rule, { status: 'warn', evidence: slow.slice(-3).join('; ') })];
+}
+
+/** Two lists alone may be from before and after a change, and so may a member that was added and removed again. */
+function oddMemberList({ input }: SavedCluster): readonly Finding[] {
+  const lists = memberLists(input);
+  const missingIn = (at: number, reference: number): readonly string[] =>
+    lists[reference]!.flatMap(({ id, name }) =>
+      lists[at]!.some((row) => isSameId(row.id, id) && (name === '' || row.name === name)) ? [] : id,
+    );
+  const at = lists.findIndex(
+    (_, i) => i > 0 && i < lists.length - 1 && missingIn(i + 1, i - 1).length === 0 && missingIn(i, i - 1).length > 0,
+  );
+  if (at === -1) return [];
+  const evidence = text.oddList({ position: at + 1, count: lists.length, ids: missingIn(at, at - 1) });
+  return [findingOf(clusterRules['saved-member-lists'], { status: 'warn', evidence })];
 }
 
 /** The files may be stale, so a repair is left to the commands that verify its preconditions. */

@@ -81,7 +81,10 @@ function judgeOtherFiles(cluster: SavedCluster, profile: Profile): Answer {
   const { input, evidence } = cluster;
   const { config, saved } = input;
   const story = storyOfPods(input);
-  const logged = story && judgeLogs(story);
+  // The errors of clients are judged with their times, which the log reader's sample of one lacks.
+  const logged =
+    story &&
+    judgeLogs(saved.clientErrors.length > 0 && story.members.length > 0 ? { ...story, otherTold: undefined } : story);
   // Nobody has asked about the manifests in an archive, so only their serious risks count.
   const configured = config && saved.collectors.length === 0 ? judgeSettings(config) : undefined;
   const ongoing = logged ? logFindings(logged) : [];

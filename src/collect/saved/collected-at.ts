@@ -6,6 +6,9 @@ const goTime = /^(\d{4}-\d\d-\d\d \d\d:\d\d:\d\d)(?:\.\d+)? ([+-]\d{4}) /gm;
 /** Rancher and troubleshoot name their archives by the local time. */
 const timeInName = /-(\d{4}-\d\d-\d\d)[_T](\d\d)_(\d\d)_(\d\d)/;
 
+/** Archivers write 1970 or 1980 for an unknown time. etcd dates from 2013. */
+const earliestMs = Date.UTC(2013, 0);
+
 /** The newest time of each kind of source, as Unix time; 0 if there is none. */
 export class CollectionTime {
   #clockMs = 0;
@@ -22,7 +25,7 @@ export class CollectionTime {
   addArchiveEntry(path: string, modifiedMs: number | null): void {
     const [, day, ...time] = timeInName.exec(path) ?? [];
     if (day !== undefined) this.#nameMs = Math.max(this.#nameMs, Date.parse(`${day}T${time.join(':')}Z`) || 0);
-    this.#entryMs = Math.max(this.#entryMs, modifiedMs ?? 0);
+    if (modifiedMs !== null && modifiedMs > earliestMs) this.#entryMs = Math.max(this.#entryMs, modifiedMs);
   }
 
   /** `evidenceMs` is the newest time inside the evidence. Entry times come last, because repacking an archive changes them. */

@@ -13,7 +13,7 @@ const unevaluable: readonly (readonly [pattern: RegExp, problem: string | null])
   [/\/etc\/kubernetes\/static-pod-(?:certs|resources)\//, null], // OpenShift computes the flags in a start script
   [/^version: v1alpha1$|\.talos\.dev\b/m, 'Talos generates the etcd configuration, so it was not checked'],
   [
-    /(?:\/\/|=)(?:[\d.]*[x*]{1,3}\.[\dx*]|<[\w -]{1,30}>|\[?REDACTED|\*{3})/i,
+    /(?:\/\/|=)(?:[\d.]*[x*]{1,3}\.[\dx*]|<(?!nil>|none>)[\w -]{1,30}>|\[?REDACTED|\*{3})/i,
     'its values are masked, so the configuration was not checked',
   ],
 ];
@@ -23,7 +23,8 @@ export async function savedConfigurations(texts: readonly ConfigText[]): Promise
   const included = new Set<ConfigText>();
   const found = new Map<ConfigText, readonly Launch[]>();
   for (const each of texts) {
-    const obstacle = unevaluable.find(([pattern]) => pattern.test(each.text));
+    const uncommented = each.text.replace(/^[ \t]*#.*/gm, '');
+    const obstacle = unevaluable.find(([pattern]) => pattern.test(uncommented));
     if (obstacle === undefined) found.set(each, await launchesOf(each, filesBeside(each, texts, included)));
     else each.file.problem ??= obstacle[1];
   }
@@ -45,7 +46,10 @@ export async function savedConfigurations(texts: readonly ConfigText[]): Promise
   return configurations;
 }
 
-async function launchesOf({ file, text, isExcerpt }: ConfigText, others: OtherFiles): Promise<readonly Launch[]> {
+async function launchesOf(
+  { file, text, isExcerpt, container }: ConfigText,
+  others: OtherFiles,
+): Promise<readonly Launch[]> {
   // Pasting breaks indentation, so a syntax error counts only in an original file.
   const isOriginal = /\.(?:ya?ml|json)$/.test(file.path) && file.uses.size === 0;
   // Other output lists flags one per line too, which would look like a script without backslashes.
@@ -54,7 +58,7 @@ async function launchesOf({ file, text, isExcerpt }: ConfigText, others: OtherFi
     const all = await launchesIn(text, file.path, others);
     const launches = all.filter(({ format }) => !listsFlags || format !== 'a shell script');
     return (isExcerpt ? launches.map(withoutLineNumbers) : launches).filter(({ format, rejected }) =>
-      rejected === undefined ? format !== plainSight : isOriginal,
+      rejected === undefined ? format !== plainSight || (isOriginal && container === null) : isOriginal,
     );
   } catch (thrown) {
     if (thrown instanceof Failure) return [];

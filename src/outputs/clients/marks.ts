@@ -129,6 +129,13 @@ export function isError(text: string): boolean {
   return errorLevel.test(text) || failure.test(text);
 }
 
+const infoLevel = /(?:^|[\s"])I\d{4} \d\d:|level"?[=:] ?"?(?:info|debug)|\[(?:info|notice|debug)\]|\b(?:INFO|DEBUG)\b/;
+
+/** The program itself considers the message harmless, whatever its words. */
+export function isInformation(text: string): boolean {
+  return infoLevel.test(text) && !errorLevel.test(text);
+}
+
 const address = String.raw`((?:\[[\da-f:]{2,45}\]|(?<![\w.-])[\w.-]{1,253}):\d{2,5})\b`;
 /** The address of the failed connection comes first, because a line may also list all endpoints. */
 const endpoints = [

@@ -143,7 +143,7 @@ it('one of three clocks is an hour ahead', async () => {
   const nodes = await startNodeCluster(3, { under: (place) => (place === 1 ? ahead : []) });
   try {
     const { clocks } = await troubles('--endpoints', nodes[0]!.url);
-    expect(clocks).toMatch(/^infra1 is (60m 0s|59m 59s) ahead of infra[02]$/);
+    expect(clocks).toMatch(/^infra1 is (1 h|59 min 59 s) ahead of infra[02]$/);
   } finally {
     await Promise.all(nodes.map((node) => node.stop()));
   }
