@@ -16,21 +16,30 @@ const cgroupMark =
   /Memory cgroup (?:out of|stats)|CONSTRAINT_MEMCG|oom_memcg=|as a result of limit|(?:memory|swap|kmem): usage |mem_cgroup_out_of_memory/;
 const hostMark = /Out of memory|global_oom/;
 
+const groupMark = 'due to memory.oom.group set';
+
+/** With memory.oom.group, which the kubelet sets, a report continues with every process of the cgroup, including the victim again. */
 export function oomReportsIn(lines: readonly string[]): readonly OomReport[] {
   const reports: OomReport[] = [];
   let report = '';
+  let victim: { readonly pid: string; readonly report: OomReport } | null = null;
+  let isInGroup = false;
   for (const [index, line] of lines.entries()) {
     if (line.includes('invoked oom-killer')) report = '';
+    const isVictim = line.includes('Killed process') && lines[index + 1]?.includes(groupMark) === true;
+    if (isVictim || /invoked oom-killer|oom-kill:/.test(line)) [victim, isInGroup] = [null, false];
+    isInGroup ||= line.includes(groupMark);
     if (/oom-kill:|Task in /.test(line) || cgroupMark.test(line) || hostMark.test(line)) report += `${line}\n`;
-    const process = /Killed process \d+ \(([^)]{0,64})\)/.exec(line)?.[1];
+    const [, pid = '', process] = /Killed process (\d+) \(([^)]{0,64})\)/.exec(line) ?? [];
     if (process === undefined) continue;
-    reports.push({
-      line: index,
-      process,
-      ...exhaustedIn(report),
-      anonymousBytes: bytesIn(line, /anon-rss:(\d+)kB/),
-      cgroup: /(?:task_memcg=|Task in )([^,\s]+)/.exec(report)?.[1] ?? null,
-    });
+    const kill = { line: index, process, anonymousBytes: bytesIn(line, /anon-rss:(\d+)kB/) };
+    if (victim !== null && (isInGroup || pid === victim.pid)) {
+      if (process !== victim.report.process) reports.push({ ...victim.report, ...kill });
+    } else {
+      const cgroup = /(?:task_memcg=|Task in )([^,\s]+)/.exec(report)?.[1] ?? null;
+      victim = { pid, report: { ...kill, ...exhaustedIn(report), cgroup } };
+      reports.push(victim.report);
+    }
     report = '';
   }
   return reports;

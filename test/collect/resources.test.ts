@@ -8,7 +8,7 @@ import { cgroupsOf, ownerOf } from '../../src/collect/resources/cgroups.ts';
 import { meterCpu, scheduling } from '../../src/collect/resources/cpu.ts';
 import { deviceId, meterDisk } from '../../src/collect/resources/disk-time.ts';
 import { processesOf, processOf } from '../../src/collect/resources/member-process.ts';
-import { meterMemory } from '../../src/collect/resources/memory.ts';
+import { meterMemory, oomKillsIn } from '../../src/collect/resources/memory.ts';
 import type { Meter, Target } from '../../src/collect/resources/meter.ts';
 import { type ProcessSample, ratesBetween } from '../../src/collect/resources/neighbours.ts';
 import { exitOf } from '../../src/collect/resources/oom-kills.ts';
@@ -247,11 +247,11 @@ describe('OOM kills', () => {
   const limit = { bytes: 2 ** 27, file: 'etcd.yaml' };
 
   /** The host booted 1,000 s ago, and the member last wrote 100 s ago. */
-  async function killsIn(log: string | null) {
+  async function killsIn(log: string | null, dataDirectory = '/d') {
     const base = hostWith({ '/proc/uptime': '1000.00 5.00' });
     const stat = async (path: string) => ({ ...(await base.files.stat(path)), mtimeMs: Date.now() - 100_000 });
     const run = async () => (log === null ? Promise.reject(new Error('not permitted')) : Buffer.from(log));
-    const member = { dataDirectory: '/d', walDirectory: '/w', limit, isStaticPod: false };
+    const member = { dataDirectory, walDirectory: '/w', limit, isStaticPod: false };
     return (await exitOf({ ...base, run, files: { ...base.files, stat } }, member)).kills;
   }
 
@@ -260,6 +260,32 @@ describe('OOM kills', () => {
     [report(980, 'java', 64) + report(990, 'etcd', null), 1, { of: 'host', limitBytes: null, anonymousBytes: 2_048 }],
   ])('are read from the kernel log: %#', async (log, count, last) => {
     expect(await killsIn(log)).toMatchObject({ count, last: { ...last, ageSeconds: 10 } });
+  });
+
+  it.each([131_072, null])('count once if the kernel kills the whole cgroup (limit: %s)', async (limitKb) => {
+    const group = `[  990.000000] Tasks in /etcd are going to be killed due to memory.oom.group set
+${report(990, 'etcd', limitKb).split('\n').at(-2)}`;
+    for (const victim of ['etcd', 'sh'])
+      expect(await killsIn(report(990, victim, limitKb) + group)).toMatchObject({
+        count: 1,
+        last: { limitBytes: limitKb && 2 ** 27 },
+      });
+    expect(oomKillsIn('oom 1\noom_kill 2\noom_group_kill 1\n')).toBe(1);
+  });
+
+  it('belong to one pod across the containers of crun', async () => {
+    const kills = [980, 990].map((at) =>
+      report(at, 'etcd', null).replace('=/etcd', `=${podPath}/crio-${at}.scope/container`),
+    );
+    expect(await killsIn(kills.join(''))).toMatchObject({ count: 2 });
+  });
+
+  it('of k3s count only for its own etcd', async () => {
+    const log = report(990, 'k3s-server', null);
+    expect([await killsIn(log, '/var/lib/rancher/k3s/server/db/etcd'), await killsIn(log)]).toMatchObject([
+      { count: 1 },
+      null,
+    ]);
   });
 
   it.each([

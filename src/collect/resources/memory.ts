@@ -46,6 +46,11 @@ export async function meterMemory({ host, pid, cgroups }: Target): Promise<Meter
   };
 }
 
+/** From memory.events. In a group kill, `oom_kill` counts each process, and the victim twice. Linux 5.17 added `oom_group_kill`. */
+export function oomKillsIn(events: string): number {
+  return parseCounter(events, 'oom_group_kill') || parseCounter(events, 'oom_kill');
+}
+
 type LimitSample = Omit<MemoryLimitEvidence, 'neighbours'> & { readonly cgroup: Cgroup };
 
 async function limitOf(host: Host, cgroup: Cgroup, isShared: boolean): Promise<LimitSample> {
@@ -70,7 +75,7 @@ async function limitOf(host: Host, cgroup: Cgroup, isShared: boolean): Promise<L
   );
   // Since Linux 5.2, memory.events includes the events at the limits of descendants.
   const events = local || subtree;
-  const kills = parseCounter(subtree, 'oom_kill');
+  const kills = oomKillsIn(subtree);
   // Above memory.high the kernel throttles the cgroup instead of killing in it.
   const [name, bytes] = parseLimit(high) < parseLimit(max) ? ['high', parseLimit(high)] : ['max', parseLimit(max)];
   return {

@@ -1,9 +1,9 @@
 /** Attributes OOM kills to a member. The kernel log covers every etcd on the host, also those in other containers. */
 import { dirname, join } from 'node:path';
-import { parseCounter } from '../../metrics/proc-texts.ts';
 import { type Host, timeOn } from '../host.ts';
 import { startOf } from '../local-etcds.ts';
 import { type LoggedKill, readKernelLog } from './kernel-log.ts';
+import { oomKillsIn } from './memory.ts';
 import { printable, type Target } from './meter.ts';
 import { type ExitEvidence, type OomKills, recentKillSeconds } from './resource-evidence.ts';
 
@@ -12,7 +12,8 @@ const backOffSeconds = 360;
 
 /** The cgroup that stays the same across restarts. A restarted container gets a new cgroup in that of its pod. */
 function unitOf(cgroup: string | null): string | null {
-  return cgroup?.includes('kubepods') ? dirname(cgroup) : cgroup;
+  // crun adds a level named `container`.
+  return cgroup?.includes('kubepods') ? dirname(cgroup.replace(/\/container$/, '')) : cgroup;
 }
 
 function summaryOf(kills: readonly LoggedKill[]): OomKills | null {
@@ -27,10 +28,10 @@ export async function killsBeforeStart({ host, pid, cgroups }: Target): Promise<
   const uptimeSeconds = (timeOn(host) - ((await startOf(pid, host)) ?? 0)) / 1e3;
   const path = cgroups('memory')[0]?.path;
   if (uptimeSeconds > recentKillSeconds || path === undefined) return null;
-  const { kills, slackSeconds } = await readKernelLog(host);
+  const { kills, slackSeconds } = await readKernelLog(host, (await host.read(`/proc/${pid}/comm`)).startsWith('k3s'));
   const own = kills.filter(
-    ({ cgroup, ageSeconds }) =>
-      ageSeconds > uptimeSeconds - slackSeconds && (cgroup === null || unitOf(cgroup) === unitOf(path)),
+    ({ cgroup, of, ageSeconds }) =>
+      ageSeconds > uptimeSeconds - slackSeconds && (cgroup === null ? of === 'host' : unitOf(cgroup) === unitOf(path)),
   );
   const summary = summaryOf(own);
   return summary !== null && summary.last.ageSeconds < uptimeSeconds + backOffSeconds ? summary : null;
@@ -47,7 +48,7 @@ export interface StoppedMember {
 export async function exitOf(host: Host, member: StoppedMember): Promise<ExitEvidence> {
   const { limit } = member;
   const [{ kills, slackSeconds }, { databaseBytes, idleSeconds }, podKills] = await Promise.all([
-    readKernelLog(host),
+    readKernelLog(host, member.dataDirectory.includes('/k3s/server/')),
     dataOf(host, member),
     member.isStaticPod ? killsInStaticPod(host) : 0,
   ]);
@@ -109,5 +110,5 @@ async function killsInStaticPod(host: Host): Promise<number> {
     ];
   });
   const events = await Promise.all(cgroups.map((cgroup) => host.read(`/sys/fs/cgroup/${cgroup}/memory.events`)));
-  return Math.max(0, ...events.map((text) => parseCounter(text, 'oom_kill')));
+  return Math.max(0, ...events.map(oomKillsIn));
 }
