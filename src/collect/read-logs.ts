@@ -6,9 +6,10 @@ import { systemReason } from '../base/failure.ts';
 import type { LogStory } from '../logs/story.ts';
 import { decoded, type LogSource, readLogSources, unreadableLog } from './log-sources.ts';
 import { isDump, splitDump } from './saved/cluster-info-dump.ts';
-import { containerPlace, placeOf } from './saved/layouts.ts';
+import { containerPlace, placeOf, systemLog } from './saved/layouts.ts';
 import { inOrder } from './saved/log-order.ts';
 import { peek, sniffBytes } from './saved/streams.ts';
+import { withSystemLogsReduced } from './saved/system-logs.ts';
 
 type OnBytes = (bytes: number) => void;
 /** Called if an archive has logs, but a part of it cannot be read. */
@@ -43,12 +44,15 @@ async function* logsIn(input: string, onBytes: OnBytes, onIncomplete?: OnIncompl
   const wants = (path: string): boolean => {
     const { role } = placeOf(path, input);
     return (
-      role === 'member' || (role === 'journal' && etcdJournal.test(path)) || (role === 'unknown' && logName.test(path))
+      role === 'member' ||
+      (role === 'journal' && (etcdJournal.test(path) || systemLog.test(`/${path}`))) ||
+      (role === 'unknown' && logName.test(path))
     );
   };
   const unreadable: Unreadable[] = [];
   let [count, isPlainFile] = [0, false];
-  for await (const entry of entriesOf(input, { wants, onBytes, onUnreadable: (part) => void unreadable.push(part) })) {
+  const entries = entriesOf(input, { wants, onBytes, onUnreadable: (part) => void unreadable.push(part) });
+  for await (const entry of withSystemLogsReduced(entries, input)) {
     const { path, isNamed } = entry;
     const savedMs = entry.modifiedMs ?? Date.now();
     const { head, chunks } = await peek(decoded(entry.read()), sniffBytes);

@@ -16,6 +16,7 @@ import { configBlocks, hasLogEvidence, plainLines, previewLog, withoutFences } f
 import type { Collector, SavedEvidence } from './saved-evidence.ts';
 import { type OpenFile, printable, type RecordKind, SavedRecords } from './saved-records.ts';
 import { peek, sniffBytes, Tail } from './streams.ts';
+import { withSystemLogsReduced } from './system-logs.ts';
 
 /** A longer file is streamed as a log, unless it begins like a document. */
 const textBytesMax = 2 ** 20;
@@ -87,7 +88,7 @@ export class Intake {
       if (this.bundles.has(input)) this.bundles.set(input, '');
       this.#records.addProblem(path, printable(why, 300));
     };
-    for await (const entry of entriesOf(input, { wants, onUnreadable, onBytes })) {
+    for await (const entry of withSystemLogsReduced(entriesOf(input, { wants, onUnreadable, onBytes }), input)) {
       this.#fileCount++;
       if (!entry.isNamed) this.#time.addArchiveEntry(entry.path, isDirectory ? null : entry.modifiedMs);
       yield* this.#readEntry(entry, input);

@@ -54,6 +54,12 @@ const containerLogs = [
   /\/kube-system\/(?<pod>(?![^/]*etcd|kube-apiserver)[^/]+)\/logs\.txt$/,
 ];
 
+/** sos moves the end of an output that exceeds its size limit to `sos_strings/PLUGIN/NAME.tailed`. */
+export const unitJournal = /\/sos_(?:commands|strings)\/[^/]+\/journalctl[^/]*unit_etcd[^/]*$/;
+/** The journal and the syslog of all services in an sos report. */
+export const systemLog =
+  /\/(?:sos_(?:commands|strings)\/logs\/(?:journalctl_--no-pager(?:_--catalog)?(?:_--boot|_--since[^/]*)?|var\.log\.(?:syslog|messages))(?:\.tailed)?|sosreport-[^/]+\/var\/log\/(?:syslog|messages))$/;
+
 /** The first match wins. */
 const knownFiles: readonly (readonly [Role, RegExp])[] = [
   ['clock', /\/(?:timestamp|systeminfo\/date|sos_commands\/date\/date_--utc)$/],
@@ -70,7 +76,9 @@ const knownFiles: readonly (readonly [Role, RegExp])[] = [
   ['member', /\/service-logs\/etcd\.log$/],
   ['journal', /\/(?:service-logs\/etcd\.state|dmesg\.log|controller-runtime\.log)$/],
   // sos
-  ['journal', /\/sos_commands\/(?:[^/]+\/journalctl[^/]*unit_etcd[^/]*|kernel\/dmesg)$/],
+  ['journal', unitJournal],
+  ['journal', systemLog],
+  ['journal', /\/sos_commands\/kernel\/dmesg$/],
   ['output', /\/sos_commands\/etcd\/[^/]*(?:member_list|alarm_list|endpoint_status|endpoint_health)[^/]*$/],
   ['context', /\/sos_commands\/filesys\/df_-al(?:_-x_autofs)?$/],
   ['context', /\/(?:etc\/etcd\/[^/]+\.(?:conf|env|ya?ml)|etc\/(?:default\/etcd|etcd\.env)|manifests\/etcd\.yaml)$/],
