@@ -191,7 +191,13 @@ async function probe({ id, name, listed, places }: Known, { asked, tls, host }: 
   const to = (endpoint: Endpoint) => ({ endpoint, tls, host });
   const hosts = places.flatMap(({ endpoint }) => endpoint.host ?? []);
   const certificate = async (of: Endpoint | null, port: string, isPeer: boolean) =>
-    of && certificateAt(of, tls, { of: `${name}'s ${port}`, isPeer, others: isPeer ? [] : hosts, host });
+    of &&
+    certificateAt(of, tls, {
+      of: `${name}'s ${port}`,
+      isPeer,
+      others: isPeer ? [] : hosts,
+      host: isPeer ? host : (places[0]?.host ?? host),
+    });
   const [flags, clock, takes, ...certificates] = await Promise.all([
     places[0] === undefined ? null : flagsAt(places[0], id),
     peer === null ? { clockAheadMs: unseen('the member has no peer URL') } : clockAt(to(peer)),

@@ -8,7 +8,7 @@ import type { TlsSettings } from '../client/channel.ts';
 import { type Endpoint, parseEndpoint } from '../client/endpoint.ts';
 import { targetFailure } from '../client/control.ts';
 import type { Host } from './host.ts';
-import { hostAt } from './member-hosts.ts';
+import { hostAt, hostsOf } from './member-hosts.ts';
 import { peerListAt } from './peer-port.ts';
 import { type Answer, hex, isSame, isTimeout, type Place, type Route, type ServerCalls } from './server-calls.ts';
 import { BlockList, isIP } from 'node:net';
@@ -70,6 +70,12 @@ export async function askServers(
   const listed = [...urls].slice(0, urlsMax).map((url) => parseEndpoint(url));
   const isTrusted = (endpoint: Endpoint): boolean => !calls.hasUser || !isLocal(endpoint);
   await Promise.all(listed.map((endpoint) => ask({ ...routeTo(endpoint), isTrusted: isTrusted(endpoint) })));
+  const otherHosts = host === undefined ? [] : hostsOf(host).slice(1);
+  await Promise.all(
+    sharedLoopbacks(answers).flatMap((endpoint) =>
+      otherHosts.map((other) => ask({ endpoint, tls, host: other, isTrusted: isTrusted(endpoint) })),
+    ),
+  );
 
   for (let i = 0; i < searchesMax; i++) await Promise.all(searchPlaces(answers, given).map(ask));
   for (const { place } of answers) failures.delete(place.endpoint.url);
@@ -89,6 +95,16 @@ export function answerAt(place: Place, calls: ServerCalls): Promise<Answer> {
 /** The client URLs in all lists, in the form of an endpoint. */
 function clientUrlsOf(answers: readonly Answer[]): string[] {
   return answers.flatMap(({ list }) => list ?? []).flatMap(urlsOf);
+}
+
+/** The loopback URLs that several members advertise, as in k0s. Each leads to another member on each host. */
+function sharedLoopbacks(answers: readonly Answer[]): readonly Endpoint[] {
+  const urls =
+    answers
+      .find(({ list }) => list !== null)
+      ?.list?.flatMap(urlsOf)
+      .slice(0, urlsMax) ?? [];
+  return [...new Set(urls.filter((url, i) => urls.indexOf(url) < i))].map((url) => parseEndpoint(url)).filter(isLocal);
 }
 
 export function urlsOf({ clientURLs }: Pick<Member, 'clientURLs'>): string[] {

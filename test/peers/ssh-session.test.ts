@@ -33,6 +33,11 @@ it.each<[string, Alias]>([
   expect(readFileSync(sshd.file('known_hosts'), 'utf8')).toBe(knownHosts);
 });
 
+it('says so if the configuration discards host keys', async () => {
+  const alias = sshd.alias('forgetful', { client: ['UserKnownHostsFile /dev/null', 'StrictHostKeyChecking no'] });
+  await expect(connectSsh(alias)).rejects.toHaveProperty('line', expect.stringContaining('UserKnownHostsFile'));
+});
+
 it.each(['-oProxyCommand=id', 'user@-oX', 'a b', '$(id)', 'a;b', 'a\nb', ''])(
   'rejects the destination %j',
   async (name) => {

@@ -6,8 +6,8 @@ runOn: 'Run as root on {hosts}:'
 gaps:
   unreachable: '{host} was not checked: {why}'
   no-etcd: '{host} has no etcd process, manifest or systemd unit'
-  no-sudo: '{host} was not checked: the ssh user needs passwordless sudo to read the files of etcd'
+  no-sudo: '{host} was not checked: reading the files of etcd needs root, and "sudo -n sh" failed. The ssh user needs passwordless sudo without requiretty'
   sudo-log: '{host} was not checked: sudo records command output there (log_output), so reading the private keys of etcd would copy them into its I/O log. Run "sudo bench check --endpoints local" on {host} instead'
-  not-root: '{host} was checked without root, because the ssh user has no passwordless sudo, so parts of its log, configuration and resource usage may be missing'
+  not-root: '{host} was checked without root, because "sudo -n sh" failed (it needs passwordless sudo without requiretty), so parts of its log, configuration and resource usage may be missing'
 
 otherMembers: 'The server {members|log|logs}, configuration and resources of {members} were not checked. This command includes {members|that member|those members}'

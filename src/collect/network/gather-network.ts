@@ -5,7 +5,7 @@ import { type Around, idsOf, type Known } from '../ask-members.ts';
 import { endpointOf, urlsOf } from '../ask-servers.ts';
 import type { Host } from '../host.ts';
 import { etcdAt, type LocalEtcd, localEtcds } from '../local-etcds.ts';
-import { hasAddress, hostAt, hostsOf } from '../member-hosts.ts';
+import { hasAddress, hostsOf } from '../member-hosts.ts';
 import { highest } from '../resources/meter.ts';
 import { probeClientPort } from './client-probe.ts';
 import { conntrackOf, localSockets, type PeerAddress } from './local-sockets.ts';
@@ -84,9 +84,9 @@ async function processOf(
   etcdsByHost: ReadonlyMap<Host, Promise<readonly LocalEtcd[]>>,
   joined: Host,
 ): Promise<{ readonly host: Host; readonly etcd: LocalEtcd } | null> {
-  const endpoint = places.map((place) => place.endpoint).find((each) => hasAddress(hostAt(joined, each), each));
-  if (endpoint === undefined) return null;
-  const host = hostAt(joined, endpoint);
+  const place = places.find((each) => hasAddress(each.host ?? joined, each.endpoint));
+  if (place === undefined) return null;
+  const { endpoint, host = joined } = place;
   const etcds = (await etcdsByHost.get(host)) ?? [];
   const etcd = etcds.length === 0 ? null : (await etcdAt(endpoint, etcds, host)).value;
   return etcd && { host, etcd };

@@ -80,7 +80,18 @@ export async function logIn(
   ];
   const { ssh, matched, errors } = start(destination, words, new RegExp(`${marker} (\\d+)( recorded)?\n`), 'data');
   const exited = new Promise<Failure>((resolve) => ssh.once('close', () => resolve(dropped(destination, errors()))));
-  const [, uid, recorded] = await matched;
+  const [, uid, recorded] = await matched.catch((thrown: unknown) => {
+    const isUnknown = thrown instanceof Failure && thrown.code === 'SSH_HOST_KEY_UNKNOWN';
+    if (!isUnknown || !/^userknownhostsfile (?:\/dev\/null|none)\b/m.test(configuration)) throw thrown;
+    throw new Failure(
+      thrown.code,
+      `bench requires a known host key, but your ssh configuration discards that of ${destination}`,
+      {
+        remedy: `set UserKnownHostsFile to a real file for this host, run "ssh ${destination}" once, and verify the fingerprint`,
+        exitCode: ExitCode.unreachable,
+      },
+    );
+  });
   return { destination, ssh, isRoot: uid === '0', isRecorded: recorded !== undefined, exited };
 }
 
