@@ -1,7 +1,7 @@
 # The minimal permissions for `bench check --kube`. Apply this file as it is, or bind the roles to your own users.
 #
 # The etcd pods use the host's network, so pods/portforward reaches every loopback port of the control-plane nodes.
-# On OpenShift, replace kube-system with openshift-etcd.
+# On OpenShift, use openshift.yaml instead.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

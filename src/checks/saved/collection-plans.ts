@@ -104,13 +104,20 @@ function openshift({ pod }: Deployment): CollectionPlan {
   return { host: null, commands: inPods('oc -n openshift-etcd', 'app=etcd', pod, exec) };
 }
 
+/** The chart enables authentication by default, and passes the root password in a variable or a file. */
+const bitnamiStatus = shellLine([
+  'sh',
+  '-c',
+  `p=\${ETCD_ROOT_PASSWORD:-$(cat "\${ETCD_ROOT_PASSWORD_FILE:-/dev/null}")}; [ -z "$p" ] || export ETCDCTL_USER="root:$p"; etcdctl ${status}`,
+]);
+
 /** Bitnami's chart, which those of Milvus and APISIX include. */
 function chart({ pod, namespace }: Deployment, caveats: readonly string[] = []): CollectionPlan {
   const kubectl = shellLine(['kubectl', ...(namespace === null ? [] : ['-n', namespace])]);
   return {
     host: null,
     caveats: namespace === null ? [...caveats, text.missing.namespace] : caveats,
-    commands: inPods(kubectl, 'app.kubernetes.io/name=etcd', pod, `-c etcd -- etcdctl ${status}`),
+    commands: inPods(kubectl, 'app.kubernetes.io/name=etcd', pod, `-c etcd -- ${bitnamiStatus}`),
   };
 }
 

@@ -50,8 +50,12 @@ export function credentialSourcesOf(pod: FoundPod): CredentialSources {
     unmountedClientSecret(pod, server?.cert.name ?? '') ??
     server; // as Bitnami's own scripts do
   const ca = fileInVariable('ETCDCTL_CACERT') ?? fileInFlag('trusted-ca-file') ?? mounted?.[2] ?? null;
-  // Kamaji keeps the CA's private key in this Secret, and the API server returns only whole Secrets.
-  const holdsCaKey = isOfKamaji(object) && ca?.resource === 'secrets' && ca.name !== client?.cert.name;
+  // Without cert-manager, Kamaji keeps the CA's private key in this Secret, and the API server returns only whole Secrets.
+  const holdsCaKey =
+    isOfKamaji(object) &&
+    ca?.resource === 'secrets' &&
+    ca.name !== client?.cert.name &&
+    !ca.name.endsWith('-server-certs');
   return { rootPassword, ca: holdsCaKey ? null : ca, client: needsCertificate ? client : null, needsCertificate };
 }
 
@@ -59,9 +63,9 @@ export function credentialSourcesOf(pod: FoundPod): CredentialSources {
 function unmountedClientSecret({ object }: FoundPod, serverSecret: string): KeyPair | null {
   const controller = textAt(object, 'metadata.labels.controller');
   if (controller !== null && serverSecret === `${controller}-server-tls`) return tlsSecret(`${controller}-client-tls`);
-  return isOfKamaji(object) && serverSecret.endsWith('-certs')
-    ? tlsSecret(serverSecret.replace(/-certs$/, '-root-client-certs'))
-    : null;
+  const [, name, ofCertManager] = /^(.+?)(-server)?-certs$/.exec(serverSecret) ?? [];
+  if (name === undefined || !isOfKamaji(object)) return null;
+  return tlsSecret(ofCertManager === undefined ? `${name}-root-client-certs` : `${name}-client-certs`);
 }
 
 function isOfKamaji(pod: unknown): boolean {

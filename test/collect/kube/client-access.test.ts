@@ -106,6 +106,11 @@ describe('credentials', async () => {
       ['secrets/k-root-client-certs'],
     ],
     [
+      'Kamaji with cert-manager',
+      { labels: { 'app.kubernetes.io/name': 'kamaji-etcd' }, mounts: { '/tls': secret('k-server-certs') } },
+      ['secrets/k-client-certs', 'secrets/k-server-certs'],
+    ],
+    [
       'etcd-operator',
       { labels: { controller: 'kv' }, mounts: { '/tls': secret('kv-server-tls') } },
       ['secrets/kv-client-tls', 'secrets/kv-server-tls'],

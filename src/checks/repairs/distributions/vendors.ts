@@ -49,12 +49,12 @@ function rancher(id: 'k3s' | 'rke2', service: string, joinGuide: Pick<Guide, 'ti
     preserve: copyOnHost(`${server}/db/etcd`, `${server}/token`),
     replace: { ...joinGuide, traps: [deleteNode, ...stopTraps, emptyStart({ id })] },
     lostQuorum: {
-      title: id === 'k3s' ? 'Restoring Snapshots' : 'Cluster Reset',
+      title: 'Restoring Snapshots',
       command: () => reset,
       traps: resetTraps,
     },
     restore: {
-      title: id === 'k3s' ? 'Restoring Snapshots' : 'Restoring a Snapshot to Existing Nodes',
+      title: 'Restoring Snapshots',
       command: (_, file) => [...reset, '--etcd-s3=false', `--cluster-reset-restore-path=${file}`],
       traps: [...resetTraps, absolutePath, token],
     },

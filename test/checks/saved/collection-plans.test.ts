@@ -1,0 +1,28 @@
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { collectionPlan } from '../../../src/checks/saved/collection-plans.ts';
+
+it.each([
+  [{ ETCD_ROOT_PASSWORD: 'a b' }, 'root:a b'],
+  [{ ETCD_ROOT_PASSWORD_FILE: 'password' }, 'root:c$d'],
+  [{}, 'none'],
+])('logs in to a Bitnami pod that has %j', (variables, user) => {
+  const cwd = mkdtempSync(join(tmpdir(), 'qb-plan-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  writeFileSync(join(cwd, 'password'), 'c$d\n');
+  writeFileSync(join(cwd, 'etcdctl'), '#!/bin/sh\nprintf %s "${ETCDCTL_USER-none}"', { mode: 0o755 });
+  const plan = collectionPlan({
+    platform: 'bitnami',
+    pod: 'etcd-0',
+    namespace: 'db',
+    node: null,
+    endpoint: null,
+    anyEndpoint: null,
+  });
+  const inPod = plan!.commands.status!.split(' -- ')[1]!;
+  const env = { PATH: `${cwd}:/usr/bin:/bin`, ...variables };
+  expect(execFileSync('sh', ['-c', inPod], { cwd, env, encoding: 'utf8' })).toBe(user);
+});
