@@ -184,3 +184,31 @@ it.each<[string, Change, string]>([
   );
   expect(summaryOf(judge({ ...evidence, members }))).toBe(summary);
 });
+
+it.each<[string, Change, string]>([
+  ['a mass deletion', (_, minute) => minute > 0 && { keys: 100 }, 'WARNING: mass-deletion  confirmed'],
+  ['the cleanup of temporary keys', incident({ keys: 90_000 }, [0, 1, 2]), 'PASS'],
+  ['a member that recounts its keys', incident({ keys: 0 }), 'PASS'],
+  ['rejected tokens', incident({ unauthenticatedWrites: 20 }), 'WARNING: refused-writes  confirmed'],
+  ['tokens that expire at once', (_, minute) => minute === 1 && { unauthenticatedWrites: 20 }, 'PASS'],
+  ['two leaders that commit', incident({ isLeader: 1 }), 'WARNING: separate-cluster cp1,cp2 confirmed'],
+  ['a stalled former leader', incident({ isLeader: 1, commitIndex: 1e6 }), 'PASS'],
+])('judges %s', (_, change, summary) => {
+  expect(summaryOf(judge(short(change)))).toBe(summary);
+});
+
+it.each([
+  [5, 'FAIL: member-down cp2 unknown'],
+  [0, 'INCONCLUSIVE'],
+])(
+  "with OpenShift's minimal profile and %i send failures in each step, judges failed scrapes as %s",
+  (count, summary) => {
+    const evidence = short((member, minute) => member === 1 && minute > 0 && { up: 0 });
+    const peerSendFailures = evidence.members[1]!.series.up!.map((up) => (up === 0 ? count : 0));
+    const members = evidence.members.map((member) => ({
+      ...member,
+      peers: member.id === '1' ? {} : { 1: { peerSendFailures } },
+    }));
+    expect(summaryOf(judge({ ...evidence, members }))).toBe(summary);
+  },
+);

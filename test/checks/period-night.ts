@@ -16,7 +16,8 @@ export interface Night {
 export const start = Date.UTC(2026, 0, 1) / 1e3;
 export const mib = 2 ** 20;
 
-const gauges = /^(up|nodeUp|scrapeS|startTime|bootTime|hasL|isL|.*Index|database|quota|nodeFree|peerActive|peerKnown)/;
+const gauges =
+  /^(up|nodeUp|scrapeS|startTime|bootTime|hasL|isL|.*Index|database|keys|quota|nodeFree|peerActive|peerKnown)/;
 
 function quiet(member: number, seconds: number, step: number): Sample {
   // The load rises from 20 to 420 writes per second towards the morning. Its integral is the commit index.
@@ -45,6 +46,9 @@ function quiet(member: number, seconds: number, step: number): Sample {
     defragSeconds: 0,
     backups: backup,
     databaseBytes: 800 * mib,
+    keys: 5_000,
+    writeRequests: writes,
+    unauthenticatedWrites: 0,
     quotaBytes: 2_048 * mib,
     ranges: 4 * writes,
     sentBytes: writes * 1e4 + 800 * mib * backup,

@@ -37,3 +37,9 @@ it('finds ten injected incidents, each on its member and within 20 s of its star
     expect(Math.abs(found[i]!.toMs - firstStartMs - toSeconds * 1e3), title).toBeLessThan(20_000);
   }
 });
+
+it('counts a member that never started toward the quorum size', () => {
+  const evidence = readBundle(readFileSync(new URL('../golden/bundles-7/five-incidents.tgz', import.meta.url)), 'x');
+  const { incidents } = blockOf(judgeEvidence(evidence), 'period')!;
+  expect(incidents.find(({ members }) => members.join() === '127.0.0.3:2379')).toMatchObject({ status: 'fail' });
+});

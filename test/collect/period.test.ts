@@ -1,7 +1,10 @@
 /** How the series of a period are fetched and put on one grid. */
 import { expect, it } from 'vitest';
-import type { Series } from '../../src/collect/prometheus/client.ts';
+import type { Prometheus, Series, TimeRange } from '../../src/collect/prometheus/client.ts';
+import { ignoredProxy } from '../../src/collect/prometheus/http-transport.ts';
 import { chooseRange, gatherPeriod, type PeriodEvidence } from '../../src/collect/prometheus/period.ts';
+import { withoutDuplicates } from '../../src/collect/prometheus/sightings.ts';
+import { queryWindows } from '../../src/collect/prometheus/windows.ts';
 
 const [hour, day] = [3_600, 86_400];
 
@@ -76,4 +79,34 @@ it("finds the pods that wrote on the node of etcd's container", async () => {
     { start: 0, end: 30 },
   );
   expect(members[0]!.writers).toEqual({ 'ops/backup': [null, 9e7, null] });
+});
+
+it('keeps the target of a pod that was recreated in the last window', () => {
+  const [old, replica, recreated] = [
+    series('old', [1, 1, 1]),
+    series('replica', [1, 1, 1]),
+    series('new', [null, null, 1]),
+  ];
+  expect(withoutDuplicates([old, replica, recreated])).toEqual([old, recreated]);
+});
+
+it('gets the requested windows from a server that rounds times to the step', async () => {
+  // Each value is the time at which its window ends.
+  const query: Prometheus['query'] = async (text, range) => {
+    const { start, end, step } = range as TimeRange;
+    const offset = Number(/offset (\d+)s/.exec(text)?.[1] ?? 0);
+    return [
+      { labels: {}, samples: [start, end].map((time) => time - (time % step)).map((time) => [time, time - offset]) },
+    ];
+  };
+  const [found] = await queryWindows({ query }, String, { start: 100, end: 130, step: 30 });
+  expect(found!.samples.flat()).toEqual([100, 100, 130, 130]);
+});
+
+it.each([
+  ['https://prometheus', 'HTTPS_PROXY'],
+  ['http://prometheus', undefined],
+  ['https://localhost', undefined],
+])('knows which proxy variable it ignores for %s', (url, name) => {
+  expect(ignoredProxy(new URL(url), { HTTPS_PROXY: 'http://proxy' })).toBe(name);
 });

@@ -3,7 +3,7 @@
 members:
   title: Every member kept running
   threshold: no restart or outage, except for a rolling restart
-  warns: The check reports a member that restarted, or that stopped responding to both Prometheus and its peers. {crashLoopRestartsMin} restarts in quick succession are a crash loop. One short restart of each member in turn is routine.
+  warns: The check reports a member that restarted, or that stopped responding to both Prometheus and its peers. {crashLoopRestartsMin} restarts in quick succession are a crash loop. One short restart of each member in turn is routine. It also reports a member that was added and never started.
   limits:
     # Outages that are closer together are one outage.
     uptimeSecondsMin: 30
@@ -11,6 +11,9 @@ members:
     rollingDownSecondsMax: 20
     rollingPauseSecondsMin: 2
     rollingPauseSecondsMax: 120
+    unstartedSecondsMin: 120
+    # A shorter outage is part of the member's removal.
+    removalSecondsMax: 60
     # Of the usual traffic from a member to its peers, and of its usual CPU use.
     peerTrafficShareMax: 0.5
     pausedCpuShareMax: 0.4
@@ -26,7 +29,7 @@ members:
 leader:
   title: The cluster had a stable leader
   threshold: '{leaderlessSecondsMin} s without a leader, or more than {perHour} leader changes in an hour'
-  warns: The check reports {leaderlessSecondsMin} s without a leader, or more than {perHour} leader changes in an hour.
+  warns: The check reports two leaders at the same time, {leaderlessSecondsMin} s without a leader, or more than {perHour} leader changes in an hour.
   limits:
     leaderlessSecondsMin: 5
     perHour: cluster.elections.perHour
@@ -101,3 +104,23 @@ requests:
     factorMin: 5
     sustainedSecondsMin: 15
   trouble: failing-requests
+
+rejections:
+  title: etcd accepted the clients' writes
+  threshold: at most {shareMin} of the writes are rejected as invalid or unauthorized
+  warns: The check reports that etcd rejected more than {shareMin} of the writes, and at least {countMin}, as invalid or unauthorized for {sustainedSecondsMin} s.
+  limits:
+    shareMin: 0.2
+    countMin: 20
+    sustainedSecondsMin: 30
+  trouble: refused-writes
+
+keys:
+  title: There was no mass deletion
+  threshold: the number of keys does not fall by {deletedShareMin} within {withinSeconds} s
+  warns: The check reports that the number of keys fell {deletedShareMin} below its usual level within {withinSeconds} s, and by at least {keysMin}.
+  limits:
+    deletedShareMin: 0.5
+    keysMin: 100
+    withinSeconds: 600
+  trouble: mass-deletion

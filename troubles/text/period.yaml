@@ -16,11 +16,24 @@ quorumLostTitle: 'Quorum lost[ ({title})]'
 checkLonger: These values may be left over from an earlier incident. Check a period of at least an hour before you change anything.
 causeNotFound: '{symptom}; cause not found'
 effects: 'At the same time, {effects}'
+allStopped: All members stopped at about the same time, which suggests a shared cause such as power, a common host or storage, or automation
 repeated: 'This happened {count} times{isComplete|:|, most recently} {times}'
+identifyMember: '"etcdctl member list" shows the peer URL of this ID, and whether the member has ever started.'
 checkNow: 'To see the current state and the repair steps, run "bench check --endpoints local" on a member''s host, or "bench check --kube".'
 minorEvents: Events that were not incidents
 
 events:
+  separateCluster: '{member} {hasRestarted|restarted|ran} as a separate single-member cluster, while the other members had their own leader (split brain)'
+  restartedEmpty: '{member} restarted without its data as a separate single-member cluster (split brain): its database shrank from {beforeBytes} to {bytes}, while the other members had their own leader'
+  twoLeaders: '{members} were leaders at the same time, and each committed writes: the members ran as separate clusters (split brain)'
+  neverStarted: 'member {id} was added, but never connected to its peers[, and was removed after about {ms}]'
+  absent: 'member {id} was in the member list, but connected to no peer: it was down, unreachable or never started'
+  startedLate: 'member {id} was added, and connected to its peers about {ms} later'
+  removed: '{member} was removed from the cluster'
+  replaced: '{member}[ was down for about {ms}, and] rejoined as a new member'
+  downUntilRemoved: '{member} did not respond for about {ms}, and was then removed from the cluster'
+  massDeletion: '{share} of the keys were deleted or expired: their number fell from {before} to {after}'
+  rejectedWrites: 'etcd rejected {count} of {all} write requests with the status {code}'
   oomKill: '{member} was OOM-killed[ {times} times][ and was down for about {ms}][ (etcd used up to {bytes})]'
   nodeOomKill: '{member} was probably OOM-killed[ {times} times]: it exited when the kernel of its node killed a process for lack of memory[, and was down for about {ms}][ (etcd used up to {bytes})]'
   reboot: 'the node of {member} rebooted[, and the member was down for about {ms}]'
@@ -53,7 +66,7 @@ events:
   writeFlood: 'clients flooded the cluster with writes: up to {peakPerSec} (usually {usualPerSec})[, and up to {bytes}/s of requests]'
   largeWrites: 'clients sent unusually large requests: up to {peakBytes}/s (usually {usualBytes}/s)'
   heavyReads: 'clients read heavily from {member}: it sent up to {peakBytes}/s (usually {usualBytes}/s)[, and served range requests at up to {peakPerSec}]'
-  noQuorum: 'the cluster had no quorum for about {ms}, and could not accept writes'
+  noQuorum: 'the cluster had no quorum for about {ms}, and could not accept writes[ (its {size} members included {unstarted}, which had been added but had not joined)]'
   noLeader: 'the cluster had no leader for about {ms}, and could not accept writes'
   leaderMoved: 'the leader changed from {before} to {after}'
   leaderChanges: 'the leader changed {count} {count|time|times}'
@@ -63,6 +76,12 @@ events:
   slowApplies: '{count} requests on {member} took longer than 100 ms'
 
 titles:
+  separateCluster: Split brain
+  twoLeaders: Split brain
+  unstarted: Member not started
+  removed: Member removed
+  massDeletion: Mass deletion
+  rejectedWrites: Rejected writes
   oomKill: OOM kill
   reboot: Node reboot
   crashLoop: Crash loop
@@ -93,6 +112,12 @@ titles:
 
 # These must be harmless, and useful after the incident is over.
 remedies:
+  separateCluster: 'While the member runs separately, keep clients away from it. It may have accepted writes that the others lack, so save them with "etcdctl snapshot save", and keep every data directory.'
+  twoLeaders: 'Compare the cluster IDs and revisions of the members with "etcdctl endpoint status -w json". Each cluster may have writes that the other lacks, so save a snapshot of each, and keep every data directory.'
+  unstarted: 'If "etcdctl member list" still shows the member as unstarted, start it or read its server log. Add members with --learner, because a voting member counts toward the quorum size before it starts.'
+  removed: No action is needed if the removal was planned.
+  massDeletion: 'If the deletion was not intended, save a snapshot now, before a compaction discards the old values. "bench fix bring-back" recovers keys from the history or from a backup.'
+  rejectedWrites: Find the error in the client's log, and pass it to "bench explain".
   oomKill: 'Confirm the kill with "journalctl -k" on the node, or with "kubectl describe pod". Then raise the memory limit of etcd, or find the large reads or other processes that used the memory.'
   reboot: 'If the reboot was not planned, read the end of "journalctl -b -1" on the node.'
   crashLoop: 'Metrics do not show why a process exits. Save the member''s server log of that time, and run "bench check --log FILE".'
@@ -166,8 +191,12 @@ levels:
   quota: 'the database used {share} of its quota at the end of the period'
   load: 'writes usually arrived at {usualPerSec}, and at most at {peakPerSec}'
   requests: '{count} {count|request|requests} failed'
+  rejections: '{count} {count|write was|writes were} rejected as invalid or unauthorized'
+  keys: 'the number of keys went from {first} to {last}'
 
 missing:
+  rejections: the data has no grpc_server_handled_total for invalid or unauthorized writes
+  keys: the data has no etcd_debugging_mvcc_keys_total
   members: Prometheus has no process_start_time_seconds for etcd, so restarts are invisible
   leader: Prometheus has no etcd_server_has_leader
   disk: Prometheus has no WAL fsyncs in etcd_disk_wal_fsync_duration_seconds
@@ -186,6 +215,8 @@ areas:
   quota: the quota
   load: load
   requests: failed requests
+  rejections: rejected writes
+  keys: mass deletions
 
 coverage:
   gaps: 'Prometheus has no samples for {times}[, and for {more} shorter gaps]. The data covers {share} of the period'
@@ -193,7 +224,7 @@ coverage:
   unscraped: 'The cluster has {size} members, but Prometheus scrapes only {count}. Add the others to its scrape configuration'
   partial: 'Prometheus warned that its results may be partial: {warning}'
   failedQueries: '{count} {count|query|queries} failed, including the one for {metric}: {error}'
-  checked: 'Checked {checked}, in steps of {stepMs} (scrape interval: {scrapeMs})[. Prometheus has no metrics for {unchecked}]'
+  checked: 'Checked {checked}, in steps of {stepMs} (scrape interval: {scrapeMs})[. The data has no metrics for {unchecked}]'
   coarse: Steps this long can hide the cause of a short incident. For exact times, check a shorter period
 
 table:
@@ -218,3 +249,5 @@ charts:
   writes: Committed proposals
   sent: Bytes sent to clients per second
   failures: Failed requests
+  rejections: Rejected writes
+  keys: Keys

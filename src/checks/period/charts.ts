@@ -3,6 +3,7 @@ import { minOf } from '../../base/extremes.ts';
 import type { MemberHistory, Values } from '../../collect/prometheus/period.ts';
 import { text } from '../../troubles/text/period.gen.ts';
 import type { PeriodChart } from '../answer.ts';
+import { rejectionCounts } from './clients.ts';
 import { failureCounts } from './consensus.ts';
 import { combine, type History, known, largest } from './history.ts';
 import { commitMs, fsyncMs, roundTripMs, scrapeMs } from './latencies.ts';
@@ -29,6 +30,11 @@ const charts: Readonly<Record<ChartId, Chart>> = {
   throttled: { unit: 'share', values: throttledShares },
   memory: { unit: 'bytes', values: (_, { series }) => series.memoryBytes },
   database: { unit: 'bytes', values: (_, { series }) => series.databaseBytes },
+  keys: { unit: 'count', values: (_, { series }) => series.keys, showsDips: true },
+  rejections: {
+    unit: 'per-second',
+    values: (history, member) => rejectionCounts(history, member).map((count) => count && count / history.stepSeconds),
+  },
   openFiles: { unit: 'count', values: (_, { series }) => series.openFiles },
   writes: { unit: 'per-second', values: writeRates },
   sent: { unit: 'bytes', values: (history, member) => history.perSecond(member, 'sentBytes') },

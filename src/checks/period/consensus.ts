@@ -1,5 +1,5 @@
 /** Partitions, lost quorum and leader changes, and the symptoms that clients notice. */
-import { maxOf } from '../../base/extremes.ts';
+import { maxOf, minOf } from '../../base/extremes.ts';
 import type { SeriesId } from '../../collect/prometheus/period-series.ts';
 import type { MemberHistory, Values } from '../../collect/prometheus/period.ts';
 import { clusterRules, periodRules } from '../../troubles/rules.gen.ts';
@@ -18,6 +18,7 @@ import {
   stepsOf,
   total,
 } from './history.ts';
+import { clusterSize, type Membership } from './membership.ts';
 import { heardFrom } from './peers.ts';
 
 const { leaderlessSecondsMin } = periodRules.leader.limits;
@@ -26,10 +27,14 @@ const { sustainedSecondsMin, factorMin } = periodRules.requests.limits;
 const burstGapSeconds = 15;
 
 /** `outages` are the events of `findOutages`. */
-export function findConsensusEvents(history: History, outages: readonly PeriodEvent[]): readonly PeriodEvent[] {
+export function findConsensusEvents(
+  history: History,
+  membership: Membership,
+  outages: readonly PeriodEvent[],
+): readonly PeriodEvent[] {
   return [
     ...history.members.flatMap((member) => [...partitions(history, member), ...lags(history, member)]),
-    ...leaderlessTimes(history, outages),
+    ...leaderlessTimes(history, membership, outages),
     ...leaderChanges(history),
     ...bursts(history, 'lateHeartbeats', 1),
     ...bursts(history, 'slowApplies', clusterRules['slow-applies'].limits.countMin),
@@ -70,32 +75,52 @@ function partitions(history: History, member: MemberHistory): readonly PeriodEve
     });
 }
 
-function leaderlessTimes(history: History, outages: readonly PeriodEvent[]): readonly PeriodEvent[] {
+function leaderlessTimes(
+  history: History,
+  membership: Membership,
+  outages: readonly PeriodEvent[],
+): readonly PeriodEvent[] {
   const { members } = history;
   const hasLeader = combine(
     members.map(({ series }) => series.hasLeader),
     largest,
   );
-  const size = maxOf(
-    members.map(({ peers }) => 1 + Object.values(peers).filter((peer) => peer.roundTrips).length),
-    members.length,
-  );
   const isDown = (member: MemberHistory, i: number): boolean =>
     history.up(member, i) === 0 &&
     outages.some(
-      (event) => event.kind !== 'rollingRestart' && event.members.includes(member) && contains(event.span, i),
+      ({ kind, span, members: [first] }) =>
+        kind !== 'rollingRestart' && kind !== 'removed' && first?.name === member.name && contains(span, i),
     );
-  const lacksQuorum = (i: number): boolean => members.filter((member) => isDown(member, i)).length >= size / 2;
+  const unstartedAt = (i: number): readonly PeriodEvent[] =>
+    outages.filter(({ kind, span }) => kind === 'unstarted' && contains(span, i));
+  const commitsAt = ({ series }: MemberHistory, i: number): boolean =>
+    series.hasLeader?.[i] === 1 && (series.commitIndex?.[i] ?? 0) > (series.commitIndex?.[i - 1] ?? Infinity);
+  // A missing member may be a learner, so the count alone does not prove that quorum was lost.
+  const lacksQuorum = (i: number): boolean => {
+    const down = members.filter((member) => isDown(member, i)).length;
+    const missing = down + (hasLeader[i] === 0 ? unstartedAt(i).length : 0);
+    if (missing === 0 || missing < clusterSize(history, membership, i) / 2) return false;
+    return !members.some((member) => commitsAt(member, i) && commitsAt(member, Math.min(i + 1, history.lastStep)));
+  };
   const leaderless = (i: number): number => (lacksQuorum(i) ? 1 : 1 - (hasLeader[i] ?? 1));
   return history
     .spans((i) => leaderless(i) > 0, burstGapSeconds)
     .flatMap((span): PeriodEvent[] => {
-      const seconds = history.secondsOf(span, leaderless);
-      const isQuorumLost = stepsOf(span).some(lacksQuorum);
+      const seconds = Math.max(history.secondsOf(span, leaderless), shortestLeaderlessSeconds(history, span));
+      const lostAt = stepsOf(span).find(lacksQuorum);
+      const isQuorumLost = lostAt !== undefined;
       if (!isQuorumLost && !outlastsElection(history, seconds)) return [];
-      const summary = (isQuorumLost ? text.events.noQuorum : text.events.noLeader)({ ms: seconds * 1e3 });
+      const ms = seconds * 1e3;
+      const summary = isQuorumLost
+        ? text.events.noQuorum({
+            ms,
+            size: clusterSize(history, membership, lostAt),
+            unstarted: unstartedAt(lostAt).flatMap((each) => each.members),
+          })
+        : text.events.noLeader({ ms });
       const event = { kind: 'noLeader', members: [], span, summary, isQuorumLost } as const;
       // Members that run and can reach each other elect a leader within seconds.
+      const size = clusterSize(history, membership, span.from);
       const isSplit =
         size > 1 &&
         members.length === size &&
@@ -103,6 +128,15 @@ function leaderlessTimes(history: History, outages: readonly PeriodEvent[]): rea
         members.some((member) => known(heardFrom(history, member), span).includes(0));
       return isSplit ? [{ kind: 'split', members, span, summary: text.events.split }, event] : [event];
     });
+}
+
+/** Members are scraped at different times, so the steps in which none had a leader understate what each of them saw. */
+function shortestLeaderlessSeconds(history: History, span: Span): number {
+  const near = history.widen(span, 1);
+  const seconds = history.members
+    .filter(({ series }) => known(series.hasLeader, near).length === stepsOf(near).length)
+    .map(({ series }) => history.secondsOf(near, (i) => 1 - series.hasLeader![i]!));
+  return seconds.length > 1 ? minOf(seconds) : 0;
 }
 
 function leaderChanges(history: History): readonly PeriodEvent[] {

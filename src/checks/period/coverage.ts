@@ -1,5 +1,4 @@
 /** What the evidence of a period does not cover. No data is neither an outage nor a pass. */
-import { maxOf } from '../../base/extremes.ts';
 import { sum } from '../../base/sum.ts';
 import type { MemberHistory, PeriodEvidence } from '../../collect/prometheus/period.ts';
 import { periodRules } from '../../troubles/rules.gen.ts';
@@ -7,6 +6,7 @@ import { text } from '../../troubles/text/period.gen.ts';
 import type { Finding } from '../check.ts';
 import { formatSpan } from './describe.ts';
 import { type History, type Span, total } from './history.ts';
+import { clusterSize, isListed, type Membership } from './membership.ts';
 import type { Outages } from './outages.ts';
 
 export interface Coverage {
@@ -23,7 +23,12 @@ const staleSeconds = 300;
 export function coverageOf(
   history: History,
   { failedQueries, warnings = [] }: PeriodEvidence,
-  { blindSpots, findings }: Pick<Outages, 'blindSpots'> & { readonly findings: readonly Finding[] },
+  {
+    events,
+    blindSpots,
+    findings,
+    membership,
+  }: Outages & { readonly membership: Membership; readonly findings: readonly Finding[] },
 ): Coverage {
   const { members, stepSeconds, scrapeSeconds } = history;
   const hasData = history.map((i) => members.some(({ series }) => (series.hasLeader?.[i] ?? null) !== null));
@@ -36,9 +41,20 @@ export function coverageOf(
     findings
       .filter(({ status }) => (status === 'skip') === isSkipped)
       .map(({ id }) => text.areas[id as keyof typeof text.areas]);
-  const size = clusterSize(history);
+  const size = clusterSize(history, membership, history.lastStep);
+  const count = members.filter(({ id }) => isListed(membership, id, history.lastStep)).length;
+  // An event names a member by its ID if no target has that ID.
+  const absent = events.filter((event) => membership.has(event.members[0]!.name) && event.span.to >= history.lastStep);
+  // In a short period, a peer without probes may have been removed long ago.
+  const unprobed = [...membership].filter(
+    ([id, span]) =>
+      span.from === 0 &&
+      span.to >= history.lastStep &&
+      members.every((each) => each.id !== id && total(each.peers[id]?.roundTrips) === 0),
+  );
+  const hasUnscraped = size > count + absent.length + unprobed.length;
   const notes = [
-    ...(size > members.length ? [text.coverage.unscraped({ size, count: members.length })] : []),
+    ...(hasUnscraped ? [text.coverage.unscraped({ size, count })] : []),
     ...warnings.slice(0, 1).map((warning) => text.coverage.partial({ warning })),
     ...(gaps.length === 0
       ? []
@@ -75,18 +91,7 @@ export function coverageOf(
   const isUnseen = (member: MemberHistory): boolean =>
     sum(blind, (spot) => (spot.member === member ? history.seconds(spot.span) : 0)) > blindSecondsMax;
   if (share < coveredShareMin || endsBlind) return { shortfall: 'tooLittleData', notes };
-  if (size > members.length || members.some(isUnseen)) return { shortfall: 'unseenMembers', notes };
+  if (hasUnscraped || members.some(isUnseen)) return { shortfall: 'unseenMembers', notes };
   if (!members.every(({ series }) => series.fsyncs ?? series.slowApplies)) return { shortfall: 'tooFewMetrics', notes };
   return { shortfall: warnings.length + failedQueries.length > 0 ? 'failedQueries' : null, notes };
-}
-
-/** At the end of the period. The series of a removed peer remain, but stop counting. */
-function clusterSize(history: History): number {
-  const end = history.widen({ from: history.lastStep, to: history.lastStep }, 60, 0);
-  return maxOf(
-    history.members.map(
-      ({ peers }) => 1 + Object.values(peers).filter((peer) => total(peer.roundTrips, end) > 0).length,
-    ),
-    0,
-  );
 }

@@ -66,6 +66,7 @@ export function causeOf(history: History, { kind, members, occurrences }: Period
   const sentences = [
     confidence === 'unknown' ? text.causeNotFound({ symptom: headline }) : headline,
     ...(onNode ? [onNode.summary] : []),
+    ...(!onNode && quorumLossOf(worst) && haveAllStopped(history, worst) ? [text.allStopped] : []),
     ...(effects.length > 0 ? [text.effects({ effects: effects.join('; ') })] : []),
     ...(occurrences.length > 1
       ? [text.repeated({ count: occurrences.length, isComplete: occurrences.length <= timesMax, times })]
@@ -75,9 +76,17 @@ export function causeOf(history: History, { kind, members, occurrences }: Period
     ...{ id: problem, trouble: problem, members, confidence, explains: [] },
     parts: { statements: sentences, impact: null },
     words: sentences.join('. '),
-    remedy: [onNode?.remedy ?? text.remedies[kind], ...(worst.isOngoing ? [text.checkNow] : [])].join(' '),
+    remedy: [
+      onNode?.remedy ?? worst.roots[0]!.remedy ?? text.remedies[kind],
+      ...(worst.isOngoing ? [text.checkNow] : []),
+    ].join(' '),
     ...(excluded.length > 0 && { ruledOut: excluded }),
   };
+}
+
+function haveAllStopped({ members }: History, { roots, span }: Occurrence): boolean {
+  const stopped = roots.filter((root) => root.kind === 'down' && root.span.from <= span.from + 1);
+  return span.from > 0 && members.length > 1 && stopped.length === members.length;
 }
 
 /** One clause for each kind of effect, preferably about a major event. A minor one on another member is probably unrelated. */

@@ -14,6 +14,8 @@ export interface PeriodEvent {
   readonly span: Span;
   /** A clause with the measured values. */
   readonly summary: string;
+  /** Replaces the remedy of its kind. */
+  readonly remedy?: string;
   /** Too small to be an incident, unless it has effects. */
   readonly isMinor?: boolean;
   /** Less certain than other events of its kind. */
@@ -50,11 +52,14 @@ const kind = (
 
 /** Causes come before their symptoms, which is the order that the engine expects. */
 const kinds = {
+  separateCluster: kind('separate-cluster', 'wrong-data', 'leader', 'isLeader'),
+  twoLeaders: kind('separate-cluster', 'wrong-data', 'leader', 'isLeader'),
   oomKill: kind('out-of-memory', 'thin-margin', 'members', 'memory'),
   reboot: kind('member-down', 'thin-margin', 'members', 'up'),
   crashLoop: { ...kind('crash-loop', 'thin-margin', 'members', 'up', 'unknown'), silenceSeconds: 15 },
   down: kind('member-down', 'thin-margin', 'members', 'up', 'unknown'),
   rollingRestart: kind('member-down', 'later', 'members', 'up'),
+  removed: { ...kind('member-down', 'later', 'members', 'up'), isMomentary: true },
   throttled: { ...kind('cpu-quota', 'slow', 'cpu', 'throttled'), silenceSeconds: 30 },
   paused: kind('standstill', 'thin-margin', 'members', 'up', 'unknown'),
   unreachable: kind('cut-off', 'thin-margin', 'network', 'up', 'likely'),
@@ -75,6 +80,9 @@ const kinds = {
     lagSeconds: 45,
     silenceSeconds: 30,
   },
+  unstarted: kind('never-started', 'later', 'members', 'hasLeader'),
+  massDeletion: { ...kind('mass-deletion', 'wrong-data', 'keys', 'keys'), isMomentary: true },
+  rejectedWrites: kind('refused-writes', 'slow', 'rejections', 'rejections'),
   noLeader: kind('no-leader', 'no-writes', 'leader', 'hasLeader', 'unknown'),
   behind: { ...kind('member-behind', 'slow', 'requests', 'writes', 'unknown'), lagSeconds: 30 },
   lateHeartbeats: kind('late-heartbeats', 'slow', 'leader', 'fsync', 'unknown'),

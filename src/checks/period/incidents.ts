@@ -64,9 +64,20 @@ const coinciding: Partial<Record<TroubleId, Partial<Record<'member' | 'cluster',
   defragmentation: { member: ['slow-commits'] },
 };
 
+/** These causes can last for hours without slowing etcd, so they explain nothing else that happens meanwhile. */
+const onlyEffects: Partial<Record<TroubleId, Partial<Record<TroubleId, 'member' | 'cluster'>>>> = {
+  'separate-cluster': { 'member-down': 'member' },
+  'never-started': { 'no-leader': 'cluster' },
+  'mass-deletion': { 'slow-applies': 'cluster' },
+  'refused-writes': {},
+};
+
 const graph: Graph = {
   ...catalogue,
   scopesOf: (cause, effect) => {
+    const only = onlyEffects[cause];
+    if (only !== undefined) return only[effect] === undefined ? [] : [only[effect]];
+    if (effect in onlyEffects) return [];
     if (symptoms.includes(effect)) return symptoms.indexOf(cause) < symptoms.indexOf(effect) ? ['cluster'] : [];
     // The catalogue's member-down includes a member that is too slow to respond. Here it has exited.
     if (effect === 'member-down') return [];
@@ -166,6 +177,8 @@ function isIncident({ roots, effects }: Occurrence): boolean {
   const all = [...roots, ...effects];
   const kinds = new Set(all.map(({ kind }) => kind));
   if (kinds.has('rollingRestart')) return false;
+  // The removal of the leader causes an election.
+  if (roots[0]!.kind === 'removed') return effects.some(({ isMinor }) => isMinor !== true);
   // Starvation is inferred partly from late heartbeats, so a few of them do not confirm it.
   const confirms = ({ kind, count = 0 }: PeriodEvent): boolean =>
     kind === 'lateHeartbeats' ? count >= periodRules.cpu.limits.lateHeartbeatsMin : kind !== 'starved';

@@ -5,6 +5,7 @@ import { text } from '../../troubles/text/period.gen.ts';
 import type { CheckJudgement } from '../check.ts';
 import type { Normal } from '../diagnosis/observation.ts';
 import type { Profile } from '../profiles.ts';
+import { rejectionCounts } from './clients.ts';
 import { failureCounts } from './consensus.ts';
 import type { PeriodCheck } from './events.ts';
 import {
@@ -121,6 +122,17 @@ export function judgeLevels(
       failureCounts,
       (values) => ({ evidence: text.levels.requests({ count: total(values) }) }),
       added,
+    ),
+    rejections: judge(
+      'rejections',
+      rejectionCounts,
+      (values) => ({ evidence: text.levels.rejections({ count: total(values) }) }),
+      added,
+    ),
+    keys: judge(
+      'keys',
+      (_, { series }) => series.keys,
+      (values) => ({ evidence: text.levels.keys({ first: known(values)[0]!, last: known(values).at(-1)! }) }),
     ),
   };
 }

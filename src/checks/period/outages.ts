@@ -8,6 +8,7 @@ import { periodRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/period.gen.ts';
 import type { PeriodEvent } from './events.ts';
 import { explainSilence, type Explanation, type Gap, hasNodeOomKill } from './silence.ts';
+import { findUnstarted, isListed, type Membership } from './membership.ts';
 import { peerViews } from './peers.ts';
 import { combine, contains, cover, type History, largest, peak, type Span, stepsOf, total } from './history.ts';
 
@@ -19,27 +20,33 @@ export interface Outages {
   readonly blindSpots: readonly { readonly member: MemberHistory; readonly span: Span }[];
 }
 
-export function findOutages(history: History): Outages {
-  const gaps = history.members.flatMap((member) => gapsOf(history, member));
-  const explained = gaps.map((gap) => ({ ...gap, why: explainRestart(gap) ?? explainSilence(gap) }));
+export function findOutages(history: History, membership: Membership): Outages {
+  const gaps = history.members.flatMap((member) => gapsOf(history, membership, member));
+  const explained = gaps.map((gap) => ({
+    ...gap,
+    why: explainRemoval(gap, membership) ?? explainRestart(gap) ?? explainSilence(gap),
+  }));
   const events = explained.flatMap(({ member, span, why }) =>
     why === null ? [] : { ...why, members: [member], span },
   );
   return {
     events: [
       ...withRollingRestarts(history, events),
-      ...unscrapedOutages(history),
+      ...unscrapedOutages(history, membership, gaps),
+      ...findUnstarted(history, membership),
       ...history.members.flatMap((member) => shortPauses(history, member, gaps)),
     ],
     blindSpots: explained.filter(({ why }) => why === null),
   };
 }
 
-function gapsOf(history: History, member: MemberHistory): readonly Gap[] {
+function gapsOf(history: History, membership: Membership, member: MemberHistory): readonly Gap[] {
   const restarts = new Set(history.restarts(member).map(({ step }) => step));
   const joined = history.map((i) => history.up(member, i) !== null).indexOf(true);
-  const listed = peerViews(history, member, 'peerKnown');
-  const isRemoved = (i: number): boolean => listed.some((values) => values[i] === 0);
+  const listed = membership.get(member.id ?? '') ?? history.whole;
+  const firstSeen = history.map((i) => (history.up(member, i) ?? 0) > 0).indexOf(true);
+  // A static target also fails before its member is added, and after it is removed.
+  const isOutside = (i: number): boolean => i > listed.to || (listed.from > 0 && i <= firstSeen);
   // Kubernetes drops the target of a deleted pod. A single missing step is only jitter.
   const isDropped = (i: number): boolean => i > joined && history.isScraped(i) && history.up(member, i) === null;
   const failed = (i: number): number => {
@@ -47,10 +54,10 @@ function gapsOf(history: History, member: MemberHistory): readonly Gap[] {
     // A scrape that began during a pause succeeds when the pause ends.
     const waited =
       history.up(member, i - 1) === 0 && isHung(member, i) ? member.series.scrapeSeconds![i]! / history.stepSeconds : 0;
-    return isRemoved(i) ? 0 : Math.min(1, Math.max(share, waited));
+    return isOutside(i) ? 0 : Math.min(1, Math.max(share, waited));
   };
   return history
-    .spans((i) => failed(i) > 0 || restarts.has(i), limits.uptimeSecondsMin)
+    .spans((i) => failed(i) > 0 || (restarts.has(i) && !isOutside(i)), limits.uptimeSecondsMin)
     .map((span) => ({ history, member, span, ms: history.secondsOf(span, failed) * 1e3 }));
 }
 
@@ -71,6 +78,31 @@ function shortPauses(history: History, member: MemberHistory, gaps: readonly Gap
       const summary = text.events.hung({ member, ms: peak(member.series.scrapeSeconds, span) * 1e3 });
       return { kind: 'paused', members: [member], span, summary, isMinor: true };
     });
+}
+
+/** A member exits when it is removed, and it is often stopped shortly before. */
+function explainRemoval(gap: Gap, membership: Membership): Explanation | null {
+  const { history, member, span, ms } = gap;
+  const listed = membership.get(member.id ?? '');
+  if (listed === undefined || span.to >= history.lastStep) return null;
+  // A restore also assigns new IDs, but to all members at once.
+  const isReplaced =
+    listed.from > 0 &&
+    contains(history.widen(span, 0, 1), listed.from) &&
+    history.others(member).some((other) => stepsOf(span).every((i) => history.up(other, i) === 1));
+  if (isReplaced) {
+    const isMinor = ms <= limits.removalSecondsMax * 1e3;
+    return isMinor || explainRestart(gap)?.kind === 'down'
+      ? { kind: isMinor ? 'removed' : 'down', summary: text.events.replaced({ member, ms: ms || null }), isMinor }
+      : null;
+  }
+  if (span.to !== listed.to) return null;
+  if (ms <= limits.removalSecondsMax * 1e3)
+    return { kind: 'removed', summary: text.events.removed({ member }), isMinor: true };
+  return (
+    explainRestart(gap) ??
+    (explainSilence(gap) && { kind: 'down', summary: text.events.downUntilRemoved({ member, ms }) })
+  );
 }
 
 function explainRestart({ history, member, span, ms }: Gap): Explanation | null {
@@ -132,17 +164,25 @@ function withRollingRestarts(history: History, events: readonly PeriodEvent[]): 
 }
 
 /** A member that Prometheus does not scrape is known only by the ID that its peers report. */
-function unscrapedOutages(history: History): readonly PeriodEvent[] {
+function unscrapedOutages(history: History, membership: Membership, gaps: readonly Gap[]): readonly PeriodEvent[] {
   const ids = history.members.map(({ id }) => id);
-  const unscraped = new Set(
-    history.members.flatMap(({ peers }) => Object.keys(peers)).filter((id) => !ids.includes(id)),
-  );
-  return [...(ids.includes(null) ? [] : unscraped)].flatMap((id) => {
+  const unscraped = ids.includes(null) ? [] : [...membership.keys()].filter((id) => !ids.includes(id));
+  // A target that was replaced or reset is known by its newest ID, and its outage is already reported.
+  const isOfFormerId = ({ from }: Span): boolean =>
+    gaps.some(
+      ({ member, span }) =>
+        contains(history.widen(span, 1), from) && (membership.get(member.id!)?.from ?? Infinity) >= from,
+    );
+  return unscraped.flatMap((id) => {
     const member = { name: id, id, series: {}, peers: {} };
     const active = combine(peerViews(history, member, 'peerActive'), largest);
-    const listed = combine(peerViews(history, member, 'peerKnown'), largest);
     return history
-      .spans((i) => active[i] === 0 && listed[i] === 1, limits.uptimeSecondsMin)
+      .spans((i) => active[i] === 0 && isListed(membership, id, i), limits.uptimeSecondsMin)
+      .filter(
+        (span) =>
+          !isOfFormerId(span) &&
+          !(span.to === membership.get(id)!.to && history.seconds(span) <= limits.removalSecondsMax),
+      )
       .map((span) => ({
         kind: 'down' as const,
         members: [member],

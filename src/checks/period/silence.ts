@@ -32,7 +32,9 @@ export function explainSilence(gap: Gap): Explanation | null {
   const hasRunLittle = cpuShareDuring(gap) < limits.pausedCpuShareMax;
   const hasElection = isFollowedByElection(gap);
   const isConfirmed =
-    traffic === 'unknown' ? hasElection || (hasRunLittle && span.to > span.from) : traffic !== 'usual';
+    traffic === 'unknown'
+      ? hasElection || hasSendFailures(gap) || (hasRunLittle && span.to > span.from)
+      : traffic !== 'usual';
   // A step that is longer than the gap dilutes the drop in traffic.
   const isDiluted =
     history.stepSeconds > rejoinSeconds && ms < (history.seconds(span) * 1e3) / 2 && span.to - span.from < 2;
@@ -94,6 +96,12 @@ function peerTraffic({ history, member, span }: Gap): 'unknown' | 'usual' | 'tri
 function isDisconnected({ history, member, span }: Gap): boolean {
   const near = history.widen(span, 0, 1);
   return peerViews(history, member, 'peerActive').some((values) => known(values, near).some((share) => share < 1));
+}
+
+/** OpenShift's minimal profile keeps no other series that shows an unreachable follower. */
+function hasSendFailures({ history, member, span }: Gap): boolean {
+  const near = history.widen(span, 0, 1);
+  return peerViews(history, member, 'peerSendFailures').some((values) => quantile(values, 0.5, near) > 0);
 }
 
 function isFollowedByElection({ history, member, span }: Gap): boolean {

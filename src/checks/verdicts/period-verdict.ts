@@ -9,6 +9,7 @@ import type { Answer, Cause, Incident, Period, Remarks, Table } from '../answer.
 import { checkAnswer, verdictOf } from '../check-verdict.ts';
 import { type Finding, findingOf } from '../check.ts';
 import { chartsOf } from '../period/charts.ts';
+import { findClientEvents } from '../period/clients.ts';
 import { findConsensusEvents } from '../period/consensus.ts';
 import { type Coverage, coverageOf } from '../period/coverage.ts';
 import { causeOf, describeOccurrence, formatSpan, titleOf } from '../period/describe.ts';
@@ -17,19 +18,26 @@ import { cover, History, total } from '../period/history.ts';
 import { diagnoseEvents, type Occurrence, type PeriodIncident } from '../period/incidents.ts';
 import { findSlowLinks } from '../period/links.ts';
 import { findLoadEvents } from '../period/load.ts';
+import { isListed, membershipOf } from '../period/membership.ts';
 import { judgeLevels } from '../period/normal.ts';
 import { findOutages } from '../period/outages.ts';
 import { findResourceEvents } from '../period/resources.ts';
+import { findSplitBrain, withoutSplitBrain } from '../period/split-brain.ts';
 import type { Profile } from '../profiles.ts';
 
 const minorLinesMax = 5;
 
 export function judgePeriod(evidence: PeriodEvidence, profile: Profile): Answer {
   const history = new History(evidence);
-  const outages = findOutages(history);
+  const membership = membershipOf(history);
+  const outages = findOutages(history, membership);
+  const splits = findSplitBrain(history);
+  const oneCluster = splits.length === 0 ? history : withoutSplitBrain(evidence, splits);
   const events = [
+    ...splits,
     ...outages.events,
-    ...findConsensusEvents(history, outages.events),
+    ...findConsensusEvents(oneCluster, membership, outages.events),
+    ...findClientEvents(oneCluster),
     ...findResourceEvents(history, profile),
     ...findLoadEvents(history),
   ];
@@ -40,11 +48,12 @@ export function judgePeriod(evidence: PeriodEvidence, profile: Profile): Answer 
     findingOf(periodRules[id as PeriodCheck], level),
   );
   const findings = levels.map((level) => withIncidents(level, incidents, causes));
-  const coverage = coverageOf(history, evidence, { blindSpots: outages.blindSpots, findings: levels });
+  const coverage = coverageOf(history, evidence, { ...outages, membership, findings: levels });
   const verdict = verdictOf(findings, coverage.shortfall === null ? 'full' : 'partial');
+  const current = history.members.filter(({ id }) => isListed(membership, id, history.lastStep));
   const answer = checkAnswer({
     ...{ verdict, causes, findings, checkedAt: evidence.checkedAt, notes: coverage.notes },
-    meaning: headline(history, coverage, incidents),
+    meaning: headline(history, coverage, incidents, current.length),
     names: history.members.map(({ name }) => name),
     table: memberTable(history),
   });
@@ -73,16 +82,21 @@ function withIncidents(level: Finding, incidents: readonly PeriodIncident[], cau
   };
 }
 
-/** More load than usual is not a failure while etcd copes with it. */
+/** Unusual load, a misconfigured client or an unstarted member is not a failure while etcd copes with it. */
 function isHarmful({ kind, occurrences }: PeriodIncident): boolean {
   return (
-    (kind !== 'writeFlood' && kind !== 'heavyReads') ||
+    !['writeFlood', 'heavyReads', 'rejectedWrites', 'unstarted'].includes(kind) ||
     occurrences.some(({ effects }) => effects.some(({ isMinor }) => isMinor !== true))
   );
 }
 
-function headline(history: History, { shortfall }: Coverage, incidents: readonly PeriodIncident[]): string {
-  const facts = { period: formatSpan(history, history.whole), members: history.members.length };
+function headline(
+  history: History,
+  { shortfall }: Coverage,
+  incidents: readonly PeriodIncident[],
+  members: number,
+): string {
+  const facts = { period: formatSpan(history, history.whole), members };
   if (incidents.length === 0) return text.headline[shortfall ?? 'quiet'](facts);
   const ongoing = incidents.filter(isOngoing).length;
   return (ongoing > 0 ? text.headline.ongoing : text.headline.over)({ ...facts, count: incidents.length, ongoing });
@@ -122,7 +136,7 @@ function periodBlock(history: History, incidents: readonly PeriodIncident[]): Pe
 /** Restarts and leader changes are worth knowing even if they did no harm. The other minor events appear only with `--all`. */
 function minorEvents(history: History, minor: readonly Occurrence[]): Remarks {
   const isNotable = ({ roots }: Occurrence): boolean =>
-    ['rollingRestart', 'leaderChange', 'down'].includes(roots[0]!.kind);
+    ['rollingRestart', 'leaderChange', 'down', 'removed', 'unstarted'].includes(roots[0]!.kind);
   const notable = minor.filter(isNotable).slice(-minorLinesMax);
   const describe = (each: Occurrence): string => describeOccurrence(history, each);
   return {

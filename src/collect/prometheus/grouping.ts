@@ -28,8 +28,12 @@ export function clustersOf(targets: readonly Target[]): readonly Cluster[] {
 
 /** True if the labels do not separate two clusters: an ID occurs twice, or there are two permanent leaders. */
 export function isMixed(cluster: Cluster): boolean {
+  // A member that its peers still list, but that runs as a cluster of its own, is an incident of their cluster.
+  const hasLeft = (a: Target, b: Target): boolean => a.peers.length === 0 && overlap(a.ids, b.peers) === true;
   const clash = (a: Target, b: Target): boolean =>
-    areConcurrent(a, b) && ((a.alwaysLeads && b.alwaysLeads) || (a.ids.length > 0 && a.ids[0] === b.ids[0]));
+    areConcurrent(a, b) &&
+    ((a.alwaysLeads && b.alwaysLeads && !hasLeft(a, b) && !hasLeft(b, a)) ||
+      (a.ids.length > 0 && a.ids[0] === b.ids[0]));
   return cluster.some((a, i) => cluster.slice(0, i).some((b) => somePair(a, b, clash)));
 }
 

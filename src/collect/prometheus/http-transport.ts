@@ -3,6 +3,7 @@ import { unescape as unescaped } from 'node:querystring';
 import { Failure, messageOf, systemCodeOf } from '../../base/failure.ts';
 import { formatBytes } from '../../base/figures.ts';
 import { withoutLogin } from '../../base/login-in-url.ts';
+import { isLoopback } from '../../base/loopback.ts';
 import { dialDirectly, httpRequest, type HttpResponse, serverNameOf } from '../../client/dial.ts';
 import { parseEndpoint } from '../../client/endpoint.ts';
 import { QueryError, type Transport } from './transport.ts';
@@ -78,17 +79,25 @@ function request(url: URL, { headers = {}, ca }: HttpAccess, form?: string): Pro
     headers: form === undefined ? headers : { ...headers, 'content-type': 'application/x-www-form-urlencoded' },
     ...(form !== undefined && { method: 'POST', body: form }),
     bytesMax: responseBytesMax,
-  }).catch(rethrowAsQueryError);
+  }).catch((thrown: unknown) => rethrowAsQueryError(thrown, ignoredProxy(url, process.env)));
+}
+
+/** The variable that would send curl through a proxy. Its value may contain a password. */
+export function ignoredProxy({ protocol, hostname }: URL, environment: NodeJS.ProcessEnv): string | undefined {
+  const names = [`${protocol.slice(0, -1)}_proxy`, 'all_proxy'].flatMap((name) => [name, name.toUpperCase()]);
+  return isLoopback(hostname) ? undefined : names.find((name) => environment[name]);
 }
 
 /** OpenSSL's codes for a certificate whose CA is unknown. */
 const untrusted = /SELF_SIGNED|UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)/;
 
-function rethrowAsQueryError(thrown: unknown): never {
+function rethrowAsQueryError(thrown: unknown, proxy: string | undefined): never {
+  const note = proxy === undefined ? '' : ` (bench connects directly, and ignores ${proxy})`;
   const code = systemCodeOf(thrown) ?? '';
-  if (code === 'DIAL_TIMEOUT') throw new QueryError('limit', `no answer within ${timeoutMs / 1e3} s`);
+  if (code === 'DIAL_TIMEOUT') throw new QueryError('limit', `no answer within ${timeoutMs / 1e3} s${note}`);
   if (code === 'DIAL_TOO_LARGE')
     throw new QueryError('limit', `its response is larger than ${formatBytes(responseBytesMax)}`);
   if (code === 'ERR_SSL_WRONG_VERSION_NUMBER') throw new QueryError('unreached', 'this port does not use TLS');
-  throw new QueryError(untrusted.test(code) ? 'certificate' : 'unreached', messageOf(thrown));
+  if (untrusted.test(code)) throw new QueryError('certificate', messageOf(thrown));
+  throw new QueryError('unreached', messageOf(thrown) + note);
 }

@@ -29,6 +29,8 @@ const unaryCalls = (where: string): SeriesSpec =>
     without: 'grpc_code,grpc_method,grpc_service',
   });
 
+const writeCalls = (code: string): SeriesSpec => unaryCalls(`grpc_code=~"${code}",grpc_method=~"Put|Txn|DeleteRange"`);
+
 const nodeCpu = (modes: string): SeriesSpec =>
   counter('node_cpu_seconds_total', { from: 'node', where: `mode=~"${modes}"`, without: 'cpu,mode' });
 
@@ -66,6 +68,7 @@ export const periodSeries = {
   defragSeconds: counter('etcd_disk_backend_defrag_duration_seconds_sum'),
   backups: counter('etcd_disk_backend_snapshot_duration_seconds_count'),
   databaseBytes: peak('etcd_mvcc_db_total_size_in_bytes'),
+  keys: peak('etcd_debugging_mvcc_keys_total'),
   quotaBytes: peak('etcd_server_quota_backend_bytes'),
 
   ranges: counter('etcd_mvcc_range_total'),
@@ -73,11 +76,16 @@ export const periodSeries = {
   receivedBytes: counter('etcd_network_client_grpc_received_bytes_total'),
   failedRequests: unaryCalls('grpc_code=~"Unavailable|DeadlineExceeded|Internal|DataLoss"'),
   rejectedWrites: unaryCalls('grpc_code="ResourceExhausted",grpc_method=~"Put|Txn|LeaseGrant"'),
+  writeRequests: writeCalls('.+'),
+  invalidWrites: writeCalls('InvalidArgument'),
+  deniedWrites: writeCalls('PermissionDenied'),
+  unauthenticatedWrites: writeCalls('Unauthenticated'),
 
   peerActive: share('etcd_network_active_peers', { peer: 'Remote' }),
   peerKnown: share('etcd_network_known_peers', { peer: 'Remote' }),
   peerDisconnects: counter('etcd_network_disconnected_peers_total', { peer: 'Remote' }),
   peerReceivedBytes: counter('etcd_network_peer_received_bytes_total', { peer: 'From' }),
+  peerSendFailures: counter('etcd_network_peer_sent_failures_total', { peer: 'To' }),
   roundTrips: bucket(roundTrip, '+Inf', { peer: 'To' }),
   roundTripsWithin51Ms: bucket(roundTrip, '0.0512', { peer: 'To' }),
   roundTripSeconds: counter(`${roundTrip}_sum`, { peer: 'To' }),

@@ -6,6 +6,7 @@ import { periodSeries, type SeriesId, type SeriesSpec } from './period-series.ts
 import { selectorOf, selects } from './selectors.ts';
 import { pickLabels, siteLabels } from './sightings.ts';
 import type { ScrapedCluster, ScrapedMember } from './targets.ts';
+import { queryWindows } from './windows.ts';
 
 export interface PeriodEvidence {
   readonly checkedAt: string;
@@ -62,10 +63,12 @@ export async function gatherPeriod(
   );
   const failures: { metric: string; thrown: unknown }[] = [];
   const queries = wanted.map(async ([id, spec]) => {
-    const found = await prometheus.query(queryOf(spec, members, range.step), range).catch((thrown: unknown) => {
-      failures.push({ metric: spec.metric, thrown });
-      return [];
-    });
+    const found = await queryWindows(prometheus, (window) => queryOf(spec, members, window), range).catch(
+      (thrown: unknown) => {
+        failures.push({ metric: spec.metric, thrown });
+        return [];
+      },
+    );
     for (const [i, { series, peers }] of histories.entries()) {
       const own = found.filter(({ labels }) => members[i]![spec.from ?? 'etcd'].some((set) => selects(set, labels)));
       for (const [peer, all] of groupBy(own, ({ labels }) => spec.peer && labels[spec.peer])) {
@@ -153,11 +156,11 @@ export function chooseRange({ start, end }: Omit<TimeRange, 'step'>, scrapeSecon
 function queryOf(
   { metric, from, read, where, without }: SeriesSpec,
   members: readonly ScrapedMember[],
-  step: number,
+  window: string,
 ): string {
   const targets = members.flatMap((member) => member[from ?? 'etcd']);
   const reduce = read === 'changes' ? read : `${read === 'increase' ? 'max' : read}_over_time`;
-  const query = `${reduce}(${metric}${selectorOf(targets, ...(where === undefined ? [] : [where]))}[${step}s])`;
+  const query = `${reduce}(${metric}${selectorOf(targets, ...(where === undefined ? [] : [where]))}${window})`;
   return without === undefined ? query : `sum without (${without}) (${query})`;
 }
 

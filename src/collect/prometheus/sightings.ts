@@ -1,6 +1,7 @@
 /** Lists the series that existed during a period, and interprets the labels that monitoring stacks attach to their targets. */
 import type { Prometheus, Series, TimeRange } from './client.ts';
 import { type Labels, withoutLabels } from './selectors.ts';
+import { queryWindows } from './windows.ts';
 
 export type Period = Omit<TimeRange, 'step'>;
 
@@ -16,7 +17,11 @@ export function windowOf({ start, end }: Period): number {
 export async function sightingsOf(prometheus: Prometheus, series: string, { start, end }: Period): Promise<Series[]> {
   const step = windowOf({ start, end });
   const first = end - Math.max(0, Math.ceil((end - start) / step) - 1) * step;
-  const found = await prometheus.query(`max_over_time(${series}[${step}s])`, { start: first, end, step });
+  const found = await queryWindows(prometheus, (window) => `max_over_time(${series}${window})`, {
+    start: first,
+    end,
+    step,
+  });
   // VictoriaMetrics keeps the metric name.
   const seen = found.filter(({ samples }) => samples.length > 0);
   return seen.map(({ labels, samples }) => ({ labels: withoutLabels(labels, ['__name__']), samples }));
@@ -29,7 +34,8 @@ export function withoutDuplicates<T extends Series>(all: readonly T[]): readonly
     const covered = new Set(kept.flatMap(({ samples }) => samples.map(([time]) => time)));
     const isGap = ([time]: Series['samples'][number]): boolean =>
       !covered.has(time) && !kept.some((other) => isBetweenScrapes(time, other) && areConcurrent(each, other));
-    if (each.samples.some(isGap)) kept.push(each);
+    // The old and the new target of a recreated pod can share a window, which may be the only one of either.
+    if (each.samples.some(isGap) || !kept.some((other) => areConcurrent(each, other))) kept.push(each);
   }
   return kept;
 }
@@ -43,6 +49,11 @@ function isBetweenScrapes(time: number, { samples }: Series): boolean {
 
 export function lastSeen({ samples }: Series): number {
   return samples.at(-1)![0];
+}
+
+/** The newest first. Of two that end in the same window, the newer one began later. */
+export function byRecency(a: Series, b: Series): number {
+  return lastSeen(b) - lastSeen(a) || (areConcurrent(a, b) ? 0 : b.samples[0]![0] - a.samples[0]![0]);
 }
 
 /** False if one replaced the other. */

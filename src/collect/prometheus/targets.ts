@@ -7,7 +7,7 @@ import { type Cluster, clustersOf, isMixed, type Member, type Target } from './g
 import { joinMembers } from './joins.ts';
 import { explainNoSeries } from './no-series.ts';
 import { keyOf, type Labels, matcherOf, selectorOf, selects, withoutLabels } from './selectors.ts';
-import { clusterLabels, lastSeen, type Period, podOf, sightingsOf, withoutDuplicates } from './sightings.ts';
+import { byRecency, clusterLabels, type Period, podOf, sightingsOf, withoutDuplicates } from './sightings.ts';
 
 export type { Labels };
 
@@ -109,7 +109,7 @@ async function findTargets(prometheus: Prometheus, period: Period, match: Match)
 
 /** The distinct member IDs in either label. */
 function newestFirst(all: readonly Series[], name: string, otherName: string): readonly string[] {
-  const ids = all.toSorted((a, b) => lastSeen(b) - lastSeen(a)).map(({ labels }) => labels[name] ?? labels[otherName]);
+  const ids = all.toSorted(byRecency).map(({ labels }) => labels[name] ?? labels[otherName]);
   return [...new Set(ids.flatMap((id) => (id === undefined || id === '0' ? [] : id)))];
 }
 
@@ -124,7 +124,7 @@ function byCompleteness(a: Target, b: Target): number {
 
 /** If the member's own ID is dropped, it is the only ID that the other members have as a peer and this member has not. */
 function idOf(member: Member, all: readonly Target[]): string | null {
-  const [reported] = member.toSorted((a, b) => lastSeen(b) - lastSeen(a)).flatMap(({ ids }) => ids);
+  const [reported] = member.toSorted(byRecency).flatMap(({ ids }) => ids);
   if (reported !== undefined) return reported;
   const own = member.flatMap(({ peers }) => peers);
   const [id, ...others] = new Set(all.flatMap(({ peers }) => peers).filter((peer) => !own.includes(peer)));
@@ -133,7 +133,7 @@ function idOf(member: Member, all: readonly Target[]): string | null {
 
 /** Uses the first kind of name that is unique. */
 function namesOf(members: Cluster): readonly string[] {
-  const newest = members.map((member) => member.toSorted((a, b) => lastSeen(b) - lastSeen(a))[0]!.labels);
+  const newest = members.map((member) => member.toSorted(byRecency)[0]!.labels);
   const kinds = [
     newest.map((labels) => podOf(labels) ?? labels['node'] ?? labels['instance'] ?? ''),
     newest.map(({ instance = '' }) => instance),

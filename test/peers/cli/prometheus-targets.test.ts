@@ -159,6 +159,24 @@ it.each([
   expect(await lineOf(find({ env: [env] }))).toContain(choices);
 });
 
+it.each([false, true])('finds pods that moved in the last window (the server rounds times: %s)', async (rounds) => {
+  const client = new Client(prometheus.url);
+  const query = client.query.bind(client);
+  if (rounds)
+    client.query = (text, at) =>
+      query(
+        text,
+        'time' in at ? at : { ...at, start: at.start - (at.start % at.step), end: at.end - (at.end % at.step) },
+      );
+  const until = start + 23 * 60;
+  const { members } = await findCluster(
+    client,
+    { start: until - 12 * 3_600, end: until },
+    new Map([['env', ['moved']]]),
+  );
+  expect(members.map(({ etcd: targets }) => targets.length)).toEqual([2, 2, 2]);
+});
+
 it('selects a cluster by its instances', async () => {
   const { members } = await find({ env: ['mixed'], instance: ['y1', 'y2', 'y3'] });
   expect(members.map(({ name }) => name)).toEqual(['y1', 'y2', 'y3']);
