@@ -1,9 +1,9 @@
 told: a certificate is signed by an untrusted CA
 says: '{whose} was rejected because it is signed by an untrusted CA[: {error}]'
 cause: certificate
-why: Each side accepts only certificates signed by a CA in its --trusted-ca-file or --cacert.
+why: Each side accepts only certificates signed by a CA that it trusts. etcd verifies peers with --peer-trusted-ca-file, and clients with --trusted-ca-file.
 check: '"openssl verify -CAfile CA-FILE FILE" shows whether this CA signed the certificate.'
-remedy: Give all members and clients the same --trusted-ca-file, and certificates signed by that CA. {look-at-certificates}
+remedy: Between members, use the same --peer-trusted-ca-file everywhere, and a --peer-cert-file signed by that CA. For clients, put the CA of their certificates in --trusted-ca-file, and the CA of --cert-file in their --cacert. {look-at-certificates}
 effect: away
 self-explanatory: true
 error:

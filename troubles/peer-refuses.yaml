@@ -2,7 +2,7 @@ told: a peer rejects this member's certificate
 says: '{who} [could not reach {peer}, which ]rejects the peer certificate'
 cause: unreached
 why: With mutual TLS, each side verifies the certificate of the other.
-remedy: Compare the certificates and CA files of both members. {look-at-certificates}
+remedy: Compare --peer-cert-file and --peer-trusted-ca-file on both members. {look-at-certificates}
 effect: away
 observed-by: [peer-connections]
 caused-by:

@@ -127,7 +127,7 @@ export interface MemberEvidence {
   readonly reads?: Seen<ReadsEvidence>;
   /** How far its clock is ahead of ours. */
   readonly clockAheadMs: Seen<number>;
-  /** How far off `clockAheadMs` may be. Only through a tunnel, whose delay is long and asymmetric. */
+  /** How far off `clockAheadMs` may be: half the round trip of the probe. Older bundles may lack it. */
   readonly clockErrorMs?: number;
   /** Whether its peer port speaks TLS. Only looked at if it does not answer as its peer URL says; else null. */
   readonly peerPortHasTls?: boolean | null;
@@ -290,6 +290,8 @@ export interface CertificateEvidence {
   readonly subject: string;
   /** Bundles of older releases do not have it. */
   readonly issuer?: string;
+  /** The authority key identifier, in hexadecimal. It distinguishes CAs that have the same name. */
+  readonly issuerKeyId?: string;
   readonly validTo: string;
   /** Null for a certificate of this command. */
   readonly port: 'client' | 'peer' | null;

@@ -2,9 +2,10 @@
  * What a member's ports show without authentication. Certificates are not verified, because the checks look for expired ones.
  * Nothing secret is sent.
  */
-import type { X509Certificate } from 'node:crypto';
+import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
 import { isIP } from 'node:net';
-import type { TLSSocket } from 'node:tls';
+import { connect } from 'node:tls';
 import { isMeantFor } from '../base/certificate-chain.ts';
 import { withSocket } from '../client/dial.ts';
 import type { CertificateEvidence } from './cluster-evidence.ts';
@@ -27,15 +28,25 @@ export async function certificateAt(
 ): Promise<CertificateEvidence | null> {
   if (!endpoint.secure || endpoint.host === null) return null;
   const route = { endpoint, tls, host };
-  const options = unverified(route);
-  const certificate = await withSocket(
-    endpoint,
-    { ...options, tls: { ...options.tls, ALPNProtocols: ['h2', 'http/1.1'] } },
-    (socket) => (socket as TLSSocket).getPeerX509Certificate(),
-  ).catch(() => undefined);
+  const certificate = await presentedAt(route);
   if (certificate === undefined) return null;
   const refusal = isPeer ? null : await gatewayRejection(certificate, route);
   return { ...certificateEvidence(certificate, of, { hosts: [endpoint.host, ...others], isPeer }), refusal };
+}
+
+/** With TLS 1.2, a server that rejects our certificate aborts the handshake. Its own has arrived when the keys are derived. */
+async function presentedAt(route: Route): Promise<X509Certificate | undefined> {
+  const { tls, ...options } = unverified(route);
+  let raw: Buffer | undefined;
+  await withSocket(route.endpoint, { ...options, tls: null }, async (socket, signal) => {
+    const secure = connect({ ...tls, socket, ALPNProtocols: ['h2', 'http/1.1'] });
+    const read = (): void => void (raw ??= secure.getPeerCertificate().raw);
+    secure.on('keylog', read).on('error', () => {}); // an alert may follow the handshake
+    await once(secure, 'secureConnect', { signal })
+      .then(read)
+      .finally(() => secure.destroy());
+  }).catch(() => {});
+  return raw && new X509Certificate(raw);
 }
 
 /** Whether the port accepts connections although a call failed there by timeout: the process is stalled, or out of descriptors. */
@@ -43,6 +54,9 @@ export async function isHanging(route: Route, failure: unknown): Promise<boolean
   if (!isTimeout(failure)) return false;
   return withSocket(route.endpoint, { ...unverified(route), tls: null }, () => true).catch(() => false);
 }
+
+/** Node does not expose this extension (RFC 5280, 4.2.1.1). In DER: its OID, an octet string, a sequence, and a 20-byte identifier. */
+const authorityKeyId = /0603551d2304(?:81)?..30(?:81)?..8014(.{40})/;
 
 /** `port` has the hosts and the kind of the port that showed it; null for a file. */
 export function certificateEvidence(
@@ -52,11 +66,13 @@ export function certificateEvidence(
 ): CertificateEvidence {
   const { subject = '', issuer = '', validTo } = certificate; // cert-manager makes some without a subject
   const lacks = port?.isPeer === true ? lacksForPeers : lacksForClients;
+  const issuerKeyId = authorityKeyId.exec(certificate.raw.toString('hex'))?.[1];
   return {
     of,
     port: port === null ? null : port.isPeer ? 'peer' : 'client',
     subject: subject.replaceAll('\n', ', '),
     issuer: issuer.replaceAll('\n', ', '),
+    ...(issuerKeyId && { issuerKeyId }),
     validTo: new Date(validTo).toISOString(),
     lacks: [...new Set(port?.hosts.flatMap((host) => lacks(certificate, host)))],
     refusal: null,

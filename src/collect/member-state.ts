@@ -44,8 +44,8 @@ export function isWaiting(member: MemberEvidence, { members }: Pick<ClusterEvide
 }
 
 /** Its peer port responds, so it is not paused. With authentication enabled, a partitioned member serves no client with a token. */
-export function isAwake({ clockAheadMs, certificates }: MemberEvidence): boolean {
-  return clockAheadMs.value !== null || certificates.some(({ port }) => port === 'peer');
+export function isAwake({ clockAheadMs, certificates, peerPortHasTls = null }: MemberEvidence): boolean {
+  return clockAheadMs.value !== null || peerPortHasTls !== null || certificates.some(({ port }) => port === 'peer');
 }
 
 /** Whether another server responds in its place, for example after it was restarted as a new cluster. */
@@ -114,10 +114,7 @@ export function quorumStateOf(evidence: Pick<ClusterEvidence, 'members'>): Quoru
   const leader = leaderOf(evidence.members);
   const alive = voters.filter((member) => runs(member, evidence));
   const unknown = voters.filter((member) => memberState(member, evidence) === 'unknown');
-  const voting = alive.filter((member) => {
-    const status = statusOf(member);
-    return leader === null || status === null || status.leaderId === leader.id;
-  });
+  const voting = alive.filter((member) => leader === null || !disagreesWith(leader, member));
   // Two members with unreachable peer URLs can communicate only through one that is reachable.
   const hubs = voting.filter((member) => !isOutOfReach(member, evidence));
   const surely = hubs.length === 0 ? voting.length - majority : Math.min(voting.length - majority, hubs.length - 1);
@@ -152,12 +149,21 @@ export function missedMembers(evidence: ClusterEvidence): readonly MemberEvidenc
   return alive.length > majority ? [] : voters.filter((member) => !alive.includes(member));
 }
 
+/** If the leader's own status predates its election, a status that agrees with that one is merely as old. */
+export function disagreesWith(leader: MemberEvidence, member: MemberEvidence): boolean {
+  const status = statusOf(member);
+  return status !== null && status.leaderId !== leader.id && status.leaderId !== statusOf(leader)?.leaderId;
+}
+
 /** The leader of the newest term, even if it is unreachable from this host. */
 function leaderOf(members: readonly MemberEvidence[]): MemberEvidence | null {
   const views = members.flatMap((member) => statusOf(member) ?? []);
   const newest = Math.max(...views.filter(({ leaderId }) => leaderId !== null).map(({ term }) => term));
   const leaderId = views.find(({ term, leaderId }) => term === newest && leaderId !== null)?.leaderId;
-  return members.find(({ id }) => id === leaderId) ?? null;
+  const leader = members.find(({ id }) => id === leaderId) ?? null;
+  // Followers keep naming a leader that has stepped down, until their election timeout.
+  const own = leader && statusOf(leader);
+  return own?.leaderId === null && own.term >= newest ? null : leader;
 }
 
 /** The id itself if the list has no such member. */

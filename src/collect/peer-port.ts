@@ -45,9 +45,7 @@ export async function clockAt(peer: Route): Promise<Pick<MemberEvidence, 'clockA
     if (Number.isNaN(atMs)) return { clockAheadMs: unseen(`${peer.endpoint.url} does not report its time`) };
     const errorMs = (nowMs() - startMs) / 2;
     const aheadMs = atMs - (askedMs + errorMs);
-    if (peer.host?.isTunneled === true) return { clockAheadMs: found(aheadMs), clockErrorMs: errorMs };
-    // A time between the request and the response is consistent with equal clocks.
-    return { clockAheadMs: found(Math.abs(aheadMs) <= errorMs ? 0 : aheadMs) };
+    return { clockAheadMs: found(aheadMs), clockErrorMs: errorMs };
   } catch (thrown) {
     return { clockAheadMs: unseen(`${peer.endpoint.url}: ${messageOf(thrown)}`) };
   }

@@ -22,6 +22,7 @@ import { Code, StatusError } from '../wire/status.ts';
 import { type Caller, refusalOfCall, targetFailure } from '../client/control.ts';
 import type { StatusEvidence } from './cluster-evidence.ts';
 import type { Host } from './host.ts';
+import { isKine, kineFailure } from './kine.ts';
 import { found, type Missing, type Seen, unseen } from './seen.ts';
 import { timeoutVia } from './tunnel.ts';
 
@@ -237,6 +238,7 @@ async function introduction(place: Place, server: ServerCaller): Promise<Answer>
     server.unary(Maintenance.Status, {}),
     server.unary(Cluster.MemberList, {}),
   ]);
+  if (list.status === 'fulfilled' && isKine(list.value.members)) throw kineFailure(place.endpoint.url);
   if (status.status === 'rejected') {
     // Without a login it would look as if nobody leads. A user who may not see it is a Failure.
     const isRefused = targetFailure(status.reason)?.code === 'AUTH';

@@ -1,6 +1,8 @@
 /** Logs, configuration and certificate files explain a finding, or are one, only if they are of that member and of that time. */
 import { describe, expect, it } from 'vitest';
+import { listenerCheck } from '../../src/checks/config/listener-checks.ts';
 import type { Evidence } from '../../src/checks/evidence/evidence.ts';
+import { clientAccess } from '../../src/checks/rules/network/client-access.ts';
 import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';
 import { ownersIn } from '../../src/collect/member-log.ts';
 import { found, unseen } from '../../src/collect/seen.ts';
@@ -402,4 +404,44 @@ it.each([
   { cgroup: '0::/user.slice/user-1000.slice/user@1000.service/app.slice/terminal.scope' },
 ])('the log of a process in $cgroup is found by its owners', ({ cgroup, ...owners }) => {
   expect(ownersIn(`${cgroup}\n`)).toEqual({ pod: null, container: null, unit: null, ...owners });
+});
+
+it('a CA file that changed after the start explains a rejected client certificate', () => {
+  const { checkedAt } = healthy;
+  const fields = { 'remote-addr': '10.0.0.9:4000', error: 'x509: certificate signed by unknown authority' };
+  const story = logOf(...start(hour, 'infra3', 'a3'), [100, 'warn', 'rejected connection', fields]);
+  const drift = {
+    changed: [{ path: '/ca.crt', kind: 'ca', changedAt: checkedAt }],
+    detached: null,
+    proxy: null,
+  } as const;
+  const members = [{ ...here(new Date(checkedMs - hour).toISOString()).local!.members[0]!, drift }];
+  const silence: SilenceEvidence = {
+    checkedAt,
+    endpoints: ['https://infra3:2379'],
+    why: 'rejected',
+    remedy: null,
+    kind: 'clientCertificate',
+    certificate: null,
+  };
+  expect(reasonsIn({ silence, story, local: { members, others: [] } })).toEqual(['infra3 stale-ca']);
+});
+
+it.each([
+  ['127.0.0.1', 1],
+  ['0.0.0.0', 0],
+])('remarks on a member that listens on %s only if other hosts cannot connect', (address, count) => {
+  const config = configOf('infra3', `--listen-client-urls=https://${address}:2379`);
+  expect(clientAccess(healthy, { ...here(healthy.checkedAt), config })).toHaveLength(count);
+});
+
+it.each([
+  ['3.4.23', 'name: a', 'warn'],
+  ['3.4.23', 'enable-grpc-gateway: false', 'pass'],
+  ['3.5.30', 'name: a', 'pass'],
+])('the JSON gateway of etcd %s with the file "%s": %s', (version, text, status) => {
+  const configFile = { file: 'etcd.yml', text, line: 1 };
+  expect(
+    listenerCheck.judge(settingsOf({ ...emptyLaunch, format: 'YAML', file: 'etcd.yml', version, configFile })).status,
+  ).toBe(status);
 });

@@ -23,7 +23,7 @@ it('finds slow applies in a bundle that is older than that check, and says what 
   expect(causes).toMatchObject([
     { id: 'slow-applies', members: ['infra0', 'infra1', 'infra2'], confidence: 'unknown' },
   ]);
-  expect(causes[0]!.ruledOut!.map(({ trouble }) => trouble)).toEqual(['slow-disk', 'cpu', 'large-reads']);
+  expect(causes[0]!.ruledOut!.map(({ trouble }) => trouble)).toEqual(['slow-disk', 'large-reads']);
   expect(causes[0]!.suspects!.map(({ trouble }) => trouble)).toContain('cpu-quota');
   expect(bundle('cluster').findings.find(({ id }) => id === 'slow-applies')).toMatchObject({ status: 'pass' });
 });

@@ -1,9 +1,10 @@
 /** What the network probes of a cluster lead to, and what must not raise a finding. */
 import { expect, it } from 'vitest';
+import { suspectedLink } from '../../src/checks/rules/network/link-state.ts';
 import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
 import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';
 import type { MemberNetwork, PeerProbe, Transfer, UrlFault } from '../../src/collect/network/network-evidence.ts';
-import { away, healthy, newMetrics, newStatus, withAll, withMember } from './cluster-cases.ts';
+import { away, healthy, newMetrics, newStatus, withAll, withDown, withLately, withMember } from './cluster-cases.ts';
 
 const small = { count: 40, stalls: 0, fastestMs: 0.3, medianMs: 0.4, slowestMs: 2 };
 const fast: Transfer = { small, large: { bytes: 32_768, ms: 1 }, sizeLimit: null };
@@ -160,4 +161,69 @@ it.each<[string, Changes, ClusterEvidence, boolean]>([
   const slight = peer({ transfer: stalling, tcp: { ...tcp, retransmits: 1 } });
   const { causes } = judgeCluster(probed({ ...changes, infra2: lossy, infra3: slight }, evidence));
   expect(causes.some(({ id }) => id === 'packet-loss')).toBe(isFound);
+});
+
+it('does not blame the disk of a member that also stalls on trivial requests', () => {
+  const { causes } = judgeCluster(probed({ infra2: starved }, withLately([[10, 10]], [[600, 10]], [[10, 10]])));
+  expect(causes).toMatchObject([{ trouble: 'slow-sync', confidence: 'unknown' }]);
+});
+
+it.each([
+  ['gateway-common-name', 'gateway-common-name'],
+  ['of-a-later-version', 'http-not-served'],
+])('reports the rejection %s as %s', (problem, trouble) => {
+  const failedPaths = [{ path: '/v3/maintenance/status', status: 400, problem }];
+  const { causes } = judgeCluster(probed({ all: ({ client }) => ({ client: { ...client!, failedPaths } }) }));
+  expect(causes).toMatchObject([{ trouble }]);
+});
+
+const electing = withAll(newMetrics({ leaderChanges: 900 }));
+
+it.each([
+  [true, 'link-down'],
+  [false, 'elections'],
+])('a link explains elections only if it flaps during the check: %s', (hasChanged, trouble) => {
+  const link = { device: 'eth0', hasCarrier: true, carrierLosses: 9, hasChanged };
+  expect(judgeCluster(probed({ infra1: () => ({ link }) }, electing)).causes).toMatchObject([{ trouble }]);
+});
+
+it.each<[string, (from: string, to: string) => boolean, boolean]>([
+  ['only its links break', (from, to) => from === 'a3' || to === 'a3', true],
+  ['it restarts', (_, to) => to === 'a3', false],
+  ['all links break', () => true, false],
+])('suspects a member that loses all its peers: %s', (_, breaks, expected) => {
+  const evidence = withAll(({ id, metrics }) => {
+    const lost = metrics.value!.peers.filter((each) => breaks(id, each.id));
+    const text = lost.map((each) => `etcd_network_disconnected_peers_total{Remote="${each.id}"} 8\n`).join('');
+    return { scrapes: [{ atMs: 0, text }] };
+  });
+  expect(suspectedLink(evidence) !== null).toBe(expected);
+});
+
+it('a deposed leader is not said to follow itself', () => {
+  const { findings } = judgeCluster(withMember(1, () => newStatus({ leaderId: 'a2', term: 3 })));
+  expect(findings.find(({ id }) => id === 'leader')!.evidence.match(/infra2/g)).toHaveLength(1);
+});
+
+it.each([
+  ['02', true],
+  ['01', false],
+])('distinguishes CAs of the same name by their key: %s', (key, expected) => {
+  const evidence = withDown(healthy, 2);
+  const usual = { ...healthy.members[0]!.certificates[0]!, port: 'peer', issuer: 'CN=ca' } as const;
+  const members = evidence.members.map((each, i) => ({
+    ...each,
+    certificates: [{ ...usual, issuerKeyId: i === 2 ? key : '01' }],
+  }));
+  expect(judgeCluster({ ...evidence, members }).causes[0]!.trouble === 'certificate-ca').toBe(expected);
+});
+
+it('a leader that has stepped down is not said to be partitioned from itself', () => {
+  const { findings } = judgeCluster(withMember(0, () => newStatus({ leaderId: null, term: 5 })));
+  expect(findings.find(({ id }) => id === 'leader')!.trouble).toBe('no-leader');
+});
+
+it('statuses from before an election show no partition', () => {
+  const evidence = withAll(({ id }) => newStatus(id === 'a2' ? { term: 5 } : { leaderId: null }));
+  expect(judgeCluster(evidence).causes).toEqual([]);
 });

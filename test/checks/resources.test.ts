@@ -11,6 +11,7 @@ import {
   isShortOfMemory,
   type Neighbour,
   type ResourceEvidence,
+  shortageOf,
   type VolumeEvidence,
 } from '../../src/collect/resources/resource-evidence.ts';
 import { found } from '../../src/collect/seen.ts';
@@ -301,4 +302,38 @@ describe('what could not be read', () => {
   it('includes a disk without statistics', () => {
     expect(judged(at(healthy, { resources: { ...calm, disk: null } })).finding('other-writers')?.status).toBe('skip');
   });
+});
+
+describe('CPU pressure below the threshold for starvation', () => {
+  const pressed: ResourceEvidence = { ...cpu({ delayMs: 3 }), pressure: { cpu: { of: 'host', share: 0.8 } } };
+
+  it.each<[string, Partial<MemberEvidence>, boolean]>([
+    ['a calm host', { resources: calm }, true],
+    ['a host under pressure', { resources: pressed }, false],
+    ['a busy host without PSI', { resources: crowded }, false],
+    ['a host that was not measured', {}, false],
+  ])('rules out the CPU only on a calm host: %s', (_, change, expected) => {
+    const scrapes = [0, 50].map((count, i) => ({ atMs: i * 1e3, text: `etcd_server_slow_apply_total ${count}\n` }));
+    const [cause] = judgeCluster(at(fsyncs(1), { scrapes, ...change })).causes;
+    expect(cause!.ruledOut!.some(({ trouble }) => trouble === 'cpu')).toBe(expected);
+  });
+
+  it('leaves the cause of slow fsyncs open, unless they are too slow for it', () => {
+    const causes = [30, 300].map((ms) => judgeCluster(at(fsyncs(ms), { resources: pressed })).causes[0]);
+    expect(causes).toMatchObject([
+      { trouble: 'slow-sync', confidence: 'unknown' },
+      { trouble: 'slow-disk', confidence: 'confirmed' },
+    ]);
+  });
+
+  it('is no reason to raise the timeouts', () => {
+    expect(remedyOf('round-trip', at(slowTrips, { resources: pressed }))).not.toContain('--election-timeout');
+  });
+});
+
+it('a small volume is short of space before it is 90% full', () => {
+  const shortages = [mib, 30 * mib].map((unit) =>
+    shortageOf({ ...volume, totalBytes: 1e3 * unit, freeBytes: 155 * unit }),
+  );
+  expect(shortages).toEqual([{ of: 'bytes', isExhausted: false }, null]);
 });

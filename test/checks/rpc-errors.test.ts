@@ -160,3 +160,12 @@ it('logins are skipped, not passed, where the gRPC counters miss requests', () =
   const { findings } = judgeCluster(withMember(0, newMetrics({ service: { ...usualService, uncounted: 900 } })));
   expect(findings.find(({ id }) => id === 'logins')!.status).toBe('skip');
 });
+
+it.each([
+  [0, ['history-kept no-compaction']],
+  [1, []],
+])('denied compactions are a cause unless others succeed: %i', (accepted, causes) => {
+  const series = [handled('Compact', 'PermissionDenied', 0, 12), handled('Compact', 'OK', 0, accepted)];
+  const later = { ...healthy.members[0]!.later!, revision: 900_000 };
+  expect(causesOf(clusterWith(series, { later }))).toEqual(causes);
+});

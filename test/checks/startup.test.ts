@@ -42,6 +42,12 @@ it.each<[string, Change, string, boolean]>([
   ['the peer uses TLS', failing('reset', { hasTls: true }), 'plain-to-tls', false],
   ['the peer has no TLS', { peer: { url: 'https://10.0.0.3:2380' }, hasTls: false }, 'peer-without-tls', false],
   ['its certificate has expired', { certificateFault: 'expired' }, 'certificate-time', false],
+  [
+    'the certificate lacks the source address',
+    failing('reset', { uncertifiedSource: '10.0.0.99' }),
+    'certificate-name',
+    false,
+  ],
   ['the handshake is lost', failing('handshake-lost'), 'path-mtu', false],
 ])('names the problem if %s', (_, change, problem, isVague) => {
   expect(causeOf(down, change)).toMatchObject({ problem, isVague });

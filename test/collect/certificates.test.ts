@@ -1,6 +1,10 @@
 import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import type { AddressInfo } from 'node:net';
+import { createServer } from 'node:tls';
 import { expect, it } from 'vitest';
-import { lacksForClients, lacksForPeers } from '../../src/collect/member-probe.ts';
+import { parseEndpoint } from '../../src/client/endpoint.ts';
+import { certificateAt, lacksForClients, lacksForPeers } from '../../src/collect/member-probe.ts';
 import { type LeafOptions, TestCa } from '../tools/certificates.ts';
 
 const commonNameAlone: LeafOptions = { commonName: 'infra1.lan', dnsNames: [], ipAddresses: [] };
@@ -31,4 +35,13 @@ it('a client of this process notices another name, and not that a name is only t
   expect(lacksForClients(certificate, 'infra1.lan')).toHaveLength(1);
   expect(lacksForClients(certificate, 'infra2.lan')).toEqual([]);
   expect(lacksForClients(await certificateWith({}), 'localhost')).toEqual([]);
+});
+
+it.each(['TLSv1.2', 'TLSv1.3'] as const)('reads the certificate of a %s port that rejects ours', async (maxVersion) => {
+  const { certPem: cert, keyPem: key } = await (await TestCa.create()).issue({});
+  const server = createServer({ cert, key, maxVersion, requestCert: true });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const endpoint = parseEndpoint(`https://127.0.0.1:${(server.address() as AddressInfo).port}`);
+  const seen = await certificateAt(endpoint, null, { of: 'a', isPeer: true }).finally(() => server.close());
+  expect(seen).toMatchObject({ port: 'peer', lacks: [] });
 });

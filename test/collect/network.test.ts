@@ -1,9 +1,17 @@
 /** The network probes, on simulated links and on the kernel's output. */
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { parseEndpoint } from '../../src/client/endpoint.ts';
 import { localHost } from '../../src/collect/host.ts';
+import { isKine } from '../../src/collect/kine.ts';
+import { problemInResponse } from '../../src/collect/network/client-probe.ts';
+import { linkStateOf } from '../../src/collect/network/link-state.ts';
 import { conntrackOf } from '../../src/collect/network/local-sockets.ts';
 import { parseCounters } from '../../src/collect/network/tcp-counters.ts';
 import { measureTransfer } from '../../src/collect/network/transfer.ts';
+import { clockAt } from '../../src/collect/peer-port.ts';
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['performance', 'hrtime'] }));
 afterEach(() => void vi.useRealTimers());
@@ -68,4 +76,45 @@ it('sums the conntrack drops of all CPUs', async () => {
   const hostWith = (all: typeof files) => ({ ...localHost, read: (path: string) => Promise.resolve(all[path] ?? '') });
   expect(await conntrackOf(hostWith(files))).toEqual({ count: 65_536, max: 65_536, drops: 26 });
   expect(await conntrackOf(hostWith({}))).toBeUndefined();
+});
+
+it.each([
+  [400, 'CommonName of client sending a request against gateway will be ignored', 'gateway-common-name'],
+  [400, '{"message":"etcdserver: user name is empty"}', undefined],
+  [404, '404 page not found', undefined],
+])('looks up the response %i %s', (status, body, problem) => {
+  expect(problemInResponse(status, body)).toBe(problem);
+});
+
+it('reads the carrier of the one interface that leads to all peers', async () => {
+  const files: Record<string, string> = {
+    '/proc/net/route':
+      'Iface Destination\neth0 00000000 0101A8C0 3 0 0 0 00000000\neth1 0000000A 00000000 1 0 0 0 00FFFFFF\n',
+    '/sys/class/net/eth1/carrier': '0\n',
+    '/sys/class/net/eth1/carrier_changes': '9\n',
+  };
+  const host = { ...localHost, read: async (path: string) => files[path] ?? '' };
+  const linkTo = (...peers: string[]) => linkStateOf(host, { pid: process.pid, peers, watches: false });
+  expect(await linkTo('10.0.0.2', '10.0.0.200')).toMatchObject({ device: 'eth1', hasCarrier: false, carrierLosses: 4 });
+  expect(await linkTo('10.0.0.2', '10.0.1.2')).toBeNull();
+});
+
+it('a direct clock probe reports its uncertainty', async () => {
+  const server = createServer((_, response) => {
+    vi.advanceTimersByTime(800);
+    response.end(JSON.stringify({ Now: new Date() }));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const endpoint = parseEndpoint(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+  const { clockErrorMs } = await clockAt({ endpoint, tls: null }).finally(() => server.close());
+  expect(clockErrorMs).toBeCloseTo(400);
+});
+
+it('distinguishes kine from a grpc-proxy and from a member of that name', () => {
+  const members = [
+    { ID: 0n, name: 'kine' },
+    { ID: 0n, name: 'proxy' },
+    { ID: 1n, name: 'kine' },
+  ];
+  expect(members.map((member) => isKine([member]))).toEqual([true, false, false]);
 });

@@ -21,10 +21,11 @@ fault:
   expired: expired on {date}
   lacks: lacks {lacks}
   otherCa: was issued by a different CA ({issuer}) than the other members' certificates
+  otherCaKey: was issued by a different CA than the other members' certificates (also named {issuer}, but with another key)
 
 rejected:
   byPeers: other members reject {name}, whose certificate {fault}
-  byPeersRemedy: Issue a corrected peer certificate, and restart the member with the new certificate.
+  byPeersRemedy: Issue a corrected peer certificate from the CA in the other members' --peer-trusted-ca-file. Restart the member with it (--peer-cert-file, --peer-key-file), and with the same --peer-trusted-ca-file.
   lacking: the certificate of {name} lacks {lacks}
   byClients: 'etcdctl, kube-apiserver and other Go clients reject a server certificate: {lacking}'
   byClientsRemedy: Issue certificates that list all hostnames and addresses as subject alternative names (SANs), and restart one member at a time.

@@ -16,7 +16,7 @@ reads:
   denied: '{who} {members|rejects|reject} the user with "permission denied", while the other members let the same user read'
   deniedRemedy: 'Restart {members}{members||, one at a time,} to reload the users, then upgrade: etcd 3.5.5 loses the users when a member joins from a snapshot.'
   failed: reads on {member} fail[ with "{why}"]
-  failedRemedy: Search the server log of {member} for this error.
+  failedRemedy: Search the server log of {member} for this error.[ "bench explain {problem}" describes it.]
 
 bulkReads:
   passed: no member sends much data, apart from watches and backups

@@ -137,6 +137,8 @@ quoting:
 
 listeners:
   conflict: '{url} in --{flag} and {other} in --{otherFlag} use the same port (bind: address already in use)'
+  noGateway: etcd 3.4 disables the JSON gateway when it reads a configuration file, so clients such as Patroni and APISIX get 404
+  noGatewayFix: 'Add "enable-grpc-gateway: true" to the file, or "enable-grpc-gateway: false" if all clients use gRPC.'
   conflictFix: Give each listener its own port. 0.0.0.0 already includes every address of the host.
   foreignAddress: >-
     etcd listens on {host}, but its container has its own network namespace and is not assigned this address[, only {addresses}]

@@ -24,6 +24,7 @@ cluster:
     learner: learner
     leaderless: no leader
     waiting: needs snapshot
+    isolated: not serving
     displaced: other cluster
     unreached: unreachable
     hangs: hangs
@@ -114,7 +115,7 @@ certificates:
   onMember: 'on {member}, {expiry}'
   foreign: its certificate is signed by another CA
   foreignProof: 'the CA in its --peer-trusted-ca-file did not sign {path}'
-  foreignRemedy: Issue a certificate for this member from the CA of the other members, and restart the member.
+  foreignRemedy: Issue a certificate from the CA in the other members' --peer-trusted-ca-file, and restart the member with it (--peer-cert-file, --peer-key-file).
   unknownPath: its --cert-file
   renewal:
     kubeadm: On one control plane node at a time, renew the certificates and restart the control plane. Then replace your copies of /etc/kubernetes/admin.conf, which is renewed too.

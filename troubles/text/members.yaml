@@ -113,6 +113,10 @@ outsiders:
     rejoinManaged: 'Stop that server, and copy {itsData}. Anything that clients wrote to that server exists only in this data. Then rejoin the server to the cluster.'
     rejoin: Stop that server, move away {itsData}, and rejoin it with --initial-cluster-state=existing. Anything that clients wrote to that server exists only in the moved data.
 
+kine:
+  found: "{endpoint} is kine, not etcd: it emulates part of etcd's API on a SQL database, and is the default datastore of k3s"
+  remedy: bench does not support kine; check its database and its log instead (on k3s, "journalctl -u k3s")
+
 # Why a check is skipped.
 skipped:
   because: 'not known: {why}'

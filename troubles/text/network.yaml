@@ -29,6 +29,7 @@ latency:
   toMember: '{ms} for {member}'
   timeouts: 'Find what delays packets on that path ("mtr", "tc -s qdisc"). If the latency is expected, as between regions, {advice}.'
   notDistance: Distance does not explain this latency. Look for a saturated link or traffic shaping on that path ("mtr", "tc -s qdisc", "iperf3").
+  cpuFirst: 'These round trips include the time that etcd waits for a CPU. Find what uses the CPU on that host ("top") before you change the network or the timeouts.'
   fastLink: '{seen}, but a TCP handshake from {here} to either member takes at most {ms}'
   slowMember: 'The network is fast now, so do not raise the timeouts. Check {members} for CPU starvation or throttling: run "bench check --endpoints local" on each host.'
 
@@ -52,7 +53,22 @@ peerPort:
 protocols:
   passed: '{members} {members|responds|respond} on every protocol'
   hangs: '{member} serves gRPC at {url}, but HTTP requests to {paths} hang'
-  fails: '{member} serves gRPC at {url}, but HTTP requests to {paths} fail with status 503'
+  fails: '{member} serves gRPC at {url}, but HTTP requests to {paths} fail with status {status}[: {reason}]'
+  commonName: 'the JSON gateway of {members} rejects client certificates that have a Common Name, because authentication is enabled. gRPC clients are not affected'
+  commonNameRemedy: Give gateway clients, such as Patroni and APISIX, a certificate without a Common Name, and a user name and password. If all clients use gRPC, ignore this warning or set --enable-grpc-gateway=false.
+
+# Notes, because each may be intended.
+access:
+  loopback: 'clients on other hosts cannot connect to {members}: --listen-client-urls has only loopback addresses'
+  advertisesLoopback: 'clients on other hosts cannot discover {members}: --advertise-client-urls has only loopback addresses'
+  noGateway: 'the JSON gateway of {members} returns 404: clients such as Patroni and APISIX need enable-grpc-gateway set to true'
+
+link:
+  down: 'the network link of {member} is down: {device} has no carrier'
+  flaps: 'the network link of {member} is flapping: {device} has lost its carrier {carrierLosses} times, and changed state during this check'
+  flapped: '{device} on the host of {member} has lost its carrier {carrierLosses} times since boot'
+  isolated: '{member} has lost its connection to each peer at least {count} times, far more often than the other members'
+  suspect: 'Run "bench check --log" on the logs of all members, and compare the times of the elections with link failures and pauses on the host of {member} ("journalctl -k").'
 
 conntrack:
   passed: '{count} of {max} entries in use'

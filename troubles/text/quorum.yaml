@@ -21,6 +21,7 @@ leader:
   noneReachable: no reachable member is the leader
   partitioned: '{member} is partitioned: it has no leader, while the other members follow {leader}'
   partlyPartitioned: '{member} is partitioned: it has no leader, and {disconnected} cannot connect to it, although {connected} can'
+  stale: '{member} still reports itself as the leader, although {leader} has been elected'
   split: '{member} follows {other}, while the other members follow {leader}'
 
 lag:

@@ -169,7 +169,7 @@ volume:
     other: '{path} uses {bytes}'
   remedy:
     database: Enlarge the volume. Defragmentation needs free space for a second copy of the database.
-    wal: Enlarge the volume. etcd purges old WAL files only after a snapshot, so check --max-wals and --snapshot-count. Never delete WAL files.
+    wal: Enlarge the volume, or lower --snapshot-count if values are large. etcd keeps all WAL files since its last Raft snapshot, and otherwise up to --max-wals. Never delete WAL files.
     snapshots: Enlarge the volume, and check --max-snapshots. Do not delete files in the data directory.
     temporary: An interrupted defragmentation or snapshot transfer leaves such a file. If none is in progress, move {path} to another disk. Otherwise, enlarge the volume.
     deleted: Restart {holder}, or make it reopen its files, to release the space.

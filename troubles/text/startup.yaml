@@ -28,6 +28,7 @@ faults:
   not-yet-valid: 'the peer {peers|certificate|certificates} of {peers} {peers|is|are} not yet valid by the clock of its host ({urls})'
   untrusted: 'the peer {peers|certificate|certificates} of {peers} {peers|is|are} not signed by the CA in the --peer-trusted-ca-file of {member} ({urls})'
   wrong-name: 'the peer {peers|certificate|certificates} of {peers} {peers|lacks|lack} a subject alternative name for {urls}'
+  wrongSource: '{peers} {peers|rejects|reject} its connections, because their source address {sources} is not in its peer certificate'
   mtu: 'large packets to {peers} are lost while small ones arrive, so the MTU is too large for the path ({urls})'
   firewall: 'a firewall blocks the peer port of {peers} ({urls}), while the client port on the same {peers|host|hosts} is reachable'
   closedPort: '{peers} {peers|is|are} running, but {urls} {peers|refuses|refuse} connections: etcd listens for peers on another address, or a firewall rejects them'
@@ -49,11 +50,12 @@ remedy:
   expired: 'Renew the peer certificates on those members ("kubeadm certs renew all" with kubeadm), and restart them. Also check the clock of the host.'
   not-yet-valid: Synchronize the clocks of all members, and of the host that issued the certificates.
   untrusted: Give all members the same --peer-trusted-ca-file and peer certificates signed by that CA, and restart them.
-  wrong-name: Reissue the peer certificate of each of those members, with the host of its peer URL in subjectAltName.
+  wrong-name: Reissue the peer certificate (--peer-cert-file) of each of those members, with the host of its peer URL in subjectAltName.
+  wrongSource: 'Reissue the certificate in --peer-cert-file with that source address in subjectAltName. Alternatively, correct the route, so that connections leave from the address of the peer URL ("ip route get PEER_ADDRESS"). Check the other members too.'
   mtu: 'Lower the MTU of the interface to that of the path ("tracepath HOST"), or allow ICMP "fragmentation needed" messages.'
   firewall: 'Allow TCP traffic to the peer port between all members, in both directions. Check the firewall on each host ("nft list ruleset", "iptables-save"), and any security group or network policy.'
   closedPort: 'On those members, compare --listen-peer-urls ("ss -ltnp") with the peer URL, and check the firewall.'
-  rejected: "Check this member's peer certificate: its expiry, its CA, the clientAuth usage, and the host's address in subjectAltName. The logs of the peers have the exact reason."
+  rejected: "Check this member's --peer-cert-file: its expiry, that its CA is in the peers' --peer-trusted-ca-file, the clientAuth usage, and the host's address in subjectAltName. The logs of the peers have the exact reason."
   noRoute: &host 'Check that those hosts are up and still have these addresses, and that the routes and firewalls allow the peer port ("nc -zv HOST PORT").'
   dropped: *host
   hangs: 'Run "bench check --endpoints local" on those hosts to see why etcd does not respond there.'

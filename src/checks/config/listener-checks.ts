@@ -4,6 +4,7 @@ import { isKnown, isOn, listOf, settingOf, type Settings } from '../../collect/s
 import { isOldVersion } from '../../flags/releases.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
+import { servesKubernetes } from './kubernetes-signs.ts';
 import { type Mismatch, mismatch, mismatchCheck } from './mismatches.ts';
 import { orphanServices, unreachableEndpoints } from './route-checks.ts';
 import {
@@ -168,6 +169,14 @@ function composeClients(settings: Settings): readonly Mismatch[] {
   });
 }
 
+/** In etcd 3.4, only the flag defaults to true. Kubernetes does not use the gateway. */
+function disabledGateway(settings: Settings): readonly Mismatch[] {
+  const [flag, file] = ['enable-grpc-gateway', settings.settings.find(({ from }) => from === 'file')?.file];
+  if (settings.release !== '3.4' || file === undefined || servesKubernetes(settings)) return [];
+  const isUnset = settingOf(settings, flag) === null && isKnown(settings, flag);
+  return isUnset ? [mismatch('risk', { file, line: null }, say.noGateway, say.noGatewayFix)] : [];
+}
+
 export const listenerCheck = mismatchCheck(
   configRules.listeners,
   portConflicts,
@@ -177,4 +186,5 @@ export const listenerCheck = mismatchCheck(
   composeClients,
   unreachableEndpoints,
   orphanServices,
+  disabledGateway,
 );

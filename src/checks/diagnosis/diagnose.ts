@@ -33,8 +33,8 @@ export function diagnose<Seen extends Abnormal>(
   graph: Graph = catalogue,
 ): readonly Diagnosis<Seen>[] {
   const normal = observations.filter((each): each is Normal => each.state === 'normal');
-  const refutation = (problem: TroubleId | null, members: readonly string[]): Normal | undefined =>
-    normal.find((each) => isObserver(each, problem, graph) && members.every((name) => each.members.includes(name)));
+  const refutation = (problem: TroubleId | null, members: readonly string[], among = normal): Normal | undefined =>
+    among.find((each) => isObserver(each, problem, graph) && members.every((name) => each.members.includes(name)));
   // Only an inference from older evidence can be refuted. Two current measurements are both true.
   const candidates = observations.filter(
     (each): each is Seen =>
@@ -47,9 +47,10 @@ export function diagnose<Seen extends Abnormal>(
       const found = { root, effects: links.effectsOf(root) };
       if (root.problem === null || root.isState === true || !graph.isSymptom(root.problem) || links.joint.has(root))
         return { ...found, confidence: 'confirmed', ruledOut: [], suspects: [] };
+      const conclusive = normal.filter((each) => isConclusive(each, root));
       const possible = graph.suspectsOf(root.problem).map((problem) => ({
         problem,
-        by: root.isCumulative === true ? undefined : refutation(problem, root.members),
+        by: refutation(problem, root.members, conclusive),
       }));
       const ruledOut = possible.flatMap(({ problem, by }) => (by === undefined ? [] : { problem, by }));
       const suspects = possible.flatMap(({ problem, by }) => (by === undefined ? problem : []));
@@ -57,6 +58,11 @@ export function diagnose<Seen extends Abnormal>(
       return { ...found, confidence, ruledOut, suspects };
     });
   return sortedBy(diagnoses, rankOf);
+}
+
+function isConclusive({ conclusiveFor }: Normal, { members, isCumulative }: Abnormal): boolean {
+  if (isCumulative === true) return false;
+  return conclusiveFor === undefined || (members.length > 0 && members.every((name) => conclusiveFor.includes(name)));
 }
 
 function isObserver({ signal }: Abnormal | Normal, problem: TroubleId | null, graph: Graph): boolean {

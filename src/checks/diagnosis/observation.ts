@@ -17,6 +17,8 @@ export interface Normal extends Signal {
   readonly state: 'normal';
   /** The measured value, for the report. */
   readonly summary: string;
+  /** Set if it rules out a cause only for these members, and so never for a symptom of the whole cluster. */
+  readonly conclusiveFor?: readonly string[];
 }
 
 export interface Abnormal extends Signal {

@@ -7,6 +7,7 @@ import { type Finding, isFound } from '../check.ts';
 import { fullShares, type Measurement, measurementsOf } from '../diagnosis/causes.ts';
 import type { Normal } from '../diagnosis/observation.ts';
 import { hostChecks } from '../machine/machine-checks.ts';
+import { getsCpuPromptly } from '../state/cpu-pressure.ts';
 import { compareData, isCorrupt } from '../state/data-comparison.ts';
 import { latencies } from './disk/latency.ts';
 import { stateWords, unstartedVoters } from './member-words.ts';
@@ -31,7 +32,7 @@ export function clusterSignals(
     ...spaceSignals(evidence, findings),
     ...measured.map((each) => ({ ...each, roles: rolesOf(each.members[0], evidence) })),
     ...doubts,
-    ...findings.flatMap((finding) => normalOf(finding, evidence)),
+    ...findings.flatMap((finding) => normalOf(finding, evidence)).map((each) => withCoverage(each, evidence)),
   ];
 }
 
@@ -56,6 +57,17 @@ function normalOf(finding: Finding, evidence: ClusterEvidence): readonly Normal[
       : status === 'pass' && (ofStatus.includes(id) ? statusOf(member) : member.metrics.value) !== null;
   const members = evidence.members.filter(isCovered).map(({ name }) => name);
   return members.length === 0 ? [] : [{ state: 'normal', signal: id, members, summary }];
+}
+
+/** The CPU of one host says nothing about the other hosts. */
+function withCoverage(normal: Normal, { members }: ClusterEvidence): Normal {
+  if (!['cpu', 'cpu-contention', 'cpu-quota'].includes(normal.signal)) return normal;
+  const conclusiveFor = members
+    .filter(
+      (member) => normal.members.includes(member.name) && (normal.signal === 'cpu-quota' || getsCpuPromptly(member)),
+    )
+    .map(({ name }) => name);
+  return conclusiveFor.length === members.length ? normal : { ...normal, conclusiveFor };
 }
 
 /** By check id. */
@@ -96,7 +108,8 @@ const refinements: Readonly<Record<string, Refinement>> = {
     const { odd } = compareData(evidence);
     return { summary: text.causes.corrupt({ isKnown: odd.length > 0, members: odd }), shares: fullShares(['alarms']) };
   },
-  'wal-fsync-latency': (evidence, { members = [] }) => {
+  'wal-fsync-latency': (evidence, { members = [], trouble }) => {
+    if (trouble === 'slow-sync') return {};
     const { leader, voters } = quorumStateOf(evidence);
     const slow = (latencies(evidence, 'walFsync').value ?? []).filter(([{ name }]) => members.includes(name));
     const ms = Math.max(...slow.map(([, { nowMs, sinceStart }]) => nowMs ?? sinceStart.p99Ms));

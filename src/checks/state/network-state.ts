@@ -1,7 +1,7 @@
 /** The network probes of each member, and what they say about the latency between members. */
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
 import { viewsOf } from '../../collect/member-state.ts';
-import type { MemberNetwork } from '../../collect/network/network-evidence.ts';
+import type { MemberNetwork, Transfer } from '../../collect/network/network-evidence.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 
 export interface Probed extends MemberNetwork {
@@ -73,4 +73,19 @@ export function slowLinks(evidence: ClusterEvidence): readonly PeerLatency[] {
   const own = all.filter(({ member }) => localMembers(evidence).includes(member));
   const baselineMs = isInside && own.length === 0 ? 0 : nearestMs;
   return all.filter(({ linkMs }) => linkMs - baselineMs > roundTripMsMax);
+}
+
+type Stalls = Transfer['small'] & Pick<PeerLatency, 'member' | 'connectMs'> & { readonly stallMs: number };
+
+/** The members that delay trivial requests on a fast link. A member without a stall shows that this process itself was running. */
+export function stallingMembers(evidence: ClusterEvidence): readonly Stalls[] {
+  const { stallsMin, stallMs } = clusterRules['slow-member'].limits;
+  const all = probedMembers(evidence);
+  const slow = all.flatMap(({ member, peer }) => {
+    if (!peer?.transfer || !peer.tcp || peer.tcp.retransmits > 0 || peer.transfer.small.stalls < stallsMin) return [];
+    const { connectMs = Infinity, linkMs = Infinity } =
+      peerLatencies(evidence).find((each) => each.member === member) ?? {};
+    return linkMs < stallMs / 4 ? { member, connectMs, stallMs, ...peer.transfer.small } : [];
+  });
+  return all.some(({ peer }) => peer?.transfer?.small.stalls === 0) ? slow : [];
 }

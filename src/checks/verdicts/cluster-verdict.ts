@@ -4,7 +4,7 @@ import { formatBytes, formatNumber } from '../../base/figures.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import type { HostEvidence } from '../../collect/host-facts.ts';
 import type { MemberArtifacts } from '../../collect/member-artifacts.ts';
-import { isDisplaced, memberState, quorumStateOf, runs } from '../../collect/member-state.ts';
+import { isAwake, isDisplaced, memberState, quorumStateOf, runs } from '../../collect/member-state.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import { withPasswordHint } from '../advice/fix-commands.ts';
 import type { Answer, Table } from '../answer.ts';
@@ -27,6 +27,7 @@ import { gatherClues } from '../rules/member-clues.ts';
 import { firstSnapshots, waitsForSnapshot, withoutWaiting } from '../rules/membership/first-snapshot.ts';
 import { upgradeNotes } from '../rules/membership/setup-checks.ts';
 import { metricFindings } from '../rules/metrics.ts';
+import { clientAccess } from '../rules/network/client-access.ts';
 import { clusterSignals } from '../rules/observations.ts';
 import { producers } from '../rules/producers.ts';
 import { resourceClues, withHostStops } from '../rules/resources/clues.ts';
@@ -82,7 +83,7 @@ export function judgeCluster(
     traffic: clusterTraffic(evidence, findings),
     clients: clusterClients(evidence),
     followUps: (['contents', 'traffic', 'clients'] as const).filter((kind) => wasFollowedUp(evidence, kind)),
-    notes: upgradeNotes(evidence),
+    notes: [...(verdict === 'FAIL' ? [] : clientAccess(evidence, beside)), ...upgradeNotes(evidence)],
     names: evidence.members.map(({ name }) => name),
   });
   return {
@@ -165,6 +166,7 @@ function roleOf(member: MemberEvidence, evidence: ClusterEvidence): keyof typeof
   const state = memberState(member, evidence);
   if (waitsForSnapshot(member, evidence)) return 'waiting';
   if (isDisplaced(member, evidence)) return 'displaced';
+  if (state === 'hangs' && isAwake(member)) return 'isolated';
   if (state !== 'up') return state;
   if (member.isLearner) return 'learner';
   return statusOf(member)?.leaderId === null ? 'leaderless' : 'follower';

@@ -8,7 +8,7 @@ import { text } from '../../troubles/text/diagnosis.gen.ts';
 import type { Answer } from '../answer.ts';
 import { checkAnswer } from '../check-verdict.ts';
 import { type Finding, findingOf } from '../check.ts';
-import { type Clue, type Diagnosed, diagnoseFindings, measurementsOf } from '../diagnosis/causes.ts';
+import { type Clue, type Diagnosed, diagnoseFindings, fullShares, measurementsOf } from '../diagnosis/causes.ts';
 import { diagnoseWithPods } from '../kube/diagnose-with-pods.ts';
 import { Logs } from '../rules/log-clues.ts';
 import { startupCause, startupClue } from '../rules/quorum/startup.ts';
@@ -125,8 +125,17 @@ function diagnose(parts: readonly Part[], risks: readonly Finding[]): Diagnosed 
 function reasonsFor(seen: Silence, logs: Logs, isOfTls: boolean): readonly Clue[] {
   const members = seen.local?.members ?? [];
   const ofFiles = members.flatMap((member) => handshakeClues(member, seen.evidence));
-  if (isOfTls) return [...expiredCertificates(seen), ...ofFiles].slice(0, 1);
+  if (isOfTls) return [...expiredCertificates(seen), ...ofFiles, ...staleAuthorities(seen, logs)].slice(0, 1);
   return ofFiles.length > 0 ? ofFiles : withObstacles(members, withSilenceClues(seen, absences(seen, logs)));
+}
+
+function staleAuthorities({ evidence, local }: Silence, logs: Logs): readonly Clue[] {
+  if (evidence.kind !== 'clientCertificate') return [];
+  const current = logs.currentClues(new Map(logs.names.map((name) => [name, null])));
+  return (local?.members ?? [])
+    .flatMap((member) => driftClues(member, current))
+    .filter(({ problem }) => problem === 'stale-ca')
+    .map((clue) => ({ ...clue, shares: fullShares([unreachable.id]) }));
 }
 
 /** A server that presents a certificate is running, whatever an old log says. */

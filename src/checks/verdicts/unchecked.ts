@@ -25,7 +25,11 @@ export function uncheckedAreas(
   if (blind.length > 0) {
     const area = metrics.area({ members: blind.length === started.length ? null : blind });
     const remedy = kube === undefined ? metrics.remedy : kubeText.remedy.noMetrics;
-    areas.push({ area, remedy: remedy({ why: blind[0]!.metrics.missing! }) });
+    const { status, metrics: unread } = blind[0]!;
+    areas.push({
+      area,
+      remedy: remedy({ why: status.code === 'password-withheld' ? status.missing! : unread.missing! }),
+    });
   }
   if (alarms.missing !== null) {
     const remedy = text.unchecked.alarms.remedy({ why: alarms.missing, isTimeout: alarms.code === 'timeout' });

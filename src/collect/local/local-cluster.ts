@@ -9,6 +9,7 @@ import { Failure, systemCodeOf } from '../../base/failure.ts';
 import { isLoopback } from '../../base/loopback.ts';
 import { readBytes } from '../host-files.ts';
 import type { Host } from '../host.ts';
+import { kineFailure, kineSocketOn } from '../kine.ts';
 import { hasName } from '../member-probe.ts';
 import { isOn, listOf, settingOf, valueOf } from '../settings.ts';
 import { lasting, type LocalMember, pathsOf, processesNamed, wordsOf } from './local-members.ts';
@@ -57,6 +58,8 @@ export async function findLocalCluster(
     if (found !== null) return demandReadable(host, isForCheck ? await withUsableCa(host, found) : found, named);
   }
   if (server !== null) return demandReadable(host, server, named);
+  const kine = await kineSocketOn(host);
+  if (kine !== null) throw kineFailure(kine);
   throw new Failure('LOCAL', '--endpoints local found no etcd member or Kubernetes control plane on this host', {
     remedy: 'run the command as root on a member or a control plane node, or use --endpoints URL',
   });

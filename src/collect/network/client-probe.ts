@@ -2,6 +2,7 @@
 import { KV, Maintenance } from '../../api/methods.ts';
 import { systemCodeOf } from '../../base/failure.ts';
 import type { HttpOptions } from '../../client/dial.ts';
+import { isHarmless, troubleIn } from '../../troubles/find-trouble.ts';
 import { probeHttp } from '../peer-port.ts';
 import { isTimeout, type Place, type ServerCalls, type ServerIds } from '../server-calls.ts';
 import type { ClientProbe } from './network-evidence.ts';
@@ -44,14 +45,26 @@ function grpcConnect({ ids, place, calls }: ClientTarget): Connect {
     );
 }
 
-type HttpResult = Pick<ClientProbe, 'failedPaths' | 'losesLargeResponses'>;
+type HttpResult = Pick<ClientProbe, 'failedPaths' | 'losesLargeResponses' | 'lacksGateway'>;
 
-/** The status code. Null after a timeout, and 0 if the port does not serve HTTP. */
-function statusAt(place: Place, path: string, options: Partial<HttpOptions> = {}): Promise<number | null> {
+type Outcome = Omit<ClientProbe['failedPaths'][number], 'path'>;
+
+/** The status is null after a timeout, and 0 if the port does not serve HTTP. */
+function outcomeAt(place: Place, path: string, options: Partial<HttpOptions> = {}): Promise<Outcome> {
   return probeHttp(place, path, { bytesMax: 64 * 1024, ...options }).then(
-    ({ status }) => status,
-    (thrown: unknown) => (systemCodeOf(thrown) === 'DIAL_TIMEOUT' ? null : 0),
+    ({ status, body }) => {
+      const problem = problemInResponse(status, body);
+      return { status, ...(problem && { problem }) };
+    },
+    (thrown: unknown) => ({ status: systemCodeOf(thrown) === 'DIAL_TIMEOUT' ? null : 0 }),
   );
+}
+
+/** Ignores paths that a version lacks, and the errors that the gateway relays because the probe sends no credentials. */
+export function problemInResponse(status: number, body: string): string | undefined {
+  const isExpected = status < 400 || status === 404 || (status !== 503 && /\b(etcdserver|auth): /.test(body));
+  const id = isExpected ? undefined : troubleIn(body)?.id;
+  return id === undefined || isHarmless(id) ? undefined : id;
 }
 
 async function isPrompt(request: () => Promise<boolean>): Promise<boolean> {
@@ -63,32 +76,36 @@ async function probeHttpPaths(target: ClientTarget): Promise<HttpResult> {
   const { place, isScraped } = target;
   const failedPaths: ClientProbe['failedPaths'][number][] = [];
   const grpcIsPrompt = (): Promise<boolean> => isPrompt(() => grpcConnect(target)(async () => true));
-  const isServed = async (path: string, options?: Partial<HttpOptions>): Promise<boolean> => {
-    const fails = (status: number | null): boolean => status === null || status === 503;
-    const first = await statusAt(place, path, options);
-    if (!fails(first) || !(await grpcIsPrompt())) return first === 200;
-    const status = await statusAt(place, path, options);
-    if (fails(status) && (await grpcIsPrompt())) failedPaths.push({ path: path.split('?')[0]!, status });
-    return status === 200;
+  const statusAt = async (path: string, options?: Partial<HttpOptions>): Promise<number | null> => {
+    const fails = ({ status, problem }: Outcome): boolean => status === null || status === 503 || problem !== undefined;
+    const first = await outcomeAt(place, path, options);
+    // A slow member may time out, but it does not reject a request.
+    const isTelling = async ({ status }: Outcome): Promise<boolean> =>
+      (status !== null && status < 500) || grpcIsPrompt();
+    if (!fails(first) || !(await isTelling(first))) return first.status;
+    const second = await outcomeAt(place, path, options);
+    if (fails(second) && (await isTelling(second))) failedPaths.push({ path: path.split('?')[0]!, ...second });
+    return second.status;
   };
+  const isServed = async (path: string): Promise<boolean> => (await statusAt(path)) === 200;
   if (!(await isServed('/version'))) return { failedPaths, losesLargeResponses: false };
   // Versions without /readyz propose /health to Raft. Both leave out alarms and the leader: etcd logs each failed health check.
   const health = async (): Promise<boolean> =>
     (await isServed('/readyz/serializable_read')) &&
     isServed('/health?serializable=true&exclude=NOSPACE&exclude=CORRUPT');
-  const [losesLargeResponses] = await Promise.all([
+  const [losesLargeResponses, gateway] = await Promise.all([
     !isScraped && losesResponses(place),
-    isServed('/v3/maintenance/status', { method: 'POST', body: '{}' }),
+    statusAt('/v3/maintenance/status', { method: 'POST', body: '{}' }),
     health(),
   ]);
-  return { failedPaths, losesLargeResponses };
+  return { failedPaths, losesLargeResponses, ...(gateway === 404 && { lacksGateway: true }) };
 }
 
 /** /debug/vars costs etcd no more than /version, but its response needs several full packets. */
 async function losesResponses(place: Place): Promise<boolean> {
   for (let attempt = 0; attempt < 2; attempt++) {
-    if ((await statusAt(place, '/debug/vars')) !== null) return false;
-    if (!(await isPrompt(async () => (await statusAt(place, '/version')) === 200))) return false;
+    if ((await outcomeAt(place, '/debug/vars')).status !== null) return false;
+    if (!(await isPrompt(async () => (await outcomeAt(place, '/version')).status === 200))) return false;
   }
   return true;
 }

@@ -1,6 +1,8 @@
 /** Probes every member's URLs as a client or peer would, and reads the sockets of members on this host. It never rejects. */
 import { nowMs } from '../../base/clock.ts';
+import { isLoopback } from '../../base/loopback.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
+import { clusterRules } from '../../troubles/rules.gen.ts';
 import { type Around, idsOf, type Known } from '../ask-members.ts';
 import { endpointOf, urlsOf } from '../ask-servers.ts';
 import type { Host } from '../host.ts';
@@ -8,8 +10,9 @@ import { etcdAt, type LocalEtcd, localEtcds } from '../local-etcds.ts';
 import { hasAddress, hostAt, hostsOf } from '../member-hosts.ts';
 import { highest } from '../resources/meter.ts';
 import { probeClientPort } from './client-probe.ts';
+import { linkStateOf } from './link-state.ts';
 import { conntrackOf, localSockets, type PeerAddress } from './local-sockets.ts';
-import type { ClientProbe, MemberNetwork, NetworkEvidence } from './network-evidence.ts';
+import type { ClientProbe, LinkState, MemberNetwork, NetworkEvidence } from './network-evidence.ts';
 import { probePeer } from './peer-probe.ts';
 import { addressesOf, type HostRoute, probeUrl } from './url-fault.ts';
 
@@ -33,15 +36,16 @@ export async function gatherNetwork(known: readonly Known[], given: Around): Pro
     const peerUrl = isDirect ? peerEndpointOf(member) : null;
     const failed = urlsOf(member.listed).filter((url) => isDirect && asked.failures.has(url));
     const finding = processOf(member, etcds, given.host);
-    const [peer, failedClientUrls, client, local] = await Promise.all([
+    const [peer, failedClientUrls, client, local, link] = await Promise.all([
       peerUrl && probePeer(routeTo(peerUrl)),
       Promise.all(failed.slice(0, clientUrlsMax).map((url) => probeUrl(routeTo(endpointOf(url)!)))),
       isDirect ? finding.then((own) => probeOwnClientPort(member, own !== null, around)) : null,
       finding.then(
         async (own) => own && localSockets(own.host, own.etcd, { ownId: member.id, peers: await addresses }),
       ),
+      finding.then(async (own) => own && linkOf(member, own.host, own.etcd, await addresses)),
     ]);
-    return { id: member.id, peer, failedClientUrls, client, local };
+    return { id: member.id, peer, failedClientUrls, client, local, ...(link && { link }) };
   };
   const members = await Promise.all(known.map(probeMember));
   const tables = members.some(({ local }) => local !== null) ? await Promise.all(nearHosts.map(conntrackOf)) : [];
@@ -58,6 +62,21 @@ export function withDeadline(host: Host, endMs: number): Host {
       ? host.dial(address, signal)
       : Promise.reject(new Error('the time limit for network probes was reached'));
   return { ...host, dial };
+}
+
+function linkOf(
+  { id, page }: Known,
+  host: Host,
+  { pid }: LocalEtcd,
+  all: readonly PeerAddress[],
+): Promise<LinkState | null> {
+  const isOwn = (address: string): boolean =>
+    all.some((each) => each.id === id && each.address === address) ||
+    hasAddress(host, { host: address, socketPath: null });
+  const peers = all.map(({ address }) => address).filter((address) => !isOwn(address) && !isLoopback(address));
+  // A member also counts a change when it finds the same leader again.
+  const leaderChanges = page.value?.value('etcd_server_leader_changes_seen_total') ?? 0;
+  return linkStateOf(host, { pid, peers, watches: leaderChanges > clusterRules['link-down'].limits.lossesMin });
 }
 
 function peerEndpointOf({ listed }: Known): Endpoint | null {

@@ -13,7 +13,7 @@ import { awaitedLock } from '../file-locks.ts';
 import type { Host } from '../host.ts';
 import { hasName } from '../member-probe.ts';
 import { type PeerList, peerListAt, speaksTls, unverified } from '../peer-port.ts';
-import { namespaceOf, openFilesOf, socketsAmong, tcpSockets } from '../tcp-sockets.ts';
+import { namespaceOf, openFilesOf, plainAddress, socketsAmong, tcpSockets } from '../tcp-sockets.ts';
 import { withDeadline } from './gather-network.ts';
 import { probePeer } from './peer-probe.ts';
 import type { ClusterView, ListedMember, StartupEvidence } from './startup-evidence.ts';
@@ -91,6 +91,7 @@ async function viewOf(member: WaitingMember, isJoining: boolean, host: Host): Pr
       certificateFaultAt(route),
       other && list && peerListAt(routeTo(other)),
     ]);
+    const uncertifiedSource = peer.fault === 'reset' ? await uncertifiedSourceTo(route) : null;
     const hasMoved = atOther && atOther.clusterId === list?.clusterId && answer?.clusterId !== list.clusterId;
     return {
       ...{ name: entry.name, isLocal: entry.isLocal, isLearner: entry.isLearner, peer, certificateFault },
@@ -98,6 +99,7 @@ async function viewOf(member: WaitingMember, isJoining: boolean, host: Host): Pr
       listsLocal: answer === null || localId === null ? null : answer.members.some(({ ID }) => ID === localId),
       hasTls: answer === null && peer.connectMs !== null ? await speaksTls(route) : null,
       clientPort: peer.connectMs === null && clientPort !== null ? await portState(route, clientPort) : null,
+      ...(uncertifiedSource && { uncertifiedSource }),
       movedTo: hasMoved ? other!.url : null,
     };
   };
@@ -139,6 +141,15 @@ function portState(route: HostRoute, port: number): Promise<ListedMember['client
   return withSocket({ ...route.endpoint, port }, options, () => 'open' as const).catch((thrown: unknown) =>
     systemCodeOf(thrown) === 'ECONNREFUSED' ? 'refused' : null,
   );
+}
+
+/** After the handshake, etcd closes a peer connection whose source address matches no SAN of the certificate, if it has any. */
+async function uncertifiedSourceTo(route: HostRoute): Promise<string | null> {
+  if (!route.endpoint.secure || route.host.isTunneled === true) return null;
+  return withSocket(route.endpoint, unverified(route), (socket) => {
+    const [own, source] = [(socket as TLSSocket).getX509Certificate(), plainAddress(socket.localAddress ?? '')];
+    return own?.subjectAltName === undefined || hasName(own, source) ? null : source;
+  }).catch(() => null);
 }
 
 const verifyErrors: Readonly<Record<string, ListedMember['certificateFault']>> = {

@@ -16,6 +16,19 @@ export interface MemberNetwork {
   readonly client: ClientProbe | null;
   /** Null unless its process runs on this host. */
   readonly local: LocalSockets | null;
+  /** Absent unless the member runs in the network namespace of this host, and one interface leads to all its peers. */
+  readonly link?: LinkState;
+}
+
+export interface LinkState {
+  /** `eth0` */
+  readonly device: string;
+  /** At the start of the check. */
+  readonly hasCarrier: boolean;
+  /** Since the interface was created. The kernel does not record when they happened. */
+  readonly carrierLosses: number;
+  /** The carrier came or went during the check. */
+  readonly hasChanged: boolean;
 }
 
 /**
@@ -55,8 +68,13 @@ export interface PeerProbe extends UrlProbe {
 export interface ClientProbe {
   readonly url: string;
   readonly grpc: Transfer | null;
-  /** HTTP paths that failed twice while gRPC responded promptly. `status` is null for a timeout. */
-  readonly failedPaths: readonly { readonly path: string; readonly status: number | null }[];
+  /**
+   * HTTP paths that failed twice while gRPC responded promptly. `status` is null for a timeout. `problem` is the catalogue's id for the
+   * error in the response, whose text is not kept.
+   */
+  readonly failedPaths: readonly { readonly path: string; readonly status: number | null; readonly problem?: string }[];
+  /** The port serves HTTP, but the JSON gateway returns 404. */
+  readonly lacksGateway?: boolean;
   /** Large HTTP responses never arrive, while small ones do. */
   readonly losesLargeResponses: boolean;
 }

@@ -43,6 +43,8 @@ export interface ListedMember {
   readonly hasTls: boolean | null;
   /** Why the local member cannot accept the certificate of that port. */
   readonly certificateFault: 'expired' | 'not-yet-valid' | 'untrusted' | 'wrong-name' | null;
+  /** The source address of connections to it, if it closes them and the local peer certificate lacks that address. */
+  readonly uncertifiedSource?: string;
   /** How the client port on the same host reacts. Null if it is unknown, or the peer port responds. */
   readonly clientPort: 'open' | 'refused' | null;
   /** The different URL that the configuration has for it, if the same cluster responds there but not at `peer`. */

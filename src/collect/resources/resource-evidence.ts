@@ -240,7 +240,9 @@ export function shortageOf(
   if (inodes > 0 && freeInodes < inodesMin) return { of: 'inodes', isExhausted: true };
   if (freeBytes < segmentBytes) return { of: 'bytes', isExhausted: true };
   if (freeInodes < 0.02 * inodes) return { of: 'inodes', isExhausted: false };
-  return freeBytes < 0.1 * totalBytes && freeBytes < 6 * 2 ** 30 ? { of: 'bytes', isExhausted: false } : null;
+  // A tenth of a small volume is only a few WAL segments.
+  const freeShareMin = freeBytes < 2 ** 30 ? 0.25 : 0.1;
+  return freeBytes < freeShareMin * totalBytes && freeBytes < 6 * 2 ** 30 ? { of: 'bytes', isExhausted: false } : null;
 }
 
 /** Whether one more request could get the member killed for lack of memory. */

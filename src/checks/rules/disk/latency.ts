@@ -4,13 +4,21 @@
  */
 import { formatDurationMs } from '../../../base/duration.ts';
 import { sum } from '../../../base/sum.ts';
-import type { ClusterEvidence, LatencyEvidence, TimesEvidence } from '../../../collect/cluster-evidence.ts';
+import type {
+  ClusterEvidence,
+  LatencyEvidence,
+  MemberEvidence,
+  TimesEvidence,
+} from '../../../collect/cluster-evidence.ts';
 import type { Seen } from '../../../collect/seen.ts';
 import type { Rule } from '../../../troubles/rule.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/diagnosis.gen.ts';
-import { check, type CheckJudgement, warnIf } from '../../check.ts';
+import { text as network } from '../../../troubles/text/network.gen.ts';
+import { about, check, type CheckJudgement, warnIf } from '../../check.ts';
 import { type Limit, limitedBy, type Profile } from '../../profiles.ts';
+import { describeCpuPressure, waitsPerSyncMax } from '../../state/cpu-pressure.ts';
+import { stallingMembers } from '../../state/network-state.ts';
 import { type ClusterCheck, inMetrics, type Told } from '../needs.ts';
 
 type Kind = 'walFsync' | 'backendCommit';
@@ -40,7 +48,7 @@ function latencyCheck(rule: Rule, limit: Limit, of: Kind): ClusterCheck {
   return check({
     ...limitedBy(limit, rule),
     needs: (evidence) => latencies(evidence, of),
-    judge: (all) => {
+    judge: (all, cluster) => {
       if (all.every(([, { nowMs }]) => nowMs === undefined)) return judgeSinceStart(all, limit.ms, text.disk[of]);
       const seen = all.filter(([, { nowMs }]) => typeof nowMs === 'number');
       if (seen.length === 0) return { status: 'skip', evidence: text.disk.idle({ history: historyOf(all) }) };
@@ -49,10 +57,25 @@ function latencyCheck(rule: Rule, limit: Limit, of: Kind): ClusterCheck {
       const latencies = shown.map(([member, { nowMs }]) => text.disk.onMember({ member, ms: nowMs! }));
       const evidence = text.disk.now({ operation: text.disk[of], latencies, history: historyOf(shown) });
       const members = slow.length === 0 ? undefined : slow.map(([member]) => member);
+      const waits = slow.flatMap(
+        ([member, { surelyMs }]) => describeCpuWait(member, surelyMs - limit.ms, cluster) ?? [],
+      );
+      if (slow.length > 0 && waits.length === slow.length)
+        return { status: 'warn', members, evidence: [evidence, waits[0]!].join('; '), ...about('slow-sync') };
       const isOver = seen.every(([, { nowMs }]) => nowMs! < limit.ms * calmShare);
       return { ...warnIf(slow.length > 0, evidence), members, isOver };
     },
   });
+}
+
+/** Null unless the member waits for a CPU long enough to account for `excessMs` of disk latency. */
+function describeCpuWait(member: MemberEvidence, excessMs: number, cluster: ClusterEvidence): string | null {
+  if (member.resources === undefined) {
+    const stalls = stallingMembers(cluster).find((each) => each.member === member);
+    return stalls !== undefined && excessMs <= stalls.slowestMs ? network.slowMember(stalls) : null;
+  }
+  const { threads, cpu } = member.resources;
+  return threads.blockedShare < 0.5 && excessMs <= waitsPerSyncMax * cpu.delayMs ? describeCpuPressure(member) : null;
 }
 
 /** What the disks of members need that are the slowest, and too slow. */

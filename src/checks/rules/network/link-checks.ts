@@ -5,7 +5,14 @@ import type { Backlog, Transfer } from '../../../collect/network/network-evidenc
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/network.gen.ts';
 import { about, type CheckJudgement } from '../../check.ts';
-import { localMembers, peerLatencies, type Probed, probedMembers, slowLinks } from '../../state/network-state.ts';
+import {
+  localMembers,
+  peerLatencies,
+  type Probed,
+  probedMembers,
+  slowLinks,
+  stallingMembers,
+} from '../../state/network-state.ts';
 import { vantageOf } from '../../state/vantage.ts';
 import { roundTrips, timeoutAdvice } from '../quorum/speed-checks.ts';
 
@@ -203,16 +210,9 @@ export function slowNetwork(evidence: ClusterEvidence): CheckJudgement | null {
   return { status: 'pass', evidence: text.latency.passed({ here, ms: Math.max(...all.map(({ linkMs }) => linkMs)) }) };
 }
 
-/** A member without a stall shows that this process itself was running. Null unless one is slow, because other checks cover the rest. */
+/** Null unless a member is slow, because other checks cover the rest. */
 export function slowMember(evidence: ClusterEvidence): CheckJudgement | null {
-  const { stallsMin, stallMs } = clusterRules['slow-member'].limits;
-  const all = probedMembers(evidence);
-  const slow = all.flatMap(({ member, peer }) => {
-    if (!peer?.transfer || !peer.tcp || peer.tcp.retransmits > 0 || peer.transfer.small.stalls < stallsMin) return [];
-    const { connectMs = Infinity, linkMs = Infinity } =
-      peerLatencies(evidence).find((each) => each.member === member) ?? {};
-    return linkMs < stallMs / 4 ? { member, connectMs, stallMs, ...peer.transfer.small } : [];
-  });
-  if (slow.length === 0 || !all.some(({ peer }) => peer?.transfer?.small.stalls === 0)) return null;
+  const slow = stallingMembers(evidence);
+  if (slow.length === 0) return null;
   return { status: 'warn', members: slow.map(({ member }) => member), evidence: slow.map(text.slowMember).join('; ') };
 }

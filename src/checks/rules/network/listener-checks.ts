@@ -2,8 +2,10 @@
 import { endpointOf } from '../../../collect/ask-servers.ts';
 import type { ClusterEvidence } from '../../../collect/cluster-evidence.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
+import { type TroubleId, troubles } from '../../../troubles/table.gen.ts';
+import { filled } from '../../../troubles/tell.ts';
 import { text } from '../../../troubles/text/network.gen.ts';
-import { type CheckJudgement, type Finding, isFound } from '../../check.ts';
+import { about, type CheckJudgement, type Finding, isFound } from '../../check.ts';
 import { localMembers, probedMembers } from '../../state/network-state.ts';
 import { vantageOf } from '../../state/vantage.ts';
 import { describeFault, describePeerFaults, isAddressFault } from './url-faults.ts';
@@ -46,9 +48,15 @@ export function httpEndpoints(evidence: ClusterEvidence): CheckJudgement | null 
     // The certificates check reports a gateway that the member's own certificate locks out.
     const isLockedOut = member.certificates.some(({ refusal }) => refusal !== null);
     const failed = failedPaths.filter(({ status }) => status === null || !isLockedOut);
-    return (['hangs', 'fails'] as const).flatMap((kind) => {
-      const paths = failed.filter(({ status }) => (status === null) === (kind === 'hangs')).map(({ path }) => path);
-      return paths.length === 0 ? [] : { member, seen: text.protocols[kind]({ member, url, paths }) };
+    return [...new Set(failed.map(({ status }) => status))].map((status) => {
+      const same = failed.filter((each) => each.status === status);
+      const facts = { member, url, paths: same.map(({ path }) => path) };
+      // A bundle of a later version may have an unknown id.
+      const problem = [same[0]!.problem ?? ''].find((id): id is TroubleId => Object.hasOwn(troubles, id));
+      const reason = problem && filled(troubles[problem].told, {});
+      const seen = status === null ? text.protocols.hangs(facts) : text.protocols.fails({ ...facts, status, reason });
+      // The error behind a 5xx status is that of the gateway's own connection, to which a client's remedy does not apply.
+      return { member, seen, rejection: status !== null && status < 500 ? problem : undefined };
     });
   });
   if (failing.length === 0) {
@@ -56,7 +64,12 @@ export function httpEndpoints(evidence: ClusterEvidence): CheckJudgement | null 
     return members.length === 0 ? null : { status: 'pass', evidence: text.protocols.passed({ members }) };
   }
   const members = [...new Set(failing.map(({ member }) => member))];
-  return { status: 'warn', members, evidence: failing.map(({ seen }) => seen).join('; ') };
+  const found = { status: 'warn', members, evidence: failing.map(({ seen }) => seen).join('; ') } as const;
+  const [rejection, ...others] = new Set(failing.map((each) => each.rejection));
+  if (rejection === undefined || others.length > 0) return found;
+  const rejected = { ...found, ...about(rejection), effect: 'later' } as const;
+  if (rejection !== 'gateway-common-name') return rejected;
+  return { ...rejected, evidence: text.protocols.commonName({ members }), remedy: text.protocols.commonNameRemedy };
 }
 
 export function conntrack(evidence: ClusterEvidence): CheckJudgement | null {

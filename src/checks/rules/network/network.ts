@@ -2,9 +2,11 @@
 import type { ClusterEvidence } from '../../../collect/cluster-evidence.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { type CheckJudgement, type Finding, findingOf } from '../../check.ts';
+import { fullShares } from '../../diagnosis/causes.ts';
 import { probedMembers } from '../../state/network-state.ts';
 import type { Producer } from '../producer.ts';
 import { isMtuOfThisHost, lowBandwidth, packetLoss, pathMtu, slowMember, slowNetwork } from './link-checks.ts';
+import { linkDown } from './link-state.ts';
 import { clientUrls, conntrack, httpEndpoints, peerPorts } from './listener-checks.ts';
 import { oneWayLinks } from './one-way-links.ts';
 
@@ -12,6 +14,7 @@ type Judge = (evidence: ClusterEvidence, earlier: readonly Finding[]) => CheckJu
 
 /** Causes before their effects. */
 const judges: readonly (readonly [keyof typeof clusterRules, Judge])[] = [
+  ['link-down', linkDown],
   ['path-mtu', pathMtu],
   ['conntrack-full', conntrack],
   ['packet-loss', packetLoss],
@@ -31,6 +34,15 @@ export const network: Producer = {
       return judgement === null ? [] : findingOf(clusterRules[id], judgement);
     }),
   refinements: {
+    // Unless they are tunneled, the probes of the other members cross the same link.
+    'link-down': ({ isTunneled }) => ({
+      replacesAdvice: true,
+      shares: fullShares(
+        isTunneled === true
+          ? []
+          : ['members', 'quorum-margin', 'leader', 'reads', 'peer-connections', 'peer-port-unreachable'],
+      ),
+    }),
     // Without a problem, the finding has no edges in the graph, and so explains nothing in the cluster.
     'path-mtu': (evidence) => (isMtuOfThisHost(evidence) ? { problem: null } : {}),
     // etcd counts round trips since its start. What is normal now rules out a cause only if some member is still slow.

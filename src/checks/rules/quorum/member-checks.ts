@@ -167,6 +167,7 @@ function remedyFor({ state, members }: Group, evidence: ClusterEvidence): string
   if (state === 'hangs') return troubles[members.every(isAwake) ? 'member-apart' : 'member-hangs'].remedy;
   if (state === 'unreached') {
     if (members.every((member) => isWaiting(member, evidence))) return remedies.waiting({ members });
+    if (members.every(hasUnknownName)) return troubles['unknown-name'].remedy;
     if (members.every((member) => hasWrongClientUrl(member, evidence))) return troubles['wrong-client-url'].remedy;
     return isFull({ state, members })
       ? troubles['no-client-served'].remedy

@@ -1,7 +1,14 @@
 /** Checks of the quorum: how many voters may fail, the leader, and members that are behind. */
 import { comment } from '../../../base/shell-line.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../../collect/cluster-evidence.ts';
-import { isOutOfReach, mayWorkApart, memberState, quorumStateOf, viewsOf } from '../../../collect/member-state.ts';
+import {
+  disagreesWith,
+  isOutOfReach,
+  mayWorkApart,
+  memberState,
+  quorumStateOf,
+  viewsOf,
+} from '../../../collect/member-state.ts';
 import { found, type Seen, unseen } from '../../../collect/seen.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/quorum.gen.ts';
@@ -61,7 +68,7 @@ export const leader: ClusterCheck = check({
   needs: statuses,
   judge: (all, evidence) => {
     const { leader: first, lossesLeft } = quorumStateOf(evidence);
-    const apart = all.flatMap(([member, { leaderId }]) => (leaderId === first?.id ? [] : [member]));
+    const apart = all.flatMap(([member]) => (first === null || disagreesWith(first, member) ? member : []));
     if (first !== null && apart.length === 0)
       return { status: 'pass', evidence: text.leader.passed({ leader: first }) };
     // Other checks have the remedies for lost quorum, blocked members and unreachable peer URLs.
@@ -84,6 +91,7 @@ export const leader: ClusterCheck = check({
 
 function describeApart(member: MemberEvidence, leader: MemberEvidence, evidence: ClusterEvidence): string {
   const other = evidence.members.find(({ id }) => id === statusOf(member)?.leaderId);
+  if (other === member) return text.leader.stale({ member, leader });
   if (other !== undefined) return text.leader.split({ member, other, leader });
   // One broken link can partition a member, even though a third member reaches both ends.
   const views = viewsOf(member, evidence.members);

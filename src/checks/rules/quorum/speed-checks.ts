@@ -7,11 +7,13 @@ import { type Seen, unseen } from '../../../collect/seen.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/diagnosis.gen.ts';
 import { text as network } from '../../../troubles/text/network.gen.ts';
-import { check, type CheckJudgement, warnIf } from '../../check.ts';
+import { check, type CheckJudgement } from '../../check.ts';
+import { describeCpuPressure } from '../../state/cpu-pressure.ts';
 import { localMembers, peerLatencies, slowLinks } from '../../state/network-state.ts';
 import { vantageOf } from '../../state/vantage.ts';
 import { hourWords } from '../member-words.ts';
 import { alone, type ClusterCheck, compared, inMetrics } from '../needs.ts';
+import { suspectedLink } from '../network/link-state.ts';
 
 export const elections: ClusterCheck = check({
   ...clusterRules.elections,
@@ -23,10 +25,13 @@ export const elections: ClusterCheck = check({
       const hours = uptimeSeconds / 3600;
       return { changes, hours, perHour: changes / Math.max(1, hours) };
     }),
-  judge: (all) => {
+  judge: (all, evidence) => {
     const [member, { changes, hours, perHour }] = all.toSorted(([, a], [, b]) => b.perHour - a.perHour)[0]!;
     const period = hours < 2 ? formatDurationMs(hours * 3.6e6) : hourWords(hours);
-    return warnIf(perHour > clusterRules.elections.limits.perHour, text.network.elections({ member, changes, period }));
+    const seen = text.network.elections({ member, changes, period });
+    if (perHour <= clusterRules.elections.limits.perHour) return { status: 'pass', evidence: seen };
+    const suspect = suspectedLink(evidence);
+    return { status: 'warn', evidence: suspect ? `${seen}; ${suspect.seen}` : seen, remedy: suspect?.remedy };
   },
 });
 
@@ -88,6 +93,10 @@ export const roundTrip: ClusterCheck = check({
 /** Longer timeouts help only if the link itself is slow, and then the check of the network advises them. */
 function explainTrip(trip: Trip, seen: string, evidence: ClusterEvidence): Pick<CheckJudgement, 'evidence' | 'remedy'> {
   if (slowLinks(evidence).length > 0) return { evidence: seen, remedy: null };
+  const pressures = evidence.members
+    .filter(({ name }) => name === trip.from || name === trip.to)
+    .flatMap((member) => describeCpuPressure(member) ?? []);
+  if (pressures.length > 0) return { evidence: [seen, ...pressures].join('; '), remedy: network.latency.cpuFirst };
   const ends = peerLatencies(evidence).filter(({ member: { name } }) => name === trip.from || name === trip.to);
   if (ends.length === 2 && ends.every(({ isFast }) => isFast)) {
     const ms = Math.max(...ends.map(({ connectMs }) => connectMs));

@@ -23,6 +23,7 @@ const problems = {
   'not-yet-valid': 'certificate-time',
   untrusted: 'certificate-ca',
   'wrong-name': 'certificate-name',
+  wrongSource: 'certificate-name',
   mtu: 'path-mtu',
   firewall: 'no-way-between',
   closedPort: 'peer-port-unreachable',
@@ -103,7 +104,7 @@ function quorumCause(local: LocalMemberEvidence, view: ClusterView, listeners: L
 }
 
 /** Null if the local member can use this peer. */
-function faultOf(listed: ListedMember, { clusterId }: ClusterView, listeners: Listeners): PeerFault | null {
+function faultOf(listed: ListedMember, { clusterId, members }: ClusterView, listeners: Listeners): PeerFault | null {
   const { peer, hasTls, clientPort, certificateFault } = listed;
   if (listed.movedTo !== null) return 'moved';
   if (resolvesHere(peer, listeners)) return 'resolvesHere';
@@ -111,6 +112,9 @@ function faultOf(listed: ListedMember, { clusterId }: ClusterView, listeners: Li
   if (listed.listsLocal === false) return 'unlisted';
   if (hasTls !== null && hasTls !== endpointOf(peer.url)?.secure) return hasTls ? 'needsTls' : 'lacksTls';
   if (certificateFault !== null) return certificateFault;
+  // etcd also accepts an address to which a hostname in the certificate resolves.
+  const resolved = members.find((each) => each.isLocal)?.peer.addresses ?? [];
+  if (listed.uncertifiedSource !== undefined && !resolved.includes(listed.uncertifiedSource)) return 'wrongSource';
   switch (peer.fault) {
     case null:
       return peer.transfer?.sizeLimit ? 'mtu' : null;
@@ -159,7 +163,8 @@ function describe(kind: PeerFault, member: string, group: readonly ListedMember[
     const others = [...new Set(group.map((each) => each.clusterId!))];
     return text.faults.otherCluster({ member, peers, urls, own: clusterId!, others });
   }
-  const facts = { member, peers, urls, alert: group[0]!.peer.alert };
+  const sources = [...new Set(group.flatMap(({ uncertifiedSource }) => uncertifiedSource ?? []))];
+  const facts = { member, peers, urls, sources, alert: group[0]!.peer.alert };
   return text.faults[kind](facts);
 }
 

@@ -12,6 +12,7 @@ import {
 import { quorumStateOf, viewsOf } from '../../../collect/member-state.ts';
 import { unseen } from '../../../collect/seen.ts';
 import { isDenial } from '../../../troubles/find-trouble.ts';
+import { troubleIn } from '../../../troubles/find-trouble.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/clients.gen.ts';
 import { isNamed } from '../../advice/fix-commands.ts';
@@ -113,7 +114,8 @@ function deniedTrouble(members: readonly MemberEvidence[]): Problem {
 function failedTrouble(member: MemberEvidence): Problem {
   const seen = member.reads?.value;
   const why = [seen?.linearizable, seen?.serializable].find((read) => read?.outcome === 'failed')?.why;
-  return { seen: text.reads.failed({ member, why }), remedy: text.reads.failedRemedy({ member }) };
+  const problem = troubleIn(why ?? '')?.id;
+  return { seen: text.reads.failed({ member, why }), remedy: text.reads.failedRemedy({ member, problem }) };
 }
 
 export const bulkReads: ClusterCheck = check({

@@ -1,9 +1,9 @@
 /** Whether a member waits for a CPU: because of a CFS quota, other processes, or the hypervisor. */
 import { formatNumber, roundNonZero } from '../../../base/figures.ts';
 import { share } from '../../../collect/resources/meter.ts';
-import type { CpuEvidence } from '../../../collect/resources/resource-evidence.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/resources.gen.ts';
+import { waitShareOf, waitsPerSyncMax } from '../../state/cpu-pressure.ts';
 import {
   type Abnormal,
   culpritAmong,
@@ -84,10 +84,6 @@ const severeWaitShare = 0.97;
 /** A hypervisor's time slice. */
 const stealStallMs = 30;
 
-function waitShareOf({ waitingThreads, usedCores }: CpuEvidence): number {
-  return share(waitingThreads ?? 0, (waitingThreads ?? 0) + usedCores);
-}
-
 export const cpuContention: ResourceCheck = {
   rule: clusterRules['cpu-contention'],
   resource: 'cpu',
@@ -137,9 +133,6 @@ function starvation(subject: Subject): Abnormal {
     explains: explainer(subject, isSevere ? Math.max(delayMs, periodMs) : delayMs, isSevere),
   };
 }
-
-/** An fsync needs a CPU several times, so it can take this many waits. */
-const waitsPerSyncMax = 10;
 
 /** Waits of `stallMs` explain neither a disk that is slow in itself nor, unless they are severe, a member that is absent. */
 function explainer({ resources, harm }: MemberSubject, stallMs: number, isSevere: boolean): (id: string) => boolean {

@@ -21,6 +21,7 @@ import {
 } from '../../state/quota.ts';
 import { wasFollowedUp } from '../follow-ups/remarks.ts';
 import { clusterContents, describeSample, fillingWords, isSampleMinor, keyBytes } from './contents.ts';
+import { describeDeniedCompactions } from './denied-compactions.ts';
 import { longReads } from './long-read.ts';
 import { largeFileWords } from './space-remedies.ts';
 
@@ -75,7 +76,9 @@ function classify(evidence: ClusterEvidence, findings: readonly Finding[]): Clas
   }
   const fullest = evidence.members.toSorted((a, b) => (quotaShareOf(b) ?? 0) - (quotaShareOf(a) ?? 0))[0]!;
   const share = quotaShareOf(fullest) ?? 0;
-  const reasons = blocker === undefined ? [usage(evidence, findings)] : [describeSample(evidence) ?? [], blocker];
+  const reasons: (string | string[])[] =
+    blocker === undefined ? [usage(evidence, findings)] : [describeSample(evidence) ?? [], blocker];
+  reasons.push(describeDeniedCompactions(evidence) ?? []);
   const facts = { share, bytes: share === 0 ? null : quotaOf(fullest), reason: reasons.flat().join('; ') };
   const summary = text.space[level](facts);
   return { signal: 'space-quota', problem: isFull ? 'quota' : 'quota-near', members: [], summary };
@@ -93,7 +96,9 @@ function usage(evidence: ClusterEvidence, findings: readonly Finding[]): string 
   if (contents !== null) return fillingWords(contents);
   if (isFullOfLiveData(evidence)) return text.space.liveData;
   if (evidence.members.some(isUseOld)) return text.space.staleSize;
-  if (isFound(findings, 'history-kept')) return text.space.neverCompacted({ revisions: highestRevision(evidence) });
+  const isCompacted = evidence.members.some(({ metrics }) => (metrics.value?.compactRevision ?? 0) > 0);
+  if (isFound(findings, 'history-kept') && !isCompacted)
+    return text.space.neverCompacted({ revisions: highestRevision(evidence) });
   const history = uncompactedHistory(evidence);
   if (history !== null) return text.space.uncompacted(history);
   return isFound(findings, 'heavy-writer') ? text.space.compact : text.space.compactAndFindWriter;

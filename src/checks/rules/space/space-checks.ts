@@ -21,6 +21,7 @@ import { isAlarmLeft, isOutOfSpace, isUseOld, quotaShareOf, quotaShareWarn } fro
 import { corruptAlarmAdvice } from '../data/corruption.ts';
 import { any, asked, type ClusterCheck, inMetrics, statuses } from '../needs.ts';
 import { clusterContents, contentsRemedy, describeSample, fillingWords, isSampleMinor } from './contents.ts';
+import { describeDeniedCompactions } from './denied-compactions.ts';
 import {
   blockedRemedy,
   compactionObstacle,
@@ -127,6 +128,8 @@ export const historyKept: ClusterCheck = check({
     ),
   judge: ({ compacted, kept }, evidence) => {
     const seen = text.history.kept({ kept, isCompacted: compacted > 0 });
+    const denied = kept < keptRevisionsMin ? null : describeDeniedCompactions(evidence);
+    if (denied !== null) return { status: 'warn', evidence: `${denied}; ${seen}`, remedy: text.history.deniedRemedy };
     if (compacted > 0 || kept < keptRevisionsMin) return { status: 'pass', evidence: seen };
     const obstacle = compactionObstacle(evidence);
     if (obstacle !== null) return { status: 'warn', evidence: seen, remedy: obstacle };

@@ -106,14 +106,22 @@ export function refusedMembers({
       if (expired !== undefined)
         return { name, fault: text.fault.expired({ date: expired.validTo.slice(0, 10) }), trouble: 'certificate-time' };
       const lacks = lackedAt('peer', all);
-      const [own] = issuersOf(all);
-      const others = members.flatMap((other) => (other.name === name ? [] : issuersOf(other.certificates)));
+      const own = peerCertificate(all);
+      const others = members.flatMap((other) =>
+        other.name === name ? [] : (peerCertificate(other.certificates) ?? []),
+      );
       // With --peer-auto-tls all have the same issuer, and during a change of the CA the others are connected to it.
-      const isOdd =
-        own !== undefined && others.length > 1 && others.every((each) => each === others[0] && each !== own);
+      const odd = (['issuer', 'issuerKeyId'] as const).find((field) => {
+        const [usual, ...more] = new Set(others.map((each) => each[field]));
+        return others.length > 1 && more.length === 0 && usual !== undefined && (own?.[field] ?? usual) !== usual;
+      });
       const views = peers.filter((peer) => peer.id === id);
-      if (isOdd && lacks === '' && views.filter(({ connected }) => connected).length < views.length / 2)
-        return { name, fault: text.fault.otherCa({ issuer: own }), trouble: 'certificate-ca' };
+      if (odd !== undefined && lacks === '' && views.filter(({ connected }) => connected).length < views.length / 2)
+        return {
+          name,
+          fault: text.fault[odd === 'issuer' ? 'otherCa' : 'otherCaKey']({ issuer: own!.issuer ?? '' }),
+          trouble: 'certificate-ca',
+        };
       const lacksUse = all.some((each) => each.lacks.includes(useAs('server')) || each.lacks.includes(useAs('client')));
       const fault = lacks && text.fault.lacks({ lacks });
       return { name, fault, trouble: lacksUse ? 'certificate-use' : 'certificate-name' };
@@ -129,8 +137,8 @@ export function hasExpiredServerCertificate(
   return all.some(({ port, validTo }) => port === 'client' && new Date(validTo) < new Date(checkedAt));
 }
 
-function issuersOf(all: readonly CertificateEvidence[]): readonly string[] {
-  return all.flatMap(({ port, issuer }) => (port === 'peer' ? (issuer ?? []) : []));
+function peerCertificate(all: readonly CertificateEvidence[]): CertificateEvidence | undefined {
+  return all.find(({ port }) => port === 'peer');
 }
 
 function lackedAt(port: CertificateEvidence['port'], all: readonly CertificateEvidence[]): string {

@@ -1,0 +1,41 @@
+/** Signs that a member waits for a CPU. They are too weak to name a cause, but they inflate every duration that etcd measures. */
+import type { MemberEvidence } from '../../collect/cluster-evidence.ts';
+import { share } from '../../collect/resources/meter.ts';
+import type { CpuEvidence } from '../../collect/resources/resource-evidence.ts';
+import { text } from '../../troubles/text/resources.gen.ts';
+
+const stalledShareMin = 0.4;
+const waitShareMin = 0.5;
+const busyShareMin = 0.8;
+const stealShareMin = 0.1;
+
+/** An fsync needs a CPU several times, so it can take this many waits. */
+export const waitsPerSyncMax = 10;
+
+export function waitShareOf({ waitingThreads, usedCores }: CpuEvidence): number {
+  return share(waitingThreads ?? 0, (waitingThreads ?? 0) + usedCores);
+}
+
+/** Null if there is no pressure, or if the member's host was not measured. */
+export function describeCpuPressure({ name: member, resources }: MemberEvidence): string | null {
+  if (resources === undefined) return null;
+  const { cpu, pressure } = resources;
+  if (pressure?.cpu !== undefined && pressure.cpu.share >= stalledShareMin)
+    return text.pressure[pressure.cpu.of]({ member, share: pressure.cpu.share, resource: text.pressure.cpu });
+  const waitShare = waitShareOf(cpu);
+  const stealShare = cpu.stealShare >= stealShareMin ? cpu.stealShare : null;
+  if (stealShare === null && (waitShare < waitShareMin || cpu.busyShare < busyShareMin)) return null;
+  return text.cpuContention.evidence({
+    member,
+    waitShare,
+    stealShare,
+    delayMs: cpu.delayMs,
+    cpus: cpu.cpus,
+    busyShare: cpu.busyShare,
+  });
+}
+
+/** A starved process uses little CPU too, so only the scheduler's statistics can show this. */
+export function getsCpuPromptly(member: MemberEvidence): boolean {
+  return (member.resources?.cpu.waitingThreads ?? null) !== null && describeCpuPressure(member) === null;
+}
