@@ -221,6 +221,7 @@ areas:
   kube-pods:
     etcd: [3.6.4]
     tests:
+      - kubernetes/membership
       - kubernetes/statefulset
   kube-faults:
     etcd: [3.6.4]

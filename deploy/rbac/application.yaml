@@ -25,6 +25,9 @@ rules:
   - apiGroups: ['']
     resources: [events]
     verbs: [list]
+  - apiGroups: [apps]
+    resources: [statefulsets]
+    verbs: [get]
   # Only the objects that hold etcd's password, client certificate and CA. bench never lists Secrets.
   - apiGroups: ['']
     resources: [secrets, configmaps]

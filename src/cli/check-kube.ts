@@ -14,6 +14,8 @@ import { flagOf } from '../collect/kube/pod-launch.ts';
 import { PodProber } from '../collect/kube/pod-probe.ts';
 import type { MemberArtifacts } from '../collect/member-artifacts.ts';
 import { settingsOf } from '../collect/settings.ts';
+import { containerOf, serverSpecOf } from '../outputs/kubernetes/objects.ts';
+import { builtInFlags } from '../outputs/kubernetes/servers.ts';
 import { askCluster, silenceOf } from './check-cluster.ts';
 import { readGivenCredentials } from './connection-options.ts';
 import type { Typed, TypedFlags } from './flags.ts';
@@ -162,7 +164,11 @@ function configOf(pods: readonly FoundPod[]): MemberArtifacts['config'] {
   // OpenShift computes the flags in a start script, so checking them would produce findings on a healthy cluster.
   const isOfOpenShift = ({ launch }: FoundPod): boolean =>
     /\/static-pod-certs\//.test(flagOf(launch, 'cert-file') ?? '');
-  const configurations = pods.flatMap((pod) => (pod.launch && !isOfOpenShift(pod) ? settingsOf(pod.launch) : []));
+  // The built-in server has flags that etcd would reject.
+  const isBuiltIn = ({ object }: FoundPod): boolean => builtInFlags(containerOf(serverSpecOf(object)).words) !== null;
+  const configurations = pods.flatMap((pod) =>
+    pod.launch && !isOfOpenShift(pod) && !isBuiltIn(pod) ? settingsOf(pod.launch) : [],
+  );
   if (configurations.length === 0) return undefined;
   return {
     checkedAt: new Date().toISOString(),

@@ -52,9 +52,10 @@ export interface Trouble {
  * - `rebuild`: its data is unusable, but its database may be intact.
  * - `rebuild-database`: its database is corrupt or gone.
  * - `rejoin`: it is not in the member list.
+ * - `join`: it was added to the member list, but has the data of another member.
  * - `restore-quorum`: most members are down.
  */
-export const repairs = ['replace', 'rebuild', 'rebuild-database', 'rejoin', 'restore-quorum'] as const;
+export const repairs = ['replace', 'rebuild', 'rebuild-database', 'rejoin', 'join', 'restore-quorum'] as const;
 export type Repair = (typeof repairs)[number];
 
 /**

@@ -2,6 +2,7 @@
  * An application's etcd in the lab: a three-member StatefulSet with Bitnami's labels, TLS and a root password from Secrets.
  * The lab has no DNS, so each pod uses the network of the node that has its volume, and finds its peers through hostAliases.
  */
+import { randomUUID } from 'node:crypto';
 import { shellLine } from '../../src/base/shell-line.ts';
 import { TestCa } from '../tools/certificates.ts';
 import { addresses, eventually, kubectl, mustRun, type NodeName, nodes, type RunOptions } from './lab.ts';
@@ -35,7 +36,7 @@ export async function createStatefulSet(): Promise<void> {
     object('v1', 'Secret', 'etcd', { stringData: { 'etcd-root-password': rootPassword } }),
     object('v1', 'Secret', 'etcd-tls', { stringData: valid }),
     object('v1', 'Secret', 'etcd-tls-expired', { stringData: await tlsFiles(-2) }),
-    ...pods.map(volumeOf),
+    ...pods.map((pod) => volumeOf(pod)),
     await statefulSet({}),
   ]);
   for (const [name, input] of Object.entries(valid))
@@ -56,6 +57,16 @@ export async function deleteStatefulSet(): Promise<void> {
 export async function redeploy(names: readonly string[], variant: Variant): Promise<void> {
   await apply([await statefulSet(variant)]);
   await kubectl('cp1', ['delete', '-n', namespace, 'pod', ...names]);
+}
+
+/** Deletes the pod, its claim and its volume. The new pod is pending until `provideVolume`. */
+export async function deleteClaim(pod: string, variant: Variant = {}): Promise<void> {
+  await apply([await statefulSet(variant)]);
+  await kubectl('cp1', ['delete', '-n', namespace, `pvc/data-${pod}`, `pod/${pod}`, `pv/${namespace}-${pod}`]);
+}
+
+export async function provideVolume(pod: string): Promise<void> {
+  await apply([volumeOf(pod, randomUUID())]);
 }
 
 /** Talks to the member on a node as root. */
@@ -88,14 +99,15 @@ function object(apiVersion: string, kind: string, name: string, fields: object):
 
 const storage = { accessModes: ['ReadWriteOnce'], storageClassName: '' };
 
-function volumeOf(pod: string, index: number): object {
+function volumeOf(pod: string, folder = 'data'): object {
+  const index = pods.findIndex((each) => each === pod);
   const onNode = { key: 'kubernetes.io/hostname', operator: 'In', values: [nodes[index]] };
   return object('v1', 'PersistentVolume', `${namespace}-${pod}`, {
     spec: {
       ...storage,
       capacity: { storage: '1Gi' },
       claimRef: { namespace, name: `data-${pod}` },
-      hostPath: { path: `${directory}/data`, type: 'DirectoryOrCreate' },
+      hostPath: { path: `${directory}/${folder}`, type: 'DirectoryOrCreate' },
       nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [onNode] }] } },
     },
   });

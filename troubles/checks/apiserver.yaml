@@ -39,3 +39,10 @@ apiserver-database-size:
   source: The documentation of EKS and GKE
   trouble: quota-near
   remedy: Delete the objects that you no longer need, starting with the largest resources. The file shrinks only when the provider defragments it.
+
+apiserver-pods:
+  title: Every API server can use a healthy etcd
+  threshold: no unready kube-apiserver pod with errors about etcd
+  warns: The check fails if etcd is healthy, but a kube-apiserver pod is not ready and logs errors about etcd. It warns if that log cannot be read.
+  why: An API server with a wrong endpoint or certificate serves no requests. A load balancer hides this until the other API servers fail too.
+  effect: thin-margin

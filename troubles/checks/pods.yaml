@@ -120,3 +120,10 @@ pod-quorum:
   source: Kubernetes' pod lifecycle
   trouble: too-few-pods
   effect: no-writes
+
+pod-membership:
+  title: Every etcd pod is a member
+  threshold: no exiting pod outside the member list
+  warns: With `--kube`, the check fails if etcd exits in a pod because its member was removed or never added.
+  trouble: pod-not-member
+  effect: thin-margin

@@ -23,6 +23,17 @@ rejoin: >-
   (1) Stop the member, move away {itsData}, and keep what you moved. (2) Run "etcdctl member add".
   (3) Start the member with --initial-cluster-state=existing and the --initial-cluster value that step 2 printed.
 
+join: Stop the member, move away {itsData}, and keep what you moved. Then start the member with --initial-cluster-state=existing, and with all members in --initial-cluster.
+
+# A rolling update could restart a healthy pod while this one is down. A new voter would count toward the quorum before it runs.
+statefulSet:
+  intro: 'To rejoin the pod, follow the procedure of its chart or operator. If there is none, confirm that the other members have your data, and then:'
+  remove: 'Run "etcdctl member remove {id}" in a healthy pod.'
+  add: 'Run "etcdctl member add {name} --learner --peer-urls={peerUrls}" in a healthy pod.'
+  flags: In the StatefulSet, set updateStrategy to OnDelete, --initial-cluster-state to existing, and --initial-cluster to all members.
+  claim: "Set the reclaim policy of the pod's volume to Retain. Delete its claim and the pod, so that the pod gets a new, empty volume."
+  promote: Run "etcdctl member promote" with the new ID.
+
 managed:
   staticPod: 'If this is a Kubernetes static pod ({distributions}), delete nothing, and run "bench check --all --endpoints ..." for the procedure of that distribution. For a standalone etcd: {standalone}'
   withCommands: This etcd is managed by {name}. Delete nothing yet. {danger} Run "bench check --all --endpoints ...", which prints the commands. See {source}

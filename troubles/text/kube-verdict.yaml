@@ -1,6 +1,7 @@
 # The diagnosis of `bench check --kube` (src/checks/kube). src/troubles/template.ts describes the syntax.
 headline:
   cluster: '{state}: {count} {count|member|members}[ of etcd {versions}][, {leadership}]'
+  pods: '{state}: {count} {count|pod|pods}[, {leadership}]'
   INCONCLUSIVE: the health of etcd could not be checked
   metrics: 'disk latency and quota on {members}'
   unseen: 'the state of {members}'
@@ -15,7 +16,14 @@ members:
   disconnected: '{peers} cannot connect to it'
   noPod: it has no pod
   stale: '{seen} (Kubernetes still reports pod {pod} as running, which can be outdated while etcd on that node is down)'
+  separate: '{smaller} and {larger} lead separate clusters: {smaller} lists {count} {count|member|members}, and {larger} lists {otherCount}'
   unknown: 'not known: no member could be reached through Kubernetes'
+
+apiServer:
+  failing: 'kube-apiserver on {node} cannot use etcd[ at {endpoint}], although etcd has quorum: "{message}"'
+  unread: 'Kubernetes reports kube-apiserver on {node} as not ready, although etcd has quorum; its log could not be read, so the cause is unknown'
+  compare: 'On {node}, check --etcd-servers, --etcd-cafile, --etcd-certfile and --etcd-keyfile of kube-apiserver (with kubeadm, in /etc/kubernetes/manifests/kube-apiserver.yaml), and the firewall.[ etcd on that node advertises {urls}.]'
+  readLog: 'On {node}, check that the kubelet is running, and run "sudo bench check /var/log/pods/kube-system_{name}_*" to search the log of kube-apiserver for errors about etcd.'
 
 cpu:
   none: '{member} has no CPU limit'
@@ -34,8 +42,10 @@ memory:
 remedy:
   inspect:
     static: 'Run "{command}" to read the server log, the manifest and the kernel log on the node. This works even if its API server is down.'
-    managed: 'Run "{describe}" for the events of the pod, and "{logs}" for its server log.'
+    managed: 'Run "{describe}" for the events of the pod, and "{logs}" for the log of its container.'
     noPod: 'Find out why {members} {members|has|have} no pod: run "{events}".'
+    kubelet: 'On {node}, run "journalctl -u kubelet | grep {pod}", and check the image and the hostPath volumes in the manifest. The kubelet may be unable to post events while etcd on its node is down.'
+    unnamed: 'The member may have been added and never started, or its node may have lost the manifest of etcd. For its name, address and state, {run}.'
     noStaticPod: 'The manifest of etcd may be missing or invalid on that node. Run "{command}" to check it.'
   edit:
     static: 'Make the change in the static pod manifest on {nodes} (with kubeadm, /etc/kubernetes/manifests/etcd.yaml){nodes||, one node at a time}.'
@@ -78,6 +88,7 @@ access:
     status: 'The member list and the Raft status were not read[ in {pods}]'
     usage: 'CPU throttling and memory use[ of {pods}] are unknown'
     credentials: The client credentials of etcd were not read, so the checks that need a client were skipped
+    statefulset: The StatefulSet was not read, so it is unknown whether it was scaled down
     api-server: The metrics of the API server were not read
   reason:
     forbidden: 'your user lacks an RBAC permission[ ({right})]'

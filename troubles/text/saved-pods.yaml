@@ -10,6 +10,7 @@ containerFails: 'pod {pod} has the status {state}, which may concern etcd or ano
 restarted: 'pod {pod} has restarted {restarts} times[, most recently after exit code {code}]'
 runsAgain: '{problem}, and the pod is running again'
 cannotRun: 'pod {pod} is not running: {problem} ({detail})'
+cannotExec: 'the command of pod {pod} cannot be executed ({error})'
 notRunning: 'pod {pod} is not running: its status is {state}'
 notReady: 'pod {pod} is running but not ready[ ({error})]'
 noQuorum: '{down} of {size} etcd pods are not running, and a quorum needs {quorum} running members'
@@ -23,5 +24,6 @@ remedy:
   findContainer: 'Run "{describe}" to see which container fails. Then run "{logs}" with -c and the name of that container.'
   probeKill: 'A failing probe is usually a symptom of a lost quorum or a slow disk. Before you change the probe, run "{logs}", and pass the output to "bench check".'
   notReady: 'Find the reason in the server log: run "{logs}", and pass the output to "bench check".'
+  fixCommand: Correct the container's command, or use an image that has this executable.
   fixProbe: The error shows that the probe itself is wrong. Correct its scheme, port, path or command in the pod's manifest.
   describe: 'Run "{describe}" to see the reason in the pod''s events.'

@@ -14,6 +14,15 @@ export interface Situation {
   /** `held`: the other members have a quorum. `has-peers`: there are others, and their state is unknown. */
   readonly quorum: 'held' | 'lost' | 'single-member' | 'has-peers' | 'unknown';
   readonly runner?: Runner | undefined;
+  readonly replica?: Replica;
+}
+
+/** A pod of a StatefulSet. The name and the URLs are quoted for a shell. */
+export interface Replica {
+  readonly name: string;
+  readonly peerUrls: string;
+  /** Undefined if the member list lacks it. */
+  readonly member: { readonly id: string; readonly isLearner: boolean } | undefined;
 }
 
 /** Their remedies set membership flags, which only the operator of a standalone etcd can do. */
@@ -41,15 +50,26 @@ export function planAdvice(
 }
 
 /** `bench fix restore` handles each distribution itself. */
-function repairSteps(repair: Repair, { quorum, runner }: Situation): readonly string[] {
+function repairSteps(repair: Repair, { quorum, runner, replica }: Situation): readonly string[] {
   if (repair === 'restore-quorum') return [text.restoreQuorum];
   if (quorum === 'lost') return [text.withoutQuorum];
+  if (replica !== undefined && quorum === 'held') return replicaSteps(repair, replica);
+  if (repair === 'join') return [forRunner(runner, text.join({ itsData }))];
   if (repair === 'rejoin') return [forRunner(runner, text.rejoin({ itsData }))];
   if (quorum === 'held') return [text.noRollback, forRunner(runner, text.replace)];
   if (repair === 'replace') return [forRunner(runner, text.replace)];
   if (quorum === 'single-member')
     return [text.onlyMember, repair === 'rebuild' ? text.restoreDirectory : text.restoreBackup];
   return [forRunner(runner, sentences(text.replace, text.lastResort({ hasPeers: quorum === 'has-peers' })))];
+}
+
+function replicaSteps(repair: Repair, { member, ...replica }: Replica): readonly string[] {
+  const { intro, remove, add, flags, claim, promote } = text.statefulSet;
+  const steps =
+    repair === 'join'
+      ? [flags, claim, member?.isLearner && promote]
+      : [member && remove({ id: member.id }), add(replica), flags, claim, promote];
+  return [intro, ...steps.filter(Boolean).map((step, i) => `(${i + 1}) ${step}`)];
 }
 
 /** Under a Kubernetes distribution, a wiped member may bootstrap a new cluster. Only kubeadm's commands are tested. */

@@ -28,6 +28,8 @@ const identifiers: Readonly<Record<string, readonly string[]>> = {
   namespace: ['namespace'],
   reads: ['resource', 'names'],
   gaps: ['evidence', 'pod', 'reason', 'right'],
+  statefulSet: ['name'],
+  unreadyApiServers: ['name', 'node', 'trouble', 'endpoint'],
   port: ['port'],
   certificates: ['of', 'subject', 'issuer', 'port', 'lacks'],
 };
@@ -36,9 +38,11 @@ const identifiers: Readonly<Record<string, readonly string[]>> = {
 const quotations: Readonly<Record<string, readonly string[]>> = {
   files: ['problem'],
   etcdctl: ['error', 'errors'],
-  pods: ['message'],
+  pods: ['message', 'claimError'],
   clientErrors: ['line', 'message', 'what'],
   gaps: ['message'],
+  statefulSet: ['createError'],
+  unreadyApiServers: ['message'],
   health: ['reason'],
   certificates: ['refusal'],
 };

@@ -23,17 +23,20 @@ import type { Contribution } from '../saved/saved-input.ts';
 import { scrapesOf } from '../state/scrape-window.ts';
 import { containerFindings } from './container-checks.ts';
 import { type MemberPod, memberPods } from './member-pods.ts';
+import { missingPodClues, unlistedPodClues } from './pod-membership.ts';
 import { PodRemedies } from './pod-remedies.ts';
+import { isRejectionOf, unreadyApiServers } from './unready-api-servers.ts';
 
 type Observation = Measurement | Clue | Normal;
 
 /** Like `diagnoseFindings`, which it is without `kube`. */
 export function diagnoseWithPods(
-  { kube, ssh }: MemberArtifacts,
+  beside: MemberArtifacts,
   evidence: ClusterEvidence | SilenceEvidence,
   findings: readonly Finding[],
   observations: readonly Observation[],
 ): Diagnosed {
+  const { kube, ssh, config } = beside;
   if (kube === undefined) return diagnoseFindings(findings, observations);
   const cluster = 'members' in evidence ? evidence : null;
   const pods = memberPods(kube, cluster?.members ?? []);
@@ -49,14 +52,22 @@ export function diagnoseWithPods(
   // After an OOM kill, the warning that the memory limit is too small would only repeat the cause.
   const isKilled = ofPods.clues.some(({ problem }) => problem === 'out-of-memory');
   const isDistinct = (id: string): boolean => !(isKilled && id === 'settings-resource-limits');
-  const distinct = observations.filter(({ signal }) => isDistinct(signal));
+  const apiServers = cluster ? unreadyApiServers(kube, pods, cluster, findings) : [];
+  const distinct = observations.filter(
+    (each) => isDistinct(each.signal) && !('reason' in each && isRejectionOf(apiServers, each)),
+  );
+  const ofMembership = [
+    ...pods.flatMap((pod) => (cluster ? unlistedPodClues(pod, cluster, beside) : [])),
+    ...missingPodClues(kube, pods, cluster, beside, observations),
+  ];
   // Of several causes the first wins: an OOM kill says more than the end of a log, and a log more than a guess.
-  const known = [...ofPods.clues.map(placed), ...ofContainers.observations, ...distinct];
+  const known = [...[...ofPods.clues, ...ofMembership].map(placed), ...ofContainers.observations, ...distinct];
   const guesses = down.flatMap((pod) => (hasReason(pod, known) ? [] : smallMemoryLimit(pod, cluster))).map(placed);
   const explained = down.filter((pod) => hasReason(pod, [...known, ...guesses]));
-  const states = ofPods.findings.filter((finding) => !isRedundant(finding, down, explained));
+  const stale = [...down, ...pods.filter(({ name }) => apiServers[0]?.members?.includes(name))];
+  const states = [...apiServers, ...ofPods.findings.filter((finding) => !isRedundant(finding, stale, explained))];
   const shares = fullShares(down.length === pods.length ? ['unreachable'] : []);
-  const remedies = ssh ? null : new PodRemedies(kube, pods, evidence);
+  const remedies = ssh ? null : new PodRemedies(kube, pods, evidence, config?.configurations);
   const diagnosed = diagnoseFindings(
     [...findings.filter(({ id }) => isDistinct(id)), ...ofContainers.findings, ...states].map(
       (finding) => remedies?.finding(finding) ?? finding,
@@ -122,13 +133,13 @@ function podStates(
  */
 function isRedundant(
   { id, members = [] }: Finding,
-  down: readonly MemberPod[],
+  stale: readonly MemberPod[],
   explained: readonly MemberPod[],
 ): boolean {
   const isOnlyOf = (pods: readonly MemberPod[]): boolean =>
     members.every((name) => pods.some((pod) => pod.name === name));
-  if (id === 'pods') return down.length > 0;
-  return (id === 'pod-readiness' && isOnlyOf(down)) || (id === 'pod-start' && isOnlyOf(explained));
+  if (id === 'pods') return stale.length > 0;
+  return (id === 'pod-readiness' && isOnlyOf(stale)) || (id === 'pod-start' && isOnlyOf(explained));
 }
 
 /** Whether a clue explains why the member is down. That its peers log failed connections does not. */

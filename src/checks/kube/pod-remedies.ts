@@ -6,14 +6,18 @@ import { shellLine } from '../../base/shell-line.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
 import type { KubeEvidence } from '../../collect/kube/kube-evidence.ts';
 import type { SilenceEvidence } from '../../collect/member-artifacts.ts';
+import { hasMajority } from '../../collect/member-state.ts';
+import { listOf, type Settings, valueOf } from '../../collect/settings.ts';
 import { unnamedPod } from '../../outputs/kubernetes/pod.ts';
 import { statefulSetOf } from '../../outputs/kubernetes/servers.ts';
 import type { TroubleId } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/kube-verdict.gen.ts';
+import { planAdvice } from '../advice/plan.ts';
 import type { Finding } from '../check.ts';
 import type { Clue } from '../diagnosis/causes.ts';
+import { isLocalUrl } from '../rules/membership/peer-address.ts';
 import { sentences } from '../rules/resources/reading.ts';
-import { kubectlLine, type MemberPod, nodesOf, sshCheck } from './member-pods.ts';
+import { isStatic, kubectlLine, type MemberPod, nodesOf, sshCheck } from './member-pods.ts';
 
 const { remedy: words } = text;
 
@@ -22,13 +26,22 @@ interface Advice {
   readonly commands?: readonly string[];
 }
 
+const rejoinable: readonly TroubleId[] = ['pod-not-member', 'stale-member-id', 'known-already', 'lost-data'];
+
 export class PodRemedies {
   readonly #kube: KubeEvidence;
   readonly #pods: readonly MemberPod[];
   readonly #members: readonly MemberEvidence[];
   readonly #clientUrls: readonly string[];
+  readonly #configurations: readonly Settings[];
 
-  constructor(kube: KubeEvidence, pods: readonly MemberPod[], evidence: ClusterEvidence | SilenceEvidence) {
+  constructor(
+    kube: KubeEvidence,
+    pods: readonly MemberPod[],
+    evidence: ClusterEvidence | SilenceEvidence,
+    configurations: readonly Settings[] = [],
+  ) {
+    this.#configurations = configurations;
     this.#kube = kube;
     this.#pods = pods;
     this.#members = 'members' in evidence ? evidence.members : [];
@@ -43,7 +56,8 @@ export class PodRemedies {
   clue(clue: Clue): Clue {
     const { problem, reason, finding } = clue;
     // The catalogue's steps to replace a member have not been tested on pods.
-    const guarded = reason.isOfData === true ? this.#withSteps(words.badData) : null;
+    const needsRepair = reason.isOfData === true || (problem !== null && rejoinable.includes(problem));
+    const guarded = needsRepair ? (this.#rejoin(problem, reason.member) ?? this.#withSteps(words.badData)) : null;
     const remedy = guarded ?? this.#remedy(problem ?? finding?.trouble, [reason.member], reason);
     const confirmation = problem !== null && reason.from === 'settings' && this.#confirmation(reason.member);
     return {
@@ -51,6 +65,20 @@ export class PodRemedies {
       reason: { ...reason, remedy: remedy && sentences(remedy, confirmation), commands: [], isOfData: false },
       ...(finding && { finding: { ...this.finding(finding), ...(guarded && { remedy: guarded }) } }),
     };
+  }
+
+  /** Null unless the pod belongs to a StatefulSet, and the other members have quorum. */
+  #rejoin(problem: TroubleId | null, memberName: string): string | null {
+    const pod = this.#podsOf([memberName])[0]?.pod;
+    if (problem === null || !rejoinable.includes(problem) || !hasMajority({ members: this.#members })) return null;
+    if (pod === undefined || isStatic(pod) || statefulSetOf(pod.name) === null) return null;
+    const name = pod.memberName ?? pod.name;
+    const member = this.#members.find((each) => each.name === memberName);
+    const settings = this.#configurations.find((each) => valueOf(each, 'name') === name);
+    const urls = member?.peerUrls ?? (settings ? listOf(settings, 'initial-advertise-peer-urls') : []);
+    if (urls.length === 0 || urls.some(isLocalUrl)) return null;
+    const replica = { name: shellLine([name]), peerUrls: shellLine([urls.join()]), member };
+    return planAdvice(problem, { quorum: 'held', replica });
   }
 
   #remedy(
@@ -69,6 +97,10 @@ export class PodRemedies {
       case 'pod-not-ready':
       case 'probe-restarts':
         return this.#inspect(members);
+      case 'pod-not-running': {
+        const pod = this.#podsOf(members)[0]?.pod;
+        return pod && isStatic(pod) ? words.inspect.kubelet({ node: pod.node!, pod: shellLine([pod.name]) }) : remedy;
+      }
       case 'cpu-or-disk':
       case 'elections':
       case 'failing-requests':
@@ -131,13 +163,18 @@ export class PodRemedies {
 
   #inspect(members: readonly string[]): string {
     const pods = this.#podsOf(members);
-    const [first] = pods;
+    // A finding without members is about an endpoint that the member list lacks.
+    const isSilent = ({ name }: MemberPod): boolean =>
+      !this.#members.some((each) => each.name === name && each.status.value !== null);
+    const first = pods.find(isSilent) ?? pods[0];
     if (first === undefined) {
       if (nodesOf(this.#pods).length === 0)
         return words.inspect.noPod({ members, events: kubectlLine(this.#kube, 'get', 'events') });
       // kubeadm names a member after its node. Without a member list, only its id is known.
       const isNamed = ({ id, name }: MemberEvidence): boolean => members.includes(name) && id !== name;
-      return words.inspect.noStaticPod({ command: sshCheck(this.#members.some(isNamed) ? members : ['NODE']) });
+      return this.#members.some(isNamed)
+        ? words.inspect.noStaticPod({ command: sshCheck(members) })
+        : words.inspect.unnamed({ run: this.#run('check') });
     }
     if (nodesOf(pods).length > 0) return words.inspect.static({ command: sshCheck(nodesOf(pods)) });
     const describe = kubectlLine(this.#kube, 'describe', 'pod', first.pod.name);

@@ -79,7 +79,9 @@ function inferMemberList(
   scraped: readonly MemberScrapes[],
   { story, config }: Pick<MemberArtifacts, 'story' | 'config'>,
 ): readonly MemberRecord[] {
-  const peerIds = [...new Set(scraped.flatMap(currentPeers))];
+  // A removal is permanent, so one member that has applied it is enough.
+  const removed = scraped.flatMap((each) => knownPeers(each, 0));
+  const peerIds = [...new Set(scraped.flatMap(currentPeers))].filter((id) => !removed.includes(id));
   const named = pods.map(({ pod }) => {
     const name = pod.memberName ?? pod.name;
     const logged = story?.members.findLast((log) => log.name === name && peerIds.includes(log.id ?? ''));
@@ -92,10 +94,34 @@ function inferMemberList(
   // Where several pods could have several ids, the ids stay unassigned.
   const onlyId = unclaimed.length === 1 && unidentified.length === 1 ? unclaimed[0] : undefined;
   const podless = unclaimed.slice(unidentified.length).map((id) => ({ id, name: id, clientUrls: [] }));
-  return [...named, ...podless].map(({ id, name, clientUrls }) => ({
-    ...{ kind: 'member', list: 0, isRounded: false, isLearner: null },
+  const isComplete = unclaimed.length === 0 && scraped.some((each) => knownPeers(each, 1).length > 1);
+  const listed = named.filter(({ id }, i) => id !== null || !isComplete || pods[i]!.pod.isRunning !== false);
+  return [...listed, ...podless].map(({ id, name, clientUrls }) => ({
+    ...{ kind: 'member', list: 0, isRounded: false, isLearner: isLoggedLearner(id ?? onlyId, story) },
     ...{ id: id ?? onlyId ?? name, name, clientUrls, peerUrls: [] },
   }));
+}
+
+/** Only a learner's own metrics show its role. Raft logs the voters, in decimal, at each change of the membership. */
+function isLoggedLearner(id: string | undefined, story: MemberArtifacts['story']): true | null {
+  const witnesses =
+    story?.members.filter(({ entries }) =>
+      entries.some(({ kind, facts }) => kind === 'member-added' && facts.peer === id),
+    ) ?? [];
+  const voters = witnesses.flatMap(
+    ({ entries }) =>
+      entries
+        .findLast(({ kind }) => kind === 'voters')
+        ?.facts.why?.split(')')[0]!
+        .match(/\d+/g) ?? [],
+  );
+  return (id !== undefined && voters.length > 0 && !voters.some((voter) => BigInt(voter).toString(16) === id)) || null;
+}
+
+/** The ids in a member's own list (1), or those that were removed from it (0). Empty in old versions of etcd. */
+export function knownPeers({ last }: Pick<MemberScrapes, 'last'>, value: 0 | 1): readonly string[] {
+  const gauge = 'etcd_network_known_peers';
+  return last.labelValues(gauge, 'Remote').filter((Remote) => last.sum(gauge, { Remote }) === value);
 }
 
 /** The series of a removed member stay in a scrape until the next restart, but they no longer change. */
@@ -104,7 +130,7 @@ function currentPeers({ id: own, first, last }: MemberScrapes): readonly string[
   const isTried = (To: string): boolean =>
     first !== null && last.sum(failures, { To })! > (first.sum(failures, { To }) ?? 0);
   return [
-    ...last.labelValues('etcd_network_known_peers', 'Remote'),
+    ...knownPeers({ last }, 1),
     ...last.labelValues('etcd_network_active_peers', 'Remote').filter((id) => isConnected(last, id)),
     ...last.labelValues(failures, 'To').filter(isTried),
   ].filter((id) => id !== own);

@@ -1,9 +1,9 @@
 /** The check of whether each member runs, for a cluster that is known only from its pods. */
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/kube-verdict.gen.ts';
-import type { Check } from '../check.ts';
+import { type Check, type Finding, findingOf } from '../check.ts';
 import { isStatic } from './member-pods.ts';
-import { type ProbedCluster, type ProbedMember, refusesConnections } from './probed-cluster.ts';
+import { knownPeers, type ProbedCluster, type ProbedMember, refusesConnections } from './probed-cluster.ts';
 
 const { members: words } = text;
 
@@ -25,6 +25,19 @@ export const probedMembersRun: Check<ProbedCluster> = {
     return { status: 'pass', evidence: words.passed({ up, unknown: inState('unknown') }) };
   },
 };
+
+/** During an election, two members can claim to lead. But then each has the other in its member list. */
+export function separateClusters({ members }: ProbedCluster): readonly Finding[] {
+  const leaders = members.filter(({ metrics }) =>
+    [metrics?.first, metrics?.last].every((scrape) => scrape?.value('etcd_server_is_leader') === 1),
+  );
+  const [smaller, larger] = leaders
+    .map((leader) => ({ ...leader, list: knownPeers(leader.metrics!, 1) }))
+    .sort((a, b) => a.list.length - b.list.length);
+  if (!smaller?.list.length || !larger?.id || smaller.list.includes(larger.id)) return [];
+  const evidence = words.separate({ smaller, larger, count: smaller.list.length, otherCount: larger.list.length });
+  return [findingOf(clusterRules['separate-cluster'], { status: 'fail', evidence, members: [smaller] })];
+}
 
 function describeAbsence({ name: member, pod: own, disconnectedFrom: peers }: ProbedMember): string {
   const pod = own?.pod;

@@ -8,6 +8,7 @@ import type { Clue } from '../diagnosis/causes.ts';
 import { isKubernetes } from '../repairs/distribution.ts';
 import { whoRuns } from '../repairs/who-runs-it.ts';
 import { Logs } from './log-clues.ts';
+import { failedJoinClues } from './membership/failed-join.ts';
 import { leaderlessClues } from './quorum/startup.ts';
 import { driftClues } from './setup/drift.ts';
 import { settingsClues } from './setup/settings.ts';
@@ -45,6 +46,7 @@ export function gatherClues(evidence: ClusterEvidence, beside: MemberArtifacts):
   const [running, stopped] = [known.filter((each) => each.isRunning), known.filter((each) => !each.isRunning)];
   const stops = stopped.flatMap((each) => [
     ...logs.stopClues(each.member.name, each.member.takesConnections === true),
+    ...failedJoinClues(each.member, each.settings, evidence, beside),
     ...ofSettings(each),
   ]);
   const probed = leaderlessClues(local?.members ?? []);

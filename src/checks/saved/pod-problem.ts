@@ -134,6 +134,9 @@ export class PodDiagnosis {
   #fatalError(): Explanation | null {
     const { name: pod, lastExit } = this.#pod;
     const error = lastExit?.message ?? '';
+    const execError = /exec: ".*/.exec(lastExit?.reason === 'StartError' ? error : '')?.[0];
+    if (execError !== undefined)
+      return { rule: 'pod-setup', words: text.cannotExec({ pod, error: execError }), remedy: text.remedy.fixCommand };
     const found = lastWordsIn(error) ?? troubleIn(error);
     if (found === null) return null;
     const { told, remedy, effect, symptom } = troubles[found.id];
@@ -192,7 +195,11 @@ export class PodDiagnosis {
       const id = isUnbound ? 'pod-volume-claim' : rule;
       const { told, remedy } = troubles[(podsRules[id] as { trouble: TroubleId }).trouble];
       const describe = text.remedy.describe({ describe: this.#kubectl('describe', 'pod') });
-      const words = text.cannotRun({ pod, problem: told, detail: detail ?? reason });
+      const words = text.cannotRun({
+        pod,
+        problem: told,
+        detail: (isUnbound ? this.#pod.claimError : null) ?? detail ?? reason,
+      });
       return { rule: id, words, remedy: detail === null ? `${describe} ${remedy}` : remedy };
     };
     return (

@@ -69,7 +69,7 @@ export function savedMembers(input: SavedInput): readonly SavedMember[] {
     member.metrics = metrics;
     member.isLearner ||= metrics.last.value('etcd_server_is_learner') === 1;
   }
-  const named = members.map((member) => ({ ...member, ...identityOf(member, input) }));
+  const named = members.map((member) => ({ ...member, ...identityOf(member, members, input) }));
   return named.map((member, i) =>
     named.some((other) => other !== member && other.name === member.name)
       ? { ...member, name: `${member.name}@${member.id ?? i + 1}` }
@@ -142,10 +142,16 @@ export function settingsOf(member: SavedMember, { config }: SavedInput): Setting
 }
 
 /** Without a member list, the name comes from a log, a pod or a configuration. A log also has the id, and has it unrounded. */
-function identityOf(member: SavedMember, input: SavedInput): Pick<SavedMember, 'id' | 'name'> {
+function identityOf(
+  member: SavedMember,
+  all: readonly SavedMember[],
+  input: SavedInput,
+): Pick<SavedMember, 'id' | 'name'> {
   const logs = input.story?.members ?? [];
   const log = logs.findLast(({ id }) => memberWithId([member], id) !== undefined);
-  const pods = input.saved.pods.filter(({ addresses }) => hostsOf(member).some((host) => addresses.includes(host)));
+  const pods = input.saved.pods
+    .filter(({ memberName }) => !member.isUnstarted || !all.some(({ name }) => name === memberName))
+    .filter(({ addresses }) => hostsOf(member).some((host) => addresses.includes(host)));
   const settings = settingsOf(member, input);
   const [url] = [...member.clientUrls, ...member.peerUrls];
   const name =

@@ -6,7 +6,7 @@ import { checkAnswer, type Verdict, verdictOf } from '../check-verdict.ts';
 import { judgeAll } from '../check.ts';
 import { diagnoseWithPods } from '../kube/diagnose-with-pods.ts';
 import { type PodsInput, type ProbedCluster, probedCluster } from '../kube/probed-cluster.ts';
-import { probedMembersRun } from '../kube/probed-members.ts';
+import { probedMembersRun, separateClusters } from '../kube/probed-members.ts';
 import { memberVersions } from '../newer-version.ts';
 import type { Profile } from '../profiles.ts';
 import { connections, watchers } from '../rules/clients/client-checks.ts';
@@ -24,9 +24,12 @@ export function judgePods(input: PodsInput, profile: Profile): Answer {
   const cluster = probedCluster(input);
   const { evidence, members } = cluster;
   const { stops, clues, logs, foreign } = savedClues(cluster, input);
+  const separate = separateClusters(cluster);
+  const superseded = [probedMembersRun.id, ...(separate.length > 0 ? ['outsiders'] : [])];
   const measured = [
+    ...separate,
     ...judgeAll([probedMembersRun], cluster),
-    ...stateFindings(cluster).filter(({ id }) => id !== probedMembersRun.id),
+    ...stateFindings(cluster).filter(({ id }) => !superseded.includes(id)),
     ...judgeAll([...diskChecks(profile), connections, watchers, elections, roundTrip, certificates], evidence),
     ...metricFindings(evidence).filter(({ isHistory }) => isHistory !== true),
     ...settingsFindings(input, stops),
@@ -52,7 +55,8 @@ function headline(cluster: ProbedCluster, verdict: Verdict): string {
   const { members, leader, evidence } = cluster;
   const isLeaderless =
     members.some(({ hasLeader }) => hasLeader === false) && !members.some(({ hasLeader }) => hasLeader);
-  return text.headline.cluster({
+  const knowsMembers = members.some(({ status, metrics }) => status ?? metrics);
+  return (knowsMembers ? text.headline.cluster : text.headline.pods)({
     state: describeState(cluster, verdict),
     count: members.length,
     versions: memberVersions(evidence),

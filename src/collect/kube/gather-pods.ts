@@ -1,14 +1,16 @@
 /** Runs the collectors for the pods of one cluster. */
 import type { LogStory } from '../../logs/story.ts';
 import { endpointsOf } from '../metrics-routes.ts';
+import { gatherUnreadyApiServers } from './api-server-pods.ts';
 import type { FoundPod, KubeSession } from './etcd-pods.ts';
 import type { KubeEvidence } from './kube-evidence.ts';
 import { type EtcdctlOutput, gatherEtcdctl } from './pod-etcdctl.ts';
-import { gatherEvents } from './pod-events.ts';
-import { fetchLogs, storyOf } from './pod-logs.ts';
+import { claimError, gatherEvents } from './pod-events.ts';
+import { fetchLogs, lastExitOf, storyOf } from './pod-logs.ts';
 import type { PortProbe } from './pod-probe.ts';
 import { gatherUsage } from './pod-usage.ts';
-import { isOutdated, mayBeStale, podOnNode } from './static-pods.ts';
+import { gatherStatefulSet } from './stateful-set.ts';
+import { currentState, isOutdated, isStatic, mayBeStale, podOnNode } from './static-pods.ts';
 
 export interface GatheredPods {
   /** With the kubelet's version of each static pod whose mirror may be stale. */
@@ -48,30 +50,46 @@ export async function gatherPods(
       session,
       (await measuring).map((usage, i) => ({ pod: pods[i]!, usage, probe: all[i]! })),
     );
-  const [usage, events, logs, etcdctl, liveMembers] = await Promise.all([
+  const [usage, events, logs, etcdctl, liveMembers, claimErrors, unreadyApiServers] = await Promise.all([
     measuring,
     gatherEvents(session, pods),
     Promise.all(pods.map(async (pod) => (isRepeated && pod.state.isReady ? [] : fetchLogs(session, pod)))),
     probes && runEtcdctl(probes),
     members,
+    Promise.all(pods.map((pod) => claimError(session, pod))),
+    pods.every(isStatic) ? gatherUnreadyApiServers(session) : [],
   ]);
   const known = liveMembers ?? etcdctl?.records.filter((record) => record.kind === 'member') ?? [];
   const named = pods.map((pod, i) => ({
     ...pod,
-    state: { ...pod.state, memberName: pod.state.memberName ?? memberNameOf(pod, known), events: events[i]! },
+    state: {
+      ...currentState(pod, session.gaps),
+      memberName: pod.state.memberName ?? memberNameOf(pod, known),
+      events: events[i]!,
+    },
   }));
+  const [story, statefulSet] = await Promise.all([
+    storyOf(named, logs),
+    gatherStatefulSet(session, pods, known.length),
+  ]);
   const kube: KubeEvidence = {
     kubectl: session.kubectl.words,
     reads: session.reads.toSorted((a, b) => a.resource.localeCompare(b.resource)),
     gaps: session.gaps.toSorted((a, b) => `${a.evidence} ${a.pod}`.localeCompare(`${b.evidence} ${b.pod}`)),
     namespace: pods[0]!.namespace,
     pods: named.map(({ name, state }, i) => ({
-      pod: state,
+      pod: {
+        ...state,
+        lastExit: lastExitOf(named[i]!, logs[i]!.at(-1), story),
+        ...(claimErrors[i] && { claimError: claimErrors[i] }),
+      },
       usage: usage[i] ?? null,
       ...(probes && { probe: { ...probes[i]!, etcdctl: etcdctl?.pod === name ? etcdctl.records : [] } }),
     })),
+    ...(statefulSet && { statefulSet }),
+    ...(unreadyApiServers.length > 0 && { unreadyApiServers }),
   };
-  return { pods: named, kube, story: await storyOf(named, logs) };
+  return { pods: named, kube, story };
 }
 
 /** For a pod whose spec does not name its member. A peer URL has the pod's address, or its name in a headless service. */

@@ -1,4 +1,5 @@
 /** What `bench check --kube` collects through the API server, besides logs and configuration. Plain data, without Secrets. */
+import type { ClientError } from '../../outputs/client-errors.ts';
 import type { EtcdctlRecord } from '../../outputs/etcdctl/records.ts';
 import type { EtcdPod } from '../../outputs/kubernetes/pod.ts';
 import type { SavedScrape } from '../../outputs/scrapes.ts';
@@ -23,7 +24,16 @@ export interface KubeRead {
 export interface Gap {
   /** `kubelet`: the real state of a static pod. The evidence then has the pod's mirror, which may be stale. */
   readonly evidence:
-    'pods' | 'kubelet' | 'events' | 'log' | 'metrics' | 'status' | 'usage' | 'credentials' | 'api-server';
+    | 'pods'
+    | 'kubelet'
+    | 'events'
+    | 'log'
+    | 'metrics'
+    | 'status'
+    | 'usage'
+    | 'credentials'
+    | 'api-server'
+    | 'statefulset';
   readonly pod: string | null;
   /** `starved`: etcdctl was not started, because it would share the cgroup of an etcd that is throttled or short of memory. */
   readonly reason: 'forbidden' | 'not-found' | 'failed' | 'starved';
@@ -35,6 +45,25 @@ export interface Gap {
 export interface KubeEvidence extends KubeAccess {
   readonly namespace: string;
   readonly pods: readonly PodEvidence[];
+  /** Only if there are fewer pods than members. */
+  readonly statefulSet?: StatefulSetEvidence;
+  /** The kube-apiserver pods that are not ready. Only for the etcd of a control plane. */
+  readonly unreadyApiServers?: readonly UnreadyApiServer[];
+}
+
+export interface StatefulSetEvidence {
+  readonly name: string;
+  readonly replicas: number;
+  readonly firstOrdinal: number;
+  /** Why the controller could not create a pod, if that is its latest event. */
+  readonly createError: string | null;
+}
+
+export interface UnreadyApiServer {
+  readonly name: string;
+  readonly node: string;
+  /** The errors about etcd at the end of its log, the most specific first. Null if the log could not be read. */
+  readonly errors: readonly Pick<ClientError, 'trouble' | 'message' | 'endpoint' | 'lastAt'>[] | null;
 }
 
 export interface PodEvidence {

@@ -1,5 +1,6 @@
 /** The events of etcd's pods: failed probes, restarts, and what keeps a pod from starting. */
-import { at, fromEvent, listAt } from '../../outputs/kubernetes/objects.ts';
+import { oneLine } from '../../outputs/kubernetes/messages.ts';
+import { at, fromEvent, listAt, textAt } from '../../outputs/kubernetes/objects.ts';
 import type { PodEvent } from '../../outputs/kubernetes/pod.ts';
 import type { FoundPod, KubeSession } from './etcd-pods.ts';
 import { attempt, getJson, namespacePath } from './session.ts';
@@ -28,4 +29,31 @@ export function eventsOf({ name, object, container }: FoundPod, list: unknown): 
     .flatMap((event) => fromEvent(event, container)?.events ?? [])
     .sort((a, b) => (a.at ?? '').localeCompare(b.at ?? ''))
     .slice(-eventsPerPodMax);
+}
+
+/** The message of an object's latest event, if that event says that a pod or a volume could not be created. */
+export async function latestFailure(
+  session: KubeSession,
+  { namespace, kind, name }: Readonly<Record<'namespace' | 'kind' | 'name', string>>,
+): Promise<string | null> {
+  const path = namespacePath(namespace, 'events', {
+    fieldSelector: `involvedObject.kind=${kind},involvedObject.name=${name}`,
+  });
+  const request = { evidence: 'events', pod: null, resource: 'events', name: null } as const;
+  const events = listAt(await attempt(session, request, () => getJson(session, path)), 'items')
+    // These repeat for as long as a claim waits, whatever the reason.
+    .filter((event) => !/^(?:(?:External)?Provisioning$|WaitFor)/.test(textAt(event, 'reason') ?? ''));
+  const timeOf = (event: unknown): string => textAt(event, 'lastTimestamp') ?? '';
+  const latest = events.sort((a, b) => timeOf(a).localeCompare(timeOf(b))).at(-1);
+  const isFailure = /^(?:FailedCreate|FailedBinding|ProvisioningFailed)$/.test(textAt(latest, 'reason') ?? '');
+  return isFailure ? oneLine(textAt(latest, 'message') ?? '') : null;
+}
+
+/** The scheduler says only that a claim is unbound. The claim's events say why. */
+export async function claimError(session: KubeSession, { namespace, object, state }: FoundPod): Promise<string | null> {
+  const claims = listAt(object, 'spec.volumes').flatMap(
+    (each) => textAt(each, 'persistentVolumeClaim.claimName') ?? [],
+  );
+  if (!state.message?.includes('unbound') || claims.length !== 1) return null;
+  return latestFailure(session, { namespace, kind: 'PersistentVolumeClaim', name: claims[0]! });
 }

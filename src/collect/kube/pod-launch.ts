@@ -2,7 +2,8 @@
 import { Failure } from '../../base/failure.ts';
 import { launchesIn } from '../../config/formats/index.ts';
 import { isOpen, type Launch, type OtherFiles, variableOf } from '../../config/launch.ts';
-import { at, listAt, textAt } from '../../outputs/kubernetes/objects.ts';
+import { at, containerOf, listAt, textAt } from '../../outputs/kubernetes/objects.ts';
+import { builtInFlags } from '../../outputs/kubernetes/servers.ts';
 
 const filesOnNode: OtherFiles = {
   read(file, unread) {
@@ -15,8 +16,11 @@ const filesOnNode: OtherFiles = {
 /** `container` is the spec of etcd's container. Null if it does not show how etcd starts. */
 export async function launchOfPod(pod: unknown, container: unknown): Promise<Launch | null> {
   const [name, namespace, labels] = ['name', 'namespace', 'labels'].map((field) => at(pod, `metadata.${field}`));
+  const args = builtInFlags(containerOf(container).words);
   const containers = listAt(pod, 'spec.containers').map((each) =>
-    each === container ? { ...(each as object), env: environmentOf(pod, each) } : each,
+    each === container
+      ? { ...(each as object), env: environmentOf(pod, each), ...(args && { command: ['etcd'], args }) }
+      : each,
   );
   const manifest = {
     apiVersion: 'v1',

@@ -1,5 +1,8 @@
 /** The server logs of etcd's containers, and of the containers that ran before them. */
+import { stripVTControlCharacters } from 'node:util';
 import type { LogStory } from '../../logs/story.ts';
+import { fatalLineOf } from '../../outputs/kubernetes/messages.ts';
+import type { ContainerExit } from '../../outputs/kubernetes/pod.ts';
 import { readLogSources } from '../log-sources.ts';
 import type { FoundPod, KubeSession } from './etcd-pods.ts';
 import { KubectlError } from './kubectl.ts';
@@ -14,29 +17,38 @@ const removedLog = /^(?:unable to retrieve container logs|failed to try resolvin
 
 /** The oldest first. */
 export async function fetchLogs(session: KubeSession, pod: FoundPod): Promise<readonly string[]> {
-  const { isRunning, restarts } = pod.state;
+  const { isRunning, restarts, lastExit, reason } = pod.state;
+  // A container that has never started has no log, but the state of a static pod may be stale.
+  if (reason !== null && !restarts && lastExit === null && !isStatic(pod)) return [];
   const request = { evidence: 'log', pod: pod.name, resource: 'pods/log', name: pod.name } as const;
   const [previous, current] = await Promise.all([
     // Old containers are garbage-collected, so a missing previous log is not a gap.
     restarts && isRunning ? attempt({ ...session, gaps: [] }, request, () => fetchLog(session, pod, true)) : null,
-    // While a container waits for its restart, this is the log of its last run.
-    attempt(session, request, () => fetchLog(session, pod, false)),
+    // While a container waits for its restart, this is the log of its last run. The container may be a failed init container.
+    attempt(session, request, () =>
+      fetchLog(session, { ...pod, container: pod.state.container ?? pod.container }, false),
+    ),
   ]);
   return [...new Set([previous, current])].filter((log) => log !== null);
 }
 
-async function fetchLog({ kubectl }: KubeSession, pod: FoundPod, isPrevious: boolean): Promise<string> {
+export async function fetchLog(
+  { kubectl }: KubeSession,
+  pod: Pick<FoundPod, 'namespace' | 'name' | 'container'>,
+  isPrevious: boolean,
+  lines = linesMax,
+): Promise<string> {
   const path = namespacePath(pod.namespace, `pods/${encodeURIComponent(pod.name)}/log`, {
     container: pod.container,
     previous: String(isPrevious),
     timestamps: 'true',
-    tailLines: String(linesMax),
+    tailLines: String(lines),
     limitBytes: String(bytesMax),
   });
   const log = await kubectl.run(['get', `--raw=${path}`], timeoutMs);
   if (removedLog.test(log)) throw new KubectlError("the node no longer has the container's log", 'not-found');
   // The limit cuts off the newest lines, without which a problem would seem to be over.
-  if (Buffer.byteLength(log) >= bytesMax) throw new KubectlError(`its last ${linesMax} lines are too long`);
+  if (Buffer.byteLength(log) >= bytesMax) throw new KubectlError(`its last ${lines} lines are too long`);
   return log;
 }
 
@@ -58,4 +70,17 @@ export async function storyOf(
   return pods.every(isStatic)
     ? { ...story, members: story.members.map((log) => ({ runner: 'static-pod', ...log })) }
     : story;
+}
+
+/** If a start script or an init container exits before etcd runs, its last line takes the place of the termination message. */
+export function lastExitOf(
+  { name, state }: FoundPod,
+  log: string | undefined,
+  story: LogStory | undefined,
+): ContainerExit | null {
+  const { lastExit, isRunning, memberName } = state;
+  const hasServerLog = story?.members.some((each) => each.name === (memberName ?? name));
+  if (isRunning || !lastExit?.code || log === undefined || hasServerLog) return lastExit;
+  const lines = stripVTControlCharacters(log).replace(/^\d{4}-\S+ /gm, '');
+  return { ...lastExit, message: lastExit.message ?? fatalLineOf(lines) };
 }

@@ -5,6 +5,7 @@
  */
 import { at, listAt } from '../../outputs/kubernetes/objects.ts';
 import { etcdPodOf, type FoundPod, type KubeSession } from './etcd-pods.ts';
+import type { Gap } from './kube-evidence.ts';
 import type { PortProbe } from './pod-probe.ts';
 import { attempt, getJson } from './session.ts';
 
@@ -46,4 +47,15 @@ export async function podOnNode(session: KubeSession, mirror: FoundPod): Promise
   const pod = await etcdPodOf(object, namespace);
   if (pod === null) return mirror;
   return { ...pod, state: { ...pod.state, addresses: [...new Set([...state.addresses, ...pod.state.addresses])] } };
+}
+
+/** When the kubelet declines a log request, it says what the container waits for. That needs no access to nodes/proxy. */
+export function currentState({ name, state }: FoundPod, gaps: readonly Gap[]): FoundPod['state'] {
+  const error = gaps.find(({ evidence, pod }) => evidence === 'log' && pod === name)?.message ?? '';
+  const message = /is waiting to start: (.+)/.exec(error)?.[1];
+  if (message === undefined || (state.isRunning === false && state.message !== null)) return state;
+  const reason = /pull image|can't be pulled/.test(message)
+    ? 'ErrImagePull'
+    : (/^\w+$/.exec(message)?.[0] ?? 'Pending');
+  return { ...state, isRunning: false, isReady: false, startedAt: null, reason, message };
 }

@@ -76,7 +76,7 @@ export function fromEvent(event: unknown, etcdContainer?: string): EtcdPod | nul
   return events.length === 0 ? null : podWith({ source: 'events', name, namespace, seenAt, events });
 }
 
-function containerOf(spec: unknown): ContainerSpec & { readonly spec: unknown } {
+export function containerOf(spec: unknown): ContainerSpec & { readonly spec: unknown } {
   const words = [...listAt(spec, 'command'), ...listAt(spec, 'args')].filter((word) => typeof word === 'string');
   return { name: textAt(spec, 'name') ?? '', image: textAt(spec, 'image') ?? '', words, spec };
 }
@@ -99,7 +99,7 @@ function hasFailed(container: unknown): boolean {
   return waitsFor !== 'PodInitializing' || (numberAt(container, 'state.terminated.exitCode') ?? 0) !== 0;
 }
 
-function isFalse(conditions: readonly unknown[], type: string): boolean {
+export function isFalse(conditions: readonly unknown[], type: string): boolean {
   return conditions.some((each) => at(each, 'type') === type && at(each, 'status') === 'False');
 }
 
@@ -147,7 +147,7 @@ export function nameAt(value: unknown, path: string): string | null {
   return /^[!-~]{1,253}$/.exec(textAt(value, path) ?? '')?.[0] ?? null;
 }
 
-function numberAt(value: unknown, path: string): number | null {
+export function numberAt(value: unknown, path: string): number | null {
   const found = at(value, path);
   return typeof found === 'number' && Number.isFinite(found) ? found : null;
 }

@@ -32,6 +32,8 @@ export interface EtcdPod {
   /** The number of members in `--initial-cluster`. */
   readonly initialMembers: number | null;
   readonly events: readonly PodEvent[];
+  /** Why its PersistentVolumeClaim is not bound. Only with `--kube`. */
+  readonly claimError?: string;
 }
 
 /** The least detailed first. An item from `events` has no state, because events may be saved without their pod. */

@@ -33,10 +33,19 @@ export function serverAmong<Spec extends ContainerSpec>(pod: string, containers:
       !/(?:^|\/)(?:etcdctl|etcdutl|sleep|tail)$/.test(words[0] ?? '') &&
       !words.some((word) => word === 'grpc-proxy' || word === 'gateway'),
   );
-  const byCommand = candidates.find(({ words }) => /(?:^|\/)etcd$/.test(words[0] ?? ''));
+  const byCommand = candidates.find(
+    ({ words }) => /(?:^|\/)etcd$/.test(words[0] ?? '') || builtInFlags(words) !== null,
+  );
   if (byCommand !== undefined || helper.test(pod)) return byCommand;
   return (
     candidates.find(({ name }) => name === 'etcd' || name === 'etcd-member') ??
     candidates.find(({ image }) => isServerName(pod) && /etcd(?:-manager(?:-slim)?)?(?:[:@]|$)/.test(image))
   );
+}
+
+/** The flags of `bench node`; null for any other command. The image may have any name, and `bench` is its entry point. */
+export function builtInFlags(words: readonly string[]): readonly string[] | null {
+  const first = words.findIndex((word) => word.startsWith('-'));
+  const isServer = words[first - 1] === 'node' && words.some((word) => word.startsWith('--listen-client-urls'));
+  return isServer ? words.slice(first) : null;
 }

@@ -5,7 +5,7 @@ import { documentOf } from '../../../src/checks/evidence/document.ts';
 import type { Evidence } from '../../../src/checks/evidence/evidence.ts';
 import type { Gap } from '../../../src/collect/kube/kube-evidence.ts';
 import { renderAnswer } from '../../../src/report/answer-text.ts';
-import { checkedAt, type Member, type Members, onAll, probedPods, stopped, unprobed } from './probed-pods.ts';
+import { checkedAt, ids, type Member, type Members, onAll, probedPods, stopped, unprobed } from './probed-pods.ts';
 
 /** The verdict, and then each cause as `problem members reasons`. */
 function summary(evidence: Evidence): readonly unknown[] {
@@ -43,6 +43,9 @@ const slow = { etcd_server_slow_apply_total: [0, 50] };
 const saturated = { process_cpu_seconds_total: [50, 50.2] };
 const [minuteMs, monthMs] = [60_000, 30 * 86_400_000];
 
+const knownPeer = (node: keyof typeof ids, id: string): string =>
+  `etcd_network_known_peers{Local="${ids[node]}",Remote="${id}"}`;
+
 describe('judgePods', () => {
   it.each<[string, Members, ...string[]]>([
     ['a healthy cluster', {}, 'PASS'],
@@ -52,6 +55,39 @@ describe('judgePods', () => {
     ['a stale pod', { cp2: stopped }, 'FAIL', 'member-down cp2'],
     ['a stale pod that is not ready', { cp2: { ...stopped, pod: { isReady: false } } }, 'FAIL', 'member-down cp2'],
     ['a member without a pod', { cp2: { ...stopped, pod: null } }, 'FAIL', 'member-down 5b657f20e43803e'],
+    ['a removed member that lingers in the metrics', onAll({ series: { [knownPeer('cp1', 'abc')]: 0 } }), 'PASS'],
+    [
+      'a member that leads a cluster of its own',
+      {
+        cp3: {
+          series: {
+            etcd_server_is_leader: 1,
+            [knownPeer('cp3', ids.cp3)]: 1,
+            [knownPeer('cp3', ids.cp1)]: 0,
+            [knownPeer('cp3', ids.cp2)]: 0,
+          },
+        },
+      },
+      ...['FAIL', 'separate-cluster cp3'],
+    ],
+    [
+      'a command that the image lacks',
+      {
+        cp2: {
+          ...stopped,
+          pod: {
+            ...crashing,
+            lastExit: {
+              ...lastExit,
+              code: 128,
+              reason: 'StartError',
+              message: 'exec: "etdc": executable file not found in $PATH',
+            },
+          },
+        },
+      },
+      ...['FAIL', 'member-down cp2 container-setup'],
+    ],
     ['an OOM kill', { cp2: oomKilled }, 'FAIL', 'member-down cp2 out-of-memory'],
     [
       'a stale pod with a tiny memory limit',
@@ -86,6 +122,27 @@ describe('judgePods', () => {
     const evidence = probedPods(members);
     expect(summary(evidence)).toEqual(expected);
     expect(report(evidence)).not.toMatch(/these files|collected at|\binput\b/);
+  });
+});
+
+describe('an API server that is not ready', () => {
+  const refused = {
+    trouble: 'no-listener',
+    message: 'connection refused',
+    endpoint: '127.0.0.1:2397',
+    lastAt: checkedAt,
+  } as const;
+
+  it.each([
+    ['fails with errors about a healthy etcd', {}, [refused], 'fail'],
+    ['warns without its log', {}, null, 'warn'],
+    ['is ignored without errors about etcd', {}, [], undefined],
+    ['is ignored if its member is down', { cp2: stopped }, [refused], undefined],
+    ['is ignored if its member has just started', { cp2: { pod: { startedAt: checkedAt } } }, [refused], undefined],
+  ])('%s', (_, members, errors, status) => {
+    const unreadyApiServers = [{ name: 'kube-apiserver-cp2', node: 'cp2', errors }];
+    const { findings } = judgeEvidence({ checkedAt, kube: { ...probedPods(members).kube, unreadyApiServers } });
+    expect(findings.find(({ id }) => id === 'apiserver-pods')?.status).toBe(status);
   });
 });
 

@@ -4,7 +4,7 @@ import type { ContainerUsage, Gap, PodEvidence, PodProbe } from '../../../src/co
 import { type EtcdPod, podWith } from '../../../src/outputs/kubernetes/pod.ts';
 
 export const checkedAt = '2026-03-01T10:00:00.000Z';
-const ids = { cp1: '2779c8a54c92a398', cp2: '5b657f20e43803e', cp3: '76c683730d6bb729' };
+export const ids = { cp1: '2779c8a54c92a398', cp2: '5b657f20e43803e', cp3: '76c683730d6bb729' };
 type Node = keyof typeof ids;
 const nodes = Object.keys(ids) as Node[];
 

@@ -1,9 +1,11 @@
 /** Which pods `--kube` checks, and what it collects from them without client credentials. */
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo, Server } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { parse } from 'yaml';
 import { dialDirectly } from '../../../src/client/dial.ts';
 import { findEtcdPods, type FoundPod, type KubeSession } from '../../../src/collect/kube/etcd-pods.ts';
 import { gatherPods } from '../../../src/collect/kube/gather-pods.ts';
@@ -67,6 +69,18 @@ function find(pods: readonly object[]): Promise<readonly FoundPod[]> {
 const forbidden = (right: string): KubectlError => new KubectlError('forbidden', 'forbidden', right);
 
 describe('finding the pods', () => {
+  it('recognizes the StatefulSet of deploy/node', async () => {
+    const manifest = readFileSync(new URL('../../../deploy/node/statefulset.yaml', import.meta.url), 'utf8');
+    const { spec } = parse(manifest) as { spec: { template: { spec: { containers: object[] } } } };
+    const pods = await find([
+      replica('bench-node', 1, spec.template.spec.containers[0]),
+      replica('web', 0, { name: 'node', image: 'node', args: ['node', '--inspect'] }),
+    ]);
+    expect(pods.map(({ launch }) => flagOf(launch, 'advertise-client-urls'))).toEqual([
+      'http://bench-node-1.bench-node:2379',
+    ]);
+  });
+
   it('leaves out jobs, clients, proxies and operators', async () => {
     const others = [
       pod('kv-etcd-pre-upgrade-x', { ownerReferences: [{ kind: 'Job', name: 'job' }] }),
@@ -165,6 +179,40 @@ describe('collecting', () => {
     expect(execs).toHaveLength(runs ? 2 : 0);
     expect(execs.join()).not.toContain('alarm');
     expect(kube.gaps.some(({ reason }) => reason === 'starved')).toBe(!runs);
+  });
+
+  it('keeps the last line of a start script that exits', async () => {
+    const status = { restartCount: 3, state: { terminated: { exitCode: 1, reason: 'Error' } } };
+    const { kube } = await gather(pod('etcd-0', {}, {}, status), open, {
+      '/log': `${startedAt} sh: nslookup: not found\n`,
+    });
+    expect(kube.pods[0]!.pod.lastExit?.message).toBe('sh: nslookup: not found');
+  });
+
+  it.each([
+    ['FailedCreate', 'exceeded quota'],
+    ['SuccessfulCreate', null],
+  ])('reads the StatefulSet of a missing pod after %s', async (reason, createError) => {
+    const object = replica('db', 0, {
+      command: ['etcd', '--initial-cluster=db-0=http://db-0:2380,db-1=http://db-1:2380'],
+    });
+    const { kube } = await gather(object, open, {
+      'statefulsets/db': '{"spec":{"replicas":2}}',
+      'kind=StatefulSet': [{ reason, message: 'exceeded quota' }],
+    });
+    expect(kube.statefulSet).toEqual({ name: 'db', replicas: 2, firstOrdinal: 0, createError });
+  });
+
+  it('learns from a declined log request why a stale mirror does not start', async () => {
+    const declined = new KubectlError(
+      'container "etcd" in pod "etcd-cp1" is waiting to start: trying and failing to pull image',
+    );
+    const { kube } = await gather(
+      kubeadmPod('cp1'),
+      { ...open, port: 'refused' },
+      { proxy: forbidden('get nodes/proxy'), '/log': declined },
+    );
+    expect(kube.pods[0]!.pod).toMatchObject({ isRunning: false, reason: 'ErrImagePull' });
   });
 
   it('keeps the status of the members that respond, although etcdctl fails', async () => {

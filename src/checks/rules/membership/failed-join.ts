@@ -1,0 +1,69 @@
+/** Why a server cannot join. Its log has no member ID, or one that the member list lacks, so no other check reads that log. */
+import type { ClusterEvidence, MemberEvidence } from '../../../collect/cluster-evidence.ts';
+import type { MemberArtifacts } from '../../../collect/member-artifacts.ts';
+import { servesAt, sortLogs } from '../../../collect/member-identity.ts';
+import { hasMajority, isDisplaced, memberState } from '../../../collect/member-state.ts';
+import { type Settings, valueOf } from '../../../collect/settings.ts';
+import type { MemberLog } from '../../../logs/story.ts';
+import { text } from '../../../troubles/text/membership.gen.ts';
+import { planAdvice } from '../../advice/plan.ts';
+import type { Reason } from '../../answer.ts';
+import { type Clue, fullShares } from '../../diagnosis/causes.ts';
+import { Logs } from '../log-clues.ts';
+
+const recentMs = 60_000;
+
+/** A member that was added has no name yet. `settings` have its peer URL, and so connect it to a log. */
+export function failedJoinClues(
+  member: MemberEvidence,
+  settings: Settings | null,
+  cluster: ClusterEvidence,
+  beside: MemberArtifacts,
+): readonly Clue[] {
+  if (settings === null || memberState(member, cluster) !== 'unstarted' || isDisplaced(member, cluster)) return [];
+  const name = valueOf(settings, 'name');
+  const log = unlistedLog(name, cluster, beside);
+  if (log === undefined) return [];
+  const stops = new Logs([log], beside, cluster.checkedAt).stopClues(name, false);
+  const shares = endpointShares(cluster, (url) => servesAt(settings, [url]));
+  const clueOf = (problem: Clue['problem'], reason: Reason): Clue => ({
+    ...{ state: 'abnormal', signal: `log-${problem}`, problem, effect: 'later', members: [member.name], shares },
+    reason: { ...reason, member: member.name },
+    summary: text.cannotJoin({ name, reason: reason.words }),
+  });
+  if (log.id === null) return stops.map(({ problem, reason }) => clueOf(problem, reason));
+  // etcd usually exits with a removed ID, but hangs if its data lists no peers yet.
+  const isCurrent = stops.length > 0 || Math.abs(Date.parse(cluster.checkedAt) - log.toMs) < recentMs;
+  if (!isCurrent || !ranAsRemoved(log, beside)) return [];
+  const [id, proof] = ['stale-member-id', text.ids({ name, oldId: log.id, id: member.id })] as const;
+  const remedy = planAdvice(id, { quorum: hasMajority(cluster) ? 'held' : 'lost', runner: log.runner });
+  return [clueOf(id, { member: name, from: 'log', id, words: text.staleId, proof, remedy })];
+}
+
+/** A failed join explains the `members` check if that reports nothing but the server's own endpoint. */
+export function endpointShares(
+  cluster: ClusterEvidence,
+  isOwn: (url: string) => boolean,
+): Readonly<Record<string, number>> {
+  const areOthersUp = cluster.members.every((member) => ['up', 'unstarted'].includes(memberState(member, cluster)));
+  return fullShares(areOthersUp && cluster.strangers.every(({ endpoint }) => isOwn(endpoint)) ? ['members'] : []);
+}
+
+export function unlistedLog(
+  name: string,
+  { members }: ClusterEvidence,
+  { story }: MemberArtifacts,
+): MemberLog | undefined {
+  return sortLogs(story?.members ?? [], members).foreign.find((log) => log.name === name);
+}
+
+/** Whether the server's last run had an ID whose removal it, or a peer, has logged. */
+export function ranAsRemoved({ id, entries, lives }: MemberLog, { story }: MemberArtifacts): boolean {
+  const lastRun = entries.filter(({ toMs }) => toMs >= lives.at(-1)!.fromMs);
+  const isRemoved =
+    entries.some(({ kind }) => kind === 'removed') ||
+    (story?.members ?? []).some((log) =>
+      log.entries.some(({ kind, facts }) => kind === 'member-removed' && facts.peer === id),
+    );
+  return isRemoved && lastRun.some(({ kind, facts }) => kind === 'removed' || facts.self === id);
+}

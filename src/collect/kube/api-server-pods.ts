@@ -1,0 +1,41 @@
+/** The API servers that are not ready. A load balancer hides them, and etcd looks healthy without them. */
+import { parseClientErrors } from '../../outputs/client-errors.ts';
+import { isFalse, listAt, nameAt } from '../../outputs/kubernetes/objects.ts';
+import { specificityOf } from '../../troubles/specificity.ts';
+import type { KubeSession } from './etcd-pods.ts';
+import type { UnreadyApiServer } from './kube-evidence.ts';
+import { fetchLog } from './pod-logs.ts';
+import { attempt, getJson, namespacePath } from './session.ts';
+
+const namespace = 'kube-system';
+const podsMax = 7;
+const linesMax = 200;
+/** An API server that cannot use etcd logs an error every few seconds. */
+const quietMsMax = 30_000;
+
+export async function gatherUnreadyApiServers(given: KubeSession): Promise<readonly UnreadyApiServer[]> {
+  const session = { ...given, gaps: [] }; // gaps are about etcd's pods
+  const path = namespacePath(namespace, 'pods', { labelSelector: 'component=kube-apiserver' });
+  const list = await attempt(session, { evidence: 'pods', pod: null, resource: 'pods', name: null }, () =>
+    getJson(session, path),
+  );
+  const unready = listAt(list, 'items').flatMap((pod) => {
+    const [name, node] = [nameAt(pod, 'metadata.name'), nameAt(pod, 'spec.nodeName')];
+    return name && node && isFalse(listAt(pod, 'status.conditions'), 'Ready') ? { name, node } : [];
+  });
+  return Promise.all(
+    unready.slice(0, podsMax).map(async (pod) => ({ ...pod, errors: await errorsOf(session, pod.name) })),
+  );
+}
+
+async function errorsOf(session: KubeSession, name: string): Promise<UnreadyApiServer['errors']> {
+  const log = await attempt(session, { evidence: 'log', pod: name, resource: 'pods/log', name }, () =>
+    fetchLog(session, { namespace, name, container: 'kube-apiserver' }, false, linesMax),
+  );
+  if (log === null) return null;
+  return parseClientErrors(log, name)
+    .items.filter(
+      ({ trouble, quietMs }) => trouble !== null && specificityOf(trouble) !== 'routine' && (quietMs ?? 0) < quietMsMax,
+    )
+    .map(({ trouble, message, endpoint, lastAt }) => ({ trouble, message, endpoint, lastAt }));
+}
