@@ -36,10 +36,12 @@ function waitForCrash(): Promise<string> {
   );
 }
 
+/** Tries both other members, because with authentication only the leader can promote. */
 function changeMember(verb: 'remove' | 'promote'): Promise<string> {
-  return eventually(async () =>
-    etcdctl(['member', verb, /^(\w+),.*etcd-2/m.exec(await etcdctl(['member', 'list']))![1]!]),
-  );
+  return eventually(async () => {
+    const args = ['member', verb, /^(\w+),.*etcd-2/m.exec(await etcdctl(['member', 'list']))![1]!];
+    return etcdctl(args).catch(() => etcdctl(args, {}, 'cp2'));
+  });
 }
 
 beforeAll(async () => {

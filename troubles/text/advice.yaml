@@ -32,7 +32,8 @@ statefulSet:
   add: 'Run "etcdctl member add {name} --learner --peer-urls={peerUrls}" in a healthy pod.'
   flags: In the StatefulSet, set updateStrategy to OnDelete, --initial-cluster-state to existing, and --initial-cluster to all members.
   claim: "Set the reclaim policy of the pod's volume to Retain. Delete its claim and the pod, so that the pod gets a new, empty volume."
-  promote: Run "etcdctl member promote" with the new ID.
+  # With authentication enabled, a promotion through a follower times out on etcd 3.6.4.
+  promote: Run "etcdctl member promote" with the new ID in the leader's pod.
 
 managed:
   staticPod: 'If this is a Kubernetes static pod ({distributions}), delete nothing, and run "bench check --all --endpoints ..." for the procedure of that distribution. For a standalone etcd: {standalone}'
