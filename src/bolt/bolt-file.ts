@@ -56,11 +56,8 @@ export class BoltFile {
 
   /** Null if bbolt would refuse it. A descriptor stays open. */
   static open(file: BoltSource): BoltFile | null {
-    const first = readMeta(file, 0);
-    const second = readMeta(file, first?.pageBytes ?? 4_096);
-    const newer = first === null || (second !== null && second.transaction > first.transaction) ? second : first;
-    if (newer === null) return null;
-    return new BoltFile({ ...newer, source: file, hasBothMetas: first !== null && second !== null });
+    const [newer, older] = readMetas(file);
+    return newer ? new BoltFile({ ...newer, source: file, hasBothMetas: older !== undefined }) : null;
   }
 
   /** A shorter file has lost its end. */
@@ -133,6 +130,13 @@ function recordOf(page: Buffer, i: number): ReadRecord {
   const key = element + page.readUInt32LE(element + 4);
   const value = key + page.readUInt32LE(element + 8);
   return { key: page.subarray(key, value), value: page.subarray(value, value + page.readUInt32LE(element + 12)) };
+}
+
+/** The valid meta pages, newest first. */
+export function readMetas(file: BoltSource): readonly Meta[] {
+  const first = readMeta(file, 0);
+  const metas = [first, readMeta(file, first?.pageBytes ?? 4_096)].filter((meta) => meta !== null);
+  return metas.sort((a, b) => Number(b.transaction - a.transaction));
 }
 
 function readMeta(file: BoltSource, page: number): Meta | null {

@@ -47,14 +47,18 @@ export interface WholeLog {
   readonly end: { readonly path: string; readonly position: number; readonly crc: number; readonly isTorn: boolean };
 }
 
+export class CorruptLog extends Error {}
+
 interface ReadOptions {
+  /** Goes on with the next segment. Damage in the last one still throws. */
+  readonly skipsCorruptSegments?: boolean;
   readonly skipsUnknownRecords?: boolean;
   /** `isWrite`: the entry counts in `writes`. `data` is valid only during the call. */
   readonly onEntry?: (index: number, data: Uint8Array, isWrite: boolean) => void;
 }
 
 /**
- * Throws an Error that says what is wrong with the log, and where. A record of an unknown type is corruption, unless the log is from
+ * Throws a CorruptLog that says what is wrong with the log, and where. A record of an unknown type is corruption, unless the log is from
  * a newer etcd: then pass `skipsUnknownRecords`.
  */
 export async function readWholeLog(folder: string, options: ReadOptions = {}): Promise<WholeLog> {
@@ -63,13 +67,18 @@ export async function readWholeLog(folder: string, options: ReadOptions = {}): P
   let end: WholeLog['end'] | null = null;
   for (const name of names) {
     await nextTurn(); // Ctrl-C is heard between segments
-    end = readSegment(join(folder, name), log, name === names.at(-1));
+    if (options.skipsCorruptSegments) log.metadata = null; // so that any checksum may begin the segment
+    try {
+      end = readSegment(join(folder, name), log, name === names.at(-1));
+    } catch (thrown) {
+      if (!options.skipsCorruptSegments || !(thrown instanceof CorruptLog) || name === names.at(-1)) throw thrown;
+    }
   }
   const { metadata, hardState, terms, writes, changes, snapshots, lastIndex } = log;
-  if (end === null || metadata === null) throw new Error('no etcd WAL was found');
-  if (terms.length === 0) throw new Error('the WAL has no entries');
+  if (end === null || metadata === null) throw new CorruptLog('no etcd WAL was found');
+  if (terms.length === 0) throw new CorruptLog('the WAL has no entries');
   if (hardState.commit > lastIndex)
-    throw new Error(`the WAL ends at entry ${lastIndex}, but entries up to ${hardState.commit} were committed`);
+    throw new CorruptLog(`the WAL ends at entry ${lastIndex}, but entries up to ${hardState.commit} were committed`);
   return { metadata, hardState, terms, writes, changes, snapshots, end };
 }
 
@@ -89,7 +98,7 @@ function readSegment(path: string, log: GrowingLog, isLast: boolean): WholeLog['
       read: (_path, position, into) => readSync(file, into, 0, into.length, position),
     };
     const reader = new SegmentReader(files, path);
-    const damaged = (problem: string): Error => new Error(`${problem}, at byte ${reader.offset} of ${path}`);
+    const damaged = (problem: string): Error => new CorruptLog(`${problem}, at byte ${reader.offset} of ${path}`);
     let outcome = reader.next(log.crc);
     for (; outcome === 'record'; outcome = reader.next(log.crc)) {
       const problem = log.take(reader.record, reader.bytes);

@@ -1,0 +1,41 @@
+/** Opens a data directory for a salvage. */
+import { open } from 'node:fs/promises';
+import { join } from 'node:path';
+import { systemCodeOf, systemReason } from '../base/failure.ts';
+import { isHeld } from '../collect/data-files.ts';
+import { type Salvage, salvage } from '../salvage/salvage.ts';
+import { text } from '../troubles/text/salvage.gen.ts';
+import { demandKnownVersions, refused } from './procedure.ts';
+
+/** Throws a Failure if no key can be recovered. The database stays open during `use`. */
+export async function withSalvage<T>(
+  directory: string,
+  walDirectory: string | null,
+  use: (result: Salvage) => Promise<T>,
+): Promise<T> {
+  const unreadable = (thrown: unknown): never => {
+    if (systemCodeOf(thrown) === null) throw thrown;
+    throw refused(text.unreadable({ directory, reason: systemReason(thrown) }), text.unreadableRemedy);
+  };
+  const file = await open(join(directory, 'member/snap/db')).catch((thrown: unknown) =>
+    systemCodeOf(thrown) === 'ENOENT' ? null : unreadable(thrown),
+  );
+  try {
+    if (file !== null && (await isHeld(directory))) throw refused(text.inUse({ directory }), text.inUseRemedy);
+    const sizeBytes = (await file?.stat())?.size ?? 0;
+    const result = await salvage(
+      file?.fd ?? Buffer.alloc(0),
+      sizeBytes,
+      walDirectory ?? join(directory, 'member/wal'),
+    ).catch(unreadable);
+    demandKnownVersions([result.storageVersion]);
+    if (result.keys.length === 0) throw refused(text.nothing({ directory }), text.nothingRemedy);
+    return await use(result);
+  } finally {
+    await file?.close();
+  }
+}
+
+export function isComplete({ doubts, missing, authentication }: Salvage): boolean {
+  return doubts.size === 0 && missing.length === 0 && authentication !== 'unknown';
+}

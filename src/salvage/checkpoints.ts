@@ -1,0 +1,181 @@
+/**
+ * Works out which records survived the last compaction. Only a tree can tell: a compaction removes the tombstones of deleted keys,
+ * while free pages keep their values. Later records need no tree, because their revisions have no gaps.
+ */
+import { utf8Text } from '../base/bytes.ts';
+import { levelsMax } from '../bolt/bolt-file.ts';
+import { isStoredCount, metaKeys, readBigEndian64 } from '../bolt/etcd-tables.ts';
+import { type Branch, type Leaf, type Pages, revisionIn } from './pages.ts';
+import type { Records } from './records.ts';
+
+/** From one revision to another, both included. */
+export type Span = readonly [from: number, to: number];
+
+/** One commit of the database. */
+export interface Checkpoint {
+  readonly root: number;
+  /** The last Raft entry that it has applied. */
+  readonly index: number;
+  readonly compacted: number;
+}
+
+/** What is known of the keys at the compaction revision of a checkpoint. */
+export interface Base extends Checkpoint {
+  /** By record: whether a tree has it. */
+  readonly isKept: Uint8Array;
+  /** The compacted revisions that no tree shows. */
+  readonly gaps: readonly Span[];
+  /** The revision at `index`, if the tree of this commit is intact. */
+  readonly revision: number | null;
+}
+
+const checkpointsMax = 32;
+
+/** Newest first. Free pages of a restored database have higher indexes, from the old cluster, so a meta page decides first. */
+export function findCheckpoints(pages: Pages): readonly Checkpoint[] {
+  const all = [...pages.roots.keys()].flatMap((root) => {
+    const meta = pages.table(root, 'meta');
+    const index = meta?.get(utf8Text(metaKeys.consistentIndex));
+    if (!meta || (index && !isStoredCount(index, 0))) return [];
+    const compacted = revisionIn(meta.get(utf8Text(metaKeys.scheduledCompaction)))?.main ?? 0;
+    return { root, index: index ? readBigEndian64(index, 0) : 0, compacted };
+  });
+  const isCommitted = ({ root }: Checkpoint): number => Number(pages.committedRoots.includes(root));
+  return all
+    .sort((a, b) => b.compacted - a.compacted || isCommitted(b) - isCommitted(a) || b.index - a.index)
+    .slice(0, checkpointsMax);
+}
+
+/** By record: whether a compaction has removed it. Nothing else makes a leaf skip a revision. */
+export function findCompacted({ leaves }: Pages, { count, ofCopy }: Records): Uint8Array {
+  const skipsTo = new Uint32Array(count);
+  for (const { first, last } of leaves.values())
+    for (let copy = first; copy < last; copy++)
+      skipsTo[ofCopy[copy]!] = Math.max(skipsTo[ofCopy[copy]!]!, ofCopy[copy + 1]!);
+  const isCompacted = new Uint8Array(count);
+  for (let record = 0, end = 0; record < count; end = Math.max(end, skipsTo[record++]!))
+    isCompacted[record] = Number(record < end);
+  return isCompacted;
+}
+
+export interface Database {
+  readonly pages: Pages;
+  readonly records: Records;
+  readonly isCompacted: Uint8Array;
+}
+
+interface Tree {
+  readonly leaves: readonly Leaf[];
+  /** The last one is open: a stale page may have cut off the end. */
+  readonly gaps: readonly Span[];
+}
+
+/** `checkpoints` have the same compaction revision, so their trees can fill each other's gaps below it. */
+export function baseOf(checkpoints: readonly Checkpoint[], database: Database): Base {
+  const { pages, records, isCompacted } = database;
+  const { compacted } = checkpoints[0]!;
+  const below = (gaps: readonly Span[]): readonly Span[] => intersection(gaps, [[2, compacted]]);
+  const isStale = (record: number): boolean => isCompacted[record] === 1 || records.isSuperseded(record, compacted);
+  const isClean = ({ first, last }: Leaf): boolean => !records.ofCopy.subarray(first, last + 1).some(isStale);
+  const isKept = new Uint8Array(records.count);
+  let gaps = below([[0, Infinity]]);
+  for (const { root } of checkpoints) {
+    if (gaps.length === 0) break;
+    const tree = walk(root, database);
+    const own = below([...unprovenStart(tree, database, compacted), ...tree.gaps]);
+    // A part of an uncompacted tree may have the value of a key without its tombstone.
+    if (own.length === 0) isKept.fill(0);
+    else if (!tree.leaves.every(isClean)) continue;
+    for (const { first, last } of tree.leaves)
+      for (let copy = first; copy <= last; copy++) isKept[records.ofCopy[copy]!] = 1;
+    gaps = intersection(gaps, own);
+  }
+  const newest = walk(checkpoints[0]!.root, database);
+  const isIntact = newest.gaps.length === 1 && (newest.leaves.length > 0 || pages.leaves.size === 0);
+  return { ...checkpoints[0]!, isKept, gaps, revision: isIntact ? Math.max(1, newest.gaps[0]![0] - 1) : null };
+}
+
+/** Nothing checks the top page of a bucket, so after a lost write it can be any old page, which covers only later revisions. */
+function unprovenStart({ leaves: [leaf] }: Tree, database: Database, compacted: number): readonly Span[] {
+  if (leaf === undefined) return [];
+  const { pages, records, isCompacted } = database;
+  const first = records.ofCopy[leaf.first]!;
+  const hasEarlier = isCompacted
+    .subarray(0, first)
+    .some((is, record) => !is && records.isPut(record) && !records.isSuperseded(record, compacted));
+  const confirms = (root: number): boolean => {
+    const { leaves, gaps } = walk(root, database);
+    return gaps.length === 1 && gaps[0]![0] > records.main(records.count - 1) && leaves[0] === leaf;
+  };
+  const isChild = (root: number): boolean =>
+    [...pages.branches.values()].some((branch) =>
+      branch.some((child, i) => i > 0 && child.page === pages.roots.get(root) && records.at(child) === first),
+    );
+  const isProven =
+    !hasEarlier ||
+    (records.main(first) <= compacted && pages.committedRoots.some((root) => confirms(root) && !isChild(root)));
+  return isProven ? [] : [[0, records.main(first)]];
+}
+
+/** Follows a pointer only if the page begins with the key that its parent has for it. */
+function walk(root: number, { pages, records }: Database): Tree {
+  const [leaves, gaps]: [Leaf[], Span[]] = [[], []];
+  const visited = new Set<number>();
+  const visit = (page: number, from: Branch[number] | null, to: number, level: number): void => {
+    const [leaf, branch] =
+      level > levelsMax || visited.has(page) ? [] : [pages.leaves.get(page), pages.branches.get(page)];
+    const [first, last] = leaf ? [records.ofCopy[leaf.first]!, records.ofCopy[leaf.last]!] : [-1, -1];
+    if (
+      leaf &&
+      (!from || (records.main(first) === from.main && records.sub(first) === from.sub)) &&
+      records.main(last) <= to
+    ) {
+      visited.add(page);
+      leaves.push(leaf);
+      if (!leaf.isIntact) gaps.push([records.main(last), to]);
+    } else if (branch?.[0] && (!from || (branch[0].main === from.main && branch[0].sub === from.sub))) {
+      visited.add(page);
+      for (const [i, child] of branch.entries()) visit(child.page, child, branch[i + 1]?.main ?? to, level + 1);
+    } else gaps.push([from?.main ?? 0, to]);
+  };
+  visit(pages.roots.get(root) ?? 0, null, Infinity, 0);
+  if (leaves.length === 0) return { leaves, gaps: [[0, Infinity]] };
+  return { leaves, gaps: [...gaps, [records.main(records.ofCopy[leaves.at(-1)!.last]!) + 1, Infinity]] };
+}
+
+function intersection(some: readonly Span[], others: readonly Span[]): readonly Span[] {
+  const [a, b, both] = [joinSpans(some), joinSpans(others), [] as Span[]];
+  for (let i = 0, j = 0; i < a.length && j < b.length; a[i]![1] < b[j]![1] ? i++ : j++) {
+    const [from, to] = [Math.max(a[i]![0], b[j]![0]), Math.min(a[i]![1], b[j]![1])];
+    if (from <= to) both.push([from, to]);
+  }
+  return both;
+}
+
+/** Sorted, and without overlaps. */
+export function joinSpans(spans: readonly Span[]): readonly Span[] {
+  const joined: [number, number][] = [];
+  for (const [from, to] of spans.toSorted((a, b) => a[0] - b[0])) {
+    const last = joined.at(-1);
+    if (last !== undefined && from <= last[1] + 1) last[1] = Math.max(last[1], to);
+    else joined.push([from, to]);
+  }
+  return joined;
+}
+
+/** The revisions after `compacted` of which a record is known to be missing. */
+export function findHoles({ pages, records }: Database, compacted: number): readonly Span[] {
+  const holes: Span[] = [];
+  let [main, sub] = [Math.max(compacted, 1), 0]; // the first write has revision 2
+  for (let record = records.from({ main: main + 1, sub: 0 }); record < records.count; record++) {
+    const [next, nextSub] = [records.main(record), records.sub(record)];
+    const follows = next === main ? nextSub === sub + 1 : next === main + 1 && nextSub === 0;
+    if (!follows) holes.push([Math.min(main + 1, next), nextSub === 0 ? next - 1 : next]);
+    [main, sub] = [next, nextSub];
+  }
+  // Only a branch shows that the last records of a transaction are missing.
+  for (const branch of pages.branches.values())
+    for (const child of branch)
+      if (child.main > compacted && records.at(child) === -1) holes.push([child.main, child.main]);
+  return joinSpans(holes);
+}

@@ -1,0 +1,183 @@
+/** Reads every page of a database by itself, without trusting any pointer. The time is linear in the size of the file. */
+import { KeyValue } from '../api/gen/mvccpb/kv.ts';
+import { DecodeError } from '../api/proto-reader.ts';
+import { type BoltSource, readAt, readMetas } from '../bolt/bolt-file.ts';
+import { assertPage, Damage } from '../bolt/damage.ts';
+import { isStoredCount, RevisionKey } from '../bolt/etcd-tables.ts';
+import { bucketFlag, headerBytes, PageFlag } from '../bolt/format.ts';
+import { checkLeaf, type OnRecord } from '../bolt/leaf-check.ts';
+import { overflowBytesMax } from '../bolt/page-reader.ts';
+import { Copies, Flag, keyText, type Revision } from './records.ts';
+
+/** A leaf of the `key` bucket has the copies from `first` to `last`. */
+export interface Leaf {
+  readonly first: number;
+  readonly last: number;
+  readonly isIntact: boolean;
+}
+
+export type Branch = readonly (Revision & { readonly page: number })[];
+
+/** By key, in latin1. */
+export type Table = Map<string, Uint8Array>;
+
+const usualPageBytes = 4_096;
+const scanBytes = 4 * 2 ** 20;
+const noKey = Buffer.alloc(0);
+
+export class Pages {
+  readonly copies: Copies;
+  readonly leaves = new Map<number, Leaf>();
+  readonly branches = new Map<number, Branch>();
+  /** The pages that list buckets, with the top page of the `key` bucket. Each commit writes one, and many survive. */
+  readonly roots = new Map<number, number>();
+  /** The root pages of the valid meta pages, newest first. */
+  readonly committedRoots: readonly number[];
+  readonly #source: BoltSource;
+  readonly #pageBytes: number;
+  /** By page, if it has a header: the number of pages that belong to it. */
+  readonly #lengths: Uint32Array;
+  readonly #isZero: Uint8Array;
+
+  constructor(source: BoltSource, sizeBytes: number) {
+    const metas = readMetas(source).filter(
+      ({ pageBytes }) => pageBytes >= usualPageBytes && scanBytes % pageBytes === 0,
+    );
+    this.#source = source;
+    this.#pageBytes = metas[0]?.pageBytes ?? usualPageBytes;
+    this.committedRoots = metas.map(({ rootPage }) => rootPage);
+    this.copies = new Copies(source);
+    this.#lengths = new Uint32Array(Math.floor(sizeBytes / this.#pageBytes));
+    this.#isZero = new Uint8Array(this.#lengths.length);
+    this.#findHeaders();
+    for (const [page, length] of this.#lengths.entries()) if (length > 0) isIntact(() => this.#classify(page));
+  }
+
+  /** A bucket other than `key`. Null if it is corrupt, and empty if it does not exist. */
+  table(root: number, name: string): Table | null {
+    const table: Table = new Map();
+    const visited = new Set<number>();
+    const readNode = (bytes: Buffer): void => {
+      if (bytes.readUInt16LE(8) !== PageFlag.branch) {
+        eachRecord(bytes, 0, (_, key, value, end) => {
+          assertPage(revisionIn(bytes.subarray(key, value)) === null, root, 'leads to another bucket');
+          table.set(bytes.toString('latin1', key, value), bytes.subarray(value, end));
+        });
+        return;
+      }
+      for (const { page } of childrenOf(bytes)) {
+        assertPage(!visited.has(page), page, 'is used twice');
+        visited.add(page);
+        readNode(this.#read(page));
+      }
+    };
+    const readBucket: OnRecord = (bytes, key, value, end) => {
+      if (bytes.toString('latin1', key, value) !== name) return;
+      const top = Number(bytes.readBigUInt64LE(value));
+      readNode(top === 0 ? bytes.subarray(value + headerBytes, end) : this.#read(top));
+    };
+    return isIntact(() => eachRecord(this.#read(root), bucketFlag, readBucket)) ? table : null;
+  }
+
+  /** A header among the overflow pages of a free page shows that they were used again. */
+  #findHeaders(): void {
+    const [size, lengths] = [this.#pageBytes, this.#lengths];
+    const zeros = Buffer.alloc(size);
+    let chunk: Buffer = noKey;
+    for (let page = 0, previous = 0; page < lengths.length; page++) {
+      const at = (page * size) % scanBytes;
+      if (at === 0) chunk = readAt(this.#source, page * size, scanBytes);
+      this.#isZero[page] = Number(zeros.compare(chunk, at, at + size) === 0);
+      if (page < 2 || Number(chunk.readBigUInt64LE(at)) !== page) continue;
+      if (!Object.values<number>(PageFlag).includes(chunk.readUInt16LE(at + 8))) continue;
+      lengths[previous] = Math.min(lengths[previous]!, page - previous);
+      lengths[page] = Math.min(chunk.readUInt32LE(at + 12) + 1, overflowBytesMax / size);
+      previous = page;
+    }
+  }
+
+  #read(page: number): Buffer {
+    assertPage((this.#lengths[page] ?? 0) > 0, page, 'has no header');
+    return readAt(this.#source, page * this.#pageBytes, this.#lengths[page]! * this.#pageBytes);
+  }
+
+  #classify(page: number): void {
+    const bytes = this.#read(page);
+    if (bytes.readUInt16LE(8) === PageFlag.branch) {
+      const children = childrenOf(bytes).map(({ key, page: child }) => {
+        const revision = revisionIn(key);
+        assertPage(revision !== null, page, 'belongs to another bucket');
+        return { main: revision.main, sub: revision.sub, page: child };
+      });
+      this.branches.set(page, children);
+    } else if (bytes.readUInt32LE(headerBytes) === bucketFlag) {
+      eachRecord(bytes, bucketFlag, (_, key, value, end) => {
+        if (bytes.toString('latin1', key, value) !== 'key') return;
+        const top = Number(bytes.readBigUInt64LE(value));
+        this.roots.set(page, top || page);
+        if (top === 0) this.#addLeaf(page, bytes.subarray(value + headerBytes, end), value + headerBytes);
+      });
+    } else this.#addLeaf(page, bytes, 0);
+  }
+
+  /** Keeps the records before the first damage. `start` is the offset of the leaf in its page. */
+  #addLeaf(page: number, leaf: Buffer, start: number): void {
+    const [first, size] = [this.copies.count, this.#pageBytes];
+    const add: OnRecord = (bytes, key, value, end) => {
+      const revision = revisionIn(bytes.subarray(key, value));
+      assertPage(revision !== null, page, 'belongs to another bucket');
+      const stored = KeyValue.decode(bytes.subarray(value, end));
+      const isValid = stored.key.length > 0 && stored.mod_revision === (revision.isTombstone ? 0 : revision.main);
+      assertPage(isValid || value === end, page, 'has a corrupt record');
+      const spanned = this.#isZero.subarray(
+        page + Math.floor((start + value) / size),
+        page + Math.ceil((start + end) / size),
+      );
+      const flags =
+        (revision.isTombstone ? Flag.tombstone : 0) |
+        (start + end > size ? Flag.overflows : 0) |
+        (spanned.includes(1) ? Flag.zeroed : 0);
+      this.copies.add(revision, keyText(stored.key), page * size + start + value, end - value, flags);
+    };
+    const isWhole = isIntact(() => eachRecord(leaf, 0, add));
+    if (this.copies.count > first) this.leaves.set(page, { first, last: this.copies.count - 1, isIntact: isWhole });
+  }
+}
+
+function eachRecord(bytes: Buffer, flags: number, onRecord: OnRecord): void {
+  let previousEnd = 0;
+  checkLeaf({ page: 0, bytes, first: noKey, next: noKey }, flags, (_, key, value, end) => {
+    assertPage(key >= previousEnd, 0, 'has overlapping records');
+    previousEnd = end;
+    onRecord(bytes, key, value, end);
+  });
+}
+
+function childrenOf(branch: Buffer): readonly { readonly key: Buffer; readonly page: number }[] {
+  return Array.from({ length: branch.readUInt16LE(10) }, (_, i) => {
+    const element = headerBytes * (i + 1);
+    const key = element + branch.readUInt32LE(element);
+    return {
+      key: branch.subarray(key, key + branch.readUInt32LE(element + 4)),
+      page: Number(branch.readBigUInt64LE(element + 8)),
+    };
+  });
+}
+
+const revisionReader = new RevisionKey();
+
+/** Null if `key` is no revision. The result is valid until the next call. */
+export function revisionIn(key: Uint8Array = noKey): RevisionKey | null {
+  return isStoredCount(key, 0) && isStoredCount(key, 9) && revisionReader.read(key) ? revisionReader : null;
+}
+
+/** Whether `read` gets through without finding corrupt data. */
+export function isIntact(read: () => unknown): boolean {
+  try {
+    read();
+    return true;
+  } catch (thrown) {
+    if (thrown instanceof Damage || thrown instanceof RangeError || thrown instanceof DecodeError) return false;
+    throw thrown;
+  }
+}

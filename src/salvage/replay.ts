@@ -1,0 +1,101 @@
+/** Exact recovery: replays the WAL from a revision at which every key is known. All later records of the file must come out the same. */
+import { KeyValue } from '../api/gen/mvccpb/kv.ts';
+import { RequestField } from '../node/state/request-fields.ts';
+import { type Base, findHoles } from './checkpoints.ts';
+import { revisionIn } from './pages.ts';
+import { type Doubt, isAuthRequest, type Recovered, type Remains, tablesAt } from './recovered.ts';
+import { keyText } from './records.ts';
+import { ScratchState } from './scratch-state.ts';
+import { digestOf } from './wal-index.ts';
+
+/** The revision after a Raft entry. */
+interface Anchor {
+  readonly index: number;
+  readonly revision: number;
+}
+
+/** Null if that is not possible. Without a base, it starts from an empty cluster. */
+export async function replayExactly(base: Base | null, remains: Remains): Promise<Recovered | null> {
+  const { wal, records, suspects } = remains;
+  const anchor = base === null ? { index: 0, revision: 1 } : findAnchor(base, remains);
+  const [appliedIndex, compacted] = [base?.index ?? 0, base?.compacted ?? 0];
+  if (anchor === null || anchor.index < wal.firstIndex - 1 || wal.lastIndex < appliedIndex) return null;
+  const end = records.from({ main: anchor.revision + 1, sub: 0 });
+  const live: number[] = [];
+  for (let record = 0; record < end; record++) {
+    const exists = records.main(record) > compacted || base?.isKept[record] === 1;
+    if (exists && records.isPut(record) && !records.isSuperseded(record, anchor.revision)) live.push(record);
+  }
+  const { tables: before, isAuthKnown } = tablesAt(base, anchor.index, live, remains);
+  if (!isAuthKnown) return null;
+  const state = new ScratchState(before, records, live, anchor.revision);
+  await wal.replay((index, field, data) => {
+    if (index > (changesAccess(field) ? appliedIndex : anchor.index)) state.apply(data);
+  });
+  const { tables, revision } = state.finish();
+  const written = new Map<string, KeyValue>();
+  let confirmed = 0;
+  for (const [name, bytes] of tables.get('key')!) {
+    const [record, keyValue] = [records.at(revisionIn(Buffer.from(name, 'latin1'))!), KeyValue.decode(bytes)];
+    if (record !== -1 && (suspects.has(record) || records.bytes(record).equals(bytes))) confirmed++;
+    written.set(keyText(keyValue.key), keyValue);
+  }
+  if (confirmed < records.count - end) return null;
+  const kept = live.filter((record) => !written.has(records.key(record)));
+  const doubts = new Map(
+    kept.filter((record) => suspects.has(record)).map((record): [string, Doubt] => [records.key(record), 'corrupt']),
+  );
+  const added = [...written.values()]
+    .filter(({ version }) => version > 0)
+    .sort((a, b) => a.mod_revision - b.mod_revision);
+  return { kept, added, doubts, missing: [], revision, tables, isAuthKnown };
+}
+
+/** Alarms and permissions decide whether later writes succeed. They are known only as of the checkpoint. */
+function changesAccess(field: number): boolean {
+  return field === RequestField.alarm || isAuthRequest(field);
+}
+
+/** A put that occurs once in the WAL ties its entry to its revision. That holds even if a stale page has cut off the end of the tree. */
+function findAnchor(base: Base, remains: Remains): Anchor | null {
+  const { wal, records, suspects } = remains;
+  if (base.gaps.length > 0) return null;
+  const [hole] = findHoles(remains, base.compacted);
+  const first = records.from({ main: base.compacted, sub: 0 });
+  let anchor: Anchor | null = null;
+  let firstSuspect = Infinity;
+  for (const record of suspects)
+    if (records.main(record) > base.compacted && wal.lastWrites.has(records.key(record)))
+      firstSuspect = Math.min(firstSuspect, records.main(record));
+  // The revision before a hole, or before the end, may lack its last records.
+  const last = Math.min((hole?.[0] ?? Infinity) - 2, records.count === 0 ? 0 : records.main(records.count - 1) - 1);
+  for (let record = records.from({ main: last + 1, sub: 0 }) - 1; record >= first; record--) {
+    if (!records.isPut(record) || !wal.lastWrites.has(records.key(record))) continue;
+    const [index, other] = wal.puts.get(digestOf(records.keyValue(record))) ?? [];
+    if (index === undefined || other !== undefined || index > base.index) continue;
+    anchor = { index, revision: records.main(record) };
+    if (anchor.revision < firstSuspect) break;
+  }
+  if (anchor !== null && hasSameAccess(anchor, base, remains)) return anchor;
+  const { index, revision } = base;
+  return revision !== null && (hole?.[0] ?? Infinity) > revision && hasLastWrite(base, remains)
+    ? { index, revision }
+    : null;
+}
+
+function hasSameAccess(anchor: Anchor, base: Base, { wal }: Remains): boolean {
+  return !wal.between(anchor.index, base.index).some(({ field }) => changesAccess(field));
+}
+
+/** Whether the last record of the tree is from the last write that the checkpoint has applied, which a stale page would lack. */
+function hasLastWrite({ index, revision }: Base, { wal, records }: Remains): boolean {
+  const entries = wal.between(0, index);
+  const last = records.from({ main: revision! + 1, sub: 0 }) - 1;
+  const digest = last >= 0 && records.isPut(last) ? digestOf(records.keyValue(last)) : null;
+  const at = entries.findLastIndex(
+    ({ writes, lease }) => writes.some((write) => write.digest === digest) || (digest === null && lease),
+  );
+  // After an alarm or a change of permissions, writes may have been rejected.
+  const next = entries.slice(at + 1).find(({ field, writes }) => changesAccess(field) || writes.length > 0);
+  return next === undefined || changesAccess(next.field);
+}

@@ -1,0 +1,140 @@
+/** Recovers the keys of a corrupt data directory as a snapshot. It only reads. docs/salvage.md describes the method and its limits. */
+import { createHash } from 'node:crypto';
+import { KeyValue } from '../api/gen/mvccpb/kv.ts';
+import { groupBy } from '../base/group-by.ts';
+import type { BoltSource } from '../bolt/bolt-file.ts';
+import { BoltImage } from '../bolt/bolt-image.ts';
+import { metaKeys, RevisionKey } from '../bolt/etcd-tables.ts';
+import type { BoltRecord } from '../bolt/format.ts';
+import { revisionKey } from '../bolt/restored-database.ts';
+import { baseOf, findCheckpoints, findCompacted, type Span } from './checkpoints.ts';
+import { mergeByKey } from './merge.ts';
+import { Pages, type Table } from './pages.ts';
+import { keyText, Records } from './records.ts';
+import { authTables, type Doubt, type Recovered, type Remains } from './recovered.ts';
+import { replayExactly } from './replay.ts';
+import { verifyValues } from './values.ts';
+import { WalIndex } from './wal-index.ts';
+
+export interface Salvage {
+  /** In latin1, including those that may have been deleted. */
+  readonly keys: readonly string[];
+  /** All other keys are certain. */
+  readonly doubts: ReadonlyMap<string, Doubt>;
+  /** Keys that were last written at these revisions may be lost. */
+  readonly missing: readonly Span[];
+  /** Why the WAL may lack the newest writes; null if it is complete. */
+  readonly walDamage: string | null;
+  /** A crash has left an incomplete last record. */
+  readonly isWalTorn: boolean;
+  readonly revision: number;
+  readonly storageVersion: string | null;
+  /** The snapshot has no users if this is `unknown`. */
+  readonly authentication: 'enabled' | 'disabled' | 'unknown';
+  /** Reads the database again. A chunk is valid until the next one is requested. */
+  snapshot(includesDeleted: boolean): Generator<Uint8Array>;
+}
+
+/** The tree from before a compaction is soon overwritten, so older ones are not worth trying. */
+const compactionsMax = 2;
+
+/** `source` is member/snap/db, or an empty buffer if that is missing. */
+export async function salvage(source: BoltSource, sizeBytes: number, walDirectory: string): Promise<Salvage> {
+  const pages = new Pages(source, sizeBytes);
+  const records = new Records(pages.copies);
+  const wal = await WalIndex.read(walDirectory);
+  const remains = {
+    pages,
+    records,
+    wal,
+    isCompacted: findCompacted(pages, records),
+    suspects: verifyValues(records, wal),
+  };
+  const generations = [...groupBy(findCheckpoints(pages), ({ compacted }) => compacted).values()];
+  const bases = generations.slice(0, compactionsMax).map((checkpoints) => baseOf(checkpoints, remains));
+  const [newest = null] = bases;
+  let recovered: Recovered | null = null;
+  for (const base of [...bases, null]) {
+    if (base !== null || wal.isFromBootstrap) recovered ??= await replayExactly(base, remains);
+  }
+  recovered ??= await mergeByKey(newest, remains);
+
+  const { kept, added, missing, revision, isAuthKnown } = recovered;
+  const keys = [...kept.map((record) => records.key(record)), ...added.map(({ key }) => keyText(key))];
+  const walDamage = wal.damage ?? (wal.lastIndex < (newest?.index ?? 0) ? 'the WAL is older than the database' : null);
+  const doubts = new Map([
+    ...(walDamage === null ? [] : keys.map((key) => [key, 'outdated'] as const)),
+    ...recovered.doubts,
+  ]);
+  const tables = finalTables(recovered, (name) => newest && pages.table(newest.root, name));
+  const version = tables.get('meta')!.get('storageVersion');
+  const isEnabled = tables.get('auth')!.get('authEnabled')?.[0] === 1;
+  return {
+    keys,
+    doubts,
+    missing,
+    walDamage,
+    revision,
+    isWalTorn: wal.isTorn,
+    storageVersion: version ? keyText(version) : null,
+    authentication: isAuthKnown ? (isEnabled ? 'enabled' : 'disabled') : 'unknown',
+    snapshot: (includesDeleted) =>
+      withChecksum(
+        imageOf(tables, () =>
+          keyRecords(recovered, remains, (key) => includesDeleted || doubts.get(key) !== 'deleted'),
+        ),
+      ),
+  };
+}
+
+/** Alarms are dropped, and the history is marked as compacted. The members only tell a restore who they were. */
+function finalTables(
+  { tables, revision, isAuthKnown }: Recovered,
+  stored: (name: string) => Table | null,
+): ReadonlyMap<string, Table> {
+  const final = new Map<string, Table>([
+    ['alarm', new Map()],
+    ['lease', tables.get('lease')!],
+  ]);
+  for (const name of authTables) final.set(name, new Map(isAuthKnown ? tables.get(name) : []));
+  for (const name of ['cluster', 'members', 'members_removed', 'meta']) final.set(name, new Map(stored(name)));
+  for (const key of [metaKeys.scheduledCompaction, metaKeys.finishedCompaction])
+    final.get('meta')!.set(keyText(key), revisionKey(revision));
+  return final;
+}
+
+function* keyRecords(
+  { kept, added }: Recovered,
+  { records }: Remains,
+  isWanted: (key: string) => boolean,
+): Generator<BoltRecord> {
+  const name = new RevisionKey();
+  for (const record of kept)
+    if (isWanted(records.key(record)))
+      yield { key: name.write(records.main(record), records.sub(record), false), value: records.bytes(record) };
+  let sub = 0;
+  for (const [i, each] of added.entries()) {
+    sub = each.mod_revision === added[i - 1]?.mod_revision ? sub + 1 : 0;
+    if (isWanted(keyText(each.key)))
+      yield { key: name.write(each.mod_revision, sub, false), value: KeyValue.encode(each).finish() };
+  }
+}
+
+function imageOf(tables: ReadonlyMap<string, Table>, keys: () => Iterable<BoltRecord>): BoltImage {
+  const recordsOf = (table: Table): readonly BoltRecord[] =>
+    [...table.keys()].sort().map((key) => ({ key: Buffer.from(key, 'latin1'), value: table.get(key)! }));
+  return new BoltImage(
+    [...tables.keys(), 'key']
+      .sort()
+      .map((name) => ({ name, records: name === 'key' ? keys : () => recordsOf(tables.get(name)!) })),
+  );
+}
+
+function* withChecksum(image: BoltImage): Generator<Uint8Array> {
+  const checksum = createHash('sha256');
+  for (const chunk of image.chunks()) {
+    checksum.update(chunk);
+    yield chunk;
+  }
+  yield checksum.digest();
+}

@@ -1,0 +1,69 @@
+/** The built-in server's state machine, on records that stay in the corrupt file. What it writes is kept in memory. */
+import { copyBytes } from '../base/bytes.ts';
+import { metaKeys, RevisionKey } from '../bolt/etcd-tables.ts';
+import { revisionKey } from '../bolt/restored-database.ts';
+import type { ScanVisitor, Storage, WriteTransaction } from '../node/ports.ts';
+import { ArenaKeyIndex } from '../node/state/key-index/arena-key-index.ts';
+import { StateMachine } from '../node/state/state-machine.ts';
+import { EntryType } from '../wal/raftpb.ts';
+import { revisionIn, type Table } from './pages.ts';
+import { keyText, type Records } from './records.ts';
+
+export type Tables = ReadonlyMap<string, Table>;
+
+export class ScratchState implements Storage {
+  readonly sizeBytes = 0;
+  readonly sizeInUseBytes = 0;
+  readonly #tables: Map<string, Table>;
+  readonly #records: Records;
+  readonly #live: readonly number[];
+  readonly #machine: StateMachine;
+
+  /** `live` are the records of the keys that exist at `revision`, in order. */
+  constructor(tables: Tables, records: Records, live: readonly number[], revision: number) {
+    this.#tables = new Map([...tables].map(([name, table]) => [name, new Map(table)]));
+    this.#tables
+      .set('meta', new Map([[keyText(metaKeys.finishedCompaction), revisionKey(revision)]]))
+      .set('key', new Map());
+    this.#records = records;
+    this.#live = live;
+    this.#machine = new StateMachine(this, new ArenaKeyIndex(), { clock: { nowMs: () => 0, wallMs: () => 0 } });
+  }
+
+  apply(data: Uint8Array): void {
+    const entry = { index: this.#machine.appliedIndex + 1, term: 1, type: EntryType.normal, data: copyBytes(data) };
+    this.#machine.apply(entry, { error: null, revision: 0, response: null });
+  }
+
+  /** The table `key` has only the new records, in order. */
+  finish(): { readonly tables: Tables; readonly revision: number } {
+    this.#machine.flush(() => {});
+    return { tables: this.#tables, revision: this.#machine.mvcc.revision };
+  }
+
+  get(table: string, key: Uint8Array): Uint8Array | null {
+    if (table === 'key') return this.#records.bytes(this.#records.at(revisionIn(key)!));
+    return this.#tables.get(table)?.get(keyText(key)) ?? null;
+  }
+
+  /** The state machine scans only to load whole tables. */
+  scan(table: string, _from: Uint8Array, _to: Uint8Array | null, visit: ScanVisitor): void {
+    const [records, name] = [this.#records, new RevisionKey()];
+    if (table !== 'key')
+      for (const [key, value] of this.#tables.get(table) ?? []) visit(Buffer.from(key, 'latin1'), value);
+    else
+      for (const record of this.#live)
+        visit(name.write(records.main(record), records.sub(record), false), records.bytes(record));
+  }
+
+  /** The commit never calls back, so the state machine never reuses the buffers of the values. */
+  begin(): WriteTransaction {
+    return {
+      put: (table, key, value) => void this.#tables.get(table)?.set(keyText(key), value),
+      delete: (table, key) => void this.#tables.get(table)?.delete(keyText(key)),
+      commit() {},
+    };
+  }
+
+  async close(): Promise<void> {}
+}

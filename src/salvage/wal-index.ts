@@ -1,0 +1,162 @@
+/** What the requests in a WAL may have changed. A WAL has no results, so only a replay shows which of them succeeded. */
+import { hash } from 'node:crypto';
+import {
+  Compare_CompareResult,
+  DeleteRangeRequest,
+  PutRequest,
+  type RequestOp,
+  TxnRequest,
+} from '../api/gen/etcdserverpb/kv.ts';
+import { LeaseGrantRequest, LeaseRevokeRequest } from '../api/gen/etcdserverpb/lease.ts';
+import { equalBytes } from '../base/bytes.ts';
+import { systemCodeOf, systemReason } from '../base/failure.ts';
+import { RaftRequestReader } from '../node/state/raft-request.ts';
+import { RequestField } from '../node/state/request-fields.ts';
+import { CorruptLog, readWholeLog } from '../wal/whole-log.ts';
+import { isIntact } from './pages.ts';
+import { keyText } from './records.ts';
+
+export interface Write {
+  readonly index: number;
+  readonly key: string;
+  /** Of a put: identifies its key and value. Null for a deletion. */
+  readonly digest: string | null;
+  /** Of a deletion, as in etcd's API. */
+  readonly rangeEnd: string;
+  /** The mod revision that its transaction expects of the key. */
+  readonly expects: number | null;
+}
+
+interface Entry {
+  /** Its position in the files, where a new leader's entry can follow an old one with the same index. */
+  readonly ordinal: number;
+  /** A `RequestField`, or 0 if the entry changes nothing that a snapshot needs. */
+  readonly field: number;
+  readonly writes: readonly Write[];
+  readonly lease?: { readonly ID: bigint; readonly TTL?: number };
+}
+
+/** The newest entries that have no gap. */
+export class WalIndex {
+  firstIndex = 1;
+  /** It begins with an empty database. A restored cluster's WAL also begins at 1, but with a Raft snapshot in the first term. */
+  isFromBootstrap = false;
+  isTorn = false;
+  /** Why the WAL may lack its last entries; null if it is complete. */
+  damage: string | null = null;
+  /** The entries in which a put with this digest occurs. */
+  readonly puts = new Map<string, number[]>();
+  /** By key: the last write that may have succeeded, apart from `rangeDeletions`. */
+  readonly lastWrites = new Map<string, Write>();
+  readonly rangeDeletions: Write[] = [];
+  readonly #entries: Entry[] = [];
+  readonly #directory: string;
+
+  private constructor(directory: string) {
+    this.#directory = directory;
+  }
+
+  static async read(directory: string): Promise<WalIndex> {
+    const wal = new WalIndex(directory);
+    wal.damage = await wal.#scan((ordinal, index, data, isWrite) => {
+      if (index < wal.firstIndex || index > wal.lastIndex + 1) wal.firstIndex = index;
+      wal.#entries.length = index - wal.firstIndex;
+      if (!isIntact(() => wal.#entries.push({ ordinal, ...summarize(index, data, isWrite) })))
+        wal.#entries.push({ ordinal, field: 0, writes: [] });
+    });
+    for (const { writes } of wal.#entries) for (const write of writes) wal.#add(write);
+    return wal;
+  }
+
+  get lastIndex(): number {
+    return this.firstIndex + this.#entries.length - 1;
+  }
+
+  /** The entries after one index, up to another. */
+  between(after: number, upTo: number): readonly Entry[] {
+    return this.#entries.slice(Math.max(0, after + 1 - this.firstIndex), Math.max(0, upTo + 1 - this.firstIndex));
+  }
+
+  /** Reads the requests again, in order. `data` is valid only during the call. */
+  async replay(visit: (index: number, field: number, data: Uint8Array) => void): Promise<void> {
+    await this.#scan((ordinal, index, data) => {
+      const entry = this.#entries[index - this.firstIndex];
+      if (entry?.ordinal === ordinal && entry.field !== 0) visit(index, entry.field, data);
+    });
+  }
+
+  async #scan(
+    visit: (ordinal: number, index: number, data: Uint8Array, isWrite: boolean) => void,
+  ): Promise<string | null> {
+    let ordinal = 0;
+    try {
+      const { snapshots, end } = await readWholeLog(this.#directory, {
+        skipsCorruptSegments: true,
+        onEntry: (...entry) => visit(ordinal++, ...entry),
+      });
+      this.isTorn = end.isTorn;
+      this.isFromBootstrap = this.firstIndex === 1 && !snapshots.some(({ term }) => term === 1);
+      return null;
+    } catch (thrown) {
+      if (thrown instanceof CorruptLog || systemCodeOf(thrown) === 'ENOENT') return systemReason(thrown);
+      throw thrown;
+    }
+  }
+
+  #add(write: Write): void {
+    const { index, key, digest, rangeEnd, expects } = write;
+    if (digest !== null && this.puts.get(digest)?.push(index) === undefined) this.puts.set(digest, [index]);
+    // Mod revisions only rise, so a transaction that expects no higher one than its predecessor has lost the race.
+    const hasLost = expects !== null && expects > 0 && expects <= (this.lastWrites.get(key)?.expects ?? 0);
+    if (rangeEnd !== '') this.rangeDeletions.push(write);
+    else if (!hasLost) this.lastWrites.set(key, write);
+  }
+}
+
+const reader = new RaftRequestReader();
+
+function summarize(index: number, data: Uint8Array, isWrite: boolean): Omit<Entry, 'ordinal'> {
+  if (!reader.read(data) || !(isWrite || reader.field === RequestField.alarm)) return { field: 0, writes: [] };
+  const [{ field }, request] = [reader, data.subarray(reader.start, reader.end)];
+  if (field === RequestField.leaseGrant) return { field, writes: [], lease: LeaseGrantRequest.decode(request) };
+  if (field === RequestField.leaseRevoke) return { field, writes: [], lease: LeaseRevokeRequest.decode(request) };
+  const writes = operationsIn(data).map(({ request: each, expects }) => ({
+    index,
+    expects,
+    key: keyText(each.key),
+    digest: 'value' in each ? digestOf(each) : null,
+    rangeEnd: 'range_end' in each ? keyText(each.range_end) : '',
+  }));
+  return { field, writes };
+}
+
+interface Operation extends Pick<Write, 'expects'> {
+  readonly request: PutRequest | DeleteRangeRequest;
+}
+
+/** The puts and deletions of an entry, in every branch of a transaction. */
+export function operationsIn(data: Uint8Array): readonly Operation[] {
+  reader.read(data);
+  const request = data.subarray(reader.start, reader.end);
+  if (reader.field === RequestField.put) return [{ request: PutRequest.decode(request), expects: null }];
+  if (reader.field === RequestField.deleteRange)
+    return [{ request: DeleteRangeRequest.decode(request), expects: null }];
+  return reader.field === RequestField.txn ? operationsOf(TxnRequest.decode(request)) : [];
+}
+
+function operationsOf({ compare, success, failure }: TxnRequest): readonly Operation[] {
+  const inBranch = (branch: readonly RequestOp[], conditions: TxnRequest['compare']): readonly Operation[] =>
+    branch.flatMap(({ request }) => {
+      if (request?.$case === 'request_txn') return operationsOf(request.value);
+      if (request === undefined || request.$case === 'request_range') return [];
+      const operand = conditions.find(
+        ({ key, result }) => result === Compare_CompareResult.EQUAL && equalBytes(key, request.value.key),
+      )?.target_union;
+      return { request: request.value, expects: operand?.$case === 'mod_revision' ? operand.value : null };
+    });
+  return [...inBranch(failure, []), ...inBranch(success, compare)];
+}
+
+export function digestOf({ key, value }: { readonly key: Uint8Array; readonly value: Uint8Array }): string {
+  return hash('sha256', Buffer.concat([Buffer.from(`${key.length} `), key, value]), 'base64');
+}
