@@ -136,6 +136,14 @@ areas:
     etcd: [3.7.4]
     tests:
       - hosts/soak
+  systemd:
+    etcd: [3.7.4]
+    tests:
+      - hosts/systemd
+  salvage:
+    etcd: [3.5.1, 3.6.4, 3.7.4]
+    tests:
+      - peers/cli/salvage
   ssh-run:
     etcd: [3.7.4]
     tests:
@@ -193,6 +201,10 @@ areas:
       - kubernetes/bring-back
       - kubernetes/replace
       - kubernetes/restore
+  kube-ssh-repair:
+    etcd: [3.6.4]
+    tests:
+      - kubernetes/ssh-repairs
   kube-host:
     etcd: [3.6.4]
     tests:

@@ -62,10 +62,10 @@ export interface CheckJudgement {
 /** The `bench fix` command that does the same as `commands`. It is void if those are withheld. */
 export interface Fix {
   readonly command: string;
+  /** Its subcommand and arguments. */
+  readonly words?: readonly string[];
   /** What the user must confirm first. */
   readonly condition?: string;
-  /** Where it runs, if not where the check ran. */
-  readonly host?: string;
 }
 
 /** The result of a check. */

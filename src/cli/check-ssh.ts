@@ -7,6 +7,8 @@ import { describeGap } from '../checks/verdicts/ssh-report.ts';
 import { parseEndpoints } from '../client/endpoint.ts';
 import { urlsOf } from '../collect/ask-servers.ts';
 import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
+import type { GatherOptions } from '../collect/gather-cluster.ts';
+import type { Host } from '../collect/host.ts';
 import { askPeers } from '../collect/local/ask-peers.ts';
 import { gatherLocal } from '../collect/local/gather-local.ts';
 import { namedTlsFlags } from '../collect/local/local-cluster.ts';
@@ -24,8 +26,8 @@ import {
 } from '../collect/ssh/sites.ts';
 import { connectSsh, type SshHost } from '../collect/ssh/ssh-host.ts';
 import { askCluster, silenceOf } from './check-cluster.ts';
-import { readGivenCredentials } from './connection-options.ts';
-import type { Typed } from './flags.ts';
+import { type ClusterAccess, readGivenCredentials } from './connection-options.ts';
+import { type Typed, TypedFlags } from './flags.ts';
 import { metricsFinderOf } from './metrics-sources.ts';
 import { repeatingCommand } from './repeating-command.ts';
 
@@ -36,10 +38,18 @@ type LiveCheck = Pick<Evidence, 'cluster' | 'host' | 'silence'>;
 /** More than any cluster has members, and few enough ssh processes for a laptop. */
 const hostsMax = 16;
 
-export async function examineOverSsh(typed: Typed): Promise<Evidence> {
-  const names = hostNamesIn(typed.flags.all('ssh'));
-  const given = await readGivenCredentials(typed.flags);
-  const named = namedTlsFlags((flag) => typed.flags.has(flag));
+export function examineOverSsh(typed: Typed): Promise<Evidence> {
+  return withSites(typed.flags, (sites, gaps, given) => examineHosts(sites, gaps, typed, given));
+}
+
+/** Keeps the hosts of `--ssh` connected during `use`. */
+export async function withSites<T>(
+  flags: TypedFlags,
+  use: (sites: Sites, gaps: readonly HostGap[], given: Given) => Promise<T>,
+): Promise<T> {
+  const names = hostNamesIn(flags.all('ssh'));
+  const given = await readGivenCredentials(flags);
+  const named = namedTlsFlags((flag) => flags.has(flag));
   const connections: SshHost[] = [];
   const survey = async (name: string): Promise<Site | HostGap> => {
     const connection = await connectSsh(name).catch((thrown: unknown) => {
@@ -51,7 +61,12 @@ export async function examineOverSsh(typed: Typed): Promise<Evidence> {
     return surveyHost(name, connection, named);
   };
   const [result] = await Promise.allSettled([
-    Promise.all(names.map(survey)).then((all) => examineHosts(all, typed, given)),
+    Promise.all(names.map(survey)).then((surveyed) => {
+      const gaps = surveyed.filter((each) => 'kind' in each);
+      const [first, ...others] = arrangeSites(surveyed.filter((each) => 'etcds' in each));
+      if (first === undefined) throw noUsableHost(gaps);
+      return use([first, ...others], gaps, given);
+    }),
   ]);
   // After a connection is lost, every member behind it looks as if it were down.
   const [lost] = connections.flatMap((connection) => connection.lost() ?? []);
@@ -67,11 +82,8 @@ export function hostNamesIn(lists: readonly string[]): readonly string[] {
   throw new Failure('USAGE', `--ssh needs 1 to ${hostsMax} hosts`, { remedy: 'for example, use --ssh cp1,cp2,cp3' });
 }
 
-async function examineHosts(surveyed: readonly (Site | HostGap)[], typed: Typed, given: Given): Promise<Evidence> {
-  const gaps = surveyed.filter((each) => 'kind' in each);
-  const [first, ...others] = arrangeSites(surveyed.filter((each) => 'etcds' in each));
-  if (first === undefined) throw noUsableHost(gaps);
-  const sites: Sites = [first, ...others];
+async function examineHosts(sites: Sites, gaps: readonly HostGap[], typed: Typed, given: Given): Promise<Evidence> {
+  const [first] = sites;
   const live = await checkLive(sites, typed, given);
   const cluster = live.cluster ?? null;
   const hasClientCertificate = Boolean(given.tls.certPem ?? first.access?.cert);
@@ -115,16 +127,22 @@ function clientUrlsOf(site: Site): readonly string[] {
   ];
 }
 
-/** If no advertised URL works, the first member may still respond at its loopback URL. */
-async function checkLive(sites: Sites, typed: Typed, given: Given): Promise<LiveCheck> {
+function memberUrls(sites: Sites): readonly string[] {
   const [first] = sites;
-  const [own, loopback] = clientUrlsOf(first);
+  const [own] = clientUrlsOf(first);
   const advertised = sites.slice(1).flatMap((site) => advertisedUrlOf(site.etcds[0]) ?? []);
   const urls = [...new Set([...(own === undefined ? [] : [own]), ...advertised])];
   if (urls.length === 0)
     throw new Failure('SSH', `--ssh found no client URL in the configuration of etcd on ${first.name}`, {
       remedy: 'use --endpoints URL',
     });
+  return urls;
+}
+
+/** If no advertised URL works, the first member may still respond at its loopback URL. */
+async function checkLive(sites: Sites, typed: Typed, given: Given): Promise<LiveCheck> {
+  const [first] = sites;
+  const [urls, [, loopback]] = [memberUrls(sites), clientUrlsOf(first)];
   const live = await checkAt(urls, sites, typed, given);
   if (live.cluster) return live;
   const connection = { isSecure: urls[0]!.startsWith('https:'), hasPassword: given.user !== null };
@@ -141,6 +159,22 @@ async function checkLive(sites: Sites, typed: Typed, given: Given): Promise<Live
 
 async function checkAt(urls: readonly string[], sites: Sites, typed: Typed, given: Given): Promise<LiveCheck> {
   const [first] = sites;
+  const { host, ...access } = await accessAt(urls, sites, typed, given);
+  try {
+    return await askCluster(access, asTypedOn(first, urls, typed), given.user, undefined, host);
+  } catch (thrown) {
+    if (!(thrown instanceof Failure) || thrown.exitCode !== ExitCode.unreachable) throw thrown;
+    return { silence: await silenceOf(thrown, access, host) };
+  }
+}
+
+async function accessAt(
+  urls: readonly string[],
+  sites: Sites,
+  typed: Typed,
+  given: Given,
+): Promise<ClusterAccess & { readonly host: Host }> {
+  const [first] = sites;
   const host = joinHosts(sites.map((site) => site.host));
   const endpoints = parseEndpoints(urls.join(), false);
   const tls = endpoints.some(({ secure }) => secure) ? await readTls(first, given.tls) : null;
@@ -149,13 +183,15 @@ async function checkAt(urls: readonly string[], sites: Sites, typed: Typed, give
     [],
     sites.flatMap(({ etcds }) => etcds),
   );
-  const access = { endpoints, others: [], tls, metrics };
-  try {
-    return await askCluster(access, asTypedOn(first, urls, typed), given.user, undefined, host);
-  } catch (thrown) {
-    if (!(thrown instanceof Failure) || thrown.exitCode !== ExitCode.unreachable) throw thrown;
-    return { silence: await silenceOf(thrown, access, host) };
-  }
+  return { host, endpoints, others: [], tls, metrics };
+}
+
+/** For `bench fix`. */
+export async function connectionOverSsh(sites: Sites, typed: Typed, given: Given): Promise<GatherOptions> {
+  const urls = memberUrls(sites);
+  const command = repeatingCommand(asTypedOn(sites[0], urls, typed).words, undefined);
+  const nothingElse = { ownCertificates: [], hashAll: false, prometheus: null, backup: null, contents: null };
+  return { ...(await accessAt(urls, sites, typed, given)), user: given.user, command, ...nothingElse };
 }
 
 /** The same check with `--endpoints` on one host. Printed commands take their connection flags from it. */

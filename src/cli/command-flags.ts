@@ -521,14 +521,24 @@ const confirm = {
   help: "Confirm a precondition that bench cannot check: disk-space (there is enough free disk space), copy (you have copied the member's data), or data-loss (you accept losing that data). --yes does not confirm these preconditions.",
 };
 
+const overSsh = [
+  {
+    name: 'ssh',
+    value: 'HOSTS',
+    help: 'Repair the members on these comma-separated hosts through your ssh, including the steps on the hosts. Nothing needs to be installed there.',
+  },
+  { name: 'all', value: null, help: 'With --ssh: also show the commands that will run on the hosts.' },
+];
+
 /** The flags that apply to each subcommand of `bench fix`. */
 export const fixSubcommandFlags = {
-  space: [...group(repair, [yes, confirm]), ...connectionFlags],
-  defrag: [...group(repair, [yes, confirm]), ...connectionFlags],
+  space: [...group(repair, [yes, confirm, ...overSsh]), ...connectionFlags],
+  defrag: [...group(repair, [yes, confirm, ...overSsh]), ...connectionFlags],
   replace: [
     ...group(repair, [
       yes,
       confirm,
+      ...overSsh,
       {
         name: 'peer-urls',
         value: 'URL,…',
@@ -543,7 +553,25 @@ export const fixSubcommandFlags = {
       value: 'NAME=URL,…',
       help: "Names and peer URLs of all members of the restored cluster. Required if the snapshot's member list is missing or unreliable.",
     },
-    { ...yes, help: 'Do not ask before writing a copy of the data directory to restore from.' },
+    {
+      name: 'distribution',
+      value: 'NAME',
+      help: 'Print only the steps for this distribution, such as kubeadm, k3s or standalone.',
+    },
+    yes,
+    confirm,
+    ...overSsh,
+  ]),
+  salvage: group(repair, [
+    { name: 'out', value: 'FILE', help: 'The snapshot to write. It must not exist yet.' },
+    { name: 'wal-dir', value: 'DIR', help: "The member's --wal-dir, if it has one." },
+    { name: 'include-deleted', value: null, help: 'Also write the keys that may have been deleted.' },
+    {
+      name: 'without-auth',
+      value: null,
+      help: 'If the users and roles are lost, write a snapshot with authentication disabled.',
+    },
+    { name: 'json', value: null, help: 'Print the result, with every uncertain key, as one JSON object.' },
   ]),
   'bring-back': [
     ...group(repair, [

@@ -18,7 +18,7 @@ const fixSubcommands: readonly HelpTopic[] = [
     summary: 'Recover from a full quota (NOSPACE alarm)',
     description: [
       'Recover from a full quota ("mvcc: database space exceeded"). The command compacts the revision history, defragments each member (leader last), disarms the NOSPACE alarm, and tests a write.',
-      'Compaction permanently discards old revisions. The command keeps the last hour of history if it can determine the write rate and that history fits in the quota. The command never deletes current keys. If the current keys alone fill the quota, it exits with code 1.',
+      'Compaction permanently discards old revisions. Unless the alarm is raised, the command keeps the last hour of history if it can determine the write rate and that history fits in the quota. The command never deletes current keys. If the current keys alone fill the quota, it exits with code 1.',
     ],
     flags: fixSubcommandFlags.space,
     examples: [
@@ -45,7 +45,7 @@ const fixSubcommands: readonly HelpTopic[] = [
     summary: 'Replace a member that has lost its data or its host',
     description: [
       'Replace a member that has lost its data or its host. The command removes the member from the cluster, adds it again under the same name, and waits until it has caught up. The cluster must have quorum.',
-      "If the member still responds, the command first saves a snapshot of that member in the current directory. Some steps must run on the member's host, such as moving the old data aside and starting etcd. The command prints those steps for you to run.",
+      "If the member still responds, the command first saves a snapshot of that member in the current directory. Some steps must run on the member's host, such as moving the old data aside and starting etcd. The command prints those steps, or runs them with --ssh.",
     ],
     flags: fixSubcommandFlags.replace,
     examples: [
@@ -60,17 +60,30 @@ const fixSubcommands: readonly HelpTopic[] = [
   {
     name: 'restore',
     usage: 'fix restore <snapshot | data-directory…> [flags]',
-    summary: 'Print the steps to restore a snapshot or recover from quorum loss',
+    summary: 'Restore a snapshot, or recover from quorum loss',
     description: [
-      'Verify a snapshot, and print the commands that restore the cluster from it on each host. You run those commands yourself. Writes made after the snapshot was taken are lost.',
+      'Verify a snapshot, and print the commands that restore the cluster from it on each host. With --ssh, the command runs the steps itself. Writes made after the snapshot was taken are lost.',
       'After a loss of quorum, stop all members and pass the remaining data directories instead of a snapshot. The command picks the best data directory to restore from. If the restore needs a copy of that data, the command asks before writing the copy. The original files are never modified.',
     ],
     flags: fixSubcommandFlags.restore,
     examples: [
       ['bench fix restore backup.db', 'Print the steps to restore a snapshot'],
+      ['bench fix restore --ssh cp1,cp2,cp3', 'Recover from quorum loss with the newest data on these hosts'],
       ['bench fix restore copies/infra0 copies/infra2', 'Recover from quorum loss with two remaining data directories'],
     ],
     pages: ['docs/restore.md', 'docs/fix.md'],
+  },
+  {
+    name: 'salvage',
+    usage: 'fix salvage <data-directory> --out FILE [flags]',
+    summary: 'Recover the keys of a corrupt data directory as a snapshot',
+    description: [
+      'Recover the keys of a corrupt data directory from its intact pages and its WAL, and write them as a snapshot. The directory is only read. Use this command only if no healthy member has the data.',
+      'The exit code is 0 if nothing is known to be missing, and 1 if the snapshot may lack keys or has uncertain ones.',
+    ],
+    flags: fixSubcommandFlags.salvage,
+    examples: [['bench fix salvage /var/lib/etcd --out salvaged.db', 'Write a snapshot, and report what it lacks']],
+    pages: ['docs/salvage.md'],
   },
   {
     name: 'bring-back',

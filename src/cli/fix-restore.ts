@@ -1,17 +1,23 @@
 /** `bench fix restore`: of a snapshot, or of the data directories that are left. */
-import { ExitCode } from '../base/failure.ts';
+import { existsSync } from 'node:fs';
+import { ExitCode, Failure } from '../base/failure.ts';
+import type { Distribution } from '../checks/repairs/distribution.ts';
 import { isBareDirectory } from '../collect/backup.ts';
 import { writeCopy } from '../fix/forced-copy.ts';
 import { restoreInstructions } from '../fix/restore.ts';
 import { wayBack } from '../fix/restore-directories.ts';
 import { printable } from '../report/text.ts';
-import { isAgreed, print } from './fix-dialog.ts';
+import { ask, isAgreed, print } from './fix-dialog.ts';
 import type { TypedFlags } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
 
 /** Returns the exit code. */
 export async function fixRestore(paths: readonly string[], flags: TypedFlags, interrupts: Interrupts): Promise<number> {
-  const request = { members: flags.text('initial-cluster'), now: new Date() };
+  const request = {
+    members: flags.text('initial-cluster'),
+    now: new Date(),
+    choose: (candidates: readonly Distribution[]) => chooseDistribution(candidates, flags),
+  };
   const { words, copy, steps } =
     paths.length > 1 || (await isBareDirectory(paths[0]!))
       ? await wayBack(paths, request)
@@ -27,4 +33,24 @@ export async function fixRestore(paths: readonly string[], flags: TypedFlags, in
   }
   process.stdout.write(printable(words.length > 0 ? `\n${steps}` : steps));
   return ExitCode.pass;
+}
+
+/** By the flag, by this host, or by asking. A script without any of these gets the steps of every candidate. */
+async function chooseDistribution(
+  candidates: readonly Distribution[],
+  flags: TypedFlags,
+): Promise<readonly Distribution[]> {
+  const nameOf = ({ id }: Distribution): string => (id === 'plain' ? 'standalone' : id);
+  const names = candidates.map(nameOf).join(', ');
+  let wanted = flags.text('distribution');
+  if (candidates.length > 1) {
+    const isKubeadm =
+      candidates.some(({ id }) => id === 'kubeadm') && existsSync('/etc/kubernetes/pki/etcd/healthcheck-client.crt');
+    wanted ??= isKubeadm ? 'kubeadm' : await ask(`What runs this etcd (${names})? `);
+  }
+  const chosen = candidates.filter((each) => wanted === null || nameOf(each) === wanted);
+  if (chosen.length > 0) return chosen;
+  throw new Failure('USAGE', `this data is not from the distribution "${wanted}"`, {
+    remedy: `use one of these: ${names}`,
+  });
 }

@@ -10,6 +10,8 @@ export interface PrefixEvidence {
   readonly prefix: string;
   /** The prefix is a kind of Kubernetes or OpenShift. */
   readonly isKind: boolean;
+  /** Of a kind: the namespace that has most of its bytes, if one does. */
+  readonly namespace?: string | undefined;
   readonly keys: number;
   /** How many revisions of these keys the database has. An estimate after a compaction. */
   readonly revisions: number;
@@ -26,6 +28,7 @@ export interface Sample {
 /** `pods`, `services/specs`, or the group and the kind of a custom resource. */
 const kindPattern =
   /^\/(?:registry|kubernetes\.io|openshift\.io)\/(?:services\/[a-z]+|[a-z0-9]+|[a-z0-9-]+(?:\.[a-z0-9-]+)+\/[a-z0-9]+)(?=\/)/;
+const namespacePattern = new RegExp(`${kindPattern.source}/([a-z0-9][a-z0-9-]*)/`);
 const firstParts = /^\/?[^/]*\/(?:[^/]*\/)?/;
 /** Numbers as keys have no parts. Those of one table mostly begin alike. */
 const firstBytes = /^(?=.?\p{Cc})../su;
@@ -58,6 +61,8 @@ export class PrefixTallies {
   readonly #compactRevision: number;
   /** By prefix, in Latin-1: a character for each byte, so that no key is lost that is not UTF-8. */
   readonly #tallies = new Map<string, Tally>();
+  /** By kind and namespace: their part of `weighedBytes`. */
+  readonly #namespaces = new Map<Tally, Map<string, number>>();
   #samples = 0;
   #largest = { prefix: '', bytes: -1 };
 
@@ -100,7 +105,16 @@ export class PrefixTallies {
     const all = [...this.#tallies].map(([prefix, tally]) => {
       const { keys, revisions } = tally;
       const bytes = Math.round(bytesOf(tally));
-      return { prefix: shownPrefix(prefix), isKind: isKind(prefix), keys, revisions: Math.round(revisions), bytes };
+      const [namespace] =
+        [...(this.#namespaces.get(tally) ?? [])].find(([, own]) => own > tally.weighedBytes / 2) ?? [];
+      return {
+        prefix: shownPrefix(prefix),
+        isKind: isKind(prefix),
+        ...(namespace && { namespace }),
+        keys,
+        revisions: Math.round(revisions),
+        bytes,
+      };
     });
     return all.sort((a, b) => b.bytes - a.bytes);
   }
@@ -132,7 +146,12 @@ export class PrefixTallies {
   #weigh(tally: Tally, key: Uint8Array, valueBytes: number, revisions: number): void {
     this.#noteSize(key, valueBytes);
     tally.weighed += revisions;
-    tally.weighedBytes += revisions * (key.length + valueBytes + recordBytes);
+    const bytes = revisions * (key.length + valueBytes + recordBytes);
+    tally.weighedBytes += bytes;
+    const namespace = namespacePattern.exec(Buffer.from(key.subarray(0, keyBytesMax)).toString('latin1'))?.[1];
+    if (namespace === undefined) return;
+    const own = this.#namespaces.get(tally) ?? new Map<string, number>();
+    this.#namespaces.set(tally, own.set(namespace, (own.get(namespace) ?? 0) + bytes));
   }
 
   #tallyOf(prefix: string): Tally {

@@ -94,6 +94,7 @@ async function run(step: RepairStep, evidence: ClusterEvidence | null, context: 
     case 'add':
       return addMember(step, context);
     case 'by-hand':
+      if (step.automated) await context.hosts!.runStep(step.automated);
       return step.upgrades === undefined
         ? awaitHand(step, context)
         : awaitUpgrade({ ...step, upgrades: step.upgrades }, context);

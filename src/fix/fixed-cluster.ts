@@ -1,11 +1,11 @@
 /** The cluster that a procedure changes. */
 import type { DeepPartial } from '../api/message.ts';
-import { Maintenance, type UnaryMethod } from '../api/methods.ts';
+import { Lease, Maintenance, type UnaryMethod } from '../api/methods.ts';
 import { nowMs, sleep } from '../base/clock.ts';
 import { ExitCode, Failure, messageOf } from '../base/failure.ts';
 import { withUniqueNames } from '../checks/state/unique-names.ts';
 import type { Client } from '../client/client.ts';
-import { targetFailure } from '../client/control.ts';
+import { isLoginRequired, targetFailure } from '../client/control.ts';
 import { endpointOf, isLocal } from '../collect/ask-servers.ts';
 import type { ClusterEvidence, MemberEvidence, StatusEvidence } from '../collect/cluster-evidence.ts';
 import { gatherCluster, type GatherOptions } from '../collect/gather-cluster.ts';
@@ -47,6 +47,31 @@ export class FixedCluster {
   /** Takes two or three seconds. */
   async look(): Promise<ClusterEvidence> {
     return withUniqueNames(await withLocalLimits(await gatherCluster(this.#options), this.#options.host ?? localHost));
+  }
+
+  /** Null if no member responds. With authentication enabled, not even a login works without a quorum. */
+  async lookIfReachable(): Promise<ClusterEvidence | null> {
+    try {
+      return await this.look();
+    } catch (thrown) {
+      if (
+        thrown instanceof Failure &&
+        (thrown.exitCode === ExitCode.unreachable || (this.#calls.hasUser && isLoginRequired(thrown)))
+      )
+        return null;
+      throw thrown;
+    }
+  }
+
+  /** Null if it succeeds, and else the error. A lease needs a quorum and free space like a put, but adds no revision. */
+  async testWrite(leader: MemberEvidence): Promise<string | null> {
+    try {
+      const { ID } = await this.on(leader, Lease.LeaseGrant, { TTL: 60 });
+      await this.on(leader, Lease.LeaseRevoke, { ID });
+      return null;
+    } catch (thrown) {
+      return messageOf(thrown);
+    }
   }
 
   /** Calls this member and no other, also behind a load balancer. */

@@ -6,6 +6,7 @@ import type { HandStep, RepairStep } from '../checks/repairs/repair.ts';
 import { quotaShareOf, quotaShareWarn } from '../checks/state/quota.ts';
 import type { MemberEvidence } from '../collect/cluster-evidence.ts';
 import { memberState, quorumStateOf } from '../collect/member-state.ts';
+import { text as sshText } from '../troubles/text/fix-ssh.gen.ts';
 import { text } from '../troubles/text/fix.gen.ts';
 import { type FixedCluster, NoLeader } from './fixed-cluster.ts';
 import { demandMajority, type StepContext, stuck } from './procedure.ts';
@@ -67,15 +68,21 @@ async function withRetries({ tell, stop }: StepContext, change: () => Promise<un
 }
 
 /** Waits until the operator has done the step, or interrupts. */
-export async function awaitHand({ until }: HandStep, { cluster, tell, stop }: StepContext): Promise<string> {
-  if (until === null) return text.manual.undetectable;
+export async function awaitHand(
+  { until, automated, where }: HandStep,
+  { cluster, hosts, awayMsMax, tell, stop }: StepContext,
+): Promise<string> {
+  if (until === null) return automated ? sshText.ran({ where }) : text.manual.undetectable;
   const { name, peerUrls } = until.member;
   const isAwaited = (member: MemberEvidence): boolean =>
     member.id !== until.formerId && member.peerUrls.some((url) => peerUrls.includes(url));
   const goal = (until.is === 'caught-up' ? text.manual.caughtUp : text.manual.hasRoom)({ name });
   tell(text.manual.waiting({ goal }));
+  const untilMs = nowMs() + (automated ? awayMsMax : Infinity);
   for (let unreachedLooks = 0; !stop.aborted;) {
-    const now = await cluster.look();
+    hosts?.demandConnected();
+    if (nowMs() > untilMs) throw stuck(sshText.notBack({ member: name, ms: awayMsMax }), sshText.notBackRemedy);
+    const now = (await (automated ? cluster.lookIfReachable() : cluster.look())) ?? { members: [] };
     const member = now.members.find(isAwaited);
     const { leader } = quorumStateOf(now);
     if (member !== undefined && member.status.value !== null) {

@@ -11,6 +11,7 @@ import { quorumStateOf } from '../collect/member-state.ts';
 import { text } from '../troubles/text/fix.gen.ts';
 import { text as newerText } from '../troubles/text/newer-version.gen.ts';
 import type { FixedCluster } from './fixed-cluster.ts';
+import type { RepairHosts } from './ssh/hosts.ts';
 
 export interface Procedure {
   /** What is wrong, or that there is nothing to do. */
@@ -25,6 +26,8 @@ export interface Procedure {
 
 export interface StepContext {
   readonly cluster: FixedCluster;
+  /** Only with `--ssh`. */
+  readonly hosts?: RepairHosts;
   /** All of the procedure. */
   readonly steps: readonly RepairStep[];
   /** The steps that have run, without those that were skipped. */

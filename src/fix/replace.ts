@@ -42,7 +42,7 @@ function isRemoved({ id }: MemberEvidence): boolean {
   return id === '';
 }
 
-function findTargets(
+export function findTargets(
   evidence: ClusterEvidence,
   wanted: readonly string[],
   peerUrls: readonly string[],

@@ -19,8 +19,10 @@ export interface NewCluster {
   readonly token: string;
 }
 
+export const revisionBump = 1_000_000_000;
+
 /** A watcher that resumes at a revision the cluster has not reached silently misses events. These flags make it list again. */
-export const bumpFlags = ['--bump-revision=1000000000', '--mark-compacted'] as const;
+export const bumpFlags = [`--bump-revision=${revisionBump}`, '--mark-compacted'] as const;
 
 /** etcd's own tools have the flags from 3.4.27 and 3.5.10 on, so for a snapshot only 3.6 is certain. */
 export function bumps({ version, needsBump }: NewCluster): boolean {

@@ -135,7 +135,8 @@ async function fromLog(found: Found, best: Whole, request: Request): Promise<Way
   if (own === undefined) return withoutLog(found, best, request);
   const voters = members.filter(({ isLearner }) => !isLearner);
   const learners = members.filter(({ isLearner }) => isLearner);
-  const candidates = whoHas({ members, keys: stored.keyMarks, certificates: [] });
+  const possible = whoHas({ members, keys: stored.keyMarks, certificates: [] });
+  const candidates = (await request.choose?.(possible)) ?? possible;
   const time = timeOf(request.now);
   const folder = `etcd-${own.name.replace(/[^\w.-]/g, '-')}-${time}`;
   const cluster = {

@@ -5,9 +5,10 @@
 import { basename, resolve } from 'node:path';
 import { shellLine } from '../base/shell-line.ts';
 import { unpackCommands } from '../checks/backup/backup-checks.ts';
-import { isVendor } from '../checks/repairs/distribution.ts';
+import { type Distribution, isVendor } from '../checks/repairs/distribution.ts';
 import type { NamedMember } from '../checks/repairs/repair.ts';
 import { whoHas } from '../checks/repairs/who-runs-it.ts';
+import type { BackupEvidence } from '../collect/backup.ts';
 import { text } from '../troubles/text/restore.gen.ts';
 import { demandKnownVersions, refused } from './procedure.ts';
 import { stepsByDistribution } from './restore-steps.ts';
@@ -18,24 +19,21 @@ export interface RestoreRequest {
   readonly path: string;
   /** `--initial-cluster`, as for etcd: who the members are. Null if the snapshot has to say it. */
   readonly members: string | null;
+  /** Narrows the distributions that the data allows. */
+  readonly choose?: (candidates: readonly Distribution[]) => Promise<readonly Distribution[]>;
   /** Names the new cluster. */
   readonly now: Date;
 }
 
 /** Throws a Failure for a file that cannot be restored, and if it is not certain who the members are. */
-export async function restoreInstructions({ path, members, now }: RestoreRequest): Promise<string> {
-  const backup = await findBackup(path);
-  demandKnownVersions([backup.storageVersion]);
+export async function restoreInstructions({ path, members, now, choose }: RestoreRequest): Promise<string> {
+  const backup = await restorableBackup(path);
   const { file, hasHash, bytes, keys } = backup;
-  const unusable = (reason: string, remedy: string): Error => refused(text.unusable({ file, reason }), remedy);
-  if (backup.damage !== null) throw unusable(backup.damage, text.useSnapshot);
-  if (keys === 0) throw unusable(text.empty, text.emptyRemedy);
-  if (backup.packing !== null)
-    throw unusable(text.packed, text.packedRemedy({ unpack: unpackCommands(backup)[0] ?? text.unpack }));
   const saved = await savedCluster(file);
   const typed = members === null ? null : typedMembers(members);
   const listed = typed ?? saved.voters;
-  const candidates = whoHas({ members: listed, keys: saved.keyMarks, certificates: [] });
+  const possible = whoHas({ members: listed, keys: saved.keyMarks, certificates: [] });
+  const candidates = (await choose?.(possible)) ?? possible;
   // Not next to the database: k3s moves that directory away before it reads the file.
   const withHash = resolve(hasHash ? file : `restore-${timeOf(now)}.db`);
   const [from, to] = [file, withHash].map((path) => shellLine([path]));
@@ -60,6 +58,18 @@ export async function restoreInstructions({ path, members, now }: RestoreRequest
       }),
     ),
   ].join('\n');
+}
+
+export async function restorableBackup(path: string): Promise<BackupEvidence> {
+  const backup = await findBackup(path);
+  demandKnownVersions([backup.storageVersion]);
+  const { file, keys } = backup;
+  const unusable = (reason: string, remedy: string): Error => refused(text.unusable({ file, reason }), remedy);
+  if (backup.damage !== null) throw unusable(backup.damage, text.useSnapshot);
+  if (keys === 0) throw unusable(text.empty, text.emptyRemedy);
+  if (backup.packing !== null)
+    throw unusable(text.packed, text.packedRemedy({ unpack: unpackCommands(backup)[0] ?? text.unpack }));
+  return backup;
 }
 
 /** For names of folders and clusters. */

@@ -1,8 +1,9 @@
 /** Saves and verifies a snapshot of a member before it is replaced, because it may have the last copy of some keys. */
 import { constants } from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
-import { resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { messageOf } from '../base/failure.ts';
+import { syncPath } from '../base/files.ts';
 import { gatherBackup } from '../collect/backup.ts';
 import type { MemberEvidence } from '../collect/cluster-evidence.ts';
 import { snapshotFile } from '../checks/repairs/print-steps.ts';
@@ -25,9 +26,9 @@ export async function saveCopy({ cluster, tell }: StepContext, member: MemberEvi
 }
 
 /** The file is renamed once it is complete and synced. It contains all keys, so only its owner may read it. */
-async function writeAtomically(
+export async function writeAtomically(
   path: string,
-  chunks: AsyncIterable<Uint8Array>,
+  chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   onProgress: (bytes: number) => void,
 ): Promise<void> {
   const part = `${path}.part`;
@@ -40,6 +41,7 @@ async function writeAtomically(
     }
     await file.sync();
     await rename(part, path);
+    await syncPath(dirname(path));
   } finally {
     await file.close();
     await rm(part, { force: true });

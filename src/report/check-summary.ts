@@ -134,13 +134,8 @@ function stepFor({ cause, findings }: Problem): NextStep {
   const hasOtherSteps = commands.length === 0 && findings.some((other) => other.commands.length > 0);
   if (hasOtherSteps || (isLastResort && commands.length > 0))
     return { advice: [...advice, text.furtherSteps], commands: [] };
-  if (fix && commands.length > 0) {
-    const where = fix.host && `${text.onHost({ host: fix.host })}:`;
-    return {
-      advice: [...advice, ...[fix.condition, where].filter((each) => each !== undefined)],
-      commands: [fix.command],
-    };
-  }
+  if (fix && commands.length > 0)
+    return { advice: [...advice, ...(fix.condition ? [fix.condition] : [])], commands: [fix.command] };
   const isShort = commands.length <= shortProcedure.lines && commands.join().length <= shortProcedure.characters;
   return isShort ? { advice, commands: failFast(commands) } : { advice: [...advice, text.steps], commands: [] };
 }

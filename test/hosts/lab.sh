@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Four ssh hosts and a laptop in namespaces of this machine, with no route out. Needs root and cgroup v1.
 #
-#   lab.sh up DIR                  start, print "ready", and remove everything when stdin closes
+#   lab.sh up DIR [systemd]        start, print "ready", and remove everything when stdin closes
 #   lab.sh on DIR HOST COMMAND...  run COMMAND as root on h1 to h4 (192.0.2.1 to 4), or on laptop
 #
 # Each host has its own processes, cgroups, /var/tmp and two loop devices, /mnt/a and /mnt/b. It has neither Node.js nor etcd.
@@ -32,8 +32,24 @@ init() {
   echo "127.0.0.1 localhost $1" >/etc/hosts
   for path in /usr/{,local/}bin/{node,etcd}; do [ ! -f "$path" ] || mount --bind /dev/null "$path"; done
   /usr/sbin/sshd -f /dev/null -h "$lab/host" -o "AuthorizedKeysFile=$lab/user.pub" -o StrictModes=no
+  [ ! -e "$lab/systemd" ] || boot_systemd "$1"
   touch "$lab/$1.ready"
   while :; do sleep 3600; done
+}
+
+# A real systemd without the distribution's units and generators, in a cgroup v2 subtree that has no controllers.
+boot_systemd() {
+  for path in /var/lib /var/log /etc/systemd /lib/systemd/system{,-generators}; do mount -t tmpfs -o mode=755 tmpfs $path; done
+  mkdir /etc/systemd/system && echo '[Unit]' >/etc/systemd/system/default.target
+  rm -f /etc/default/etcd
+  mount --bind -o ro /proc/sys /proc/sys
+  [ ! -e /dev/console ] || mount --bind /dev/null /dev/console
+  mount -t cgroup2 none /sys/fs/cgroup
+  mkdir "/sys/fs/cgroup/${lab##*/}-$1" && echo 0 >"/sys/fs/cgroup/${lab##*/}-$1/cgroup.procs"
+  umount /sys/fs/cgroup
+  touch "$lab/$1.ready"
+  exec env -i container=lab unshare -C sh -ec 'mount -t cgroup2 none /sys/fs/cgroup
+    exec setpriv --bounding-set=-sys_time,-sys_module,-sys_boot /lib/systemd/systemd --log-target=null --show-status=no'
 }
 
 start() {
@@ -47,11 +63,13 @@ down() {
   cat "$lab"/*.pid | xargs kill -KILL
   wait
   for host in "${hosts[@]}"; do cgroups "$host" | xargs rmdir; done
+  [ ! -e "$lab/systemd" ] || unshare -m sh -c 'mount -t cgroup2 none /mnt && find /mnt/"$0"-* -depth -type d -delete' "${lab##*/}"
   rm -r "$lab"
 }
 
 up() {
   trap down EXIT
+  [ "${1:-}" != systemd ] || touch "$lab/systemd"
   chmod 755 "$lab" && mkdir "$lab/bin"
   for key in host user; do ssh-keygen -qt ed25519 -N '' -f "$lab/$key"; done
   echo "* $(<"$lab/host.pub")" >"$lab/known_hosts"

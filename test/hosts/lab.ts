@@ -14,11 +14,11 @@ export const members = ['h1', 'h2', 'h3'];
 const script = join(import.meta.dirname, 'lab.sh');
 let lab = '';
 
-export function useLab() {
+export function useLab({ systemd = false } = {}) {
   let stop = async () => {};
   beforeAll(async () => {
     lab = mkdtempSync(join(tmpdir(), 'hosts-'));
-    stop = await startUntilStopped(['up', lab]);
+    stop = await startUntilStopped(['up', lab, ...(systemd ? ['systemd'] : [])]);
   });
   afterAll(() => stop());
 }
@@ -41,11 +41,19 @@ export function on(host: string, command: string) {
   return execFileSync(script, ['on', lab, host, 'bash', '-ec', command], { encoding: 'utf8' }).trim();
 }
 
-/** Starts `bench run` on the laptop, in a process group of its own. Only the laptop has etcd. */
 export function startRun(args: string) {
+  return startBench(`run ${args}`);
+}
+
+/** Starts `bench` on the laptop, in a process group of its own. Only the laptop has etcd. */
+export function startBench(args: string) {
   const program = [script, 'on', lab, 'laptop', 'setsid', 'sh', '-c', 'echo $$ >bench; exec "$@"', 'sh'];
-  const env = { ...process.env, PATH: `${dirname(etcd37.etcd)}:${process.env['PATH']}` };
-  const { child, ended } = start([process.execPath, main, 'run', ...args.split(' ')], { program, env });
+  const env = {
+    ...process.env,
+    XDG_STATE_HOME: join(lab, 'state'),
+    PATH: `${dirname(etcd37.etcd)}:${process.env['PATH']}`,
+  };
+  const { child, ended } = start([process.execPath, main, ...args.split(' ')], { program, env });
   let stderr = '';
   child.stderr!.on('data', (chunk) => (stderr += chunk));
   return {

@@ -13,8 +13,8 @@ onlyMember: 'The log shows a single-member cluster. If there are other members, 
 # An intact database lacks only the last seconds of writes, but the log cannot prove that it is intact.
 restoreDirectory: >-
   Verify the database with "bench check DATA-DIR". If it is intact and newer than your latest backup, run "bench fix restore DATA-DIR".
-  Otherwise restore the backup ("bench fix restore FILE").
-restoreBackup: 'If the database remains unusable, restore your latest backup: "bench fix restore FILE".'
+  Otherwise try "bench fix salvage DATA-DIR --out FILE", or restore the backup ("bench fix restore FILE").
+restoreBackup: 'If the database remains unusable, recover its keys with "bench fix salvage DATA-DIR --out FILE". Restore that file or your latest backup: "bench fix restore FILE".'
 restoreQuorum: >-
   Run "bench fix restore" only if most members have lost their data. That command prints the steps to recover from the remaining data directories or from a snapshot.
 

@@ -84,3 +84,8 @@ space:
   lastHour: If that does not free enough space, the last hour of history is compacted too.
   stillFull: '{share} of the quota is still in use: the last hour of history does not fit.'
   liveData: live data fills {share} of the quota, and no compaction or defragmentation can free it
+
+testWriteFailed: a test write failed ({error})
+remains: 'Still failing: {failure}.'
+done: Done.
+notDone: All steps ran, but the cluster is not healthy. Run "bench check" for the next step.

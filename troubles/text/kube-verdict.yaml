@@ -64,6 +64,7 @@ remedy:
     static: 'Renew the certificate. Run "{command}" to get the renewal steps for this distribution.'
     managed: Renew the certificate in the Secret that the pods mount. Then restart the pods one at a time.
   place:
+    ssh: 'run "{command}"'
     static: 'run "{command}" on the node {node}'
     managed: 'run "{command}" with the credentials of etcd, in a pod that has bench and can reach the members'
   space: 'To reclaim space, {run}. It compacts and defragments the database, and disarms a NOSPACE alarm once there is free space. If live keys fill the quota, delete some or raise --quota-backend-bytes.'

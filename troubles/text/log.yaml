@@ -88,7 +88,7 @@ upTo: up to {longestMs}
 after:
   noLeader: there was no leader when the logs end
   orDisk: ', or its disk stalled (this excerpt may lack the fsync warning)'
-  stayedDown: ', and did not come back'
+  stayedDown: ', and the logs show no restart'
   restarted: ', and restarted {afterMs} later'
   restartedWithin: ', and restarted within {afterMs}'
   restartedImmediately: ', and restarted immediately'

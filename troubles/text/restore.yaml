@@ -22,7 +22,7 @@ snapshot:
 
 directories:
   divergedRemedy: keep all the directories, and pass only those that your clients used last
-  corruptRemedy: do not start etcd on this data, keep a copy of it, and pass the directories of the other members or a file written by "etcdctl snapshot save"
+  corruptRemedy: do not start etcd on this data, keep a copy of it, and pass the directories of the other members or a file written by "etcdctl snapshot save"; if there are none, run "bench fix salvage DIR --out FILE"
   inUse: '{path} is in use by a running etcd'
   inUseRemedy: stop that etcd first, or save a snapshot of it
   startOne: 'Start {labels} as it is: it has {reach}. {caveat}.'

@@ -75,6 +75,8 @@ contents:
     history: Compact the history, and enable hourly auto-compaction ({flags}; Kubernetes compacts by itself).
     customResources: Find the operator that creates these custom resources, and configure it to keep fewer.
     other: Find the client that writes to this prefix, and delete the keys that are not needed.
+  deleteEvents: 'Most of the {resource} are in the namespace {namespace}: "kubectl delete events --all -n {namespace}" deletes them.'
+  listObjects: 'Most of the {resource} are in the namespace {namespace}: "kubectl get {resource} -n {namespace}" lists them.'
   # By the last part of the Kubernetes prefix.
   remedyByKind:
     events: Find the source of the events (kubectl get events -A), keep them for less than an hour (--event-ttl of kube-apiserver), or move them to a separate etcd (--etcd-servers-overrides).

@@ -2,6 +2,7 @@
 title: Hosts
 onHost: 'on {host}: {evidence}'
 runOn: 'Run as root on {hosts}:'
+restore: Delete nothing, and check that the data volumes are mounted. If the data remains unusable, rebuild the cluster from the newest data that is left. The plan says what would be lost.
 
 gaps:
   unreachable: '{host} was not checked: {why}'

@@ -1,7 +1,6 @@
 # The one-screen report of `bench check`. src/troubles/template.ts describes the syntax.
 steps: Add --all to print the steps.
 furtherSteps: If that does not help, add --all to print the repair steps.
-onHost: 'as root on {host}, with bench installed'
 counts: '{passed} {passed|check|checks} passed[, {skipped} skipped].'
 moreWarnings: '{count} more {count|warning|warnings}'
 details: Add --all for details.

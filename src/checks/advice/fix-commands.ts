@@ -16,7 +16,7 @@ export function guidedFix(
   words: readonly string[],
   command = connectionOf(evidence),
 ): Fix | undefined {
-  return hasMajority(evidence) ? { command: fixLine(words, command) } : undefined;
+  return hasMajority(evidence) ? { command: fixLine(words, command), words } : undefined;
 }
 
 export interface Repair {
@@ -40,6 +40,7 @@ export function fixLine(words: readonly string[], command: readonly string[]): s
 
 const connectionFlags: ReadonlySet<string> = new Set([
   '--endpoints',
+  '--ssh',
   '--cacert',
   '--cert',
   '--key',

@@ -122,7 +122,7 @@ function withoutPrefixes<T extends ClusterEvidence | SnapshotEvidence>(evidence:
     ...(contents && {
       contents: found({
         ...contents,
-        prefixes: contents.prefixes.map(named),
+        prefixes: contents.prefixes.map((each) => ({ ...named(each), namespace: undefined })),
         largest: contents.largest && named(contents.largest),
       }),
     }),

@@ -212,6 +212,8 @@ export class PodRemedies {
     const responds = ({ name }: MemberPod): boolean =>
       this.#members.some((member) => member.name === name && member.status.value !== null);
     const [node] = nodesOf([...this.#pods.filter(responds), ...this.#pods]);
+    if (node !== undefined && command[0] === 'fix')
+      return words.place.ssh({ command: shellLine(['bench', ...command, '--ssh', nodesOf(this.#pods).join()]) });
     const bench = ['bench', ...command, '--endpoints'];
     if (node !== undefined) return words.place.static({ node, command: shellLine(['sudo', ...bench, 'local']) });
     const urls = this.#clientUrls.filter((url) => URL.canParse(url));

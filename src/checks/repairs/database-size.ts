@@ -3,7 +3,7 @@ import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../colle
 import { clusterRules } from '../../troubles/rules.gen.ts';
 
 /** A defragmentation that frees a smaller share of the file does not get a cluster out of a full quota. */
-const reclaimableShareMin = 0.05;
+export const reclaimableShareMin = 0.05;
 const { requestBytesMax } = clusterRules['object-size'].limits;
 
 /** An upper bound: the member's size in use, or the file of a member that stores the same data in less. */

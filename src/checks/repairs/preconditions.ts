@@ -8,7 +8,7 @@ import { missedMembers, quorumStateOf } from '../../collect/member-state.ts';
 import { text } from '../../troubles/text/repairs.gen.ts';
 import { isOutOfSpace, quotaShareOf } from '../state/quota.ts';
 import { scrapesOf } from '../state/scrape-window.ts';
-import { defragmentedBytesMax, hasReclaimableSpace, mayHideFreeSpace } from './database-size.ts';
+import { defragmentedBytesMax, hasReclaimableSpace, mayHideFreeSpace, reclaimableShareMin } from './database-size.ts';
 import { on } from './plain.ts';
 import type { PrintedStep } from './repair.ts';
 
@@ -124,7 +124,14 @@ function reclaimableSpace(subject: Subject): Unmet | null {
   if (members.some((member) => statusOf(member) === null || hasReclaimableSpace(evidence, member))) return null;
   // The file of a member that has just been defragmented shows the true size of the data.
   const isMeasured = done.some((step) => step.do === 'defragment');
-  if (compactsFirst(subject) || (!isMeasured && members.some(mayHideFreeSpace))) {
+  // A skipped member would keep the alarm raised, and its size in use may predate the compaction.
+  const sizeOf = (member: MemberEvidence): number => statusOf(member)?.dbSizeBytes ?? Infinity;
+  const mayShrink = (member: MemberEvidence): boolean =>
+    isMeasured
+      ? isOutOfSpace(evidence) &&
+        evidence.members.some((other) => sizeOf(other) < (1 - reclaimableShareMin) * sizeOf(member))
+      : mayHideFreeSpace(member);
+  if (compactsFirst(subject) || members.some(mayShrink)) {
     return { state: 'unknown', id: 'reclaimable-space', check, confirmations: [] };
   }
   return { state: 'pointless', id: 'reclaimable-space', reason: reason({ members }) };

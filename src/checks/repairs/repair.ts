@@ -53,6 +53,8 @@ export interface HandStep {
   readonly where: string;
   /** Shell lines. Consecutive commands form one `&&` chain; what no command can do is a comment. */
   readonly lines: readonly string[];
+  /** `bench fix --ssh` runs it. `lines` then has the same commands, for display. */
+  readonly automated?: Automation;
   /** Members that it defragments. */
   readonly defragments?: readonly MemberEvidence[];
   /** Members that it upgrades. `bench fix` waits for them, in place of `until`. */
@@ -65,4 +67,11 @@ export interface HandStep {
     /** The member's id before it is replaced: a member that still has this id does not count. */
     readonly formerId?: string;
   } | null;
+}
+
+export interface Automation {
+  readonly title: string;
+  readonly scripts: readonly { readonly host: string; readonly lines: readonly string[] }[];
+  /** Local files that are copied after the scripts. */
+  readonly uploads?: readonly { readonly host: string; readonly from: string; readonly to: string }[];
 }

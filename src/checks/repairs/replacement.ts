@@ -41,7 +41,7 @@ function isRunning(evidence: ClusterEvidence, { id }: MemberEvidence): boolean {
 }
 
 /** `added` are those of `members` that only need to be started. */
-function ownReplacement(
+export function ownReplacement(
   evidence: ClusterEvidence,
   members: readonly MemberEvidence[],
   added: readonly MemberEvidence[],

@@ -22,8 +22,11 @@ import { spareVoter } from './preconditions.ts';
 import { answering } from './print-steps.ts';
 import type { RepairStep } from './repair.ts';
 
-/** `keptHours` is 0 once the last hour is known not to fit. Empty if live data fills the database. */
-export function planSpace(evidence: ClusterEvidence, keptHours = 1): readonly RepairStep[] {
+/** Under NOSPACE no history is kept, because the last hour may be what fills the quota. Empty if live data fills the database. */
+export function planSpace(
+  evidence: ClusterEvidence,
+  keptHours = isOutOfSpace(evidence) ? 0 : 1,
+): readonly RepairStep[] {
   const disarm: readonly RepairStep[] = isOutOfSpace(evidence) ? [{ do: 'disarm', alarm: 'NOSPACE' }] : [];
   if (isAlarmLeft(evidence)) return disarm;
   const small = smallQuota(evidence);

@@ -6,9 +6,13 @@ import { comment, isComment, shellLine, withFlag } from '../../base/shell-line.t
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { HostEvidence } from '../../collect/host-facts.ts';
 import type { MemberArtifacts, HostGap, SshEvidence } from '../../collect/member-artifacts.ts';
+import { hasMajority } from '../../collect/member-state.ts';
 import { listOf } from '../../collect/settings.ts';
+import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/ssh-report.gen.ts';
-import type { Answer, Block, Cause, Remarks } from '../answer.ts';
+import { fixLine } from '../advice/fix-commands.ts';
+import { isOfData } from '../advice/plan.ts';
+import type { Answer, Block, Cause, Reason, Remarks } from '../answer.ts';
 import type { Finding } from '../check.ts';
 import { hostChecks } from '../machine/machine-checks.ts';
 
@@ -49,14 +53,28 @@ function namedFinding(finding: Finding, causes: readonly Cause[], checked: OverS
     return { ...finding, ...placed };
   }
   const reasons = causes.flatMap((cause) => cause.reasons ?? []);
+  if (id === causes[0]?.id && hasLostQuorumForGood(reasons, checked))
+    return { ...finding, remedy: text.restore, fix: undefined, commands: [fixLine(['restore'], checked.ssh.command)] };
   // A reason's commands repair one member. All others connect to the cluster with the paths of the first host.
   const placeOf = (command: string): readonly string[] => {
     const repaired = reasons.filter((reason) => reason.commands?.includes(command)).map(({ member }) => member);
     return repaired.length > 0 ? hostsOf(repaired, checked) : checked.ssh.hosts.slice(0, 1);
   };
   const lines = commands.map((command) => recheckOverSsh(command, checked));
-  const fix = finding.fix && { ...finding.fix, host: checked.ssh.hosts[0]! };
+  const fix = finding.fix?.words && { ...finding.fix, command: fixLine(finding.fix.words, checked.ssh.command) };
   return { ...finding, fix, commands: withHeadings(lines, placeOf) };
+}
+
+/** Too many members have unusable data for a quorum to start. `bench fix restore` verifies that on their files. */
+function hasLostQuorumForGood(reasons: readonly Reason[], checked: OverSsh): boolean {
+  const { cluster, story, ssh } = checked;
+  const lost = new Set(
+    reasons.flatMap(({ id, member }) => (Object.hasOwn(troubles, id) && isOfData(id as TroubleId) ? member : [])),
+  );
+  const isOfVendor = story?.members.some(({ runner }) => runner && runner !== 'kubeadm' && runner !== 'static-pod');
+  if (isOfVendor || ssh.gaps.length > 0 || uncheckedMembers(checked).length > 0 || (cluster && hasMajority(cluster)))
+    return false;
+  return lost.size >= ssh.hosts.length / 2;
 }
 
 /** A command that repeats the check with another flag needs no `bench` on the host. */

@@ -133,6 +133,7 @@ const openShift = '/etc/kubernetes/static-pod-resources/etcd-certs';
 /** If two files describe the same etcd, the first one is used: a unit includes the files that it reads. */
 const places: readonly (readonly [pattern: string, from?: string])[] = [
   ['/etc/kubernetes/manifests/etcd.yaml'],
+  ['/etc/kubernetes/stopped/etcd.yaml'], // during a repair
   ['/var/lib/rancher/k3s/server/db/etcd/config', 'the k3s etcd configuration'],
   ['/var/lib/rancher/rke2/server/db/etcd/config', 'the rke2 etcd configuration'],
   ['/etc/systemd/system/etcd*.service'],

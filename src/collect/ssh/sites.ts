@@ -17,7 +17,7 @@ import type { SshHost } from './ssh-host.ts';
 /** A host that has an etcd, running or not. */
 export interface Site {
   readonly name: string;
-  readonly host: Host & { readonly remote: RemoteFacts };
+  readonly host: SshHost & { readonly remote: RemoteFacts };
   /** All etcds on the host. The first one is the member to check. */
   readonly etcds: readonly [LocalMember, ...LocalMember[]];
   /** What `--endpoints local` would use on the host. Null if it would fail, for example because a key is missing. */

@@ -16,6 +16,7 @@ export interface SshHost extends Host {
   readonly isRoot: boolean;
   /** Whether sudo logs the shell's output, and with it every file that is read. */
   readonly isRecorded: boolean;
+  readonly shell: RemoteShell;
   /** Why the connection was lost; null while it lasts. Whatever was read afterwards is void. */
   lost(): Failure | null;
   close(): Promise<void>;
@@ -40,6 +41,7 @@ export async function connectSsh(destination: string): Promise<SshHost> {
     const host = { ...files, resolve: (name: string) => resolveName(shell, name) };
     return {
       ...host,
+      shell,
       isTunneled: true,
       isRoot: login.isRoot,
       isRecorded: login.isRecorded,

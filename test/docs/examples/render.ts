@@ -8,7 +8,7 @@ import { parseResult } from '../../../src/bench/result/result-file.ts';
 import { makeRunDirectory } from '../../../src/bench/result/run-directory.ts';
 import { openBundle } from '../../../src/cli/check-files.ts';
 import { dispatch } from '../../../src/cli/dispatch.ts';
-import { show } from '../../../src/cli/fix-command.ts';
+import { show } from '../../../src/cli/fix-steps.ts';
 import { isAgreed } from '../../../src/cli/fix-dialog.ts';
 import { parseWords } from '../../../src/cli/flags.ts';
 import { Interrupts } from '../../../src/cli/interrupts.ts';

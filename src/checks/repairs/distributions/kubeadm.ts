@@ -70,6 +70,46 @@ export function isNode(name: string): string {
   return orStop(manifestHas(`--name=${name.replace(/[^\w-]/g, '\\$&')}$`), `this host does not run the member ${name}`);
 }
 
+/** Prints the data directory, wherever the manifest is. */
+export const printDataDirectory = `cat ${manifests}/etcd.yaml ${stopped}/etcd.yaml 2>/dev/null | awk '${hostPathOfData}'`;
+
+const isDataMounted =
+  'sub(/.*--data-dir=/, "") && !d { d = $0 } /mountPath:/ && $NF == d { found = 1 } END { exit !found }';
+
+/** The kubelet also runs a copy that somebody has left next to the manifest. */
+export const isEditable = [
+  orStop(manifestHas('^ *- etcd$'), 'the manifest does not have the layout of kubeadm'),
+  orStop(
+    `! grep -ls '^ *- etcd$' ${manifests}/* | grep -qv '/etcd.yaml$'`,
+    `another file in ${manifests} starts etcd too`,
+  ),
+  orStop(
+    `cat ${manifests}/etcd.yaml ${stopped}/etcd.yaml 2>/dev/null | awk '${isDataMounted}'`,
+    'the data directory is not the root of a volume',
+  ),
+];
+
+/** A pod in a crash loop looks stopped, but can restart until the kubelet rescans its manifests, which it does every 20 s. */
+export const stopForGood = [
+  ...stopControlPlane,
+  `until test $(($(date +%s) - $(stat -c %Z ${stopped}/etcd.yaml))) -gt 20; do sleep 1; done`,
+  etcdHasStopped('$DATA', waitSeconds),
+];
+
+/** Edits the stopped manifest as `kubeadm join` would write it, and keeps all other flags. */
+export function joinWith(initialCluster: string, id: string): readonly string[] {
+  const [manifest, original] = [`${stopped}/etcd.yaml`, `${stopped}/etcd-before-${id}.yaml`];
+  const edits = [
+    '/^ *- .?--initial-cluster(-state)?=/d',
+    String.raw`s|^( *- )etcd$|&\n\1--initial-cluster=${initialCluster}\n\1--initial-cluster-state=existing|`,
+  ];
+  return [
+    isStopped,
+    `{ test -e ${original} || ln ${manifest} ${original}; }`,
+    shellLine(['sed', '-E', '-i', edits.join('; '), manifest]),
+  ];
+}
+
 const hasNoWalDirectory = orStop(`! ${manifestHas('--wal-dir')}`, 'these steps do not cover a separate --wal-dir');
 
 /** They are not copied, because an edit may be what broke the member. Flags that must not return are left out. */

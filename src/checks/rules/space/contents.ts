@@ -11,6 +11,7 @@ import type { CheckContents } from '../../check-verdict.ts';
 import { type Check, check, type Finding, isFound } from '../../check.ts';
 import { flagWords, hourlyCompaction } from '../../setting-words.ts';
 import { isOutOfSpace } from '../../state/quota.ts';
+import { sentences } from '../resources/reading.ts';
 
 /** Null without `--contents`. It advises deleting data only if space is short. */
 export function clusterContents(evidence: ClusterEvidence, findings: readonly Finding[] = []): CheckContents | null {
@@ -89,7 +90,7 @@ export function judgeContents(
       revisions: isMostlyHistory(largest) ? largest.revisions : null,
       valueBytes: Math.round(largest.bytes / largest.revisions),
     }),
-    remedy: isKnown ? remedyFor(largest) : text.contents.readMore,
+    remedy: isKnown ? sentences(kubectlAdvice(largest), remedyFor(largest)) : text.contents.readMore,
     isAdvised: isShort || !isKnown,
     note: isSample
       ? followUpText.contents.estimate({ keysSeen, keys })
@@ -122,6 +123,14 @@ export function resourceOf(prefix: string): string {
   const [kind = '', sub = ''] = prefix.split('/').slice(2);
   if (sub === 'endpoints') return sub;
   return kind.includes('.') ? `${sub}.${kind}` : kind === 'minions' ? 'nodes' : kind;
+}
+
+/** Only Events can be deleted without knowing what they are for. */
+function kubectlAdvice(largest: PrefixEvidence): string | null {
+  const { prefix, isKind, namespace } = largest;
+  if (!isKind || namespace === undefined || isMostlyHistory(largest)) return null;
+  const resource = resourceOf(prefix);
+  return text.contents[resource === 'events' ? 'deleteEvents' : 'listObjects']({ resource, namespace });
 }
 
 /** Lists the largest objects of a kind, with their sizes as JSON. */

@@ -1,0 +1,83 @@
+/** Commands for a standalone etcd under systemd. test/hosts/systemd.test.ts runs them. The operator's own files are never edited. */
+import { orStop, shellLine } from '../../../base/shell-line.ts';
+import { etcdHasStopped } from '../host-commands.ts';
+
+export interface Service {
+  readonly unit: string;
+  /** With `--config-file`, etcd ignores all other flags. */
+  readonly configFile: string | null;
+}
+
+function systemctl({ unit }: Service, ...words: readonly string[]): string {
+  return shellLine(['systemctl', ...words, unit]);
+}
+
+/** Sorts after the operator's own drop-ins. */
+function dropIn({ unit }: Service, extension: string): string {
+  return shellLine([`/etc/systemd/system/${unit}.d/zz-quorumbench-join.${extension}`]);
+}
+
+export function isEditable(service: Service): readonly string[] {
+  const { configFile } = service;
+  return [
+    orStop(
+      `${systemctl(service, 'show', '-p', 'ExecStart')} | grep -q 'path=[^ ]*etcd ;'`,
+      'the unit starts etcd through a wrapper',
+    ),
+    ...(configFile === null
+      ? []
+      : [orStop(shellLine(['grep', '-q', '^name:', configFile]), 'the configuration file is not block-style YAML')]),
+  ];
+}
+
+export function stop(service: Service): readonly string[] {
+  return [systemctl(service, 'stop'), etcdHasStopped('$DATA', 60)];
+}
+
+/** etcd reports that it is ready only once it has a quorum. A crash loop may have used up the unit's start limit. */
+export function start(service: Service): readonly string[] {
+  return [`{ ${systemctl(service, 'reset-failed')} || true; }`, systemctl(service, 'start', '--no-block')];
+}
+
+/** The last ExecStart= as one line. */
+const lastCommand = String.raw`/^[ \t]*[#;]/ { next } /^[ \t]*ExecStart[ \t]*=/ { line = ""; more = 1 } more { more = sub(/\\$/, " "); line = line $0 } END { print line }`;
+const withoutMembership = '/^[^ \\t#]/ { skip = /^(initial-cluster|initial-cluster-state|discovery[a-z-]*):/ } !skip';
+
+/** The last of two equal flags wins, but etcd rejects a flag whose variable is set too. */
+export function joinWith(service: Service, initialCluster: string): readonly string[] {
+  const [conf, yaml, { configFile }] = [dropIn(service, 'conf'), dropIn(service, 'yaml'), service];
+  const flags =
+    configFile === null
+      ? `--initial-cluster=${initialCluster} --initial-cluster-state=existing`
+      : `--config-file=${yaml}`;
+  const settings = shellLine([
+    'printf',
+    '%s\\n',
+    `initial-cluster: "${initialCluster}"`,
+    'initial-cluster-state: existing',
+  ]);
+  const unset =
+    'UnsetEnvironment=ETCD_INITIAL_CLUSTER ETCD_INITIAL_CLUSTER_STATE ETCD_CONFIG_FILE ETCD_DISCOVERY ETCD_DISCOVERY_SRV';
+  return [
+    'umask 022',
+    `mkdir -p "$(dirname ${conf})"`,
+    ...(configFile === null
+      ? []
+      : [
+          `${shellLine(['cp', '-p', configFile])} ${yaml}`,
+          `{ ${shellLine(['awk', withoutMembership, configFile])} && ${settings}; } >${yaml}`,
+        ]),
+    `COMMAND=$(${systemctl(service, 'cat')} | ${shellLine(['awk', lastCommand])})`,
+    `printf '%s\\n' '[Service]' '${unset}' ExecStart= "$COMMAND "${shellLine([flags])} >${conf}.part`,
+    `mv ${conf}.part ${conf}`,
+    `sync -f ${conf}`,
+    'systemctl daemon-reload',
+  ];
+}
+
+/** etcd ignores these flags once it has data. With a file it restarts, so that its command line names the operator's file again. */
+export function forgetJoin(service: Service): readonly string[] {
+  const restart =
+    service.configFile === null ? [] : [systemctl(service, 'restart'), `rm -f ${dropIn(service, 'yaml')}`];
+  return [`rm -f ${dropIn(service, 'conf')}`, 'systemctl daemon-reload', ...restart];
+}

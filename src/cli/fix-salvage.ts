@@ -1,0 +1,137 @@
+/** `bench fix salvage`: writes a snapshot from a corrupt data directory, and reports what it lacks. */
+import { existsSync } from 'node:fs';
+import { resolve, sep } from 'node:path';
+import { nowMs } from '../base/clock.ts';
+import { ExitCode, Failure, systemReason } from '../base/failure.ts';
+import { formatNumber } from '../base/figures.ts';
+import { groupBy } from '../base/group-by.ts';
+import { shellLine } from '../base/shell-line.ts';
+import { checkFolderOf } from '../bench/result/run-directory.ts';
+import { dataDirectoryAt } from '../collect/directories.ts';
+import { prefixOf, shownPrefix } from '../collect/prefix-tallies.ts';
+import { refused } from '../fix/procedure.ts';
+import { isComplete, withSalvage } from '../fix/salvage-directory.ts';
+import { writeAtomically } from '../fix/saved-copy.ts';
+import { tableLines } from '../report/answer-text.ts';
+import { renderSummary } from '../report/summary-text.ts';
+import type { Salvage } from '../salvage/salvage.ts';
+import { text } from '../troubles/text/salvage.gen.ts';
+import { TypedFlags } from './flags.ts';
+import { interrupted, Interrupts } from './interrupts.ts';
+import { textWidth } from './output.ts';
+import { Progress, stderrSink } from './progress.ts';
+
+const rowsMax = 8;
+const spansMax = 5;
+
+/** Returns the exit code. */
+export async function fixSalvage(path: string, flags: TypedFlags, interrupts: Interrupts): Promise<number> {
+  const [directory, out, includesDeleted] = [
+    dataDirectoryAt(path) ?? path,
+    flags.text('out'),
+    flags.has('include-deleted'),
+  ];
+  if (out === null) throw refused(text.noOutput, text.outputRemedy);
+  if (existsSync(out)) throw refused(text.exists({ out }), text.outputRemedy);
+  if (resolve(out).startsWith(resolve(directory) + sep)) throw refused(text.inside({ out }), text.outputRemedy);
+  await checkFolderOf(out);
+  const progress = new Progress(stderrSink(), nowMs);
+  progress.status(text.reading({ directory }));
+  const result = await withSalvage(directory, flags.text('wal-dir'), async (found) => {
+    if (found.authentication === 'unknown' && !flags.has('without-auth')) throw refused(text.noAuth, text.noAuthRemedy);
+    interrupts.watch();
+    const onProgress = (bytes: number): void => {
+      if (interrupts.stop.aborted) throw interrupted();
+      progress.status(text.writing({ bytes }));
+    };
+    try {
+      await writeAtomically(out, found.snapshot(includesDeleted), onProgress);
+    } catch (thrown) {
+      throw thrown instanceof Failure
+        ? thrown
+        : refused(text.unwritable({ out, reason: systemReason(thrown) }), text.outputRemedy);
+    } finally {
+      interrupts.release();
+    }
+    return found;
+  }).finally(() => progress.clear());
+  process.stdout.write(
+    flags.has('json')
+      ? `${JSON.stringify(documentOf(result, out, includesDeleted))}\n`
+      : reportOf(result, out, includesDeleted),
+  );
+  return isComplete(result) ? ExitCode.pass : ExitCode.fail;
+}
+
+function documentOf(result: Salvage, snapshot: string, includesDeleted: boolean): object {
+  const { keys, doubts, missing, walDamage, revision, authentication } = result;
+  return {
+    formatVersion: 1,
+    snapshot,
+    isComplete: isComplete(result),
+    revision,
+    authentication,
+    walDamage,
+    missingRevisions: missing,
+    certainKeys: keys.length - doubts.size,
+    uncertainKeys: [...doubts].map(([key, doubt]) => ({
+      key: Buffer.from(key, 'latin1').toString(),
+      doubt,
+      isIncluded: includesDeleted || doubt !== 'deleted',
+    })),
+  };
+}
+
+function reportOf(result: Salvage, out: string, includesDeleted: boolean): string {
+  const { keys, doubts, missing, walDamage, revision, authentication } = result;
+  const byDoubt = groupBy([...doubts.values()], (doubt) => doubt);
+  const count = keys.length - (includesDeleted ? 0 : (byDoubt.get('deleted')?.length ?? 0));
+  const spans = missing.slice(0, spansMax).map(([from, to]) => (from === to ? String(from) : `${from}-${to}`));
+  const isWhole = isComplete(result);
+  const isKubernetes = keys.some((key) => key.startsWith('/registry/'));
+  return renderSummary(
+    {
+      word: isWhole ? 'PASS' : 'WARNING',
+      headline: isWhole
+        ? text.complete({ count, revision })
+        : text.partial({ count, certain: keys.length - doubts.size }),
+      impact:
+        [
+          ...(missing.length > 0
+            ? [text.missing({ spans: spans.join(', '), more: missing.length - spans.length || null })]
+            : []),
+          ...(walDamage === null ? [] : [text.walDamage({ walDamage })]),
+        ].join('; ') || null,
+      evidence: [...byDoubt].map(([doubt, { length }]) =>
+        text.doubts[doubt === 'deleted' && !includesDeleted ? 'omitted' : doubt]({ count: length }),
+      ),
+      notes: [text.authentication[authentication], ...(result.isWalTorn ? [text.tornWal] : []), text.noChecksums],
+      advice: [text.next, ...(isKubernetes && !isWhole ? [text.owners] : [])],
+      commands: [shellLine(['bench', 'fix', 'restore', out])],
+      problems: [],
+      names: [],
+      details: doubts.size === 0 ? [] : ['', ...prefixTable(result), '', text.listKeys],
+    },
+    { width: textWidth(), height: Infinity },
+  );
+}
+
+/** The prefixes, or Kubernetes resources, with the most uncertain keys. */
+function prefixTable({ keys, doubts }: Salvage): readonly string[] {
+  const rows = [...groupBy(keys, (key) => prefixOf(Buffer.from(key, 'latin1')))]
+    .map(([prefix, own]) => ({ prefix, all: own.length, open: own.flatMap((key) => doubts.get(key) ?? []) }))
+    .filter(({ open }) => open.length > 0)
+    .sort((a, b) => b.open.length - a.open.length)
+    .slice(0, rowsMax)
+    .map(({ prefix, all, open }) => {
+      const deleted = open.filter((doubt) => doubt === 'deleted').length;
+      return [
+        shownPrefix(prefix),
+        ...[all - open.length, open.length - deleted, deleted].map((count) => formatNumber(count)),
+      ];
+    });
+  return tableLines(
+    { kind: 'table', title: '', of: 'results', columns: ['prefix', 'certain', 'uncertain', 'possibly deleted'], rows },
+    true,
+  ).slice(1);
+}

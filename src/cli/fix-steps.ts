@@ -1,0 +1,143 @@
+/** Shows the plan of a repair, runs its steps, and checks the result. */
+import { nowMs, orAborted } from '../base/clock.ts';
+import { formatDurationMs } from '../base/duration.ts';
+import { ExitCode } from '../base/failure.ts';
+import { formatCount } from '../base/figures.ts';
+import { answering } from '../checks/repairs/print-steps.ts';
+import { judgeCluster } from '../checks/verdicts/cluster-verdict.ts';
+import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
+import { describeDistribution } from '../checks/repairs/by-distribution.ts';
+import { confirmationQuestion, type Unknown, unmetPreconditions } from '../checks/repairs/preconditions.ts';
+import type { RepairStep } from '../checks/repairs/repair.ts';
+import { quorumStateOf } from '../collect/member-state.ts';
+import { carryOut } from '../fix/carry-out.ts';
+import { afterChange, blocked, type Procedure, type StepContext } from '../fix/procedure.ts';
+import type { Journal } from '../fix/ssh/journal.ts';
+import { stepWords } from '../fix/step-words.ts';
+import { text } from '../troubles/text/fix.gen.ts';
+import { ask, print, showLines } from './fix-dialog.ts';
+import type { Interrupts } from './interrupts.ts';
+import { Progress, stderrSink } from './progress.ts';
+
+/** Throws a Failure, and shows no plan, if a precondition is already known to be false. */
+export function show({ words, steps, notes }: Procedure, evidence: ClusterEvidence | null, showsAll = false): void {
+  const unmet = evidence ? unmetPreconditions(evidence, steps) : [];
+  const blocker = unmet.find((each) => each.state === 'blocks');
+  if (blocker !== undefined) throw blocked(blocker);
+  print('', words);
+  if (steps.length === 0) return;
+  process.stdout.write('\n');
+  for (const [i, step] of steps.entries())
+    showLines(
+      `${i + 1}. `,
+      stepWords(step, evidence),
+      step.do === 'by-hand' && (showsAll || !step.automated) ? step.lines : [],
+    );
+  process.stdout.write('\n');
+  const distribution =
+    steps.some((step) => step.do === 'by-hand' && !step.upgrades && !step.automated) &&
+    evidence &&
+    describeDistribution(evidence);
+  if (distribution) print('', `Note: ${distribution}.`);
+  for (const each of unmet) if (each.state === 'unknown') print('', `Check first: ${each.check}.`);
+  for (const note of notes) print('', note);
+}
+
+export interface Settings extends Pick<StepContext, 'cluster' | 'hosts' | 'awayMsMax'> {
+  readonly journal?: Journal;
+  /** The values of `--confirm`. */
+  readonly confirmed: readonly string[];
+}
+
+/** Returns the exit code. */
+export async function apply(
+  plan: Procedure,
+  evidence: ClusterEvidence | null,
+  settings: Settings,
+  interrupts: Interrupts,
+): Promise<number> {
+  interrupts.watch();
+  return carryOutAll(plan, evidence, settings, interrupts).finally(() => interrupts.release());
+}
+
+/** Ctrl-C lets the current step finish, because etcd continues with it anyway. */
+async function carryOutAll(
+  { steps, next }: Procedure,
+  evidence: ClusterEvidence | null,
+  settings: Settings,
+  interrupts: Interrupts,
+): Promise<number> {
+  const { cluster, hosts, journal, confirmed } = settings;
+  const progress = new Progress(stderrSink(), nowMs);
+  const done: RepairStep[] = [];
+  const confirm = async (unknown: Unknown): Promise<boolean> => {
+    if (unknown.confirmations.some((word) => confirmed.includes(word))) return true;
+    progress.clear();
+    const answer = await ask(`Check first: ${unknown.check}.\n${confirmationQuestion(unknown)} `, interrupts.stop);
+    return unknown.confirmations.some((word) => word === answer);
+  };
+  process.stdout.write('\n');
+  for (const [i, step] of steps.entries()) {
+    if (interrupts.stop.aborted) return interrupted(steps.length - i);
+    hosts?.demandConnected();
+    await journal?.save(steps.slice(i));
+    const startedMs = nowMs();
+    const tell = (words: string): void => progress.status(`${i + 1} of ${steps.length}: ${words}`);
+    const say = (words: string, lines: readonly string[]): void => {
+      progress.clear();
+      showLines(`${i + 1}. `, words, lines);
+    };
+    tell(stepWords(step, evidence));
+    const context = { ...settings, steps, done, confirm, stop: interrupts.stop, tell, say };
+    const running = carryOut(step, context).catch((thrown: unknown) => {
+      throw done.every((each) => each.do === 'by-hand' && !each.automated) ? thrown : afterChange(thrown);
+    });
+    const outcome = await orAborted(running, interrupts.abandon).finally(() => progress.clear());
+    if (outcome === null) return interrupted(steps.length - i);
+    if (!outcome.isSkipped) done.push(step);
+    const ms = nowMs() - startedMs;
+    print(`${i + 1}. `, ms < 1 ? outcome.text : `${outcome.text} (${formatDurationMs(ms)})`);
+  }
+  if (interrupts.stop.aborted) return interrupted(0);
+  process.stdout.write('\n');
+  const after = await cluster.look();
+  const rest = next?.(after) ?? null;
+  if (rest === null) return conclude(after, settings, interrupts.stop);
+  try {
+    show(rest, after);
+    return await carryOutAll(rest, after, settings, interrupts);
+  } catch (thrown) {
+    throw afterChange(thrown);
+  }
+}
+
+/** Members that were started together need a moment to settle. */
+const settleMs = 60_000;
+
+/** A repair on the hosts must leave no failure. The others may leave those that they do not concern, such as a member that is down. */
+async function conclude(first: ClusterEvidence, { cluster, journal }: Settings, stop: AbortSignal): Promise<number> {
+  const failuresIn = (evidence: ClusterEvidence): readonly string[] =>
+    judgeCluster(evidence).findings.flatMap((finding) =>
+      finding.status === 'fail' && finding.effect !== 'slow' ? finding.evidence : [],
+    );
+  let evidence = first;
+  for (
+    const untilMs = nowMs() + settleMs;
+    journal && failuresIn(evidence).length > 0 && nowMs() < untilMs && !stop.aborted;
+  )
+    evidence = await cluster.look();
+  const { leader } = quorumStateOf(evidence);
+  const error = await cluster.testWrite(leader?.status.value ? leader : answering(evidence)[0]!);
+  const failures = [...(error === null ? [] : [text.testWriteFailed({ error })]), ...failuresIn(evidence)];
+  const isDone = journal ? failures.length === 0 : error === null;
+  for (const failure of failures) print('', text.remains({ failure }));
+  print('', isDone ? text.done : text.notDone);
+  await journal?.finish();
+  return isDone ? ExitCode.pass : ExitCode.fail;
+}
+
+function interrupted(left: number): number {
+  const rest = left === 0 ? '' : ` with ${formatCount(left, 'step')} left: run the same command again to resume`;
+  print('', `Interrupted${rest}.`);
+  return ExitCode.interrupted;
+}

@@ -1,0 +1,27 @@
+/** Streams a large file through an ssh session of its own. The shared shell encodes everything as lines, which is too slow for that. */
+import { once } from 'node:events';
+import { createReadStream, createWriteStream } from 'node:fs';
+import { pipeline } from 'node:stream/promises';
+import { shellLine } from '../../base/shell-line.ts';
+import { inTurn, logIn, type Login } from './login.ts';
+
+/** Saves the output of a command in a local file. */
+export async function download(destination: string, command: string, path: string): Promise<void> {
+  const login = await inTurn(() => logIn(destination, null));
+  login.ssh.stdin.end(`${command}\n`);
+  await pipeline(login.ssh.stdout, createWriteStream(path, { mode: 0o600 }));
+  await succeeded(login);
+}
+
+export async function upload(destination: string, from: string, to: string): Promise<void> {
+  const login = await inTurn(() => logIn(destination, null));
+  // The shell reads ahead, so the data must wait until it has read its command.
+  login.ssh.stdin.write(`umask 077; echo; exec cat >${shellLine([to])}\n`);
+  await Promise.race([once(login.ssh.stdout, 'data'), login.exited]);
+  await pipeline(createReadStream(from), login.ssh.stdin).finally(() => succeeded(login));
+}
+
+async function succeeded({ ssh, exited }: Login): Promise<void> {
+  const failure = await exited;
+  if (ssh.exitCode !== 0) throw failure;
+}

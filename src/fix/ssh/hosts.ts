@@ -1,0 +1,126 @@
+/** The hosts of a repair: locks them, finds out how etcd is installed, and runs steps there. */
+import { createHash } from 'node:crypto';
+import { createReadStream } from 'node:fs';
+import { basename } from 'node:path/posix';
+import { messageOf } from '../../base/failure.ts';
+import { shellLine } from '../../base/shell-line.ts';
+import { isNode, printDataDirectory } from '../../checks/repairs/distributions/kubeadm.ts';
+import { type Installation, preconditionsOn } from '../../checks/repairs/host-steps.ts';
+import type { Automation } from '../../checks/repairs/repair.ts';
+import { isOn, listOf, valueOf } from '../../collect/settings.ts';
+import type { Site } from '../../collect/ssh/sites.ts';
+import { upload } from '../../collect/ssh/transfer.ts';
+import { runnerOfPath } from '../../logs/runners.ts';
+import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { refused, stuck } from '../procedure.ts';
+
+const scriptMsMax = 600_000;
+const outputBytesMax = 2 ** 20;
+/** A host releases the lock when the connection closes, or when it has heard nothing for this long. */
+const lockSeconds = 300;
+const renewalMs = 20_000;
+
+/** Names and URLs end up in unit files and manifests, each with quoting rules of its own. */
+export const plainWord = /^[\w.:/@[\]-]+$/;
+
+export class RepairHosts {
+  readonly sites: readonly Site[];
+
+  constructor(sites: readonly Site[]) {
+    this.sites = sites;
+  }
+
+  /** In a fixed order, so that one of two repairs gets all locks. */
+  async lock(): Promise<void> {
+    for (const host of this.sites.map(({ name }) => name).sort()) {
+      const { shell } = this.#connection(host);
+      const hold = `echo locked; while [ -n "$(timeout ${lockSeconds} head -c 1 <&4)" ]; do :; done`;
+      await new Promise<void>((resolve, reject) => {
+        let output = '';
+        const job = shell.interact(shellLine(['flock', '-w', '3', '/run/quorumbench-fix.lock', 'sh', '-c', hold]), {
+          onData: (chunk) => void ((output += String(chunk)).startsWith('locked') && resolve()),
+          onEnd: () => {
+            clearInterval(renewal);
+            if (output.startsWith('locked')) shell.abandon(stuck(text.lockLost({ host }), text.resume));
+            else if (output === '')
+              reject(refused(text.locked({ host }), text.lockedRemedy({ ms: lockSeconds * 1e3 })));
+            else reject(refused(text.failed({ host, output: output.trim() }), text.needsRoot));
+          },
+        });
+        const renewal = setInterval(() => void job.write(Buffer.from('.')).catch(() => {}), renewalMs).unref();
+      });
+    }
+  }
+
+  /** Returns the output. Throws a Failure at the first command that fails. */
+  async run(host: string, lines: readonly string[]): Promise<string> {
+    const { isDone, output } = await this.#try(host, lines);
+    if (isDone) return output;
+    throw stuck(text.failed({ host, output: output.split('\n').slice(-2).join(' ') }), text.failedRemedy);
+  }
+
+  async runStep({ scripts, uploads = [] }: Automation): Promise<void> {
+    await Promise.all(scripts.map(({ host, lines }) => this.run(host, lines)));
+    for (const { host, from, to } of uploads) {
+      const checksum = createHash('sha256');
+      for await (const chunk of createReadStream(from)) checksum.update(chunk as Buffer);
+      const verify = [
+        `${shellLine(['sha256sum', to])} | grep -q ${checksum.digest('hex')}`,
+        shellLine(['sync', '-f', to]),
+      ];
+      if ((await this.#try(host, verify)).isDone) continue;
+      await upload(host, from, to);
+      await this.run(host, verify);
+    }
+  }
+
+  /** Or the reason why bench cannot run the steps there. */
+  async installationOn({ name: host, etcds: [etcd] }: Site): Promise<Installation | string> {
+    const { settings, launch, pid } = etcd;
+    const cgroup = pid === null ? '' : await etcd.host.read(`/proc/${pid}/cgroup`);
+    const unit = launch.file.endsWith('.service')
+      ? basename(launch.file)
+      : /\/system\.slice\/(?:.*\/)?([\w@.-]+\.service)$/m.exec(cgroup)?.[1];
+    const [name, peerUrls] = [valueOf(settings, 'name'), listOf(settings, 'initial-advertise-peer-urls')];
+    const ofKubeadm = await this.#try(host, [isNode(name), printDataDirectory]);
+    const dataDirectory = ofKubeadm.isDone ? ofKubeadm.output : valueOf(settings, 'data-dir');
+    const runner = runnerOfPath(['data-dir', 'cert-file'].map((flag) => valueOf(settings, flag)).join()) ?? 'kubeadm';
+    if (!ofKubeadm.isDone && unit === undefined) return text.unsupported.unknown({ host });
+    if (runner !== 'kubeadm' && runner !== 'static-pod') return text.unsupported.vendor({ host, runner });
+    if (valueOf(settings, 'wal-dir') !== '') return text.unsupported.flag({ host, flag: '--wal-dir' });
+    if (isOn(settings, 'force-new-cluster')) return text.unsupported.flag({ host, flag: '--force-new-cluster' });
+    const service = ofKubeadm.isDone ? null : { unit: unit!, configFile: launch.configFile?.file ?? null };
+    const isPlain = [name, ...peerUrls, service?.unit ?? name].every((word) => plainWord.test(word));
+    if (!isPlain || !dataDirectory.startsWith('/')) return text.unsupported.unclear({ host });
+    const installation = { host, name, peerUrls, dataDirectory, service };
+    const { isDone, output } = await this.#try(host, preconditionsOn(installation));
+    return isDone ? installation : text.unsupported.precondition({ host, output });
+  }
+
+  freeBytes({ host, dataDirectory }: Installation): Promise<number> {
+    return this.#connection(host).files.freeBytes(dataDirectory);
+  }
+
+  /** After a lost connection, the members behind it only seem to be down. */
+  demandConnected(): void {
+    const [lost] = this.sites.flatMap(({ host }) => host.lost() ?? []);
+    if (lost !== undefined) throw stuck(lost.message, text.resume);
+  }
+
+  async #try(host: string, lines: readonly string[]): Promise<{ readonly isDone: boolean; readonly output: string }> {
+    const script = `(${lines.join(' && ')}) </dev/null; echo " $?"`;
+    const printed = await this.#connection(host)
+      .shell.run(script, outputBytesMax, AbortSignal.timeout(scriptMsMax))
+      .catch((thrown: unknown) => {
+        throw stuck(text.failed({ host, output: messageOf(thrown) }), text.resume);
+      });
+    const [, output = '', status] = /^(.*) (\d+)\n$/s.exec(String(printed)) ?? [];
+    return { isDone: status === '0', output: output.trim() };
+  }
+
+  #connection(host: string): Site['host'] {
+    const site = this.sites.find(({ name }) => name === host);
+    if (site === undefined) throw stuck(text.noHost({ host }), text.resume);
+    return site.host;
+  }
+}

@@ -1,0 +1,93 @@
+/** One check and one fix from the laptop, with neither etcdctl nor bench on the nodes. Each fix is killed once, and run again. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect, it } from 'vitest';
+import { fullQuota } from './faults.ts';
+import {
+  eventually,
+  kubectl,
+  mustRun,
+  type NodeName,
+  nodes,
+  on,
+  ownApiServer,
+  start,
+  waitUntilHealthy,
+} from './lab.ts';
+import { createConfigMap, keysOn, withEtcdStopped } from './operator.ts';
+
+const timeoutMs = 600_000;
+
+function suggested(pattern: RegExp): Promise<string> {
+  return eventually(async () => {
+    const { stdout } = await on('laptop', 'bench check --ssh cp1,cp2,cp3');
+    return pattern.exec(stdout.replace(/\n {12}(?!bench)/g, ' '))?.[0] ?? expect.fail(stdout);
+  }, 60_000);
+}
+
+async function repair(command: string): Promise<void> {
+  for (const node of nodes) await mustRun(node, 'mv /usr/local/bin/{bench,etcdctl} /opt');
+  try {
+    const first = start('laptop', `${command} --yes`, { timeoutMs });
+    await first.waitFor(/^1\. /m);
+    const steps = (await first.waitFor(/^1\. /m)).input.match(/^\d+\. /gm)!.length;
+    const step = 1 + Math.floor(Math.random() * (steps - 1));
+    if (step > 1) await first.waitFor(new RegExp(`^${step}\\. `, 'm'));
+    await sleep(Math.random() * 500);
+    first.kill();
+    const { code, stdout, stderr } = await on('laptop', `${command} --yes`, { timeoutMs });
+    if (process.env['SHOW']) console.log(command, first.output(), stdout, stderr);
+    expect(code, first.output() + stdout + stderr).toBe(0);
+  } finally {
+    for (const node of nodes) await mustRun(node, 'mv /opt/{bench,etcdctl} /usr/local/bin');
+  }
+  await eventually(() => kubectl('laptop', ['create', 'configmap', `after-${Date.now()}`, '--request-timeout=10s']));
+}
+
+function corrupt(node: NodeName, blocks = 'count=20000'): Promise<string> {
+  return withEtcdStopped(node, `dd if=/dev/zero of=/var/lib/etcd/member/snap/db bs=4k ${blocks} conv=notrunc`);
+}
+
+it.for([
+  { name: 'replaces the first member', broken: ['cp1'], command: /bench fix replace cp1 --ssh \S+/ },
+  { name: 'recovers a lost quorum', broken: ['cp2', 'cp3'], command: /bench fix restore --ssh \S+/ },
+] as const)('$name', { timeout: timeoutMs }, async ({ broken, command }) => {
+  const key = await createConfigMap('cp2', 'saved');
+  await Promise.all(broken.map((node) => corrupt(node)));
+  await repair(await suggested(command));
+  await waitUntilHealthy();
+  for (const node of broken) {
+    expect(await keysOn(node)).toContain(key);
+    await mustRun(node, 'ls /var/lib/etcd/before-*/member/snap/db');
+  }
+});
+
+it('frees a quota that is full of history', { timeout: timeoutMs }, () =>
+  fullQuota()(async () => {
+    // The command that a check prints for a quota full of Events must work during the alarm.
+    await kubectl('laptop', ['delete', 'events', '--all', '-n', 'default']);
+    await repair(await suggested(/bench fix space --ssh \S+/));
+  }),
+);
+
+it('brings back a single node from a salvaged snapshot', { timeout: 900_000 }, async () => {
+  const key = await createConfigMap('cp1', 'salvaged');
+  for (const node of nodes)
+    await mustRun(
+      node,
+      'mkdir -p /etc/kubernetes/stopped; mv /etc/kubernetes/{manifests,stopped}/etcd.yaml; pkill -KILL -x etcd',
+    );
+  await eventually(() => mustRun('cp1', 'sleep 3; ! pgrep -x etcd'));
+  await mustRun(
+    'cp1',
+    'dd if=/dev/zero of=/var/lib/etcd/member/snap/db bs=4k count=2 conv=notrunc; bench fix salvage /var/lib/etcd --out /tmp/salvaged.db',
+  );
+  await mustRun('laptop', 'ssh cp1 sudo cat /tmp/salvaged.db >salvaged.db');
+  await mustRun('laptop', 'bench fix restore salvaged.db --ssh cp1 --confirm data-loss --yes', { timeoutMs });
+  await eventually(() => kubectl('cp1', [ownApiServer('cp1'), 'get', 'configmap', key.split('/').at(-1)!]));
+  await mustRun(
+    'laptop',
+    'bench fix replace cp2=https://192.0.2.12:2380 cp3=https://192.0.2.13:2380 --ssh cp1,cp2,cp3 --yes',
+    { timeoutMs },
+  );
+  await waitUntilHealthy();
+});

@@ -1,0 +1,60 @@
+/** A database without its WAL. test/peers/cli/salvage.test.ts has real directories. */
+import { expect, it } from 'vitest';
+import { KeyValue } from '../../src/api/gen/mvccpb/kv.ts';
+import { createRandom } from '../../src/base/random.ts';
+import { BoltFile } from '../../src/bolt/bolt-file.ts';
+import { BoltImage } from '../../src/bolt/bolt-image.ts';
+import { metaKeys } from '../../src/bolt/etcd-tables.ts';
+import { revisionKey } from '../../src/bolt/restored-database.ts';
+import { salvage } from '../../src/salvage/salvage.ts';
+
+const records = Array.from({ length: 60 }, (_, i) => {
+  const stored = {
+    key: Buffer.from(`k${i}`),
+    value: Buffer.alloc(200, 1),
+    create_revision: i + 2,
+    mod_revision: i + 2,
+    version: 1,
+    lease: 0n,
+  };
+  return { key: revisionKey(i + 2), value: KeyValue.encode(stored).finish() };
+});
+
+function database(compacted: number): Buffer {
+  const meta = [{ key: metaKeys.scheduledCompaction, value: revisionKey(compacted) }];
+  const image = new BoltImage([
+    { name: 'key', records: () => records },
+    { name: 'meta', records: () => meta },
+  ]);
+  return Buffer.concat([...image.chunks()]);
+}
+
+const recover = (file: Buffer) => salvage(file, file.length, 'no-such-wal');
+
+it('needs no meta page, and calls nothing certain without the WAL', async () => {
+  const { keys, doubts } = await recover(database(31).fill(0, 0, 8_192));
+  expect([keys.length, doubts.size]).toEqual([60, 60]);
+  expect(new Set(doubts.values())).toEqual(new Set(['outdated']));
+});
+
+it('leaves out the keys from before a compaction that no tree leads to', async () => {
+  const file = database(31);
+  const result = await recover(file.fill(0, file.length - 8_192, file.length - 4_096));
+  const count = (includesDeleted: boolean) =>
+    [...BoltFile.open(Buffer.concat([...result.snapshot(includesDeleted)]))!.records('key')].length;
+  expect([count(false), count(true)]).toEqual([30, 60]);
+  expect(result.missing[0]).toEqual([2, 31]);
+});
+
+it('invents no key from changed bytes', async () => {
+  const [random, intact] = [createRandom(1), database(31)];
+  for (let round = 0; round < 100; round++) {
+    const file = Buffer.from(intact);
+    for (let i = 0; i < 10; i++)
+      file[4_096 * random.below(file.length / 4_096) + random.below(300)] = random.below(256);
+    const result = await recover(file);
+    expect([...BoltFile.open(Buffer.concat([...result.snapshot(true)]))!.records('key')].length).toBeLessThanOrEqual(
+      60,
+    );
+  }
+});
