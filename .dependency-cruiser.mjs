@@ -19,7 +19,7 @@ const inOrder = (name, ...folders) =>
   }));
 
 const checkFolders = `
-  diagnosis run cause decision compare machine directories config state repairs advice backup log rules saved kube period verdicts upgrade evidence
+  diagnosis run cause decision compare machine directories config state repairs advice log rules backup saved kube period verdicts upgrade evidence
 `.match(/\S+/g);
 
 export default {

@@ -1,4 +1,4 @@
-told: 'the data directory has the wrong permissions: it must be owned by the etcd user and, since 3.4.10, be inaccessible to others'
+told: the data directory, or its parent, has the wrong owner or permissions
 why: The data directory contains every key in the cluster, including secrets.
 check: '"ls -ld DATA-DIR" must show drwx------ and the user that etcd runs as.'
 remedy: As root, make the etcd user the owner of the data directory ("chown -R"), and run "chmod 700" on that directory only.

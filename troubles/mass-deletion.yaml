@@ -3,3 +3,4 @@ why: A client deleted the keys, or their leases expired. etcd keeps the old valu
 remedy: 'If the deletion was not intended, save a snapshot now, before a compaction discards the old values. "bench fix bring-back" recovers keys from the history or from a backup.'
 effect: wrong-data
 examples: []
+destructive: true

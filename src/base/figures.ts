@@ -77,3 +77,7 @@ export function formatList(names: readonly string[]): string {
 export function capital(words: string): string {
   return words.charAt(0).toUpperCase() + words.slice(1);
 }
+
+export function sentences(...parts: readonly (string | null | false)[]): string {
+  return parts.filter(Boolean).join(' ');
+}

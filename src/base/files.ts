@@ -1,5 +1,5 @@
 /** File functions that node:fs does not have, and the place of the built files. */
-import { createReadStream, existsSync, mkdirSync, statSync } from 'node:fs';
+import { createReadStream, existsSync, mkdirSync, readFileSync, statSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { Failure, systemCodeOf } from './failure.ts';
@@ -90,4 +90,9 @@ export function builtFile(path: string): URL {
   const url = packageFile(`dist/${path}`);
   if (!existsSync(url)) throw new Failure('NOT_BUILT', `${url.pathname} is missing`, { remedy: 'run npm run build' });
   return url;
+}
+
+/** The version in the package.json of the running package. */
+export function toolVersion(): string {
+  return (JSON.parse(readFileSync(packageFile('package.json'), 'utf8')) as { readonly version: string }).version;
 }

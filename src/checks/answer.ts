@@ -7,8 +7,7 @@ import type { TroubleId } from '../troubles/table.gen.ts';
 import type { Finding } from './check.ts';
 import type { CheckClients, CheckContents, CheckTraffic, CheckWord } from './check-verdict.ts';
 import type { Confidence } from './diagnosis/diagnose.ts';
-import type { ToldMember, ToldOutage, ToldSpan } from './log/log-verdict.ts';
-import type { TimelineRow } from './log/timeline.ts';
+import type { TimelineRow, ToldMember, ToldOutage, ToldSpan } from './log/timeline-types.ts';
 import type { OutcomeWord, TargetVerdict, VerdictWord } from './verdict.ts';
 
 export interface Answer {

@@ -8,7 +8,8 @@ import { withoutHotKeys } from '../checks/evidence/redaction.ts';
 import type { Profile } from '../checks/profiles.ts';
 import { renderCheck } from '../report/check-text.ts';
 import { checkJunit } from '../report/junit.ts';
-import { toolName, toolVersion } from './flags.ts';
+import { toolVersion } from '../base/files.ts';
+import { toolName } from './flags.ts';
 
 export interface Diagnosis {
   readonly evidence: Evidence;

@@ -27,7 +27,7 @@ import {
 import { connectSsh, type SshHost } from '../collect/ssh/ssh-host.ts';
 import { askCluster, silenceOf } from './check-cluster.ts';
 import { type ClusterAccess, readGivenCredentials } from './connection-options.ts';
-import { type Typed, TypedFlags } from './flags.ts';
+import type { Typed, TypedFlags } from './flags.ts';
 import { metricsFinderOf } from './metrics-sources.ts';
 import { repeatingCommand } from './repeating-command.ts';
 

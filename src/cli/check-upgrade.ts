@@ -24,7 +24,7 @@ import { text } from '../troubles/text/upgrade.gen.ts';
 import { examineBackup } from './check-files.ts';
 import { type NamedCluster, readClusterAccess } from './connection-options.ts';
 import { clusterFrom } from './fix-cluster.ts';
-import { TypedFlags } from './flags.ts';
+import type { TypedFlags } from './flags.ts';
 import { Progress, stderrSink } from './progress.ts';
 
 export async function gatherForUpgrade(typed: NamedCluster, files: Evidence): Promise<Evidence> {

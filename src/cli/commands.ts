@@ -18,7 +18,7 @@ const fixSubcommands: readonly HelpTopic[] = [
     summary: 'Recover from a full quota (NOSPACE alarm)',
     description: [
       'Recover from a full quota ("mvcc: database space exceeded"). The command compacts the revision history, defragments each member (leader last), disarms the NOSPACE alarm, and tests a write.',
-      'Compaction permanently discards old revisions. Unless the alarm is raised, the command keeps the last hour of history if it can determine the write rate and that history fits in the quota. The command never deletes current keys. If the current keys alone fill the quota, it exits with code 1.',
+      'Compaction permanently discards old revisions. The command keeps the last hour of history only if it can determine the write rate and that history leaves enough free space. The command never deletes current keys. If the current keys alone fill the quota, it exits with code 1.',
     ],
     flags: fixSubcommandFlags.space,
     examples: [

@@ -3,7 +3,8 @@ import { ExitCode, Failure } from '../base/failure.ts';
 import { nearestWords } from '../base/nearest-words.ts';
 import { refusePasted } from '../base/pasted-words.ts';
 import { commands } from './commands.ts';
-import { type Command, commonFlags, parseWords, toolName, toolVersion } from './flags.ts';
+import { toolVersion } from '../base/files.ts';
+import { type Command, commonFlags, parseWords, toolName } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
 
 /** Returns the exit code. `typed` are the arguments without node and script. */

@@ -16,8 +16,8 @@ import { tableLines } from '../report/answer-text.ts';
 import { renderSummary } from '../report/summary-text.ts';
 import type { Salvage } from '../salvage/salvage.ts';
 import { text } from '../troubles/text/salvage.gen.ts';
-import { TypedFlags } from './flags.ts';
-import { interrupted, Interrupts } from './interrupts.ts';
+import type { TypedFlags } from './flags.ts';
+import { interrupted, type Interrupts } from './interrupts.ts';
 import { textWidth } from './output.ts';
 import { Progress, stderrSink } from './progress.ts';
 

@@ -17,7 +17,7 @@ import { connectionOverSsh, hostNamesIn, withSites } from './check-ssh.ts';
 import { isAgreed } from './fix-dialog.ts';
 import { apply, type Settings, show } from './fix-steps.ts';
 import type { Typed } from './flags.ts';
-import { Interrupts } from './interrupts.ts';
+import type { Interrupts } from './interrupts.ts';
 import { printLine } from './output.ts';
 import { Progress, stderrSink } from './progress.ts';
 

@@ -5,9 +5,7 @@
  * Values stay texts, and are checked where they are used. Only the help uses yargs. For parsing it would take too
  * long to load, and it guesses (`--no-x`, dotted names, numbers).
  */
-import { readFileSync } from 'node:fs';
 import { Failure } from '../base/failure.ts';
-import { packageFile } from '../base/files.ts';
 import { nearestWords } from '../base/nearest-words.ts';
 import type { Interrupts } from './interrupts.ts';
 
@@ -185,8 +183,3 @@ export interface Command extends HelpTopic {
 }
 
 export const toolName = 'quorumbench';
-
-/** The version in the package.json of the running package. */
-export function toolVersion(): string {
-  return (JSON.parse(readFileSync(packageFile('package.json'), 'utf8')) as { readonly version: string }).version;
-}

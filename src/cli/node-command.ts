@@ -25,7 +25,7 @@ import type { Logger } from '../node/ports.ts';
 import { beginExit } from '../node/start/exit.ts';
 import type { NodeEnd, RunningNode } from '../node/start/running-node.ts';
 import type { StartOptions } from '../node/start/start.ts';
-import { toolVersion } from './flags.ts';
+import { toolVersion } from '../base/files.ts';
 import { internalError, type Interrupts, signals, stdinEnd } from './interrupts.ts';
 import { nodeHelp, nodeUsage, nodeVersionText } from './node-help.ts';
 

@@ -18,7 +18,8 @@ import { runJunit } from '../report/junit.ts';
 import { type Outputs, saved, saveFile, textWidth } from './output.ts';
 import type { Run } from './run-load.ts';
 import { overridesAsGiven } from './run-options.ts';
-import { toolName, toolVersion } from './flags.ts';
+import { toolVersion } from '../base/files.ts';
+import { toolName } from './flags.ts';
 import { repeatingCommand } from './repeating-command.ts';
 
 /** The limit for describing the machine. */

@@ -7,7 +7,8 @@ import { renderAnswerPage } from '../report/answer-html.ts';
 import { renderAnswer } from '../report/answer-text.ts';
 import { text } from '../troubles/text/bundle.gen.ts';
 import { formatVersion } from './check-bundle.ts';
-import { toolName, toolVersion } from './flags.ts';
+import { toolVersion } from '../base/files.ts';
+import { toolName } from './flags.ts';
 
 /** `of` must have passed `withoutSecrets` and `forOthers`, and `answer` must be its diagnosis. */
 export function writeBundle(of: Evidence, answer: Answer): Buffer {

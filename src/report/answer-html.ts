@@ -2,8 +2,7 @@
 import { formatCount } from '../base/figures.ts';
 import type { Answer, Block, Cause, Members, Period, Remarks, Table } from '../checks/answer.ts';
 import type { Finding } from '../checks/check.ts';
-import type { ToldMember, ToldSpan } from '../checks/log/log-verdict.ts';
-import type { TimelineRow } from '../checks/log/timeline.ts';
+import type { TimelineRow, ToldMember, ToldSpan } from '../checks/log/timeline-types.ts';
 import type { TargetVerdict } from '../checks/verdict.ts';
 import {
   capitalized,

@@ -3,7 +3,7 @@ import { failFast } from '../base/shell-line.ts';
 import { formatDurationMs } from '../base/duration.ts';
 import type { Answer, Cause, Remarks, Table } from '../checks/answer.ts';
 import type { Finding } from '../checks/check.ts';
-import type { ToldOutage } from '../checks/log/log-verdict.ts';
+import type { ToldOutage } from '../checks/log/timeline-types.ts';
 import type { TargetVerdict } from '../checks/verdict.ts';
 import { text } from '../troubles/text/diagnosis.gen.ts';
 

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { KV } from '../../src/api/methods.ts';
 import { sleep } from '../../src/base/clock.ts';
 import { PeerNetwork } from '../../src/bench/targets/peer-network.ts';
-import type { ToldOutage } from '../../src/checks/log/log-verdict.ts';
+import type { ToldOutage } from '../../src/checks/log/timeline-types.ts';
 import { Client } from '../../src/client/client.ts';
 import { defaultChannelSettings } from '../../src/client/connect.ts';
 import { parseEndpoint } from '../../src/client/endpoint.ts';
@@ -53,7 +53,7 @@ const incidents: readonly Incident[] = [
       rmSync(follower!.dataDir, { recursive: true });
       const failed = await follower!.restart().catch((thrown: unknown) => String(thrown));
       expect(failed).toContain('already been bootstrapped');
-      return new RegExp(`^At [\\d:]+ ${follower!.name} stopped logging and responding, and did not come back`);
+      return new RegExp(`^At [\\d:]+ ${follower!.name} stopped logging and responding, and the logs show no restart`);
     },
   },
   {

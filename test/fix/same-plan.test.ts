@@ -78,8 +78,7 @@ it('the last hour of history goes if nothing else can make room', () => {
     const evidence = withAll((each) => ({ ...status, ...newMetrics({ compactRevision })(each) }));
     return spaceProcedure({ ...evidence, ...isFull }).steps.filter((step) => step.do === 'compact');
   });
-  // 3.5 may hide space that a compaction has freed. It is defragmented first, and then looked at again.
-  expect(compactions).toEqual([[], [{ do: 'compact', revision }]]);
+  expect(compactions).toEqual([[{ do: 'compact', revision }], [{ do: 'compact', revision }]]);
 });
 
 it('an hour of history stays, as far as the members tell how much that is', () => {

@@ -223,7 +223,7 @@ it('a first line about the environment belongs to the next process', () => {
 
 it('tells a crash by its first words', () => {
   expect(judged('3.6 upgrade-refused').answer).toMatch(
-    /m2 exited: .*v2 API request.*\(detected disallowed v2 WAL for stage --v2-deprecation=write-only\), and did not come back; .* version changed from 3\.5\.1 to 3\.6\.15 /,
+    /m2 exited: .*v2 API request.*\(detected disallowed v2 WAL for stage --v2-deprecation=write-only\), and the logs show no restart; .* version changed from 3\.5\.1 to 3\.6\.15 /,
   );
 });
 

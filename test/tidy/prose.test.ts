@@ -14,6 +14,7 @@ const quoting = [
   'checks/log/refusals.ts',
   'checks/profiles.ts',
   'checks/repairs/distributions/kubeadm.ts',
+  'checks/repairs/distributions/systemd.ts',
   'checks/repairs/distributions/vendors.ts',
   'checks/repairs/host-commands.ts',
   'fix/member-steps.ts',

@@ -110,7 +110,7 @@ ports:
 
 advertised:
   pass: the advertised URLs are routable
-  loopback: '{url} is advertised, so clients and peers connect to their own host'
+  loopback: '{url} is advertised, so whoever uses that URL connects to their own host'
   unset: '--initial-advertise-peer-urls is not set: the member advertises {url} to its peers'
   unnamed: the member
   notListening: >-

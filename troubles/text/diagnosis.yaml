@@ -188,5 +188,3 @@ run:
   sameLeader: no leader change
   smallCall: fastest probe request
   cpuUse: CPU use
-  usual: '{figure}, as at other times'
-  small: '{figure}, elevated but too small to account for the delay'

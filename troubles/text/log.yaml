@@ -92,6 +92,7 @@ after:
   restarted: ', and restarted {afterMs} later'
   restartedWithin: ', and restarted within {afterMs}'
   restartedImmediately: ', and restarted immediately'
+  removed: ', and was removed from the cluster {afterMs} later'
   reconnected: ', and was back {afterMs} later'
   crashLoop: '; this happened {count} times in a crash loop'
   crashLoopEnded: '; this happened {count} times in a crash loop, and then the member stayed up'

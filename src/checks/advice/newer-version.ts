@@ -4,7 +4,7 @@ import { text } from '../../troubles/text/newer-version.gen.ts';
 import type { Answer, Cause } from '../answer.ts';
 import type { Finding } from '../check.ts';
 import { describeNewer, type MaybeVersion, newerVersions } from '../newer-version.ts';
-import { sentences } from '../rules/resources/reading.ts';
+import { sentences } from '../../base/figures.ts';
 
 export function withNewerVersions(answer: Answer, versions: readonly MaybeVersion[]): Answer {
   const fact = describeNewer(versions);

@@ -7,7 +7,7 @@ import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/advice.gen.ts';
 import type { Repair } from '../../troubles/trouble.ts';
 import { about } from '../repairs/about.ts';
-import { sentences } from '../rules/resources/reading.ts';
+import { sentences } from '../../base/figures.ts';
 import { itsData } from '../setting-words.ts';
 
 export interface Situation {

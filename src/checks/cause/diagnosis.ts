@@ -5,7 +5,6 @@
 import { formatDurationMs } from '../../base/duration.ts';
 import { maxOf, minOf } from '../../base/extremes.ts';
 import { formatShare } from '../../base/figures.ts';
-import { median } from '../../bench/measure/statistics.ts';
 import { cpuFractionFull, stealFractionMax } from '../../bench/result/other-users.ts';
 import type { HostSample, ServerSample } from '../../bench/result/result.ts';
 import { increments } from '../../bench/result/server-summary.ts';
@@ -234,10 +233,7 @@ const ofHost: readonly Figure<HostSample>[] = [
   { what: 'steal', of: (at) => at.stealFraction, limit: stealFractionMax, format: formatShare },
 ];
 
-/**
- * What was ruled out, with the values while requests waited: `no leader change`, `WAL fsync p99 2 ms`, `CPU use 97 % as
- * at other times`.
- */
+/** What was ruled out, with the values while requests waited: `no leader change`, `WAL fsync p99 2 ms`. */
 function ruledOut(context: CauseContext): readonly string[] {
   const members = context.rounds.flatMap(({ round, server }) =>
     server.series.map(({ samples }) => ({ round, samples })),
@@ -257,25 +253,20 @@ interface Series<Sample> {
   readonly samples: readonly Sample[];
 }
 
-/** The largest value while requests waited. If it is above its limit, also why it is not the cause. */
+/** The largest value while requests waited. A value above its limit rules nothing out. */
 function figureWords<Sample extends { readonly atMs: number }>(
   { trouble }: CauseContext,
   series: readonly Series<Sample>[],
   { what, of, limit, format }: Figure<Sample>,
 ): readonly string[] {
   let meanwhile: number | null = null;
-  const otherwise: number[] = [];
   for (const { round, samples } of series) {
     for (const [i, sample] of samples.entries()) {
       const value = of(sample);
       if (value === null) continue;
       const span = { round, fromMs: samples[i - 1]?.atMs ?? sample.atMs, toMs: sample.atMs };
       if (trouble.some((each) => sharedMs(each, span) > 0)) meanwhile = Math.max(meanwhile ?? 0, value);
-      else otherwise.push(value);
     }
   }
-  if (meanwhile === null) return [];
-  const figure = `${what} ${format(meanwhile)}`;
-  if (meanwhile <= limit) return [figure];
-  return [(median(otherwise) ?? 0) >= meanwhile / 2 ? text.run.usual({ figure }) : text.run.small({ figure })];
+  return meanwhile === null || meanwhile > limit ? [] : [`${what} ${format(meanwhile)}`];
 }

@@ -38,7 +38,12 @@ export function judgeSettings({ configurations, name, checkedAt, leftOut }: Conf
     .map((check) => ofEach(check, faultsOf));
   const judged = judgeAll([...checks, ...(configurations.length > 1 ? comparisonChecks : [])], configurations);
   const findings = withRootCauses(judged, faultsOf);
-  const verdict = verdictOf(findings, configurations.every(isUnchecked) ? 'partial' : 'full');
+  const verdict = configurations.every(isUnchecked)
+    ? verdictOf(
+        findings.filter(({ id }) => id !== 'named-files'),
+        'partial',
+      )
+    : verdictOf(findings, 'full');
   const contents = describeContents(configurations);
   const troubles = byImpact(findings, configurations);
   const rankOf = ({ explains }: Cause): number => troubles.findIndex(({ id }) => explains.includes(id));
@@ -64,8 +69,14 @@ export function judgeSettings({ configurations, name, checkedAt, leftOut }: Conf
 
 /** etcd's defaults have neither TLS nor compaction, so their absence is no mistake in the file. */
 function isGeneralAdvice({ id }: Finding, configurations: readonly Settings[]): boolean {
+  if (id === 'advertised-urls') return !configurations.some((each) => hasPeers(each) || (each.copies ?? 1) > 1);
   if (id === 'open-ports') return !configurations.some(disablesOwnAuth);
   return id === 'auto-compaction' && !configurations.some(hasRetention);
+}
+
+/** Without peers, only clients that sync their endpoints use the advertised URLs. */
+function hasPeers(settings: Settings): boolean {
+  return listOf(settings, 'initial-cluster').length > 1;
 }
 
 function disablesOwnAuth(settings: Settings): boolean {
@@ -117,8 +128,6 @@ const impactOrder = [
 function byImpact(findings: readonly Finding[], configurations: readonly Settings[]): readonly Finding[] {
   const severityRank = ({ status, effect }: Finding): number =>
     status !== 'fail' ? 2 : effect === 'no-writes' ? 0 : 1;
-  // Without peers, only clients that sync their endpoints use the advertised URLs.
-  const hasPeers = configurations.some((settings) => listOf(settings, 'initial-cluster').length > 1);
   // A misspelled or misplaced setting leaves a default that other findings complain about.
   const hasTypo = configurations.some((settings) => misspelledFlags(settings).length > 0);
   const rankedAs: Readonly<Record<string, string>> = {
@@ -126,7 +135,7 @@ function byImpact(findings: readonly Finding[], configurations: readonly Setting
     // A retention that is set but wrong is a mistake, while a missing one is only a default.
     ...(configurations.some(hasRetention) && { 'auto-compaction': 'value-units' }),
     ...(configurations.some(disablesOwnAuth) && { 'open-ports': 'cluster-size' }),
-    ...(!hasPeers && { 'advertised-urls': 'volume-owner' }),
+    ...(!configurations.some(hasPeers) && { 'advertised-urls': 'volume-owner' }),
   };
   const idRank = ({ id }: Finding): number => impactOrder.indexOf(rankedAs[id] ?? id);
   return findings

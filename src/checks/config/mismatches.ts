@@ -6,8 +6,11 @@ import type { Check, CheckJudgement } from '../check.ts';
 import { type Problem, report } from './places.ts';
 
 export interface Mismatch extends Problem {
-  /** `no-start`: etcd exits. `broken`: etcd starts, but cannot be used as intended. `risk`: it depends on more than the file shows. */
-  readonly outcome: 'no-start' | 'broken' | 'risk';
+  /**
+   * `no-start`: etcd exits. `broken`: etcd starts, but cannot be used as intended. `risk`: it depends on more than the file shows.
+   * `unknown`: another file usually has what is missing.
+   */
+  readonly outcome: (typeof outcomes)[number];
   readonly remedy: string;
 }
 
@@ -15,7 +18,7 @@ export function mismatch(outcome: Mismatch['outcome'], at: Problem['at'], words:
   return { outcome, at, words, remedy };
 }
 
-const outcomes = ['no-start', 'broken', 'risk'] as const;
+const outcomes = ['no-start', 'broken', 'risk', 'unknown'] as const;
 
 /** Reports only the mismatches with the worst outcome: the others often follow from them. */
 export function judgeMismatches(all: readonly Mismatch[]): CheckJudgement {
@@ -23,7 +26,7 @@ export function judgeMismatches(all: readonly Mismatch[]): CheckJudgement {
   if (worst === undefined) return { status: 'pass', evidence: text.noMismatch };
   const distinct = new Map(all.filter(({ outcome }) => outcome === worst).map((each) => [each.words, each]));
   const problems = [...distinct.values()];
-  return report(worst === 'risk' ? 'warn' : 'fail', problems, {
+  return report(worst === 'unknown' ? 'skip' : worst === 'risk' ? 'warn' : 'fail', problems, {
     remedy: [...new Set(problems.map(({ remedy }) => remedy))].join(' '),
     ...(worst === 'no-start' && { effect: 'no-writes' }),
   });

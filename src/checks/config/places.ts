@@ -22,7 +22,11 @@ export function unplaced(words: string): Problem {
 type Details = Omit<CheckJudgement, 'status' | 'evidence' | 'at'>;
 
 /** The evidence starts with the location of the first problem. */
-export function report(status: 'warn' | 'fail', problems: readonly Problem[], details: Details = {}): CheckJudgement {
+export function report(
+  status: 'skip' | 'warn' | 'fail',
+  problems: readonly Problem[],
+  details: Details = {},
+): CheckJudgement {
   const evidence = problems.map(({ at, words }) => (at === null ? words : locationOf(at) + words)).join('; ');
   return { status, evidence, ...(problems[0]?.at && { at: problems[0].at }), ...details };
 }

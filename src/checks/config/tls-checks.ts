@@ -37,6 +37,7 @@ function sideMismatches(settings: Settings, prefix: '' | 'peer-'): readonly Mism
 function missingCertificates(settings: Settings): readonly Mismatch[] {
   const { isVariables = false, partOf } = settings;
   if (!isVariables || partOf === null) return [];
+  const setsTls = settings.settings.some(({ name }) => /cert|key-file|ca-file/.test(name));
   return (['', 'peer-'] as const).flatMap((prefix) => {
     const listeners = listenersOf(settings, [prefix === '' ? 'listen-client-urls' : 'listen-peer-urls']);
     const secure = listeners.find(({ scheme }) => scheme === 'https');
@@ -45,7 +46,7 @@ function missingCertificates(settings: Settings): readonly Mismatch[] {
     const variables = missing.map(variableOf);
     return [
       mismatch(
-        'risk',
+        setsTls ? 'risk' : 'unknown',
         secure.at,
         say.noCertificate({ url: secure.text, variables, partOf }),
         say.noCertificateFix({ variables }),

@@ -16,7 +16,7 @@ import { planAdvice } from '../advice/plan.ts';
 import type { Finding } from '../check.ts';
 import type { Clue } from '../diagnosis/causes.ts';
 import { isLocalUrl } from '../rules/membership/peer-address.ts';
-import { sentences } from '../rules/resources/reading.ts';
+import { sentences } from '../../base/figures.ts';
 import { isStatic, kubectlLine, type MemberPod, nodesOf, sshCheck } from './member-pods.ts';
 
 const { remedy: words } = text;

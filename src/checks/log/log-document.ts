@@ -2,8 +2,7 @@
 import { type Answer, blockOf } from '../answer.ts';
 import type { Confidence } from '../diagnosis/diagnose.ts';
 import type { LogCause } from './cause.ts';
-import type { ToldMember, ToldOutage, ToldSpan } from './log-verdict.ts';
-import type { TimelineRow } from './timeline.ts';
+import type { TimelineRow, ToldMember, ToldOutage, ToldSpan } from './timeline-types.ts';
 
 export interface LogDocument {
   readonly formatVersion: number;

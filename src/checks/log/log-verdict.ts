@@ -17,28 +17,8 @@ import { type ClusterStory, clusterStoryOf } from './cluster-story.ts';
 import { type DiagnosedCause, diagnoseStory, isOfJoin, withPlannedOutages } from './diagnose-story.ts';
 import { quietAnswer } from './quiet-answer.ts';
 import { between } from './sorted.ts';
+import type { ToldMember, ToldOutage, ToldSpan } from './timeline-types.ts';
 import { timelineOf, type TimeWords, timeWordsFor } from './timeline.ts';
-
-export interface ToldOutage extends ToldSpan {
-  readonly seconds: number;
-  /** It was longer: the logs begin or end inside of it, or do not say when it began or was over. */
-  readonly isAtLeast: boolean;
-  /** The id of one of the causes. */
-  readonly cause: string;
-  readonly member: string | null;
-}
-
-export interface ToldMember extends Pick<MemberLog, 'name' | 'id' | 'version' | 'lines'> {
-  /** What each of its processes has written. */
-  readonly lives: readonly ToldSpan[];
-  /** When it was the leader. */
-  readonly leads: readonly ToldSpan[];
-}
-
-export interface ToldSpan {
-  readonly from: string;
-  readonly to: string;
-}
 
 export function judgeLogs({ cutLines = 0, ...story }: LogStory, cluster: ClusterEvidence | null = null): Answer {
   const answer = judgeLines(story, cluster);

@@ -165,8 +165,14 @@ export function unreachedMembers(story: ClusterStory): readonly Seen[] {
       ({ kind, fromMs }) => kind === 'has-leader' && fromMs > lastMs - probeMs && toMs - lastMs > probeMs,
     );
     if (isReached || isBack) return [];
-    const first = tried.find((entry) => entry.facts.peer === id && entry.by === by)!;
-    const span = { fromMs: first.fromMs, toMs: lastMs, holds: toMs - lastMs < longEndMs };
+    const reachedMs =
+      about(by, ['peer-active'], entries).findLast((entry) => entry.facts.peer === id)?.fromMs ?? -Infinity;
+    const first = tried.find((entry) => entry.facts.peer === id && entry.by === by && entry.toMs > reachedMs + endMs);
+    const span = {
+      fromMs: Math.max(first?.fromMs ?? lastMs, reachedMs),
+      toMs: lastMs,
+      holds: toMs - lastMs < longEndMs,
+    };
     // The dialing member is out of file descriptors, so the peer is not at fault.
     if (lastWordsIn(facts.why ?? '')?.id === 'open-files')
       return [{ trouble: 'few-descriptors', members: [by.name], ...span }];
@@ -210,7 +216,8 @@ export function unseenMembers(story: ClusterStory): readonly Seen[] {
 
 function unseenCause(story: ClusterStory, id: string, { fromMs }: Told, trouble: TroubleId): Seen {
   const back = story.entries.find(
-    ({ kind, facts, fromMs: atMs }) => kind === 'peer-active' && facts.peer === id && atMs > fromMs,
+    ({ kind, facts, fromMs: atMs }) =>
+      (kind === 'peer-active' || kind === 'member-removed') && facts.peer === id && atMs > fromMs,
   );
   const name = story.nameOf(id);
   const who = story.leadsAt(id, fromMs) ? text.subject.leader({ member: name }) : name;
@@ -221,6 +228,9 @@ function unseenCause(story: ClusterStory, id: string, { fromMs }: Told, trouble:
   return {
     ...{ trouble, members: [name], fromMs, toMs: back?.fromMs ?? story.toMs, holds: back === undefined },
     facts: { who, how: isGone ? text.how.killed : text.how.reset },
-    after: back === undefined ? text.after.stayedDown : text.after.reconnected({ afterMs: back.fromMs - fromMs }),
+    after:
+      back === undefined
+        ? text.after.stayedDown
+        : text.after[back.kind === 'peer-active' ? 'reconnected' : 'removed']({ afterMs: back.fromMs - fromMs }),
   };
 }

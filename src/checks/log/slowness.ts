@@ -211,6 +211,8 @@ function readsFrom(bytes: number, story: ClusterStory): readonly Seen[] {
 const slowRequestSeconds = 1;
 /** The same for an excerpt that consists of such lines. */
 const selectedSeconds = 0.3;
+/** A burst of fewer writes, each faster than `slowRequestSeconds`, is common while a control plane starts. */
+const pastSlowWritesMin = 30;
 
 /** A write is applied in memory unless it waits for the disk, so several slow ones in a row are significant. */
 function areSlowWrites({ facts, seconds, count }: Told): boolean {
@@ -253,9 +255,12 @@ export function slowRequests(story: ClusterStory): readonly Seen[] {
     const count = countOf(slow);
     const isAll = count === member.lines; // the user selected these lines
     if (worst > 0 && worst < 2 * slowRequestSeconds * 1e3 && count < 3 && !isAll) return []; // it happens to healthy clusters
+    const span = spanOf(slow, story, endMs);
+    if (worst > 0 && worst < slowRequestSeconds * 1e3 && count < pastSlowWritesMin && !span.holds && !isSelected)
+      return [];
     const trouble = worst > 0 ? 'slow-requests' : isStuck ? 'stuck-reads' : 'timed-out-requests';
     const facts = { time: formatDurationMs(worst) };
     const after = describeSlowestStep(member, story);
-    return [{ trouble, members: [member.name], facts, after, ...spanOf(slow, story, endMs) }];
+    return [{ trouble, members: [member.name], facts, after, ...span }];
   });
 }

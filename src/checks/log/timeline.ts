@@ -2,14 +2,7 @@
 import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/timeline.gen.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
-
-export interface TimelineRow {
-  readonly at: string;
-  readonly to: string;
-  readonly member: string;
-  readonly kind: string;
-  readonly words: string;
-}
+import type { TimelineRow } from './timeline-types.ts';
 
 /** Most values are optional because a truncated line lacks them. */
 interface EventValues {

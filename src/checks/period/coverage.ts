@@ -43,16 +43,7 @@ export function coverageOf(
       .map(({ id }) => text.areas[id as keyof typeof text.areas]);
   const size = clusterSize(history, membership, history.lastStep);
   const count = members.filter(({ id }) => isListed(membership, id, history.lastStep)).length;
-  // An event names a member by its ID if no target has that ID.
-  const absent = events.filter((event) => membership.has(event.members[0]!.name) && event.span.to >= history.lastStep);
-  // In a short period, a peer without probes may have been removed long ago.
-  const unprobed = [...membership].filter(
-    ([id, span]) =>
-      span.from === 0 &&
-      span.to >= history.lastStep &&
-      members.every((each) => each.id !== id && total(each.peers[id]?.roundTrips) === 0),
-  );
-  const hasUnscraped = size > count + absent.length + unprobed.length;
+  const hasUnscraped = size > count + countAbsent(history, membership, events);
   const notes = [
     ...(hasUnscraped ? [text.coverage.unscraped({ size, count })] : []),
     ...warnings.slice(0, 1).map((warning) => text.coverage.partial({ warning })),
@@ -94,4 +85,18 @@ export function coverageOf(
   if (hasUnscraped || members.some(isUnseen)) return { shortfall: 'unseenMembers', notes };
   if (!members.every(({ series }) => series.fsyncs ?? series.slowApplies)) return { shortfall: 'tooFewMetrics', notes };
   return { shortfall: warnings.length + failedQueries.length > 0 ? 'failedQueries' : null, notes };
+}
+
+/** The listed members that are not expected to have a target. */
+function countAbsent(history: History, membership: Membership, events: Outages['events']): number {
+  // An event names a member by its ID if no target has that ID.
+  const absent = events.filter((event) => membership.has(event.members[0]!.name) && event.span.to >= history.lastStep);
+  // In a short period, a peer without probes may have been removed long ago.
+  const unprobed = [...membership].filter(
+    ([id, span]) =>
+      span.from === 0 &&
+      span.to >= history.lastStep &&
+      history.members.every((each) => each.id !== id && total(each.peers[id]?.roundTrips) === 0),
+  );
+  return absent.length + unprobed.length;
 }

@@ -22,10 +22,10 @@ import { spareVoter } from './preconditions.ts';
 import { answering } from './print-steps.ts';
 import type { RepairStep } from './repair.ts';
 
-/** Under NOSPACE no history is kept, because the last hour may be what fills the quota. Empty if live data fills the database. */
+/** Empty if live data fills the database. */
 export function planSpace(
   evidence: ClusterEvidence,
-  keptHours = isOutOfSpace(evidence) ? 0 : 1,
+  keptHours = mayBeFullOfHistory(evidence) ? 0 : 1,
 ): readonly RepairStep[] {
   const disarm: readonly RepairStep[] = isOutOfSpace(evidence) ? [{ do: 'disarm', alarm: 'NOSPACE' }] : [];
   if (isAlarmLeft(evidence)) return disarm;
@@ -40,6 +40,11 @@ export function planSpace(
   if (spareVoter({ evidence }) !== null) return compaction;
   const members = answering(evidence).filter((member) => isNearQuota(member) || hasUnusedSpace(member));
   return [...compaction, ...defragmentSteps(evidence, members), ...learnerSteps(members), ...disarm];
+}
+
+/** If the last hour is what fills the quota, keeping it would bring the alarm back within a few writes. */
+function mayBeFullOfHistory(evidence: ClusterEvidence): boolean {
+  return isOutOfSpace(evidence) && !answering(evidence).every(hasUnusedSpace);
 }
 
 function isNearQuota(member: MemberEvidence): boolean {

@@ -28,7 +28,7 @@ export function uncheckedAreas(
     const { status, metrics: unread } = blind[0]!;
     areas.push({
       area,
-      remedy: remedy({ why: status.code === 'password-withheld' ? status.missing! : unread.missing! }),
+      remedy: remedy({ why: status.code === 'password-withheld' ? status.missing : unread.missing! }),
     });
   }
   if (alarms.missing !== null) {

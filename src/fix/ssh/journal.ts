@@ -8,7 +8,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { shellLine } from '../../base/shell-line.ts';
 import type { RepairStep } from '../../checks/repairs/repair.ts';
-import { toolVersion } from '../../cli/flags.ts';
+import { toolVersion } from '../../base/files.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { refused } from '../procedure.ts';
 import { writeAtomically } from '../saved-copy.ts';

@@ -5,7 +5,7 @@ export interface DeploymentCase {
   readonly path: string;
   readonly text: string;
   /** The first finding of the report: its status and check, and a word of its evidence. */
-  readonly first: readonly [status: 'warn' | 'fail', id: string, word: string];
+  readonly first: readonly [status: 'skip' | 'warn' | 'fail', id: string, word: string];
 }
 
 const kubeadm = `apiVersion: v1
@@ -224,7 +224,7 @@ export const correctDeployments = {
 };
 
 type Edit = readonly [from: string | RegExp, to: string];
-type Row = readonly [what: string, first: `${'warn' | 'fail'} ${string} ${string}`, ...edits: Edit[]];
+type Row = readonly [what: string, first: `${'skip' | 'warn' | 'fail'} ${string} ${string}`, ...edits: Edit[]];
 
 function broken(path: keyof typeof correctDeployments, rows: readonly Row[]): readonly DeploymentCase[] {
   return rows.map(([what, first, ...edits]) => ({
@@ -327,7 +327,7 @@ export const brokenDeployments: readonly DeploymentCase[] = [
     ['one name for three members', 'fail initial-cluster same', [/,[bc]=/g, ',a=']],
     ['an unclosed quote', 'warn ignored-settings ETCD_WAL_DIR', [/$/, 'ETCD_DATA_DIR="/d\nETCD_WAL_DIR="/w"\n']],
     ['a longer heartbeat alone', 'warn election-ratio five', [/$/, 'ETCD_HEARTBEAT_INTERVAL=500\n']],
-    ['https without a certificate', 'warn tls-settings ETCD_CERT_FILE', [/http(?=:..[\d.]+:2379)/g, 'https']],
+    ['https without a certificate', 'skip tls-settings ETCD_CERT_FILE', [/http(?=:..[\d.]+:2379)/g, 'https']],
     ['two members', 'warn cluster-size two', [/,c=.*/, '']],
   ]),
   ...broken('values.yaml', [

@@ -299,7 +299,7 @@ const kept: readonly Kept[] = [
     path: 'kv.sh',
     text: `docker run -v /d:/var/lib/etcd etcd etcd --name a --listen-peer-urls http://127.0.0.1:1 ${retention} ${local} --initial-advertise-peer-urls http://127.0.0.1:1\n`,
     says: {
-      'advertised-urls': 'connect to their own host',
+      'advertised-urls': 'connects to their own host',
       'listen-urls': 'only on http://localhost:2379, which',
     },
   },

@@ -1,7 +1,8 @@
 /** Why the disk of a member is slow: a cgroup limit, or other processes on the same device. */
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/resources.gen.ts';
-import { type Abnormal, culpritAmong, type ResourceCheck, sentences, type Subject } from '../resources/reading.ts';
+import { sentences } from '../../../base/figures.ts';
+import { type Abnormal, culpritAmong, type ResourceCheck, type Subject } from '../resources/reading.ts';
 
 const mib = 2 ** 20;
 

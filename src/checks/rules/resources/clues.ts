@@ -22,7 +22,8 @@ import { describeShortage } from '../disk/disk-space.ts';
 import { resourceChecks } from './checks.ts';
 import { unresponsive } from './harm.ts';
 import { oomExit } from './oom-kills.ts';
-import { type Explanation, sentences } from './reading.ts';
+import { sentences } from '../../../base/figures.ts';
+import type { Explanation } from './reading.ts';
 
 /** `stops` are the reasons that logs and configurations give for members that are not running. */
 export function withHostStops(

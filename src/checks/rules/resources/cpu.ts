@@ -1,17 +1,10 @@
 /** Whether a member waits for a CPU: because of a CFS quota, other processes, or the hypervisor. */
-import { formatNumber, roundNonZero } from '../../../base/figures.ts';
+import { formatNumber, roundNonZero, sentences } from '../../../base/figures.ts';
 import { share } from '../../../collect/resources/meter.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/resources.gen.ts';
 import { waitShareOf, waitsPerSyncMax } from '../../state/cpu-pressure.ts';
-import {
-  type Abnormal,
-  culpritAmong,
-  type MemberSubject,
-  type ResourceCheck,
-  sentences,
-  type Subject,
-} from './reading.ts';
+import { type Abnormal, culpritAmong, type MemberSubject, type ResourceCheck, type Subject } from './reading.ts';
 
 const { throttledShareMin, severeShareMin, totalShareMax } = clusterRules['cpu-quota'].limits;
 /** The check's own requests can use up a small quota for a few periods. */

@@ -1,5 +1,5 @@
 /** Whether a member pages, was OOM-killed, or is about to be. */
-import { roundNonZero } from '../../../base/figures.ts';
+import { roundNonZero, sentences } from '../../../base/figures.ts';
 import {
   type MemoryLimitEvidence,
   type OomKill,
@@ -8,7 +8,7 @@ import {
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/resources.gen.ts';
 import { describeKills } from './oom-kills.ts';
-import { type Abnormal, culpritAmong, type ResourceCheck, sentences, type Subject } from './reading.ts';
+import { type Abnormal, culpritAmong, type ResourceCheck, type Subject } from './reading.ts';
 
 const { usedShareMax, faultsMin, hostAvailableShareMin } = clusterRules['memory-pressure'].limits;
 /** So many faults stall the member, even if the check's own requests were fast. */

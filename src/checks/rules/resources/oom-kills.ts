@@ -2,7 +2,8 @@
 import type { ExitEvidence, OomKills } from '../../../collect/resources/resource-evidence.ts';
 import type { MemberLog } from '../../../logs/story.ts';
 import { text } from '../../../troubles/text/resources.gen.ts';
-import { type Explanation, sentences } from './reading.ts';
+import { sentences } from '../../../base/figures.ts';
+import type { Explanation } from './reading.ts';
 
 /** One silent exit may be a reboot. */
 const silentExitsMin = 2;

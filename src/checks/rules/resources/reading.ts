@@ -86,10 +86,6 @@ export function culpritAmong(
   return { who, usage: text.neighbour[resource]({ who, cores: largest.amount, bytes: largest.amount }) };
 }
 
-export function sentences(...parts: readonly (string | null | false)[]): string {
-  return parts.filter(Boolean).join(' ');
-}
-
 export function unreadKind(unread: Unread): 'process' | 'files' | 'cgroup' {
   return unread === 'process' || unread === 'files' ? unread : 'cgroup';
 }

@@ -11,7 +11,7 @@ import type { CheckContents } from '../../check-verdict.ts';
 import { type Check, check, type Finding, isFound } from '../../check.ts';
 import { flagWords, hourlyCompaction } from '../../setting-words.ts';
 import { isOutOfSpace } from '../../state/quota.ts';
-import { sentences } from '../resources/reading.ts';
+import { sentences } from '../../../base/figures.ts';
 
 /** Null without `--contents`. It advises deleting data only if space is short. */
 export function clusterContents(evidence: ClusterEvidence, findings: readonly Finding[] = []): CheckContents | null {

@@ -6,7 +6,7 @@ import { type TroubleId, troubles } from '../../../troubles/table.gen.ts';
 import { text } from '../../../troubles/text/saved-hosts.gen.ts';
 import { findingOf } from '../../check.ts';
 import { judgeLogs } from '../../log/log-verdict.ts';
-import { sentences } from '../../rules/resources/reading.ts';
+import { sentences } from '../../../base/figures.ts';
 import type { SavedInput } from '../saved-input.ts';
 import { ageOf } from './event-age.ts';
 import { dataMountIn, type HostResult, type SavedHost, usualDirectories } from './saved-host.ts';
