@@ -1,6 +1,6 @@
 /** What `bench explain` prints. */
 import { capital } from '../base/figures.ts';
-import type { ExplainedCheck, Explanation } from '../checks/advice/explain.ts';
+import type { ExplainedCheck, Explanation } from '../checks/advice/explanation.ts';
 import { text } from '../troubles/text/explain.gen.ts';
 import { printable, wrapText } from './text.ts';
 import { sourceName } from './words.ts';

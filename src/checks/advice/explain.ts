@@ -4,42 +4,14 @@ import { readEtcdLine } from '../../logs/etcd-line.ts';
 import { Unwrapper } from '../../logs/wrappings.ts';
 import { isHarmless, loggedTroubleIn, troubleIn } from '../../troubles/find-trouble.ts';
 import { meaningOf } from '../../troubles/meanings.ts';
-import { type Rule, withLimits } from '../../troubles/rule.ts';
+import { withLimits } from '../../troubles/rule.ts';
 import { rules } from '../../troubles/rules.gen.ts';
 import { nearestTroubles, troubleInFragment } from '../../troubles/similar-messages.ts';
 import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { filled } from '../../troubles/tell.ts';
-import type { Procedure, Trouble } from '../../troubles/trouble.ts';
 import type { FoundWords } from '../../troubles/word-index.ts';
+import type { ExplainedCheck, Explanation } from './explanation.ts';
 import { planAdvice } from './plan.ts';
-
-/** What `bench explain --json` prints. Scripts read it: a field stays, with its meaning. */
-export interface Explanation {
-  readonly formatVersion: 1;
-  /** Null if bench does not know the message, or if a healthy etcd writes it. */
-  readonly trouble: TroubleId | null;
-  /** A healthy etcd, or a client of one, also prints the message. */
-  readonly isHarmless: boolean;
-  /** What is wrong, what is behind it, how to make sure, and what to do. */
-  readonly words: string | null;
-  readonly why: string | null;
-  readonly check: string | null;
-  readonly remedy: string | null;
-  /** The steps that the remedy refers to. */
-  readonly procedure: Procedure | null;
-  readonly effect: Trouble['effect'] | null;
-  /** Those with this id. Unless a trouble has it too, `trouble` is what the first of them finds. */
-  readonly checks: readonly ExplainedCheck[];
-  /** Of an unknown message: the problems that share its distinctive words. Of an unknown id: the nearest ids. */
-  readonly nearest: readonly string[];
-}
-
-export interface ExplainedCheck extends Required<Pick<Rule, 'id' | 'title' | 'threshold' | 'source' | 'why'>> {
-  /** What it checks: `cluster`, `config`. */
-  readonly of: string;
-  readonly remedy: string | null;
-  readonly trouble: TroubleId | null;
-}
 
 const allChecks = Object.entries(rules).flatMap(([of, own]) =>
   Object.values(own).map(
