@@ -61,13 +61,14 @@ it.for([
   }
 });
 
-it('frees a quota that is full of history', { timeout: timeoutMs }, () =>
-  fullQuota()(async () => {
+it('frees a quota that is full of history', { timeout: timeoutMs }, async () => {
+  await fullQuota()(async () => {
     // The command that a check prints for a quota full of Events must work during the alarm.
     await kubectl('laptop', ['delete', 'events', '--all', '-n', 'default']);
     await repair(await suggested(/bench fix space --ssh \S+/));
-  }),
-);
+  });
+  await waitUntilHealthy();
+});
 
 it('brings back a single node from a salvaged snapshot', { timeout: 900_000 }, async () => {
   const key = await createConfigMap('cp1', 'salvaged');
