@@ -159,7 +159,7 @@ describe('the only voter', () => {
       .poll(async () => (await said(voter)).first, { timeout: 30_000 })
       .toBe(
         `the member with peer URL ${peerUrl} was added but never started. ` +
-          'Quorum is lost, so writes fail: 1 of 2 voting members is up, and 2 are required',
+          'Quorum is lost, so writes fail: 1 of 2 voting members is available, and 2 are required',
       );
   });
 });

@@ -91,3 +91,13 @@ it('an hour of history stays, as far as the members tell how much that is', () =
     80_000,
   );
 });
+
+it.each([
+  ['3.5.1', ['--user', 'root'], true],
+  ['3.5.1', [], false],
+  ['3.5.6', ['--user', 'root'], false],
+])('a replaced member of etcd %s with %j needs a restart: %s', (version, flags, isNeeded) => {
+  const evidence = { ...withAll(() => newStatus({ version })), command: ['bench', 'check', ...flags] };
+  const { steps } = replaceProcedure(evidence, ['infra2'], []);
+  expect(printSteps(evidence, steps).at(-1)!.includes('restart')).toBe(isNeeded);
+});

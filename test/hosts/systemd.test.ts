@@ -78,9 +78,9 @@ it('recovers a lost quorum, keeps other repairs out, and resumes after a dropped
   for (const host of ['h1', 'h2']) corrupt(host);
   const first = fix('restore --yes');
   await expect.poll(() => on('h3', 'ls /var/lib'), { timeout: 60_000 }).toContain('quorumbench-repair');
-  const pid = on('laptop', 'kill -STOP $(<bench); cat bench');
+  const pid = on('laptop', 'pkill -STOP -P $(<bench); cat bench');
   expect((await fix('defrag').ended).stderr).toContain('another repair is running');
-  on('laptop', `pkill -KILL -P ${pid}; kill -CONT ${pid}`);
+  on('laptop', `pkill -KILL -P ${pid}`);
   expect((await first.ended).code).not.toBe(0);
   expect((await fix('defrag').ended).stderr).toContain('another repair is unfinished');
   await expectDone(fix('restore --yes'));

@@ -149,8 +149,8 @@ listeners:
   portFix: Use the same port in --{advertise} and --{listen}.
   otherScheme: 'the advertised {kind} URL {url} and --{flag} {listening} disagree on TLS: connections to the advertised URL fail'
   schemeFix: Use the same scheme in --{advertise} and --{listen}.
-  otherAddress: 'etcd advertises {url}, but listens only on {listening}: connections to the advertised URL are refused'
-  addressFix: Add the advertised address to --{listen}, or listen on 0.0.0.0.
+  otherAddress: 'etcd advertises {url}, but listens only on {listening}: the advertised URL does not lead to this member'
+  addressFix: If the advertised address belongs to this member, add it to --{listen}. Otherwise, advertise the member's own address.
   unpublished: the advertised {kind} URL {url} leads to the host, but the container does not publish this port
   unpublishedFix: Publish port {port}, or use the host's network.
   deadPort: traffic is forwarded to port {port} of the container, but etcd listens for clients on {listening}
@@ -279,7 +279,7 @@ tls:
   unused: '--{prefix}cert-file is ignored: etcd serves plain HTTP on {urls}'
   unusedFix: Use https:// in the listen URLs and in the advertised URLs.
   noCertificate: '{url} needs {variables}, which this file does not set: etcd does not start unless {partOf} sets the missing values'
-  noCertificateFix: Set {variables}, or use http://.
+  noCertificateFix: Set {variables}, unless the unit already sets these flags.
   noCa: '--{flag} is not set: etcd trusts only the system CAs, and rejects certificates from a private CA'
   noCaFix: Set --{flag} to the CA that signed the certificates.
 

@@ -101,7 +101,7 @@ outsiders:
   listed: "{who} runs a separate cluster, although it is in this cluster's member list"
   alone: '{who} runs a separate cluster'
   otherCluster: '{who} belongs to another cluster, with the members {members}'
-  sameIds: '{endpoint} and {twin} are two clusters with the same IDs: each was started or restored alone, with the default configuration'
+  sameIds: '{endpoint} and {twin} are separate clusters with the same IDs: each was bootstrapped or restored with the same membership flags'
   forced: '{who} runs a separate cluster, as after a start with --force-new-cluster: its member list has only {members}'
   removed: '{who} was removed from the cluster, but is still serving requests'
   remedy:

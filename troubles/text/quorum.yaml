@@ -1,6 +1,6 @@
 # Quorum, the leader, replication lag, and recovery from lost quorum.
 margin:
-  lost: 'quorum is lost, so writes fail: {up} of {voters} voting members {up|is|are} up, and {quorum} are required'
+  lost: 'quorum is lost, so writes fail: {up} of {voters} voting members {up|is|are} available, and {quorum} are required'
   lostHere: 'quorum is lost on this side, so writes fail here: {up} of {voters} voting members {up|is|are} reachable, and {quorum} are required'
   left: the cluster tolerates {failures} more {failures|failure|failures}
   none: one more failure stops all writes

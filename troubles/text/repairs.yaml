@@ -6,6 +6,7 @@ whereToolWorks: where {tool} works
 step:
   moveData: after the member has been removed from the cluster, stop etcd and move away {itsData}. Keep the moved data
   join: start etcd with --initial-cluster-state=existing and {initialCluster}
+  restartForLogins: once etcd logs that it is ready to serve, restart it. Until then, this version may reject every user
   startFirst: start etcd before anything else, or replace this member first
   startForQuorum: start etcd, because the cluster cannot be changed without this member
   raiseQuota: start etcd again with {flags}

@@ -159,7 +159,8 @@ function wordFaults({ badWords, settings, passedOver, brokenFile, version }: Set
       .map((word) => badWord(word, release, settings)),
     ...unknown.map((setting) => {
       const message = `flag provided but not defined: -${setting.name}`;
-      return faultOf(placeOf(setting), insteadOfFlag(setting.name, release), message, [setting.name], 'known-flags');
+      const at = { ...placeOf(setting), text: `--${setting.name}` }; // its value is hidden, as it may be a secret
+      return faultOf(at, insteadOfFlag(setting.name, release), message, [setting.name], 'known-flags');
     }),
     ...twice.slice(0, 1).map((first) => {
       const names = twice.map(({ name }) => name);

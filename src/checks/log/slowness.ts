@@ -259,7 +259,10 @@ export function slowRequests(story: ClusterStory): readonly Seen[] {
     if (worst > 0 && worst < slowRequestSeconds * 1e3 && count < pastSlowWritesMin && !span.holds && !isSelected)
       return [];
     const trouble = worst > 0 ? 'slow-requests' : isStuck ? 'stuck-reads' : 'timed-out-requests';
-    const facts = { time: formatDurationMs(worst) };
+    const meanwhile = about(member, [kind], entries).filter(
+      ({ fromMs, toMs }) => toMs >= span.fromMs && fromMs <= span.toMs,
+    );
+    const facts = { time: formatDurationMs(Math.max(worst, longestMs(meanwhile))) };
     const after = describeSlowestStep(member, story);
     return [{ trouble, members: [member.name], facts, after, ...span }];
   });

@@ -5,6 +5,7 @@
  * rejects a new member while a voter is down, so any other order would stop halfway.
  */
 import { comment, shellLine } from '../../base/shell-line.ts';
+import { isBetween } from '../../base/version.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
 import { hasMajority, memberState, quorumStateOf } from '../../collect/member-state.ts';
 import { text as distributions } from '../../troubles/text/distributions.gen.ts';
@@ -53,8 +54,10 @@ export function ownReplacement(
     ...evidence.members.filter(({ id }) => members.every((member) => member.id !== id)),
     ...members.filter((member) => !down.includes(member)),
   ];
-  const partsOf = (member: MemberEvidence, back: readonly MemberEvidence[]): Replacement =>
-    replace(inOrderOf(evidence, [...staying, ...back]), member);
+  const partsOf = (member: MemberEvidence, back: readonly MemberEvidence[]): Replacement => {
+    const parts = replace(inOrderOf(evidence, [...staying, ...back]), member);
+    return rejectsLoginsAfterJoin(evidence) ? { ...parts, rejoin: parts.rejoin.map(withRestart) } : parts;
+  };
 
   const ofDown = down.map((member, i) => partsOf(member, down.slice(0, i + 1)));
   const removals = ofDown.filter((_, i) => isListed(evidence, down[i]!)).map(({ remove }) => remove);
@@ -78,6 +81,18 @@ export function ownReplacement(
       ];
     }),
   ];
+}
+
+/** A member that joins through a snapshot rejects users until it restarts: etcd issues 13134 and 14571. */
+function rejectsLoginsAfterJoin({ command, members }: ClusterEvidence): boolean {
+  const isAffected = ({ status: { value } }: MemberEvidence): boolean =>
+    isBetween(value?.version, '3.4.0', '3.4.22') || isBetween(value?.version, '3.5.0', '3.5.6');
+  return command.some((word) => /^--user(=|$)/.test(word)) && members.some(isAffected);
+}
+
+function withRestart(step: RepairStep): RepairStep {
+  const isStart = step.do === 'by-hand' && step.until?.is === 'caught-up';
+  return isStart ? { ...step, lines: [...step.lines, comment(text.step.restartForLogins)] } : step;
 }
 
 function vendorReplacement(

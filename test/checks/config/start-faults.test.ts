@@ -67,7 +67,7 @@ describe('etcd does not start', () => {
       message: /cannot bind both .* on the same url http:\/\/10.0.0.1:1$/,
     },
     { words: '--election-timeout=60000', at: '--election-timeout=60000', message: /is too long/ },
-    { words: '--snapshot-cuont=1', at: '--snapshot-cuont=1', message: /provided but not defined/ },
+    { words: '--snapshot-cuont=1', at: '--snapshot-cuont', message: /provided but not defined/ },
   ])('with $at', ({ at, message, ...given }) => {
     const faults = faultsOf(given);
     expect(faults).toMatchObject([{ at: { text: at, file: 'etcd', line: 1 }, releases: all }]);
