@@ -92,7 +92,12 @@ export function baseOf(checkpoints: readonly Checkpoint[], database: Database): 
   }
   const newest = walk(checkpoints[0]!.root, database);
   const isIntact = newest.gaps.length === 1 && (newest.leaves.length > 0 || pages.leaves.size === 0);
-  return { ...checkpoints[0]!, isKept, gaps, revision: isIntact ? Math.max(1, newest.gaps[0]![0] - 1) : null };
+  return {
+    ...checkpoints[0]!,
+    isKept,
+    gaps,
+    revision: isIntact ? Math.max(1, compacted, newest.gaps[0]![0] - 1) : null,
+  };
 }
 
 /** Nothing checks the top page of a bucket, so after a lost write it can be any old page, which covers only later revisions. */
