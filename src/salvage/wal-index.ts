@@ -64,7 +64,12 @@ export class WalIndex {
       if (!isIntact(() => wal.#entries.push({ ordinal, ...summarize(index, data, isWrite) })))
         wal.#entries.push({ ordinal, field: 0, writes: [] });
     });
-    for (const { writes } of wal.#entries) for (const write of writes) wal.#add(write);
+    let removalIndex = 0;
+    for (const [i, { field, writes }] of wal.#entries.entries()) {
+      const mayRemove = field === RequestField.leaseRevoke || writes.some(({ rangeEnd }) => rangeEnd !== '');
+      if (mayRemove || field === RequestField.alarm) removalIndex = wal.firstIndex + i;
+      for (const write of writes) wal.#add(write, removalIndex);
+    }
     return wal;
   }
 
@@ -103,11 +108,14 @@ export class WalIndex {
     }
   }
 
-  #add(write: Write): void {
+  /** A key that was created before `removalIndex` may not exist, although no request has named it since. */
+  #add(write: Write, removalIndex: number): void {
     const { index, key, digest, rangeEnd, expects } = write;
     if (digest !== null && this.puts.get(digest)?.push(index) === undefined) this.puts.set(digest, [index]);
+    const previous = this.lastWrites.get(key);
+    const exists = previous?.expects === 0 && previous.digest !== null && previous.index > removalIndex;
     // Mod revisions only rise, so a transaction that expects no higher one than its predecessor has lost the race.
-    const hasLost = expects !== null && expects > 0 && expects <= (this.lastWrites.get(key)?.expects ?? 0);
+    const hasLost = expects === 0 ? exists : expects !== null && expects <= (previous?.expects ?? 0);
     if (rangeEnd !== '') this.rangeDeletions.push(write);
     else if (!hasLost) this.lastWrites.set(key, write);
   }
