@@ -13,4 +13,5 @@ client:
     - 'alert: bad_certificate'
     - 'ALERT_BAD_CERTIFICATE'
   examples:
+    - '{"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"clientv3/retry_interceptor.go:62","msg":"retrying of unary invoker failed","error":"remote error: tls: bad certificate"}'
     - 'javax.net.ssl.SSLHandshakeException: Received fatal alert: bad_certificate'

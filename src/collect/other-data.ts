@@ -24,7 +24,9 @@ function lacksRevisions(a: MemberEvidence, b: MemberEvidence): boolean {
   if (a.status.value === null || a.later === null || b.status.value === null || b.later === null) return false;
   const applied = a.status.value.appliedIndex;
   if (applied === 0) return false; // releases before 3.4 do not tell it
-  const entriesBehind = Math.max(0, b.later.appliedIndex - applied);
+  // The check's own request for the alarms is an entry too, and would hide a single lost write.
+  const keepsUp = applied >= b.status.value.appliedIndex && a.later.appliedIndex >= b.later.appliedIndex;
+  const entriesBehind = keepsUp ? 0 : Math.max(0, b.later.appliedIndex - applied);
   return b.status.value.revision - a.later.revision > entriesBehind;
 }
 

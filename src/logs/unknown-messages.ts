@@ -16,7 +16,7 @@ import type { Facts } from './messages.ts';
 export type UnknownKind = 'trouble' | 'sign' | 'routine' | 'unknown-warning' | 'unknown-error';
 
 /** Before 3.5, etcd leaves the level to the journal, whose usual output omits it. */
-const failure = /\b(?:error|failed|cannot|could not|unable|rejected|dropped|taking more)\b/i;
+const failure = /\b(?:error|failed|cannot|could not|unable|reject(?:ed|ing)|dropped|taking more|higher version)\b/i;
 
 function isWarning(message: string, level: string): boolean {
   return message !== '' && (level === 'warn' || level === 'error' || (level === '' && failure.test(message)));

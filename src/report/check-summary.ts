@@ -65,7 +65,7 @@ function evidenceOf({ statements, findings, cause }: Problem, headline: string):
     .filter(({ id }) => !cause?.tells?.includes(id))
     .flatMap(({ evidence }) => (proofs.length > 0 && evidence.startsWith(headline) ? proofs : evidence));
   return unique([...statements, ...measured])
-    .filter((fact) => !headline.includes(fact))
+    .filter((fact, _, all) => !headline.includes(fact) && !all.some((other) => other.startsWith(`${fact}, `)))
     .filter((_, i, all) => i === 0 || all.slice(0, i + 1).join().length <= evidenceCharactersMax);
 }
 

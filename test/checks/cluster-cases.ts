@@ -396,6 +396,16 @@ export const clusterCases: readonly ClusterCase[] = [
     },
   },
   {
+    what: 'a member is one revision behind at the same applied index',
+    says: { corruption: 'fail' },
+    evidence: withAll(({ name }) => {
+      const first = { ...status, revision: status.revision - Number(name === 'infra3') };
+      const hash = unseen('etcdserver: mvcc: required revision is a future revision');
+      const later = { ...first, appliedIndex: first.appliedIndex + 1 };
+      return { status: found(first), later, ...(name === 'infra3' && { hash }) };
+    }),
+  },
+  {
     what: 'the keys of members that differ cannot be read',
     says: { corruption: 'fail' },
     evidence: { ...withMember(1, () => ({ hash: otherHash })), keySets: unseen('etcdserver: permission denied') },

@@ -14,6 +14,9 @@ export interface VariableLines {
 const line =
   /^[ \t]*(?![#;])([^=\r\n]*?)[ \t]*=([ \t]*(?:(?:"(?:[^"\\]|\\[^])*"|'[^']*')[ \t]*)*(?:[^\\\r\n]|\\[^])*)|^.*\S.*$/gm;
 
+/** A file that was copied from a terminal may end with one. */
+const shellPrompt = /^\[?[\w.-]+@[\w.-]+[: ][^#$]{0,80}[#$]/;
+
 /** Later values replace earlier ones. */
 export function variablesIn(text: string, file: string): VariableLines {
   const assignments: Variable[] = [];
@@ -23,7 +26,7 @@ export function variablesIn(text: string, file: string): VariableLines {
     const place = { file, line: before(index) + 1 };
     if (name !== undefined && /^[A-Za-z_]\w*$/.test(name)) {
       assignments.push({ name, text: valueOf(value), ...place });
-    } else if (!/^\s*[#;]/.test(all) && !hasBlank(name ?? all)) {
+    } else if (!/^\s*[#;]/.test(all) && !shellPrompt.test(all) && !hasBlank(name ?? all)) {
       dropped.push({ text: `${all.trim().split('\n')[0]!}: ${whyDropped(name)}`, ...place });
     }
   }

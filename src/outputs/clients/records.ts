@@ -90,7 +90,12 @@ function isServerLine(unwrapped: Unwrapped): boolean {
   const { text, stamp } = unwrapped;
   // Without a header, `etcdserver: no leader` is what a client received.
   const isBareError = stamp === null && text.startsWith('etcdserver: ') && errorIn(text) !== null;
-  return !isBareError && !bitnamiLine.test(text) && readEtcdLine(unwrapped, () => false) !== null;
+  return !isBareError && !bitnamiLine.test(text) && readEtcdLine(unwrapped, isClientRetry) !== null;
+}
+
+/** The client of 3.4 names no logger, so only the parsed line shows who wrote it. */
+function isClientRetry(message: string): boolean {
+  return message.startsWith('retrying of ');
 }
 
 function plain(line: string): string {

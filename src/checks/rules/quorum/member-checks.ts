@@ -85,7 +85,13 @@ function troubleOf(group: Group, evidence: ClusterEvidence): TroubleId | undefin
   if (group.members.every((member) => isWaiting(member, evidence))) return 'no-majority';
   if (group.members.every(hasUnknownName)) return 'unknown-name';
   if (group.members.every((member) => hasWrongClientUrl(member, evidence))) return 'wrong-client-url';
-  return isFull(group) ? 'no-client-served' : undefined;
+  return isFull(group) ? 'no-client-served' : certificateProblem(group.members);
+}
+
+/** Why this host rejects the server certificates of all these members. */
+function certificateProblem(members: readonly MemberEvidence[]): TroubleId | undefined {
+  const [id, ...others] = new Set(members.map(({ status }) => troubleIn(status.missing ?? '')?.id));
+  return others.length === 0 && (id === 'certificate-name' || id === 'certificate-ca') ? id : undefined;
 }
 
 function hasUnknownName({ status }: MemberEvidence): boolean {
@@ -169,6 +175,8 @@ function remedyFor({ state, members }: Group, evidence: ClusterEvidence): string
     if (members.every((member) => isWaiting(member, evidence))) return remedies.waiting({ members });
     if (members.every(hasUnknownName)) return troubles['unknown-name'].remedy;
     if (members.every((member) => hasWrongClientUrl(member, evidence))) return troubles['wrong-client-url'].remedy;
+    const problem = certificateProblem(members);
+    if (problem !== undefined) return troubles[problem].remedy;
     return isFull({ state, members })
       ? troubles['no-client-served'].remedy
       : remedies.firewall({ members, here: vantageOf(members) });
