@@ -51,6 +51,7 @@ describe('remedy', () => {
         'LeaseTimeToLive',
         'MemberList',
         'Range',
+        'RangeStream',
         'RoleGet',
         'RoleList',
         'Status',

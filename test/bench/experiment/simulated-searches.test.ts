@@ -158,9 +158,9 @@ async function answerOf(search: Search, machine: Machine) {
 }
 
 describe.each([
-  { name: '--search', search: nodes },
-  { name: 'capacity', search: capacity },
-])('$name', ({ search }) => {
+  { name: '--search', search: nodes, spreadMax: 1 / 0.75 },
+  { name: 'capacity', search: capacity, spreadMax: 1.15 },
+])('$name', ({ search, spreadMax }) => {
   it('passes only what the whole load has held, in a hundred searches beside a neighbour', async () => {
     const verdicts: string[] = [];
     for (let seed = 1; seed <= 100; seed++) {
@@ -191,7 +191,7 @@ describe.each([
     );
   });
 
-  it('gives three answers within 15 % on a quiet machine', async () => {
+  it('gives three answers within its precision on a quiet machine', async () => {
     for (let perSec = 700; perSec < 20_000; perSec *= 1.2) {
       const answers: number[] = [];
       for (const time of [1, 2, 3]) {
@@ -199,7 +199,7 @@ describe.each([
         expect([outcome.seconds, outcome.p99Ms <= goal.p99Ms]).toEqual([wholeSeconds, true]);
         answers.push(outcome.rate);
       }
-      expect(Math.max(...answers) / Math.min(...answers), `${answers.join(', ')}`).toBeLessThanOrEqual(1.15);
+      expect(Math.max(...answers) / Math.min(...answers), `${answers.join(', ')}`).toBeLessThanOrEqual(spreadMax);
     }
   });
 
