@@ -86,9 +86,7 @@ it('removes the last hour of history too if that does not fit', async () => {
     await client.unary(KV.Compact, { revision: 20, physical: true });
     const ended = await bench('fix', 'space', '--endpoints', members[0]!.url, '--yes');
     expect(ended, ended.stdout).toMatchObject({ code: 0, stderr: '' });
-    const [first, second] = ended.stdout.split('the last hour of history does not fit');
-    expect(first).not.toContain('Compact');
-    expect(second).toContain('1. Compact the history');
+    expect(ended.stdout).toMatch(/^1\. Compact the history .* no history is kept/m);
     await client.unary(KV.Put, { key: utf8('a'), value });
   });
 });

@@ -150,7 +150,7 @@ cluster('members of 3.5', etcd35, 3, (of) => {
     const patient = of();
     const folder = await mkdtemp(join(tmpdir(), 'qb-replace-'));
     const ca = await TestCa.create();
-    const { certPem, keyPem } = await ca.issue();
+    const { certPem, keyPem } = await ca.issue({ validToDays: 90 });
     const files = { CERT: certPem, KEY: keyPem, CA: ca.certPem };
     for (const [name, text] of Object.entries(files)) await writeFile(join(folder, name), text);
     const flags = '--peer-cert-file=CERT --peer-key-file=KEY --peer-trusted-ca-file=CA';
