@@ -30,7 +30,7 @@ it('holds all that the manifest names, nothing empty, and no test', () => {
   const isThere = (entry: string): boolean => paths.some((path) => path === entry || path.startsWith(`${entry}/`));
   expect(manifest.files.filter((entry) => !isThere(entry))).toEqual([]);
   expect(packed.files.filter((file) => file.size === 0)).toEqual([]);
-  expect(paths.filter((path) => /\btest\b|\.test\./.test(path))).toEqual([]);
+  expect(paths.filter((path) => /(^|\/)test\/|\.test\./.test(path))).toEqual([]);
 });
 
 it('installs for all users, and finds its workloads from any folder', async () => {

@@ -173,7 +173,7 @@ describe.skipIf(isRefused)(`--endpoints local${isRefused ? ': unshare is refused
       kill -9 $c; wait $c; start c 23 strange $all; start d 24 peer d=https://127.0.0.1:2480
       seen d.log 'ready to serve'; seen a.log 'prober detected unhealthy.*x509'
       bench check --endpoints local; echo "ends with $?"`);
-    expect(flat(text)).toContain('FAIL c is partitioned: its certificate is signed by another CA');
+    expect(flat(text)).toContain('FAIL c is partitioned because its certificate was issued by a different CA');
     expect(text).toContain(`bench check --endpoints http://127.0.0.1:2479 --log ${folder}/d.log\n`);
     expect(text).toMatch(/ends with 1\n$/);
   });
