@@ -96,7 +96,7 @@ export function baseOf(checkpoints: readonly Checkpoint[], database: Database): 
     ...checkpoints[0]!,
     isKept,
     gaps,
-    revision: isIntact ? Math.max(1, compacted, newest.gaps[0]![0] - 1) : null,
+    revision: isIntact ? Math.max(1, newest.gaps[0]![0] - 1) : null,
   };
 }
 

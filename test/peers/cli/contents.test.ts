@@ -72,7 +72,7 @@ it.each([
     );
     end.abort();
     await renewed;
-    expect(stderr).toBe('');
+    expect(stderr).toBe(more.map((flag) => `bench: warning: ${flag} has no effect with these inputs\n`).join(''));
     const { contents, traffic } = JSON.parse(stdout) as CheckVerdict;
     expect(traffic!.words).toMatch(/: \/planted\/locks\/planted-lock has 100 % of the writes and 100 % of the bytes$/);
     expect(traffic!.keys).toHaveLength(1);

@@ -168,7 +168,7 @@ describe.skipIf(isRefused())(`the package${isRefused() ? ': mount is refused her
       for i in $tries; do ${bench} ctl ${local} put big </value >/dev/null 2>&1 || break; done
       ${bench} check ${local}`;
     const { status, stdout, stderr } = within('/bin/sh', '-c', script);
-    expect(stdout, stderr).toContain('All puts are rejected because the database reached its quota');
+    expect(stdout, stderr).toContain('all puts are rejected because the database reached its quota');
     expect(status).toBe(1);
   }, 180_000);
 });

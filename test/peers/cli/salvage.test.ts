@@ -99,6 +99,8 @@ describe.each([etcd35, etcd36, etcd37])('etcd $version', (release) => {
         await writer.churn(20).then(saveFile);
         await writer.churn(30).then(saveFile);
         for (let i = 0; i < 3; i++) await sleep(110).then(() => writer.churn(2));
+        // After a final deletion, nothing in a restored database would prove that its last revision is not lost.
+        await writer.write('/last', 0, Buffer.from('x'));
         await cluster.members[0]!.kill();
         [truth, versions] = [writer.truth, { current: readFileSync(path('member/snap/db')), older }];
       },
