@@ -159,7 +159,11 @@ function isAlone({ fromMs, toMs }: Absence, own: readonly Told[], voters: number
 }
 
 /** A leader that stood still, by its own words. */
-function stallsOf(member: MemberLog, own: readonly Told[], { reigns, entries, electionMs }: Votes): readonly Absence[] {
+function stallsOf(
+  member: MemberLog,
+  own: readonly Told[],
+  { members, reigns, entries, electionMs }: Votes,
+): readonly Absence[] {
   return own.flatMap(({ kind, fromMs: toMs, count, seconds }) => {
     if (seconds === null || seconds < standstillSeconds || count > 3) return [];
     const fromMs = toMs - seconds * 1e3;
@@ -171,6 +175,11 @@ function stallsOf(member: MemberLog, own: readonly Told[], { reigns, entries, el
     const at = indexFrom(reigns, fromMs + 1);
     if (reigns[at - 1]?.leader !== member.id) return [];
     const endMs = Math.min(toMs, reigns[at]?.fromMs ?? Infinity);
-    return [{ fromMs, toMs: endMs, isPlanned: false, isCut: false, isEnough: true }];
+    // It resumed to find a successor, and no other log says since when that one led.
+    const isOnlyLog = members.every((each) => each === member || each.toMs < fromMs);
+    const isCut = isOnlyLog && Math.abs((reigns[at]?.fromMs ?? Infinity) - toMs) < electionMs;
+    return [
+      { fromMs, toMs: isCut ? Math.min(endMs, fromMs + electionMs) : endMs, isPlanned: false, isCut, isEnough: true },
+    ];
   });
 }

@@ -86,7 +86,7 @@ describe.concurrent('the look', () => {
 it.each([
   ['check --upgrade-to 3.6', '--upgrade-to needs --endpoints'],
   ['check --endpoints 127.0.0.1:1 --upgrade-to latest', '--upgrade-to latest is not a supported'],
-  ['check --endpoints 127.0.0.1:1 --upgrade-to 3.6 --every 5s', '--upgrade-to applies only to a single check'],
+  ['check --endpoints 127.0.0.1:1 --upgrade-to 3.6 --every 5s', '--upgrade-to cannot be combined with --every'],
   ['fix upgrade --endpoints 127.0.0.1:1', 'target version is missing'],
   ['fix upgrade --endpoints 127.0.0.1:1 --to 3.6 --wait soon', '--wait soon is not a positive duration'],
   ['fix defrag --endpoints 127.0.0.1:1 --to 3.6', '--to applies only to bench fix upgrade'],
