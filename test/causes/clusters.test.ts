@@ -122,10 +122,12 @@ describe('two of three', () => {
 
   it('have new addresses, and meet only at the third', async () => {
     const [leader, ...moved] = members;
+    // If one of them won an election, the other could not reach it, and would never become ready.
+    const staysFollower = ['--pre-vote', '--election-timeout=5000', '--initial-election-tick-advance=false'];
     for (const [i, member] of moved.entries()) {
       await member.stop(true);
       const url = member.peerUrl.replace('127.0.0.1', '127.0.0.2');
-      moved[i] = await member.restart([`--listen-peer-urls=${url}`]);
+      moved[i] = await member.restart([`--listen-peer-urls=${url}`, ...staysFollower]);
     }
     members = [leader!, ...moved];
     const { first } = await said(leader!);
