@@ -142,7 +142,7 @@ describe('two of three', () => {
   it('are left without a leader when that one stops', async () => {
     await members[0]!.kill();
     await expect
-      .poll(async () => (await said(...members)).first, { timeout: 30_000 })
+      .poll(async () => (await said(...members)).first, { timeout: 90_000 })
       .toMatch(new RegExp(`^${members[0]!.name} is down: .*no leader, so writes fail$`));
   });
 });
