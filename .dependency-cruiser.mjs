@@ -270,8 +270,8 @@ export default {
     {
       name: 'nothing-imports-cli',
       severity: 'error',
-      comment: 'cli is the shell around everything, and the library offers it to programs.',
-      from: { pathNot: under('(cli|library)') },
+      comment: 'Flags end in cli, which calls the library.',
+      from: { pathNot: under('cli') },
       to: { path: under('cli') },
     },
     {

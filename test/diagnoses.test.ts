@@ -10,7 +10,7 @@ import { Failure } from '../src/base/failure.ts';
 import type { RunResult } from '../src/bench/result/result.ts';
 import type { Answer } from '../src/checks/answer.ts';
 import { checkDocument } from '../src/checks/check-verdict.ts';
-import type { Evidence } from '../src/checks/evidence/evidence.ts';
+import type { Evidence } from '../src/collect/evidence.ts';
 import { judgeCluster } from '../src/checks/verdicts/cluster-verdict.ts';
 import { judgeEvidence } from '../src/checks/evidence/judge.ts';
 import { judgeMachine } from '../src/checks/machine/machine-verdict.ts';

@@ -18,6 +18,9 @@ export const ExitCode = {
 } as const;
 export type ExitCode = (typeof ExitCode)[keyof typeof ExitCode];
 
+/** The exit code for a bug of bench: EX_SOFTWARE of sysexits(3). */
+export const bugExitCode = 70;
+
 export interface FailureDetails {
   /** The exit code when nothing handles the failure. Default: usage (2). */
   readonly exitCode?: ExitCode;
@@ -51,6 +54,10 @@ export class Failure extends Error {
     const text = this.remedy === null ? message : `${message}; ${this.remedy}`;
     return text.replace(/\s*\n\s*/g, ' ');
   }
+}
+
+export function usage(message: string, remedy: string): Failure {
+  return new Failure('USAGE', message, { remedy });
 }
 
 /** The beginning of a text that may have any length, to quote it. */

@@ -96,3 +96,5 @@ export function builtFile(path: string): URL {
 export function toolVersion(): string {
   return (JSON.parse(readFileSync(packageFile('package.json'), 'utf8')) as { readonly version: string }).version;
 }
+
+export const toolName = 'quorumbench';

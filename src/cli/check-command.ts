@@ -1,58 +1,77 @@
 /** `bench check`: collects evidence, judges it, and reports. */
 import { checkFolderOf } from '../bench/result/run-directory.ts';
 import { judgeEvidence } from '../checks/evidence/judge.ts';
-import { forOthers } from '../checks/evidence/redaction.ts';
+import { forOthers, withoutSecrets } from '../checks/evidence/redaction.ts';
 import { profileNamed } from '../checks/profiles.ts';
+import { requestedSources } from '../collect/sources/index.ts';
+import { type Dialog, isLive } from '../collect/sources/request.ts';
+import { collectEvidence, contextFor, diagnoseEvidence, type Diagnosis, formatCheck } from '../library/pipeline.ts';
 import { text } from '../troubles/text/diagnosis.gen.ts';
-import { type Diagnosis, formatCheck } from './check-formats.ts';
+import { readRequest, resolveFiles, validateFlags } from './check-options.ts';
 import { withChildPrograms } from './check-remote.ts';
-import { collectEvidence, validateFlags } from './check-sources.ts';
 import { withStandardInput } from './check-stdin.ts';
-import { type NamedCluster, withNamedCluster } from './connection-options.ts';
+import { printVariables, readUser, withDiscovery, withEtcdctlVariables } from './connection-options.ts';
 import type { Typed, TypedFlags } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
 import { printLine, saveFile, textWidth } from './output.ts';
+import { Progress } from './progress.ts';
 
 /** Returns the exit code. */
-export function checkCommand(typed: Typed, interrupts: Interrupts): Promise<number> {
-  return withInputs(typed, interrupts, (resolved) => check(resolved, interrupts));
-}
-
-/** Validates and resolves the inputs, and cleans up after `use`. */
-export async function withInputs(
-  typed: Typed,
-  interrupts: Interrupts,
-  use: (typed: NamedCluster) => Promise<number>,
-): Promise<number> {
-  const given = typed.positional.length > 0 ? await (await import('./check-saved.ts')).resolveFiles(typed) : typed;
+export async function checkCommand(typed: Typed, interrupts: Interrupts): Promise<number> {
+  const given = await resolveFiles(typed);
   const unused = validateFlags(given);
   if (unused.length > 0) printLine(text.unusedFlags({ flags: unused.map((flag) => `--${flag}`) }));
-  const used = { ...given, flags: given.flags.without(unused) };
-  const run = (): Promise<number> =>
-    withStandardInput(used, interrupts, async (resolved) => use(await withNamedCluster(resolved, process.env)));
-  return used.flags.has('kube') || used.flags.has('ssh') ? withChildPrograms(interrupts, run) : run();
+  const named = await withDiscovery({ ...given, flags: given.flags.without(unused) }, process.env);
+  const used = isLive(readRequest(named)) ? withEtcdctlVariables(named, process.env) : named;
+  const run = (): Promise<number> => withStandardInput(used, interrupts, (resolved) => check(resolved, interrupts));
+  if (!used.flags.has('kube') && !used.flags.has('ssh')) return run();
+  printVariables(used.flags);
+  return withChildPrograms(interrupts, run);
 }
 
-async function check(given: NamedCluster, interrupts: Interrupts): Promise<number> {
+async function check(given: Typed, interrupts: Interrupts): Promise<number> {
   const { flags } = given;
   for (const file of ['bundle', 'html', 'junit'].flatMap((name) => flags.text(name) ?? [])) await checkFolderOf(file);
   const profile = profileNamed(flags.text('profile') ?? 'etcd');
-  if (flags.has('every') && flags.has('kube'))
-    return (await import('./check-kube-every.ts')).watchKube(given, profile, interrupts);
-  if (flags.has('every')) return (await import('./check-every.ts')).checkEvery(given, profile, interrupts);
-
-  const evidence = await collectEvidence(given, interrupts);
-  const diagnosis = { evidence, profile, answer: judgeEvidence(evidence, profile) };
+  const [request, dialog] = [readRequest(given), terminalDialog(flags)];
+  if (flags.has('every')) {
+    const watch = request.kube
+      ? (await import('./check-kube-every.ts')).watchKube
+      : (await import('./check-every.ts')).watchEndpoints;
+    return watch({ request, profile, context: contextFor(dialog) }, flags, interrupts);
+  }
+  const collected =
+    requestedSources(request).length > 0
+      ? await collectEvidence(request, dialog)
+      : withoutSecrets({ machine: await (await import('./check-machine.ts')).examineMachine(flags, interrupts) });
+  const evidence = flags.has('try') ? await (await import('./check-try.ts')).withTry(collected, interrupts) : collected;
+  const diagnosis = diagnoseEvidence(evidence, profile);
   const format = flags.has('json') ? 'json' : flags.has('all') ? 'details' : 'text';
   process.stdout.write(await formatCheck(diagnosis, format, { width: textWidth() }));
   await saveReports(diagnosis, flags);
   return diagnosis.answer.exitCode;
 }
 
+function terminalDialog(flags: TypedFlags): Dialog {
+  const progress = new Progress();
+  return {
+    status: (step) => progress.status(step),
+    clear: () => progress.clear(),
+    note: (line) => {
+      if (!flags.has('json')) progress.line(line);
+    },
+    warn: (line) => {
+      progress.clear();
+      printLine(`warning: ${line}`);
+    },
+    user: () => readUser(flags, process.env),
+  };
+}
+
 async function saveReports(diagnosis: Diagnosis, flags: TypedFlags): Promise<void> {
   const showsKeys = flags.has('show-keys');
   if (flags.has('bundle')) {
-    const { writeBundle } = await import('./write-bundle.ts');
+    const { writeBundle } = await import('../library/write-bundle.ts');
     const shared = forOthers(diagnosis.evidence, showsKeys);
     await saveFile(flags.text('bundle')!, writeBundle(shared, judgeEvidence(shared, diagnosis.profile)));
   }

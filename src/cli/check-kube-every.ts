@@ -3,30 +3,29 @@ import { ExitCode, Failure } from '../base/failure.ts';
 import type { Answer } from '../checks/answer.ts';
 import { judgeEvidence } from '../checks/evidence/judge.ts';
 import { withoutSecrets } from '../checks/evidence/redaction.ts';
-import type { Profile } from '../checks/profiles.ts';
 import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import { gatherApiServer } from '../collect/kube/api-server.ts';
 import { type ClientAccess, openClientAccess } from '../collect/kube/client-access.ts';
 import type { Credentials } from '../collect/kube/client-credentials.ts';
 import type { FoundPod, KubeSession } from '../collect/kube/etcd-pods.ts';
 import { gatherPods } from '../collect/kube/gather-pods.ts';
-import type { Kubectl } from '../collect/kube/kubectl.ts';
+import { Kubectl } from '../collect/kube/kubectl.ts';
 import type { PortProbe } from '../collect/kube/pod-probe.ts';
 import { instanceOf, PodSampler, stateIn } from '../collect/kube/pod-sampler.ts';
 import type { MemberArtifacts } from '../collect/member-artifacts.ts';
-import { watchAsClient } from './check-every.ts';
-import { besideOf, findPods, needsPodCheck, openKubectl, type PodsEvidence, podsEvidenceOf } from './check-kube.ts';
+import { artifactsOf, findPods, needsPodCheck, type PodsEvidence, podsEvidenceOf } from '../collect/sources/kube.ts';
+import { readTlsFiles } from '../collect/tls-files.ts';
+import { type RepeatedCheck, watchAsClient } from './check-every.ts';
 import { type Look, watchCluster, type Watched, watchOptionsOf } from './check-watch.ts';
-import { readGivenCredentials } from './connection-options.ts';
-import type { Typed } from './flags.ts';
+import type { TypedFlags } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
 
-export async function watchKube(typed: Typed, profile: Profile, interrupts: Interrupts): Promise<number> {
-  const options = await watchOptionsOf(typed.flags);
+export async function watchKube(check: RepeatedCheck, flags: TypedFlags, interrupts: Interrupts): Promise<number> {
+  const options = await watchOptionsOf(flags);
   let watched: WatchedPods | undefined;
   try {
-    const given = await readGivenCredentials(typed.flags);
-    watched = new WatchedPods(await openKubectl(typed.flags), given, typed, profile);
+    const given = { tls: await readTlsFiles(check.request.tls), user: await check.context.user() };
+    watched = new WatchedPods(await Kubectl.open(check.request.kube!), given, check);
     return await watchCluster(watched, options, interrupts);
   } catch (thrown) {
     await options.metrics?.close();
@@ -46,8 +45,7 @@ interface Client {
 class WatchedPods implements Watched {
   readonly #kubectl: Kubectl;
   readonly #given: Credentials;
-  readonly #typed: Typed;
-  readonly #profile: Profile;
+  readonly #options: RepeatedCheck;
   readonly #sampler = new PodSampler();
   /** Null without client credentials. */
   #client: Client | null = null;
@@ -55,11 +53,10 @@ class WatchedPods implements Watched {
   #last: PodsEvidence | null = null;
   #pods: readonly FoundPod[] = [];
 
-  constructor(kubectl: Kubectl, given: Credentials, typed: Typed, profile: Profile) {
+  constructor(kubectl: Kubectl, given: Credentials, options: RepeatedCheck) {
     this.#kubectl = kubectl;
     this.#given = given;
-    this.#typed = typed;
-    this.#profile = profile;
+    this.#options = options;
   }
 
   check(): Promise<Answer> {
@@ -72,7 +69,7 @@ class WatchedPods implements Watched {
 
   async #check(): Promise<Answer> {
     const session = this.#newSession();
-    const pods = await findPods(session, this.#typed.flags);
+    const pods = await findPods(session, this.#options.request.kube!);
     if (pods.length === 0) return this.#checkApiServer(session);
     this.#pods = pods;
     const instances = pods.map(instanceOf).join();
@@ -84,7 +81,7 @@ class WatchedPods implements Watched {
     const probes = await this.#sampler.probe(session, pods);
     const gathered = await gatherPods(session, pods, { probes, isRepeated: true });
     const evidence = withoutSecrets(podsEvidenceOf(gathered)) as PodsEvidence;
-    const answer = judgeEvidence(evidence, this.#profile);
+    const answer = judgeEvidence(evidence, this.#options.profile);
     // Otherwise all earlier problems would seem resolved.
     if (answer.verdict === 'INCONCLUSIVE' && probes.every(({ port }) => port === 'unknown')) throw noTunnel();
     this.#last = evidence;
@@ -93,7 +90,7 @@ class WatchedPods implements Watched {
 
   async look(): Promise<Look> {
     const session = this.#newSession();
-    const pods = await findPods(session, this.#typed.flags).catch((thrown: unknown) => {
+    const pods = await findPods(session, this.#options.request.kube!).catch((thrown: unknown) => {
       if (thrown instanceof Failure) return null;
       throw thrown;
     });
@@ -113,15 +110,14 @@ class WatchedPods implements Watched {
       return await watched.check();
     } catch (thrown) {
       // The next check reads the Secrets again, which may have been renewed.
-      if (await needsPodCheck(thrown, session, access, this.#typed.flags).finally(() => this.#disconnect()))
-        return null;
+      if (await needsPodCheck(thrown, session, access, this.#given).finally(() => this.#disconnect())) return null;
       throw thrown;
     }
   }
 
   async #sample(session: KubeSession, pods: readonly FoundPod[]): Promise<Look> {
     const samples = await this.#sampler.sample(session, pods);
-    const answer = this.#last && judgeEvidence(withSamples(this.#last, pods, samples), this.#profile);
+    const answer = this.#last && judgeEvidence(withSamples(this.#last, pods, samples), this.#options.profile);
     return { seen: samples.map(stateIn).join('\n'), answer };
   }
 
@@ -129,7 +125,7 @@ class WatchedPods implements Watched {
     // The API server's metrics would make the problems of the pods seem resolved.
     if (this.#pods.length > 0)
       throw new Failure('KUBE_PODS', 'the etcd pods can no longer be listed', { exitCode: ExitCode.unreachable });
-    return judgeEvidence(withoutSecrets({ apiServer: await gatherApiServer(session) }), this.#profile);
+    return judgeEvidence(withoutSecrets({ apiServer: await gatherApiServer(session) }), this.#options.profile);
   }
 
   async #connect(session: KubeSession, instances: string): Promise<void> {
@@ -138,13 +134,11 @@ class WatchedPods implements Watched {
     if (access === null) return;
     this.#sampler.close();
     this.#last = null;
-    const { user, host, metrics: finder } = access;
     const beside = async ({ members }: ClusterEvidence): Promise<MemberArtifacts> =>
-      besideOf(
+      artifactsOf(
         await gatherPods(this.#newSession(), this.#pods, { members: Promise.resolve(members), isRepeated: true }),
       );
-    const reach = { readAccess: () => Promise.resolve(access), user, finder, host, beside };
-    this.#client = { instances, access, watched: watchAsClient(reach, this.#typed, this.#profile) };
+    this.#client = { instances, access, watched: watchAsClient({ ...access, beside }, this.#options) };
   }
 
   #disconnect(): void {

@@ -4,32 +4,31 @@
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { nowMs } from '../base/clock.ts';
 import { parseDurationMs } from '../base/duration.ts';
 import { ExitCode, Failure, systemReason } from '../base/failure.ts';
+import { ThreadPool } from '../bench/load/load-threads.ts';
 import type { RunResult } from '../bench/result/result.ts';
 import { summarizeRun } from '../bench/result/run-summary.ts';
 import { findProgram } from '../bench/targets/child-server.ts';
 import { chooseTargets } from '../bench/targets/targets.ts';
-import { ThreadPool } from '../bench/load/load-threads.ts';
 import { shortened } from '../bench/workload/shortened.ts';
 import { readExperiment } from '../bench/workload/workload-file.ts';
 import { noOverrides } from '../bench/workload/workload-overrides.ts';
 import { peakRate } from '../bench/workload/workload.ts';
-import { testDisk, watchWriters } from '../collect/disk-test.ts';
-import { type LoadClass, loadClasses, type LoadEvidence, type MachineEvidence } from '../checks/machine/evidence.ts';
-import { localHost } from '../collect/host.ts';
-import { hostFacts } from '../collect/host-facts.ts';
-import { localEtcds } from '../collect/local-etcds.ts';
 import { whyAgain } from '../checks/decision/bad-moment.ts';
 import { judgeRun } from '../checks/verdicts/run-verdict.ts';
 import { causeOf } from '../checks/verdicts/verdict-document.ts';
+import { testDisk, watchWriters } from '../collect/disk-test.ts';
+import { hostFacts } from '../collect/host-facts.ts';
+import { localHost } from '../collect/host.ts';
+import { localEtcds } from '../collect/local-etcds.ts';
+import { type LoadClass, loadClasses, type LoadEvidence, type MachineEvidence } from '../collect/machine-evidence.ts';
 import { createHostSampler } from '../metrics/host-sampler.ts';
 import { runFlags } from './command-flags.ts';
 import { parseWords, type TypedFlags } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
 import { whyNoTest } from './neighbours.ts';
-import { Progress, stderrSink } from './progress.ts';
+import { Progress } from './progress.ts';
 import { resultOf } from './run-finish.ts';
 import { experimentEvents, sendLoad } from './run-load.ts';
 import { readRunOptions, wholeNumber } from './run-options.ts';
@@ -43,7 +42,7 @@ const quick = { windowMs: 2_000, loadTime: '10s' };
 export async function examineMachine(flags: TypedFlags, interrupts: Interrupts): Promise<MachineEvidence> {
   const size = await sizeOf(flags);
   const parent = resolve(flags.text('dir') ?? '.');
-  const progress = new Progress(stderrSink(), nowMs);
+  const progress = new Progress();
   const quiet = flags.has('json');
   const etcds = await localEtcds(localHost); // before this starts one
   const leftOut = flags.has('yes') ? null : await whyNoTest(etcds);

@@ -1,12 +1,6 @@
-/** What `bench check --kube`, `--ssh` and `--prometheus` share. */
+/** Stops kubectl and ssh when a command is interrupted. */
 import { stopPrograms } from '../collect/child-programs.ts';
-import type { Typed } from './flags.ts';
 import { interrupted, type Interrupts, signals } from './interrupts.ts';
-
-/** With a live cluster, Prometheus only adds history. With `--kube`, kubectl is only the way to reach Prometheus. */
-export function isPeriod({ flags }: Typed): boolean {
-  return flags.has('prometheus') && !['ssh', 'endpoints', 'discovery-srv'].some((name) => flags.has(name));
-}
 
 /**
  * Runs a check that starts kubectl or ssh. A signal becomes a Failure, because its default action would leave those

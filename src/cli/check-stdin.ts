@@ -3,9 +3,10 @@ import { createWriteStream, fstatSync, mkdtempSync, rmSync, utimesSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { Failure, systemReason } from '../base/failure.ts';
+import { Failure, systemReason, usage } from '../base/failure.ts';
 import type { Typed } from './flags.ts';
 import { type Interrupts, signals } from './interrupts.ts';
+import { tellWaiting } from './output.ts';
 
 /** Rejects a second `-`. A snapshot needs random access, so `--backup -` becomes a private temporary file while `check` runs. */
 export async function withStandardInput(
@@ -16,12 +17,16 @@ export async function withStandardInput(
   const { flags, positional } = typed;
   const inputs = [...positional, ...['log', 'config', 'backup'].flatMap((name) => flags.all(name))];
   if (inputs.filter((path) => path === '-').length > 1)
-    throw new Failure('USAGE', 'standard input can be read only once', { remedy: 'pass "-" for only one input' });
+    throw usage('standard input can be read only once', 'pass "-" for only one input');
+  if (positional.includes('-')) tellWaiting('the input');
+  if (flags.all('log').includes('-')) tellWaiting('the log');
+  if (flags.text('config') === '-') tellWaiting('the configuration');
   if (!flags.all('backup').includes('-')) return check(typed);
   if (process.stdin.isTTY || flags.all('backup').length > 1)
-    throw new Failure('USAGE', '--backup - needs a single snapshot on standard input', {
-      remedy: 'for example, run bench check --backup - < backup.db',
-    });
+    throw usage(
+      '--backup - needs a single snapshot on standard input',
+      'for example, run bench check --backup - < backup.db',
+    );
 
   const directory = mkdtempSync(join(tmpdir(), 'quorumbench-'));
   const remove = (): void => rmSync(directory, { recursive: true, force: true });

@@ -1,21 +1,18 @@
 /** `bench check --backup --try`: restores the backup that the check has found, after all else was looked at. */
-import { nowMs } from '../base/clock.ts';
-import { Failure } from '../base/failure.ts';
-import { backupIn, type Evidence } from '../checks/evidence/evidence.ts';
-import type { BackupEvidence } from '../collect/backup.ts';
-import { found } from '../collect/seen.ts';
-import { type TriedRestore, untried } from '../collect/tried-restore.ts';
+import { usage } from '../base/failure.ts';
 import { tryBackup } from '../bench/targets/try-backup.ts';
 import { type BackupSubject, isOfOthers } from '../checks/backup/backup-checks.ts';
+import type { BackupEvidence } from '../collect/backup.ts';
+import { backupIn, type Evidence } from '../collect/evidence.ts';
+import { found } from '../collect/seen.ts';
+import { type TriedRestore, untried } from '../collect/tried-restore.ts';
 import type { Interrupts } from './interrupts.ts';
-import { Progress, stderrSink } from './progress.ts';
+import { Progress } from './progress.ts';
 
 export async function withTry(of: Evidence, interrupts: Interrupts): Promise<Evidence> {
   // The database of a data directory lacks the writes that only its WAL has.
   if (of.directory ?? of.directories)
-    throw new Failure('USAGE', '--try applies only to snapshots', {
-      remedy: 'omit --try when checking data directories',
-    });
+    throw usage('--try applies only to snapshots', 'omit --try when checking data directories');
   const backup = backupIn(of);
   if (backup === null) return of;
   const tried = unfit(backup, of.cluster?.members ?? []) ?? (await tryShown(backup, interrupts));
@@ -31,7 +28,7 @@ function unfit(backup: BackupEvidence, members: BackupSubject['members']): Tried
 }
 
 async function tryShown(backup: BackupEvidence, interrupts: Interrupts): Promise<TriedRestore> {
-  const progress = new Progress(stderrSink(), nowMs);
+  const progress = new Progress();
   try {
     return await tryBackup(backup, {
       signal: interrupts.stop,

@@ -1,18 +1,18 @@
 /** `bench check --every`: looks at a cluster until it is stopped, and says what changes. */
 import { nowMs, orAborted, sleep } from '../base/clock.ts';
 import { formatClock, formatDurationMs, parseDurationMs } from '../base/duration.ts';
-import { ExitCode, Failure } from '../base/failure.ts';
+import { ExitCode, Failure, usage } from '../base/failure.ts';
 import { formatCount, formatList } from '../base/figures.ts';
 import type { Answer, Cause } from '../checks/answer.ts';
 import { type Change, Changes, type DatedCause } from '../checks/changes.ts';
+import { describeNewer } from '../checks/newer-version.ts';
+import type { MetricLabels, MetricSet } from '../metrics/metric-set.ts';
 import { capitalized } from '../report/answer-words.ts';
 import { singleLine } from '../report/text.ts';
-import type { MetricLabels, MetricSet } from '../metrics/metric-set.ts';
-import { describeNewer } from '../checks/newer-version.ts';
 import type { TypedFlags } from './flags.ts';
 import { interrupted, type Interrupts } from './interrupts.ts';
 import type { MetricsListener } from './metrics-listener.ts';
-import { Progress, stderrSink } from './progress.ts';
+import { Progress } from './progress.ts';
 import { listenAddress } from './run-options.ts';
 
 /** The cluster as this command reaches it. */
@@ -59,7 +59,7 @@ export async function watchOptionsOf(flags: TypedFlags): Promise<WatchOptions> {
   return {
     everyMs: everyMsOf(flags.text('every')!),
     isJson: flags.has('json'),
-    progress: new Progress(stderrSink(), nowMs),
+    progress: new Progress(),
     metrics: metricsAt === null ? null : await listen(metricsAt),
   };
 }
@@ -67,9 +67,7 @@ export async function watchOptionsOf(flags: TypedFlags): Promise<WatchOptions> {
 export function everyMsOf(text: string): number {
   const everyMs = parseDurationMs(text);
   if (everyMs !== null && everyMs >= everyMsMin) return everyMs;
-  throw new Failure('USAGE', `--every ${text} must be a duration of at least 1s`, {
-    remedy: 'for example, use --every 30s',
-  });
+  throw usage(`--every ${text} must be a duration of at least 1s`, 'for example, use --every 30s');
 }
 
 /** Returns the exit code of the last state. */

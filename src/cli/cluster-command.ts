@@ -7,15 +7,15 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { untilAborted } from '../base/clock.ts';
-import { ExitCode, Failure, systemReason } from '../base/failure.ts';
+import { ExitCode, Failure, systemReason, usage } from '../base/failure.ts';
 import { formatCount } from '../base/figures.ts';
 import { makeDirectories } from '../base/files.ts';
 import { shellLine } from '../base/shell-line.ts';
-import { type SavedTls, clusterTls } from '../bench/targets/cluster-certificates.ts';
+import { clusterTls, type SavedTls } from '../bench/targets/cluster-certificates.ts';
+import { memberNames } from '../bench/targets/member-arguments.ts';
 import { isFree } from '../bench/targets/ports.ts';
 import { checkBackup } from '../bench/targets/restore-backup.ts';
 import { embeddedKind, etcdKind } from '../bench/targets/server-kind.ts';
-import { memberNames } from '../bench/targets/member-arguments.ts';
 import { type ClusterPlan, StartedCluster } from '../bench/targets/started-cluster.ts';
 import { faultSentence } from '../checks/cause/fault-suspects.ts';
 import { type ClusterShape, portsOf, saveShape, serverNames, settleShape, typedShape } from './cluster-options.ts';
@@ -27,7 +27,7 @@ import { printLine } from './output.ts';
 export async function clusterCommand({ flags, positional }: Typed, interrupts: Interrupts): Promise<number> {
   const [first] = positional; // after `--` come etcd's flags
   if (first?.startsWith('-') === false) {
-    throw new Failure('USAGE', `unexpected argument "${first}"`, { remedy: 'see bench cluster --help' });
+    throw usage(`unexpected argument "${first}"`, 'see bench cluster --help');
   }
   const kept = flags.text('dir');
   const shape = await settleShape(typedShape(flags), kept);

@@ -3,35 +3,26 @@
  * variables.
  *
  * Promises: a variable alone never selects the cluster. ETCDCTL_ENDPOINTS counts only with `--endpoints env`, so that
- * `bench run s` in a shell for production does not load that cluster. Files are checked before the connection, because
- * a server would only refuse them without a reason.
+ * `bench run s` in a shell for production does not load that cluster.
  */
-import { createPrivateKey, X509Certificate, type KeyObject } from 'node:crypto';
 import { createInterface } from 'node:readline';
 import { Writable } from 'node:stream';
-import { Failure, messageOf, systemReason } from '../base/failure.ts';
-import { readText } from '../base/files.ts';
+import { messageOf, usage } from '../base/failure.ts';
 import { withFlag, withoutFlag } from '../base/shell-line.ts';
-import type { OldLetters } from '../base/text-file.ts';
-import type { TlsSettings } from '../client/channel.ts';
-import { parseEndpoints, type Endpoint } from '../client/endpoint.ts';
+import { type Endpoint, parseEndpoints } from '../client/endpoint.ts';
 import type { User } from '../client/token-source.ts';
-import { localHost } from '../collect/host.ts';
-import type { Credentials } from '../collect/kube/client-credentials.ts';
+import { type ClusterAccess, type Connection, readAccess } from '../collect/connection.ts';
 import type { LocalMember } from '../collect/local/local-members.ts';
-import type { MetricsFinder } from '../collect/metrics-finder.ts';
+import { type NamedFile, readCredential } from '../collect/tls-files.ts';
 import { variableOf } from '../ctl/flags.ts';
 import { parseGoBool } from '../flags/go-values.ts';
-import { isPeriod } from './check-remote.ts';
 import type { Typed, TypedFlags } from './flags.ts';
-import { metricsFinderOf } from './metrics-sources.ts';
 
 /** Flags that etcdctl has too, and reads from variables: `--cacert` from ETCDCTL_CACERT. */
 const sharedFlags = ['cacert', 'cert', 'key', 'insecure-skip-tls-verify', 'user'];
+export const loginFlags = [...sharedFlags, 'password-file'];
 /** All flags that need `--endpoints`. */
-const clusterFlags = [...sharedFlags, 'password-file', 'metrics-url'];
-
-const fileBytesMax = 1024 * 1024;
+export const endpointOnlyFlags = [...loginFlags, 'metrics-url'];
 
 export interface NamedCluster extends Typed {
   /** The etcds of this machine; only with `--endpoints local`. */
@@ -50,28 +41,19 @@ export async function withNamedCluster(typed: Typed, environment: NodeJS.Process
   );
 }
 
-/** Says in one line what it has found, because the rest goes as if somebody had typed it. */
 async function withLocalCluster(typed: Typed, environment: NodeJS.ProcessEnv): Promise<NamedCluster> {
   if (typed.flags.text('endpoints') !== 'local') return typed;
-  const { discoveredFlags, findLocalCluster, namedTlsFlags } = await import('../collect/local/local-cluster.ts');
-  const local = await (await import('../collect/local/local-members.ts')).localMembers(localHost);
-  const given = withEtcdctlVariables(typed, environment).flags;
-  const named = namedTlsFlags((flag) => given.has(flag));
-  const found = await findLocalCluster(localHost, local, named, typed.words[0] === 'check');
-  const texts = discoveredFlags(found, named);
-  let { words } = typed;
-  for (const [name, text] of texts) words = withFlag(words, `--${name}`, text);
-  const identity = texts.has('cert') ? ` with client certificate ${texts.get('cert')}` : '';
-  const own = given.has('cert') ? ` with ${given.shown('cert')}` : '';
-  if (!typed.flags.has('json'))
-    process.stderr.write(`Using ${found.endpoints}${identity} (source: ${found.from})${own}\n`);
-  return { ...typed, local, words, flags: typed.flags.withVariables(texts, (name) => `--endpoints local: ${name}`) };
+  const { resolveLocal } = await import('../collect/local/resolve-local.ts');
+  const { tls } = readConnection(withEtcdctlVariables(typed, environment).flags);
+  const { local, values, command: words, notice } = await resolveLocal(tls, typed.words, false);
+  if (!typed.flags.has('json')) process.stderr.write(`${notice}\n`);
+  return { ...typed, local, words, flags: typed.flags.withVariables(values, (name) => `--endpoints local: ${name}`) };
 }
 
 /** Adds flags from etcdctl's variables. Throws a Failure USAGE. */
 export function withEtcdctlVariables(typed: Typed, environment: NodeJS.ProcessEnv): Typed {
   const { flags } = typed;
-  if (!['endpoints', 'ssh', 'kube'].some((name) => flags.has(name)) || isPeriod(typed)) return typed;
+  if (!['endpoints', 'ssh', 'kube'].some((name) => flags.has(name))) return typed;
   const texts = new Map<string, string>();
   const take = (name: string): void => {
     const value = environment[variableOf(name)] ?? '';
@@ -90,7 +72,7 @@ export function withEtcdctlVariables(typed: Typed, environment: NodeJS.ProcessEn
 }
 
 /** With `--discovery-srv DOMAIN` the endpoints are those of its SRV records, as for etcdctl. */
-async function withDiscovery(typed: Typed, environment: NodeJS.ProcessEnv): Promise<Typed> {
+export async function withDiscovery(typed: Typed, environment: NodeJS.ProcessEnv): Promise<Typed> {
   const domain = typed.flags.text('discovery-srv');
   const asked = typed.flags.text('insecure-discovery');
   if (domain === null && asked !== null)
@@ -124,113 +106,47 @@ async function withDiscovery(typed: Typed, environment: NodeJS.ProcessEnv): Prom
   };
 }
 
-export interface ClusterAccess {
-  readonly endpoints: readonly Endpoint[];
+export function readConnection(flags: TypedFlags): Connection {
+  return {
+    endpoints: flags.has('endpoints') ? flags.all('endpoints').join() : flags.text('discovery-srv'),
+    metricsUrls: flags.all('metrics-url'),
+    tls: {
+      cacert: fileIn(flags, 'cacert'),
+      cert: fileIn(flags, 'cert'),
+      key: fileIn(flags, 'key'),
+      insecureSkipVerify: flags.has('insecure-skip-tls-verify'),
+      // SRV records can be forged, so the certificate has to name their domain.
+      serverName: flags.text('insecure-discovery') === 'false' ? flags.text('discovery-srv') : null,
+    },
+  };
+}
+
+function fileIn(flags: TypedFlags, name: string): NamedFile | null {
+  return flags.has(name) ? { path: flags.text(name)!, label: flags.shown(name) } : null;
+}
+
+/** For `--kube` and `--ssh`, which find the cluster themselves: the shell may have been set up for another one. */
+export function printVariables({ variables }: TypedFlags): void {
+  if (variables.length > 0) process.stderr.write(`Using ${variables.join(', ')} from the environment\n`);
+}
+
+export interface NamedAccess extends ClusterAccess {
   /** Those of each further `--endpoints`, which `bench run` compares. */
   readonly others: readonly (readonly Endpoint[])[];
-  /** For all of them. */
-  readonly tls: TlsSettings | null;
-  readonly metrics: MetricsFinder;
-  /** With `--kube`: a pod has a CPU or memory limit. */
-  readonly hasContainerLimits?: boolean;
-  /** Names the client certificate and the CA in messages, if they are not from `--cert` and `--cacert`. */
-  readonly origins?: { readonly cert?: string; readonly cacert?: string };
 }
 
 /** Also reads the TLS files. Null without `--endpoints`. Throws a Failure for the first error. */
-export async function readClusterAccess(flags: TypedFlags): Promise<ClusterAccess | null> {
+export async function readClusterAccess(flags: TypedFlags): Promise<NamedAccess | null> {
   const texts = flags.all('endpoints');
   if (texts.length === 0) {
-    const lost = clusterFlags.find((name) => flags.has(name));
+    const lost = endpointOnlyFlags.find((name) => flags.has(name));
     if (lost === undefined) return null;
     if (lost === 'metrics-url') throw usage('--metrics-url needs --endpoints', 'add --endpoints URL');
     throw usage(`--${lost} needs --endpoints`, 'TLS and authentication flags apply only to a running cluster');
   }
-  const files = await readPemFiles(flags);
-  const secure = files !== null || /(^|,)\s*(https|unixs):/.test(texts.join());
-  const insecureSkipVerify = flags.has('insecure-skip-tls-verify');
-  // Without files it uses the certificate authorities of the system.
-  const pems = files ?? { caPem: null, certPem: null, keyPem: null };
-  // Records can be forged, so that the certificate has to name their domain.
-  const serverName = flags.text('insecure-discovery') === 'false' ? flags.text('discovery-srv') : null;
-  const tls = { ...pems, serverName, insecureSkipVerify };
-  const [endpoints, ...others] = texts.map((text) => parseEndpoints(text, secure));
-  return { endpoints: endpoints!, others, tls: secure ? tls : null, metrics: metricsFinderOf(flags) };
-}
-
-/** The TLS and login flags alone, for `--kube` and `--ssh`, which find the endpoints themselves. */
-export async function readGivenCredentials(flags: TypedFlags): Promise<Credentials & { readonly tls: TlsSettings }> {
-  // The shell may have been set up for another cluster.
-  if (flags.variables.length > 0) process.stderr.write(`Using ${flags.variables.join(', ')} from the environment\n`);
-  const files = (await readPemFiles(flags)) ?? { caPem: null, certPem: null, keyPem: null };
-  const tls = { ...files, serverName: null, insecureSkipVerify: flags.has('insecure-skip-tls-verify') };
-  return { tls, user: await readUser(flags, process.env) };
-}
-
-type PemFiles = Pick<TlsSettings, 'caPem' | 'certPem' | 'keyPem'>;
-
-/** `--cacert`, `--cert` and `--key`; null without any of them. */
-async function readPemFiles(flags: TypedFlags): Promise<PemFiles | null> {
-  const [caPem, certPem, keyPem] = await Promise.all([
-    readPem('cacert', flags),
-    readPem('cert', flags),
-    readPem('key', flags),
-  ]);
-  if ((certPem === null) !== (keyPem === null))
-    throw usage('--cert and --key must be used together', 'pass both flags');
-  if (caPem === null && certPem === null) return null;
-  if (caPem !== null) certificateIn(caPem, flags.shown('cacert'));
-  if (certPem !== null && keyPem !== null) checkPair(certPem, keyPem, flags);
-  return { caPem, certPem, keyPem };
-}
-
-function checkPair(certPem: string, keyPem: string, flags: TypedFlags): void {
-  const [cert, key] = [flags.shown('cert'), flags.shown('key')];
-  const certificate = certificateIn(certPem, cert);
-  if (!certificate.checkPrivateKey(keyIn(keyPem, key))) {
-    throw usage(`${key} does not match ${cert}`, 'use the private key of that certificate');
-  }
-  if (Date.parse(certificate.validTo) < Date.now()) {
-    throw usage(`${cert} expired on ${certificate.validTo}`, 'renew the certificate');
-  }
-}
-
-function certificateIn(pem: string, what: string): X509Certificate {
-  try {
-    return new X509Certificate(pem);
-  } catch {
-    throw usage(`${what} contains no valid certificate`, 'use a PEM file with a BEGIN CERTIFICATE block');
-  }
-}
-
-function keyIn(pem: string, what: string): KeyObject {
-  if (pem.includes('ENCRYPTED')) throw usage(`${what} is encrypted`, 'decrypt it with openssl pkey');
-  try {
-    return createPrivateKey(pem);
-  } catch {
-    throw usage(`${what} contains no valid private key`, 'use a PEM file with a BEGIN PRIVATE KEY block');
-  }
-}
-
-async function readPem(name: string, flags: TypedFlags): Promise<string | null> {
-  if (!flags.has(name)) return null;
-  // openssl writes names before the certificate.
-  const text = await readFlagFile(name, flags, 'anywhere');
-  if (text.includes('-----BEGIN ')) return text;
-  throw usage(`${flags.shown(name)} is not a PEM file`, 'use a file with a -----BEGIN line');
-}
-
-async function readFlagFile(name: string, flags: TypedFlags, allowed: OldLetters): Promise<string> {
-  let text: string;
-  try {
-    text = await readText(flags.text(name)!, fileBytesMax, allowed);
-  } catch (thrown) {
-    if (thrown instanceof Failure) throw thrown;
-    throw usage(`${flags.shown(name)} cannot be read: ${systemReason(thrown)}`, 'check the path');
-  }
-  if (text.length > fileBytesMax)
-    throw usage(`${flags.shown(name)} is larger than 1 MiB`, 'check that this is the right file');
-  return text;
+  const access = await readAccess(readConnection(flags));
+  const [endpoints, ...others] = texts.map((text) => parseEndpoints(text, access.tls !== null));
+  return { ...access, endpoints: endpoints!, others };
 }
 
 /**
@@ -249,7 +165,8 @@ export async function readUser(flags: TypedFlags, environment: NodeJS.ProcessEnv
   if (password !== undefined && hasFile)
     throw usage('--user and --password-file both set a password', 'remove one of them');
   if (password !== undefined) return { name, password };
-  if (hasFile) return { name, password: (await readFlagFile('password-file', flags, 'nowhere')).replace(/\n$/, '') };
+  if (hasFile)
+    return { name, password: (await readCredential(fileIn(flags, 'password-file')!, 'nowhere')).replace(/\n$/, '') };
   const fromVariable = environment['ETCDCTL_PASSWORD'] ?? '';
   return { name, password: fromVariable === '' ? await askPassword(name) : fromVariable };
 }
@@ -272,8 +189,4 @@ function askPassword(name: string): Promise<string> {
     lines.close();
     process.stderr.write('\n');
   });
-}
-
-function usage(message: string, remedy: string): Failure {
-  return new Failure('USAGE', message, { remedy });
 }

@@ -1,10 +1,10 @@
 /** Finds the command for the arguments, reads its flags, and loads only its module. */
 import { ExitCode, Failure } from '../base/failure.ts';
+import { toolName, toolVersion } from '../base/files.ts';
 import { nearestWords } from '../base/nearest-words.ts';
 import { refusePasted } from '../base/pasted-words.ts';
 import { commands } from './commands.ts';
-import { toolVersion } from '../base/files.ts';
-import { type Command, commonFlags, parseWords, toolName } from './flags.ts';
+import { type Command, commonFlags, parseWords } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
 
 /** Returns the exit code. `typed` are the arguments without node and script. */

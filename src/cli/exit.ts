@@ -1,17 +1,14 @@
 /** Ends every command: prints an error as one line on stderr, and ends the process with the exit code. */
-import { ExitCode, Failure, messageOf, systemCodeOf } from '../base/failure.ts';
+import { bugExitCode, ExitCode, Failure, messageOf, systemCodeOf } from '../base/failure.ts';
 import { internalError, type Interrupts } from './interrupts.ts';
 import {
   closeStandardStreams,
   flushOutput,
-  printLine,
   ignoreFailedWrites,
+  printLine,
   unsavedFailure,
   whyOutputFailed,
 } from './output.ts';
-
-/** The exit code for a bug of bench: EX_SOFTWARE of sysexits(3). */
-const bugExitCode = 70;
 
 /** Runs `command`, and ends the process with the exit code that it returns. */
 export async function exitWith(command: () => Promise<number>, interrupts: Interrupts): Promise<never> {

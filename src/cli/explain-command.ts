@@ -1,5 +1,5 @@
 /** `bench explain 'MESSAGE'`: what a message or an error means, how to make sure, and what to do. */
-import { ExitCode, Failure } from '../base/failure.ts';
+import { ExitCode, usage } from '../base/failure.ts';
 import { explain } from '../checks/advice/explain.ts';
 import { renderExplanation } from '../report/explanation-text.ts';
 import type { Typed } from './flags.ts';
@@ -8,9 +8,7 @@ import { textWidth } from './output.ts';
 export function explainCommand({ positional, flags }: Typed): number {
   const text = positional.join(' ').trim(); // somebody may forget the quotes
   if (text === '')
-    throw new Failure('USAGE', 'bench explain needs a message', {
-      remedy: "try bench explain 'etcdserver: mvcc: database space exceeded'",
-    });
+    throw usage('bench explain needs a message', "try bench explain 'etcdserver: mvcc: database space exceeded'");
   const explanation = explain(text);
   process.stdout.write(
     flags.has('json') ? `${JSON.stringify(explanation)}\n` : renderExplanation(explanation, textWidth()),

@@ -1,6 +1,6 @@
 /** `bench fix bring-back`: shows what an earlier state has and the cluster lacks, and puts it back once somebody has agreed. */
-import { nowMs, orAborted } from '../base/clock.ts';
-import { ExitCode, Failure } from '../base/failure.ts';
+import { orAborted } from '../base/clock.ts';
+import { ExitCode, usage } from '../base/failure.ts';
 import { formatBytes, formatCount } from '../base/figures.ts';
 import { memberVersions } from '../checks/newer-version.ts';
 import type { Client } from '../client/client.ts';
@@ -22,7 +22,7 @@ import { clusterFrom } from './fix-cluster.ts';
 import { isAgreed, print, showLines } from './fix-dialog.ts';
 import type { Typed, TypedFlags } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
-import { Progress, stderrSink } from './progress.ts';
+import { Progress } from './progress.ts';
 
 interface Request {
   readonly given: Typed;
@@ -35,13 +35,10 @@ interface Request {
 export async function bringBackCommand(request: Request, interrupts: Interrupts): Promise<number> {
   const { given, subject } = request;
   const { flags } = given;
-  if (subject === '')
-    throw new Failure('USAGE', 'the prefix is empty', {
-      remedy: 'pass the key prefix or Kubernetes object to restore',
-    });
+  if (subject === '') throw usage('the prefix is empty', 'pass the key prefix or Kubernetes object to restore');
   const [revision, path] = [revisionIn(flags), flags.text('from')];
   const cluster = await clusterFrom(given);
-  const progress = new Progress(stderrSink(), nowMs);
+  const progress = new Progress();
   let client: Client | null = null;
   let quota: WriteQuota | null = null;
   try {
@@ -83,9 +80,10 @@ export async function bringBackCommand(request: Request, interrupts: Interrupts)
 function revisionIn(flags: TypedFlags): number | null {
   const text = flags.text('rev');
   if (text === null || /^[1-9]\d{0,14}$/.test(text)) return text === null ? null : Number(text);
-  throw new Failure('USAGE', `--rev ${text} is not a valid revision number`, {
-    remedy: 'omit --rev, and bench prints the last revision before the deletion',
-  });
+  throw usage(
+    `--rev ${text} is not a valid revision number`,
+    'omit --rev, and bench prints the last revision before the deletion',
+  );
 }
 
 function showPlan(

@@ -1,5 +1,5 @@
 /** The cluster that the flags name, for calls to single members. */
-import { Failure } from '../base/failure.ts';
+import { usage } from '../base/failure.ts';
 import { FixedCluster } from '../fix/fixed-cluster.ts';
 import { readClusterAccess, readUser } from './connection-options.ts';
 import type { Typed } from './flags.ts';
@@ -7,16 +7,13 @@ import { repeatingCommand } from './repeating-command.ts';
 
 export async function clusterFrom({ flags, words }: Typed): Promise<FixedCluster> {
   const access = await readClusterAccess(flags);
-  if (access === null)
-    throw new Failure('USAGE', 'no cluster was specified', {
-      remedy: 'pass the client URL of a member to --endpoints',
-    });
+  if (access === null) throw usage('no cluster was specified', 'pass the client URL of a member to --endpoints');
   return new FixedCluster({
     ...access,
     user: await readUser(flags, process.env),
     command: repeatingCommand(words, undefined),
-    ownCertificates: [],
-    logsInAtEach: flags.has('to') || flags.has('upgrade-to'),
-    ...{ hashAll: flags.has('hash'), prometheus: null, backup: flags.text('backup'), contents: null },
+    logsInAtEach: flags.has('to'),
+    hashAll: flags.has('hash'),
+    backup: flags.text('backup'),
   });
 }

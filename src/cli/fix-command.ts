@@ -1,16 +1,17 @@
 /** `bench fix`: shows what it would do to a cluster, and does it one step at a time once somebody has agreed. */
 import { parseDurationMs } from '../base/duration.ts';
-import { ExitCode, Failure } from '../base/failure.ts';
+import { ExitCode, usage } from '../base/failure.ts';
 import { formatList } from '../base/figures.ts';
+import { memberVersions } from '../checks/newer-version.ts';
 import { confirmations } from '../checks/repairs/preconditions.ts';
+import { inspectForUpgrade } from '../collect/sources/upgrade.ts';
 import { defragProcedure } from '../fix/defragment.ts';
 import { demandAccess, demandKnownVersions } from '../fix/procedure.ts';
 import { replaceProcedure } from '../fix/replace.ts';
 import { spaceProcedure } from '../fix/space.ts';
 import { upgradeProcedure } from '../fix/upgrade.ts';
-import { memberVersions } from '../checks/newer-version.ts';
+import { readTarget } from './check-options.ts';
 import { withChildPrograms } from './check-remote.ts';
-import { lookBeforeUpgrade, readTarget } from './check-upgrade.ts';
 import { withNamedCluster } from './connection-options.ts';
 import { bringBackCommand } from './fix-bring-back.ts';
 import { clusterFrom } from './fix-cluster.ts';
@@ -19,6 +20,7 @@ import { fixRestore } from './fix-restore.ts';
 import { apply, show } from './fix-steps.ts';
 import type { Typed, TypedFlags } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
+import { Progress } from './progress.ts';
 
 const procedures = ['space', 'defrag', 'replace', 'restore', 'salvage', 'bring-back', 'upgrade'];
 const subjectsOf: Readonly<Record<string, string>> = {
@@ -76,7 +78,7 @@ export async function fixCommand(typed: Typed, interrupts: Interrupts): Promise<
   demandAccess(evidence);
   const plan =
     to !== null
-      ? upgradeProcedure(await lookBeforeUpgrade(to, evidence, { cluster, local: given.local }))
+      ? upgradeProcedure(await inspectForUpgrade(to, evidence, { cluster, local: given.local }, new Progress()))
       : procedure === 'space'
         ? spaceProcedure(evidence)
         : procedure === 'defrag'
@@ -86,10 +88,6 @@ export async function fixCommand(typed: Typed, interrupts: Interrupts): Promise<
   if (plan.steps.length === 0) return ExitCode.pass;
   if (!(await isAgreed(given.flags))) return ExitCode.pass;
   return apply(plan, evidence, { cluster, awayMsMax, confirmed }, interrupts);
-}
-
-function usage(message: string, remedy: string): Failure {
-  return new Failure('USAGE', message, { remedy });
 }
 
 function waitIn(flags: TypedFlags): number {

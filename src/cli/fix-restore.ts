@@ -1,11 +1,11 @@
 /** `bench fix restore`: of a snapshot, or of the data directories that are left. */
 import { existsSync } from 'node:fs';
-import { ExitCode, Failure } from '../base/failure.ts';
+import { ExitCode, usage } from '../base/failure.ts';
 import type { Distribution } from '../checks/repairs/distribution.ts';
 import { isBareDirectory } from '../collect/backup.ts';
 import { writeCopy } from '../fix/forced-copy.ts';
-import { restoreInstructions } from '../fix/restore.ts';
 import { wayBack } from '../fix/restore-directories.ts';
+import { restoreInstructions } from '../fix/restore.ts';
 import { printable } from '../report/text.ts';
 import { ask, isAgreed, print } from './fix-dialog.ts';
 import type { TypedFlags } from './flags.ts';
@@ -50,7 +50,5 @@ async function chooseDistribution(
   }
   const chosen = candidates.filter((each) => wanted === null || nameOf(each) === wanted);
   if (chosen.length > 0) return chosen;
-  throw new Failure('USAGE', `this data is not from the distribution "${wanted}"`, {
-    remedy: `use one of these: ${names}`,
-  });
+  throw usage(`this data is not from the distribution "${wanted}"`, `use one of these: ${names}`);
 }

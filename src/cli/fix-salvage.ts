@@ -1,7 +1,6 @@
 /** `bench fix salvage`: writes a snapshot from a corrupt data directory, and reports what it lacks. */
 import { existsSync } from 'node:fs';
 import { resolve, sep } from 'node:path';
-import { nowMs } from '../base/clock.ts';
 import { ExitCode, Failure, systemReason } from '../base/failure.ts';
 import { formatNumber } from '../base/figures.ts';
 import { groupBy } from '../base/group-by.ts';
@@ -19,7 +18,7 @@ import { text } from '../troubles/text/salvage.gen.ts';
 import type { TypedFlags } from './flags.ts';
 import { interrupted, type Interrupts } from './interrupts.ts';
 import { textWidth } from './output.ts';
-import { Progress, stderrSink } from './progress.ts';
+import { Progress } from './progress.ts';
 
 const rowsMax = 8;
 const spansMax = 5;
@@ -35,7 +34,7 @@ export async function fixSalvage(path: string, flags: TypedFlags, interrupts: In
   if (existsSync(out)) throw refused(text.exists({ out }), text.outputRemedy);
   if (resolve(out).startsWith(resolve(directory) + sep)) throw refused(text.inside({ out }), text.outputRemedy);
   await checkFolderOf(out);
-  const progress = new Progress(stderrSink(), nowMs);
+  const progress = new Progress();
   progress.status(text.reading({ directory }));
   const result = await withSalvage(directory, flags.text('wal-dir'), async (found) => {
     if (found.authentication === 'unknown' && !flags.has('without-auth')) throw refused(text.noAuth, text.noAuthRemedy);

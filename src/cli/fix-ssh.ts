@@ -1,9 +1,9 @@
 /** `bench fix --ssh`: plans a repair from the hosts, or resumes the one that was interrupted. */
-import { nowMs } from '../base/clock.ts';
 import { ExitCode } from '../base/failure.ts';
 import { memberVersions } from '../checks/newer-version.ts';
-import { describeGap } from '../checks/verdicts/ssh-report.ts';
 import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
+import { describeGap } from '../collect/member-artifacts.ts';
+import { hostNamesIn, routeOverSsh, withSites } from '../collect/sources/ssh.ts';
 import { defragProcedure } from '../fix/defragment.ts';
 import { FixedCluster } from '../fix/fixed-cluster.ts';
 import { demandAccess, demandKnownVersions, type Procedure, refused } from '../fix/procedure.ts';
@@ -13,26 +13,33 @@ import { Journal } from '../fix/ssh/journal.ts';
 import { replaceOverSsh } from '../fix/ssh/replace.ts';
 import { demandLostQuorum, restoreProcedure } from '../fix/ssh/restore.ts';
 import { text } from '../troubles/text/fix-ssh.gen.ts';
-import { connectionOverSsh, hostNamesIn, withSites } from './check-ssh.ts';
+import { printVariables, readConnection, readUser } from './connection-options.ts';
 import { isAgreed } from './fix-dialog.ts';
 import { apply, type Settings, show } from './fix-steps.ts';
 import type { Typed } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
 import { printLine } from './output.ts';
-import { Progress, stderrSink } from './progress.ts';
+import { Progress } from './progress.ts';
+import { repeatingCommand } from './repeating-command.ts';
 
 type Options = Omit<Settings, 'cluster'> & { readonly peerUrls: readonly string[] };
 
 /** Returns the exit code. */
 export function fixOverSsh(typed: Typed, options: Options, interrupts: Interrupts): Promise<number> {
   const { flags, positional } = typed;
-  return withSites(flags, async (sites, gaps, given) => {
+  printVariables(flags);
+  const request = {
+    ...readConnection(flags),
+    ssh: flags.all('ssh'),
+    command: repeatingCommand(typed.words, undefined),
+  };
+  return withSites(request, { user: () => readUser(flags, process.env) }, async (sites, gaps, given) => {
     const isRestore = positional[0] === 'restore';
     if (isRestore && gaps.length > 0) throw refused(describeGap(gaps[0]!), text.restore.gapRemedy);
     for (const gap of gaps) printLine(`warning: ${describeGap(gap)}`);
     const hosts = new RepairHosts(sites);
     await hosts.lock();
-    const cluster = new FixedCluster(await connectionOverSsh(sites, typed, given));
+    const cluster = new FixedCluster(await routeOverSsh(sites, request, given));
     const journal = new Journal(hosts, [
       'bench',
       'fix',
@@ -72,7 +79,7 @@ async function planOn(
   { confirmed, peerUrls }: Options,
 ): Promise<Procedure> {
   if (procedure === 'restore' || evidence === null) {
-    const progress = new Progress(stderrSink(), nowMs);
+    const progress = new Progress();
     progress.status(text.restore.preparing);
     return restoreProcedure({ hosts, snapshot: subjects[0] ?? null, evidence, directory, confirmed }).finally(() =>
       progress.clear(),

@@ -3,12 +3,12 @@ import { nowMs, orAborted } from '../base/clock.ts';
 import { formatDurationMs } from '../base/duration.ts';
 import { ExitCode } from '../base/failure.ts';
 import { formatCount } from '../base/figures.ts';
-import { answering } from '../checks/repairs/print-steps.ts';
-import { judgeCluster } from '../checks/verdicts/cluster-verdict.ts';
-import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import { describeDistribution } from '../checks/repairs/by-distribution.ts';
 import { confirmationQuestion, type Unknown, unmetPreconditions } from '../checks/repairs/preconditions.ts';
+import { answering } from '../checks/repairs/print-steps.ts';
 import type { RepairStep } from '../checks/repairs/repair.ts';
+import { judgeCluster } from '../checks/verdicts/cluster-verdict.ts';
+import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import { quorumStateOf } from '../collect/member-state.ts';
 import { carryOut } from '../fix/carry-out.ts';
 import { afterChange, blocked, type Procedure, type StepContext } from '../fix/procedure.ts';
@@ -17,7 +17,7 @@ import { stepWords } from '../fix/step-words.ts';
 import { text } from '../troubles/text/fix.gen.ts';
 import { ask, print, showLines } from './fix-dialog.ts';
 import type { Interrupts } from './interrupts.ts';
-import { Progress, stderrSink } from './progress.ts';
+import { Progress } from './progress.ts';
 
 /** Throws a Failure, and shows no plan, if a precondition is already known to be false. */
 export function show({ words, steps, notes }: Procedure, evidence: ClusterEvidence | null, showsAll = false): void {
@@ -68,7 +68,7 @@ async function carryOutAll(
   interrupts: Interrupts,
 ): Promise<number> {
   const { cluster, hosts, journal, confirmed } = settings;
-  const progress = new Progress(stderrSink(), nowMs);
+  const progress = new Progress();
   const done: RepairStep[] = [];
   const confirm = async (unknown: Unknown): Promise<boolean> => {
     if (unknown.confirmations.some((word) => confirmed.includes(word))) return true;

@@ -181,5 +181,3 @@ export interface Command extends HelpTopic {
   /** Returns the exit code. */
   run(typed: Typed, interrupts: Interrupts): Promise<number>;
 }
-
-export const toolName = 'quorumbench';

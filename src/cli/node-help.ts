@@ -1,8 +1,7 @@
 /** `bench node --help` and `--version`, in etcd's layout. */
-import { flagGroups, type EtcdFlag, type FlagEffect } from '../flags/flag-table.ts';
+import { toolName, toolVersion } from '../base/files.ts';
+import { type EtcdFlag, type FlagEffect, flagGroups } from '../flags/flag-table.ts';
 import { etcdVersion } from '../node/duties/publication.ts';
-import { toolVersion } from '../base/files.ts';
-import { toolName } from './flags.ts';
 
 /** The first lines of the help, which are also printed after a wrong flag. */
 export const nodeUsage = `Usage:

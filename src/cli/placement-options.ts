@@ -1,6 +1,6 @@
 /** Reads the flags of `bench run --ssh` and `--kube`, and refuses what remote members cannot do. Connects to nothing. */
 import { isIP } from 'node:net';
-import { Failure } from '../base/failure.ts';
+import { usage } from '../base/failure.ts';
 import { formatCount } from '../base/figures.ts';
 import { type PodPlan, volumePath } from '../bench/remote/pod-manifest.ts';
 import type { SshHosts } from '../bench/remote/ssh-shells.ts';
@@ -138,8 +138,4 @@ function matching(flags: TypedFlags, name: string, pattern: RegExp, example: str
 function refuseDuplicates(values: readonly string[]): void {
   const twice = values.find((value, i) => values.indexOf(value) < i);
   if (twice !== undefined) throw usage(`${twice} is named twice`, 'name it only once');
-}
-
-function usage(message: string, remedy: string): Failure {
-  return new Failure('USAGE', message, { remedy });
 }

@@ -2,10 +2,10 @@
  * Shows the progress of a run on stderr: in a terminal one line, which is redrawn; otherwise a new line every few
  * seconds. A narrow terminal shows only the figures. At the end the line is cleared.
  */
-import type { LoadProgress } from '../bench/load/load-spec.ts';
 import { nowMs as monotonicMs } from '../base/clock.ts';
 import { formatDurationMs } from '../base/duration.ts';
-import { formatBytes, formatCount, formatPerSecond, roundNonZero } from '../base/figures.ts';
+import { formatCount, formatPerSecond, roundNonZero } from '../base/figures.ts';
+import type { LoadProgress } from '../bench/load/load-spec.ts';
 import { columnsOf } from './output.ts';
 
 /** How often a terminal is redrawn, and how often a log gets a line. */
@@ -41,7 +41,7 @@ export class Progress {
   #drawn = false;
 
   /** `now` is the monotonic clock in ms. */
-  constructor(sink: ProgressSink, now: () => number) {
+  constructor(sink = stderrSink(), now = monotonicMs) {
     this.#sink = sink;
     this.#now = now;
   }
@@ -76,18 +76,6 @@ export class Progress {
     this.#sink.write(`\r${text.slice(0, Math.max(1, this.#sink.columns - 1))}\x1b[K`);
     this.#drawn = true;
   }
-}
-
-/** Shows on a terminal how much input has been read. */
-export function withReadProgress<Result>(read: (onBytes: (bytes: number) => void) => Promise<Result>): Promise<Result> {
-  const progress = new Progress(stderrSink(), monotonicMs);
-  let [bytes, shownMs] = [0, -Infinity];
-  return read((more) => {
-    bytes += more;
-    if (monotonicMs() - shownMs < redrawMs) return;
-    shownMs = monotonicMs();
-    progress.status(`reading: ${formatBytes(bytes)}`);
-  }).finally(() => progress.clear());
 }
 
 /** `43 %  measure  14,998/s  p99 3.1 ms  2 errors` */

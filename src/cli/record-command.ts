@@ -2,7 +2,7 @@
 import { basename } from 'node:path';
 import { nowMs } from '../base/clock.ts';
 import { parseDurationMs } from '../base/duration.ts';
-import { ExitCode, Failure } from '../base/failure.ts';
+import { ExitCode, Failure, usage } from '../base/failure.ts';
 import { recordedWorkload } from '../bench/record/recorded-workload.ts';
 import { record } from '../bench/record/recorder.ts';
 import { defaultBytesPerSecMax } from '../bench/record/traffic-watch.ts';
@@ -58,8 +58,4 @@ export async function recordCommand(typed: Typed, interrupts: Interrupts): Promi
     progress.clear();
     interrupts.release();
   }
-}
-
-function usage(message: string, remedy: string): Failure {
-  return new Failure('USAGE', message, { remedy });
 }

@@ -1,5 +1,5 @@
 /** The user's command line, as reports and bundles may show it. */
-import { withoutPrometheusSecrets } from './prometheus-options.ts';
+import { withoutFlag } from '../base/shell-line.ts';
 
 /**
  * The command that repeats the run, without the password. `npmCommand` is the variable npm_command: `exec` under npx, where
@@ -15,4 +15,14 @@ export function repeatingCommand(words: readonly string[], npmCommand: string | 
 function withoutPassword(word: string, before: string): string {
   if (before === '--user') return word.replace(/:.*$/s, '');
   return word.replace(/^(--user=[^:]*):.*$/s, '$1');
+}
+
+export const prometheusLoginFlags = ['prometheus-token-file', 'prometheus-header', 'prometheus-cacert'];
+
+/** Removes all Prometheus flags if one of them may contain a credential, because the others would not work without it. */
+export function withoutPrometheusSecrets(words: readonly string[]): readonly string[] {
+  const mayBeSecret = /^--prometheus[= ].*[@?]|^--prometheus-header[= ][^@]/s;
+  const flags = words.map((word, at) => (word.includes('=') ? word : `${word} ${words[at + 1] ?? ''}`));
+  if (!flags.some((flag) => mayBeSecret.test(flag))) return words;
+  return ['prometheus', ...prometheusLoginFlags].reduce((rest, name) => withoutFlag(rest, `--${name}`), words);
 }

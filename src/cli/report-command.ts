@@ -4,14 +4,14 @@
  */
 import { stat } from 'node:fs/promises';
 import { basename, dirname, resolve, sep } from 'node:path';
-import { Failure } from '../base/failure.ts';
-import { readStdin, readText } from '../base/files.ts';
+import { Failure, usage } from '../base/failure.ts';
 import { formatBytes } from '../base/figures.ts';
+import { readStdin, readText } from '../base/files.ts';
 import { mergeParts } from '../bench/parts/merge-parts.ts';
 import { hasParts, readParts } from '../bench/parts/part-line.ts';
-import { type SavedRun, sideBySide } from '../bench/result/side-by-side.ts';
 import { readResult } from '../bench/result/result-file.ts';
 import type { RunResult } from '../bench/result/result.ts';
+import { type SavedRun, sideBySide } from '../bench/result/side-by-side.ts';
 import { decidingPart } from '../checks/verdicts/run-verdict.ts';
 import type { Typed } from './flags.ts';
 import { readOutputs, tellWaiting } from './output.ts';
@@ -22,8 +22,7 @@ import { worseMaxOf } from './run-options.ts';
 /** The exit code is 0 if the report was written, whatever the verdict is; with `--fail-if-worse` it is the answer. */
 export async function reportCommand({ positional, flags }: Typed): Promise<number> {
   const [path, ...others] = positional;
-  if (path === undefined)
-    throw new Failure('USAGE', 'bench report needs a run directory', { remedy: 'try bench report results/NAME' });
+  if (path === undefined) throw usage('bench report needs a run directory', 'try bench report results/NAME');
   if (flags.has('openmetrics') && flags.has('json'))
     throw new Failure('USAGE', '--openmetrics cannot be used with --json');
   if (flags.has('openmetrics') && flags.has('junit'))
@@ -31,9 +30,7 @@ export async function reportCommand({ positional, flags }: Typed): Promise<numbe
   const outputs = await readOutputs(flags);
   const worseMax = worseMaxOf(flags);
   if (worseMax !== null && others.length !== 1)
-    throw new Failure('USAGE', '--fail-if-worse needs exactly two runs', {
-      remedy: 'pass the baseline, then the candidate',
-    });
+    throw usage('--fail-if-worse needs exactly two runs', 'pass the baseline, then the candidate');
   if (others.length > 0) return compareRuns(positional, worseMax, flags);
   const log = await logOfParts(path);
   if (log !== null) {
@@ -45,15 +42,13 @@ export async function reportCommand({ positional, flags }: Typed): Promise<numbe
   if (await holdsRuns(path)) {
     refuseOpenmetrics(flags);
     if (outputs.junit !== null)
-      throw new Failure('USAGE', '--junit cannot be used with a directory of runs, which has no verdict', {
-        remedy: 'pass one or two run directories',
-      });
+      throw usage(
+        '--junit cannot be used with a directory of runs, which has no verdict',
+        'pass one or two run directories',
+      );
     return reportHistory(path, flags);
   }
-  if (flags.has('out'))
-    throw new Failure('USAGE', 'the report of a saved run is always written to its run directory', {
-      remedy: 'remove --out',
-    });
+  if (flags.has('out')) throw usage('the report of a saved run is always written to its run directory', 'remove --out');
   const result = await readResult(path);
   const directory = await folderOf(path);
   if (flags.has('openmetrics')) {

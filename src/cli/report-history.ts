@@ -2,12 +2,12 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Failure } from '../base/failure.ts';
+import { toolName, toolVersion } from '../base/files.ts';
 import { readResult } from '../bench/result/result-file.ts';
 import { historyAnswer, type KeyedRun, keyedRuns, seriesOf } from '../checks/compare/run-history.ts';
 import { decidingPart } from '../checks/verdicts/run-verdict.ts';
 import { renderAnswer } from '../report/answer-text.ts';
-import { toolVersion } from '../base/files.ts';
-import { toolName, type TypedFlags } from './flags.ts';
+import type { TypedFlags } from './flags.ts';
 import { printLine, saveFile, textWidth } from './output.ts';
 
 /** Whether this is a folder of run folders. */

@@ -1,13 +1,12 @@
 /** `bench run`, from its flags to its exit code. Each step has a file of its own. */
 import { tmpdir } from 'node:os';
-import { nowMs } from '../base/clock.ts';
 import { connectionLost } from '../base/rpc.ts';
 import type { ThreadPool } from '../bench/load/load-threads.ts';
 import { dropIfEmpty, makeRunDirectory } from '../bench/result/run-directory.ts';
 import type { Typed } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
 import { printLine } from './output.ts';
-import { Progress, stderrSink } from './progress.ts';
+import { Progress } from './progress.ts';
 import { channelOf, experimentEvents, type Run } from './run-load.ts';
 import { tellBeforehand } from './run-notices.ts';
 import { checkPlan, planRun, type RunPlan } from './run-plan.ts';
@@ -69,7 +68,7 @@ async function endAll(ends: End[]): Promise<void> {
 }
 
 async function measureAndTell(run: Run, interrupts: Interrupts): Promise<number> {
-  const terminal = new Progress(stderrSink(), nowMs);
+  const terminal = new Progress();
   // What a pod prints has a limit, and shall be what it has measured.
   const events = experimentEvents(terminal, run.options.json || (run.part !== undefined && !process.stderr.isTTY));
   const meters = await run.metrics?.serve(run);

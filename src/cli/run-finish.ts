@@ -1,26 +1,25 @@
 /** Judges a result, writes the report and prints the verdict, for `bench run` and `bench report`. */
 import { join } from 'node:path';
+import { toolName, toolVersion } from '../base/files.ts';
 import { shellLine } from '../base/shell-line.ts';
 import type { ExperimentOutcome } from '../bench/experiment/experiment.ts';
 import { ratiosOf } from '../bench/result/ratios.ts';
 import { writeResult } from '../bench/result/result-file.ts';
-import { makeRunDirectory } from '../bench/result/run-directory.ts';
 import { formatVersion, type RunFailure, type RunResult } from '../bench/result/result.ts';
+import { makeRunDirectory } from '../bench/result/run-directory.ts';
 import { curvesOf, summarizeRun } from '../bench/result/run-summary.ts';
-import { outagesOf } from '../checks/run/outages.ts';
 import { decidingLoad } from '../checks/decision/bad-moment.ts';
+import { outagesOf } from '../checks/run/outages.ts';
 import { jsonSummary } from '../checks/verdicts/json-summary.ts';
 import { judgeRun } from '../checks/verdicts/run-verdict.ts';
 import { verdictDocument } from '../checks/verdicts/verdict-document.ts';
 import { environment } from '../metrics/fingerprint.ts';
-import { renderRun } from '../report/run-text.ts';
 import { runJunit } from '../report/junit.ts';
+import { renderRun } from '../report/run-text.ts';
 import { type Outputs, saved, saveFile, textWidth } from './output.ts';
+import { repeatingCommand } from './repeating-command.ts';
 import type { Run } from './run-load.ts';
 import { overridesAsGiven } from './run-options.ts';
-import { toolVersion } from '../base/files.ts';
-import { toolName } from './flags.ts';
-import { repeatingCommand } from './repeating-command.ts';
 
 /** The limit for describing the machine. */
 const fingerprintMs = 3_000;

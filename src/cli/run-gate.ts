@@ -1,7 +1,7 @@
 /** `bench run --fail-if-worse`: two targets take turns at one load, until the answer is sure or the time is up. */
 import { nowMs } from '../base/clock.ts';
 import { formatDurationMs } from '../base/duration.ts';
-import { Failure } from '../base/failure.ts';
+import { Failure, usage } from '../base/failure.ts';
 import type { ExperimentOutcome } from '../bench/experiment/experiment.ts';
 import { runInTurns } from '../bench/experiment/turns.ts';
 import type { Pair } from '../bench/result/result.ts';
@@ -23,9 +23,10 @@ export function plannedGate(
   const targets = targetsOf(asked);
   const [first, second, third] = targets;
   if (first === undefined || second === undefined || third !== undefined)
-    throw new Failure('USAGE', `--fail-if-worse needs exactly two targets, but got ${targets.length}`, {
-      remedy: 'pass the baseline, then the candidate: --target etcd@/opt/old/etcd --target etcd@/opt/new/etcd',
-    });
+    throw usage(
+      `--fail-if-worse needs exactly two targets, but got ${targets.length}`,
+      'pass the baseline, then the candidate: --target etcd@/opt/old/etcd --target etcd@/opt/new/etcd',
+    );
   // Clusters come first among targets, wherever they were typed.
   const isStartedFirst = words.find((word) => /^--(target|endpoints)(=|$)/.test(word))?.startsWith('--target');
   const isMixed = first.kind === 'endpoints' && second.kind !== 'endpoints';

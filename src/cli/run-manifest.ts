@@ -4,7 +4,7 @@
  * Promises: the manifest holds no certificate, no key, no password and no path of this machine.
  */
 import { randomBytes } from 'node:crypto';
-import { Failure } from '../base/failure.ts';
+import { usage } from '../base/failure.ts';
 import { checkGuards } from '../bench/guards/preflight.ts';
 import { jobName, manifestOf, type PartsJob, type SecretFlag } from '../bench/parts/manifest.ts';
 import { partsMax, refuseUnfit } from '../bench/parts/parts-rules.ts';
@@ -129,8 +129,4 @@ function minutesFor(workload: Workload): number {
   const preloadMs = prefixesOf(workload).reduce((sum, { preload }) => sum + preload, 0); // 1,000 keys a second
   const phasesMs = workload.phases.reduce((sum, { durationMs }) => sum + (durationMs ?? countedMs), 0);
   return Math.ceil((aroundMs + preloadMs + phasesMs) / 60_000);
-}
-
-function usage(message: string, remedy: string): Failure {
-  return new Failure('USAGE', message, { remedy });
 }

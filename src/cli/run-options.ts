@@ -1,12 +1,12 @@
 /** Reads and checks the flags of `bench run`. */
 import { assert } from '../base/assert.ts';
 import { parseDurationMs } from '../base/duration.ts';
-import { Failure } from '../base/failure.ts';
+import { Failure, usage } from '../base/failure.ts';
 import { partsMax } from '../bench/parts/parts-rules.ts';
 import { turnsMsMax } from '../bench/workload/steady.ts';
 import type { OverrideTexts } from '../bench/workload/workload-overrides.ts';
 import type { TransportName } from '../client/channel.ts';
-import { type ClusterAccess, readClusterAccess } from './connection-options.ts';
+import { type NamedAccess, readClusterAccess } from './connection-options.ts';
 import type { TypedFlags } from './flags.ts';
 import { type Outputs, readOutputs } from './output.ts';
 
@@ -17,7 +17,7 @@ export interface RunOptions extends Outputs {
   /** The values of `--disk`: NAME=DIR. */
   readonly disks: readonly string[];
   /** The cluster of `--endpoints`; null for servers that bench starts. */
-  readonly cluster: ClusterAccess | null;
+  readonly cluster: NamedAccess | null;
   readonly transport: TransportName;
   readonly prefix: string | null;
   readonly maxBytes: number | null;
@@ -77,9 +77,7 @@ export async function readRunOptions(positional: readonly string[], flags: Typed
   const [workloadFile, ...more] = positional;
   assert(workloadFile !== undefined, 'without a workload the command lists them');
   if (more.length > 0) {
-    throw new Failure('USAGE', `unexpected argument "${more[0]}": bench run takes one workload`, {
-      remedy: 'see bench run --help',
-    });
+    throw usage(`unexpected argument "${more[0]}": bench run takes one workload`, 'see bench run --help');
   }
   const maxBytes = flags.text('max-bytes');
   const rounds = flags.text('rounds');
@@ -116,7 +114,7 @@ export async function readRunOptions(positional: readonly string[], flags: Typed
 export function readPart(flags: TypedFlags, environment: NodeJS.ProcessEnv): PartOption | null {
   const [one, all, index] = [flags.text('part'), partsOf(flags), environment['JOB_COMPLETION_INDEX']];
   if (flags.has('search') && (one ?? all) !== null)
-    throw new Failure('USAGE', '--search cannot be used with --parts', { remedy: 'run the search from a single host' });
+    throw usage('--search cannot be used with --parts', 'run the search from a single host');
   const runId = flags.text('run-id');
   if (runId !== null && !/^[\w.-]{1,64}$/.test(runId))
     throw badValue('--run-id', runId, 'a name of up to 64 letters and digits');
@@ -183,7 +181,7 @@ export function readGate(flags: TypedFlags): GateOptions | null {
   const [worseMax, within] = [worseMaxOf(flags), flags.text('within')];
   if (worseMax === null) {
     if (within === null) return null;
-    throw new Failure('USAGE', '--within needs --fail-if-worse', { remedy: 'add --fail-if-worse 10%' });
+    throw usage('--within needs --fail-if-worse', 'add --fail-if-worse 10%');
   }
   const other = ['rounds', 'duration', 'search', 'to', 'part', 'parts', 'manifest'].find((name) => flags.has(name));
   if (other !== undefined) {
@@ -205,9 +203,7 @@ export function worseMaxOf(flags: TypedFlags): number | null {
   if (text === null) return null;
   const percent = Number(/^(\d+(?:\.\d+)?)%$/.exec(text)?.[1] ?? NaN);
   if (percent >= 0 && percent < 100) return percent / 100;
-  throw new Failure('USAGE', `--fail-if-worse "${text}" is not a percentage below 100%`, {
-    remedy: 'use a value such as 10%',
-  });
+  throw usage(`--fail-if-worse "${text}" is not a percentage below 100%`, 'use a value such as 10%');
 }
 
 /** The value of `--parts`; null without it. */

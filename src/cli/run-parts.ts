@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { nowMs } from '../base/clock.ts';
 import { formatClock } from '../base/duration.ts';
-import { ExitCode, Failure } from '../base/failure.ts';
+import { ExitCode, Failure, usage } from '../base/failure.ts';
 import { withoutFlag } from '../base/shell-line.ts';
 import { mergeParts } from '../bench/parts/merge-parts.ts';
 import { readParts } from '../bench/parts/part-line.ts';
@@ -12,7 +12,7 @@ import { readUser } from './connection-options.ts';
 import type { Typed } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
 import { readOutputs } from './output.ts';
-import { Progress, stderrSink } from './progress.ts';
+import { Progress } from './progress.ts';
 import { showNew } from './run-finish.ts';
 import { partsOf } from './run-options.ts';
 
@@ -21,12 +21,9 @@ export async function runAllParts(typed: Typed, interrupts: Interrupts): Promise
   const { positional, flags } = typed;
   const parts = partsOf(flags)!;
   if (flags.has('metrics-listen')) {
-    throw new Failure(
-      'USAGE',
+    throw usage(
       '--metrics-listen cannot be used with --parts, because each part serves its own metrics',
-      {
-        remedy: 'remove --metrics-listen, or start each part separately with --part',
-      },
+      'remove --metrics-listen, or start each part separately with --part',
     );
   }
   const outputs = await readOutputs(flags);
@@ -38,7 +35,7 @@ export async function runAllParts(typed: Typed, interrupts: Interrupts): Promise
     .filter((word) => word !== '--json');
   const words = [...load, '--run-id', randomBytes(6).toString('hex')];
   interrupts.watch();
-  const progress = new Progress(stderrSink(), nowMs);
+  const progress = new Progress();
   const startMs = nowMs();
   const timer = setInterval(() => progress.status(`${parts} parts  ${formatClock(nowMs() - startMs)}`), 1_000);
   try {

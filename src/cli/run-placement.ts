@@ -1,7 +1,7 @@
 /** Sets up the hosts of `bench run --ssh` or `--kube`: shells, agents, the survey, and the server's binary. */
 import { randomBytes } from 'node:crypto';
 import { isIP } from 'node:net';
-import { nowMs, orAborted } from '../base/clock.ts';
+import { orAborted } from '../base/clock.ts';
 import { Failure } from '../base/failure.ts';
 import { formatList } from '../base/figures.ts';
 import { deployAgent, type RemoteHost } from '../bench/remote/deploy-agent.ts';
@@ -18,7 +18,7 @@ import { serverOf } from '../bench/targets/targets.ts';
 import { interrupted } from './interrupts.ts';
 import { isConfirmed } from './neighbours.ts';
 import type { PlacementOptions } from './placement-options.ts';
-import { Progress, stderrSink } from './progress.ts';
+import { Progress } from './progress.ts';
 import type { RemoteRun } from './run-load.ts';
 
 export function manifestFor(options: PlacementOptions & { readonly kind: 'kubernetes' }): string {
@@ -29,7 +29,7 @@ export async function openPlacement(
   options: PlacementOptions,
   { signal, defer }: Pick<Setup, 'signal' | 'defer'>,
 ): Promise<RemoteRun> {
-  const progress = new Progress(stderrSink(), nowMs);
+  const progress = new Progress();
   defer(async () => progress.clear());
   const setup: Setup = {
     ...{ signal, defer },

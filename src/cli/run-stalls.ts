@@ -1,20 +1,21 @@
 /** `bench run timeouts --stalls-from BUNDLE`: reads the stalls of a real cluster from a file, and never contacts that cluster. */
 import { basename } from 'node:path';
-import { Failure } from '../base/failure.ts';
+import { Failure, usage } from '../base/failure.ts';
 import type { ClusterStalls } from '../bench/result/cluster-stalls.ts';
 import type { Experiment } from '../bench/workload/workload.ts';
 import { comparesTimeouts } from '../checks/compare/timeout-figures.ts';
 import { stallsIn } from '../checks/evidence/stalls.ts';
-import { openBundle } from './check-files.ts';
+import { openBundle } from '../library/read-bundle.ts';
 
 const remedy = 'create a bundle with "bench check --endpoints URL --bundle FILE"';
 
 /** Throws a Failure for another workload, and for a file that is not a bundle with evidence of stalls. */
 export async function readStalls(path: string, { variants }: Experiment): Promise<ClusterStalls> {
   if (!comparesTimeouts(variants)) {
-    throw new Failure('USAGE', '--stalls-from applies only to a workload that compares election timeouts', {
-      remedy: 'remove the flag, or use "bench run timeouts"',
-    });
+    throw usage(
+      '--stalls-from applies only to a workload that compares election timeouts',
+      'remove the flag, or use "bench run timeouts"',
+    );
   }
   const evidence = await openBundle(path).catch((thrown: unknown) => {
     throw thrown instanceof Failure ? new Failure(thrown.code, `--stalls-from: ${thrown.message}`, { remedy }) : thrown;

@@ -2,7 +2,7 @@
  * Starts `bench run`. The threads of the load start first, so that they load their modules at the same time as the
  * command.
  */
-import { ExitCode, Failure } from '../base/failure.ts';
+import { ExitCode, usage } from '../base/failure.ts';
 import { ThreadPool } from '../bench/load/load-threads.ts';
 import { lanesOfPart } from '../bench/parts/parts-rules.ts';
 import type { Typed } from './flags.ts';
@@ -26,9 +26,7 @@ export async function startRun(typed: Typed, interrupts: Interrupts): Promise<nu
   if (flags.has('manifest') && !flags.has('kube')) return (await import('./run-manifest.ts')).manifestCommand(typed);
   const part = readPart(flags, process.env);
   if (part !== null && flags.has('junit'))
-    throw new Failure('USAGE', '--junit cannot be used with a single part, which has no verdict', {
-      remedy: 'pass it to "bench report -"',
-    });
+    throw usage('--junit cannot be used with a single part, which has no verdict', 'pass it to "bench report -"');
   if (part === null && flags.has('parts')) return (await import('./run-parts.ts')).runAllParts(typed, interrupts);
   const pool = part === null ? new ThreadPool() : new ThreadPool(lanesOfPart);
   pool.start();

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
-import { Failure } from '../base/failure.ts';
+import { usage } from '../base/failure.ts';
 import { readCopies } from '../bench/targets/copies.ts';
 import { hasLeftNetwork, isolation, OwnNetwork } from '../bench/targets/own-network.ts';
 import type { Target } from '../bench/targets/target.ts';
@@ -90,8 +90,4 @@ export async function runInOwnNetwork({ words: typed }: Typed, interrupts: Inter
   } finally {
     interrupts.release();
   }
-}
-
-function usage(what: string, remedy: string): Failure {
-  return new Failure('USAGE', what, { remedy });
 }

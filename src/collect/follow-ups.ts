@@ -49,7 +49,7 @@ export interface FollowUpOptions {
 /** What `--contents` and `--traffic` ask for. */
 export interface InspectionOptions {
   /** Options for reading what fills the database; null to leave that out. */
-  readonly contents: Pick<ContentsOptions, 'timeMs' | 'onPage'> | null;
+  readonly contents?: Pick<ContentsOptions, 'timeMs' | 'onPage'> | null;
   /** Watches what is written, at the member that it gets. */
   readonly traffic?: (client: Client, endpoint: Endpoint) => Promise<Seen<TrafficEvidence>>;
   /** For how long the connections of clients are watched, to members on this machine. */
@@ -58,7 +58,7 @@ export interface InspectionOptions {
 
 export async function inspect(
   around: Surveyed,
-  { contents, traffic, clientsMs }: InspectionOptions,
+  { contents = null, traffic, clientsMs }: InspectionOptions,
 ): Promise<Pick<ClusterEvidence, 'traffic' | 'clients' | 'contents'>> {
   const clients = async (timeMs: number): Promise<Seen<ClientsEvidence>> => {
     const apiServers = await atFollower(around, apiServersAt);

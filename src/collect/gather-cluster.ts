@@ -50,15 +50,15 @@ export interface GatherOptions extends InspectionOptions {
   /** Default: one without `--metrics-url` and configuration. */
   readonly metrics?: MetricsFinder;
   /** See ClusterEvidence. */
-  readonly ownCertificates: readonly CertificateEvidence[];
+  readonly ownCertificates?: readonly CertificateEvidence[];
   /** See ClusterEvidence. */
   readonly command: readonly string[];
   /** Compares the hashes of the members' data, whatever its size. Each member reads its whole database for that. */
-  readonly hashAll: boolean;
+  readonly hashAll?: boolean;
   /** A Prometheus that scrapes the members. */
-  readonly prometheus: Prometheus | null;
+  readonly prometheus?: Prometheus | null;
   /** The path of a snapshot, or of a folder with snapshots. */
-  readonly backup: string | null;
+  readonly backup?: string | null;
   /** Sends small and large requests to every member, on each protocol. */
   readonly probesNetwork?: boolean;
   /** Absent if nothing is to be followed up automatically, as in a repair or a repeated check. */
@@ -70,9 +70,9 @@ export interface GatherOptions extends InspectionOptions {
 }
 
 export async function gatherCluster(options: GatherOptions): Promise<ClusterEvidence> {
-  const { endpoints, tls, user, ownCertificates, command, repeated, host = localHost } = options;
+  const { endpoints, tls, user, ownCertificates = [], command, repeated, host = localHost } = options;
   const calls = repeated ?? new ServerCalls(user, options.logsInAtEach);
-  const { metrics = new MetricsFinder() } = options;
+  const { metrics = new MetricsFinder(), prometheus } = options;
   const asked = await askServers(endpoints, tls, calls, host);
   if (asked.answers.length === 0) {
     // While one tunnel has failed, the cluster is not known to be silent.
@@ -87,7 +87,7 @@ export async function gatherCluster(options: GatherOptions): Promise<ClusterEvid
     .map((member) => knownMember(member, cluster))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
   // Read first, so that the backup cannot be ahead of members that write on.
-  const backup = options.backup === null ? null : await gatherBackup(options.backup);
+  const backup = options.backup ? await gatherBackup(options.backup) : null;
   const urls = new Set(cluster.members.flatMap(urlsOf));
   const hashedBytesMax = options.hashAll ? Infinity : repeated === undefined ? hashBytesMax : 0;
   const withResources = await watchMembers(known, { host, isRepeated: repeated !== undefined });
@@ -117,7 +117,7 @@ export async function gatherCluster(options: GatherOptions): Promise<ClusterEvid
     downgrade,
     keyMarks,
     ...(probing && { network: await probing }),
-    history: options.prometheus === null ? null : await gatherHistory(options.prometheus, members),
+    history: prometheus ? await gatherHistory(prometheus, members) : null,
     backup,
     keySets: await gatherKeySets(surveyed),
     ...(await inspect(surveyed, options)),

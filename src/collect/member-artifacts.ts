@@ -1,4 +1,5 @@
 /** The evidence about members that their API does not give: configuration, logs, hosts and pods. */
+import { text } from '../troubles/text/ssh-report.gen.ts';
 import type { ConnectFailureKind } from '../client/connect-failure.ts';
 import type { LogStory } from '../logs/story.ts';
 import type { CertificateEvidence } from './cluster-evidence.ts';
@@ -40,6 +41,10 @@ export interface HostGap {
   readonly kind: 'unreachable' | 'no-etcd' | 'no-sudo' | 'sudo-log' | 'not-root';
   /** The connection error, if the host is unreachable. */
   readonly why?: string;
+}
+
+export function describeGap({ kind, host, why = '' }: HostGap): string {
+  return kind === 'unreachable' ? text.gaps.unreachable({ host, why }) : text.gaps[kind]({ host });
 }
 
 export interface LocalEvidence {

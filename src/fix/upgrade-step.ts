@@ -6,7 +6,7 @@ import { nowMs, sleep } from '../base/clock.ts';
 import { answering } from '../checks/repairs/print-steps.ts';
 import type { HandStep, Upgrades } from '../checks/repairs/repair.ts';
 import { successorOf } from '../checks/repairs/upgrade.ts';
-import { isAt, minorOf, versionOf } from '../checks/state/upgrade-route.ts';
+import { isAt, minorOf, versionOf } from '../collect/upgrade-route.ts';
 import { hindrances } from '../checks/upgrade/hindrances.ts';
 import { unanswered } from '../client/control.ts';
 import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';

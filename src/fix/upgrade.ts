@@ -3,7 +3,7 @@ import type { Finding } from '../checks/check.ts';
 import { isKubernetes } from '../checks/repairs/distribution.ts';
 import { membersLeft, planUpgrade, wayOf } from '../checks/repairs/upgrade.ts';
 import { whoRuns } from '../checks/repairs/who-runs-it.ts';
-import { lowestMinor, minorOf, versionOf } from '../checks/state/upgrade-route.ts';
+import { lowestMinor, minorOf, versionOf } from '../collect/upgrade-route.ts';
 import { lookThere, unreadNames } from '../checks/upgrade/replay-checks.ts';
 import type { UpgradeSubject } from '../checks/upgrade/subject.ts';
 import { judgeUpgrade } from '../checks/upgrade/upgrade-verdict.ts';

@@ -20,13 +20,14 @@ export async function runChild(
   program: string,
   args: readonly string[],
   { user, signal }: Options,
+  input = '',
 ): Promise<ChildResult> {
   signal?.throwIfAborted();
   const child = spawn(process.execPath, [fileURLToPath(builtFile(program)), ...args], {
-    stdio: ['ignore', 'pipe', 'pipe'],
     // Other users can read a command line.
     env: { ...process.env, ...(user && { ETCDCTL_PASSWORD: user.password }) },
   });
+  child.stdin.on('error', () => {}).end(input); // the exit code says more than EPIPE
   const stop = (): void => void child.kill();
   signal?.addEventListener('abort', stop);
   const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]).finally(

@@ -1,22 +1,21 @@
-/** The child process of `collect`. It takes the arguments of `bench check`, and prints the evidence. */
-import { nowMs } from '../base/clock.ts';
-import { withInputs } from '../cli/check-command.ts';
-import { collectEvidence } from '../cli/check-sources.ts';
-import { checkFlags } from '../cli/command-flags.ts';
-import type { NamedCluster } from '../cli/connection-options.ts';
-import { exitWith } from '../cli/exit.ts';
-import { parseWords } from '../cli/flags.ts';
-import { Interrupts } from '../cli/interrupts.ts';
+/** The child process of `collect`. It reads a request from stdin, and prints the evidence. */
+import { json } from 'node:stream/consumers';
+import { bugExitCode, ExitCode, Failure, messageOf } from '../base/failure.ts';
+import type { User } from '../client/token-source.ts';
+import { sortPaths } from '../collect/sources/files.ts';
+import type { CheckRequest, Dialog } from '../collect/sources/request.ts';
+import { collectEvidence } from './pipeline.ts';
 
-const interrupts = new Interrupts(nowMs);
-const args = process.argv.slice(2);
+// A signal's default action would leave kubectl and ssh running.
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => process.exit(ExitCode.interrupted));
 
-async function printEvidence(typed: NamedCluster): Promise<number> {
-  process.stdout.write(JSON.stringify(await collectEvidence(typed, interrupts)));
-  return 0;
+const { request, user } = (await json(process.stdin)) as { request: CheckRequest; user: User | null };
+const print = (line: string): void => void process.stderr.write(`${line}\n`);
+const dialog: Dialog = { status() {}, clear() {}, note: print, warn: print, user: () => Promise.resolve(user) };
+try {
+  const evidence = await collectEvidence({ ...request, ...(await sortPaths(request.files)) }, dialog);
+  process.stdout.write(JSON.stringify(evidence), () => process.exit());
+} catch (thrown) {
+  const { line, exitCode } = thrown instanceof Failure ? thrown : { line: messageOf(thrown), exitCode: bugExitCode };
+  process.stderr.write(`${line}\n`, () => process.exit(exitCode));
 }
-
-await exitWith(
-  () => withInputs({ ...parseWords(args, checkFlags), words: ['check', ...args] }, interrupts, printEvidence),
-  interrupts,
-);

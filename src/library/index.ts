@@ -1,12 +1,11 @@
 /** The library API (docs/api.md). Whatever this file exports is a promise, so its signatures use no internal type. */
 import { explain as explainMessage } from '../checks/advice/explain.ts';
-import type { Answer } from '../checks/answer.ts';
-import type { Evidence } from '../checks/evidence/evidence.ts';
-import { judgeEvidence } from '../checks/evidence/judge.ts';
-import { type Profile, profileNamed } from '../checks/profiles.ts';
-import { formatCheck } from '../cli/check-formats.ts';
+import { profileNamed } from '../checks/profiles.ts';
+import type { Evidence } from '../collect/evidence.ts';
 import { summarizeCheck } from '../report/check-summary.ts';
 import { runChild } from './child.ts';
+import { diagnoseEvidence, type Diagnosis, formatCheck } from './pipeline.ts';
+import { flagsOf, requestOf } from './request.ts';
 
 export type Source =
   /** Logs, configuration, saved output, archives, a bundle, a snapshot or data directories. */
@@ -80,18 +79,12 @@ export interface RunSummary {
 }
 
 const evidenceOf = new WeakMap<Case, Evidence>();
-const diagnosisOf = new WeakMap<Report, { evidence: Evidence; answer: Answer; profile: Profile }>();
+const diagnosisOf = new WeakMap<Report, Diagnosis>();
 
 /** Only reads. Rejects with an Error that has the `exitCode` of `bench check`. */
 export async function collect(sources: readonly Source[], options: Options = {}): Promise<Case> {
-  const flags = sources.flatMap((source) =>
-    'files' in source ? [] : 'kube' in source ? ['--kube', ...flagsOf(source.kube)] : flagsOf(source),
-  );
-  const files = sources.flatMap((source) => ('files' in source ? source.files : []));
-  // Without an input, `bench check` would put load on this host.
-  if (flags.length + files.length === 0) throw new TypeError('collect needs a source');
-  const args = [...flags, ...loginFlags(options), ...(files.length === 0 ? [] : ['--', ...files])];
-  const { output, messages } = await runChild('library/collect-main.js', args, options);
+  const input = JSON.stringify(requestOf(sources, options));
+  const { output, messages } = await runChild('library/collect-main.js', [], options, input);
   const collected = { messages };
   evidenceOf.set(collected, output as Evidence);
   return collected;
@@ -101,8 +94,8 @@ export async function collect(sources: readonly Source[], options: Options = {})
 export function diagnose(collected: Case, options: { readonly profile?: 'etcd' | 'cloud' | 'alerts' } = {}): Report {
   const evidence = evidenceOf.get(collected);
   if (evidence === undefined) throw new TypeError('diagnose needs the result of collect');
-  const profile = profileNamed(options.profile ?? 'etcd');
-  const answer = judgeEvidence(evidence, profile);
+  const diagnosis = diagnoseEvidence(evidence, profileNamed(options.profile ?? 'etcd'));
+  const { answer } = diagnosis;
   const report: Report = {
     verdict: answer.verdict as Report['verdict'],
     exitCode: answer.exitCode,
@@ -114,7 +107,7 @@ export function diagnose(collected: Case, options: { readonly profile?: 'etcd' |
       description: words,
     })),
   };
-  diagnosisOf.set(report, { evidence, answer, profile });
+  diagnosisOf.set(report, diagnosis);
   return report;
 }
 
@@ -133,18 +126,10 @@ export function explain(message: string): Explanation {
 
 /** `workload` is a path, or the name of a shipped workload. Resolves with any verdict, and rejects if there is none. */
 export async function runWorkload(workload: string, options: RunOptions = {}): Promise<RunSummary> {
-  const { target, endpoints, duration, out, set = {} } = options;
+  const { target, endpoints, duration, out, tls, user, set = {} } = options;
   const overrides = Object.entries(set).map(([name, value]) => `--set=${name}=${value}`);
-  const flags = [...flagsOf({ target, endpoints, duration, out }), ...overrides, ...loginFlags(options)];
+  const flags = [...flagsOf({ target, endpoints, duration, out, ...tls, user: user?.name }), ...overrides];
   const path = workload.startsWith('-') ? `./${workload}` : workload;
   const { output, exitCode } = await runChild('cli/main.js', ['run', path, '--json', ...flags], options);
   return { ...(output as RunSummary), exitCode };
-}
-
-function loginFlags({ tls, user }: Options): readonly string[] {
-  return flagsOf({ ...tls, user: user?.name });
-}
-
-function flagsOf(values: Readonly<Record<string, string | readonly string[] | undefined>>): readonly string[] {
-  return Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : `--${name}=${String(value)}`));
 }

@@ -1,7 +1,7 @@
 /** Logs, configuration and certificate files explain a finding, or are one, only if they are of that member and of that time. */
 import { describe, expect, it } from 'vitest';
 import { listenerCheck } from '../../src/checks/config/listener-checks.ts';
-import type { Evidence } from '../../src/checks/evidence/evidence.ts';
+import type { Evidence } from '../../src/collect/evidence.ts';
 import { clientAccess } from '../../src/checks/rules/network/client-access.ts';
 import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';
 import { ownersIn } from '../../src/collect/member-log.ts';

@@ -6,7 +6,7 @@ import { Changes } from '../../src/checks/changes.ts';
 import { checkDocument } from '../../src/checks/check-verdict.ts';
 import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
 import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
-import { readBundle } from '../../src/cli/check-bundle.ts';
+import { readBundle } from '../../src/library/read-bundle.ts';
 import { unseen } from '../../src/collect/seen.ts';
 import { renderAnswer } from '../../src/report/answer-text.ts';
 import { troubles } from '../../src/troubles/table.gen.ts';

@@ -2,7 +2,7 @@
 import type { CheckWord } from '../../src/checks/check-verdict.ts';
 import { found } from '../../src/collect/seen.ts';
 import type { DiskWindow } from '../../src/collect/disk-test.ts';
-import type { LoadEvidence, MachineEvidence } from '../../src/checks/machine/evidence.ts';
+import type { LoadEvidence, MachineEvidence } from '../../src/collect/machine-evidence.ts';
 
 const gib = 1024 ** 3;
 const idle = { cpuFraction: 0.2, stealFraction: 0, otherBytesPerSec: 20_000 };

@@ -5,7 +5,7 @@ import type { Answer } from '../../src/checks/answer.ts';
 import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
 import { describeNewer } from '../../src/checks/newer-version.ts';
 import { survivesFullDisk } from '../../src/checks/repairs/preconditions.ts';
-import { isAt, targetOf } from '../../src/checks/state/upgrade-route.ts';
+import { isAt, targetOf } from '../../src/collect/upgrade-route.ts';
 import { judgeRoute } from '../../src/checks/upgrade/step-checks.ts';
 import { withNewerVersions } from '../../src/checks/advice/newer-version.ts';
 import { judgeRun } from '../../src/checks/verdicts/run-verdict.ts';

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { z } from 'zod';
 import type { Answer } from '../../src/checks/answer.ts';
 import { documentOf } from '../../src/checks/evidence/document.ts';
-import { joinEvidence } from '../../src/checks/evidence/evidence.ts';
+import { joinEvidence } from '../../src/collect/evidence.ts';
 import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
 import { summarizeCheck } from '../../src/report/check-summary.ts';
 import { renderCheck } from '../../src/report/check-text.ts';

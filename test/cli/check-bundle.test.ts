@@ -1,15 +1,15 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { readTar, writeTar } from '../../src/archive/tar.ts';
-import type { Evidence } from '../../src/checks/evidence/evidence.ts';
+import type { Evidence } from '../../src/collect/evidence.ts';
 import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
 import { forOthers, withoutSecrets } from '../../src/checks/evidence/redaction.ts';
 import { masker } from '../../src/checks/evidence/shared-story.ts';
-import { readBundle } from '../../src/cli/check-bundle.ts';
+import { readBundle } from '../../src/library/read-bundle.ts';
 import { configurationsIn } from '../../src/collect/config-files.ts';
 import { readFileSync } from 'node:fs';
 import { checkDocument } from '../../src/checks/check-verdict.ts';
-import { writeBundle } from '../../src/cli/write-bundle.ts';
+import { writeBundle } from '../../src/library/write-bundle.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../src/collect/cluster-evidence.ts';
 import { unseen } from '../../src/collect/seen.ts';
 import { parseExposition } from '../../src/metrics/exposition.ts';

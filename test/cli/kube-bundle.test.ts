@@ -2,12 +2,12 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
-import type { Evidence, EvidenceWith } from '../../src/checks/evidence/evidence.ts';
+import type { Evidence, EvidenceWith } from '../../src/collect/evidence.ts';
 import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
 import { documentOf } from '../../src/checks/evidence/document.ts';
 import { forOthers, withoutHotKeys, withoutSecrets } from '../../src/checks/evidence/redaction.ts';
-import { readBundle } from '../../src/cli/check-bundle.ts';
-import { writeBundle } from '../../src/cli/write-bundle.ts';
+import { readBundle } from '../../src/library/read-bundle.ts';
+import { writeBundle } from '../../src/library/write-bundle.ts';
 import { healthy } from '../checks/cluster-cases.ts';
 import { checkedAt, onAll, probedPods } from '../checks/kube/probed-pods.ts';
 

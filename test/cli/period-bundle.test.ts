@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { blockOf } from '../../src/checks/answer.ts';
 import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
-import { readBundle } from '../../src/cli/check-bundle.ts';
-import { writeBundle } from '../../src/cli/write-bundle.ts';
+import { readBundle } from '../../src/library/read-bundle.ts';
+import { writeBundle } from '../../src/library/write-bundle.ts';
 
 it('passes a quiet cluster on an overloaded host, and writes the same evidence again', () => {
   const evidence = readBundle(readFileSync(new URL('../golden/bundles-7/period.tgz', import.meta.url)), 'x');

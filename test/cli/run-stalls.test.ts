@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { describeBundle } from '../../src/checks/compare/timeout-stalls.ts';
-import type { Evidence } from '../../src/checks/evidence/evidence.ts';
+import type { Evidence } from '../../src/collect/evidence.ts';
 import { stallsIn } from '../../src/checks/evidence/stalls.ts';
 import { runFlags } from '../../src/cli/command-flags.ts';
 import { parseWords } from '../../src/cli/flags.ts';

@@ -2,12 +2,12 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
-import type { Evidence } from '../../src/checks/evidence/evidence.ts';
+import type { Evidence } from '../../src/collect/evidence.ts';
 import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
 import { documentOf } from '../../src/checks/evidence/document.ts';
 import { forOthers, withoutHotKeys, withoutSecrets } from '../../src/checks/evidence/redaction.ts';
-import { readBundle } from '../../src/cli/check-bundle.ts';
-import { writeBundle } from '../../src/cli/write-bundle.ts';
+import { readBundle } from '../../src/library/read-bundle.ts';
+import { writeBundle } from '../../src/library/write-bundle.ts';
 import { parseClientErrors } from '../../src/outputs/client-errors.ts';
 import { collectedAt, df, hostFiles } from '../checks/saved/host-files.ts';
 

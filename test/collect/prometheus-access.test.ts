@@ -8,8 +8,10 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
+import { readRequest } from '../../src/cli/check-options.ts';
 import { TypedFlags } from '../../src/cli/flags.ts';
-import { prometheusAtUrl, withoutPrometheusSecrets } from '../../src/cli/prometheus-options.ts';
+import { withoutPrometheusSecrets } from '../../src/cli/repeating-command.ts';
+import { prometheusAtUrl } from '../../src/collect/prometheus/access.ts';
 import { Prometheus } from '../../src/collect/prometheus/client.ts';
 import { selectorOf } from '../../src/collect/prometheus/selectors.ts';
 import { parseServiceName } from '../../src/collect/prometheus/service-transport.ts';
@@ -47,7 +49,8 @@ function file(name: string, content: string): string {
 }
 
 async function client(flags: Record<string, string[]>, environment = {}): Promise<Prometheus> {
-  return (await prometheusAtUrl(new TypedFlags(new Map(Object.entries(flags))), environment))!;
+  const typed = { flags: new TypedFlags(new Map(Object.entries(flags))), positional: [], words: [] };
+  return prometheusAtUrl(readRequest(typed).prometheus!, environment);
 }
 
 it('sends the token and the headers only to the origin that the user named', async () => {

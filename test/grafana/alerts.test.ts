@@ -1,7 +1,7 @@
 /** Each alert names a command that diagnoses it. */
 import { expect, it } from 'vitest';
 import { alerts } from '../../grafana/src/alerts.ts';
-import { validateFlags } from '../../src/cli/check-sources.ts';
+import { validateFlags } from '../../src/cli/check-options.ts';
 import { checkFlags } from '../../src/cli/command-flags.ts';
 import { parseWords } from '../../src/cli/flags.ts';
 

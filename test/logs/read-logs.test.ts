@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
-import { writeBundle } from '../../src/cli/write-bundle.ts';
+import { writeBundle } from '../../src/library/write-bundle.ts';
 import { readLogs } from '../../src/collect/read-logs.ts';
 import { toldOf } from '../tools/told.ts';
 import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
-import { readBundle } from '../../src/cli/check-bundle.ts';
+import { readBundle } from '../../src/library/read-bundle.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'qb-logs-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -6,11 +6,10 @@ import { utf8, utf8Text } from '../../src/base/bytes.ts';
 import { Failure } from '../../src/base/failure.ts';
 import { createRandom, type Random } from '../../src/base/random.ts';
 import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
-import { logBeside } from '../../src/cli/check-directories.ts';
-import { examineBackup } from '../../src/cli/check-files.ts';
 import { Client } from '../../src/client/client.ts';
 import { defaultChannelSettings } from '../../src/client/connect.ts';
 import { parseEndpoint } from '../../src/client/endpoint.ts';
+import { examineBackup, logBeside } from '../../src/collect/sources/backups.ts';
 import { wayBack } from '../../src/fix/restore-directories.ts';
 import {
   contains,

@@ -3,14 +3,13 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { brotliDecompressSync } from 'node:zlib';
 import { filesIn } from '../../src/archive/tar.ts';
-import type { Evidence } from '../../src/checks/evidence/evidence.ts';
 import { upgradeEvidence } from '../../src/checks/evidence/migrate.ts';
-import { readBundle } from '../../src/cli/check-bundle.ts';
-import { resolveFiles } from '../../src/cli/check-saved.ts';
-import { collectEvidence } from '../../src/cli/check-sources.ts';
+import { readRequest, resolveFiles } from '../../src/cli/check-options.ts';
 import { checkFlags } from '../../src/cli/command-flags.ts';
 import { parseWords } from '../../src/cli/flags.ts';
-import { Interrupts } from '../../src/cli/interrupts.ts';
+import type { Evidence } from '../../src/collect/evidence.ts';
+import { collectEvidence } from '../../src/library/pipeline.ts';
+import { readBundle } from '../../src/library/read-bundle.ts';
 import { LogStoryReader } from '../../src/logs/story.ts';
 import type { Recording } from '../causes/period/record.ts';
 
@@ -22,7 +21,8 @@ export const savedMs = Date.UTC(2026, 11, 31);
 
 /** What `bench check WORDS…` collects. */
 export async function collectFrom(...words: string[]): Promise<Evidence> {
-  return collectEvidence(await resolveFiles({ ...parseWords(words, checkFlags), words }), new Interrupts(Date.now));
+  const request = readRequest(await resolveFiles({ ...parseWords(words, checkFlags), words }));
+  return collectEvidence(request, { status() {}, clear() {}, note() {}, warn() {}, user: () => Promise.resolve(null) });
 }
 
 /** The files of an archive below `test`, by directory. */

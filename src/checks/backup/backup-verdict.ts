@@ -3,23 +3,15 @@ import { formatBytes, formatNumber } from '../../base/figures.ts';
 import { packedWords } from '../../base/packing.ts';
 import { shellLine } from '../../base/shell-line.ts';
 import type { BackupEvidence } from '../../collect/backup.ts';
-import type { ContentsEvidence } from '../../collect/contents.ts';
-import type { Seen } from '../../collect/seen.ts';
+import type { SnapshotEvidence } from '../../collect/evidence.ts';
 import { text } from '../../troubles/text/backup.gen.ts';
 import type { Answer } from '../answer.ts';
 import { checkAnswer, type Verdict, verdictOf } from '../check-verdict.ts';
 import { judgeAll } from '../check.ts';
 import { diagnoseFindings } from '../diagnosis/causes.ts';
 import { judgeContents } from '../rules/space/contents.ts';
-import { saveWords, snapshotChecks, isDated } from './backup-checks.ts';
+import { isDated, saveWords, snapshotChecks } from './backup-checks.ts';
 import { restoreFindings, restoreWords } from './backup-restore.ts';
-
-export interface SnapshotEvidence {
-  readonly checkedAt: string;
-  readonly backup: Seen<BackupEvidence>;
-  /** From `--contents`; null without it. */
-  readonly contents: Seen<ContentsEvidence> | null;
-}
 
 export function judgeBackup({ checkedAt, backup, contents }: SnapshotEvidence): Answer {
   const saveCommand = shellLine(['etcdctl', ...saveWords(checkedAt)]);

@@ -1,6 +1,7 @@
 /** The verdict on data directories: whose data to start from, and whether an acknowledged write can be missing. */
 import { formatNumber } from '../../base/figures.ts';
 import type { DirectoryEvidence } from '../../collect/directories.ts';
+import type { DirectoriesEvidence } from '../../collect/evidence.ts';
 import { directoriesRules as rules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/directories.gen.ts';
 import type { Answer, Table } from '../answer.ts';
@@ -10,11 +11,6 @@ import { diagnoseFindings } from '../diagnosis/causes.ts';
 import { type Choice, choose, lackOf, nameIn } from './choice.ts';
 import { lastOf } from './logs.ts';
 import * as words from './words.ts';
-
-export interface DirectoriesEvidence {
-  readonly checkedAt: string;
-  readonly directories: readonly DirectoryEvidence[];
-}
 
 interface Subject extends Choice {
   readonly directories: readonly DirectoryEvidence[];

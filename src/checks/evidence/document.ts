@@ -7,7 +7,7 @@ import { checkDocument, type CheckVerdict } from '../check-verdict.ts';
 import type { Finding } from '../check.ts';
 import { type LogDocument, logDocument } from '../log/log-document.ts';
 import { risksIn } from '../rules/setup/settings.ts';
-import { backupIn, type Evidence, hasOnly } from './evidence.ts';
+import { backupIn, type Evidence, hasOnly } from '../../collect/evidence.ts';
 import { judgeEvidence } from './judge.ts';
 
 /** What `--json` prints for several inputs. Scripts read it: a field stays, with its meaning. */

@@ -22,7 +22,7 @@ import { judgePods } from '../verdicts/pods-verdict.ts';
 import { judgeSavedFiles } from '../verdicts/saved-verdict.ts';
 import { judgeSilence } from '../verdicts/silence-verdict.ts';
 import { withHostNames } from '../verdicts/ssh-report.ts';
-import { type Artifact, backupIn, type Evidence, type EvidenceWith, has } from './evidence.ts';
+import { type Artifact, backupIn, type Evidence, type EvidenceWith, has } from '../../collect/evidence.ts';
 
 interface Subject {
   /** No later subject sees these artifacts. */

@@ -11,7 +11,7 @@ import { digestOf } from '../../collect/metrics-digest.ts';
 import { found, type Seen } from '../../collect/seen.ts';
 import type { ConfigEvidence, Setting, Settings } from '../../collect/settings.ts';
 import { parseExposition } from '../../metrics/exposition.ts';
-import { type Evidence, hasOnly } from './evidence.ts';
+import { type Evidence, hasOnly } from '../../collect/evidence.ts';
 
 /**
  * `version` is the bundle's format. Format 4 added what members see of each other; format 5, scrapes and reason codes; format 6, saved

@@ -5,12 +5,11 @@
 import { withoutFlag } from '../../base/shell-line.ts';
 import type { ClientsEvidence } from '../../collect/client-tallies.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
+import { type Artifact, type Evidence, has, hasOnly, type SnapshotEvidence } from '../../collect/evidence.ts';
 import { found } from '../../collect/seen.ts';
 import type { ConfigEvidence, Setting, Settings } from '../../collect/settings.ts';
 import { etcdFlags } from '../../flags/flag-table.ts';
 import { text as texts } from '../../troubles/text/bundle.gen.ts';
-import type { SnapshotEvidence } from '../backup/backup-verdict.ts';
-import { type Artifact, type Evidence, has, hasOnly } from './evidence.ts';
 import { sharedApiServer } from './shared-api-server.ts';
 import {
   kubeWithoutCredentials,

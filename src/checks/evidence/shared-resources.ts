@@ -1,6 +1,6 @@
 /** Replaces the names of other workloads, files and clients on a member's host with numbers, for a bundle. Process names stay. */
 import { type Consumer, deletedDataFile, type Owner } from '../../collect/resources/resource-evidence.ts';
-import type { Evidence } from './evidence.ts';
+import type { Evidence } from '../../collect/evidence.ts';
 import { numbering } from './shared-story.ts';
 
 export function withoutHostNames(evidence: Evidence): Evidence {

@@ -15,7 +15,7 @@ import { roundTripMs } from '../period/latencies.ts';
 import { uptimeSecondsOf } from '../saved/saved-scrapes.ts';
 import { flagOf } from '../state/member-flags.ts';
 import { scrapesOf } from '../state/scrape-window.ts';
-import type { Evidence } from './evidence.ts';
+import type { Evidence } from '../../collect/evidence.ts';
 import { reconstructedCluster } from './judge.ts';
 
 /** Null if the evidence says nothing about stalls. A log without any does not count, because it may be an excerpt. */

@@ -9,7 +9,7 @@ import { text } from '../../troubles/text/host.gen.ts';
 import { type Check, check, type CheckJudgement, warnIf } from '../check.ts';
 import { limitedBy, type Profile } from '../profiles.ts';
 import { networkFileSystems, storageWords, volatileFileSystems } from '../run/server-checks.ts';
-import { type HostSubject, loadClasses, type MachineEvidence, medianWindow } from './evidence.ts';
+import { type HostSubject, loadClasses, type MachineEvidence, medianWindow } from '../../collect/machine-evidence.ts';
 
 export type MachineCheck = Check<MachineEvidence>;
 

@@ -8,7 +8,12 @@ import { text } from '../../troubles/text/host.gen.ts';
 import { type Check, check, warnIf } from '../check.ts';
 import type { Profile } from '../profiles.ts';
 import { diskChecks, freeSpace, ioPriority, type MachineCheck } from './disk-checks.ts';
-import { type HostSubject, type LoadEvidence, loadClasses, type MachineEvidence } from './evidence.ts';
+import {
+  type HostSubject,
+  type LoadEvidence,
+  loadClasses,
+  type MachineEvidence,
+} from '../../collect/machine-evidence.ts';
 
 const load: MachineCheck = check({
   ...machineRules.load,

@@ -7,7 +7,7 @@ import { type Finding, judgeAll } from '../check.ts';
 import type { Answer, Table } from '../answer.ts';
 import { diagnoseFindings, fullShares, type Measurement, measurementsOf } from '../diagnosis/causes.ts';
 import { type Profile, profiles } from '../profiles.ts';
-import { loadClasses, type MachineEvidence, medianWindow } from './evidence.ts';
+import { loadClasses, type MachineEvidence, medianWindow } from '../../collect/machine-evidence.ts';
 import { loadDisturbance, machineChecks } from './machine-checks.ts';
 
 export function judgeMachine(evidence: MachineEvidence, profile: Profile = profiles.etcd): Answer {

@@ -4,7 +4,7 @@ import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evid
 import { quorumStateOf } from '../../collect/member-state.ts';
 import { text as distributions } from '../../troubles/text/distributions.gen.ts';
 import { text } from '../../troubles/text/repairs.gen.ts';
-import { isAt, versionOf } from '../state/upgrade-route.ts';
+import { isAt, versionOf } from '../../collect/upgrade-route.ts';
 import { type Distribution, isKubernetes } from './distribution.ts';
 import { plainWay, type UpgradeWay, upgradeWays } from './distributions/upgrades.ts';
 import { byHand, on, onMachine } from './plain.ts';

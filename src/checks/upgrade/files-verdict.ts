@@ -1,16 +1,17 @@
 /** The verdict of `bench check --upgrade-to` without a cluster: what a backup and a configuration show. */
+import type { SnapshotEvidence } from '../../collect/evidence.ts';
 import type { ConfigEvidence } from '../../collect/settings.ts';
 import type { BackupUpgradeEvidence } from '../../collect/upgrade-backup.ts';
 import type { StoredList } from '../../collect/upgrade-evidence.ts';
+import { bridges, minorOf } from '../../collect/upgrade-route.ts';
 import { patchOf } from '../../flags/releases.ts';
 import { upgradeRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/upgrade.gen.ts';
 import type { Answer } from '../answer.ts';
-import { judgeBackup, type SnapshotEvidence } from '../backup/backup-verdict.ts';
+import { judgeBackup } from '../backup/backup-verdict.ts';
 import { checkAnswer, verdictOf } from '../check-verdict.ts';
 import { type CheckJudgement, type Finding, findingOf } from '../check.ts';
 import { diagnoseFindings } from '../diagnosis/causes.ts';
-import { bridges, minorOf } from '../state/upgrade-route.ts';
 import { judgeNewSettings } from './new-settings.ts';
 import { judgeBackupAge, judgeRoute, judgeUsers, type Running } from './step-checks.ts';
 

@@ -11,7 +11,7 @@ import { check } from '../check.ts';
 import { printSteps } from '../repairs/print-steps.ts';
 import { planRaftSnapshots } from '../repairs/upgrade.ts';
 import type { Told } from '../rules/needs.ts';
-import { lowestMinor, minorOf, versionOf } from '../state/upgrade-route.ts';
+import { lowestMinor, minorOf, versionOf } from '../../collect/upgrade-route.ts';
 import type { UpgradeCheck, UpgradeSubject } from './subject.ts';
 
 /** The first minor version ahead that rejects old entries: 6 or 7. Later steps are judged once the cluster has reached them. */

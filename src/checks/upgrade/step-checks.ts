@@ -10,7 +10,7 @@ import { formatAge, hoursBetween, saveWords, isDated } from '../backup/backup-ch
 import { allOf, check, type CheckJudgement, type Problem } from '../check.ts';
 import { answering, etcdctl } from '../repairs/print-steps.ts';
 import { asked } from '../rules/needs.ts';
-import { bridges, isAt, isBefore, minorOf, versionOf } from '../state/upgrade-route.ts';
+import { bridges, isAt, isBefore, minorOf, versionOf } from '../../collect/upgrade-route.ts';
 import type { UpgradeCheck } from './subject.ts';
 
 export interface Running {

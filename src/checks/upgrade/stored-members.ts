@@ -8,7 +8,7 @@ import { text } from '../../troubles/text/upgrade.gen.ts';
 import { check } from '../check.ts';
 import { planRestarts } from '../repairs/upgrade.ts';
 import { printSteps } from '../repairs/print-steps.ts';
-import { bridges, isBefore, lowestMinor, versionOf } from '../state/upgrade-route.ts';
+import { bridges, isBefore, lowestMinor, versionOf } from '../../collect/upgrade-route.ts';
 import type { UpgradeCheck } from './subject.ts';
 
 const say = text.members;

@@ -8,7 +8,7 @@ import { diagnoseFindings } from '../diagnosis/causes.ts';
 import { memberVersions } from '../newer-version.ts';
 import { connectionOf } from '../repairs/print-steps.ts';
 import { withUniqueNames } from '../state/unique-names.ts';
-import { isAt, versionOf } from '../state/upgrade-route.ts';
+import { isAt, versionOf } from '../../collect/upgrade-route.ts';
 import { healthOf } from './hindrances.ts';
 import { newSettings } from './new-settings.ts';
 import { lookThere, rejectingMinor, replayedLog, replaysOf, unreadNames, v2Keys } from './replay-checks.ts';

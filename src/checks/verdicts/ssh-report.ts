@@ -5,7 +5,7 @@
 import { comment, isComment, shellLine, withFlag } from '../../base/shell-line.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { HostEvidence } from '../../collect/host-facts.ts';
-import type { MemberArtifacts, HostGap, SshEvidence } from '../../collect/member-artifacts.ts';
+import { describeGap, type MemberArtifacts, type SshEvidence } from '../../collect/member-artifacts.ts';
 import { hasMajority } from '../../collect/member-state.ts';
 import { listOf } from '../../collect/settings.ts';
 import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
@@ -32,10 +32,6 @@ export function withHostNames(answer: Answer, { ssh, ...rest }: Checked): Answer
   const blocks = [...hostRemarks(checked), ...answer.blocks.map((block) => namedBlock(block, checked))];
   const names = [...answer.names, ...ssh.hosts, ...ssh.gaps.map(({ host }) => host)];
   return { ...answer, findings, blocks, names };
-}
-
-export function describeGap({ kind, host, why = '' }: HostGap): string {
-  return kind === 'unreachable' ? text.gaps.unreachable({ host, why }) : text.gaps[kind]({ host });
 }
 
 /** The hosts from which these members were checked. The first host dials the members whose own host was not named. */

@@ -1,6 +1,6 @@
 /** Reaches Prometheus at a URL. Credentials and extra headers go only to the origin that the user named. */
 import { unescape as unescaped } from 'node:querystring';
-import { Failure, messageOf, systemCodeOf } from '../../base/failure.ts';
+import { messageOf, systemCodeOf, usage } from '../../base/failure.ts';
 import { formatBytes } from '../../base/figures.ts';
 import { withoutLogin } from '../../base/login-in-url.ts';
 import { isLoopback } from '../../base/loopback.ts';
@@ -28,9 +28,10 @@ const secretCharsMin = 4;
 /** Throws a Failure USAGE if `url` is not a URL. */
 export function httpTransport(url: string, { headers: given = {}, ca }: HttpAccess = {}): Transport {
   if (!/^https?:/.test(url) || !URL.canParse(url)) {
-    throw new Failure('USAGE', `--prometheus ${withoutLogin(url).replace(/\?.*/s, '')} is not a URL`, {
-      remedy: 'use a URL such as http://HOST:9090',
-    });
+    throw usage(
+      `--prometheus ${withoutLogin(url).replace(/\?.*/s, '')} is not a URL`,
+      'use a URL such as http://HOST:9090',
+    );
   }
   const base = new URL(url);
   if (!base.pathname.endsWith('/')) base.pathname += '/';

@@ -1,5 +1,5 @@
 /** Explains why Prometheus has no etcd metrics for a period. */
-import { ExitCode, Failure } from '../../base/failure.ts';
+import { ExitCode, Failure, usage } from '../../base/failure.ts';
 import type { Prometheus, Series } from './client.ts';
 import { type Period, sightingsOf, windowOf } from './sightings.ts';
 
@@ -20,9 +20,10 @@ export async function explainNoSeries(prometheus: Prometheus, period: Period, is
 
   const unfiltered = isFiltered ? await jobsWith('etcd_server_has_leader') : [];
   if (unfiltered.length > 0) {
-    return new Failure('USAGE', 'no etcd target has the labels in --match', {
-      remedy: `omit --match to list the clusters (etcd is scraped by ${jobNames(unfiltered)})`,
-    });
+    return usage(
+      'no etcd target has the labels in --match',
+      `omit --match to list the clusters (etcd is scraped by ${jobNames(unfiltered)})`,
+    );
   }
   const [warning] = prometheus.warnings;
   if (warning !== undefined) return failure(`returned no etcd metrics, with the warning "${warning}"`, 'retry later');

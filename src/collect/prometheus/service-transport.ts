@@ -1,5 +1,5 @@
 /** Reaches a Prometheus inside Kubernetes through the API server's service proxy, with the user's kubectl. */
-import { ExitCode, Failure } from '../../base/failure.ts';
+import { ExitCode, Failure, usage } from '../../base/failure.ts';
 import { type Kubectl, KubectlError } from '../kube/kubectl.ts';
 import { getJson } from '../kube/session.ts';
 import { QueryError, type Transport } from './transport.ts';
@@ -68,9 +68,10 @@ async function findPort(kubectl: Kubectl, { namespace, name, port }: ServiceName
   if (found !== undefined) return String(found.port);
   const problem = port === null ? 'has no obvious query port' : `has no port ${port}`;
   const choices = ports.map((each) => `${namespace}/${name}:${each.port}`);
-  throw new Failure('USAGE', `Service ${namespace}/${name} ${problem}`, {
-    remedy: choices.length === 0 ? 'name a Service that has a port' : `use --prometheus ${choices.join(' or ')}`,
-  });
+  throw usage(
+    `Service ${namespace}/${name} ${problem}`,
+    choices.length === 0 ? 'name a Service that has a port' : `use --prometheus ${choices.join(' or ')}`,
+  );
 }
 
 function queryPortOf(ports: readonly Port[]): Port | undefined {

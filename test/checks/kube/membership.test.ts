@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { judgeEvidence } from '../../../src/checks/evidence/judge.ts';
-import { readBundle } from '../../../src/cli/check-bundle.ts';
+import { readBundle } from '../../../src/library/read-bundle.ts';
 
 it.each([
   ['scaled-to-one', /scale statefulset etcd --replicas=3/, /restore|member remove/],

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { judgeEvidence } from '../../../src/checks/evidence/judge.ts';
 import { documentOf } from '../../../src/checks/evidence/document.ts';
-import type { Evidence } from '../../../src/checks/evidence/evidence.ts';
+import type { Evidence } from '../../../src/collect/evidence.ts';
 import type { Gap } from '../../../src/collect/kube/kube-evidence.ts';
 import { renderAnswer } from '../../../src/report/answer-text.ts';
 import { checkedAt, ids, type Member, type Members, onAll, probedPods, stopped, unprobed } from './probed-pods.ts';

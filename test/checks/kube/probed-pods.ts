@@ -1,5 +1,5 @@
 /** Builds the evidence of three kubeadm pods that were checked without etcdctl. The series are those of etcd 3.6.4. */
-import type { EvidenceWith } from '../../../src/checks/evidence/evidence.ts';
+import type { EvidenceWith } from '../../../src/collect/evidence.ts';
 import type { ContainerUsage, Gap, PodEvidence, PodProbe } from '../../../src/collect/kube/kube-evidence.ts';
 import { type EtcdPod, podWith } from '../../../src/outputs/kubernetes/pod.ts';
 

@@ -6,15 +6,15 @@ import { gunzipSync } from 'node:zlib';
 import { vi } from 'vitest';
 import { parseResult } from '../../../src/bench/result/result-file.ts';
 import { makeRunDirectory } from '../../../src/bench/result/run-directory.ts';
-import { openBundle } from '../../../src/cli/check-files.ts';
 import { dispatch } from '../../../src/cli/dispatch.ts';
-import { show } from '../../../src/cli/fix-steps.ts';
 import { isAgreed } from '../../../src/cli/fix-dialog.ts';
+import { show } from '../../../src/cli/fix-steps.ts';
 import { parseWords } from '../../../src/cli/flags.ts';
 import { Interrupts } from '../../../src/cli/interrupts.ts';
 import { spaceProcedure } from '../../../src/fix/space.ts';
-import * as html from '../../../src/report/html.ts';
+import { openBundle } from '../../../src/library/read-bundle.ts';
 import type { Example } from './examples.ts';
+import * as html from '../../../src/report/html.ts';
 
 const now = new Date('2026-03-04T12:00:00Z');
 const backupSavedAt = new Date('2026-03-04T11:30:00Z');

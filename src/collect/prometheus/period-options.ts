@@ -1,10 +1,17 @@
 /** Parses `--since`, `--until` and `--match`. */
-import { parseDurationMs } from '../base/duration.ts';
-import { Failure } from '../base/failure.ts';
-import { isLabelName } from '../collect/prometheus/selectors.ts';
-import type { Period } from '../collect/prometheus/sightings.ts';
-import type { Match } from '../collect/prometheus/targets.ts';
-import type { TypedFlags } from './flags.ts';
+import { parseDurationMs } from '../../base/duration.ts';
+import { usage } from '../../base/failure.ts';
+import { isLabelName } from './selectors.ts';
+import type { Period } from './sightings.ts';
+import type { Match } from './targets.ts';
+
+export interface PeriodOptions {
+  /** A duration or a timestamp. */
+  readonly since?: string | null;
+  readonly until?: string | null;
+  /** `LABEL=VALUE` */
+  readonly match?: readonly string[];
+}
 
 const daySeconds = 86_400;
 /** Covers last night. */
@@ -14,12 +21,11 @@ const secondsMin = 30;
 const daysMax = 31;
 
 /** Durations count back from `now`. All times are Unix seconds. Throws a Failure USAGE. */
-export function readPeriod(flags: TypedFlags, now: number): Period {
-  const end = Math.min(now, readTime(flags, 'until', now) ?? now);
-  const start = readTime(flags, 'since', now) ?? end - defaultSeconds;
-  if (start >= now) throw usage(`${flags.shown('since')} is not in the past`, 'check the date and the time zone');
-  if (start >= end)
-    throw usage(`${flags.shown('since')} is not before ${flags.shown('until')}`, 'durations count back from now');
+export function readPeriod({ since = null, until = null }: PeriodOptions, now: number): Period {
+  const end = Math.min(now, readTime(until, 'until', now) ?? now);
+  const start = readTime(since, 'since', now) ?? end - defaultSeconds;
+  if (start >= now) throw usage(`--since ${since} is not in the past`, 'check the date and the time zone');
+  if (start >= end) throw usage(`--since ${since} is not before --until ${until}`, 'durations count back from now');
   if (end - start < secondsMin)
     throw usage(`the period is shorter than ${secondsMin} s`, 'use an earlier --since, such as 1h');
   if (end - start > daysMax * daySeconds)
@@ -27,14 +33,13 @@ export function readPeriod(flags: TypedFlags, now: number): Period {
   return { start, end };
 }
 
-function readTime(flags: TypedFlags, name: string, now: number): number | null {
-  const text = flags.text(name);
+function readTime(text: string | null, name: string, now: number): number | null {
   if (text === null) return null;
   const agoMs = text === 'now' ? 0 : parseDurationMs(text.replace(/^(\d+(?:\.\d+)?)d/, (_, days) => `${days * 24}h`));
   const ms = agoMs === null ? parseTimestampMs(text) : now * 1e3 - agoMs;
   if (ms !== null && ms >= 0) return Math.floor(ms / 1e3);
   throw usage(
-    `${flags.shown(name)} is not a duration or a timestamp`,
+    `--${name} ${text} is not a duration or a timestamp`,
     'use a duration such as 12h or 2d, or a timestamp such as 2026-03-01T22:00Z',
   );
 }
@@ -50,17 +55,13 @@ function parseTimestampMs(text: string): number | null {
   return day !== undefined && !Number.isNaN(ms) && new Date(day).toISOString().startsWith(day) ? ms : null;
 }
 
-export function readMatch(flags: TypedFlags): Match {
+export function readMatch(options: PeriodOptions): Match {
   const match = new Map<string, readonly string[]>();
-  for (const text of flags.all('match')) {
+  for (const text of options.match ?? []) {
     const [, name = '', value = ''] = /^([^=]*)=(?!~)(.*)$/s.exec(text) ?? [];
     if (!isLabelName(name) || name === '__name__')
       throw usage(`--match ${text} is not LABEL=VALUE`, 'use an exact value, such as --match job=kube-etcd');
     match.set(name, [...(match.get(name) ?? []), value.replace(/^"(.*)"$/s, '$1')]);
   }
   return match;
-}
-
-function usage(message: string, remedy: string): Failure {
-  return new Failure('USAGE', message, { remedy });
 }

@@ -1,8 +1,8 @@
 /** Compares etcd versions along an upgrade path. A version is `3.6.14`, or `3.6` for any patch of that minor version. */
-import { compareVersions, isAtLeast, minorVersionOf, parseVersion } from '../../base/version.ts';
-import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
-import type { UpgradeOptions } from '../../collect/upgrade-gather.ts';
-import { isNewerVersion, patchOf, releaseOf } from '../../flags/releases.ts';
+import { compareVersions, isAtLeast, minorVersionOf, parseVersion } from '../base/version.ts';
+import { type ClusterEvidence, type MemberEvidence, statusOf } from './cluster-evidence.ts';
+import type { UpgradeOptions } from './upgrade-gather.ts';
+import { isNewerVersion, patchOf, releaseOf } from '../flags/releases.ts';
 
 /** Without its `v`; null for an unsupported version. */
 export function targetOf(text: string): string | null {

@@ -1,14 +1,13 @@
-/** Writes the bundle that check-bundle.ts reads. Import it lazily, because its HTML report loads the chart library. */
+/** Writes the bundle that read-bundle.ts reads. Import it lazily, because its HTML report loads the chart library. */
 import { gzipSync } from 'node:zlib';
 import { writeTar } from '../archive/tar.ts';
+import { toolName, toolVersion } from '../base/files.ts';
 import type { Answer } from '../checks/answer.ts';
-import type { Evidence } from '../checks/evidence/evidence.ts';
+import type { Evidence } from '../collect/evidence.ts';
 import { renderAnswerPage } from '../report/answer-html.ts';
 import { renderAnswer } from '../report/answer-text.ts';
 import { text } from '../troubles/text/bundle.gen.ts';
-import { formatVersion } from './check-bundle.ts';
-import { toolVersion } from '../base/files.ts';
-import { toolName } from './flags.ts';
+import { formatVersion } from './read-bundle.ts';
 
 /** `of` must have passed `withoutSecrets` and `forOthers`, and `answer` must be its diagnosis. */
 export function writeBundle(of: Evidence, answer: Answer): Buffer {

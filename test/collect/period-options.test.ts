@@ -1,13 +1,11 @@
 /** `--since`, `--until` and `--match`. */
 import { expect, it } from 'vitest';
-import { TypedFlags } from '../../src/cli/flags.ts';
-import { readMatch, readPeriod } from '../../src/cli/period-options.ts';
+import { readMatch, readPeriod } from '../../src/collect/prometheus/period-options.ts';
 
 const now = Date.parse('2026-03-10T08:00Z') / 1e3;
 
 function period(given: Record<string, string>): string {
-  const flags = new TypedFlags(new Map(Object.entries(given).map(([name, text]) => [name, [text]])));
-  const { start, end } = readPeriod(flags, now);
+  const { start, end } = readPeriod(given, now);
   return [start, end].map((seconds) => new Date(seconds * 1e3).toISOString().slice(5, 16)).join(' ');
 }
 
@@ -35,8 +33,7 @@ it.each<[Record<string, string>, string]>([
   expect(() => period(flags)).toThrow(message);
 });
 
-const match = (...texts: string[]): object =>
-  Object.fromEntries(readMatch(new TypedFlags(new Map([['match', texts]]))));
+const match = (...texts: string[]): object => Object.fromEntries(readMatch({ match: texts }));
 
 it('collects the values of each label', () => {
   expect(match('job="a"', 'pod=b', 'pod=c=d', 'env=')).toEqual({ job: ['a'], pod: ['b', 'c=d'], env: [''] });

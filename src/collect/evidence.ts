@@ -1,17 +1,17 @@
 /** Everything that `bench check` has collected, as plain JSON. Each source adds artifacts, and any of them may be absent. */
-import type { BackupEvidence } from '../../collect/backup.ts';
-import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
-import type { DirectoryEvidence } from '../../collect/directories.ts';
-import type { HostEvidence } from '../../collect/host-facts.ts';
-import type { ApiServerEvidence } from '../../collect/kube/api-server.ts';
-import type { MemberArtifacts, SilenceEvidence } from '../../collect/member-artifacts.ts';
-import type { PeriodEvidence } from '../../collect/prometheus/period.ts';
-import type { SavedEvidence } from '../../collect/saved/saved-evidence.ts';
-import type { UpgradeEvidence } from '../../collect/upgrade-evidence.ts';
-import { joinStories } from '../../logs/story.ts';
-import type { SnapshotEvidence } from '../backup/backup-verdict.ts';
-import type { DirectoriesEvidence } from '../directories/directories-verdict.ts';
-import type { MachineEvidence } from '../machine/evidence.ts';
+import { joinStories } from '../logs/story.ts';
+import type { BackupEvidence } from './backup.ts';
+import type { ClusterEvidence } from './cluster-evidence.ts';
+import type { ContentsEvidence } from './contents.ts';
+import type { DirectoryEvidence } from './directories.ts';
+import type { HostEvidence } from './host-facts.ts';
+import type { ApiServerEvidence } from './kube/api-server.ts';
+import type { MachineEvidence } from './machine-evidence.ts';
+import type { MemberArtifacts, SilenceEvidence } from './member-artifacts.ts';
+import type { PeriodEvidence } from './prometheus/period.ts';
+import type { SavedEvidence } from './saved/saved-evidence.ts';
+import type { Seen } from './seen.ts';
+import type { UpgradeEvidence } from './upgrade-evidence.ts';
 
 export interface Evidence extends MemberArtifacts {
   /** For the artifacts that have no time of their own: `saved`, `kube` and `upgrade`. */
@@ -31,6 +31,18 @@ export interface Evidence extends MemberArtifacts {
   readonly directory?: DirectoryEvidence;
   readonly directories?: DirectoriesEvidence;
   readonly upgrade?: UpgradeEvidence;
+}
+
+export interface SnapshotEvidence {
+  readonly checkedAt: string;
+  readonly backup: Seen<BackupEvidence>;
+  /** From `--contents`; null without it. */
+  readonly contents: Seen<ContentsEvidence> | null;
+}
+
+export interface DirectoriesEvidence {
+  readonly checkedAt: string;
+  readonly directories: readonly DirectoryEvidence[];
 }
 
 export type Artifact = keyof Evidence;

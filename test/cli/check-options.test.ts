@@ -1,9 +1,9 @@
 /** Which flags of `bench check` combine. */
 import { expect, it } from 'vitest';
-import { isPeriod } from '../../src/cli/check-remote.ts';
-import { validateFlags } from '../../src/cli/check-sources.ts';
+import { readRequest, validateFlags } from '../../src/cli/check-options.ts';
 import { checkFlags } from '../../src/cli/command-flags.ts';
 import { parseWords, type Typed } from '../../src/cli/flags.ts';
+import { hasPeriod } from '../../src/collect/sources/request.ts';
 
 const typed = (line: string): Typed => ({ ...parseWords(line.split(' '), checkFlags), words: [] });
 
@@ -13,7 +13,7 @@ it.each([
   ['--ssh cp1 -l app=etcd', '--selector needs --kube'],
   ['--since 12h', '--since needs --prometheus'],
   ['--kube --endpoints local', '--endpoints cannot be combined with --kube'],
-  ['--prometheus P --since 1h --endpoints E', '--endpoints cannot be combined with --since'],
+  ['--prometheus P --since 1h --endpoints E --every 5s', '--every cannot be combined with --since'],
   ['--kube --prometheus P --every 30s', '--every cannot be combined with --prometheus'],
   ['--contents', '--contents needs --endpoints'],
   ['--log etcd.log --try', '--try needs --backup'],
@@ -27,11 +27,13 @@ it.each([
   ['--endpoints E --prometheus P --every 30s', false],
   ['--kube --ssh cp1 --log etcd.log --backup backup.db', false],
   ['--prometheus P', true],
+  ['--endpoints E --prometheus P --since 1h', true],
+  ['--kube -n milvus --prometheus http://P --prometheus-cacert ca.crt', true],
   ['etcd.log --prometheus P', true],
   ['--kube --prometheus P --since 12h', true],
 ])('accepts %s', (line, expected) => {
   expect(validateFlags(typed(line))).toEqual([]);
-  expect(isPeriod(typed(line))).toBe(expected);
+  expect(hasPeriod(readRequest(typed(line)))).toBe(expected);
 });
 
 it.each([

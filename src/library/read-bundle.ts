@@ -3,12 +3,13 @@
  * FILE` judges its evidence again.
  */
 import { gunzipSync } from 'node:zlib';
+import { readTar } from '../archive/tar.ts';
 import { Failure, systemCodeOf } from '../base/failure.ts';
 import { formatBytes } from '../base/figures.ts';
-import { readTar } from '../archive/tar.ts';
 import { judgeEvidence } from '../checks/evidence/judge.ts';
-import type { Evidence } from '../checks/evidence/evidence.ts';
 import { upgradeEvidence } from '../checks/evidence/migrate.ts';
+import type { Evidence } from '../collect/evidence.ts';
+import { contentOf } from '../collect/sources/config.ts';
 
 /** Increase it when fields of the evidence change, and add a step to checks/evidence/migrate.ts. */
 export const formatVersion = 8;
@@ -64,4 +65,8 @@ function damaged(name: string): Failure {
 
 function failure(message: string, remedy: string): Failure {
   return new Failure('BUNDLE', message, { remedy });
+}
+
+export async function openBundle(path: string): Promise<Evidence> {
+  return readBundle(await contentOf(path, bundleBytesMax), path);
 }

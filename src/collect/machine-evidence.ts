@@ -1,7 +1,6 @@
 /** The evidence about a host for etcd. Plain data, which machine-checks.ts and disk-checks.ts judge. */
-import type { DiskWindow, OtherWriters } from '../../collect/disk-test.ts';
-import type { HostEvidence } from '../../collect/host-facts.ts';
-import type { VerdictWord } from '../verdict.ts';
+import type { DiskWindow, OtherWriters } from './disk-test.ts';
+import type { HostEvidence } from './host-facts.ts';
 
 /** The loads of `etcdctl check perf`, with the host sizes of etcd's hardware guide. */
 export const loadClasses = {
@@ -34,7 +33,8 @@ export type HostSubject = Pick<MachineEvidence, 'host' | 'loadClass'>;
 
 /** The result of the load. */
 export interface LoadEvidence {
-  readonly verdict: VerdictWord;
+  /** The verdict of its run, such as `PASS`. */
+  readonly verdict: string;
   /** "etcd 3.4.23 on this machine" */
   readonly tested: string;
   /** False for `bench node`. Older bundles do not have it. */

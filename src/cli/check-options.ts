@@ -1,0 +1,160 @@
+/** Turns the flags of `bench check` into a request, and says which of them combine. */
+import { parseDurationMs } from '../base/duration.ts';
+import { Failure, usage } from '../base/failure.ts';
+import { describeNewer } from '../checks/newer-version.ts';
+import { requestedSources, type SourceName } from '../collect/sources/index.ts';
+import { type CheckRequest, hasPods, isLive } from '../collect/sources/request.ts';
+import { targetOf } from '../collect/upgrade-route.ts';
+import { newestRelease, releases } from '../flags/releases.ts';
+import { text as newerText } from '../troubles/text/newer-version.gen.ts';
+import { text } from '../troubles/text/upgrade.gen.ts';
+import { endpointOnlyFlags, loginFlags, readConnection } from './connection-options.ts';
+import type { Typed, TypedFlags } from './flags.ts';
+import { prometheusLoginFlags, repeatingCommand } from './repeating-command.ts';
+
+export function readRequest(typed: Typed): CheckRequest {
+  const { flags, positional, words } = typed;
+  const kube = {
+    context: flags.text('context'),
+    kubeconfig: flags.text('kubeconfig'),
+    namespace: flags.text('namespace'),
+    selector: flags.text('selector'),
+  };
+  const prometheus = {
+    address: flags.text('prometheus')!,
+    tokenFile: flags.text('prometheus-token-file'),
+    headers: flags.all('prometheus-header'),
+    caFile: flags.text('prometheus-cacert'),
+    since: flags.text('since'),
+    until: flags.text('until'),
+    match: flags.all('match'),
+  };
+  return {
+    ...readConnection(flags),
+    files: positional,
+    logs: flags.all('log'),
+    config: flags.text('config'),
+    backups: flags.all('backup'),
+    ssh: flags.has('ssh') ? flags.all('ssh') : null,
+    kube: flags.has('kube') ? kube : null,
+    prometheus: flags.has('prometheus') ? prometheus : null,
+    upgradeTo: flags.has('upgrade-to') ? readTarget(typed, 'upgrade-to') : null,
+    hashAll: flags.has('hash'),
+    followsUp: !flags.has('no-follow-up'),
+    contentsMs: timeOf(flags, 'contents', 60_000),
+    trafficMs: timeOf(flags, 'traffic', 30_000),
+    command: repeatingCommand(words, undefined),
+  };
+}
+
+/** The time in `--name=5m`, or `usualMs` without one; null without the flag. */
+function timeOf(flags: TypedFlags, name: string, usualMs: number): number | null {
+  const text = flags.text(name);
+  if (text === null) return null;
+  const timeMs = text === '' ? usualMs : parseDurationMs(text);
+  if (timeMs === null) throw usage(`--${name}=${text} is not a duration`, `for example, use --${name}=5m`);
+  return timeMs;
+}
+
+/** The version in a flag. Throws a Failure USAGE. */
+export function readTarget({ flags }: Typed, flag: string): string {
+  const value = flags.text(flag);
+  const to = targetOf(value ?? '');
+  if (to !== null) return to;
+  const newer = describeNewer([value]);
+  if (newer !== null) throw usage(`--${flag}: ${newer}`, newerText.upgradeRemedy);
+  const remedy = text.usage.versionFix({ flag, first: releases[0], last: newestRelease });
+  throw new Failure('USAGE', value === null ? text.usage.noVersion : text.usage.badVersion({ flag, value }), {
+    remedy,
+  });
+}
+
+/** Turns data directories, or one snapshot, into `--backup`. Throws a Failure for a missing file. */
+export async function resolveFiles(typed: Typed): Promise<Typed> {
+  if (typed.positional.length === 0) return typed;
+  const { files, backups } = await (await import('../collect/sources/files.ts')).sortPaths(typed.positional);
+  if (backups.length === 0 || typed.flags.has('backup')) return typed;
+  return { ...typed, positional: files, flags: typed.flags.with('backup', backups) };
+}
+
+/** Stands for the positional arguments in these tables. */
+const paths = 'PATH';
+const endpointFlags = ['endpoints', 'discovery-srv'];
+const liveFlags = [...endpointFlags, 'ssh', 'kube'];
+const clientFlags = [...loginFlags, 'hash', 'no-follow-up'];
+const periodFlags = ['since', 'until', 'match'];
+const scanFlags = ['contents', 'traffic'];
+
+/** The flags that have an effect only with some sources. */
+const usedBy: Readonly<Record<SourceName, readonly string[]>> = {
+  files: ['show-keys', 'profile'],
+  config: [],
+  logs: ['show-keys'],
+  endpoints: [...clientFlags, ...scanFlags, 'metrics-url', 'profile'],
+  ssh: [...clientFlags, ...scanFlags, 'profile'],
+  kube: [...clientFlags, ...scanFlags, 'profile'],
+  prometheus: ['profile'],
+  upgrade: [...clientFlags, 'metrics-url'],
+  backups: ['contents'],
+};
+
+/** Without a source, this host is tested. */
+const hostFlags = ['for', 'nodes', 'dir', 'no-load', 'quick', 'yes', 'profile'];
+
+type Rule = readonly [flags: readonly string[], others: readonly string[]];
+
+/** These flags change the question, so ignoring one could give a misleading PASS. Each needs one of the others. */
+const requirements: readonly Rule[] = [
+  [['context', 'kubeconfig', 'namespace', 'selector'], ['kube']],
+  [[...periodFlags, ...prometheusLoginFlags], ['prometheus']],
+  [['try'], ['backup']],
+  [['metrics-listen'], ['every']],
+  [['every'], liveFlags],
+];
+
+const conflicts: readonly Rule[] = [
+  [['kube', 'ssh'], endpointFlags],
+  [periodFlags, ['every']],
+  [['upgrade-to'], ['try', 'prometheus']],
+  [['every'], ['ssh', paths, 'log', 'config', 'backup', 'upgrade-to', 'hash', ...scanFlags, 'html', 'bundle', 'junit']],
+];
+/** With `--kube`, if it only leads to a Prometheus Service. */
+const serviceConflicts: readonly Rule[] = [
+  [['kube'], prometheusLoginFlags],
+  [['prometheus'], ['namespace', 'selector', 'ssh']],
+];
+
+function isGiven({ flags, positional }: Typed, ...names: readonly string[]): boolean {
+  return names.some((name) => (name === paths ? positional.length > 0 : flags.has(name)));
+}
+
+/** Returns the flags that have no effect. Throws a Failure USAGE for one that must not be ignored. */
+export function validateFlags(typed: Typed): readonly string[] {
+  const given = (names: readonly string[]): string | undefined => names.find((name) => isGiven(typed, name));
+  for (const [flags, needed] of requirements) {
+    const flag = given(flags);
+    if (flag && !given(needed)) throw needs(flag, needed[0]!);
+  }
+  const request = readRequest(typed);
+  const rules = [...conflicts, ...(request.kube && !hasPods(request) ? serviceConflicts : [])];
+  if (request.kube) rules.push([['prometheus'], ['every']]);
+  for (const [flag, other] of rules.map((rule) => rule.map(given))) {
+    if (flag === undefined || other === undefined) continue;
+    const message = `${other === paths ? 'a file argument' : `--${other}`} cannot be combined with --${flag}`;
+    throw usage(message, 'omit one of them');
+  }
+  const login = given(endpointOnlyFlags);
+  if (login && request.upgradeTo && !isLive(request)) throw needs(login, 'endpoints');
+  const sources = requestedSources(request);
+  const used = sources.length === 0 ? hostFlags : sources.flatMap((name) => usedBy[name]);
+  const optional = [hostFlags, ...Object.values(usedBy)].flat();
+  const unused = typed.flags.names.filter((flag) => optional.includes(flag) && !used.includes(flag));
+  // Whoever forgot to name the cluster does not expect a load test of this host.
+  const ofCluster = unused.find((flag) => flag !== 'show-keys');
+  if (ofCluster && sources.length === 0) throw needs(ofCluster, 'endpoints');
+  return unused;
+}
+
+function needs(flag: string, other: string): Failure {
+  return usage(`--${flag} needs --${other}`, `add --${other}, or omit --${flag}`);
+}

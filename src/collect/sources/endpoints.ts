@@ -1,0 +1,48 @@
+/** A cluster at client URLs. With `local`, also the configuration and logs of the members on this host. */
+import { withFlag } from '../../base/shell-line.ts';
+import { readAccess } from '../connection.ts';
+import type { Evidence } from '../evidence.ts';
+import { localHost } from '../host.ts';
+import type { LocalMember } from '../local/local-members.ts';
+import { servesAt } from '../member-identity.ts';
+import { askCluster, type ClientRoute, silenceOf } from './cluster.ts';
+import { type CheckRequest, hasPeriod, type SourceContext, withLocalDefaults } from './request.ts';
+
+export async function collect(given: CheckRequest, context: SourceContext, earlier: Evidence): Promise<Evidence> {
+  const { local, ...request } = await withLocalDefaults(given, context);
+  const access = await readAccess(request, earlier.config?.configurations);
+  const route = { ...access, user: await context.user(), host: localHost };
+  const asked: Evidence = await askCluster(route, request, context).catch(async (thrown: unknown) => {
+    // No other evidence could explain the error.
+    if (local === undefined && Object.keys(earlier).length === 0 && !hasPeriod(request)) throw thrown;
+    const silence = await silenceOf(thrown, route);
+    return (local && (await askLocalPeers(local, route, request, context))) ?? silence;
+  });
+  const zoneMinutes = -new Date().getTimezoneOffset();
+  if (local === undefined) return { ...asked, ...(earlier.story && { zoneMinutes }) };
+  const { gatherLocal } = await import('../local/gather-local.ts');
+  const { config, ...found } = await gatherLocal(localHost, local, {
+    endpoints: access.endpoints.map(({ url }) => url),
+    cluster: asked.cluster ?? null,
+    hasClientCertificate: Boolean(access.tls?.certPem),
+    readsLogs: earlier.story === undefined,
+  });
+  return { ...asked, ...found, ...(config && !earlier.config && { config }), zoneMinutes };
+}
+
+/** Printed commands get the peers' URLs too, because they would fail at the local one. */
+async function askLocalPeers(
+  local: readonly LocalMember[],
+  route: ClientRoute,
+  request: CheckRequest,
+  context: SourceContext,
+): Promise<Evidence | null> {
+  const { url, secure } = route.endpoints[0]!;
+  const etcd = local.find(({ settings }) => servesAt(settings, [url]));
+  if (etcd === undefined) return null;
+  const { askPeers } = await import('../local/ask-peers.ts');
+  return askPeers(etcd, { isSecure: secure, hasPassword: route.user !== null }, (endpoints) => {
+    const command = withFlag(request.command, '--endpoints', endpoints.map((each) => each.url).join());
+    return askCluster({ ...route, endpoints }, { ...request, command }, context);
+  });
+}

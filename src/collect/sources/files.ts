@@ -1,0 +1,127 @@
+/** Files, directories and archives. Each file is recognized by its content. */
+import { readdirSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import { entriesOf } from '../../archive/entries.ts';
+import { Failure, systemReason, usage } from '../../base/failure.ts';
+import { formatCount } from '../../base/figures.ts';
+import { isBareDirectory } from '../backup.ts';
+import type { Evidence, EvidenceWith } from '../evidence.ts';
+import { type LogSource, readLogSources } from '../log-sources.ts';
+import { logsAt } from '../read-logs.ts';
+import { withHostEvents } from '../saved/host-events.ts';
+import { Intake, isSnapshot, unrecognized } from '../saved/intake.ts';
+import { inOrder } from '../saved/log-order.ts';
+import { hasLogEvidence } from '../saved/pasted.ts';
+import { savedConfigurations } from '../saved/saved-config.ts';
+import type { SavedEvidence } from '../saved/saved-evidence.ts';
+import { peek, sniffBytes } from '../saved/streams.ts';
+import { readConfig } from './config.ts';
+import { byteCounter, warnIncomplete } from './logs.ts';
+import { type CheckRequest, isLive, type SourceContext } from './request.ts';
+
+export async function collect(request: CheckRequest, context: SourceContext): Promise<Evidence> {
+  const { files, logs, backups } = request;
+  const { bundles, ...input } = await readInputs(request, context);
+  const { config, story, saved } = input;
+  const usesSavedOutput = !isLive(request) && request.upgradeTo === null;
+  const [bundle] = bundles;
+  if (bundle !== undefined) {
+    const isAlone =
+      usesSavedOutput && files.length + logs.length + backups.length === 1 && !config && !request.prometheus;
+    const name = nameOf(bundle[0]);
+    if (isAlone && saved.files.every(({ uses }) => uses.length === 0)) return context.parseBundle(bundle[1], name);
+    throw usage(
+      `${name} contains a bench check bundle, which cannot be combined with other inputs`,
+      'pass the bundle alone',
+    );
+  }
+  if (!usesSavedOutput) return logsAndConfig(input, files, context);
+  if (config || story || saved.files.some(({ uses }) => uses.some((use) => use !== 'log'))) return input;
+  if (files.every((path) => backups.includes(path))) return {};
+  throw nothingRecognized(files, saved);
+}
+
+/** A saved status or kernel log may be stale, and must not contradict the cluster itself. */
+function logsAndConfig(
+  { config, story, saved }: EvidenceWith<'saved'>,
+  paths: readonly string[],
+  context: SourceContext,
+): Evidence {
+  if (!config && !story)
+    throw usage(`no etcd log or configuration was found in ${namesOf(paths)}`, 'check these files separately');
+  const [unused, ...more] = saved.files.filter(({ uses }) => !uses.includes('log') && !uses.includes('config'));
+  if (unused !== undefined) {
+    const names = more.length === 0 ? unused.path : `${unused.path} and ${formatCount(more.length, 'other file')}`;
+    context.warn(`only logs and configuration combine with these inputs; check ${names} separately`);
+  }
+  return { ...(config && { config }), ...(story && { story }) };
+}
+
+async function readInputs(
+  { files, logs, config }: CheckRequest,
+  context: SourceContext,
+): Promise<EvidenceWith<'saved'> & Pick<Intake, 'bundles'>> {
+  const checkedAt = new Date().toISOString();
+  const named = config === null ? null : await readConfig(config);
+  const intake = new Intake(files.length === 1 && logs.length === 0);
+  const onBytes = byteCounter(context);
+  async function* allLogs(): AsyncGenerator<LogSource> {
+    for (const path of new Set(files)) yield* intake.read(path, onBytes);
+    yield* logsAt(logs, onBytes, (part) => warnIncomplete(part, context));
+  }
+  const logged = await readLogSources(inOrder(allLogs()));
+  const found = await savedConfigurations(intake.configs);
+  const configurations = [...(named?.configurations ?? []), ...found];
+  const saved = intake.finish(logged);
+  const story = withHostEvents(logged, saved);
+  const paths = saved.files.filter(({ uses }) => uses.includes('config')).map(({ path }) => path);
+  const name = namesOf([...(named ? [named.name] : []), ...(paths.length > 3 ? files : paths)]);
+  return {
+    checkedAt,
+    saved,
+    bundles: intake.bundles,
+    ...(configurations.length > 0 && { config: { checkedAt, name, configurations, leftOut: named?.leftOut ?? null } }),
+    ...(hasLogEvidence(story) && { story }),
+  };
+}
+
+function nameOf(path: string): string {
+  return path === '-' ? 'standard input' : path;
+}
+
+function namesOf(paths: readonly string[]): string {
+  return paths.map(nameOf).join(', ');
+}
+
+function nothingRecognized(paths: readonly string[], { files }: SavedEvidence): Failure {
+  const unusable = files.find(({ problem }) => problem !== null && problem !== unrecognized);
+  if (unusable !== undefined) return new Failure('CHECK_FILE', `${unusable.path} cannot be used: ${unusable.problem}`);
+  return new Failure('CHECK_FILE', `nothing about etcd was recognized in ${namesOf(paths)}`, {
+    remedy: 'pass etcd logs, etcdctl or kubectl output, saved metrics, a configuration, or a support archive',
+  });
+}
+
+/** Sets apart data directories, or one snapshot. Throws a Failure for a missing file. */
+export async function sortPaths(paths: readonly string[]): Promise<Pick<CheckRequest, 'files' | 'backups'>> {
+  const [snapshots, directories]: [string[], string[]] = [[], []];
+  for (const path of paths.filter((each) => each !== '-')) {
+    const found = await stat(path).catch((thrown: unknown) => {
+      throw new Failure('CHECK_FILE', `${path} cannot be read: ${systemReason(thrown)}`, {
+        remedy: 'pass another file, or check a cluster with --endpoints',
+      });
+    });
+    if (found.isFile() && (await isSnapshotFile(path))) snapshots.push(path);
+    else if (found.isDirectory() && (await isBareDirectory(path))) directories.push(path);
+  }
+  const backups = directories.length === 0 && snapshots.length === 1 ? snapshots : directories;
+  // Some deployments keep a log or a configuration file next to `member`.
+  const hasFiles = (path: string): boolean =>
+    directories.includes(path) && readdirSync(path, { withFileTypes: true }).some((entry) => entry.isFile());
+  return { backups, files: paths.filter((path) => !backups.includes(path) || hasFiles(path)) };
+}
+
+async function isSnapshotFile(path: string): Promise<boolean> {
+  for await (const entry of entriesOf(path, { wants: () => true, onUnreadable() {}, onBytes() {} }))
+    return entry.isNamed && isSnapshot((await peek(entry.read(), sniffBytes)).head);
+  return false;
+}

@@ -1,0 +1,49 @@
+/** The sources of a check. A source adds artifacts, and decides nothing else. */
+import { type Evidence, joinEvidence } from '../evidence.ts';
+import { type CheckRequest, type SourceContext, hasPeriod, hasPods } from './request.ts';
+
+interface Source {
+  isRequested(request: CheckRequest): boolean;
+  /** On demand, which keeps the start fast. */
+  load(): Promise<{ collect(request: CheckRequest, context: SourceContext, earlier: Evidence): Promise<Evidence> }>;
+}
+
+/** Files come first, so that a wrong path is reported at once. */
+const sources = {
+  files: { isRequested: ({ files }) => files.length > 0, load: () => import('./files.ts') },
+  config: {
+    isRequested: ({ config, files }) => config !== null && files.length === 0,
+    load: () => import('./config.ts'),
+  },
+  logs: { isRequested: ({ logs, files }) => logs.length > 0 && files.length === 0, load: () => import('./logs.ts') },
+  endpoints: {
+    isRequested: ({ endpoints, upgradeTo }) => endpoints !== null && !upgradeTo,
+    load: () => import('./endpoints.ts'),
+  },
+  ssh: { isRequested: ({ ssh }) => ssh !== null, load: () => import('./ssh.ts') },
+  kube: { isRequested: hasPods, load: () => import('./kube.ts') },
+  prometheus: { isRequested: hasPeriod, load: () => import('./prometheus.ts') },
+  upgrade: {
+    isRequested: ({ upgradeTo, ssh, kube }) => upgradeTo !== null && !ssh && !kube,
+    load: () => import('./upgrade.ts'),
+  },
+  backups: {
+    isRequested: ({ backups, upgradeTo }) => backups.length > 0 && !upgradeTo,
+    load: () => import('./backups.ts'),
+  },
+} satisfies Record<string, Source>;
+
+export type SourceName = keyof typeof sources;
+
+export function requestedSources(request: CheckRequest): readonly SourceName[] {
+  return (Object.keys(sources) as SourceName[]).filter((name) => sources[name].isRequested(request));
+}
+
+export async function collectSources(request: CheckRequest, context: SourceContext): Promise<Evidence> {
+  let evidence: Evidence = {};
+  for (const name of requestedSources(request)) {
+    const source = await sources[name].load();
+    evidence = joinEvidence(await source.collect(request, context, evidence).finally(() => context.clear()), evidence);
+  }
+  return evidence;
+}

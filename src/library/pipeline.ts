@@ -1,0 +1,62 @@
+/** Collect, diagnose, render: the three steps of a check, for the command and the public API. */
+import { unreachable } from '../base/assert.ts';
+import { toolName, toolVersion } from '../base/files.ts';
+import type { Answer } from '../checks/answer.ts';
+import { documentOf } from '../checks/evidence/document.ts';
+import { judgeEvidence } from '../checks/evidence/judge.ts';
+import { withoutHotKeys, withoutSecrets } from '../checks/evidence/redaction.ts';
+import type { Profile } from '../checks/profiles.ts';
+import { planFollowUps } from '../checks/rules/follow-ups/plan.ts';
+import type { Evidence } from '../collect/evidence.ts';
+import { collectSources } from '../collect/sources/index.ts';
+import type { CheckRequest, Dialog, SourceContext } from '../collect/sources/request.ts';
+import { renderCheck } from '../report/check-text.ts';
+import { checkJunit } from '../report/junit.ts';
+
+/** The result has no passwords. */
+export async function collectEvidence(request: CheckRequest, dialog: Dialog): Promise<Evidence> {
+  return withoutSecrets(await collectSources(request, contextFor(dialog)));
+}
+
+export function contextFor(dialog: Dialog): SourceContext {
+  return {
+    ...dialog,
+    planFollowUps,
+    sampleTraffic: async (...args) => (await import('../bench/record/gather-traffic.ts')).sampleTraffic(...args),
+    watchTraffic: async (...args) => (await import('../bench/record/gather-traffic.ts')).gatherTraffic(...args),
+    parseBundle: async (json, name) => (await import('./read-bundle.ts')).parseBundleEvidence(json, name),
+    connect: async (options) => new (await import('../fix/fixed-cluster.ts')).FixedCluster(options),
+  };
+}
+
+export interface Diagnosis {
+  readonly evidence: Evidence;
+  readonly profile: Profile;
+  readonly answer: Answer;
+}
+
+export function diagnoseEvidence(evidence: Evidence, profile: Profile): Diagnosis {
+  return { evidence, profile, answer: judgeEvidence(evidence, profile) };
+}
+
+/** HTML and JUnit files are passed on to others, so they come from a second diagnosis, without single keys. */
+export async function formatCheck(
+  { evidence, profile, answer }: Diagnosis,
+  format: 'text' | 'details' | 'json' | 'html' | 'junit',
+  { width = 100, showsKeys = false } = {},
+): Promise<string> {
+  const shared = (): Answer => judgeEvidence(withoutHotKeys(evidence, showsKeys), profile);
+  switch (format) {
+    case 'text':
+    case 'details':
+      return renderCheck(answer, { width, all: format === 'details' });
+    case 'json':
+      return `${JSON.stringify(documentOf(evidence, answer))}\n`;
+    case 'junit':
+      return checkJunit(shared());
+    case 'html': // loads the chart library, which would slow down every other check
+      return (await import('../report/answer-html.ts')).renderAnswerPage(shared(), `${toolName} ${toolVersion()}`);
+    default:
+      return unreachable(format);
+  }
+}
