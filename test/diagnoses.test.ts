@@ -10,11 +10,9 @@ import { Failure } from '../src/base/failure.ts';
 import type { RunResult } from '../src/bench/result/result.ts';
 import type { Answer } from '../src/checks/answer.ts';
 import { checkDocument } from '../src/checks/check-verdict.ts';
-import type { Evidence } from '../src/collect/evidence.ts';
-import { judgeCluster } from '../src/checks/verdicts/cluster-verdict.ts';
 import { judgeEvidence } from '../src/checks/evidence/judge.ts';
-import { judgeMachine } from '../src/checks/machine/machine-verdict.ts';
 import { judgeRun } from '../src/checks/verdicts/run-verdict.ts';
+import type { Evidence } from '../src/collect/evidence.ts';
 import { lateCases, refusalCases, runWith } from './checks/cause-cases.ts';
 import { clientCases } from './checks/client-cases.ts';
 import { clusterCases } from './checks/cluster-cases.ts';
@@ -22,6 +20,7 @@ import { configCases, verdictOn } from './checks/config-cases.ts';
 import { machineCases } from './checks/machine-cases.ts';
 import { quorumCases } from './checks/quorum-cases.ts';
 import { checkCases, run, verdictCases } from './checks/run-cases.ts';
+import { judgeCluster, judgeMachine } from './tools/judges.ts';
 import {
   bundleCases,
   collectFrom,

@@ -218,6 +218,6 @@ export function blockOf<Kind extends Block['kind']>(
 }
 
 /** The causes that logs show, the worst first. */
-export function timedCauses(answer: Answer): readonly TimedCause[] {
+export function timedCauses(answer: Pick<Answer, 'blocks'>): readonly TimedCause[] {
   return blockOf(answer, 'members')?.causes ?? [];
 }

@@ -1,8 +1,7 @@
-/** The verdict on a cluster, a machine, a configuration or a backup, and the document that `--json` prints of it. */
-import { ExitCode } from '../base/failure.ts';
+/** The document that `bench check --json` prints. */
 import type { PrefixEvidence } from '../collect/prefix-tallies.ts';
 import type { TriedRestore } from '../collect/tried-restore.ts';
-import { type Answer, type Block, blockOf, type Cause, type Table } from './answer.ts';
+import { type Answer, blockOf, type Cause, type Table } from './answer.ts';
 import type { Finding } from './check.ts';
 
 /** WARNING: everything works, but there will be a problem. */
@@ -114,38 +113,6 @@ export interface CheckTable extends Pick<Table, 'title' | 'columns' | 'rows'> {
 /** One sentence for findings with the same cause. They have the remedies. */
 export type CheckCause = Omit<Cause, 'remedy' | 'tells' | 'isNews' | 'parts' | 'holds'>;
 
-export const exitCodes: Readonly<Record<CheckWord, number>> = {
-  PASS: ExitCode.pass,
-  WARNING: ExitCode.pass,
-  READY: ExitCode.pass,
-  FAIL: ExitCode.fail,
-  'NOT READY': ExitCode.fail,
-  INCONCLUSIVE: ExitCode.inconclusive,
-};
-
-interface Checked extends Pick<Answer, 'meaning' | 'isMeaningSpecific' | 'causes' | 'findings'> {
-  readonly verdict: CheckWord;
-  readonly checkedAt: string;
-  readonly table: Table;
-  readonly contents?: CheckContents | null;
-  readonly traffic?: CheckTraffic | null;
-  readonly clients?: CheckClients | null;
-  /** Which of these three were collected without being asked for. */
-  readonly followUps?: readonly string[];
-  readonly facts?: readonly string[];
-  readonly notes?: readonly string[];
-  /** Of members. */
-  readonly names?: readonly string[];
-}
-
-export function checkAnswer({ table, contents, traffic, clients, followUps = [], ...checked }: Checked): Answer {
-  const blocks: Block[] = [table];
-  if (traffic) blocks.push({ kind: 'traffic', traffic, isFollowUp: followUps.includes('traffic') });
-  if (clients) blocks.push({ kind: 'clients', clients, isFollowUp: followUps.includes('clients') });
-  if (contents) blocks.push({ kind: 'contents', contents, isFollowUp: followUps.includes('contents') });
-  return { facts: [], notes: [], names: [], next: null, ...checked, exitCode: exitCodes[checked.verdict], blocks };
-}
-
 /** Scripts read it: a field stays, with its meaning. */
 export function checkDocument(answer: Answer): CheckVerdict {
   const { verdict, exitCode, meaning, checkedAt, causes, findings } = answer;
@@ -177,23 +144,4 @@ function causeDocument(cause: Cause): CheckCause {
   });
   const optional = { ...(ruledOut && { ruledOut }), ...(suspects && { suspects }), ...(reasons && { reasons }) };
   return { id, trouble, members, words, explains, confidence, ...optional };
-}
-
-export type Verdict = Exclude<CheckWord, 'READY' | 'NOT READY'>;
-
-/**
- * How much of its subject a check has seen. `partial` rules out a PASS. With `insufficient`, a warning would understate
- * the doubt too.
- */
-export type Coverage = 'full' | 'partial' | 'insufficient';
-
-/** The verdict of every check: the worst finding decides, and what could not be seen never passes. */
-export function verdictOf(findings: readonly Finding[]): Exclude<Verdict, 'INCONCLUSIVE'>;
-export function verdictOf(findings: readonly Pick<Finding, 'status'>[], coverage: Coverage): Verdict;
-export function verdictOf(findings: readonly Pick<Finding, 'status'>[], coverage: Coverage = 'full'): Verdict {
-  const has = (status: Finding['status']): boolean => findings.some((finding) => finding.status === status);
-  if (has('fail')) return 'FAIL';
-  if (coverage === 'insufficient') return 'INCONCLUSIVE';
-  if (has('warn') || has('error')) return 'WARNING';
-  return coverage === 'partial' ? 'INCONCLUSIVE' : 'PASS';
 }

@@ -142,6 +142,13 @@ export function isFound(findings: readonly Finding[], id: string): boolean {
   return findings.some((finding) => finding.id === id && (finding.status === 'warn' || finding.status === 'fail'));
 }
 
+export function hasStatus(
+  findings: readonly Pick<Finding, 'status'>[],
+  ...statuses: readonly FindingStatus[]
+): boolean {
+  return findings.some(({ status }) => statuses.includes(status));
+}
+
 /** If a check throws, its status is `error`, never `pass`. */
 export function judgeAll<Evidence>(checks: readonly Check<Evidence>[], evidence: Evidence): Finding[] {
   return checks.map((each) => findingOf(each, judged(each, evidence)));

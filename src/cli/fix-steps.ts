@@ -7,7 +7,7 @@ import { describeDistribution } from '../checks/repairs/by-distribution.ts';
 import { confirmationQuestion, type Unknown, unmetPreconditions } from '../checks/repairs/preconditions.ts';
 import { answering } from '../checks/repairs/print-steps.ts';
 import type { RepairStep } from '../checks/repairs/repair.ts';
-import { judgeCluster } from '../checks/verdicts/cluster-verdict.ts';
+import { assessCluster } from '../checks/assess/cluster.ts';
 import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import { quorumStateOf } from '../collect/member-state.ts';
 import { carryOut } from '../fix/carry-out.ts';
@@ -117,7 +117,7 @@ const settleMs = 60_000;
 /** A repair on the hosts must leave no failure. The others may leave those that they do not concern, such as a member that is down. */
 async function conclude(first: ClusterEvidence, { cluster, journal }: Settings, stop: AbortSignal): Promise<number> {
   const failuresIn = (evidence: ClusterEvidence): readonly string[] =>
-    judgeCluster(evidence).findings.flatMap((finding) =>
+    assessCluster(evidence).findings.flatMap((finding) =>
       finding.status === 'fail' && finding.effect !== 'slow' ? finding.evidence : [],
     );
   let evidence = first;

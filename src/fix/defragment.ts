@@ -1,7 +1,7 @@
 /** `bench fix defrag`: defragments the members that have unused space, one at a time. */
 import { defragDangers, defragmented, planDefragmentation, unusedBytes } from '../checks/repairs/defragmentation.ts';
 import type { RepairStep } from '../checks/repairs/repair.ts';
-import { isOutOfSpace, quotaShareOf, quotaShareWarn } from '../checks/state/quota.ts';
+import { isOutOfSpace, quotaShareOf, quotaShareWarn } from '../checks/view/quota.ts';
 import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import { quorumStateOf } from '../collect/member-state.ts';
 import { text } from '../troubles/text/fix.gen.ts';

@@ -3,7 +3,7 @@ import type { DeepPartial } from '../api/message.ts';
 import { Lease, Maintenance, type UnaryMethod } from '../api/methods.ts';
 import { nowMs, sleep } from '../base/clock.ts';
 import { ExitCode, Failure, messageOf } from '../base/failure.ts';
-import { withUniqueNames } from '../checks/state/unique-names.ts';
+import { withUniqueNames } from '../checks/view/unique-names.ts';
 import type { Client } from '../client/client.ts';
 import { isLoginRequired, targetFailure } from '../client/control.ts';
 import { endpointOf, isLocal } from '../collect/ask-servers.ts';

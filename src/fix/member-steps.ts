@@ -3,7 +3,7 @@ import { Cluster, Maintenance } from '../api/methods.ts';
 import { nowMs, sleep } from '../base/clock.ts';
 import { messageOf } from '../base/failure.ts';
 import type { HandStep, RepairStep } from '../checks/repairs/repair.ts';
-import { quotaShareOf, quotaShareWarn } from '../checks/state/quota.ts';
+import { quotaShareOf, quotaShareWarn } from '../checks/view/quota.ts';
 import type { MemberEvidence } from '../collect/cluster-evidence.ts';
 import { memberState, quorumStateOf } from '../collect/member-state.ts';
 import { text as sshText } from '../troubles/text/fix-ssh.gen.ts';

@@ -3,7 +3,7 @@ import { isOnlyEndpoint } from '../checks/advice/fix-commands.ts';
 import { differenceWords } from '../checks/rules/data/undecided-data.ts';
 import { whoWords } from '../checks/rules/member-words.ts';
 import { itsData } from '../checks/setting-words.ts';
-import { compareData } from '../checks/state/data-comparison.ts';
+import { compareData } from '../checks/view/data-comparison.ts';
 import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
 import { memberState, quorumStateOf } from '../collect/member-state.ts';
 import { text } from '../troubles/text/fix-replace.gen.ts';

@@ -3,7 +3,7 @@ import { defragmented } from '../checks/repairs/defragmentation.ts';
 import { spareVoter } from '../checks/repairs/preconditions.ts';
 import { planSpace, restOfHistory } from '../checks/repairs/space.ts';
 import { liveDataRemedy } from '../checks/rules/space/space-remedies.ts';
-import { isOutOfSpace, quotaShareOf, quotaShareWarn } from '../checks/state/quota.ts';
+import { isOutOfSpace, quotaShareOf, quotaShareWarn } from '../checks/view/quota.ts';
 import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import { quorumStateOf } from '../collect/member-state.ts';
 import { text } from '../troubles/text/fix.gen.ts';

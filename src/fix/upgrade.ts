@@ -6,7 +6,7 @@ import { whoRuns } from '../checks/repairs/who-runs-it.ts';
 import { lowestMinor, minorOf, versionOf } from '../collect/upgrade-route.ts';
 import { lookThere, unreadNames } from '../checks/upgrade/replay-checks.ts';
 import type { UpgradeSubject } from '../checks/upgrade/subject.ts';
-import { judgeUpgrade } from '../checks/upgrade/upgrade-verdict.ts';
+import { assessUpgrade } from '../checks/upgrade/assess-upgrade.ts';
 import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import { quorumStateOf } from '../collect/member-state.ts';
 import { text } from '../troubles/text/fix-upgrade.gen.ts';
@@ -19,7 +19,7 @@ export function upgradeProcedure(subject: UpgradeSubject): Procedure {
   const { cluster: evidence, upgrade } = subject;
   const { to } = upgrade;
   demandMajority(evidence);
-  const { findings } = judgeUpgrade(subject);
+  const { findings } = assessUpgrade(subject);
   const obstacles = findings.filter(
     ({ id, status }) => (status === 'fail' && id !== changedOnTheWay) || status === 'error',
   );

@@ -1,9 +1,9 @@
 /** The diagnosis of etcd from the metrics of an API server. The series have the form that Kubernetes 1.34 serves. */
 import { expect, it } from 'vitest';
 import { forOthers } from '../../src/checks/evidence/redaction.ts';
-import { judgeApiServer } from '../../src/checks/verdicts/api-server-verdict.ts';
 import { parseApiServerSample } from '../../src/collect/kube/api-server-metrics.ts';
 import type { ApiServerEvidence } from '../../src/collect/kube/api-server.ts';
+import { judgeApiServer } from '../tools/judges.ts';
 
 interface Counts {
   readonly fast?: number;

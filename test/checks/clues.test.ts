@@ -1,20 +1,20 @@
 /** Logs, configuration and certificate files explain a finding, or are one, only if they are of that member and of that time. */
 import { describe, expect, it } from 'vitest';
-import { listenerCheck } from '../../src/checks/config/listener-checks.ts';
-import type { Evidence } from '../../src/collect/evidence.ts';
-import { clientAccess } from '../../src/checks/rules/network/client-access.ts';
-import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';
-import { ownersIn } from '../../src/collect/member-log.ts';
-import { found, unseen } from '../../src/collect/seen.ts';
 import { blockOf } from '../../src/checks/answer.ts';
-import { type ConfigEvidence, settingsOf } from '../../src/collect/settings.ts';
-import { emptyLaunch } from '../../src/config/start/launches.ts';
+import { listenerCheck } from '../../src/checks/config/listener-checks.ts';
 import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
 import { forOthers } from '../../src/checks/evidence/redaction.ts';
+import { clientAccess } from '../../src/checks/rules/network/client-access.ts';
+import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';
+import type { Evidence } from '../../src/collect/evidence.ts';
 import type { MemberArtifacts, SilenceEvidence } from '../../src/collect/member-artifacts.ts';
-import { judgeLogs } from '../../src/checks/log/log-verdict.ts';
+import { ownersIn } from '../../src/collect/member-log.ts';
+import { found, unseen } from '../../src/collect/seen.ts';
+import { type ConfigEvidence, settingsOf } from '../../src/collect/settings.ts';
+import { emptyLaunch } from '../../src/config/start/launches.ts';
 import { type LogStory, LogStoryReader } from '../../src/logs/story.ts';
 import { troubles } from '../../src/troubles/table.gen.ts';
+import { judgeLogs } from '../tools/judges.ts';
 import { away, healthy, newMetrics, withAll, withDown, withMember } from './cluster-cases.ts';
 
 const checkedMs = Date.parse(healthy.checkedAt);

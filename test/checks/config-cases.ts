@@ -1,9 +1,9 @@
 /** Configurations of etcd in every format that it is given one in, and what is wrong with each. */
 
 import type { Answer } from '../../src/checks/answer.ts';
-import { judgeSettings } from '../../src/checks/config/config-verdict.ts';
 import { settingsOf } from '../../src/collect/settings.ts';
 import { type Files, launchesOf } from '../config/launches.ts';
+import { judgeSettings } from '../tools/judges.ts';
 
 export const kubeadmPod = `apiVersion: v1
 kind: Pod

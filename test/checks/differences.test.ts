@@ -1,9 +1,9 @@
 /** The member that differs, and what changed around a running member. */
 import { describe, expect, it } from 'vitest';
 import { blockOf } from '../../src/checks/answer.ts';
-import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
 import { type MemberFlags, tuningFlags } from '../../src/collect/member-flags.ts';
 import { proxyFor } from '../../src/collect/process-drift.ts';
+import { judgeCluster } from '../tools/judges.ts';
 import { healthy, newMetrics, withAll } from './cluster-cases.ts';
 
 const listen = '--listen-peer-urls=https://10.0.0.1:2380';

@@ -1,9 +1,9 @@
 /** Whose data a cluster starts from. test/peers/cli/whose-data.test.ts follows the answers on real members. */
 import { expect, it } from 'vitest';
+import { blockOf } from '../../src/checks/answer.ts';
 import type { DirectoryEvidence } from '../../src/collect/directories.ts';
 import { found, unseen } from '../../src/collect/seen.ts';
-import { blockOf } from '../../src/checks/answer.ts';
-import { judgeDirectories } from '../../src/checks/directories/directories-verdict.ts';
+import { judgeDirectories } from '../tools/judges.ts';
 
 interface Shape {
   /** The last index of each term, from term 2 on. The first entry of a term is no write. */

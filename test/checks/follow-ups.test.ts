@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { catalogue } from '../../src/checks/diagnosis/graph.ts';
 import { forOthers } from '../../src/checks/evidence/redaction.ts';
 import { planFollowUps } from '../../src/checks/rules/follow-ups/plan.ts';
-import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../src/collect/cluster-evidence.ts';
 import { found } from '../../src/collect/seen.ts';
 import { LogStoryReader } from '../../src/logs/story.ts';
+import { judgeCluster } from '../tools/judges.ts';
 import { healthy, newMetrics, newStatus, withAll, withDown, withLately } from './cluster-cases.ts';
 
 const mib = 2 ** 20;

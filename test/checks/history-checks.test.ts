@@ -2,12 +2,12 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
-import { gatherHistory } from '../../src/collect/cluster-history.ts';
+import type { Finding } from '../../src/checks/check.ts';
 import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';
+import { gatherHistory } from '../../src/collect/cluster-history.ts';
 import { Prometheus } from '../../src/collect/prometheus/client.ts';
 import { found } from '../../src/collect/seen.ts';
-import type { Finding } from '../../src/checks/check.ts';
-import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
+import { judgeCluster } from '../tools/judges.ts';
 import { healthy, quietWeek } from './cluster-cases.ts';
 
 function finding(id: string, evidence: ClusterEvidence): Finding | undefined {

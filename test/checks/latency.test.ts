@@ -1,6 +1,6 @@
 /** Which syncs during a check are slow, and which are chance. */
 import { expect, it } from 'vitest';
-import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
+import { judgeCluster } from '../tools/judges.ts';
 import { withLately } from './cluster-cases.ts';
 
 type Looks = readonly (readonly [totalMs: number, count: number])[];

@@ -2,12 +2,12 @@ import { mkdtemp, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { machineChecks } from '../../src/checks/machine/machine-checks.ts';
+import { profiles } from '../../src/checks/profiles.ts';
 import { testDisk } from '../../src/collect/disk-test.ts';
 import { hostFacts } from '../../src/collect/host-facts.ts';
-import { machineChecks } from '../../src/checks/machine/machine-checks.ts';
-import { judgeMachine } from '../../src/checks/machine/machine-verdict.ts';
-import { profiles } from '../../src/checks/profiles.ts';
 import { createHostSampler } from '../../src/metrics/host-sampler.ts';
+import { judgeMachine } from '../tools/judges.ts';
 import { machineCases, ready } from './machine-cases.ts';
 
 describe('a machine', () => {

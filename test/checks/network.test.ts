@@ -1,9 +1,9 @@
 /** What the network probes of a cluster lead to, and what must not raise a finding. */
 import { expect, it } from 'vitest';
 import { suspectedLink } from '../../src/checks/rules/network/link-state.ts';
-import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
 import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';
 import type { MemberNetwork, PeerProbe, Transfer, UrlFault } from '../../src/collect/network/network-evidence.ts';
+import { judgeCluster } from '../tools/judges.ts';
 import { away, healthy, newMetrics, newStatus, withAll, withDown, withLately, withMember } from './cluster-cases.ts';
 
 const small = { count: 40, stalls: 0, fastestMs: 0.3, medianMs: 0.4, slowestMs: 2 };

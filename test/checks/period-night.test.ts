@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest';
 import { type Answer, blockOf } from '../../src/checks/answer.ts';
 import { forOthers } from '../../src/checks/evidence/redaction.ts';
 import { profiles } from '../../src/checks/profiles.ts';
-import { judgePeriod } from '../../src/checks/verdicts/period-verdict.ts';
 import type { PeriodEvidence, Values } from '../../src/collect/prometheus/period.ts';
-import { mib, type Night, night, type Sample, start } from './period-night.ts';
+import { judgePeriod } from '../tools/judges.ts';
+import { mib, night, type Night, type Sample, start } from './period-night.ts';
 
 type Change = NonNullable<Night['change']>;
 

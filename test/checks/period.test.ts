@@ -5,11 +5,11 @@ import { brotliDecompressSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { type Answer, blockOf } from '../../src/checks/answer.ts';
 import { profiles } from '../../src/checks/profiles.ts';
-import { judgePeriod } from '../../src/checks/verdicts/period-verdict.ts';
 import type { SeriesId } from '../../src/collect/prometheus/period-series.ts';
 import type { PeriodEvidence, SeriesSet, Values } from '../../src/collect/prometheus/period.ts';
 import type { Recording } from '../causes/period/record.ts';
 import { score } from '../causes/period/score.ts';
+import { judgePeriod } from '../tools/judges.ts';
 
 const folder = join(import.meta.dirname, '../causes/period/recordings');
 const recordings = readdirSync(folder).map((file) => ({

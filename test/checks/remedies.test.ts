@@ -1,11 +1,11 @@
 /** Who may be replaced, and the lines that do it. */
 import { describe, expect, it } from 'vitest';
 import { guidedFix, guidedReplacement, mayReplace, withFix } from '../../src/checks/advice/fix-commands.ts';
-import type { ClusterEvidence, MemberEvidence } from '../../src/collect/cluster-evidence.ts';
-import { found, unseen } from '../../src/collect/seen.ts';
 import { printSteps } from '../../src/checks/repairs/print-steps.ts';
 import { planReplacement } from '../../src/checks/repairs/replacement.ts';
-import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
+import type { ClusterEvidence, MemberEvidence } from '../../src/collect/cluster-evidence.ts';
+import { found, unseen } from '../../src/collect/seen.ts';
+import { judgeCluster } from '../tools/judges.ts';
 import { clientCases } from './client-cases.ts';
 import { clusterCases, healthy } from './cluster-cases.ts';
 import { clusterOf, quorumCases } from './quorum-cases.ts';

@@ -1,12 +1,10 @@
 /** The diagnosis of a member's process and host. The member with resources is infra2, a follower. */
 import { describe, expect, it } from 'vitest';
-import type { MemberArtifacts, LocalMemberEvidence } from '../../src/collect/member-artifacts.ts';
 import { forOthers } from '../../src/checks/evidence/redaction.ts';
 import { describeShortage } from '../../src/checks/rules/disk/disk-space.ts';
 import { planFollowUps } from '../../src/checks/rules/follow-ups/plan.ts';
-import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
-import { judgeSilence } from '../../src/checks/verdicts/silence-verdict.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../src/collect/cluster-evidence.ts';
+import type { LocalMemberEvidence, MemberArtifacts } from '../../src/collect/member-artifacts.ts';
 import {
   isShortOfMemory,
   type Neighbour,
@@ -15,6 +13,7 @@ import {
   type VolumeEvidence,
 } from '../../src/collect/resources/resource-evidence.ts';
 import { found } from '../../src/collect/seen.ts';
+import { judgeCluster, judgeSilence } from '../tools/judges.ts';
 import { healthy, newMetrics, newStatus, withAll, withDown, withLately, withMember } from './cluster-cases.ts';
 
 const [mib, gib] = [2 ** 20, 2 ** 30];

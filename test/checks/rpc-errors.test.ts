@@ -1,12 +1,12 @@
 /** Findings from the error counters in two scrapes of infra1. */
 import { describe, expect, it } from 'vitest';
 import { checkDocument } from '../../src/checks/check-verdict.ts';
-import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../src/collect/cluster-evidence.ts';
 import { isConnected } from '../../src/collect/metrics-digest.ts';
 import { found } from '../../src/collect/seen.ts';
 import { serviceOf } from '../../src/collect/service-counts.ts';
 import { parseExposition } from '../../src/metrics/exposition.ts';
+import { judgeCluster } from '../tools/judges.ts';
 import { healthy, newMetrics, service as usualService, withDown, withMember } from './cluster-cases.ts';
 
 /** A series, with its values in the first and the second scrape. */

@@ -1,11 +1,11 @@
 /** What the errors of clients contribute to the diagnosis of saved files, and which commands collect the missing evidence. */
 import { describe, expect, it } from 'vitest';
+import { missingEvidence } from '../../src/checks/advice/missing-evidence.ts';
 import type { Answer } from '../../src/checks/answer.ts';
-import { verdictOf } from '../../src/checks/check-verdict.ts';
+import { conclude } from '../../src/checks/assess/verdict.ts';
 import { diagnoseFindings } from '../../src/checks/diagnosis/causes.ts';
-import { clientContribution } from '../../src/checks/saved/client-errors.ts';
-import { missingEvidence } from '../../src/checks/saved/missing-evidence.ts';
-import type { SavedInput } from '../../src/checks/saved/saved-input.ts';
+import { clientContribution } from '../../src/checks/rules/clients/client-errors.ts';
+import type { SavedInput } from '../../src/checks/view/saved-cluster.ts';
 import type { SavedEvidence } from '../../src/collect/saved/saved-evidence.ts';
 import { parseClientErrors } from '../../src/outputs/client-errors.ts';
 
@@ -55,7 +55,7 @@ describe('clientContribution', () => {
     ['errors long before the collection', burst(20), { ...archive, collectedAt: '2026-03-02T10:00:00Z' }, 'PASS'],
     ['persistent errors in an archive without status', burst(20), { collectors: ['must-gather'] }, 'FAIL'],
   ])('judges %s', (_, text, more, severity) => {
-    expect(verdictOf(diagnosed(inputOf(text, more)).findings)).toBe(severity);
+    expect(conclude({ ...diagnosed(inputOf(text, more)), blocks: [], meaning: '' }).verdict).toBe(severity);
   });
 });
 

@@ -3,10 +3,10 @@ import { describe, expect, it } from 'vitest';
 import type { Answer } from '../../src/checks/answer.ts';
 import { checkDocument } from '../../src/checks/check-verdict.ts';
 import { profiles } from '../../src/checks/profiles.ts';
-import { judgeSavedFiles } from '../../src/checks/verdicts/saved-verdict.ts';
 import { LogStoryReader } from '../../src/logs/story.ts';
 import type { EtcdctlRecord, StatusRecord } from '../../src/outputs/etcdctl/records.ts';
 import { parseScrapes } from '../../src/outputs/scrapes.ts';
+import { judgeSavedFiles } from '../tools/judges.ts';
 
 const ids = ['', '8211f1d0f64f3269', '91bc3c398fb3c146', 'fd422379fda50e48'];
 const url = (n: number): string => `https://10.0.0.${n}:2379`;

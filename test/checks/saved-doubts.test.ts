@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { profiles } from '../../src/checks/profiles.ts';
-import { judgeSavedFiles } from '../../src/checks/verdicts/saved-verdict.ts';
 import { Intake } from '../../src/collect/saved/intake.ts';
 import { LogStoryReader } from '../../src/logs/story.ts';
+import { judgeSavedFiles } from '../tools/judges.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'doubts-'));
 afterAll(() => rmSync(directory, { recursive: true }));

@@ -1,10 +1,10 @@
 /** A cluster that is completely down, seen from the hosts of all its members. */
 import { expect, it } from 'vitest';
 import type { LocalMemberEvidence, SilenceEvidence } from '../../src/collect/member-artifacts.ts';
-import { judgeSilence } from '../../src/checks/verdicts/silence-verdict.ts';
 import type { ListedMember } from '../../src/collect/network/startup-evidence.ts';
 import { previewLog } from '../../src/collect/saved/pasted.ts';
 import { found } from '../../src/collect/seen.ts';
+import { judgeSilence } from '../tools/judges.ts';
 
 const checkedAt = '2026-03-01T10:00:30.000Z';
 const names = ['cp1', 'cp2', 'cp3'];

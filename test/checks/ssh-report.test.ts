@@ -1,18 +1,19 @@
 /** A report over ssh names the host of every finding, path and command. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { withHostNames } from '../../src/checks/advice/over-ssh.ts';
 import { type Answer, blockOf } from '../../src/checks/answer.ts';
-import { vantageOf, withVantages } from '../../src/checks/state/vantage.ts';
-import type { MemberArtifacts, HostGap } from '../../src/collect/member-artifacts.ts';
+import { conclude } from '../../src/checks/assess/verdict.ts';
 import type { Finding } from '../../src/checks/check.ts';
-import { settingsOf } from '../../src/collect/settings.ts';
 import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
-import { withHostNames } from '../../src/checks/verdicts/ssh-report.ts';
-import { readBundle } from '../../src/library/read-bundle.ts';
-import { hostNamesIn } from '../../src/collect/sources/ssh.ts';
+import { vantageOf, withVantages } from '../../src/checks/view/vantage.ts';
 import { noOtherFiles } from '../../src/collect/config-files.ts';
+import type { HostGap, MemberArtifacts } from '../../src/collect/member-artifacts.ts';
+import { settingsOf } from '../../src/collect/settings.ts';
+import { hostNamesIn } from '../../src/collect/sources/ssh.ts';
 import { joinHostArtifacts } from '../../src/collect/ssh/join-hosts.ts';
 import { launchesIn } from '../../src/config/formats/index.ts';
+import { readBundle } from '../../src/library/read-bundle.ts';
 
 const evidence = readBundle(readFileSync('test/golden/bundles-5/cluster.tgz'), 'cluster.tgz');
 const recorded = judgeEvidence(evidence);
@@ -37,7 +38,9 @@ const joined = joinHostArtifacts(
 
 function report(changes: Partial<Answer>, gaps: readonly HostGap[] = []): Answer {
   const ssh = { hosts: ['ops@one', 'ops@two'], gaps, command: ['bench', 'check', '--ssh', 'ops@one,ops@two'] };
-  return withHostNames({ ...recorded, blocks: [], causes: [], ...changes }, { ...joined, ssh, cluster: null });
+  return conclude(
+    withHostNames({ ...recorded, blocks: [], causes: [], ...changes }, { ...joined, ssh, cluster: null }),
+  );
 }
 
 function finding(changes: Partial<Finding>): Finding {

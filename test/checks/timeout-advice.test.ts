@@ -1,12 +1,12 @@
 /** The advice for a slow link starts from the timeouts in use. */
 import { expect, it } from 'vitest';
-import type { MemberArtifacts } from '../../src/collect/member-artifacts.ts';
-import { settingsOf } from '../../src/collect/settings.ts';
-import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
 import { launchOfPod } from '../../src/collect/kube/pod-launch.ts';
+import type { MemberArtifacts } from '../../src/collect/member-artifacts.ts';
 import type { MemberFlags } from '../../src/collect/member-flags.ts';
+import { settingsOf } from '../../src/collect/settings.ts';
 import { LogStoryReader } from '../../src/logs/story.ts';
 import { text } from '../../src/troubles/text/network.gen.ts';
+import { judgeCluster } from '../tools/judges.ts';
 import { healthy, newMetrics, withAll } from './cluster-cases.ts';
 
 /** The link needs 150 and 1,500 ms. */

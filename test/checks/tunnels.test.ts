@@ -1,8 +1,8 @@
 /** The delay or failure of our own tunnel is no finding, and hides none that the members report themselves. */
 import { expect, it } from 'vitest';
-import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
 import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';
 import { found, unseen } from '../../src/collect/seen.ts';
+import { judgeCluster } from '../tools/judges.ts';
 import { away, healthy, withDown, withMember } from './cluster-cases.ts';
 
 const lost = { ...away, status: unseen('the port-forward to infra3 failed: lost connection to pod', 'tunnel') };

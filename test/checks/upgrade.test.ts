@@ -1,19 +1,18 @@
 /** What `bench check --upgrade-to` and `bench fix upgrade` make of evidence. test/peers/cli/upgrade*.test.ts have real clusters. */
 import { describe, expect, it } from 'vitest';
 import { unknownContent } from '../../src/bolt/snapshot.ts';
+import type { Finding } from '../../src/checks/check.ts';
+import type { UpgradeSubject } from '../../src/checks/upgrade/subject.ts';
 import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';
 import { found, unseen } from '../../src/collect/seen.ts';
-import type { ReplayEvidence, StoredList, UpgradeEvidence } from '../../src/collect/upgrade-evidence.ts';
-import type { Finding } from '../../src/checks/check.ts';
 import { settingsOf } from '../../src/collect/settings.ts';
+import type { ReplayEvidence, StoredList, UpgradeEvidence } from '../../src/collect/upgrade-evidence.ts';
 import { targetOf, wantedFor } from '../../src/collect/upgrade-route.ts';
-import { judgeUpgradeOfFiles } from '../../src/checks/upgrade/files-verdict.ts';
-import type { UpgradeSubject } from '../../src/checks/upgrade/subject.ts';
-import { judgeUpgrade } from '../../src/checks/upgrade/upgrade-verdict.ts';
 import { upgradeProcedure } from '../../src/fix/upgrade.ts';
+import { launchesOf } from '../config/launches.ts';
+import { judgeUpgrade, judgeUpgradeOfFiles } from '../tools/judges.ts';
 import { away, healthy, newStatus } from './cluster-cases.ts';
 import { kubeadmPod } from './config-cases.ts';
-import { launchesOf } from '../config/launches.ts';
 
 const clean: ReplayEvidence = {
   ...{ snapshotAt: '2026-05-01T09:00:00.000Z', entries: 4_000 },

@@ -6,7 +6,7 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
 import { writeTar } from '../../src/archive/tar.ts';
 import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
-import type { SavedInput } from '../../src/checks/saved/saved-input.ts';
+import type { SavedInput } from '../../src/checks/view/saved-cluster.ts';
 import { resolveFiles } from '../../src/cli/check-options.ts';
 import { checkFlags } from '../../src/cli/command-flags.ts';
 import { parseWords, type Typed } from '../../src/cli/flags.ts';

@@ -1,16 +1,16 @@
 /** The commands that `bench check` prints are the steps that `bench fix` carries out. */
 import { expect, it } from 'vitest';
+import { printSteps } from '../../src/checks/repairs/print-steps.ts';
+import { withUniqueNames } from '../../src/checks/view/unique-names.ts';
 import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';
 import { found } from '../../src/collect/seen.ts';
-import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
-import { withUniqueNames } from '../../src/checks/state/unique-names.ts';
-import { printSteps } from '../../src/checks/repairs/print-steps.ts';
 import { defragProcedure } from '../../src/fix/defragment.ts';
 import type { Procedure } from '../../src/fix/procedure.ts';
 import { replaceProcedure } from '../../src/fix/replace.ts';
 import { spaceProcedure } from '../../src/fix/space.ts';
 import { clusterCases, newMetrics, newStatus, withAll, withMember } from '../checks/cluster-cases.ts';
 import { clusterOf, quorumCases } from '../checks/quorum-cases.ts';
+import { judgeCluster } from '../tools/judges.ts';
 
 const mib = 1024 * 1024;
 const full = newStatus({ dbSizeBytes: 2048 * mib, dbSizeInUseBytes: 2000 * mib });

@@ -1,8 +1,8 @@
 /** A crash loop fills a log with events: ten times as many may take ten times as long, and not a hundred times. */
 import { expect, it } from 'vitest';
-import { judgeLogs } from '../../src/checks/log/log-verdict.ts';
 import { type LogStory, LogStoryReader } from '../../src/logs/story.ts';
 import { renderAnswer } from '../../src/report/answer-text.ts';
+import { judgeLogs } from '../tools/judges.ts';
 import { toldOf } from '../tools/told.ts';
 
 const ids = ['a1a1a1a1a1a1a1a1', 'b2b2b2b2b2b2b2b2', 'c3c3c3c3c3c3c3c3'];

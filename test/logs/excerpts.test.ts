@@ -1,8 +1,8 @@
 /** A lost quorum leads with its cause, and a short excerpt is never called healthy. */
 import { expect, it } from 'vitest';
-import { judgeLogs } from '../../src/checks/log/log-verdict.ts';
 import { Logs } from '../../src/checks/rules/log-clues.ts';
 import { type LogStory, LogStoryReader } from '../../src/logs/story.ts';
+import { judgeLogs } from '../tools/judges.ts';
 import { toldOf } from '../tools/told.ts';
 
 const startMs = Date.UTC(2026, 2, 1, 10);

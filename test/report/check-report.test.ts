@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
 import { renderAnswerPage } from '../../src/report/answer-html.ts';
 import { renderCheck } from '../../src/report/check-text.ts';
 import { checkJunit } from '../../src/report/junit.ts';
 import { clusterCases, healthy } from '../checks/cluster-cases.ts';
+import { judgeCluster } from '../tools/judges.ts';
 
 const full = judgeCluster(clusterCases.find(({ what }) => what.startsWith('the quota is full'))!.evidence);
 

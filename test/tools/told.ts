@@ -1,7 +1,7 @@
 /** What `bench check --log --json` says of a story. */
-import { type LogDocument, logDocument } from '../../src/checks/log/log-document.ts';
-import { judgeLogs } from '../../src/checks/log/log-verdict.ts';
+import { logDocument, type LogDocument } from '../../src/checks/log/log-document.ts';
 import type { LogStory } from '../../src/logs/story.ts';
+import { judgeLogs } from './judges.ts';
 
 export type { LogDocument };
 

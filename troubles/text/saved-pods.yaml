@@ -1,4 +1,4 @@
-# What saved etcd pods show (src/checks/saved/pods.ts). src/troubles/template.ts describes the syntax.
+# What saved etcd pods show (src/checks/rules/pods/pods.ts). src/troubles/template.ts describes the syntax.
 running: 'Kubernetes reports {count} etcd {count|pod|pods} as running{areReady| and ready|}'
 oomKilled: 'pod {pod}[ (container {container})] was OOM-killed[ at {at}][ with a memory limit of {limit}]'
 fatalError: 'etcd in pod {pod} exited[ with code {code}]: {problem} ({error})'

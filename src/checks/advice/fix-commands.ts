@@ -8,7 +8,7 @@ import { text } from '../../troubles/text/members.gen.ts';
 import type { Finding, Fix } from '../check.ts';
 import { connectionOf, endpointsBeside, printSteps } from '../repairs/print-steps.ts';
 import { awayBeside, planReplacement } from '../repairs/replacement.ts';
-import { compareData } from '../state/data-comparison.ts';
+import { compareData } from '../view/data-comparison.ts';
 
 /** Undefined without quorum and a leader, which `bench fix` requires. */
 export function guidedFix(

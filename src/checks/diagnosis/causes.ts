@@ -233,3 +233,10 @@ function withClues(finding: Finding, heads: readonly Head[]): Finding {
     commands: isOfData || isPartial ? [...commands, ...finding.commands] : commands,
   };
 }
+
+export interface Contribution {
+  /** Checks that stand by themselves, including those that pass. */
+  readonly findings: readonly Finding[];
+  /** Causes that may explain the findings of other evidence. One with a `finding` is reported even if it explains nothing. */
+  readonly clues: readonly Clue[];
+}

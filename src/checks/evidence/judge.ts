@@ -1,40 +1,42 @@
 /** The entry point of the diagnosis. The artifacts decide what is judged, whichever source they came from. */
+import { type Artifact, backupIn, type Evidence, type EvidenceWith, has } from '../../collect/evidence.ts';
 import { found } from '../../collect/seen.ts';
 import { withNewerVersions } from '../advice/newer-version.ts';
+import { withHostNames } from '../advice/over-ssh.ts';
 import type { Answer } from '../answer.ts';
-import { judgeBackup } from '../backup/backup-verdict.ts';
-import { judgeSettings } from '../config/config-verdict.ts';
-import { judgeDirectories, withLog } from '../directories/directories-verdict.ts';
-import { withAccessReport, withKubeReport } from '../kube/access-report.ts';
-import { probedCluster } from '../kube/probed-cluster.ts';
-import { judgeLogs } from '../log/log-verdict.ts';
-import { judgeMachine } from '../machine/machine-verdict.ts';
+import { withAccessReport, withKubeReport } from '../assess/access-report.ts';
+import { assessApiServer } from '../assess/api-server.ts';
+import { assessCluster } from '../assess/cluster.ts';
+import { assessPods } from '../assess/pods.ts';
+import { assessSavedFiles } from '../assess/saved.ts';
+import { assessSilence } from '../assess/silence.ts';
+import { combine, conclude } from '../assess/verdict.ts';
+import type { Assessment } from '../assessment.ts';
+import { assessBackup } from '../backup/assess-backup.ts';
+import { assessConfig } from '../config/assess-config.ts';
+import { assessDirectories, withLog } from '../directories/assess-directories.ts';
+import { assessLogs } from '../log/assess-logs.ts';
+import { assessMachine } from '../machine/assess-machine.ts';
 import { type MaybeVersion, memberVersions } from '../newer-version.ts';
+import { assessPeriod } from '../period/assess-period.ts';
 import { type Profile, profiles } from '../profiles.ts';
-import { type SavedCluster, savedCluster } from '../saved/saved-cluster.ts';
-import { judgeUpgradeOfFiles } from '../upgrade/files-verdict.ts';
-import { judgeUpgrade } from '../upgrade/upgrade-verdict.ts';
-import { judgeApiServer } from '../verdicts/api-server-verdict.ts';
-import { judgeCluster } from '../verdicts/cluster-verdict.ts';
-import { combine } from '../verdicts/combine.ts';
-import { judgePeriod } from '../verdicts/period-verdict.ts';
-import { judgePods } from '../verdicts/pods-verdict.ts';
-import { judgeSavedFiles } from '../verdicts/saved-verdict.ts';
-import { judgeSilence } from '../verdicts/silence-verdict.ts';
-import { withHostNames } from '../verdicts/ssh-report.ts';
-import { type Artifact, backupIn, type Evidence, type EvidenceWith, has } from '../../collect/evidence.ts';
+import { assessUpgradeOfFiles } from '../upgrade/assess-files.ts';
+import { assessUpgrade } from '../upgrade/assess-upgrade.ts';
+import { probedCluster } from '../view/probed-cluster.ts';
+import type { ReportedCluster } from '../view/reported-cluster.ts';
+import { savedCluster } from '../view/saved-cluster.ts';
 
 interface Subject {
   /** No later subject sees these artifacts. */
   readonly covers: readonly Artifact[];
   /** Null if an artifact that it needs is absent. */
-  judge(of: Evidence, profile: Profile): Answer | null;
+  judge(of: Evidence, profile: Profile): Assessment | null;
 }
 
 function subject<Needed extends Artifact>(
   needs: readonly Needed[],
   uses: readonly Artifact[],
-  judge: (of: EvidenceWith<Needed>, profile: Profile) => Answer,
+  judge: (of: EvidenceWith<Needed>, profile: Profile) => Assessment,
 ): Subject {
   const covers = [...needs, ...uses].filter((artifact) => artifact !== 'checkedAt');
   return { covers, judge: (of, profile) => (has(of, ...needs) ? judge(of, profile) : null) };
@@ -45,23 +47,23 @@ const ofMembers = ['story', 'config', 'kube'] as const;
 
 const subjects: readonly Subject[] = [
   subject(['cluster', 'upgrade'], ofMembers, (of) =>
-    withHostNames(judgeUpgrade({ ...of, configurations: of.config?.configurations ?? [] }, !!(of.ssh ?? of.kube)), of),
+    withHostNames(assessUpgrade({ ...of, configurations: of.config?.configurations ?? [] }, !!(of.ssh ?? of.kube)), of),
   ),
-  subject(['cluster'], ofMembers, (of, profile) => withHostNames(judgeCluster(of.cluster, profile, of.host, of), of)),
+  subject(['cluster'], ofMembers, (of, profile) => withHostNames(assessCluster(of.cluster, profile, of.host, of), of)),
   subject(['silence'], ofMembers, (of) =>
-    withHostNames(judgeSilence({ ...of, evidence: of.silence }), { ...of, cluster: null }),
+    withHostNames(assessSilence({ ...of, evidence: of.silence }), { ...of, cluster: null }),
   ),
-  subject(['kube', 'checkedAt'], ofMembers, judgePods),
-  subject(['apiServer'], [], ({ apiServer }) => judgeApiServer(apiServer)),
-  subject(['period'], [], ({ period }, profile) => judgePeriod(period, profile)),
-  subject(['saved', 'checkedAt'], ofMembers, judgeSavedFiles),
-  subject(['upgrade', 'checkedAt'], ['config', 'backup'], judgeUpgradeOfFiles),
-  subject(['config'], [], ({ config }) => judgeSettings(config)),
-  subject(['backup', 'directory'], [], judgeDataDirectory),
-  subject(['backup'], [], ({ backup }) => judgeBackup(backup)),
-  subject(['directories'], [], ({ directories }) => judgeDirectories(directories)),
-  subject(['machine'], [], ({ machine }, profile) => judgeMachine(machine, profile)),
-  subject(['story'], [], ({ story }) => judgeLogs(story)),
+  subject(['kube', 'checkedAt'], ofMembers, assessPods),
+  subject(['apiServer'], [], ({ apiServer }) => assessApiServer(apiServer)),
+  subject(['period'], [], ({ period }, profile) => assessPeriod(period, profile)),
+  subject(['saved', 'checkedAt'], ofMembers, assessSavedFiles),
+  subject(['upgrade', 'checkedAt'], ['config', 'backup'], assessUpgradeOfFiles),
+  subject(['config'], [], ({ config }) => assessConfig(config)),
+  subject(['backup', 'directory'], [], assessDataDirectory),
+  subject(['backup'], [], ({ backup }) => assessBackup(backup)),
+  subject(['directories'], [], ({ directories }) => assessDirectories(directories)),
+  subject(['machine'], [], ({ machine }, profile) => assessMachine(machine, profile)),
+  subject(['story'], [], ({ story }) => assessLogs(story)),
 ];
 
 export function judgeEvidence(of: Evidence, profile: Profile = profiles.etcd): Answer {
@@ -71,18 +73,16 @@ export function judgeEvidence(of: Evidence, profile: Profile = profiles.etcd): A
     if (part !== null) for (const artifact of each.covers) delete remaining[artifact];
     return part ?? [];
   });
-  const answer = combine(parts);
-  return withNewerVersions(
-    of.kube ? (of.ssh ? withAccessReport : withKubeReport)(answer, of.kube) : answer,
-    versionsIn(of),
-  );
+  const all = combine(parts);
+  const reported = of.kube ? (of.ssh ? withAccessReport : withKubeReport)(all, of.kube) : all;
+  return withNewerVersions(conclude(reported), versionsIn(of));
 }
 
 /** The WAL can make up for damage to the database, or reveal it. */
-function judgeDataDirectory({ backup, directory }: EvidenceWith<'backup' | 'directory'>): Answer {
+function assessDataDirectory({ backup, directory }: EvidenceWith<'backup' | 'directory'>): Assessment {
   const { value } = backup.backup;
   const database = value === null ? backup.backup : found({ ...value, damage: directory.database.missing });
-  return withLog(judgeBackup({ ...backup, backup: database }), directory);
+  return withLog(assessBackup({ ...backup, backup: database }), directory);
 }
 
 function versionsIn(of: Evidence): readonly MaybeVersion[] {
@@ -96,7 +96,7 @@ function versionsIn(of: Evidence): readonly MaybeVersion[] {
 }
 
 /** The members as saved files or pods show them. */
-export function reconstructedCluster(of: Evidence): SavedCluster | null {
+export function reconstructedCluster(of: Evidence): ReportedCluster | null {
   if (has(of, 'saved', 'checkedAt')) return savedCluster(of);
   return has(of, 'kube', 'checkedAt') ? probedCluster(of) : null;
 }

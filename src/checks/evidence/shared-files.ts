@@ -6,8 +6,8 @@ import type { KubeEvidence } from '../../collect/kube/kube-evidence.ts';
 import type { SavedEvidence } from '../../collect/saved/saved-evidence.ts';
 import type { EtcdctlRecord } from '../../outputs/etcdctl/records.ts';
 import type { EtcdPod } from '../../outputs/kubernetes/pod.ts';
-import { candidateMounts, dataDirectoriesIn } from '../saved/hosts/saved-host.ts';
-import type { SavedInput } from '../saved/saved-input.ts';
+import { candidateMounts, dataDirectoriesIn } from '../view/saved-host.ts';
+import type { SavedInput } from '../view/saved-cluster.ts';
 import { scrapeReducer } from './shared-scrapes.ts';
 import { hidden, masker, numbering, userData } from './shared-story.ts';
 

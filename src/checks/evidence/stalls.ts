@@ -12,9 +12,9 @@ import type { MemberLog } from '../../logs/story.ts';
 import { type Exposition, type Histogram, observations } from '../../metrics/exposition.ts';
 import { etcdDefaults } from '../compare/timeout-figures.ts';
 import { roundTripMs } from '../period/latencies.ts';
-import { uptimeSecondsOf } from '../saved/saved-scrapes.ts';
-import { flagOf } from '../state/member-flags.ts';
-import { scrapesOf } from '../state/scrape-window.ts';
+import { uptimeSecondsOf } from '../view/member-scrapes.ts';
+import { flagOf } from '../view/member-flags.ts';
+import { scrapesOf } from '../view/scrape-window.ts';
 import type { Evidence } from '../../collect/evidence.ts';
 import { reconstructedCluster } from './judge.ts';
 

@@ -9,7 +9,7 @@ import { quorumStateOf } from '../../collect/member-state.ts';
 import { isDenial } from '../../troubles/find-trouble.ts';
 import { text } from '../../troubles/text/repairs.gen.ts';
 import { hasNewerMember } from '../newer-version.ts';
-import { compareData } from '../state/data-comparison.ts';
+import { compareData } from '../view/data-comparison.ts';
 import { describeDistribution } from './by-distribution.ts';
 import { blockerOf, confirmationQuestion, type Unknown, unmetPreconditions } from './preconditions.ts';
 import type { HandStep, PrintedStep } from './repair.ts';

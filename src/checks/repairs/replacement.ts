@@ -10,7 +10,7 @@ import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evid
 import { hasMajority, memberState, quorumStateOf } from '../../collect/member-state.ts';
 import { text as distributions } from '../../troubles/text/distributions.gen.ts';
 import { text } from '../../troubles/text/repairs.gen.ts';
-import { compareData, isCorrupt } from '../state/data-comparison.ts';
+import { compareData, isCorrupt } from '../view/data-comparison.ts';
 import { byDistribution } from './by-distribution.ts';
 import { isVendor, type Replace, type Replacement, type Vendor } from './distribution.ts';
 import { replaceKubeadm } from './distributions/kubeadm.ts';

@@ -14,7 +14,7 @@ import {
   quotaShareWarn,
   smallQuota,
   type SmallQuota,
-} from '../state/quota.ts';
+} from '../view/quota.ts';
 import { hasReclaimableSpace, mayHideFreeSpace } from './database-size.ts';
 import { defragmentSteps, hasUnusedSpace, learnerSteps } from './defragmentation.ts';
 import { onMachine, until } from './plain.ts';

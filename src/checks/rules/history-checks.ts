@@ -6,7 +6,7 @@ import { historyRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/history.gen.ts';
 import { check, warnIf } from '../check.ts';
 import type { Profile } from '../profiles.ts';
-import { quotaOf } from '../state/quota.ts';
+import { quotaOf } from '../view/quota.ts';
 import { hourWords } from './member-words.ts';
 import { type ClusterCheck, inMetrics } from './needs.ts';
 import { contentsCommands } from './space/space-remedies.ts';

@@ -2,7 +2,7 @@
 import { maxOf, minOf } from '../../base/extremes.ts';
 import { sum } from '../../base/sum.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
-import type { MemberArtifacts, LocalMemberEvidence } from '../../collect/member-artifacts.ts';
+import type { LocalMemberEvidence, MemberArtifacts } from '../../collect/member-artifacts.ts';
 import type { LogEntry } from '../../logs/process-log.ts';
 import type { MemberLog } from '../../logs/story.ts';
 import { errorIn } from '../../troubles/find-trouble.ts';
@@ -11,12 +11,13 @@ import { troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import { text as logText } from '../../troubles/text/log.gen.ts';
 import { isOfData } from '../advice/plan.ts';
-import { type Answer, blockOf, type Reason, type TimedCause, timedCauses } from '../answer.ts';
-import { type Finding, findingOf } from '../check.ts';
+import { blockOf, type Reason, type TimedCause, timedCauses } from '../answer.ts';
+import type { Assessment } from '../assessment.ts';
+import { type Finding, findingOf, merged } from '../check.ts';
 import { type Clue, fullShares } from '../diagnosis/causes.ts';
+import { assessLogs, type LogAssessment } from '../log/assess-logs.ts';
 import { effectOf } from '../log/cause.ts';
 import { describeWarning, errorCause, ongoingWarnings, provenBy } from '../log/errors.ts';
-import { judgeLogs } from '../log/log-verdict.ts';
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
@@ -38,7 +39,7 @@ const rejections = /^(certificate|other-cluster$|other-member$)/;
 
 /** The logs of a cluster's members, diagnosed together, at the moment of a check. */
 export class Logs {
-  readonly answer: Answer;
+  readonly answer: LogAssessment;
   /** The worst first. */
   readonly causes: readonly TimedCause[];
   readonly #logs: readonly MemberLog[];
@@ -54,10 +55,10 @@ export class Logs {
     cluster: ClusterEvidence | null = null,
   ) {
     const lines = logs.reduce((sum, log) => sum + log.lines, 0);
-    this.answer = judgeLogs({ otherLines: 0, ...beside.story, members: logs, lines }, cluster);
+    this.answer = assessLogs({ otherLines: 0, ...beside.story, members: logs, lines }, cluster);
     this.#logs = logs;
     this.#cluster = cluster;
-    this.causes = timedCauses(this.answer);
+    this.causes = this.answer.causes;
     this.#beside = beside;
     this.#checkedMs = Date.parse(checkedAt);
   }
@@ -72,7 +73,7 @@ export class Logs {
     if (log === undefined || !this.#isComplete(log)) return [];
     // After one fault is fixed, the next start may meet another. All starts together say more about the same one.
     const last = stopIn(
-      timedCauses(judgeLogs({ members: [lastLifeOf(log)], lines: log.lines, otherLines: 0 }, this.#cluster)),
+      assessLogs({ members: [lastLifeOf(log)], lines: log.lines, otherLines: 0 }, this.#cluster).causes,
       member,
     );
     const whole = stopIn(this.causes, member);
@@ -120,8 +121,8 @@ export class Logs {
     const members = all.filter((each) => each.name === name);
     if (!log.entries.some(({ kind }) => kind === 'bootstrapped') || sum(members, ({ lives }) => lives.length) < 2)
       return [];
-    return timedCauses(judgeLogs({ members, lines: log.lines, otherLines: 0 }, this.#cluster))
-      .filter(({ trouble, holds, from }) => trouble === 'restarted-empty' && holds && this.#ageOf(from) < dayMs)
+    return assessLogs({ members, lines: log.lines, otherLines: 0 }, this.#cluster)
+      .causes.filter(({ trouble, holds, from }) => trouble === 'restarted-empty' && holds && this.#ageOf(from) < dayMs)
       .map((cause) => this.#clueOf(cause, [log.name], findingFor({ ...cause, members: [log.name] }, 'fail')));
   }
 
@@ -299,4 +300,15 @@ function askedToStop({ name, entries, lives, zoneMinutes }: MemberLog): Reason |
   const [day = '', time = ''] = new Date(asked.fromMs + (zoneMinutes ?? 0) * 60_000).toISOString().split(/[T.]/);
   const words = text.clues.askedToStop({ day, time });
   return { member: name, from: 'log', id: 'stopped-once', words, proof: null, remedy: null };
+}
+
+export function pastCauses(logs: Assessment): readonly TimedCause[] {
+  return timedCauses(logs).filter(({ holds }) => !holds);
+}
+
+/** The problems that continue until the logs end. They fail, as they do without other inputs. */
+export function logFindings(logs: Assessment): readonly Finding[] {
+  const ongoing = timedCauses(logs).filter(({ holds }) => holds);
+  const findings = ongoing.map((cause) => findingFor(cause, 'fail'));
+  return [...new Set(findings.map(({ id }) => id))].map((id) => merged(findings.filter((each) => each.id === id)));
 }

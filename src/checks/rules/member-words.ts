@@ -14,7 +14,7 @@ import {
 } from '../../collect/member-state.ts';
 import { text } from '../../troubles/text/members.gen.ts';
 import { text as quorum } from '../../troubles/text/quorum.gen.ts';
-import { vantageOf } from '../state/vantage.ts';
+import { vantageOf } from '../view/vantage.ts';
 import { hasExpiredServerCertificate } from './tls/certificate-checks.ts';
 
 /** `a, b and c`. A member that never started has its peer URL in place of a name. */

@@ -4,7 +4,7 @@ import type { Rule } from '../../troubles/rule.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { template } from '../../troubles/template.ts';
 import { type Finding, findingOf } from '../check.ts';
-import { increase, windowOf } from '../state/scrape-window.ts';
+import { increase, windowOf } from '../view/scrape-window.ts';
 
 /** `facts` fill the rule's `evidence`. */
 interface Reading {

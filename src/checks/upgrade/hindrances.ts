@@ -1,9 +1,9 @@
 /** The findings of a regular cluster check that make it unsafe to stop a member now. */
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { LogStory } from '../../logs/story.ts';
-import type { Answer } from '../answer.ts';
+import { assessCluster } from '../assess/cluster.ts';
+import type { Assessment } from '../assessment.ts';
 import type { Finding } from '../check.ts';
-import { judgeCluster } from '../verdicts/cluster-verdict.ts';
 
 /** Reported even when they pass. `true`: a warning already blocks the upgrade. */
 const concerned: Readonly<Record<string, boolean>> = {
@@ -22,8 +22,11 @@ const concerned: Readonly<Record<string, boolean>> = {
 };
 
 /** Other findings count only if they fail, and slowness never does. */
-export function healthOf(evidence: ClusterEvidence, story?: LogStory): Pick<Answer, 'findings' | 'causes' | 'blocks'> {
-  const { findings: all, causes, blocks } = judgeCluster(evidence, undefined, null, story && { story });
+export function healthOf(
+  evidence: ClusterEvidence,
+  story?: LogStory,
+): Pick<Assessment, 'findings' | 'causes' | 'blocks'> {
+  const { findings: all, causes, blocks } = assessCluster(evidence, undefined, null, story && { story });
   const findings = all
     .filter(
       ({ id, status, effect }) => id in concerned || (status === 'fail' && effect !== 'slow' && id !== 'backup-age'),

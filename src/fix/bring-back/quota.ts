@@ -12,7 +12,7 @@ import {
   withAssumedQuotas,
 } from '../../bench/guards/quota-guard.ts';
 import { storedBytes } from '../../bench/plan/stored-bytes.ts';
-import { isOutOfSpace, quotaOf } from '../../checks/state/quota.ts';
+import { isOutOfSpace, quotaOf } from '../../checks/view/quota.ts';
 import type { Client } from '../../client/client.ts';
 import { text } from '../../troubles/text/bring-back.gen.ts';
 import type { FixedCluster } from '../fixed-cluster.ts';

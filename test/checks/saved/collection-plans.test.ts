@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { collectionPlan } from '../../../src/checks/saved/collection-plans.ts';
+import { collectionPlan } from '../../../src/checks/advice/collection-plans.ts';
 
 it.each([
   [{ ETCD_ROOT_PASSWORD: 'a b' }, 'root:a b'],

@@ -1,6 +1,6 @@
 /** Excerpts of pod events and of kernel OOM reports, and file names that identify no member. */
 import { describe, expect, it } from 'vitest';
-import { hostContribution } from '../../../src/checks/saved/hosts.ts';
+import { hostContribution } from '../../../src/checks/rules/host-clues.ts';
 import { isAnonymous } from '../../../src/collect/saved/layouts.ts';
 import { configBlocks } from '../../../src/collect/saved/pasted.ts';
 import { parsePods } from '../../../src/outputs/kubernetes/parse-pods.ts';

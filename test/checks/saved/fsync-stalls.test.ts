@@ -1,7 +1,7 @@
 /** Stalls in the tail of a saved WAL fsync histogram. */
 import { expect, it } from 'vitest';
-import { fsyncStalls } from '../../../src/checks/saved/fsync-stalls.ts';
-import type { ObservedMember } from '../../../src/checks/saved/saved-cluster.ts';
+import { fsyncStalls } from '../../../src/checks/rules/disk/fsync-stalls.ts';
+import type { ObservedMember } from '../../../src/checks/view/reported-cluster.ts';
 import { parseExposition } from '../../../src/metrics/exposition.ts';
 
 it.each([

@@ -1,5 +1,5 @@
 /** Saved evidence from the text of dmesg, df and fio. */
-import type { SavedInput } from '../../../src/checks/saved/saved-input.ts';
+import type { SavedInput } from '../../../src/checks/view/saved-cluster.ts';
 import { parseHost } from '../../../src/outputs/host/parse-host.ts';
 
 export const collectedAt = '2026-03-01T10:30:00.000Z';

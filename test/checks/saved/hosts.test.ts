@@ -1,10 +1,10 @@
 /** What dmesg, df and fio contribute to the diagnosis of saved files. */
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../src/checks/check.ts';
-import { diagnoseFindings, measurementsOf } from '../../../src/checks/diagnosis/causes.ts';
+import { type Contribution, diagnoseFindings, measurementsOf } from '../../../src/checks/diagnosis/causes.ts';
 import { profiles } from '../../../src/checks/profiles.ts';
-import { hostContribution } from '../../../src/checks/saved/hosts.ts';
-import type { Contribution, KnownMember } from '../../../src/checks/saved/saved-input.ts';
+import { hostContribution } from '../../../src/checks/rules/host-clues.ts';
+import type { KnownMember } from '../../../src/checks/view/member-pods.ts';
 import { LogStoryReader } from '../../../src/logs/story.ts';
 import { clusterRules } from '../../../src/troubles/rules.gen.ts';
 import { collectedAt, df, hostFiles } from './host-files.ts';

@@ -1,9 +1,14 @@
 /** From the output of kubectl to the diagnosis. The inputs are written by hand, in the formats of kubectl and crictl. */
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { type Clue, diagnoseFindings, measurementsOf } from '../../../src/checks/diagnosis/causes.ts';
-import { podContribution } from '../../../src/checks/saved/pods.ts';
-import type { Contribution, KnownMember } from '../../../src/checks/saved/saved-input.ts';
+import {
+  type Clue,
+  type Contribution,
+  diagnoseFindings,
+  measurementsOf,
+} from '../../../src/checks/diagnosis/causes.ts';
+import { podContribution } from '../../../src/checks/rules/pods/pods.ts';
+import type { KnownMember } from '../../../src/checks/view/member-pods.ts';
 import type { SavedEvidence } from '../../../src/collect/saved/saved-evidence.ts';
 import { parsePods } from '../../../src/outputs/kubernetes/parse-pods.ts';
 

@@ -4,16 +4,16 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { ClusterEvidence } from '../../../src/collect/cluster-evidence.ts';
-import { gatherCluster, type GatherOptions } from '../../../src/collect/gather-cluster.ts';
-import { judgeCluster } from '../../../src/checks/verdicts/cluster-verdict.ts';
-import { memberState } from '../../../src/collect/member-state.ts';
 import { parseEndpoints } from '../../../src/client/endpoint.ts';
 import { defaultTls } from '../../../src/client/tls.ts';
+import type { ClusterEvidence } from '../../../src/collect/cluster-evidence.ts';
+import { gatherCluster, type GatherOptions } from '../../../src/collect/gather-cluster.ts';
+import { memberState } from '../../../src/collect/member-state.ts';
 import { TestCa } from '../../tools/certificates.ts';
 import { discard } from '../../tools/cluster.ts';
 import { type Etcd, startEtcd, startEtcdCluster } from '../../tools/etcd.ts';
 import { GrpcRecorder } from '../../tools/grpc-recorder.ts';
+import { judgeCluster } from '../../tools/judges.ts';
 import { type Connection, TcpProxy } from '../../tools/tcp-proxy.ts';
 
 function gather(endpoints: readonly string[], more: Partial<GatherOptions> = {}): Promise<ClusterEvidence> {

@@ -9,7 +9,7 @@ import { text as memberText } from '../../../troubles/text/members.gen.ts';
 import { text } from '../../../troubles/text/traffic.gen.ts';
 import type { CheckTraffic } from '../../check-verdict.ts';
 import { check, type CheckJudgement, type Finding, isFound } from '../../check.ts';
-import { quotaOf } from '../../state/quota.ts';
+import { quotaOf } from '../../view/quota.ts';
 import { wasFollowedUp } from '../follow-ups/remarks.ts';
 import type { ClusterCheck } from '../needs.ts';
 import { resourceOf } from '../space/contents.ts';

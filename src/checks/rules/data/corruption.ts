@@ -10,7 +10,7 @@ import { mayReplace, replacementOf } from '../../advice/fix-commands.ts';
 import { check, type CheckJudgement } from '../../check.ts';
 import { hasNewerMember } from '../../newer-version.ts';
 import { etcdctl, etcdctlOn, snapshotFile } from '../../repairs/print-steps.ts';
-import { compareData, type DataComparison } from '../../state/data-comparison.ts';
+import { compareData, type DataComparison } from '../../view/data-comparison.ts';
 import { type ClusterCheck, compared } from '../needs.ts';
 import { undecidedAdvice } from './undecided-data.ts';
 

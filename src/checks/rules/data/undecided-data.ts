@@ -11,7 +11,7 @@ import type { CheckJudgement } from '../../check.ts';
 import { onMachine } from '../../repairs/plain.ts';
 import { printSteps, snapshotFile } from '../../repairs/print-steps.ts';
 import { itsData } from '../../setting-words.ts';
-import { compareData } from '../../state/data-comparison.ts';
+import { compareData } from '../../view/data-comparison.ts';
 import { restoreCommand } from '../quorum/disaster-remedies.ts';
 
 const { undecided } = text;

@@ -17,8 +17,8 @@ import { text } from '../../../troubles/text/diagnosis.gen.ts';
 import { text as network } from '../../../troubles/text/network.gen.ts';
 import { about, check, type CheckJudgement, warnIf } from '../../check.ts';
 import { type Limit, limitedBy, type Profile } from '../../profiles.ts';
-import { describeCpuPressure, waitsPerSyncMax } from '../../state/cpu-pressure.ts';
-import { stallingMembers } from '../../state/network-state.ts';
+import { describeCpuPressure, waitsPerSyncMax } from '../../view/cpu-pressure.ts';
+import { stallingMembers } from '../../view/network-state.ts';
 import { type ClusterCheck, inMetrics, type Told } from '../needs.ts';
 
 type Kind = 'walFsync' | 'backendCommit';

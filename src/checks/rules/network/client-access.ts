@@ -5,7 +5,7 @@ import type { MemberArtifacts } from '../../../collect/member-artifacts.ts';
 import { memberWith } from '../../../collect/member-identity.ts';
 import { isKnown, listOf } from '../../../collect/settings.ts';
 import { text } from '../../../troubles/text/network.gen.ts';
-import { probedMembers } from '../../state/network-state.ts';
+import { probedMembers } from '../../view/network-state.ts';
 
 type Restriction = keyof typeof text.access;
 

@@ -12,8 +12,8 @@ import {
   probedMembers,
   slowLinks,
   stallingMembers,
-} from '../../state/network-state.ts';
-import { vantageOf } from '../../state/vantage.ts';
+} from '../../view/network-state.ts';
+import { vantageOf } from '../../view/vantage.ts';
 import { roundTrips, timeoutAdvice } from '../quorum/speed-checks.ts';
 
 function hereOf(evidence: ClusterEvidence): string {

@@ -3,8 +3,8 @@ import type { ClusterEvidence, MemberEvidence } from '../../../collect/cluster-e
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/network.gen.ts';
 import type { CheckJudgement, Problem } from '../../check.ts';
-import { probedMembers } from '../../state/network-state.ts';
-import { scrapesOf } from '../../state/scrape-window.ts';
+import { probedMembers } from '../../view/network-state.ts';
+import { scrapesOf } from '../../view/scrape-window.ts';
 
 const { lossesMin } = clusterRules['link-down'].limits;
 

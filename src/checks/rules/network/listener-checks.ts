@@ -6,8 +6,8 @@ import { type TroubleId, troubles } from '../../../troubles/table.gen.ts';
 import { filled } from '../../../troubles/tell.ts';
 import { text } from '../../../troubles/text/network.gen.ts';
 import { about, type CheckJudgement, type Finding, isFound } from '../../check.ts';
-import { localMembers, probedMembers } from '../../state/network-state.ts';
-import { vantageOf } from '../../state/vantage.ts';
+import { localMembers, probedMembers } from '../../view/network-state.ts';
+import { vantageOf } from '../../view/vantage.ts';
 import { describeFault, describePeerFaults, isAddressFault } from './url-faults.ts';
 
 /** Only on the member's own host: elsewhere, a tunnel, NAT or another DNS zone hides URLs that work for the real clients. */

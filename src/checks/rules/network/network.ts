@@ -3,7 +3,7 @@ import type { ClusterEvidence } from '../../../collect/cluster-evidence.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { type CheckJudgement, type Finding, findingOf } from '../../check.ts';
 import { fullShares } from '../../diagnosis/causes.ts';
-import { probedMembers } from '../../state/network-state.ts';
+import { probedMembers } from '../../view/network-state.ts';
 import type { Producer } from '../producer.ts';
 import { isMtuOfThisHost, lowBandwidth, packetLoss, pathMtu, slowMember, slowNetwork } from './link-checks.ts';
 import { linkDown } from './link-state.ts';

@@ -4,7 +4,7 @@ import { isOutOfReach, quorumStateOf } from '../../../collect/member-state.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/network.gen.ts';
 import { type CheckJudgement, type Finding, isFound } from '../../check.ts';
-import { localMembers, probedMembers } from '../../state/network-state.ts';
+import { localMembers, probedMembers } from '../../view/network-state.ts';
 import { describeFault } from './url-faults.ts';
 
 const { uptimeSecondsMin } = clusterRules['one-way-link'].limits;

@@ -8,8 +8,8 @@ import type { ClusterEvidence, MemberEvidence } from '../../../collect/cluster-e
 import type { UrlProbe } from '../../../collect/network/network-evidence.ts';
 import type { SocketEnd } from '../../../collect/tcp-sockets.ts';
 import { text } from '../../../troubles/text/network.gen.ts';
-import { localMembers, type Probed, probedMembers } from '../../state/network-state.ts';
-import { vantageOf } from '../../state/vantage.ts';
+import { localMembers, type Probed, probedMembers } from '../../view/network-state.ts';
+import { vantageOf } from '../../view/vantage.ts';
 
 const { faults } = text;
 

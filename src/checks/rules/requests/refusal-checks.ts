@@ -10,7 +10,7 @@ import type { TroubleId } from '../../../troubles/table.gen.ts';
 import { text } from '../../../troubles/text/clients.gen.ts';
 import { text as rpc } from '../../../troubles/text/rpc.gen.ts';
 import { allOf, check } from '../../check.ts';
-import { isOutOfSpace } from '../../state/quota.ts';
+import { isOutOfSpace } from '../../view/quota.ts';
 import { type ClusterCheck, services } from '../needs.ts';
 
 interface Reason {

@@ -5,7 +5,7 @@ import type { Rule } from '../../../troubles/rule.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/rpc.gen.ts';
 import { about, allOf, type CheckJudgement, type Finding, findingOf, isFound } from '../../check.ts';
-import { increase, type ScrapeWindow, windowOf } from '../../state/scrape-window.ts';
+import { increase, type ScrapeWindow, windowOf } from '../../view/scrape-window.ts';
 import type { Producer, Refinement } from '../producer.ts';
 import { type RpcFailure, rpcFailures } from './rpc-failures.ts';
 import { failedApplies, isRejection, rejections } from './rpc-rejections.ts';

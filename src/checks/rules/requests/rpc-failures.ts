@@ -1,7 +1,7 @@
 /** Counts the gRPC calls that failed or hung during a check, by method and status code. */
 import { sum } from '../../../base/sum.ts';
 import type { MemberEvidence } from '../../../collect/cluster-evidence.ts';
-import { increase, type ScrapeWindow } from '../../state/scrape-window.ts';
+import { increase, type ScrapeWindow } from '../../view/scrape-window.ts';
 
 export interface RpcFailure {
   readonly method: string;

@@ -4,7 +4,7 @@ import { type TroubleId, troubles } from '../../../troubles/table.gen.ts';
 import { template } from '../../../troubles/template.ts';
 import { text } from '../../../troubles/text/rpc.gen.ts';
 import type { Problem } from '../../check.ts';
-import { increase, type ScrapeWindow } from '../../state/scrape-window.ts';
+import { increase, type ScrapeWindow } from '../../view/scrape-window.ts';
 import { isWriteRefusal } from './refusal-checks.ts';
 import type { RpcFailure } from './rpc-failures.ts';
 

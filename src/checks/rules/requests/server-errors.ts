@@ -3,7 +3,7 @@ import type { MemberEvidence } from '../../../collect/cluster-evidence.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { template } from '../../../troubles/template.ts';
 import { text } from '../../../troubles/text/rpc.gen.ts';
-import { increase, type ScrapeWindow } from '../../state/scrape-window.ts';
+import { increase, type ScrapeWindow } from '../../view/scrape-window.ts';
 import { hangingCalls, type RpcFailure } from './rpc-failures.ts';
 
 export interface ServerError {

@@ -17,7 +17,7 @@ import type { TroubleId } from '../../../troubles/table.gen.ts';
 import { text } from '../../../troubles/text/resources.gen.ts';
 import { type Clue, fullShares } from '../../diagnosis/causes.ts';
 import type { Normal } from '../../diagnosis/observation.ts';
-import { isLeadershipBlocked } from '../../state/blocked-members.ts';
+import { isLeadershipBlocked } from '../../view/blocked-members.ts';
 import { describeShortage } from '../disk/disk-space.ts';
 import { resourceChecks } from './checks.ts';
 import { unresponsive } from './harm.ts';

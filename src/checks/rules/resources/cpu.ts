@@ -3,7 +3,7 @@ import { formatNumber, roundNonZero, sentences } from '../../../base/figures.ts'
 import { share } from '../../../collect/resources/meter.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/resources.gen.ts';
-import { waitShareOf, waitsPerSyncMax } from '../../state/cpu-pressure.ts';
+import { waitShareOf, waitsPerSyncMax } from '../../view/cpu-pressure.ts';
 import { type Abnormal, culpritAmong, type MemberSubject, type ResourceCheck, type Subject } from './reading.ts';
 
 const { throttledShareMin, severeShareMin, totalShareMax } = clusterRules['cpu-quota'].limits;

@@ -3,7 +3,7 @@ import type { ClusterEvidence, MemberEvidence } from '../../../collect/cluster-e
 import { memberState } from '../../../collect/member-state.ts';
 import { text } from '../../../troubles/text/resources.gen.ts';
 import { type Finding, isFound } from '../../check.ts';
-import { increase, windowOf } from '../../state/scrape-window.ts';
+import { increase, windowOf } from '../../view/scrape-window.ts';
 import { latencies } from '../disk/latency.ts';
 import { roundTrips } from '../quorum/speed-checks.ts';
 

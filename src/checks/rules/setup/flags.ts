@@ -4,7 +4,7 @@ import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/differences.gen.ts';
 import { findingOf } from '../../check.ts';
 import { fullShares } from '../../diagnosis/causes.ts';
-import { flagOf, groupByFlag } from '../../state/member-flags.ts';
+import { flagOf, groupByFlag } from '../../view/member-flags.ts';
 import type { Producer } from '../producer.ts';
 
 const rule = clusterRules['unequal-flags'];

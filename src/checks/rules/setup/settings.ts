@@ -4,13 +4,13 @@ import { type ConfigEvidence, ofProcess, type Settings } from '../../../collect/
 import { text } from '../../../troubles/text/diagnosis.gen.ts';
 import type { Reason } from '../../answer.ts';
 import type { Finding } from '../../check.ts';
-import { judgeSettings } from '../../config/config-verdict.ts';
+import { assessConfig } from '../../config/assess-config.ts';
 import { type Clue, fullShares } from '../../diagnosis/causes.ts';
 
 /** The findings that warn or fail. A running process has started, whatever its settings look like. */
 export function risksIn(config: ConfigEvidence): readonly Finding[] {
   const runs = config.configurations.every(({ format }) => format === ofProcess);
-  return judgeSettings(config).findings.filter(
+  return assessConfig(config).findings.filter(
     (finding) => (finding.status === 'warn' || finding.status === 'fail') && !(runs && stopsStart(finding)),
   );
 }

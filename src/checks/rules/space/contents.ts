@@ -10,7 +10,7 @@ import { text } from '../../../troubles/text/space.gen.ts';
 import type { CheckContents } from '../../check-verdict.ts';
 import { type Check, check, type Finding, isFound } from '../../check.ts';
 import { flagWords, hourlyCompaction } from '../../setting-words.ts';
-import { isOutOfSpace } from '../../state/quota.ts';
+import { isOutOfSpace } from '../../view/quota.ts';
 import { sentences } from '../../../base/figures.ts';
 
 /** Null without `--contents`. It advises deleting data only if space is short. */

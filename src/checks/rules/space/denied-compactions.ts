@@ -2,7 +2,7 @@
 import { sum } from '../../../base/sum.ts';
 import type { ClusterEvidence } from '../../../collect/cluster-evidence.ts';
 import { text } from '../../../troubles/text/space.gen.ts';
-import { scrapesOf } from '../../state/scrape-window.ts';
+import { scrapesOf } from '../../view/scrape-window.ts';
 
 /** Fewer may be an operator's mistakes. */
 const deniedMin = 3;

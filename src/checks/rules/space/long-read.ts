@@ -6,7 +6,7 @@ import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../../co
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/follow-ups.gen.ts';
 import { type Finding, findingOf } from '../../check.ts';
-import { rateOf, scrapesOf } from '../../state/scrape-window.ts';
+import { rateOf, scrapesOf } from '../../view/scrape-window.ts';
 import { isBackup, whoWords } from '../clients/client-words.ts';
 
 export interface LongRead {

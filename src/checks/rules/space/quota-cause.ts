@@ -8,7 +8,7 @@ import { type Finding, isFound } from '../../check.ts';
 import { fullShares, type Measurement } from '../../diagnosis/causes.ts';
 import { blockerOf } from '../../repairs/preconditions.ts';
 import { isFullOfLiveData, planSpace } from '../../repairs/space.ts';
-import { isCorrupt } from '../../state/data-comparison.ts';
+import { isCorrupt } from '../../view/data-comparison.ts';
 import {
   isAlarmLeft,
   isOutOfSpace,
@@ -18,7 +18,7 @@ import {
   quotaShareOf,
   quotaShareWarn,
   smallQuota,
-} from '../../state/quota.ts';
+} from '../../view/quota.ts';
 import { wasFollowedUp } from '../follow-ups/remarks.ts';
 import { clusterContents, describeSample, fillingWords, isSampleMinor, keyBytes } from './contents.ts';
 import { describeDeniedCompactions } from './denied-compactions.ts';

@@ -13,7 +13,7 @@ import { answering, printSteps } from '../../repairs/print-steps.ts';
 import type { RepairStep } from '../../repairs/repair.ts';
 import { isFullOfLiveData, keptWords, largerQuota, planSpace, restOfHistory } from '../../repairs/space.ts';
 import { fileLines, flagWords } from '../../setting-words.ts';
-import { isCorrupt } from '../../state/data-comparison.ts';
+import { isCorrupt } from '../../view/data-comparison.ts';
 import {
   isAlarmLeft,
   isOutOfSpace,
@@ -25,7 +25,7 @@ import {
   quotaShareWarn,
   smallQuota,
   type SmallQuota,
-} from '../../state/quota.ts';
+} from '../../view/quota.ts';
 import { contentsRemedy, keyBytes } from './contents.ts';
 
 type Advice = Required<Pick<CheckJudgement, 'remedy'>> & Pick<CheckJudgement, 'defersTo'> & Repair;

@@ -1,0 +1,143 @@
+/**
+ * Adapts a report for a reader who is on none of the checked hosts. It names the host that each finding and command refers to, and
+ * lists the hosts and members that were not checked. It changes no verdict.
+ */
+import { comment, isComment, shellLine, withFlag } from '../../base/shell-line.ts';
+import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
+import type { HostEvidence } from '../../collect/host-facts.ts';
+import { describeGap, type MemberArtifacts, type SshEvidence } from '../../collect/member-artifacts.ts';
+import { hasMajority } from '../../collect/member-state.ts';
+import { listOf } from '../../collect/settings.ts';
+import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
+import { text } from '../../troubles/text/ssh-report.gen.ts';
+import type { Block, Cause, Reason, Remarks } from '../answer.ts';
+import type { Assessment } from '../assessment.ts';
+import type { Finding } from '../check.ts';
+import { hostChecks } from '../machine/machine-checks.ts';
+import { fixLine } from './fix-commands.ts';
+import { isOfData } from './plan.ts';
+
+interface Checked extends MemberArtifacts {
+  /** Null if no endpoint responds. */
+  readonly cluster: ClusterEvidence | null;
+  readonly host?: HostEvidence | null;
+}
+
+type OverSsh = Checked & { readonly ssh: SshEvidence };
+
+/** Returns the report unchanged if the check did not use ssh. */
+export function withHostNames(answer: Assessment, { ssh, ...rest }: Checked): Assessment {
+  if (ssh === undefined) return answer;
+  const checked = { ...rest, ssh };
+  const findings = answer.findings.map((finding) => namedFinding(finding, answer.causes, checked));
+  const blocks = [...hostRemarks(checked), ...answer.blocks.map((block) => namedBlock(block, checked))];
+  const names = [...(answer.names ?? []), ...ssh.hosts, ...ssh.gaps.map(({ host }) => host)];
+  return { ...answer, findings, blocks, names };
+}
+
+/** The hosts from which these members were checked. The first host dials the members whose own host was not named. */
+function hostsOf(members: readonly string[], { local, ssh }: OverSsh): readonly string[] {
+  const hostOf = (member: string): string => local?.members.find(({ name }) => name === member)?.host ?? ssh.hosts[0]!;
+  return members.length === 0 ? ssh.hosts : [...new Set(members.map(hostOf))];
+}
+
+function namedFinding(finding: Finding, causes: readonly Cause[], checked: OverSsh): Finding {
+  const { id, members, evidence, commands } = finding;
+  const host = members === undefined && hostChecks.some((check) => check.id === id) ? checked.host?.name : undefined;
+  const isProblem = finding.status === 'warn' || finding.status === 'fail';
+  if (host !== undefined && isProblem) {
+    const placed = { evidence: text.onHost({ host, evidence }), commands: withHeadings(commands, () => [host]) };
+    return { ...finding, ...placed };
+  }
+  const reasons = causes.flatMap((cause) => cause.reasons ?? []);
+  if (id === causes[0]?.id && hasLostQuorumForGood(reasons, checked))
+    return { ...finding, remedy: text.restore, fix: undefined, commands: [fixLine(['restore'], checked.ssh.command)] };
+  // A reason's commands repair one member. All others connect to the cluster with the paths of the first host.
+  const placeOf = (command: string): readonly string[] => {
+    const repaired = reasons.filter((reason) => reason.commands?.includes(command)).map(({ member }) => member);
+    return repaired.length > 0 ? hostsOf(repaired, checked) : checked.ssh.hosts.slice(0, 1);
+  };
+  const lines = commands.map((command) => recheckOverSsh(command, checked));
+  const fix = finding.fix?.words && { ...finding.fix, command: fixLine(finding.fix.words, checked.ssh.command) };
+  return { ...finding, fix, commands: withHeadings(lines, placeOf) };
+}
+
+/** Too many members have unusable data for a quorum to start. `bench fix restore` verifies that on their files. */
+function hasLostQuorumForGood(reasons: readonly Reason[], checked: OverSsh): boolean {
+  const { cluster, story, ssh } = checked;
+  const lost = new Set(
+    reasons.flatMap(({ id, member }) => (Object.hasOwn(troubles, id) && isOfData(id as TroubleId) ? member : [])),
+  );
+  const isOfVendor = story?.members.some(({ runner }) => runner && runner !== 'kubeadm' && runner !== 'static-pod');
+  if (isOfVendor || ssh.gaps.length > 0 || uncheckedMembers(checked).length > 0 || (cluster && hasMajority(cluster)))
+    return false;
+  return lost.size >= ssh.hosts.length / 2;
+}
+
+/** A command that repeats the check with another flag needs no `bench` on the host. */
+function recheckOverSsh(command: string, { cluster, ssh }: OverSsh): string {
+  const direct = cluster && shellLine(cluster.command);
+  return direct && command.startsWith(direct) ? shellLine(ssh.command) + command.slice(direct.length) : command;
+}
+
+/** These run where the user is. */
+const ownCommands = /^(ansible-playbook|kubectl|oc) |^bench check .*--ssh\b/;
+
+/** Adds a comment wherever the host changes. */
+function withHeadings(commands: readonly string[], placeOf: (command: string) => readonly string[]): readonly string[] {
+  // Manual steps name their own hosts.
+  if (commands.every((line) => isComment(line) && !/endpoints/i.test(line))) return commands;
+  const headings = commands.map((line) =>
+    ownCommands.test(line) ? null : comment(text.runOn({ hosts: placeOf(line) })),
+  );
+  return commands.flatMap((line, i) => (headings[i] && headings[i] !== headings[i - 1] ? [headings[i], line] : [line]));
+}
+
+function namedBlock(block: Block, checked: OverSsh): Block {
+  if (block.kind !== 'remarks' || block.commands === undefined) return block;
+  const { local, ssh } = checked;
+  const placeOf = (line: string): readonly string[] => {
+    const hosts = local?.others.flatMap(({ command, host }) => (command === line && host ? host : [])) ?? [];
+    return hosts.length > 0 ? hosts : ssh.hosts.slice(0, 1);
+  };
+  const commands = [...new Set(block.commands)].map((command) => recheckOverSsh(command, checked));
+  return { ...block, commands: withHeadings(commands, placeOf) };
+}
+
+function hostRemarks(checked: OverSsh): readonly Remarks[] {
+  const { hosts, gaps, command } = checked.ssh;
+  const named = [...new Set([...hosts, ...gaps.map(({ host }) => host)])];
+  const isNamed = (name: string): boolean => named.some((host) => host.replace(/^.*@/, '') === name);
+  const missing = uncheckedMembers(checked).filter(({ name, address }) => !isNamed(name) && !isNamed(address));
+  const lines = [
+    ...gaps.map(describeGap),
+    ...(missing.length === 0 ? [] : [text.otherMembers({ members: missing.map(({ name }) => name) })]),
+  ];
+  if (lines.length === 0) return [];
+  // If the user's hosts are called like their members, the other hosts probably are too.
+  const usesNames = checked.local?.members.every(({ name }) => isNamed(name)) === true;
+  const login = /^.*@/.exec(hosts[0]!)?.[0] ?? '';
+  const added = missing.map(({ name, address }) => login + (usesNames && isHostname(name) ? name : address));
+  const all = shellLine(withFlag(command, '--ssh', [...new Set([...named, ...added])].join()));
+  return [{ kind: 'remarks', role: 'gap', title: text.title, lines, commands: missing.length === 0 ? [] : [all] }];
+}
+
+function isHostname(name: string): boolean {
+  return /^\w[\w.-]*$/.test(name);
+}
+
+/** From the member list or, if no endpoint responds, from `--initial-cluster`. */
+function uncheckedMembers({
+  cluster,
+  config,
+  local,
+}: Checked): readonly { readonly name: string; readonly address: string }[] {
+  const configured = (config?.configurations ?? [])
+    .flatMap((settings) => listOf(settings, 'initial-cluster'))
+    .map((entry) => ({ id: undefined, name: entry.replace(/=.*/s, ''), peerUrls: [entry.replace(/^[^=]*=/, '')] }));
+  const all = cluster?.members ?? [...new Map(configured.map((member) => [member.name, member])).values()];
+  return all.flatMap(({ id, name, peerUrls: [url = ''] }) => {
+    const isChecked = local?.members.some((member) => (member.id && id ? member.id === id : member.name === name));
+    return isChecked || !URL.canParse(url) ? [] : { name, address: new URL(url).hostname.replace(/^\[|\]$/g, '') };
+  });
+}

@@ -1,0 +1,77 @@
+/** The table of members. */
+import { formatDurationMs } from '../../base/duration.ts';
+import { formatBytes, formatNumber } from '../../base/figures.ts';
+import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
+import { isAwake, isDisplaced, memberState, quorumStateOf, runs } from '../../collect/member-state.ts';
+import { text } from '../../troubles/text/diagnosis.gen.ts';
+import { text as savedText } from '../../troubles/text/saved-cluster.gen.ts';
+import type { Table } from '../answer.ts';
+import { waitsForSnapshot } from '../rules/membership/first-snapshot.ts';
+import type { ObservedMember, ReportedCluster } from '../view/reported-cluster.ts';
+
+const unknown = '–';
+
+export function memberTable(evidence: ClusterEvidence): Table {
+  const { leader } = quorumStateOf(evidence);
+  return {
+    kind: 'table',
+    title: text.cluster.table,
+    of: 'figures',
+    columns: ['member', 'role', 'version', 'database', 'in use', 'revision', 'fsync p99', 'commit p99'],
+    rows: evidence.members.map((member) => [
+      member.name,
+      text.cluster.roles[member === leader && runs(member, evidence) ? 'leader' : roleOf(member, evidence)],
+      ...figuresOf(member),
+    ]),
+  };
+}
+
+function roleOf(member: MemberEvidence, evidence: ClusterEvidence): keyof typeof text.cluster.roles {
+  const state = memberState(member, evidence);
+  if (waitsForSnapshot(member, evidence)) return 'waiting';
+  if (isDisplaced(member, evidence)) return 'displaced';
+  if (state === 'hangs' && isAwake(member)) return 'isolated';
+  if (state !== 'up') return state;
+  if (member.isLearner) return 'learner';
+  return statusOf(member)?.leaderId === null ? 'leaderless' : 'follower';
+}
+
+function figuresOf(member: MemberEvidence): string[] {
+  const status = statusOf(member);
+  const p99s = [member.metrics.value?.walFsync ?? null, member.metrics.value?.backendCommit ?? null];
+  const latencies = p99s.map((latency) => (latency === null ? unknown : formatDurationMs(latency.p99Ms)));
+  if (status === null) return [unknown, unknown, unknown, unknown, ...latencies];
+  const sizes = [status.dbSizeBytes, status.dbSizeInUseBytes].map(formatBytes);
+  return [status.version, ...sizes, formatNumber(status.revision), ...latencies];
+}
+
+export function reportedMemberTable({ members, leader, evidence }: ReportedCluster): Table {
+  const cell = (value: number | null | undefined, format: (value: number) => string): string =>
+    typeof value === 'number' && !Number.isNaN(value) ? format(value) : unknown;
+  return {
+    kind: 'table',
+    title: text.cluster.table,
+    of: 'figures',
+    columns: ['member', 'role', 'version', 'database', 'in use', 'term', 'applied index'],
+    minor: ['term', 'version'],
+    rows: (members.every(({ state, isListed }) => state === 'unknown' && !isListed) ? [] : members).map((member, i) => {
+      const status = statusOf(evidence.members[i]!);
+      return [
+        ...[member.name, reportedRole(member, leader), status?.version || unknown],
+        ...[status?.dbSizeBytes, status?.dbSizeInUseBytes].map((bytes) => cell(bytes, formatBytes)),
+        ...[member.status?.term, status?.appliedIndex].map((value) => cell(value, formatNumber)),
+      ];
+    }),
+  };
+}
+
+function reportedRole(member: ObservedMember, leader: ObservedMember | null): string {
+  const { roles } = text.cluster;
+  if (member.state === 'unstarted') return roles.unstarted;
+  if (member.state === 'down') return roles.unknown;
+  if (member === leader || (member.status?.isLeader && member.error === null)) return roles.leader;
+  if (member.isLearner) return roles.learner;
+  if (member.state === 'unknown') return unknown;
+  if (member.hasLeader === false) return roles.leaderless;
+  return (member.status ?? leader) === null ? savedText.responds : roles.follower;
+}

@@ -1,0 +1,221 @@
+/** One diagnosis from saved files of any kind. */
+import type { MemberArtifacts } from '../../collect/member-artifacts.ts';
+import { sortLogs } from '../../collect/member-identity.ts';
+import { text as diagnosis } from '../../troubles/text/diagnosis.gen.ts';
+import { text } from '../../troubles/text/saved-cluster.gen.ts';
+import { missingEvidence } from '../advice/missing-evidence.ts';
+import { type Block, type Cause, timedCauses } from '../answer.ts';
+import type { Assessment, Verdict } from '../assessment.ts';
+import { type Finding, hasStatus } from '../check.ts';
+import { assessConfig } from '../config/assess-config.ts';
+import { type Clue, type Diagnosed, diagnoseFindings, type Measurement, measurementsOf } from '../diagnosis/causes.ts';
+import type { Normal } from '../diagnosis/observation.ts';
+import { assessLogs } from '../log/assess-logs.ts';
+import { memberVersions } from '../newer-version.ts';
+import type { Profile } from '../profiles.ts';
+import { logFindings, Logs, pastCauses } from '../rules/log-clues.ts';
+import { withoutAnsweredAdvice } from '../rules/pods/pods.ts';
+import { savedFindings, savedSignals, withSkippedChecks } from '../rules/reported-checks.ts';
+import { reportedClues, storyOfPods } from '../rules/reported-clues.ts';
+import { settingsFindings } from '../rules/setup/settings.ts';
+import { memberLists, memberWithId } from '../view/reported-members.ts';
+import { savedCluster, type SavedCluster, type SavedInput } from '../view/saved-cluster.ts';
+import { contributions, type Contributions } from './contributions.ts';
+import { doubtsAbout } from './doubts.ts';
+import { filesUsed } from './files-used.ts';
+import { reportedMemberTable } from './member-table.ts';
+import { remarksOn } from './remarks.ts';
+import { combine, conclude } from './verdict.ts';
+
+export function assessSavedFiles(input: SavedInput, profile: Profile): Assessment {
+  const cluster = savedCluster(input);
+  const { members, isComplete, evidence } = cluster;
+  const showsCluster = isComplete || members.some(({ state }) => state === 'up') || !!evidence.alarms.value?.length;
+  const found = (showsCluster ? assessSavedCluster : assessOtherFiles)(cluster, profile);
+  const lines = doubtsAbout(cluster, found.causes.length > 0);
+  const doubts: Block[] = lines.length === 0 ? [] : [{ kind: 'remarks', role: 'gap', title: text.doubts.title, lines }];
+  const isDoubtful = lines.length > 0 && conclude(found).verdict === 'PASS';
+  return {
+    ...found,
+    ...(isDoubtful && { coverage: 'partial', meaning: clusterHeadline(cluster, 'INCONCLUSIVE') }),
+    checkedAt: input.saved.collectedAt ?? input.checkedAt,
+    blocks: [...found.blocks, ...doubts, filesUsed(input)],
+    collection: (verdict) => missingEvidence(input, { causes: found.causes, verdict }),
+  };
+}
+
+function assessSavedCluster(cluster: SavedCluster, profile: Profile): Assessment {
+  const { input } = cluster;
+  const beside = besideOf(input, input.saved.collectors.length > 0 || input.saved.pods.length > 0);
+  const { stops, clues, logs, foreign } = reportedClues(cluster, beside);
+  const own = savedFindings(cluster, profile);
+  const others = contributions(cluster, logs, profile);
+  const hasLeader = own.some(({ id, status }) => id === 'leader' && status === 'pass');
+  const isHealthy =
+    hasLeader && !hasStatus(own, 'warn', 'fail', 'error') && cluster.members.every(({ state }) => state === 'up');
+  // The cluster runs with its distribution's manifests, whatever they look like.
+  const risks = isHealthy && beside.local ? [] : settingsFindings(beside, stops);
+  // No steps for a replacement are printed, so the log's remedy, which states its own conditions, is all there is.
+  const advised = stops.map((clue): Clue => ({ ...clue, reason: { ...clue.reason, isOfData: false } }));
+  const diagnosed = diagnose(
+    [...own, ...risks],
+    [...advised, ...savedSignals(cluster, [...own, ...risks]), ...clues],
+    others,
+  );
+  return {
+    ...weigh(diagnosed, others, hasLeader),
+    causes: diagnosed.causes,
+    findings: withSkippedChecks(diagnosed.findings, profile),
+    meaning: (verdict) => clusterHeadline(cluster, verdict),
+    blocks: [...remarksOn(diagnosed.causes, { ...beside, logs, foreign }), reportedMemberTable(cluster)],
+    names: [...cluster.members.map(({ name }) => name), ...others.names],
+  };
+}
+
+/** Without the state of a cluster, logs and configuration are judged as by `--log` and `--config`, unless other files add to them. */
+function assessOtherFiles(cluster: SavedCluster, profile: Profile): Assessment {
+  const { input, evidence } = cluster;
+  const { config, saved } = input;
+  const story = storyOfPods(input);
+  // The errors of clients are judged with their times, which the log reader's sample of one lacks.
+  const logged =
+    story &&
+    assessLogs(saved.clientErrors.length > 0 && story.members.length > 0 ? { ...story, otherTold: undefined } : story);
+  // Nobody has asked about the manifests in an archive, so only their serious risks count.
+  const configured = config && saved.collectors.length === 0 ? assessConfig(config) : undefined;
+  const ongoing = logged ? logFindings(logged) : [];
+  const findings = [...ongoing, ...(configured?.findings ?? settingsFindings(besideOf(input, true), []))];
+
+  const logs = new Logs(sortLogs(story?.members ?? [], null).own, input, evidence.checkedAt);
+  const others = withoutRepeats(contributions(cluster, logs, profile), logged);
+  const measured = findings.flatMap((finding) => measurementsOf(finding));
+  const joined = diagnose(findings, measured, others);
+
+  const alone = configured && logged ? combine([configured, logged]) : (configured ?? logged);
+  const answer =
+    alone === undefined || addsTo([...ongoing, ...(configured?.findings ?? [])], joined)
+      ? assessJoined(cluster, joined, others, logged)
+      : { ...alone, findings: [...alone.findings, ...others.findings] };
+  const blocks = [...(configured?.blocks ?? [reportedMemberTable(cluster)]), ...(logged?.blocks ?? [])];
+  return { ...answer, blocks };
+}
+
+/**
+ * A client's error adds nothing to a server log that shows the same problem. The log reader also reads the kubelet's lines
+ * about a failed probe, and knows whether the member has recovered since.
+ */
+function withoutRepeats(others: Contributions, logs: Assessment | undefined): Contributions {
+  const logged = (logs ? timedCauses(logs) : []).filter(({ holds, trouble }) => holds || trouble === 'failed-probe');
+  const isRepeat = ({ reason }: Clue): boolean =>
+    reason.from === 'log' && logged.some(({ trouble }) => trouble === reason.id);
+  return { ...others, clues: others.clues.filter((clue) => !isRepeat(clue)) };
+}
+
+/** Whether the diagnosis has a reason or a problem beyond these findings. */
+function addsTo(findings: readonly Finding[], { causes }: Diagnosed): boolean {
+  const known = new Set(findings.map(({ id }) => id));
+  return causes.some(({ explains, reasons }) => reasons !== undefined || explains.some((id) => !known.has(id)));
+}
+
+function assessJoined(
+  cluster: SavedCluster,
+  joined: Diagnosed,
+  others: Contributions,
+  logged?: Assessment,
+): Omit<Assessment, 'blocks'> {
+  const { saved } = cluster.input;
+  const past = logged ? pastCauses(logged) : [];
+  const hasSymptoms = others.symptoms.size > 0;
+  const isRunning = saved.pods.length > 0 && saved.pods.every((pod) => pod.isRunning === true);
+  const isChecked = isRunning || saved.hosts.some(({ kind }) => kind === 'fio');
+  const states = { ...diagnosis.files, INCONCLUSIVE: text.headline[hasSymptoms ? 'symptom' : 'INCONCLUSIVE'] };
+  return {
+    ...weigh(joined, others, isChecked && !hasSymptoms),
+    findings: joined.findings,
+    causes: symptomsLast([...joined.causes, ...past], others),
+    meaning: (verdict) => text.headline.files({ state: states[verdict], time: timeOf(cluster.input) }),
+    names: [...others.names, ...(logged?.names ?? [])],
+  };
+}
+
+/** A configuration that was collected with the rest is treated like one that `--endpoints local` has discovered. */
+function besideOf({ config, story }: SavedInput, isDiscovered: boolean): MemberArtifacts {
+  return {
+    ...(config && { config }),
+    ...(story?.members.length && { story }),
+    ...(isDiscovered && { local: { members: [], others: [] } }),
+  };
+}
+
+function diagnose(
+  findings: readonly Finding[],
+  observations: readonly (Measurement | Clue | Normal)[],
+  others: Contributions,
+): Diagnosed {
+  const measured = others.findings.flatMap((finding) => measurementsOf(finding));
+  // The first of several causes wins, and the end of a log says less than an OOM kill.
+  const diagnosed = diagnoseFindings(
+    [...findings, ...others.findings],
+    [...others.clues, ...observations, ...measured],
+  );
+  // A confirmed failure of etcd leaves no question about the timeouts of its clients.
+  const failed = diagnosed.findings.filter(({ status }) => status === 'fail').map(({ id }) => id);
+  const hasFailure = diagnosed.causes.some(
+    ({ confidence, explains }) => confidence === 'confirmed' && explains.some((id) => failed.includes(id)),
+  );
+  const causes = diagnosed.causes
+    .filter(({ id }) => !(hasFailure && others.symptoms.has(id)))
+    .map((cause) => (others.symptoms.has(cause.id) ? withoutSuspects(cause) : cause));
+  return { findings: withoutAnsweredAdvice(diagnosed), causes: symptomsLast(causes, others) };
+}
+
+/** Almost any failure can cause a client's error, so the next step replaces the list of suspects. */
+function withoutSuspects(cause: Cause): Cause {
+  if (cause.confidence !== 'unknown') return cause;
+  const ruledOut = cause.ruledOut?.filter(({ trouble }) => trouble === 'member-down' || trouble === 'no-majority');
+  return { ...cause, suspects: [], ruledOut: ruledOut ?? [] };
+}
+
+function symptomsLast(causes: readonly Cause[], { symptoms }: Contributions): readonly Cause[] {
+  const isLast = ({ id }: Cause): number => Number(symptoms.has(id));
+  return causes.toSorted((a, b) => isLast(a) - isLast(b));
+}
+
+/** A client's error counts as a finding about etcd only if the files show the cluster too. */
+function weigh(
+  { findings }: Diagnosed,
+  { symptoms }: Contributions,
+  showsHealth: boolean,
+): Pick<Assessment, 'coverage' | 'decisive'> {
+  return showsHealth ? {} : { coverage: 'partial', decisive: findings.filter(({ id }) => !symptoms.has(id)) };
+}
+
+function clusterHeadline({ members, isComplete, leader, evidence, input }: SavedCluster, verdict: Verdict): string {
+  const { headline } = text;
+  const isAll = isComplete && members.every(({ state }) => state === 'up');
+  const states = {
+    ...diagnosis.cluster,
+    ...(!isAll && { PASS: headline.partial }),
+    INCONCLUSIVE: headline.INCONCLUSIVE,
+  };
+  if (members.length === 0) return headline.files({ state: states[verdict], time: timeOf(input) });
+  const count = members.filter(({ isListed }) => isListed || !isComplete).length;
+  // With separate clusters, the last member list is only one side.
+  const everListed = new Set(memberLists(input.saved).flatMap((list) => list.map(({ id }) => id))).size;
+  const isSplit = memberLists(input.saved).some((list) => !list.some(({ id }) => memberWithId(members, id)?.isListed));
+  return headline.cluster({
+    state: states[verdict],
+    time: timeOf(input),
+    members: headline[isComplete ? 'listed' : 'seen']({ count: isSplit ? everListed : count }),
+    versions: memberVersions(evidence),
+    leadership:
+      leader && members.filter(({ status }) => status?.isLeader).length < 2
+        ? diagnosis.cluster.leader({ leader })
+        : null,
+  });
+}
+
+/** `2021-08-03 09:12 UTC` */
+function timeOf({ saved: { collectedAt } }: SavedInput): string | null {
+  return collectedAt && `${new Date(collectedAt).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+}

@@ -1,0 +1,98 @@
+/** The verdict and the exit code of every check. */
+import { assert } from '../../base/assert.ts';
+import { ExitCode } from '../../base/failure.ts';
+import { text } from '../../troubles/text/diagnosis.gen.ts';
+import { type Answer, blockOf } from '../answer.ts';
+import type { Assessment, Verdict } from '../assessment.ts';
+import { hasStatus } from '../check.ts';
+import { diagnoseFindings } from '../diagnosis/causes.ts';
+import { logFindings, pastCauses } from '../rules/log-clues.ts';
+
+const exitCodes: Readonly<Record<Verdict, number>> = {
+  PASS: ExitCode.pass,
+  WARNING: ExitCode.pass,
+  FAIL: ExitCode.fail,
+  INCONCLUSIVE: ExitCode.inconclusive,
+};
+
+export function conclude(assessment: Assessment): Answer {
+  const {
+    checkedAt = null,
+    causes,
+    findings,
+    facts = [],
+    notes = [],
+    names = [],
+    next = null,
+    isMeaningSpecific = false,
+  } = assessment;
+  const verdict = verdictOf(assessment);
+  return {
+    verdict: assessment.words?.[verdict] ?? verdict,
+    exitCode: assessment.coverage === 'unreachable' ? ExitCode.unreachable : exitCodes[verdict],
+    meaning: typeof assessment.meaning === 'string' ? assessment.meaning : assessment.meaning(verdict),
+    blocks: [...assessment.blocks, ...(assessment.collection?.(verdict) ?? [])],
+    ...{ checkedAt, causes, findings, facts, notes, names, next, isMeaningSpecific },
+  };
+}
+
+/** The worst finding decides, and what could not be seen never passes. */
+function verdictOf({ findings, decisive = findings, coverage }: Assessment): Verdict {
+  if (coverage === 'unreliable') return 'INCONCLUSIVE';
+  if (hasStatus(decisive, 'fail')) return 'FAIL';
+  if (coverage === 'insufficient') return 'INCONCLUSIVE';
+  if (hasStatus(decisive, 'warn', 'error')) return 'WARNING';
+  return coverage === 'partial' ? 'INCONCLUSIVE' : 'PASS';
+}
+
+/** Each subject keeps its causes, and one that is inconclusive outweighs the warnings of the others. */
+export function combine(subjects: readonly Assessment[]): Assessment {
+  assert(subjects.length > 0, 'a subject');
+  if (subjects.length === 1) return subjects[0]!;
+  const answers = subjects.map(conclude);
+  const parts = answers.map((part) => (blockOf(part, 'period') ? withPeriodIds(part) : withLogFindings(part)));
+  const coverage = parts.some(({ verdict }) => verdict === 'INCONCLUSIVE') ? 'insufficient' : 'full';
+  return {
+    coverage: subjects.some((each) => each.coverage === 'unreachable') ? 'unreachable' : coverage,
+    decisive: subjects.flatMap(({ findings, decisive = findings }) => decisive),
+    meaning: (verdict) => text.combined[verdict],
+    checkedAt: parts[0]!.checkedAt,
+    next: parts[0]!.next,
+    facts: answers.flatMap(({ meaning, facts, causes }) =>
+      meaning === causes[0]?.words ? facts : [meaning, ...facts],
+    ),
+    notes: parts.flatMap(({ notes }) => notes),
+    causes: parts.toSorted((a, b) => rankOf(a) - rankOf(b)).flatMap(({ causes }) => causes),
+    findings: parts.flatMap(({ findings }) => findings),
+    blocks: parts.flatMap(({ blocks }) => blocks),
+    names: parts.flatMap(({ names }) => names),
+  };
+}
+
+/** The incidents of a period refer to their causes by position, so those stay in front. */
+function rankOf(part: Answer): number {
+  return blockOf(part, 'period') ? 0 : part.verdict === 'FAIL' ? 1 : 2;
+}
+
+/** A period and a cluster both have checks such as `leader`. */
+function withPeriodIds(part: Answer): Answer {
+  const prefixed = (id: string): string => `period-${id}`;
+  return {
+    ...part,
+    findings: part.findings.map((finding) => ({ ...finding, id: prefixed(finding.id) })),
+    causes: part.causes.map((cause) => ({
+      ...cause,
+      explains: cause.explains.map(prefixed),
+      tells: cause.tells?.map(prefixed) ?? [],
+    })),
+  };
+}
+
+/** Logs alone have causes, but no findings. */
+function withLogFindings(part: Answer): Answer {
+  if (part.findings.length > 0) return part;
+  const findings = logFindings(part);
+  // One by one, because the logs have shown them to be independent, with times that findings lack.
+  const causes = findings.flatMap((finding) => diagnoseFindings([finding]).causes);
+  return { ...part, causes: [...causes, ...pastCauses(part)], findings };
+}

@@ -1,0 +1,293 @@
+/** Assesses every etcd that a file or a directory configures. */
+import { formatList } from '../../base/figures.ts';
+import { minorVersionOf, sortVersions } from '../../base/version.ts';
+import {
+  type ConfigEvidence,
+  isKnown,
+  isOn,
+  listOf,
+  settingOf,
+  type Settings,
+  valueOf,
+} from '../../collect/settings.ts';
+import { hasBlank, isOpen, unparsed } from '../../config/launch.ts';
+import { isOldVersion } from '../../flags/releases.ts';
+import { effects } from '../../troubles/rule.ts';
+import { configRules } from '../../troubles/rules.gen.ts';
+import { text } from '../../troubles/text/config.gen.ts';
+import type { Cause, Table } from '../answer.ts';
+import type { Assessment, Verdict } from '../assessment.ts';
+import { type Check, type CheckJudgement, type Finding, judgeAll } from '../check.ts';
+import { diagnoseFindings } from '../diagnosis/causes.ts';
+import { unboundPeerUrls } from './address-checks.ts';
+import { configChecks, hasRetention } from './config-checks.ts';
+import { distinctMembers } from './distinct-members.ts';
+import { judgeProblems, locationOf, unplaced } from './places.ts';
+import { misspelledFlags, withRootCauses } from './root-cause.ts';
+import { judgeWithFaults, possibleReleases, type StartFault, startFaults } from './start-faults.ts';
+
+/** These checks fail only if the cluster cannot bootstrap. */
+const neverForms: ReadonlySet<string> = new Set(['pod-order', 'advertised-urls']);
+
+export function assessConfig({ configurations, name, checkedAt, leftOut }: ConfigEvidence): Assessment {
+  const faultsOf = new Map(configurations.map((settings) => [settings, startFaults(settings)]));
+  // Nothing else is known of a file that does not parse.
+  const isUnparsed = configurations.every(({ format }) => format === unparsed);
+  const checks = configChecks
+    .filter(({ id }) => !isUnparsed || id === 'valid-file')
+    .map((check) => ofEach(check, faultsOf));
+  const judged = judgeAll([...checks, ...(configurations.length > 1 ? comparisonChecks : [])], configurations);
+  const findings = withRootCauses(judged, faultsOf);
+  const contents = describeContents(configurations);
+  const troubles = byImpact(findings, configurations);
+  const rankOf = ({ explains }: Cause): number => troubles.findIndex(({ id }) => explains.includes(id));
+  const [first] = troubles;
+  // A finding that was raised to a failure is followed by the error that it causes.
+  const consequence = first && !judged.includes(first) ? troubles.find((each) => judged.includes(each)) : undefined;
+  return {
+    ...(configurations.every(isUnchecked) && {
+      coverage: 'partial',
+      decisive: findings.filter(({ id }) => id !== 'named-files'),
+    }),
+    isMeaningSpecific: true,
+    meaning: (verdict) => {
+      const meaning = meaningOf(troubles, verdict, configurations);
+      return first === undefined
+        ? text.verdict.headline({ meaning, name, contents, leftOut })
+        : text.verdict.withFinding({ meaning: withEvidence(meaning, first, consequence), name, contents, leftOut });
+    },
+    checkedAt,
+    causes: diagnoseFindings(findings).causes.toSorted((a, b) => rankOf(a) - rankOf(b)),
+    findings,
+    blocks: [tableOf(configurations)],
+  };
+}
+
+/** etcd's defaults have neither TLS nor compaction, so their absence is no mistake in the file. */
+function isGeneralAdvice({ id }: Finding, configurations: readonly Settings[]): boolean {
+  if (id === 'advertised-urls') return !configurations.some((each) => hasPeers(each) || (each.copies ?? 1) > 1);
+  if (id === 'open-ports') return !configurations.some(disablesOwnAuth);
+  return id === 'auto-compaction' && !configurations.some(hasRetention);
+}
+
+/** Without peers, only clients that sync their endpoints use the advertised URLs. */
+function hasPeers(settings: Settings): boolean {
+  return listOf(settings, 'initial-cluster').length > 1;
+}
+
+function disablesOwnAuth(settings: Settings): boolean {
+  return ['', 'peer-'].some(
+    (prefix) => isOn(settings, `${prefix}auto-tls`) && isOn(settings, `${prefix}client-cert-auth`),
+  );
+}
+
+function withEvidence(meaning: string, first: Finding, consequence: Finding | undefined): string {
+  return text.verdict.finding({
+    meaning,
+    evidence: firstProblems(first),
+    consequence: consequence && firstProblems(consequence),
+  });
+}
+
+const headlineEvidenceMax = 300;
+
+/** The first problem of a finding, and as many of the following ones as fit into a headline. */
+function firstProblems({ evidence }: Finding): string {
+  const ends = [...evidence.matchAll(/; (?=\S+: )|$/g)].map(({ index }) => index);
+  return evidence.slice(0, ends.findLast((end) => end <= headlineEvidenceMax) ?? ends[0]);
+}
+
+/** The file of a distribution, a chart or an operator that sets nothing for etcd. */
+function hasDistributionDefaults({ settings, partOf, deployment, unit, isVariables, passedOver }: Settings): boolean {
+  if (settings.length > 0) return settings.every(({ from }) => from === 'added');
+  const startsEtcdItself = deployment !== undefined || unit !== undefined || isVariables === true;
+  return partOf !== null && !hasBlank(partOf) && !startsEtcdItself && passedOver.length === 0;
+}
+
+/** The settings are all elsewhere, or all placeholders. What kubeadm and k3s add is known, and is checked. */
+function isUnchecked(configuration: Settings): boolean {
+  const { settings, partOf } = configuration;
+  if (hasDistributionDefaults(configuration)) return false;
+  return settings.length === 0 ? partOf !== null : settings.every((each) => isOpen(each) && !each.text.includes(':'));
+}
+
+/** Among findings of the same severity: what keeps etcd from running, then what degrades it, then hardening. */
+const impactOrder = [
+  ...['valid-file', 'image', 'start', 'set-twice', 'dangerous-flags', 'distinct-members', 'ignored-settings'],
+  ...['initial-cluster', 'listen-urls', 'one-cluster', 'advertised-urls', 'listeners', 'peer-urls', 'pod-order'],
+  ...['tls-settings', 'service-unit', 'paths', 'value-units', 'probes', 'resource-limits', 'election-ratio'],
+  ...['unusual-values', 'sizes', 'same-settings', 'known-flags', 'volume-owner', 'data-volume', 'cluster-size'],
+  ...['named-files', 'auto-compaction', 'open-ports'],
+];
+
+/** The findings that need attention, starting with the one that breaks the deployment. */
+function byImpact(findings: readonly Finding[], configurations: readonly Settings[]): readonly Finding[] {
+  const severityRank = ({ status, effect }: Finding): number =>
+    status !== 'fail' ? 2 : effect === 'no-writes' ? 0 : 1;
+  // A misspelled or misplaced setting leaves a default that other findings complain about.
+  const hasTypo = configurations.some((settings) => misspelledFlags(settings).length > 0);
+  const rankedAs: Readonly<Record<string, string>> = {
+    ...(hasTypo && { 'known-flags': 'ignored-settings' }),
+    // A retention that is set but wrong is a mistake, while a missing one is only a default.
+    ...(configurations.some(hasRetention) && { 'auto-compaction': 'value-units' }),
+    ...(configurations.some(disablesOwnAuth) && { 'open-ports': 'cluster-size' }),
+    ...(!configurations.some(hasPeers) && { 'advertised-urls': 'volume-owner' }),
+  };
+  const idRank = ({ id }: Finding): number => impactOrder.indexOf(rankedAs[id] ?? id);
+  return findings
+    .filter(({ status }) => status !== 'pass' && status !== 'skip')
+    .toSorted((a, b) => severityRank(a) - severityRank(b) || idRank(a) - idRank(b));
+}
+
+function meaningOf(troubles: readonly Finding[], verdict: Verdict, configurations: readonly Settings[]): string {
+  const [first] = troubles;
+  if (verdict === 'PASS' && configurations.every(hasDistributionDefaults)) return text.verdict.defaults;
+  if (verdict === 'WARNING' && troubles.every((each) => isGeneralAdvice(each, configurations)))
+    return text.verdict.onlyAdvice;
+  if (verdict === 'INCONCLUSIVE') return text.verdict.nothingChecked;
+  if (first?.status !== 'fail') {
+    const isUnread = troubles.length > 0 && troubles.every(({ id }) => id === 'named-files');
+    const byCheck: Readonly<Record<string, string>> = text.verdict.warned;
+    return isUnread ? text.verdict.partlyRead : (byCheck[first?.id ?? ''] ?? text.verdict[verdict]);
+  }
+  if (first.effect === 'no-writes' && first.id !== 'valid-file' && first.id !== 'image') return text.verdict.noStart;
+  if (neverForms.has(first.id)) return text.verdict.neverForms;
+  const byCheck: Readonly<Record<string, string>> = text.verdict.failed;
+  return byCheck[first.id] ?? text.verdict.FAIL;
+}
+
+type ComparisonCheck = Check<readonly Settings[]>;
+
+/** Judges each configuration, and reports those with a problem. */
+function ofEach(check: Check<Settings>, faultsOf: ReadonlyMap<Settings, readonly StartFault[]>): ComparisonCheck {
+  return {
+    ...check,
+    judge: () => {
+      const all = [...faultsOf].map(([settings, faults]) => ({
+        settings,
+        ...judgeWithFaults(check, settings, faults),
+      }));
+      const having = (wanted: string): Judged[] => all.filter(({ status }) => status === wanted);
+      const groups = [[...having('fail'), ...having('warn')], having('pass'), having('skip')];
+      const reported = groups.find((group) => group.length > 0)!;
+      const remedies = new Set(reported.flatMap(({ remedy }) => remedy ?? []));
+      return {
+        ...reported[0]!,
+        effect: effects.find((effect) => reported.some((each) => each.effect === effect)) ?? 'later',
+        evidence: evidenceOf(reported, all.length),
+        ...(remedies.size > 0 && { remedy: [...remedies].join(' ') }),
+      };
+    },
+  };
+}
+
+type Judged = CheckJudgement & { readonly settings: Settings };
+
+/** Evidence that several configurations share is reported once. */
+function evidenceOf(reported: readonly Judged[], count: number): string {
+  const all = [...new Set(reported.map(({ evidence }) => evidence))];
+  if (count === 1 || (all.length === 1 && reported.length === count)) return all.join();
+  const words = all.map((evidence) => {
+    const alike = reported.filter((each) => each.evidence === evidence);
+    const isPlaced = alike[0]!.at?.file === alike[0]!.settings.file;
+    return isPlaced ? evidence : `${formatList(alike.map(({ settings }) => labelOf(settings)))}: ${evidence}`;
+  });
+  return words.join('; ');
+}
+
+function labelOf({ what, file }: Settings): string {
+  return what ?? file;
+}
+
+/** `a compose file with 12 settings for etcd v3.5.21` */
+function describeContents(configurations: readonly Settings[]): string {
+  const [only, ...others] = configurations;
+  const formats = [...new Set(configurations.map(({ format }) => format))];
+  if (only === undefined || others.length > 0) return text.verdict.several({ count: configurations.length, formats });
+  if (only.format === unparsed) return only.format;
+  const possible = possibleReleases(only);
+  const range = text.verdict.versionRange({ first: possible[0]!, last: possible.at(-1)! });
+  const version = isOldVersion(only.version)
+    ? text.verdict.oldVersion({ version: only.version!, range })
+    : ((only.release && only.version) ?? range);
+  const count = only.settings.filter(({ from }) => from !== 'added').length;
+  return text.verdict.one({ format: only.format, count, version });
+}
+
+function tableOf(configurations: readonly Settings[]): Table {
+  const rowsOf = ({ settings }: Settings): string[][] => settings.map((each) => [`--${each.name}`, each.text]);
+  const [only, ...others] = configurations;
+  const isOne = only !== undefined && others.length === 0;
+  return {
+    kind: 'table',
+    title: text.verdict.tableTitle,
+    of: 'settings',
+    columns: isOne ? ['flag', 'value'] : ['etcd', 'flag', 'value'],
+    rows: isOne ? rowsOf(only) : configurations.flatMap((each) => rowsOf(each).map((row) => [labelOf(each), ...row])),
+  };
+}
+
+/** Groups configurations whose member lists overlap. Two with the same name are variants, such as one for tests, not peers. */
+function clustersIn(all: readonly Settings[]): readonly (readonly Settings[])[] {
+  const clusters: Settings[][] = [];
+  for (const each of all.filter((settings) => isKnown(settings, 'name'))) {
+    const members = listOf(each, 'initial-cluster');
+    const isPeer = (other: Settings): boolean =>
+      listOf(other, 'initial-cluster').some((member) => members.includes(member));
+    const own = clusters.find(
+      (cluster) => cluster.some(isPeer) && cluster.every((other) => valueOf(other, 'name') !== valueOf(each, 'name')),
+    );
+    if (own === undefined) clusters.push([each]);
+    else own.push(each);
+  }
+  return clusters.filter((cluster) => cluster.length > 1);
+}
+
+/** `a.yaml:3: --x is 1, b.yaml: --x is 2`, if the members do not all have the same value. */
+function differenceIn(cluster: readonly Settings[], flag: string): string[] {
+  // The order of a list does not matter.
+  const values = new Map(cluster.map((each) => [valueOf(each, flag).split(',').sort().join(), each]));
+  if (values.size < 2) return [];
+  const seen = [...values.values()].map((each) => {
+    const [setting, value] = [settingOf(each, flag), valueOf(each, flag)];
+    const place = setting === null || setting.from === 'added' ? `${labelOf(each)}: ` : locationOf(setting);
+    return place + (value === '' ? text.members.unset({ flag }) : text.members.value({ flag, value }));
+  });
+  return [seen.join(', ')];
+}
+
+const oneCluster: ComparisonCheck = {
+  ...configRules['one-cluster'],
+  judge: (all) => {
+    const problems = clustersIn(all).flatMap((cluster) => {
+      const isLoopbackOnly = cluster.every((each) => unboundPeerUrls(each).length > 0);
+      const fresh = cluster.filter((each) => valueOf(each, 'initial-cluster-state') === 'new');
+      const differences = ['initial-cluster', 'initial-cluster-token'].flatMap((name) => differenceIn(fresh, name));
+      return isLoopbackOnly ? [text.members.allLoopback, ...differences] : differences;
+    });
+    const isHidden = clustersIn(all).some((cluster) => cluster.every((each) => unboundPeerUrls(each).length > 0));
+    return judgeProblems(
+      problems.map(unplaced),
+      'fail',
+      text.members.oneCluster,
+      isHidden ? { remedy: text.advertised.listenFix } : {},
+    );
+  },
+};
+
+const alike: ComparisonCheck = {
+  ...configRules['same-settings'],
+  judge: (all) => {
+    const names = ['heartbeat-interval', 'election-timeout', 'quota-backend-bytes'];
+    const problems = clustersIn(all).flatMap((cluster) => {
+      const versions = sortVersions(
+        cluster.flatMap(({ release, version }) => (release && minorVersionOf(version)) ?? []),
+      );
+      const mixed = versions.length < 2 ? [] : [text.members.mixedVersions({ versions })];
+      return [...names.flatMap((name) => differenceIn(cluster, name)), ...mixed];
+    });
+    return judgeProblems(problems.map(unplaced), 'warn', text.members.alike);
+  },
+};
+
+export const comparisonChecks: readonly ComparisonCheck[] = [oneCluster, alike, distinctMembers];

@@ -1,0 +1,161 @@
+/** The result for logs alone: what happened, what to do, and what else was wrong. */
+import { roundNonZero } from '../../base/figures.ts';
+import { sum } from '../../base/sum.ts';
+import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
+import type { Life } from '../../logs/process-log.ts';
+import type { LogStory, MemberLog } from '../../logs/story.ts';
+import { troubles } from '../../troubles/table.gen.ts';
+import { evidence, filled, tell } from '../../troubles/tell.ts';
+import { text } from '../../troubles/text/diagnosis.gen.ts';
+import { text as logText } from '../../troubles/text/log.gen.ts';
+import { text as clientText } from '../../troubles/text/saved-clients.gen.ts';
+import type { TimedCause } from '../answer.ts';
+import type { Assessment } from '../assessment.ts';
+import { clocksOf, withTimesOfFirst } from './clocks.ts';
+import { type ClusterStory, clusterStoryOf } from './cluster-story.ts';
+import { type DiagnosedCause, diagnoseStory, isOfJoin, withPlannedOutages } from './diagnose-story.ts';
+import { quietAnswer } from './quiet-answer.ts';
+import { between } from './sorted.ts';
+import type { ToldMember, ToldOutage, ToldSpan } from './timeline-types.ts';
+import { timelineOf, type TimeWords, timeWordsFor } from './timeline.ts';
+
+export interface LogAssessment extends Assessment {
+  readonly meaning: string;
+  readonly causes: readonly TimedCause[];
+}
+
+export function assessLogs(
+  { cutLines = 0, ...story }: LogStory,
+  cluster: ClusterEvidence | null = null,
+): LogAssessment {
+  const answer = assessLines(story, cluster);
+  return cutLines === 0 ? answer : { ...answer, notes: [text.logs.cut({ lines: cutLines })] };
+}
+
+function assessLines(
+  { members: logs, lines, otherLines, otherForm, otherTold }: LogStory,
+  cluster: ClusterEvidence | null,
+): LogAssessment {
+  const members = clocksOf(logs).map(withTimesOfFirst);
+  if (members.length === 0) return nothingRead(otherLines, otherForm, otherTold);
+  const story = withPlannedOutages(clusterStoryOf(members, cluster));
+  const time = timeWordsFor(story, members[0]!.zoneMinutes);
+  const diagnosed = diagnoseStory(story);
+  const causes = diagnosed.map((cause) => timedCause(cause, { story, time }));
+  const read = text.logs.read({ lines, members: members.length });
+  const other = otherTold && clientError(otherTold);
+  return {
+    findings: [],
+    decisive: causes.map(({ holds }) => ({ status: holds ? 'fail' : 'warn' })),
+    names: members.map(({ name }) => name),
+    meaning: causes[0]?.words ?? quietAnswer(story, { time, read, other }),
+    facts: story.outages
+      .filter((outage) => isOfJoin(outage, story))
+      .slice(-1)
+      .map(({ fromMs, toMs }) =>
+        logText.joined({ when: time.span(fromMs, fromMs), ms: roundNonZero(toMs! - fromMs, 100) }),
+      ),
+    causes,
+    blocks: [
+      { kind: 'outages', outages: toldOutages(diagnosed, { story, time }) },
+      { kind: 'members', members: members.map((member) => toldMember(member, { story, time })), causes },
+      { kind: 'timeline', rows: timelineOf(story, time), otherLines },
+    ],
+  };
+}
+
+function nothingRead(otherLines: number, form: LogStory['otherForm'], told: LogStory['otherTold']): LogAssessment {
+  const noEtcd = text.logs.noEtcd({ lines: otherLines, form: form?.what });
+  const meaning =
+    told === undefined ? noEtcd : text.logs.client({ ...clientError(told), rest: logText.quiet.notFromServer });
+  const remedies = told === undefined ? [] : [tell({ trouble: told.trouble, members: [] }).remedy];
+  const pointers = told === undefined ? [] : [clientText.checkAsFile];
+  return {
+    findings: [],
+    coverage: 'insufficient',
+    causes: [],
+    blocks: [{ kind: 'timeline', rows: [], otherLines }],
+    ...(otherLines === 0
+      ? { meaning: text.logs.empty, facts: [text.logs.emptyRemedy] }
+      : { meaning, facts: [...remedies, ...(form === undefined ? [] : [form.instead]), ...pointers] }),
+  };
+}
+
+/** What stands before the words themselves: the time, the program, the level. */
+const beforeWords = /^.*?\b(?:msg="|"error":"|"msg":"|error: )/i;
+
+const behindWords = /(?<!["'}\s])["'}\s]+$/;
+
+function clientError({ trouble, what, line }: NonNullable<LogStory['otherTold']>) {
+  const message = line.replace(beforeWords, '').replace(behindWords, '');
+  return { problem: filled(troubles[trouble].told, { what }), evidence: evidence(message) };
+}
+
+/** A shorter outage only reflects the length of an excerpt. */
+const stopMsMin = 100;
+
+function toldOutages(causes: readonly DiagnosedCause[], { story, time }: Telling): readonly ToldOutage[] {
+  const all = causes.flatMap((cause) => [
+    ...(cause.stops ?? []).map((stop) => ({ ...stop, cause })),
+    ...cause.outages.map((outage) => ({ ...outage, toMs: outage.toMs ?? story.toMs, cause })),
+  ]);
+  return all
+    .filter(({ fromMs, toMs }) => toMs - fromMs >= stopMsMin)
+    .sort((a, b) => a.fromMs - b.fromMs)
+    .map(({ fromMs, toMs, isAtLeast, cause: { id, member } }) => ({
+      ...{ from: time.iso(fromMs), to: time.iso(toMs), seconds: Math.round((toMs - fromMs) / 100) / 10 },
+      ...{ isAtLeast, cause: id, member },
+    }));
+}
+
+function toldMember(member: MemberLog, { story, time }: Telling): ToldMember {
+  const { name, id, version, lines } = member;
+  // One that has nothing to say still runs.
+  const end = story.ends.find((each) => each.member === member && each.backMs === null);
+  const lives = member.lives.map((life, i) =>
+    i < member.lives.length - 1 ? life : { ...life, toMs: end?.atMs ?? story.toMs },
+  );
+  const told = ({ fromMs, toMs }: Life): ToldSpan => ({ from: time.iso(fromMs), to: time.iso(toMs) });
+  const leads = story.reigns.filter(({ leader }) => leader === id);
+  return { name, id, version, lines, lives: lives.map(told), leads: leads.map(told) };
+}
+
+interface Telling {
+  readonly story: ClusterStory;
+  readonly time: TimeWords;
+}
+
+function timedCause(cause: DiagnosedCause, { story, time }: Telling): TimedCause {
+  const { id, trouble, member, fromMs, toMs, holds, remedy, confidence, outages } = cause;
+  const stoppedMs = sum(outages, (outage) => (outage.toMs ?? story.toMs) - outage.fromMs);
+  const stop = { ms: roundNonZero(stoppedMs, 100), isAtLeast: outages.some(({ isAtLeast }) => isAtLeast) };
+  const isOpen = outages.some((outage) => outage.toMs === null);
+  // A leader that stalls keeps its term, unless another one follows.
+  const successors = outages.flatMap(({ lost, fromMs: atMs, toMs: endMs }) =>
+    story.nameOf(lost) === member ? between(story.reigns, atMs, (endMs ?? story.toMs) + 1).slice(0, 1) : [],
+  );
+  const times = new Set(successors).size;
+  const consequences = [
+    ...(times > 1 ? [text.logs.lostLeadership({ times })] : []),
+    ...(stoppedMs >= stopMsMin ? [(isOpen ? text.logs.stillStopped : text.logs.stopped)(stop)] : []),
+    ...(stoppedMs < stopMsMin && isOpen ? [logText.after.noLeader] : []),
+  ];
+  const when = time.span(fromMs, toMs);
+  const facts = { when, event: cause.words, consequences: consequences.join(', and ') };
+  const describe = confidence === 'confirmed' ? text.logs.cause : text.logs.symptom;
+  const words = describe(facts);
+  const event = text.logs.event({ ...facts, when: when[0]!.toLowerCase() + when.slice(1) });
+  const span = { from: time.iso(fromMs), to: time.iso(toMs), holds };
+  return {
+    id,
+    trouble,
+    members: member === null ? [] : [member],
+    ...span,
+    words,
+    parts: { statements: [describe({ ...facts, consequences: '' })], impact: facts.consequences || null },
+    event,
+    remedy,
+    confidence,
+    explains: [],
+  };
+}

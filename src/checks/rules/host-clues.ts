@@ -1,0 +1,57 @@
+/** What dmesg, df and fio show about a host. */
+import { text } from '../../troubles/text/saved-hosts.gen.ts';
+import { type Finding, merged } from '../check.ts';
+import type { Clue, Contribution } from '../diagnosis/causes.ts';
+import { type Profile, profiles } from '../profiles.ts';
+import type { KnownMember } from '../view/member-pods.ts';
+import type { SavedInput } from '../view/saved-cluster.ts';
+import { type HostResult, type SavedHost, savedHosts } from '../view/saved-host.ts';
+import { spaceResults } from './disk/df.ts';
+import { fioResults } from './disk/fio.ts';
+import { kernelResults } from './resources/kernel-events.ts';
+
+export function hostContribution(
+  input: SavedInput,
+  members: readonly KnownMember[],
+  profile: Profile = profiles.etcd,
+): Contribution {
+  const results = savedHosts(input, members).flatMap((host) =>
+    [...spaceResults(host), ...kernelResults(host, input), ...fioResults(host, profile)].map((result) => ({
+      ...result,
+      host,
+    })),
+  );
+  const clues = results.flatMap(({ host, ...result }) => (isAbnormal(result.finding) ? clueOf(host, result) : []));
+  // A check has one finding for all hosts: its clues, or else its skips, or else its passes.
+  const others = results.map(({ finding }) => finding).filter(({ id }) => !clues.some(({ signal }) => signal === id));
+  const findings = [...new Set(others.map(({ id }) => id))].map((id) => {
+    const own = others.filter((finding) => finding.id === id);
+    const skipped = own.filter(({ status }) => status === 'skip');
+    return merged(skipped.length > 0 ? skipped : own);
+  });
+  return { findings, clues };
+}
+
+function isAbnormal({ status }: Finding): boolean {
+  return status === 'warn' || status === 'fail';
+}
+
+/** The engine lets nothing that is over explain a current problem. */
+const over = { fromMs: 0, toMs: 0, isOngoing: false };
+
+function clueOf({ member }: SavedHost, { finding, isCurrent }: HostResult): Clue {
+  const { id, trouble = null, effect, status, evidence: words, remedy } = finding;
+  const members = member === null ? [] : [member.name];
+  return {
+    state: 'abnormal',
+    signal: id,
+    problem: trouble,
+    effect,
+    fails: status === 'fail',
+    members,
+    ...(!isCurrent && { interval: over }),
+    reason: { member: member?.name ?? '', from: 'host', id: trouble ?? id, words, proof: null, remedy },
+    summary: member?.isRunning === false ? text.memberDown({ member, cause: words }) : words,
+    finding: { ...finding, ...(member !== null && { members }) },
+  };
+}

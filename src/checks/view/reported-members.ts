@@ -1,0 +1,175 @@
+/** Joins the rows of etcdctl, the scrapes, the pods and the configurations that describe the same member. */
+import { groupBy } from '../../base/group-by.ts';
+import { isLoopback } from '../../base/loopback.ts';
+import type { MemberArtifacts } from '../../collect/member-artifacts.ts';
+import type { FromFile } from '../../collect/saved/saved-evidence.ts';
+import { listOf, type Settings, valueOf } from '../../collect/settings.ts';
+import type { EtcdctlRecord, HashRecord, HealthRecord, StatusRecord } from '../../outputs/etcdctl/records.ts';
+import type { EtcdPod } from '../../outputs/kubernetes/pod.ts';
+import type { MemberScrapes } from './member-scrapes.ts';
+
+/** What saved files, or the probes of pods, show about members. */
+export interface MemberReports extends Pick<MemberArtifacts, 'config' | 'story'> {
+  readonly checkedAt: string;
+  /** Records with the same `file` were printed together. */
+  readonly etcdctl: readonly FromFile<EtcdctlRecord>[];
+  readonly scrapes: readonly MemberScrapes[];
+  readonly pods: readonly EtcdPod[];
+}
+
+/** Where a file has the same request twice, the later result counts. */
+export interface ReportedMember {
+  /** Null if only its endpoint is known. */
+  id: string | null;
+  /** Its `--name`, or else its address or id. */
+  name: string;
+  /** Whether the member list has it. */
+  isListed: boolean;
+  isUnstarted: boolean;
+  isLearner: boolean;
+  peerUrls: readonly string[];
+  /** Those of the member list, and those at which it was asked. */
+  clientUrls: readonly string[];
+  status: (StatusRecord & { readonly file: number }) | null;
+  health: HealthRecord | null;
+  hash: HashRecord | null;
+  /** Of a request that failed. */
+  error: string | null;
+  metrics: MemberScrapes | null;
+}
+
+/** etcd recommends at most seven. Further members are dropped. */
+const membersMax = 64;
+
+export function reportedMembers(reports: MemberReports): readonly ReportedMember[] {
+  const members: ReportedMember[] = [];
+  const add = (known: Partial<ReportedMember>): ReportedMember => {
+    const member = { ...blank, ...known };
+    if (members.length < membersMax) members.push(member);
+    return member;
+  };
+  const find = (id: string | null, endpoint: string | null): ReportedMember => {
+    const there = members.filter((each) => endpoint !== null && isAt(each, endpoint));
+    // Masked addresses and localhost are equal for different members.
+    const member =
+      memberWithId(members, id) ?? (id === null ? there.at(-1) : there.find((each) => each.id === null)) ?? add({});
+    member.id ??= id;
+    if (endpoint !== null && !member.clientUrls.includes(endpoint))
+      member.clientUrls = [...member.clientUrls, endpoint];
+    return member;
+  };
+  // OpenShift lists unixs://IP:0 as a second client URL, at which nothing listens.
+  const records = reports.etcdctl.filter((each) => !('endpoint' in each && isPlaceholder(each.endpoint ?? '')));
+  for (const { id, name, peerUrls, clientUrls, isLearner } of memberLists(reports).at(-1) ?? []) {
+    const urls = { peerUrls, clientUrls: clientUrls.filter((url) => !isPlaceholder(url)) };
+    add({ id, name, ...urls, isListed: true, isUnstarted: name === '', isLearner: isLearner === true });
+  }
+  for (const status of records.filter((each) => each.kind === 'status')) {
+    const member = find(status.id, status.endpoint);
+    Object.assign(member, { status, isUnstarted: false, isLearner: status.isLearner ?? member.isLearner });
+  }
+  for (const record of records) {
+    if (record.kind === 'hash') find(record.id, record.endpoint).hash = record;
+    if (record.kind === 'health') Object.assign(find(null, record.endpoint), { health: record });
+    if (record.kind === 'failure' && record.endpoint !== null) find(null, record.endpoint).error = record.error;
+  }
+  for (const metrics of reports.scrapes) {
+    const named = members.find((each) => each.name === metrics.origin || hostsOf(each).includes(metrics.origin));
+    const only = members.length === 1 && members[0]!.metrics === null ? members[0] : undefined;
+    const member = metrics.id === null ? (named ?? only ?? add({ name: metrics.origin })) : find(metrics.id, null);
+    member.metrics = metrics;
+    member.isLearner ||= metrics.last.value('etcd_server_is_learner') === 1;
+  }
+  const named = members.map((member) => ({ ...member, ...identityOf(member, members, reports) }));
+  return named.map((member, i) =>
+    named.some((other) => other !== member && other.name === member.name)
+      ? { ...member, name: `${member.name}@${member.id ?? i + 1}` }
+      : member,
+  );
+}
+
+const blank: ReportedMember = {
+  ...{ id: null, name: '', isListed: false, isUnstarted: false, isLearner: false, peerUrls: [], clientUrls: [] },
+  ...{ status: null, health: null, hash: null, error: null, metrics: null },
+};
+
+type ListedMember = Extract<EtcdctlRecord, { kind: 'member' }>;
+
+/** In the order of the files. */
+export function memberLists({ etcdctl }: Pick<MemberReports, 'etcdctl'>): readonly (readonly ListedMember[])[] {
+  const rows = etcdctl.filter((record) => record.kind === 'member');
+  return [...groupBy(rows, ({ file, list }) => `${file} ${list}`).values()];
+}
+
+/** A member that never started has no name. */
+export function listedName({ name, peerUrls: [url], id }: ListedMember): string {
+  return name || (url === undefined ? id : placeOf(url));
+}
+
+/** Tools that read JSON numbers as doubles round the last digits of an id. */
+export function isSameId(a: string, b: string): boolean {
+  if (a === b) return true;
+  const [x, y] = [parseInt(a, 16), parseInt(b, 16)];
+  return x > Number.MAX_SAFE_INTEGER && Math.abs(x - y) <= x * 1e-14;
+}
+
+export function memberWithId(members: readonly ReportedMember[], id: string | null): ReportedMember | undefined {
+  return members.find((member) => id !== null && member.id !== null && isSameId(member.id, id));
+}
+
+function isPlaceholder(url: string): boolean {
+  return /^unixs?:\/\/.*:0$/.test(url);
+}
+
+/** Host and port. */
+function placeOf(url: string): string {
+  return url.replace(/^\w+:\/\//, '').replace(/\/.*$/, '');
+}
+
+function hostOf(url: string): string {
+  return placeOf(url)
+    .replace(/:\d+$/, '')
+    .replace(/^\[|\]$/g, '');
+}
+
+export function hostsOf({ clientUrls, peerUrls }: Pick<ReportedMember, 'clientUrls' | 'peerUrls'>): readonly string[] {
+  return [...new Set([...clientUrls, ...peerUrls].map(hostOf))];
+}
+
+/** talosctl names a node without a port, and a member that never started has only its peer URL. */
+function isAt(member: ReportedMember, endpoint: string): boolean {
+  if (member.clientUrls.some((url) => placeOf(url) === placeOf(endpoint))) return true;
+  const hasPorts = member.clientUrls.length > 0 && /:\d+$/.test(placeOf(endpoint));
+  return !hasPorts && hostsOf(member).includes(hostOf(endpoint));
+}
+
+export function settingsOf(member: ReportedMember, { config }: MemberReports): Settings | undefined {
+  const fitting = config?.configurations.filter(
+    (settings) =>
+      valueOf(settings, 'name') === member.name ||
+      listOf(settings, 'advertise-client-urls').some((url) => !isLoopback(url) && isAt(member, url)),
+  );
+  return fitting?.length === 1 ? fitting[0] : undefined;
+}
+
+/** Without a member list, the name comes from a log, a pod or a configuration. A log also has the id, and has it unrounded. */
+function identityOf(
+  member: ReportedMember,
+  all: readonly ReportedMember[],
+  reports: MemberReports,
+): Pick<ReportedMember, 'id' | 'name'> {
+  const logs = reports.story?.members ?? [];
+  const log = logs.findLast(({ id }) => memberWithId([member], id) !== undefined);
+  const pods = reports.pods
+    .filter(({ memberName }) => !member.isUnstarted || !all.some(({ name }) => name === memberName))
+    .filter(({ addresses }) => hostsOf(member).some((host) => addresses.includes(host)));
+  const settings = settingsOf(member, reports);
+  const [url] = [...member.clientUrls, ...member.peerUrls];
+  const name =
+    member.name ||
+    (pods.length === 1 && (pods[0]!.memberName ?? pods[0]!.name)) ||
+    (settings && valueOf(settings, 'name')) ||
+    log?.name ||
+    (url === undefined ? (member.id ?? '') : placeOf(url));
+  return { name, id: log?.id ?? member.id ?? logs.findLast((each) => each.name === name)?.id ?? null };
+}
