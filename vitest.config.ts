@@ -39,6 +39,7 @@ const integration = [
   // Pure, but too slow for `npm test`.
   'test/bench/experiment/simulated-searches.test.ts',
   'test/checks/compare/{pairs,saved-runs}.test.ts',
+  'test/checks/properties.test.ts',
   'test/logs/{crash-loop,windows}.test.ts',
   'test/node/state/{compaction-crash,key-index/*}.test.ts',
   'test/report/agreement.test.ts',

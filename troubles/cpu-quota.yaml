@@ -3,6 +3,8 @@ why: Once etcd has used its CPU quota for a 100 ms period, the kernel pauses it 
 check: '"cat /sys/fs/cgroup/CGROUP/cpu.stat", for the cgroup of etcd, shows nr_throttled increasing.'
 remedy: Raise CPUQuota= in the systemd unit, or limits.cpu of the container. requests.cpu alone does not throttle.
 effect: slow
+explains-if-coinciding:
+  member: [cut-off]
 observed-by: [cpu-quota]
 explains:
   member:

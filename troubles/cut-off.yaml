@@ -4,6 +4,8 @@ why: A member that receives nothing from the leader for one election timeout con
 check: While the partition lasts, "nc -zv PEER 2380" from that host to the other members fails or is slow.
 remedy: Check the network and the firewalls between the members at that time. For a slow network, "bench run timeouts" finds suitable timeouts.
 effect: away
+explains-if-coinciding:
+  member: [cut-off]
 observed-by: [leader]
 caused-by:
   member:

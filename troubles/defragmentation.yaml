@@ -5,4 +5,6 @@ check: '"bench check --log FILE" on the member''s log shows when each defragment
 remedy: Defragmentation blocks the member, so avoid it unless it frees a lot of space. "bench fix defrag" checks that first, and defragments one member at a time, the leader last.
 destructive: true
 effect: slow
+explains-if-coinciding:
+  member: [slow-commits]
 examples: []

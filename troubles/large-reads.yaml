@@ -4,6 +4,8 @@ why: etcd builds each response entirely in memory, which delays other requests.
 check: '"bench check --log FILE" on the member''s log shows the key prefix and the response size of slow range requests.'
 remedy: Find the client that sends these requests, and make it paginate (--limit) or watch instead.
 effect: slow
+explains-if-coinciding:
+  member: [cpu, slow-commits, slow-network]
 observed-by: [bulk-reads]
 caused-by:
   member: [large-reads]

@@ -4,6 +4,9 @@ check: '"etcdctl member list" shows the member as unstarted.'
 remedy: 'Start the member, or remove it if it is not needed: "bench check --endpoints ..." prints the commands.'
 destructive: true
 effect: later
+explains-if-coinciding:
+  cluster: [no-leader]
+independent: true
 caused-by:
   member:
     [

@@ -4,6 +4,8 @@ why: The OOM killer picks the process that uses the most memory.
 check: '"journalctl -k" shows "Killed process" for etcd at that time.'
 remedy: Give etcd more memory, or find out what else uses the host's memory.
 effect: ends
+explains-if-coinciding:
+  member: [large-reads]
 log:
   errors:
     - OOMKilled

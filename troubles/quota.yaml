@@ -5,6 +5,8 @@ check: '"etcdctl alarm list" shows NOSPACE, and "etcdctl endpoint status --clust
 remedy: 'Run "bench fix space": it checks what can be reclaimed, then compacts, defragments and disarms the alarm. {defrag-preconditions} If live keys fill the quota, delete some or raise --quota-backend-bytes.'
 destructive: true
 effect: no-writes
+explains-if-coinciding:
+  cluster: [heavy-writer]
 observed-by: [alarms]
 run:
   says: the database has reached its quota (NOSPACE alarm), and the server rejects writes

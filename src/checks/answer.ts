@@ -22,6 +22,8 @@ export interface Answer {
   readonly meaning: string;
   /** `meaning` answers the user's question, such as whether a host is ready. Otherwise the first cause is the headline. */
   readonly isMeaningSpecific?: boolean;
+  /** The evidence of findings that `meaning` quotes in full. */
+  readonly quotes?: readonly string[];
   /** The time of the check, as an ISO timestamp; null for logs, which have their own timestamps. */
   readonly checkedAt: string | null;
   /** Supporting facts, most important first. */
@@ -56,7 +58,12 @@ export interface Cause {
   readonly members: readonly string[];
   readonly words: string;
   /** What `words` consists of, if it is more than one statement. */
-  readonly parts?: { readonly statements: readonly string[]; readonly impact: string | null };
+  readonly parts?: {
+    readonly statements: readonly string[];
+    readonly impact: string | null;
+    /** The ids of the findings whose measurements are among the statements. The proofs of `reasons` are not. */
+    readonly quoted?: readonly string[];
+  };
   /** Null if the explained findings have their own remedies. */
   readonly remedy: string | null;
   /** The ids of the findings that this cause explains. */

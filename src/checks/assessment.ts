@@ -7,7 +7,7 @@ export type Verdict = 'PASS' | 'WARNING' | 'FAIL' | 'INCONCLUSIVE';
 
 export interface Assessment
   extends
-    Pick<Answer, 'causes' | 'findings' | 'blocks' | 'isMeaningSpecific'>,
+    Pick<Answer, 'causes' | 'findings' | 'blocks' | 'isMeaningSpecific' | 'quotes'>,
     Partial<Pick<Answer, 'checkedAt' | 'facts' | 'notes' | 'names' | 'next'>> {
   /**
    * How much of the subject was seen. `partial` rules out a PASS, `insufficient` also a WARNING, and `unreliable` even a FAIL.

@@ -17,7 +17,7 @@ export interface CheckVerdict {
   /** The worst first. */
   readonly causes: readonly CheckCause[];
   /** The findings of all checks, also of those that passed. */
-  readonly findings: readonly Finding[];
+  readonly findings: readonly CheckFinding[];
   /** The measured values in a table. */
   readonly table: CheckTable;
   /** Only for a cluster with `--contents`. */
@@ -126,15 +126,20 @@ export function checkDocument(answer: Answer): CheckVerdict {
   return {
     ...{ formatVersion: 1, verdict: verdict as CheckWord, exitCode, meaning, checkedAt: checkedAt ?? '' },
     causes: causes.map(causeDocument),
-    findings: findings.map(({ fix, ...finding }) =>
-      fix && finding.commands.length > 0 ? { ...finding, fix } : finding,
-    ),
+    findings: findings.map(findingDocument),
     table: { title, kind, columns, rows },
     ...(contents === undefined ? {} : { contents }),
     ...(traffic === undefined ? {} : { traffic }),
     ...(clients === undefined ? {} : { clients }),
     ...(followUps.length === 0 ? {} : { followUps }),
   };
+}
+
+export type CheckFinding = Omit<Finding, 'problems'>;
+
+export function findingDocument(whole: Finding): CheckFinding {
+  const { fix, problems: _, ...finding } = whole;
+  return fix && finding.commands.length > 0 ? { ...finding, fix } : finding;
 }
 
 function causeDocument(cause: Cause): CheckCause {

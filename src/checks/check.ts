@@ -39,6 +39,8 @@ export interface CheckJudgement {
   readonly status: FindingStatus;
   /** What the check found, with the measured values. */
   readonly evidence: string;
+  /** The problems that `evidence` lists, so that a headline can omit some. */
+  readonly problems?: readonly string[];
   /** The file location that `evidence` starts with. */
   readonly at?: { readonly file: string; readonly line: number | null };
   /** This field and the next three override the rule's defaults with more specific values. */
@@ -72,6 +74,7 @@ export interface Fix {
 export interface Finding extends Required<Pick<Rule, 'id' | 'title' | 'threshold' | 'source' | 'why' | 'effect'>> {
   readonly status: FindingStatus;
   readonly evidence: string;
+  readonly problems?: readonly string[];
   readonly at?: CheckJudgement['at'];
   readonly remedy: string | null;
   readonly commands: readonly string[];
@@ -169,6 +172,7 @@ export function findingOf(rule: Rule, { status, evidence, members, ...judgement 
     remedy: judgement.remedy === undefined ? (usual?.remedy ?? null) : judgement.remedy,
     commands: judgement.commands ?? [],
     ...(judgement.at && { at: { file: judgement.at.file, line: judgement.at.line } }),
+    ...(judgement.problems && { problems: judgement.problems }),
     ...(judgement.fix && { fix: judgement.fix }),
     ...(judgement.defersTo && { defersTo: judgement.defersTo }),
     ...(trouble && { trouble }),

@@ -1,5 +1,5 @@
 /**
- * What is known of a running cluster: plain data, which gather-cluster.ts finds and src/checks/cluster judges.
+ * What is known of a running cluster: plain data, which gather-cluster.ts finds and src/checks/rules judges.
  *
  * An answer belongs to the member whose id is in its header, whatever address it came from. What others see of a member is
  * kept beside what it says itself: member-state.ts takes both together.
@@ -57,6 +57,8 @@ export interface ClusterEvidence {
   readonly ownCertificates: readonly CertificateEvidence[];
   /** The command that ran this check, without its password. Commands in remedies connect in the same way. */
   readonly command: readonly string[];
+  /** Derived for a diagnosis: the command that the user typed, if it is another one, as with `--ssh`. */
+  readonly userCommand?: readonly string[];
   /** Derived for a diagnosis and never stored: one entry for each source that shows them. */
   readonly timeouts?: readonly RaftTimeouts[];
 }

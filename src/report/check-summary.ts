@@ -23,7 +23,7 @@ const warningsMax = 3;
 const evidenceCharactersMax = 260;
 
 export function summarizeCheck(answer: Answer): Omit<Summary, 'details'> {
-  const { meaning, facts, notes, names, isMeaningSpecific = false } = answer;
+  const { meaning, facts, notes, names, quotes = [], isMeaningSpecific = false } = answer;
   const problems = problemsOf(answer);
   const [first] = problems;
   // Neither a warning about a host that is ready nor a skipped check is the result, unless nothing could be decided.
@@ -36,9 +36,9 @@ export function summarizeCheck(answer: Answer): Omit<Summary, 'details'> {
     word: answer.verdict!,
     headline,
     impact,
-    evidence: main ? evidenceOf(main, headline) : [],
+    evidence: main ? evidenceOf(main, [headline, ...quotes]) : [],
     notes: [
-      ...facts.filter((fact) => !fact.includes(headline)),
+      ...facts.filter((fact) => fact !== headline),
       ...notes,
       ...(isUnexplained ? remarksOf(answer, 'lead').flatMap(({ lines }) => lines) : []),
     ],
@@ -59,13 +59,13 @@ export function summarizeCheck(answer: Answer): Omit<Summary, 'details'> {
   };
 }
 
-function evidenceOf({ statements, findings, cause }: Problem, headline: string): readonly string[] {
+function evidenceOf({ statements, findings, cause }: Problem, stated: readonly string[]): readonly string[] {
   const proofs = cause?.reasons?.flatMap(({ proof }) => proof ?? []) ?? [];
   const measured = findings
     .filter(({ id }) => !cause?.tells?.includes(id))
-    .flatMap(({ evidence }) => (proofs.length > 0 && evidence.startsWith(headline) ? proofs : evidence));
+    .flatMap(({ id, evidence }) => (cause?.parts?.quoted?.includes(id) ? proofs : evidence));
   return unique([...statements, ...measured])
-    .filter((fact, _, all) => !headline.includes(fact) && !all.some((other) => other.startsWith(`${fact}, `)))
+    .filter((fact) => !stated.includes(fact))
     .filter((_, i, all) => i === 0 || all.slice(0, i + 1).join().length <= evidenceCharactersMax);
 }
 
@@ -86,6 +86,8 @@ function problemsOf(answer: Answer): readonly Problem[] {
     .filter(({ isHistory }) => isHistory)
     .map((finding) => ({ status: finding.status, statements: [finding.evidence], findings: [finding] }));
   const order = answer.verdict === 'INCONCLUSIVE' ? ['error', 'skip', 'fail', 'warn'] : worstFirst;
+  // The state of the cluster says more than its series.
+  ofCauses.sort((a, b) => Number(a.isListed ?? false) - Number(b.isListed ?? false));
   return order.flatMap((status) => [...ofCauses, ...history].filter((problem) => problem.status === status));
 }
 

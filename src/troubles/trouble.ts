@@ -35,6 +35,10 @@ export interface Trouble {
   readonly explains?: Edges;
   /** The same from the other end. `any-ends` stands for all problems with the effect `ends`, and an id also for those with that `cause`. */
   readonly 'caused-by'?: Edges;
+  /** Further edges, which hold only if time series show that both problems coincide. */
+  readonly 'explains-if-coinciding'?: Edges;
+  /** It can last for hours without slowing etcd, so in time series it has no cause, and only the effects above. */
+  readonly independent?: true;
   /** The ids of live checks that measure it directly. If one of them passes, it is ruled out, whatever a log has said before. */
   readonly 'observed-by'?: readonly string[];
   readonly log?: LogWords;

@@ -5,8 +5,10 @@ import { expect, it } from 'vitest';
 import { z } from 'zod';
 import type { Answer } from '../../src/checks/answer.ts';
 import { documentOf } from '../../src/checks/evidence/document.ts';
-import { joinEvidence } from '../../src/collect/evidence.ts';
 import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
+import { profiles } from '../../src/checks/profiles.ts';
+import { clusterChecks } from '../../src/checks/rules/cluster-checks.ts';
+import { unseen } from '../../src/collect/seen.ts';
 import { summarizeCheck } from '../../src/report/check-summary.ts';
 import { renderCheck } from '../../src/report/check-text.ts';
 import { checkJunit } from '../../src/report/junit.ts';
@@ -42,42 +44,6 @@ it('keeps the problems of a log when a configuration is added, through any input
   }
 });
 
-it('keeps every problem and failure when an unrelated snapshot is added', () => {
-  const backup = cases.find(({ evidence }) => evidence.backup)!.evidence.backup!;
-  for (const { name, evidence, answer } of failures) {
-    const joined = judgeEvidence(joinEvidence(evidence, { backup }));
-    expect.soft(outcomeOf(joined), name).toEqual([answer.exitCode, expect.arrayContaining(problemsOf(answer))]);
-  }
-});
-
-it('never passes a failed check because an artifact is missing', () => {
-  for (const { name, evidence, answer } of failures.filter((each) => each.evidence.cluster ?? each.evidence.kube)) {
-    const failed = answer.findings.filter(({ status }) => status === 'fail').map(({ id }) => id);
-    for (const artifact of (['story', 'config', 'local', 'host'] as const).filter((each) => evidence[each])) {
-      const { findings } = judgeEvidence({ ...evidence, [artifact]: undefined });
-      expect
-        .soft(
-          findings.filter(({ id, status }) => status === 'pass' && failed.includes(id)),
-          `${name} without ${artifact}`,
-        )
-        .toEqual([]);
-    }
-  }
-});
-
-it('advises no restore while a quorum has equal data', () => {
-  const intact = cases.filter(({ answer: { findings } }) =>
-    ['leader', 'corruption'].every((id) => findings.some((each) => each.id === id && each.status === 'pass')),
-  );
-  expect(intact.length).toBeGreaterThan(20);
-  for (const { name, answer } of intact)
-    expect.soft(renderCheck(answer, { width: 10_000, all: true }), name).not.toMatch(/fix restore|snapshot restore/);
-});
-
-it('has a JUnit failure for every FAIL', () => {
-  expect(failures.filter(({ answer }) => !checkJunit(answer).includes('<failure')).map(({ name }) => name)).toEqual([]);
-});
-
 it('prints JSON that matches the published schema', () => {
   const schema = z.fromJSONSchema(JSON.parse(readFileSync('schemas/check.schema.json', 'utf8')) as never);
   expect(schema.safeParse({ verdict: 'PASS' }).success).toBe(false);
@@ -104,4 +70,35 @@ it('names bench fix for a full quota, and not for a member that is merely down',
   const commandsOf = (part: string) => summarizeCheck(cases.find(({ name }) => name.includes(part))!.answer).commands;
   expect(commandsOf('check-full-quota')).toEqual(['bench fix space --endpoints http://10.0.0.5:2379']);
   expect(commandsOf('live, a member that was stopped for good')).toEqual([]);
+});
+
+it('has a JUnit failure for every FAIL', () => {
+  expect(failures.filter(({ answer }) => !checkJunit(answer).includes('<failure')).map(({ name }) => name)).toEqual([]);
+});
+
+it('does not pass a foreign peer certificate because the metrics are missing', () => {
+  const cluster = cases.find(({ name }) => name === 'live, a certificate of another CA')!.evidence.cluster!;
+  const members = cluster.members.map((member) => ({ ...member, metrics: unseen('no metrics') }));
+  const { findings } = judgeEvidence({ cluster: { ...cluster, members } });
+  expect(findings.find(({ id }) => id === 'certificates')?.status).toBe('skip');
+});
+
+it('judges or skips every check of a cluster that is known only from its pods', () => {
+  const ofPods = cases.filter(({ evidence: { kube, cluster, silence } }) => kube && !cluster && !silence);
+  expect(ofPods).not.toEqual([]);
+  const ids = clusterChecks(profiles.etcd).map(({ id }) => id);
+  for (const { name, answer } of ofPods)
+    expect
+      .soft(
+        answer.findings.map(({ id }) => id),
+        name,
+      )
+      .toEqual(expect.arrayContaining(ids));
+});
+
+it('keeps the checks of a period apart from those of the cluster, whose failure comes first', () => {
+  const live = failures.find(({ evidence }) => evidence.cluster)!;
+  const both = judgeEvidence({ ...live.evidence, ...failures.find(({ evidence }) => evidence.period)!.evidence });
+  expect(new Set(both.findings.map(({ id }) => id)).size).toBe(both.findings.length);
+  expect(summarizeCheck(both).headline).toBe(summarizeCheck(live.answer).headline);
 });

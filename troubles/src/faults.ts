@@ -11,15 +11,14 @@ export function faultsIn(troubles: readonly TroubleFile[]): readonly string[] {
 function strayEdges(troubles: readonly TroubleFile[]): readonly string[] {
   const ids = troubles.map(({ id }) => id);
   const causes = [...ids, ...effects.map((effect) => `any-${effect}`)];
-  return troubles.flatMap(({ trouble: { explains = {}, 'caused-by': causedBy = {} }, placeOf }) =>
-    [
-      ...Object.values(explains)
-        .flat()
-        .filter((id) => !ids.includes(id)),
-      ...Object.values(causedBy)
-        .flat()
-        .filter((id) => !causes.includes(id)),
-    ].map((id) => `${placeOf(id)}: there is no troubles/${id}.yaml: add it, or name another problem`),
+  return troubles.flatMap(
+    ({ trouble: { explains = {}, 'explains-if-coinciding': coinciding = {}, 'caused-by': causedBy = {} }, placeOf }) =>
+      [
+        ...[...Object.values(explains), ...Object.values(coinciding)].flat().filter((id) => !ids.includes(id)),
+        ...Object.values(causedBy)
+          .flat()
+          .filter((id) => !causes.includes(id)),
+      ].map((id) => `${placeOf(id)}: there is no troubles/${id}.yaml: add it, or name another problem`),
   );
 }
 

@@ -43,6 +43,8 @@ const trouble = z.strictObject({
   'self-explanatory': z.literal(true).exactOptional(),
   explains: edges.exactOptional(),
   'caused-by': edges.exactOptional(),
+  'explains-if-coinciding': edges.exactOptional(),
+  independent: z.literal(true).exactOptional(),
   'observed-by': texts.exactOptional(),
   rule: declaredRule.exactOptional(),
   procedure: z

@@ -25,6 +25,7 @@ fault:
 
 rejected:
   byPeers: other members reject {name}, whose certificate {fault}
+  unknown: 'the peer certificate of {name} {fault}; without the metrics of its peers, it is unknown whether they reject it'
   byPeersRemedy: Issue a corrected peer certificate from the CA in the other members' --peer-trusted-ca-file. Restart the member with it (--peer-cert-file, --peer-key-file), and with the same --peer-trusted-ca-file.
   lacking: the certificate of {name} lacks {lacks}
   byClients: 'etcdctl, kube-apiserver and other Go clients reject a server certificate: {lacking}'

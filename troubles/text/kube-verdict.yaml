@@ -1,4 +1,4 @@
-# The diagnosis of `bench check --kube` (src/checks/kube). src/troubles/template.ts describes the syntax.
+# The diagnosis of `bench check --kube`. src/troubles/template.ts describes the syntax.
 headline:
   cluster: '{state}: {count} {count|member|members}[ of etcd {versions}][, {leadership}]'
   pods: '{state}: {count} {count|pod|pods}[, {leadership}]'

@@ -1,4 +1,4 @@
-# What saved output of dmesg, df and fio shows about a host (src/checks/saved/hosts).
+# What saved output of dmesg, df and fio shows about a host (src/checks/rules/host-clues.ts).
 kernel:
   none:
     kernel-oom-kill: 'no OOM kill of etcd in {lines} kernel log {lines|line|lines}[ from {host}]'

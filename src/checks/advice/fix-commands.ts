@@ -38,6 +38,11 @@ export function fixLine(words: readonly string[], command: readonly string[]): s
   return shellLine(['bench', 'fix', ...words, ...connection]);
 }
 
+/** Repeats the check with one more flag. */
+export function recheckLine({ command, userCommand = command }: ClusterEvidence, flag: string): string {
+  return shellLine([...userCommand.filter((word) => word !== flag), flag]);
+}
+
 const connectionFlags: ReadonlySet<string> = new Set([
   '--endpoints',
   '--ssh',

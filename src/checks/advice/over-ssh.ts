@@ -57,9 +57,8 @@ function namedFinding(finding: Finding, causes: readonly Cause[], checked: OverS
     const repaired = reasons.filter((reason) => reason.commands?.includes(command)).map(({ member }) => member);
     return repaired.length > 0 ? hostsOf(repaired, checked) : checked.ssh.hosts.slice(0, 1);
   };
-  const lines = commands.map((command) => recheckOverSsh(command, checked));
   const fix = finding.fix?.words && { ...finding.fix, command: fixLine(finding.fix.words, checked.ssh.command) };
-  return { ...finding, fix, commands: withHeadings(lines, placeOf) };
+  return { ...finding, fix, commands: withHeadings(commands, placeOf) };
 }
 
 /** Too many members have unusable data for a quorum to start. `bench fix restore` verifies that on their files. */
@@ -72,12 +71,6 @@ function hasLostQuorumForGood(reasons: readonly Reason[], checked: OverSsh): boo
   if (isOfVendor || ssh.gaps.length > 0 || uncheckedMembers(checked).length > 0 || (cluster && hasMajority(cluster)))
     return false;
   return lost.size >= ssh.hosts.length / 2;
-}
-
-/** A command that repeats the check with another flag needs no `bench` on the host. */
-function recheckOverSsh(command: string, { cluster, ssh }: OverSsh): string {
-  const direct = cluster && shellLine(cluster.command);
-  return direct && command.startsWith(direct) ? shellLine(ssh.command) + command.slice(direct.length) : command;
 }
 
 /** These run where the user is. */
@@ -100,8 +93,7 @@ function namedBlock(block: Block, checked: OverSsh): Block {
     const hosts = local?.others.flatMap(({ command, host }) => (command === line && host ? host : [])) ?? [];
     return hosts.length > 0 ? hosts : ssh.hosts.slice(0, 1);
   };
-  const commands = [...new Set(block.commands)].map((command) => recheckOverSsh(command, checked));
-  return { ...block, commands: withHeadings(commands, placeOf) };
+  return { ...block, commands: withHeadings([...new Set(block.commands)], placeOf) };
 }
 
 function hostRemarks(checked: OverSsh): readonly Remarks[] {

@@ -15,7 +15,7 @@ import { text } from '../../troubles/text/kube-verdict.gen.ts';
 import { planAdvice } from './plan.ts';
 import type { Finding } from '../check.ts';
 import type { Clue } from '../diagnosis/causes.ts';
-import { isLocalUrl } from '../view/peer-address.ts';
+import { isLocalUrl } from '../repairs/peer-address.ts';
 import { sentences } from '../../base/figures.ts';
 import { isStatic, kubectlLine, type MemberPod, nodesOf, sshCheck } from '../view/member-pods.ts';
 

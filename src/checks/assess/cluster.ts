@@ -134,7 +134,7 @@ function backupFindings(evidence: ClusterEvidence): Finding[] {
 
 /** `past`: the only warning is about history. */
 function headline(evidence: ClusterEvidence, verdict: Verdict | 'past', unchecked: Unchecked[]): string {
-  assert(verdict !== 'INCONCLUSIVE', 'a live cluster has full coverage');
+  assert(verdict !== 'INCONCLUSIVE', 'full coverage');
   const { leader, lossesLeft } = quorumStateOf(evidence);
   const areas = unchecked.map(({ area }) => area).join(', ');
   return text.cluster.headline({

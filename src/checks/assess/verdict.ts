@@ -16,23 +16,15 @@ const exitCodes: Readonly<Record<Verdict, number>> = {
 };
 
 export function conclude(assessment: Assessment): Answer {
-  const {
-    checkedAt = null,
-    causes,
-    findings,
-    facts = [],
-    notes = [],
-    names = [],
-    next = null,
-    isMeaningSpecific = false,
-  } = assessment;
+  const { coverage, decisive: _, words, meaning, collection, ...shown } = assessment;
   const verdict = verdictOf(assessment);
   return {
-    verdict: assessment.words?.[verdict] ?? verdict,
-    exitCode: assessment.coverage === 'unreachable' ? ExitCode.unreachable : exitCodes[verdict],
-    meaning: typeof assessment.meaning === 'string' ? assessment.meaning : assessment.meaning(verdict),
-    blocks: [...assessment.blocks, ...(assessment.collection?.(verdict) ?? [])],
-    ...{ checkedAt, causes, findings, facts, notes, names, next, isMeaningSpecific },
+    ...{ checkedAt: null, facts: [], notes: [], names: [], next: null },
+    ...shown,
+    verdict: words?.[verdict] ?? verdict,
+    exitCode: coverage === 'unreachable' ? ExitCode.unreachable : exitCodes[verdict],
+    meaning: typeof meaning === 'string' ? meaning : meaning(verdict),
+    blocks: [...shown.blocks, ...(collection?.(verdict) ?? [])],
   };
 }
 
@@ -51,6 +43,9 @@ export function combine(subjects: readonly Assessment[]): Assessment {
   if (subjects.length === 1) return subjects[0]!;
   const answers = subjects.map(conclude);
   const parts = answers.map((part) => (blockOf(part, 'period') ? withPeriodIds(part) : withLogFindings(part)));
+  const causes = parts.toSorted((a, b) => rankOf(a) - rankOf(b)).flatMap((part) => part.causes);
+  const isRepeat = ({ meaning, quotes = [], causes: [own] }: Answer): boolean =>
+    meaning === own?.words || quotes.some((quote) => quote === causes[0]?.words);
   const coverage = parts.some(({ verdict }) => verdict === 'INCONCLUSIVE') ? 'insufficient' : 'full';
   return {
     coverage: subjects.some((each) => each.coverage === 'unreachable') ? 'unreachable' : coverage,
@@ -58,11 +53,9 @@ export function combine(subjects: readonly Assessment[]): Assessment {
     meaning: (verdict) => text.combined[verdict],
     checkedAt: parts[0]!.checkedAt,
     next: parts[0]!.next,
-    facts: answers.flatMap(({ meaning, facts, causes }) =>
-      meaning === causes[0]?.words ? facts : [meaning, ...facts],
-    ),
+    facts: answers.flatMap((part) => (isRepeat(part) ? part.facts : [part.meaning, ...part.facts])),
     notes: parts.flatMap(({ notes }) => notes),
-    causes: parts.toSorted((a, b) => rankOf(a) - rankOf(b)).flatMap(({ causes }) => causes),
+    causes,
     findings: parts.flatMap(({ findings }) => findings),
     blocks: parts.flatMap(({ blocks }) => blocks),
     names: parts.flatMap(({ names }) => names),

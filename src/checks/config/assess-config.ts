@@ -1,5 +1,6 @@
 /** Assesses every etcd that a file or a directory configures. */
 import { formatList } from '../../base/figures.ts';
+import { groupBy } from '../../base/group-by.ts';
 import { minorVersionOf, sortVersions } from '../../base/version.ts';
 import {
   type ConfigEvidence,
@@ -22,7 +23,7 @@ import { diagnoseFindings } from '../diagnosis/causes.ts';
 import { unboundPeerUrls } from './address-checks.ts';
 import { configChecks, hasRetention } from './config-checks.ts';
 import { distinctMembers } from './distinct-members.ts';
-import { judgeProblems, locationOf, unplaced } from './places.ts';
+import { judgeProblems, listing, locationOf, unplaced } from './places.ts';
 import { misspelledFlags, withRootCauses } from './root-cause.ts';
 import { judgeWithFaults, possibleReleases, type StartFault, startFaults } from './start-faults.ts';
 
@@ -50,6 +51,7 @@ export function assessConfig({ configurations, name, checkedAt, leftOut }: Confi
       decisive: findings.filter(({ id }) => id !== 'named-files'),
     }),
     isMeaningSpecific: true,
+    quotes: [first, consequence].flatMap((each) => (each ? firstProblems(each) : [])),
     meaning: (verdict) => {
       const meaning = meaningOf(troubles, verdict, configurations);
       return first === undefined
@@ -92,9 +94,9 @@ function withEvidence(meaning: string, first: Finding, consequence: Finding | un
 const headlineEvidenceMax = 300;
 
 /** The first problem of a finding, and as many of the following ones as fit into a headline. */
-function firstProblems({ evidence }: Finding): string {
-  const ends = [...evidence.matchAll(/; (?=\S+: )|$/g)].map(({ index }) => index);
-  return evidence.slice(0, ends.findLast((end) => end <= headlineEvidenceMax) ?? ends[0]);
+function firstProblems({ evidence, problems = [evidence] }: Finding): string {
+  const lists = problems.map((_, i) => problems.slice(0, i + 1).join('; '));
+  return lists.findLast((list) => list.length <= headlineEvidenceMax) ?? lists[0]!;
 }
 
 /** The file of a distribution, a chart or an operator that sets nothing for etcd. */
@@ -174,7 +176,7 @@ function ofEach(check: Check<Settings>, faultsOf: ReadonlyMap<Settings, readonly
       return {
         ...reported[0]!,
         effect: effects.find((effect) => reported.some((each) => each.effect === effect)) ?? 'later',
-        evidence: evidenceOf(reported, all.length),
+        ...listing(problemsOf(reported, all.length)),
         ...(remedies.size > 0 && { remedy: [...remedies].join(' ') }),
       };
     },
@@ -184,15 +186,12 @@ function ofEach(check: Check<Settings>, faultsOf: ReadonlyMap<Settings, readonly
 type Judged = CheckJudgement & { readonly settings: Settings };
 
 /** Evidence that several configurations share is reported once. */
-function evidenceOf(reported: readonly Judged[], count: number): string {
-  const all = [...new Set(reported.map(({ evidence }) => evidence))];
-  if (count === 1 || (all.length === 1 && reported.length === count)) return all.join();
-  const words = all.map((evidence) => {
-    const alike = reported.filter((each) => each.evidence === evidence);
-    const isPlaced = alike[0]!.at?.file === alike[0]!.settings.file;
-    return isPlaced ? evidence : `${formatList(alike.map(({ settings }) => labelOf(settings)))}: ${evidence}`;
+function problemsOf(reported: readonly Judged[], count: number): readonly string[] {
+  return [...groupBy(reported, ({ evidence }) => evidence).values()].flatMap((alike) => {
+    const { evidence, problems = [evidence], at, settings } = alike[0]!;
+    if (alike.length === count || at?.file === settings.file) return problems;
+    return problems.with(0, `${formatList(alike.map((each) => labelOf(each.settings)))}: ${problems[0]}`);
   });
-  return words.join('; ');
 }
 
 function labelOf({ what, file }: Settings): string {

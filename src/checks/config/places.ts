@@ -27,8 +27,12 @@ export function report(
   problems: readonly Problem[],
   details: Details = {},
 ): CheckJudgement {
-  const evidence = problems.map(({ at, words }) => (at === null ? words : locationOf(at) + words)).join('; ');
-  return { status, evidence, ...(problems[0]?.at && { at: problems[0].at }), ...details };
+  const located = problems.map(({ at, words }) => (at === null ? words : locationOf(at) + words));
+  return { status, ...listing(located), ...(problems[0]?.at && { at: problems[0].at }), ...details };
+}
+
+export function listing(problems: readonly string[]): Pick<CheckJudgement, 'evidence' | 'problems'> {
+  return { evidence: problems.join('; '), problems };
 }
 
 export function warnAt(at: Problem['at'], words: string, details?: Details): CheckJudgement {

@@ -26,7 +26,7 @@ import { troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
 import { about, type Check, type CheckJudgement } from '../check.ts';
 import { possiblyNewSettings } from './newer-settings.ts';
-import { asWritten, locationOf, report } from './places.ts';
+import { asWritten, listing, locationOf, report } from './places.ts';
 import { hasAllUrls, membersOf } from './urls.ts';
 import { valueMistake } from './value-mistakes.ts';
 
@@ -323,7 +323,7 @@ export function judgeWithFaults(
   return {
     status: isSure ? 'fail' : 'warn',
     effect: isSure ? 'no-writes' : 'later',
-    evidence: [...words, ...(isNews ? [rest.evidence] : [])].join('; '),
+    ...listing([...words, ...(isNews ? (rest.problems ?? [rest.evidence]) : [])]),
     why: isSure ? configRules.start.why : text.start.upgradeWhy,
     trouble: lastWordsIn(faults[0]!.message)?.id,
     remedy: (faults.length === 1 ? faults[0]!.remedy : null) ?? text.start.fix({ faults: faults.length }),

@@ -12,6 +12,8 @@ import type { Abnormal, Normal } from './observation.ts';
 export interface Measurement extends Abnormal {
   /** The headline if it is a cause. */
   readonly summary: string;
+  /** `summary` restates the evidence of its finding. */
+  readonly quotesEvidence?: boolean;
   /** Appended to the headline if it is an effect. */
   readonly impact?: string;
   /** Its remedy also cures its effects, whose own advice would point at the wrong resource. */
@@ -139,12 +141,19 @@ function reportGroup(group: Group, byId: ReadonlyMap<string, Finding>): Diagnose
   });
   const reasons = heads.flatMap(({ clues }) => clues.map(({ reason }) => reason));
   const words = effect === undefined ? headline : `${headline}. ${capital(effect.impact!)}`;
+  const quoted = heads
+    .map(({ measurement }) => measurement)
+    .filter(
+      ({ signal, summary, impact, quotesEvidence }) =>
+        told.includes(summary) && (quotesEvidence ?? [summary, impact].includes(byId.get(signal)?.evidence ?? '')),
+    )
+    .map(({ signal }) => signal);
   const cause: Cause = {
     id,
     trouble,
     members: [...new Set(blamed(heads, group).flatMap(membersOf))],
     words,
-    parts: { statements: doubt === null ? told : [headline], impact: effect?.impact ?? null },
+    parts: { statements: doubt === null ? told : [headline], impact: effect?.impact ?? null, quoted },
     remedy: null,
     explains: explained.map((finding) => finding.id),
     tells: findings.flatMap((each) => ([...told, effect?.impact].includes(each.evidence) ? each.id : [])),

@@ -1,13 +1,12 @@
 /** The document that `bench check --json` prints. */
+import { backupIn, type Evidence, hasOnly } from '../../collect/evidence.ts';
 import type { KubeAccess } from '../../collect/kube/kube-evidence.ts';
 import type { LocalEvidence } from '../../collect/member-artifacts.ts';
 import type { SavedFile } from '../../collect/saved/saved-evidence.ts';
 import { type Answer, blockOf, type Incident } from '../answer.ts';
-import { checkDocument, type CheckVerdict } from '../check-verdict.ts';
-import type { Finding } from '../check.ts';
-import { type LogDocument, logDocument } from '../log/log-document.ts';
+import { checkDocument, type CheckFinding, type CheckVerdict, findingDocument } from '../check-verdict.ts';
+import { logDocument, type LogDocument } from '../log/log-document.ts';
 import { risksIn } from '../rules/setup/settings.ts';
-import { backupIn, type Evidence, hasOnly } from '../../collect/evidence.ts';
 import { judgeEvidence } from './judge.ts';
 
 /** What `--json` prints for several inputs. Scripts read it: a field stays, with its meaning. */
@@ -15,7 +14,7 @@ export interface CombinedDocument extends CheckVerdict {
   /** As `--log` alone prints it. */
   readonly log?: LogDocument;
   /** The findings of the configuration that warn or fail, as `--config` alone reports them. */
-  readonly settings?: readonly Finding[];
+  readonly settings?: readonly CheckFinding[];
   readonly local?: LocalEvidence;
   /** Only if the evidence shows etcd versions that are newer than bench knows. */
   readonly newerVersions?: readonly string[];
@@ -63,7 +62,7 @@ export function documentOf(of: Evidence, answer: Answer): CheckDocument {
     ...checkDocument(answer),
     ...periodDocument(answer),
     ...(story && { log: logDocument(judgeEvidence({ story })) }),
-    ...(config && !hasOnly(of, 'config') && { settings: risksIn(config) }),
+    ...(config && !hasOnly(of, 'config') && { settings: risksIn(config).map(findingDocument) }),
     ...(local && { local }),
     ...(access && { kube: { reads: access.reads, gaps: access.gaps } }),
     ...(restore && { restore }),

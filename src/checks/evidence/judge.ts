@@ -68,6 +68,7 @@ const subjects: readonly Subject[] = [
 
 export function judgeEvidence(of: Evidence, profile: Profile = profiles.etcd): Answer {
   const remaining = { ...of };
+  if (of.cluster && of.ssh) remaining.cluster = { ...of.cluster, userCommand: of.ssh.command };
   const parts = subjects.flatMap((each) => {
     const part = each.judge({ ...remaining }, profile);
     if (part !== null) for (const artifact of each.covers) delete remaining[artifact];

@@ -17,6 +17,10 @@ export function assessMachine(evidence: MachineEvidence, profile: Profile = prof
     words: { FAIL: 'NOT READY', ...(evidence.load && { PASS: 'READY', WARNING: 'READY' }) },
     isMeaningSpecific: true,
     meaning: meaningOf(evidence, findings),
+    quotes: findings
+      .filter(isDoubt)
+      .slice(0, 1)
+      .map((doubt) => doubt.evidence),
     facts: describeMeasurements(evidence),
     checkedAt: evidence.checkedAt,
     causes: diagnoseFindings(

@@ -2,8 +2,9 @@
 import { groupBy } from '../../base/group-by.ts';
 import { sum } from '../../base/sum.ts';
 import { clusterRules, periodRules } from '../../troubles/rules.gen.ts';
-import type { TroubleId } from '../../troubles/table.gen.ts';
+import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/period.gen.ts';
+import { scopes } from '../../troubles/trouble.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
 import { catalogue, type Graph } from '../diagnosis/graph.ts';
 import type { Abnormal } from '../diagnosis/observation.ts';
@@ -52,36 +53,15 @@ const symptoms: readonly TroubleId[] = [
   'slow-applies',
 ];
 
-/** Edges that the catalogue cannot have, because they only hold between events that coincide in time. */
-const coinciding: Partial<Record<TroubleId, Partial<Record<'member' | 'cluster', readonly TroubleId[]>>>> = {
-  'out-of-memory': { member: ['large-reads'] },
-  'cpu-quota': { member: ['cut-off'] },
-  cpu: { member: ['standstill'] },
-  'cut-off': { member: ['cut-off'] },
-  quota: { cluster: ['heavy-writer'] },
-  'heavy-writer': { cluster: ['cpu', 'slow-disk', 'slow-commits', 'slow-network'] },
-  'large-reads': { member: ['cpu', 'slow-commits', 'slow-network'] },
-  defragmentation: { member: ['slow-commits'] },
-};
-
-/** These causes can last for hours without slowing etcd, so they explain nothing else that happens meanwhile. */
-const onlyEffects: Partial<Record<TroubleId, Partial<Record<TroubleId, 'member' | 'cluster'>>>> = {
-  'separate-cluster': { 'member-down': 'member' },
-  'never-started': { 'no-leader': 'cluster' },
-  'mass-deletion': { 'slow-applies': 'cluster' },
-  'refused-writes': {},
-};
-
 const graph: Graph = {
   ...catalogue,
   scopesOf: (cause, effect) => {
-    const only = onlyEffects[cause];
-    if (only !== undefined) return only[effect] === undefined ? [] : [only[effect]];
-    if (effect in onlyEffects) return [];
+    const added = scopes.filter((scope) => troubles[cause]['explains-if-coinciding']?.[scope]?.includes(effect));
+    if (troubles[cause].independent) return added;
+    if (troubles[effect].independent) return [];
     if (symptoms.includes(effect)) return symptoms.indexOf(cause) < symptoms.indexOf(effect) ? ['cluster'] : [];
     // The catalogue's member-down includes a member that is too slow to respond. Here it has exited.
     if (effect === 'member-down') return [];
-    const added = (['member', 'cluster'] as const).filter((scope) => coinciding[cause]?.[scope]?.includes(effect));
     if (added.length > 0) return added;
     return cause === effect ? [] : catalogue.scopesOf(cause, effect).filter((scope) => scope !== 'voter');
   },

@@ -87,7 +87,7 @@ const refinements: Readonly<Record<string, Refinement>> = {
   cpu: (cluster, { evidence, members = [] }) => {
     const [slowest] = roundTrips(cluster).value ?? [];
     const isOnLink = members.some((name) => name === slowest?.from || name === slowest?.to);
-    return { summary: text.causes.cpu({ evidence }), shares: { 'round-trip': Number(isOnLink) } };
+    return { summary: text.causes.cpu({ evidence }), quotesEvidence: true, shares: { 'round-trip': Number(isOnLink) } };
   },
   certificates: (evidence) => {
     const refused = refusedMembers(evidence);

@@ -182,7 +182,7 @@ export function savedSignals(
   const fsync = findings.find(({ id }) => id === 'wal-fsync-latency');
   return stateSignals(cluster, findings).map((signal) =>
     signal.state === 'abnormal' && signal.signal === fsync?.id
-      ? { ...signal, summary: text.slowDisk({ seen: fsync.evidence }) }
+      ? { ...signal, summary: text.slowDisk({ seen: fsync.evidence }), quotesEvidence: true }
       : signal,
   );
 }
@@ -196,7 +196,7 @@ export function stateSignals(
   return clusterSignals(cluster.evidence, findings).map((signal) => {
     if (signal.state === 'normal') return signal;
     if (signal.signal === 'alarms' && signal.problem === 'unequal-data')
-      return { ...signal, summary: text.corruptAlarm({ alarms: evidenceOf('alarms') }) };
+      return { ...signal, summary: text.corruptAlarm({ alarms: evidenceOf('alarms') }), quotesEvidence: true };
     if (signal.signal === 'corruption') return { ...signal, summary: evidenceOf('corruption') };
     if (signal.signal === 'space-quota') return { ...signal, summary: describeSpace(cluster) };
     return signal;

@@ -59,7 +59,7 @@ function checksFor(subject: UpgradeSubject): readonly UpgradeCheck[] {
 }
 
 function meaningOf(verdict: Verdict, subject: UpgradeSubject, own: readonly Finding[]): string {
-  assert(verdict !== 'INCONCLUSIVE', 'a live cluster has full coverage');
+  assert(verdict !== 'INCONCLUSIVE', 'full coverage');
   const { upgrade } = subject;
   if (isDone(subject)) return (verdict === 'PASS' ? text.verdict.done : text.verdict.doneWithProblems)(upgrade);
   const isPartial =

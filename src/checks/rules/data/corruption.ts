@@ -1,12 +1,12 @@
 /** Different data on different members: the check, and the advice for the CORRUPT alarm. */
-import { comment, shellLine } from '../../../base/shell-line.ts';
+import { comment } from '../../../base/shell-line.ts';
 import { isBetween } from '../../../base/version.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../../collect/cluster-evidence.ts';
 import { hasMajority, quorumStateOf } from '../../../collect/member-state.ts';
 import { found, type Seen, unseen } from '../../../collect/seen.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/data.gen.ts';
-import { mayReplace, replacementOf } from '../../advice/fix-commands.ts';
+import { mayReplace, recheckLine, replacementOf } from '../../advice/fix-commands.ts';
 import { check, type CheckJudgement } from '../../check.ts';
 import { hasNewerMember } from '../../newer-version.ts';
 import { etcdctl, etcdctlOn, snapshotFile } from '../../repairs/print-steps.ts';
@@ -86,6 +86,6 @@ export function corruptAlarmAdvice(evidence: ClusterEvidence, alarm: string): Ad
     const { commands } = replacementOf(evidence, member);
     return { evidence: text.alarm.oneDown({ alarm, member }), remedy: text.alarm.start({ member }), commands };
   }
-  const again = shellLine([...evidence.command.filter((word) => word !== '--hash'), '--hash']);
+  const again = recheckLine(evidence, '--hash');
   return { evidence: text.alarm.uncompared({ alarm }), remedy: text.alarm.compare, commands: [again] };
 }

@@ -14,7 +14,7 @@ import { printSteps } from '../../repairs/print-steps.ts';
 import { describeTolerance, stateWords, unstartedVoters, whoWords } from '../member-words.ts';
 import { asked, type ClusterCheck } from '../needs.ts';
 import { planJoin } from '../quorum/disaster-remedies.ts';
-import { isHidden, isLocalUrl } from '../../view/peer-address.ts';
+import { isHidden, isLocalUrl } from '../../repairs/peer-address.ts';
 
 export const membership: ClusterCheck = {
   ...clusterRules.membership,

@@ -29,7 +29,7 @@ import { planReplacement } from '../../repairs/replacement.ts';
 import { compareData } from '../../view/data-comparison.ts';
 import { vantageOf } from '../../view/vantage.ts';
 import { commonReason, stateWords, whoWords } from '../member-words.ts';
-import { isLocalUrl, newUrlsOf } from '../../view/peer-address.ts';
+import { isLocalUrl, newUrlsOf } from '../../repairs/peer-address.ts';
 import { alone, type ClusterCheck, told } from '../needs.ts';
 import { describeAbsence, describePeerFaults, hasWrongClientUrl, isPeerPortBlocked } from '../network/url-faults.ts';
 import { hasExpiredServerCertificate, refusedMembers } from '../tls/certificate-checks.ts';

@@ -17,7 +17,7 @@ import { check } from '../../check.ts';
 import { printSteps } from '../../repairs/print-steps.ts';
 import { isBlocked, isLeadershipBlocked } from '../../view/blocked-members.ts';
 import { marginWords, observerNames, whoWords } from '../member-words.ts';
-import { isHidden, showSteps } from '../../view/peer-address.ts';
+import { isHidden, showSteps } from '../../repairs/peer-address.ts';
 import { type ClusterCheck, leaderless, statuses, told, type Told, withLeader } from '../needs.ts';
 import { describePeerFaults } from '../network/url-faults.ts';
 import { planForcedStart, restoreCommand } from './disaster-remedies.ts';

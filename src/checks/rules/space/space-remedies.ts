@@ -1,10 +1,10 @@
 /** Advice and commands for freeing space in the database. */
 import { capital } from '../../../base/figures.ts';
-import { comment, shellLine } from '../../../base/shell-line.ts';
+import { comment } from '../../../base/shell-line.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../../collect/cluster-evidence.ts';
 import { hasMajority, missedMembers } from '../../../collect/member-state.ts';
 import { text } from '../../../troubles/text/space.gen.ts';
-import { guidedFix, type Repair, withFix } from '../../advice/fix-commands.ts';
+import { guidedFix, recheckLine, type Repair, withFix } from '../../advice/fix-commands.ts';
 import type { CheckJudgement } from '../../check.ts';
 import { defragPauses } from '../../repairs/defragmentation.ts';
 import { onMachine } from '../../repairs/plain.ts';
@@ -115,8 +115,8 @@ function deletionAdvice(evidence: ClusterEvidence): Advice | null {
 }
 
 /** The command that shows which keys fill the database; none if they have been read. */
-export function contentsCommands({ command, contents }: ClusterEvidence): readonly string[] {
-  return contents === null ? [shellLine([...command, '--contents'])] : [];
+export function contentsCommands(evidence: ClusterEvidence): readonly string[] {
+  return evidence.contents === null ? [recheckLine(evidence, '--contents')] : [];
 }
 
 /** Before the quota is reached, writes still work, and must go on. */

@@ -1,5 +1,10 @@
 /** Checks of the certificates of members and clients. */
-import type { CertificateEvidence, ClusterEvidence, MemberEvidence } from '../../../collect/cluster-evidence.ts';
+import type {
+  CertificateEvidence,
+  ClusterEvidence,
+  MemberEvidence,
+  PeerEvidence,
+} from '../../../collect/cluster-evidence.ts';
 import { useAs } from '../../../collect/member-probe.ts';
 import { hasMajority, missedMembers } from '../../../collect/member-state.ts';
 import { foundExcept, type Seen, unseen } from '../../../collect/seen.ts';
@@ -25,15 +30,15 @@ export const certificates: ClusterCheck = check({
     const daysOf = ({ validTo }: CertificateEvidence): number =>
       (new Date(validTo).getTime() - new Date(checkedAt).getTime()) / dayMs;
     const byExpiry = all.map((each) => ({ of: each, days: daysOf(each) })).sort((a, b) => a.days - b.days);
-    return allOf(
-      [
-        ...expiringSoon(byExpiry, evidence),
-        ...refusedByMembers(evidence),
-        ...refusedByClients(members),
-        ...refusedApi(members),
-      ],
-      describeExpiry(byExpiry[0]!),
-    );
+    const problems = [
+      ...expiringSoon(byExpiry, evidence),
+      ...refusedByMembers(evidence),
+      ...refusedByClients(members),
+      ...refusedApi(members),
+    ];
+    const doubts = problems.length > 0 ? [] : refusedMembers(evidence, possibleConnections(members));
+    if (doubts.length > 0) return { status: 'skip', evidence: doubts.map(text.rejected.unknown).join('; ') };
+    return allOf(problems, describeExpiry(byExpiry[0]!));
   },
 });
 
@@ -86,6 +91,17 @@ function refusedByMembers(evidence: ClusterEvidence): readonly Problem[] {
   return [{ trouble: refused[0]!.trouble, fails: true, seen, remedy: text.rejected.byPeersRemedy }];
 }
 
+type Connection = Pick<PeerEvidence, 'id' | 'connected'>;
+
+/** The worst case: a member without metrics is connected to no peer. */
+function possibleConnections(members: readonly MemberEvidence[]): readonly Connection[] {
+  return members.flatMap(
+    (member): readonly Connection[] =>
+      member.metrics.value?.peers ??
+      members.filter((peer) => peer !== member).map(({ id }) => ({ id, connected: false })),
+  );
+}
+
 interface RefusedMember {
   readonly name: string;
   /** What is wrong with the certificate of its peer port: `lacks the name 10.0.0.6`. */
@@ -94,11 +110,10 @@ interface RefusedMember {
 }
 
 /** Members to which others have no connection, and that have a bad certificate. */
-export function refusedMembers({
-  members,
-  checkedAt,
-}: Pick<ClusterEvidence, 'members' | 'checkedAt'>): readonly RefusedMember[] {
-  const peers = members.flatMap(({ metrics }) => metrics.value?.peers ?? []);
+export function refusedMembers(
+  { members, checkedAt }: Pick<ClusterEvidence, 'members' | 'checkedAt'>,
+  peers: readonly Connection[] = members.flatMap(({ metrics }) => metrics.value?.peers ?? []),
+): readonly RefusedMember[] {
   return members
     .filter(({ id }) => peers.some((peer) => peer.id === id && !peer.connected))
     .map(({ id, name, certificates: all }): RefusedMember => {

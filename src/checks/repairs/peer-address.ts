@@ -2,9 +2,9 @@
 import { endpointOf, isLocal } from '../../collect/ask-servers.ts';
 import type { MemberEvidence } from '../../collect/cluster-evidence.ts';
 import { text } from '../../troubles/text/members.gen.ts';
-import { onMachine } from '../repairs/plain.ts';
-import { newAddress } from '../repairs/print-steps.ts';
-import type { PrintedStep } from '../repairs/repair.ts';
+import { onMachine } from './plain.ts';
+import { newAddress } from './print-steps.ts';
+import type { PrintedStep } from './repair.ts';
 
 /**
  * Whether all its peer URLs are loopback addresses, as with etcd's default or after a restore without
