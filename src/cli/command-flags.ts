@@ -338,7 +338,7 @@ export const checkFlags: readonly Flag[] = [
     {
       name: 'prometheus',
       value: 'URL',
-      help: 'Prometheus server that scrapes the cluster; with --kube, its Service as NAMESPACE/SERVICE[:PORT]. Alone, it diagnoses the period from --since. With --endpoints, the report also covers disk latency and leader changes over the past week, and predicts when the database will reach its quota.',
+      help: 'Prometheus server that scrapes the cluster; with --kube, its Service as NAMESPACE/SERVICE[:PORT]. Alone or with --since, it diagnoses a period. Otherwise, with --endpoints, the report also covers disk latency and leader changes over the past week, and predicts when the database will reach its quota.',
     },
     {
       name: 'hash',

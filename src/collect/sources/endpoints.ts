@@ -6,7 +6,7 @@ import { localHost } from '../host.ts';
 import type { LocalMember } from '../local/local-members.ts';
 import { servesAt } from '../member-identity.ts';
 import { askCluster, type ClientRoute, silenceOf } from './cluster.ts';
-import { type CheckRequest, hasPeriod, type SourceContext, withLocalDefaults } from './request.ts';
+import { type CheckRequest, type SourceContext, withLocalDefaults } from './request.ts';
 
 export async function collect(given: CheckRequest, context: SourceContext, earlier: Evidence): Promise<Evidence> {
   const { local, ...request } = await withLocalDefaults(given, context);
@@ -14,7 +14,7 @@ export async function collect(given: CheckRequest, context: SourceContext, earli
   const route = { ...access, user: await context.user(), host: localHost };
   const asked: Evidence = await askCluster(route, request, context).catch(async (thrown: unknown) => {
     // No other evidence could explain the error.
-    if (local === undefined && Object.keys(earlier).length === 0 && !hasPeriod(request)) throw thrown;
+    if (local === undefined && Object.keys(earlier).length === 0) throw thrown;
     const silence = await silenceOf(thrown, route);
     return (local && (await askLocalPeers(local, route, request, context))) ?? silence;
   });

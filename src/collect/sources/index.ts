@@ -8,7 +8,7 @@ interface Source {
   load(): Promise<{ collect(request: CheckRequest, context: SourceContext, earlier: Evidence): Promise<Evidence> }>;
 }
 
-/** Files come first, so that a wrong path is reported at once. */
+/** The cluster comes after files and Prometheus, so that a mistake in those is reported at once. */
 const sources = {
   files: { isRequested: ({ files }) => files.length > 0, load: () => import('./files.ts') },
   config: {
@@ -16,13 +16,13 @@ const sources = {
     load: () => import('./config.ts'),
   },
   logs: { isRequested: ({ logs, files }) => logs.length > 0 && files.length === 0, load: () => import('./logs.ts') },
+  prometheus: { isRequested: hasPeriod, load: () => import('./prometheus.ts') },
   endpoints: {
     isRequested: ({ endpoints, upgradeTo }) => endpoints !== null && !upgradeTo,
     load: () => import('./endpoints.ts'),
   },
   ssh: { isRequested: ({ ssh }) => ssh !== null, load: () => import('./ssh.ts') },
   kube: { isRequested: hasPods, load: () => import('./kube.ts') },
-  prometheus: { isRequested: hasPeriod, load: () => import('./prometheus.ts') },
   upgrade: {
     isRequested: ({ upgradeTo, ssh, kube }) => upgradeTo !== null && !ssh && !kube,
     load: () => import('./upgrade.ts'),
