@@ -4,19 +4,19 @@
  */
 import { sleep } from '../base/clock.ts';
 import { activeAlarms } from '../client/control.ts';
+import type { Known } from './ask-members.ts';
 import type { AlarmEvidence } from './cluster-evidence.ts';
 import { found, type Seen } from './seen.ts';
-import { type Answer, failed, hex, isTimeout, type Place, type ServerCalls, type ServerIds } from './server-calls.ts';
+import { type Answer, failed, hex, isTimeout, type ServerCalls } from './server-calls.ts';
 
 /** One slow sync happens by chance. */
 const requests = 3;
 /** All within the second between two looks, and apart, so that a short moment does not make all of them slow. */
 const pauseMs = 250;
 
-/** `ids` are those of a voter that has a leader: without one the request waits for nothing. */
+/** The member must be a voter that has a leader: without one the request waits for nothing. */
 export async function askForAlarms(
-  ids: ServerIds,
-  places: readonly Place[],
+  { ids, places }: Known,
   calls: ServerCalls,
 ): Promise<Seen<readonly AlarmEvidence[]>> {
   try {

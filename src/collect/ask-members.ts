@@ -2,14 +2,15 @@
  * Looks at each member of the cluster twice, a second apart: what it says of itself, and what it hears of the others. Looks
  * once more if the leader is not clear, or has heard nothing of somebody.
  */
-import { Maintenance } from '../api/methods.ts';
 import type { Member } from '../api/gen/etcdserverpb/cluster.ts';
+import { Maintenance } from '../api/methods.ts';
 import { sleep } from '../base/clock.ts';
 import type { TlsSettings } from '../client/channel.ts';
-import { type Endpoint, parseEndpoint } from '../client/endpoint.ts';
 import { targetFailure } from '../client/control.ts';
-import { type Asked, endpointOf, urlsOf } from './ask-servers.ts';
+import { type Endpoint, parseEndpoint } from '../client/endpoint.ts';
+import { clusterRules } from '../troubles/rules.gen.ts';
 import { askForAlarms } from './alarms.ts';
+import { type Asked, endpointOf, urlsOf } from './ask-servers.ts';
 import { type ChosenCluster, kindAtPeerUrl, type Server } from './chosen-cluster.ts';
 import {
   type AlarmEvidence,
@@ -19,7 +20,6 @@ import {
   cpuShareMax,
   type HashEvidence,
   type MemberEvidence,
-  type ReadsEvidence,
   type StatusEvidence,
 } from './cluster-evidence.ts';
 import type { Host } from './host.ts';
@@ -41,7 +41,6 @@ import {
   type ServerIds,
 } from './server-calls.ts';
 import { serviceOf, snapshotsTo } from './service-counts.ts';
-import { clusterRules } from '../troubles/rules.gen.ts';
 
 /** The pause between the two looks at each member. */
 const pauseMs = 1_000;
@@ -53,6 +52,7 @@ const hashTimeoutMs = 30_000;
 
 /** A member of the list, and where it has answered. */
 export interface Known extends Witness {
+  readonly ids: ServerIds;
   readonly name: string;
   readonly listed: Member;
   readonly places: readonly Place[];
@@ -96,11 +96,10 @@ export async function askMembers(
   around: Around,
 ): Promise<AskedMembers> {
   const probing = Promise.all(known.map((member) => probe(member, around)));
-  const reading = Promise.all(known.map((member) => readFrom(member, around)));
+  const reading = Promise.all(known.map((member) => readsAt(member, around)));
   const writer = writesLog ? writerAmong(known) : undefined;
   const pause = async (ms: number): Promise<Seen<readonly AlarmEvidence[]>> => {
-    const asking =
-      writer === undefined ? notAsked : askForAlarms(idsOf(writer, around.cluster), writer.places, around.calls);
+    const asking = writer === undefined ? unseen('not queried') : askForAlarms(writer, around.calls);
     return (await Promise.all([asking, samplingPause(ms)]))[0];
   };
   const alarms = await pause(pauseMs);
@@ -144,37 +143,21 @@ function metricsOf(
   return { metrics: found(digestOf(scrapes, peerIds)), scrapes: scrapes.map(({ artifact }) => artifact) };
 }
 
-const notAsked = unseen('not queried');
-
 /** The leader, or else a voter that knows one. */
 function writerAmong(known: readonly Known[]): Known | undefined {
   const led = known.filter(({ listed, status }) => !listed.isLearner && (status?.value?.leaderId ?? null) !== null);
   return led.find(({ id, status }) => status?.value?.leaderId === id) ?? led[0];
 }
 
-function lookAt(known: readonly Known[], { calls, cluster, metrics }: Around): Promise<readonly Look[]> {
+function lookAt(known: readonly Known[], { calls, metrics }: Around): Promise<readonly Look[]> {
   return Promise.all(
     known.map(async (member): Promise<Look> => {
       if (member.places.length === 0) return { status: null, page: unseen('the member does not respond') };
-      const asking = calls.onMember(idsOf(member, cluster), member.places, async (_member, status) => status);
+      const asking = calls.onMember(member.ids, member.places, async (_member, status) => status);
       const [status, page] = await Promise.all([asking.catch(() => null), metrics.scrape(member)]);
       return { status, page };
     }),
   );
-}
-
-function readFrom(member: Known, { asked, calls, cluster }: Around): Promise<Seen<ReadsEvidence>> {
-  const { id, listed } = member;
-  if (member.places.length === 0) return Promise.resolve(unseen('the member does not respond'));
-  // A proxy remembers answers, and asks any member for the others.
-  const own = asked.answers.filter(({ memberId, isProxied }) => memberId === id && !isProxied);
-  if (own.length === 0) return Promise.resolve(unseen('a grpc-proxy responds instead of the member'));
-  const places = own.map(({ place }) => place);
-  return readsAt({ clusterId: cluster.clusterId, memberId: id }, places, { calls, isLearner: listed.isLearner });
-}
-
-export function idsOf({ id }: Known, { clusterId }: Around['cluster']): ServerIds {
-  return { clusterId, memberId: id };
 }
 
 type Probes = Pick<
@@ -190,20 +173,13 @@ async function probe({ id, name, listed, places }: Known, { asked, tls, host }: 
   const peer = endpointOf(listed.peerURLs[0] ?? '');
   const to = (endpoint: Endpoint) => ({ endpoint, tls, host });
   const hosts = places.flatMap(({ endpoint }) => endpoint.host ?? []);
-  const certificate = async (of: Endpoint | null, port: string, isPeer: boolean) =>
-    of &&
-    certificateAt(of, tls, {
-      of: `${name}'s ${port}`,
-      isPeer,
-      others: isPeer ? [] : hosts,
-      host: isPeer ? host : (places[0]?.host ?? host),
-    });
+  const clientPort = { of: `${name}'s client port`, isPeer: false, others: hosts, host: places[0]?.host ?? host };
   const [flags, clock, takes, ...certificates] = await Promise.all([
     places[0] === undefined ? null : flagsAt(places[0], id),
     peer === null ? { clockAheadMs: unseen('the member has no peer URL') } : clockAt(to(peer)),
     Promise.all(silent.map((url) => isHanging(to(parseEndpoint(url)), asked.failures.get(url)))),
-    certificate(shown === undefined ? null : parseEndpoint(shown), 'client port', false),
-    certificate(peer, 'peer port', true),
+    shown === undefined ? null : certificateAt(parseEndpoint(shown), tls, clientPort),
+    peer && certificateAt(peer, tls, { of: `${name}'s peer port`, isPeer: true, host }),
   ]);
   return {
     endpoint: shown ?? urls[0] ?? null,
@@ -243,7 +219,6 @@ async function hashesOf(
   hashedBytesMax: number,
   around: Around,
 ): Promise<readonly Seen<HashEvidence>[]> {
-  const { calls, cluster } = around;
   const seen = looks.flatMap(({ status }) => status ?? []);
   const revisions = seen.map((status) => status.revision).sort((a, b) => b - a);
   const revision = revisions[Math.min(Math.floor(known.length / 2), revisions.length - 1)] ?? 0;
@@ -254,25 +229,25 @@ async function hashesOf(
         return tooLarge ? unseen('not queried') : hashWithoutLogin(member, revision, around);
       if (hashedBytesMax === 0) return unseen('hashes are not compared in a repeated check', 'not-wanted');
       if (tooLarge) return unseen('hashing makes each member read its entire database; pass --hash to allow it');
-      try {
-        const { compact_revision: compactRevision, hash } = await calls.onMember(
-          idsOf(member, cluster),
-          member.places,
-          async (caller, status) => {
-            if ((status?.revision ?? 0) < revision) await untilRevision(caller, revision);
-            return caller.unary(Maintenance.HashKV, { revision }, hashTimeoutMs);
-          },
-        );
-        return found({ revision, compactRevision, hash });
-      } catch (thrown) {
-        const isWithheld = member.places.every(({ isTrusted }) => !isTrusted) && targetFailure(thrown)?.code === 'AUTH';
-        if (isWithheld) return passwordWithheld;
-        // Members that lost their data have other users, or none, and know no token of the others.
-        const isStranger = failed(thrown).missing.endsWith('invalid auth token');
-        return isStranger ? hashWithoutLogin(member, revision, around) : failed(thrown);
-      }
+      return hashOf(member, revision, around);
     }),
   );
+}
+
+async function hashOf(member: Known, revision: number, around: Around): Promise<Seen<HashEvidence>> {
+  try {
+    const response = await around.calls.onMember(member.ids, member.places, async (caller, status) => {
+      if ((status?.revision ?? 0) < revision) await untilRevision(caller, revision);
+      return caller.unary(Maintenance.HashKV, { revision }, hashTimeoutMs);
+    });
+    return found({ revision, compactRevision: response.compact_revision, hash: response.hash });
+  } catch (thrown) {
+    const isWithheld = member.places.every(({ isTrusted }) => !isTrusted) && targetFailure(thrown)?.code === 'AUTH';
+    if (isWithheld) return passwordWithheld;
+    // Members that lost their data have other users, or none, and know no token of the others.
+    const isStranger = failed(thrown).missing.endsWith('invalid auth token');
+    return isStranger ? hashWithoutLogin(member, revision, around) : failed(thrown);
+  }
 }
 
 const catchUp = { pollMs: 250, pollsMax: 10 };
@@ -318,20 +293,16 @@ function isUnclear(known: readonly Known[], looks: readonly Look[]): boolean {
   const leaderId = leaderIdIn(looks);
   if (leaderId === null || hasSlowSyncs(known, looks)) return true;
   return known.some((member, i) => {
-    const { page } = looks[i]!;
+    const page = looks[i]!.page.value;
+    if (page === null) return false;
+    const before = member.page.value;
     const others = known.filter(({ id }) => id !== member.id);
-    const isDeaf = others.some(
-      ({ id }) => (member.id === leaderId || id === leaderId) && hears(member.page.value, page.value, id) === false,
-    );
+    const isDeaf = others.some(({ id }) => [member.id, id].includes(leaderId) && hears(before, page, id) === false);
     // One that does not answer is a matter of its own.
-    const isApart = others.some(
-      ({ id, places }) => places.length > 0 && page.value !== null && !isConnected(page.value, id),
-    );
+    const isApart = others.some(({ id, places }) => places.length > 0 && !isConnected(page, id));
     // A snapshot that fails again and again does so every second or two.
-    const isSending = others.some(
-      ({ id, places }) => places.length === 0 && page.value !== null && (snapshotsTo(page.value, id)?.failed ?? 0) > 0,
-    );
-    return isDeaf || isApart || isSending || isBusy(member.page, page);
+    const isSending = others.some(({ id, places }) => places.length === 0 && (snapshotsTo(page, id)?.failed ?? 0) > 0);
+    return isDeaf || isApart || isSending || (before !== null && isBusy(before, page));
   });
 }
 
@@ -348,12 +319,11 @@ function hasSlowSyncs(known: readonly Known[], looks: readonly Look[]): boolean 
   return times.some(({ count, totalMs }) => (count === 0 ? most > 1 : totalMs / count > syncMsMax));
 }
 
-function isBusy(before: Seen<Scrape>, after: Seen<Scrape>): boolean {
-  if (before.value === null || after.value === null) return false;
-  if ((cpuShare(workSince(before.value, after.value)) ?? 0) >= cpuShareMax) return true;
-  const waiting = [before.value, after.value].map((page) => backlogOf(page)?.events ?? 0);
+function isBusy(before: Scrape, after: Scrape): boolean {
+  if ((cpuShare(workSince(before, after)) ?? 0) >= cpuShareMax) return true;
+  const waiting = [before, after].map((page) => backlogOf(page)?.events ?? 0);
   if (Math.min(...waiting) >= clusterRules['slow-watchers'].limits.eventsMin) return true;
-  const [lately] = serviceOf([before.value, after.value])?.lately ?? [];
+  const [lately] = serviceOf([before, after])?.lately ?? [];
   return lately !== undefined && bulkBytes(lately) >= bulkBytesMin;
 }
 

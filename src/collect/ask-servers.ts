@@ -99,11 +99,8 @@ function clientUrlsOf(answers: readonly Answer[]): string[] {
 
 /** The loopback URLs that several members advertise, as in k0s. Each leads to another member on each host. */
 function sharedLoopbacks(answers: readonly Answer[]): readonly Endpoint[] {
-  const urls =
-    answers
-      .find(({ list }) => list !== null)
-      ?.list?.flatMap(urlsOf)
-      .slice(0, urlsMax) ?? [];
+  const members = answers.find(({ list }) => list !== null)?.list ?? [];
+  const urls = members.flatMap(urlsOf).slice(0, urlsMax);
   return [...new Set(urls.filter((url, i) => urls.indexOf(url) < i))].map((url) => parseEndpoint(url)).filter(isLocal);
 }
 

@@ -1,17 +1,19 @@
 /** Finds the newest backup in a file or a folder, and reads it: its age, its revision, whose it is, and whether it is damaged. */
-import { type FileHandle, open, readdir, stat } from 'node:fs/promises';
+import { existsSync, type Stats } from 'node:fs';
+import { type FileHandle, readdir, stat } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
-import { Failure, messageOf, systemReason } from '../base/failure.ts';
-import { type Packing, packingOf } from '../base/packing.ts';
-import { BoltFile, type BoltSource } from '../bolt/bolt-file.ts';
-import { dataDirectoryAt } from './directories.ts';
-import { found, type Seen, unseen } from './seen.ts';
-import type { TriedRestore } from './tried-restore.ts';
-import { readSnapshot, type SnapshotContent, unknownContent } from '../bolt/snapshot.ts';
 import { PassThrough, type Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { constants, createGunzip, createInflateRaw, gunzipSync, inflateRawSync } from 'node:zlib';
+import { Failure, messageOf, systemReason } from '../base/failure.ts';
 import { formatBytes } from '../base/figures.ts';
+import { type Packing, packingOf } from '../base/packing.ts';
+import { BoltFile, type BoltSource } from '../bolt/bolt-file.ts';
+import { readSnapshot, type SnapshotContent, unknownContent } from '../bolt/snapshot.ts';
+import { withOpenFile } from './data-files.ts';
+import { dataDirectoryAt } from './directories.ts';
+import { found, type Seen, unseen } from './seen.ts';
+import type { TriedRestore } from './tried-restore.ts';
 
 export interface BackupEvidence extends SnapshotContent {
   readonly file: string;
@@ -53,29 +55,19 @@ export async function isBareDirectory(path: string): Promise<boolean> {
 /** Some tools make a folder for each backup, so those in the folder are searched too. */
 async function newestIn(folder: string): Promise<string | null> {
   const entries = await entriesOf(folder);
-  const deeper = entries.filter((entry) => entry.isFolder).map(({ path }) => entriesOf(path).catch(() => []));
-  const files = [...entries, ...(await Promise.all(deeper)).flat()].filter((entry) => entry.isFile);
-  for (const { path } of files.sort((a, b) => b.savedMs - a.savedMs)) if (await isSnapshot(path)) return path;
+  const deeper = entries.filter(({ stats }) => stats.isDirectory()).map(({ path }) => entriesOf(path).catch(() => []));
+  const files = [...entries, ...(await Promise.all(deeper)).flat()].filter(({ stats }) => stats.isFile());
+  for (const { path } of files.sort((a, b) => b.stats.mtimeMs - a.stats.mtimeMs))
+    if (await isSnapshot(path)) return path;
   const database = join(folder, 'member', 'snap', 'db'); // of a data directory
-  return stat(database).then(
-    () => database,
-    () => null,
-  );
+  return existsSync(database) ? database : null;
 }
 
-interface Entry {
-  readonly path: string;
-  readonly isFile: boolean;
-  readonly isFolder: boolean;
-  readonly savedMs: number;
-}
-
-async function entriesOf(folder: string): Promise<Entry[]> {
-  const entries = (await readdir(folder)).map(async (name): Promise<Entry[]> => {
+async function entriesOf(folder: string): Promise<{ readonly path: string; readonly stats: Stats }[]> {
+  const entries = (await readdir(folder)).map(async (name) => {
     const path = join(folder, name);
     const stats = await stat(path).catch(() => null); // old backups are removed meanwhile
-    if (stats === null) return [];
-    return [{ path, isFile: stats.isFile(), isFolder: stats.isDirectory(), savedMs: stats.mtimeMs }];
+    return stats === null ? [] : [{ path, stats }];
   });
   return (await Promise.all(entries)).flat();
 }
@@ -86,7 +78,7 @@ async function entriesOf(folder: string): Promise<Entry[]> {
  */
 async function isSnapshot(path: string): Promise<boolean> {
   if (path.endsWith('.db') || path.endsWith('.part')) return path.endsWith('.db');
-  return opened(path, async (file) => {
+  return withOpenFile(path, async (file) => {
     const head = await headOf(file);
     const content = packingOf(head) === null ? head : unpackedHead(head);
     if (content === null || packingOf(content) !== null) return /etcd|snap|\.db\b/i.test(basename(path));
@@ -100,7 +92,7 @@ async function headOf(file: FileHandle): Promise<Buffer> {
 }
 
 function examine(path: string): Promise<BackupEvidence> {
-  return opened(path, async (file) => {
+  return withOpenFile(path, async (file) => {
     const { size, mtime } = await file.stat();
     const head = await headOf(file);
     const about = { file: path, savedAt: mtime.toISOString(), bytes: size, packing: packingOf(head), unread: null };
@@ -120,21 +112,12 @@ export function databaseOf<T>(
   { file: path, packing }: Pick<BackupEvidence, 'file' | 'packing'>,
   read: (source: BoltSource) => T | Promise<T>,
 ): Promise<T> {
-  return opened(path, async (file) => {
+  return withOpenFile(path, async (file) => {
     if (packing === null) return read(file.fd);
     const { value, missing } = await unpackedDatabase(file, await headOf(file));
     if (value === null) throw new Error(missing);
     return read(value);
   });
-}
-
-async function opened<T>(path: string, use: (file: FileHandle) => T | Promise<T>): Promise<T> {
-  const file = await open(path);
-  try {
-    return await use(file);
-  } finally {
-    await file.close();
-  }
 }
 
 /** The first bytes of what is in it; null if Node cannot unpack it. */

@@ -12,6 +12,7 @@ import {
   openFilesOf,
   pairOf,
   processIds,
+  sharesOurNetwork,
   socketsAmong,
   ssRecords,
   type TcpSocket,
@@ -175,7 +176,7 @@ async function bytesAt(
   ports: ReadonlySet<number>,
 ): Promise<Seen<ReadonlyMap<string, Carried>>> {
   const filter = [...ports].flatMap((port) => ['or', 'sport', '=', `:${port}`]).slice(1);
-  const isNear = (await namespaceOf(host, pid)) === (await namespaceOf(host, 'self'));
+  const isNear = await sharesOurNetwork(host, pid);
   const words = [...(isNear ? [] : ['nsenter', `--net=/proc/${pid}/ns/net`]), 'ss', '-tin', ...filter];
   try {
     return found(parseBytes((await host.run(words, timeoutMs)).toString()));

@@ -1,4 +1,6 @@
 /** What each client did between two readings of its connections. No I/O. */
+import { groupBy } from '../base/group-by.ts';
+import { sum } from '../base/sum.ts';
 import type { Carried, Connection, Reading } from './client-connections.ts';
 
 export interface ClientsEvidence {
@@ -62,14 +64,10 @@ export function clientsBetween(
   const ended = first.connections
     .filter(({ id }) => !open.has(id))
     .map((each): Pair => ({ before: each, after: null }));
-  const groups = new Map<string, Pair[]>();
-  for (const pair of [...pairs, ...ended]) {
+  const groups = groupBy([...pairs, ...ended], (pair) => {
     const { address, program } = (pair.after ?? pair.before)!;
-    const name = `${address} ${program?.name ?? ''}`;
-    const group = groups.get(name);
-    if (group === undefined) groups.set(name, [pair]);
-    else group.push(pair);
-  }
+    return `${address} ${program?.name ?? ''}`;
+  });
   return [...groups.values()].map((group) => clientOf(member, group, hostOf));
 }
 
@@ -82,19 +80,16 @@ function clientOf(
   const pids = new Set(pairs.flatMap(({ before, after }) => (after ?? before)!.program?.pid ?? []));
   const count = (is: (pair: Pair) => boolean): number => pairs.filter(is).length;
   const carried = pairs.map(carriedIn).filter((bytes) => bytes !== null);
+  const total = { in: sum(carried, (bytes) => bytes.in), out: sum(carried, (bytes) => bytes.out) };
   return {
-    ...{ member, address, host: program === null ? hostOf(address) : null },
+    member,
+    address,
+    host: program === null ? hostOf(address) : null,
     program: program === null ? null : { name: program.name, pid: program.pid, processes: pids.size },
     connections: count(({ after }) => after !== null),
     opened: count(({ before }) => before === null),
     ended: count(({ after }) => after === null),
-    bytes:
-      carried.length === 0
-        ? null
-        : {
-            in: carried.reduce((sum, bytes) => sum + bytes.in, 0),
-            out: carried.reduce((sum, bytes) => sum + bytes.out, 0),
-          },
+    bytes: carried.length === 0 ? null : total,
     unread: count(isUnread),
     silent: count(isSilent),
   };
@@ -102,9 +97,9 @@ function clientOf(
 
 /** A new connection counts with all that it has. What one has carried that ended meanwhile is not known. */
 function carriedIn({ before, after }: Pair): Carried | null {
-  if ((after?.bytes ?? null) === null) return null;
+  if (!after?.bytes) return null;
   const { in: inBefore, out: outBefore } = before?.bytes ?? { in: 0, out: 0 };
-  return { in: after!.bytes!.in - inBefore, out: after!.bytes!.out - outBefore };
+  return { in: after.bytes.in - inBefore, out: after.bytes.out - outBefore };
 }
 
 function isUnread({ before, after }: Pair): boolean {

@@ -3,10 +3,12 @@
  * revision went back. Makes eight queries. One that fails costs its own check only.
  */
 import { messageOf } from '../base/failure.ts';
+import { sum } from '../base/sum.ts';
 import type { MemberEvidence } from './cluster-evidence.ts';
 import type { HistoryEvidence, HourEvidence, QueryFault, RevisionFallEvidence } from './history-evidence.ts';
 import { faultOf, type Prometheus, QueryError, type Series, type TimeRange } from './prometheus/client.ts';
 import { keyOf, selectorOf, withoutLabels } from './prometheus/selectors.ts';
+import { highest } from './resources/meter.ts';
 
 const hourSeconds = 3_600;
 const daySeconds = 24 * hourSeconds;
@@ -82,10 +84,8 @@ function targetOf(labels: Series['labels']): string {
 const seriesLabels = ['__name__', 'server_id'];
 
 function selectorFor(targets: readonly Series[], ...more: readonly string[]): string {
-  return selectorOf(
-    targets.map(({ labels }) => withoutLabels(labels, seriesLabels)),
-    ...more,
-  );
+  const labelSets = targets.map(({ labels }) => withoutLabels(labels, seriesLabels));
+  return selectorOf(labelSets, ...more);
 }
 
 async function historyOf(scraped: Scraped): Promise<HistoryEvidence> {
@@ -138,11 +138,8 @@ async function growthOf({ prometheus, week, ids, targets }: Scraped): Promise<Gr
     week,
   );
   const spans = series.map(({ samples }) => ({ samples, seconds: samples.at(-1)![0] - samples[0]![0] }));
-  const longest = spans.reduce((best, span) => (span.seconds > best.seconds ? span : best), {
-    samples: [],
-    seconds: 0,
-  });
-  if (longest.seconds < daySeconds) return null;
+  const longest = highest(spans, ({ seconds }) => seconds);
+  if (longest === null || longest.seconds < daySeconds) return null;
   return {
     bytesPerDay: usualPace(longest.samples) * daySeconds,
     growthHours: Math.round(longest.seconds / hourSeconds),
@@ -159,9 +156,7 @@ function usualPace(samples: Series['samples']): number {
     return { seconds: seconds - secondsBefore, bytes: bytes - bytesBefore };
   });
   const usual = changes.sort((a, b) => a.bytes - b.bytes).slice(steps, -steps);
-  const sum = (of: (change: (typeof usual)[number]) => number): number =>
-    usual.reduce((all, each) => all + of(each), 0);
-  return sum(({ bytes }) => bytes) / sum(({ seconds }) => seconds);
+  return sum(usual, ({ bytes }) => bytes) / sum(usual, ({ seconds }) => seconds);
 }
 
 /**
@@ -170,13 +165,13 @@ function usualPace(samples: Series['samples']): number {
  */
 async function revisionFallOf({ prometheus, week, targets }: Scraped): Promise<RevisionFallEvidence | null> {
   const revision = `etcd_debugging_mvcc_current_revision${selectorFor(targets)}`;
-  const [hourly, highest] = await Promise.all([
+  const [hourly, peaks] = await Promise.all([
     prometheus.query(`${revision} > 1`, week), // it is 0 or 1 while a member starts
     prometheus.query(`max_over_time(${revision}[7d])`, { time: week.end }),
   ]);
   if (hourly.length === 0)
     throw new QueryError('noMetric', 'it has no etcd_debugging_mvcc_current_revision series for these members');
-  const highestAt = new Map(highest.map(({ labels, samples }) => [targetOf(labels), samples[0]]));
+  const highestAt = new Map(peaks.map(({ labels, samples }) => [targetOf(labels), samples[0]]));
   const falls = hourly.flatMap(
     ({ labels, samples }) => fallIn(samples, highestAt.get(targetOf(labels))?.[1] ?? 0) ?? [],
   );
@@ -184,10 +179,10 @@ async function revisionFallOf({ prometheus, week, targets }: Scraped): Promise<R
   return falls.reduce((latest, fall) => (fall.endedAt > latest.endedAt ? fall : latest));
 }
 
-/** `highest` also knows what happened since the last whole hour. */
-function fallIn(samples: Series['samples'], highest: number): RevisionFallEvidence | null {
+/** `peak` also knows what happened since the last whole hour. */
+function fallIn(samples: Series['samples'], peak: number): RevisionFallEvidence | null {
   const last = samples.findLastIndex(([, revision], i) => i > 0 && revision < samples[i - 1]![1]);
   if (last > 0) return { from: samples[last - 1]![1], to: samples[last]![1], endedAt: timeOf(samples[last]![0]) };
   const [seconds, revision] = samples.at(-1)!;
-  return revision < highest ? { from: highest, to: revision, endedAt: timeOf(seconds) } : null;
+  return revision < peak ? { from: peak, to: revision, endedAt: timeOf(seconds) } : null;
 }

@@ -51,12 +51,8 @@ export function filesOn(host: Host, path = '/etc/etcd/etcd.conf', seen?: Set<str
         if (beside.length > 0) return beside;
       }
       const isAbsolute = pattern.startsWith('/');
-      const parts = normalize(pattern).split('/');
-      const found = await matching(
-        host,
-        isAbsolute ? (root ?? '/') : folder,
-        parts.filter((part) => part !== ''),
-      );
+      const parts = normalize(pattern).split('/').filter(Boolean);
+      const found = await matching(host, isAbsolute ? (root ?? '/') : folder, parts);
       return isAbsolute ? found.map((each) => `/${each}`) : found;
     },
   };

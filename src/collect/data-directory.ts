@@ -4,7 +4,7 @@
  * The members that an etcd before 3.6 calls are those of its raft snapshot, with the changes in its log. The list in its database
  * may be out of date, and counts only if the snapshot has none. 3.8 writes no .snap files, and leaves those of 3.7 behind.
  */
-import { open, readdir } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { equalBytes, utf8Text } from '../base/bytes.ts';
@@ -18,8 +18,9 @@ import { isNewerVersion } from '../flags/releases.ts';
 import { ConfChangeType, readConfChange } from '../wal/raftpb.ts';
 import { fileBytesMax } from '../wal/replayed-log.ts';
 import { snapFileName, snapsAmong, storeInSnap } from '../wal/snap-format.ts';
-import { readWholeLog, type WholeLog } from '../wal/whole-log.ts';
 import { hex16 } from '../wal/wal-format.ts';
+import { readWholeLog, type WholeLog } from '../wal/whole-log.ts';
+import { withOpenFile } from './data-files.ts';
 
 export interface DataDirectory {
   readonly memberId: string;
@@ -118,9 +119,8 @@ interface Database extends Pick<DataDirectory, 'members' | 'hasUsers'> {
   readonly storageVersion: string | null;
 }
 
-async function readDatabase(directory: string, name = 'db'): Promise<Database> {
-  const file = await open(join(directory, 'member/snap', name), 'r');
-  try {
+function readDatabase(directory: string, name = 'db'): Promise<Database> {
+  return withOpenFile(join(directory, 'member/snap', name), (file) => {
     const database = BoltFile.open(file.fd);
     if (database === null) throw new Error(`member/snap/${name} is not an etcd database`);
     return {
@@ -129,9 +129,7 @@ async function readDatabase(directory: string, name = 'db'): Promise<Database> {
       members: storedMembersIn(file.fd),
       hasUsers: isAuthEnabledIn(database),
     };
-  } finally {
-    await file.close();
-  }
+  });
 }
 
 interface StoreNode {

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:fs';
-import { chmod, copyFile, mkdir, open, readdir, stat } from 'node:fs/promises';
+import { chmod, copyFile, type FileHandle, mkdir, open, readdir, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { sum } from '../base/sum.ts';
 
@@ -17,9 +17,8 @@ export interface DataFile {
 export async function filesOf(directory: string): Promise<readonly DataFile[]> {
   const files: DataFile[] = [];
   for (const folder of ['member/snap', 'member/wal']) {
-    for (const name of (await readdir(join(directory, folder))).filter((each) =>
-      /^db$|\.(snap|snap\.db|wal)$/.test(each),
-    )) {
+    const names = await readdir(join(directory, folder));
+    for (const name of names.filter((each) => /^db$|\.(snap|snap\.db|wal)$/.test(each))) {
       const file = await stat(join(directory, folder, name));
       if (!file.isFile()) throw new Error(`${folder}/${name} is not a regular file`);
       files.push({ path: join(folder, name), bytes: file.size, changedMs: file.mtimeMs });
@@ -36,15 +35,12 @@ export function bytesOf({ files }: { readonly files: readonly DataFile[] }): num
  * Whether an etcd runs on it; null if nobody can tell. etcd holds flock(2) on its database, which Node cannot ask for. It is seen from
  * other containers too.
  */
-export async function isHeld(directory: string): Promise<boolean | null> {
-  const file = await open(join(directory, 'member/snap/db'), 'r');
-  try {
+export function isHeld(directory: string): Promise<boolean | null> {
+  return withOpenFile(join(directory, 'member/snap/db'), async (file) => {
     const flock = spawn('flock', ['--shared', '--nonblock', '0'], { stdio: [file.fd, 'ignore', 'ignore'] });
     const [code] = (await once(flock, 'exit').catch(() => [null])) as [number | null];
     return code === 0 || code === 1 ? code === 1 : null;
-  } finally {
-    await file.close();
-  }
+  });
 }
 
 /** False if the directory has changed since `files` were listed. Ends early at the signal. The caller removes `to`. */
@@ -60,4 +56,14 @@ export async function copyFiles(
     await chmod(join(to, path), 0o600);
   }
   return JSON.stringify(await filesOf(directory)) === JSON.stringify(files);
+}
+
+/** Opens a file for reading, for the duration of `use`. */
+export async function withOpenFile<T>(path: string, use: (file: FileHandle) => T | Promise<T>): Promise<T> {
+  const file = await open(path);
+  try {
+    return await use(file);
+  } finally {
+    await file.close();
+  }
 }

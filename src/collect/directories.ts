@@ -1,6 +1,6 @@
 /** What the data directories of members that are down hold. Log and database are read apart: one may be whole without the other. */
 import { existsSync } from 'node:fs';
-import { open, readdir } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { Failure, systemCodeOf, systemReason } from '../base/failure.ts';
 import { readWhole } from '../base/files.ts';
@@ -9,13 +9,13 @@ import { keptRevisions } from '../bolt/live-keys.ts';
 import { corruptMeta } from '../bolt/page-walk.ts';
 import { readSnapshot } from '../bolt/snapshot.ts';
 import type { StoredMember } from '../bolt/stored-members.ts';
+import { isNewerVersion } from '../flags/releases.ts';
 import { fileBytesMax } from '../wal/replayed-log.ts';
 import { decodeSnap, snapFileName } from '../wal/snap-format.ts';
 import { hex16 } from '../wal/wal-format.ts';
 import { readWholeLog, type Span, type TermSpan, type WholeLog } from '../wal/whole-log.ts';
-import { isNewerVersion } from '../flags/releases.ts';
 import { appliedIndexIn, membersUpTo, needsSnapFile, storedMembers } from './data-directory.ts';
-import { isHeld } from './data-files.ts';
+import { isHeld, withOpenFile } from './data-files.ts';
 import { lostWrites } from './lost-writes.ts';
 import { found, type Seen, unseen } from './seen.ts';
 
@@ -127,25 +127,12 @@ async function gatherDirectory(path: string): Promise<DirectoryEvidence> {
   if (database.value?.hasCorruptMeta === true && (log.value === null || misfit !== null)) damage = corruptMeta;
   else if (database.value !== null && log.value !== null && !isRunning) {
     const lost = await tried(
-      lostWritesIn(isReplaced ? sent : ownFile, walFolder),
+      withOpenFile(isReplaced ? sent : ownFile, ({ fd }) => lostWrites(BoltFile.open(fd)!, walFolder)),
       'a file was removed during the check',
     );
     damage = lost.missing ?? lost.value;
   }
-  return {
-    ...{ path, isRunning, misfit },
-    database: damage === null ? database : unseen(damage),
-    log: evidence,
-  };
-}
-
-async function lostWritesIn(path: string, walFolder: string): Promise<string | null> {
-  const file = await open(path, 'r');
-  try {
-    return await lostWrites(BoltFile.open(file.fd)!, walFolder);
-  } finally {
-    await file.close();
-  }
+  return { path, isRunning, misfit, database: damage === null ? database : unseen(damage), log: evidence };
 }
 
 /** The index of the raft snapshot that etcd starts from; null if none is left that the log continues. */
@@ -195,9 +182,8 @@ async function logEvidence(path: string, log: WholeLog): Promise<LogEvidence> {
   };
 }
 
-async function readDatabase(path: string): Promise<DatabaseEvidence> {
-  const file = await open(path, 'r');
-  try {
+function readDatabase(path: string): Promise<DatabaseEvidence> {
+  return withOpenFile(path, async (file) => {
     const { damage, storageVersion = null } = await readSnapshot(file.fd, (await file.stat()).size, { hasWal: true });
     if (damage !== null) throw new Error(damage);
     const database = BoltFile.open(file.fd)!;
@@ -211,7 +197,5 @@ async function readDatabase(path: string): Promise<DatabaseEvidence> {
         return { id: key.toString(), name: name ?? '', clientUrls: clientURLs ?? [] };
       }),
     };
-  } finally {
-    await file.close();
-  }
+  });
 }

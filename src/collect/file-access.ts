@@ -1,6 +1,7 @@
 /** Whether another user could use a file, judged by owners and modes. Whatever is uncertain counts as allowed. */
 import { join } from 'node:path';
 import { systemCodeOf } from '../base/failure.ts';
+import { isLink } from './host-files.ts';
 import type { Host } from './host.ts';
 
 export interface Account {
@@ -72,8 +73,7 @@ export async function denialAt(host: Host, at: RootedPath, account: Account, nee
 /** False if this user cannot look, or behind a symbolic link that may resolve differently in a container. */
 export async function isMissing(host: Host, at: RootedPath): Promise<boolean> {
   for (const path of stepsTo(at)) {
-    const isLink = path !== at.root && (await host.files.link(path).then(Boolean, () => false));
-    if (isLink && at.root !== '/') return false;
+    if (at.root !== '/' && path !== at.root && (await isLink(host, path))) return false;
     const code = await host.files.stat(path).then(() => null, systemCodeOf);
     // The root of a process disappears when it exits.
     if (code !== null) return code === 'ENOENT' && !/^\/proc\/\d+\/root\/?$/.test(path);

@@ -8,13 +8,13 @@ import type { Endpoint } from '../client/endpoint.ts';
 import type { Surveyed } from './ask-members.ts';
 import type { ClientsEvidence } from './client-tallies.ts';
 import type { ClusterEvidence, MemberEvidence } from './cluster-evidence.ts';
-import type { TrafficEvidence } from './traffic-evidence.ts';
-import { type ContentsEvidence, type ContentsOptions, gatherContents } from './contents.ts';
 import { sampleContents } from './contents-sample.ts';
+import { type ContentsOptions, gatherContents } from './contents.ts';
 import { Budget, followUpLimits, type Interruption, interruptionBy } from './follow-up-budget.ts';
 import { apiServersAt, gatherClients } from './gather-clients.ts';
 import { sampleLeases } from './lease-sample.ts';
 import { found, type Seen, unseen } from './seen.ts';
+import type { TrafficEvidence } from './traffic-evidence.ts';
 
 export type FollowUpKind = 'traffic' | 'clients' | 'leases' | 'contents';
 
@@ -68,17 +68,12 @@ export async function inspect(
     traffic === undefined ? null : atFollower(around, traffic),
     clientsMs === undefined ? null : clients(clientsMs),
   ]);
+  if (contents === null) return { traffic: written, clients: seen, contents };
   // Afterwards, because reading all keys delays what is watched.
-  return { traffic: written, clients: seen, contents: contents && (await contentsOf(around, contents)) };
-}
-
-function contentsOf(
-  around: Surveyed,
-  options: Pick<ContentsOptions, 'timeMs' | 'onPage'>,
-): Promise<Seen<ContentsEvidence>> {
-  return atFollower(around, (client, endpoint, member) =>
-    gatherContents(client, { ...options, endpoint, compactRevision: compactRevisionOf(member) }),
+  const stored = await atFollower(around, (client, endpoint, member) =>
+    gatherContents(client, { ...contents, endpoint, compactRevision: compactRevisionOf(member) }),
   );
+  return { traffic: written, clients: seen, contents: stored };
 }
 
 /** Without metrics the compacted revision is unknown. Then only the newest revision of each key counts. */
@@ -129,11 +124,14 @@ export async function withFollowUps(
 
 type Results = Partial<Pick<ClusterEvidence, 'traffic' | 'clients' | 'contents' | 'leaseSample' | 'followUps'>>;
 
+type Follower = Surveyed & { readonly client: Client; readonly endpoint: Endpoint };
+
 async function runFollowUps(
   { kinds, followerId, skipped }: Extract<FollowUpPlan, { followerId: string }>,
-  { client, endpoint, members, host }: Surveyed & { readonly client: Client; readonly endpoint: Endpoint },
+  follower: Follower,
   options: FollowUpOptions,
 ): Promise<Results> {
+  const { client, endpoint, members } = follower;
   const followUps = [...skipped];
   let isSlow = false;
   const run = async <T>(kind: FollowUpKind, budget: Budget, ask: () => Promise<T | null>): Promise<T | null> => {
@@ -149,7 +147,7 @@ async function runFollowUps(
   const [watching, identifying] = [new Budget(), new Budget()];
   const [traffic, clients] = await Promise.all([
     run('traffic', watching, () => options.traffic(client, endpoint, watching)),
-    run('clients', identifying, () => sampleClients({ client, endpoint, members, host }, identifying)),
+    run('clients', identifying, () => sampleClients(follower, identifying)),
   ]);
   const sampling = new Budget();
   const leaseSample = await run('leases', sampling, () => sampleLeases(client, sampling));
@@ -167,11 +165,8 @@ async function runFollowUps(
 /** The two readings of /proc take time too, above all on a host with thousands of processes. */
 const readingsMs = 1_000;
 
-async function sampleClients(
-  subject: Pick<Surveyed, 'members' | 'host'> & { readonly client: Client; readonly endpoint: Endpoint },
-  budget: Budget,
-): Promise<ClientsEvidence | null> {
-  const { client, endpoint, members, host } = subject;
+async function sampleClients(follower: Follower, budget: Budget): Promise<ClientsEvidence | null> {
+  const { client, endpoint, members, host } = follower;
   // Reading /proc costs etcd nothing, so a busy host may use the time of both phases.
   const deadline = AbortSignal.timeout(followUpLimits.watchMs + followUpLimits.sampleMs);
   const apiServers = await orAborted(apiServersAt(client, endpoint), AbortSignal.timeout(followUpLimits.responseMs));

@@ -15,7 +15,7 @@ import { type Host, ownPidsOn } from './host.ts';
 import { etcdAt, hasStartedAt, type LocalEtcd, localEtcds } from './local-etcds.ts';
 import { hasAddress, hostsOf } from './member-hosts.ts';
 import { found, type Seen, unseen } from './seen.ts';
-import { addressIn, tcpSockets } from './tcp-sockets.ts';
+import { addressIn, listeningSockets } from './tcp-sockets.ts';
 
 interface LocalMember {
   readonly id: string;
@@ -100,9 +100,7 @@ async function clientPorts(
   { pid, files }: LocalEtcd,
 ): Promise<ReadonlySet<number>> {
   const portsIn = (urls: readonly string[]): number[] => urls.flatMap((url) => endpointOf(url)?.port ?? []);
-  const sockets = (await tcpSockets(host, pid)).filter(
-    ({ state, inode }) => state === 'listening' && files!.sockets.has(inode),
-  );
+  const sockets = (await listeningSockets(host, pid)).filter(({ inode }) => files!.sockets.has(inode));
   const own = sockets.map(({ local }) => local.port);
   const named = own.filter((each) => [port, ...portsIn(clientUrls)].includes(each));
   const peers = [usualPeerPort, ...portsIn(peerUrls)];

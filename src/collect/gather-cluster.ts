@@ -5,16 +5,18 @@
  * Promises: if a member does not answer, the others are checked all the same. Throws a Failure if no endpoint answers,
  * or if the user is refused.
  */
-import type { Member } from '../api/gen/etcdserverpb/cluster.ts';
 import { etcdErrors } from '../api/errors.ts';
+import type { Member } from '../api/gen/etcdserverpb/cluster.ts';
+import { Maintenance } from '../api/methods.ts';
 import { ExitCode, Failure } from '../base/failure.ts';
 import { isAtLeast, minorVersionOf } from '../base/version.ts';
-import { targetFailure } from '../client/control.ts';
 import type { TlsSettings } from '../client/channel.ts';
+import { targetFailure } from '../client/control.ts';
 import type { Endpoint } from '../client/endpoint.ts';
 import type { User } from '../client/token-source.ts';
+import { StatusError } from '../wire/status.ts';
 import { alarmsIn, askForAlarms } from './alarms.ts';
-import { type Around, askMembers, hashBytesMax, idsOf, type Known, type Surveyed } from './ask-members.ts';
+import { type Around, askMembers, hashBytesMax, type Known, type Surveyed } from './ask-members.ts';
 import { askServers, endpointOf, urlsOf } from './ask-servers.ts';
 import { gatherBackup } from './backup.ts';
 import { chooseCluster, type ChosenCluster, kindAtPeerUrl, outsiderOf, type Server } from './chosen-cluster.ts';
@@ -29,17 +31,16 @@ import { gatherHistory } from './cluster-history.ts';
 import { type KeyMark, keyMarksAt } from './distribution-marks.ts';
 import { type FollowUpOptions, inspect, type InspectionOptions, withFollowUps } from './follow-ups.ts';
 import { type Host, localHost, timeOn } from './host.ts';
-import type { Prometheus } from './prometheus/client.ts';
 import { gatherKeySets } from './key-sets.ts';
 import { type Scrape, witnessOf } from './member-witnesses.ts';
 import { MetricsFinder } from './metrics-finder.ts';
+import { endpointsOf } from './metrics-routes.ts';
 import { gatherNetwork } from './network/gather-network.ts';
 import { peerListAt } from './peer-port.ts';
+import type { Prometheus } from './prometheus/client.ts';
 import { watchMembers } from './resources/watch-resources.ts';
 import { found, type Seen, unseen } from './seen.ts';
 import { type Answer, failed, hex, type ServerCaller, ServerCalls, whyOf } from './server-calls.ts';
-import { Maintenance } from '../api/methods.ts';
-import { StatusError } from '../wire/status.ts';
 
 export interface GatherOptions extends InspectionOptions {
   readonly endpoints: readonly Endpoint[];
@@ -154,7 +155,7 @@ function withoutList({ place, isLearner }: Answer): Failure {
   return new Failure('MEMBERS', `${url} did not return the member list`, { remedy });
 }
 
-function knownMember(listed: Member, { answers }: ChosenCluster<PagedServer>): Known {
+function knownMember(listed: Member, { clusterId, answers }: ChosenCluster<PagedServer>): Known {
   const id = hex(listed.ID);
   const own = answers.filter(({ memberId }) => memberId === id);
   // Its own URL first, because another one may be that of a load balancer. But a password may not go everywhere.
@@ -163,6 +164,7 @@ function knownMember(listed: Member, { answers }: ChosenCluster<PagedServer>): K
   const [first] = own.sort((a, b) => rank(a) - rank(b));
   return {
     id,
+    ids: { clusterId, memberId: id },
     name: listed.name === '' ? (listed.peerURLs[0] ?? id) : listed.name,
     listed,
     places: own.map(({ place }) => place),
@@ -183,7 +185,7 @@ async function outsiderInPlaceOf(
     const kind = own === null ? null : kindAtPeerUrl(own, url, cluster);
     if (own === null || kind === null) continue;
     const itself = own.members.find(({ peerURLs }) => peerURLs.includes(url));
-    for (const endpoint of itself?.clientURLs.flatMap((each) => endpointOf(each) ?? []) ?? []) {
+    for (const endpoint of endpointsOf(itself?.clientURLs ?? [])) {
       const answer = await calls.identify({ endpoint, tls, host, isTrusted: false }).catch(() => null);
       if (answer?.clusterId === own.clusterId) return outsiderOf(answer, kind, cluster.members);
     }
@@ -202,38 +204,32 @@ function ableMember(members: readonly MemberEvidence[]): number {
   );
 }
 
-async function downgradeOf({
-  known,
-  members,
-  calls,
-  cluster,
-}: Surveyed): Promise<Seen<{ readonly to: string | null }>> {
+async function downgradeOf({ known, members, calls }: Surveyed): Promise<Seen<{ readonly to: string | null }>> {
   const able = ableMember(members);
   const version = members[able]?.later?.version;
   if (version === undefined) return unseen('there is no leader');
-  return calls
-    .onMember(idsOf(known[able]!, cluster), known[able]!.places, (member) => downgradeAt(member, version))
-    .catch(failed);
+  const { ids, places } = known[able]!;
+  return calls.onMember(ids, places, (member) => downgradeAt(member, version)).catch(failed);
 }
 
 /** Once more, if the member that was asked first gave no answer: the request goes through the log, which needs a leader. */
 async function alarmsOf(
   first: Seen<readonly AlarmEvidence[]>,
-  { known, members, calls, cluster }: Surveyed,
+  { known, members, calls }: Surveyed,
 ): Promise<Seen<readonly AlarmEvidence[]>> {
   if (first.value !== null) return first;
   const able = known[ableMember(members)];
   if (able === undefined) return unseen('alarms cannot be listed without a leader');
-  return askForAlarms(idsOf(able, cluster), able.places, calls);
+  return askForAlarms(able, calls);
 }
 
 /** From a voter that answers, also without a leader. Learners take no transactions. */
-async function keyMarksOf({ known, members, calls, cluster }: Surveyed): Promise<Seen<readonly KeyMark[]>> {
+async function keyMarksOf({ known, members, calls }: Surveyed): Promise<Seen<readonly KeyMark[]>> {
   const at = members.findIndex(({ isLearner, later }) => !isLearner && later !== null);
   const voter = known[at];
   if (voter === undefined) return unseen('no voting member responds');
   const keys = members[at]!.metrics.value?.use.keys ?? null;
-  return calls.onMember(idsOf(voter, cluster), voter.places, (member) => keyMarksAt(member, keys)).catch(failed);
+  return calls.onMember(voter.ids, voter.places, (member) => keyMarksAt(member, keys)).catch(failed);
 }
 
 /**

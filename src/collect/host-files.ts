@@ -15,3 +15,10 @@ export function canList({ files }: Host, directory: string): Promise<boolean> {
     () => false,
   );
 }
+
+export function isLink(host: Host, path: string): Promise<boolean> {
+  return host.files.link(path).then(
+    () => true,
+    () => false,
+  );
+}

@@ -8,7 +8,14 @@ import type { Address } from '../client/dial.ts';
 import { parseProcessName, parseStartTicks, ticksPerSec } from '../metrics/proc-texts.ts';
 import type { Host } from './host.ts';
 import { found, type Seen, unseen } from './seen.ts';
-import { openFilesOf, plainAddress, processIds, socketsAmong, tcpSockets } from './tcp-sockets.ts';
+import {
+  listeningSockets,
+  openFilesOf,
+  plainAddress,
+  processIds,
+  socketsAmong,
+  type TcpSocket,
+} from './tcp-sockets.ts';
 
 export interface LocalEtcd {
   readonly pid: number;
@@ -55,7 +62,7 @@ function isBenchNode(words: readonly string[]): boolean {
 /** k3s has an etcd only in some clusters. Then that listens where etcd does. */
 async function isServerByName(host: Host, name: string, words: readonly string[]): Promise<boolean> {
   if (name === 'etcd') return !['grpc-proxy', 'gateway'].includes(words[1] ?? '');
-  if (name.startsWith('k3s')) return (await listeners(host)).some(({ port }) => port === 2379);
+  if (name.startsWith('k3s')) return (await listeningSockets(host)).some(({ local }) => local.port === 2379);
   return name === 'bench node';
 }
 
@@ -82,17 +89,9 @@ export async function hasStartedAt(pid: number, seconds: number | null, host: Ho
 }
 
 /** The one of `etcds` that listens at an address of this machine. */
-export async function etcdAt(
-  { host: name, port, socketPath }: Address,
-  etcds: readonly LocalEtcd[],
-  host: Host,
-): Promise<Seen<LocalEtcd>> {
-  const there =
-    socketPath === null
-      ? (await listeners(host)).filter((each) => each.port === port)
-      : await unixSocket(host, socketPath);
-  const exact = there.filter(({ address }) => name !== null && address !== null && isSame(address, name));
-  const sockets = exact.length > 0 ? exact : there;
+export async function etcdAt(address: Address, etcds: readonly LocalEtcd[], host: Host): Promise<Seen<LocalEtcd>> {
+  const { socketPath } = address;
+  const sockets = socketPath === null ? await tcpListenersAt(host, address) : await unixSocketsAt(host, socketPath);
   const owner = etcds.find(({ files }) => sockets.some(({ inode }) => files?.sockets.has(inode)));
   if (owner !== undefined) return found(owner);
   const hidden = etcds.filter(({ files }) => files === null);
@@ -104,25 +103,17 @@ export async function etcdAt(
   return likely.length === 1 ? found(likely[0]!) : unseen('only root can see which etcd process listens on that port');
 }
 
-interface ListeningSocket {
-  /** Null for a unix socket. */
-  readonly address: string | null;
-  readonly port: number;
-  /** Null if the system does not tell it. */
-  readonly user: string | null;
-  readonly inode: string;
+/** The listeners on the port: those that are bound to exactly this address, if there are any. */
+async function tcpListenersAt(host: Host, { host: name, port }: Address): Promise<readonly TcpSocket[]> {
+  const onPort = (await listeningSockets(host)).filter(({ local }) => local.port === port);
+  const exact = onPort.filter(({ local }) => name !== null && isSame(local.address, name));
+  return exact.length > 0 ? exact : onPort;
 }
 
-/** The TCP sockets that listen in this network namespace. */
-async function listeners(host: Host): Promise<readonly ListeningSocket[]> {
-  const sockets = (await tcpSockets(host)).filter(({ state }) => state === 'listening');
-  return sockets.map(({ local, user, inode }) => ({ ...local, user, inode }));
-}
-
-async function unixSocket(host: Host, path: string): Promise<readonly ListeningSocket[]> {
+/** The kernel does not report the user of a unix socket. */
+async function unixSocketsAt(host: Host, path: string): Promise<readonly { user: null; inode: string }[]> {
   const lines = (await host.read('/proc/net/unix')).split('\n').map((line) => line.trim().split(/\s+/));
-  const inodes = lines.flatMap((fields) => (fields[7] === path ? [fields[6]!] : []));
-  return inodes.map((inode) => ({ address: null, port: 0, user: null, inode }));
+  return lines.flatMap((fields) => (fields[7] === path ? { user: null, inode: fields[6]! } : []));
 }
 
 function isSame(address: string, host: string): boolean {

@@ -113,10 +113,8 @@ function digestOf({ key, value }: Put): string {
 }
 
 function putsIn(request: Uint8Array): readonly Put[] {
-  return [...fieldsIn(request, Request.put), ...fieldsIn(request, Request.txn).flatMap(putsInTxn)].map((put) => ({
-    key: keyIn(put),
-    value: fieldsIn(put, 2)[0] ?? emptyBytes,
-  }));
+  const puts = [...fieldsIn(request, Request.put), ...fieldsIn(request, Request.txn).flatMap(putsInTxn)];
+  return puts.map((put) => ({ key: keyIn(put), value: fieldsIn(put, 2)[0] ?? emptyBytes }));
 }
 
 /** Nested transactions are ignored. */

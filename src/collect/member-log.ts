@@ -156,14 +156,13 @@ async function journal(host: Host, place: Extract<LogPlace, { journal: unknown }
   const lines = String(limitsOn(host).journalLines);
   const words = ['journalctl', '--no-pager', '--quiet', '--all', '-o', 'short-precise', '-n', lines];
   const stdout = await host.run([...words, ...place.journal], journalMs).catch((thrown: RunError) => {
-    const said = thrown.stderr?.toString().trim().split('\n').at(-1) || 'the command failed';
-    const why =
-      systemCodeOf(thrown) === 'ENOENT'
-        ? 'the command is not installed'
-        : thrown.killed
-          ? 'the command timed out'
-          : said;
-    throw new Failure('LOG_FILE', `${place.shown}: ${why}`);
+    throw new Failure('LOG_FILE', `${place.shown}: ${whyCommandFailed(thrown)}`);
   });
   return { path: place.shown, savedMs: timeOn(host), origin, open: () => Readable.from([stdout]) };
+}
+
+function whyCommandFailed(error: RunError): string {
+  if (systemCodeOf(error) === 'ENOENT') return 'the command is not installed';
+  if (error.killed) return 'the command timed out';
+  return error.stderr?.toString().trim().split('\n').at(-1) || 'the command failed';
 }

@@ -3,10 +3,11 @@ import { KV, Maintenance } from '../api/methods.ts';
 import { utf8 } from '../base/bytes.ts';
 import { nowMs } from '../base/clock.ts';
 import { Code, StatusError } from '../wire/status.ts';
+import type { Around, Known } from './ask-members.ts';
 import type { ReadEvidence, ReadsEvidence } from './cluster-evidence.ts';
 import { samplingPause } from './sampling-pause.ts';
-import { found, type Seen } from './seen.ts';
-import { failed, isCut, type Place, type ServerCaller, type ServerCalls, type ServerIds } from './server-calls.ts';
+import { found, type Seen, unseen } from './seen.ts';
+import { failed, isCut, type ServerCaller } from './server-calls.ts';
 
 const key = utf8('quorumbench/no-such-key');
 const firstTimeoutMs = 2_000;
@@ -19,28 +20,26 @@ const readPauseMs = 300;
  * nor its log.
  *
  * The reads look for one key that does not exist, and count it, so they cost nothing however large the database is.
- * `places` are those where the member itself answers, and not a proxy.
  */
-export async function readsAt(
-  ids: ServerIds,
-  places: readonly Place[],
-  { calls, isLearner }: { readonly calls: ServerCalls; readonly isLearner: boolean },
-): Promise<Seen<ReadsEvidence>> {
+export async function readsAt(known: Known, { asked, calls }: Around): Promise<Seen<ReadsEvidence>> {
+  if (known.places.length === 0) return unseen('the member does not respond');
+  // A proxy remembers answers, and asks any member for the others.
+  const own = asked.answers.filter(({ memberId, isProxied }) => memberId === known.id && !isProxied);
+  if (own.length === 0) return unseen('a grpc-proxy responds instead of the member');
+  const places = own.map(({ place }) => place);
   // Without a token etcd refuses the user, but only after it has read.
   const trusted = places.filter(({ isTrusted }) => isTrusted);
   try {
-    return found(
-      await calls.onMember(ids, trusted.length === 0 ? places : trusted, async (member) => {
-        const [serializable, linearizable] = await Promise.all([
-          tryRead(member, true),
-          isLearner ? null : tryRead(member, false),
-        ]);
-        // A tunnel that has stalled meanwhile delays this request too. Then the reads say nothing about the member.
-        const isLate = serializable.outcome === 'late' || linearizable?.outcome === 'late';
-        if (isLate && places.some(({ host }) => host?.isTunneled)) await member.unary(Maintenance.Status, {});
-        return { linearizable, serializable };
-      }),
-    );
+    return await calls.onMember(known.ids, trusted.length === 0 ? places : trusted, async (member) => {
+      const [serializable, linearizable] = await Promise.all([
+        tryRead(member, true),
+        known.listed.isLearner ? null : tryRead(member, false),
+      ]);
+      // A tunnel that has stalled meanwhile delays this request too. Then the reads say nothing about the member.
+      const isLate = serializable.outcome === 'late' || linearizable?.outcome === 'late';
+      if (isLate && places.some(({ host }) => host?.isTunneled)) await member.unary(Maintenance.Status, {});
+      return found({ linearizable, serializable });
+    });
   } catch (thrown) {
     return failed(thrown);
   }

@@ -17,7 +17,14 @@ import {
 } from './file-access.ts';
 import type { Host } from './host.ts';
 import { ownPath } from './local-etcds.ts';
-import { openFilesOf, plainAddress, processIds, type SocketEnd, socketsAmong, tcpSockets } from './tcp-sockets.ts';
+import {
+  listeningSockets,
+  openFilesOf,
+  plainAddress,
+  processIds,
+  type SocketEnd,
+  socketsAmong,
+} from './tcp-sockets.ts';
 
 export type Obstacle =
   | ({ readonly kind: 'tlsDenied'; readonly flag: string } & Denial)
@@ -149,7 +156,7 @@ export function localAddresses(table: string): readonly string[] {
 
 async function portObstacle(host: Host, { listeners = [] }: Requirements): Promise<Obstacle | null> {
   if (listeners.length === 0) return null;
-  const sockets = (await tcpSockets(host)).filter(({ state }) => state === 'listening');
+  const sockets = await listeningSockets(host);
   const conflicts = listeners.flatMap((wanted) =>
     sockets
       .filter(({ local }) => local.port === wanted.port)

@@ -101,11 +101,8 @@ export async function hashAtPeer(peer: Route, revision: number): Promise<Seen<Ha
   try {
     const newest = await askHash(peer, 0);
     if (newest.revision < revision) return unseen(`its data is only at revision ${newest.revision}`);
-    return found(
-      newest.revision === revision || newest.compactRevision >= revision
-        ? newest
-        : { ...(await askHash(peer, revision)), revision },
-    );
+    if (newest.revision === revision || newest.compactRevision >= revision) return found(newest);
+    return found({ ...(await askHash(peer, revision)), revision });
   } catch (thrown) {
     return unseen(`${peer.endpoint.url}: ${messageOf(thrown)}`);
   }

@@ -4,6 +4,7 @@
  * parent, so that the result stays short even if every key has its own prefix. No I/O.
  */
 import type { KeyValue } from '../api/gen/mvccpb/kv.ts';
+import { sum } from '../base/sum.ts';
 
 export interface PrefixEvidence {
   /** `/registry/pods`, `/app/users/`, or '' for keys without one. If it is no text, as `etcdctl --hex` prints it: `\x00\x2f`. */
@@ -168,7 +169,7 @@ export class PrefixTallies {
   }
 
   #foldSmall(mayGo: (prefix: string) => boolean): void {
-    const total = [...this.#tallies.values()].reduce((sum, tally) => sum + bytesOf(tally), 0);
+    const total = sum([...this.#tallies.values()], bytesOf);
     for (const [prefix, tally] of [...this.#tallies]) {
       if (prefix === '' || bytesOf(tally) >= smallShare * total || !mayGo(prefix)) continue;
       this.#tallies.delete(prefix);

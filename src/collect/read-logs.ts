@@ -34,13 +34,8 @@ export async function* logsAt(
 }
 
 async function* logsIn(input: string, onBytes: OnBytes, onIncomplete?: OnIncomplete): AsyncGenerator<LogSource> {
-  const isDirectory =
-    input !== '-' &&
-    (
-      await stat(input).catch((thrown: unknown) => {
-        throw unreadableLog(input, systemReason(thrown));
-      })
-    ).isDirectory();
+  const reject = (thrown: unknown): Promise<never> => Promise.reject(unreadableLog(input, systemReason(thrown)));
+  const isDirectory = input !== '-' && (await stat(input).catch(reject)).isDirectory();
   const wants = (path: string): boolean => {
     const { role } = placeOf(path, input);
     return (

@@ -1,4 +1,5 @@
 /** Takes from a member's /metrics page what it did for clients: writes that it refused, and how much it sent. */
+import { sum } from '../base/sum.ts';
 import type { Exposition } from '../metrics/exposition.ts';
 import type { ServiceCounts, ServiceEvidence, SnapshotsEvidence } from './cluster-evidence.ts';
 
@@ -61,7 +62,7 @@ function totalsOf(page: Exposition) {
     writes,
     requests: page.sum(handled) ?? 0,
     /** Answers that have keys in them. */
-    reads: ['Range', 'Txn'].reduce((sum, method) => sum + (page.sum(handled, { grpc_method: method }) ?? 0), 0),
+    reads: sum(['Range', 'Txn'], (method) => page.sum(handled, { grpc_method: method }) ?? 0),
     sentBytes: page.value('etcd_network_client_grpc_sent_bytes_total') ?? 0,
     backupMessages: page.value('grpc_server_msg_sent_total', { grpc_method: 'Snapshot' }) ?? 0,
     events: page.value('etcd_debugging_mvcc_events_total') ?? 0,

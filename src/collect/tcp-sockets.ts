@@ -28,6 +28,10 @@ export async function tcpSockets(host: Host, pid: number | 'self' = 'self'): Pro
   return texts.flatMap(parseSockets);
 }
 
+export async function listeningSockets(host: Host, pid: number | 'self' = 'self'): Promise<readonly TcpSocket[]> {
+  return (await tcpSockets(host, pid)).filter(({ state }) => state === 'listening');
+}
+
 export function parseSockets(text: string): readonly TcpSocket[] {
   // A busy host has tens of thousands of sockets, but few addresses.
   const addresses = new Map<string, string>();
@@ -39,20 +43,11 @@ export function parseSockets(text: string): readonly TcpSocket[] {
   };
   return text.split('\n').flatMap((line) => {
     const fields = line.trim().split(/\s+/);
-    const [, local = '', remote = '', state = '', queues = '', , , user = '', , inode = ''] = fields;
+    const [, local = '', remote = '', code = '', queues = '', , , user = '', , inode = ''] = fields;
     if (!remote.includes(':')) return []; // the title, or the end
     const [sendQueue = 0, receiveQueue = 0] = queues.split(':').map((each) => parseInt(each, 16));
-    return [
-      {
-        local: endIn(local),
-        remote: endIn(remote),
-        state: states[state] ?? 'other',
-        sendQueue,
-        receiveQueue,
-        user,
-        inode,
-      },
-    ];
+    const state = states[code] ?? 'other';
+    return { local: endIn(local), remote: endIn(remote), state, sendQueue, receiveQueue, user, inode };
   });
 }
 
@@ -97,6 +92,11 @@ export function ssRecords(
 /** The network namespace of a process; '' if this user cannot see it. */
 export function namespaceOf(host: Host, pid: number | 'self'): Promise<string> {
   return host.files.link(`/proc/${pid}/ns/net`).catch(() => '');
+}
+
+export async function sharesOurNetwork(host: Host, pid: number | 'self'): Promise<boolean> {
+  const [theirs, ours] = await Promise.all([namespaceOf(host, pid), namespaceOf(host, 'self')]);
+  return theirs === ours;
 }
 
 /** Path and target of each. Null if this user does not see them. */

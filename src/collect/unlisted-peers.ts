@@ -4,7 +4,7 @@ import type { ClusterEvidence } from './cluster-evidence.ts';
 import type { Host } from './host.ts';
 import type { WaitingMember } from './network/gather-startup.ts';
 import { type PeerList, peerListAt } from './peer-port.ts';
-import { namespaceOf } from './tcp-sockets.ts';
+import { sharesOurNetwork } from './tcp-sockets.ts';
 
 export interface UnlistedPeer {
   readonly name: string;
@@ -26,9 +26,9 @@ export async function unlistedPeers(
     .filter(({ name }, i) => name !== own && initialCluster.findIndex((each) => each.name === name) === i)
     .filter(({ name, url }) => !members.some((member) => member.name === name || member.peerUrls.includes(url)));
   if (unlisted.length < members.length) return [];
-  const [theirs, ours] = await Promise.all([namespaceOf(host, pid), namespaceOf(host, 'self')]);
+  const isNear = await sharesOurNetwork(host, pid);
   const listAt = async (url = ''): Promise<PeerList | null> => {
-    const endpoint = theirs === ours ? endpointOf(url) : null;
+    const endpoint = isNear ? endpointOf(url) : null;
     return endpoint?.host ? peerListAt({ endpoint, tls, host }) : null;
   };
   const asked = unlisted.slice(0, peersMax);

@@ -11,7 +11,7 @@ import type { ClusterEvidence, MemberEvidence } from './cluster-evidence.ts';
 import { found, type Seen, unseen } from './seen.ts';
 import { hex } from './server-calls.ts';
 import type { ReplayEvidence, UpgradeEvidence } from './upgrade-evidence.ts';
-import { gatherStoredLists, type MemberDirectory, type SnapshotSource } from './upgrade-stored-lists.ts';
+import { gatherStoredLists, type MemberDirectory } from './upgrade-stored-lists.ts';
 
 export interface UpgradeOptions {
   readonly to: string;
@@ -19,7 +19,8 @@ export interface UpgradeOptions {
   readonly wanted: Readonly<Record<Exclude<keyof UpgradeEvidence, 'to'>, boolean>>;
   /** Of the members on this machine. */
   readonly directories: readonly MemberDirectory[];
-  readonly cluster: SnapshotSource & {
+  readonly cluster: {
+    snapshot(member: MemberEvidence): AsyncIterable<Uint8Array>;
     on<Q, R>(member: MemberEvidence, method: UnaryMethod<Q, R>, request: DeepPartial<Q>): Promise<R>;
   };
   /** Shows what takes time. */

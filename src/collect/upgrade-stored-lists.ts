@@ -8,13 +8,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { systemReason } from '../base/failure.ts';
 import { formatBytes } from '../base/figures.ts';
-import { type StoredMember, storedMembersIn } from '../bolt/stored-members.ts';
+import { storedMembersIn } from '../bolt/stored-members.ts';
 import { hashBytesMax } from './ask-members.ts';
 import { type BackupEvidence, databaseOf } from './backup.ts';
 import type { ClusterEvidence, MemberEvidence } from './cluster-evidence.ts';
+import { withOpenFile } from './data-files.ts';
 import { localHost } from './host.ts';
 import { found, type Seen, unseen } from './seen.ts';
 import type { StoredList } from './upgrade-evidence.ts';
+import type { UpgradeOptions } from './upgrade-gather.ts';
 
 export interface MemberDirectory {
   readonly memberId: string;
@@ -23,15 +25,7 @@ export interface MemberDirectory {
   readonly walPath: string | null;
 }
 
-export interface SnapshotSource {
-  snapshot(member: MemberEvidence): AsyncIterable<Uint8Array>;
-}
-
-interface Sources {
-  readonly directories: readonly MemberDirectory[];
-  readonly cluster: SnapshotSource;
-  readonly tell: (words: string) => void;
-}
+type Sources = Pick<UpgradeOptions, 'directories' | 'cluster' | 'tell'>;
 
 export async function gatherStoredLists(
   { backup, members }: ClusterEvidence,
@@ -61,12 +55,9 @@ function likeliest(members: readonly MemberEvidence[]): readonly MemberEvidence[
 
 /** None if it cannot be read: `bench node` has a database of another kind, and its snapshots are etcd's. */
 async function inDirectory({ memberId, path }: MemberDirectory): Promise<readonly StoredList[]> {
-  const members = await membersIn({ file: join(path, 'member/snap/db'), packing: null }).catch(() => null);
+  const database = join(path, 'member/snap/db');
+  const members = await withOpenFile(database, ({ fd }) => storedMembersIn(fd)).catch(() => null);
   return members === null ? [] : [{ from: { kind: 'directory', memberId }, members }];
-}
-
-function membersIn(file: Pick<BackupEvidence, 'file' | 'packing'>): Promise<readonly StoredMember[]> {
-  return databaseOf(file, storedMembersIn);
 }
 
 async function inBackup(backup: BackupEvidence, listed: readonly MemberEvidence[]): Promise<Seen<StoredList[]>> {
@@ -75,7 +66,7 @@ async function inBackup(backup: BackupEvidence, listed: readonly MemberEvidence[
   if (memberIds === null) return { ...unseen(`${file} cannot be read`), remedy };
   if (!listed.some(({ id }) => memberIds.includes(id)))
     return { ...unseen(`${file} contains none of this cluster's members`), remedy };
-  return found([{ from: { kind: 'backup', file, savedAt }, members: await membersIn(backup) }]);
+  return found([{ from: { kind: 'backup', file, savedAt }, members: await databaseOf(backup, storedMembersIn) }]);
 }
 
 /** A database may grow while it is sent, and the disk is not to be filled. */

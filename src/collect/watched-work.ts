@@ -2,10 +2,11 @@
  * What members do between the looks of a check that is repeated. It writes nothing to etcd's log, so it learns how long a sync takes
  * from what others write: a look without writes says nothing, and is no good news.
  */
+import { sum } from '../base/sum.ts';
 import type { Exposition } from '../metrics/exposition.ts';
 import type { ClusterEvidence, WorkEvidence } from './cluster-evidence.ts';
-import { workSince } from './metrics-digest.ts';
 import type { Witness } from './member-witnesses.ts';
+import { workSince } from './metrics-digest.ts';
 import type { MetricsFinder } from './metrics-finder.ts';
 import { found } from './seen.ts';
 
@@ -46,7 +47,7 @@ export class WatchedWork {
   /** The same for a check that comes after the look. What it has seen itself of the disk is newer, if that was enough. */
   before(evidence: ClusterEvidence): ClusterEvidence {
     return this.#with(evidence, (work, own) => {
-      const syncs = own.reduce((sum, { walFsync }) => sum + (walFsync?.count ?? 0), 0);
+      const syncs = sum(own, ({ walFsync }) => walFsync?.count ?? 0);
       return syncs < syncsMin ? [work] : own.map((look, i) => ({ ...look, writes: i === 0 ? work.writes : [] }));
     });
   }
@@ -65,6 +66,6 @@ export class WatchedWork {
 }
 
 function isTooLittle({ walFsync, writes }: WorkEvidence): boolean {
-  const [syncs, calls] = [walFsync?.count ?? 0, writes.reduce((sum, { count }) => sum + count, 0)];
+  const [syncs, calls] = [walFsync?.count ?? 0, sum(writes, ({ count }) => count)];
   return syncs + calls > 0 && syncs < syncsMin && calls < writesMin;
 }

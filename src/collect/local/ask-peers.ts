@@ -3,14 +3,15 @@ import { Failure } from '../../base/failure.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
 import { isLocal, urlsOf } from '../ask-servers.ts';
 import type { ClusterEvidence } from '../cluster-evidence.ts';
+import { filesOn } from '../config-files.ts';
 import { storedMembers } from '../data-directory.ts';
 import { memberWith } from '../member-identity.ts';
 import { memberState } from '../member-state.ts';
 import { endpointsOf } from '../metrics-routes.ts';
+import type { WaitingMember } from '../network/gather-startup.ts';
 import { peerListAt } from '../peer-port.ts';
-import { afterExit } from './gather-local.ts';
-import { localDataDirectories, type LocalMember } from './local-members.ts';
-import { peerSettings } from './waiting-member.ts';
+import { isOn, listOf, valueOf } from '../settings.ts';
+import { afterExit, localDataDirectories, type LocalMember } from './local-members.ts';
 
 /** How the member itself was dialled. */
 interface Connection {
@@ -64,4 +65,31 @@ async function storedPeerUrls(etcd: LocalMember): Promise<readonly string[]> {
   const [directory] = etcd.host.remote === undefined ? await localDataDirectories([etcd]) : [];
   const members = directory && (await storedMembers(directory.path));
   return members?.flatMap(({ peerUrls }) => peerUrls) ?? [];
+}
+
+/** What the probes of its peers need from the configuration of a member. */
+export async function peerSettings(etcd: LocalMember): Promise<Omit<WaitingMember, 'pid' | 'clientUrl'>> {
+  const { host, settings, pathOf } = etcd;
+  const pemOf = async (...flags: readonly string[]): Promise<string | null> => {
+    const path = flags.map((flag) => valueOf(settings, flag)).find((each) => each !== '');
+    return path === undefined ? null : (await filesOn(host).read(pathOf(path), null)) || null;
+  };
+  const isUnverified = isOn(settings, 'peer-auto-tls') && valueOf(settings, 'peer-cert-file') === '';
+  return {
+    name: valueOf(settings, 'name'),
+    listenPeerUrls: listOf(settings, 'listen-peer-urls'),
+    advertisedPeerUrls: listOf(settings, 'initial-advertise-peer-urls'),
+    initialCluster: listOf(settings, 'initial-cluster').flatMap((entry) => {
+      const [, name, url] = /^([^=]*)=(.+)$/.exec(entry) ?? [];
+      return name === undefined || url === undefined ? [] : { name, url };
+    }),
+    joinsExisting: valueOf(settings, 'initial-cluster-state') === 'existing',
+    tls: {
+      caPem: isUnverified ? null : await pemOf('peer-trusted-ca-file'),
+      certPem: await pemOf('peer-client-cert-file', 'peer-cert-file'),
+      keyPem: await pemOf('peer-client-key-file', 'peer-key-file'),
+      serverName: null,
+      insecureSkipVerify: true,
+    },
+  };
 }

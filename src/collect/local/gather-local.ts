@@ -7,7 +7,7 @@ import { type ClusterEvidence, type MemberEvidence, statusOf } from '../cluster-
 import { filesOn } from '../config-files.ts';
 import { type Host, timeOn } from '../host.ts';
 import { hasStartedAt, ownPath, startOf } from '../local-etcds.ts';
-import type { MemberArtifacts, CertificateFile, LocalMemberEvidence, OtherEtcd } from '../member-artifacts.ts';
+import type { CertificateFile, LocalMemberEvidence, MemberArtifacts, OtherEtcd } from '../member-artifacts.ts';
 import { memberWith, servesAt } from '../member-identity.ts';
 import { type LogPlace, logPlaceOf } from '../member-log.ts';
 import { quorumStateOf } from '../member-state.ts';
@@ -20,11 +20,11 @@ import { sampleProcess } from '../resources/watch-resources.ts';
 import type { Seen } from '../seen.ts';
 import { isKnown, limitsOf, listOf, type Settings, settingsOf, valueOf } from '../settings.ts';
 import { unlistedPeers } from '../unlisted-peers.ts';
+import { peerSettings } from './ask-peers.ts';
 import { accessTo, apiServer } from './local-cluster.ts';
 import { hintsOf, readLog } from './local-logs.ts';
-import { fromNode, lasting, type LocalMember, localMembers, wordsOf } from './local-members.ts';
+import { afterExit, fromNode, lasting, type LocalMember } from './local-members.ts';
 import { requirementsOf } from './requirements.ts';
-import { waitingMember } from './waiting-member.ts';
 
 export interface LocalOptions {
   /** The client URLs that were dialled on this host. */
@@ -50,7 +50,8 @@ export async function gatherLocal(
   for (const { etcd, member } of own) {
     const name = member?.name ?? nameOf(etcd);
     const isWaiting = !hasLeader && etcd.pid !== null && servesAt(etcd.settings, endpoints.slice(0, 1));
-    const running = etcd.pid === null ? null : await waitingMember(etcd, etcd.pid, endpoints[0]!);
+    const running =
+      etcd.pid === null ? null : { pid: etcd.pid, clientUrl: endpoints[0]!, ...(await peerSettings(etcd)) };
     const startup = isWaiting && running && (await gatherStartup(running, host));
     const unlisted = running && member && cluster ? await unlistedPeers(host, running, cluster) : [];
     const present = await afterExit(etcd);
@@ -82,20 +83,6 @@ export async function gatherLocal(
     ...(own.length > 0 && { config: { checkedAt, name: 'this host', configurations, leftOut: null } }),
     ...(read.length > 0 && { story: joinStories(read) }),
   };
-}
-
-/** In a crash loop, the process may exit during the check. Its manifest or unit, or its successor, then takes its place. */
-export async function afterExit(etcd: LocalMember): Promise<LocalMember> {
-  if (etcd.pid === null || (await wordsOf(etcd.host, etcd.pid)).length > 0) return etcd;
-  const isSame = (other: LocalMember): boolean =>
-    valueOf(other.settings, 'data-dir') === valueOf(etcd.settings, 'data-dir');
-  return (
-    (await localMembers(etcd.host)).find(isSame) ?? {
-      ...etcd,
-      pid: null,
-      pathOf: (named) => ownPath(etcd.pathOf(named)),
-    }
-  );
 }
 
 async function resourcesOf(
@@ -214,10 +201,8 @@ async function certificateFile(
   const ends = (isAuthority ? own : own.slice(0, 1)).map(({ validTo }) => new Date(validTo).toISOString());
   if (path === null || ends.length === 0) return [];
   const isSigned = own.some((each) => authorities.some((by) => each.raw.equals(by.raw) || each.verify(by.publicKey)));
-  const shown = ownPath(path);
-  return [
-    { path: shown, of, validTo: ends.sort().at(-1)!, isAuthority, isForeign: authorities.length > 0 && !isSigned },
-  ];
+  const isForeign = authorities.length > 0 && !isSigned;
+  return [{ path: ownPath(path), of, validTo: ends.sort().at(-1)!, isAuthority, isForeign }];
 }
 
 async function otherEtcd(etcd: LocalMember): Promise<OtherEtcd> {

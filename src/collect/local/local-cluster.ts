@@ -170,9 +170,8 @@ async function firstFitting(
 /** True for a key that this user cannot read, so that the advice is to use sudo. */
 async function mayBeKeyOf(host: Host, certificate: X509Certificate, path: string): Promise<boolean> {
   try {
-    return certificate.checkPrivateKey(
-      createPrivateKey({ key: await readBytes(host, path, pemBytesMax), passphrase: '' }),
-    );
+    const key = await readBytes(host, path, pemBytesMax);
+    return certificate.checkPrivateKey(createPrivateKey({ key, passphrase: '' }));
   } catch (thrown) {
     return isDenial(systemCodeOf(thrown));
   }
@@ -228,13 +227,9 @@ async function demandReadable(host: Host, found: LocalCluster, named: readonly T
     const code = path === null ? null : await readErrorOf(host, path);
     if (code === null) continue;
     const isDenied = isDenial(code);
-    throw new Failure(
-      'LOCAL',
-      `--endpoints local: ${path} ${isDenied ? 'is not readable by this user' : 'is missing'} (source: ${cluster.from})`,
-      {
-        remedy: isDenied ? 'run the command with sudo' : 'use --endpoints URL with --cacert, --cert and --key',
-      },
-    );
+    const problem = isDenied ? 'is not readable by this user' : 'is missing';
+    const remedy = isDenied ? 'run the command with sudo' : 'use --endpoints URL with --cacert, --cert and --key';
+    throw new Failure('LOCAL', `--endpoints local: ${path} ${problem} (source: ${cluster.from})`, { remedy });
   }
   return cluster;
 }

@@ -4,7 +4,7 @@ import { runnerOfPath } from '../../logs/runners.ts';
 import type { LogStory, MemberLog } from '../../logs/story.ts';
 import { type LogHints, logPlaceOf, readLogAt } from '../member-log.ts';
 import { otherLogPlaces } from '../other-logs.ts';
-import { found, type Seen } from '../seen.ts';
+import { found, type Seen, unseen } from '../seen.ts';
 import { isKnown, listOf, type Settings, valueOf } from '../settings.ts';
 import type { LocalMember } from './local-members.ts';
 
@@ -17,7 +17,7 @@ export async function readLog(
   const hints = await hintsOf(etcd);
   const place = await logPlaceOf(hints, etcd.host);
   const advice = etcd.host.remote === undefined ? '; pass the server log with --log' : ''; // --ssh rejects --log
-  if (place.value === null) return { value: null, missing: place.missing + advice };
+  if (place.value === null) return unseen(place.missing + advice);
   const { shown } = place.value;
   const story = stories.get(shown) ?? completed(await readLogAt(place.value, name, etcd.host), name, etcd.settings);
   stories.set(shown, story);
@@ -72,12 +72,10 @@ export async function hintsOf({ host, settings, launch: { file }, pid, pathOf }:
     : null;
   const isStaticPod = /^\/etc\/kubernetes\/|\/rke2\//.test(file);
   return {
-    ...{
-      pid,
-      isStaticPod,
-      isOnStdout: /^(\/dev\/)?stdout$/.test(valueOf(settings, 'log-outputs')),
-      files: [...outputs.map(pathOf), ...(redirected?.slice(1) ?? [])],
-    },
+    pid,
+    isStaticPod,
+    isOnStdout: /^(\/dev\/)?stdout$/.test(valueOf(settings, 'log-outputs')),
+    files: [...outputs.map(pathOf), ...(redirected?.slice(1) ?? [])],
     unit: isUnit ? basename(file) : file.includes('/k3s/') ? 'k3s.service' : 'etcd.service',
   };
 }

@@ -9,7 +9,7 @@ import type { Launch, OtherFiles, Placed } from '../../config/launch.ts';
 import { launchesOf } from '../../config/start/launches.ts';
 import { assignmentOf } from '../../config/text/words.ts';
 import { filesOn } from '../config-files.ts';
-import { canList } from '../host-files.ts';
+import { canList, isLink } from '../host-files.ts';
 import type { Host } from '../host.ts';
 import { type LocalEtcd, localEtcds, ownPath } from '../local-etcds.ts';
 import { isKnown, listOf, ofProcess, type Settings, settingsOf, valueOf } from '../settings.ts';
@@ -46,6 +46,14 @@ export async function localMembers(host: Host): Promise<readonly LocalMember[]> 
     if (!members.some((member) => isSame(member, configured))) members.push(configured);
   }
   return members;
+}
+
+/** In a crash loop, the process may exit during the check. Its manifest or unit, or its successor, then takes its place. */
+export async function afterExit(etcd: LocalMember): Promise<LocalMember> {
+  if (etcd.pid === null || (await wordsOf(etcd.host, etcd.pid)).length > 0) return etcd;
+  const directory = valueOf(etcd.settings, 'data-dir');
+  const successor = (await localMembers(etcd.host)).find(({ settings }) => valueOf(settings, 'data-dir') === directory);
+  return successor ?? { ...etcd, pid: null, pathOf: (named) => ownPath(etcd.pathOf(named)) };
 }
 
 export interface DataDirectory {
@@ -106,25 +114,14 @@ async function running(host: Host, pid: number, server: LocalEtcd | undefined): 
     .filter(({ name }) => name.startsWith('ETCD'));
   const placed = (text: string): Placed => ({ text, file, line: null });
   const pathOf = await pathsOf(host, pid);
-  const launches = await launchesOf(
-    {
-      ...{
-        format: ofProcess,
-        file,
-        commands: [{ words: ['etcd', ...words.slice(start + 1)].map(placed), variables }],
-      },
-      partOf: (await canList(host, `/proc/${pid}/root`)) ? null : 'the process environment (readable only by root)',
-    },
-    filesOf(host, pathOf),
-  );
+  const commands = [{ words: ['etcd', ...words.slice(start + 1)].map(placed), variables }];
+  const partOf = (await canList(host, `/proc/${pid}/root`)) ? null : 'the process environment (readable only by root)';
+  const machine = filesOn(host);
+  const files: OtherFiles = { ...machine, read: (path, unread) => machine.read(pathOf(path), unread) };
+  const launches = await launchesOf({ format: ofProcess, file, commands, partOf }, files);
   const from = isNode ? fromNode : 'the etcd process on this host';
   const database = server?.files?.database ?? null;
   return launches.map((launch) => ({ host, launch, settings: settingsOf(launch), pid, database, pathOf, from }));
-}
-
-function filesOf(host: Host, pathOf: LocalMember['pathOf']): OtherFiles {
-  const machine = filesOn(host);
-  return { ...machine, read: (path, unread) => machine.read(pathOf(path), unread) };
 }
 
 /** OpenShift mounts this folder into its pods as static-pod-certs, which its files name. */
@@ -186,13 +183,6 @@ async function isInUse(member: LocalMember): Promise<boolean> {
 /** Debian's etcd2.service. By that name the unit would read other files. */
 async function isAlias(host: Host, path: string): Promise<boolean> {
   return path.endsWith('.service') && basename(await host.files.link(path).catch(() => path)) !== basename(path);
-}
-
-function isLink(host: Host, path: string): Promise<boolean> {
-  return host.files.link(path).then(
-    () => true,
-    () => false,
-  );
 }
 
 /** Two etcds of a machine have neither a data directory nor a port in common. What a file leaves open may be the same. */

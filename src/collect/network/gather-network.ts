@@ -3,7 +3,7 @@ import { nowMs } from '../../base/clock.ts';
 import { isLoopback } from '../../base/loopback.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
-import { type Around, idsOf, type Known } from '../ask-members.ts';
+import type { Around, Known } from '../ask-members.ts';
 import { endpointOf, urlsOf } from '../ask-servers.ts';
 import type { Host } from '../host.ts';
 import { etcdAt, type LocalEtcd, localEtcds } from '../local-etcds.ts';
@@ -113,7 +113,7 @@ async function processOf(
 
 /** Not through a proxy or load balancer, where each connection may reach another member. */
 async function probeOwnClientPort(member: Known, isLocal: boolean, around: Around): Promise<ClientProbe | null> {
-  const { asked, calls, cluster, host } = around;
+  const { asked, calls, host } = around;
   const isOwn = (url: string): boolean =>
     (isLocal || urlsOf(member.listed).includes(url)) &&
     asked.answers.every(
@@ -123,5 +123,5 @@ async function probeOwnClientPort(member: Known, isLocal: boolean, around: Aroun
   const place = member.places.find(({ endpoint }) => isOwn(endpoint.url));
   if (place === undefined) return null;
   const isScraped = member.page.value !== null;
-  return probeClientPort({ ids: idsOf(member, cluster), place: { ...place, host }, calls, isScraped });
+  return probeClientPort({ ids: member.ids, place: { ...place, host }, calls, isScraped });
 }

@@ -12,13 +12,14 @@ import { endpointOf } from '../ask-servers.ts';
 import { awaitedLock } from '../file-locks.ts';
 import type { Host } from '../host.ts';
 import { hasName } from '../member-probe.ts';
+import { endpointsOf } from '../metrics-routes.ts';
 import { type PeerList, peerListAt, speaksTls, unverified } from '../peer-port.ts';
-import { namespaceOf, openFilesOf, plainAddress, socketsAmong, tcpSockets } from '../tcp-sockets.ts';
+import { listeningSockets, openFilesOf, plainAddress, sharesOurNetwork, socketsAmong } from '../tcp-sockets.ts';
+import { timeoutVia } from '../tunnel.ts';
 import { withDeadline } from './gather-network.ts';
 import { probePeer } from './peer-probe.ts';
 import type { ClusterView, ListedMember, StartupEvidence } from './startup-evidence.ts';
 import { type HostRoute, probeUrl } from './url-fault.ts';
-import { timeoutVia } from '../tunnel.ts';
 
 /** The configuration of the running process. */
 export interface WaitingMember {
@@ -39,18 +40,15 @@ const budgetMs = 7_000;
 
 export async function gatherStartup(member: WaitingMember, host: Host): Promise<StartupEvidence> {
   const { pid } = member;
-  const [lock, open, theirs, ours] = await Promise.all([
+  const [lock, open, isNear] = await Promise.all([
     awaitedLock(host, pid),
     openFilesOf(host, pid),
-    namespaceOf(host, pid),
-    namespaceOf(host, 'self'),
+    sharesOurNetwork(host, pid),
   ]);
   // Without root, neither the namespace nor the peer key can be read.
-  if (lock !== null || open === null || theirs !== ours) return { lock, listeners: null, view: null };
+  if (lock !== null || open === null || !isNear) return { lock, listeners: null, view: null };
   const inodes = socketsAmong(open);
-  const sockets = (await tcpSockets(host, pid)).filter(
-    ({ state, inode }) => state === 'listening' && inodes.has(inode),
-  );
+  const sockets = (await listeningSockets(host, pid)).filter(({ inode }) => inodes.has(inode));
   const isJoining = member.joinsExisting && !open.some(([, target]) => target.endsWith('.wal'));
   const view = await viewOf(member, isJoining, withDeadline(host, nowMs() + timeoutVia(host, budgetMs)));
   return { lock, listeners: sockets.map(({ local }) => local), view };
@@ -84,7 +82,7 @@ async function viewOf(member: WaitingMember, isJoining: boolean, host: Host): Pr
     const configured = entry.isLocal
       ? member.advertisedPeerUrls
       : member.initialCluster.flatMap(({ name, url }) => (name === entry.name ? url : []));
-    const other = configured.flatMap((url) => endpointOf(url) ?? []).find(isUnlisted);
+    const other = endpointsOf(configured).find(isUnlisted);
     const [peer, answer, certificateFault, atOther] = await Promise.all([
       probePeer(route),
       peerListAt(route),
@@ -114,12 +112,9 @@ function entriesOf(member: WaitingMember, list: PeerList | null): readonly Entry
     .filter(({ name }, i) => initialCluster.findIndex((each) => each.name === name) === i)
     .map(({ name, url }) => ({ ID: null, name, peerURLs: [url], clientURLs: [], isLearner: false }));
   const all = [...(list?.members ?? configured)];
-  const local =
-    all.find(
-      ({ name, peerURLs }) => name === member.name && peerURLs.some((url) => advertisedPeerUrls.includes(url)),
-    ) ??
-    all.find(({ name }) => name === member.name) ??
-    all.find(({ peerURLs }) => peerURLs.some((url) => advertisedPeerUrls.includes(url)));
+  const named = all.filter(({ name }) => name === member.name);
+  const advertised = all.filter(({ peerURLs }) => peerURLs.some((url) => advertisedPeerUrls.includes(url)));
+  const local = named.find((each) => advertised.includes(each)) ?? named[0] ?? advertised[0];
   const entries = all.flatMap((listed) => {
     const { ID: id, peerURLs, clientURLs, isLearner } = listed;
     const endpoint = endpointOf(peerURLs[0] ?? '');

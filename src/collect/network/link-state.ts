@@ -3,7 +3,7 @@ import { isIPv4 } from 'node:net';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import type { Host } from '../host.ts';
 import { samplingPause } from '../sampling-pause.ts';
-import { namespaceOf } from '../tcp-sockets.ts';
+import { sharesOurNetwork } from '../tcp-sockets.ts';
 import type { LinkState } from './network-evidence.ts';
 
 const { lossesMin } = clusterRules['link-down'].limits;
@@ -20,7 +20,7 @@ interface LinkOptions {
 
 export async function linkStateOf(host: Host, { pid, peers, watches }: LinkOptions): Promise<LinkState | null> {
   // /sys has the interfaces of our own network namespace.
-  if (peers.length === 0 || (await namespaceOf(host, pid)) !== (await namespaceOf(host, 'self'))) return null;
+  if (peers.length === 0 || !(await sharesOurNetwork(host, pid))) return null;
   const routes = await host.read('/proc/net/route');
   const [device = null, ...others] = new Set(peers.map((address) => deviceTo(address, routes)));
   if (device === null || others.length > 0) return null;

@@ -1,6 +1,6 @@
 /** The kernel's counters of TCP connections, from `ss`. */
 import type { Host } from '../host.ts';
-import { namespaceOf, pairOf, ssRecords } from '../tcp-sockets.ts';
+import { pairOf, sharesOurNetwork, ssRecords } from '../tcp-sockets.ts';
 import type { TcpCounters } from './network-evidence.ts';
 
 const timeoutMs = 1_000;
@@ -12,7 +12,7 @@ export async function tcpCounters(
   ports: readonly number[],
 ): Promise<ReadonlyMap<string, TcpCounters>> {
   const filter = ports.flatMap((port) => ['or', 'sport', '=', `:${port}`, 'or', 'dport', '=', `:${port}`]).slice(1);
-  const isNear = (await namespaceOf(host, pid)) === (await namespaceOf(host, 'self'));
+  const isNear = await sharesOurNetwork(host, pid);
   const words = [...(isNear ? [] : ['nsenter', `--net=/proc/${pid}/ns/net`]), 'ss', '-tin', ...filter];
   return parseCounters(await host.run(words, timeoutMs).then(String, () => ''));
 }
