@@ -108,18 +108,14 @@ export function requestWindows(samples: readonly ApiServerSample[]): readonly Re
   return [...new Set(samples.flatMap(({ startedAtMs }) => startedAtMs ?? []))].flatMap((process) => {
     const own = samples.filter(({ startedAtMs }) => startedAtMs === process);
     const [first, last] = [own[0]!, own.at(-1)!];
-    const increases = last.operations.map((after) =>
-      increase(
-        first.operations.find(({ operation }) => operation === after.operation),
-        after,
-      ),
-    );
+    const increases = last.operations.map((after) => increaseSince(first, after));
     const isValid = first !== last && increases.every(({ requests, errors }) => requests >= 0 && (errors ?? 0) >= 0);
     return isValid ? { durationMs: last.atMs - first.atMs, operations: increases } : [];
   });
 }
 
-function increase(before: OperationCounts | undefined, after: OperationCounts): OperationCounts {
+function increaseSince(earlier: ApiServerSample, after: OperationCounts): OperationCounts {
+  const before = earlier.operations.find(({ operation }) => operation === after.operation);
   return {
     operation: after.operation,
     requests: after.requests - (before?.requests ?? 0),

@@ -5,7 +5,7 @@ import { specificityOf } from '../../troubles/specificity.ts';
 import type { KubeSession } from './etcd-pods.ts';
 import type { UnreadyApiServer } from './kube-evidence.ts';
 import { fetchLog } from './pod-logs.ts';
-import { attempt, getJson, namespacePath } from './session.ts';
+import { attempt, listObjects } from './session.ts';
 
 const namespace = 'kube-system';
 const podsMax = 7;
@@ -15,10 +15,7 @@ const quietMsMax = 30_000;
 
 export async function gatherUnreadyApiServers(given: KubeSession): Promise<readonly UnreadyApiServer[]> {
   const session = { ...given, gaps: [] }; // gaps are about etcd's pods
-  const path = namespacePath(namespace, 'pods', { labelSelector: 'component=kube-apiserver' });
-  const list = await attempt(session, { evidence: 'pods', pod: null, resource: 'pods', name: null }, () =>
-    getJson(session, path),
-  );
+  const list = await listObjects(session, namespace, 'pods', { labelSelector: 'component=kube-apiserver' });
   const unready = listAt(list, 'items').flatMap((pod) => {
     const [name, node] = [nameAt(pod, 'metadata.name'), nameAt(pod, 'spec.nodeName')];
     return name && node && isFalse(listAt(pod, 'status.conditions'), 'Ready') ? { name, node } : [];

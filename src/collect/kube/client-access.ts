@@ -8,6 +8,7 @@ import { probeUrl } from '../network/url-fault.ts';
 import { addGap, type Credentials, describeKey, readCredentials } from './client-credentials.ts';
 import { credentialSourcesOf } from './credential-sources.ts';
 import type { FoundPod, KubeSession } from './etcd-pods.ts';
+import type { Tunnel } from './kubectl.ts';
 import { clientUrlOf, forwardablePortsOf, peerUrlsOf, usesTls } from './pod-addresses.ts';
 import { PodHost } from './pod-host.ts';
 import { hasLimits } from './pod-usage.ts';
@@ -83,14 +84,10 @@ async function openAhead(session: KubeSession, tunnels: PodHost, pods: readonly 
   const open = async (pod: FoundPod): Promise<boolean> => {
     const { client, peer } = forwardablePortsOf(pod);
     const request = { evidence: 'status', pod: pod.name, resource: 'pods/portforward', name: pod.name } as const;
+    const openPort = (port: number): Promise<Tunnel> => tunnels.tunnelTo(pod, port).open();
     const [tunnel] = await Promise.all([
-      client[0] === undefined ? null : attempt(session, request, () => tunnels.tunnelTo(pod, client[0]!).open()),
-      peer[0] === undefined
-        ? null
-        : tunnels
-            .tunnelTo(pod, peer[0])
-            .open()
-            .catch(() => null),
+      client[0] === undefined ? null : attempt(session, request, () => openPort(client[0]!)),
+      peer[0] === undefined ? null : openPort(peer[0]).catch(() => null),
     ]);
     return tunnel !== null;
   };

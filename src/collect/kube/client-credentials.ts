@@ -69,12 +69,9 @@ async function readValues(
     const { resource, name, key } = source;
     const path = namespacePath(namespace, `${resource}/${encodeURIComponent(name)}`, {});
     const request = { evidence: 'credentials', pod: null, resource, name } as const;
-    if (!objects.has(path))
-      objects.set(
-        path,
-        attempt(session, request, () => getJson(session, path)),
-      );
-    const object = await objects.get(path);
+    const reading = objects.get(path) ?? attempt(session, request, () => getJson(session, path));
+    objects.set(path, reading);
+    const object = await reading;
     if (object === null) return null;
     const value = (at(object, 'data') as Readonly<Record<string, unknown>> | undefined)?.[key];
     if (typeof value === 'string') return resource === 'secrets' ? Buffer.from(value, 'base64').toString() : value;

@@ -1,14 +1,14 @@
-/** Finds the pods of one etcd cluster. */
+/** Finds the pods of one etcd cluster. If a namespace has several clusters, it suggests a label selector for each. */
 import { Failure } from '../../base/failure.ts';
+import { groupBy } from '../../base/group-by.ts';
 import { shellLine } from '../../base/shell-line.ts';
 import type { Launch } from '../../config/launch.ts';
-import { at, fromPod, listAt, nameAt, serverSpecOf } from '../../outputs/kubernetes/objects.ts';
+import { at, fromPod, listAt, nameAt, serverSpecOf, textAt } from '../../outputs/kubernetes/objects.ts';
 import type { EtcdPod } from '../../outputs/kubernetes/pod.ts';
 import type { Gap, KubeRead } from './kube-evidence.ts';
 import type { Kubectl, PodName } from './kubectl.ts';
-import { clustersAmong, selectorOf } from './pod-clusters.ts';
 import { flagOf, launchOfPod } from './pod-launch.ts';
-import { attempt, getJson, namespacePath } from './session.ts';
+import { listObjects } from './session.ts';
 
 export interface FoundPod extends PodName {
   /** The pod as the API server returned it. It may contain passwords, so it never becomes evidence. */
@@ -73,9 +73,7 @@ function placesOf({ namespace, selector }: PodQuery): readonly Place[] {
 
 /** Null if the pods cannot be listed. */
 async function podsAt(session: KubeSession, { namespace, selector }: Place): Promise<readonly FoundPod[] | null> {
-  const path = namespacePath(namespace, 'pods', { labelSelector: selector, limit: String(listedPodsMax) });
-  const request = { evidence: 'pods', pod: null, resource: 'pods', name: null } as const;
-  const list = await attempt(session, request, () => getJson(session, path));
+  const list = await listObjects(session, namespace, 'pods', { labelSelector: selector, limit: String(listedPodsMax) });
   if (list === null) return null;
   if (at(list, 'metadata.continue')) {
     throw new Failure('KUBE_PODS', `namespace ${namespace} has more than ${listedPodsMax} pods`, {
@@ -119,4 +117,47 @@ function oneCluster(pods: readonly FoundPod[]): readonly FoundPod[] {
     });
   }
   return pods;
+}
+
+type Cluster = readonly FoundPod[];
+
+/** The labels that name a cluster: of kops, of CoreOS's operator, and of Helm charts. */
+const clusterLabels = ['k8s-app', 'etcd_cluster', 'app.kubernetes.io/instance', 'release'];
+/** These change with each rollout. */
+const revisionLabel = /-hash$|checksum|revision|version$|chart$/;
+
+function clustersAmong(pods: readonly FoundPod[]): readonly Cluster[] {
+  // One cluster may consist of several StatefulSets, such as one for each zone.
+  const peers = new Set(pods.map(({ launch }) => flagOf(launch, 'initial-cluster')));
+  if (peers.size === 1 && [...peers][0]?.includes(',')) return [pods];
+  return [...groupBy(pods, clusterNameOf).values()];
+}
+
+/** A static pod is owned by its node, and members that are Deployments have one ReplicaSet each. */
+function clusterNameOf(pod: FoundPod): string {
+  const owner = listAt(pod.object, 'metadata.ownerReferences').find(
+    (each) => !['Node', 'ReplicaSet'].includes(textAt(each, 'kind') ?? ''),
+  );
+  const labels = labelsOf(pod);
+  return textAt(owner, 'name') ?? clusterLabels.map((label) => labels[label] ?? '').join();
+}
+
+/** Selects the pods of `cluster`, and none of the other etcd pods. */
+function selectorOf(cluster: Cluster, all: readonly FoundPod[]): string {
+  const others = all.filter((pod) => !cluster.includes(pod));
+  const matches = (pod: FoundPod, labels: readonly [string, string][]): boolean =>
+    labels.every(([key, value]) => labelsOf(pod)[key] === value);
+  const shared = Object.entries(labelsOf(cluster[0]!))
+    .filter((label) => !revisionLabel.test(label[0]) && cluster.every((pod) => matches(pod, [label])))
+    .sort(([a], [b]) => Number(clusterLabels.includes(b)) - Number(clusterLabels.includes(a)));
+  const candidates = [...shared.map((label) => [label]), shared];
+  const labels = candidates.find((each) => !others.some((pod) => matches(pod, each)));
+  return (
+    labels?.map(([key, value]) => `${key}=${value}`).join() ??
+    `statefulset.kubernetes.io/pod-name in (${cluster.map(({ name }) => name).join()})`
+  );
+}
+
+function labelsOf({ object }: FoundPod): Readonly<Record<string, string>> {
+  return (at(object, 'metadata.labels') ?? {}) as Record<string, string>;
 }

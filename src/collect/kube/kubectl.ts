@@ -133,7 +133,7 @@ export class Kubectl {
 
   /** One GET that never throws. Returns the response, or else kubectl's error, which quotes the response. */
   async probe(path: string): Promise<string> {
-    const { stdout, stderr } = await this.#get(path, { timeoutMs: probeTimeoutMs, stdin: this.#stdin });
+    const { stdout, stderr } = await this.#get(path);
     return stdout || stderr;
   }
 
@@ -182,8 +182,7 @@ export class Kubectl {
 
   /** Distinguishes one failed request from an outage. Every user may read /readyz. */
   async #requireReadyServer(): Promise<void> {
-    const options = { timeoutMs: probeTimeoutMs, stdin: this.#stdin };
-    const probes = Array.from({ length: attemptsMax }, () => this.#get('/readyz', options));
+    const probes = Array.from({ length: attemptsMax }, () => this.#get('/readyz'));
     const results = await Promise.all(probes);
     if (results.some(({ end }) => end === 'success')) return;
     const errors = results.map((result) => errorOf(result, probeTimeoutMs));
@@ -191,7 +190,7 @@ export class Kubectl {
       throw this.#failure(errors.find(({ kind }) => kind === 'etcd') ?? errors[0]!);
   }
 
-  #get(path: string, options: ProcessOptions): Promise<ProcessResult> {
+  #get(path: string, options = { timeoutMs: probeTimeoutMs, stdin: this.#stdin }): Promise<ProcessResult> {
     return this.#send(['get', `--raw=${path}`], options);
   }
 
@@ -244,14 +243,9 @@ async function readContext({ context, kubeconfig }: KubectlOptions): Promise<Con
     const result = await runProcess(view, { timeoutMs: requestTimeoutMs, stdin: 'ignore' });
     if (result.end === 'missing') continue;
     if (result.end === 'success') {
-      const [server = '', interactiveMode = '', plugin = '', tlsServerName = ''] = result.stdout.trim().split('|');
-      return {
-        words,
-        server: server.replace(/\/\/[^/]*@/, '//'),
-        hasPlugin: plugin !== '',
-        interactiveMode,
-        tlsServerName,
-      };
+      const [url = '', interactiveMode = '', plugin = '', tlsServerName = ''] = result.stdout.trim().split('|');
+      const server = url.replace(/\/\/[^/]*@/, '//');
+      return { words, server, hasPlugin: plugin !== '', interactiveMode, tlsServerName };
     }
     // In a pod, kubectl needs no kubeconfig: it uses the service account.
     const inCluster = process.env['KUBERNETES_SERVICE_HOST'];

@@ -3,7 +3,7 @@ import { oneLine } from '../../outputs/kubernetes/messages.ts';
 import { at, fromEvent, listAt, textAt } from '../../outputs/kubernetes/objects.ts';
 import type { PodEvent } from '../../outputs/kubernetes/pod.ts';
 import type { FoundPod, KubeSession } from './etcd-pods.ts';
-import { attempt, getJson, namespacePath } from './session.ts';
+import { listObjects } from './session.ts';
 
 const listedEventsMax = 1_000;
 const eventsPerPodMax = 50;
@@ -12,15 +12,14 @@ const eventsPerPodMax = 50;
 export async function gatherEvents(session: KubeSession, pods: readonly FoundPod[]): Promise<readonly PodEvent[][]> {
   const list = (pod: string | null): Promise<unknown> => {
     const fieldSelector = `involvedObject.kind=Pod${pod === null ? '' : `,involvedObject.name=${pod}`}`;
-    const path = namespacePath(pods[0]!.namespace, 'events', { fieldSelector, limit: String(listedEventsMax) });
-    return attempt(session, { evidence: 'events', pod, resource: 'events', name: null }, () => getJson(session, path));
+    return listObjects(session, pods[0]!.namespace, 'events', { fieldSelector, limit: String(listedEventsMax) }, pod);
   };
   const all = await list(null);
   return Promise.all(pods.map(async (pod) => eventsOf(pod, at(all, 'metadata.continue') ? await list(pod.name) : all)));
 }
 
 /** Events outlive their pod, so those of an earlier pod with the same name are left out. */
-export function eventsOf({ name, object, container }: FoundPod, list: unknown): PodEvent[] {
+function eventsOf({ name, object, container }: FoundPod, list: unknown): PodEvent[] {
   const annotations = at(object, 'metadata.annotations') as Record<string, unknown> | undefined;
   // The events of a static pod have the hash of its manifest as their uid.
   const uids = [at(object, 'metadata.uid'), annotations?.['kubernetes.io/config.mirror']];
@@ -36,11 +35,8 @@ export async function latestFailure(
   session: KubeSession,
   { namespace, kind, name }: Readonly<Record<'namespace' | 'kind' | 'name', string>>,
 ): Promise<string | null> {
-  const path = namespacePath(namespace, 'events', {
-    fieldSelector: `involvedObject.kind=${kind},involvedObject.name=${name}`,
-  });
-  const request = { evidence: 'events', pod: null, resource: 'events', name: null } as const;
-  const events = listAt(await attempt(session, request, () => getJson(session, path)), 'items')
+  const fieldSelector = `involvedObject.kind=${kind},involvedObject.name=${name}`;
+  const events = listAt(await listObjects(session, namespace, 'events', { fieldSelector }), 'items')
     // These repeat for as long as a claim waits, whatever the reason.
     .filter((event) => !/^(?:(?:External)?Provisioning$|WaitFor)/.test(textAt(event, 'reason') ?? ''));
   const timeOf = (event: unknown): string => textAt(event, 'lastTimestamp') ?? '';
@@ -51,9 +47,8 @@ export async function latestFailure(
 
 /** The scheduler says only that a claim is unbound. The claim's events say why. */
 export async function claimError(session: KubeSession, { namespace, object, state }: FoundPod): Promise<string | null> {
-  const claims = listAt(object, 'spec.volumes').flatMap(
-    (each) => textAt(each, 'persistentVolumeClaim.claimName') ?? [],
-  );
+  const volumes = listAt(object, 'spec.volumes');
+  const claims = volumes.flatMap((each) => textAt(each, 'persistentVolumeClaim.claimName') ?? []);
   if (!state.message?.includes('unbound') || claims.length !== 1) return null;
   return latestFailure(session, { namespace, kind: 'PersistentVolumeClaim', name: claims[0]! });
 }

@@ -58,10 +58,7 @@ export function flagOf(launch: Launch | null, name: string): string | null {
   const args = launch?.args ?? [];
   const index = args.findLastIndex(({ text }) => /^--?([^=]+)/.exec(text)?.[1] === name);
   const flag = args[index];
-  const given = flag?.text.includes('=')
-    ? { ...flag, text: flag.text.slice(flag.text.indexOf('=') + 1) }
-    : flag
-      ? args[index + 1]
-      : launch?.variables.find((variable) => variable.name === variableOf(name));
+  let given = flag ? args[index + 1] : launch?.variables.find((variable) => variable.name === variableOf(name));
+  if (flag?.text.includes('=')) given = { ...flag, text: flag.text.slice(flag.text.indexOf('=') + 1) };
   return given === undefined || given.text === '' || isOpen(given) ? null : given.text;
 }

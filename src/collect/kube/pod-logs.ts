@@ -21,13 +21,12 @@ export async function fetchLogs(session: KubeSession, pod: FoundPod): Promise<re
   // A container that has never started has no log, but the state of a static pod may be stale.
   if (reason !== null && !restarts && lastExit === null && !isStatic(pod)) return [];
   const request = { evidence: 'log', pod: pod.name, resource: 'pods/log', name: pod.name } as const;
+  const container = pod.state.container ?? pod.container;
   const [previous, current] = await Promise.all([
     // Old containers are garbage-collected, so a missing previous log is not a gap.
     restarts && isRunning ? attempt({ ...session, gaps: [] }, request, () => fetchLog(session, pod, true)) : null,
     // While a container waits for its restart, this is the log of its last run. The container may be a failed init container.
-    attempt(session, request, () =>
-      fetchLog(session, { ...pod, container: pod.state.container ?? pod.container }, false),
-    ),
+    attempt(session, request, () => fetchLog(session, { ...pod, container }, false)),
   ]);
   return [...new Set([previous, current])].filter((log) => log !== null);
 }

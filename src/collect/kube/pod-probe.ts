@@ -5,6 +5,7 @@ import { isAtLeast } from '../../base/version.ts';
 import { type Dial, httpRequest, type HttpResponse } from '../../client/dial.ts';
 import { type Endpoint, parseEndpoint } from '../../client/endpoint.ts';
 import { scrapeBytesMax } from '../../metrics/scrape.ts';
+import { objectIn } from '../../logs/wrappings.ts';
 import { oneLine } from '../../outputs/kubernetes/messages.ts';
 import { parseScrapes, type SavedScrape } from '../../outputs/scrapes.ts';
 import type { CertificateEvidence } from '../cluster-evidence.ts';
@@ -105,13 +106,9 @@ export class PodProber {
 
   async #health(): Promise<PodProbe['health']> {
     const { body } = await this.#get('/health');
-    try {
-      const { health, reason } = JSON.parse(body) as Record<string, unknown>;
-      if (health !== 'true' && health !== 'false') return null;
-      return { isHealthy: health === 'true', reason: typeof reason === 'string' ? oneLine(reason) : '' };
-    } catch {
-      return null;
-    }
+    const { health, reason } = objectIn(body) ?? {};
+    if (health !== 'true' && health !== 'false') return null;
+    return { isHealthy: health === 'true', reason: typeof reason === 'string' ? oneLine(reason) : '' };
   }
 
   async #certificates(session: KubeSession): Promise<readonly CertificateEvidence[]> {

@@ -1,10 +1,10 @@
 /** A port-forward to one pod, reopened when it is next needed. It distinguishes a closed port in the pod from a failure of the tunnel. */
 import type { Socket } from 'node:net';
+import { Duplex } from 'node:stream';
 import { nowMs, orAborted } from '../../base/clock.ts';
 import { messageOf } from '../../base/failure.ts';
 import { dialDirectly } from '../../client/dial.ts';
 import { tunnelError } from '../tunnel.ts';
-import { forwardedSocket } from './forwarded-socket.ts';
 import { type Kubectl, KubectlError, type PodName, type Tunnel } from './kubectl.ts';
 
 /** kubectl exits within milliseconds after it has closed the connections of a broken tunnel. */
@@ -84,4 +84,34 @@ function isRefusal(message: string): boolean {
 
 function refused(): Error {
   return Object.assign(new Error('connection refused'), { code: 'ECONNREFUSED' });
+}
+
+/** How long the pod gets to close its side after we have closed ours. */
+const lingerMs = 2_000;
+
+/**
+ * kubectl accepts every connection, and closes it without a reason if the pod refuses it or the tunnel breaks. This stream fails with
+ * the reason instead, so that neither looks like a server that hung up. `whyClosed` resolves with null if the server itself has closed it.
+ */
+function forwardedSocket(local: Socket, whyClosed: () => Promise<Error | null>): Socket {
+  const stream = new Duplex({
+    allowHalfOpen: false,
+    read: () => void local.resume(),
+    write: (chunk: Buffer, _encoding, done) => void local.write(chunk, () => done()),
+    final: (done) => void local.end(() => done()),
+    destroy: (error, done) => {
+      // Closing with unread data sends a reset, at which kubectl exits and takes all other connections with it.
+      local.end().resume().unref();
+      setTimeout(() => local.destroy(), lingerMs).unref();
+      done(error);
+    },
+  });
+  local.on('data', (chunk: Buffer) => void (stream.destroyed || stream.push(chunk) || local.pause()));
+  local.on('error', () => {}); // `close` follows
+  local.once('close', () => {
+    if (!stream.destroyed)
+      void whyClosed().then((error) => (error === null ? stream.push(null) : stream.destroy(error)));
+  });
+  // TLS, HTTP and our HTTP/2 client need only a stream.
+  return stream as Socket;
 }

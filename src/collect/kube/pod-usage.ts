@@ -29,7 +29,7 @@ export function gatherUsage(session: KubeSession, pods: readonly FoundPod[]): Pr
   );
 }
 
-export function usageIn(page: string, pod: FoundPod, nowMs: number): ContainerUsage {
+function usageIn(page: string, pod: FoundPod, nowMs: number): ContainerUsage {
   const metrics = seriesOf(page, pod);
   const periods = metrics.value('container_cpu_cfs_periods_total');
   const throttled = metrics.value('container_cpu_cfs_throttled_periods_total');

@@ -52,3 +52,15 @@ export async function getJson(
 export function namespacePath(namespace: string, resource: string, query: Readonly<Record<string, string>>): string {
   return `/api/v1/namespaces/${encodeURIComponent(namespace)}/${resource}?${new URLSearchParams(query).toString()}`;
 }
+
+/** Null, with a gap, if the objects cannot be listed. `pod` is set if the list concerns only that pod. */
+export function listObjects(
+  session: KubeSession,
+  namespace: string,
+  resource: 'pods' | 'events',
+  query: Readonly<Record<string, string>>,
+  pod: string | null = null,
+): Promise<unknown> {
+  const path = namespacePath(namespace, resource, query);
+  return attempt(session, { evidence: resource, pod, resource, name: null }, () => getJson(session, path));
+}

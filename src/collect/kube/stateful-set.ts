@@ -27,8 +27,6 @@ export async function gatherStatefulSet(
 }
 
 function ownerOf({ object }: FoundPod): string | null {
-  return nameAt(
-    listAt(object, 'metadata.ownerReferences').find((owner) => at(owner, 'kind') === 'StatefulSet'),
-    'name',
-  );
+  const owner = listAt(object, 'metadata.ownerReferences').find((each) => at(each, 'kind') === 'StatefulSet');
+  return nameAt(owner, 'name');
 }

@@ -4,7 +4,7 @@ import { groupBy } from '../../base/group-by.ts';
 import type { Prometheus, Series, TimeRange } from './client.ts';
 import { periodSeries, type SeriesId, type SeriesSpec } from './period-series.ts';
 import { selectorOf, selects } from './selectors.ts';
-import { pickLabels, siteLabels } from './sightings.ts';
+import { type Period, pickLabels, siteLabels } from './sightings.ts';
 import type { ScrapedCluster, ScrapedMember } from './targets.ts';
 import { queryWindows } from './windows.ts';
 
@@ -50,7 +50,7 @@ const writersMax = 100;
 export async function gatherPeriod(
   prometheus: Querier,
   { members }: ScrapedCluster,
-  period: Omit<TimeRange, 'step'>,
+  period: Period,
 ): Promise<PeriodEvidence> {
   const scrapeSeconds = await detectScrapeInterval(prometheus, members, period);
   const range = chooseRange(period, scrapeSeconds);
@@ -72,7 +72,7 @@ export async function gatherPeriod(
     for (const [i, { series, peers }] of histories.entries()) {
       const own = found.filter(({ labels }) => members[i]![spec.from ?? 'etcd'].some((set) => selects(set, labels)));
       for (const [peer, all] of groupBy(own, ({ labels }) => spec.peer && labels[spec.peer])) {
-        const values = mergedValues(all, spec, range);
+        const values = mergedValues(all, spec.read, range);
         if (peer === undefined) series[id] = values;
         else peers.set(peer, { ...peers.get(peer), [id]: values });
       }
@@ -103,30 +103,24 @@ async function findWriters(
   range: TimeRange,
 ): Promise<Record<string, Values>> {
   if (container.length === 0 || node.length === 0) return {};
-  const own = await prometheus.query(
-    `group by (instance) (container_cpu_usage_seconds_total${selectorOf(container)})`,
-    range,
-  );
+  const kubelets = `group by (instance) (container_cpu_usage_seconds_total${selectorOf(container)})`;
+  const own = await prometheus.query(kubelets, range);
   if (own.length !== 1) return {};
   const kubelet = { ...pickLabels(container[0]!, siteLabels), instance: own[0]!.labels['instance'] ?? '' };
-  const metric = 'container_fs_writes_bytes_total';
-  const rates = `rate(${metric}${selectorOf([kubelet], 'container!~"|etcd"')}[${Math.max(range.step, writerWindowSeconds)}s])`;
+  const written = `container_fs_writes_bytes_total${selectorOf([kubelet], 'container!~"|etcd"')}`;
+  const rates = `rate(${written}[${Math.max(range.step, writerWindowSeconds)}s])`;
   const found = await prometheus.query(`topk(1, max by (namespace, pod) (${rates}) > ${writerBytesMin})`, range);
-  return Object.fromEntries(
-    found
-      .slice(0, writersMax)
-      .map((each) => [
-        `${each.labels['namespace']}/${each.labels['pod']}`,
-        mergedValues([each], { metric, read: 'max' }, range),
-      ]),
-  );
+  const writers: Record<string, Values> = {};
+  for (const each of found.slice(0, writersMax))
+    writers[`${each.labels['namespace']}/${each.labels['pod']}`] = mergedValues([each], 'max', range);
+  return writers;
 }
 
 /** The median interval of the slowest target, so that gaps do not matter. */
 async function detectScrapeInterval(
   prometheus: Querier,
   members: readonly ScrapedMember[],
-  { start, end }: Omit<TimeRange, 'step'>,
+  { start, end }: Period,
 ): Promise<number> {
   const selector = selectorOf(members.flatMap(({ etcd }) => etcd));
   const step = Math.max(1, Math.ceil((end - start) / 100));
@@ -144,7 +138,7 @@ async function detectScrapeInterval(
 }
 
 /** A step is a whole number of scrapes, and the last step ends with the period. */
-export function chooseRange({ start, end }: Omit<TimeRange, 'step'>, scrapeSeconds: number): TimeRange {
+export function chooseRange({ start, end }: Period, scrapeSeconds: number): TimeRange {
   const step = scrapeSeconds * Math.ceil(Math.max(stepSecondsMin, (end - start) / stepsMax) / scrapeSeconds);
   return { start: end - step * Math.floor((end - start) / step), end, step };
 }
@@ -165,7 +159,7 @@ function queryOf(
 }
 
 /** Duplicate targets report the same events, so the values of a step are never added. */
-function mergedValues(all: readonly Series[], { read }: SeriesSpec, { start, end, step }: TimeRange): Values {
+function mergedValues(all: readonly Series[], read: SeriesSpec['read'], { start, end, step }: TimeRange): Values {
   const values = new Array<number | null>((end - start) / step + 1).fill(null);
   const extreme = read === 'min' ? Math.min : Math.max;
   for (const { samples } of all) {

@@ -8,12 +8,8 @@ export type Labels = Readonly<Record<string, string>>;
  */
 export function selectorOf(sets: readonly Labels[], ...more: readonly string[]): string {
   const names = [...new Set(sets.flatMap((labels) => Object.keys(labels)))].filter(isLabelName);
-  const matchers = names.map((name) =>
-    matcherOf(
-      name,
-      sets.map((labels) => labels[name] ?? ''),
-    ),
-  );
+  const valuesOf = (name: string): string[] => sets.map((labels) => labels[name] ?? '');
+  const matchers = names.map((name) => matcherOf(name, valuesOf(name)));
   return `{${[...matchers, ...more].join()}}`;
 }
 

@@ -57,7 +57,8 @@ export async function serviceTransport(kubectl: Kubectl, service: ServiceName): 
 async function findPort(kubectl: Kubectl, { namespace, name, port }: ServiceName): Promise<string> {
   let ports: readonly Port[];
   try {
-    ({ ports = [] } = (await getObject<Service>(kubectl, `/api/v1/namespaces/${namespace}/services/${name}`)).spec);
+    const service = (await getJson({ kubectl }, `/api/v1/namespaces/${namespace}/services/${name}`)) as Service;
+    ({ ports = [] } = service.spec);
   } catch (thrown) {
     if (!(thrown instanceof KubectlError)) throw thrown;
     if (thrown.reason === 'not-found') throw await noSuchService(kubectl, `${namespace}/${name}`);
@@ -85,10 +86,8 @@ const otherServices =
   /alertmanager|operator|exporter|adapter|grafana|gateway|kube-state|coredns|kubelet|kube-(etcd|proxy|sched|contr)/;
 
 async function noSuchService(kubectl: Kubectl, wanted: string): Promise<Failure> {
-  const { items } = await getObject<{ readonly items: readonly Service[] }>(
-    kubectl,
-    `/api/v1/services?limit=${servicesMax}`,
-  ).catch(() => ({ items: [] }));
+  const list = await getJson({ kubectl }, `/api/v1/services?limit=${servicesMax}`).catch(() => ({ items: [] }));
+  const { items } = list as { readonly items: readonly Service[] };
   const candidates = items.flatMap(({ metadata: { namespace, name }, spec: { ports = [] } }) => {
     const port = queryPortOf(ports)?.port;
     const isCandidate = queryServices.test(name) && (port === 9090 || !otherServices.test(name));
@@ -101,8 +100,4 @@ async function noSuchService(kubectl: Kubectl, wanted: string): Promise<Failure>
         ? 'find the Prometheus Service with "kubectl get services --all-namespaces"'
         : `try --prometheus ${candidates.slice(0, candidatesMax).join(' or ')}`,
   });
-}
-
-async function getObject<T>(kubectl: Kubectl, path: string): Promise<T> {
-  return (await getJson({ kubectl }, path)) as T;
 }

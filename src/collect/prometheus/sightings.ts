@@ -17,11 +17,8 @@ export function windowOf({ start, end }: Period): number {
 export async function sightingsOf(prometheus: Prometheus, series: string, { start, end }: Period): Promise<Series[]> {
   const step = windowOf({ start, end });
   const first = end - Math.max(0, Math.ceil((end - start) / step) - 1) * step;
-  const found = await queryWindows(prometheus, (window) => `max_over_time(${series}${window})`, {
-    start: first,
-    end,
-    step,
-  });
+  const range = { start: first, end, step };
+  const found = await queryWindows(prometheus, (window) => `max_over_time(${series}${window})`, range);
   // VictoriaMetrics keeps the metric name.
   const seen = found.filter(({ samples }) => samples.length > 0);
   return seen.map(({ labels, samples }) => ({ labels: withoutLabels(labels, ['__name__']), samples }));

@@ -1,15 +1,14 @@
 /** Finds the members of one etcd cluster in Prometheus, and the series of their nodes and containers. */
 import { Failure } from '../../base/failure.ts';
+import { formatCount } from '../../base/figures.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { shellLine } from '../../base/shell-line.ts';
-import type { Prometheus, Series, TimeRange } from './client.ts';
+import type { Prometheus, Series } from './client.ts';
 import { type Cluster, clustersOf, isMixed, type Member, type Target } from './grouping.ts';
 import { joinMembers } from './joins.ts';
 import { explainNoSeries } from './no-series.ts';
 import { keyOf, type Labels, matcherOf, selectorOf, selects, withoutLabels } from './selectors.ts';
 import { byRecency, clusterLabels, type Period, podOf, sightingsOf, withoutDuplicates } from './sightings.ts';
-
-export type { Labels };
 
 export interface ScrapedCluster {
   /** What tells this cluster from the others: `{ job: 'kube-etcd' }`. */
@@ -42,14 +41,10 @@ const targetsMax = 600;
 const choicesMax = 12;
 
 /** Throws a Failure if no cluster matches, or several do. Throws a QueryError if a query fails. */
-export async function findCluster(
-  prometheus: Prometheus,
-  period: Period | TimeRange,
-  match: Match | null,
-): Promise<ScrapedCluster> {
-  const targets = await findTargets(prometheus, period, match ?? new Map());
+export async function findCluster(prometheus: Prometheus, period: Period, match: Match): Promise<ScrapedCluster> {
+  const targets = await findTargets(prometheus, period, match);
   const clusters = clustersOf(targets);
-  if (clusters.length > 1) throw severalClusters(clusters, match ?? new Map());
+  if (clusters.length > 1) throw severalClusters(clusters, match);
   const cluster = clusters[0]!;
   if (isMixed(cluster)) {
     throw new Failure('SEVERAL_CLUSTERS', 'Prometheus has several etcd clusters, and no label separates them', {
@@ -161,7 +156,7 @@ function severalClusters(clusters: readonly Cluster[], match: Match): Failure {
     const flags = [...new Map([...match, ...matchOf(cluster.flat(), others)])].flatMap(([name, values]) =>
       values.flatMap((value) => ['--match', `${name}=${value}`]),
     );
-    return `${shellLine(flags)} (${cluster.length} ${cluster.length === 1 ? 'member' : 'members'})`;
+    return `${shellLine(flags)} (${formatCount(cluster.length, 'member')})`;
   });
   return new Failure('SEVERAL_CLUSTERS', `Prometheus has ${clusters.length} etcd clusters`, {
     remedy: `choose one with ${listed(choices.sort(), ' or ')}`,

@@ -19,11 +19,8 @@ export async function queryWindows(
     if (offset === 0 || !found.some(({ samples }) => samples.some(([time]) => time % step === 0))) return found;
     rounding.add(server);
   }
-  const found = await server.query(queryOf(`[${step}s] offset ${offset}s`), {
-    start: start + offset,
-    end: end + offset,
-    step,
-  });
+  const rounded = { start: start + offset, end: end + offset, step };
+  const found = await server.query(queryOf(`[${step}s] offset ${offset}s`), rounded);
   return found.map(({ labels, samples }) => ({
     labels,
     samples: samples.map(([time, value]) => [time - offset, value]),

@@ -35,14 +35,11 @@ export async function cgroupsOf(host: Host, pid: number): Promise<Cgroups> {
     for (const mount of mounts.filter((each) => isHierarchy(each, controller, version))) {
       const names = await namesBelow(host, mount, path, pid);
       if (names === null) continue;
-      const cgroups = [{ controller, version, path, directory: join(mount.point, ...names) }];
-      while (names.pop() !== undefined && cgroups.length < depthMax)
-        cgroups.push({
-          controller,
-          version,
-          path: parentOf(cgroups.at(-1)!.path),
-          directory: join(mount.point, ...names),
-        });
+      const cgroups: Cgroup[] = [];
+      for (let at = path; cgroups.length < depthMax; at = parentOf(at)) {
+        cgroups.push({ controller, version, path: at, directory: join(mount.point, ...names) });
+        if (names.pop() === undefined) break;
+      }
       return cgroups;
     }
     return [];
@@ -127,10 +124,8 @@ export async function ownerOf(host: Host, membership: string): Promise<Owner | n
   if (uid !== undefined) {
     // The kubelet names each log directory NAMESPACE_NAME_UID.
     const logs = await host.files.list('/var/log/pods').catch(() => []);
-    const name = logs
-      .find((each) => each.endsWith(`_${uid}`))
-      ?.split('_', 2)
-      .join('/');
+    const directory = logs.find((each) => each.endsWith(`_${uid}`));
+    const name = directory?.split('_', 2).join('/');
     return { kind: 'pod', name: printable(name ?? uid) };
   }
   const container = /(?:docker|libpod|crio|containerd)[-/]([0-9a-f]{12})/.exec(membership)?.[1];

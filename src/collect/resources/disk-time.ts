@@ -1,9 +1,9 @@
 /** The load on the block device with etcd's WAL, who causes it, and the I/O limits of etcd's cgroups. */
 import { sum } from '../../base/sum.ts';
-import { parseCounter } from '../../metrics/proc-texts.ts';
 import type { Host } from '../host.ts';
 import { type Cgroup, fileOf } from './cgroups.ts';
 import { highest, type Meter, share, type Target } from './meter.ts';
+import { ioBytesOf } from './neighbours.ts';
 import { openFileDevices } from './open-file-devices.ts';
 import type { DiskEvidence, ThrottleEvidence } from './resource-evidence.ts';
 
@@ -14,11 +14,8 @@ export async function meterDisk(target: Target, wal: string | null): Promise<Met
   if (file === null) return async () => null;
   const disk = await diskOf(host, deviceId(file.dev));
   const sample = async () => {
-    const [diskstats, io] = await Promise.all([host.read('/proc/diskstats'), host.read(`/proc/${pid}/io`)]);
-    return {
-      device: parseDevice(diskstats, disk),
-      own: parseCounter(io, 'read_bytes') + parseCounter(io, 'write_bytes'),
-    };
+    const [diskstats, own] = await Promise.all([host.read('/proc/diskstats'), ioBytesOf(host, pid)]);
+    return { device: parseDevice(diskstats, disk), own };
   };
   const [before, throttle] = await Promise.all([sample(), meterThrottle(target)]);
   return async (window) => {

@@ -41,10 +41,8 @@ export async function processOf(
     startedAtSeconds === null ? etcds : await filter(etcds, ({ pid }) => hasStartedAt(pid, startedAtSeconds, host));
   if (startedAtSeconds !== null && started.length <= 1) return started[0] ?? null;
   const urls = peerUrls.filter((url) => isClusterHere || !isHostRelative(url));
-  const serving = await filter(
-    started,
-    async (etcd) => (await filter(urls, (url) => serves(host, etcd, url))).length > 0,
-  );
+  const servesAny = async (etcd: LocalEtcd) => (await filter(urls, (url) => serves(host, etcd, url))).length > 0;
+  const serving = await filter(started, servesAny);
   return serving.length === 1 ? serving[0]! : null;
 }
 

@@ -1,4 +1,5 @@
 /** What the other processes of a host use, from two samples of all of them. */
+import { groupBy } from '../../base/group-by.ts';
 import { sum } from '../../base/sum.ts';
 import { kilobytes, parseCounter, parseProcessName, parseStatFields, ticksPerSec } from '../../metrics/proc-texts.ts';
 import type { Host } from '../host.ts';
@@ -37,16 +38,21 @@ export async function sampleProcesses(host: Host): Promise<ProcessTable> {
     const { field } = parseStatFields(stat);
     // Kernel threads have no address space. They write back the data of others.
     if (field(23) === 0) return;
-    const io = await host.read(`/proc/${pid}/io`);
+    const ioBytes = await ioBytesOf(host, pid);
     table.set(`${pid} ${field(22)}`, {
       ...{ pid, parent: field(4), name: parseProcessName(stat) ?? '', lastCpu: field(39), residentPages: field(24) },
       cpuSeconds: sum([14, 15, 16, 17], field) / ticksPerSec,
       childSeconds: sum([16, 17], field) / ticksPerSec,
-      ioBytes: parseCounter(io, 'read_bytes') + parseCounter(io, 'write_bytes'),
+      ioBytes,
     });
   };
   for (let i = 0; i < pids.length; i += batchSize) await Promise.all(pids.slice(i, i + batchSize).map(add));
   return table;
+}
+
+export async function ioBytesOf(host: Host, pid: number): Promise<number> {
+  const io = await host.read(`/proc/${pid}/io`);
+  return parseCounter(io, 'read_bytes') + parseCounter(io, 'write_bytes');
 }
 
 /** The last sample of each process, with its counters as rates per second. */
@@ -112,11 +118,8 @@ export function neighboursAmong(host: Host, others: readonly ProcessSample[]): N
 }
 
 function grouped(processes: readonly Neighbour[]): readonly Neighbour[] {
-  const groups = new Map<string, Neighbour>();
-  for (const each of processes) {
-    const key = `${each.name}\n${each.owner?.name}`;
-    const known = groups.get(key);
-    groups.set(key, known ? { ...known, processes: known.processes + 1, amount: known.amount + each.amount } : each);
-  }
-  return [...groups.values()].sort((a, b) => b.amount - a.amount);
+  const groups = groupBy(processes, ({ name, owner }) => `${name}\n${owner?.name}`);
+  return [...groups.values()]
+    .map((group) => ({ ...group[0]!, processes: group.length, amount: sum(group, ({ amount }) => amount) }))
+    .sort((a, b) => b.amount - a.amount);
 }

@@ -1,11 +1,11 @@
 /** Attributes OOM kills to a member. The kernel log covers every etcd on the host, also those in other containers. */
 import { dirname, join } from 'node:path';
+import { oomReportsIn } from '../../logs/oom-reports.ts';
 import { type Host, timeOn } from '../host.ts';
 import { startOf } from '../local-etcds.ts';
-import { type LoggedKill, readKernelLog } from './kernel-log.ts';
 import { oomKillsIn } from './memory.ts';
 import { printable, type Target } from './meter.ts';
-import { type ExitEvidence, type OomKills, recentKillSeconds } from './resource-evidence.ts';
+import { type ExitEvidence, type OomKill, type OomKills, recentKillSeconds } from './resource-evidence.ts';
 
 /** The kubelet's longest delay before it restarts a container, and the time to start it. */
 const backOffSeconds = 360;
@@ -111,4 +111,47 @@ async function killsInStaticPod(host: Host): Promise<number> {
   });
   const events = await Promise.all(cgroups.map((cgroup) => host.read(`/sys/fs/cgroup/${cgroup}/memory.events`)));
   return Math.max(0, ...events.map(oomKillsIn));
+}
+
+interface LoggedKill extends OomKill {
+  /** The memory cgroup of the process. Old kernels log it only if a cgroup ran out. */
+  readonly cgroup: string | null;
+}
+
+interface KernelLog {
+  /** The oldest first. */
+  readonly kills: readonly LoggedKill[];
+  /** How far an age may be off, because NTP does not correct the clock of the kernel log. */
+  readonly slackSeconds: number;
+}
+
+const timeoutMs = 1_000;
+const killsMax = 100;
+const driftMax = 1e-4;
+const readers = [['dmesg'], ['journalctl', '--dmesg', '--quiet', '--output=short-monotonic', '--lines=20000']];
+
+/** The OOM kills of etcd processes since the boot. Reading them usually needs root. k3s runs etcd in its own process. */
+async function readKernelLog(host: Host, isK3s: boolean): Promise<KernelLog> {
+  const [vmstat, uptime] = await Promise.all([host.read('/proc/vmstat'), host.read('/proc/uptime')]);
+  const uptimeSeconds = Number.parseFloat(uptime) || 0;
+  const slackSeconds = 2 + driftMax * uptimeSeconds;
+  if (uptimeSeconds === 0 || /^oom_kill 0$/m.test(vmstat)) return { kills: [], slackSeconds };
+  const names = isK3s ? ['k3s', 'k3s-server'] : ['etcd'];
+  // The ring buffer may have wrapped, and the journal may be readable where dmesg is not.
+  for (const words of readers) {
+    const log = await host.run(words, timeoutMs).then(String, () => '');
+    const kills = parseKills(log, uptimeSeconds, names);
+    if (kills.length > 0) return { kills, slackSeconds };
+  }
+  return { kills: [], slackSeconds };
+}
+
+function parseKills(log: string, uptimeSeconds: number, names: readonly string[]): readonly LoggedKill[] {
+  const lines = log.split('\n');
+  const kills = oomReportsIn(lines).flatMap(({ line, process, of, ...kill }) => {
+    const loggedAt = /^\[\s*([\d.]+)\]/.exec(lines[line]!)?.[1];
+    if (!names.includes(process) || loggedAt === undefined) return [];
+    return { ageSeconds: Math.max(0, uptimeSeconds - Number(loggedAt)), of: of ?? 'host', ...kill };
+  });
+  return kills.slice(-killsMax);
 }

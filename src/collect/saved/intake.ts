@@ -5,6 +5,7 @@
 import { stat } from 'node:fs/promises';
 import { entriesOf } from '../../archive/entries.ts';
 import type { Entry, Unreadable } from '../../archive/entry.ts';
+import { maxOf } from '../../base/extremes.ts';
 import { formatBytes } from '../../base/figures.ts';
 import { magic } from '../../bolt/format.ts';
 import type { LogStory } from '../../logs/story.ts';
@@ -103,7 +104,7 @@ export class Intake {
       ...found.pods.map(({ seenAt }) => Date.parse(seenAt ?? '') || 0),
     ];
     return {
-      collectedAt: this.#time.resolve(times.reduce((a, b) => Math.max(a, b), 0)),
+      collectedAt: this.#time.resolve(maxOf(times, 0)),
       collectors: [...this.#collectors],
       ignoredFiles: Math.max(0, this.#fileCount - found.files.length),
       ...found,

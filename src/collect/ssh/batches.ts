@@ -63,10 +63,8 @@ export async function batchedUtility(
   sample: string,
 ): Promise<(path: string) => Promise<Buffer>> {
   if (await canBatch(shell, command, sample)) return batched(shell, command);
-  return batched(
-    shell,
-    `each() { for path; do case $path in $gap) echo $gap ;; *) ${command} "$path" ;; esac; done; }; each`,
-  );
+  const loop = `each() { for path; do case $path in $gap) echo $gap ;; *) ${command} "$path" ;; esac; done; }; each`;
+  return batched(shell, loop);
 }
 
 export async function canBatch(shell: RemoteShell, command: string, sample: string): Promise<boolean> {
@@ -81,10 +79,8 @@ function batchScript(command: string, words: readonly string[]): string {
 }
 
 async function runBatch(shell: RemoteShell, command: string, requests: readonly Request[]): Promise<void> {
-  const script = batchScript(
-    command,
-    requests.map(({ word }) => word),
-  );
+  const words = requests.map(({ word }) => word);
+  const script = batchScript(command, words);
   try {
     const outputs = split(await runUnlessStalled(shell, script, requests.length > 1 ? stallMs : pathMsMax));
     if (outputs.length !== requests.length) throw systemError('EIO', 'incomplete output from the host');

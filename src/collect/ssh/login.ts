@@ -70,26 +70,17 @@ export async function logIn(
   const control = controlPath === null ? [] : ['-S', controlPath.replaceAll('%', '%%')];
   const marker = randomUUID();
   const program = survivesCtrlC ? [...ignoringCtrlC, 'ssh'] : ['ssh'];
-  const words = [
-    ...program,
-    ...options.flatMap((option) => ['-o', option]),
-    ...control,
-    '--',
-    destination,
-    bootstrap(marker, sudo),
-  ];
+  const flags = options.flatMap((option) => ['-o', option]);
+  const words = [...program, ...flags, ...control, '--', destination, bootstrap(marker, sudo)];
   const { ssh, matched, errors } = start(destination, words, new RegExp(`${marker} (\\d+)( recorded)?\n`), 'data');
   const exited = new Promise<Failure>((resolve) => ssh.once('close', () => resolve(dropped(destination, errors()))));
   const [, uid, recorded] = await matched.catch((thrown: unknown) => {
     const isUnknown = thrown instanceof Failure && thrown.code === 'SSH_HOST_KEY_UNKNOWN';
     if (!isUnknown || !/^userknownhostsfile (?:\/dev\/null|none)\b/m.test(configuration)) throw thrown;
-    throw new Failure(
+    throw failure(
       thrown.code,
       `bench requires a known host key, but your ssh configuration discards that of ${destination}`,
-      {
-        remedy: `set UserKnownHostsFile to a real file for this host, run "ssh ${destination}" once, and verify the fingerprint`,
-        exitCode: ExitCode.unreachable,
-      },
+      `set UserKnownHostsFile to a real file for this host, run "ssh ${destination}" once, and verify the fingerprint`,
     );
   });
   return { destination, ssh, isRoot: uid === '0', isRecorded: recorded !== undefined, exited };
@@ -148,8 +139,6 @@ function notStarted(thrown: Error): Failure {
 
 /** `output` is what ssh printed before it exited. */
 export function loginFailure(destination: string, output: string): Failure {
-  const failure = (code: string, message: string, remedy: string): Failure =>
-    new Failure(code, message, { remedy, exitCode: ExitCode.unreachable });
   if (/HOST IDENTIFICATION HAS CHANGED|REVOKED HOST KEY/.test(output))
     return failure(
       'SSH_HOST_KEY_CHANGED',
@@ -176,20 +165,18 @@ export function loginFailure(destination: string, output: string): Failure {
   return unreachable('SSH_LOGIN', message, destination);
 }
 
+function failure(code: string, message: string, remedy: string): Failure {
+  return new Failure(code, message, { remedy, exitCode: ExitCode.unreachable });
+}
+
 function unreachable(code: string, message: string, destination: string): Failure {
-  return new Failure(code, message, {
-    remedy: `check that "ssh ${destination}" works`,
-    exitCode: ExitCode.unreachable,
-  });
+  return failure(code, message, `check that "ssh ${destination}" works`);
 }
 
 function dropped(destination: string, errors: string): Failure {
   // Earlier lines may come from the user's shell profile.
   const reason = /closed|reset|broken pipe|timeout|disconnect/i.test(lastLine(errors)) ? ` (${lastLine(errors)})` : '';
-  return new Failure('SSH_LOST', `the ssh connection to ${destination} was lost${reason}`, {
-    remedy: 'run the check again',
-    exitCode: ExitCode.unreachable,
-  });
+  return failure('SSH_LOST', `the ssh connection to ${destination} was lost${reason}`, 'run the check again');
 }
 
 /** Without control characters, because the host may have written it. */

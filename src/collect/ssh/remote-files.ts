@@ -116,10 +116,8 @@ async function statReader(shell: RemoteShell, operation: 'stat' | 'lstat') {
   return async (path: string) => {
     const output = String(await stat(path));
     if (!/^[\da-f]+ \d/.test(output)) throw fileError(output, operation, path);
-    const [size = 0, dev = 0, uid = 0, gid = 0, ino = 0, blocks = 0, seconds = 0] = output
-      .split(' ')
-      .slice(1)
-      .map(Number);
+    const fields = output.split(' ').slice(1);
+    const [size = 0, dev = 0, uid = 0, gid = 0, ino = 0, blocks = 0, seconds = 0] = fields.map(Number);
     const mode = parseInt(output, 16);
     return {
       ...{ size, dev, uid, gid, ino, blocks, mode },

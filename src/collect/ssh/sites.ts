@@ -30,24 +30,23 @@ export async function surveyHost(
   named: readonly TlsFlag[],
 ): Promise<Site | HostGap> {
   const { isRoot } = connection;
-  const [remote, [first, ...others]] = await Promise.all([
-    identifyHost(connection, { name, isRoot }),
-    localMembers(connection),
-  ]);
+  const [remote, found] = await Promise.all([identifyHost(connection, { name, isRoot }), localMembers(connection)]);
   // Without root, a stopped member's manifest and other users' processes may be hidden.
-  if (first === undefined) return { host: name, kind: isRoot ? 'no-etcd' : 'no-sudo' };
-  if (connection.isRecorded && (await involvesKeys(connection, [first, ...others])))
-    return { host: name, kind: 'sudo-log' };
-  const hostnames = await ownHostnames({ ...connection, remote }, [first, ...others]);
+  if (found.length === 0) return { host: name, kind: isRoot ? 'no-etcd' : 'no-sudo' };
+  if (connection.isRecorded && (await involvesKeys(connection, found))) return { host: name, kind: 'sudo-log' };
+  const hostnames = await ownHostnames({ ...connection, remote }, found);
   const host = { ...connection, remote: { ...remote, addresses: [...remote.addresses, ...hostnames] } };
-  const etcds = [first, ...others].map((etcd) => ({ ...etcd, host }));
+  const etcds = found.map((etcd) => ({ ...etcd, host }));
   // The etcd of an application's pod must not take the place of a control plane member that is down.
   const member = etcds.find((etcd) => advertisedUrlOf(etcd) !== null) ?? etcds[0]!;
-  const site = await withAccess({ name, host, etcds: [member, ...etcds.filter((etcd) => etcd !== member)] }, named);
+  const access = await findLocalCluster(host, [member], named, true).catch((thrown: unknown) => {
+    if (thrown instanceof Failure) return null;
+    throw thrown;
+  });
   const lacksCertificate =
-    site.access === null ||
-    (site.access.endpoints.startsWith('https:') && site.access.cert === null && !named.includes('cert'));
-  return !isRoot && lacksCertificate ? { host: name, kind: 'no-sudo' } : site;
+    access === null || (access.endpoints.startsWith('https:') && access.cert === null && !named.includes('cert'));
+  if (!isRoot && lacksCertificate) return { host: name, kind: 'no-sudo' };
+  return { name, host, etcds: [member, ...etcds.filter((etcd) => etcd !== member)], access };
 }
 
 /** Besides a client key, the check reads the server and peer keys: to validate them, and to probe the peers. */
@@ -58,14 +57,6 @@ async function involvesKeys(host: Host, etcds: readonly LocalMember[]): Promise<
     if ((await accessTo(etcd, null, false))?.key) return true;
   }
   return Boolean((await apiServer(host))?.key);
-}
-
-async function withAccess(site: Omit<Site, 'access'>, named: readonly TlsFlag[]): Promise<Site> {
-  const access = await findLocalCluster(site.host, site.etcds.slice(0, 1), named, true).catch((thrown: unknown) => {
-    if (thrown instanceof Failure) return null;
-    throw thrown;
-  });
-  return { ...site, access };
 }
 
 /** The hostnames in advertised URLs that resolve to the host itself. Debian maps its own hostname to 127.0.1.1. */
