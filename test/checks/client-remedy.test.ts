@@ -1,6 +1,6 @@
 /** A client's error must not lead to a change that only evidence from the server can justify. */
 import { expect, it } from 'vitest';
-import { clientRemedy, defragRemedy } from '../../src/checks/advice/client-remedy.ts';
+import { clientRemedy, defragRemedy } from '../../src/checks/advice/client-steps.ts';
 import { fromClientSide } from '../../src/outputs/clients/refine.ts';
 import { troubleIn } from '../../src/troubles/find-trouble.ts';
 import { type TroubleId, troubles } from '../../src/troubles/table.gen.ts';

@@ -4,7 +4,7 @@ import { blockOf } from '../../src/checks/answer.ts';
 import { listenerCheck } from '../../src/checks/config/listener-checks.ts';
 import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
 import { forOthers } from '../../src/checks/evidence/redaction.ts';
-import { clientAccess } from '../../src/checks/rules/network/client-access.ts';
+import { clientAccess } from '../../src/checks/rules/network/listener-checks.ts';
 import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';
 import type { Evidence } from '../../src/collect/evidence.ts';
 import type { MemberArtifacts, SilenceEvidence } from '../../src/collect/member-artifacts.ts';

@@ -2,8 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { backupChecks } from '../../src/checks/backup/backup-checks.ts';
-import { restoreCheck } from '../../src/checks/backup/backup-restore.ts';
+import { backupChecks, restoreCheck } from '../../src/checks/backup/backup-checks.ts';
 import { checkDocument } from '../../src/checks/check-verdict.ts';
 import { comparisonChecks } from '../../src/checks/config/assess-config.ts';
 import { configChecks } from '../../src/checks/config/config-checks.ts';

@@ -1,12 +1,14 @@
-/** The next steps for client errors that etcd's own host cannot explain: a failed join, missing TLS flags, the network path. */
+/** Remedies for client errors, and next steps for those that etcd's own host cannot explain: a failed join, missing TLS flags, the network path. */
 import { shellLine } from '../../base/shell-line.ts';
 import { errorIn, troubleIn } from '../../troubles/find-trouble.ts';
+import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
+import { filled } from '../../troubles/tell.ts';
 import { text } from '../../troubles/text/saved-clients.gen.ts';
 import type { Remarks } from '../answer.ts';
 import { about } from '../repairs/about.ts';
+import type { SavedInput } from '../view/saved-cluster.ts';
 import { memberLists } from './collection-plans.ts';
 import type { Deployment } from './deployment.ts';
-import type { SavedInput } from '../view/saved-cluster.ts';
 
 const joinPhase = /check-etcd|control-plane-join|etcd-join/;
 
@@ -75,4 +77,27 @@ function withoutScheme(endpoint: string): string {
 
 export function nextStep(title: string, lines: readonly string[], commands: readonly string[]): Remarks {
   return { kind: 'remarks', role: 'next', title, lines, commands, isVerbatim: true };
+}
+
+const { ca, name, use, server, defrag } = text.remedy;
+const remedies: Readonly<Partial<Record<TroubleId, string>>> = {
+  'certificate-ca': ca,
+  'certificate-name': name,
+  'certificate-use': use,
+  'data-permission': server,
+  'disk-failed': server,
+  removed: server,
+  'removed-data': server,
+  'unequal-clusters': server,
+  'unequal-data': server,
+};
+
+/** For a problem that only a client's error shows. The catalogue's remedies may presume evidence from the server. */
+export function clientRemedy(trouble: TroubleId, what?: string): string {
+  return remedies[trouble] ?? filled(troubles[trouble].remedy, what === undefined ? {} : { what });
+}
+
+/** Null unless the message is etcdctl's timeout of a defragmentation. */
+export function defragRemedy(message: string): string | null {
+  return /Failed to defragment .{0,300}deadline exceeded/.test(message) ? defrag : null;
 }

@@ -31,13 +31,8 @@ function inContainer(
   [ca, certificate, key]: readonly [string, string, string],
   request = status,
 ): string {
-  return [
-    `sudo ${crictl} exec "$(sudo ${crictl} ps -q --name '^etcd$')" etcdctl`,
-    `--cacert ${ca}`,
-    `--cert ${certificate}`,
-    `--key ${key}`,
-    request,
-  ].join(' ');
+  const exec = `sudo ${crictl} exec "$(sudo ${crictl} ps -q --name '^etcd$')"`;
+  return `${exec} etcdctl --cacert ${ca} --cert ${certificate} --key ${key} ${request}`;
 }
 
 const kubeadm: CollectionPlan = {
@@ -112,11 +107,11 @@ const bitnamiStatus = shellLine([
 ]);
 
 /** Bitnami's chart, which those of Milvus and APISIX include. */
-function chart({ pod, namespace }: Deployment, caveats: readonly string[] = []): CollectionPlan {
+function chart({ pod, namespace }: Deployment): CollectionPlan {
   const kubectl = shellLine(['kubectl', ...(namespace === null ? [] : ['-n', namespace])]);
   return {
     host: null,
-    caveats: namespace === null ? [...caveats, text.missing.namespace] : caveats,
+    caveats: namespace === null ? [text.missing.orCompose, text.missing.namespace] : [],
     commands: inPods(kubectl, 'app.kubernetes.io/name=etcd', pod, `-c etcd -- ${bitnamiStatus}`),
   };
 }
@@ -134,10 +129,6 @@ function singlePod({ pod, namespace }: Deployment): CollectionPlan {
       status: `${kubectl} exec ${name} -- etcdctl ${status}`,
     },
   };
-}
-
-function chartOrCompose(deployment: Deployment): CollectionPlan {
-  return chart(deployment, deployment.namespace === null ? [text.missing.orCompose] : []);
 }
 
 const plans: Readonly<Record<Exclude<Platform, 'managed'> | 'pod', (deployment: Deployment) => CollectionPlan>> = {
@@ -179,9 +170,9 @@ const plans: Readonly<Record<Exclude<Platform, 'managed'> | 'pod', (deployment: 
   openshift,
   systemd,
   patroni: unknown,
-  bitnami: chartOrCompose,
-  milvus: chartOrCompose,
-  apisix: chartOrCompose,
+  bitnami: chart,
+  milvus: chart,
+  apisix: chart,
 };
 
 /** What the API server of a managed control plane reveals about its etcd. */

@@ -118,8 +118,3 @@ export function mayReplace(evidence: ClusterEvidence, member: MemberEvidence): b
   if (agreeing.length === 0 || leader === null || others.length < majority) return false;
   return odd.includes(member) || (member.status.value === null && memberState(member, evidence) !== 'unreached');
 }
-
-/** The value of each member: `infra1 97 %, infra2 96 %`. */
-export function each<T>(seen: readonly (readonly [MemberEvidence, T])[], words: (value: T) => string): string {
-  return seen.map(([{ name }, value]) => `${name} ${words(value)}`).join(', ');
-}

@@ -14,6 +14,7 @@ import type { Block, Cause, Reason, Remarks } from '../answer.ts';
 import type { Assessment } from '../assessment.ts';
 import type { Finding } from '../check.ts';
 import { hostChecks } from '../machine/machine-checks.ts';
+import { addressOf } from '../repairs/plain.ts';
 import { fixLine } from './fix-commands.ts';
 import { isOfData } from './plan.ts';
 
@@ -130,6 +131,6 @@ function uncheckedMembers({
   const all = cluster?.members ?? [...new Map(configured.map((member) => [member.name, member])).values()];
   return all.flatMap(({ id, name, peerUrls: [url = ''] }) => {
     const isChecked = local?.members.some((member) => (member.id && id ? member.id === id : member.name === name));
-    return isChecked || !URL.canParse(url) ? [] : { name, address: new URL(url).hostname.replace(/^\[|\]$/g, '') };
+    return isChecked || !URL.canParse(url) ? [] : { name, address: addressOf({ peerUrls: [url] }) };
   });
 }

@@ -154,6 +154,10 @@ export class PodRemedies {
     return lacksLog && nodesOf(pods).length > 0 ? words.confirm({ command: sshCheck(nodesOf(pods)) }) : null;
   }
 
+  #responds({ name }: MemberPod): boolean {
+    return this.#members.some((member) => member.name === name && member.status.value !== null);
+  }
+
   #measure(): string {
     const nodes = nodesOf(this.#pods);
     return nodes.length > 0
@@ -164,9 +168,7 @@ export class PodRemedies {
   #inspect(members: readonly string[]): string {
     const pods = this.#podsOf(members);
     // A finding without members is about an endpoint that the member list lacks.
-    const isSilent = ({ name }: MemberPod): boolean =>
-      !this.#members.some((each) => each.name === name && each.status.value !== null);
-    const first = pods.find(isSilent) ?? pods[0];
+    const first = pods.find((pod) => !this.#responds(pod)) ?? pods[0];
     if (first === undefined) {
       if (nodesOf(this.#pods).length === 0)
         return words.inspect.noPod({ members, events: kubectlLine(this.#kube, 'get', 'events') });
@@ -209,9 +211,7 @@ export class PodRemedies {
 
   /** Where and how to run a command that needs a direct connection to every member. */
   #run(...command: readonly string[]): string {
-    const responds = ({ name }: MemberPod): boolean =>
-      this.#members.some((member) => member.name === name && member.status.value !== null);
-    const [node] = nodesOf([...this.#pods.filter(responds), ...this.#pods]);
+    const [node] = nodesOf([...this.#pods.filter((pod) => this.#responds(pod)), ...this.#pods]);
     if (node !== undefined && command[0] === 'fix')
       return words.place.ssh({ command: shellLine(['bench', ...command, '--ssh', nodesOf(this.#pods).join()]) });
     const bench = ['bench', ...command, '--endpoints'];

@@ -8,8 +8,7 @@ import { text } from '../../troubles/text/diagnosis.gen.ts';
 import { withPasswordHint } from '../advice/fix-commands.ts';
 import type { Block } from '../answer.ts';
 import type { Assessment, Verdict } from '../assessment.ts';
-import { backupChecks, saveWords } from '../backup/backup-checks.ts';
-import { restoreFindings, restoreWords } from '../backup/backup-restore.ts';
+import { backupChecks, restoreFindings, restoreWords, saveWords } from '../backup/backup-checks.ts';
 import { type Finding, hasStatus, isFound, judgeAll } from '../check.ts';
 import { hostChecks } from '../machine/machine-checks.ts';
 import { memberVersions } from '../newer-version.ts';
@@ -25,7 +24,7 @@ import { gatherClues } from '../rules/member-clues.ts';
 import { firstSnapshots, withoutWaiting } from '../rules/membership/first-snapshot.ts';
 import { upgradeNotes } from '../rules/membership/setup-checks.ts';
 import { metricFindings } from '../rules/metrics.ts';
-import { clientAccess } from '../rules/network/client-access.ts';
+import { clientAccess } from '../rules/network/listener-checks.ts';
 import { clusterSignals } from '../rules/observations.ts';
 import { producers } from '../rules/producers.ts';
 import { resourceClues, withHostStops } from '../rules/resources/clues.ts';
@@ -39,8 +38,7 @@ import { withVantages } from '../view/vantage.ts';
 import { diagnoseWithPods } from './diagnose-with-pods.ts';
 import { leads } from './differences.ts';
 import { memberTable } from './member-table.ts';
-import { remarksOn } from './remarks.ts';
-import { type Unchecked, uncheckedAreas } from './unchecked.ts';
+import { remarksOn, type Unchecked, uncheckedAreas } from './remarks.ts';
 
 /** `host` has the facts about the host of a member, and `beside` the logs, configuration and certificate files of members. */
 export function assessCluster(

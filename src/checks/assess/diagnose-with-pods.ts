@@ -21,6 +21,7 @@ import {
 import { catalogue } from '../diagnosis/graph.ts';
 import type { Normal } from '../diagnosis/observation.ts';
 import { isRejectionOf, unreadyApiServers } from '../rules/clients/unready-api-servers.ts';
+import { memberClue } from '../rules/clue.ts';
 import { missingPodClues, unlistedPodClues } from '../rules/membership/pod-membership.ts';
 import { diagnosePods, withoutAnsweredAdvice } from '../rules/pods/pods.ts';
 import { containerFindings } from '../rules/resources/containers.ts';
@@ -161,14 +162,9 @@ function smallMemoryLimit({ name: member, usage }: MemberPod, cluster: ClusterEv
   const heapBytes = heaps.length === 0 ? 0 : minOf(heaps);
   if (limitBytes >= Math.max(viableBytesMin, heapBytes)) return [];
   const words = text.memory.tooSmall({ limitBytes, neededBytes: heapBytes > limitBytes ? heapBytes : null });
-  const problem = 'out-of-memory';
-  return [
-    {
-      ...{ state: 'abnormal', signal: 'memory-limit', problem, effect: 'later', members: [member] },
-      summary: diagnosis.clues.down({ member, reason: words }),
-      reason: { member, from: 'settings', id: problem, words, proof: null, remedy: text.memory.remedy },
-    },
-  ];
+  const { remedy } = text.memory;
+  const reason = { member, from: 'settings', id: 'out-of-memory', words, proof: null, remedy } as const;
+  return [{ ...memberClue(reason, diagnosis.clues.down({ member, reason: words })), signal: 'memory-limit' }];
 }
 
 /** A small memory limit makes an OOM kill likely, but does not prove it. */

@@ -1,13 +1,18 @@
-/** What logs, configuration and the host show that is neither a finding nor the cause of one. It decides nothing. */
+/** What logs, configuration and the host show that is neither a finding nor the cause of one, and what was not checked. It decides nothing. */
+import { groupBy } from '../../base/group-by.ts';
+import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { MemberArtifacts } from '../../collect/member-artifacts.ts';
 import type { MemberLog } from '../../logs/story.ts';
 import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
+import { text as kubeText } from '../../troubles/text/kube-verdict.gen.ts';
+import { text as resourceText } from '../../troubles/text/resources.gen.ts';
 import type { Block, Cause, Reason, Remarks, TimedCause } from '../answer.ts';
+import type { Finding } from '../check.ts';
 import { catalogue } from '../diagnosis/graph.ts';
 import type { Logs } from '../rules/log-clues.ts';
+import { unreadKind } from '../rules/resources/reading.ts';
 import { risksIn } from '../rules/setup/settings.ts';
-import type { Unchecked } from './unchecked.ts';
 
 interface Seen extends MemberArtifacts {
   readonly logs: Logs;
@@ -79,12 +84,10 @@ function notChecked({ local, unchecked = [] }: Seen): Remarks {
     log?.missing ? text.remarks.unread({ member, why: log.missing }) : [],
   );
   const others = local?.others ?? [];
-  const byHost = [...new Set(others.map(({ host }) => host))].map((host) => {
-    const etcds = others
-      .filter((other) => other.host === host)
-      .map(({ name, pid }) =>
-        pid === null ? text.remarks.stopped({ name }) : text.remarks.running({ name, pid: String(pid) }),
-      );
+  const byHost = [...groupBy(others, ({ host }) => host)].map(([host, same]) => {
+    const etcds = same.map(({ name, pid }) =>
+      pid === null ? text.remarks.stopped({ name }) : text.remarks.running({ name, pid: String(pid) }),
+    );
     return text.remarks.otherEtcds({ host: host ?? text.remarks.thisHost, count: etcds.length, etcds });
   });
   return {
@@ -94,4 +97,47 @@ function notChecked({ local, unchecked = [] }: Seen): Remarks {
     lines: [...unchecked.map(({ remedy }) => remedy), ...unread, ...byHost],
     commands: others.map(({ command }) => command),
   };
+}
+
+/** An important area that a check of a cluster could not see. A result must name it, or it would pass for healthy. */
+export interface Unchecked {
+  readonly area: string;
+  /** How to include it. */
+  readonly remedy: string;
+}
+
+export function uncheckedAreas(
+  { members, alarms }: ClusterEvidence,
+  findings: readonly Finding[],
+  { kube }: MemberArtifacts,
+): Unchecked[] {
+  const areas: Unchecked[] = [];
+  const { metrics, hashes } = text.unchecked;
+  const started = members.filter(({ clientUrls }) => clientUrls.length > 0);
+  const blind = started.filter((member) => member.metrics.missing !== null);
+  if (blind.length > 0) {
+    const area = metrics.area({ members: blind.length === started.length ? null : blind });
+    const remedy = kube === undefined ? metrics.remedy : kubeText.remedy.noMetrics;
+    const { status, metrics: unread } = blind[0]!;
+    areas.push({
+      area,
+      remedy: remedy({ why: status.code === 'password-withheld' ? status.missing : unread.missing! }),
+    });
+  }
+  if (alarms.missing !== null) {
+    const remedy = text.unchecked.alarms.remedy({ why: alarms.missing, isTimeout: alarms.code === 'timeout' });
+    areas.push({ area: text.unchecked.alarms.area, remedy });
+  }
+  const voters = started.filter(({ isLearner }) => !isLearner);
+  const why = voters.find(
+    ({ hash, status }) => hash.missing !== null && hash.code !== 'not-wanted' && status.missing === null,
+  )?.hash.missing;
+  if (voters.length > 1 && why && findings.some(({ id, status }) => id === 'corruption' && status !== 'fail'))
+    areas.push({ area: hashes.area, remedy: hashes.remedy({ why }) });
+  for (const kind of ['process', 'files', 'cgroup'] as const) {
+    const affected = { members: members.filter(({ unread }) => unread?.map(unreadKind).includes(kind)) };
+    const { area, remedy } = resourceText.unread[kind];
+    if (affected.members.length > 0) areas.push({ area: area(affected), remedy: remedy(affected) });
+  }
+  return areas;
 }

@@ -1,6 +1,8 @@
 /** One diagnosis from saved files of any kind. */
 import type { MemberArtifacts } from '../../collect/member-artifacts.ts';
 import { sortLogs } from '../../collect/member-identity.ts';
+import { specificityOf } from '../../troubles/specificity.ts';
+import { troubles } from '../../troubles/table.gen.ts';
 import { text as diagnosis } from '../../troubles/text/diagnosis.gen.ts';
 import { text } from '../../troubles/text/saved-cluster.gen.ts';
 import { missingEvidence } from '../advice/missing-evidence.ts';
@@ -8,19 +10,29 @@ import { type Block, type Cause, timedCauses } from '../answer.ts';
 import type { Assessment, Verdict } from '../assessment.ts';
 import { type Finding, hasStatus } from '../check.ts';
 import { assessConfig } from '../config/assess-config.ts';
-import { type Clue, type Diagnosed, diagnoseFindings, type Measurement, measurementsOf } from '../diagnosis/causes.ts';
+import {
+  type Clue,
+  type Contribution,
+  type Diagnosed,
+  diagnoseFindings,
+  type Measurement,
+  measurementsOf,
+} from '../diagnosis/causes.ts';
 import type { Normal } from '../diagnosis/observation.ts';
 import { assessLogs } from '../log/assess-logs.ts';
 import { memberVersions } from '../newer-version.ts';
 import type { Profile } from '../profiles.ts';
+import { clientContribution } from '../rules/clients/client-errors.ts';
+import { failedRequests } from '../rules/clients/failed-requests.ts';
+import { hostContribution } from '../rules/host-clues.ts';
 import { logFindings, Logs, pastCauses } from '../rules/log-clues.ts';
-import { withoutAnsweredAdvice } from '../rules/pods/pods.ts';
+import { podContribution, withoutAnsweredAdvice } from '../rules/pods/pods.ts';
 import { savedFindings, savedSignals, withSkippedChecks } from '../rules/reported-checks.ts';
 import { reportedClues, storyOfPods } from '../rules/reported-clues.ts';
 import { settingsFindings } from '../rules/setup/settings.ts';
-import { memberLists, memberWithId } from '../view/reported-members.ts';
+import type { KnownMember } from '../view/member-pods.ts';
+import { hostsOf, memberLists, memberWithId } from '../view/reported-members.ts';
 import { savedCluster, type SavedCluster, type SavedInput } from '../view/saved-cluster.ts';
-import { contributions, type Contributions } from './contributions.ts';
 import { doubtsAbout } from './doubts.ts';
 import { filesUsed } from './files-used.ts';
 import { reportedMemberTable } from './member-table.ts';
@@ -218,4 +230,52 @@ function clusterHeadline({ members, isComplete, leader, evidence, input }: Saved
 /** `2021-08-03 09:12 UTC` */
 function timeOf({ saved: { collectedAt } }: SavedInput): string | null {
   return collectedAt && `${new Date(collectedAt).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+}
+
+interface Contributions extends Contribution {
+  /** The ids of the findings that show only that a client's requests failed. */
+  readonly symptoms: ReadonlySet<string>;
+  readonly names: readonly string[];
+}
+
+/** Joins what pods, host output and the errors of clients contribute to the diagnosis. */
+function contributions(cluster: SavedCluster, logs: Logs, profile: Profile): Contributions {
+  const members = knownMembers(cluster, logs);
+  const { input } = cluster;
+  const requests = failedRequests(cluster);
+  const errors = clientContribution(input, members);
+  // The error of etcdctl says more than that of the program that ran it.
+  const clients = [requests, requests.clues.length > 0 ? withoutWrappers(errors) : errors];
+  const parts = [podContribution(input, members), hostContribution(input, members, profile), ...clients];
+  const symptoms = clients.flatMap(({ clues }) => clues).filter(({ problem }) => problem && troubles[problem].symptom);
+  return {
+    findings: parts.flatMap(({ findings }) => findings),
+    clues: parts.flatMap(({ clues }) => clues),
+    symptoms: new Set(symptoms.map(({ signal }) => signal)),
+    names: members.map(({ name }) => name),
+  };
+}
+
+function withoutWrappers({ findings, clues }: Contribution): Contribution {
+  return { findings, clues: clues.filter(({ finding }) => specificityOf(finding?.trouble ?? null) !== 'wrapper') };
+}
+
+/** A member list is complete. Without one, the logs and the pods may show further members. */
+function knownMembers({ members, isComplete, input }: SavedCluster, logs: Logs): readonly KnownMember[] {
+  const known = new Map<string, KnownMember>();
+  const add = ({ name, addresses, isRunning }: KnownMember): void => {
+    const before = known.get(name);
+    if (before === undefined && isComplete && known.size >= members.length) return;
+    const all = [...new Set([...(before?.addresses ?? []), ...addresses])];
+    known.set(name, { name, addresses: all, isRunning: before?.isRunning ?? isRunning });
+  };
+  for (const member of members) {
+    const isRunning = member.state === 'unknown' ? null : member.state === 'up';
+    add({ name: member.name, addresses: hostsOf(member), isRunning });
+  }
+  for (const { memberName, name, addresses, isRunning } of input.saved.pods)
+    add({ name: memberName ?? name, addresses, isRunning });
+  for (const name of logs.names)
+    add({ name, addresses: [], isRunning: logs.stopClues(name, false).length > 0 ? false : null });
+  return [...known.values()];
 }

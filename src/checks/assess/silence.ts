@@ -7,7 +7,7 @@ import { text } from '../../troubles/text/diagnosis.gen.ts';
 import type { Assessment } from '../assessment.ts';
 import { type Finding, findingOf } from '../check.ts';
 import { type Clue, type Diagnosed, diagnoseFindings, fullShares, measurementsOf } from '../diagnosis/causes.ts';
-import { Logs } from '../rules/log-clues.ts';
+import { Logs, rejections } from '../rules/log-clues.ts';
 import { startupCause, startupClue } from '../rules/quorum/startup.ts';
 import { withSilenceClues } from '../rules/resources/clues.ts';
 import { driftClues } from '../rules/setup/drift.ts';
@@ -26,8 +26,6 @@ interface Part {
 
 const { title, threshold, why } = text.silence;
 const unreachable: Rule = { id: 'unreachable', title, threshold, why, trouble: 'no-answer', effect: 'no-writes' };
-
-const rejections = /^(certificate|other-cluster$|other-member$)/;
 
 export function assessSilence(seen: Silence): Assessment {
   const { checkedAt, endpoints } = seen.evidence;
@@ -66,7 +64,7 @@ function isTlsFailure({ evidence: { kind } }: Silence): boolean {
 
 /** Nothing is known about the quorum, so the remedy of a log, which states its own conditions, is all there is. */
 function cluesOf(seen: Silence, logs: Logs): readonly Clue[] {
-  return reasonsFor(seen, logs, isTlsFailure(seen)).map((clue) => ({
+  return reasonsFor(seen, logs).map((clue) => ({
     ...clue,
     roles: ['voter'],
     // Pods have their own remedy for lost data.
@@ -122,16 +120,17 @@ function diagnose(parts: readonly Part[], risks: readonly Finding[]): Diagnosed 
   );
 }
 
-function reasonsFor(seen: Silence, logs: Logs, isOfTls: boolean): readonly Clue[] {
+function reasonsFor(seen: Silence, logs: Logs): readonly Clue[] {
   const members = seen.local?.members ?? [];
   const ofFiles = members.flatMap((member) => handshakeClues(member, seen.evidence));
-  if (isOfTls) return [...expiredCertificates(seen), ...ofFiles, ...staleAuthorities(seen, logs)].slice(0, 1);
+  if (isTlsFailure(seen))
+    return [...expiredCertificates(seen), ...ofFiles, ...staleAuthorities(seen, logs)].slice(0, 1);
   return ofFiles.length > 0 ? ofFiles : withObstacles(members, withSilenceClues(seen, absences(seen, logs)));
 }
 
 function staleAuthorities({ evidence, local }: Silence, logs: Logs): readonly Clue[] {
   if (evidence.kind !== 'clientCertificate') return [];
-  const current = logs.currentClues(new Map(logs.names.map((name) => [name, null])));
+  const current = logs.currentClues();
   return (local?.members ?? [])
     .flatMap((member) => driftClues(member, current))
     .filter(({ problem }) => problem === 'stale-ca')
@@ -183,7 +182,7 @@ function absences({ evidence: { kind, endpoints }, config, local }: Silence, log
   if (cause?.problem === 'data-locked') return probed;
   if (stops.length > 0) return stops;
   if (kind !== 'timeout') return probed;
-  const current = logs.currentClues(new Map(logs.names.map((name) => [name, null])));
+  const current = logs.currentClues();
   const drifted = (local?.members ?? []).flatMap((member) => driftClues(member, current));
   // The probes use neither the proxy of the process nor the CA file that it loaded.
   if (cause === null || drifted.length > 0) return [...drifted, ...current];

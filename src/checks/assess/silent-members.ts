@@ -1,5 +1,6 @@
 /** Splits the evidence of a cluster that does not respond by member, and joins the diagnoses of the members again. */
-import type { MemberArtifacts, LocalMemberEvidence, SilenceEvidence } from '../../collect/member-artifacts.ts';
+import { groupBy } from '../../base/group-by.ts';
+import type { LocalMemberEvidence, MemberArtifacts, SilenceEvidence } from '../../collect/member-artifacts.ts';
 import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { evidence } from '../../troubles/tell.ts';
 import { text } from '../../troubles/text/silent-members.gen.ts';
@@ -87,8 +88,7 @@ export function joinMembers(diagnoses: readonly MemberDiagnosis[], silenceId: st
   const logged = diagnoses
     .flatMap(({ findings }) => findings)
     .filter(({ id }) => id !== silenceId && !problems.has(id));
-  const ids = new Set(logged.map(({ id }) => id));
-  return together([...joined, diagnoseFindings([...ids].map((id) => merged(logged.filter((each) => each.id === id))))]);
+  return together([...joined, diagnoseFindings([...groupBy(logged, ({ id }) => id).values()].map(merged))]);
 }
 
 export function together(parts: readonly Diagnosed[]): Diagnosed {

@@ -10,8 +10,7 @@ import type { Assessment, Verdict } from '../assessment.ts';
 import { judgeAll } from '../check.ts';
 import { diagnoseFindings } from '../diagnosis/causes.ts';
 import { judgeContents } from '../rules/space/contents.ts';
-import { isDated, saveWords, snapshotChecks } from './backup-checks.ts';
-import { restoreFindings, restoreWords } from './backup-restore.ts';
+import { isDated, restoreFindings, restoreWords, saveWords, snapshotChecks } from './backup-checks.ts';
 
 export function assessBackup({ checkedAt, backup, contents }: SnapshotEvidence): Assessment {
   const saveCommand = shellLine(['etcdctl', ...saveWords(checkedAt)]);
@@ -19,14 +18,7 @@ export function assessBackup({ checkedAt, backup, contents }: SnapshotEvidence):
   const findings = [...judgeAll(snapshotChecks, subject), ...restoreFindings(backup)];
   const { value } = backup;
   const isUnknown = value !== null && (value.unread !== null || value.tried?.outcome === 'untried');
-  const rows = (value === null ? [] : [value]).map(({ file, savedAt, bytes, revision }) => {
-    return [
-      file,
-      isDated({ savedAt }) ? savedAt : '–',
-      formatBytes(bytes),
-      revision === null ? '–' : formatNumber(revision),
-    ];
-  });
+  const rows = value === null ? [] : [rowOf(value)];
   const columns = ['file', 'saved', 'size', 'revision'];
   const blocks: Block[] = [{ kind: 'table', title: text.verdict.tableTitle, of: 'settings', columns, rows }];
   const usage = judgeContents(contents, value?.bytes ?? 0);
@@ -47,4 +39,9 @@ function meaningOf(verdict: Verdict, backup: BackupEvidence): string {
   if (restored !== null && verdict !== 'FAIL') return `${backup.file} ${restored}`;
   const packing = backup.packing && packedWords(backup.packing);
   return text.verdict.headline({ ...backup, meaning: text.verdict[verdict], packing });
+}
+
+function rowOf({ file, savedAt, bytes, revision }: BackupEvidence): string[] {
+  const saved = isDated({ savedAt }) ? savedAt : '–';
+  return [file, saved, formatBytes(bytes), revision === null ? '–' : formatNumber(revision)];
 }

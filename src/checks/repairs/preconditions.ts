@@ -6,9 +6,15 @@ import { isAtLeast, isBetween } from '../../base/version.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { missedMembers, quorumStateOf } from '../../collect/member-state.ts';
 import { text } from '../../troubles/text/repairs.gen.ts';
-import { isOutOfSpace, quotaShareOf } from '../view/quota.ts';
+import {
+  defragmentedBytesMax,
+  hasReclaimableSpace,
+  isOutOfSpace,
+  mayHideFreeSpace,
+  quotaShareOf,
+  reclaimableShareMin,
+} from '../view/quota.ts';
 import { scrapesOf } from '../view/scrape-window.ts';
-import { defragmentedBytesMax, hasReclaimableSpace, mayHideFreeSpace, reclaimableShareMin } from './database-size.ts';
 import { on } from './plain.ts';
 import type { PrintedStep } from './repair.ts';
 

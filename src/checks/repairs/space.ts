@@ -3,19 +3,20 @@
  * watchers that were disconnected for less than that can resume.
  */
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
-import { quorumStateOf, highestRevision } from '../../collect/member-state.ts';
+import { highestRevision, quorumStateOf } from '../../collect/member-state.ts';
 import { text } from '../../troubles/text/repairs.gen.ts';
 import { flagWords } from '../setting-words.ts';
 import {
+  hasReclaimableSpace,
   isAlarmLeft,
   isOutOfSpace,
   largeFiles,
+  mayHideFreeSpace,
   quotaShareOf,
   quotaShareWarn,
   smallQuota,
   type SmallQuota,
 } from '../view/quota.ts';
-import { hasReclaimableSpace, mayHideFreeSpace } from './database-size.ts';
 import { defragmentSteps, hasUnusedSpace, learnerSteps } from './defragmentation.ts';
 import { onMachine, until } from './plain.ts';
 import { spareVoter } from './preconditions.ts';

@@ -43,10 +43,9 @@ export function whoHas(marks: Marks): readonly Distribution[] {
 
 type Sign = (marks: Marks) => boolean;
 
-const hasKey =
-  (mark: KeyMark): Sign =>
-  ({ keys }) =>
-    keys?.includes(mark) === true;
+function hasKey({ keys }: Marks, mark: KeyMark): boolean {
+  return keys?.includes(mark) === true;
+}
 
 function hasIssuer({ certificates }: Marks, pattern: RegExp): boolean {
   return certificates.some(({ issuer = '' }) => pattern.test(issuer));
@@ -77,20 +76,20 @@ const signs: readonly (readonly [Kubernetes, Sign])[] = [
       areNamed(marks, /^etcd-[\w-]+$/) &&
       (arePeersAt(marks, /\/etcd-[\w-]+\.internal\./) || areServedAt(marks, /:400[123]$/)),
   ],
-  [openshift, (marks) => hasKey('openshift')(marks) || hasIssuer(marks, /\bCN=openshift-etcd_/)],
-  [rke2, hasKey('rke2')],
-  [k3s, hasKey('k3s')],
+  [openshift, (marks) => hasKey(marks, 'openshift') || hasIssuer(marks, /\bCN=openshift-etcd_/)],
+  [rke2, (marks) => hasKey(marks, 'rke2')],
+  [k3s, (marks) => hasKey(marks, 'k3s')],
   [
     k0s,
     (marks) =>
-      hasKey('k0s')(marks) ||
+      hasKey(marks, 'k0s') ||
       hasSubject(marks, /\bO=etcd-server\b/) ||
       (marks.members.length > 1 && areServedAt(marks, /^https:\/\/127\.0\.0\.1:2379$/)),
   ],
-  [talos, (marks) => hasKey('talos')(marks) || hasIssuer(marks, /^O=etcd$/)],
+  [talos, (marks) => hasKey(marks, 'talos') || hasIssuer(marks, /^O=etcd$/)],
   [
     kubespray,
-    (marks) => hasSubject(marks, /\bCN=etcd-member-/) || (hasKey('external')(marks) && areNamed(marks, /^etcd\d+$/)),
+    (marks) => hasSubject(marks, /\bCN=etcd-member-/) || (hasKey(marks, 'external') && areNamed(marks, /^etcd\d+$/)),
   ],
-  [kubeadm, (marks) => hasKey('kubeadm')(marks) && !hasKey('external')(marks)],
+  [kubeadm, (marks) => hasKey(marks, 'kubeadm') && !hasKey(marks, 'external')],
 ];

@@ -1,6 +1,7 @@
 /** What dmesg, df and fio show about a host. */
+import { groupBy } from '../../base/group-by.ts';
 import { text } from '../../troubles/text/saved-hosts.gen.ts';
-import { type Finding, merged } from '../check.ts';
+import { hasStatus, merged } from '../check.ts';
 import type { Clue, Contribution } from '../diagnosis/causes.ts';
 import { type Profile, profiles } from '../profiles.ts';
 import type { KnownMember } from '../view/member-pods.ts';
@@ -21,19 +22,16 @@ export function hostContribution(
       host,
     })),
   );
-  const clues = results.flatMap(({ host, ...result }) => (isAbnormal(result.finding) ? clueOf(host, result) : []));
+  const clues = results.flatMap(({ host, ...result }) =>
+    hasStatus([result.finding], 'warn', 'fail') ? clueOf(host, result) : [],
+  );
   // A check has one finding for all hosts: its clues, or else its skips, or else its passes.
   const others = results.map(({ finding }) => finding).filter(({ id }) => !clues.some(({ signal }) => signal === id));
-  const findings = [...new Set(others.map(({ id }) => id))].map((id) => {
-    const own = others.filter((finding) => finding.id === id);
+  const findings = [...groupBy(others, ({ id }) => id).values()].map((own) => {
     const skipped = own.filter(({ status }) => status === 'skip');
     return merged(skipped.length > 0 ? skipped : own);
   });
   return { findings, clues };
-}
-
-function isAbnormal({ status }: Finding): boolean {
-  return status === 'warn' || status === 'fail';
 }
 
 /** The engine lets nothing that is over explain a current problem. */

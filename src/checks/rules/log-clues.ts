@@ -1,5 +1,6 @@
 /** Clues from the logs of members. A log says something about the present only if it is recent, and from that member. */
 import { maxOf, minOf } from '../../base/extremes.ts';
+import { groupBy } from '../../base/group-by.ts';
 import { sum } from '../../base/sum.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { LocalMemberEvidence, MemberArtifacts } from '../../collect/member-artifacts.ts';
@@ -35,7 +36,7 @@ const startMs = 2_000;
 const stops: ReadonlySet<string> = new Set(['wrong-data', 'does-not-start', 'ends']);
 /** That a log ends says no more than the cluster does. */
 const guesses: ReadonlySet<string> = new Set(['silent', 'killed-unseen']);
-const rejections = /^(certificate|other-cluster$|other-member$)/;
+export const rejections = /^(certificate|other-cluster$|other-member$)/;
 
 /** The logs of a cluster's members, diagnosed together, at the moment of a check. */
 export class Logs {
@@ -54,7 +55,7 @@ export class Logs {
     checkedAt: string,
     cluster: ClusterEvidence | null = null,
   ) {
-    const lines = logs.reduce((sum, log) => sum + log.lines, 0);
+    const lines = sum(logs, (log) => log.lines);
     this.answer = assessLogs({ otherLines: 0, ...beside.story, members: logs, lines }, cluster);
     this.#logs = logs;
     this.#cluster = cluster;
@@ -88,7 +89,7 @@ export class Logs {
   }
 
   /** The problems of running members that continue at the time of the check. `ids` has the id of each member by its name. */
-  currentClues(ids: ReadonlyMap<string, string | null>): readonly Clue[] {
+  currentClues(ids = new Map<string, string | null>(this.names.map((name) => [name, null]))): readonly Clue[] {
     // A log knows the other members only by their ids. An id that is not in the list belongs to a member that was removed.
     const names = new Map(
       [...ids].flatMap(([name, id]) => [
@@ -310,5 +311,17 @@ export function pastCauses(logs: Assessment): readonly TimedCause[] {
 export function logFindings(logs: Assessment): readonly Finding[] {
   const ongoing = timedCauses(logs).filter(({ holds }) => holds);
   const findings = ongoing.map((cause) => findingFor(cause, 'fail'));
-  return [...new Set(findings.map(({ id }) => id))].map((id) => merged(findings.filter((each) => each.id === id)));
+  return [...groupBy(findings, ({ id }) => id).values()].map(merged);
+}
+
+/** Times without a zone are UTC, as in a container, or local time. */
+export function recentEntries(
+  log: MemberLog,
+  checkedAt: string,
+  beside: MemberArtifacts,
+  withinMs: number,
+): readonly LogEntry[] {
+  const zones = log.zoneMinutes === null ? [0, beside.zoneMinutes ?? 0] : [0];
+  const checkedMs = Date.parse(checkedAt);
+  return log.entries.filter(({ toMs }) => zones.some((zone) => Math.abs(checkedMs - toMs + zone * 60_000) < withinMs));
 }

@@ -13,7 +13,7 @@ import { latencies } from './disk/latency.ts';
 import { stateWords, unstartedVoters } from './member-words.ts';
 import type { Refinement } from './producer.ts';
 import { producers } from './producers.ts';
-import { roundTrips } from './quorum/speed-checks.ts';
+import { isOnSlowestLink } from './resources/harm.ts';
 import { spaceSignals } from './space/quota-cause.ts';
 import { hasExpiredServerCertificate, refusedMembers } from './tls/certificate-checks.ts';
 
@@ -85,8 +85,7 @@ const refinements: Readonly<Record<string, Refinement>> = {
   // Nothing that is measured now explains an hour of the last week.
   'worst-hour-elections': () => ({ isCumulative: true, interval: { fromMs: 0, toMs: 0, isOngoing: false } }),
   cpu: (cluster, { evidence, members = [] }) => {
-    const [slowest] = roundTrips(cluster).value ?? [];
-    const isOnLink = members.some((name) => name === slowest?.from || name === slowest?.to);
+    const isOnLink = isOnSlowestLink(members, cluster);
     return { summary: text.causes.cpu({ evidence }), quotesEvidence: true, shares: { 'round-trip': Number(isOnLink) } };
   },
   certificates: (evidence) => {

@@ -1,9 +1,11 @@
 /** Checks of what the target version replays at startup. They need a data directory: a backup has no WAL and no Raft snapshot. */
 import { formatList } from '../../base/figures.ts';
+import { groupBy } from '../../base/group-by.ts';
 import { shellLine } from '../../base/shell-line.ts';
 import type { MemberEvidence } from '../../collect/cluster-evidence.ts';
 import { foundExcept, type Seen, unseen } from '../../collect/seen.ts';
 import type { ReplayEvidence } from '../../collect/upgrade-evidence.ts';
+import { lowestMinor, minorOf, versionOf } from '../../collect/upgrade-route.ts';
 import { upgradeRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/upgrade.gen.ts';
 import { formatAge, hoursBetween } from '../backup/backup-checks.ts';
@@ -11,7 +13,6 @@ import { check } from '../check.ts';
 import { printSteps } from '../repairs/print-steps.ts';
 import { planRaftSnapshots } from '../repairs/upgrade.ts';
 import type { Told } from '../rules/needs.ts';
-import { lowestMinor, minorOf, versionOf } from '../../collect/upgrade-route.ts';
 import type { UpgradeCheck, UpgradeSubject } from './subject.ts';
 
 /** The first minor version ahead that rejects old entries: 6 or 7. Later steps are judged once the cluster has reached them. */
@@ -94,9 +95,8 @@ function rejectedIn({ v2Requests, ownV2Requests }: ReplayEvidence, minor: number
 
 /** `infra1 and infra2: this; infra3: that` */
 function byMember(all: Told<ReplayEvidence>, wordsOf: (replay: ReplayEvidence) => string): string {
-  const names = new Map<string, string[]>();
-  for (const [{ name }, replay] of all) names.set(wordsOf(replay), [...(names.get(wordsOf(replay)) ?? []), name]);
-  return [...names].map(([words, some]) => `${formatList(some)}: ${words}`).join('; ');
+  const groups = [...groupBy(all, ([, replay]) => wordsOf(replay))];
+  return groups.map(([words, same]) => `${formatList(same.map(([{ name }]) => name))}: ${words}`).join('; ');
 }
 
 export const v2Keys: UpgradeCheck = check({

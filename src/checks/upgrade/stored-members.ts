@@ -1,14 +1,15 @@
 /** Compares the member list in the database with the live one. Before 3.5.26 etcd silently let the two diverge. */
 import { formatBytes, formatList } from '../../base/figures.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
+import { nameWithId } from '../../collect/member-state.ts';
 import { unseen } from '../../collect/seen.ts';
 import type { StoredList } from '../../collect/upgrade-evidence.ts';
+import { bridges, isBefore, lowestMinor, versionOf } from '../../collect/upgrade-route.ts';
 import { upgradeRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/upgrade.gen.ts';
 import { check } from '../check.ts';
-import { planRestarts } from '../repairs/upgrade.ts';
 import { printSteps } from '../repairs/print-steps.ts';
-import { bridges, isBefore, lowestMinor, versionOf } from '../../collect/upgrade-route.ts';
+import { planRestarts } from '../repairs/upgrade.ts';
 import type { UpgradeCheck } from './subject.ts';
 
 const say = text.members;
@@ -81,11 +82,10 @@ function isOutdated({ from }: StoredList, { members }: ClusterEvidence): boolean
 }
 
 /** `the database of infra1 and a snapshot of infra2 (2 GiB)` */
-export function sourcesOf(lists: readonly StoredList[], { members }: ClusterEvidence): string {
-  const nameOf = (memberId: string): string => members.find(({ id }) => id === memberId)?.name ?? memberId;
-  const own = lists.flatMap(({ from }) => (from.kind === 'directory' ? nameOf(from.memberId) : []));
+export function sourcesOf(lists: readonly StoredList[], cluster: ClusterEvidence): string {
+  const own = lists.flatMap(({ from }) => (from.kind === 'directory' ? nameWithId(cluster, from.memberId) : []));
   const saved = lists.flatMap(({ from }) =>
-    from.kind === 'snapshot' ? `${nameOf(from.memberId)} (${formatBytes(from.bytes)})` : [],
+    from.kind === 'snapshot' ? `${nameWithId(cluster, from.memberId)} (${formatBytes(from.bytes)})` : [],
   );
   return formatList([
     ...(own.length === 0 ? [] : [say.databases({ members: own })]),

@@ -25,14 +25,8 @@ export function describeCpuPressure({ name: member, resources }: MemberEvidence)
   const waitShare = waitShareOf(cpu);
   const stealShare = cpu.stealShare >= stealShareMin ? cpu.stealShare : null;
   if (stealShare === null && (waitShare < waitShareMin || cpu.busyShare < busyShareMin)) return null;
-  return text.cpuContention.evidence({
-    member,
-    waitShare,
-    stealShare,
-    delayMs: cpu.delayMs,
-    cpus: cpu.cpus,
-    busyShare: cpu.busyShare,
-  });
+  const { delayMs, cpus, busyShare } = cpu;
+  return text.cpuContention.evidence({ member, waitShare, stealShare, delayMs, cpus, busyShare });
 }
 
 /** A starved process uses little CPU too, so only the scheduler's statistics can show this. */

@@ -26,14 +26,3 @@ function periodOf(retention: string): string {
   const ms = parseGoDurationMs(/^\+?\d+$/.test(retention) ? `${retention}h` : retention);
   return ms ? goDurationText(ms) : '0';
 }
-
-/** The members whose flags are known, grouped by the value of this one. The largest group comes last. */
-export function groupByFlag(
-  members: readonly MemberEvidence[],
-  name: string,
-): readonly { readonly value: string; readonly members: readonly MemberEvidence[] }[] {
-  const values = new Set(members.flatMap((member) => flagOf(member, name) ?? []));
-  return [...values]
-    .map((value) => ({ value, members: members.filter((member) => flagOf(member, name) === value) }))
-    .sort((a, b) => a.members.length - b.members.length);
-}

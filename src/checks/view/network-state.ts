@@ -1,5 +1,5 @@
 /** The network probes of each member, and what they say about the latency between members. */
-import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
+import type { ClusterEvidence, MemberEvidence, PeerEvidence } from '../../collect/cluster-evidence.ts';
 import { viewsOf } from '../../collect/member-state.ts';
 import type { MemberNetwork, Transfer } from '../../collect/network/network-evidence.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
@@ -88,4 +88,9 @@ export function stallingMembers(evidence: ClusterEvidence): readonly Stalls[] {
     return linkMs < stallMs / 4 ? { member, connectMs, stallMs, ...peer.transfer.small } : [];
   });
   return all.some(({ peer }) => peer?.transfer?.small.stalls === 0) ? slow : [];
+}
+
+/** What the metrics of `from` show of its connection to `to`. */
+export function linkOf(from: MemberEvidence, to: MemberEvidence): PeerEvidence | undefined {
+  return from.metrics.value?.peers.find(({ id }) => id === to.id);
 }

@@ -1,4 +1,5 @@
 /** Groups the output of dmesg, df and fio by host, and finds the member and the data directory of each host. */
+import { groupBy } from '../../base/group-by.ts';
 import { settingOf, type Settings } from '../../collect/settings.ts';
 import type { HostRecord, Mount } from '../../outputs/host/records.ts';
 import type { Finding } from '../check.ts';
@@ -24,11 +25,10 @@ export interface HostResult {
 }
 
 export function savedHosts({ saved, config }: SavedInput, members: readonly KnownMember[]): readonly SavedHost[] {
-  const byName = new Map<string | null, HostRecord[]>();
-  for (const record of saved.hosts) {
-    const name = saved.files[record.file]?.node ?? (record.kind === 'kernel' ? record.host : null);
-    byName.set(name, [...(byName.get(name) ?? []), record]);
-  }
+  const byName = groupBy(
+    saved.hosts,
+    (record) => saved.files[record.file]?.node ?? (record.kind === 'kernel' ? record.host : null),
+  );
   // A journal names its host, and the df output that was pasted with it does not.
   const named = [...byName.keys()].filter((name) => name !== null);
   if (named.length === 1 && byName.has(null)) {

@@ -7,7 +7,7 @@ import { specificityOf, specificityRank } from '../../../troubles/specificity.ts
 import { type TroubleId, troubles } from '../../../troubles/table.gen.ts';
 import { filled } from '../../../troubles/tell.ts';
 import { text } from '../../../troubles/text/saved-clients.gen.ts';
-import { clientRemedy, defragRemedy } from '../../advice/client-remedy.ts';
+import { clientRemedy, defragRemedy } from '../../advice/client-steps.ts';
 import { findingOf } from '../../check.ts';
 import type { Clue, Contribution } from '../../diagnosis/causes.ts';
 import type { KnownMember } from '../../view/member-pods.ts';

@@ -8,8 +8,7 @@ import { text } from '../../../troubles/text/clients.gen.ts';
 import { allOf, check, type Finding, isFound, type Problem } from '../../check.ts';
 import { wasFollowedUp } from '../follow-ups/remarks.ts';
 import type { ClusterCheck } from '../needs.ts';
-import { isApiServer, isProxy, whoWords } from './client-words.ts';
-import { mostOf, shareOf } from './clients.ts';
+import { isApiServer, isProxy, mostOf, shareOf, whoWords } from './clients.ts';
 
 /** A lower rate causes no problem. */
 const heavyBytesPerSec = 1024 * 1024;

@@ -1,4 +1,5 @@
 /** Different data on different members: the check, and the advice for the CORRUPT alarm. */
+import { sentences } from '../../../base/figures.ts';
 import { comment } from '../../../base/shell-line.ts';
 import { isBetween } from '../../../base/version.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../../collect/cluster-evidence.ts';
@@ -47,12 +48,9 @@ function replaceAdvice(evidence: ClusterEvidence, odd: readonly MemberEvidence[]
       ? text.odd.hash({ odd, revision: hash.revision })
       : text.odd.revision({ odd, revision: statusOf(member)?.revision ?? 0, expected: statusOf(good)?.revision ?? 0 });
   if (!hasMajority(evidence)) return { evidence: seen, remedy: text.odd.replaceLater({ member }) };
-  const sentences = [
-    text.odd.replace({ member, isLeader: quorumStateOf(evidence).leader === member }),
-    ...(odd.length > 1 ? [text.odd.next] : []),
-    ...(isCorrupting(member) ? [text.odd.upgrade] : []),
-  ];
-  return { evidence: seen, remedy: sentences.join(' '), ...replacementOf(evidence, member) };
+  const replace = text.odd.replace({ member, isLeader: quorumStateOf(evidence).leader === member });
+  const remedy = sentences(replace, odd.length > 1 && text.odd.next, isCorrupting(member) && text.odd.upgrade);
+  return { evidence: seen, remedy, ...replacementOf(evidence, member) };
 }
 
 /** https://groups.google.com/a/kubernetes.io/g/dev/c/B7gJs88XtQc: fixed in 3.5.3. */

@@ -2,9 +2,8 @@
 import { shortageOf } from '../../../collect/resources/resource-evidence.ts';
 import type { FilesystemsRecord } from '../../../outputs/host/records.ts';
 import { hostsRules } from '../../../troubles/rules.gen.ts';
-import { troubles } from '../../../troubles/table.gen.ts';
 import { text } from '../../../troubles/text/saved-hosts.gen.ts';
-import { type CheckJudgement, findingOf } from '../../check.ts';
+import { about, type CheckJudgement, findingOf } from '../../check.ts';
 import { dataMountIn, type HostResult, type SavedHost, usualDirectories } from '../../view/saved-host.ts';
 
 const rules = { bytes: hostsRules['df-space'], inodes: hostsRules['df-inodes'] };
@@ -35,13 +34,7 @@ function judgeTable({ of, mounts }: FilesystemsRecord, host: SavedHost): CheckJu
   );
   if (shortage === null) return { status: 'pass', evidence: text.df[of](values) };
   if (!shortage.isExhausted) return { status: 'warn', evidence: text.df[of](values) };
-  const { why, remedy } = troubles[of === 'bytes' ? 'disk-full' : 'few-inodes'];
-  return {
-    status: 'fail',
-    evidence: text.df[`${of}Exhausted`](values),
-    trouble: 'disk-full',
-    effect: 'thin-margin',
-    why,
-    remedy,
-  };
+  const advice = about(of === 'bytes' ? 'disk-full' : 'few-inodes');
+  const evidence = text.df[`${of}Exhausted`](values);
+  return { ...advice, status: 'fail', evidence, trouble: 'disk-full', effect: 'thin-margin' };
 }

@@ -3,7 +3,7 @@ import type { ClusterEvidence } from '../../../collect/cluster-evidence.ts';
 import { text } from '../../../troubles/text/follow-ups.gen.ts';
 import { type Finding, isFound } from '../../check.ts';
 import { fullShares } from '../../diagnosis/causes.ts';
-import { whoWords } from '../clients/client-words.ts';
+import { whoWords } from '../clients/clients.ts';
 import { clientTroubles } from '../clients/heavy-client.ts';
 import { floodLimits } from '../clients/traffic.ts';
 import type { Producer, Refinement } from '../producer.ts';

@@ -9,6 +9,7 @@ import { found, type Seen, unseen } from '../../../collect/seen.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/members.gen.ts';
 import { check } from '../../check.ts';
+import { linkOf } from '../../view/network-state.ts';
 import { whoWords } from '../member-words.ts';
 import { asked, type ClusterCheck, withLeader } from '../needs.ts';
 
@@ -19,9 +20,9 @@ const failuresMin = 2;
  * Snapshots sent to a member that does not respond; null if there are none, or if one has arrived. Failures while the member
  * was unreachable do not show that it is running.
  */
-function firstSnapshot({ id, status }: MemberEvidence, { members }: ClusterEvidence): SnapshotsEvidence | null {
-  if (status.value !== null) return null;
-  const views = members.flatMap(({ metrics }) => metrics.value?.peers.find((peer) => peer.id === id) ?? []);
+function firstSnapshot(member: MemberEvidence, { members }: ClusterEvidence): SnapshotsEvidence | null {
+  if (member.status.value !== null) return null;
+  const views = members.flatMap((sender) => linkOf(sender, member) ?? []);
   const sent = views.flatMap(({ snapshots }) => snapshots ?? []);
   const all = {
     inFlight: sum(sent, ({ inFlight }) => inFlight),

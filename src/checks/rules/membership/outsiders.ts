@@ -1,16 +1,18 @@
 /** Checks that every server that responds belongs to the cluster, and plans how one that does not can rejoin. */
 import type { ClusterEvidence, OutsiderEvidence } from '../../../collect/cluster-evidence.ts';
-import { memberState, highestRevision } from '../../../collect/member-state.ts';
+import { highestRevision, memberState } from '../../../collect/member-state.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/members.gen.ts';
+import { text as quorumText } from '../../../troubles/text/quorum.gen.ts';
 import { mayReplace } from '../../advice/fix-commands.ts';
 import type { Check } from '../../check.ts';
 import { describeDistribution } from '../../repairs/by-distribution.ts';
+import { onMachine } from '../../repairs/plain.ts';
 import { printSteps } from '../../repairs/print-steps.ts';
 import type { PrintedStep } from '../../repairs/repair.ts';
 import { planReplacement } from '../../repairs/replacement.ts';
 import { itsData } from '../../setting-words.ts';
-import { planJoin, planReturn } from '../quorum/disaster-remedies.ts';
+import { planJoin } from '../quorum/disaster-remedies.ts';
 
 export const outsiders: Check<ClusterEvidence> = {
   ...clusterRules.outsiders,
@@ -71,7 +73,11 @@ function planRejoin(outsider: OutsiderEvidence, evidence: ClusterEvidence): read
   const { kind, listedAs, name } = outsider;
   const listed = evidence.members.find(({ id }) => id === listedAs);
   if (listed === undefined || isNewer(outsider, evidence) || ownWrites(outsider) > 0) return [];
-  if (kind === 'own-list') return planReturn(evidence, outsider);
+  // `--force-new-cluster` made it a cluster of its own. If it may have newer writes, somebody has to decide which writes to keep.
+  if (kind === 'own-list' && outsider.status !== null) {
+    const unforce = describeDistribution(evidence) === null ? [onMachine([listed], quorumText.recovery.unforce)] : [];
+    return [...unforce, ...planReplacement(evidence, [listed])];
+  }
   if (kind !== 'other-cluster') return [];
   if (memberState(listed, evidence) === 'unstarted') return planJoin(evidence, listed, name === '' ? 'NAME' : name);
   return mayReplace(evidence, listed) ? planReplacement(evidence, [listed]) : [];

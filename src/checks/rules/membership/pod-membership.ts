@@ -11,9 +11,10 @@ import { text } from '../../../troubles/text/membership.gen.ts';
 import { findingOf } from '../../check.ts';
 import { type Clue, fullShares } from '../../diagnosis/causes.ts';
 import type { Observation } from '../../diagnosis/observation.ts';
+import { kubectlLine, type MemberPod } from '../../view/member-pods.ts';
+import { memberClue } from '../clue.ts';
 import { Logs } from '../log-clues.ts';
 import { endpointShares, ranAsRemoved, unlistedLog } from './failed-join.ts';
-import { kubectlLine, type MemberPod } from '../../view/member-pods.ts';
 
 /** Why etcd exits in a pod that is not a member. The member list is current only while there is a quorum. */
 export function unlistedPodClues(
@@ -33,15 +34,8 @@ export function unlistedPodClues(
   const clue = clueOf('pod-not-member', name, words);
   const finding = findingOf(podsRules['pod-membership'], { status: 'fail', evidence: words, members: [{ name }] });
   const shares = endpointShares(cluster, (url) => url.includes(`//${pod.name}.`));
-  return [
-    {
-      ...clue,
-      signal: finding.id,
-      finding,
-      shares,
-      reason: { ...clue.reason, proof: text.unlisted.list({ members }) },
-    },
-  ];
+  const reason = { ...clue.reason, proof: text.unlisted.list({ members }) };
+  return [{ ...clue, signal: finding.id, finding, shares, reason }];
 }
 
 const quorumLosses: readonly (TroubleId | null)[] = ['no-majority', 'no-way-between', 'no-answer', 'member-down'];
@@ -73,13 +67,8 @@ export function missingPodClues(
   const replicasFor = (member: string): number => Number(member.slice(name.length + 1)) - firstOrdinal + 1;
   const scaledAway = missing.filter((member) => replicasFor(member) > replicas);
   const wanted = missing.filter((member) => !scaledAway.includes(member));
-  const command = kubectlLine(
-    kube,
-    'scale',
-    'statefulset',
-    name,
-    `--replicas=${Math.max(...missing.map(replicasFor))}`,
-  );
+  const needed = Math.max(...missing.map(replicasFor));
+  const command = kubectlLine(kube, 'scale', 'statefulset', name, `--replicas=${needed}`);
   const scaledDown = text.scaledDown({ members: scaledAway, name, replicas, isListed, count: all.length });
   const clues = [
     ...scaledAway.map((member) => clueOf('scaled-down', member, scaledDown, text.scaleUp({ command }))),
@@ -90,33 +79,15 @@ export function missingPodClues(
   if (isListed) return clues;
   if (missing.length < all.length / 2) return [];
   // No finding names the missing members, so the clue explains the outage directly.
-  return clues.slice(0, 1).map((clue) => {
-    const { words: evidence, remedy } = clue.reason;
-    const finding = findingOf(podsRules['pod-quorum'], {
-      status: 'fail',
-      evidence: text.noQuorum({ evidence }),
-      remedy,
-    });
-    return {
-      ...clue,
-      signal: finding.id,
-      effect: finding.effect,
-      finding,
-      shares: fullShares(outages.map(({ signal }) => signal)),
-    };
-  });
+  const [clue] = clues;
+  if (clue === undefined) return [];
+  const evidence = text.noQuorum({ evidence: clue.reason.words });
+  const finding = findingOf(podsRules['pod-quorum'], { status: 'fail', evidence, remedy: clue.reason.remedy });
+  const shares = fullShares(outages.map(({ signal }) => signal));
+  return [{ ...clue, signal: finding.id, effect: finding.effect, finding, shares }];
 }
 
 function clueOf(problem: TroubleId, member: string, words: string, remedy = troubles[problem].remedy): Clue {
-  const reason = { member, from: 'host', id: problem, words, proof: null, remedy } as const;
-  return {
-    state: 'abnormal',
-    signal: problem,
-    problem,
-    effect: 'thin-margin',
-    fails: true,
-    members: [member],
-    reason,
-    summary: words,
-  };
+  const clue = memberClue({ member, from: 'host', id: problem, words, proof: null, remedy }, words);
+  return { ...clue, signal: problem, effect: 'thin-margin', fails: true };
 }

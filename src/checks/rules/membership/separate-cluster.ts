@@ -1,10 +1,11 @@
 /** A local member that serves a cluster of its own, while the peers in its `--initial-cluster` run another. */
 import type { ClusterEvidence } from '../../../collect/cluster-evidence.ts';
-import type { MemberArtifacts, LocalMemberEvidence } from '../../../collect/member-artifacts.ts';
+import type { LocalMemberEvidence, MemberArtifacts } from '../../../collect/member-artifacts.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/obstacles.gen.ts';
 import { findingOf } from '../../check.ts';
 import { fullShares } from '../../diagnosis/causes.ts';
+import { recentEntries } from '../log-clues.ts';
 import type { Producer } from '../producer.ts';
 
 /** Peers of another cluster retry several times per second. */
@@ -38,8 +39,7 @@ function describe(local: LocalMemberEvidence, cluster: ClusterEvidence, beside: 
 
 function logsMismatch(local: LocalMemberEvidence, { checkedAt }: ClusterEvidence, beside: MemberArtifacts): boolean {
   const log = beside.story?.members.findLast(({ id, name }) => id === local.id || name === local.name);
-  const zones = log?.zoneMinutes === null ? [0, beside.zoneMinutes ?? 0] : [0];
-  const isRecent = (atMs: number): boolean =>
-    zones.some((zone) => Math.abs(Date.parse(checkedAt) - atMs + zone * 60_000) < recentMs);
-  return log?.entries.some(({ kind, toMs }) => kind === 'other-cluster' && isRecent(toMs)) === true;
+  return (
+    log !== undefined && recentEntries(log, checkedAt, beside, recentMs).some(({ kind }) => kind === 'other-cluster')
+  );
 }

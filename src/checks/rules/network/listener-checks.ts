@@ -1,6 +1,11 @@
-/** Checks that clients and peers can reach a running member at every URL and on every protocol. Each returns null if nothing was measured. */
+/** Checks that clients and peers can reach a running member at every URL and on every protocol. A check returns null if nothing was measured. */
+import { groupBy } from '../../../base/group-by.ts';
+import { isLoopback } from '../../../base/loopback.ts';
 import { endpointOf } from '../../../collect/ask-servers.ts';
-import type { ClusterEvidence } from '../../../collect/cluster-evidence.ts';
+import type { ClusterEvidence, MemberEvidence } from '../../../collect/cluster-evidence.ts';
+import type { MemberArtifacts } from '../../../collect/member-artifacts.ts';
+import { memberWith } from '../../../collect/member-identity.ts';
+import { isKnown, listOf } from '../../../collect/settings.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { type TroubleId, troubles } from '../../../troubles/table.gen.ts';
 import { filled } from '../../../troubles/tell.ts';
@@ -48,8 +53,7 @@ export function httpEndpoints(evidence: ClusterEvidence): CheckJudgement | null 
     // The certificates check reports a gateway that the member's own certificate locks out.
     const isLockedOut = member.certificates.some(({ refusal }) => refusal !== null);
     const failed = failedPaths.filter(({ status }) => status === null || !isLockedOut);
-    return [...new Set(failed.map(({ status }) => status))].map((status) => {
-      const same = failed.filter((each) => each.status === status);
+    return [...groupBy(failed, ({ status }) => status)].map(([status, same]) => {
       const facts = { member, url, paths: same.map(({ path }) => path) };
       // A bundle of a later version may have an unknown id.
       const problem = [same[0]!.problem ?? ''].find((id): id is TroubleId => Object.hasOwn(troubles, id));
@@ -82,4 +86,24 @@ export function conntrack(evidence: ClusterEvidence): CheckJudgement | null {
         evidence: text.conntrack.found({ ...table, here: vantageOf(localMembers(evidence)) }),
       }
     : { status: 'pass', evidence: text.conntrack.passed(table) };
+}
+
+type Restriction = keyof typeof text.access;
+
+/** Which clients cannot connect although the check could. Each restriction may be intended, so none affects the verdict. */
+export function clientAccess(evidence: ClusterEvidence, { local, config }: MemberArtifacts): readonly string[] {
+  const restrictions: (readonly [Restriction, MemberEvidence])[] = [];
+  for (const settings of (local && config?.configurations) ?? []) {
+    const member = memberWith(settings, evidence.members);
+    // kube-apiserver usually runs on the member's own host.
+    if (!member?.status.value || settings.ofKubernetes || !isKnown(settings, 'listen-client-urls')) continue;
+    if (listOf(settings, 'listen-client-urls').every(isLoopback)) restrictions.push(['loopback', member]);
+    else if (member.clientUrls.every(isLoopback)) restrictions.push(['advertisesLoopback', member]);
+  }
+  for (const { member, client } of probedMembers(evidence)) {
+    if (client?.lacksGateway === true && !evidence.keyMarks?.value?.length) restrictions.push(['noGateway', member]);
+  }
+  return [...new Set(restrictions.map(([kind]) => kind))].map((kind) =>
+    text.access[kind]({ members: restrictions.flatMap(([each, member]) => (each === kind ? member : [])) }),
+  );
 }

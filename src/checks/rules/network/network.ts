@@ -6,9 +6,8 @@ import { fullShares } from '../../diagnosis/causes.ts';
 import { probedMembers } from '../../view/network-state.ts';
 import type { Producer } from '../producer.ts';
 import { isMtuOfThisHost, lowBandwidth, packetLoss, pathMtu, slowMember, slowNetwork } from './link-checks.ts';
-import { linkDown } from './link-state.ts';
+import { linkDown, oneWayLinks } from './link-state.ts';
 import { clientUrls, conntrack, httpEndpoints, peerPorts } from './listener-checks.ts';
-import { oneWayLinks } from './one-way-links.ts';
 
 type Judge = (evidence: ClusterEvidence, earlier: readonly Finding[]) => CheckJudgement | null;
 

@@ -14,6 +14,7 @@ import { type Finding, findingOf, merged } from '../../check.ts';
 import type { Clue, Contribution, Diagnosed } from '../../diagnosis/causes.ts';
 import { type KnownMember, memberOf } from '../../view/member-pods.ts';
 import type { SavedInput } from '../../view/saved-cluster.ts';
+import { memberClue } from '../clue.ts';
 import { PodDiagnosis, type PodProblem } from './pod-problem.ts';
 
 interface JudgedPod {
@@ -104,15 +105,12 @@ function report(problem: PodProblem, member: string): { finding: Finding; clue: 
   });
   if (isSymptom && tense !== 'past') return { finding, clue: null };
   const clue: Clue = {
-    state: 'abnormal',
+    ...memberClue({ member, from: 'host', id: trouble, words, proof: null, remedy }, words),
     signal: finding.id,
     // What is over explains nothing that is wrong now.
     problem: tense === 'past' ? null : trouble,
     effect: finding.effect,
     fails,
-    members: [member],
-    reason: { member, from: 'host', id: trouble, words, proof: null, remedy },
-    summary: words,
     finding,
   };
   return { finding, clue };

@@ -61,12 +61,8 @@ export function judgeTerms(members: readonly ObservedMember[]): CheckJudgement |
     ({ file, term }) => file === leader.file && Math.abs(term - leader.term) > election.terms,
   );
   if (apart.length === 0) return null;
-  const evidence = text.leader.terms({
-    apart,
-    terms: apart.map(({ term }) => String(term)),
-    leader,
-    term: leader.term,
-  });
+  const terms = apart.map(({ term }) => String(term));
+  const evidence = text.leader.terms({ apart, terms, leader, term: leader.term });
   return { status: 'warn', trouble: 'cut-off', members: apart, evidence };
 }
 

@@ -1,12 +1,6 @@
 /** Recovery from lost quorum, and from two clusters where there should be one. */
 import { comment, shellLine } from '../../../base/shell-line.ts';
-import {
-  type ClusterEvidence,
-  type MemberEvidence,
-  type OutsiderEvidence,
-  statusOf,
-} from '../../../collect/cluster-evidence.ts';
-import { highestRevision } from '../../../collect/member-state.ts';
+import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../../collect/cluster-evidence.ts';
 import { text } from '../../../troubles/text/quorum.gen.ts';
 import { byDistribution, describeDistribution } from '../../repairs/by-distribution.ts';
 import { isVendor } from '../../repairs/distribution.ts';
@@ -68,16 +62,4 @@ export function planJoin(evidence: ClusterEvidence, member: MemberEvidence, name
   const named = { name, peerUrls: member.peerUrls };
   const members = evidence.members.map((each) => (each === member ? named : each));
   return [onMachine([named], text.recovery.moveData({ itsData })), onMachine([named], startWords(members))];
-}
-
-/**
- * For a member that `--force-new-cluster` made a cluster of its own, while the others have the newest writes. Empty if it has
- * newer ones itself, or if that is not known: then somebody has to decide which writes to keep.
- */
-export function planReturn(evidence: ClusterEvidence, outsider: OutsiderEvidence): readonly PrintedStep[] {
-  const listed = evidence.members.find(({ id }) => id === outsider.listedAs);
-  if (listed === undefined || outsider.status === null || outsider.status.revision > highestRevision(evidence))
-    return [];
-  const isPlain = describeDistribution(evidence) === null;
-  return [...(isPlain ? [onMachine([listed], text.recovery.unforce)] : []), ...planReplacement(evidence, [listed])];
 }

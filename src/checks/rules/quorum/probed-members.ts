@@ -1,4 +1,5 @@
 /** The check of whether each member runs, for a cluster that is known only from its pods. */
+import { groupBy } from '../../../base/group-by.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/kube-verdict.gen.ts';
 import { type Check, type Finding, findingOf } from '../../check.ts';
@@ -11,9 +12,7 @@ export const probedMembersRun: Check<ProbedCluster> = {
   ...clusterRules.members,
   threshold: words.threshold,
   judge: ({ members }) => {
-    const inState = (state: ProbedMember['state']): readonly ProbedMember[] =>
-      members.filter((member) => member.state === state);
-    const [up, down] = [inState('up'), inState('down')];
+    const { up = [], down = [], unknown = [] } = Object.fromEntries(groupBy(members, ({ state }) => state));
     if (down.length > 0)
       return {
         ...(down.every(({ isLearner }) => isLearner) ? { status: 'warn' } : { status: 'fail', effect: 'thin-margin' }),
@@ -22,7 +21,7 @@ export const probedMembersRun: Check<ProbedCluster> = {
         evidence: down.map(describeAbsence).join('; '),
       };
     if (up.length === 0) return { status: 'skip', evidence: words.unknown };
-    return { status: 'pass', evidence: words.passed({ up, unknown: inState('unknown') }) };
+    return { status: 'pass', evidence: words.passed({ up, unknown }) };
   },
 };
 

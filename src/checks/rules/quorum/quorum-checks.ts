@@ -14,10 +14,11 @@ import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/quorum.gen.ts';
 import { namesOf } from '../../advice/fix-commands.ts';
 import { check } from '../../check.ts';
+import { isHidden, showSteps } from '../../repairs/peer-address.ts';
 import { printSteps } from '../../repairs/print-steps.ts';
 import { isBlocked, isLeadershipBlocked } from '../../view/blocked-members.ts';
+import { linkOf } from '../../view/network-state.ts';
 import { marginWords, observerNames, whoWords } from '../member-words.ts';
-import { isHidden, showSteps } from '../../repairs/peer-address.ts';
 import { type ClusterCheck, leaderless, statuses, told, type Told, withLeader } from '../needs.ts';
 import { describePeerFaults } from '../network/url-faults.ts';
 import { planForcedStart, restoreCommand } from './disaster-remedies.ts';
@@ -162,7 +163,7 @@ export const peerLinks: ClusterCheck = check({
     const pairs = followers.flatMap((one, i) =>
       followers
         .slice(i + 1)
-        .flatMap((other) => (isCut(one, other) || isCut(other, one) ? [[one, other] as const] : [])),
+        .flatMap((other) => (linkOf(one, other)?.cut || linkOf(other, one)?.cut ? [[one, other] as const] : [])),
     );
     if (pairs.length === 0) return { status: 'pass', evidence: text.links.passed };
     const names = pairs.map(namesOf).join(', and ');
@@ -189,8 +190,4 @@ function settledFollowers(evidence: ClusterEvidence): readonly MemberEvidence[] 
       !isOutOfReach(voter, evidence) &&
       (voter.metrics.value?.uptimeSeconds ?? Infinity) >= uptimeSecondsMin,
   );
-}
-
-function isCut(one: MemberEvidence, other: MemberEvidence): boolean {
-  return one.metrics.value?.peers.find(({ id }) => id === other.id)?.cut === true;
 }

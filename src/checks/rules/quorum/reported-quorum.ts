@@ -27,9 +27,7 @@ function describeErrors(members: readonly ObservedMember[]): string {
 }
 
 const membersRespond: Judge = ({ members }) => {
-  const [up, down, unknown] = (['up', 'down', 'unknown'] as const).map((state) =>
-    members.filter((member) => member.state === state),
-  ) as [ObservedMember[], ObservedMember[], ObservedMember[]];
+  const { up = [], down = [], unknown = [] } = Object.fromEntries(groupBy(members, ({ state }) => state));
   if (up.length === 0) return skipped;
   if (down.length === 0) return { status: 'pass', evidence: text.members.passed({ up, unknown }) };
   const why = describeErrors(down);
@@ -74,13 +72,8 @@ const oneLeader: Judge = ({ members, leader, isComplete }) => {
   if (describeLeaders(members) !== null && members.every(({ hasLeader }) => hasLeader !== false)) return skipped;
   const leaderless = members.filter(({ hasLeader }) => hasLeader === false);
   if (members.some(({ hasLeader }) => hasLeader === true)) {
-    if (leaderless.length === 0)
-      return (
-        judgeTerms(members) ?? {
-          status: 'pass',
-          evidence: leader ? quorum.leader.passed({ leader }) : text.leader.unnamed,
-        }
-      );
+    const passed = leader ? quorum.leader.passed({ leader }) : text.leader.unnamed;
+    if (leaderless.length === 0) return judgeTerms(members) ?? { status: 'pass', evidence: passed };
     const evidence = text.leader.partitioned({ leaderless, leader });
     return { status: 'fail', effect: 'thin-margin', trouble: 'cut-off', members: leaderless, evidence };
   }

@@ -7,6 +7,7 @@ import type { TroubleId } from '../../../troubles/table.gen.ts';
 import { text as network } from '../../../troubles/text/network.gen.ts';
 import { text } from '../../../troubles/text/startup.gen.ts';
 import { type Clue, fullShares } from '../../diagnosis/causes.ts';
+import { memberClue } from '../clue.ts';
 import { describeListeners, isAddressFault, listenerAt } from '../network/url-faults.ts';
 
 /** The problem behind each way in which a peer fails. The most specific come first, and lead the headline. */
@@ -92,13 +93,13 @@ function quorumCause(local: LocalMemberEvidence, view: ClusterView, listeners: L
   // If this member has a new address, the peers that do not reply may have one too.
   const hasMoved = own.movedTo !== null && !kinds.includes('moved');
   const reasons = [...sentences, ...(hasMoved ? [describe('moved', member, [own], clusterId)] : [])].join('; ');
+  const remedies = new Set(kinds.map((kind) => text.remedy[kind]));
+  if (hasMoved) remedies.add(text.remedy.moved);
   return {
     problem: problems[kinds[0]!],
     headline: text[isJoining ? 'cannotJoin' : 'noQuorum']({ member, reasons }),
     proof: text.reached({ member, reached, peers: peers.length, isStored: clusterId !== null }),
-    remedy: [...new Set([...kinds, ...(hasMoved ? (['moved'] as const) : [])].map((kind) => text.remedy[kind]))].join(
-      ' ',
-    ),
+    remedy: [...remedies].join(' '),
     isVague: kinds.every((kind) => vague.includes(kind)),
   };
 }
@@ -171,11 +172,8 @@ function describe(kind: PeerFault, member: string, group: readonly ListedMember[
 /** Explains the findings `signals` completely. */
 export function startupClue(member: string, cause: StartupCause, signals: readonly string[]): Clue {
   const { problem, headline, proof = null, remedy } = cause;
-  return {
-    ...{ state: 'abnormal', signal: `probe-${problem}`, problem, effect: 'no-writes', members: [member] },
-    ...{ isState: true, shares: fullShares(signals), summary: headline },
-    reason: { member, from: 'probe', id: problem, words: headline, proof, remedy },
-  };
+  const clue = memberClue({ member, from: 'probe', id: problem, words: headline, proof, remedy }, headline);
+  return { ...clue, effect: 'no-writes', isState: true, shares: fullShares(signals) };
 }
 
 /** The checks of a cluster that responds find the other problems themselves. */

@@ -1,5 +1,6 @@
 /** Judges etcd by the metrics of an API server. Only requests that completed during the check count. */
 import { maxOf } from '../../../base/extremes.ts';
+import { sum } from '../../../base/sum.ts';
 import { isPut, type OperationCounts, requestWindows } from '../../../collect/kube/api-server-metrics.ts';
 import type { ApiServerEvidence, Distribution } from '../../../collect/kube/api-server.ts';
 import { apiserverRules as rules } from '../../../troubles/rules.gen.ts';
@@ -72,9 +73,9 @@ function judgeLatency(counts: Counts, ms: number): CheckJudgement {
   const { countMin, shareMin, slowMs } = rules['apiserver-latency'].limits;
   const { requests } = totals(counts);
   // Old versions have no bucket at the limit. The next larger one never counts a fast request as slow.
-  const slow = counts.reduce(
-    (sum, each) => sum + each.requests - (each.buckets.find(([boundMs]) => boundMs >= slowMs)?.[1] ?? each.requests),
-    0,
+  const slow = sum(
+    counts,
+    (each) => each.requests - (each.buckets.find(([boundMs]) => boundMs >= slowMs)?.[1] ?? each.requests),
   );
   return warnIf(slow >= countMin && slow >= shareMin * requests, text.requests.slow({ slow, requests, slowMs, ms }));
 }
@@ -92,10 +93,7 @@ function judgeSize(evidence: ApiServerEvidence): CheckJudgement {
 }
 
 function totals(counts: Counts): { readonly requests: number; readonly errors: number } {
-  return {
-    requests: counts.reduce((sum, { requests }) => sum + requests, 0),
-    errors: counts.reduce((sum, { errors }) => sum + (errors ?? 0), 0),
-  };
+  return { requests: sum(counts, ({ requests }) => requests), errors: sum(counts, ({ errors }) => errors ?? 0) };
 }
 
 function skip(evidence: string): CheckJudgement {

@@ -1,7 +1,7 @@
 /**
  * Writes that etcd rejects. Its metrics count them by gRPC code, not by message, so one code covers several reasons.
  *
- * signals/rpc-errors.ts covers all other methods and codes.
+ * rpc-errors.ts covers all other methods and codes.
  */
 import { sum } from '../../../base/sum.ts';
 import type { CallsEvidence } from '../../../collect/cluster-evidence.ts';

@@ -5,10 +5,10 @@ import type { MemberArtifacts } from '../../../collect/member-artifacts.ts';
 import { sortLogs } from '../../../collect/member-identity.ts';
 import { parentOf } from '../../../collect/prefix-tallies.ts';
 import type { LogEntry } from '../../../logs/process-log.ts';
-import type { MemberLog } from '../../../logs/story.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/follow-ups.gen.ts';
 import { type Finding, findingOf, isFound } from '../../check.ts';
+import { recentEntries } from '../log-clues.ts';
 
 const rule = clusterRules['large-reads'];
 const { countMin, responseBytesMin } = rule.limits;
@@ -36,7 +36,7 @@ export function slowRequestFindings(
 ): readonly Finding[] {
   if (evidence.followUps === undefined || !symptomIds.some((id) => isFound(earlier, id))) return [];
   const groups = sortLogs(beside.story?.members ?? [], evidence.members)
-    .own.flatMap((log) => groupsOf(log.name, recentEntries(log, evidence, beside)))
+    .own.flatMap((log) => groupsOf(log.name, recentEntries(log, evidence.checkedAt, beside, recentMs)))
     .sort((a, b) => b.count * b.slowestMs - a.count * a.slowestMs);
   const large = groups.find((each) => each.isRead && each.responseBytes >= responseBytesMin && each.count >= countMin);
   if (large !== undefined) {
@@ -50,21 +50,9 @@ export function slowRequestFindings(
   return share < 0.5 ? [] : [findingOf(rule, { status: 'pass', evidence: text.slowRequests.most({ ...main, share }) })];
 }
 
-/** Times without a zone are UTC, as in a container, or local time. */
-function recentEntries(
-  log: MemberLog,
-  { checkedAt }: ClusterEvidence,
-  { zoneMinutes = 0 }: MemberArtifacts,
-): readonly LogEntry[] {
-  const offsets = log.zoneMinutes === null ? [0, zoneMinutes * 60_000] : [0];
-  const isRecent = (atMs: number): boolean =>
-    offsets.some((offset) => Math.abs(Date.parse(checkedAt) + offset - atMs) < recentMs);
-  return log.entries.filter(({ kind, toMs }) => kind === 'slow-request' && isRecent(toMs));
-}
-
 function groupsOf(member: string, entries: readonly LogEntry[]): readonly RequestGroup[] {
   const groups = new Map<string, RequestGroup>();
-  for (const { facts, count, seconds } of entries) {
+  for (const { facts, count, seconds } of entries.filter(({ kind }) => kind === 'slow-request')) {
     const [isRead, prefix, bytes] = [facts.why === 'read', prefixIn(facts.name ?? ''), facts.bytes ?? 0];
     const id = JSON.stringify([isRead, prefix, bytes >= responseBytesMin]);
     const known = groups.get(id);

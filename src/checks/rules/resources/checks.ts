@@ -1,10 +1,24 @@
 /** The checks of a member's resources. Where two explain a symptom equally well, the first one wins. */
+import { clusterRules } from '../../../troubles/rules.gen.ts';
+import { text } from '../../../troubles/text/resources.gen.ts';
 import { fewInodes } from '../disk/disk-space.ts';
 import { ioThrottled, otherWriters } from '../disk/disk-time.ts';
 import { cpuContention, cpuQuota } from './cpu.ts';
 import { memoryPressure } from './memory.ts';
 import type { ResourceCheck } from './reading.ts';
-import { threadLimit } from './threads.ts';
+
+/** Whether a member can still create threads. */
+const threadLimit: ResourceCheck = {
+  rule: clusterRules['thread-limit'],
+  needs: ['pids'],
+  read: ({ name: member, resources }) => {
+    const { limit } = resources.threads;
+    if (limit === null) return { evidence: text.threads.none({ member }) };
+    const evidence = text.threads.evidence({ member, ...limit });
+    if (limit.used < clusterRules['thread-limit'].limits.usedShareMax * limit.max) return { evidence };
+    return { evidence, abnormal: { cause: text.threads.nearLimit({ member, ...limit }), effect: 'later' } };
+  },
+};
 
 export const resourceChecks: readonly ResourceCheck[] = [
   memoryPressure,

@@ -2,8 +2,9 @@
  * What the host adds to the findings of other checks: why a member hangs or is down, what fills its disk, and who holds its file
  * descriptors. A clue that explains no finding is not reported.
  */
+import { sentences } from '../../../base/figures.ts';
 import type { ClusterEvidence } from '../../../collect/cluster-evidence.ts';
-import type { MemberArtifacts, LocalMemberEvidence } from '../../../collect/member-artifacts.ts';
+import type { LocalMemberEvidence, MemberArtifacts } from '../../../collect/member-artifacts.ts';
 import { runs } from '../../../collect/member-state.ts';
 import {
   descriptorShare,
@@ -18,11 +19,11 @@ import { text } from '../../../troubles/text/resources.gen.ts';
 import { type Clue, fullShares } from '../../diagnosis/causes.ts';
 import type { Normal } from '../../diagnosis/observation.ts';
 import { isLeadershipBlocked } from '../../view/blocked-members.ts';
+import { memberClue } from '../clue.ts';
 import { describeShortage } from '../disk/disk-space.ts';
 import { resourceChecks } from './checks.ts';
 import { unresponsive } from './harm.ts';
-import { oomExit } from './oom-kills.ts';
-import { sentences } from '../../../base/figures.ts';
+import { oomExit } from './memory.ts';
 import type { Explanation } from './reading.ts';
 
 /** `stops` are the reasons that logs and configurations give for members that are not running. */
@@ -74,8 +75,7 @@ export function resourceClues(evidence: ClusterEvidence): readonly (Clue | Norma
 }
 
 function clueOf(member: string, summary: string, { problem, cause, remedy, commands = [] }: Explanation): Clue {
-  const reason = { member, from: 'host', id: problem, words: cause, proof: null, remedy, commands } as const;
-  return { state: 'abnormal', signal: `host-${problem}`, problem, effect: 'later', members: [member], reason, summary };
+  return memberClue({ member, from: 'host', id: problem, words: cause, proof: null, remedy, commands }, summary);
 }
 
 function absenceClue(member: string, state: 'unresponsive' | 'hangs' | 'down', explanation: Explanation): Clue {
@@ -135,22 +135,17 @@ function downClues(local: LocalMemberEvidence, { story }: MemberArtifacts, stops
 }
 
 function diskFailure(member: string, volumes: readonly VolumeEvidence[]): Explanation | null {
-  const reasons = volumes.flatMap((volume): Explanation[] => {
-    const { readOnly, readOnlyRemedy, start } = text.volume;
-    if (volume.isReadOnly)
-      return [
-        {
-          problem: 'read-only-disk',
-          cause: readOnly({ member, mountPoint: volume.mountPoint }),
-          remedy: readOnlyRemedy,
-        },
-      ];
+  for (const volume of volumes) {
+    if (volume.isReadOnly) {
+      const cause = text.volume.readOnly({ member, mountPoint: volume.mountPoint });
+      return { problem: 'read-only-disk', cause, remedy: text.volume.readOnlyRemedy };
+    }
     const shortage = shortageOf(volume);
-    if (!shortage?.isExhausted) return [];
+    if (!shortage?.isExhausted) continue;
     const { cause, remedy } = describeShortage(member, volume, shortage);
-    return [{ problem: 'disk-full', cause, remedy: sentences(remedy, start) }];
-  });
-  return reasons[0] ?? null;
+    return { problem: 'disk-full', cause, remedy: sentences(remedy, text.volume.start) };
+  }
+  return null;
 }
 
 function spaceClues(member: string, volume: VolumeEvidence): readonly Clue[] {

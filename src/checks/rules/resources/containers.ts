@@ -1,18 +1,18 @@
 /** The CPU throttling and memory use of etcd containers, from cAdvisor. The rules and thresholds are those of a check on the host. */
-import type { ClusterEvidence, MemberEvidence } from '../../../collect/cluster-evidence.ts';
+import type { ClusterEvidence } from '../../../collect/cluster-evidence.ts';
 import type { ContainerUsage } from '../../../collect/kube/kube-evidence.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/kube-verdict.gen.ts';
 import type { Finding } from '../../check.ts';
 import { type Measurement, measurementsOf } from '../../diagnosis/causes.ts';
 import type { Normal } from '../../diagnosis/observation.ts';
+import type { MemberPod } from '../../view/member-pods.ts';
+import { rateOf, windowOf } from '../../view/scrape-window.ts';
 import { rolesOf } from '../observations.ts';
 import { formatCores, periodMs, type Throttling, throttlingEffect } from './cpu.ts';
 import { harmOf } from './harm.ts';
 import type { MemberSubject, ResourceCheck } from './reading.ts';
 import { judgeResource, refineResource } from './resources.ts';
-import { rateOf, windowOf } from '../../view/scrape-window.ts';
-import type { MemberPod } from '../../view/member-pods.ts';
 
 interface Container extends MemberSubject, ContainerUsage {
   /** Between the scrapes of this check; null without two. */
@@ -35,7 +35,7 @@ export function containerFindings(
     if (member === undefined || usage === null) return [];
     // If its state is unknown, only our tunnel may have failed.
     const harm = member.savedState === 'unknown' ? null : harmOf(member, evidence, earlier);
-    return [{ ...usage, name, harm, usedCores: usedCoresOf(member) }];
+    return [{ ...usage, name, harm, usedCores: windowOf(member) && rateOf(member, 'process_cpu_seconds_total') }];
   });
   const judged = [cpuQuota, memoryLimit].flatMap((check) => {
     const finding = judgeResource(check, containers);
@@ -50,10 +50,6 @@ export function containerFindings(
       return measured.map((each) => ({ ...each, roles: rolesOf(each.members[0], evidence) }));
     }),
   };
-}
-
-function usedCoresOf(member: MemberEvidence): number | null {
-  return windowOf(member) && rateOf(member, 'process_cpu_seconds_total');
 }
 
 /** A share over at most this time describes the present. */

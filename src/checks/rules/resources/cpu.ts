@@ -92,10 +92,8 @@ export const cpuContention: ResourceCheck = {
     if (stealShare >= stealShareMin) {
       const cause = text.cpuContention.steal({ member, stealShare });
       const remedy = text.cpuContention.stealRemedy({ member });
-      return {
-        evidence,
-        abnormal: { cause, remedy, effect: 'slow', explains: explainer(subject, stealStallMs, false) },
-      };
+      const explains = explainer(subject, stealStallMs, false);
+      return { evidence, abnormal: { cause, remedy, effect: 'slow', explains } };
     }
     // A throttled thread also waits in the run queue, and so does one that competes with etcd's other threads.
     const isThrottled = cpuQuota.read(subject)?.abnormal?.effect === 'slow';

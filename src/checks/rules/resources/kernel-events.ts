@@ -1,14 +1,13 @@
 /** Judges the events in a kernel log. An event is a current failure only if it is recent and certainly concerns etcd. */
+import { sentences } from '../../../base/figures.ts';
 import { sum } from '../../../base/sum.ts';
-import type { KernelEvent } from '../../../outputs/host/records.ts';
+import type { KernelEvent, KernelTime } from '../../../outputs/host/records.ts';
 import { hostsRules } from '../../../troubles/rules.gen.ts';
 import { type TroubleId, troubles } from '../../../troubles/table.gen.ts';
 import { text } from '../../../troubles/text/saved-hosts.gen.ts';
 import { findingOf } from '../../check.ts';
 import { assessLogs } from '../../log/assess-logs.ts';
-import { sentences } from '../../../base/figures.ts';
 import type { SavedInput } from '../../view/saved-cluster.ts';
-import { ageOf } from './event-age.ts';
 import { dataMountIn, type HostResult, type SavedHost, usualDirectories } from '../../view/saved-host.ts';
 
 /** The events of each check, the most serious first. */
@@ -115,4 +114,47 @@ function isInServerLogs(problems: readonly TroubleId[], { member }: SavedHost, {
   return assessLogs(story).causes.some(
     ({ trouble, members }) => problems.some((problem) => problem === trouble) && isOfHost(members),
   );
+}
+
+const hourMs = 3_600_000;
+const recentMs = hourMs;
+const oldMs = 24 * hourMs;
+/** The largest offset of a time zone. */
+const zoneMs = 14 * hourMs;
+/** An archive takes a few minutes to collect. */
+const collectionMs = 600_000;
+
+interface EventAge {
+  readonly age: 'recent' | 'uncertain' | 'old';
+  /** Such as `at 2026-03-01 10:00:00 UTC`. */
+  readonly when: string;
+}
+
+/** How long before the collection of the files the event occurred. Most kernel logs give only a lower bound. */
+function ageOf({ time, beforeEndMs }: KernelEvent, collectedAt: string | null): EventAge {
+  const ageMs = time === null || collectedAt === null ? null : elapsedMs(time, Date.parse(collectedAt));
+  const leastMs = Math.max(beforeEndMs, (ageMs ?? 0) - (time?.clock === 'utc' ? 0 : zoneMs));
+  const when = describeTime(time);
+  if (leastMs > oldMs) return { age: 'old', when: text.kernel.when.old({ when, ageMs: leastMs - (leastMs % hourMs) }) };
+  const isRecent = ageMs !== null && ageMs > -collectionMs && Math.max(ageMs, leastMs) <= recentMs;
+  return { age: isRecent ? 'recent' : 'uncertain', when };
+}
+
+function elapsedMs({ clock, ms }: KernelTime, collectedMs: number): number | null {
+  if (clock === 'boot') return null;
+  if (clock !== 'yearless') return collectedMs - ms;
+  const year = new Date(collectedMs).getUTCFullYear();
+  const ages = [year + 1, year, year - 1].map((each) => collectedMs - new Date(ms).setUTCFullYear(each));
+  return ages.find((ageMs) => ageMs > -zoneMs) ?? null;
+}
+
+function describeTime(time: KernelTime | null): string {
+  if (time === null) return text.kernel.when.unknown;
+  if (time.clock === 'boot') return text.kernel.when.sinceBoot({ seconds: Math.floor(time.ms / 1e3) });
+  const date = new Date(time.ms);
+  const full = date.toISOString().slice(0, 19).replace('T', ' ');
+  const [, day, month, , clock] = date.toUTCString().split(' ');
+  return text.kernel.when.at({
+    time: { utc: `${full} UTC`, local: full, yearless: `${month} ${day} ${clock}` }[time.clock],
+  });
 }

@@ -39,9 +39,8 @@ export interface Abnormal {
   /** `slow`: it delays the member now. Anything else is a risk. */
   readonly effect: Effect;
   readonly fails?: boolean;
-  /** These default to those of the rule. */
+  /** Default: that of the rule. */
   readonly remedy?: string;
-  readonly trouble?: TroubleId;
   /** Whether it can account for the finding with this id. By default a delay can, and a risk cannot. */
   readonly explains?: (id: string) => boolean;
   /** Findings that it explains only because it is so large, and for which the catalogue has no edge. */

@@ -1,4 +1,5 @@
 /** Findings about the CPU, memory, disk and threads of the members on this host. resources/clues.ts explains why one is absent. */
+import { groupBy } from '../../../base/group-by.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../../collect/cluster-evidence.ts';
 import type { Resource } from '../../../collect/resources/resource-evidence.ts';
 import { text } from '../../../troubles/text/resources.gen.ts';
@@ -34,8 +35,8 @@ function judgeOrSkip(
   const covered = subjects.filter(({ name }) => !gaps.some((gap) => gap.name === name));
   const finding = judgeResource(check, covered);
   if (gaps.length === 0) return finding;
-  const evidence = [...new Set(gaps.map(({ why }) => why))]
-    .map((why) => text.unread.skipped({ why, members: gaps.filter((gap) => gap.why === why) }))
+  const evidence = [...groupBy(gaps, ({ why }) => why)]
+    .map(([why, members]) => text.unread.skipped({ why, members }))
     .join('; ');
   if (finding === null) return findingOf(check.rule, { status: 'skip', evidence });
   if (finding.status !== 'pass') return finding;
@@ -82,9 +83,9 @@ export function judgeResource<Of extends MemberSubject>(
   const problems = found.map(({ abnormal }) => abnormal!);
   const worst = problems.find(({ effect }) => effect !== 'later') ?? problems[0];
   if (worst === undefined) return findingOf(rule, { status: 'pass', evidence, members, isOver: true });
-  const { effect, trouble, fails } = worst;
+  const { effect, fails } = worst;
   const remedy = [...new Set(problems.map((each) => each.remedy ?? rule.remedy))].join(' ');
-  return findingOf(rule, { status: fails ? 'fail' : 'warn', evidence, members, effect, trouble, remedy });
+  return findingOf(rule, { status: fails ? 'fail' : 'warn', evidence, members, effect, remedy });
 }
 
 function refinementOf(check: ResourceCheck): Refinement {

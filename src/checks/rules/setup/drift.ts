@@ -5,6 +5,7 @@ import { type TroubleId, troubles } from '../../../troubles/table.gen.ts';
 import { text } from '../../../troubles/text/differences.gen.ts';
 import { findingOf } from '../../check.ts';
 import type { Clue } from '../../diagnosis/causes.ts';
+import { memberClue } from '../clue.ts';
 import type { Producer } from '../producer.ts';
 
 export const drift: Producer = {
@@ -23,15 +24,9 @@ export const drift: Producer = {
  * explain a failure. `logged` are the current problems in the logs.
  */
 export function driftClues({ name: member, drift }: LocalMemberEvidence, logged: readonly Clue[]): readonly Clue[] {
-  const clue = (problem: TroubleId, words: string, more: Partial<Clue>): Clue => ({
-    state: 'abnormal',
-    signal: problem,
-    problem,
-    effect: 'later',
-    members: [member],
-    summary: words,
-    reason: { member, from: 'settings', id: problem, words, proof: null, remedy: troubles[problem].remedy },
-    ...more,
+  const clue = (id: TroubleId, words: string): Clue => ({
+    ...memberClue({ member, from: 'settings', id, words, proof: null, remedy: troubles[id].remedy }, words),
+    signal: id,
   });
   const clues: Clue[] = [];
   const ca = drift?.changed.find(({ kind }) => kind === 'ca');
@@ -41,8 +36,8 @@ export function driftClues({ name: member, drift }: LocalMemberEvidence, logged:
     const { finding, signal } = rejection;
     const { why, remedy } = troubles['stale-ca'];
     const own = finding && { ...finding, id: 'stale-ca', trouble: 'stale-ca' as const, evidence: words, why, remedy };
-    clues.push(clue('stale-ca', words, { shares: { [signal]: 1 }, ...(own && { finding: own }) }));
+    clues.push({ ...clue('stale-ca', words), shares: { [signal]: 1 }, ...(own && { finding: own }) });
   }
-  if (drift?.proxy) clues.push(clue('peer-proxy', text.proxy({ member, ...drift.proxy }), {}));
+  if (drift?.proxy) clues.push(clue('peer-proxy', text.proxy({ member, ...drift.proxy })));
   return clues;
 }

@@ -1,10 +1,11 @@
 /** Flags that must agree between members, because a client or the cluster would otherwise depend on which member it meets. */
+import { groupBy } from '../../../base/group-by.ts';
 import type { MemberEvidence } from '../../../collect/cluster-evidence.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/differences.gen.ts';
 import { findingOf } from '../../check.ts';
 import { fullShares } from '../../diagnosis/causes.ts';
-import { flagOf, groupByFlag } from '../../view/member-flags.ts';
+import { flagOf } from '../../view/member-flags.ts';
 import type { Producer } from '../producer.ts';
 
 const rule = clusterRules['unequal-flags'];
@@ -13,7 +14,10 @@ export const flags: Producer = {
   findings: ({ members }) => {
     if (members.filter((member) => member.flags !== undefined).length < 2) return [];
     const unequal = Object.entries(text.flags.consequences).flatMap(([flag, consequence]) => {
-      const groups = groupByFlag(members, flag);
+      // The smallest group is the one that deviates.
+      const groups = [...groupBy(members, (member) => flagOf(member, flag))]
+        .flatMap(([value, same]) => (value === null ? [] : { value, members: same }))
+        .sort((a, b) => a.members.length - b.members.length);
       if (groups.length < 2) return [];
       const values = groups.map((group) => text.flags.value({ ...group, value: group.value || text.unset }));
       return { evidence: text.flags.unequal({ flag, values, consequence }), members: groups[0]!.members };

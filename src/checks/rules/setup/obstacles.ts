@@ -7,6 +7,7 @@ import { text as diagnosis } from '../../../troubles/text/diagnosis.gen.ts';
 import { text } from '../../../troubles/text/obstacles.gen.ts';
 import { findingOf } from '../../check.ts';
 import { type Clue, fullShares } from '../../diagnosis/causes.ts';
+import { memberClue } from '../clue.ts';
 import type { Producer } from '../producer.ts';
 
 interface Explanation {
@@ -46,8 +47,7 @@ function explain(obstacle: Obstacle): Explanation {
 }
 
 function clueOf(member: string, summary: string, { problem, words, remedy }: Explanation): Clue {
-  const reason = { member, from: 'host', id: problem, words, proof: null, remedy } as const;
-  return { state: 'abnormal', signal: `host-${problem}`, problem, effect: 'later', members: [member], reason, summary };
+  return memberClue({ member, from: 'host', id: problem, words, proof: null, remedy }, summary);
 }
 
 /**

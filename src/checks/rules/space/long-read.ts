@@ -7,7 +7,7 @@ import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/follow-ups.gen.ts';
 import { type Finding, findingOf } from '../../check.ts';
 import { rateOf, scrapesOf } from '../../view/scrape-window.ts';
-import { isBackup, whoWords } from '../clients/client-words.ts';
+import { isBackup, whoWords } from '../clients/clients.ts';
 
 export interface LongRead {
   readonly member: MemberEvidence;

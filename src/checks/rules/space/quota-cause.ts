@@ -21,9 +21,8 @@ import {
 } from '../../view/quota.ts';
 import { wasFollowedUp } from '../follow-ups/remarks.ts';
 import { clusterContents, describeSample, fillingWords, isSampleMinor, keyBytes } from './contents.ts';
-import { describeDeniedCompactions } from './denied-compactions.ts';
 import { longReads } from './long-read.ts';
-import { largeFileWords } from './space-remedies.ts';
+import { describeDeniedCompactions, largeFileWords } from './space-remedies.ts';
 
 export function spaceSignals(evidence: ClusterEvidence, findings: readonly Finding[]): readonly Measurement[] {
   if (!isOutOfSpace(evidence) && !isFound(findings, 'quota-used')) return [];

@@ -1,4 +1,5 @@
 /** Checks of the database's space: alarms, the quota, unused pages, and history that is not compacted. */
+import { sentences } from '../../../base/figures.ts';
 import { type ClusterEvidence, statusOf } from '../../../collect/cluster-evidence.ts';
 import { hasMajority, missedMembers, nameWithId } from '../../../collect/member-state.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
@@ -21,10 +22,10 @@ import { isAlarmLeft, isOutOfSpace, isUseOld, quotaShareOf, quotaShareWarn } fro
 import { corruptAlarmAdvice } from '../data/corruption.ts';
 import { any, asked, type ClusterCheck, inMetrics, statuses } from '../needs.ts';
 import { clusterContents, contentsRemedy, describeSample, fillingWords, isSampleMinor } from './contents.ts';
-import { describeDeniedCompactions } from './denied-compactions.ts';
 import {
   blockedRemedy,
   compactionObstacle,
+  describeDeniedCompactions,
   nearlyFullAdvice,
   outOfSpaceAdvice,
   restartCommands,
@@ -100,8 +101,9 @@ export const fragmentation: ClusterCheck = check({
     if (defragmented(steps).length === 0) return { ...found, remedy: text.fragmentation.learner };
     const blocker = blockerOf(evidence, steps);
     if (blocker !== null) return { ...found, remedy: blockedRemedy(blocker) };
-    const remedy = [text.fragmentation.remedy({ pauses: defragPauses(steps) }), ...defragDangers(evidence, steps)].join(
-      ' ',
+    const remedy = sentences(
+      text.fragmentation.remedy({ pauses: defragPauses(steps) }),
+      ...defragDangers(evidence, steps),
     );
     return { ...found, remedy, ...withFix(guidedFix(evidence, ['defrag']), printSteps(evidence, steps)) };
   },

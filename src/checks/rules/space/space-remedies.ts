@@ -1,6 +1,7 @@
 /** Advice and commands for freeing space in the database. */
-import { capital } from '../../../base/figures.ts';
+import { capital, sentences } from '../../../base/figures.ts';
 import { comment } from '../../../base/shell-line.ts';
+import { sum } from '../../../base/sum.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../../collect/cluster-evidence.ts';
 import { hasMajority, missedMembers } from '../../../collect/member-state.ts';
 import { text } from '../../../troubles/text/space.gen.ts';
@@ -26,6 +27,7 @@ import {
   smallQuota,
   type SmallQuota,
 } from '../../view/quota.ts';
+import { scrapesOf } from '../../view/scrape-window.ts';
 import { contentsRemedy, keyBytes } from './contents.ts';
 
 type Advice = Required<Pick<CheckJudgement, 'remedy'>> & Pick<CheckJudgement, 'defersTo'> & Repair;
@@ -56,14 +58,14 @@ export function outOfSpaceAdvice(evidence: ClusterEvidence): Advice {
   if (deletion !== null) return deletion;
   const down = evidence.members.filter(({ status }) => status.value === null);
   const learners = answering(evidence).filter((each) => each.isLearner && (quotaShareOf(each) ?? 1) >= quotaShareWarn);
-  const sentences = [
+  const remedy = sentences(
     text.full.reclaim({ reclaim: describeReclaim(evidence, steps) }),
-    ...(answering(evidence).some(isUseOld) ? [text.full.staleUse] : []),
-    ...(learners.length > 0 ? [text.full.learners({ learners })] : []),
-    ...(down.length > 0 ? [text.full.down({ down })] : []),
+    answering(evidence).some(isUseOld) && text.full.staleUse,
+    learners.length > 0 && text.full.learners({ learners }),
+    down.length > 0 && text.full.down({ down }),
     text.full.ifItReturns,
-  ];
-  return { remedy: sentences.join(' '), ...guidedRepair(evidence, steps) };
+  );
+  return { remedy, ...guidedRepair(evidence, steps) };
 }
 
 export const liveDataRemedy = text.reclaim.liveData;
@@ -75,8 +77,8 @@ function adviceWithoutDefragmentation(evidence: ClusterEvidence, steps: readonly
   const blocker = blockerOf(evidence, steps);
   if (blocker === null) return null;
   const commands = printSteps(evidence, steps);
-  const meanwhile = commands.length === 0 ? '' : ` ${text.fragmentation.compactMeanwhile}`;
-  return { remedy: `${blockedRemedy(blocker)}${meanwhile}`, commands };
+  const remedy = sentences(blockedRemedy(blocker), commands.length > 0 && text.fragmentation.compactMeanwhile);
+  return { remedy, commands };
 }
 
 export function blockedRemedy({ reason, remedy }: Blocker): string {
@@ -134,8 +136,8 @@ export function nearlyFullAdvice(evidence: ClusterEvidence): Advice {
   }
   // A member still acknowledges writes while it is defragmented, but it may crash.
   if (down.length > 0) {
-    const now = commands.length === 0 ? '' : `${text.nearlyFull.compactNow} `;
-    return { remedy: now + text.fragmentation.later({ down }), commands };
+    const remedy = sentences(commands.length > 0 && text.nearlyFull.compactNow, text.fragmentation.later({ down }));
+    return { remedy, commands };
   }
   const other = adviceWithoutDefragmentation(evidence, steps);
   if (other !== null) return other;
@@ -168,4 +170,20 @@ export function restartCommands(
 
 function fileHint(settings: Settings): string {
   return comment(text.reclaim.inFile({ lines: fileLines(settings) }));
+}
+
+/** Fewer may be an operator's mistakes. */
+const deniedMin = 3;
+
+/**
+ * Compactions are minutes apart, so their rejections show only in the counters since startup.
+ * Null if any client has compacted since the members started.
+ */
+export function describeDeniedCompactions({ members }: ClusterEvidence): string | null {
+  const scraped = members.filter((member) => scrapesOf(member).length > 0);
+  const scrapes = scraped.flatMap((member) => scrapesOf(member).slice(-1));
+  const calls = (code: string): number =>
+    sum(scrapes, (scrape) => scrape.sum('grpc_server_handled_total', { grpc_method: 'Compact', grpc_code: code }) ?? 0);
+  const count = calls('PermissionDenied');
+  return count >= deniedMin && calls('OK') === 0 ? text.history.denied({ members: scraped, count }) : null;
 }

@@ -1,0 +1,11 @@
+/** The common form of a clue about one member. */
+import type { TroubleId } from '../../troubles/table.gen.ts';
+import type { Reason } from '../answer.ts';
+import type { Clue } from '../diagnosis/causes.ts';
+
+/** Its signal is named after the source and the problem, as in `host-disk-full`. */
+export function memberClue(reason: Reason & { readonly id: TroubleId }, summary: string): Clue {
+  const { member, from, id: problem } = reason;
+  const signal = `${from}-${problem}`;
+  return { state: 'abnormal', signal, problem, effect: 'later', members: [member], reason, summary };
+}
