@@ -1,11 +1,12 @@
 /** Checks of a member's addresses, and of who can connect to them. */
 import { isLoopback } from '../../base/loopback.ts';
-import { isKnown, isOn, listOf, type Setting, type Settings, settingOf, valueOf } from '../../collect/settings.ts';
+import { isKnown, isOn, listOf, type Setting, settingOf, type Settings, valueOf } from '../../collect/settings.ts';
 import { hasBlank, isOpen, variableOf } from '../../config/launch.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
 import { about, type Check, type CheckJudgement } from '../check.ts';
 import { asWritten, judgeProblems, type Problem, report, warnAt } from './places.ts';
+import { hasPeers } from './urls.ts';
 
 export type ConfigCheck = Check<Settings>;
 
@@ -173,7 +174,7 @@ const openPorts: ConfigCheck = {
 const advertised: ConfigCheck = {
   ...configRules['advertised-urls'],
   judge: (settings) => {
-    const several = listOf(settings, 'initial-cluster').length > 1 && !isOnOneHost(settings);
+    const several = hasPeers(settings) && !isOnOneHost(settings);
     const wrong: Problem[] = ['advertise-client-urls', 'initial-advertise-peer-urls'].flatMap((name) => {
       const at = settingOf(settings, name);
       if (at === null || at.from === 'added') return [];
@@ -224,8 +225,7 @@ const podOrder: ConfigCheck = {
   judge: (settings) => {
     const { gate, copies = 1 } = settings;
     const { pass, deadlock, ordered, hidden, orderedFix, hiddenFix } = text.podOrder;
-    if (gate === undefined || copies < 2 || listOf(settings, 'initial-cluster').length < 2)
-      return { status: 'pass', evidence: pass };
+    if (gate === undefined || copies < 2 || !hasPeers(settings)) return { status: 'pass', evidence: pass };
     const words = deadlock({ blockers: [...(gate.isInOrder ? [ordered] : []), ...(gate.isHidden ? [hidden] : [])] });
     return report('fail', [{ at: gate, words }], { remedy: gate.isInOrder ? orderedFix : hiddenFix });
   },

@@ -26,6 +26,7 @@ import { distinctMembers } from './distinct-members.ts';
 import { judgeProblems, listing, locationOf, unplaced } from './places.ts';
 import { misspelledFlags, withRootCauses } from './root-cause.ts';
 import { judgeWithFaults, possibleReleases, type StartFault, startFaults } from './start-faults.ts';
+import { hasPeers } from './urls.ts';
 
 /** These checks fail only if the cluster cannot bootstrap. */
 const neverForms: ReadonlySet<string> = new Set(['pod-order', 'advertised-urls']);
@@ -45,18 +46,19 @@ export function assessConfig({ configurations, name, checkedAt, leftOut }: Confi
   const [first] = troubles;
   // A finding that was raised to a failure is followed by the error that it causes.
   const consequence = first && !judged.includes(first) ? troubles.find((each) => judged.includes(each)) : undefined;
+  const quotes = [first, consequence].flatMap((each) => (each ? firstProblems(each) : []));
   return {
     ...(configurations.every(isUnchecked) && {
       coverage: 'partial',
       decisive: findings.filter(({ id }) => id !== 'named-files'),
     }),
     isMeaningSpecific: true,
-    quotes: [first, consequence].flatMap((each) => (each ? firstProblems(each) : [])),
+    quotes,
     meaning: (verdict) => {
       const meaning = meaningOf(troubles, verdict, configurations);
-      return first === undefined
-        ? text.verdict.headline({ meaning, name, contents, leftOut })
-        : text.verdict.withFinding({ meaning: withEvidence(meaning, first, consequence), name, contents, leftOut });
+      if (first === undefined) return text.verdict.headline({ meaning, name, contents, leftOut });
+      const withEvidence = text.verdict.finding({ meaning, evidence: quotes[0]!, consequence: quotes[1] });
+      return text.verdict.withFinding({ meaning: withEvidence, name, contents, leftOut });
     },
     checkedAt,
     causes: diagnoseFindings(findings).causes.toSorted((a, b) => rankOf(a) - rankOf(b)),
@@ -67,28 +69,16 @@ export function assessConfig({ configurations, name, checkedAt, leftOut }: Confi
 
 /** etcd's defaults have neither TLS nor compaction, so their absence is no mistake in the file. */
 function isGeneralAdvice({ id }: Finding, configurations: readonly Settings[]): boolean {
+  // Without peers, only clients that sync their endpoints use the advertised URLs.
   if (id === 'advertised-urls') return !configurations.some((each) => hasPeers(each) || (each.copies ?? 1) > 1);
   if (id === 'open-ports') return !configurations.some(disablesOwnAuth);
   return id === 'auto-compaction' && !configurations.some(hasRetention);
-}
-
-/** Without peers, only clients that sync their endpoints use the advertised URLs. */
-function hasPeers(settings: Settings): boolean {
-  return listOf(settings, 'initial-cluster').length > 1;
 }
 
 function disablesOwnAuth(settings: Settings): boolean {
   return ['', 'peer-'].some(
     (prefix) => isOn(settings, `${prefix}auto-tls`) && isOn(settings, `${prefix}client-cert-auth`),
   );
-}
-
-function withEvidence(meaning: string, first: Finding, consequence: Finding | undefined): string {
-  return text.verdict.finding({
-    meaning,
-    evidence: firstProblems(first),
-    consequence: consequence && firstProblems(consequence),
-  });
 }
 
 const headlineEvidenceMax = 300;
@@ -258,19 +248,15 @@ function differenceIn(cluster: readonly Settings[], flag: string): string[] {
 const oneCluster: ComparisonCheck = {
   ...configRules['one-cluster'],
   judge: (all) => {
-    const problems = clustersIn(all).flatMap((cluster) => {
-      const isLoopbackOnly = cluster.every((each) => unboundPeerUrls(each).length > 0);
+    const clusters = clustersIn(all);
+    const loopbackOnly = clusters.filter((cluster) => cluster.every((each) => unboundPeerUrls(each).length > 0));
+    const problems = clusters.flatMap((cluster) => {
       const fresh = cluster.filter((each) => valueOf(each, 'initial-cluster-state') === 'new');
       const differences = ['initial-cluster', 'initial-cluster-token'].flatMap((name) => differenceIn(fresh, name));
-      return isLoopbackOnly ? [text.members.allLoopback, ...differences] : differences;
+      return loopbackOnly.includes(cluster) ? [text.members.allLoopback, ...differences] : differences;
     });
-    const isHidden = clustersIn(all).some((cluster) => cluster.every((each) => unboundPeerUrls(each).length > 0));
-    return judgeProblems(
-      problems.map(unplaced),
-      'fail',
-      text.members.oneCluster,
-      isHidden ? { remedy: text.advertised.listenFix } : {},
-    );
+    const details = loopbackOnly.length > 0 ? { remedy: text.advertised.listenFix } : {};
+    return judgeProblems(problems.map(unplaced), 'fail', text.members.oneCluster, details);
   },
 };
 

@@ -126,12 +126,8 @@ const sizes: ConfigCheck = {
     const ofQuota = ifSet(settings, 'quota-backend-bytes', quota < 0 || quota > quotaMax, seen);
     const ofCount = ifSet(settings, 'snapshot-count', count > entries, text.sizes.snapshotCount({ count }));
     const [requestBytes, requestMax] = [Number(valueOf(settings, 'max-request-bytes')), requestMiB * 1024 ** 2];
-    const ofRequest = ifSet(
-      settings,
-      'max-request-bytes',
-      requestBytes > requestMax,
-      text.sizes.request({ requestBytes }),
-    );
+    const request = text.sizes.request({ requestBytes });
+    const ofRequest = ifSet(settings, 'max-request-bytes', requestBytes > requestMax, request);
     const flags = [
       ...ofRequest.map(() => `--max-request-bytes=${requestMax}`),
       ...ofQuota.map(() => `--quota-backend-bytes=${quotaMax}`),
@@ -206,12 +202,10 @@ const ignoredSettings: ConfigCheck = {
       return mistake === null ? [] : [{ at, words: `--${at.name}: ${mistake}` }];
     });
     const hasDefaults = dropped.length > 0 && settings.length === 0 && partOf === null;
+    const hasIgnored = final.length + dropped.length + overridden.length + misquoted.length > 0;
+    const fix = final.length > 0 ? say.placeholderFix : say.fix;
     const remedy = [
-      ...(final.length > 0
-        ? [say.placeholderFix]
-        : dropped.length + overridden.length + misquoted.length > 0
-          ? [say.fix]
-          : []),
+      ...(hasIgnored ? [fix] : []),
       ...(exported === undefined ? [] : [say.exportedFix]),
       ...(hasDefaults ? [say.defaultsFix] : []),
     ].join(' ');

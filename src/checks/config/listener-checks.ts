@@ -1,14 +1,14 @@
-/** Compares the URLs that etcd listens on with each other, with those that it advertises, and with forwarded ports. */
+/** Compares the URLs that etcd listens on with each other, with those that it advertises, and with the routes of its clients. */
 import { isLoopback } from '../../base/loopback.ts';
-import { isKnown, isOn, listOf, settingOf, type Settings } from '../../collect/settings.ts';
+import { isKnown, isOn, settingOf, type Settings } from '../../collect/settings.ts';
 import { isOldVersion } from '../../flags/releases.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
 import { servesKubernetes } from './kubernetes-signs.ts';
-import { type Mismatch, mismatch, mismatchCheck } from './mismatches.ts';
-import { orphanServices, unreachableEndpoints } from './route-checks.ts';
+import { mismatch, type Mismatch, mismatchCheck } from './mismatches.ts';
 import {
   hasAllUrls,
+  hasPeers,
   isInterfaceAddress,
   isWildcardHost,
   type Listener,
@@ -56,8 +56,7 @@ const kinds = {
 type Kind = keyof typeof kinds;
 
 function advertisedUrls(settings: Settings): readonly Mismatch[] {
-  const hasPeers = listOf(settings, 'initial-cluster').length > 1;
-  return (hasPeers ? (['peer', 'client'] as const) : (['client'] as const)).flatMap((kind) => {
+  return (hasPeers(settings) ? (['peer', 'client'] as const) : (['client'] as const)).flatMap((kind) => {
     const { advertise, listen } = kinds[kind];
     const isSet = (flag: string): boolean => (settingOf(settings, flag)?.from ?? 'added') !== 'added';
     if (settingOf(settings, advertise) === null || !hasAllUrls(settings, listen)) return [];
@@ -148,11 +147,8 @@ function composeClients(settings: Settings): readonly Mismatch[] {
   const fix = say.clientFix({ url: `${first.scheme}://${compose.names[0]}:${first.port}` });
   return compose.endpoints.flatMap((at) => {
     const { service, scheme, host, port } = at;
-    const facts = {
-      service,
-      endpoint: `${scheme === null ? '' : `${scheme}://`}${host}:${port}`,
-      listening: textsOf(listeners),
-    };
+    const endpoint = scheme === null ? `${host}:${port}` : `${scheme}://${host}:${port}`;
+    const facts = { service, endpoint, listening: textsOf(listeners) };
     const isOwnPort = port === first.port || ports.some(({ outer }) => outer === port);
     if (isLoopback(host)) return isOwnPort ? [mismatch('risk', at, say.clientLoopback(facts), fix)] : [];
     const lacksV2 =
@@ -175,6 +171,31 @@ function disabledGateway(settings: Settings): readonly Mismatch[] {
   if (settings.release !== '3.4' || file === undefined || servesKubernetes(settings)) return [];
   const isUnset = settingOf(settings, flag) === null && isKnown(settings, flag);
   return isUnset ? [mismatch('risk', { file, line: null }, say.noGateway, say.noGatewayFix)] : [];
+}
+
+/** Only a risk: the pods may be defined in another file. */
+function orphanServices({ deployment, statefulSet }: Settings): readonly Mismatch[] {
+  const services = deployment?.pods?.services ?? [];
+  // Without a StatefulSet, each member usually has its own Service, and often its own file.
+  if (statefulSet === undefined && services.some(({ selectsPods }) => selectsPods === true)) return [];
+  return services
+    .filter(({ isOrphan }) => isOrphan === true)
+    .map((service) => mismatch('risk', service, text.routes.noPods({ name: service.name }), text.routes.noPodsFix));
+}
+
+function unreachableEndpoints({ deployment }: Settings): readonly Mismatch[] {
+  if (deployment?.compose === undefined || deployment.network !== 'own') return [];
+  const { names, allNames, networks, endpoints } = deployment.compose;
+  return endpoints.flatMap((endpoint) => {
+    const { service, host, networks: own } = endpoint;
+    if (own === undefined || allNames === null) return [];
+    if (names.includes(host) && !own.some((network) => networks.includes(network)))
+      return [mismatch('risk', endpoint, text.routes.noNetwork({ service, host }), text.routes.noNetworkFix)];
+    // Compose also resolves PROJECT-SERVICE-1.
+    const isKnown = allNames.some((name) => host === name || host.includes(`-${name}-`));
+    if (isKnown || !/^[a-z\d-]*etcd[a-z\d-]*$/.test(host)) return [];
+    return [mismatch('risk', endpoint, text.routes.unknownHost({ service, host }), text.routes.unknownHostFix)];
+  });
 }
 
 export const listenerCheck = mismatchCheck(

@@ -57,13 +57,8 @@ function dataMounts(settings: Settings): readonly Mismatch[] {
     if (mount.isReadOnly) return [mismatch('no-start', mount, say.readOnly({ path }), say.writableFix({ path }))];
     if (mount.kind === 'nfs') return [mismatch('risk', mount, say.nfs({ path }), say.nfsFix)];
     const { copies = 1 } = settings;
-    if (
-      mount.kind === 'volume' &&
-      mount.source !== null &&
-      copies > 1 &&
-      deployment.pods?.areIdentical === true &&
-      deployment.shell === undefined
-    )
+    const hasIdenticalPods = copies > 1 && deployment.pods?.areIdentical === true && deployment.shell === undefined;
+    if (mount.kind === 'volume' && mount.source !== null && hasIdenticalPods)
       return [mismatch('broken', mount, say.sharedClaim({ copies, claim: mount.source }), say.sharedClaimFix)];
     return [];
   });

@@ -5,8 +5,8 @@ import type { PodNames } from '../../config/deployment.ts';
 import { hasBlank } from '../../config/launch.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
-import { type Mismatch, mismatch, mismatchCheck } from './mismatches.ts';
-import { listenersOf, membersOf, urlsOf } from './urls.ts';
+import { mismatch, type Mismatch, mismatchCheck } from './mismatches.ts';
+import { hasPeers, listenersOf, membersOf, urlsOf } from './urls.ts';
 
 const say = text.peers;
 
@@ -49,9 +49,7 @@ function composeNames(settings: Settings): readonly Mismatch[] {
   }
   const hosts = members.map(({ url }) => url.host).filter((host) => isShortName(host) && !isAmong(host, allNames));
   if (hosts.length === 0) return [];
-  const services = allNames.filter(
-    (name, i) => allNames.indexOf(name) === i && (name === names[0] || name.includes('etcd')),
-  );
+  const services = [...new Set(allNames)].filter((name) => name === names[0] || name.includes('etcd'));
   return [mismatch('risk', at, say.unknownHosts({ hosts, services }), say.unknownHostsFix)];
 }
 
@@ -59,7 +57,7 @@ function composeNames(settings: Settings): readonly Mismatch[] {
 function podNames(settings: Settings): readonly Mismatch[] {
   const { statefulSet, deployment } = settings;
   const pods = deployment?.pods;
-  if (statefulSet === undefined || pods === undefined || listOf(settings, 'initial-cluster').length < 2) return [];
+  if (statefulSet === undefined || pods === undefined || !hasPeers(settings)) return [];
   const member = membersOf(settings).find(({ url }) => url.host.split('.')[0] === `${statefulSet}-1`);
   if (member === undefined || pods.services.some(({ name }) => name === `${statefulSet}-1`)) return [];
   const at = settingOf(settings, 'initial-cluster');
@@ -110,11 +108,9 @@ function replicasThatJoin(settings: Settings): readonly Mismatch[] {
 
 /** A member that joins lists only the members so far. */
 function twoMembers(settings: Settings): readonly Mismatch[] {
-  const names = new Set(listOf(settings, 'initial-cluster').map((entry) => entry.split('=')[0]));
-  const isListed =
-    names.size === 2 &&
-    listOf(settings, 'initial-cluster').length === 2 &&
-    valueOf(settings, 'initial-cluster-state') === 'new';
+  const entries = listOf(settings, 'initial-cluster');
+  const names = new Set(entries.map((entry) => entry.split('=')[0]));
+  const isListed = names.size === 2 && entries.length === 2 && valueOf(settings, 'initial-cluster-state') === 'new';
   const isPair = isListed ? isKnown(settings, 'initial-cluster') : names.size < 2 && settings.copies === 2;
   const at = settingOf(settings, 'initial-cluster');
   return isPair ? [mismatch('risk', at, say.twoMembers, say.twoMembersFix)] : [];

@@ -6,8 +6,8 @@ import type { Probe, ProbeTarget } from '../../config/deployment.ts';
 import { isOldVersion, patchOf } from '../../flags/releases.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
-import { type Mismatch, mismatch, mismatchCheck } from './mismatches.ts';
-import { hasAllUrls, isWildcardHost, type Listener, listenersOf, listenFlags, textsOf } from './urls.ts';
+import { mismatch, type Mismatch, mismatchCheck } from './mismatches.ts';
+import { hasAllUrls, hasPeers, isWildcardHost, type Listener, listenersOf, listenFlags, textsOf } from './urls.ts';
 
 const say = text.probes;
 
@@ -110,7 +110,7 @@ function impatientLiveness(settings: Settings): readonly Mismatch[] {
   const probe = settings.deployment?.probes.find(({ kind }) => kind === 'liveness');
   if (probe === undefined || probe.toleranceSec === 0) return [];
   const seconds = probe.toleranceSec;
-  if (probe.needsQuorum && listOf(settings, 'initial-cluster').length > 1 && seconds < quorumToleranceSec)
+  if (probe.needsQuorum && hasPeers(settings) && seconds < quorumToleranceSec)
     return [mismatch('risk', probe, say.needsQuorum({ seconds }), say.needsQuorumFix)];
   return seconds < minSec ? [mismatch('risk', probe, say.tight({ seconds }), say.tightFix)] : [];
 }

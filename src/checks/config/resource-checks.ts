@@ -48,26 +48,19 @@ function volumeSize(settings: Settings): readonly Mismatch[] {
 function units(settings: Settings): readonly Mismatch[] {
   const { quotaMiB, requestKiB, heartbeatMs, entries } = configRules['value-units'].limits;
   const say = text.units;
-  const below = (
-    name: string,
-    min: number,
-    outcome: Mismatch['outcome'],
-    words: typeof say.quota,
-    remedy: string,
-  ): Mismatch[] => {
-    const at = settingOf(settings, name);
+  const minimums = [
+    { flag: 'quota-backend-bytes', min: mib, outcome: 'broken', words: say.quota, remedy: say.quotaFix },
+    { flag: 'quota-backend-bytes', min: quotaMiB * mib, outcome: 'risk', words: say.quota, remedy: say.quotaFix },
+    { flag: 'max-request-bytes', min: requestKiB * 1024, outcome: 'risk', words: say.request, remedy: say.requestFix },
+    { flag: 'heartbeat-interval', min: heartbeatMs, outcome: 'risk', words: say.heartbeat, remedy: say.heartbeatFix },
+    { flag: 'snapshot-count', min: entries, outcome: 'risk', words: say.snapshots, remedy: say.snapshotsFix },
+  ] as const;
+  return minimums.flatMap(({ flag, min, outcome, words, remedy }) => {
+    const at = settingOf(settings, flag);
     const value = Number(at?.text);
-    return at !== null && value > 0 && value < min
-      ? [mismatch(outcome, at, words({ setting: asWritten(at), value }), remedy)]
-      : [];
-  };
-  return [
-    ...below('quota-backend-bytes', mib, 'broken', say.quota, say.quotaFix),
-    ...below('quota-backend-bytes', quotaMiB * mib, 'risk', say.quota, say.quotaFix),
-    ...below('max-request-bytes', requestKiB * 1024, 'risk', say.request, say.requestFix),
-    ...below('heartbeat-interval', heartbeatMs, 'risk', say.heartbeat, say.heartbeatFix),
-    ...below('snapshot-count', entries, 'risk', say.snapshots, say.snapshotsFix),
-  ];
+    const isTooLow = at !== null && value > 0 && value < min;
+    return isTooLow ? [mismatch(outcome, at, words({ setting: asWritten(at), value }), remedy)] : [];
+  });
 }
 
 export const resourceCheck = mismatchCheck(configRules['resource-limits'], memory, cpu, descriptors, volumeSize);

@@ -1,12 +1,12 @@
 /** Compares the TLS settings with each other and with the listen URLs. The files themselves are not read. */
 import { basename } from 'node:path/posix';
-import { isKnown, isOn, listOf, settingOf, type Settings, valueOf } from '../../collect/settings.ts';
+import { isKnown, isOn, settingOf, type Settings, valueOf } from '../../collect/settings.ts';
 import { variableOf } from '../../config/launch.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
-import { type Mismatch, mismatch, mismatchCheck } from './mismatches.ts';
+import { mismatch, type Mismatch, mismatchCheck } from './mismatches.ts';
 import { asWritten } from './places.ts';
-import { listenersOf, textsOf } from './urls.ts';
+import { hasPeers, listenersOf, textsOf } from './urls.ts';
 
 const say = text.tls;
 
@@ -17,18 +17,17 @@ function sideMismatches(settings: Settings, prefix: '' | 'peer-'): readonly Mism
     prefix === '' ? ['listen-client-urls', 'listen-client-http-urls', 'listen-metrics-urls'] : ['listen-peer-urls'];
   const listeners = listenersOf(settings, flags);
   const main = listeners.filter(({ flag }) => flag === flags[0]);
-  const hasPeers = listOf(settings, 'initial-cluster').length > 1;
   const isKey = (path: string): boolean => /\.key$|(^|[-_.])(priv)?key\.pem$/.test(basename(path));
   if (isKey(cert.text) && !isKey(key.text))
     return [mismatch('risk', cert, say.keyAsCertificate({ setting: asWritten(cert) }), say.filesFix({ prefix }))];
   if (/\.(crt|csr)$/.test(key.text))
     return [mismatch('risk', key, say.certificateAsKey({ setting: asWritten(key) }), say.filesFix({ prefix }))];
-  if (main.length > 0 && listeners.every(({ scheme }) => scheme === 'http') && (prefix === '' || hasPeers)) {
+  if (main.length > 0 && listeners.every(({ scheme }) => scheme === 'http') && (prefix === '' || hasPeers(settings))) {
     const words = say.unused({ prefix, urls: textsOf(main) });
     return [mismatch('risk', main[0]!.at ?? cert, words, say.unusedFix)];
   }
   const ca = `${prefix}trusted-ca-file`;
-  const verifies = prefix === '' ? isOn(settings, 'client-cert-auth') : hasPeers;
+  const verifies = prefix === '' ? isOn(settings, 'client-cert-auth') : hasPeers(settings);
   const lacksCa = verifies && isKnown(settings, ca) && valueOf(settings, ca) === '';
   return lacksCa ? [mismatch('risk', cert, say.noCa({ flag: ca }), say.noCaFix({ flag: ca }))] : [];
 }
@@ -44,14 +43,8 @@ function missingCertificates(settings: Settings): readonly Mismatch[] {
     const missing = [`${prefix}cert-file`, `${prefix}key-file`].filter((flag) => valueOf(settings, flag) === '');
     if (secure === undefined || missing.length === 0 || isOn(settings, `${prefix}auto-tls`)) return [];
     const variables = missing.map(variableOf);
-    return [
-      mismatch(
-        setsTls ? 'risk' : 'unknown',
-        secure.at,
-        say.noCertificate({ url: secure.text, variables, partOf }),
-        say.noCertificateFix({ variables }),
-      ),
-    ];
+    const words = say.noCertificate({ url: secure.text, variables, partOf });
+    return [mismatch(setsTls ? 'risk' : 'unknown', secure.at, words, say.noCertificateFix({ variables }))];
   });
 }
 

@@ -69,3 +69,7 @@ export function overlaps(a: Pick<Url, 'host' | 'port'>, b: Pick<Url, 'host' | 'p
 export function textsOf(urls: readonly Url[]): readonly string[] {
   return urls.map(({ text }) => text);
 }
+
+export function hasPeers(settings: Settings): boolean {
+  return listOf(settings, 'initial-cluster').length > 1;
+}

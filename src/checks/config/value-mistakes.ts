@@ -9,12 +9,9 @@ export function valueMistake(value: string): string | null {
   const spaced = /,\s+([\w.-]+)=https?:/.exec(value)?.[1];
   if (spaced !== undefined) return text.quoting.spacedName({ name: spaced });
   if (/\s#/.test(value)) return text.quoting.comment;
-  return /^(["']).*\1$/.test(value) ? text.quoting.quotes : (joinedSetting(value) ?? hostMistake(value));
-}
-
-function joinedSetting(value: string): string | null {
-  const next = /^\d+,-*([a-z]+-[a-z-]+)=/.exec(value)?.[1];
-  return next === undefined ? null : text.quoting.joinedArguments({ next });
+  if (/^(["']).*\1$/.test(value)) return text.quoting.quotes;
+  const joined = /^\d+,-*([a-z]+-[a-z-]+)=/.exec(value)?.[1];
+  return joined === undefined ? hostMistake(value) : text.quoting.joinedArguments({ next: joined });
 }
 
 function hostMistake(value: string): string | null {

@@ -127,22 +127,23 @@ function factsOf({ directories, way, able }: Subject): readonly string[] {
 }
 
 function tableOf({ directories, way, newest }: Subject): Table {
+  const describeLack = (directory: DirectoryEvidence): string => {
+    const { log, database } = directory;
+    if (newest === null || way.is === 'apart' || (log.value ?? database.value) === null) return '–';
+    const lack = lackOf(directory, newest);
+    if (lack !== null) return words.lackWords(lack);
+    return database.value === null ? '–' : text.table.nothing;
+  };
   const rowOf = (directory: DirectoryEvidence): readonly string[] => {
     const { path, log, database } = directory;
     const last = log.value === null ? null : lastOf(log.value);
-    const isCompared = newest !== null && way.is !== 'apart' && (log.value ?? database.value) !== null;
-    const lack = isCompared ? lackOf(directory, newest) : undefined;
     return [
       path,
       log.value === null ? '–' : (nameIn(directories, log.value.memberId) ?? log.value.memberId),
       ...[last?.term, last?.index, log.value?.commitIndex, database.value?.revision].map((figure) =>
         figure === undefined ? '–' : formatNumber(figure),
       ),
-      lack === undefined || (lack ?? database.value) === null
-        ? '–'
-        : lack === null
-          ? text.table.nothing
-          : words.lackWords(lack),
+      describeLack(directory),
     ];
   };
   return {

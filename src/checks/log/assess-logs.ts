@@ -11,7 +11,7 @@ import { text as logText } from '../../troubles/text/log.gen.ts';
 import { text as clientText } from '../../troubles/text/saved-clients.gen.ts';
 import type { TimedCause } from '../answer.ts';
 import type { Assessment } from '../assessment.ts';
-import { clocksOf, withTimesOfFirst } from './clocks.ts';
+import { alignClocks } from './clocks.ts';
 import { type ClusterStory, clusterStoryOf } from './cluster-story.ts';
 import { type DiagnosedCause, diagnoseStory, isOfJoin, withPlannedOutages } from './diagnose-story.ts';
 import { quietAnswer } from './quiet-answer.ts';
@@ -24,20 +24,15 @@ export interface LogAssessment extends Assessment {
   readonly causes: readonly TimedCause[];
 }
 
-export function assessLogs(
-  { cutLines = 0, ...story }: LogStory,
-  cluster: ClusterEvidence | null = null,
-): LogAssessment {
-  const answer = assessLines(story, cluster);
+export function assessLogs(logs: LogStory, cluster: ClusterEvidence | null = null): LogAssessment {
+  const { members, cutLines = 0 } = logs;
+  const answer = members.length === 0 ? nothingRead(logs) : assessLines(logs, cluster);
   return cutLines === 0 ? answer : { ...answer, notes: [text.logs.cut({ lines: cutLines })] };
 }
 
-function assessLines(
-  { members: logs, lines, otherLines, otherForm, otherTold }: LogStory,
-  cluster: ClusterEvidence | null,
-): LogAssessment {
-  const members = clocksOf(logs).map(withTimesOfFirst);
-  if (members.length === 0) return nothingRead(otherLines, otherForm, otherTold);
+function assessLines(logs: LogStory, cluster: ClusterEvidence | null): LogAssessment {
+  const { lines, otherLines, otherTold } = logs;
+  const members = alignClocks(logs.members);
   const story = withPlannedOutages(clusterStoryOf(members, cluster));
   const time = timeWordsFor(story, members[0]!.zoneMinutes);
   const diagnosed = diagnoseStory(story);
@@ -64,7 +59,7 @@ function assessLines(
   };
 }
 
-function nothingRead(otherLines: number, form: LogStory['otherForm'], told: LogStory['otherTold']): LogAssessment {
+function nothingRead({ otherLines, otherForm: form, otherTold: told }: LogStory): LogAssessment {
   const noEtcd = text.logs.noEtcd({ lines: otherLines, form: form?.what });
   const meaning =
     told === undefined ? noEtcd : text.logs.client({ ...clientError(told), rest: logText.quiet.notFromServer });

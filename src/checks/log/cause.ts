@@ -1,12 +1,14 @@
 /** What the files with causes share. */
 import { maxOf } from '../../base/extremes.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { sum } from '../../base/sum.ts';
 import type { Life } from '../../logs/process-log.ts';
 import type { MemberLog } from '../../logs/story.ts';
+import type { Effect } from '../../troubles/rule.ts';
 import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { type Sighting, tell } from '../../troubles/tell.ts';
-import type { Effect as MemberEffect } from '../../troubles/trouble.ts';
-import type { Effect } from '../../troubles/rule.ts';
 import { text } from '../../troubles/text/log.gen.ts';
+import type { Effect as MemberEffect } from '../../troubles/trouble.ts';
 import { planAdvice, quorumAround, type Situation } from '../advice/plan.ts';
 import type { Interval } from '../diagnosis/observation.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
@@ -99,29 +101,28 @@ export const historyMs = 300_000;
 /** More are a whole log, which has the lines before and behind. Somebody who picks out fewer asks what they mean. */
 export const pickedLinesMax = 30;
 
+type SeenSpan = Pick<Seen, 'fromMs' | 'toMs' | 'holds'>;
+
 /** From the first of these entries to the last. It holds if that is nearer to the end of the story than `nearMs`. */
-export function spanOf(
-  told: readonly Told[],
-  story: ClusterStory,
-  nearMs = longEndMs,
-): Pick<Seen, 'fromMs' | 'toMs' | 'holds'> {
+export function spanOf(told: readonly Told[], story: ClusterStory, nearMs = longEndMs): SeenSpan {
   const toMs = maxOf(told.map((entry) => entry.toMs));
   return { fromMs: told[0]!.fromMs, toMs, holds: story.toMs - toMs < nearMs };
 }
 
+/** Until the entry that shows the recovery. Without one, the problem persists when the logs end. */
+export function spanUntil(fromMs: number, recovery: Told | undefined, story: ClusterStory): SeenSpan {
+  return { fromMs, toMs: recovery?.fromMs ?? story.toMs, holds: recovery === undefined };
+}
+
 /** How often it was written, at least. */
 export function countOf(told: readonly Told[]): number {
-  return told.reduce((sum, { count }) => sum + count, 0);
+  return sum(told, ({ count }) => count);
 }
 
 /** The longest time that one of them tells; 0 if none does. */
 export function longestMs(told: readonly Told[]): number {
-  return (
-    maxOf(
-      told.map(({ seconds }) => seconds ?? 0),
-      0,
-    ) * 1e3
-  );
+  const durations = told.map(({ seconds }) => seconds ?? 0);
+  return maxOf(durations, 0) * 1e3;
 }
 
 type ByKind = Map<Told['kind'], Told[]>;
@@ -137,33 +138,11 @@ export function about(member: MemberLog, kinds: readonly Told['kind'][], entries
 }
 
 function byMemberAndKind(entries: readonly Told[]): Map<MemberLog, ByKind> {
-  const members = new Map<MemberLog, ByKind>();
-  for (const entry of entries) {
-    const kinds = members.get(entry.by) ?? new Map<Told['kind'], Told[]>();
-    const own = kinds.get(entry.kind) ?? [];
-    own.push(entry);
-    members.set(entry.by, kinds.set(entry.kind, own));
-  }
-  return members;
+  const byMember = groupBy(entries, ({ by }) => by);
+  return new Map([...byMember].map(([member, own]) => [member, groupBy(own, ({ kind }) => kind)]));
 }
 
 /** `infra2, the leader,` */
 export function who(story: ClusterStory, member: MemberLog, atMs: number): string {
   return story.leadsAt(member.id, atMs) ? text.subject.leader({ member }) : member.name;
-}
-
-/** Whether a later process of the member had a leader. The same one may still hear of a leader while it exits. */
-export function isBack(member: MemberLog, { toMs }: Told, entries: readonly Told[]): boolean {
-  const restartMs = member.lives.find(({ fromMs }) => fromMs > toMs)?.fromMs ?? toMs + endMs;
-  return about(member, ['has-leader'], entries).some(
-    ({ fromMs }) => fromMs >= restartMs - (restartMs % 1_000) && fromMs > toMs,
-  );
-}
-
-/** The id that is clearly the most frequent one; null if there is none. */
-export function oddOne(ids: readonly (string | null | undefined)[]): string | null {
-  const counts = new Map<string, number>();
-  for (const id of ids) if (typeof id === 'string') counts.set(id, (counts.get(id) ?? 0) + 1);
-  const [first, second] = [...counts].sort(([, a], [, b]) => b - a);
-  return first === undefined || (second !== undefined && first[1] < 1.5 * second[1]) ? null : first[0];
 }

@@ -3,14 +3,16 @@
  * cannot choose between two.
  */
 import { formatDurationMs } from '../../base/duration.ts';
+import type { MemberLog } from '../../logs/story.ts';
 import { about, causeOf, type Finder, type LogCause, type Seen, spanOf } from './cause.ts';
 import { withCircumstances } from './circumstances.ts';
 import type { ClusterStory } from './cluster-story.ts';
 import { cutOffs } from './cut-offs.ts';
 import { damagedData, differentData } from './damage.ts';
-import { endings, leftStopped, stoppedFromOutside, lockedStarts } from './endings.ts';
-import { frequentWarnings, loggedErrors } from './errors.ts';
+import { endings, leftStopped, lockedStarts, stoppedFromOutside } from './endings.ts';
+import { frequentWarnings, knownWarnings, loggedErrors } from './errors.ts';
 import { failedDials } from './excerpts.ts';
+import { fullQuota } from './quota.ts';
 import { missingMajorities, namelessMembers, unreachedMembers, unseenMembers } from './reach.ts';
 import {
   callersWithoutTls,
@@ -20,7 +22,6 @@ import {
   refusedCertificates,
   removedMembers,
 } from './refusals.ts';
-import { fullQuota } from './quota.ts';
 import { emptyRestarts, revisionFalls } from './restarts.ts';
 import { findScans } from './scanners.ts';
 import {
@@ -33,7 +34,6 @@ import {
   standstills,
 } from './slowness.ts';
 import { givenUpStarts, vainSearches, waitingStarts } from './waiting.ts';
-import { warnings } from './warnings.ts';
 
 export function causesIn(logged: ClusterStory): readonly LogCause[] {
   const scans = findScans(logged);
@@ -50,21 +50,21 @@ export function causesIn(logged: ClusterStory): readonly LogCause[] {
 
 /** These say more than the error of a single line does. */
 const failureFinders: readonly Finder[] = [
-  damagedData,
+  perMember(damagedData),
   emptyRestarts,
   differentData,
   removedMembers,
   foreignMembers,
-  mistakenMembers,
+  perMember(mistakenMembers),
   refusedCertificates,
   fullQuota,
-  endings,
-  lockedStarts,
+  perMember(endings),
+  perMember(lockedStarts),
   plainPeers,
 ];
 
 const otherFinders: readonly Finder[] = [
-  stoppedFromOutside,
+  perMember(stoppedFromOutside),
   leftStopped,
   unseenMembers,
   missingMajorities,
@@ -72,20 +72,24 @@ const otherFinders: readonly Finder[] = [
   unreachedMembers,
   cutOffs,
   defragmentations,
-  slowDisks,
-  standstills,
+  perMember(slowDisks),
+  perMember(standstills),
   heavyReads,
-  lateLeaders,
+  perMember(lateLeaders),
   largeReads,
-  slowRequests,
+  perMember(slowRequests),
   callersWithoutTls,
   scarcity,
   wrongClocks,
   waitingStarts,
-  givenUpStarts,
+  perMember(givenUpStarts),
   revisionFalls,
-  warnings,
+  perMember(knownWarnings),
 ];
+
+function perMember(find: (member: MemberLog, story: ClusterStory) => readonly Seen[]): Finder {
+  return (story) => story.members.flatMap((member) => find(member, story));
+}
 
 /** What a member ran out of, though it went on; `worse` is told instead. */
 const scarcities = [

@@ -7,20 +7,14 @@ import { median } from '../../bench/measure/statistics.ts';
 import type { Life } from '../../logs/process-log.ts';
 import type { MemberLog } from '../../logs/story.ts';
 
-export interface Clock {
-  readonly member: MemberLog;
-  /** What its times are ahead of those of the first member. */
-  readonly aheadMs: number;
-}
-
 const quarterHourMs = 900_000;
 /** 3.4 writes votes with whole seconds. */
 const sureMs = 1_500;
 
 const votesMax = 100;
 
-/** In the order of `members`. */
-export function clocksOf(members: readonly MemberLog[]): readonly Clock[] {
+/** The same logs with the times of the first member. */
+export function alignClocks(members: readonly MemberLog[]): readonly MemberLog[] {
   const ahead = new Map<MemberLog, number>();
   for (const first of members) {
     if (ahead.has(first)) continue;
@@ -35,11 +29,10 @@ export function clocksOf(members: readonly MemberLog[]): readonly Clock[] {
       }
     }
   }
-  return members.map((member) => ({ member, aheadMs: ahead.get(member)! }));
+  return members.map((member) => setBack(member, ahead.get(member)!));
 }
 
-/** The same log with the times of the first member. */
-export function withTimesOfFirst({ member, aheadMs }: Clock): MemberLog {
+function setBack(member: MemberLog, aheadMs: number): MemberLog {
   if (aheadMs === 0) return member;
   const shifted = <T extends Life>(span: T): T => ({
     ...span,

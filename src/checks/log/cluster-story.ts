@@ -1,5 +1,6 @@
 /** The merged logs of all members: who led when, how each process exited, and when writes were unavailable. */
 import { maxOf, minOf } from '../../base/extremes.ts';
+import { groupBy } from '../../base/group-by.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { LogEntry } from '../../logs/process-log.ts';
 import type { MemberLog } from '../../logs/story.ts';
@@ -58,14 +59,10 @@ export function clusterStoryOf(members: readonly MemberLog[], cluster: ClusterEv
   const names = new Map(members.map(({ id, name }) => [id, name]));
   const known = members.map((member) => votersIn(member, members));
   const started = entries.find(({ kind, seconds }) => (kind === 'started' || kind === 'elects') && seconds !== null);
-  const outages = outagesOf({
-    ...{ members, entries, reigns, ends, toMs, handedOver: handOversIn(reigns, entries) },
-    voters: maxOf(
-      known.map((voters) => voters ?? 1),
-      1,
-    ),
-    electionMs: (started?.seconds ?? 0) * 1e3 || electionMsDefault,
-  });
+  const electionMs = (started?.seconds ?? 0) * 1e3 || electionMsDefault;
+  const voters = maxOf([1, ...known.filter((count) => count !== null)]);
+  const handedOver = handOversIn(reigns, entries);
+  const outages = outagesOf({ members, entries, reigns, ends, toMs, handedOver, voters, electionMs });
   return {
     ...{ cluster, members, entries, toMs, ends, outages, reigns: endedReigns(reigns, ends, outages) },
     fromMs: minOf(members.map((member) => member.fromMs)),
@@ -108,12 +105,8 @@ function endedReigns(
   ends: readonly ProcessEnd[],
   outages: readonly Outage[],
 ): readonly Reign[] {
-  const deaths = new Map<string | null, { readonly fromMs: number }[]>();
-  for (const { member, atMs } of ends) {
-    const own = deaths.get(member.id) ?? [];
-    deaths.set(member.id, own);
-    own.push({ fromMs: atMs });
-  }
+  const exits = ends.map(({ member, atMs }) => ({ id: member.id, fromMs: atMs }));
+  const deaths = groupBy(exits, ({ id }) => id);
   return reigns.map((reign) => {
     const [death] = between(deaths.get(reign.leader) ?? [], reign.fromMs + 1, reign.toMs);
     // A leader that was lost for a while, and came back in the same term, has led on.

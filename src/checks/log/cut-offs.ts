@@ -4,7 +4,7 @@ import { maxOf, minOf } from '../../base/extremes.ts';
 import { roundNonZero } from '../../base/figures.ts';
 import { standstillSeconds } from '../../logs/process-log.ts';
 import type { MemberLog } from '../../logs/story.ts';
-import { about, type Seen, who } from './cause.ts';
+import { about, type Seen, spanUntil, who } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
 import { between, indexFrom } from './sorted.ts';
 
@@ -35,11 +35,9 @@ function byLeader(member: MemberLog, losses: readonly Told[], story: ClusterStor
   const fromMs = sign.fromMs - noticedMs;
   const back = backFrom(sign);
   const time = back === undefined ? undefined : formatDurationMs(roundNonZero(back.fromMs - fromMs, 1e3));
-  return {
-    ...{ trouble: 'cut-off', members: [member.name], facts: { who: who(story, member, fromMs), time } },
-    ...{ fromMs, toMs: back?.fromMs ?? story.toMs, holds: back === undefined },
-    ...(story.leadsAt(member.id, fromMs) && { effect: 'no-writes' }),
-  };
+  const facts = { who: who(story, member, fromMs), time };
+  const seen: Seen = { trouble: 'cut-off', members: [member.name], facts, ...spanUntil(fromMs, back, story) };
+  return story.leadsAt(member.id, fromMs) ? { ...seen, effect: 'no-writes' } : seen;
 }
 
 /**

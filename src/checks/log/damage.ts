@@ -3,7 +3,7 @@ import { formatList } from '../../base/figures.ts';
 import type { MemberLog } from '../../logs/story.ts';
 import { troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/log.gen.ts';
-import { about, type Seen } from './cause.ts';
+import { about, type Seen, spanUntil } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
 import type { ProcessEnd } from './ends.ts';
 import { reasonIn } from './fatal-errors.ts';
@@ -21,11 +21,9 @@ function damageOf({ kind, facts: { why = '' } }: Told): Pick<Seen, 'trouble' | '
   return kind === 'broken-data' ? { trouble: 'broken-data', facts: { error: why } } : null;
 }
 
-export function damagedData(story: ClusterStory): readonly Seen[] {
-  return story.members.flatMap((member) => {
-    const own = story.ends.filter((end) => end.member === member && end.last !== null && isDamage(end.last));
-    return own.slice(0, 1).map((first) => damageCause(story, first, own.at(-1)!));
-  });
+export function damagedData(member: MemberLog, story: ClusterStory): readonly Seen[] {
+  const own = story.ends.filter((end) => end.member === member && end.last !== null && isDamage(end.last));
+  return own.slice(0, 1).map((first) => damageCause(story, first, own.at(-1)!));
 }
 
 /** Versions that reject an intact WAL, and the version that fixes each. */
@@ -46,10 +44,7 @@ function damageCause(story: ClusterStory, { member, last: told }: ProcessEnd, la
     ({ by, kind, fromMs }) =>
       by.name === member.name && kind === 'has-leader' && fromMs > Math.max(last.atMs, last.life.toMs),
   );
-  return {
-    ...{ ...damage, members: [member.name], fromMs: told!.fromMs, toMs: back?.fromMs ?? story.toMs },
-    holds: back === undefined,
-  };
+  return { ...damage, members: [member.name], ...spanUntil(told!.fromMs, back, story) };
 }
 
 /** Only 3.6 and later identify the corrupt member, if a majority agrees. 3.5 blames any member that differs from the leader. */
@@ -64,10 +59,6 @@ export function differentData(story: ClusterStory): readonly Seen[] {
   const who = compared ? formatList([compared.by.name, story.nameOf(compared.facts.peer)]) : text.subject.allMembers;
   const disarmed = about(first.by, ['alarm-disarmed'], story.entries).findLast(({ facts }) => facts.why !== 'NOSPACE');
   const isOver = disarmed !== undefined && disarmed.fromMs > signs.at(-1)!.fromMs;
-  return [
-    {
-      ...{ trouble: 'unequal-data', members: [], facts: { who }, fromMs: first.fromMs },
-      ...{ toMs: isOver ? disarmed.fromMs : story.toMs, holds: !isOver },
-    },
-  ];
+  const span = { fromMs: first.fromMs, toMs: isOver ? disarmed.fromMs : story.toMs, holds: !isOver };
+  return [{ trouble: 'unequal-data', members: [], facts: { who }, ...span }];
 }

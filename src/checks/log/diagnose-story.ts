@@ -30,18 +30,13 @@ export function diagnoseStory(story: ClusterStory): readonly DiagnosedCause[] {
   const isListed = new Set(diagnoses.map(({ root }) => root));
   // An outage below several causes, such as one after lost quorum, belongs to the nearest.
   const owned = new Set<Logged>();
-  const outagesOf = new Map(
-    diagnoses
-      .toSorted(
-        (a, b) =>
-          Number(a.effects.some((each) => isListed.has(each))) - Number(b.effects.some((each) => isListed.has(each))),
-      )
-      .map(({ root, effects }) => {
-        const own = effects.filter((each) => !owned.has(each));
-        for (const each of own) owned.add(each);
-        return [root, own.flatMap((each) => ('outage' in each ? each.outage : [])).sort(byTime)];
-      }),
-  );
+  const isIndirect = (effects: readonly Logged[]): number => Number(effects.some((each) => isListed.has(each)));
+  const outagesOf = new Map<Logged, readonly Outage[]>();
+  for (const { root, effects } of diagnoses.toSorted((a, b) => isIndirect(a.effects) - isIndirect(b.effects))) {
+    const own = effects.filter((each) => !owned.has(each));
+    for (const each of own) owned.add(each);
+    outagesOf.set(root, own.flatMap((each) => ('outage' in each ? each.outage : [])).sort(byTime));
+  }
   return diagnoses.flatMap(({ root, confidence }) => {
     if ('cause' in root) return { ...root.cause, confidence, outages: outagesOf.get(root)! };
     return root.outage === unexplained[0] ? lostLeaders(unexplained.toSorted(byTime), story) : [];
@@ -70,15 +65,13 @@ function causeSignal(cause: LogCause, story: ClusterStory): Logged {
 /** Only its start needs a cause: the election may take longer than what set it off. */
 function outageSignal(outage: Outage, { nameOf }: ClusterStory): Logged {
   const { fromMs, toMs, lost } = outage;
-  const interval = { fromMs, toMs: fromMs, isOngoing: toMs === null };
-  const members = [nameOf(lost)];
   return {
     state: 'abnormal',
     signal: 'outage',
     problem: 'lost-leader',
     effect: 'no-writes',
-    members,
-    interval,
+    members: [nameOf(lost)],
+    interval: { fromMs, toMs: fromMs, isOngoing: toMs === null },
     outage,
   };
 }

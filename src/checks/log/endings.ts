@@ -3,6 +3,7 @@ import { formatDurationMs } from '../../base/duration.ts';
 import { maxOf, minOf } from '../../base/extremes.ts';
 import { roundNonZero } from '../../base/figures.ts';
 import { readOnlyDisk } from '../../logs/disk-errors.ts';
+import type { MemberLog } from '../../logs/story.ts';
 import { errorIn, lastWordsIn } from '../../troubles/find-trouble.ts';
 import { type TroubleId, troubles, ways } from '../../troubles/table.gen.ts';
 import { evidence, tell } from '../../troubles/tell.ts';
@@ -13,7 +14,7 @@ import { isDamage } from './damage.ts';
 import type { ProcessEnd } from './ends.ts';
 import { lastProof, toldOf } from './errors.ts';
 import { reasonIn } from './fatal-errors.ts';
-import { between } from './sorted.ts';
+import { between, runsOf } from './sorted.ts';
 
 /** The problem for each kind of final log entry. */
 const byKind: Partial<Readonly<Record<Told['kind'], TroubleId>>> = {
@@ -34,11 +35,8 @@ function troubleOf({ member, last, hasServed, backMs }: ProcessEnd): EndTrouble 
   if (kind === 'disk-failed' && readOnlyDisk.test(error ?? '')) {
     // The disk may be intact, and only mounted read-only.
     const { told: problem, remedy } = troubles['read-only-disk'];
-    return {
-      trouble: kind,
-      words: text.errors.fatal({ member, how: text.how.exited, problem, quote: evidence(error) }),
-      remedy,
-    };
+    const words = text.errors.fatal({ member, how: text.how.exited, problem, quote: evidence(error) });
+    return { trouble: kind, words, remedy };
   }
   if (kind === 'panicked' && error !== undefined && apiError.test(error)) {
     const answer = reason ?? errorIn(error);
@@ -71,17 +69,15 @@ function withEarlierError(trouble: EndTrouble, { member, life }: ProcessEnd, sto
   return { ...trouble, words: text.errors.noPeer({ member, problem: toldOf(problem), quote }), remedy };
 }
 
-export function endings(story: ClusterStory): readonly Seen[] {
-  return story.members.flatMap((member) => {
-    const own = story.ends.filter((end) => end.member === member && !end.isPlanned && !isClockArtifact(end, story));
-    const told = own.flatMap((end) => {
-      const trouble = troubleOf(end);
-      return trouble === null ? [] : [{ end, trouble: withEarlierError(trouble, end, story) }];
-    });
-    return runsOf(told).flatMap((run) =>
-      run.length >= loopMin ? [loopCause(story, run)] : run.map((each) => endCause(story, each)),
-    );
+export function endings(member: MemberLog, story: ClusterStory): readonly Seen[] {
+  const own = story.ends.filter((end) => end.member === member && !end.isPlanned && !isClockArtifact(end, story));
+  const told = own.flatMap((end) => {
+    const trouble = troubleOf(end);
+    return trouble === null ? [] : [{ end, trouble: withEarlierError(trouble, end, story) }];
   });
+  return runsOf(told, isSameLoop).flatMap((run) =>
+    run.length >= loopMin ? [loopCause(story, run)] : run.map((each) => endCause(story, each)),
+  );
 }
 
 /** If the clock was set back between two starts, the running process sorts first and appears to have been killed. */
@@ -92,16 +88,14 @@ function isClockArtifact({ member, last, life, backMs }: ProcessEnd, { entries }
 }
 
 /** A startup that is still waiting for the database lock when the log ends. */
-export function lockedStarts({ members, entries, ends, toMs }: ClusterStory): readonly Seen[] {
-  return members.flatMap((member) => {
-    const last = about(member, ['data-locked', 'serves', 'has-leader'], entries).at(-1);
-    const hasEnded = ends.some((end) => end.member === member && end.atMs >= (last?.fromMs ?? 0));
-    if (last?.kind !== 'data-locked' || hasEnded) return [];
-    const facts = { how: text.how.didNotStart };
-    return [
-      { trouble: 'data-locked', id: 'start', members: [member.name], facts, fromMs: last.fromMs, toMs, holds: true },
-    ];
-  });
+export function lockedStarts(member: MemberLog, { entries, ends, toMs }: ClusterStory): readonly Seen[] {
+  const last = about(member, ['data-locked', 'serves', 'has-leader'], entries).at(-1);
+  const hasEnded = ends.some((end) => end.member === member && end.atMs >= (last?.fromMs ?? 0));
+  if (last?.kind !== 'data-locked' || hasEnded) return [];
+  const facts = { how: text.how.didNotStart };
+  return [
+    { trouble: 'data-locked', id: 'start', members: [member.name], facts, fromMs: last.fromMs, toMs, holds: true },
+  ];
 }
 
 /** If the logs end sooner after a stop, the member may be in the middle of a restart. */
@@ -132,17 +126,8 @@ const loopMin = 3;
 /** The kubelet waits up to five minutes before it starts a container again. */
 const loopGapMs = 600_000;
 
-/** Groups consecutive exits of the same kind. */
-function runsOf(told: readonly Exit[]): readonly (readonly Exit[])[] {
-  const runs: Exit[][] = [];
-  for (const next of told) {
-    const run = runs.at(-1);
-    const last = run?.at(-1);
-    const isNear = last !== undefined && next.end.atMs - last.end.atMs < loopGapMs;
-    if (isNear && idOf(last.trouble) === idOf(next.trouble)) run!.push(next);
-    else runs.push([next]);
-  }
-  return runs;
+function isSameLoop(previous: Exit, next: Exit): boolean {
+  return next.end.atMs - previous.end.atMs < loopGapMs && idOf(previous.trouble) === idOf(next.trouble);
 }
 
 function endCause(story: ClusterStory, { end, trouble }: Exit): Seen {
@@ -158,7 +143,7 @@ function endCause(story: ClusterStory, { end, trouble }: Exit): Seen {
 function loopCause(story: ClusterStory, run: readonly Exit[]): Seen {
   const [first, last] = [run[0]!, run.at(-1)!];
   const { member, backMs } = last.end;
-  const longestLifeMs = maxOf(run.map(({ end: { life } }) => life.toMs - life.fromMs).slice(1));
+  const longestLifeMs = maxOf(run.map(({ end }) => uptimeMs(end)).slice(1));
   const holds = backMs === null || story.toMs - backMs <= 2 * longestLifeMs + loopQuietMs;
   // etcd handles SIGTERM only once it is ready.
   const isKilledStarting = last.trouble.trouble === 'killed-unseen' && run.slice(1).every(({ end }) => !end.hasServed);
@@ -187,28 +172,24 @@ function uptimeMs({ life }: ProcessEnd): number {
   return life.toMs - life.fromMs;
 }
 
-/** Members that are signaled to stop soon after each start, other than by Ctrl-C. */
-export function stoppedFromOutside(story: ClusterStory): readonly Seen[] {
-  return story.members.flatMap((member): readonly Seen[] => {
-    const early = story.ends.filter((end) => {
-      const isEarly = uptimeMs(end) >= regularMs.min && uptimeMs(end) <= regularMs.max;
-      return end.member === member && isTerminated(end, story) && isEarly && hasStartup(end, story);
-    });
-    const uptimes = early.map(uptimeMs);
-    const isRegular = maxOf(uptimes, 0) - minOf(uptimes, Infinity) <= regularMs.spread;
-    const stops = early.filter(
-      (end) => isRegular || (uptimeMs(end) >= outsideMs.min && uptimeMs(end) <= outsideMs.max),
-    );
-    const last = stops.at(-1);
-    if (last === undefined) return [];
-    const stop = { members: [member.name], fromMs: last.life.toMs, toMs: last.life.toMs, holds: false };
-    const time = formatDurationMs(roundNonZero(last.life.toMs - last.life.fromMs, 1e3));
-    if (stops.length < loopMin)
-      return isExcerpt(story, last) ? [{ ...stop, trouble: 'stopped-once', facts: { time } }] : [];
-    const holds = last.backMs === null || story.toMs - last.backMs < 3 * maxOf(uptimes);
-    const span = { fromMs: stops[0]!.life.toMs, toMs: holds ? story.toMs : last.backMs, holds };
-    return [{ ...stop, ...span, trouble: 'stopped', facts: { time, count: String(stops.length) } }];
+/** A member that is signaled to stop soon after each start, other than by Ctrl-C. */
+export function stoppedFromOutside(member: MemberLog, story: ClusterStory): readonly Seen[] {
+  const early = story.ends.filter((end) => {
+    const isEarly = uptimeMs(end) >= regularMs.min && uptimeMs(end) <= regularMs.max;
+    return end.member === member && isTerminated(end, story) && isEarly && hasStartup(end, story);
   });
+  const uptimes = early.map(uptimeMs);
+  const isRegular = maxOf(uptimes, 0) - minOf(uptimes, Infinity) <= regularMs.spread;
+  const stops = early.filter((end) => isRegular || (uptimeMs(end) >= outsideMs.min && uptimeMs(end) <= outsideMs.max));
+  const last = stops.at(-1);
+  if (last === undefined) return [];
+  const stop = { members: [member.name], fromMs: last.life.toMs, toMs: last.life.toMs, holds: false };
+  const time = formatDurationMs(roundNonZero(uptimeMs(last), 1e3));
+  if (stops.length < loopMin)
+    return isExcerpt(story, last) ? [{ ...stop, trouble: 'stopped-once', facts: { time } }] : [];
+  const holds = last.backMs === null || story.toMs - last.backMs < 3 * maxOf(uptimes);
+  const span = { fromMs: stops[0]!.life.toMs, toMs: holds ? story.toMs : last.backMs, holds };
+  return [{ ...stop, ...span, trouble: 'stopped', facts: { time, count: String(stops.length) } }];
 }
 
 /** Whether it got a signal other than Ctrl-C. */

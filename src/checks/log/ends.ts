@@ -64,23 +64,19 @@ export function processEndsOf(members: readonly MemberLog[], entries: readonly T
       if (next === null && last === null && own.at(-1)?.kind === 'data-locked') return [];
       const silentMs = next === null && lostMs === null ? silenceOf(life, own, about) : null;
       if (next === null && last === null && !isGone(lostMs ?? silentMs, toMs, reached)) return [];
+      const backMs = next ?? replacedAt(member, members);
       // Before 3.5 only the first line of a shutdown says that it is one, and the log may begin after that.
       const isShutdownTail =
         i === 0 &&
         life.toMs - life.fromMs < goneMs &&
-        (next ?? replacedAt(member, members)) !== null &&
+        backMs !== null &&
         !between(own, life.fromMs, life.toMs + 1).some(({ kind }) => kind === 'started' || kind === 'serves');
       const isPlanned = last === null ? isShutdownTail : tellsTrouble[last.kind] === false;
-      return [
-        {
-          ...{ member, life, last, isPlanned, backMs: next ?? replacedAt(member, members) },
-          hasServed: between(served, life.fromMs, untilMs).length > 0,
-          atMs: isPlanned
-            ? life.toMs
-            : (lostMs ?? (last === null ? silentMs : null) ?? Math.max(life.toMs, last?.fromMs ?? 0)), // others may tell it later
-          isExact: lostMs !== null || last !== null, // a killed process may have had nothing to say for long before
-        },
-      ];
+      const hasServed = between(served, life.fromMs, untilMs).length > 0;
+      const noticedMs = lostMs ?? (last === null ? silentMs : null); // others may tell it later
+      const atMs = isPlanned ? life.toMs : (noticedMs ?? Math.max(life.toMs, last?.fromMs ?? 0));
+      const isExact = lostMs !== null || last !== null; // a killed process may have had nothing to say for long before
+      return [{ member, life, last, isPlanned, backMs, hasServed, atMs, isExact }];
     });
   });
 }

@@ -1,10 +1,12 @@
 /** Names problems by the innermost error of a line, whichever message wraps it, and finds the warnings that are left unexplained. */
 import { maxOf } from '../../base/extremes.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { fullDisk } from '../../logs/disk-errors.ts';
 import type { Life, LogEntry } from '../../logs/process-log.ts';
 import type { MemberLog } from '../../logs/story.ts';
 import { errorIn, lastWordsIn, rootErrorIn } from '../../troubles/find-trouble.ts';
 import { meaningOf } from '../../troubles/meanings.ts';
-import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
+import { type TroubleId, troubles, ways } from '../../troubles/table.gen.ts';
 import { evidence, filled } from '../../troubles/tell.ts';
 import { text } from '../../troubles/text/log.gen.ts';
 import type { FoundWords } from '../../troubles/word-index.ts';
@@ -21,15 +23,13 @@ type Problem = FoundWords<TroubleId>;
 
 /** Entries that no other finder interprets completely. */
 const warningKinds: readonly Told['kind'][] = [
-  ...([
-    'unknown-error',
-    'unknown-warning',
-    'routine',
-    'sign',
-    'trouble',
-    'write-refused',
-    'refused-connection',
-  ] as const),
+  'unknown-error',
+  'unknown-warning',
+  'routine',
+  'sign',
+  'trouble',
+  'write-refused',
+  'refused-connection',
 ];
 const errorKinds: readonly Told['kind'][] = [
   ...warningKinds,
@@ -78,7 +78,8 @@ export function loggedErrors(story: ClusterStory, found: readonly Seen[]): reado
   return story.members.flatMap((member) => {
     const proofs = groupBy(about(member, errorKinds, story.entries), problemOf);
     return [...proofs].flatMap(([id, all]) => {
-      const entries = isNew(id) ? all.filter((entry) => provenBy(entry) !== null && !isConsequence(entry, story)) : [];
+      if (id === undefined || !isNew(id)) return [];
+      const entries = all.filter((entry) => provenBy(entry) !== null && !isConsequence(entry, story));
       const last = entries.at(-1);
       return last === undefined || isTransient(id, last, story) ? [] : [causeFrom(provenBy(last)!, entries, story)];
     });
@@ -118,13 +119,13 @@ function causeFrom(problem: Problem, entries: readonly Told[], story: ClusterSto
   });
   // Neither a mild problem nor a stray error in a full log is reported as ongoing, so that they do not fail a script.
   const isStray = countOf(entries) < ongoingLinesMin && member.lines > pickedLinesMax;
-  const isMild = isStray || ['slow', 'later'].includes(effectOf(problem.id));
+  const holds = span.holds && !isStray && !isMild(problem.id);
   const seen = { id: errorCause, trouble: problem.id, members: [member.name], facts: { what: problem.what }, words };
-  return { ...seen, ...span, holds: span.holds && !isMild, ...(isStray && { effect: 'later' }) };
+  return { ...seen, ...span, holds, ...(isStray && { effect: 'later' }) };
 }
 
 /** The line in parentheses. Some entries have only its error. */
-export function quoteOf({ kind, facts: { name, why = '' } }: Told): string {
+function quoteOf({ kind, facts: { name, why = '' } }: Told): string {
   if (kind === 'refused-connection') return evidence(text.errors.rejected({ address: name, error: why }));
   return evidence(kind === 'write-refused' ? text.errors.notApplied({ error: why }) : why);
 }
@@ -155,8 +156,7 @@ export function describeWarning(warnings: readonly Told[]): string {
   const { by: member, kind } = first;
   const describe = kind.startsWith('unknown-') ? text.quiet.unknownMessage : text.quiet.knownMessage;
   const repeats = describeRepeats(warnings);
-  const values = { member, isError: kind === 'unknown-error', repeats, quote: quoteOf(first) };
-  return describe(values);
+  return describe({ member, isError: kind === 'unknown-error', repeats, quote: quoteOf(first) });
 }
 
 /** A flood has this many equal lines within an hour. */
@@ -251,11 +251,20 @@ function suggestedBy({ kind, facts: { name = '', why = '' } }: Told): Problem | 
   return id && ['later', 'none'].includes(troubles[id].effect) ? { id, what: '' } : null;
 }
 
-function groupBy<Key>(entries: readonly Told[], keyOf: (entry: Told) => Key | undefined): ReadonlyMap<Key, Told[]> {
-  const groups = new Map<Key, Told[]>();
-  for (const entry of entries) {
-    const key = keyOf(entry);
-    if (key !== undefined && groups.get(key)?.push(entry) === undefined) groups.set(key, [entry]);
-  }
-  return groups;
+/** Warnings from a member that keeps running. The files in `troubles` list the messages. */
+export function knownWarnings(member: MemberLog, story: ClusterStory): readonly Seen[] {
+  const byTrouble = groupBy(about(member, ['trouble'], story.entries), ({ facts }) => facts.name as TroubleId);
+  return [...byTrouble].flatMap(([trouble, own]): readonly Seen[] => {
+    if (troubles[trouble].effect === 'none') return [];
+    const span = spanOf(own, story);
+    const facts = { how: text.how.warned, error: own[0]!.facts.why };
+    const seen: Seen = { trouble, members: [member.name], facts, ...span, holds: span.holds && !isMild(trouble) };
+    const lacksDiskSpace = trouble === 'defragmentation-failed' && fullDisk.test(own.at(-1)!.facts.why ?? '');
+    return [lacksDiskSpace ? { ...seen, remedy: ways['free-disk'] } : seen];
+  });
+}
+
+/** Such a problem is never reported as ongoing, so that it does not fail a script. */
+function isMild(trouble: TroubleId): boolean {
+  return ['slow', 'later'].includes(effectOf(trouble));
 }

@@ -5,7 +5,6 @@ import { text } from '../../troubles/text/log.gen.ts';
 import { about, countOf, longestMs, pickedLinesMax, type Seen } from './cause.ts';
 import type { ClusterStory } from './cluster-story.ts';
 import { reasonFor } from './reach.ts';
-import { describeSlowestStep } from './slow-steps.ts';
 
 /** The only log, if it is short and shows neither a start nor a shutdown. */
 export function excerptOf({ members, entries }: ClusterStory): MemberLog | null {
@@ -56,12 +55,8 @@ export function describeExcerpt(story: ClusterStory): readonly string[] {
   const [snapshot] = about(member, ['snapshot-failed'], entries);
   const [absent] = about(member, ['peer-unhealthy', 'peer-silent'], entries);
   const votes = about(member, ['ignored-vote'], entries).find(({ count }) => count > 1);
-  const lastOfPeers = new Map(
-    about(member, ['peer-lost', 'peer-inactive', 'peer-active', 'member-removed'], entries).map((each) => [
-      each.facts.peer,
-      each,
-    ]),
-  );
+  const contacts = about(member, ['peer-lost', 'peer-inactive', 'peer-active', 'member-removed'], entries);
+  const lastOfPeers = new Map(contacts.map((each) => [each.facts.peer, each]));
   const lost = [...lastOfPeers.values()].find(({ facts }) => brokenConnection.test(facts.why ?? ''));
   const compactionMs = longestMs(about(member, ['compacted'], entries));
   return [
@@ -79,4 +74,24 @@ export function describeExcerpt(story: ClusterStory): readonly string[] {
     about(member, ['late-tick'], entries).length > 0 && text.quiet.missedTicks({ member }),
     compactionMs >= slowCompactionMs && text.quiet.slowCompaction({ member, ms: compactionMs }),
   ].filter((sentence) => typeof sentence === 'string');
+}
+
+const waits = [
+  [/^agreement among raft nodes|^read index received/, text.steps.agreement],
+  [/^applied index is now/, text.steps.backlog],
+  [/^process raft request/, text.steps.commit],
+] as const;
+const rangeStep = /^range keys|^count revisions|^filter and sort|^assemble the response/;
+/** A smaller range is slow because the member is. */
+const largeRangeKeys = 500;
+
+/** What the slowest traced request waited for, as a clause; '' if no trace has a dominant step. */
+export function describeSlowestStep(member: MemberLog, { entries }: ClusterStory): string {
+  const traces = about(member, ['traced'], entries).filter(({ facts }) => facts.why !== undefined);
+  const [slowest] = traces.sort((a, b) => b.seconds! - a.seconds!);
+  if (slowest === undefined) return '';
+  const { why: step = '', name, keys = 0 } = slowest.facts;
+  if (!rangeStep.test(step)) return waits.find(([pattern]) => pattern.test(step))?.[1] ?? text.steps.other({ step });
+  const prefix = name || null;
+  return keys >= largeRangeKeys ? text.steps.largeRange({ count: keys, prefix }) : text.steps.range({ prefix });
 }

@@ -4,9 +4,7 @@ import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import type { FoundWords } from '../../troubles/word-index.ts';
 
 /** These say only what etcd was doing when it failed. */
-const vagueEnds: ReadonlySet<TroubleId | undefined> = new Set([
-  ...([undefined, 'etcd-bug', 'disk-write', 'listener-failed', 'discovery'] as const),
-]);
+const vagueEnds = new Set<TroubleId | undefined>([undefined, 'etcd-bug', 'disk-write', 'listener-failed', 'discovery']);
 
 /** These are the usual cause of their messages, unless the host or DNS reported an error. */
 const presumed: ReadonlySet<TroubleId | undefined> = new Set([

@@ -6,7 +6,7 @@ import { lastWordsIn } from '../../troubles/find-trouble.ts';
 import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { type Sighting, tell } from '../../troubles/tell.ts';
 import { text } from '../../troubles/text/log.gen.ts';
-import { about, countOf, endMs, longEndMs, type Seen } from './cause.ts';
+import { about, countOf, endMs, longEndMs, type Seen, spanUntil } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
 import { probeMs, spansApart } from './cut-offs.ts';
 import { between, indexFrom } from './sorted.ts';
@@ -168,11 +168,8 @@ export function unreachedMembers(story: ClusterStory): readonly Seen[] {
     const reachedMs =
       about(by, ['peer-active'], entries).findLast((entry) => entry.facts.peer === id)?.fromMs ?? -Infinity;
     const first = tried.find((entry) => entry.facts.peer === id && entry.by === by && entry.toMs > reachedMs + endMs);
-    const span = {
-      fromMs: Math.max(first?.fromMs ?? lastMs, reachedMs),
-      toMs: lastMs,
-      holds: toMs - lastMs < longEndMs,
-    };
+    const sinceMs = Math.max(first?.fromMs ?? lastMs, reachedMs);
+    const span = { fromMs: sinceMs, toMs: lastMs, holds: toMs - lastMs < longEndMs };
     // The dialing member is out of file descriptors, so the peer is not at fault.
     if (lastWordsIn(facts.why ?? '')?.id === 'open-files')
       return [{ trouble: 'few-descriptors', members: [by.name], ...span }];
@@ -225,12 +222,8 @@ function unseenCause(story: ClusterStory, id: string, { fromMs }: Told, trouble:
   const isGone = between(story.entries, fromMs, back?.fromMs ?? Infinity).some(
     ({ facts }) => facts.peer === id && reasonFor(facts.why).trouble === 'peer-down',
   );
-  return {
-    ...{ trouble, members: [name], fromMs, toMs: back?.fromMs ?? story.toMs, holds: back === undefined },
-    facts: { who, how: isGone ? text.how.killed : text.how.reset },
-    after:
-      back === undefined
-        ? text.after.stayedDown
-        : text.after[back.kind === 'peer-active' ? 'reconnected' : 'removed']({ afterMs: back.fromMs - fromMs }),
-  };
+  const facts = { who, how: isGone ? text.how.killed : text.how.reset };
+  const describeEnd = back?.kind === 'peer-active' ? text.after.reconnected : text.after.removed;
+  const after = back === undefined ? text.after.stayedDown : describeEnd({ afterMs: back.fromMs - fromMs });
+  return { trouble, members: [name], facts, after, ...spanUntil(fromMs, back, story) };
 }

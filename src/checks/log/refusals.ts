@@ -4,7 +4,7 @@ import type { MemberLog } from '../../logs/story.ts';
 import { errorIn } from '../../troubles/find-trouble.ts';
 import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/log.gen.ts';
-import { about, isBack, longEndMs, oddOne, pickedLinesMax, type Seen, spanOf } from './cause.ts';
+import { about, endMs, longEndMs, pickedLinesMax, type Seen, spanOf } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
 
 const refusedKinds: ReadonlySet<Told['kind']> = new Set(['refused-connection', 'peer-unhealthy', 'peer-lost'] as const);
@@ -100,13 +100,8 @@ export function refusedCertificates(story: ClusterStory): readonly Seen[] {
   const gateway = trouble === 'certificate-use' || trouble === 'certificate-ca' ? gatewayOf(caller.entry, story) : null;
   if (gateway !== null) {
     const whose = text.gateway.whose({ member: by, address: gateway });
-    return [
-      {
-        ...seen,
-        facts: { ...facts, whose },
-        remedy: trouble === 'certificate-use' ? text.gateway.usage : text.gateway.authority,
-      },
-    ];
+    const remedy = trouble === 'certificate-use' ? text.gateway.usage : text.gateway.authority;
+    return [{ ...seen, facts: { ...facts, whose }, remedy }];
   }
   if (refusal.test(caller.why))
     return [{ ...seen, facts: { ...facts, whose: text.subject.presented({ by, to: who }) } }];
@@ -214,19 +209,33 @@ export function foreignMembers(story: ClusterStory): readonly Seen[] {
   return [{ trouble: 'other-cluster', members: name === null ? [] : [name], ...whom, ...spanOf(mismatches, story) }];
 }
 
-/** Members that are still addressed by the wrong ID when the logs end. After a replacement, that happens only briefly. */
-export function mistakenMembers({ members, entries, nameOf, toMs }: ClusterStory): readonly Seen[] {
-  return members.flatMap((member) => {
-    const calls = about(member, ['other-member'], entries);
-    const last = calls.at(-1);
-    if (last === undefined || toMs - last.toMs > longEndMs) return [];
-    const facts = { peer: last.facts.peer === undefined ? text.subject.someMember : nameOf(last.facts.peer) };
-    const span = { fromMs: calls[0]!.fromMs, toMs: last.toMs, holds: true };
-    return [{ trouble: 'other-member', members: [member.name], facts, ...span }];
-  });
+/** A member that is still addressed by the wrong ID when the logs end. After a replacement, that happens only briefly. */
+export function mistakenMembers(member: MemberLog, { entries, nameOf, toMs }: ClusterStory): readonly Seen[] {
+  const calls = about(member, ['other-member'], entries);
+  const last = calls.at(-1);
+  if (last === undefined || toMs - last.toMs > longEndMs) return [];
+  const facts = { peer: last.facts.peer === undefined ? text.subject.someMember : nameOf(last.facts.peer) };
+  const span = { fromMs: calls[0]!.fromMs, toMs: last.toMs, holds: true };
+  return [{ trouble: 'other-member', members: [member.name], facts, ...span }];
 }
 
 /** Without its port, which differs for each connection. */
 export function callerAt(name: string): string {
   return name.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
+}
+
+/** Whether a later process of the member had a leader. The same one may still hear of a leader while it exits. */
+function isBack(member: MemberLog, { toMs }: Told, entries: readonly Told[]): boolean {
+  const restartMs = member.lives.find(({ fromMs }) => fromMs > toMs)?.fromMs ?? toMs + endMs;
+  return about(member, ['has-leader'], entries).some(
+    ({ fromMs }) => fromMs >= restartMs - (restartMs % 1_000) && fromMs > toMs,
+  );
+}
+
+/** The id that is clearly the most frequent one; null if there is none. */
+function oddOne(ids: readonly (string | null | undefined)[]): string | null {
+  const counts = new Map<string, number>();
+  for (const id of ids) if (typeof id === 'string') counts.set(id, (counts.get(id) ?? 0) + 1);
+  const [first, second] = [...counts].sort(([, a], [, b]) => b - a);
+  return first === undefined || (second !== undefined && first[1] < 1.5 * second[1]) ? null : first[0];
 }

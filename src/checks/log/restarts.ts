@@ -38,10 +38,8 @@ function namesIn({ members, entries }: ClusterStory): readonly string[] {
 /** The highest value that these processes logged; 0 if they logged none. */
 function highest(fact: 'revision' | 'index', starts: readonly Start[]): number {
   const logged = starts.flatMap((start) => start.logged('database-opened', 'compacted', 'resumed'));
-  return maxOf(
-    logged.map(({ facts }) => facts[fact] ?? 0),
-    0,
-  );
+  const values = logged.map(({ facts }) => facts[fact] ?? 0);
+  return maxOf(values, 0);
 }
 
 /** The first leader of a new cluster has this term. */

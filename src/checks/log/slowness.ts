@@ -18,9 +18,8 @@ import {
   who,
 } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
-import { excerptOf } from './excerpts.ts';
-import { describeSlowestStep } from './slow-steps.ts';
-import { between, indexFrom } from './sorted.ts';
+import { describeSlowestStep, excerptOf } from './excerpts.ts';
+import { between, indexFrom, runsOf } from './sorted.ts';
 
 const slowDefragmentMs = 1_000;
 
@@ -31,12 +30,8 @@ type Defragmentation = Life & { readonly by: MemberLog };
 
 export function defragmentations(story: ClusterStory): readonly Seen[] {
   const long = story.members.flatMap((member) => defragmentationsOf(member, story));
-  const rounds: Defragmentation[][] = [];
-  for (const next of long.sort((a, b) => a.fromMs - b.fromMs)) {
-    const round = rounds.at(-1);
-    if (round !== undefined && next.fromMs - round.at(-1)!.toMs < roundMs) round.push(next);
-    else rounds.push([next]);
-  }
+  long.sort((a, b) => a.fromMs - b.fromMs);
+  const rounds = runsOf(long, (previous, next) => next.fromMs - previous.toMs < roundMs);
   return rounds.map((round) => {
     const longest = round.reduce((worst, each) => (lengthOf(each) > lengthOf(worst) ? each : worst));
     const leader = round.find(({ by, fromMs }) => story.leadsAt(by.id, fromMs));
@@ -68,22 +63,20 @@ function defragmentationsOf(member: MemberLog, { entries }: ClusterStory): reado
 /** etcd does not log faster fsyncs. */
 const loggedSyncSeconds = 1;
 
-export function slowDisks(story: ClusterStory): readonly Seen[] {
-  return story.members.flatMap((member) => {
-    const syncs = about(member, ['slow-sync'], story.entries);
-    const [first] = syncs;
-    if (first === undefined || onlySync(member, story) !== null) return [];
-    const worst = maxOf(syncs.map(({ seconds }) => seconds ?? loggedSyncSeconds)) * 1e3;
-    const span = spanOf(syncs, story, countOf(syncs) > 2 ? longEndMs : endMs);
-    // etcd logs only the worst fsyncs. The late heartbeats around them show how long the disk was slow.
-    const late = about(member, ['late-heartbeat'], story.entries).filter(
-      ({ fromMs, toMs }) => between(syncs, fromMs, toMs + longEndMs).length > 0,
-    );
-    const bursts = burstsOf([...syncs, ...late]);
-    const fromMs = minOf(bursts.map((burst) => burst.fromMs));
-    const facts = { who: who(story, member, first.fromMs), time: formatDurationMs(worst) };
-    return [{ trouble: 'slow-disk', members: [member.name], facts, ...span, fromMs, bursts }];
-  });
+export function slowDisks(member: MemberLog, story: ClusterStory): readonly Seen[] {
+  const syncs = about(member, ['slow-sync'], story.entries);
+  const [first] = syncs;
+  if (first === undefined || onlySync(member, story) !== null) return [];
+  const worst = maxOf(syncs.map(({ seconds }) => seconds ?? loggedSyncSeconds)) * 1e3;
+  const span = spanOf(syncs, story, countOf(syncs) > 2 ? longEndMs : endMs);
+  // etcd logs only the worst fsyncs. The late heartbeats around them show how long the disk was slow.
+  const late = about(member, ['late-heartbeat'], story.entries).filter(
+    ({ fromMs, toMs }) => between(syncs, fromMs, toMs + longEndMs).length > 0,
+  );
+  const bursts = burstsOf([...syncs, ...late]);
+  const fromMs = minOf(bursts.map((burst) => burst.fromMs));
+  const facts = { who: who(story, member, first.fromMs), time: formatDurationMs(worst) };
+  return [{ trouble: 'slow-disk', members: [member.name], facts, ...span, fromMs, bursts }];
 }
 
 /** A line is written when the delay that it reports is over. */
@@ -100,25 +93,23 @@ function onlySync(member: MemberLog, { entries }: ClusterStory): Told | null {
 /** More late heartbeats than this indicate CPU starvation rather than one pause. */
 const burstsMax = 3;
 
-export function standstills(story: ClusterStory): readonly Seen[] {
-  return story.members.flatMap((member) => {
-    const late = about(member, ['late-heartbeat'], story.entries).find(
-      ({ seconds, count }) => seconds! >= standstillSeconds && count <= burstsMax,
-    );
-    const slept = late === undefined ? sleepThroughElection(story, member) : timeTaken(late);
-    const sync = onlySync(member, story);
-    const synced = sync === null ? null : timeTaken(sync);
-    // The leader sends heartbeats from the loop that writes the WAL, so a stalled fsync also delays them.
-    const isInSync = synced !== null && (slept === null || (synced.fromMs < slept.toMs && slept.fromMs < synced.toMs));
-    const span = isInSync ? synced : slept;
-    if (span === null) return [];
-    const { fromMs, toMs } = span;
-    const hasMissedTicks = about(member, ['late-tick'], story.entries).length > 0;
-    const trouble = isInSync && !hasMissedTicks ? 'standstill-in-sync' : 'standstill';
-    const after = sync === null && !hasMissedTicks && excerptOf(story) !== null ? text.after.orDisk : '';
-    const facts = { who: who(story, member, fromMs), time: formatDurationMs(toMs - fromMs) };
-    return [{ trouble, members: [member.name], facts, fromMs, toMs, holds: false, after }];
-  });
+export function standstills(member: MemberLog, story: ClusterStory): readonly Seen[] {
+  const late = about(member, ['late-heartbeat'], story.entries).find(
+    ({ seconds, count }) => seconds! >= standstillSeconds && count <= burstsMax,
+  );
+  const slept = late === undefined ? sleepThroughElection(story, member) : timeTaken(late);
+  const sync = onlySync(member, story);
+  const synced = sync === null ? null : timeTaken(sync);
+  // The leader sends heartbeats from the loop that writes the WAL, so a stalled fsync also delays them.
+  const isInSync = synced !== null && (slept === null || (synced.fromMs < slept.toMs && slept.fromMs < synced.toMs));
+  const span = isInSync ? synced : slept;
+  if (span === null) return [];
+  const { fromMs, toMs } = span;
+  const hasMissedTicks = about(member, ['late-tick'], story.entries).length > 0;
+  const trouble = isInSync && !hasMissedTicks ? 'standstill-in-sync' : 'standstill';
+  const after = sync === null && !hasMissedTicks && excerptOf(story) !== null ? text.after.orDisk : '';
+  const facts = { who: who(story, member, fromMs), time: formatDurationMs(toMs - fromMs) };
+  return [{ trouble, members: [member.name], facts, fromMs, toMs, holds: false, after }];
 }
 
 function timeTaken({ toMs, seconds }: Told): Life {
@@ -158,30 +149,19 @@ function dominatesExcerpt(entries: readonly Told[], { lines }: MemberLog): boole
   return count >= pickedCountMin && count * 3 >= lines;
 }
 
-export function lateLeaders(story: ClusterStory): readonly Seen[] {
-  return story.members.flatMap((member) => {
-    const late = about(member, ['late-heartbeat'], story.entries);
-    const hasMissedTicks = about(member, ['late-tick'], story.entries).length > 0;
-    const isMost = dominatesExcerpt(late, member);
-    if (countOf(late) < (hasMissedTicks ? 1 : isMost ? pickedCountMin : lateCountMin)) return [];
-    const [span, worst] = [spanOf(late, story, endMs), longestMs(late)];
-    const time = worst === 0 ? undefined : formatDurationMs(worst);
-    const syncs =
-      about(member, ['slow-sync'], story.entries).length === 0 && excerptOf(story) === null
-        ? text.noSlowSync
-        : undefined;
-    const facts = { who: who(story, member, span.fromMs), time, syncs };
-    // Raft ticks do not wait for the disk. Heartbeats do, and etcd does not log fsyncs below one second.
-    return [
-      {
-        trouble: hasMissedTicks ? 'cpu' : 'cpu-or-disk',
-        members: [member.name],
-        facts,
-        ...span,
-        bursts: burstsOf(late),
-      },
-    ];
-  });
+export function lateLeaders(member: MemberLog, story: ClusterStory): readonly Seen[] {
+  const late = about(member, ['late-heartbeat'], story.entries);
+  const hasMissedTicks = about(member, ['late-tick'], story.entries).length > 0;
+  const isMost = dominatesExcerpt(late, member);
+  if (countOf(late) < (hasMissedTicks ? 1 : isMost ? pickedCountMin : lateCountMin)) return [];
+  const [span, worst] = [spanOf(late, story, endMs), longestMs(late)];
+  const time = worst === 0 ? undefined : formatDurationMs(worst);
+  const syncs =
+    about(member, ['slow-sync'], story.entries).length === 0 && excerptOf(story) === null ? text.noSlowSync : undefined;
+  const facts = { who: who(story, member, span.fromMs), time, syncs };
+  // Raft ticks do not wait for the disk. Heartbeats do, and etcd does not log fsyncs below one second.
+  const trouble = hasMissedTicks ? 'cpu' : 'cpu-or-disk';
+  return [{ trouble, members: [member.name], facts, ...span, bursts: burstsOf(late) }];
 }
 
 /** Reads this large use enough CPU to delay the leader. Smaller ones are slow because the leader is. */
@@ -196,15 +176,8 @@ function readsFrom(bytes: number, story: ClusterStory): readonly Seen[] {
   if (largest === undefined) return [];
   const time = formatDurationMs(largest.seconds! * 1e3);
   const facts = { size: formatBytes(largest.facts.bytes!), key: largest.facts.name, time };
-  return [
-    {
-      trouble: 'large-reads',
-      members: [largest.by.name],
-      facts,
-      ...spanOf(reads, story, endMs),
-      bursts: burstsOf(reads),
-    },
-  ];
+  const span = spanOf(reads, story, endMs);
+  return [{ trouble: 'large-reads', members: [largest.by.name], facts, ...span, bursts: burstsOf(reads) }];
 }
 
 /** Healthy clusters occasionally exceed etcd's warning threshold of 100 ms. */
@@ -234,36 +207,34 @@ function isUpToEnd({ count, fromMs, toMs }: Told, story: ClusterStory): boolean 
 }
 
 /** Slow requests as a symptom, for logs that show no cause. */
-export function slowRequests(story: ClusterStory): readonly Seen[] {
-  const { members, entries } = story;
-  return members.flatMap((member) => {
-    const stuck = about(member, ['stuck-read'], entries);
-    // A trace repeats a slow request, so it counts only in an excerpt that lacks those.
-    const isTraced = about(member, ['slow-request'], entries).length === 0 && excerptOf(story) !== null;
-    const kind = isTraced ? 'traced' : 'slow-request';
-    const isSelected = dominatesExcerpt(about(member, [kind], entries), member) && member.lines <= pickedLinesMax;
-    const told = about(member, [kind, 'request-timeout'], entries).filter((each) =>
-      each.kind === 'request-timeout'
-        ? !isFirstRequest(each, entries)
-        : (each.seconds ?? 0) >= (isSelected ? selectedSeconds : slowRequestSeconds) || areSlowWrites(each),
-    );
-    const isStuck =
-      told.length === 0 && (dominatesExcerpt(stuck, member) || stuck.some((each) => isUpToEnd(each, story)));
-    const slow = isStuck ? stuck : told;
-    if (slow.length === 0) return [];
-    const worst = longestMs(slow);
-    const count = countOf(slow);
-    const isAll = count === member.lines; // the user selected these lines
-    if (worst > 0 && worst < 2 * slowRequestSeconds * 1e3 && count < 3 && !isAll) return []; // it happens to healthy clusters
-    const span = spanOf(slow, story, endMs);
-    if (worst > 0 && worst < slowRequestSeconds * 1e3 && count < pastSlowWritesMin && !span.holds && !isSelected)
-      return [];
-    const trouble = worst > 0 ? 'slow-requests' : isStuck ? 'stuck-reads' : 'timed-out-requests';
-    const meanwhile = about(member, [kind], entries).filter(
-      ({ fromMs, toMs }) => toMs >= span.fromMs && fromMs <= span.toMs,
-    );
-    const facts = { time: formatDurationMs(Math.max(worst, longestMs(meanwhile))) };
-    const after = describeSlowestStep(member, story);
-    return [{ trouble, members: [member.name], facts, after, ...span }];
-  });
+export function slowRequests(member: MemberLog, story: ClusterStory): readonly Seen[] {
+  const { entries } = story;
+  const stuck = about(member, ['stuck-read'], entries);
+  // A trace repeats a slow request, so it counts only in an excerpt that lacks those.
+  const isTraced = about(member, ['slow-request'], entries).length === 0 && excerptOf(story) !== null;
+  const kind = isTraced ? 'traced' : 'slow-request';
+  const isSelected = dominatesExcerpt(about(member, [kind], entries), member) && member.lines <= pickedLinesMax;
+  const told = about(member, [kind, 'request-timeout'], entries).filter((each) =>
+    each.kind === 'request-timeout'
+      ? !isFirstRequest(each, entries)
+      : (each.seconds ?? 0) >= (isSelected ? selectedSeconds : slowRequestSeconds) || areSlowWrites(each),
+  );
+  const isStuck =
+    told.length === 0 && (dominatesExcerpt(stuck, member) || stuck.some((each) => isUpToEnd(each, story)));
+  const slow = isStuck ? stuck : told;
+  if (slow.length === 0) return [];
+  const worst = longestMs(slow);
+  const count = countOf(slow);
+  const isAll = count === member.lines; // the user selected these lines
+  if (worst > 0 && worst < 2 * slowRequestSeconds * 1e3 && count < 3 && !isAll) return []; // it happens to healthy clusters
+  const span = spanOf(slow, story, endMs);
+  if (worst > 0 && worst < slowRequestSeconds * 1e3 && count < pastSlowWritesMin && !span.holds && !isSelected)
+    return [];
+  const trouble = worst > 0 ? 'slow-requests' : isStuck ? 'stuck-reads' : 'timed-out-requests';
+  const meanwhile = about(member, [kind], entries).filter(
+    ({ fromMs, toMs }) => toMs >= span.fromMs && fromMs <= span.toMs,
+  );
+  const facts = { time: formatDurationMs(Math.max(worst, longestMs(meanwhile))) };
+  const after = describeSlowestStep(member, story);
+  return [{ trouble, members: [member.name], facts, after, ...span }];
 }

@@ -19,3 +19,14 @@ export function indexFrom(entries: readonly Timed[], atMs: number): number {
 export function between<T extends Timed>(entries: readonly T[], fromMs: number, toMs: number): readonly T[] {
   return entries.slice(indexFrom(entries, fromMs), indexFrom(entries, toMs));
 }
+
+/** Splits sorted items into runs, in which each item `continues` the previous one. */
+export function runsOf<T>(items: readonly T[], continues: (previous: T, next: T) => boolean): readonly T[][] {
+  const runs: T[][] = [];
+  for (const next of items) {
+    const run = runs.at(-1);
+    if (run !== undefined && continues(run.at(-1)!, next)) run.push(next);
+    else runs.push([next]);
+  }
+  return runs;
+}

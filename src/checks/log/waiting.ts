@@ -1,4 +1,5 @@
 /** Members that started but never became ready, and what blocks them. */
+import type { MemberLog } from '../../logs/story.ts';
 import { lastWordsIn } from '../../troubles/find-trouble.ts';
 import type { TroubleId } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/log.gen.ts';
@@ -42,15 +43,13 @@ export function vainSearches({ members, entries, outages, ends, toMs }: ClusterS
 const givenUpMs = 5_000;
 
 /** Programs that embed etcd, such as k3s, log the fatal error elsewhere: etcd logs a warning and closes without having served. */
-export function givenUpStarts({ members, entries }: ClusterStory): readonly Seen[] {
-  return members.flatMap((member) => {
-    const [sign, end] = [about(member, ['sign'], entries).at(-1), about(member, ['stopped'], entries).at(-1)];
-    const served = about(member, ['serves', 'published', 'has-leader', 'asked-to-stop', 'ended', 'panicked'], entries);
-    if (sign === undefined || end === undefined || served.length > 0) return [];
-    const { name, why: error = '' } = sign.facts;
-    if (name === undefined || name === '' || end.fromMs < sign.toMs || end.fromMs - sign.toMs > givenUpMs) return [];
-    const facts = { how: text.how.didNotStart, error };
-    const cause = { trouble: name as TroubleId, id: 'start', members: [member.name], facts };
-    return [{ ...cause, fromMs: sign.fromMs, toMs: end.toMs, holds: true }];
-  });
+export function givenUpStarts(member: MemberLog, { entries }: ClusterStory): readonly Seen[] {
+  const [sign, end] = [about(member, ['sign'], entries).at(-1), about(member, ['stopped'], entries).at(-1)];
+  const served = about(member, ['serves', 'published', 'has-leader', 'asked-to-stop', 'ended', 'panicked'], entries);
+  if (sign === undefined || end === undefined || served.length > 0) return [];
+  const { name, why: error = '' } = sign.facts;
+  if (name === undefined || name === '' || end.fromMs < sign.toMs || end.fromMs - sign.toMs > givenUpMs) return [];
+  const facts = { how: text.how.didNotStart, error };
+  const cause = { trouble: name as TroubleId, id: 'start', members: [member.name], facts };
+  return [{ ...cause, fromMs: sign.fromMs, toMs: end.toMs, holds: true }];
 }

@@ -48,7 +48,7 @@ export function assessPeriod(evidence: PeriodEvidence, profile: Profile): Assess
     findingOf(periodRules[id as PeriodCheck], level),
   );
   const findings = levels.map((level) => withIncidents(level, incidents, causes));
-  const coverage = coverageOf(history, evidence, { ...outages, membership, findings: levels });
+  const coverage = coverageOf(history, evidence, outages, membership, levels);
   const current = history.members.filter(({ id }) => isListed(membership, id, history.lastStep));
   return {
     coverage: coverage.shortfall === null ? 'full' : 'partial',
@@ -104,32 +104,22 @@ function headline(
 function periodBlock(history: History, incidents: readonly PeriodIncident[]): Period {
   const shown = incidents.map((incident): Incident => {
     const { members, occurrences } = incident;
-    const { from, to } = cover(occurrences.map(({ span }) => span));
+    const whole = cover(occurrences.map(({ span }) => span));
     const stopsWrites = occurrences
       .flatMap(({ roots, effects }) => [...roots, ...effects])
       .some((event) => eventKinds[event.kind].effect === 'no-writes');
     return {
-      ...{ fromMs: history.startMs(from), toMs: history.endMs(to), isOngoing: isOngoing(incident), members },
+      ...history.interval(whole),
+      isOngoing: isOngoing(incident),
+      members,
       title: titleOf(incident),
-      occurrences: occurrences.map(({ span }) => ({
-        fromMs: history.startMs(span.from),
-        toMs: history.endMs(span.to),
-      })),
+      occurrences: occurrences.map(({ span }) => history.interval(span)),
       status: stopsWrites || (isOngoing(incident) && isHarmful(incident)) ? 'fail' : 'warn',
     };
   });
   const effects = incidents.flatMap(({ occurrences }) => occurrences[0]!.effects);
-  const charts = chartsOf(
-    history,
-    [...incidents, ...effects].map(({ kind }) => eventKinds[kind].chart),
-  );
-  return {
-    kind: 'period',
-    fromMs: history.endMs(0),
-    toMs: history.endMs(history.length - 1),
-    incidents: shown,
-    charts,
-  };
+  const relevant = [...incidents, ...effects].map(({ kind }) => eventKinds[kind].chart);
+  return { kind: 'period', ...history.interval(history.whole), incidents: shown, charts: chartsOf(history, relevant) };
 }
 
 /** Restarts and leader changes are worth knowing even if they did no harm. The other minor events appear only with `--all`. */

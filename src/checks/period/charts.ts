@@ -1,48 +1,46 @@
 /** The charts of a period's HTML report. */
 import { minOf } from '../../base/extremes.ts';
-import type { MemberHistory, Values } from '../../collect/prometheus/period.ts';
+import type { Values } from '../../collect/prometheus/period.ts';
 import { text } from '../../troubles/text/period.gen.ts';
 import type { PeriodChart } from '../answer.ts';
 import { rejectionCounts } from './clients.ts';
 import { failureCounts } from './consensus.ts';
-import { combine, type History, known, largest } from './history.ts';
-import { commitMs, fsyncMs, roundTripMs, scrapeMs } from './latencies.ts';
-import { writeRates } from './load.ts';
+import { type History, known, largest, type Measure, scraped } from './history.ts';
+import { commitMs, fsyncMs, scrapeMs, worstRoundTripMs } from './latencies.ts';
+import { sentRates, writeRates } from './load.ts';
 import { throttledShares } from './resources.ts';
 
 export type ChartId = keyof typeof text.charts;
 
 interface Chart {
   readonly unit: PeriodChart['unit'];
-  readonly values: (history: History, member: MemberHistory) => Values | undefined;
+  readonly values: Measure;
   /** A drop is the anomaly, so a point shows the minimum of its steps instead of the maximum. */
   readonly showsDips?: true;
 }
 
 const charts: Readonly<Record<ChartId, Chart>> = {
   up: { unit: 'share', values: (history, member) => history.map((i) => history.up(member, i)), showsDips: true },
-  hasLeader: { unit: 'share', values: (_, { series }) => series.hasLeader, showsDips: true },
-  isLeader: { unit: 'share', values: (_, { series }) => series.isLeader },
+  hasLeader: { unit: 'share', values: scraped('hasLeader'), showsDips: true },
+  isLeader: { unit: 'share', values: scraped('isLeader') },
   fsync: { unit: 'ms', values: fsyncMs },
   commit: { unit: 'ms', values: commitMs },
   scrape: { unit: 'ms', values: scrapeMs },
-  roundTrip: { unit: 'ms', values: (_, { peers }) => combine(Object.values(peers).map(roundTripMs), largest) },
+  roundTrip: { unit: 'ms', values: worstRoundTripMs },
   throttled: { unit: 'share', values: throttledShares },
-  memory: { unit: 'bytes', values: (_, { series }) => series.memoryBytes },
-  database: { unit: 'bytes', values: (_, { series }) => series.databaseBytes },
-  keys: { unit: 'count', values: (_, { series }) => series.keys, showsDips: true },
-  rejections: {
-    unit: 'per-second',
-    values: (history, member) => rejectionCounts(history, member).map((count) => count && count / history.stepSeconds),
-  },
-  openFiles: { unit: 'count', values: (_, { series }) => series.openFiles },
+  memory: { unit: 'bytes', values: scraped('memoryBytes') },
+  database: { unit: 'bytes', values: scraped('databaseBytes') },
+  keys: { unit: 'count', values: scraped('keys'), showsDips: true },
+  rejections: { unit: 'per-second', values: perSecond(rejectionCounts) },
+  openFiles: { unit: 'count', values: scraped('openFiles') },
   writes: { unit: 'per-second', values: writeRates },
-  sent: { unit: 'bytes', values: (history, member) => history.perSecond(member, 'sentBytes') },
-  failures: {
-    unit: 'per-second',
-    values: (history, member) => failureCounts(history, member).map((count) => count && count / history.stepSeconds),
-  },
+  sent: { unit: 'bytes', values: sentRates },
+  failures: { unit: 'per-second', values: perSecond(failureCounts) },
 };
+
+function perSecond(counts: Measure): Measure {
+  return (history, member) => counts(history, member)?.map((count) => count && count / history.stepSeconds);
+}
 
 const overview: readonly ChartId[] = ['up', 'fsync', 'writes', 'database'];
 const chartsMax = 8;

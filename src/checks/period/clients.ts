@@ -20,10 +20,7 @@ function massDeletions(history: History, member: MemberHistory): readonly Period
   const { deletedShareMin, keysMin, withinSeconds } = periodRules.keys.limits;
   const keys = history.steady(member, 'keys');
   // A member counts its keys anew when it applies a Raft snapshot, so the others must agree.
-  const agreed = combine(
-    history.members.map(({ series }) => series.keys),
-    largest,
-  );
+  const agreed = history.acrossMembers(largest, ({ series }) => series.keys);
   const keptShare = (1 - deletedShareMin) ** Math.min(1, history.stepSeconds / withinSeconds);
   return history
     .spans((i) => (keys[i] ?? Infinity) < (keys[i - 1] ?? 0) * keptShare, history.stepSeconds)
@@ -45,19 +42,13 @@ const rejections = [
 ] as const;
 
 export function rejectionCounts(history: History, member: MemberHistory): Values {
-  return combine(
-    rejections.map(({ id }) => history.events(member, id)),
-    added,
-  );
+  const counts = rejections.map(({ id }) => history.events(member, id));
+  return combine(counts, added);
 }
 
 function rejectedWrites(history: History): readonly PeriodEvent[] {
   const { shareMin, countMin, sustainedSecondsMin } = periodRules.rejections.limits;
-  const countsOf = (id: SeriesId): Values =>
-    combine(
-      history.members.map((member) => history.events(member, id)),
-      added,
-    );
+  const countsOf = (id: SeriesId): Values => history.acrossMembers(added, (member) => history.events(member, id));
   const writes = countsOf('writeRequests');
   return rejections.flatMap(({ id, code, reason }) => {
     const counts = countsOf(id);

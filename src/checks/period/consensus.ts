@@ -1,6 +1,5 @@
 /** Partitions, lost quorum and leader changes, and the symptoms that clients notice. */
 import { maxOf, minOf } from '../../base/extremes.ts';
-import type { SeriesId } from '../../collect/prometheus/period-series.ts';
 import type { MemberHistory, Values } from '../../collect/prometheus/period.ts';
 import { clusterRules, periodRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/period.gen.ts';
@@ -9,6 +8,7 @@ import {
   added,
   combine,
   contains,
+  heardFrom,
   type History,
   known,
   largest,
@@ -17,9 +17,9 @@ import {
   type Span,
   stepsOf,
   total,
+  usual,
 } from './history.ts';
 import { clusterSize, type Membership } from './membership.ts';
-import { heardFrom } from './peers.ts';
 
 const { leaderlessSecondsMin } = periodRules.leader.limits;
 const { sustainedSecondsMin, factorMin } = periodRules.requests.limits;
@@ -49,10 +49,8 @@ function outlastsElection(history: History, seconds: number): boolean {
 
 function partitions(history: History, member: MemberHistory): readonly PeriodEvent[] {
   // A leader that has stalled still believes that it leads, so one member's view is not enough.
-  const others = combine(
-    history.others(member).map(({ series }) => series.hasLeader),
-    lowerMedian,
-  );
+  const views = history.others(member).map(({ series }) => series.hasLeader);
+  const others = combine(views, lowerMedian);
   const own = history.steady(member, 'hasLeader');
   const apart = (i: number): number => Math.max(0, (others[i] ?? 0) - (own[i] ?? 1));
   const heard = heardFrom(history, member);
@@ -81,10 +79,7 @@ function leaderlessTimes(
   outages: readonly PeriodEvent[],
 ): readonly PeriodEvent[] {
   const { members } = history;
-  const hasLeader = combine(
-    members.map(({ series }) => series.hasLeader),
-    largest,
-  );
+  const hasLeader = history.acrossMembers(largest, ({ series }) => series.hasLeader);
   const isDown = (member: MemberHistory, i: number): boolean =>
     history.up(member, i) === 0 &&
     outages.some(
@@ -159,16 +154,8 @@ function leaderChanges(history: History): readonly PeriodEvent[] {
         count === 1 && before && after && before !== after
           ? text.events.leaderMoved({ before, after })
           : text.events.leaderChanges({ count });
-      return count === 0
-        ? []
-        : {
-            kind: 'leaderChange' as const,
-            members: [],
-            span,
-            summary,
-            count,
-            isMinor: count <= clusterRules.elections.limits.perHour,
-          };
+      const isMinor = count <= clusterRules.elections.limits.perHour;
+      return count === 0 ? [] : { kind: 'leaderChange' as const, members: [], span, summary, count, isMinor };
     });
 }
 
@@ -184,10 +171,7 @@ function leadersOf(history: History): readonly (MemberHistory | undefined)[] {
 
 /** The member had not applied what the cluster had committed `sustainedSecondsMin` earlier. */
 function lags(history: History, member: MemberHistory): readonly PeriodEvent[] {
-  const committed = combine(
-    history.members.map(({ series }) => series.commitIndex),
-    largest,
-  );
+  const committed = history.acrossMembers(largest, ({ series }) => series.commitIndex);
   const applied = history.steady(member, 'appliedIndex');
   const delay = history.steps(Math.max(sustainedSecondsMin, 2 * history.scrapeSeconds));
   return history
@@ -212,18 +196,11 @@ function bursts(history: History, kind: 'lateHeartbeats' | 'slowApplies', countM
 }
 
 export function failureCounts(history: History, member: MemberHistory): Values {
-  const ids: readonly SeriesId[] = ['failedProposals', 'failedRequests'];
-  return combine(
-    ids.map((id) => history.events(member, id)),
-    largest,
-  );
+  return combine([history.events(member, 'failedProposals'), history.events(member, 'failedRequests')], largest);
 }
 
 function failures(history: History): readonly PeriodEvent[] {
-  const counts = combine(
-    history.members.map((member) => failureCounts(history, member)),
-    added,
-  );
+  const counts = history.acrossMembers(added, (member) => failureCounts(history, member));
   return burstsIn(history, counts, clusterRules['failing-requests'].limits.countMin).map(({ count, ...burst }) => ({
     ...burst,
     kind: 'failedRequests',
@@ -238,14 +215,12 @@ function burstsIn(
   counts: Values,
   countMin: number,
 ): readonly { span: Span; count: number; isMinor: boolean }[] {
-  const background = quantile(counts, 0.25) * factorMin;
+  const background = usual(counts) * factorMin;
   return history
     .spans((i) => (counts[i] ?? 0) > background, burstGapSeconds)
-    .map((span) => ({ span, count: total(counts, span) }))
-    .filter(({ count }) => count >= countMin)
-    .map(({ span, count }) => ({
-      span,
-      count,
-      isMinor: history.seconds(span) < 2 * sustainedSecondsMin || count < history.seconds(span),
-    }));
+    .flatMap((span) => {
+      const count = total(counts, span);
+      const isMinor = history.seconds(span) < 2 * sustainedSecondsMin || count < history.seconds(span);
+      return count >= countMin ? { span, count, isMinor } : [];
+    });
 }

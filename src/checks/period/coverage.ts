@@ -23,12 +23,9 @@ const staleSeconds = 300;
 export function coverageOf(
   history: History,
   { failedQueries, warnings = [] }: PeriodEvidence,
-  {
-    events,
-    blindSpots,
-    findings,
-    membership,
-  }: Outages & { readonly membership: Membership; readonly findings: readonly Finding[] },
+  { events, blindSpots }: Outages,
+  membership: Membership,
+  findings: readonly Finding[],
 ): Coverage {
   const { members, stepSeconds, scrapeSeconds } = history;
   const hasData = history.map((i) => members.some(({ series }) => (series.hasLeader?.[i] ?? null) !== null));
@@ -44,36 +41,23 @@ export function coverageOf(
   const size = clusterSize(history, membership, history.lastStep);
   const count = members.filter(({ id }) => isListed(membership, id, history.lastStep)).length;
   const hasUnscraped = size > count + countAbsent(history, membership, events);
-  const notes = [
-    ...(hasUnscraped ? [text.coverage.unscraped({ size, count })] : []),
-    ...warnings.slice(0, 1).map((warning) => text.coverage.partial({ warning })),
-    ...(gaps.length === 0
-      ? []
-      : [
-          text.coverage.gaps({
-            times: longest(gaps, (span) => span).map((span) => formatSpan(history, span)),
-            more: Math.max(0, gaps.length - listedMax) || null,
-            share,
-          }),
-        ]),
-    ...longest(blind, ({ span }) => span).map(({ member, span }) =>
-      text.coverage.blindSpot({ member, when: formatSpan(history, span) }),
-    ),
-    ...failedQueries
-      .slice(0, 1)
-      .map(({ metric, error }) => text.coverage.failedQueries({ count: failedQueries.length, metric, error })),
-    ...(share === 0
-      ? []
-      : [
-          text.coverage.checked({
-            checked: titlesOf(false),
-            unchecked: titlesOf(true),
-            stepMs: stepSeconds * 1e3,
-            scrapeMs: scrapeSeconds * 1e3,
-          }),
-        ]),
-    ...(stepSeconds > Math.max(scrapeSeconds, preciseStepSecondsMax) ? [text.coverage.coarse] : []),
-  ];
+  const notes: string[] = [];
+  if (hasUnscraped) notes.push(text.coverage.unscraped({ size, count }));
+  if (warnings.length > 0) notes.push(text.coverage.partial({ warning: warnings[0]! }));
+  if (gaps.length > 0) {
+    const times = longest(gaps, (span) => span).map((span) => formatSpan(history, span));
+    notes.push(text.coverage.gaps({ times, more: Math.max(0, gaps.length - listedMax) || null, share }));
+  }
+  for (const { member, span } of longest(blind, (spot) => spot.span)) {
+    notes.push(text.coverage.blindSpot({ member, when: formatSpan(history, span) }));
+  }
+  const [failed] = failedQueries;
+  if (failed !== undefined) notes.push(text.coverage.failedQueries({ ...failed, count: failedQueries.length }));
+  if (share !== 0) {
+    const resolution = { stepMs: stepSeconds * 1e3, scrapeMs: scrapeSeconds * 1e3 };
+    notes.push(text.coverage.checked({ checked: titlesOf(false), unchecked: titlesOf(true), ...resolution }));
+  }
+  if (stepSeconds > Math.max(scrapeSeconds, preciseStepSecondsMax)) notes.push(text.coverage.coarse);
   const { coveredShareMin } = periodRules.members.limits;
   // If no member has responded since some time, the cluster may be down, and Prometheus with it.
   const lastData = hasData.lastIndexOf(true);

@@ -16,7 +16,7 @@ const effectsMax = 4;
 const dayMs = 86_400_000;
 
 /** In UTC. The date is included unless the whole period lies within one day. */
-export function formatTime(history: History, ms: number): string {
+function formatTime(history: History, ms: number): string {
   const iso = new Date(ms).toISOString();
   const isOneDay = Math.floor(history.startMs(0) / dayMs) === Math.floor(history.endMs(history.length - 1) / dayMs);
   return isOneDay ? iso.slice(11, 19) : `${iso.slice(0, 10)} ${iso.slice(11, 19)}`;

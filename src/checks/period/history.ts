@@ -16,6 +16,8 @@ export interface Restart {
   readonly time: number;
 }
 
+export type Measure = (history: History, member: MemberHistory) => Values | undefined;
+
 /** Start times are derived from the boot time, which can jitter. */
 const jitterSeconds = 2;
 
@@ -39,10 +41,8 @@ export class History {
     for (const member of members) {
       const restarts = new Set(this.restarts(member).map(({ step }) => step));
       const isClean = (i: number): boolean => this.up(member, i) === 1 && !restarts.has(i);
-      this.#steady.set(
-        member,
-        this.map((i) => isClean(i) && isClean(i - 1)),
-      );
+      const isSteady = (i: number): boolean => isClean(i) && isClean(i - 1);
+      this.#steady.set(member, this.map(isSteady));
     }
   }
 
@@ -91,6 +91,11 @@ export class History {
     return this.map((i) => (this.isScraped(i - 1) || this.isScraped(i - 2) ? (member.series[id]?.[i] ?? null) : null));
   }
 
+  /** Combines the values that the members have in each step. */
+  acrossMembers(reduce: (values: number[]) => number, of: (member: MemberHistory) => Values | undefined): Values {
+    return combine(this.members.map(of), reduce);
+  }
+
   /** The runs of steps that match. Runs that are at most `bridgeSeconds` apart are joined. */
   spans(matches: (step: number) => boolean, bridgeSeconds = 0): readonly Span[] {
     const found: Span[] = [];
@@ -132,6 +137,10 @@ export class History {
   /** When a step ends, in Unix milliseconds. */
   endMs(step: number): number {
     return (this.#start + step * this.stepSeconds) * 1e3;
+  }
+
+  interval({ from, to }: Span): { readonly fromMs: number; readonly toMs: number } {
+    return { fromMs: this.startMs(from), toMs: this.endMs(to) };
   }
 
   get whole(): Span {
@@ -190,3 +199,21 @@ export function combine(all: readonly (Values | undefined)[], reduce: (values: n
 export const added = (values: readonly number[]): number => sum(values, (value) => value);
 export const largest = (values: readonly number[]): number => maxOf(values);
 export const lowerMedian = (values: readonly number[]): number => quantile(values, 0.499);
+
+/** What the other members report about a member: one series for each that has it. */
+export function peerViews(history: History, member: MemberHistory, id: SeriesId): readonly Values[] {
+  return history.others(member).flatMap(({ peers }) => {
+    const values = peers[member.id ?? '']?.[id];
+    return values === undefined ? [] : [values];
+  });
+}
+
+/** The bytes that the others received from the member. Unlike `peerActive`, it also shows a pause or a silent partition. */
+export function heardFrom(history: History, member: MemberHistory): Values {
+  return combine(peerViews(history, member, 'peerReceivedBytes'), added);
+}
+
+/** A series as it was scraped. */
+export function scraped(id: SeriesId): Measure {
+  return (_, { series }) => series[id];
+}

@@ -115,7 +115,7 @@ function observationOf(history: History, event: PeriodEvent): Observed {
   return {
     ...{ state: 'abnormal', signal: kind, problem, effect, event },
     members: members.map(({ name }) => name),
-    interval: { fromMs: history.startMs(span.from), toMs: history.endMs(span.to), isOngoing, toleranceMs },
+    interval: { ...history.interval(span), isOngoing, toleranceMs },
   };
 }
 

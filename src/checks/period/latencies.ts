@@ -1,6 +1,6 @@
 /** Mean latencies for each step, in milliseconds. Without a histogram's `_sum`, its buckets give a lower bound. */
 import type { MemberHistory, SeriesSet, Values } from '../../collect/prometheus/period.ts';
-import type { History } from './history.ts';
+import { combine, type History, largest, type Measure } from './history.ts';
 
 const fsyncBuckets = {
   32: 'fsyncsWithin32Ms',
@@ -50,3 +50,5 @@ function meanMs(seconds: Values | undefined, counts: Values): Values {
     return count === null || count === 0 || spent === null ? null : (spent / count) * 1e3;
   });
 }
+
+export const worstRoundTripMs: Measure = (_, { peers }) => combine(Object.values(peers).map(roundTripMs), largest);

@@ -1,5 +1,4 @@
 /** Slow links between members, from the smoothed round trip that etcd publishes for each peer. */
-import { groupBy } from '../../base/group-by.ts';
 import type { Values } from '../../collect/prometheus/period.ts';
 import { clusterRules, periodRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/period.gen.ts';
@@ -24,10 +23,8 @@ const aftermathSeconds = 60;
 
 /** `earlier` are the other events. A member that is away or starved also delays the probes of its links. */
 export function findSlowLinks(history: History, earlier: readonly PeriodEvent[]): readonly PeriodEvent[] {
-  const links = linksOf(
-    history,
-    earlier.filter(({ kind }) => ['members', 'network', 'cpu'].includes(eventKinds[kind].check)),
-  );
+  const disturbances = earlier.filter(({ kind }) => ['members', 'network', 'cpu'].includes(eventKinds[kind].check));
+  const links = linksOf(history, disturbances);
   return history
     .spans((i) => links.some(({ isSlow }) => isSlow[i]), publishSeconds + history.scrapeSeconds)
     .flatMap((published): PeriodEvent[] => {
@@ -67,14 +64,9 @@ function linksOf(history: History, disturbances: readonly PeriodEvent[]): readon
 
 /** The members that are part of every slow link. If that leaves several, Prometheus may have seen the delay at one of them. */
 function blame(history: History, links: readonly Link[], span: Span): readonly string[] {
-  const ends = [
-    ...groupBy(
-      links.flatMap((link) => link.ends),
-      (name) => name,
-    ),
-  ];
-  const shared = ends.filter(([, uses]) => uses.length === links.length);
-  const names = (shared.length > 0 ? shared : ends).map(([name]) => name).sort();
+  const ends = links.flatMap((link) => link.ends);
+  const shared = ends.filter((name) => ends.filter((end) => end === name).length === links.length);
+  const names = [...new Set(shared.length > 0 ? shared : ends)].sort();
   const delayed = history.members.filter((member) => {
     const scrapes = scrapeMs(history, member);
     return (

@@ -5,10 +5,10 @@ import { text } from '../../troubles/text/period.gen.ts';
 import type { PeriodEvent } from './events.ts';
 import {
   added,
-  combine,
   type History,
   largest,
   lowerMedian,
+  type Measure,
   peak,
   quantile,
   type Span,
@@ -37,6 +37,8 @@ export function writeRates(history: History, member: MemberHistory): Values {
   });
 }
 
+export const sentRates: Measure = (history, member) => history.perSecond(member, 'sentBytes');
+
 /** The times in which any of the rates was far above both its minimum and its usual value. */
 function surges(history: History, loads: readonly (readonly [rates: Values, rateMin: number])[]): readonly Span[] {
   const thresholds = loads.map(([rates, rateMin]) => Math.max(rateMin, usual(rates) * factorMin));
@@ -60,14 +62,8 @@ function isAbrupt(history: History, rates: Values, { from, to }: Span): boolean 
 
 function writeFloods(history: History): readonly PeriodEvent[] {
   // A member that catches up commits faster than clients write.
-  const writes = combine(
-    history.members.map((member) => writeRates(history, member)),
-    lowerMedian,
-  );
-  const bytes = combine(
-    history.members.map((member) => history.perSecond(member, 'receivedBytes')),
-    added,
-  );
+  const writes = history.acrossMembers(lowerMedian, (member) => writeRates(history, member));
+  const bytes = history.acrossMembers(added, (member) => history.perSecond(member, 'receivedBytes'));
   return surges(history, [
     [writes, writesPerSecMin],
     [bytes, writtenBytesMin],
@@ -114,14 +110,8 @@ export function quotaShares(history: History, { series }: MemberHistory): Values
  */
 function fullQuota(history: History): readonly PeriodEvent[] {
   const { members } = history;
-  const shares = combine(
-    members.map((member) => quotaShares(history, member)),
-    largest,
-  );
-  const rejected = combine(
-    members.map((member) => history.events(member, 'rejectedWrites')),
-    added,
-  );
+  const shares = history.acrossMembers(largest, (member) => quotaShares(history, member));
+  const rejected = history.acrossMembers(added, (member) => history.events(member, 'rejectedWrites'));
   return history
     .spans((i) => (rejected[i] ?? 0) > 0 || (shares[i] ?? 0) >= 1, 2 * sustainedSecondsMin)
     .filter((span) => peak(shares, history.widen(span, 1)) >= periodRules.quota.limits.rejectingShareMin)

@@ -66,10 +66,8 @@ export function clusterSize({ members }: History, membership: Membership, step: 
   const listed = members.filter(({ id }) => isListed(membership, id, step));
   const peersOf = ({ peers }: MemberHistory): number =>
     Object.entries(peers).filter(([id, { roundTrips }]) => roundTrips && isListed(membership, id, step)).length;
-  return maxOf(
-    listed.map((member) => 1 + peersOf(member)),
-    listed.length,
-  );
+  const sizes = listed.map((member) => 1 + peersOf(member));
+  return maxOf(sizes, listed.length);
 }
 
 /** For each listed member, the time until it first connected to a peer. */
@@ -89,17 +87,8 @@ export function findUnstarted(history: History, membership: Membership): readonl
     if (from === 0) {
       const isUnscraped = history.members.every((member) => member.id !== null && member.id !== id);
       const isAbsent = connected === -1 && isUnscraped && views.some(({ roundTrips }) => total(roundTrips) > 0);
-      return isAbsent
-        ? [
-            {
-              kind: 'down',
-              members: [{ name: id }],
-              span,
-              summary: text.events.absent({ id }),
-              remedy: text.identifyMember,
-            },
-          ]
-        : [];
+      const summary = text.events.absent({ id });
+      return isAbsent ? [{ kind: 'down', members: [{ name: id }], span, summary, remedy: text.identifyMember }] : [];
     }
     const ms = history.seconds(span) * 1e3;
     const summary =

@@ -2,7 +2,7 @@
 import type { MemberHistory, Values } from '../../collect/prometheus/period.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/period.gen.ts';
-import type { CheckJudgement } from '../check.ts';
+import { type CheckJudgement, warnIf } from '../check.ts';
 import type { Normal } from '../diagnosis/observation.ts';
 import type { Profile } from '../profiles.ts';
 import { rejectionCounts } from './clients.ts';
@@ -10,22 +10,21 @@ import { failureCounts } from './consensus.ts';
 import type { PeriodCheck } from './events.ts';
 import {
   added,
-  combine,
   contains,
   type History,
   known,
   largest,
+  type Measure,
   peak,
   quantile,
+  scraped,
   type Span,
   total,
   usual,
 } from './history.ts';
-import { fsyncMs, roundTripMs } from './latencies.ts';
-import { quotaShares, writeRates } from './load.ts';
+import { fsyncMs, worstRoundTripMs } from './latencies.ts';
+import { quotaShares, sentRates, writeRates } from './load.ts';
 import { throttledShares } from './resources.ts';
-
-type Measure = (history: History, member: MemberHistory) => Values | undefined;
 
 /** Fewer values may all be the aftermath of an outage. */
 const roundTripsMin = 10;
@@ -35,25 +34,14 @@ const aftermathSeconds = 60;
 /** In less time, the decay of an incident before the period could pass for the usual value. */
 const levelSecondsMin = 600;
 
-const roundTrips: Measure = (_, { peers }) => combine(Object.values(peers).map(roundTripMs), largest);
-const sentRates: Measure = (history, member) => history.perSecond(member, 'sentBytes');
-
 /** The signals are those by which the catalogue rules out a problem (`observed-by`). */
 export function normalDuring(history: History, span: Span, profile: Profile): readonly Normal[] {
+  const { throttledShareMin } = clusterRules['cpu-quota'].limits;
+  const { roundTripMsMax } = clusterRules['round-trip'].limits;
   const signals: readonly [signal: string, Measure, limit: number, (value: number) => string][] = [
     ['wal-fsync-latency', fsyncMs, profile.fsync.ms, (ms) => text.normal.fsync({ ms })],
-    [
-      'cpu-quota',
-      throttledShares,
-      clusterRules['cpu-quota'].limits.throttledShareMin,
-      (share) => text.normal.throttled({ share }),
-    ],
-    [
-      'slow-network',
-      roundTrips,
-      clusterRules['round-trip'].limits.roundTripMsMax,
-      (ms) => text.normal.roundTrip({ ms }),
-    ],
+    ['cpu-quota', throttledShares, throttledShareMin, (share) => text.normal.throttled({ share })],
+    ['slow-network', worstRoundTripMs, roundTripMsMax, (ms) => text.normal.roundTrip({ ms })],
     ['bulk-reads', sentRates, clusterRules['bulk-reads'].limits.bulkBytesMin, (bytes) => text.normal.sent({ bytes })],
   ];
   return signals.flatMap(([signal, measure, limit, describe]) => {
@@ -77,27 +65,18 @@ export function judgeLevels(
     judgeValues: (values: Values) => Omit<CheckJudgement, 'status'> & Partial<CheckJudgement>,
     reduce = largest,
   ): CheckJudgement => {
-    const values = combine(
-      history.members.map((member) => measure(history, member)),
-      reduce,
-    );
+    const values = history.acrossMembers(reduce, (member) => measure(history, member));
     return known(values).length === 0
       ? { status: 'skip', evidence: text.missing[check] }
       : { status: 'pass', ...judgeValues(values) };
   };
+  const judgeTotal = (check: 'requests' | 'rejections', counts: Measure): CheckJudgement =>
+    judge(check, counts, (values) => ({ evidence: text.levels[check]({ count: total(values) }) }), added);
   const above = (measure: Measure, limit: number): readonly MemberHistory[] =>
     history.members.filter((member) => quantile(outside(history, measure(history, member), incidents, 1), 0.5) > limit);
   return {
-    members: judge(
-      'members',
-      (_, { series }) => series.startTime,
-      () => ({ evidence: text.levels.members }),
-    ),
-    leader: judge(
-      'leader',
-      (_, { series }) => series.hasLeader,
-      () => ({ evidence: text.levels.leader }),
-    ),
+    members: judge('members', scraped('startTime'), () => ({ evidence: text.levels.members })),
+    leader: judge('leader', scraped('hasLeader'), () => ({ evidence: text.levels.leader })),
     disk: judge('disk', fsyncMs, (values) => {
       const members = above(fsyncMs, profile.fsync.ms);
       const facts = { usualMs: quantile(values, 0.5), peakMs: peak(values), limitMs: profile.fsync.ms, members };
@@ -106,34 +85,19 @@ export function judgeLevels(
         : { evidence: text.levels.disk(facts) };
     }),
     cpu: judge('cpu', throttledShares, (values) => ({ evidence: text.normal.throttled({ share: peak(values) }) })),
-    network: judge('network', roundTrips, (values) => judgeRoundTrips(history, values, incidents)),
+    network: judge('network', worstRoundTripMs, (values) => judgeRoundTrips(history, values, incidents)),
     quota: judge('quota', quotaShares, (values) => {
       const share = known(values).at(-1)!;
-      return {
-        status: share >= clusterRules['quota-used'].limits.quotaShareWarn ? 'warn' : 'pass',
-        evidence: text.levels.quota({ share }),
-      };
+      return warnIf(share >= clusterRules['quota-used'].limits.quotaShareWarn, text.levels.quota({ share }));
     }),
     load: judge('load', writeRates, (values) => ({
       evidence: text.levels.load({ usualPerSec: quantile(values, 0.5), peakPerSec: peak(values) }),
     })),
-    requests: judge(
-      'requests',
-      failureCounts,
-      (values) => ({ evidence: text.levels.requests({ count: total(values) }) }),
-      added,
-    ),
-    rejections: judge(
-      'rejections',
-      rejectionCounts,
-      (values) => ({ evidence: text.levels.rejections({ count: total(values) }) }),
-      added,
-    ),
-    keys: judge(
-      'keys',
-      (_, { series }) => series.keys,
-      (values) => ({ evidence: text.levels.keys({ first: known(values)[0]!, last: known(values).at(-1)! }) }),
-    ),
+    requests: judgeTotal('requests', failureCounts),
+    rejections: judgeTotal('rejections', rejectionCounts),
+    keys: judge('keys', scraped('keys'), (values) => ({
+      evidence: text.levels.keys({ first: known(values)[0]!, last: known(values).at(-1)! }),
+    })),
   };
 }
 

@@ -7,10 +7,20 @@ import type { MemberHistory } from '../../collect/prometheus/period.ts';
 import { periodRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/period.gen.ts';
 import type { PeriodEvent } from './events.ts';
-import { explainSilence, type Explanation, type Gap, hasNodeOomKill } from './silence.ts';
+import {
+  combine,
+  contains,
+  cover,
+  type History,
+  largest,
+  peak,
+  peerViews,
+  type Span,
+  stepsOf,
+  total,
+} from './history.ts';
 import { findUnstarted, isListed, type Membership } from './membership.ts';
-import { peerViews } from './peers.ts';
-import { combine, contains, cover, type History, largest, peak, type Span, stepsOf, total } from './history.ts';
+import { explainSilence, type Explanation, type Gap, hasNodeOomKill } from './silence.ts';
 
 const { limits } = periodRules.members;
 

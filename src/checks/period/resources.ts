@@ -14,14 +14,13 @@ const { scrapeMsMin, scrapeFactorMin, lateHeartbeatsMin } = periodRules.cpu.limi
 const dipSeconds = 15;
 
 export function findResourceEvents(history: History, profile: Profile): readonly PeriodEvent[] {
-  const ofMember = (member: MemberHistory): readonly PeriodEvent[] => [
+  return history.members.flatMap((member) => [
     ...slowFsyncs(history, member, profile),
     ...slowCommits(history, member, profile),
     ...defragmentations(history, member),
     ...throttling(history, member),
     ...starvation(history, member, profile),
-  ];
-  return history.members.flatMap(ofMember);
+  ]);
 }
 
 /** A value is slow above the limit if it is also unusual, and above `alertMs` in any case. */
@@ -93,13 +92,8 @@ function defragmentations(history: History, member: MemberHistory): readonly Per
     .map((span) => {
       const seconds = total(spent, span);
       const summary = text.events.defragmentation({ member, ms: seconds * 1e3 });
-      return {
-        kind: 'defragmentation',
-        members: [member],
-        span: history.widen(span, seconds, 0),
-        summary,
-        isMinor: seconds < stallSecondsMin,
-      };
+      const isMinor = seconds < stallSecondsMin;
+      return { kind: 'defragmentation', members: [member], span: history.widen(span, seconds, 0), summary, isMinor };
     });
 }
 
@@ -120,13 +114,8 @@ function throttling(history: History, member: MemberHistory): readonly PeriodEve
     .map((span) => {
       const share = peak(shares, span);
       const isMinor = share < severeShareMin || history.seconds(span) < sustainedSecondsMin;
-      return {
-        kind: 'throttled',
-        members: [member],
-        span: history.widen(span, dipSeconds, 0),
-        summary: text.events.throttled({ member, share }),
-        isMinor,
-      };
+      const summary = text.events.throttled({ member, share });
+      return { kind: 'throttled', members: [member], span: history.widen(span, dipSeconds, 0), summary, isMinor };
     });
 }
 

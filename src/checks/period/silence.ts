@@ -3,8 +3,7 @@ import type { MemberHistory, Values } from '../../collect/prometheus/period.ts';
 import { periodRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/period.gen.ts';
 import type { PeriodEvent } from './events.ts';
-import { type History, known, quantile, type Span, total } from './history.ts';
-import { heardFrom, peerViews } from './peers.ts';
+import { heardFrom, type History, known, peerViews, quantile, type Span, total } from './history.ts';
 
 export interface Gap {
   readonly history: History;
