@@ -120,11 +120,8 @@ function hostCpu(context: CauseContext, { phase, span, members, host }: Ceiling)
   if (!target.sharesHost || utilization < saturated || ownCores < limiting * environment.cpuCount) return [];
   const usage = describeCpuUsage(context, summary.generator.hostCpuFraction ?? busyShare);
   const when = whenWords([span], context.rounds);
-  const words = text.hostCpu.cause({
-    when,
-    usage,
-    diskShare: target.placement ? null : target.storage && host('diskBusyFraction'),
-  });
+  const diskShare = target.placement ? null : target.storage && host('diskBusyFraction');
+  const words = text.hostCpu.cause({ when, usage, diskShare });
   const cpuMs = (summary.server.cpuUsPerOp ?? 0) / 1e3;
   const cores = Math.ceil((cpuMs * (summary.offeredPerSec ?? 0)) / 100) / 10;
   const general = cores > environment.cpuCount ? text.hostCpu.moreCores : cpuRemedy(context);

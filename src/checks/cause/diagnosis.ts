@@ -5,8 +5,9 @@
 import { formatDurationMs } from '../../base/duration.ts';
 import { maxOf, minOf } from '../../base/extremes.ts';
 import { formatShare } from '../../base/figures.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { largestKnown } from '../../bench/measure/statistics.ts';
 import { cpuFractionFull, stealFractionMax } from '../../bench/result/other-users.ts';
-import type { HostSample, ServerSample } from '../../bench/result/result.ts';
 import { increments } from '../../bench/result/server-summary.ts';
 import type { TroubleId } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
@@ -14,6 +15,8 @@ import { diagnose as findRoots, explainedShareMin } from '../diagnosis/diagnose.
 import type { Abnormal } from '../diagnosis/observation.ts';
 import type { RunEvidence } from '../run/run-check.ts';
 import { diskFigures } from '../run/server-checks.ts';
+import { joined, overlaps, secondMs, type Span, whenWords, withSpans } from '../run/span.ts';
+import type { Breach } from '../run/thresholds.ts';
 import { lastingCause, type RunCause } from '../verdict.ts';
 import { reachedLimits, saturatedResources } from './ceiling-suspects.ts';
 import { heldUpBy } from './excuse.ts';
@@ -34,9 +37,8 @@ import { memberSuspects, networkStalls } from './member-suspects.ts';
 import { pageFaults } from './memory-suspects.ts';
 import { refusalSuspects } from './refusals.ts';
 import { fullHost, slowDisk, slowLocalWal, standstill, stolenCpu } from './resource-suspects.ts';
-import { joined, secondMs, sharedMs, type Span, whenWords } from '../run/span.ts';
 import type { CauseContext, Suspect } from './suspect.ts';
-import { type Breach, clientsWereBusy, countOf, lateSeconds, type Trouble, troubleOf } from './trouble.ts';
+import { clientsWereBusy, countOf, lateSeconds, troubleOf } from './trouble.ts';
 
 export interface Diagnosis {
   /** None, one, or one for failed requests and one for late ones. */
@@ -60,7 +62,7 @@ const suspectsOf: readonly ((context: CauseContext) => readonly Suspect[])[] = [
   pageFaults,
   (context) => (context.summary.model === 'closed' ? [] : fewClients(context)),
   slowLocalWal,
-  (context) => fullHost(context),
+  fullHost,
   slowDisk,
   slowMember,
   fewClients,
@@ -91,10 +93,8 @@ export function diagnose(evidence: RunEvidence, breaches: readonly Breach[]): Di
   const trouble = others.length > 0 ? others : all;
   const context = { ...evidence, trouble, queued: clientsWereBusy(evidence, trouble) };
   const finders = breaches.every(({ id }) => id.startsWith('event-')) ? eventSuspectsOf : suspectsOf;
-  const causes = causesOf(
-    context,
-    finders.flatMap((find) => find(context)),
-  );
+  const suspects = finders.flatMap((find) => find(context));
+  const causes = causesOf(context, suspects);
   return { causes, why: explanation(context, causes) };
 }
 
@@ -107,10 +107,8 @@ export function diagnoseDrill(evidence: RunEvidence, breaches: readonly Breach[]
     return fromMs + 2 * secondMs < (first?.fromMs ?? 0);
   };
   const ceilings = [...reachedLimits(context), ...saturatedResources(context)];
-  const causes = causesOf(
-    context,
-    ceilings.filter(({ spans }) => spans.some(precedesEvents)),
-  );
+  const suspects = ceilings.filter(({ spans }) => spans.some(precedesEvents));
+  const causes = causesOf(context, suspects);
   return { causes, why: causes.length === 0 ? [] : explanation(context, causes) };
 }
 
@@ -119,10 +117,8 @@ export function diagnoseGenerator(evidence: RunEvidence): Diagnosis {
   const context = { ...evidence, trouble: lateSeconds(evidence.rounds), queued: false };
   // On a full host a generator that needs most of a core may get none.
   const causes = causesOf(context, [...standstill(context), ...stolenCpu(context), ...fullHost(context, 1_000)]);
-  return {
-    causes,
-    why: [text.run.because({ isFirst: true, cause: causes[0]?.words ?? text.run.generatorLimit })],
-  };
+  const cause = causes[0]?.words ?? text.run.generatorLimit;
+  return { causes, why: [text.run.because({ isFirst: true, cause })] };
 }
 
 /** The suspects that the causal graph relates to each other. */
@@ -140,12 +136,12 @@ const problems: Readonly<Record<string, TroubleId>> = {
 const roundMs = 1e10;
 
 function signalOf(suspect: Suspect, { trouble, rounds }: CauseContext): Abnormal & { readonly suspect: Suspect } {
-  const { id, member, spans } = suspect;
+  const { id, member, spans, explains } = suspect;
   const times = spans.flatMap(({ round, fromMs, toMs }) => [round * roundMs + fromMs, round * roundMs + toMs]);
   const [first] = spans;
   const series = rounds.find(({ round }) => round === first?.round)?.server.series;
   const samples = series?.find(({ endpoint }) => endpoint === member)?.samples ?? [];
-  const kinds = [...new Set(trouble.map(({ kind }) => kind))];
+  const byKind = [...groupBy(trouble, ({ kind }) => kind)];
   return {
     state: 'abnormal',
     signal: id,
@@ -154,7 +150,7 @@ function signalOf(suspect: Suspect, { trouble, rounds }: CauseContext): Abnormal
     members: member === null ? [] : [member],
     roles: samples.findLast(({ atMs }) => atMs <= first!.fromMs)?.isLeader === true ? ['leader'] : [],
     ...(first && { interval: { fromMs: minOf(times), toMs: maxOf(times), isOngoing: false } }),
-    shares: Object.fromEntries(kinds.map((kind) => [kind, explainedShare(kind, trouble, suspect)])),
+    shares: Object.fromEntries(byKind.map(([kind, all]) => [kind, countOf(all.filter(explains)) / countOf(all)])),
     suspect,
   };
 }
@@ -187,11 +183,6 @@ function causesOf(context: CauseContext, suspects: readonly Suspect[]): readonly
   return causes;
 }
 
-function explainedShare(kind: Trouble['kind'], trouble: readonly Trouble[], suspect: Suspect): number {
-  const ofKind = trouble.filter((each) => each.kind === kind);
-  return countOf(ofKind.filter((each) => suspect.explains(each))) / countOf(ofKind);
-}
-
 function explanation(context: CauseContext, causes: readonly RunCause[]): readonly string[] {
   const found = causes.flatMap(({ words: cause, shares, confidence }, i) => {
     const parts = shares.map(({ kind, share }) =>
@@ -211,62 +202,40 @@ function explanation(context: CauseContext, causes: readonly RunCause[]): readon
   ];
 }
 
-interface Figure<Sample> {
-  readonly what: string;
-  readonly of: (sample: Sample) => number | null;
-  readonly limit: number;
-  readonly format: (value: number) => string;
-}
-
-const ofServer = diskFigures.map(({ rule, what, field }): Figure<ServerSample> => {
-  return { what: `${what} p99`, of: (at) => at[field], limit: rule.limits.ms, format: formatDurationMs };
-});
-/** Only between machines. A round trip above this is another region. */
-const way: Figure<ServerSample> = {
-  what: text.run.smallCall,
-  of: (at) => at.smallCallMs ?? null,
-  limit: 50,
-  format: formatDurationMs,
-};
-const ofHost: readonly Figure<HostSample>[] = [
-  { what: text.run.cpuUse, of: (at) => at.cpuFraction, limit: cpuFractionFull, format: formatShare },
-  { what: 'steal', of: (at) => at.stealFraction, limit: stealFractionMax, format: formatShare },
-];
+/** A longer round trip between hosts means another region. */
+const sameRegionMsMax = 50;
 
 /** What was ruled out, with the values while requests waited: `no leader change`, `WAL fsync p99 2 ms`. */
-function ruledOut(context: CauseContext): readonly string[] {
-  const members = context.rounds.flatMap(({ round, server }) =>
-    server.series.map(({ samples }) => ({ round, samples })),
-  );
-  const hosts = context.rounds.map(({ round, host }) => ({ round, samples: host.samples }));
+function ruledOut({ rounds, trouble, target }: CauseContext): readonly string[] {
+  // The interval of the first sample has no known start.
+  const whileWaiting = <T extends { readonly atMs: number }>(round: number, samples: readonly T[]): T[] =>
+    withSpans(round, samples).flatMap(([sample, span], i) => (i > 0 && overlaps(span, trouble) ? [sample] : []));
+  const members = rounds.flatMap(({ round, server }) => server.series.map(({ samples }) => ({ round, samples })));
+  const scrapes = members.flatMap(({ round, samples }) => whileWaiting(round, samples));
+  const ofHost = rounds.flatMap(({ round, host }) => whileWaiting(round, host.samples));
   const sameLeader = members.every(({ samples }) => increments(samples, 'leaderChangesTotal').length === 0);
+  const probed = target.sharesHost ? [] : scrapes;
   return [
     ...(sameLeader && members.some(({ samples }) => samples.length > 0) ? [text.run.sameLeader] : []),
-    ...ofServer.flatMap((figure) => figureWords(context, members, figure)),
-    ...(context.target.sharesHost ? [] : figureWords(context, members, way)),
-    ...ofHost.flatMap((figure) => figureWords(context, hosts, figure)),
+    ...diskFigures.flatMap(({ rule, what, field }) =>
+      describePeak(scrapes, field, { what: `${what} p99`, limit: rule.limits.ms, format: formatDurationMs }),
+    ),
+    ...describePeak(probed, 'smallCallMs', {
+      what: text.run.smallCall,
+      limit: sameRegionMsMax,
+      format: formatDurationMs,
+    }),
+    ...describePeak(ofHost, 'cpuFraction', { what: text.run.cpuUse, limit: cpuFractionFull, format: formatShare }),
+    ...describePeak(ofHost, 'stealFraction', { what: 'steal', limit: stealFractionMax, format: formatShare }),
   ];
 }
 
-interface Series<Sample> {
-  readonly round: number;
-  readonly samples: readonly Sample[];
-}
-
-/** The largest value while requests waited. A value above its limit rules nothing out. */
-function figureWords<Sample extends { readonly atMs: number }>(
-  { trouble }: CauseContext,
-  series: readonly Series<Sample>[],
-  { what, of, limit, format }: Figure<Sample>,
+/** Empty if the largest value is unknown, or above its limit, which rules nothing out. */
+function describePeak<Field extends string>(
+  samples: readonly Partial<Record<NoInfer<Field>, number | null | undefined>>[],
+  field: Field,
+  { what, limit, format }: { what: string; limit: number; format: (value: number) => string },
 ): readonly string[] {
-  let meanwhile: number | null = null;
-  for (const { round, samples } of series) {
-    for (const [i, sample] of samples.entries()) {
-      const value = of(sample);
-      if (value === null) continue;
-      const span = { round, fromMs: samples[i - 1]?.atMs ?? sample.atMs, toMs: sample.atMs };
-      if (trouble.some((each) => sharedMs(each, span) > 0)) meanwhile = Math.max(meanwhile ?? 0, value);
-    }
-  }
-  return meanwhile === null || meanwhile > limit ? [] : [`${what} ${format(meanwhile)}`];
+  const peak = largestKnown(samples.map((sample) => sample[field] ?? null));
+  return peak === null || peak > limit ? [] : [`${what} ${format(Math.max(0, peak))}`];
 }

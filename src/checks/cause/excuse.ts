@@ -38,7 +38,13 @@ export function isExcused(broken: Broken, load: Load, hindrances: readonly Hindr
 
 /** Matches the requests whose entire wait the hindrances can explain. */
 export function heldUpBy(load: Load, hindrances: readonly Hindrance[]): (trouble: Trouble) => boolean {
-  const delayIn = delayOf(load, hindrances);
+  const phases = hinderedPhases(load, hindrances, ({ timeline }) => timeline);
+  // The most that hindrances may have added to a request in a span.
+  const delayIn = ({ round, fromMs, toMs }: Span): number => {
+    const own = phases.filter((phase) => phase.round === round);
+    const lags = own.map(({ behind, offsetMs }) => mostBetween(behind, fromMs - offsetMs, toMs - offsetMs));
+    return delayFactor * Math.max(0, ...lags);
+  };
   return (trouble) =>
     trouble.kind === 'failed'
       ? mayBeGivenUp(trouble, delayIn(trouble), load)
@@ -165,14 +171,4 @@ const givenUpMs = 2_000;
 function mayBeGivenUp(trouble: Trouble, delayMs: number, { workload }: Load): boolean {
   if (delayMs >= givenUpMs) return isTimeout(trouble) || trouble.code === 'Unavailable' || trouble.code === 'Canceled';
   return trouble.code === 'DeadlineExceeded' && delayMs >= workload.requestTimeoutMs;
-}
-
-/** The most that hindrances may have added to a request in a span. */
-function delayOf(load: Load, hindrances: readonly Hindrance[]): (span: Span) => number {
-  const phases = hinderedPhases(load, hindrances, ({ timeline }) => timeline);
-  return ({ round, fromMs, toMs }) => {
-    const own = phases.filter((phase) => phase.round === round);
-    const lags = own.map(({ behind, offsetMs }) => mostBetween(behind, fromMs - offsetMs, toMs - offsetMs));
-    return delayFactor * Math.max(0, ...lags);
-  };
 }

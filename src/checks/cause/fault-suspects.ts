@@ -25,28 +25,23 @@ const troubleOf: Readonly<Record<ServerFault['kind'], TroubleId>> = {
 
 /** Null if there was no operating system error, and no server exited by itself. */
 export function faultCause(rounds: readonly RoundResult[]): RunCause | null {
-  const [fault] = rounds.flatMap(({ faults = [] }) => faults);
-  return fault === undefined ? null : lastingCause(fault.kind, fault.endpoint, described(fault, rounds));
+  const [fault] = faultSuspects({ rounds });
+  return fault === undefined ? null : lastingCause(fault.id, fault.member, fault);
 }
 
-export function faultSuspects({ rounds }: CauseContext): readonly Suspect[] {
-  return rounds
-    .flatMap(({ faults = [] }) => faults)
-    .map((fault) => ({
-      ...described(fault, rounds),
-      spans: [],
-      explains: (trouble) => !isRefusal(trouble) && concerns(trouble, { endpoint: fault.endpoint, led: false }),
-    }));
+export function faultSuspects({ rounds }: Pick<CauseContext, 'rounds'>): readonly Suspect[] {
+  const faults = rounds.flatMap((round) => round.faults ?? []);
+  return faults.map((fault) => ({
+    id: fault.kind,
+    member: fault.endpoint,
+    spans: [],
+    explains: (trouble) => !isRefusal(trouble) && concerns(trouble, { endpoint: fault.endpoint, led: false }),
+    words: faultSentence(fault, rounds[0]?.server.series.length === 1 ? text.server : fault.endpoint),
+    remedy: text.fault.remedy({ remedy: tellOfRun(troubleOf[fault.kind]).remedy, log: fault.log }),
+  }));
 }
 
 /** `the disk of infra2 is full (no space left on device)` */
 export function faultSentence({ kind, words }: Pick<ServerFault, 'kind' | 'words'>, who: string): string {
   return text.fault.cause({ problem: tellOfRun(troubleOf[kind], { who }).words, error: words });
-}
-
-function described(fault: ServerFault, [round]: readonly RoundResult[]): Omit<Suspect, 'spans' | 'explains'> {
-  const { kind, endpoint, log } = fault;
-  const words = faultSentence(fault, round?.server.series.length === 1 ? text.server : endpoint);
-  const remedy = text.fault.remedy({ remedy: tellOfRun(troubleOf[kind]).remedy, log });
-  return { id: kind, member: endpoint, words, remedy };
 }

@@ -3,10 +3,10 @@
  * meanwhile, so they are late until the server has caught up.
  */
 import { maxOf } from '../../base/extremes.ts';
+import { groupBy } from '../../base/group-by.ts';
 import { sum } from '../../base/sum.ts';
 import { crowdedTimes, isFull, stealFractionMax } from '../../bench/result/other-users.ts';
 import type { PhaseResult, RoundResult, Timeline } from '../../bench/result/result.ts';
-import { measuredPhases } from '../../bench/result/run-summary.ts';
 import { runRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/run-causes.gen.ts';
 import type { RunEvidence } from '../run/run-check.ts';
@@ -16,6 +16,7 @@ import {
   overlaps,
   phasesOf,
   secondMs,
+  sharedMs,
   slotOf,
   type Span,
   whenWords,
@@ -33,8 +34,6 @@ export interface Hindrance extends Span {
   /** It lowers the rate, and makes no pauses. */
   readonly isEven?: boolean;
 }
-
-export const stoppedRemedy = text.generatorStalled.remedy;
 
 export function generatorStops({ rounds }: Load): readonly Hindrance[] {
   return phasesOf(rounds).flatMap((phase) =>
@@ -103,10 +102,8 @@ export function mostBetween(behind: readonly number[], fromMs: number, toMs: num
 
 /** The time that the measured phases of a round have lost, by the kind of hindrance that took the most. */
 export function lostMs(hindrances: readonly Hindrance[], round: RoundResult): number {
-  const within = ({ fromMs, toMs }: Span): number =>
-    sum(measuredPhases(round), ({ offsetMs, elapsedMs }) =>
-      Math.max(0, Math.min(toMs, offsetMs + elapsedMs) - Math.max(fromMs, offsetMs)),
-    );
+  const phases = phasesOf([round]).map((phase) => slotOf(phase, 0, phase.elapsedMs));
+  const within = (span: Span): number => sum(phases, (phase) => sharedMs(span, phase));
   // A stall counts in full, even in a partial last second.
   const lostTo = (each: Hindrance): number => each.share * (each.id === 'generator-stopped' ? secondMs : within(each));
   const own = hindrances.filter((each) => each.round === round.round);
@@ -114,7 +111,7 @@ export function lostMs(hindrances: readonly Hindrance[], round: RoundResult): nu
 }
 
 function byKind(hindrances: readonly Hindrance[]): readonly (readonly Hindrance[])[] {
-  return [...new Set(hindrances.map(({ id }) => id))].map((kind) => hindrances.filter(({ id }) => id === kind));
+  return [...groupBy(hindrances, ({ id }) => id).values()];
 }
 
 function totalMs(hindrances: readonly Hindrance[]): number {
@@ -134,7 +131,7 @@ export function hindranceCause(hindrances: readonly Hindrance[], { rounds, envir
     'cpu-steal': text.steal({ stolenShare: most, when }),
     'other-programs': text.otherProcesses({ cores: most * cpuCount, cpuCount, when }),
   }[id];
-  const remedy = id === 'generator-stopped' ? stoppedRemedy : runRules[id].remedy;
+  const remedy = id === 'generator-stopped' ? text.generatorStalled.remedy : runRules[id].remedy;
   const { fromMs, toMs } = joined(large)[0]!;
   return { ...lastingCause(id, null, { words, remedy }), fromMs, toMs };
 }

@@ -11,6 +11,7 @@ import { type CauseContext, isLate, type Shortage, shortage, type Suspect, waite
 import { isTimeout, type Trouble } from './trouble.ts';
 
 const always = { member: null, spans: [] };
+const clientQueue = { ...always, isCeiling: true, explains: waitsForClient };
 
 /** Members send heartbeats every 100 ms. A timeout shorter than two of them also fails on healthy clusters. */
 const timeoutMsMin = 200;
@@ -30,18 +31,14 @@ const promptReplyMs = 20;
 export function fewClients(context: CauseContext): readonly Suspect[] {
   if (!context.queued || (context.summary.service.summary.mean ?? Infinity) > promptReplyMs) return [];
   const words = text.fewClients(clientLimit(context));
-  return [
-    { ...always, id: 'clients', isCeiling: true, explains: waitsForClient, words, remedy: runRules.clients.remedy },
-  ];
+  return [{ ...clientQueue, id: 'clients', words, remedy: runRules.clients.remedy }];
 }
 
 export function overload(context: CauseContext): readonly Suspect[] {
   if (!context.queued) return [];
   const [achievedPerSec, { clients }] = [context.summary.achievedPerSec ?? 0, context.workload];
   const words = text.overload.cause({ achievedPerSec, clients, isNetworkKnown: isWayKnown(context) });
-  return [
-    { ...always, id: 'overload', isCeiling: true, explains: waitsForClient, words, remedy: text.overload.remedy },
-  ];
+  return [{ ...clientQueue, id: 'overload', words, remedy: text.overload.remedy }];
 }
 
 function waitsForClient(trouble: Trouble): boolean {

@@ -9,7 +9,7 @@ import { cpuRemedy, describeCpuUsage } from '../run/generator-checks.ts';
 import { diskWriters } from '../run/other-programs.ts';
 import { type DiskFigure, diskFigures, volatileStorage } from '../run/server-checks.ts';
 import { describePeriod, overlaps, samplesOf, secondMs, sharedMs, type Span, withSpans } from '../run/span.ts';
-import { fullHostWaitMs, stoppedRemedy } from './hindrances.ts';
+import { fullHostWaitMs } from './hindrances.ts';
 import { type CauseContext, mayHaveLed, shortage, type Shortage, type Suspect } from './suspect.ts';
 import { generatorDelays } from './trouble.ts';
 
@@ -24,7 +24,7 @@ export function standstill(context: CauseContext): readonly Suspect[] {
     id: 'generator-stopped',
     ofGenerator: true,
     words: ({ spans }) => text.generatorStalled.cause({ totalMs, when: describePeriod(spans, context.rounds) }),
-    remedy: stoppedRemedy,
+    remedy: text.generatorStalled.remedy,
   });
 }
 

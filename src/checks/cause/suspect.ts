@@ -16,7 +16,7 @@ export interface Suspect {
   /** A resource that was saturated during a sustained shortfall. */
   readonly isCeiling?: boolean;
   /** Whether these requests failed or waited because of it. */
-  explains(trouble: Trouble): boolean;
+  readonly explains: (trouble: Trouble) => boolean;
   /** Follows "because". */
   readonly words: string;
   readonly remedy: string;
@@ -87,9 +87,8 @@ export function shortage(
     (ofGenerator ? trouble.kind !== 'failed' || trouble.code === 'DeadlineExceeded' : isLate(trouble)) &&
     concerns(trouble, { endpoint: member, led }) &&
     waitedDuring(trouble, spans);
-  return [
-    { id, member, remedy, spans, explains, words: words({ mostMs, spans, when: whenWords(spans, context.rounds) }) },
-  ];
+  const when = whenWords(spans, context.rounds);
+  return [{ id, member, remedy, spans, explains, words: words({ mostMs, spans, when }) }];
 }
 
 /** Requests that failed for another reason than a time-out did not wait too long. */

@@ -1,9 +1,10 @@
 /** The requests that broke a threshold, when they waited, and for which member. A cause has to explain them. */
-import type { PhaseResult, RoundResult, TimeBucket, Timeline } from '../../bench/result/result.ts';
 import { sum } from '../../base/sum.ts';
+import type { PhaseResult, RoundResult, TimeBucket, Timeline } from '../../bench/result/result.ts';
 import { errorsByBucket, isUnsent, unsentMessage } from '../../bench/result/unsent.ts';
 import type { RunEvidence } from '../run/run-check.ts';
 import { overlaps, type Phase, phasesOf, secondMs, slotOf, type Span } from '../run/span.ts';
+import type { Breach } from '../run/thresholds.ts';
 
 /** Requests of one kind that waited at the same time. */
 export interface Trouble extends Span {
@@ -18,12 +19,6 @@ export interface Trouble extends Span {
   readonly message: string;
   /** The longest wait of these requests. */
   readonly waitedMs: number;
-}
-
-/** A failed threshold, with the id of its finding. */
-export interface Breach {
-  readonly id: string;
-  readonly limit: number;
 }
 
 /** The evidence about the requests. */

@@ -1,19 +1,42 @@
-/** The answer of a search for the highest rate. */
-import { formatPerSecond } from '../../base/figures.ts';
-import type { RateSearch } from '../../bench/result/result.ts';
-import type { TargetSummary } from '../../bench/result/run-summary.ts';
-import type { Recommendation } from '../verdict.ts';
+/** The result of a search: the highest rate, or the highest value of a parameter, that the target sustains. */
+import { formatDurationMs } from '../../base/duration.ts';
+import { formatNumber, formatPerSecond, formatShare } from '../../base/figures.ts';
 import { carriedOf } from '../../bench/result/carried.ts';
-import { formatP99, probeTable, type SearchedTarget, sizingDetails, sizingOf } from './sizing.ts';
+import type { Probe, RateSearch } from '../../bench/result/result.ts';
+import type { Workload } from '../../bench/workload/workload.ts';
 import { text } from '../../troubles/text/search.gen.ts';
+import { closeThresholds, judgeThresholds } from '../run/thresholds.ts';
+import type { Recommendation, Sizing } from '../verdict.ts';
+import { describeAssumptions, type Parameter, valueWords } from './parameter.ts';
+import { formatP99, sizingOf } from './sizing.ts';
+import { formatCell, type Side } from './subject.ts';
 
-export function capacityAdvice(search: RateSearch, summary: TargetSummary, target: SearchedTarget): Recommendation {
+export function capacityAdvice(search: RateSearch, workload: Workload, side: Side): Recommendation {
+  const { parameter } = search;
+  const nameOf = parameter === undefined ? formatPerSecond : (value: number) => valueWords(parameter, value);
+  const isOnLoopback = side.info.kind !== 'endpoints' && workload.network === undefined;
+  const sizing = sizingOf(search, { ...side, isOnLoopback, nameOf });
+  const searched = { ...side, search, sizing };
+  return parameter === undefined ? rateAdvice(searched, workload) : parameterAdvice(searched, parameter);
+}
+
+type Searched = Side & { readonly search: RateSearch; readonly sizing: Sizing };
+
+function rateAdvice({ search, sizing, summary, judged }: Searched, { thresholds }: Workload): Recommendation {
+  const { verdict, tested } = judged;
+  const { held, isLeast } = carriedOf(search);
+  const hasResult = verdict === (held === null ? 'FAIL' : 'PASS');
+  const p99 = summary.latency.summary.p99 === null ? null : formatP99(summary.latency.summary.p99, search);
+  const rate = summary.offeredPerSec === null ? text.rate.unknown : formatPerSecond(summary.offeredPerSec);
+  const values = { tested, isLeast, rate, goalMs: search.goal.p99Ms, p99 };
+  // By its nature, the highest rate that meets a goal has little headroom.
+  const close = closeThresholds(judgeThresholds(thresholds, summary), summary).map(({ words }) => words);
+  const warning = verdict === 'PASS' && close.length > 0 ? text.littleHeadroom({ thresholds: close.join(', ') }) : null;
   const [unthrottled] = search.probes;
-  const sizing = sizingOf(search, { summary, target, nameOf: formatPerSecond });
-  const maximum = unthrottled === undefined ? [] : [text.rate.maximum(unthrottled)];
+  const maximum = unthrottled === undefined ? null : text.rate.maximum(unthrottled);
   return {
-    advice: adviceOf(search, summary, target) ?? sizing.headline,
-    details: [...sizingDetails(sizing), ...maximum],
+    advice: hasResult ? text.rate[verdict === 'PASS' ? 'sustains' : 'noneFound'](values) : sizing.headline,
+    details: [warning, sizing.limit, sizing.range, sizing.help, maximum].filter((words) => words !== null),
     title: text.table.rates,
     ...probeTable(search, text.table.meetsGoal, ({ ratePerSec, p99Ms, holds }) => [
       ratePerSec === null ? text.table.unthrottled : formatPerSecond(ratePerSec),
@@ -24,18 +47,46 @@ export function capacityAdvice(search: RateSearch, summary: TargetSummary, targe
   };
 }
 
-/** Null if the search has no result. */
-function adviceOf(search: RateSearch, summary: TargetSummary, { verdict, tested }: SearchedTarget): string | null {
+function parameterAdvice({ search, sizing, summary, judged }: Searched, parameter: Parameter): Recommendation {
+  const { verdict, tested } = judged;
   const { held, isLeast } = carriedOf(search);
-  const { p99 } = summary.latency.summary;
-  const rate = summary.offeredPerSec === null ? text.rate.unknown : formatPerSecond(summary.offeredPerSec);
-  const values = {
-    tested,
-    isLeast,
-    rate,
-    goalMs: search.goal.p99Ms,
-    p99: p99 === null ? null : formatP99(p99, search),
+  const hasResult = verdict === (held === null ? 'FAIL' : 'PASS');
+  const value = valueWords(parameter, (held ?? search.probes.at(-1))?.value ?? 0);
+  const values = { tested, isLeast, value, p99Ms: summary.latency.summary.p99 };
+  const caveat = search.notTheLimit
+    ? text.parameter.notTheLimit({ ...search.notTheLimit, name: parameter.name })
+    : null;
+  const headroom = hasResult && held !== null ? sizing.headline : null;
+  return {
+    advice: hasResult ? text.parameter[verdict === 'PASS' ? 'sustains' : 'noneFound'](values) : sizing.headline,
+    notes: describeAssumptions(parameter.name, search.assumed),
+    details: [caveat, headroom, sizing.limit, sizing.range, sizing.help].filter((words) => words !== null),
+    title: text.table.values,
+    of: parameter.name,
+    ...probeTable(search, 'thresholds', ({ value = 0, p99Ms, broken = text.table.met }) => [
+      formatNumber(value),
+      formatCell(p99Ms, formatDurationMs),
+      broken,
+    ]),
+    sizing,
   };
-  if (held === null) return verdict === 'FAIL' ? text.rate.noneFound(values) : null;
-  return verdict === 'PASS' ? text.rate.sustains(values) : null;
+}
+
+/** The table of a search, with a row for each probe. `describe` gives its name, its p99 and the cell of `resultColumn`. */
+function probeTable(
+  search: RateSearch,
+  resultColumn: string,
+  describe: (probe: Probe) => readonly [name: string, p99: string, result: string],
+): Pick<Recommendation, 'lead' | 'columns' | 'rows' | 'tradeOff'> {
+  const { held } = carriedOf(search);
+  const rows = search.probes.map((probe) => {
+    const [name, p99, result] = describe(probe);
+    return {
+      name: probe.confirms ? text.table.fullRun({ name }) : probe.again ? text.table.repeated({ name }) : name,
+      chosen: probe === held,
+      cells: [formatPerSecond(probe.achievedPerSec), p99, formatShare(probe.errorFraction), result],
+    };
+  });
+  const lead = text.table.lead({ hasPassed: held !== null });
+  return { lead, columns: ['served', 'p99', 'failed', resultColumn], rows, tradeOff: null };
 }

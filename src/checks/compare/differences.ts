@@ -1,19 +1,13 @@
 /** What else differs between two targets that are compared, and what to do about the difference. */
-import type { TargetInfo } from '../../bench/result/result.ts';
-import type { TargetSummary } from '../../bench/result/run-summary.ts';
-import { errorFractionMax } from '../run/thresholds.ts';
 import { text } from '../../troubles/text/comparison.gen.ts';
-
-export interface Compared {
-  readonly info: TargetInfo;
-  readonly summary: TargetSummary;
-}
+import { errorFractionMax } from '../run/thresholds.ts';
+import type { Side } from './subject.ts';
 
 /** A server metric that changes by this factor can explain a difference. */
 const changedMin = 1.3;
 
 /** What else is different, and may be the reason. */
-export function changesOf(before: Compared, after: Compared): readonly string[] {
+export function changesOf(before: Side, after: Side): readonly string[] {
   const [was, is] = [settingOf(before), settingOf(after)];
   const changed = (of: 'failed' | 'version' | 'disk'): string[] =>
     is[of] === null || was[of] === null || is[of] === was[of]
@@ -31,7 +25,7 @@ export function changesOf(before: Compared, after: Compared): readonly string[] 
 }
 
 /** A metric of 0 is unknown. */
-function settingOf({ info, summary: { server, errors, completed } }: Compared) {
+function settingOf({ info, summary: { server, errors, completed } }: Side) {
   return {
     version: server.version,
     disk: info.storage && text.changed.diskName(info.storage),
@@ -46,14 +40,14 @@ function rose(to: number, from: number): boolean {
 }
 
 /** Whether too many requests failed after, and not before. */
-export function beganToFail(before: Compared, after: Compared): boolean {
+export function beganToFail(before: Side, after: Side): boolean {
   return (
     (after.summary.errorFraction ?? 0) > errorFractionMax && (before.summary.errorFraction ?? 0) <= errorFractionMax
   );
 }
 
 /** What to do when the second one is significantly better or worse. */
-export function remedyFor(before: Compared, after: Compared, outcome: 'better' | 'worse'): string {
+export function remedyFor(before: Side, after: Side, outcome: 'better' | 'worse'): string {
   const [was, is] = [settingOf(before), settingOf(after)];
   const named = { name: after.summary.label };
   if (beganToFail(before, after)) return text.remedy.errors(named);

@@ -1,21 +1,16 @@
 /** The answer of `bench run --fail-if-worse`: is the second target worse than the first one, by more than the limit? */
 import { formatNumber } from '../../base/figures.ts';
 import { sum } from '../../base/sum.ts';
-import { missChance, pairsToTell, type RatioSoFar, ratioSoFar } from '../../bench/measure/always-valid.ts';
+import { missChance, pairsToTell, ratioSoFar, type RatioSoFar } from '../../bench/measure/always-valid.ts';
 import { geometricMean } from '../../bench/measure/statistics.ts';
 import type { Pair, RunResult } from '../../bench/result/result.ts';
 import { measuredPhases } from '../../bench/result/run-summary.ts';
 import { turnsMsMax } from '../../bench/workload/steady.ts';
+import { text } from '../../troubles/text/comparison.gen.ts';
 import type { Narrowing, Outcome, Recommendation, Regression } from '../verdict.ts';
 import { changesOf, remedyFor } from './differences.ts';
 import { edgeOf, figureOf, formatInterval, isWithinLimit, outcomeOf, type Paired, ratioOf, valuesOf } from './pairs.ts';
-import type { Side as Judged } from './saved-runs.ts';
-import { text } from '../../troubles/text/comparison.gen.ts';
-
-interface Side extends Judged {
-  /** The geometric mean of its pairs, so that the two divide to the ratio. */
-  readonly value: number | null;
-}
+import { formatCell, type Side } from './subject.ts';
 
 interface Decided {
   readonly outcome: Outcome;
@@ -27,19 +22,20 @@ interface Decided {
   readonly failed?: Pick<Regression, 'figure' | 'before' | 'after' | 'low' | 'high'>;
 }
 
-export function gateAnswer(result: RunResult, sides: readonly Judged[]): Recommendation {
+export function gateAnswer(result: RunResult, sides: readonly Side[]): Recommendation {
   const paired = pairedOf(result);
   const { pairs } = paired;
-  const [before, after] = sides.map((side, i): Side => {
-    return { ...side, value: geometricMean(valuesOf(paired).map((values) => values[i]!)) };
-  }) as [Side, Side];
+  const [before, after] = sides as readonly [Side, Side];
+  const means = meansOf(paired);
   const ratio = ratioOf(paired);
   const figure = figureOf(result.workload);
   const { outcome, words, facts, failed, within } = byFailures(before, after) ?? bySpeed(paired, ratio, before, after);
-  const known = { figure: figure.name, before: before.value, after: after.value, low: null, high: null, ...ratio };
-  const { figure: name, before: was, after: is, low, high } = failed ?? known;
+  const interval = { low: ratio?.low ?? null, high: ratio?.high ?? null };
   const regression: Regression = {
-    ...{ limit: paired.worseMax, figure: name, before: was, after: is, low, high, words, pairs: pairs.length },
+    limit: paired.worseMax,
+    ...(failed ?? { figure: figure.name, ...means, ...interval }),
+    words,
+    pairs: pairs.length,
     outcome: outcome === 'same' || outcome === 'better' ? 'held' : outcome,
   };
   const isUnclean = sides.some(({ judged }) => judged.verdict === 'CLEANUP FAILED');
@@ -59,13 +55,19 @@ export function gateAnswer(result: RunResult, sides: readonly Judged[]): Recomme
       chosen: false,
       cells: [
         side === before ? text.gate.baseline : text.gate.candidate,
-        side.value === null ? '–' : figure.format(side.value),
+        formatCell(side === before ? means.before : means.after, figure.format),
         formatNumber(side.summary.completed + side.summary.errors),
         formatNumber(side.summary.errors),
       ],
     })),
     tradeOff: null,
   };
+}
+
+/** Geometric means, so that the two divide to the ratio. */
+function meansOf(paired: Paired): Pick<Regression, 'before' | 'after'> {
+  const meanOf = (side: 0 | 1) => geometricMean(valuesOf(paired).map((values) => values[side]));
+  return { before: meanOf(0), after: meanOf(1) };
 }
 
 function pairedOf(result: RunResult): Paired & RunResult {
@@ -111,7 +113,8 @@ function bySpeed(paired: Paired & RunResult, ratio: RatioSoFar | null, before: S
   );
   if (ratio === null) return unclear(text.gate.noPair, ends);
   const { name: metric, format } = figureOf(paired.workload);
-  const values = { metric, before: format(before.value!), after: format(after.value!) };
+  const means = meansOf(paired);
+  const values = { metric, before: format(means.before!), after: format(means.after!) };
   const result = text.gate.result({ ...values, ratio: formatInterval(ratio) });
   const found = outcomeOf(ratio, paired);
   const outcome = found === 'unclear' && isWithinLimit(ratio, paired) ? 'same' : found;

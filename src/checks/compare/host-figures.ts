@@ -3,6 +3,7 @@ import { sum } from '../../base/sum.ts';
 import { largestKnown, medianKnown } from '../../bench/measure/statistics.ts';
 import type { HostSurvey, LinkSurvey, PlacementSurvey } from '../../bench/result/placement.ts';
 import type { RoundResult, ServerSeries } from '../../bench/result/result.ts';
+import { measuredPhases } from '../../bench/result/run-summary.ts';
 import { type Counter, counterSteps, summarizeMembers, whileMeasured } from '../../bench/result/server-summary.ts';
 
 /** Unknown values are null. */
@@ -49,7 +50,7 @@ function meanFsyncMs({ samples }: ServerSeries, round: RoundResult): number | nu
 
 /** The p99 is that of the worst phase. */
 function resultsOf(rounds: readonly RoundResult[]): HostFigures['asLeader'] {
-  const phases = rounds.flatMap((round) => round.phases.filter(({ warmUp }) => !warmUp));
+  const phases = rounds.flatMap(measuredPhases);
   const elapsedMs = sum(phases, (phase) => phase.elapsedMs);
   return {
     perSec: elapsedMs === 0 ? null : (sum(phases, ({ completed }) => completed) * 1e3) / elapsedMs,

@@ -98,15 +98,11 @@ function slowDisk({ disks, walFsyncMs }: HostFigures, all: readonly HostFigures[
 
 /** A bandwidth limit may apply to one direction only. */
 function slowLinks({ name, links: own }: HostFigures, all: readonly LinkSurvey[]): string | null {
+  const otherLinks = all.filter((link) => !own.includes(link));
   const compare = (links: readonly LinkSurvey[], kind: 'roundTrip' | 'largeRequest') => {
     const timeOf = (link: LinkSurvey): number | undefined => (kind === 'roundTrip' ? link.roundTripMs : link.large?.ms);
-    const [[best, ownMs], [other, otherMs]] = [
-      lowest(links, timeOf),
-      lowest(
-        all.filter((link) => !own.includes(link)),
-        timeOf,
-      ),
-    ];
+    const [best, ownMs] = lowest(links, timeOf);
+    const [other, otherMs] = lowest(otherLinks, timeOf);
     return best && other && isWorse(ownMs, otherMs, kind) ? { ownMs, otherMs, others: endsOf(other) } : null;
   };
   const delay = compare(own, 'roundTrip');

@@ -6,6 +6,7 @@ import type { Measured } from '../../bench/result/run-summary.ts';
 import { text } from '../../troubles/text/matrix.gen.ts';
 import { text as variantsText } from '../../troubles/text/variants.gen.ts';
 import type { Recommendation } from '../verdict.ts';
+import { formatCell } from './subject.ts';
 import { describeRatio, formatRange, meanRate, speedRatio, speedupOf, type VariantFigures } from './variant-figures.ts';
 
 const intervalFactorMax = 1.2;
@@ -13,12 +14,8 @@ const intervalFactorMax = 1.2;
 /** Null unless the variants are the cells of a matrix, and some load was measured on all targets. */
 export function describeMatrix(result: Measured, figures: readonly VariantFigures[]): Recommendation | null {
   const targets = new Set(result.targets.flatMap(({ variant }) => variant?.cell?.target ?? []));
-  const loads = [
-    ...groupBy(
-      figures.filter(({ rates }) => rates.size > 0),
-      loadOf,
-    ).values(),
-  ].filter(({ length }) => length === targets.size);
+  const measured = figures.filter(({ rates }) => rates.size > 0);
+  const loads = [...groupBy(measured, loadOf).values()].filter(({ length }) => length === targets.size);
   if (loads.length === 0) return null;
   const found = targets.size === 1 ? onOneTarget(loads.flat()) : onTwoTargets(loads.map(([a, b]) => [a!, b!]));
   return { ...found, of: text.load, tradeOff: null };
@@ -28,11 +25,8 @@ function onOneTarget(loads: readonly VariantFigures[]): Omit<Recommendation, 'tr
   const rates = loads.map(rateOf);
   const cells = loads.map((each) => {
     const { value, high } = meanRate(each)!;
-    return {
-      settings: each.variant.set,
-      value: rateOf(each),
-      isUncertain: high === null || high > intervalFactorMax * value,
-    };
+    const isUncertain = high === null || high > intervalFactorMax * value;
+    return { settings: each.variant.set, value: rateOf(each), isUncertain };
   });
   return {
     advice: text.measured({ lowPerSec: Math.min(...rates), highPerSec: Math.max(...rates), loads: loads.length }),
@@ -40,7 +34,7 @@ function onOneTarget(loads: readonly VariantFigures[]): Omit<Recommendation, 'tr
     columns: [text.rate, variantsText.column.interval, 'mean', 'p99'],
     rows: loads.map((each) => {
       const { mean, p99 } = each.summary.latency.summary;
-      const latencies = [mean, p99].map((ms) => (ms === null ? '–' : formatDurationMs(ms)));
+      const latencies = [mean, p99].map((ms) => formatCell(ms, formatDurationMs));
       return rowOf(each, [formatPerSecond(rateOf(each)), formatRange(meanRate(each)!) ?? '–', ...latencies]);
     }),
     heatmap: { title: text.rateTitle, legend: text.rateLegend, unit: 'rate', cells },
@@ -75,11 +69,8 @@ function onTwoTargets(pairs: readonly (readonly [VariantFigures, VariantFigures]
     columns: [baseline, candidate, text.speedup, variantsText.column.interval],
     rows: loads.map(({ before, after, ratio, effect }) => {
       const rates = [before, after].map((each) => formatPerSecond(rateOf(each)));
-      return rowOf(before, [
-        ...rates,
-        `${formatNumber(ratio.value)}${effect === 'unclear' ? '?' : ''}`,
-        formatRange(ratio) ?? '–',
-      ]);
+      const speedup = `${formatNumber(ratio.value)}${effect === 'unclear' ? '?' : ''}`;
+      return rowOf(before, [...rates, speedup, formatRange(ratio) ?? '–']);
     }),
     heatmap: { title: text.speedupTitle({ baseline, candidate }), legend: text.speedupLegend, unit: 'ratio', cells },
   };

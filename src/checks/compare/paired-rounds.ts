@@ -3,13 +3,11 @@ import { formatDurationMs } from '../../base/duration.ts';
 import { apartFrom, formatList, formatNumber, formatPerSecond } from '../../base/figures.ts';
 import type { Ratio, RunResult } from '../../bench/result/result.ts';
 import { rateOf } from '../../bench/result/run-summary.ts';
-import type { Outcome, Recommendation } from '../verdict.ts';
-import { changesOf, type Compared, describeSeparation, doubtSeparation, remedyFor } from './differences.ts';
-import { effectOf, rerunAdvice, roundsNeeded } from './effect.ts';
-import type { Loaded } from './subject.ts';
 import { text } from '../../troubles/text/comparison.gen.ts';
-
-type Side = Compared & Loaded;
+import type { Outcome, Recommendation } from '../verdict.ts';
+import { changesOf, describeSeparation, doubtSeparation, remedyFor } from './differences.ts';
+import { effectOf, rerunAdvice, roundsNeeded } from './effect.ts';
+import type { Side } from './subject.ts';
 
 export interface PairedAnswer extends Pick<Recommendation, 'outcome' | 'remedy' | 'rerun'> {
   /** Empty with one target. */
@@ -19,6 +17,8 @@ export interface PairedAnswer extends Pick<Recommendation, 'outcome' | 'remedy' 
 /** Names of `result.ratios`. */
 const rateMetric = 'achievedPerSec';
 const latencyMetric = 'latencyMsP99';
+/** What is worse needs advice most. */
+const byUrgency: readonly Outcome[] = ['worse', 'unclear', 'better', 'same'];
 
 /** By the p99 when requests leave by the clock, as the rate is the same then, and else by the rate. */
 export function comparePairedRounds(result: RunResult, sides: readonly Side[]): PairedAnswer {
@@ -30,12 +30,8 @@ export function comparePairedRounds(result: RunResult, sides: readonly Side[]): 
   const facts = pairs.flatMap(({ other, ratio }) =>
     ratio === undefined ? incomparable([first!, other]) : factsOf(ratio, first!, other),
   );
-  // What is worse needs advice most.
-  const [chosen] = (['worse', 'unclear', 'better', 'same'] as const).flatMap((outcome) =>
-    pairs.flatMap(({ other, ratio }) =>
-      ratio !== undefined && outcomeOf(ratio) === outcome ? { other, outcome, ratio } : [],
-    ),
-  );
+  const judged = pairs.flatMap(({ other, ratio }) => (ratio ? { other, ratio, outcome: outcomeOf(ratio) } : []));
+  const [chosen] = judged.sort((a, b) => byUrgency.indexOf(a.outcome) - byUrgency.indexOf(b.outcome));
   if (chosen === undefined) return { facts };
   const { other, outcome, ratio } = chosen;
   if (outcome === 'same') return { facts, outcome, remedy: text.remedy.alike };

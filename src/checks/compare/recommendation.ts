@@ -41,8 +41,7 @@ export function recommend(result: Measured, summaries: readonly TargetSummary[])
   }
   if (figures.length < (timeouts === null ? 2 : 1) || figures.some(({ rates }) => rates.size === 0)) return null;
   const recommendation =
-    (timeouts === null ? null : recommendTimeouts(timeouts, result.stalls ?? null)) ??
-    recommendBySpeed(result, figures);
+    timeouts === null ? recommendBySpeed(result, figures) : recommendTimeouts(timeouts, result.stalls ?? null);
   const rounds = Math.min(...figures.map(({ rates }) => rates.size));
   const early = rounds === result.roundsAsked ? [] : [text.fewerRounds({ rounds, roundsAsked: result.roundsAsked })];
   return { ...recommendation, details: [...early, ...failed, ...recommendation.details] };

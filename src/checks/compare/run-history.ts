@@ -1,15 +1,16 @@
 /** How the same load went in many saved runs, and where something changed. */
 import { formatNumber } from '../../base/figures.ts';
+import { groupBy } from '../../base/group-by.ts';
 import { sum } from '../../base/sum.ts';
 import { changePoints, ordersTried } from '../../bench/measure/change-point.ts';
 import { median, ratioOfSamples } from '../../bench/measure/statistics.ts';
 import type { RunResult } from '../../bench/result/result.ts';
 import { summarizeRun } from '../../bench/result/run-summary.ts';
 import { loadKey } from '../../bench/result/side-by-side.ts';
+import { text } from '../../troubles/text/comparison.gen.ts';
 import type { Answer } from '../answer.ts';
 import { effectOf, roundsNeeded, smallFactor } from './effect.ts';
 import { subjectOf } from './subject.ts';
-import { text } from '../../troubles/text/comparison.gen.ts';
 
 export interface RunSeries {
   readonly workload: string;
@@ -94,9 +95,7 @@ export function keyedRuns(name: string, result: RunResult): readonly KeyedRun[] 
 
 /** Those with the most runs first. */
 export function seriesOf(all: readonly KeyedRun[]): readonly RunSeries[] {
-  const groups = new Map<string, KeyedRun[]>();
-  for (const run of all) groups.set(run.key, [...(groups.get(run.key) ?? []), run]);
-  return [...groups.values()]
+  return [...groupBy(all, ({ key }) => key).values()]
     .map((group): RunSeries => {
       const runs = group.toSorted((a, b) => (a.startedAt < b.startedAt ? -1 : 1));
       const { workload, target, figure, unit } = runs[0]!;

@@ -4,16 +4,11 @@ import { formatNumber, formatPerSecond } from '../../base/figures.ts';
 import { ratioOfSamples } from '../../bench/measure/statistics.ts';
 import { carriedOf, valueOf } from '../../bench/result/carried.ts';
 import type { RateSearch, RunResult } from '../../bench/result/result.ts';
-import type { Outcome, Recommendation, Regression, TargetVerdict } from '../verdict.ts';
-import { beganToFail, changesOf, type Compared, describeSeparation, remedyFor, roundsForOrder } from './differences.ts';
-import { effectOf, minutesFor, roundsNeeded, smallFactor } from './effect.ts';
-import { type Loaded, type Subject, subjectOf } from './subject.ts';
 import { text } from '../../troubles/text/comparison.gen.ts';
-
-/** One target of one run, and its verdict. */
-export interface Side extends Compared, Loaded {
-  readonly judged: TargetVerdict;
-}
+import type { Outcome, Recommendation, Regression, TargetVerdict } from '../verdict.ts';
+import { beganToFail, changesOf, describeSeparation, remedyFor, roundsForOrder } from './differences.ts';
+import { effectOf, minutesFor, roundsNeeded, smallFactor } from './effect.ts';
+import { formatCell, type Side, type Subject, subjectOf } from './subject.ts';
 
 /** Null if a run served nothing in a round: then there is nothing to compare. */
 export function compareSavedRuns(result: RunResult, sides: readonly Side[]): Recommendation | null {
@@ -306,13 +301,12 @@ function formatRatio(ratio: number): string {
 
 function cellsOf({ summary, judged, search }: Side, { format }: Subject): readonly string[] {
   const { p50, p99, max } = summary.latency.summary;
-  const cell = (value: number | null, as: (value: number) => string): string => (value === null ? '–' : as(value));
   const { held = null, tooMuch = null } = search === undefined ? {} : carriedOf(search);
   return [
     ...(search === undefined
-      ? [cell(summary.achievedPerSec, formatPerSecond)]
-      : [held, tooMuch].map((probe) => cell(probe && valueOf(probe), format))),
-    ...[p50, p99, max].map((ms) => cell(ms, formatDurationMs)),
+      ? [formatCell(summary.achievedPerSec, formatPerSecond)]
+      : [held, tooMuch].map((probe) => formatCell(probe && valueOf(probe), format))),
+    ...[p50, p99, max].map((ms) => formatCell(ms, formatDurationMs)),
     formatNumber(summary.errors),
     judged.verdict,
   ];

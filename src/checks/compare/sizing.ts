@@ -1,23 +1,17 @@
 /** The answer of a search in a few sentences: yes or no, how sure, what limits it, and what would help. */
 import { formatDurationMs } from '../../base/duration.ts';
-import { apartFrom, formatPerSecond, formatShare } from '../../base/figures.ts';
-import { quorumRoundTripMs } from '../../bench/result/placement.ts';
-import type { BusyParts, Probe, RateSearch, TargetInfo } from '../../bench/result/result.ts';
-import type { TargetSummary } from '../../bench/result/run-summary.ts';
-import type { Recommendation, Sizing, TargetVerdict } from '../verdict.ts';
+import { apartFrom } from '../../base/figures.ts';
 import { type Carried, carriedOf, valueOf } from '../../bench/result/carried.ts';
+import { quorumRoundTripMs } from '../../bench/result/placement.ts';
+import type { BusyParts, Probe, RateSearch } from '../../bench/result/result.ts';
 import { text } from '../../troubles/text/search.gen.ts';
+import type { Sizing } from '../verdict.ts';
+import type { Side } from './subject.ts';
 
-export interface SearchedTarget
-  extends Pick<TargetInfo, 'kind' | 'placement'>, Pick<TargetVerdict, 'verdict' | 'tested'> {
+/** The load that decides. */
+interface Seen extends Side {
   /** No real or simulated network lies between the members, so a long round trip only shows that they were busy. */
-  readonly isOnLoopback?: boolean;
-}
-
-interface Seen {
-  /** Of the load that decides. */
-  readonly summary: TargetSummary;
-  readonly target: SearchedTarget;
+  readonly isOnLoopback: boolean;
   /** `2,300 nodes`, `6,200/s` */
   readonly nameOf: (value: number) => string;
 }
@@ -28,7 +22,7 @@ export function sizingOf(search: RateSearch, seen: Seen): Sizing {
   const wholeLoads = search.probes.filter(({ confirms }) => confirms === true);
   return {
     ...headlineOf(search, carried, seen),
-    carried: held === null || seen.target.verdict !== 'PASS' ? null : valueOf(held),
+    carried: held === null || seen.judged.verdict !== 'PASS' ? null : valueOf(held),
     tooMuch: tooMuch === null ? null : valueOf(tooMuch),
     range: describeRange(search, carried, seen),
     unit: search.parameter?.unit ?? null,
@@ -39,29 +33,6 @@ export function sizingOf(search: RateSearch, seen: Seen): Sizing {
   };
 }
 
-export function sizingDetails({ limit, range, help }: Sizing): readonly string[] {
-  return [limit, range, help].filter((words) => words !== null);
-}
-
-/** The table of a search, with a row for each probe. `describe` gives its name, its p99 and the cell of `resultColumn`. */
-export function probeTable(
-  search: RateSearch,
-  resultColumn: string,
-  describe: (probe: Probe) => readonly [name: string, p99: string, result: string],
-): Pick<Recommendation, 'lead' | 'columns' | 'rows' | 'tradeOff'> {
-  const { held } = carriedOf(search);
-  const rows = search.probes.map((probe) => {
-    const [name, p99, result] = describe(probe);
-    return {
-      name: probe.confirms ? text.table.fullRun({ name }) : probe.again ? text.table.repeated({ name }) : name,
-      chosen: probe === held,
-      cells: [formatPerSecond(probe.achievedPerSec), p99, formatShare(probe.errorFraction), result],
-    };
-  });
-  const lead = text.table.lead({ hasPassed: held !== null });
-  return { lead, columns: ['served', 'p99', 'failed', resultColumn], rows, tradeOff: null };
-}
-
 /** `99.97 ms` for a goal of 100 ms, so that the two never look equal. */
 export function formatP99(p99Ms: number, { goal }: RateSearch): string {
   return apartFrom(goal.p99Ms, formatDurationMs, ' ms')(p99Ms);
@@ -70,7 +41,7 @@ export function formatP99(p99Ms: number, { goal }: RateSearch): string {
 function headlineOf(
   { parameter }: RateSearch,
   { held, tooMuch }: Carried,
-  { summary, target: { verdict }, nameOf }: Seen,
+  { summary, judged: { verdict }, nameOf }: Seen,
 ): Pick<Sizing, 'answer' | 'headline'> {
   const words = text.headline;
   const most = held === null || verdict !== 'PASS' ? null : valueOf(held);
@@ -122,27 +93,23 @@ function describeRun(search: RateSearch, probe: Probe): string {
 }
 
 /** The bottleneck at the lowest value that failed. */
-function limitOf(search: RateSearch, carried: Carried, { target, nameOf }: Seen): Pick<Sizing, 'limit' | 'help'> {
+function limitOf(search: RateSearch, carried: Carried, seen: Seen): Pick<Sizing, 'limit' | 'help'> {
   const { tooMuch } = carried;
   if ((search.atLeastBecause ?? search.endedBy) !== undefined) return { limit: null, help: text.repeatWhenIdle };
   if (tooMuch?.busy === undefined || search.notTried !== undefined)
-    return { limit: null, help: helpWithoutBottleneck(search, carried, target) };
+    return { limit: null, help: helpWithoutBottleneck(search, carried, seen) };
   const [bottleneck, help] = tooMuch.wasOnlyLate
     ? [text.bottleneck.generator, text.help.generator]
-    : bottleneckOf(tooMuch.busy, search.goal.p99Ms, target);
-  return { limit: text.limit({ value: nameOf(valueOf(tooMuch)), broken: tooMuch.broken, bottleneck }), help };
+    : bottleneckOf(tooMuch.busy, search.goal.p99Ms, seen);
+  return { limit: text.limit({ value: seen.nameOf(valueOf(tooMuch)), broken: tooMuch.broken, bottleneck }), help };
 }
 
 /** Null if the search passed and no load failed. */
-function helpWithoutBottleneck(
-  { notTried }: RateSearch,
-  { failed, tooMuch }: Carried,
-  { verdict }: SearchedTarget,
-): string | null {
+function helpWithoutBottleneck({ notTried }: RateSearch, { failed, tooMuch }: Carried, seen: Seen): string | null {
   if (notTried !== undefined) return text.help.notTried;
   if (tooMuch !== null) return text.help.unknown;
   if (failed !== null) return text.repeatWhenIdle;
-  return verdict === 'PASS' ? null : text.help.unfinished;
+  return seen.judged.verdict === 'PASS' ? null : text.help.unfinished;
 }
 
 /** A resource is saturated from this utilization on. */
@@ -152,11 +119,8 @@ const shareOfGoal = 0.2;
 /** A stall during more of the run than this decides its p99. */
 const tailShare = 0.01;
 
-function bottleneckOf(
-  busy: BusyParts,
-  goalMs: number,
-  { kind, placement, isOnLoopback = false }: SearchedTarget,
-): [bottleneck: string, help: string] {
+function bottleneckOf(busy: BusyParts, goalMs: number, { info, isOnLoopback }: Seen): [limit: string, help: string] {
+  const { kind, placement } = info;
   const { cpuFraction: cpuShare, walFsyncP99Ms: fsyncMs, backendCommitP99Ms: commitMs } = busy;
   const { diskBusyFraction, memberCpuCores, compactionFraction } = busy;
   const roundTripMs = placement ? quorumRoundTripMs(placement) : isOnLoopback ? null : busy.peerRoundTripMs;

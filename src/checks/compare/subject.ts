@@ -6,17 +6,23 @@ import { formatDurationMs } from '../../base/duration.ts';
 import { formatPerSecond } from '../../base/figures.ts';
 import { known, largestKnown } from '../../bench/measure/statistics.ts';
 import { carriedOf, valueOf } from '../../bench/result/carried.ts';
-import type { RateSearch, RoundResult, RunResult } from '../../bench/result/result.ts';
+import type { RateSearch, RoundResult, RunResult, TargetInfo } from '../../bench/result/result.ts';
 import { latencyOf, rateOf, type TargetSummary } from '../../bench/result/run-summary.ts';
-import type { Dots } from '../verdict.ts';
-import { valueWords } from './parameter.ts';
 import { text } from '../../troubles/text/comparison.gen.ts';
+import type { Dots, TargetVerdict } from '../verdict.ts';
+import { valueWords } from './parameter.ts';
 
 /** One target of one run. */
 export interface Loaded {
   readonly summary: TargetSummary;
   readonly rounds: readonly RoundResult[];
   readonly search?: RateSearch | undefined;
+}
+
+/** A target in a comparison, with its verdict. */
+export interface Side extends Loaded {
+  readonly info: TargetInfo;
+  readonly judged: TargetVerdict;
 }
 
 export interface Subject extends Pick<Dots, 'title' | 'legend' | 'unit'> {
@@ -94,4 +100,9 @@ export function dotsOf(subject: Subject, all: readonly Loaded[]): Dots | null {
   if (subject === p99 && rows.every(({ values }) => values.length < 2)) return null;
   const { title, legend, unit } = subject;
   return { title, legend, unit, rows };
+}
+
+/** A table cell, with a dash for an unknown value. */
+export function formatCell(value: number | null, format: (value: number) => string): string {
+  return value === null ? '–' : format(value);
 }

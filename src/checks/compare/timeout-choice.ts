@@ -114,9 +114,6 @@ export function stallBoundMs(stalls: ClusterStalls): number {
 
 /** The upper bound of the longest recorded stall. */
 export function longestStallMs({ series }: ClusterStalls): number {
-  const buckets = series.flatMap((each) => each.buckets);
-  return maxOf(
-    buckets.map(({ maxMs }) => maxMs ?? Infinity),
-    0,
-  );
+  const boundsMs = series.flatMap(({ buckets }) => buckets.map(({ maxMs }) => maxMs ?? Infinity));
+  return maxOf(boundsMs, 0);
 }

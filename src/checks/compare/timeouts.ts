@@ -6,6 +6,7 @@ import type { ClusterStalls } from '../../bench/result/cluster-stalls.ts';
 import { text } from '../../troubles/text/timeouts.gen.ts';
 import { text as variantText } from '../../troubles/text/variants.gen.ts';
 import type { Recommendation, TradeOff } from '../verdict.ts';
+import { formatCell } from './subject.ts';
 import {
   chooseTimeouts,
   gapMarginOf,
@@ -21,7 +22,7 @@ import {
   type TimeoutChoice,
 } from './timeout-choice.ts';
 import { etcdDefaults, type TimeoutFigures } from './timeout-figures.ts';
-import { bundleCaveats, culpritFor, describeBundle, formatPeriod, stallLine } from './timeout-stalls.ts';
+import { bundleCaveats, type Culprit, culpritFor, describeBundle, formatPeriod, stallLine } from './timeout-stalls.ts';
 
 interface Sweep extends TimeoutChoice {
   /** The shortest election timeout first. */
@@ -31,6 +32,8 @@ interface Sweep extends TimeoutChoice {
   readonly baseline: TimeoutFigures;
   /** Why the baseline is ruled out. */
   readonly rejection: Rejection | null;
+  /** The member whose stalls the baseline does not tolerate. */
+  readonly culprit: Culprit | null;
 }
 
 export function recommendTimeouts(figures: readonly TimeoutFigures[], stalls: ClusterStalls | null): Recommendation {
@@ -38,9 +41,11 @@ export function recommendTimeouts(figures: readonly TimeoutFigures[], stalls: Cl
   const { chosen, candidate, defaults } = choice;
   const settings = figures.toSorted((a, b) => a.timeoutMs - b.timeoutMs);
   const baseline = defaults ?? settings.find((each) => !isShorter(each)) ?? settings.at(-1)!;
-  const sweep = { ...choice, settings, stalls, baseline, rejection: rejectionOf(baseline, stalls) };
+  const culprit = culpritFor(baseline, stalls);
+  const sweep = { ...choice, settings, stalls, baseline, culprit, rejection: rejectionOf(baseline, stalls) };
   const keepOwn = adviceAgainstLowering(sweep);
   const marked = keepOwn === null ? sweep : { ...sweep, chosen: null };
+  const isChange = chosen !== null && defaults !== null && chosen !== defaults && keepOwn === null;
   const { heartbeat, range } = variantText.column;
   const { failover, tolerated, elections, gap } = text.column;
   return {
@@ -49,12 +54,7 @@ export function recommendTimeouts(figures: readonly TimeoutFigures[], stalls: Cl
     noneHolds: chosen === null,
     ...(candidate && { candidate: candidate.name }),
     details: detailsOf(sweep),
-    notes: [
-      ...(chosen === null || defaults === null || chosen === defaults || keepOwn !== null
-        ? []
-        : howToApply(withOwnHeartbeat(chosen, stalls))),
-      ...limitsOf(sweep),
-    ],
+    notes: [...(isChange ? howToApply(withOwnHeartbeat(chosen, stalls)) : []), ...limitsOf(sweep)],
     lead: text.lead,
     columns: [heartbeat, failover, range, tolerated, elections, gap, 'result'],
     rows: figures.map((each) => ({ name: each.name, chosen: each === marked.chosen, cells: cellsOf(each, marked) })),
@@ -63,7 +63,7 @@ export function recommendTimeouts(figures: readonly TimeoutFigures[], stalls: Cl
 }
 
 /** Null unless the best setting is below values that the cluster has raised, for reasons that this run cannot know. */
-function adviceAgainstLowering({ chosen, candidate, baseline, stalls }: Sweep): string | null {
+function adviceAgainstLowering({ chosen, candidate, culprit, stalls }: Sweep): string | null {
   const best = chosen ?? candidate;
   if (best === null || stalls === null) return null;
   const lowers = (['heartbeatMs', 'timeoutMs'] as const).some(
@@ -71,7 +71,6 @@ function adviceAgainstLowering({ chosen, candidate, baseline, stalls }: Sweep): 
   );
   if (!lowers || stalls.timeoutMs < best.timeoutMs) return null;
   const keep = text.advice.keepOwn(stalls);
-  const culprit = culpritFor(baseline, stalls);
   return culprit === null ? keep : text.advice.keepOwnAndFix({ keep, ...culprit });
 }
 
@@ -82,8 +81,7 @@ function withOwnHeartbeat(setting: TimeoutFigures, stalls: ClusterStalls | null)
 }
 
 function adviceFor(chosen: TimeoutFigures, sweep: Sweep): string {
-  const { defaults, baseline, stalls, rejection } = sweep;
-  const culprit = culpritFor(baseline, stalls);
+  const { defaults, culprit, stalls, rejection } = sweep;
   if (chosen === defaults)
     return culprit === null ? text.advice.keep({ failover: formatFailover(chosen) }) : text.advice.keepAndFix(culprit);
   const flags = `--heartbeat-interval=${withOwnHeartbeat(chosen, stalls).heartbeatMs} --election-timeout=${chosen.timeoutMs}`;
@@ -96,7 +94,7 @@ function adviceFor(chosen: TimeoutFigures, sweep: Sweep): string {
 /** Only a failure on this host is left without a verdict, because other processes may have caused it. */
 function withoutChoice(sweep: Sweep): Pick<Recommendation, 'advice' | 'verdict'> {
   const { candidate, baseline, stalls, rejection } = sweep;
-  const culprit = rejection === 'stalls' ? culpritFor(baseline, stalls) : null;
+  const culprit = rejection === 'stalls' ? sweep.culprit : null;
   if (candidate !== null) {
     const values = { timeoutMs: candidate.timeoutMs, stable: formatPeriod(candidate.calmMs) };
     const advice = culprit
@@ -156,11 +154,11 @@ function describeTradeOff(best: TimeoutFigures, { settings, baseline }: Sweep): 
 }
 
 /** Why the bundle does not justify the next shorter timeout, although that was stable. */
-function describeObjection({ settings, chosen, defaults, stalls }: Sweep): readonly string[] {
+function describeObjection({ settings, chosen, defaults, stalls, culprit }: Sweep): readonly string[] {
   const shorter = settings.findLast((each) => isShorter(each) && rejectionOf(each, stalls) === null);
   if (shorter === undefined || stalls === null || chosen === null || chosen !== defaults) return [];
   const objection = objectionTo(shorter, chosen, stalls);
-  if (objection === null || objection === 'noBundle' || culpritFor(chosen, stalls) !== null) return [];
+  if (objection === null || objection === 'noBundle' || culprit !== null) return [];
   const { timeoutMs } = shorter;
   const boundMs = stallBoundMs(stalls);
   const sentences = {
@@ -200,7 +198,7 @@ function cellsOf(setting: TimeoutFigures, { chosen, candidate, stalls }: Sweep):
   const standing = setting === chosen ? 'chosen' : setting === candidate ? 'candidate' : 'stable';
   return [
     formatDurationMs(heartbeatMs),
-    failoversMs.length === 0 ? '–' : formatDurationMs(median(failoversMs)!),
+    formatCell(median(failoversMs), formatDurationMs),
     formatRange(setting) ?? '–',
     formatDurationMs(toleratedMs),
     String(spuriousElections),

@@ -4,10 +4,11 @@ import { formatNumber, formatPerSecond } from '../../base/figures.ts';
 import { pairedRatio, type RatioInterval } from '../../bench/measure/statistics.ts';
 import { latencyOf, type Measured, rateOf, type TargetSummary } from '../../bench/result/run-summary.ts';
 import type { Variant } from '../../bench/workload/workload.ts';
+import { text } from '../../troubles/text/variants.gen.ts';
 import type { Recommendation, TradeOff } from '../verdict.ts';
 import { describeSeparation, doubtSeparation } from './differences.ts';
 import { type Effect, effectOf, roundsNeeded } from './effect.ts';
-import { text } from '../../troubles/text/variants.gen.ts';
+import { formatCell } from './subject.ts';
 
 export interface VariantFigures {
   readonly variant: Variant;
@@ -82,7 +83,9 @@ export function speedupOf(a: VariantFigures, b: VariantFigures, margin = 1): Spe
 export function describeRatio(a: VariantFigures, b: VariantFigures, other: string | null): string {
   const ratio = isFixedRate(a) ? ratioOf(a.p99s, b.p99s) : ratioOf(a.rates, b.rates);
   if (ratio === null) return text.ratio.noLatency;
-  const values = { ...ratioValues(ratio), other, isPerRound: a.p99s.size > 1 };
+  const range = formatRange(ratio);
+  const interval = range ?? text.ratio.noInterval;
+  const values = { value: ratio.value, interval, hasInterval: range !== null, other, isPerRound: a.p99s.size > 1 };
   return text.ratio[isFixedRate(a) ? 'p99' : 'throughput'](values);
 }
 
@@ -92,12 +95,6 @@ export function describeOrder(a: VariantFigures, b: VariantFigures): readonly st
     return { name: each.variant.name, values: [...(isFixedRate(a) ? each.p99s : each.rates).values()] };
   };
   return doubtSeparation(describeSeparation(roundsOf(b), roundsOf(a), !isFixedRate(a)), a.rates.size);
-}
-
-/** For the templates of `text.ratio`. */
-function ratioValues(ratio: RatioInterval): { value: number; interval: string; hasInterval: boolean } {
-  const range = formatRange(ratio);
-  return { value: ratio.value, interval: range ?? text.ratio.noInterval, hasInterval: range !== null };
 }
 
 export function formatRange({ low, high }: RatioInterval): string | null {
@@ -131,14 +128,8 @@ export function tableOf(
   chosen: VariantFigures | null,
   extra?: { readonly title: string; readonly cell: (each: VariantFigures) => string; readonly baseName?: string },
 ): Pick<Recommendation, 'columns' | 'rows' | 'tradeOff'> {
-  const { interval, relative } = text.column;
-  const columns = [
-    `${requestNoun(base.variant)}/s`,
-    interval,
-    'p50',
-    'p99',
-    relative({ base: extra?.baseName ?? base.variant }),
-  ];
+  const relative = text.column.relative({ base: extra?.baseName ?? base.variant });
+  const columns = [`${requestNoun(base.variant)}/s`, text.column.interval, 'p50', 'p99', relative];
   return {
     columns: extra ? [...columns, extra.title] : columns,
     rows: figures.map((each) => ({
@@ -156,9 +147,9 @@ function cellsOf(each: VariantFigures, base: VariantFigures): readonly string[] 
   const mean = each.rates.size < rounds ? null : meanRate(each);
   const ratio = each === base ? null : ratioOf(each.rates, base.rates);
   return [
-    achievedPerSec === null ? '–' : formatPerSecond(achievedPerSec),
+    formatCell(achievedPerSec, formatPerSecond),
     (mean && formatRange(mean)) ?? '–',
-    ...[latency.summary.p50, latency.summary.p99].map((ms) => (ms === null ? '–' : formatDurationMs(ms))),
+    ...[latency.summary.p50, latency.summary.p99].map((ms) => formatCell(ms, formatDurationMs)),
     ratio === null ? '–' : `${formatNumber(ratio.value)} (${formatRange(ratio) ?? text.column.oneRound})`,
   ];
 }

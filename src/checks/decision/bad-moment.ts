@@ -2,6 +2,7 @@
  * A few bad seconds are not representative of a host, nor are seconds in which the generator stalled or other processes took the
  * CPU. If every threshold violation falls within such a period, the load is repeated, and the repeat decides.
  */
+import { secondMs } from '../run/span.ts';
 import { decidedByOthers } from '../../bench/result/other-users.ts';
 import type { RunResult } from '../../bench/result/result.ts';
 import { isExcused } from '../cause/excuse.ts';
@@ -22,7 +23,6 @@ const shareMax = 0.1;
 const secondsMax = 3;
 /** A shorter load has no baseline. */
 const allSecondsMin = 10;
-const secondMs = 1_000;
 
 /** Null if all thresholds hold, or if the problem persisted. */
 export function badMoment(load: Load): BadMoment | null {
@@ -30,7 +30,7 @@ export function badMoment(load: Load): BadMoment | null {
   if (rounds.some(({ earlyEnd }) => earlyEnd !== null) || workload.events.length > 0) return null;
   const breaches = judgeThresholds(workload.thresholds, summary).flatMap(({ finding: { id, figure }, holds }) =>
     // Requests that are only a little slower than usual do not make a standard deviation large.
-    holds === false ? { id, limit: (figure?.limit ?? 0) * (id === 'latency-stddev' ? 2 : 1) } : [],
+    holds === false ? { id, limit: figure.limit * (id === 'latency-stddev' ? 2 : 1) } : [],
   );
   const bad = new Set<string>();
   for (const { round, fromMs, toMs } of troubleOf(load, breaches)) {

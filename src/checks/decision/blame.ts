@@ -2,6 +2,7 @@
  * Attributes missed thresholds to the load generator (INVALID), to other processes on the host (INCONCLUSIVE), or to the
  * server (FAIL). One threshold without an excuse is enough for a FAIL.
  */
+import { text } from '../../troubles/text/verdict.gen.ts';
 import { diagnose, diagnoseDrill, diagnoseGenerator, type Diagnosis } from '../cause/diagnosis.ts';
 import { isExcused } from '../cause/excuse.ts';
 import { crowdingBehind, generatorStops, type Hindrance, hindranceCause, neighbours } from '../cause/hindrances.ts';
@@ -9,7 +10,7 @@ import { lateWords, ranLate } from '../run/generator-checks.ts';
 import { areShortages, spoiltByOthers } from '../run/other-programs.ts';
 import type { RunEvidence } from '../run/run-check.ts';
 import { type Broken, errorFractionMax } from '../run/thresholds.ts';
-import { text } from '../../troubles/text/verdict.gen.ts';
+import type { RunCause } from '../verdict.ts';
 
 export interface Blame extends Diagnosis {
   readonly verdict: 'FAIL' | 'INVALID' | 'INCONCLUSIVE';
@@ -22,15 +23,20 @@ export interface Blame extends Diagnosis {
 
 /** `failed` is not empty. */
 export function blameFor(failed: readonly Broken[], evidence: RunEvidence): Blame {
-  if (failed.every(({ holdsWithoutSlip }) => holdsWithoutSlip === true)) return sentLate(failed, evidence);
+  if (failed.every(({ holdsWithoutSlip }) => holdsWithoutSlip === true)) {
+    if (failed.every(({ id }) => id.startsWith('event-')))
+      return { ...blameGenerator(evidence), before: text.blame.eventsReadLate };
+    return { ...blameGenerator(evidence), after: text.blame.onlySentLate({ failed: failed.length }) };
+  }
   const { summary, workload } = evidence;
   const stops = generatorStops(evidence);
   const unexcused = failed.filter((each) => !isExcused(each, evidence, stops));
   const rejected = tooManyRejected(evidence) ? unexcused.filter(({ id }) => id === 'error-rate') : [];
-  if (unexcused.length === 0) return generatorStalled(failed, evidence, stops);
+  if (unexcused.length === 0)
+    return { ...blameGenerator(evidence, stops), after: text.blame.mayBeMet({ failed: failed.length }) };
   if (ranLate(summary) && rejected.length === 0) {
     const before = text.blame.sentLate({ lateness: lateWords(summary) });
-    return { verdict: 'INVALID', blamed: [], before, ...tracedToOthers(diagnoseGenerator(evidence), evidence) };
+    return { ...blameGenerator(evidence), before };
   }
   const blamed = ranLate(summary) ? rejected : unexcused;
   if (workload.events.length > 0) return { verdict: 'FAIL', blamed, ...diagnoseDrill(evidence, blamed) };
@@ -38,24 +44,16 @@ export function blameFor(failed: readonly Broken[], evidence: RunEvidence): Blam
   return blameUnderContention(blamed, evidence, stops);
 }
 
-function sentLate(failed: readonly Broken[], evidence: RunEvidence): Blame {
-  const words = failed.every(({ id }) => id.startsWith('event-'))
-    ? { before: text.blame.eventsReadLate }
-    : { after: text.blame.onlySentLate({ failed: failed.length }) };
-  return { verdict: 'INVALID', blamed: [], ...words, ...tracedToOthers(diagnoseGenerator(evidence), evidence) };
-}
-
-function generatorStalled(failed: readonly Broken[], evidence: RunEvidence, stops: readonly Hindrance[]): Blame {
-  const found = diagnoseGenerator(evidence);
-  const diagnosis = tracedToOthers(found.causes.length > 0 ? found : because(stops, evidence), evidence);
-  return { verdict: 'INVALID', blamed: [], after: text.blame.mayBeMet({ failed: failed.length }), ...diagnosis };
-}
-
-/** Short stalls of the generator are only a symptom if other processes had its core. */
-function tracedToOthers(diagnosis: Diagnosis, evidence: RunEvidence): Diagnosis {
-  if (diagnosis.causes[0]?.id !== 'generator-stopped') return diagnosis;
-  const crowding = crowdingBehind(generatorStops(evidence), evidence);
-  return crowding.length === 0 ? diagnosis : because(crowding, evidence);
+/** `stops` are the cause if the diagnosis finds none. */
+function blameGenerator(evidence: RunEvidence, stops?: readonly Hindrance[]): Blame {
+  let diagnosis = diagnoseGenerator(evidence);
+  if (diagnosis.causes.length === 0 && stops !== undefined) diagnosis = explainedBy(hindranceCause(stops, evidence));
+  if (diagnosis.causes[0]?.id === 'generator-stopped') {
+    // Short stalls of the generator are only a symptom if other processes had its core.
+    const crowding = crowdingBehind(generatorStops(evidence), evidence);
+    if (crowding.length > 0) diagnosis = explainedBy(hindranceCause(crowding, evidence));
+  }
+  return { verdict: 'INVALID', blamed: [], ...diagnosis };
 }
 
 function blameUnderContention(failed: readonly Broken[], evidence: RunEvidence, stops: readonly Hindrance[]): Blame {
@@ -66,14 +64,13 @@ function blameUnderContention(failed: readonly Broken[], evidence: RunEvidence, 
   const throughout = spoiltByOthers(evidence, diagnosis.causes);
   const undecided = { verdict: 'INCONCLUSIVE', blamed: [] } as const;
   if (blamed.length === 0) {
-    const found = because(others, evidence);
-    const [cause] = found.causes;
-    if (diagnosis.causes.length === 0 || cause!.id === 'cpu-steal') {
-      return { ...undecided, after: text.blame.mayBeMet({ failed: failed.length }), ...found };
+    const cause = hindranceCause(others, evidence);
+    if (diagnosis.causes.length === 0 || cause.id === 'cpu-steal') {
+      return { ...undecided, after: text.blame.mayBeMet({ failed: failed.length }), ...explainedBy(cause) };
     }
     // On a saturated host even a good disk is slow, so this run must not recommend a new one.
-    const causes = diagnosis.causes.map((each) => ({ ...each, remedy: cause!.remedy }));
-    return { ...undecided, ...diagnosis, causes, after: text.blame.meanwhile({ cause: cause!.words }) };
+    const causes = diagnosis.causes.map((each) => ({ ...each, remedy: cause.remedy }));
+    return { ...undecided, ...diagnosis, causes, after: text.blame.meanwhile({ cause: cause.words }) };
   }
   if (throughout !== null) {
     const why = diagnosis.causes.length > 0 ? diagnosis.why : [text.during({ condition: throughout })];
@@ -82,8 +79,7 @@ function blameUnderContention(failed: readonly Broken[], evidence: RunEvidence, 
   return { verdict: 'FAIL', blamed, ...(blamed.length === failed.length ? diagnosis : diagnose(evidence, blamed)) };
 }
 
-function because(hindrances: readonly Hindrance[], evidence: RunEvidence): Diagnosis {
-  const cause = hindranceCause(hindrances, evidence);
+export function explainedBy(cause: RunCause): Diagnosis {
   return { causes: [cause], why: [text.because({ cause: cause.words })] };
 }
 

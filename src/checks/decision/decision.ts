@@ -17,28 +17,29 @@
  * fail. A late generator can cause time-outs, but no other errors.
  */
 import { formatList } from '../../base/figures.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { carriedOf } from '../../bench/result/carried.ts';
 import type { CleanupResult, EarlyEnd, RunResult } from '../../bench/result/result.ts';
 import { doingWords } from '../../bench/workload/workload.ts';
+import { text as drillText } from '../../troubles/text/drill.gen.ts';
+import { text } from '../../troubles/text/verdict.gen.ts';
 import { diagnoseGenerator, type Diagnosis } from '../cause/diagnosis.ts';
 import { faultCause } from '../cause/fault-suspects.ts';
 import type { Finding } from '../check.ts';
-import { hasHeld, lastingCause, type TargetVerdict, type VerdictWord } from '../verdict.ts';
-import { blameFor } from './blame.ts';
-import { drillWords } from './drill-answer.ts';
-import { describeHeadroom } from './headroom.ts';
-import { upgradeDecision, upgradeWords } from './upgrade-answer.ts';
-import { disorderWords, drillsOf, failedEvent, isAfterLoad, lostWords } from '../run/drill-checks.ts';
+import { describeWrongData, drillsOf, failedEvent, isAfterLoad } from '../run/drill-checks.ts';
 import { fellBehind, unsentWords } from '../run/generator-checks.ts';
-import { lacksParts, missingPartsWords } from '../run/parts-check.ts';
-import { carriedOf } from '../../bench/result/carried.ts';
 import { spoiltByOthers } from '../run/other-programs.ts';
+import { lacksParts, missingPartsWords } from '../run/parts-check.ts';
 import { failedWords } from '../run/request-checks.ts';
 import type { RunEvidence } from '../run/run-check.ts';
 import { type Broken, brokenLimits, closeThresholds, type ThresholdOutcome } from '../run/thresholds.ts';
 import { upgradeOf } from '../run/upgrade-checks.ts';
 import { eventFaultCause, eventFaultWords, outstandingWords, readLate } from '../run/watch-checks.ts';
-import { text } from '../../troubles/text/verdict.gen.ts';
-import { text as drillText } from '../../troubles/text/drill.gen.ts';
+import { hasHeld, lastingCause, type TargetVerdict, type VerdictWord } from '../verdict.ts';
+import { blameFor, explainedBy } from './blame.ts';
+import { drillWords } from './drill-answer.ts';
+import { describeHeadroom } from './headroom.ts';
+import { upgradeDecision, upgradeWords } from './upgrade-answer.ts';
 
 /** The evidence for the verdict of a target. */
 export interface TargetEvidence extends RunEvidence {
@@ -151,7 +152,7 @@ function judged(evidence: TargetEvidence): Decision {
 }
 
 function generatorBroke({ rounds }: TargetEvidence): Decision | null {
-  const why = rounds.find(({ earlyEnd }) => earlyEnd?.reason === 'generator-broke')?.earlyEnd;
+  const why = endsOf(rounds).find(({ reason }) => reason === 'generator-broke');
   return why ? decision('INVALID', factAbout(why.words, why.words)) : null;
 }
 
@@ -177,11 +178,7 @@ function filledDisk(evidence: TargetEvidence): Decision | null {
 /** Adds the resource that the operating system denied the server, if known. */
 function withHostFault(verdict: VerdictWord, found: readonly Fact[], evidence: TargetEvidence): Decision {
   const cause = faultCause(evidence.rounds);
-  return decision(
-    verdict,
-    found,
-    cause === null ? {} : { why: [text.because({ cause: cause.words })], causes: [cause] },
-  );
+  return decision(verdict, found, cause === null ? {} : explainedBy(cause));
 }
 
 /** Why a round ended early. A server exit comes first. The user's own limit or interrupt leaves the results valid. */
@@ -196,7 +193,7 @@ function endsOf(rounds: TargetEvidence['rounds']): readonly EarlyEnd[] {
 }
 
 function lostData({ rounds }: TargetEvidence): Decision | null {
-  const lost = lostWords(rounds) ?? disorderWords(rounds);
+  const lost = describeWrongData(rounds);
   if (lost !== null) return decision('FAIL', [lost]);
   const fault = eventFaultWords(rounds);
   return fault === null ? null : decision('FAIL', [fault], { causes: [eventFaultCause(rounds)] });
@@ -240,8 +237,8 @@ function unfinishedSearch({ result: { search }, rounds }: TargetEvidence): Decis
   const { held, tried } = carriedOf(search);
   const cause = search.endedBy ?? (held === null ? search.atLeastBecause : undefined);
   if (cause !== undefined) {
-    const causes = [lastingCause('other-programs', null, { words: cause, remedy: text.search.abortedRemedy })];
-    return decision('INCONCLUSIVE', [text.search.aborted], { why: [text.because({ cause })], causes });
+    const contention = lastingCause('other-programs', null, { words: cause, remedy: text.search.abortedRemedy });
+    return decision('INCONCLUSIVE', [text.search.aborted], explainedBy(contention));
   }
   const [why] = endsOf(rounds);
   if (why) return decision('INCONCLUSIVE', earlyEndFact(why, text.search.endedEarly));
@@ -304,10 +301,8 @@ function passed(evidence: TargetEvidence): Decision {
   const close = closeThresholds(thresholds, summary).flatMap(({ finding, words }) =>
     factAbout(finding.id, text.thresholds.littleHeadroom({ threshold: words })),
   );
-  return decision(count === 0 ? 'MEASURED' : 'PASS', [
-    ...(drilled.length === 0 ? factAbout('metrics', met) : drilled),
-    ...close,
-  ]);
+  const facts = drilled.length === 0 ? factAbout('metrics', met) : drilled;
+  return decision(count === 0 ? 'MEASURED' : 'PASS', [...facts, ...close]);
 }
 
 function decision(verdict: VerdictWord, facts: readonly (Fact | string)[], reasons: Partial<Diagnosis> = {}): Decision {
@@ -343,10 +338,9 @@ function missingParts({ rounds }: TargetEvidence): readonly Fact[] {
 function earlyEnds({ rounds }: TargetEvidence): readonly Fact[] {
   const reasons = endsOf(rounds).flatMap(({ reason, words }) => (reason === 'interrupted' ? [] : words));
   const say = rounds.length === 1 ? text.incomplete.loadEnded : text.incomplete.roundsEnded;
-  return [...new Set(reasons)].map((reason) => {
-    const values = { reason, count: reasons.filter((each) => each === reason).length, rounds: rounds.length };
-    return { about: reason, words: say(values) };
-  });
+  return [...groupBy(reasons, (reason) => reason)].flatMap(([reason, same]) =>
+    factAbout(reason, say({ reason, count: same.length, rounds: rounds.length })),
+  );
 }
 
 function keyMetrics({ summary: { achievedPerSec, offeredPerSec, latency, watch } }: TargetEvidence): string {

@@ -1,14 +1,15 @@
 /** The result of a drill: the answer to its own question, the impact of each event, and whether the data is intact. */
 import { sum } from '../../base/sum.ts';
-import type { EventResult, PhaseResult } from '../../bench/result/result.ts';
 import { failedByEvent, hungByEvent } from '../../bench/result/failed-by-event.ts';
+import type { EventResult, PhaseResult } from '../../bench/result/result.ts';
 import { measuredPhases } from '../../bench/result/run-summary.ts';
 import { doingWords } from '../../bench/workload/workload.ts';
-import { disorderWords, drillsOf, equalWords, isAfterLoad, loadEndMs, lostWords, total } from '../run/drill-checks.ts';
-import type { RunEvidence } from '../run/run-check.ts';
-import { describeMaintenance } from './headroom.ts';
 import { text } from '../../troubles/text/drill.gen.ts';
 import { text as runText } from '../../troubles/text/run.gen.ts';
+import { describeWrongData, drillsOf, equalWords, isAfterLoad, loadEndMs, total } from '../run/drill-checks.ts';
+import type { RunEvidence } from '../run/run-check.ts';
+import { secondMs } from '../run/span.ts';
+import { describeMaintenance } from './headroom.ts';
 
 type Drilled = Pick<RunEvidence, 'rounds' | 'summary' | 'workload'>;
 
@@ -39,8 +40,7 @@ export function drillWords(evidence: Drilled): readonly string[] {
 
 /** For the headline of a failed drill. Wrong data outranks any delay. */
 export function drillProblem(evidence: Drilled): string | null {
-  const { rounds } = evidence;
-  const wrongData = lostWords(rounds) ?? disorderWords(rounds);
+  const wrongData = describeWrongData(evidence.rounds);
   const worst = worstEffect(evidence);
   if (wrongData !== null || worst === undefined) return wrongData;
   return text.problem({ doing: doingWords(worst.event), hasFailures: worst.failed > 0 });
@@ -102,7 +102,6 @@ function overallImpact(evidence: Drilled, effects: readonly Effect[]): readonly 
 
 /** After a partition begins, responses in flight still arrive for this long. */
 const inFlightMs = 1_000;
-const secondMs = 1_000;
 
 /** Which sides of a partition accepted writes. Empty if a single link was cut, because all members may continue then. */
 function describePartition({ rounds, workload }: Drilled): readonly string[] {

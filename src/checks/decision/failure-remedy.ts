@@ -1,12 +1,12 @@
 /** What to do about a run that did not pass, when the diagnosis has found no cause with a remedy of its own. */
 import { runRules } from '../../troubles/rules.gen.ts';
-import { disorderWords, failedEvent, lostWords } from '../run/drill-checks.ts';
+import { text as verdictText } from '../../troubles/text/verdict.gen.ts';
+import { describeWrongData, failedEvent } from '../run/drill-checks.ts';
 import { lacksParts } from '../run/parts-check.ts';
 import { outstandingWords } from '../run/watch-checks.ts';
 import type { TargetVerdict } from '../verdict.ts';
 import { brokenOffBy, type TargetEvidence, tokenExpired } from './decision.ts';
 import { kindOfWorstEvent } from './drill-answer.ts';
-import { text as verdictText } from '../../troubles/text/verdict.gen.ts';
 
 const text = verdictText.remedy;
 
@@ -15,7 +15,7 @@ export function failureRemedy({ verdict, findings }: TargetVerdict, evidence: Ta
   if (verdict !== 'FAIL' && verdict !== 'INVALID' && verdict !== 'INCONCLUSIVE') return null;
   const { rounds, target, result } = evidence;
   const isStarted = target.kind !== 'endpoints';
-  if ((lostWords(rounds) ?? disorderWords(rounds)) !== null) return text.wrongData;
+  if (describeWrongData(rounds) !== null) return text.wrongData;
   const end = brokenOffBy(rounds)?.reason;
   if (end === 'generator-broke') return text.generatorCrashed;
   if (end === 'quota-used-up') return text.quota;

@@ -23,13 +23,8 @@ export function describeMaintenance({ rounds }: Pick<RunEvidence, 'rounds'>): re
   const kinds = groupBy(longestFirst, ({ kind }) => kind);
   return [...kinds.values()].map((all) => {
     const { kind, tookMs, majorFaults, slowestMs } = all[0]!;
-    return text.maintenance({
-      kind,
-      tookMs,
-      slowestMs,
-      count: all.length,
-      faults: majorFaults < notableFaults ? null : majorFaults,
-    });
+    const faults = majorFaults < notableFaults ? null : majorFaults;
+    return text.maintenance({ kind, tookMs, slowestMs, count: all.length, faults });
   });
 }
 

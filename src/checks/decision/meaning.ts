@@ -28,11 +28,8 @@ function serverOf({ target, summary }: TargetEvidence): { readonly server: strin
   const hosts = placement?.hosts ?? text.server.thisHost;
   if (kind === 'embedded') return { server: text.server.builtIn, hosts };
   if (kind === 'etcd') return { server: text.server.etcd({ version: summary.server.version }), hosts };
-  const count = endpoints.length;
-  return {
-    server: count > 1 ? text.server.cluster({ endpoints: count }) : text.server.endpoint({ name }),
-    hosts: null,
-  };
+  if (endpoints.length > 1) return { server: text.server.cluster({ endpoints: endpoints.length }), hosts: null };
+  return { server: text.server.endpoint({ name }), hosts: null };
 }
 
 /** The disk of the data, the hosts that sent the load, and whether the server was on one of them. */

@@ -1,14 +1,16 @@
 /** Suggests the next command, based on the one that ran. Null if there is nothing useful to try. */
 import { shellLine, withFlag, withoutFlag } from '../../base/shell-line.ts';
+import { sum } from '../../base/sum.ts';
 import { etcdctlCommand, removalCommand } from '../../bench/guards/cleanup.ts';
 import type { RunResult } from '../../bench/result/result.ts';
+import { measuredPhases } from '../../bench/result/run-summary.ts';
 import type { Phase, Workload } from '../../bench/workload/workload.ts';
-import type { Recommendation, RunCause, VerdictWord } from '../verdict.ts';
-import { brokenOffBy, isUnclean, tokenExpired, type TargetEvidence } from './decision.ts';
-import { etcdTargetFor } from './etcd-estimate.ts';
-import { isLoadOfCheckPerf } from './meaning.ts';
 import { fellBehind, ranLate } from '../run/generator-checks.ts';
 import { failsRate } from '../run/thresholds.ts';
+import type { Recommendation, RunCause, VerdictWord } from '../verdict.ts';
+import { brokenOffBy, isUnclean, type TargetEvidence, tokenExpired } from './decision.ts';
+import { etcdTargetFor } from './etcd-estimate.ts';
+import { isLoadOfCheckPerf } from './meaning.ts';
 
 /** The next heavier load for each load of check perf. */
 const heavier: Readonly<Record<string, string>> = { s: 'm', m: 'l', l: 'xl', xl: 'put-max' };
@@ -89,15 +91,11 @@ function afterRehearsal({ result: { command }, rounds }: TargetEvidence, cause: 
 /** Searches for the limit of the first parameter. Not for a user's own cluster, where bench does not suggest more load. */
 function searchCommand({ result, target, workload, rounds }: TargetEvidence): string | null {
   const [parameter] = Object.keys(workload.parameters ?? {});
+  if (parameter === undefined || result.search !== undefined || workload.maintenance) return null;
   const isPlain = result.targets.length === 1 && workload.events.length === 0 && target.variant === undefined;
   const isOurs = target.kind !== 'endpoints' && rounds.every(({ parts }) => parts === undefined);
-  const canSearch =
-    isPlain &&
-    !workload.maintenance &&
-    isOurs &&
-    result.search === undefined &&
-    Object.keys(workload.thresholds).length > 0;
-  return parameter === undefined || !canSearch ? null : shellLine([...result.command, '--search', parameter]);
+  const hasThresholds = Object.keys(workload.thresholds).length > 0;
+  return isPlain && isOurs && hasThresholds ? shellLine([...result.command, '--search', parameter]) : null;
 }
 
 /** A command that shows more about the cause, or avoids it. */
@@ -163,8 +161,8 @@ function longer(evidence: TargetEvidence): string | null {
 
 /** `--duration` sets the length of each phase. */
 function moreSeconds(evidence: TargetEvidence, factor: number): string | null {
-  const phases = evidence.rounds.flatMap((round) => round.phases.filter((phase) => !phase.warmUp));
-  const perMs = phases.reduce((sum, { completed, elapsedMs }) => sum + (elapsedMs > 0 ? completed / elapsedMs : 0), 0);
+  const phases = evidence.rounds.flatMap(measuredPhases);
+  const perMs = sum(phases, ({ completed, elapsedMs }) => (elapsedMs > 0 ? completed / elapsedMs : 0));
   const seconds = Math.max(10, Math.ceil((factor * evidence.summary.completed) / perMs / 1e3));
   return seconds > secondsMax ? null : withOption(evidence, '--duration', `${seconds}s`);
 }

@@ -5,13 +5,14 @@ import { sum } from '../../base/sum.ts';
 import { largestKnown } from '../../bench/measure/statistics.ts';
 import {
   type Level,
-  type MemberUsage,
   memberUsage,
+  type MemberUsage,
   peakWindowMs,
   type Resource,
   resources,
 } from '../../bench/result/member-usage.ts';
 import type { RoundResult } from '../../bench/result/result.ts';
+import { measuredPhases } from '../../bench/result/run-summary.ts';
 import { whileMeasured } from '../../bench/result/server-summary.ts';
 import type { RunEvidence } from '../run/run-check.ts';
 import type { Requirements } from '../verdict.ts';
@@ -29,8 +30,7 @@ export function requirementsOf(evidence: RunEvidence): Requirements | null {
   const { target, summary, workload, rounds } = evidence;
   if (target.kind !== 'etcd' || target.variant || summary.model !== 'open' || workload.events.length > 0) return null;
   const round = rounds.at(-1);
-  if (round === undefined || sum(round.phases, (phase) => (phase.warmUp ? 0 : phase.elapsedMs)) < loadMsMin)
-    return null;
+  if (round === undefined || sum(measuredPhases(round), (phase) => phase.elapsedMs) < loadMsMin) return null;
   const usages = round.server.series.map((member) => memberUsage(round, member));
   // Any member can become the leader.
   const busiest = (field: keyof MemberUsage): Level | null => highest(usages.map((usage) => usage[field]));

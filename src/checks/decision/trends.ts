@@ -30,13 +30,12 @@ export interface Trends {
 }
 
 export function trendsOf({ workload, rounds }: Pick<RunEvidence, 'workload' | 'rounds'>): Trends {
+  if (workload.events.length > 0) return { changes: [], notes: [] };
   const soaks = rounds.flatMap((round) =>
     round.phases.flatMap((phase, i) => {
       const isSoak = workload.maintenance !== undefined || phase.scheduledMs >= soakMsMin;
       const planned = workload.phases[i];
-      return isSoak && workload.events.length === 0 && !phase.warmUp && planned && isSteady(planned)
-        ? new Soak(round, phase)
-        : [];
+      return isSoak && !phase.warmUp && planned && isSteady(planned) ? new Soak(round, phase) : [];
     }),
   );
   if (soaks.length === 0) return { changes: [], notes: [] };

@@ -140,13 +140,10 @@ export function stageTable(evidence: RunEvidence & { readonly result: RunResult 
   const rows = stages.map((stage) => {
     const { fromMs, toMs, writesStoppedMs, hungMs, fault } = stage;
     const times = [toMs === null ? null : toMs - fromMs, writesStoppedMs, hungMs];
+    const ifIncomplete = fault === undefined || fault.kind === 'stuck' ? text.stages.unfinished : text.stages.fails;
     return [
       stageWords(stage),
-      toMs !== null
-        ? text.stages.works
-        : fault === undefined || fault.kind === 'stuck'
-          ? text.stages.unfinished
-          : text.stages.fails,
+      toMs === null ? ifIncomplete : text.stages.works,
       ...times.map((ms) => (ms === null ? '–' : formatDurationMs(ms))),
       stage.restarts === 0 ? '–' : formatNumber(stage.failedRequests),
     ];

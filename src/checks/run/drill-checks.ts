@@ -1,5 +1,6 @@
 /** Checks of a drill: lost writes, members that do not catch up, and responses that are not linearizable. */
 import { formatDurationMs } from '../../base/duration.ts';
+import { groupBy } from '../../base/group-by.ts';
 import { sum } from '../../base/sum.ts';
 import type { DrillResult, EventResult, HistoryCall, RoundResult } from '../../bench/result/result.ts';
 import { found, type Seen, unseen } from '../../collect/seen.ts';
@@ -47,8 +48,13 @@ export function equalWords(drills: readonly DrillResult[]): string | null {
   return times.length < drills.length ? null : formatDurationMs(Math.max(...times));
 }
 
+/** Describes lost writes, or else a history that is not linearizable; null if the data is intact. */
+export function describeWrongData(rounds: readonly RoundResult[]): string | null {
+  return lostWords(rounds) ?? disorderWords(rounds);
+}
+
 /** Null if no acknowledged write was lost. */
-export function lostWords(rounds: readonly RoundResult[]): string | null {
+function lostWords(rounds: readonly RoundResult[]): string | null {
   const drills = drillsOf(rounds);
   if (total(drills).lost === 0) return null;
   const { key, acknowledgedMs } = drills.flatMap(({ lostKeys }) => lostKeys)[0]!;
@@ -93,7 +99,7 @@ export const oneOrder: RunCheck = check({
 });
 
 /** Null if the history is linearizable. */
-export function disorderWords(rounds: readonly RoundResult[]): string | null {
+function disorderWords(rounds: readonly RoundResult[]): string | null {
   for (const calls of drillsOf(rounds).map(checkableCalls)) {
     const [key] = findViolation(calls.map(operationOf)) ?? [];
     const first = calls.find((call) => String(call.key) === key);
@@ -106,11 +112,9 @@ export function disorderWords(rounds: readonly RoundResult[]): string | null {
 const unansweredMax = 12;
 
 function checkableCalls({ history = [] }: DrillResult): readonly HistoryCall[] {
-  const unanswered = new Map<number, number>();
-  for (const { key, wrote, returnedUs } of history) {
-    if (returnedUs === null && wrote !== null) unanswered.set(key, (unanswered.get(key) ?? 0) + 1);
-  }
-  return history.filter(({ key }) => (unanswered.get(key) ?? 0) <= unansweredMax);
+  const unanswered = history.filter(({ wrote, returnedUs }) => returnedUs === null && wrote !== null);
+  const byKey = groupBy(unanswered, ({ key }) => key);
+  return history.filter(({ key }) => (byKey.get(key)?.length ?? 0) <= unansweredMax);
 }
 
 function operationOf({ key, wrote, calledUs, returnedUs, found, version }: HistoryCall): Operation {

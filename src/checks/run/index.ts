@@ -1,27 +1,19 @@
 /** All checks of a run: the cluster, then bench and its host, then the requests. */
-import { cpuSteal, eventLoopLag, gcPause, hostCpu, scheduleSlip } from './generator-checks.ts';
+import { isUpgrade } from '../../bench/workload/upgrade-event.ts';
 import { equalMembers, lostWrites, oneOrder } from './drill-checks.ts';
-import { allParts } from './parts-check.ts';
+import { cpuSteal, eventLoopLag, gcPause, hostCpu, scheduleSlip } from './generator-checks.ts';
 import { otherPrograms } from './other-programs.ts';
+import { allParts } from './parts-check.ts';
 import { clients, errors } from './request-checks.ts';
-import type { RunCheck } from './run-check.ts';
-import { equalData, lastingLeases, newRelease, wayBack } from './upgrade-checks.ts';
-import { compactedEvents, everyEvent, eventReading, progressOrder } from './watch-checks.ts';
+import type { RunCheck, RunEvidence } from './run-check.ts';
 import { diskCheck, diskFigures, leaderChanges, members, storage } from './server-checks.ts';
-
-/** Only for workloads with events. */
-export const drillChecks: readonly RunCheck[] = [lostWrites, oneOrder, equalMembers];
+import { equalData, lastingLeases, newRelease, wayBack } from './upgrade-checks.ts';
+import { compactedEvents, eventReading, everyEvent, progressOrder } from './watch-checks.ts';
 
 /** Only with `--to`. */
 export const upgradeChecks: readonly RunCheck[] = [newRelease, wayBack, equalData, lastingLeases];
 
-/** Only for workloads with watchers. */
-export const watchChecks: readonly RunCheck[] = [everyEvent, compactedEvents, progressOrder, eventReading];
-
-/** Only for loads that several hosts sent. */
-export const partsChecks: readonly RunCheck[] = [allParts];
-
-export const runChecks: readonly RunCheck[] = [
+const commonChecks: readonly RunCheck[] = [
   members,
   leaderChanges,
   ...diskFigures.map(diskCheck),
@@ -35,3 +27,13 @@ export const runChecks: readonly RunCheck[] = [
   errors,
   clients,
 ];
+
+export function checksFor({ workload, rounds }: RunEvidence): readonly RunCheck[] {
+  return [
+    ...(workload.events.some(isUpgrade) ? upgradeChecks : []),
+    ...(rounds.some(({ parts }) => parts !== undefined) ? [allParts] : []),
+    ...(workload.watchers === undefined ? [] : [everyEvent, compactedEvents, progressOrder, eventReading]),
+    ...(workload.events.length > 0 ? [lostWrites, oneOrder, equalMembers] : []),
+    ...commonChecks,
+  ];
+}

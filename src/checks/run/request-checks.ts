@@ -3,6 +3,7 @@ import { formatNumber } from '../../base/figures.ts';
 import { runRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/run.gen.ts';
 import type { RunCheck, RunEvidence } from './run-check.ts';
+import { phasesOf } from './span.ts';
 
 /** By gRPC status. */
 const remedies: Readonly<Record<string, string>> = runRules.errors.remedies;
@@ -29,8 +30,7 @@ export const errors: RunCheck = {
 /** `140 "connection refused"`, the most frequent first. Old results have no messages. */
 function countMessages(rounds: RunEvidence['rounds']): readonly string[] {
   const counts = new Map<string, number>();
-  const measured = rounds.flatMap(({ phases }) => phases).filter(({ warmUp }) => !warmUp);
-  for (const { message, code, count } of measured.flatMap(({ failures }) => failures)) {
+  for (const { message, code, count } of phasesOf(rounds).flatMap(({ failures }) => failures)) {
     counts.set(message || code, (counts.get(message || code) ?? 0) + count);
   }
   return [...counts].sort((a, b) => b[1] - a[1]).map(([message, count]) => `${formatNumber(count)} "${message}"`);
@@ -45,14 +45,11 @@ export function failedWords(summary: RunEvidence['summary']): string | null {
 }
 
 /** The errors by status, without the requests that were never sent. */
-function errorsOfSent({ errorsByCode, unsent }: RunEvidence['summary']): readonly (readonly [string, number])[] {
-  return Object.entries(errorsByCode)
-    .map(([code, count]) => [code, code === 'DeadlineExceeded' ? count - unsent : count] as const)
-    .filter(([, count]) => count > 0);
-}
-
-function countCodes(summary: RunEvidence['summary']): string {
-  const counts = errorsOfSent(summary).map(([code, count]) => `${code} ${formatNumber(count)}`);
+function countCodes({ errorsByCode, unsent }: RunEvidence['summary']): string {
+  const counts = Object.entries(errorsByCode).flatMap(([code, count]) => {
+    const sent = code === 'DeadlineExceeded' ? count - unsent : count;
+    return sent > 0 ? `${code} ${formatNumber(sent)}` : [];
+  });
   return counts.join(', ');
 }
 

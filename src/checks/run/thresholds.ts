@@ -56,10 +56,12 @@ export function judgeThresholds(thresholds: Thresholds, summary: TargetSummary):
 }
 
 /** A failed threshold, with the id of its finding. */
-export interface Broken extends Pick<ThresholdOutcome, 'words' | 'holdsWithoutSlip'> {
+export interface Breach {
   readonly id: string;
   readonly limit: number;
 }
+
+export type Broken = Breach & Pick<ThresholdOutcome, 'words' | 'holdsWithoutSlip'>;
 
 /** The limit if the workload has no maxErrors. */
 export const errorFractionMax = 0.01;

@@ -10,7 +10,25 @@ import type { RunResult, TargetInfo } from '../../bench/result/result.ts';
 import { summarizeRun, type TargetSummary } from '../../bench/result/run-summary.ts';
 import { asSeenBy, oneLoad } from '../../bench/result/side-by-side.ts';
 import { hadNoLoad } from '../../bench/result/upgrade-summary.ts';
-import { isUpgrade } from '../../bench/workload/upgrade-event.ts';
+import { text } from '../../troubles/text/comparison.gen.ts';
+import { judgeAll } from '../check.ts';
+import { capacityAdvice } from '../compare/capacity.ts';
+import { gateAnswer, narrowingOf } from '../compare/gate.ts';
+import { compareHosts } from '../compare/hosts.ts';
+import { comparePairedRounds } from '../compare/paired-rounds.ts';
+import { recommend } from '../compare/recommendation.ts';
+import { compareSavedRuns, disturbanceOf } from '../compare/saved-runs.ts';
+import { dotsOf, type Side, subjectOf, subjectOfLoad } from '../compare/subject.ts';
+import {
+  decidingLoad,
+  describeRepeat,
+  dropAdviceForTransientCauses,
+  secondDecides,
+  wasRepeated,
+} from '../decision/bad-moment.ts';
+import { decide, type TargetEvidence } from '../decision/decision.ts';
+import { failureRemedy } from '../decision/failure-remedy.ts';
+import { describeMaintenance } from '../decision/headroom.ts';
 import {
   isSlowdown,
   meaningOf,
@@ -20,34 +38,14 @@ import {
   testedWords,
   whereOf,
 } from '../decision/meaning.ts';
-import { failureRemedy } from '../decision/failure-remedy.ts';
 import { nextCommand, rerunCommand } from '../decision/next-command.ts';
-import {
-  describeRepeat,
-  decidingLoad,
-  secondDecides,
-  wasRepeated,
-  dropAdviceForTransientCauses,
-} from '../decision/bad-moment.ts';
-import { describeMaintenance } from '../decision/headroom.ts';
 import { requirementsOf } from '../decision/requirements.ts';
 import { trendsOf } from '../decision/trends.ts';
 import { stageTable } from '../decision/upgrade-answer.ts';
-import { decide, type TargetEvidence } from '../decision/decision.ts';
-import { drillChecks, partsChecks, runChecks, upgradeChecks, watchChecks } from '../run/index.ts';
-import { loadOfParts } from '../run/parts-check.ts';
+import { checksFor, upgradeChecks } from '../run/index.ts';
 import { spoiltByOthers } from '../run/other-programs.ts';
-import { judgeAll } from '../check.ts';
-import { closeThresholds, judgeThresholds } from '../run/thresholds.ts';
-import { capacityAdvice } from '../compare/capacity.ts';
-import { gateAnswer, narrowingOf } from '../compare/gate.ts';
-import { compareHosts } from '../compare/hosts.ts';
-import { parameterAdvice } from '../compare/parameter.ts';
-import { comparePairedRounds } from '../compare/paired-rounds.ts';
-import { compareSavedRuns, disturbanceOf, type Side } from '../compare/saved-runs.ts';
-import { dotsOf, subjectOf, subjectOfLoad } from '../compare/subject.ts';
-import { recommend } from '../compare/recommendation.ts';
-import { runHeadline } from './run-headline.ts';
+import { loadOfParts } from '../run/parts-check.ts';
+import { judgeThresholds } from '../run/thresholds.ts';
 import {
   type Dots,
   hasHeld,
@@ -56,25 +54,21 @@ import {
   type TargetVerdict,
   type VerdictWord,
 } from '../verdict.ts';
-import { text } from '../../troubles/text/comparison.gen.ts';
-import { text as searchText } from '../../troubles/text/search.gen.ts';
-
-const failed = ['FAIL', ExitCode.fail] as const;
-const undecided = ['INCONCLUSIVE', ExitCode.inconclusive] as const;
+import { runHeadline } from './run-headline.ts';
 
 /** What `--fail-if-worse` answers. */
-const gate = { worse: failed, unclear: undecided, held: ['PASS', ExitCode.pass] } as const;
+const gate = { worse: 'FAIL', unclear: 'INCONCLUSIVE', held: 'PASS' } as const;
 
 /** The worst first. The run has the worst verdict of its targets (docs/exit-codes.md). */
-const byPrecedence: readonly (readonly [word: VerdictWord, exitCode: number])[] = [
+const exitCodes = new Map<VerdictWord, number>([
   ['INTERRUPTED', ExitCode.interrupted],
   ['CLEANUP FAILED', ExitCode.cleanupFailed],
   ['INVALID', ExitCode.invalid],
-  failed,
-  undecided,
+  ['FAIL', ExitCode.fail],
+  ['INCONCLUSIVE', ExitCode.inconclusive],
   ['PASS', ExitCode.pass],
   ['MEASURED', ExitCode.pass],
-];
+]);
 
 /** `summaries` are the summaries of this result, if the caller already has them. */
 export function judgeRun(result: RunResult, summaries: readonly TargetSummary[] = summarizeRun(result)): RunVerdict {
@@ -95,7 +89,8 @@ export function judgeRun(result: RunResult, summaries: readonly TargetSummary[] 
   // What did not happen again decides nothing.
   const serving = wasMoment ? targets.slice(1) : served;
   const regression = recommendation?.regression;
-  const [word, code] = regression === undefined ? wordOf(result, serving, recommendation) : gate[regression.outcome];
+  const word = regression === undefined ? wordOf(result, serving, recommendation) : gate[regression.outcome];
+  const code = exitCodes.get(word)!;
   const decisive = targets.findIndex((target) => target.verdict === word);
   const paired = again || recommendation !== null ? null : comparePairedRounds(result, sides);
   const comparison = again ? describeRepeat(evidence[0]!, targets, evidence[1]!) : (paired?.facts ?? []);
@@ -152,23 +147,12 @@ function pictureOf(result: RunResult, sides: readonly Side[]): Dots | null {
 function recommendationOf(result: RunResult, sides: readonly Side[]): Recommendation | null {
   if (result.tookTurns === false) return compareSavedRuns(result, sides);
   if (result.pairs !== undefined) return gateAnswer(result, sides);
-  const [summaries, targets] = [sides.map(({ summary }) => summary), sides.map(({ judged }) => judged)];
-  if (result.search !== undefined) {
-    const { parameter, ...search } = result.search;
-    const isOnLoopback = result.targets[0]!.kind !== 'endpoints' && result.workload.network === undefined;
-    const target = { ...result.targets[0]!, ...targets[0]!, isOnLoopback };
-    if (parameter !== undefined) return parameterAdvice({ ...search, parameter }, summaries[0]!, target);
-    const answer = capacityAdvice(search, summaries[0]!, target);
-    // By its nature, the highest rate that meets a goal has little headroom.
-    const close = closeThresholds(judgeThresholds(result.workload.thresholds, summaries[0]!), summaries[0]!);
-    if (target.verdict !== 'PASS' || close.length === 0) return answer;
-    const warning = searchText.littleHeadroom({ thresholds: close.map(({ words }) => words).join(', ') });
-    return { ...answer, details: [warning, ...answer.details] };
-  }
+  if (result.search !== undefined) return capacityAdvice(result.search, result.workload, sides[0]!);
+  const summaries = sides.map(({ summary }) => summary);
   const recommendation = recommend(result, summaries);
   // What other virtual machines take costs all variants the same, because they take turns.
-  const undisturbed = targets.filter((_, i) => !result.targets[i]!.variant?.neighbour); // a neighbour is part of its test
-  const [noise] = undisturbed.flatMap((target) => disturbanceOf(target, ['other-programs']) ?? []);
+  const undisturbed = sides.filter(({ info }) => !info.variant?.neighbour); // a neighbour is part of its test
+  const [noise] = undisturbed.flatMap(({ judged }) => disturbanceOf(judged, ['other-programs']) ?? []);
   if (recommendation === null || noise === undefined) return recommendation;
   return { ...recommendation, details: [text.contention.repeat({ noise }), ...recommendation.details] };
 }
@@ -191,14 +175,7 @@ function gatherEvidence(result: RunResult, target: TargetInfo, summary: TargetSu
   if (hadNoLoad(rounds)) return { ...seen, result, thresholds: [], checked: judgeAll(upgradeChecks, seen) };
   const thresholds = judgeThresholds(workload.thresholds, summary);
   // The checks take a load for one that never rests, and look for what made it slow. A gate asks only for the difference.
-  if (result.pairs !== undefined) return { ...seen, result, thresholds, checked: [] };
-  const checks = [
-    ...(workload.events.some(isUpgrade) ? upgradeChecks : []),
-    ...(rounds.some(({ parts }) => parts !== undefined) ? partsChecks : []),
-    ...(workload.watchers === undefined ? [] : watchChecks),
-    ...(workload.events.length > 0 ? drillChecks : []),
-    ...runChecks,
-  ];
+  const checks = result.pairs === undefined ? checksFor(seen) : [];
   return { ...seen, result, thresholds, checked: judgeAll(checks, seen) };
 }
 
@@ -216,7 +193,7 @@ function judgeTarget(evidence: TargetEvidence): TargetVerdict {
     evidence: [...new Set([...changes, ...decided.evidence, ...costs])],
     ...{ target: name, names: [name], checkedAt: evidence.result.startedAt, blocks: [], next: null },
     label: evidence.summary.label,
-    exitCode: byPrecedence.find(([word]) => word === verdict)![1],
+    exitCode: exitCodes.get(verdict)!,
     facts: [...found.slice(0, 1), ...why, ...found.slice(1)],
     tested: testedWords(evidence),
     meaning: meaningOf(decided, evidence),
@@ -233,15 +210,11 @@ function judgeTarget(evidence: TargetEvidence): TargetVerdict {
 }
 
 /** An interrupted run has no other verdict. */
-function wordOf(
-  { interrupted }: RunResult,
-  serving: readonly TargetVerdict[],
-  recommendation: Recommendation | null,
-): readonly [VerdictWord, number] {
-  if (interrupted !== null) return byPrecedence[0]!;
-  const worst = byPrecedence.find(([word]) => serving.some((target) => target.verdict === word)) ?? undecided;
-  if (recommendation?.noneHolds !== true || worst[1] !== ExitCode.pass) return worst;
-  return recommendation.othersTook === undefined && recommendation.verdict !== 'INCONCLUSIVE' ? failed : undecided;
+function wordOf(result: RunResult, serving: readonly TargetVerdict[], advice: Recommendation | null): VerdictWord {
+  if (result.interrupted !== null) return 'INTERRUPTED';
+  const worst = [...exitCodes.keys()].find((word) => serving.some(({ verdict }) => verdict === word)) ?? 'INCONCLUSIVE';
+  if (advice?.noneHolds !== true || !hasHeld(worst)) return worst;
+  return advice.othersTook === undefined && advice.verdict !== 'INCONCLUSIVE' ? 'FAIL' : 'INCONCLUSIVE';
 }
 
 /** A failure has its own exit code. Remaining keys have a higher priority, the verdict a lower one. */
