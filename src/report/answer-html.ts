@@ -20,7 +20,7 @@ import {
 import { summarizeCheck } from './check-summary.ts';
 import { clientSection } from './clients.ts';
 import { contentsSection } from './contents.ts';
-import { statusIcon, tones, verdictIcon } from './icons.ts';
+import { badges, statusIcon, verdictIcon } from './icons.ts';
 import { commandLine, flowingText, html, type Markup, prose } from './markup.ts';
 import { answerTable, table } from './page-parts.ts';
 import { periodSections } from './period-html.ts';
@@ -44,7 +44,7 @@ const style = `
 
 function toneOf({ verdict, word, causes, exitCode }: Answer): string {
   const shown = word ?? verdict;
-  if (shown !== null) return tones[shown];
+  if (shown !== null) return badges[shown].tone;
   return causes.length === 0 ? 'pass' : exitCode === 0 ? 'invalid' : 'fail';
 }
 
@@ -144,7 +144,7 @@ function causeLines(cause: Cause, told: (lines: readonly string[]) => readonly M
 }
 
 function targetItem({ label, verdict }: TargetVerdict, facts: readonly Markup[]): Markup {
-  return html`<li class="${tones[verdict]}">
+  return html`<li class="${badges[verdict].tone}">
     <span class="icon">${verdictIcon(verdict)}</span>
     <span><strong>${targetName(label)}</strong> <span class="word">${verdict}</span></span>
     ${facts}

@@ -91,21 +91,21 @@ export function clocksFor(instants: readonly string[]): (iso: string) => string 
 
 export function outageTable(outages: readonly ToldOutage[]): Table {
   const clock = clocksFor(outages.flatMap(({ from, to }) => [from, to]));
-  return {
-    kind: 'table',
-    title: 'Write outages',
-    of: 'results',
-    columns: ['from', 'to', 'writes stopped for', 'cause'],
-    rows: outages.map(({ from, to, seconds, isAtLeast, cause, member }) => [
-      clock(from),
-      clock(to),
-      `${isAtLeast ? 'at least' : 'about'} ${formatDurationMs(seconds * 1e3)}`,
-      `${cause.replaceAll('-', ' ')}${member === null ? '' : `, ${member}`}`,
-    ]),
-  };
+  const rows = outages.map(({ from, to, seconds, isAtLeast, cause, member }) => [
+    clock(from),
+    clock(to),
+    `${isAtLeast ? 'at least' : 'about'} ${formatDurationMs(seconds * 1e3)}`,
+    `${cause.replaceAll('-', ' ')}${member === null ? '' : `, ${member}`}`,
+  ]);
+  return resultTable('Write outages', ['from', 'to', 'writes stopped for', 'cause'], rows);
 }
 
 /** Whether a column has figures, which stand at the right. */
 export function isNumeric({ rows }: Table, column: number): boolean {
   return column > 0 && rows.every((row) => /^([\d–<][^:]*)?$/.test(row[column] ?? ''));
+}
+
+/** A table that the terminal always shows. */
+export function resultTable(title: string, columns: Table['columns'], rows: Table['rows']): Table {
+  return { kind: 'table', title, of: 'results', columns, rows };
 }

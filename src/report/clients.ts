@@ -3,7 +3,7 @@ import { formatBytes, formatNumber } from '../base/figures.ts';
 import type { Table } from '../checks/answer.ts';
 import type { CheckClients, ClientRow } from '../checks/check-verdict.ts';
 import { text } from '../troubles/text/clients.gen.ts';
-import { sentence } from './answer-words.ts';
+import { resultTable, sentence } from './answer-words.ts';
 import { html, type Markup, prose } from './markup.ts';
 import { answerTable } from './page-parts.ts';
 import { textTable, wrapText } from './text.ts';
@@ -42,8 +42,7 @@ function tableOf({ clients }: CheckClients): Table {
       ...[client.connections, client.opened, client.ended].map(formatNumber),
       ...[client.bytesInPerSec, client.bytesOutPerSec].map((bytes) => (bytes === null ? '–' : formatBytes(bytes))),
     ]);
-  const columns = ['client', 'process', 'connections', 'new', 'closed', 'sent/s', 'received/s'];
-  return { kind: 'table', title: '', of: 'results', columns, rows };
+  return resultTable('', ['client', 'process', 'connections', 'new', 'closed', 'sent/s', 'received/s'], rows);
 }
 
 function programWords({ program, pid, processes, what }: ClientRow): string {

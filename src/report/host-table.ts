@@ -4,6 +4,10 @@ import type { Table } from '../checks/answer.ts';
 import type { HostFigures } from '../checks/compare/host-figures.ts';
 import type { RunVerdict } from '../checks/verdict.ts';
 import { text } from '../troubles/text/hosts.gen.ts';
+import { resultTable, sentence } from './answer-words.ts';
+import { html, type Markup } from './markup.ts';
+import { answerTable, openPart } from './page-parts.ts';
+import type { ReportInput } from './report-input.ts';
 import { duration, perSecond } from './words.ts';
 
 const { column } = text;
@@ -41,10 +45,19 @@ export function hostTables({ placement }: RunVerdict): readonly Table[] {
 
 function tableOf(title: string, all: readonly Column[], hosts: readonly HostFigures[]): Table {
   const columns = all.filter(([, cell]) => hosts.some((host) => cell(host) !== duration(null)));
-  return {
-    ...{ kind: 'table', of: 'results', title },
-    columns: [column.host, ...columns.map(([heading]) => heading)],
-    rows: hosts.map((host) => [host.name, ...columns.map(([, cell]) => cell(host))]),
-    minor: [column.walFsync],
-  };
+  const headings = [column.host, ...columns.map(([heading]) => heading)];
+  const rows = hosts.map((host) => [host.name, ...columns.map(([, cell]) => cell(host))]);
+  return { ...resultTable(title, headings, rows), minor: [column.walFsync] };
+}
+
+export function hostsSection({ verdict }: ReportInput): Markup | null {
+  const { placement, names } = verdict;
+  if (placement === undefined) return null;
+  const tables = hostTables(verdict);
+  return openPart(
+    tables[0]!.title,
+    placement.warnings.map((warning) => html`<p><strong>${sentence(warning, names)}</strong></p>`),
+    placement.notes.map((note) => html`<p class="lead">${sentence(note, names)}</p>`),
+    tables.map((table) => answerTable(table, 'tight wraps')),
+  );
 }

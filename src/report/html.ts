@@ -6,23 +6,23 @@ import { createHash } from 'node:crypto';
 import { formatDurationMs } from '../base/duration.ts';
 import type { Answer } from '../checks/answer.ts';
 import { text } from '../troubles/text/verdict.gen.ts';
+import { verdictSection } from './answer-html.ts';
+import { hostsSection } from './host-table.ts';
 import { html, type Markup, type MarkupValue, trusted } from './markup.ts';
+import { answerTable, openPart, part } from './page-parts.ts';
 import type { ReportInput } from './report-input.ts';
 import { requirementsSection } from './requirements.ts';
+import { hadLoad, stageTables, variantTable } from './run-answer.ts';
 import { drillSection } from './sections/drill.ts';
 import { breakdownSection, figuresSection, generatorSection } from './sections/figures.ts';
 import { failuresSection, findingsSection, thresholdsSection } from './sections/findings.ts';
-import { comparisonSection, percentileSection } from './sections/percentiles.ts';
-import { hostsSection } from './sections/hosts.ts';
-import { partsSection } from './sections/parts.ts';
-import { picture } from './sections/picture.ts';
 import { adviceOf, contextLine, nextSteps } from './sections/next-steps.ts';
+import { partsSection } from './sections/parts.ts';
+import { comparisonSection, percentileSection } from './sections/percentiles.ts';
+import { picture } from './sections/picture.ts';
 import { roundsSection } from './sections/rounds.ts';
 import { commandSection, environmentSection, workloadSection } from './sections/setting.ts';
 import { timelineSections } from './sections/timeline.ts';
-import { verdictSection } from './answer-html.ts';
-import { answerTable, openPart, part } from './page-parts.ts';
-import { hadLoad, stageTables, variantTable } from './run-answer.ts';
 import { sizingOf, sizingSection, sizingStyle, trialsSection } from './sizing.ts';
 import { pageHead } from './style.ts';
 import { minute, targetName, unique } from './words.ts';
@@ -91,10 +91,6 @@ const script = trusted(`<script>${pageScript}</script>`);
 
 /** A complete document, UTF-8. */
 export function renderHtml(input: ReportInput): string {
-  return `<!doctype html>\n${page(input).text}\n`;
-}
-
-function page(input: ReportInput): Markup {
   const { result, verdict: answer } = input;
   const { recommendation } = answer;
   const hasLoad = hadLoad(input);
@@ -102,7 +98,7 @@ function page(input: ReportInput): Markup {
   const tables = recommendation === null ? stageTables(input) : sizing === null ? [variantTable(recommendation)] : [];
   const { open, collapsed } = hasLoad ? loadSections(input) : { open: [], collapsed: [] };
   const hasAdvice = adviceOf(input).length > 0; // a mere suggestion for the next run follows the charts
-  return html`<html lang="en">
+  const page = html`<html lang="en">
     ${pageHead(`${sizing?.headline ?? answer.word ?? answer.verdict}: ${result.workload.name} on ${targetNames(input)}`, pageScriptSource, sizing === null ? '' : sizingStyle)}
     <body>
       ${masthead(input)}
@@ -117,6 +113,7 @@ function page(input: ReportInput): Markup {
       ${colophon(input)} ${script}
     </body>
   </html>`;
+  return `<!doctype html>\n${page.text}\n`;
 }
 
 /** For one target, the same evidence and notes as in the terminal. The key metrics show its thresholds. */

@@ -15,39 +15,22 @@ const stop = '<path d="M7.4 7.4h5.2v5.2H7.4z"/>';
 
 type Word = NonNullable<Answer['verdict' | 'word']>;
 
-/** The colour of an answer, as a class of the page. */
-export const tones: Readonly<Record<Word, string>> = {
-  PASS: 'pass',
-  READY: 'pass',
-  BETTER: 'pass',
-  SAME: 'pass',
-  MEASURED: 'unsure',
-  INCONCLUSIVE: 'unsure',
-  INTERRUPTED: 'unsure',
-  'NOT SURE': 'unsure',
-  INVALID: 'invalid',
-  WARNING: 'invalid',
-  FAIL: 'fail',
-  WORSE: 'fail',
-  'NOT READY': 'fail',
-  'CLEANUP FAILED': 'fail',
-};
-
-const ofVerdict: Readonly<Record<Word, string>> = {
-  PASS: check,
-  MEASURED: gauge,
-  FAIL: cross,
-  INVALID: bang,
-  INCONCLUSIVE: question,
-  INTERRUPTED: stop,
-  'CLEANUP FAILED': bang,
-  WARNING: bang,
-  READY: check,
-  'NOT READY': cross,
-  BETTER: check,
-  SAME: check,
-  WORSE: cross,
-  'NOT SURE': question,
+/** `tone` is the colour, as a class of the page. */
+export const badges: Readonly<Record<Word, { readonly tone: string; readonly icon: string }>> = {
+  PASS: { tone: 'pass', icon: check },
+  READY: { tone: 'pass', icon: check },
+  BETTER: { tone: 'pass', icon: check },
+  SAME: { tone: 'pass', icon: check },
+  MEASURED: { tone: 'unsure', icon: gauge },
+  INCONCLUSIVE: { tone: 'unsure', icon: question },
+  INTERRUPTED: { tone: 'unsure', icon: stop },
+  'NOT SURE': { tone: 'unsure', icon: question },
+  INVALID: { tone: 'invalid', icon: bang },
+  WARNING: { tone: 'invalid', icon: bang },
+  FAIL: { tone: 'fail', icon: cross },
+  WORSE: { tone: 'fail', icon: cross },
+  'NOT READY': { tone: 'fail', icon: cross },
+  'CLEANUP FAILED': { tone: 'fail', icon: bang },
 };
 
 const ofStatus: Readonly<Record<FindingStatus, string>> = {
@@ -60,17 +43,17 @@ const ofStatus: Readonly<Record<FindingStatus, string>> = {
 
 /** Hidden from screen readers, because it is next to the word. */
 export function verdictIcon(word: Word): Markup {
-  return drawn(ofVerdict[word], 'aria-hidden="true"');
+  return drawn(badges[word].icon);
 }
 
 /** With a text for screen readers, because it stands alone. */
 export function statusIcon(status: FindingStatus): Markup {
-  return html`<span class="icon is-${status}" title="${status}">${drawn(ofStatus[status], 'aria-hidden="true"')}</span
+  return html`<span class="icon is-${status}" title="${status}">${drawn(ofStatus[status])}</span
     ><span class="hidden">${status}</span>`;
 }
 
-function drawn(path: string, attributes: string): Markup {
+function drawn(path: string): Markup {
   return trusted(
-    `<svg viewBox="0 0 20 20" fill="none" stroke="currentColor" stroke-width="1.9" stroke-linecap="round" stroke-linejoin="round" ${attributes}><circle cx="10" cy="10" r="8.8"/>${path}</svg>`,
+    `<svg viewBox="0 0 20 20" fill="none" stroke="currentColor" stroke-width="1.9" stroke-linecap="round" stroke-linejoin="round" aria-hidden="true"><circle cx="10" cy="10" r="8.8"/>${path}</svg>`,
   );
 }

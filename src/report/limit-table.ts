@@ -4,6 +4,7 @@ import { formatNumber, formatPerSecond, formatShare } from '../base/figures.ts';
 import type { TargetSummary } from '../bench/result/run-summary.ts';
 import type { Table } from '../checks/answer.ts';
 import type { Figure, TargetVerdict } from '../checks/verdict.ts';
+import { resultTable } from './answer-words.ts';
 import { duration, perSecond } from './words.ts';
 
 interface Measure {
@@ -25,28 +26,16 @@ export function limitTable(summary: TargetSummary, { thresholds }: TargetVerdict
     return [[name, measured, formatLimit(figure), status, excuse ?? (remark || '')]];
   });
   const columns = ['', 'measured', thresholds.length === 0 ? '' : 'limit', '', ''];
-  return {
-    kind: 'table',
-    title: 'Key metrics',
-    of: 'results',
-    columns,
-    rows: rows.map(([name, ...cells]) => [`  ${name}`, ...cells]),
-  };
+  const indented = rows.map(([name, ...cells]) => [`  ${name}`, ...cells]);
+  return resultTable('Key metrics', columns, indented);
 }
 
 export function formatLimit({ unit, limit }: Figure): string {
   return { ms: formatDurationMs, perSec: formatPerSecond, fraction: formatShare }[unit](limit);
 }
 
-function measuresOf({
-  achievedPerSec,
-  latency,
-  service,
-  watch,
-  errors,
-  unsent,
-  errorFraction,
-}: TargetSummary): readonly Measure[] {
+function measuresOf(summary: TargetSummary): readonly Measure[] {
+  const { achievedPerSec, latency, service, watch, errors, unsent, errorFraction } = summary;
   const { p50, p99, max } = latency.summary;
   const serviceMs = service.summary.max ?? Infinity;
   const queueing = serviceMs < (max ?? 0) / 2 && `${duration(serviceMs)} without the time in the queue`;

@@ -4,26 +4,21 @@ import { formatNumber, formatShare } from '../base/figures.ts';
 import type { Answer, Incident, Period, PeriodChart } from '../checks/answer.ts';
 import { capitalized, doubtLines, sentence } from './answer-words.ts';
 import { bytesAxis, countLabel, latencyLabel, linearAxis, logAxis } from './charts/axes.ts';
-import type { Line } from './charts/line.ts';
+import { type Line, targetColors } from './charts/line.ts';
 import { type Band, bandChart, metricChart, type PeriodPlace } from './charts/period-chart.ts';
 import { layoutsFor } from './charts/svg.ts';
 import { statusIcon } from './icons.ts';
-import { html, type Markup, type MarkupValue, prose } from './markup.ts';
+import { html, type Markup, prose } from './markup.ts';
 import { answerTable } from './page-parts.ts';
 import { chronologyOf, chronologyTable, describePeriod } from './period-words.ts';
 
-const colors = ['--c1', '--c2', '--c3', '--c4', '--c5'];
 const nameCharsMax = 22;
 /** Above this ratio of peak to median, a linear axis would hide the normal latency. */
 const linearRatioMax = 20;
 
+/** Each member has the same color in every chart. */
 export function periodSections(period: Period, answer: Pick<Answer, 'causes' | 'names'>): Markup {
-  const { timeline, metrics } = drawPeriod(period, answer.names);
-  return html`${timeline} ${causeSection(period, answer)} ${metrics}`;
-}
-
-/** `names` are those of all members. Each has the same color in every chart. */
-function drawPeriod(period: Period, names: readonly string[]): Record<'timeline' | 'metrics', MarkupValue> {
+  const { names } = answer;
   const { fromMs, toMs, charts } = period;
   const incidents = chronologyOf(period);
   const named = [
@@ -37,7 +32,7 @@ function drawPeriod(period: Period, names: readonly string[]): Record<'timeline'
   const labels = shortNames(everyName);
   const look = (member: string): Pick<Line, 'name' | 'color'> => {
     const i = everyName.indexOf(member);
-    return { name: labels[i]!, color: colors[i % colors.length]! };
+    return { name: labels[i]!, color: targetColors[i % targetColors.length]! };
   };
   const layouts = layoutsFor(labels);
   const place = (id: string, label: string): PeriodPlace => ({ id, label, layouts, fromMs, toMs });
@@ -51,7 +46,10 @@ function drawPeriod(period: Period, names: readonly string[]): Record<'timeline'
       const stepMs = (toMs - fromMs) / Math.max(1, values.length - 1);
       return { ...look(member), points: values.map((value, at) => [at * stepMs, value]) };
     });
-    return strip(each.title, metricChart(place(`metric${i}`, each.title), { ...scaled(lines, each.unit), bands }));
+    return strip(
+      each.title,
+      metricChart(place(`metric${i}`, each.title), { lines, yAxis: axisFor(lines, each.unit), bands }),
+    );
   });
   const timeline =
     incidents.length > 0 &&
@@ -66,7 +64,7 @@ function drawPeriod(period: Period, names: readonly string[]): Record<'timeline'
     <p class="lead">Times are in UTC. ${incidents.length > 0 && 'The incidents are shaded.'}</p>
     ${strips}
   </section>`;
-  return { timeline, metrics };
+  return html`${timeline} ${causeSection(period, answer)} ${metrics}`;
 }
 
 /** Nothing for a period without incidents. */
@@ -112,25 +110,22 @@ function shortNames(names: readonly string[]): readonly string[] {
   return names.map((name) => (name.length <= nameCharsMax ? name : `${name.slice(0, nameCharsMax - 1)}…`));
 }
 
-function scaled(lines: readonly Line[], unit: PeriodChart['unit']): Omit<Parameters<typeof metricChart>[1], 'bands'> {
+function axisFor(lines: readonly Line[], unit: PeriodChart['unit']): ReturnType<typeof linearAxis> {
   const values = lines.flatMap(({ points }) => points.flatMap(([, value]) => value ?? []));
   const max = maxOf(values, 0) || 1;
   switch (unit) {
     case 'bytes':
-      return { lines, yAxis: bytesAxis(max) };
+      return bytesAxis(max);
     case 'share':
-      return { lines, yAxis: linearAxis({ max: Math.max(max, 0.03), format: formatShare }) };
+      return linearAxis({ max: Math.max(max, 0.03), format: formatShare });
     case 'count':
-      return {
-        lines,
-        yAxis: { ...linearAxis({ max, format: countLabel }), ...(max < 3 && { max: Math.ceil(max), interval: 1 }) },
-      };
+      return { ...linearAxis({ max, format: countLabel }), ...(max < 3 && { max: Math.ceil(max), interval: 1 }) };
     case 'per-second':
-      return { lines, yAxis: linearAxis({ max, format: (value) => `${formatNumber(value)}/s` }) };
+      return linearAxis({ max, format: (value) => `${formatNumber(value)}/s` });
     case 'ms': {
       const median = values.toSorted((a, b) => a - b)[values.length >> 1] ?? 0;
       const isLinear = values.some((value) => value <= 0) || max <= median * linearRatioMax;
-      return { lines, yAxis: isLinear ? linearAxis({ max, format: latencyLabel }) : logAxis(values, latencyLabel) };
+      return isLinear ? linearAxis({ max, format: latencyLabel }) : logAxis(values, latencyLabel);
     }
   }
 }

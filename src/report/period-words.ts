@@ -1,6 +1,7 @@
 /** How the terminal and the page write the times of a period. All are in UTC, so that a report reads the same everywhere. */
 import { roundNonZero } from '../base/figures.ts';
 import type { Cause, Incident, Period, Table } from '../checks/answer.ts';
+import { resultTable } from './answer-words.ts';
 
 /** Beyond this, the samples are too far apart to show seconds. */
 const secondsShownMs = 3 * 3_600_000;
@@ -39,8 +40,7 @@ export function chronologyTable(period: Period): Table {
     title,
     members.length === 0 ? 'all' : members.join(', '),
   ]);
-  const columns = ['start (UTC)', 'end', 'duration', 'incident', 'members'];
-  return { kind: 'table', title: 'Incidents', of: 'results', columns, rows };
+  return resultTable('Incidents', ['start (UTC)', 'end', 'duration', 'incident', 'members'], rows);
 }
 
 /** Has a date only if the span began on another day. */

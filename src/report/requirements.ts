@@ -4,7 +4,7 @@ import type { Resource } from '../bench/result/member-usage.ts';
 import type { Block, Table } from '../checks/answer.ts';
 import type { Requirements, RunVerdict } from '../checks/verdict.ts';
 import { text } from '../troubles/text/requirements.gen.ts';
-import { sentence } from './answer-words.ts';
+import { resultTable, sentence } from './answer-words.ts';
 import { html, type Markup } from './markup.ts';
 import { answerTable, openPart } from './page-parts.ts';
 
@@ -49,12 +49,9 @@ function requirementsTable({ members, recommended }: Requirements): Table {
     [name, ...cells((resource) => used[resource]?.sustained)],
     [text.row.peak, ...cells((resource) => used[resource]?.peak)],
   ]);
-  return {
-    ...{ kind: 'table', of: 'results', title: text.title },
-    columns: [text.column.member, ...resources.map((resource) => text.column[resource])],
-    rows: [...rows, [text.row.recommended, ...cells((resource) => recommended[resource])]],
-    chosen: [...rows.map(() => false), true],
-  };
+  const columns = [text.column.member, ...resources.map((resource) => text.column[resource])];
+  const last = [text.row.recommended, ...cells((resource) => recommended[resource])];
+  return { ...resultTable(text.title, columns, [...rows, last]), chosen: [...rows.map(() => false), true] };
 }
 
 export function requirementsSection(requirements: Requirements): Markup {

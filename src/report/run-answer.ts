@@ -4,6 +4,9 @@ import { formatList, formatNumber } from '../base/figures.ts';
 import { groupBy } from '../base/group-by.ts';
 import type { Answer, Block, Table } from '../checks/answer.ts';
 import type { Recommendation, TargetVerdict } from '../checks/verdict.ts';
+import { text as timeoutsText } from '../troubles/text/timeouts.gen.ts';
+import { text } from '../troubles/text/variants.gen.ts';
+import { resultTable } from './answer-words.ts';
 import { hostTables } from './host-table.ts';
 import type { ReportInput } from './report-input.ts';
 import { requirementsBlocks } from './requirements.ts';
@@ -19,10 +22,7 @@ import {
   phaseTitles,
   ratio,
   ratioInterval,
-  unique,
 } from './words.ts';
-import { text as timeoutsText } from '../troubles/text/timeouts.gen.ts';
-import { text } from '../troubles/text/variants.gen.ts';
 
 /** For `--all`: with the remedies, the setting and the figures, which the page shows in parts of their own. */
 export function wholeAnswerOf(input: ReportInput): Answer {
@@ -75,12 +75,9 @@ const minor = [interval, 'server CPU/op', 'p99.9', heartbeat, range, 'offered', 
 /** The variants, rates or runs that are compared, side by side. */
 export function variantTable({ title, of, outcome, columns, rows }: Recommendation): Table {
   const first = of ?? (outcome !== undefined ? 'run' : title === undefined ? 'variant' : 'rate');
-  return {
-    ...{ kind: 'table', title: title ?? 'Variants', of: 'results', minor },
-    columns: [first, ...columns],
-    rows: rows.map(({ name, cells }) => [name, ...cells]),
-    chosen: rows.map(({ chosen }) => chosen),
-  };
+  const named = rows.map(({ name, cells }) => [name, ...cells]);
+  const table = resultTable(title ?? 'Variants', [first, ...columns], named);
+  return { ...table, minor, chosen: rows.map(({ chosen }) => chosen) };
 }
 
 /** A row for each target, followed by its `details`. */
@@ -94,14 +91,7 @@ export function figureTable(summaries: ReportInput['summaries'], details = detai
       ...details(summary),
     ];
   });
-  return {
-    kind: 'table',
-    title: 'Key metrics',
-    of: 'results',
-    columns: ['target', ...phaseTitles, 'server CPU/op'],
-    rows,
-    minor,
-  };
+  return { ...resultTable('Key metrics', ['target', ...phaseTitles, 'server CPU/op'], rows), minor };
 }
 
 function detailRows({ model, latency, service, phases, operations }: ReportInput['summaries'][number]): Table['rows'] {
@@ -116,8 +106,7 @@ function maintenanceTable({ curves }: ReportInput): Table {
   const rows = curves.flatMap(({ maintenance }) =>
     maintenance.map(({ kind, endpoint, toMs, tookMs }) => [kind, endpoint, formatClock(toMs), duration(tookMs)]),
   );
-  const columns = ['maintenance', 'member', 'finished by', 'duration on the server'];
-  return { kind: 'table', title: 'Maintenance', of: 'results', columns, rows };
+  return resultTable('Maintenance', ['maintenance', 'member', 'finished by', 'duration on the server'], rows);
 }
 
 function percentiles({ summary: { p50, p99, p999, max } }: ReportInput['summaries'][number]['latency']): string[] {
@@ -132,7 +121,7 @@ function judgements(target: TargetVerdict, of: string): readonly Block[] {
     ...(withoutDelay === null ? [] : [['', '', `${withoutDelay} excluding load generator delay`]]),
   ]);
   return [
-    { kind: 'table', title: `thresholds${of}`, of: 'results', columns: [], rows },
+    resultTable(`thresholds${of}`, [], rows),
     ...(of === '' ? [ownWarnings(target)] : []),
     { kind: 'output', title: `etcdctl check perf would have printed${of || ` for ${target.tested}`}`, lines: oldTool },
   ];
@@ -152,8 +141,7 @@ function sharedWarnings(targets: readonly TargetVerdict[]): Block {
   const all = targets.flatMap(({ label: target, findings }) =>
     findings.flatMap((finding) => (finding.status === 'warn' ? [{ target, finding }] : [])),
   );
-  const findings = unique(all.map(({ finding }) => finding.id)).map((id) => {
-    const found = all.filter((each) => each.finding.id === id);
+  const findings = [...groupBy(all, ({ finding }) => finding.id).values()].map((found) => {
     const { target, finding } = found[0]!;
     const who = found.length === 1 ? target : `${target}, and ${found.length - 1} more`;
     return { ...finding, evidence: `${finding.evidence} (${who})`, remedy: null };
@@ -167,5 +155,5 @@ function ratioTable({ result, summaries }: ReportInput): Table {
     ratioInterval(low, high),
   ]);
   const columns = [result.roundsAsked > 1 ? 'ratio per round' : 'ratio', 'metric', 'value', '95 % interval'];
-  return { kind: 'table', title: 'Ratios', of: 'results', columns, rows, minor };
+  return { ...resultTable('Ratios', columns, rows), minor };
 }

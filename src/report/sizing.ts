@@ -5,7 +5,7 @@ import type { RateSearch } from '../bench/result/result.ts';
 import type { Sizing } from '../checks/verdict.ts';
 import { headline } from './answer-html.ts';
 import { sentence } from './answer-words.ts';
-import { statusIcon, tones, verdictIcon } from './icons.ts';
+import { badges, statusIcon, verdictIcon } from './icons.ts';
 import { html, type Markup, prose } from './markup.ts';
 import { num, part, table } from './page-parts.ts';
 import type { ReportInput } from './report-input.ts';
@@ -54,7 +54,7 @@ export function sizingSection(sizing: Sizing, { result, verdict }: ReportInput):
     ['What was tested', [verdict.targets[0]?.tested, ...(verdict.targets[0]?.where ?? [])].join(', ')],
     ['Notes', ...verdict.notes],
   ];
-  return html`<section class="verdict ${tones[like]}">
+  return html`<section class="verdict ${badges[like].tone}">
       <p class="badge">${verdictIcon(like)}${word}</p>
       ${headline(sentence(title, verdict.names))}
       ${[verdict.meaning, ...reasons, sizing.range].map((line) => line !== title && html`<p class="cause">${told(line)}</p>`)}

@@ -1,9 +1,11 @@
 /** The series of one round, as points over the seconds since its start. The point of a bucket is at its middle. */
 import { formatDurationMs } from '../base/duration.ts';
 import { groupBy } from '../base/group-by.ts';
+import { sum } from '../base/sum.ts';
 import type {
   EventResult,
   HostSample,
+  HostSeries,
   PhaseResult,
   RoundResult,
   ServerSample,
@@ -32,11 +34,7 @@ export function hasPreload({ preload, prefixes = {} }: Workload): boolean {
 }
 
 export function timeFrame(round: RoundResult, curves: TargetCurves, isPreloaded = false): TimeFrame {
-  const ends = round.phases.map(
-    (phase) =>
-      phase.offsetMs +
-      Math.max(lastMs(phase, Math.max(phase.elapsedMs, phase.scheduledMs)), phase.events?.elapsedMs ?? 0),
-  );
+  const ends = round.phases.map((phase) => phase.offsetMs + Math.max(drawnMs(phase), phase.events?.elapsedMs ?? 0));
   const endMs = Math.max(1000, ...ends);
   return {
     endSec: endMs / 1e3,
@@ -57,7 +55,7 @@ export function timeFrame(round: RoundResult, curves: TargetCurves, isPreloaded 
 
 /** Until the next phase begins, which waits for the last answer. */
 function warmUpSpan(phase: PhaseResult, next: PhaseResult | undefined): TimeFrame['warmUps'][number] {
-  const endMs = next?.offsetMs ?? phase.offsetMs + lastMs(phase, Math.max(phase.elapsedMs, phase.scheduledMs));
+  const endMs = next?.offsetMs ?? phase.offsetMs + drawnMs(phase);
   return { fromSec: phase.offsetMs / 1e3, toSec: endMs / 1e3, name: 'warm-up' };
 }
 
@@ -105,10 +103,12 @@ function apart(timesMs: readonly number[]): readonly number[] {
   return kept;
 }
 
-/** A figure of each bucket, such as its p99. */
-export function bucketPoints(round: RoundResult, of: (bucket: TimeBucket) => number | null): readonly Point[] {
+type LatencyField = 'p50Ms' | 'p90Ms' | 'p99Ms' | 'maxMs';
+
+/** A latency of each bucket, such as its p99. */
+export function bucketPoints(round: RoundResult, field: LatencyField): readonly Point[] {
   return round.phases.flatMap((phase) =>
-    phase.timeline.buckets.map((bucket, i): Point => [bucketMiddleSec(phase, i), of(bucket)]),
+    phase.timeline.buckets.map((bucket, i): Point => [bucketMiddleSec(phase, i), bucket[field]]),
   );
 }
 
@@ -116,11 +116,11 @@ export function bucketPoints(round: RoundResult, of: (bucket: TimeBucket) => num
  * A percentile of each bucket. After the last request was due only the slow ones are still to be answered: their median would
  * look as if all had become slow.
  */
-export function percentilePoints(round: RoundResult, of: (bucket: TimeBucket) => number | null): readonly Point[] {
+export function percentilePoints(round: RoundResult, field: LatencyField): readonly Point[] {
   return round.phases.flatMap((phase) => {
     const { buckets, bucketMs } = phase.timeline;
     const isTail = (i: number): boolean => phase.model === 'open' && i > 0 && i * bucketMs >= phase.scheduledMs;
-    return buckets.map((bucket, i): Point => [bucketMiddleSec(phase, i), isTail(i) ? null : of(bucket)]);
+    return buckets.map((bucket, i): Point => [bucketMiddleSec(phase, i), isTail(i) ? null : bucket[field]]);
   });
 }
 
@@ -132,10 +132,10 @@ export function peaks(round: RoundResult, points: readonly Point[]): readonly Po
 }
 
 /** A value of each bucket of watch events, by their arrival time. */
-export function eventPoints(round: RoundResult, of: (bucket: TimeBucket) => number | null): readonly Point[] {
+export function eventPoints(round: RoundResult, field: LatencyField): readonly Point[] {
   return round.phases.flatMap(({ offsetMs, events }) => {
     const { bucketMs = 0, buckets = [] } = events?.timeline ?? {};
-    return buckets.map((bucket, i): Point => [(offsetMs + (i + 0.5) * bucketMs) / 1e3, of(bucket)]);
+    return buckets.map((bucket, i): Point => [(offsetMs + (i + 0.5) * bucketMs) / 1e3, bucket[field]]);
   });
 }
 
@@ -152,7 +152,7 @@ export function ratePoints(
     const { bucketMs, buckets } = phase.timeline;
     const size = Math.max(1, Math.round(ratePointMs(round) / bucketMs));
     const counts = buckets.map((bucket, i) => of(bucket, i, phaseIndex));
-    const sums = counts.flatMap((_, i) => (i % size === 0 ? [sum(counts.slice(i, i + size))] : []));
+    const sums = counts.flatMap((_, i) => (i % size === 0 ? [sum(counts.slice(i, i + size), (count) => count)] : []));
     return perSecond(
       phase,
       sums,
@@ -214,8 +214,8 @@ export function counterPoints({ server }: RoundResult, counter: Counter): readon
 }
 
 /** A figure of each of the host's samples. */
-export function hostPoints(round: RoundResult, of: (sample: HostSample) => number | null): readonly Point[] {
-  return round.host.samples.map((sample): Point => [sample.atMs / 1e3, of(sample)]);
+export function hostPoints(host: HostSeries, of: (sample: HostSample) => number | null): readonly Point[] {
+  return host.samples.map((sample): Point => [sample.atMs / 1e3, of(sample)]);
 }
 
 /** The values that are known. */
@@ -260,21 +260,21 @@ function perSecond(phase: PhaseResult, counts: readonly number[], spanMs: number
 
 /** A second; more in long rounds and less in short ones, so that there are 20 to 100 points. */
 function ratePointMs({ phases }: RoundResult): number {
-  const elapsedMs = sum(phases.map((phase) => phase.elapsedMs));
+  const elapsedMs = sum(phases, (phase) => phase.elapsedMs);
   return Math.max(elapsedMs / 100, Math.min(1000, elapsedMs / 20));
-}
-
-function sum(counts: readonly number[]): number {
-  return counts.reduce((total, count) => total + count, 0);
 }
 
 function bucketMiddleSec(phase: PhaseResult, i: number): number {
   const { bucketMs } = phase.timeline;
-  const end = Math.min((i + 1) * bucketMs, lastMs(phase, Math.max(phase.scheduledMs, phase.elapsedMs)));
+  const end = Math.min((i + 1) * bucketMs, drawnMs(phase));
   return (phase.offsetMs + (i * bucketMs + end) / 2) / 1e3;
 }
 
 /** Errors may come after the end of the measured time: then the phase is drawn to its last bucket. */
 function lastMs({ timeline: { bucketMs, buckets } }: PhaseResult, endMs: number): number {
   return (buckets.length - 1) * bucketMs >= endMs ? buckets.length * bucketMs : endMs;
+}
+
+function drawnMs(phase: PhaseResult): number {
+  return lastMs(phase, Math.max(phase.elapsedMs, phase.scheduledMs));
 }

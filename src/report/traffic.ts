@@ -3,7 +3,7 @@ import { formatBytes, formatNumber, formatShare } from '../base/figures.ts';
 import type { Table } from '../checks/answer.ts';
 import type { CheckTraffic } from '../checks/check-verdict.ts';
 import { text } from '../troubles/text/traffic.gen.ts';
-import { sentence } from './answer-words.ts';
+import { resultTable, sentence } from './answer-words.ts';
 import { commandLine, html, type Markup, prose } from './markup.ts';
 import { answerTable } from './page-parts.ts';
 import { textTable, wrapText } from './text.ts';
@@ -47,11 +47,8 @@ function tables({ prefixes, keys }: CheckTraffic): readonly Table[] {
       formatShare(each.share),
     ]);
   const hot = keys.map((each) => [each.key, formatNumber(each.writesPerSec), formatBytes(each.bytesPerSec)]);
-  const all = [
-    { columns: ['prefix', 'writes/s', 'new', 'deleted', 'bytes/s', 'share'], rows: shown },
-    { columns: ['key', 'writes/s', 'bytes/s'], rows: hot },
-  ];
-  return all
-    .filter(({ rows }) => rows.length > 0)
-    .map((each) => ({ kind: 'table', title: '', of: 'results', ...each }));
+  return [
+    resultTable('', ['prefix', 'writes/s', 'new', 'deleted', 'bytes/s', 'share'], shown),
+    resultTable('', ['key', 'writes/s', 'bytes/s'], hot),
+  ].filter(({ rows }) => rows.length > 0);
 }

@@ -25,7 +25,7 @@ it('an error that comes after the measured time is drawn where it came', () => {
     service: [],
   };
   expect(timeFrame(round, curves).endSec).toBe(4);
-  expect(bucketPoints(round, () => 1).map(([at]) => at)).toEqual([0.5, 1.5, 2.5, 3.5]);
+  expect(bucketPoints(round, 'p99Ms').map(([at]) => at)).toEqual([0.5, 1.5, 2.5, 3.5]);
   expect(ratePoints(round, ({ errors }) => errors, 'elapsedMs')).toEqual([
     [0.5, 0],
     [1.5, 0],

@@ -63,27 +63,18 @@ export interface ValueScale {
 export function linearAxis({ min = 0, max, format }: ValueScale): EChartsCoreOption {
   const step = niceStep((max - min) / 3);
   const top = Math.ceil((max - min) / step - 1e-9) * step + min;
-  return {
-    type: 'value',
-    min,
-    max: top,
-    interval: step,
-    ...quietValueAxis,
-    axisLabel: { ...text, formatter: format, margin: 10 },
-  };
+  return steppedAxis({ min, max: top, format }, step);
 }
 
 /** From zero in two to four steps of a power of two: 256 MiB, 512 MiB, 768 MiB, 1 GiB. */
 export function bytesAxis(max: number): EChartsCoreOption {
   const step = 2 ** Math.max(0, Math.ceil(Math.log2(max / 4)));
-  return {
-    type: 'value',
-    min: 0,
-    max: Math.ceil(max / step) * step,
-    interval: step,
-    ...quietValueAxis,
-    axisLabel: { ...text, formatter: formatBytes, margin: 10 },
-  };
+  return steppedAxis({ min: 0, max: Math.ceil(max / step) * step, format: formatBytes }, step);
+}
+
+export function steppedAxis({ min, max, format }: Required<ValueScale>, interval: number): EChartsCoreOption {
+  const axisLabel = { ...text, formatter: format, margin: 10 };
+  return { type: 'value', min, max, interval, ...quietValueAxis, axisLabel };
 }
 
 /** Around the values, with figures at powers of ten: 1 ms, 10 ms, 100 ms. A short axis has figures at 2 and 5 too. */

@@ -2,7 +2,7 @@
 import { maxOf } from '../../base/extremes.ts';
 import type { Markup } from '../markup.ts';
 import { bottomAxis, countLabel, grid, latencyLabel, linearAxis } from './axes.ts';
-import { lineSeries } from './line.ts';
+import { dotSeries, lineSeries, type Point } from './line.ts';
 import { chart, layoutsFor } from './svg.ts';
 
 export interface HistoryLine {
@@ -20,6 +20,7 @@ const heightPx = 220;
 const daysShown = { wide: 7, narrow: 3 } as const;
 
 export function historyChart({ id, label, unit, values, days, levels }: HistoryLine): Markup {
+  const dots = values.map((value, i): Point => [i + 0.5, value]);
   return chart({
     ...{ id, label, layouts: layoutsFor([]) },
     height: () => heightPx,
@@ -36,14 +37,7 @@ export function historyChart({ id, label, unit, values, days, levels }: HistoryL
             ({ from, to, value }) =>
             lineSeries({ name: '', color: '--c2', width: 3, points: [[from, value], [to, value]] }), // prettier-ignore
           ),
-          {
-            type: 'scatter',
-            data: values.map((value, i) => [i + 0.5, value]),
-            silent: true,
-            symbolSize: 8,
-            itemStyle: { color: 'var(--c1)', opacity: 0.75 },
-            emphasis: { disabled: true },
-          },
+          dotSeries(dots, { color: '--c1', size: 8, opacity: 0.75 }),
         ],
       };
     },

@@ -36,6 +36,36 @@ export function lineSeries(line: Line): EChartsCoreOption {
   };
 }
 
+interface DotStyle {
+  readonly color: string;
+  readonly size: number | readonly [number, number];
+  readonly opacity?: number;
+  readonly symbol?: string;
+}
+
+export function dotSeries(
+  points: readonly Point[],
+  { color, size, opacity = 1, symbol = 'circle' }: DotStyle,
+): EChartsCoreOption {
+  return {
+    type: 'scatter',
+    data: points.map(([x, y]) => [x, y]),
+    silent: true,
+    symbol,
+    symbolSize: size,
+    itemStyle: { color: `var(${color})`, opacity },
+    emphasis: { disabled: true },
+  };
+}
+
+/** A series that shows only its labels. Without a symbol there is no label, so the symbol is transparent. */
+export const labelsOnly = {
+  type: 'scatter',
+  silent: true,
+  symbolSize: 1,
+  itemStyle: { color: 'transparent', opacity: 1 },
+};
+
 /** More than a chart has pixels. */
 const pointsMax = 1_200;
 
@@ -87,6 +117,11 @@ export function markSeries(marks: EChartsCoreOption): EChartsCoreOption {
   return { type: 'line', data: [], silent: true, ...marks };
 }
 
+/** Lines across the whole plot. */
+export function markLine(data: readonly EChartsCoreOption[]): EChartsCoreOption {
+  return { silent: true, symbol: 'none', data };
+}
+
 /** px between the middles of two labels of 12 px. */
 const spacingPx = 13;
 
@@ -110,10 +145,7 @@ export function endLabels(lines: readonly Line[], plot: LabelPlot): EChartsCoreO
     plot.heightPx,
   );
   return {
-    type: 'scatter',
-    silent: true,
-    symbolSize: 1, // without a symbol there is no label
-    itemStyle: { color: 'transparent', opacity: 1 },
+    ...labelsOnly,
     data: labels.map(({ line, last, wantedPx }, i) => ({
       value: [plot.x, last],
       label: {
@@ -153,4 +185,12 @@ function share({ type, min, max }: EChartsCoreOption, value: number): number {
   const log = type === 'log';
   const at = (each: number): number => (log ? Math.log10(each) : each);
   return Math.min(1, Math.max(0, (at(value) - at(min)) / (at(max) - at(min))));
+}
+
+/** Further targets share the last color. */
+export const targetColors = ['--c1', '--c2', '--c3', '--c4', '--c5'];
+
+/** Of a target, or of a member in the timeline: the same in all charts. */
+export function targetColor(index: number): string {
+  return targetColors[Math.min(index, targetColors.length - 1)]!;
 }

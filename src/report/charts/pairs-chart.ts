@@ -3,8 +3,8 @@ import { formatNumber } from '../../base/figures.ts';
 import type { RatioInterval } from '../../bench/measure/statistics.ts';
 import type { Narrowing } from '../../checks/verdict.ts';
 import type { Markup } from '../markup.ts';
-import { bottomAxis, grid, linearAxis, niceStep } from './axes.ts';
-import { endLabels, limitLine, type Line, lineSeries, markSeries } from './line.ts';
+import { bottomAxis, grid, niceStep, steppedAxis } from './axes.ts';
+import { dotSeries, endLabels, limitLine, type Line, lineSeries, markLine, markSeries, type Point } from './line.ts';
 import { chart, layoutsFor } from './svg.ts';
 
 const heightPx = 260;
@@ -21,13 +21,14 @@ export function pairsChart({ title, times, ratios, soFar, limit }: Narrowing): M
   const [least, most] = [Math.min(...shown) * 0.95, Math.max(...shown) * 1.05];
   const interval = niceStep((most - least) / 6);
   const [min, top] = [Math.floor(least / interval) * interval, Math.ceil(most / interval) * interval];
-  const yAxis = { ...linearAxis({ min, max: top, format: (y) => `${formatNumber(y)} ×` }), max: top, interval };
+  const yAxis = steppedAxis({ min, max: top, format: (y) => `${formatNumber(y)} ×` }, interval);
   const lines = [
     { ...line('mean', ({ value }) => value), dash: false, width: 2.5 },
     line(shown.includes(high!) ? 'at most' : '', ({ high }) => high),
     line(shown.includes(low!) ? 'at least' : '', ({ low }) => low),
   ];
   const max = ratios.length + 0.5;
+  const dots = ratios.map((ratio, i): Point => [i + 1, ratio]);
   return chart({
     ...{ id: 'pairs', label: `${title}: ${times}`, layouts: layoutsFor(lines.map(({ name }) => name)) },
     height: () => heightPx,
@@ -39,13 +40,9 @@ export function pairsChart({ title, times, ratios, soFar, limit }: Narrowing): M
         xAxis: bottomAxis({ max, values, format: String }),
         yAxis,
         series: [
-          markSeries({ markLine: { silent: true, symbol: 'none', data: [limitLine(limit)] } }),
+          markSeries({ markLine: markLine([limitLine(limit)]) }),
           ...lines.map(lineSeries),
-          {
-            ...{ type: 'scatter', silent: true, symbolSize: 8, emphasis: { disabled: true } },
-            data: ratios.map((ratio, i) => [i + 1, ratio]),
-            itemStyle: { color: 'var(--c1)', opacity: 0.75 },
-          },
+          dotSeries(dots, { color: '--c1', size: 8, opacity: 0.75 }),
           endLabels(lines, { x: max, yAxis, heightPx: heightPx - marginsPx }),
         ],
       };

@@ -3,7 +3,16 @@ import { formatDurationMs } from '../../base/duration.ts';
 import type { CurvePoint } from '../../bench/measure/histogram.ts';
 import type { Markup } from '../markup.ts';
 import { bottomAxis, grid, latencyLabel, logAxis } from './axes.ts';
-import { endLabels, type Limit, limitLine, type Line, lineSeries, markSeries, withRoomForName } from './line.ts';
+import {
+  endLabels,
+  type Limit,
+  limitLine,
+  type Line,
+  lineSeries,
+  markLine,
+  markSeries,
+  withRoomForName,
+} from './line.ts';
 import { chart, type Layout, layoutsFor } from './svg.ts';
 
 export interface PercentileLine {
@@ -56,7 +65,7 @@ export function percentileChart({ id, label, lines, limits, marks }: PercentileC
       xAxis: shareAxis(layout, decades),
       yAxis,
       series: [
-        markSeries({ markLine: { silent: true, symbol: 'none', data: limits.map(limitLine) } }),
+        markSeries({ markLine: markLine(limits.map(limitLine)) }),
         ...drawn.map(lineSeries),
         endLabels(drawn, { x: decades, yAxis, heightPx: heightOf(layout) - topPx - axisPx }),
         ...(layout.narrow ? [] : [markDots(marks)]),

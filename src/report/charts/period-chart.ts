@@ -2,7 +2,7 @@
 import type { EChartsCoreOption } from 'echarts/core';
 import type { Markup } from '../markup.ts';
 import { bottomAxis, grid, text } from './axes.ts';
-import { endLabels, type Line, lineSeries, markSeries } from './line.ts';
+import { endLabels, labelsOnly, type Line, lineSeries, markSeries } from './line.ts';
 import { chart, type ChartSpec, type Layout, textWidth } from './svg.ts';
 
 /** The x values are milliseconds since `fromMs`. */
@@ -58,7 +58,8 @@ export function bandChart(place: PeriodPlace, lanes: readonly BandLane[]): Marku
           ]),
         ),
         {
-          ...{ type: 'scatter', silent: true, z: 5, symbolSize: 1, itemStyle: { color: 'transparent', opacity: 1 } },
+          ...labelsOnly,
+          z: 5,
           data: lanes.flatMap(({ bands }, i) => bandLabels(bands, middleOf(i), { place, layout })),
         },
         endLabels(names, { x: lengthMs, yAxis, heightPx: lanes.length * lanePx }),

@@ -2,9 +2,9 @@
 import type { EChartsCoreOption } from 'echarts/core';
 import type { Dots } from '../../checks/verdict.ts';
 import type { Markup } from '../markup.ts';
-import { countLabel, grid, latencyLabel, niceStep, text } from './axes.ts';
-import { markSeries } from './line.ts';
-import { chart, layoutsFor, type Layout } from './svg.ts';
+import { countLabel, grid, latencyLabel, niceStep, text, type ValueScale } from './axes.ts';
+import { dotSeries, markLine, markSeries } from './line.ts';
+import { chart, type Layout, layoutsFor } from './svg.ts';
 
 type DotRow = Dots['rows'][number] & { readonly color: string };
 
@@ -31,37 +31,25 @@ interface Rows<Row> {
 export function dotChart({ id, label, rows }: Rows<DotRow>, unit: Dots['unit']): Markup {
   const max = (Math.max(...rows.flatMap((row) => [...row.values, ...row.failed]), 0) || 1) * 1.05;
   const series = rows.flatMap((row, y) => [
-    dots(
+    dotSeries(
       row.values.map((value) => [value, y]),
       { color: row.color, size: 9, opacity: 0.55 },
     ),
-    ...row.failed.map((value) => dots([[value, y]], { color: '--fail', size: 10, symbol: 'diamond' })),
-    ...(row.ofAll === null ? [] : [dots([[row.ofAll, y]], { color: row.color, size: [3, 20], symbol: 'rect' })]),
+    ...row.failed.map((value) => dotSeries([[value, y]], { color: '--fail', size: 10, symbol: 'diamond' })),
+    ...(row.ofAll === null ? [] : [dotSeries([[row.ofAll, y]], { color: row.color, size: [3, 20], symbol: 'rect' })]),
   ]);
   return rowChart({ id, label, rows }, { min: 0, max, format: unit === 'ms' ? latencyLabel : countLabel }, series);
 }
 
 /** One row per ratio: its value, its 95 % interval, and the line at 1 where both are the same. */
 export function intervalChart({ id, label, rows }: Rows<IntervalRow>): Markup {
-  const atOne = markSeries({
-    markLine: {
-      silent: true,
-      symbol: 'none',
-      label: { show: false },
-      data: [{ xAxis: 1, lineStyle: { color: 'var(--axis)', width: 1, type: 'solid' } }],
-    },
-  });
+  const line = { xAxis: 1, lineStyle: { color: 'var(--axis)', width: 1, type: 'solid' } };
+  const atOne = markSeries({ markLine: { ...markLine([line]), label: { show: false } } });
   return rowChart({ id, label, rows }, ratioScale(rows), [atOne, ...rows.flatMap(intervalSeries)]);
 }
 
-interface Scale {
-  readonly min: number;
-  readonly max: number;
-  readonly format: (value: number) => string;
-}
-
 /** Around all intervals and 1, with some room at both ends. */
-function ratioScale(rows: readonly IntervalRow[]): Scale {
+function ratioScale(rows: readonly IntervalRow[]): Required<ValueScale> {
   const ends = rows.flatMap((row) => [row.value, row.low ?? row.value, row.high ?? row.value, 1]);
   const spread = Math.max(0.1, (Math.max(...ends) - Math.min(...ends)) * 0.15);
   const low = Math.max(0, Math.min(...ends) - spread);
@@ -73,7 +61,7 @@ function ratioScale(rows: readonly IntervalRow[]): Scale {
 
 function rowChart(
   { id, label, rows }: Rows<{ readonly name: string }>,
-  scale: Scale,
+  scale: Required<ValueScale>,
   series: readonly EChartsCoreOption[],
 ): Markup {
   return chart({
@@ -87,7 +75,7 @@ function rowChart(
 
 function intervalSeries({ value, low, high }: IntervalRow, y: number): EChartsCoreOption[] {
   const color = 'var(--c1)';
-  const dot = dots([[value, y]], { color: '--c1', size: 10 });
+  const dot = dotSeries([[value, y]], { color: '--c1', size: 10 });
   if (low === null || high === null) return [dot];
   const bar = {
     type: 'line',
@@ -103,28 +91,6 @@ function intervalSeries({ value, low, high }: IntervalRow, y: number): EChartsCo
     emphasis: { disabled: true },
   };
   return [bar, dot];
-}
-
-interface Look {
-  readonly color: string;
-  readonly size: number | readonly [number, number];
-  readonly opacity?: number;
-  readonly symbol?: string;
-}
-
-function dots(
-  data: readonly (readonly [number, number])[],
-  { color, size, opacity = 1, symbol = 'circle' }: Look,
-): EChartsCoreOption {
-  return {
-    type: 'scatter',
-    data: data.map(([x, y]) => [x, y]),
-    silent: true,
-    symbol,
-    symbolSize: size,
-    itemStyle: { color: `var(${color})`, opacity },
-    emphasis: { disabled: true },
-  };
 }
 
 function rowFrame(layout: Layout, rows: readonly { readonly name: string }[]): EChartsCoreOption {
@@ -143,7 +109,7 @@ function rowFrame(layout: Layout, rows: readonly { readonly name: string }[]): E
   };
 }
 
-function valueAxis(layout: Layout, { min, max, format }: Scale): EChartsCoreOption {
+function valueAxis(layout: Layout, { min, max, format }: Required<ValueScale>): EChartsCoreOption {
   return {
     type: 'value',
     min,

@@ -5,7 +5,7 @@ import { formatNumber } from '../../base/figures.ts';
 import type { RateSearch } from '../../bench/result/result.ts';
 import type { Markup } from '../markup.ts';
 import { bottomAxis, countLabel, grid, latencyLabel, logAxis, niceStep, text } from './axes.ts';
-import { limitLine, markSeries, withRoomForName } from './line.ts';
+import { limitLine, markLine, markSeries, withRoomForName } from './line.ts';
 import { chart, type Layout, layoutsFor } from './svg.ts';
 
 /** Null with fewer than two loads. The unthrottled trial is left out, because its latency is only queueing. */
@@ -35,7 +35,7 @@ export function searchChart({ goal, probes, parameter }: RateSearch): Markup | n
       xAxis: loadAxis(layout, title, maxOf(points.map(({ value }) => value))),
       yAxis: logAxis([...points.map(({ p99Ms }) => p99Ms), limit.value, withRoomForName(limit)], latencyLabel),
       series: [
-        markSeries({ markLine: { silent: true, symbol: 'none', data: [limitLine(limit)] } }),
+        markSeries({ markLine: markLine([limitLine(limit)]) }),
         { type: 'scatter', silent: true, emphasis: { disabled: true }, data: dots },
       ],
     }),

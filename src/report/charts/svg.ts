@@ -58,25 +58,20 @@ function draw({ id, label, height, option }: ChartSpec, layout: Layout): string 
   const drawing = init(null, null, { renderer: 'svg', ssr: true, ...size });
   try {
     drawing.setOption({ animation: false, ...option(layout) });
-    return tidied(drawing.renderToSVGString(), `${id}-${layout.narrow ? 'n' : 'w'}`, { ...size, label, layout });
+    const body = tidied(drawing.renderToSVGString(), `${id}-${layout.narrow ? 'n' : 'w'}`);
+    const kind = layout.narrow ? 'narrow' : 'wide';
+    return `<svg class="${kind}" role="img" aria-label="${escapeHtml(label)}" viewBox="0 0 ${size.width} ${size.height}">${body}</svg>`;
   } finally {
     drawing.dispose();
   }
-}
-
-interface Frame {
-  readonly width: number;
-  readonly height: number;
-  readonly label: string;
-  readonly layout: Layout;
 }
 
 /**
  * Removes what the library adds for interaction, and numbers ids by chart. The library counts charts of the process, so the
  * same result would not give the same bytes.
  */
-function tidied(svg: string, id: string, { width, height, label, layout }: Frame): string {
-  const body = svg
+function tidied(svg: string, id: string): string {
+  return svg
     .replace(/<style[\s\S]*?<\/style>/g, '')
     .replace(/<\/?svg[^>]*>/g, '')
     .replace(/<rect width="\d+" height="\d+" x="0" y="0" fill="none"><\/rect>/, '')
@@ -85,8 +80,6 @@ function tidied(svg: string, id: string, { width, height, label, layout }: Frame
     .replace(/\bzr\d+-/g, `${id}-`)
     .replace(/<defs >\s*<\/defs>/g, '')
     .replace(/\s*\n\s*/g, '');
-  const kind = layout.narrow ? 'narrow' : 'wide';
-  return `<svg class="${kind}" role="img" aria-label="${escapeHtml(label)}" viewBox="0 0 ${width} ${height}">${body}</svg>`;
 }
 
 /**

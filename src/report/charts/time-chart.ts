@@ -3,9 +3,19 @@ import type { EChartsCoreOption } from 'echarts/core';
 import type { Markup } from '../markup.ts';
 import type { TimeFrame } from '../timeline-series.ts';
 import { grid, text, timeAxis } from './axes.ts';
-import { endLabels, type Limit, limitLine, type Line, lineSeries, markSeries, type Point } from './line.ts';
-import { fittingNames, markLines, type NamedTime, rowPx } from './time-marks.ts';
+import {
+  endLabels,
+  labelsOnly,
+  type Limit,
+  limitLine,
+  type Line,
+  lineSeries,
+  markLine,
+  markSeries,
+  type Point,
+} from './line.ts';
 import { chart, type Layout, type Layouts, textWidth } from './svg.ts';
+import { fittingNames, markLines, type NamedTime, rowPx } from './time-marks.ts';
 
 /** px below a plot for the figures of its axis. */
 const axisPx = 24;
@@ -43,11 +53,7 @@ export function lineChart(place: TimePlace, { lines, yAxis, limits = [], height 
       series: [
         markSeries({
           markArea: shadedAreas(frame, layout, namesMarks),
-          markLine: {
-            silent: true,
-            symbol: 'none',
-            data: [...limits.map(limitLine), ...marksOf(frame, layout, namesMarks)],
-          },
+          markLine: markLine([...limits.map(limitLine), ...marksOf(frame, layout, namesMarks)]),
         }),
         ...lines.map(lineSeries),
         endLabels(lines, { x: frame.endSec, yAxis, heightPx: heightOf(layout) - top - axisPx }),
@@ -136,7 +142,7 @@ function laneSeries(
   return [
     markSeries({
       markArea: shadedAreas(frame, layout, named),
-      markLine: { silent: true, symbol: 'none', data: marksOf(frame, layout, named) },
+      markLine: markLine(marksOf(frame, layout, named)),
     }),
     ...[answered, failed, ...leading].map(lineSeries),
     ...spanSeries(disturbed, { frame, layout, max, tint: 'var(--invalid-tint)', ink: 'var(--invalid)' }),
@@ -167,15 +173,7 @@ function spanSeries(spans: readonly Away[], { frame, layout, max, tint, ink }: S
   const label = { ...text, position: 'inside', color: ink, textBorderColor: tint, textBorderWidth: 4 };
   return [
     markSeries({ markArea: { silent: true, z: -1, itemStyle: { color: tint, opacity: 1 }, data: areas } }),
-    {
-      type: 'scatter',
-      silent: true,
-      z: 5,
-      symbolSize: 1,
-      itemStyle: { color: 'transparent', opacity: 1 },
-      label,
-      data: names,
-    },
+    { ...labelsOnly, z: 5, label, data: names },
   ];
 }
 

@@ -22,10 +22,7 @@ interface Span {
 }
 
 /** Vertical lines. `taken` are names that stand there anyway. */
-export function markLines(
-  marks: readonly TimeMark[],
-  place: { readonly layout: Layout; readonly endSec: number; readonly taken: readonly NamedTime[] } | null,
-): readonly EChartsCoreOption[] {
+export function markLines(marks: readonly TimeMark[], place: Place | null): readonly EChartsCoreOption[] {
   const names = place === null ? [] : namesInRows(marks, place);
   return marks.map(({ atSec, color, dash = false, above = false }, i) => ({
     xAxis: atSec,
@@ -45,7 +42,11 @@ export function markLines(
 /** px between the two rows of names. */
 export const rowPx = 15;
 
-type Place = Parameters<typeof fittingNames>[1];
+interface Place {
+  readonly layout: Layout;
+  readonly endSec: number;
+  readonly taken: readonly NamedTime[];
+}
 
 function namesInRows(marks: readonly TimeMark[], place: Place): readonly string[] {
   const [upper, lower] = [true, false].map((row) => marks.filter(({ above = false }) => above === row));
@@ -67,7 +68,7 @@ export interface NamedTime {
  */
 export function fittingNames(
   marks: readonly Pick<TimeMark, 'atSec' | 'names'>[],
-  { layout, endSec, taken }: { readonly layout: Layout; readonly endSec: number; readonly taken: readonly NamedTime[] },
+  { layout, endSec, taken }: Place,
 ): readonly string[] {
   const spanOf = ({ atSec, name }: NamedTime): Span => {
     const middle = layout.left + (atSec / endSec) * (layout.width - layout.left - layout.right);

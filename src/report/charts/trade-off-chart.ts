@@ -3,8 +3,8 @@ import type { EChartsCoreOption } from 'echarts/core';
 import type { TradeOff, TradeOffAxis } from '../../checks/verdict.ts';
 import type { Markup } from '../markup.ts';
 import { countLabel, grid, latencyLabel, linearAxis, niceStep, text } from './axes.ts';
-import { limitLine, markSeries } from './line.ts';
-import { chart, layoutsFor, type Layout, textWidth } from './svg.ts';
+import { limitLine, markLine, markSeries } from './line.ts';
+import { chart, type Layout, layoutsFor, textWidth } from './svg.ts';
 
 const heightPx = 250;
 /** px around the plot, for the labels of the axes. */
@@ -39,9 +39,7 @@ export function tradeOffChart(tradeOff: TradeOff): Markup {
         xAxis,
         yAxis: { ...yAxis, ...named(y.title, 'end', 12) },
         series: [
-          markSeries({
-            markLine: { silent: true, symbol: 'none', data: limit === undefined ? [] : [limitLine(limit)] },
-          }),
+          markSeries({ markLine: markLine(limit === undefined ? [] : [limitLine(limit)]) }),
           ...points.flatMap((point, i) => pointSeries(point, names[i]!)),
         ],
       };

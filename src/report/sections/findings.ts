@@ -34,14 +34,10 @@ function thresholdTable({ thresholds }: TargetVerdict): Markup {
 }
 
 const thresholdColumns = [
-  ...[
-    { title: '', kind: 'state' },
-    { title: 'threshold', width: '36%' },
-  ],
-  ...[
-    { title: 'measured', kind: 'measured' },
-    { title: '', width: '36%' },
-  ],
+  { title: '', kind: 'state' },
+  { title: 'threshold', width: '36%' },
+  { title: 'measured', kind: 'measured' },
+  { title: '', width: '36%' },
 ];
 
 /** The limit stands at two thirds, so that headroom and excess are both seen. */

@@ -3,10 +3,10 @@ import { formatClock, formatDurationMs } from '../../base/duration.ts';
 import { formatNumber, roundNonZero } from '../../base/figures.ts';
 import type { EventResult, RoundResult } from '../../bench/result/result.ts';
 import type { Outage } from '../../checks/run/outages.ts';
-import { type Away, laneChart, type Lane } from '../charts/time-chart.ts';
+import { targetColor } from '../charts/line.ts';
+import { type Away, type Lane, laneChart } from '../charts/time-chart.ts';
 import { leadSpans, memberRates, valuesOf } from '../timeline-series.ts';
 import { memberNames } from '../words.ts';
-import { targetColor } from './percentiles.ts';
 import { rateScale, type Strip, type StripInput, whereNotZero } from './strip.ts';
 
 /** The rate of each member, when it was the leader, and when it was down. */

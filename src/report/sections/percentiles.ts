@@ -1,21 +1,14 @@
 /** Latency by percentile, and how much it depends on when the clock starts. */
 import type { LatencySummary } from '../../bench/result/result.ts';
 import type { TargetCurves, TargetSummary } from '../../bench/result/run-summary.ts';
+import { targetColor } from '../charts/line.ts';
 import { percentileChart, type PercentileLine, type PercentileMark } from '../charts/percentile-chart.ts';
-import { duration, shortLabels } from '../words.ts';
 import { html, type Markup } from '../markup.ts';
 import { num, part, table } from '../page-parts.ts';
 import type { ReportInput } from '../report-input.ts';
+import { duration, shortLabels } from '../words.ts';
 import { targetHeading } from './figures.ts';
 import { latencyLimits } from './strip.ts';
-
-/** Further targets share the last color. */
-export const targetColors = ['--c1', '--c2', '--c3', '--c4', '--c5'];
-
-/** Of a target, or of a member in the timeline: the same in all charts. */
-export function targetColor(index: number): string {
-  return targetColors[Math.min(index, targetColors.length - 1)]!;
-}
 
 /** The curve of every target; nothing when nothing was measured. */
 export function percentileSection(input: ReportInput): Markup | null {

@@ -3,13 +3,13 @@ import { formatDurationMs } from '../../base/duration.ts';
 import { formatNumber } from '../../base/figures.ts';
 import type { Dots } from '../../checks/verdict.ts';
 import { heatmap } from '../charts/heatmap.ts';
+import { targetColor } from '../charts/line.ts';
 import { pairsChart } from '../charts/pairs-chart.ts';
 import { dotChart } from '../charts/rounds-chart.ts';
 import { searchChart } from '../charts/search-chart.ts';
 import { tradeOffChart } from '../charts/trade-off-chart.ts';
 import { html, type Markup } from '../markup.ts';
 import type { ReportInput } from '../report-input.ts';
-import { targetColor } from './percentiles.ts';
 
 export function picture(input: ReportInput): Markup | null {
   const { result, verdict, summaries } = input;

@@ -1,10 +1,10 @@
 /** Several rounds and several targets: what each round reached, and how the first target compares with the others. */
+import { targetColor } from '../charts/line.ts';
 import { dotChart, intervalChart } from '../charts/rounds-chart.ts';
 import { html, type Markup } from '../markup.ts';
 import { num, part, table } from '../page-parts.ts';
 import type { ReportInput } from '../report-input.ts';
 import { labelOf, metricName, perSecond, ratio, ratioInterval } from '../words.ts';
-import { targetColor } from './percentiles.ts';
 
 /** Nothing for a single round. */
 export function roundsSection(input: ReportInput): Markup | null {

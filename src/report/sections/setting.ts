@@ -16,10 +16,8 @@ export function environmentSection({ result, summaries }: ReportInput): Markup {
   const parts = [
     ['Load generator host', machineFacts(result)] as const,
     ...result.targets.map((target, i) => {
-      return [
-        `Target${several ? ` ${i + 1}` : ''}: ${targetName(target.name)}`,
-        targetFacts(target, summaries[i]),
-      ] as const;
+      const title = `Target${several ? ` ${i + 1}` : ''}: ${targetName(target.name)}`;
+      return [title, targetFacts(target, summaries[i])] as const;
     }),
   ];
   const blocks = parts.map(
@@ -34,10 +32,11 @@ export function environmentSection({ result, summaries }: ReportInput): Markup {
 
 export function workloadSection({ result }: ReportInput): Markup {
   const { workload } = result;
+  const overrides: Fact[] = result.overrides.length === 0 ? [] : [['overrides', result.overrides.join(' ')]];
   return part(
     'Workload',
     html`<p class="lead">${workload.description === '' ? workload.name : workload.description}</p>`,
-    factTable([['file', result.workloadFile], ...overrideFacts(result), ...workloadFacts(workload)]),
+    factTable([['file', result.workloadFile], ...overrides, ...workloadFacts(workload)]),
     html`<details class="raw">
       <summary>Full workload definition, as run</summary>
       <pre>${JSON.stringify(workload, null, 2)}</pre>
@@ -50,7 +49,9 @@ export function commandSection({ result }: ReportInput): Markup {
   return part('Repeat this run', lead, commandLine(shellLine(result.command)));
 }
 
-function factTable(facts: readonly (readonly [name: string, value: string | Markup])[]): Markup {
+type FactRow = readonly [name: string, value: string | Markup];
+
+function factTable(facts: readonly FactRow[]): Markup {
   return html`<dl class="facts-table">
     ${facts.map(
       ([name, value]) =>
@@ -72,11 +73,8 @@ function machineFacts({ environment, tool }: RunResult): readonly Fact[] {
   ];
 }
 
-function targetFacts(
-  target: TargetInfo,
-  summary: TargetSummary | undefined,
-): readonly (readonly [string, string | Markup])[] {
-  const facts: (readonly [string, string | Markup])[] = [
+function targetFacts(target: TargetInfo, summary: TargetSummary | undefined): readonly FactRow[] {
+  const facts: FactRow[] = [
     ['version', summary?.server.version ?? 'unknown'],
     ['endpoints', target.endpoints.length === 0 ? 'none (the server never became ready)' : target.endpoints.join(', ')],
     ['transport', target.transport],
@@ -88,10 +86,6 @@ function targetFacts(
   const memory = summary?.server.rssBytes ?? null;
   if (memory !== null) facts.push(['peak memory', formatBytes(memory)]);
   return facts;
-}
-
-function overrideFacts({ overrides }: RunResult): readonly Fact[] {
-  return overrides.length === 0 ? [] : [['overrides', overrides.join(' ')]];
 }
 
 export type Fact = readonly [name: string, value: string];
@@ -106,7 +100,7 @@ export function workloadFacts(workload: Workload): readonly Fact[] {
     ]),
     [
       'clients',
-      `${formatNumber(workload.clients)} on ${formatCount(workload.connections, 'connection')}, ${spreadWords(workload)}`,
+      `${formatNumber(workload.clients)} on ${formatCount(workload.connections, 'connection')}, ${spreadWords[workload.spread]}`,
     ],
     ...(usesOwnKeys(workload)
       ? [['keys', keyWords(workload)] as const, ['values', sizeWords(workload.values)] as const]
@@ -199,8 +193,8 @@ function sizeWords(size: SizeSpec): string {
     : `${formatBytes(size.minBytes)} to ${formatBytes(size.maxBytes)}`;
 }
 
-function spreadWords({ spread }: Workload): string {
-  return { leader: 'all to the leader', followers: 'spread over the followers', all: 'spread over all endpoints' }[
-    spread
-  ];
-}
+const spreadWords = {
+  leader: 'all to the leader',
+  followers: 'spread over the followers',
+  all: 'spread over all endpoints',
+};

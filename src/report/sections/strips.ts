@@ -3,9 +3,8 @@ import { maxOf } from '../../base/extremes.ts';
 import { formatNumber, formatShare } from '../../base/figures.ts';
 import type { HostSample, HostSeries, RoundResult } from '../../bench/result/result.ts';
 import { bytesAxis, countLabel, latencyLabel, linearAxis, logAxis } from '../charts/axes.ts';
-import { withRoomForName, type Line, type Point } from '../charts/line.ts';
+import { type Line, type Point, targetColor, withRoomForName } from '../charts/line.ts';
 import { lineChart, type LineChart } from '../charts/time-chart.ts';
-import { memberNames } from '../words.ts';
 import {
   bucketPoints,
   counterPoints,
@@ -20,8 +19,8 @@ import {
   serverPoints,
   valuesOf,
 } from '../timeline-series.ts';
+import { memberNames } from '../words.ts';
 import { membersStrip } from './members-strip.ts';
-import { targetColor } from './percentiles.ts';
 import { rateScale, type Strip, type StripInput, whereNotZero } from './strip.ts';
 
 export function stripsOf(input: StripInput): readonly Strip[] {
@@ -61,20 +60,13 @@ export function overlaidStrips(targets: readonly Overlaid[]): readonly Strip[] {
       .map(({ name, color, round }): Line => ({ name, color, points: of(round) }))
       .filter((line) => hasValues(line.points));
   const rates = linesOf((round) => ratePoints(round, (bucket) => bucket.completed, 'elapsedMs'));
-  const latencies = linesOf((round) =>
-    positive(
-      peaks(
-        round,
-        bucketPoints(round, (bucket) => bucket.p99Ms),
-      ),
-    ),
-  );
-  const events = linesOf((round) => positive(eventPoints(round, (bucket) => bucket.p99Ms)));
+  const latencies = linesOf((round) => positive(peaks(round, bucketPoints(round, 'p99Ms'))));
+  const events = linesOf((round) => positive(eventPoints(round, 'p99Ms')));
   const syncs = linesOf((round) => positive(largest(serverPoints(round, (sample) => sample.walFsyncP99Ms))));
   const sizes = linesOf((round) => largest(serverPoints(round, (sample) => sample.dbSizeBytes)));
-  const { max, cut } = rateScale(rates.flatMap(({ points }) => valuesOf(points)));
+  const { max, cut } = rateScale(valuesIn(rates));
   const logStrip = (words: Omit<StripHeading, 'format'>, lines: readonly Line[]): Strip | null => {
-    const yAxis = logAxis(valuesOf(...lines.map(({ points }) => points)), latencyLabel);
+    const yAxis = logAxis(valuesIn(lines), latencyLabel);
     return lines.length === 0 ? null : lineStrip({ ...words, format: 'ms' }, { lines, yAxis, height: 160 });
   };
   const strips = [
@@ -127,17 +119,17 @@ function failureStrip({ round, errors }: StripInput): Strip | null {
 
 /** Null if all values are 0. */
 function rateStrip(heading: Omit<StripHeading, 'format'>, lines: readonly Line[]): Strip | null {
-  const max = maxOf(valuesOf(...lines.map(({ points }) => points)), 0);
+  const max = maxOf(valuesIn(lines), 0);
   if (max === 0) return null;
   const yAxis = linearAxis({ max: max * 1.02, format: countLabel });
   return lineStrip({ ...heading, format: 'rate' }, { lines, yAxis, height: 100 });
 }
 
 function latencyStrip({ round, limits }: StripInput): Strip {
-  const p50 = percentilePoints(round, (bucket) => bucket.p50Ms);
-  const p90 = percentilePoints(round, (bucket) => bucket.p90Ms);
-  const p99 = percentilePoints(round, (bucket) => bucket.p99Ms);
-  const max = bucketPoints(round, (bucket) => bucket.maxMs);
+  const p50 = percentilePoints(round, 'p50Ms');
+  const p90 = percentilePoints(round, 'p90Ms');
+  const p99 = percentilePoints(round, 'p99Ms');
+  const max = bucketPoints(round, 'maxMs');
   const values = valuesOf(p50, p90, p99, max);
   const samples = typicalCount(round);
   const open = round.phases.some((phase) => phase.model === 'open');
@@ -165,11 +157,11 @@ function latencyStrip({ round, limits }: StripInput): Strip {
 /** How late events came to the watchers. Null without watchers. */
 function eventStrip(round: RoundResult): Strip | null {
   const lines: readonly Line[] = [
-    { name: 'max', points: positive(eventPoints(round, (bucket) => bucket.maxMs)), color: '--pmax', width: 1 },
-    { name: 'p99', points: positive(eventPoints(round, (bucket) => bucket.p99Ms)), color: '--p99', width: 2 },
-    { name: 'p50', points: positive(eventPoints(round, (bucket) => bucket.p50Ms)), color: '--p50', width: 1.5 },
+    { name: 'max', points: positive(eventPoints(round, 'maxMs')), color: '--pmax', width: 1 },
+    { name: 'p99', points: positive(eventPoints(round, 'p99Ms')), color: '--p99', width: 2 },
+    { name: 'p50', points: positive(eventPoints(round, 'p50Ms')), color: '--p50', width: 1.5 },
   ];
-  const values = valuesOf(...lines.map(({ points }) => points));
+  const values = valuesIn(lines);
   if (values.length === 0) return null;
   return lineStrip(
     {
@@ -203,7 +195,7 @@ function diskLatencyStrip(
   { id, title, field, limitMs }: typeof walFsync | typeof backendCommit,
 ): Strip | null {
   const lines = perMember(round, 'p99', '--c2', (sample) => sample[field] || null); // a log axis has no 0
-  const values = valuesOf(...lines.map((line) => line.points));
+  const values = valuesIn(lines);
   if (values.length === 0) return null;
   const limits = maxOf(values) >= limitMs / 3 ? [{ value: limitMs, name: '' }] : [];
   const dotted = limits.length > 0 ? `; dotted line: etcd's recommended limit of ${limitMs} ms` : '';
@@ -220,7 +212,7 @@ function diskLatencyStrip(
 function proposalsStrip(round: RoundResult): Strip | null {
   const lines = perMember(round, 'pending', '--c4', (sample) => sample.proposalsPending);
   if (lines.length === 0) return null;
-  const max = maxOf(valuesOf(...lines.map((line) => line.points)), 4);
+  const max = maxOf(valuesIn(lines), 4);
   return lineStrip(
     { title: 'Proposals pending', unit: 'waiting for consensus', format: 'number' },
     { lines, yAxis: linearAxis({ max, format: countLabel }) },
@@ -232,7 +224,7 @@ function memberCpuStrip(round: RoundResult): Strip | null {
   if (round.server.series.length < 2) return null;
   const lines = memberLines(round, counterPoints(round, 'cpuSecondsTotal'));
   if (lines.length === 0) return null;
-  const max = maxOf(valuesOf(...lines.map((line) => line.points)), 0.1);
+  const max = maxOf(valuesIn(lines), 0.1);
   return lineStrip(
     { id: 'member-cpu', title: 'CPU usage by member', unit: 'cores in use', format: 'number' },
     { lines, yAxis: linearAxis({ max, format: formatNumber }) },
@@ -241,31 +233,20 @@ function memberCpuStrip(round: RoundResult): Strip | null {
 
 function cpuStrip({ round, cpuCount }: StripInput): Strip | null {
   const single = round.server.series.length < 2 && !isRemote(round);
-  const inCores = (share: number | null): number | null => (share === null ? null : share * cpuCount);
+  const hostLine = (name: string, field: 'cpuFraction' | 'ioWaitFraction' | 'stealFraction', color: string): Line => {
+    const points = hostPoints(round.host, ({ [field]: share }) => (share === null ? null : share * cpuCount));
+    return { name, points, color, width: 1.25 };
+  };
+  const server = single ? counterPoints(round, 'cpuSecondsTotal') : [];
   const lines: readonly Line[] = [
-    {
-      name: isRemote(round) ? 'load host' : 'host',
-      points: hostPoints(round, (sample) => inCores(sample.cpuFraction)),
-      color: '--c5',
-      width: 1.5,
-    },
-    ...(single
-      ? [{ name: 'server', points: counterPoints(round, 'cpuSecondsTotal')[0] ?? [], color: '--c1', width: 2 }]
-      : []),
-    {
-      name: 'I/O wait',
-      points: hostPoints(round, (sample) => inCores(sample.ioWaitFraction)),
-      color: '--c3',
-      width: 1.25,
-    },
-    { name: 'steal', points: hostPoints(round, (sample) => inCores(sample.stealFraction)), color: '--c2', width: 1.25 },
+    { ...hostLine(isRemote(round) ? 'load host' : 'host', 'cpuFraction', '--c5'), width: 1.5 },
+    ...server.map((points) => ({ name: 'server', points, color: '--c1', width: 2 })),
+    hostLine('I/O wait', 'ioWaitFraction', '--c3'),
+    hostLine('steal', 'stealFraction', '--c2'),
   ];
   const known = lines.filter((line) => hasValues(line.points));
   if (known.length === 0) return null;
-  const max = maxOf(
-    known.flatMap((line) => valuesOf(line.points)),
-    cpuCount,
-  );
+  const max = maxOf(valuesIn(known), cpuCount);
   return lineStrip(
     {
       id: 'cpu',
@@ -283,8 +264,7 @@ function isRemote({ server }: RoundResult): boolean {
 
 /** A line for the disk of each remote member, or one for that of this host. */
 function diskLines(round: RoundResult, field: keyof HostSample, filled = false): readonly Line[] {
-  const pointsOf = (host: HostSeries): readonly Point[] =>
-    hostPoints({ ...round, host }, (sample) => sample[field] ?? null);
+  const pointsOf = (host: HostSeries): readonly Point[] => hostPoints(host, (sample) => sample[field] ?? null);
   if (!isRemote(round)) return [{ name: 'writes', points: pointsOf(round.host), color: '--c2', filled }];
   return memberLines(
     round,
@@ -293,11 +273,8 @@ function diskLines(round: RoundResult, field: keyof HostSample, filled = false):
 }
 
 function diskStrip(round: RoundResult): Strip | null {
-  const valuesIn = (lines: readonly Line[]): readonly number[] => lines.flatMap(({ points }) => valuesOf(points));
-  const [lines, busy] = [
-    diskLines(round, 'diskWriteBytesPerSec', true),
-    valuesIn(diskLines(round, 'diskBusyFraction')),
-  ];
+  const lines = diskLines(round, 'diskWriteBytesPerSec', true);
+  const busy = valuesIn(diskLines(round, 'diskBusyFraction'));
   if (valuesIn(lines).length === 0) return null;
   const note = busy.length === 0 ? '' : `; peak device utilization ${formatShare(maxOf(busy))}`;
   return lineStrip(
@@ -330,7 +307,7 @@ function memoryStrip(round: RoundResult): Strip | null {
 
 function bytesStrip(words: Omit<StripHeading, 'format'>, lines: readonly Line[]): Strip | null {
   if (lines.length === 0) return null;
-  const max = maxOf(valuesOf(...lines.map(({ points }) => points)), 1);
+  const max = maxOf(valuesIn(lines), 1);
   return lineStrip({ ...words, format: 'bytes' }, { lines, yAxis: bytesAxis(max), height: 110 });
 }
 
@@ -382,4 +359,8 @@ function memberLines({ server }: RoundResult, points: readonly (readonly Point[]
 function largest(members: readonly (readonly Point[])[]): readonly Point[] {
   const peak = (points: readonly Point[]): number => maxOf(valuesOf(points), 0);
   return members.reduce((most, points) => (peak(points) > peak(most) ? points : most), []);
+}
+
+function valuesIn(lines: readonly Line[]): readonly number[] {
+  return lines.flatMap(({ points }) => valuesOf(points));
 }

@@ -5,15 +5,14 @@
 import { formatBytes, formatList, formatNumber, roundNonZero } from '../../base/figures.ts';
 import type { RoundResult } from '../../bench/result/result.ts';
 import type { MemberSummary, SeriesSummary } from '../../bench/result/server-summary.ts';
-import { type Point, thinned } from '../charts/line.ts';
+import { type Point, targetColor, targetColors, thinned } from '../charts/line.ts';
 import { type Layouts, layoutsFor } from '../charts/svg.ts';
 import type { TimePlace } from '../charts/time-chart.ts';
 import { html, jsonBlock, type Markup, type MarkupValue } from '../markup.ts';
 import { num, openPart, part, table } from '../page-parts.ts';
 import type { ReportInput } from '../report-input.ts';
-import { hasPreload, serverPoints, type TimeFrame, timeFrame, valuesOf } from '../timeline-series.ts';
+import { hasPreload, serverPoints, timeFrame, type TimeFrame, valuesOf } from '../timeline-series.ts';
 import { duration, memberNames, shortLabels, targetName, unknown } from '../words.ts';
-import { targetColor, targetColors } from './percentiles.ts';
 import { latencyLimits, type Strip, type StripId } from './strip.ts';
 import { overlaidStrips, stripsOf } from './strips.ts';
 
