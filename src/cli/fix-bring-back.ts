@@ -55,7 +55,7 @@ export async function bringBackCommand(request: Request, interrupts: Interrupts)
     const recovery = await Recovery.plan({ subject, past, client, isRestarted: flags.has('restarted') });
     progress.clear();
     if (recovery.left.length > 0) quota = await WriteQuota.open(cluster, evidence, recovery.left);
-    if (!flags.has('json')) showPlan(recovery, { subject, past, quotaNotes: quota?.notes ?? [] });
+    if (!flags.has('json')) showPlan(recovery, subject, past, quota?.notes ?? []);
     let code: number = ExitCode.pass;
     try {
       if (quota !== null && (flags.has('json') ? flags.has('yes') : await isAgreed(flags)))
@@ -88,11 +88,9 @@ function revisionIn(flags: TypedFlags): number | null {
 
 function showPlan(
   { first, afterRestart, away, left, formerCount }: Recovery,
-  {
-    subject,
-    past,
-    quotaNotes,
-  }: { readonly subject: string; readonly past: Past; readonly quotaNotes: readonly string[] },
+  subject: string,
+  past: Past,
+  quotaNotes: readonly string[],
 ): void {
   const lacks = left.length + away.size;
   const lacking =

@@ -4,13 +4,10 @@ import { createInterface } from 'node:readline/promises';
 import { failFast } from '../base/shell-line.ts';
 import { printable, wrapText } from '../report/text.ts';
 import type { TypedFlags } from './flags.ts';
-import { columnsOf } from './output.ts';
-
-const textWidthMax = 120;
+import { textWidth } from './output.ts';
 
 export function print(prefix: string, text: string): void {
-  const width = Math.min(columnsOf(process.stdout, 100), textWidthMax);
-  process.stdout.write(printable(`${wrapText(prefix, text, width).join('\n')}\n`));
+  process.stdout.write(printable(`${wrapText(prefix, text, textWidth()).join('\n')}\n`));
 }
 
 /** Lines to type are not wrapped, so that they can be pasted. */

@@ -12,6 +12,7 @@ import { refused } from '../fix/procedure.ts';
 import { isComplete, withSalvage } from '../fix/salvage-directory.ts';
 import { writeAtomically } from '../fix/saved-copy.ts';
 import { tableLines } from '../report/answer-text.ts';
+import { resultTable } from '../report/answer-words.ts';
 import { renderSummary } from '../report/summary-text.ts';
 import type { Salvage } from '../salvage/salvage.ts';
 import { text } from '../troubles/text/salvage.gen.ts';
@@ -25,11 +26,9 @@ const spansMax = 5;
 
 /** Returns the exit code. */
 export async function fixSalvage(path: string, flags: TypedFlags, interrupts: Interrupts): Promise<number> {
-  const [directory, out, includesDeleted] = [
-    dataDirectoryAt(path) ?? path,
-    flags.text('out'),
-    flags.has('include-deleted'),
-  ];
+  const directory = dataDirectoryAt(path) ?? path;
+  const out = flags.text('out');
+  const includesDeleted = flags.has('include-deleted');
   if (out === null) throw refused(text.noOutput, text.outputRemedy);
   if (existsSync(out)) throw refused(text.exists({ out }), text.outputRemedy);
   if (resolve(out).startsWith(resolve(directory) + sep)) throw refused(text.inside({ out }), text.outputRemedy);
@@ -129,8 +128,5 @@ function prefixTable({ keys, doubts }: Salvage): readonly string[] {
         ...[all - open.length, open.length - deleted, deleted].map((count) => formatNumber(count)),
       ];
     });
-  return tableLines(
-    { kind: 'table', title: '', of: 'results', columns: ['prefix', 'certain', 'uncertain', 'possibly deleted'], rows },
-    true,
-  ).slice(1);
+  return tableLines(resultTable('', ['prefix', 'certain', 'uncertain', 'possibly deleted'], rows), true).slice(1);
 }

@@ -2,24 +2,19 @@
 import { lookup } from 'node:dns/promises';
 import { untilAborted } from '../base/clock.ts';
 import { messageOf, systemCodeOf } from '../base/failure.ts';
-import { goQuote } from '../flags/go-values.ts';
 import { bool, type CtlFlag, text } from '../ctl/command.ts';
 import { recordsFor } from '../ctl/discovery.ts';
-import { FlagError, parseWords } from '../ctl/flags.ts';
-import { flagLines } from '../ctl/help.ts';
+import { parseWords } from '../ctl/flags.ts';
+import { goQuote } from '../flags/go-values.ts';
 import { Gateway, type GatewayEndpoint } from '../proxy/gateway.ts';
 import { usableRecords } from '../proxy/usable-records.ts';
 import type { Interrupts } from './interrupts.ts';
+import { durationFlag, proxyLog, Refused, startProxy } from './proxy-start.ts';
 
 const flags: readonly CtlFlag[] = [
   text('listen-addr', '127.0.0.1:23790', 'address to listen on for clients'),
   { ...text('endpoints', '127.0.0.1:2379', 'comma-separated client endpoints of the members'), isList: true },
-  {
-    name: 'retry-delay',
-    kind: 'duration',
-    default: '1m0s',
-    help: 'how long to wait before retrying a failed endpoint',
-  },
+  durationFlag('retry-delay', '1m0s', 'how long to wait before retrying a failed endpoint'),
   text('discovery-srv', '', 'domain whose DNS SRV records list the members'),
   text('discovery-srv-name', '', 'suffix of the SRV service name'),
   bool('insecure-discovery', 'also accept SRV records of members without TLS'),
@@ -27,27 +22,9 @@ const flags: readonly CtlFlag[] = [
 ];
 
 const summary = 'Run a TCP proxy that gives clients one address for all members.';
-const usage = `Usage:\n  bench gateway start [flags]\n\nFlags:\n${flagLines(flags).join('\n')}\n`;
 
-/** A mistake. etcd prints these on standard output. */
-class Refused extends Error {}
-
-export async function gatewayCommand(words: readonly string[], interrupts: Interrupts): Promise<number> {
-  const at = words.indexOf('start'); // flags may stand before it
-  if (at === -1 || words.includes('--help') || words.includes('-h')) {
-    process.stdout.write(`${summary}\n\n${usage}`);
-    return 0;
-  }
-  try {
-    return await start(words.toSpliced(at, 1), interrupts);
-  } catch (thrown) {
-    if (thrown instanceof Refused) process.stdout.write(`${thrown.message}\n`);
-    else
-      process.stderr.write(
-        thrown instanceof FlagError ? `Error: ${thrown.message}\n${usage}` : `${messageOf(thrown)}\n`,
-      );
-    return 1;
-  }
+export function gatewayCommand(words: readonly string[], interrupts: Interrupts): Promise<number> {
+  return startProxy({ name: 'gateway', summary, flags }, words, (rest) => start(rest, interrupts));
 }
 
 async function start(words: readonly string[], interrupts: Interrupts): Promise<number> {
@@ -61,10 +38,8 @@ async function start(words: readonly string[], interrupts: Interrupts): Promise<
     domain === '' ? [] : await usableRecords(await recordsFor(domain, typed.text('discovery-srv-name')), options);
   const endpoints = found.length > 0 ? found : endpointsIn(typed.text('endpoints'));
   await refuseLoop(endpoints, own, address);
-  const log = (msg: string, facts: Readonly<Record<string, unknown>>): void => {
-    const level = msg.startsWith('deactivated') ? 'warn' : 'info';
-    process.stderr.write(`${JSON.stringify({ level, ts: new Date().toISOString(), msg, ...facts })}\n`);
-  };
+  const log = (msg: string, facts: Readonly<Record<string, unknown>>): void =>
+    proxyLog(msg.startsWith('deactivated') ? 'warn' : 'info', msg, facts);
   const gateway = new Gateway({ endpoints, retryDelayMs: typed.durationMs('retry-delay'), log });
   await gateway.listen(own.host, own.port).catch((thrown: unknown) => {
     const reason = systemCodeOf(thrown) === 'EADDRINUSE' ? 'bind: address already in use' : messageOf(thrown);

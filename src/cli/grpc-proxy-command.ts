@@ -3,23 +3,15 @@ import { untilAborted } from '../base/clock.ts';
 import { messageOf, systemCodeOf } from '../base/failure.ts';
 import { parseEndpoint, parseEndpoints } from '../client/endpoint.ts';
 import { defaultTls } from '../client/tls.ts';
-import { bool, type CtlFlag, text } from '../ctl/command.ts';
+import { bool, type CtlFlag, int, text } from '../ctl/command.ts';
 import { recordsFor, urlOf } from '../ctl/discovery.ts';
-import { type CtlFlags, FlagError, parseWords } from '../ctl/flags.ts';
-import { flagLines } from '../ctl/help.ts';
+import { type CtlFlags, parseWords } from '../ctl/flags.ts';
 import { GrpcProxy, type GrpcProxyOptions } from '../proxy/grpc-proxy.ts';
-import type { Log } from '../proxy/registration.ts';
 import { usableRecords } from '../proxy/usable-records.ts';
 import { BoundSocket } from '../wire/bound-socket.ts';
 import { clientTls, entranceTls, listenerTls, tlsFault, tlsFlags } from './grpc-proxy-tls.ts';
 import type { Interrupts } from './interrupts.ts';
-
-const duration = (name: string, value: string, help: string): CtlFlag => {
-  return { name, kind: 'duration', default: value, help };
-};
-const count = (name: string, value: number, help: string): CtlFlag => {
-  return { name, kind: 'uint', default: String(value), help };
-};
+import { durationFlag, proxyLog, startProxy, uintFlag } from './proxy-start.ts';
 
 const flags: readonly CtlFlag[] = [
   text('listen-addr', '127.0.0.1:23790', 'address to listen on for clients'),
@@ -31,26 +23,21 @@ const flags: readonly CtlFlag[] = [
     'address to return in member lists; if empty, the proxy returns the real members',
   ),
   text('resolver-prefix', '', 'key prefix under which the proxy registers its address'),
-  {
-    name: 'resolver-ttl',
-    kind: 'int',
-    default: '0',
-    help: 'TTL of the registration under --resolver-prefix, in seconds',
-  },
+  int('resolver-ttl', 'TTL of the registration under --resolver-prefix, in seconds'),
   text('metrics-addr', '', 'additional URL that serves /metrics, /health, /proxy/metrics and /proxy/health'),
   text('discovery-srv', '', 'domain whose DNS SRV records list the members'),
   text('discovery-srv-name', '', 'suffix of the SRV service name'),
   bool('insecure-discovery', 'also accept SRV records of members without TLS'),
   ...tlsFlags,
-  count('max-send-bytes', 1_572_864, 'maximum size of a request sent to a member, in bytes'),
-  count('max-recv-bytes', 2_147_483_647, 'maximum size of a response from a member, in bytes'),
-  count('max-concurrent-streams', 4_294_967_295, 'maximum concurrent streams per client connection'),
-  duration('dial-keepalive-time', '10s', 'idle time before the proxy pings a member; 0 disables pings'),
-  duration('dial-keepalive-timeout', '20s', 'how long to wait for a member to respond to a ping'),
+  uintFlag('max-send-bytes', 1_572_864, 'maximum size of a request sent to a member, in bytes'),
+  uintFlag('max-recv-bytes', 2_147_483_647, 'maximum size of a response from a member, in bytes'),
+  uintFlag('max-concurrent-streams', 4_294_967_295, 'maximum concurrent streams per client connection'),
+  durationFlag('dial-keepalive-time', '10s', 'idle time before the proxy pings a member; 0 disables pings'),
+  durationFlag('dial-keepalive-timeout', '20s', 'how long to wait for a member to respond to a ping'),
   bool('permit-without-stream', 'ignored: connections without active streams are never pinged'),
-  duration('grpc-keepalive-min-time', '5s', 'minimum interval allowed between pings from a client'),
-  duration('grpc-keepalive-interval', '2h0m0s', 'idle time before the proxy pings a client'),
-  duration('grpc-keepalive-timeout', '20s', 'how long to wait for a client to respond to a ping'),
+  durationFlag('grpc-keepalive-min-time', '5s', 'minimum interval allowed between pings from a client'),
+  durationFlag('grpc-keepalive-interval', '2h0m0s', 'idle time before the proxy pings a client'),
+  durationFlag('grpc-keepalive-timeout', '20s', 'how long to wait for a client to respond to a ping'),
 ];
 
 /** Those of etcd that are missing here. */
@@ -64,43 +51,26 @@ const notBuilt: readonly string[] = [
 ];
 
 const summary = 'Run a gRPC proxy that coalesces identical watches, and can confine its clients to a key prefix.';
-const usage = `Usage:\n  bench grpc-proxy start [flags]\n\nFlags:\n${flagLines(flags).join('\n')}\n`;
 
-export async function grpcProxyCommand(words: readonly string[], interrupts: Interrupts): Promise<number> {
-  const at = words.indexOf('start'); // flags may stand before it
-  if (at === -1 || words.includes('--help') || words.includes('-h')) {
-    process.stdout.write(`${summary}\n\n${usage}`);
-    return 0;
-  }
-  try {
-    const missing = notBuilt.find((name) =>
-      words.some((word) => word === `--${name}` || word.startsWith(`--${name}=`)),
-    );
-    if (missing !== undefined) throw new Error(`--${missing} is not supported: start the proxy without it`);
-    return await start(parseWords(words.toSpliced(at, 1), flags).flags, interrupts);
-  } catch (thrown) {
-    const isUnknown = thrown instanceof FlagError;
-    process.stderr.write(isUnknown ? `Error: ${thrown.message}\n${usage}` : `${messageOf(thrown)}\n`);
-    return 1;
-  }
+export function grpcProxyCommand(words: readonly string[], interrupts: Interrupts): Promise<number> {
+  return startProxy({ name: 'grpc-proxy', summary, flags }, words, (rest) => start(rest, interrupts));
 }
 
-async function start(typed: CtlFlags, interrupts: Interrupts): Promise<number> {
+async function start(words: readonly string[], interrupts: Interrupts): Promise<number> {
+  const missing = notBuilt.find((name) => words.some((word) => word === `--${name}` || word.startsWith(`--${name}=`)));
+  if (missing !== undefined) throw new Error(`--${missing} is not supported: start the proxy without it`);
+  const typed = parseWords(words, flags).flags;
   const fault = faultOf(typed);
   if (fault !== null) throw new Error(fault);
   const proxy = new GrpcProxy(await optionsFrom(typed));
   const address = typed.text('listen-addr');
   await proxy.start();
-  log('info', 'started gRPC proxy', { address });
+  proxyLog('info', 'started gRPC proxy', { address });
   interrupts.watch({ parents: false });
   await untilAborted(interrupts.stop);
   await proxy.close();
   return 0;
 }
-
-const log: Log = (level, msg, facts) => {
-  process.stderr.write(`${JSON.stringify({ level, ts: new Date().toISOString(), msg, ...facts })}\n`);
-};
 
 function faultOf(typed: CtlFlags): string | null {
   const [prefix, ttl] = [typed.text('resolver-prefix'), typed.integer('resolver-ttl')];
@@ -116,7 +86,7 @@ async function optionsFrom(typed: CtlFlags): Promise<GrpcProxyOptions> {
     typed.text(name),
   ) as [string, string, string];
   const ownTls = await clientTls(typed);
-  const listener = await listenerTls(typed, log);
+  const listener = await listenerTls(typed);
   const plain = { tls: null };
   if (metrics.startsWith('https:') && listener === null)
     throw new Error(`cannot listen on TLS for ${metrics}: KeyFile and CertFile are not presented`);
@@ -160,7 +130,7 @@ async function optionsFrom(typed: CtlFlags): Promise<GrpcProxyOptions> {
     advertised,
     entrance,
     resolver: prefix === '' ? null : { prefix, ttl: number('resolver-ttl') },
-    log,
+    log: proxyLog,
   };
 }
 

@@ -12,7 +12,7 @@ import type { TlsConfig } from '../node/config/config.ts';
 import { type ListenerTls, securedBy } from '../node/http/tls.ts';
 import type { Logger } from '../node/ports.ts';
 import { makePair } from '../node/start/own-certificates.ts';
-import type { Log } from '../proxy/registration.ts';
+import { proxyLog, uintFlag } from './proxy-start.ts';
 
 export const tlsFlags: readonly CtlFlag[] = [
   text('cacert', '', 'CA certificate (PEM) that verifies the members'),
@@ -24,12 +24,7 @@ export const tlsFlags: readonly CtlFlag[] = [
   text('trusted-ca-file', '', 'require client certificates signed by this CA'),
   text('client-crl-file', '', 'revocation list for client certificates'),
   bool('auto-tls', 'generate a self-signed server certificate in --data-dir'),
-  {
-    name: 'self-signed-cert-validity',
-    kind: 'uint',
-    default: '1',
-    help: 'validity of the --auto-tls certificate, in years',
-  },
+  uintFlag('self-signed-cert-validity', 1, 'validity of the --auto-tls certificate, in years'),
   text('data-dir', 'default.proxy', 'directory for the --auto-tls certificate'),
   { ...text('listen-cipher-suites', '', 'cipher suites allowed for TLS 1.2 clients; empty allows all'), isList: true },
   text('tls-min-version', 'TLS1.2', 'minimum TLS version for clients: TLS1.2 or TLS1.3'),
@@ -42,10 +37,7 @@ export function tlsFault(typed: CtlFlags): string | null {
   const [least, most] = [typed.text('tls-min-version'), typed.text('tls-max-version')];
   if (typed.is('auto-tls') && typed.integer('self-signed-cert-validity') === 0n)
     return 'selfSignedCertValidity is invalid,it should be greater than 0';
-  for (const [name, value] of [
-    ['min', least],
-    ['max', most],
-  ] as const)
+  for (const [name, value] of Object.entries({ min: least, max: most }))
     if (value !== '' && !Object.hasOwn(versions, value))
       return `tls-${name}-version is invalid: unexpected TLS version ${goQuote(value)} (must be one of: TLS1.2, TLS1.3)`;
   if (most !== '' && least > most) return `min version (${least}) is greater than max version (${most})`;
@@ -70,12 +62,9 @@ function refuseName(pem: string, path: string): void {
 }
 
 /** For clients; each listener needs options of its own. Null without TLS. */
-export async function listenerTls(typed: CtlFlags, log: Log): Promise<(() => ListenerTls) | null> {
-  const pair = await pairFrom(typed, log);
+export async function listenerTls(typed: CtlFlags): Promise<(() => ListenerTls) | null> {
+  const pair = await pairFrom(typed);
   if (pair === null) return null;
-  const { 'tls-min-version': least, 'tls-max-version': most } = Object.fromEntries(
-    ['tls-min-version', 'tls-max-version'].map((name) => [name, versions[typed.text(name)]]),
-  );
   const config: TlsConfig = {
     ...pair,
     isSelfSigned: typed.is('auto-tls'),
@@ -87,15 +76,15 @@ export async function listenerTls(typed: CtlFlags, log: Log): Promise<(() => Lis
     allowedCommonNames: [],
     checksAddress: false,
     cipherSuites: typed.text('listen-cipher-suites').split(',').filter(Boolean),
-    minVersion: least ?? 'TLSv1.2',
-    maxVersion: most ?? 'TLSv1.3',
+    minVersion: versions[typed.text('tls-min-version')] ?? 'TLSv1.2',
+    maxVersion: versions[typed.text('tls-max-version')] ?? 'TLSv1.3',
   };
-  return (await securedBy(config, 'peer', loggerOf(log))).listener;
+  return (await securedBy(config, 'peer', logger)).listener;
 }
 
 type Pair = Pick<TlsConfig, 'certFile' | 'keyFile'>;
 
-async function pairFrom(typed: CtlFlags, log: Log): Promise<Pair | null> {
+async function pairFrom(typed: CtlFlags): Promise<Pair | null> {
   const [certFile, keyFile, caFile] = ['cert-file', 'key-file', 'trusted-ca-file'].map((name) => typed.text(name));
   if (certFile !== '' && keyFile !== '') return { certFile: certFile!, keyFile: keyFile! };
   if (certFile !== '' || keyFile !== '' || caFile !== '')
@@ -105,7 +94,7 @@ async function pairFrom(typed: CtlFlags, log: Log): Promise<Pair | null> {
   const own = { certFile: join(folder, 'cert.pem'), keyFile: join(folder, 'key.pem') };
   const hosts = [typed.text('listen-addr').replace(/:\d+$/, '')];
   if (!existsSync(own.certFile) || !existsSync(own.keyFile))
-    await makePair(own, hosts, Number(typed.integer('self-signed-cert-validity')), loggerOf(log));
+    await makePair(own, hosts, Number(typed.integer('self-signed-cert-validity')), logger);
   return own;
 }
 
@@ -122,9 +111,6 @@ function pemOf(path: string): Promise<string | null> {
   });
 }
 
-function loggerOf(log: Log): Logger {
-  const [info, warn] = (['info', 'warn'] as const).map(
-    (level) => (message: string, fields?: Readonly<Record<string, unknown>>) => log(level, message, fields),
-  ) as [Logger['info'], Logger['warn']];
-  return { debug: () => {}, info, warn, error: warn, fatal: warn };
-}
+const info: Logger['info'] = (message, fields) => proxyLog('info', message, fields);
+const warn: Logger['warn'] = (message, fields) => proxyLog('warn', message, fields);
+const logger: Logger = { debug: () => {}, info, warn, error: warn, fatal: warn };

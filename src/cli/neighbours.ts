@@ -3,9 +3,9 @@
  * loads the disk, and without a terminal needs `--yes`. A local `bench run` only warns.
  */
 import { createInterface } from 'node:readline/promises';
-import { ExitCode, Failure } from '../base/failure.ts';
 import { formatCount } from '../base/figures.ts';
 import type { LocalEtcd } from '../collect/local-etcds.ts';
+import { interrupted } from './interrupts.ts';
 
 /** "an etcd server is running on this host (pid 812)". Null if there is none. */
 export function neighbourWords(etcds: readonly LocalEtcd[]): string | null {
@@ -38,6 +38,6 @@ export async function isConfirmed(question: string): Promise<boolean> {
     });
   const answer = await lines.question(`${question} [y/N] `, { signal: left.signal }).catch(() => '');
   lines.close();
-  if (isInterrupted) throw new Failure('INTERRUPTED', 'interrupted', { exitCode: ExitCode.interrupted });
+  if (isInterrupted) throw interrupted();
   return /^y(es)?$/i.test(answer.trim());
 }

@@ -59,9 +59,10 @@ export async function nodeCommand(words: readonly string[], interrupts: Interrup
     return await runNode(request.config, logger, interrupts, backup);
   } catch (thrown) {
     logNotices(notices, logger);
-    const code = reportStartFailure(thrown, logger);
-    if (code === null) throw thrown;
-    return code;
+    const failure = asStartFailure(thrown);
+    if (failure === null) throw thrown;
+    logFailure(failure, logger);
+    return failure.exitCode;
   } finally {
     await logger.close();
   }
@@ -103,7 +104,7 @@ async function runNode(
   interrupts: Interrupts,
   backup: Backup | null,
 ): Promise<number> {
-  setHeapGrowth();
+  setFlagsFromString(`--heap-growing-percent=${growthPercent}`); // for the whole process, before there is load
   const stdinMode = process.env[stdinVariable];
   const ownsData = stdinMode === config.dataDir;
   interrupts.watch({ parents: isUnderNpm() && !ownsData }); // the end of stdin must come first: it also removes the data
@@ -151,18 +152,16 @@ const signalNames: ReadonlyMap<string, string> = new Map([
 
 async function stopNode(node: RunningNode, logger: ClosableLogger, interrupts: Interrupts): Promise<number> {
   const { reason } = interrupts;
-  if (reason === internalError) return leaveAtOnce(); // the data in memory may be wrong and must not be flushed
+  if (reason === internalError) {
+    await beginExit(Promise.resolve()); // the data in memory may be wrong and must not be flushed
+    return 1;
+  }
   logger.info('received signal; shutting down', { signal: signalNames.get(reason ?? '') ?? reason });
   let inTime = false;
   const stopped = node.stop().then(() => void (inTime = true));
   await beginExit(Promise.race([stopped, sleep(stopMs), untilAborted(interrupts.abandon)]), endMsMax);
   if (!inTime) logger.warn('exiting before the backend was flushed; the remaining writes are in the WAL');
   return endBySignal(interrupts, logger);
-}
-
-async function leaveAtOnce(): Promise<number> {
-  await beginExit(Promise.resolve());
-  return 1;
 }
 
 /** Long enough for the kernel to deliver a signal. */
@@ -199,22 +198,7 @@ function watchStdin(interrupts: Interrupts): void {
  */
 const growthPercent = 800;
 
-/** For the whole process. Call it before there is load. */
-function setHeapGrowth(): void {
-  setFlagsFromString(`--heap-growing-percent=${growthPercent}`);
-}
-
-/**
- * Reports why the node does not start, with etcd's log lines (docs/etcd-facts.md, start-up errors). Returns the exit
- * code; null if it is a bug and not a mistake of the user.
- */
-function reportStartFailure(thrown: unknown, logger: Logger): number | null {
-  const failure = asStartFailure(thrown);
-  if (failure === null) return null;
-  logFailure(failure, logger);
-  return failure.exitCode;
-}
-
+/** Reports why the node does not start, with etcd's log lines (docs/etcd-facts.md, start-up errors). */
 function logFailure({ shape, message, fields }: StartFailure, logger: Logger): void {
   switch (shape) {
     case 'usage':
@@ -242,6 +226,7 @@ function logFailure({ shape, message, fields }: StartFailure, logger: Logger): v
   }
 }
 
+/** Null if it is a bug and not a mistake of the user. */
 function asStartFailure(thrown: unknown): StartFailure | null {
   if (thrown instanceof StartFailure) return thrown;
   if (thrown instanceof Failure) return new StartFailure('start', thrown.line);

@@ -2,6 +2,7 @@
 import { toolName, toolVersion } from '../base/files.ts';
 import { type EtcdFlag, type FlagEffect, flagGroups } from '../flags/flag-table.ts';
 import { etcdVersion } from '../node/duties/publication.ts';
+import { wrapText } from '../report/text.ts';
 
 /** The first lines of the help, which are also printed after a wrong flag. */
 export const nodeUsage = `Usage:
@@ -71,13 +72,7 @@ const widthMax = 80;
 
 function namesText(title: string, flags: readonly EtcdFlag[]): string {
   if (flags.length === 0) return '';
-  const lines: string[] = [];
-  for (const { name } of flags) {
-    const word = `--${name}`;
-    const last = lines.at(-1);
-    if (last === undefined || last.length + 1 + word.length > widthMax) lines.push(`  ${word}`);
-    else lines[lines.length - 1] = `${last} ${word}`;
-  }
+  const lines = wrapText('  ', flags.map(({ name }) => `--${name}`).join(' '), widthMax);
   return `${title}:\n${lines.join('\n')}\n`;
 }
 

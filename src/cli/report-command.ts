@@ -89,7 +89,11 @@ async function compareRuns(paths: readonly string[], worseMax: number | null, fl
     const folder = resolve(await folderOf(path));
     if (folders.includes(folder)) throw new Failure('USAGE', `${path} is given twice`);
     folders.push(folder);
-    if (worseMax !== null) refuseSeveralTargets(result, path);
+    if (worseMax !== null && result.targets.length !== 1)
+      throw usage(
+        `${path} has ${result.targets.length} targets, but --fail-if-worse needs one per run`,
+        'compare runs that have one target each, or remove --fail-if-worse',
+      );
     results.push(result);
   }
   const names = runNames(results, folders);
@@ -98,14 +102,6 @@ async function compareRuns(paths: readonly string[], worseMax: number | null, fl
   const out = flags.text('out') ?? dirname(folders[0]!);
   const answer = await showNew(result, { out, name: `compare-${result.workload.name}`, ...(await readOutputs(flags)) });
   return worseMax === null ? 0 : answer;
-}
-
-function refuseSeveralTargets(result: RunResult, path: string): void {
-  if (result.targets.length === 1) return;
-  const remedy = 'compare runs that have one target each, or remove --fail-if-worse';
-  throw new Failure('USAGE', `${path} has ${result.targets.length} targets, but --fail-if-worse needs one per run`, {
-    remedy,
-  });
 }
 
 function refuseOpenmetrics(flags: Typed['flags']): void {

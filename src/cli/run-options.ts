@@ -81,14 +81,13 @@ export async function readRunOptions(positional: readonly string[], flags: Typed
   }
   const maxBytes = flags.text('max-bytes');
   const rounds = flags.text('rounds');
-  const transport = flags.text('transport');
   const metricsListen = flags.text('metrics-listen');
   return {
     workloadFile,
     targets: flags.all('target'),
     disks: flags.all('disk'),
     cluster: await readClusterAccess(flags),
-    transport: transport === null ? 'wire' : oneOf('--transport', transport, ['wire', 'grpc-js']),
+    transport: transportName(flags.text('transport') ?? 'wire'),
     prefix: flags.text('prefix'),
     maxBytes: maxBytes === null ? null : byteSize('--max-bytes', maxBytes),
     rounds: rounds === null ? null : wholeNumber('--rounds', rounds, { min: 1, max: 1000 }),
@@ -274,10 +273,9 @@ function runName(text: string | null): string | null {
   return name;
 }
 
-function oneOf<T extends string>(flag: string, text: string, allowed: readonly T[]): T {
-  const found = allowed.find((each) => each === text);
-  if (found === undefined) throw badValue(flag, text, allowed.join(' or '));
-  return found;
+function transportName(text: string): TransportName {
+  if (text === 'wire' || text === 'grpc-js') return text;
+  throw badValue('--transport', text, 'wire or grpc-js');
 }
 
 function badValue(flag: string, text: string, wanted: string): Failure {

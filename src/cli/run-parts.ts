@@ -40,7 +40,7 @@ export async function runAllParts(typed: Typed, interrupts: Interrupts): Promise
   const timer = setInterval(() => progress.status(`${parts} parts  ${formatClock(nowMs() - startMs)}`), 1_000);
   try {
     const each = Array.from({ length: parts }, (_, i) => [...words, '--part', `${i + 1}/${parts}`]);
-    const ended = await Promise.all(each.map((args) => runPart(args, { env, input, interrupts })));
+    const ended = await Promise.all(each.map((args) => runPart(args, env, input, interrupts)));
     progress.clear();
     for (const line of new Set(ended.flatMap(({ errors }) => errors.split('\n').filter((text) => text !== ''))))
       process.stderr.write(`${line}\n`);
@@ -64,11 +64,9 @@ interface EndedPart {
 
 function runPart(
   args: readonly string[],
-  {
-    env,
-    input,
-    interrupts: { stop, abandon },
-  }: { readonly env: NodeJS.ProcessEnv; readonly input: string; readonly interrupts: Interrupts },
+  env: NodeJS.ProcessEnv,
+  input: string,
+  { stop, abandon }: Interrupts,
 ): Promise<EndedPart> {
   const child = spawn(process.execPath, [process.argv[1]!, ...args], { env, stdio: 'pipe' });
   const onStop = (): void => void child.kill('SIGTERM');

@@ -76,7 +76,6 @@ export async function searchParameter(
   for (const line of describeAssumptions(name, assumed)) log.info(line);
   const isFloor = (at: number): boolean =>
     ifValid(() => isBarelyLighter(parameter.at(at), parameter.at(nearest(parameter, at / 2)))) ?? false;
-  const sendLoad = withinBytes(run, send);
   const { search, ...found } = await searchHighest({
     ...searchOn(run, log, (at) => valueWords(parameter, at!)),
     first: value,
@@ -85,7 +84,7 @@ export async function searchParameter(
     near: (wanted) => nearest(parameter, wanted),
     loadAt: (at, durationMs) => shortened(parameter.at(at!), durationMs),
     lengthAt: () => tryMs,
-    measure: (load) => sendLoad(load, run.targets),
+    measure: withinBytes(run, send),
     judge: (outcome, at) => judge(outcome, { value: at!, workload: run.workload }, generatorCpus(run)),
     refusal: (thrown) => (thrown instanceof Failure && thrown.code !== 'INTERRUPTED' ? messageOf(thrown) : null),
     onProbe: (probe) => log.info(probeWords(parameter, probe)),

@@ -4,14 +4,15 @@ import { nowMs } from '../base/clock.ts';
 import { formatDurationMs } from '../base/duration.ts';
 import { Failure, messageOf } from '../base/failure.ts';
 import { apartFrom, formatPerSecond, formatShare } from '../base/figures.ts';
-import type { Log, Target } from '../bench/targets/target.ts';
-import { probesMax, searchRate, type Searched } from '../bench/experiment/capacity.ts';
+import { sum } from '../base/sum.ts';
+import { probesMax, type Searched, searchRate } from '../bench/experiment/capacity.ts';
 import type { ExperimentOutcome } from '../bench/experiment/experiment.ts';
 import { type SearchSpec, wholeLoadsMax } from '../bench/experiment/search.ts';
 import { plannedBytes } from '../bench/plan/planned-bytes.ts';
-import type { Probe } from '../bench/result/result.ts';
-import type { Goal, Workload } from '../bench/workload/workload.ts';
 import { slowedByOthers } from '../bench/result/other-users.ts';
+import type { Probe } from '../bench/result/result.ts';
+import type { Log } from '../bench/targets/target.ts';
+import type { Goal, Workload } from '../bench/workload/workload.ts';
 import { generatorCpus, type Run } from './run-load.ts';
 
 /** Sends one load, and says which one is the first. */
@@ -22,12 +23,11 @@ export async function search(run: Run, goal: Goal, log: Log, send: Send): Promis
   log.info(
     `testing up to ${probesMax} rates in trials of ${formatDurationMs(goal.probeMs)}; full runs then decide the result`,
   );
-  const sendLoad = withinBytes(run, send);
   return searchRate({
     ...searchOn(run, log, (rate) => (rate === null ? 'an unthrottled load' : formatPerSecond(rate))),
     workload: run.workload,
     goal,
-    measure: (workload) => sendLoad(workload, run.targets),
+    measure: withinBytes(run, send),
     roundsOf: ({ rounds, failure }) =>
       failure === null && rounds.length > 0 && rounds.every(({ earlyEnd }) => earlyEnd === null) ? rounds : null,
     onProbe: (probe) => log.info(probeWords(probe, goal)),
@@ -66,17 +66,11 @@ function roughly(ms: number): string {
 }
 
 /** All loads together write `--max-bytes` at most. */
-export function withinBytes(
-  run: Run,
-  send: Send,
-): (workload: Workload, targets: readonly Target[]) => Promise<ExperimentOutcome> {
+export function withinBytes(run: Run, send: Send): (workload: Workload) => Promise<ExperimentOutcome> {
   let leftBytes = run.options.maxBytes;
   let isFirst = true;
-  return async (workload, targets) => {
-    const outcome = await send(
-      { ...run, workload, targets, options: { ...run.options, maxBytes: leftBytes } },
-      isFirst,
-    );
+  return async (workload) => {
+    const outcome = await send({ ...run, workload, options: { ...run.options, maxBytes: leftBytes } }, isFirst);
     isFirst = false;
     if (leftBytes !== null) leftBytes = Math.max(1, leftBytes - writtenBytes(workload, outcome));
     return outcome;
@@ -85,11 +79,10 @@ export function withinBytes(
 
 /** Counted in the same way as for `--max-bytes`. */
 function writtenBytes(workload: Workload, { rounds }: ExperimentOutcome): number {
-  const bytes = rounds.map(({ prefix, phases }) => {
+  return sum(rounds, ({ prefix, phases }) => {
     const sent = workload.phases.map((_, i) => phases[i]?.sent ?? 0);
     return plannedBytes(workload, utf8(prefix).length, sent) ?? 0;
   });
-  return bytes.reduce((sum, each) => sum + each, 0);
 }
 
 /** `6,200/s: p99 43 ms, within the goal` */
