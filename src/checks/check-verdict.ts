@@ -2,7 +2,7 @@
 import type { PrefixEvidence } from '../collect/prefix-tallies.ts';
 import type { TriedRestore } from '../collect/tried-restore.ts';
 import { type Answer, blockOf, type Cause, type Table } from './answer.ts';
-import type { Finding } from './check.ts';
+import type { Finding, ListedFinding } from './check.ts';
 
 /** WARNING: everything works, but there will be a problem. */
 export type CheckWord = 'PASS' | 'WARNING' | 'FAIL' | 'READY' | 'NOT READY' | 'INCONCLUSIVE';
@@ -17,7 +17,7 @@ export interface CheckVerdict {
   /** The worst first. */
   readonly causes: readonly CheckCause[];
   /** The findings of all checks, also of those that passed. */
-  readonly findings: readonly CheckFinding[];
+  readonly findings: readonly Finding[];
   /** The measured values in a table. */
   readonly table: CheckTable;
   /** Only for a cluster with `--contents`. */
@@ -135,9 +135,7 @@ export function checkDocument(answer: Answer): CheckVerdict {
   };
 }
 
-export type CheckFinding = Omit<Finding, 'problems'>;
-
-export function findingDocument(whole: Finding): CheckFinding {
+export function findingDocument(whole: ListedFinding): Finding {
   const { fix, problems: _, ...finding } = whole;
   return fix && finding.commands.length > 0 ? { ...finding, fix } : finding;
 }

@@ -74,7 +74,6 @@ export interface Fix {
 export interface Finding extends Required<Pick<Rule, 'id' | 'title' | 'threshold' | 'source' | 'why' | 'effect'>> {
   readonly status: FindingStatus;
   readonly evidence: string;
-  readonly problems?: readonly string[];
   readonly at?: CheckJudgement['at'];
   readonly remedy: string | null;
   readonly commands: readonly string[];
@@ -91,6 +90,8 @@ export interface Finding extends Required<Pick<Rule, 'id' | 'title' | 'threshold
   /** See Rule. */
   readonly isHistory?: true;
 }
+
+export type ListedFinding = Finding & Pick<CheckJudgement, 'problems'>;
 
 /** The judgement for a check with one threshold and one remedy. */
 export function warnIf(isBeyond: boolean, evidence: string): CheckJudgement {
@@ -157,7 +158,7 @@ export function judgeAll<Evidence>(checks: readonly Check<Evidence>[], evidence:
   return checks.map((each) => findingOf(each, judged(each, evidence)));
 }
 
-export function findingOf(rule: Rule, { status, evidence, members, ...judgement }: CheckJudgement): Finding {
+export function findingOf(rule: Rule, { status, evidence, members, ...judgement }: CheckJudgement): ListedFinding {
   const usual = status === 'warn' || status === 'fail' ? rule : null;
   const trouble = usual === null ? undefined : (judgement.trouble ?? usual.trouble);
   return {

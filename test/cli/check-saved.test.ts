@@ -218,3 +218,15 @@ it('reads the logs of a truncated archive, and reports the truncation', async ()
   expect(story.members.map(({ name }) => name)).toContain('cp1');
   expect(reasons).toEqual([expect.stringContaining('truncated')]);
 });
+
+it.each([
+  ['other', 'fail'],
+  ['{{ token }}', 'pass'],
+])('compares the token %s with that of a peer: %s', async (token, status) => {
+  const member = (name: string, own: string) =>
+    `etcd --name ${name} --initial-cluster a=http://a:2380,b=http://b:2380 --initial-cluster-token '${own}' --listen-peer-urls http://0.0.0.0:2380 --initial-advertise-peer-urls http://${name}:2380\n`;
+  const { findings } = judgeEvidence(
+    await collectFrom('--config', file('start.sh', `#!/bin/sh\n${member('a', 'prod')}${member('b', token)}`)),
+  );
+  expect(findings.find(({ id }) => id === 'one-cluster')?.status).toBe(status);
+});

@@ -18,7 +18,7 @@ import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
 import type { Cause, Table } from '../answer.ts';
 import type { Assessment, Verdict } from '../assessment.ts';
-import { type Check, type CheckJudgement, type Finding, judgeAll } from '../check.ts';
+import { type Check, type CheckJudgement, type Finding, judgeAll, type ListedFinding } from '../check.ts';
 import { diagnoseFindings } from '../diagnosis/causes.ts';
 import { unboundPeerUrls } from './address-checks.ts';
 import { configChecks, hasRetention } from './config-checks.ts';
@@ -84,7 +84,7 @@ function disablesOwnAuth(settings: Settings): boolean {
 const headlineEvidenceMax = 300;
 
 /** The first problem of a finding, and as many of the following ones as fit into a headline. */
-function firstProblems({ evidence, problems = [evidence] }: Finding): string {
+function firstProblems({ evidence, problems = [evidence] }: ListedFinding): string {
   const lists = problems.map((_, i) => problems.slice(0, i + 1).join('; '));
   return lists.findLast((list) => list.length <= headlineEvidenceMax) ?? lists[0]!;
 }
@@ -234,8 +234,9 @@ function clustersIn(all: readonly Settings[]): readonly (readonly Settings[])[] 
 
 /** `a.yaml:3: --x is 1, b.yaml: --x is 2`, if the members do not all have the same value. */
 function differenceIn(cluster: readonly Settings[], flag: string): string[] {
+  const known = cluster.filter((each) => isKnown(each, flag));
   // The order of a list does not matter.
-  const values = new Map(cluster.map((each) => [valueOf(each, flag).split(',').sort().join(), each]));
+  const values = new Map(known.map((each) => [valueOf(each, flag).split(',').sort().join(), each]));
   if (values.size < 2) return [];
   const seen = [...values.values()].map((each) => {
     const [setting, value] = [settingOf(each, flag), valueOf(each, flag)];

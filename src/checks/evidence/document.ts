@@ -4,7 +4,8 @@ import type { KubeAccess } from '../../collect/kube/kube-evidence.ts';
 import type { LocalEvidence } from '../../collect/member-artifacts.ts';
 import type { SavedFile } from '../../collect/saved/saved-evidence.ts';
 import { type Answer, blockOf, type Incident } from '../answer.ts';
-import { checkDocument, type CheckFinding, type CheckVerdict, findingDocument } from '../check-verdict.ts';
+import { checkDocument, type CheckVerdict, findingDocument } from '../check-verdict.ts';
+import type { Finding } from '../check.ts';
 import { logDocument, type LogDocument } from '../log/log-document.ts';
 import { risksIn } from '../rules/setup/settings.ts';
 import { judgeEvidence } from './judge.ts';
@@ -14,7 +15,7 @@ export interface CombinedDocument extends CheckVerdict {
   /** As `--log` alone prints it. */
   readonly log?: LogDocument;
   /** The findings of the configuration that warn or fail, as `--config` alone reports them. */
-  readonly settings?: readonly CheckFinding[];
+  readonly settings?: readonly Finding[];
   readonly local?: LocalEvidence;
   /** Only if the evidence shows etcd versions that are newer than bench knows. */
   readonly newerVersions?: readonly string[];

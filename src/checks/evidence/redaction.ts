@@ -2,6 +2,7 @@
  * Reduces evidence before it is reported or shared. `withoutSecrets` applies to every report, `withoutHotKeys` to HTML and JUnit
  * files, and `forOthers` is the allow-list of a bundle.
  */
+import { isOpen } from '../../config/launch.ts';
 import { withoutFlag } from '../../base/shell-line.ts';
 import type { ClientsEvidence } from '../../collect/client-tallies.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
@@ -39,7 +40,8 @@ export function withoutSecrets(given: Evidence): Evidence {
     if (!isSetting(value) || isShown(value.name)) return value;
     // Different values stay different, because the members of a cluster are compared.
     if (!secrets.includes(value.text)) secrets.push(value.text);
-    const text = hidden + 'x'.repeat(secrets.indexOf(value.text));
+    const mask = hidden + 'x'.repeat(secrets.indexOf(value.text));
+    const text = isOpen(value) ? `<${mask}>` : mask; // a placeholder stays one
     return { ...value, text, value: ofSameType(value.value, text) };
   }) as Evidence;
 }

@@ -100,7 +100,7 @@ const refinements: Readonly<Record<string, Refinement>> = {
     const unstarted = unstartedVoters(evidence);
     if (unstarted.length === 0 || quorumStateOf(evidence).lossesLeft > 0) return {};
     const summary = stateWords('unstarted', unstarted, evidence);
-    return { problem: 'never-started', members: unstarted.map(({ name }) => name), summary };
+    return { problem: 'never-started', members: unstarted.map(({ name }) => name), summary, quotesEvidence: true };
   },
   corruption: (evidence) => {
     if (!isCorrupt(evidence)) return {};

@@ -4,7 +4,7 @@
  *     text  ->  parts: words, lines, YAML, the commands of a script            text/
  *           ->  Start: a command, a container, or settings of etcd             a reader for each format, here
  *           ->  Launch: the etcd in it, with its flags, variables and file     start/
- *           ->  Settings, by the rules of its release                          checks/config/settings.ts
+ *           ->  Settings, by the rules of its release                          collect/settings.ts
  *           ->  findings                                                       the checks
  *
  * The types are in launch.ts. A file that writes others on a machine goes through it again for each of them.
