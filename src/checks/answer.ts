@@ -172,7 +172,9 @@ export interface Period {
   readonly kind: 'period';
   readonly fromMs: number;
   readonly toMs: number;
-  /** In the order of `Answer.causes`, one for each cause. */
+  /** As Prometheus names them. Default: `Answer.names`. */
+  readonly members?: readonly string[];
+  /** One for each of the first `Answer.causes`. Further causes come from other subjects. */
   readonly incidents: readonly Incident[];
   /** Only for the HTML report, most relevant first. */
   readonly charts: readonly PeriodChart[];

@@ -85,9 +85,10 @@ function withHeadline(answer: Answer): Answer {
   return { ...answer, meaning, causes, facts: [...subject, ...answer.facts] };
 }
 
-/** The causes follow the timeline, so that it stays on the first screen. Gaps in the data must not be folded away. */
+/** The causes of incidents follow the timeline, so that it stays on the first screen. Gaps in the data must not be folded away. */
 function periodOverview(answer: Answer, period: Period): Markup {
-  const summary = { ...answer, causes: [], facts: [...answer.facts, ...answer.notes], notes: [] };
+  const causes = answer.causes.slice(period.incidents.length);
+  const summary = { ...answer, causes, facts: [...answer.facts, ...answer.notes], notes: [] };
   return html`${verdictSection(summary)} ${periodSections(period, answer)}`;
 }
 

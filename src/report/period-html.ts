@@ -18,7 +18,7 @@ const linearRatioMax = 20;
 
 /** Each member has the same color in every chart. */
 export function periodSections(period: Period, answer: Pick<Answer, 'causes' | 'names'>): Markup {
-  const { names } = answer;
+  const names = period.members ?? answer.names;
   const { fromMs, toMs, charts } = period;
   const incidents = chronologyOf(period);
   const named = [

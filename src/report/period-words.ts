@@ -26,10 +26,11 @@ export function chronologyOf({ incidents }: Period): readonly Incident[] {
 
 /** Cause `i` belongs to incident `i`. Ongoing incidents come first. */
 export function inTimeOrder(causes: readonly Cause[], { incidents }: Period): readonly Cause[] {
-  return incidents
+  const ofPeriod = incidents
     .map((incident, i) => ({ ...incident, cause: causes[i] }))
     .sort((a, b) => Number(b.isOngoing) - Number(a.isOngoing) || a.fromMs - b.fromMs)
     .flatMap(({ cause }) => cause ?? []);
+  return [...causes.slice(incidents.length), ...ofPeriod];
 }
 
 export function chronologyTable(period: Period): Table {

@@ -101,4 +101,5 @@ it('keeps the checks of a period apart from those of the cluster, whose failure 
   const both = judgeEvidence({ ...live.evidence, ...failures.find(({ evidence }) => evidence.period)!.evidence });
   expect(new Set(both.findings.map(({ id }) => id)).size).toBe(both.findings.length);
   expect(summarizeCheck(both).headline).toBe(summarizeCheck(live.answer).headline);
+  expect(renderCheck(both, { width: 10_000, all: true })).toContain(live.answer.causes[0]!.words.slice(1));
 });

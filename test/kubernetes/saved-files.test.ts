@@ -44,7 +44,7 @@ async function expectCauseOrMissingLog(node: NodeName, cause: RegExp): Promise<v
   const [first] = (await checkSaved()).causes;
   expect(first?.members).toEqual([node]);
   if (cause.test(first!.words)) return;
-  const { stdout } = await on('cp1', 'bench check /tmp/dump.txt /tmp/etcdctl.txt');
+  const { stdout } = await on('cp1', 'bench check /tmp/dump.txt /tmp/etcdctl.txt --all');
   expect(stdout.replace(/\s+/g, ' ')).toContain(`The input lacks etcd's server log from ${node}`);
   const collectLog = /^ +sudo (.* > etcd\.log)$/m.exec(stdout)?.[1] ?? expect.fail(stdout);
   // The log directory is briefly absent while the kubelet replaces the pod.

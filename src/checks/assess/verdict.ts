@@ -67,11 +67,12 @@ function rankOf(part: Answer): number {
   return blockOf(part, 'period') ? 0 : part.verdict === 'FAIL' ? 1 : 2;
 }
 
-/** A period and a cluster both have checks such as `leader`. */
+/** A period and a cluster both have checks such as `leader`, and may name their members differently. */
 function withPeriodIds(part: Answer): Answer {
   const prefixed = (id: string): string => `period-${id}`;
   return {
     ...part,
+    blocks: part.blocks.map((block) => (block.kind === 'period' ? { ...block, members: part.names } : block)),
     findings: part.findings.map((finding) => ({ ...finding, id: prefixed(finding.id) })),
     causes: part.causes.map((cause) => ({
       ...cause,
