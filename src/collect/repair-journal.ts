@@ -1,0 +1,51 @@
+/**
+ * The journal that `bench fix --ssh` keeps on each host that it changes, until the repair ends. It holds no steps to run: a repair
+ * derives those from the state of the hosts. The first line is the command, and the second is JSON. Format 1 has only the command.
+ */
+import { z } from 'zod';
+
+export const journalPath = '/var/lib/quorumbench-repair';
+
+const details = z.object({
+  format: z.literal(2),
+  /** The timestamp in the names `before-ID` and `restored-ID`. */
+  id: z.string().regex(/^\d{14}$/),
+  /** The kinds of step that have begun on this host. */
+  steps: z.array(z.string()).readonly(),
+  /** The fingerprint of the data on this host that the user has agreed to take out of service. */
+  discards: z.string().nullable(),
+  /** Null for a replacement. */
+  restore: z
+    .object({
+      /** Identifies what the user asked to restore. */
+      origin: z.string(),
+      revision: z.number(),
+      members: z.array(z.string()).readonly(),
+      omitted: z.array(z.object({ name: z.string(), peerUrls: z.array(z.string()).readonly() })).readonly(),
+    })
+    .nullable(),
+});
+
+export type JournalDetails = Readonly<z.infer<typeof details>>;
+
+export interface Journal {
+  /** Such as `bench fix replace h2 --ssh h1,h2,h3`. It is only displayed and compared. */
+  readonly command: string;
+  /** Null for any other format than 2. */
+  readonly details: JournalDetails | null;
+}
+
+/** Null for an empty text. */
+export function parseJournal(text: string): Journal | null {
+  const [command = '', json = ''] = text.trim().split('\n');
+  if (command === '') return null;
+  try {
+    return { command, details: details.parse(JSON.parse(json)) };
+  } catch {
+    return { command, details: null };
+  }
+}
+
+export function formatJournal(journal: Journal): string {
+  return `${journal.command}\n${JSON.stringify(journal.details)}`;
+}
