@@ -1,7 +1,7 @@
 /** `bench fix salvage` on directories of real etcd, with transactions like those of Kubernetes, and a WAL that has lost its start. */
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -32,7 +32,7 @@ class Writer {
     this.#client = client;
   }
 
-  /** Keys with low numbers change often. Some transactions lose a race, and some keys go with their lease. */
+  /** Keys with low numbers change often. Some transactions lose a race or create an existing key, and some keys go with their lease. */
   async churn(rounds: number): Promise<void> {
     const random = this.#random;
     const { ID } = await this.#client.unary(Lease.LeaseGrant, { TTL: 3_600 });
@@ -47,6 +47,7 @@ class Writer {
             : randomBytes(random.below(10) === 0 ? 5_000 : 100 + random.below(900));
         await this.write(key, expects, value, number % 3 === 1 ? ID : 0n);
         if (value && random.below(10) === 0) await this.write(key, expects, randomBytes(200));
+        if (value && number % 10 === 0) await this.write(key, 0, randomBytes(200));
       });
       await Promise.all(writes);
     }
@@ -138,6 +139,27 @@ describe.each([etcd35, etcd36, etcd37])('etcd $version', (release) => {
       expect(Math.min(...shares.map(([all]) => all))).toBeGreaterThanOrEqual(0.99);
   });
 
+  it('flags a zeroed sector in an old value, and prefers intact records to failed transactions', async () => {
+    const file = Buffer.from(versions.current);
+    const byAge = [...truth].sort(([, a], [, b]) => a.revision - b.revision);
+    const [key, { value }] = byAge.find(([, each]) => each.value.length > 2_000)!;
+    for (let at = file.indexOf(value); at !== -1; at = file.indexOf(value, at + 1))
+      file.set(Buffer.alloc(512), Math.ceil((at + 1) / 512) * 512);
+    expect((await salvage(file, file.length, path('member/wal'))).doubts.get(key)).toBe('corrupt');
+
+    // The loss of an old leaf rules out a replay, and the loss of a recent one leaves a hole in the revisions.
+    for (const [, { value: lost }] of [byAge[0]!, byAge.at(-700)!])
+      for (let at = file.indexOf(lost); at !== -1; at = file.indexOf(lost, at + 1)) file.fill(0, at - 100, at);
+    const result = await salvage(file, file.length, path('member/wal'));
+    const snapshot = BoltFile.open(Buffer.concat(Array.from(result.snapshot(false), (chunk) => Buffer.from(chunk))))!;
+    const wrong = Array.from(snapshot.records('key'), (record) => KeyValue.decode(record.value)).filter(
+      (each) => !truth.get(Buffer.from(each.key).toString())?.value.equals(each.value),
+    );
+    expect(result.missing).not.toEqual([]);
+    // Nothing decides the transactions on the few keys of those leaves.
+    expect(wrong.length).toBeLessThan(8);
+  });
+
   async function restore(snapshot: string): Promise<Map<string, Buffer>> {
     rmSync(path(''), { recursive: true });
     execFileSync(release.etcdutl, ['snapshot', 'restore', snapshot, `--data-dir=${path('')}`], { stdio: 'pipe' });
@@ -157,6 +179,8 @@ describe.each([etcd35, etcd36, etcd37])('etcd $version', (release) => {
     expect(readFileSync(path('member/snap/db')).equals(corrupt)).toBe(true);
     expect(await run(whole)).toMatchObject({ code: 2 });
     rmSync(path('member/snap/db'));
+    symlinkSync(path('member/snap'), join(cluster.folder, 'link'));
+    expect(await run(join(cluster.folder, 'link/db'), '--without-auth')).toMatchObject({ code: 2 });
     expect((await run(fromWal)).stderr).toContain('--without-auth');
     expect(await run(fromWal, '--without-auth')).toMatchObject({ code: 1 });
 
