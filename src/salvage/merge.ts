@@ -7,7 +7,9 @@ import { copyBytes } from '../base/bytes.ts';
 import { type Base, findHoles, joinSpans } from './checkpoints.ts';
 import { type Doubt, ensureLease, isAuthRequest, type Recovered, type Remains, tablesAt } from './recovered.ts';
 import { Flag, keyText } from './records.ts';
+import type { Anchor } from './replay.ts';
 import { ScratchState } from './scratch-state.ts';
+import { Timeline } from './timeline.ts';
 import { digestOf, operationsIn, type Write } from './wal-index.ts';
 
 export async function mergeByKey(base: Base | null, remains: Remains): Promise<Recovered> {
@@ -30,13 +32,8 @@ export async function mergeByKey(base: Base | null, remains: Remains): Promise<R
     if (isAuthRequest(field) && reachesWal && index > (base?.index ?? 0)) state.apply(data);
     for (const { request } of operationsIn(data)) {
       const key = keyText(request.key);
-      if (
-        !('value' in request) ||
-        request.ignore_value ||
-        wal.lastWrites.get(key)?.index !== index ||
-        !judge.pendingWrite(key)?.digest
-      )
-        continue;
+      const pending = judge.pendingWrite(key);
+      if (!('value' in request) || pending?.index !== index || pending.digest !== digestOf(request)) continue;
       const bytes = { key: copyBytes(request.key), value: copyBytes(request.value) };
       added.delete(key);
       added.set(key, {
@@ -55,13 +52,28 @@ export async function mergeByKey(base: Base | null, remains: Remains): Promise<R
   return { kept, added: [...added.values()], doubts, missing: judge.missing, revision, tables, isAuthKnown: hasAuth };
 }
 
+/** What the newest record of a key proves. */
+interface StoredState {
+  readonly revision: number;
+  /** The record reflects every entry up to this one. */
+  readonly index: number;
+  /** The WAL has the put of the record. */
+  readonly isLogged: boolean;
+  /** Unless a request names the key, it exists until this entry, and not afterwards. Null if that is unknown. */
+  readonly expiry: number | null;
+}
+
 class KeyJudge {
   readonly missing: Recovered['missing'];
   /** The highest that the file or a transaction mentions. */
   readonly highestRevision: number;
   readonly #base: Base | null;
   readonly #remains: Remains;
-  readonly #revoked: ReadonlySet<bigint>;
+  /** By digest: the highest mod revision that was expected of the key up to this put. */
+  readonly #expected = new Map<string, number>();
+  readonly #timeline: Timeline;
+  /** By key: the writes that may have succeeded without leaving a record in the file. */
+  readonly #pending = new Map<string, readonly Write[]>();
   readonly #isInGap: Uint8Array;
   /** Every write after this revision is in the file or in the WAL. */
   readonly #knownAfter: number;
@@ -73,22 +85,31 @@ class KeyJudge {
     const { wal, records } = remains;
     const last = records.count === 0 ? 1 : records.main(records.count - 1);
     const holes = findHoles(remains, base?.compacted ?? 0);
+    const writes = [...wal.writes.values()].flat();
     this.#base = base;
     this.#remains = remains;
-    this.highestRevision = [...wal.lastWrites.values()].reduce(
+    this.highestRevision = writes.reduce(
       (most, { expects }) => Math.max(most, expects ?? 0),
       Math.max(last, base?.compacted ?? 0),
-    );
-    this.#revoked = new Set(
-      wal.between(0, Infinity).flatMap(({ lease }) => (lease && lease.TTL === undefined ? lease.ID : [])),
     );
     this.#isInGap = new Uint8Array(records.count);
     for (const [from, to] of base?.gaps ?? [[0, last]])
       this.#isInGap.fill(1, records.from({ main: from, sub: 0 }), records.from({ main: to + 1, sub: 0 }));
+    for (const own of wal.writes.values()) {
+      let highest = 0;
+      for (const { digest, expects } of own) {
+        highest = Math.max(highest, expects ?? 0);
+        if (digest !== null) this.#expected.set(digest, highest);
+      }
+    }
+    const matches: Anchor[] = [];
+    // With `ignore_value`, one put can be the source of several records.
+    const ambiguous = new Set(writes.filter(({ keepsValue }) => keepsValue).map(({ key }) => key));
     let [walRevision, storedIndex] = [Infinity, 0];
     for (let record = 0; record < records.count; record++) {
       const index = this.#entryOf(record);
       if (index === null) continue;
+      if (!ambiguous.has(records.key(record))) matches.push({ index, revision: records.main(record) });
       walRevision = Math.min(walRevision, records.main(record));
       if (records.main(record) < (holes[0]?.[0] ?? Infinity)) storedIndex = index - 1;
     }
@@ -103,6 +124,8 @@ class KeyJudge {
     ];
     const tail = reachesWal ? [] : [[last + 1, Math.max(last + 1, this.highestRevision)] as const];
     this.missing = joinSpans([...(base?.gaps ?? []), ...holes, ...tail]);
+    this.#timeline = new Timeline(matches, holes, base, remains);
+    for (const [key, own] of wal.writes) this.#pending.set(key, this.#findPending(key, own));
   }
 
   mayExist(record: number): boolean {
@@ -111,13 +134,11 @@ class KeyJudge {
     return this.#hasSurvived(record) || this.#isInGap[record] === 1;
   }
 
-  /** The last write to the key in the WAL, unless the file has its result or shows that it failed. */
+  /** The last write in the WAL that may have changed the value of the key, unless the file has its result. */
   pendingWrite(key: string): Write | null {
-    const { wal, records } = this.#remains;
-    const [write, record] = [wal.lastWrites.get(key), records.ofKey(key)];
+    const { records } = this.#remains;
+    const [write, record] = [this.#pending.get(key)?.findLast(({ keepsValue }) => !keepsValue), records.ofKey(key)];
     if (write === undefined || record === -1) return write ?? null;
-    if (write.index <= this.#storedIndex && this.#hasSurvived(record) && !this.#remains.suspects.has(record))
-      return null;
     return records.isPut(record) && write.digest === digestOf(records.keyValue(record)) ? null : write;
   }
 
@@ -127,6 +148,7 @@ class KeyJudge {
     const since = Math.max(index ?? 0, hasSurvived ? this.#storedIndex : 0);
     if (this.pendingWrite(key) !== null || this.mayBeDeleted(key, records.keyValue(record).lease, since))
       return 'deleted';
+    if (this.#pending.get(key)?.at(-1)?.keepsValue) return suspects.has(record) ? 'corrupt' : 'outdated';
     // The WAL has its write, and so would have its deletion.
     if (index !== null) return null;
     if (!hasSurvived) return 'deleted';
@@ -138,7 +160,55 @@ class KeyJudge {
   mayBeDeleted(key: string, lease: bigint, afterIndex: number): boolean {
     const covers = ({ index, key: from, rangeEnd }: Write): boolean =>
       index > afterIndex && key >= from && (rangeEnd === '\0' || key < rangeEnd);
-    return this.#revoked.has(lease) || this.#rangeDeletions.some(covers);
+    return this.#remains.wal.revocations.has(lease) || this.#rangeDeletions.some(covers);
+  }
+
+  /** Follows the key from its newest record through the WAL, and skips each write that is in the file or must have failed. */
+  #findPending(key: string, writes: readonly Write[]): readonly Write[] {
+    const { wal } = this.#remains;
+    const stored = this.#storedState(key);
+    const pending: Write[] = [];
+    let { revision: revisionMin, expiry } = stored;
+    for (const write of writes) {
+      const { index, expects, digest, lease } = write;
+      const [from, to] = this.#timeline.revisionsOf(index);
+      const resultMin = Math.max(from, stored.revision + 1, (expects ?? 0) + 1);
+      if (index <= stored.index || !this.#timeline.mayLack(resultMin, to)) continue;
+      // During an alarm, the previous write may have been rejected although its comparison was true.
+      const previous = pending.at(-1);
+      if (previous && wal.alarms.some((alarm) => alarm > previous.index && alarm < index))
+        [revisionMin, expiry] = [previous.expects ?? 0, null];
+      const exists = expiry === null ? null : index < expiry;
+      // Mod revisions only rise, so a transaction that expects an earlier one has lost a race.
+      if (expects === 0 ? exists === true : expects !== null && (exists === false || expects < revisionMin)) continue;
+      pending.push(write);
+      if (expects) revisionMin = expects + 1;
+      // This put may be older than the record, and so may the writes that replaced it.
+      else if (digest !== null && from <= stored.revision && !stored.isLogged) revisionMin = 0;
+      // A client updates only a key that it has seen, so the key exists unless an earlier write may have removed it.
+      const leavesKey = digest !== null && (exists || expects === 0 || (expects !== null && !previous));
+      expiry = leavesKey ? this.#expiry(key, lease, index) : null;
+    }
+    return pending;
+  }
+
+  #storedState(key: string): StoredState {
+    const { records, suspects } = this.#remains;
+    const record = records.ofKey(key);
+    // The write of a corrupt record stays pending, so that the WAL replaces the value.
+    if (record === -1 || suspects.has(record)) return { revision: 0, index: 0, isLogged: false, expiry: null };
+    const [revision, entry, hasSurvived] = [records.main(record), this.#entryOf(record), this.#hasSurvived(record)];
+    const index = Math.max(entry ?? 0, hasSurvived ? this.#storedIndex : 0);
+    const exists = records.isPut(record) && (entry !== null || (hasSurvived && revision > this.#knownAfter));
+    const expiry = exists ? this.#expiry(key, records.keyValue(record).lease, index) : null;
+    return { revision, index, isLogged: entry !== null, expiry };
+  }
+
+  /** The entry that revokes the lease of a key that exists at `index`, or Infinity. Null if a range deletion may remove the key. */
+  #expiry(key: string, lease: bigint, index: number): number | null {
+    if (this.mayBeDeleted(key, 0n, index)) return null;
+    const revocations = this.#remains.wal.revocations.get(lease);
+    return revocations === undefined ? Infinity : (revocations.find((each) => each > index) ?? null);
   }
 
   /** Whether no compaction has removed it. Without a checkpoint, any hole may be the work of one. */
@@ -149,11 +219,12 @@ class KeyJudge {
       : main > this.#base.compacted || this.#base.isKept[record] === 1;
   }
 
-  /** Null unless exactly one entry has this put. */
+  /** Null unless exactly one entry has this put, and the record is not known to be older than that entry. */
   #entryOf(record: number): number | null {
     const { wal, records } = this.#remains;
-    if (!records.isPut(record) || !wal.lastWrites.has(records.key(record))) return null;
-    const indexes = wal.puts.get(digestOf(records.keyValue(record)));
-    return indexes?.length === 1 ? indexes[0]! : null;
+    if (!records.isPut(record) || !wal.writes.has(records.key(record))) return null;
+    const digest = digestOf(records.keyValue(record));
+    const indexes = wal.puts.get(digest);
+    return indexes?.length === 1 && this.#expected.get(digest)! < records.main(record) ? indexes[0]! : null;
   }
 }

@@ -9,7 +9,7 @@ import { ScratchState } from './scratch-state.ts';
 import { digestOf } from './wal-index.ts';
 
 /** The revision after a Raft entry. */
-interface Anchor {
+export interface Anchor {
   readonly index: number;
   readonly revision: number;
 }
@@ -65,12 +65,12 @@ function findAnchor(base: Base, remains: Remains): Anchor | null {
   let anchor: Anchor | null = null;
   let firstSuspect = Infinity;
   for (const record of suspects)
-    if (records.main(record) > base.compacted && wal.lastWrites.has(records.key(record)))
+    if (records.main(record) > base.compacted && wal.writes.has(records.key(record)))
       firstSuspect = Math.min(firstSuspect, records.main(record));
   // The revision before a hole, or before the end, may lack its last records.
   const last = Math.min((hole?.[0] ?? Infinity) - 2, records.count === 0 ? 0 : records.main(records.count - 1) - 1);
   for (let record = records.from({ main: last + 1, sub: 0 }) - 1; record >= first; record--) {
-    if (!records.isPut(record) || !wal.lastWrites.has(records.key(record))) continue;
+    if (!records.isPut(record) || !wal.writes.has(records.key(record))) continue;
     const [index, other] = wal.puts.get(digestOf(records.keyValue(record))) ?? [];
     if (index === undefined || other !== undefined || index > base.index) continue;
     anchor = { index, revision: records.main(record) };

@@ -8,6 +8,7 @@ import {
   TxnRequest,
 } from '../api/gen/etcdserverpb/kv.ts';
 import { LeaseGrantRequest, LeaseRevokeRequest } from '../api/gen/etcdserverpb/lease.ts';
+import { AlarmRequest, AlarmRequest_AlarmAction } from '../api/gen/etcdserverpb/maintenance.ts';
 import { equalBytes } from '../base/bytes.ts';
 import { systemCodeOf, systemReason } from '../base/failure.ts';
 import { RaftRequestReader } from '../node/state/raft-request.ts';
@@ -21,6 +22,10 @@ export interface Write {
   readonly key: string;
   /** Of a put: identifies its key and value. Null for a deletion. */
   readonly digest: string | null;
+  /** Of a put. */
+  readonly lease: bigint;
+  /** A put with `ignore_value`. */
+  readonly keepsValue: boolean;
   /** Of a deletion, as in etcd's API. */
   readonly rangeEnd: string;
   /** The mod revision that its transaction expects of the key. */
@@ -33,6 +38,7 @@ interface Entry {
   /** A `RequestField`, or 0 if the entry changes nothing that a snapshot needs. */
   readonly field: number;
   readonly writes: readonly Write[];
+  readonly changesAlarm?: boolean;
   readonly lease?: { readonly ID: bigint; readonly TTL?: number };
 }
 
@@ -46,9 +52,13 @@ export class WalIndex {
   damage: string | null = null;
   /** The entries in which a put with this digest occurs. */
   readonly puts = new Map<string, number[]>();
-  /** By key: the last write that may have succeeded, apart from `rangeDeletions`. */
-  readonly lastWrites = new Map<string, Write>();
+  /** By key, in order, apart from `rangeDeletions`. */
+  readonly writes = new Map<string, Write[]>();
   readonly rangeDeletions: Write[] = [];
+  /** By lease: the entries that revoke it. */
+  readonly revocations = new Map<bigint, number[]>();
+  /** The entries that raise or clear an alarm. */
+  readonly alarms: number[] = [];
   readonly #entries: Entry[] = [];
   readonly #directory: string;
 
@@ -64,12 +74,7 @@ export class WalIndex {
       if (!isIntact(() => wal.#entries.push({ ordinal, ...summarize(index, data, isWrite) })))
         wal.#entries.push({ ordinal, field: 0, writes: [] });
     });
-    let removalIndex = 0;
-    for (const [i, { field, writes }] of wal.#entries.entries()) {
-      const mayRemove = field === RequestField.leaseRevoke || writes.some(({ rangeEnd }) => rangeEnd !== '');
-      if (mayRemove || field === RequestField.alarm) removalIndex = wal.firstIndex + i;
-      for (const write of writes) wal.#add(write, removalIndex);
-    }
+    for (const [i, entry] of wal.#entries.entries()) wal.#add(wal.firstIndex + i, entry);
     return wal;
   }
 
@@ -108,17 +113,19 @@ export class WalIndex {
     }
   }
 
-  /** A key that was created before `removalIndex` may not exist, although no request has named it since. */
-  #add(write: Write, removalIndex: number): void {
-    const { index, key, digest, rangeEnd, expects } = write;
-    if (digest !== null && this.puts.get(digest)?.push(index) === undefined) this.puts.set(digest, [index]);
-    const previous = this.lastWrites.get(key);
-    const exists = previous?.expects === 0 && previous.digest !== null && previous.index > removalIndex;
-    // Mod revisions only rise, so a transaction that expects no higher one than its predecessor has lost the race.
-    const hasLost = expects === 0 ? exists : expects !== null && expects <= (previous?.expects ?? 0);
-    if (rangeEnd !== '') this.rangeDeletions.push(write);
-    else if (!hasLost) this.lastWrites.set(key, write);
+  #add(index: number, { field, writes, lease, changesAlarm }: Entry): void {
+    if (changesAlarm) this.alarms.push(index);
+    if (field === RequestField.leaseRevoke && lease!.ID !== 0n) append(this.revocations, lease!.ID, index);
+    for (const write of writes) {
+      if (write.digest !== null) append(this.puts, write.digest, index);
+      if (write.rangeEnd === '') append(this.writes, write.key, write);
+      else this.rangeDeletions.push(write);
+    }
   }
+}
+
+function append<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
+  if (lists.get(key)?.push(value) === undefined) lists.set(key, [value]);
 }
 
 const reader = new RaftRequestReader();
@@ -128,11 +135,15 @@ function summarize(index: number, data: Uint8Array, isWrite: boolean): Omit<Entr
   const [{ field }, request] = [reader, data.subarray(reader.start, reader.end)];
   if (field === RequestField.leaseGrant) return { field, writes: [], lease: LeaseGrantRequest.decode(request) };
   if (field === RequestField.leaseRevoke) return { field, writes: [], lease: LeaseRevokeRequest.decode(request) };
+  if (field === RequestField.alarm)
+    return { field, writes: [], changesAlarm: AlarmRequest.decode(request).action !== AlarmRequest_AlarmAction.GET };
   const writes = operationsIn(data).map(({ request: each, expects }) => ({
     index,
     expects,
     key: keyText(each.key),
     digest: 'value' in each ? digestOf(each) : null,
+    lease: 'value' in each ? each.lease : 0n,
+    keepsValue: 'value' in each && each.ignore_value,
     rangeEnd: 'range_end' in each ? keyText(each.range_end) : '',
   }));
   return { field, writes };

@@ -1,0 +1,55 @@
+/** Relates WAL entries to revisions. If the file has every revision that an entry can have written, the entry has nothing to add. */
+import { type Base, joinSpans, type Span } from './checkpoints.ts';
+import type { Remains } from './recovered.ts';
+import type { Anchor } from './replay.ts';
+
+export class Timeline {
+  readonly #anchors: Anchor[] = [];
+  /** The revisions whose records may be compacted, lost or corrupt. */
+  readonly #unknown: readonly Span[];
+
+  /** `matches` pair records with the entries that have the same put, in the order of their revisions. */
+  constructor(matches: readonly Anchor[], holes: readonly Span[], base: Base | null, remains: Remains) {
+    const { pages, records, suspects } = remains;
+    // A put that repeats a value from before the WAL is a false match. An entry writes at most one revision.
+    for (const match of matches.toReversed()) {
+      const next = this.#anchors.at(-1);
+      const fits = next === undefined || next.revision - match.revision <= next.index - match.index;
+      if (fits && match.index <= (base?.index ?? 0)) this.#anchors.push(match);
+    }
+    this.#anchors.reverse();
+    const beforeDamage = [...pages.leaves.values()].flatMap(({ isIntact, last }) =>
+      isIntact ? [] : records.ofCopy[last]!,
+    );
+    this.#unknown = joinSpans([
+      [0, base?.compacted ?? 0],
+      ...holes,
+      ...[...suspects, ...beforeDamage].map((record): Span => [records.main(record), records.main(record)]),
+      [records.count === 0 ? 0 : records.main(records.count - 1), Infinity],
+    ]);
+  }
+
+  /** Bounds the revision that this entry wrote, if it wrote one. */
+  revisionsOf(index: number): Span {
+    const anchors = this.#anchors;
+    const before = anchors[firstWhere(anchors, (each) => each.index >= index) - 1];
+    const after = anchors[firstWhere(anchors, (each) => each.index > index)];
+    return [(before?.revision ?? 0) + 1, after?.revision ?? Infinity];
+  }
+
+  /** Whether the file may lack an intact record of one of these revisions. */
+  mayLack(from: number, to: number): boolean {
+    return from <= to && this.#unknown[firstWhere(this.#unknown, ([, end]) => end >= from)]![0] <= to;
+  }
+}
+
+/** A binary search. Returns the length if no item matches. */
+function firstWhere<T>(sorted: readonly T[], matches: (item: T) => boolean): number {
+  let [low, high] = [0, sorted.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (matches(sorted[middle]!)) high = middle;
+    else low = middle + 1;
+  }
+  return low;
+}
