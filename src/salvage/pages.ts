@@ -8,6 +8,7 @@ import { bucketFlag, headerBytes, PageFlag } from '../bolt/format.ts';
 import { checkLeaf, type OnRecord } from '../bolt/leaf-check.ts';
 import { overflowBytesMax } from '../bolt/page-reader.ts';
 import { Copies, Flag, keyText, type Revision } from './records.ts';
+import { isDamaged } from './value-damage.ts';
 
 /** A leaf of the `key` bucket has the copies from `first` to `last`. */
 export interface Leaf {
@@ -115,13 +116,13 @@ export class Pages {
         if (bytes.toString('latin1', key, value) !== 'key') return;
         const top = Number(bytes.readBigUInt64LE(value));
         this.roots.set(page, top || page);
-        if (top === 0) this.#addLeaf(page, bytes.subarray(value + headerBytes, end), value + headerBytes);
+        if (top === 0) this.#addLeaf(page, bytes, value + headerBytes, end);
       });
-    } else this.#addLeaf(page, bytes, 0);
+    } else this.#addLeaf(page, bytes, 0, bytes.length);
   }
 
-  /** Keeps the records before the first damage. `start` is the offset of the leaf in its page. */
-  #addLeaf(page: number, leaf: Buffer, start: number): void {
+  /** Keeps the records before the first damage. The leaf is the part of the page's `content` from `start` to `leafEnd`. */
+  #addLeaf(page: number, content: Buffer, start: number, leafEnd: number): void {
     const [first, size] = [this.copies.count, this.#pageBytes];
     const add: OnRecord = (bytes, key, value, end) => {
       const revision = revisionIn(bytes.subarray(key, value));
@@ -136,10 +137,10 @@ export class Pages {
       const flags =
         (revision.isTombstone ? Flag.tombstone : 0) |
         (start + end > size ? Flag.overflows : 0) |
-        (spanned.includes(1) ? Flag.zeroed : 0);
+        (spanned.includes(1) || isDamaged(stored.value, content) ? Flag.damaged : 0);
       this.copies.add(revision, keyText(stored.key), page * size + start + value, end - value, flags);
     };
-    const isWhole = isIntact(() => eachRecord(leaf, 0, add));
+    const isWhole = isIntact(() => eachRecord(content.subarray(start, leafEnd), 0, add));
     if (this.copies.count > first) this.leaves.set(page, { first, last: this.copies.count - 1, isIntact: isWhole });
   }
 }

@@ -15,8 +15,8 @@ export const Column = { main: 0, sub: 1, key: 2, offset: 3, length: 4, flags: 5 
 const columns = Object.keys(Column).length;
 const rowsPerBlock = 65_536;
 
-/** `overflows`: it reaches into an overflow page, which has no header to show that it is stale. `zeroed`: such a page is all zeros. */
-export const Flag = { tombstone: 1, overflows: 2, zeroed: 4 } as const;
+/** `overflows`: it reaches into an overflow page, which has no header to show that it is stale. `damaged`: its value looks corrupt. */
+export const Flag = { tombstone: 1, overflows: 2, damaged: 4 } as const;
 
 export class Copies {
   /** In latin1, by key id. The record that `--bump-revision` adds has an empty key. */

@@ -1,4 +1,4 @@
-/** bbolt has no checksums. A value that reaches into overflow pages is compared with its other copies, and with the WAL. */
+/** bbolt has no checksums. A value is compared with the WAL, and with its other copies that show no damage. */
 import { KeyValue } from '../api/gen/mvccpb/kv.ts';
 import { Column, Flag, type Records } from './records.ts';
 import { digestOf, type WalIndex } from './wal-index.ts';
@@ -17,11 +17,13 @@ export function verifyValues(records: Records, wal: WalIndex): ReadonlySet<numbe
     if (!records.isPut(record)) continue;
     const all = [...records.copiesOf(record)];
     const logged = misses.length < missesMax ? all.find(isLogged) : undefined;
-    const proven = logged ?? all.find(lacks(Flag.overflows));
-    const [first, ...others] = all.filter(lacks(Flag.zeroed));
-    records.chosen[record] = proven ?? first ?? all[0]!;
+    const plausible = all.filter(lacks(Flag.damaged));
+    // The overflow pages of a free page may have been reused, so a copy without any takes precedence.
+    const inOnePage = plausible.filter(lacks(Flag.overflows));
+    const [first, ...others] = inOnePage.length > 0 ? inOnePage : plausible;
+    records.chosen[record] = logged ?? first ?? all[0]!;
     if (
-      proven === undefined &&
+      logged === undefined &&
       (first === undefined || others.some((copy) => !copies.bytes(copy).equals(copies.bytes(first))))
     )
       suspects.add(record);
