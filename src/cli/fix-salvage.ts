@@ -1,6 +1,5 @@
 /** `bench fix salvage`: writes a snapshot from a corrupt data directory, and reports what it lacks. */
-import { existsSync } from 'node:fs';
-import { resolve, sep } from 'node:path';
+import { lstat } from 'node:fs/promises';
 import { ExitCode, Failure, systemReason } from '../base/failure.ts';
 import { formatNumber } from '../base/figures.ts';
 import { groupBy } from '../base/group-by.ts';
@@ -9,7 +8,7 @@ import { checkFolderOf } from '../bench/result/run-directory.ts';
 import { dataDirectoryAt } from '../collect/directories.ts';
 import { prefixOf, shownPrefix } from '../collect/prefix-tallies.ts';
 import { refused } from '../fix/procedure.ts';
-import { isComplete, withSalvage } from '../fix/salvage-directory.ts';
+import { isComplete, isInDataDirectory, withSalvage } from '../fix/salvage-directory.ts';
 import { writeAtomically } from '../fix/saved-copy.ts';
 import { tableLines } from '../report/answer-text.ts';
 import { resultTable } from '../report/answer-words.ts';
@@ -30,8 +29,9 @@ export async function fixSalvage(path: string, flags: TypedFlags, interrupts: In
   const out = flags.text('out');
   const includesDeleted = flags.has('include-deleted');
   if (out === null) throw refused(text.noOutput, text.outputRemedy);
-  if (existsSync(out)) throw refused(text.exists({ out }), text.outputRemedy);
-  if (resolve(out).startsWith(resolve(directory) + sep)) throw refused(text.inside({ out }), text.outputRemedy);
+  if (await lstat(out).catch(() => null)) throw refused(text.exists({ out }), text.outputRemedy);
+  if (await isInDataDirectory(out, directory, flags.text('wal-dir')))
+    throw refused(text.inside({ out }), text.outputRemedy);
   await checkFolderOf(out);
   const progress = new Progress();
   progress.status(text.reading({ directory }));

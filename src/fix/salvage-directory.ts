@@ -1,6 +1,6 @@
 /** Opens a data directory for a salvage. */
-import { open } from 'node:fs/promises';
-import { join } from 'node:path';
+import { open, realpath } from 'node:fs/promises';
+import { dirname, join, resolve, sep } from 'node:path';
 import { systemCodeOf, systemReason } from '../base/failure.ts';
 import { isHeld } from '../collect/data-files.ts';
 import { type Salvage, salvage } from '../salvage/salvage.ts';
@@ -34,6 +34,19 @@ export async function withSalvage<T>(
   } finally {
     await file?.close();
   }
+}
+
+/** Whether a new file would be among the member's files. Any of their directories may be a symlink to another disk. */
+export async function isInDataDirectory(
+  path: string,
+  directory: string,
+  walDirectory: string | null,
+): Promise<boolean> {
+  const resolved = async (each: string): Promise<string> => join(await realpath(each).catch(() => resolve(each)), sep);
+  const sources = ['', 'member', 'member/snap', 'member/wal'].map((name) => join(directory, name));
+  if (walDirectory !== null) sources.push(walDirectory);
+  const parent = await resolved(dirname(path));
+  return (await Promise.all(sources.map(resolved))).some((source) => parent.startsWith(source));
 }
 
 export function isComplete({ doubts, missing, authentication }: Salvage): boolean {

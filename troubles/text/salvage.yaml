@@ -1,7 +1,7 @@
 # bench fix salvage. src/troubles/template.ts describes the syntax.
 noOutput: bench fix salvage needs --out
 exists: '{out} already exists'
-inside: '{out} is inside the data directory'
+inside: '{out} is inside the data directory or the WAL directory'
 unwritable: '{out} cannot be written: {reason}'
 outputRemedy: pass the path of a new file to --out, preferably on another disk
 unreadable: '{directory} cannot be read: {reason}'
