@@ -143,12 +143,6 @@ export function hasMajority(evidence: Pick<ClusterEvidence, 'members'>): boolean
   return leader !== null && alive.length >= majority;
 }
 
-/** The voters that are down, if one more failure would lose quorum. */
-export function missedMembers(evidence: ClusterEvidence): readonly MemberEvidence[] {
-  const { voters, alive, majority } = quorumStateOf(evidence);
-  return alive.length > majority ? [] : voters.filter((member) => !alive.includes(member));
-}
-
 /** If the leader's own status predates its election, a status that agrees with that one is merely as old. */
 export function disagreesWith(leader: MemberEvidence, member: MemberEvidence): boolean {
   const status = statusOf(member);

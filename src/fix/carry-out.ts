@@ -84,13 +84,13 @@ async function run(step: RepairStep, evidence: ClusterEvidence | null, context: 
     case 'defragment':
       return defragment(step.member, evidence && quorumStateOf(evidence).leader, cluster);
     case 'move-leader':
-      return moveLeader(step.from, step.to, cluster);
+      return moveLeader(step.from, step.to, evidence!, cluster);
     case 'disarm':
       return disarm(step.alarm, cluster);
     case 'save':
       return saveCopy(context, step.member);
     case 'remove':
-      return removeMember(step.member, context);
+      return removeMember(step, context);
     case 'add':
       return addMember(step, context);
     case 'by-hand':

@@ -2,14 +2,15 @@
 import { Cluster, Maintenance } from '../api/methods.ts';
 import { nowMs, sleep } from '../base/clock.ts';
 import { messageOf } from '../base/failure.ts';
+import { blockerOf } from '../checks/repairs/preconditions.ts';
 import type { HandStep, RepairStep } from '../checks/repairs/repair.ts';
 import { quotaShareOf, quotaShareWarn } from '../checks/view/quota.ts';
-import type { MemberEvidence } from '../collect/cluster-evidence.ts';
-import { memberState, quorumStateOf } from '../collect/member-state.ts';
+import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
+import { hasMajority, memberState, quorumStateOf } from '../collect/member-state.ts';
 import { text as sshText } from '../troubles/text/fix-ssh.gen.ts';
 import { text } from '../troubles/text/fix.gen.ts';
-import { type FixedCluster, NoLeader } from './fixed-cluster.ts';
-import { demandMajority, type StepContext, stuck } from './procedure.ts';
+import type { FixedCluster } from './fixed-cluster.ts';
+import { blocked, type StepContext, stuck } from './procedure.ts';
 import { demandReplaceable } from './replaceable.ts';
 
 /** etcd rejects a change until all members have been connected for 5 s. */
@@ -18,14 +19,22 @@ const pauseMs = 1_000;
 /** After this many checks, a member that its peers reach counts as unreachable from this host. */
 const unreachedLooksMax = 5;
 
-/** Checks again first: members of the same plan may have rejoined by now, and others may have gone down. */
-export async function removeMember({ id }: MemberEvidence, context: StepContext): Promise<string> {
-  const now = await context.cluster.look();
-  demandMajority(now);
-  const together = context.steps.flatMap((step) => (step.do === 'remove' ? [step.member] : []));
-  demandReplaceable(now, together);
-  const request = { ID: BigInt(`0x${id}`) };
-  await withRetries(context, () => context.cluster.onLeader(Cluster.MemberRemove, request), 'member not found');
+/** Checks again before each attempt: members of the same plan may have rejoined by now, and others may have gone down. */
+export async function removeMember(
+  step: RepairStep & { readonly do: 'remove' },
+  context: StepContext,
+): Promise<string> {
+  const { cluster, steps } = context;
+  const together = steps.flatMap((each) => (each.do === 'remove' ? [each.member] : []));
+  await withRetries(context, (now, leader) => {
+    const blocker = blockerOf(now, steps.slice(steps.indexOf(step)));
+    if (blocker !== null) throw blocked(blocker);
+    demandReplaceable(now, together);
+    return rejectionOf(
+      cluster.on(leader, Cluster.MemberRemove, { ID: BigInt(`0x${step.member.id}`) }),
+      /member not found/,
+    );
+  });
   return text.outcome.removed;
 }
 
@@ -34,12 +43,19 @@ export async function addMember(
   context: StepContext,
 ): Promise<string> {
   const request = { peerURLs: member.peerUrls, isLearner };
-  await withRetries(context, () => context.cluster.onLeader(Cluster.MemberAdd, request), 'Peer URLs already exists');
+  await withRetries(context, (_, leader) =>
+    rejectionOf(context.cluster.on(leader, Cluster.MemberAdd, request), /Peer URLs already exists/),
+  );
   return text.outcome.added;
 }
 
-export async function moveLeader(from: MemberEvidence, to: MemberEvidence, cluster: FixedCluster): Promise<string> {
-  const now = quorumStateOf(await cluster.look()).leader;
+export async function moveLeader(
+  from: MemberEvidence,
+  to: MemberEvidence,
+  evidence: ClusterEvidence,
+  cluster: FixedCluster,
+): Promise<string> {
+  const now = quorumStateOf(evidence).leader;
   if (now !== null && now.id !== from.id) return text.outcome.alreadyLeads({ leader: now });
   await cluster.on(from, Maintenance.MoveLeader, { targetID: BigInt(`0x${to.id}`) });
   const next = quorumStateOf(await cluster.look()).leader;
@@ -49,21 +65,33 @@ export async function moveLeader(from: MemberEvidence, to: MemberEvidence, clust
 
 const transientError = /unhealthy cluster|timed out|deadline|no leader|leader changed|re-configuration failed/i;
 
-/** `done` is etcd's error if an earlier attempt has succeeded. */
-async function withRetries({ tell, stop }: StepContext, change: () => Promise<unknown>, done: string): Promise<void> {
+/** Null on success, or the message of a transient error. `done` is etcd's error if an earlier attempt has succeeded. */
+async function rejectionOf(change: Promise<unknown>, done: RegExp): Promise<string | null> {
+  try {
+    await change;
+    return null;
+  } catch (thrown) {
+    const error = messageOf(thrown);
+    if (done.test(error)) return null;
+    if (transientError.test(error)) return error;
+    throw thrown;
+  }
+}
+
+/** Each attempt gets fresh evidence, and returns null or the reason to try again. */
+async function withRetries(
+  { cluster, tell, stop }: StepContext,
+  attempt: (now: ClusterEvidence, leader: MemberEvidence) => Promise<string | null>,
+): Promise<void> {
   const untilMs = nowMs() + refusedMsMax;
   for (;;) {
-    try {
-      await change();
-      return;
-    } catch (thrown) {
-      const words = messageOf(thrown);
-      if (words.includes(done)) return;
-      if (!(thrown instanceof NoLeader) && !transientError.test(words)) throw thrown;
-      if (nowMs() > untilMs || stop.aborted) throw stuck(words, text.runAgainLater);
-      tell(words);
-      await sleep(pauseMs, stop);
-    }
+    const now = await cluster.lookIfReachable();
+    const leader = now && quorumStateOf(now).leader;
+    const obstacle = now && leader && hasMajority(now) ? await attempt(now, leader) : text.cluster.noLeader;
+    if (obstacle === null) return;
+    if (nowMs() > untilMs || stop.aborted) throw stuck(obstacle, text.runAgainLater);
+    tell(obstacle);
+    await sleep(pauseMs, stop);
   }
 }
 

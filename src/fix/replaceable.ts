@@ -1,5 +1,6 @@
 /** Refuses to replace members where that would lose data, or could not be finished. */
 import { isOnlyEndpoint } from '../checks/advice/fix-commands.ts';
+import { awayBeside } from '../checks/repairs/votes.ts';
 import { differenceWords } from '../checks/rules/data/undecided-data.ts';
 import { whoWords } from '../checks/rules/member-words.ts';
 import { itsData } from '../checks/setting-words.ts';
@@ -9,7 +10,7 @@ import { memberState, quorumStateOf } from '../collect/member-state.ts';
 import { text } from '../troubles/text/fix-replace.gen.ts';
 import { refused } from './procedure.ts';
 
-/** Throws a Failure unless the other members are running, form a quorum, and have the right data. Unlisted targets are only added. */
+/** Throws a Failure unless the other members are connected, form a quorum, and have the right data. Unlisted targets are only added. */
 export function demandReplaceable(evidence: ClusterEvidence, targets: readonly MemberEvidence[]): void {
   const members = evidence.members.filter(({ id }) => targets.some((target) => target.id === id));
   const learner = members.find((member) => member.isLearner && memberState(member, evidence) !== 'unstarted');
@@ -21,7 +22,9 @@ export function demandReplaceable(evidence: ClusterEvidence, targets: readonly M
 
 function demandOthers(evidence: ClusterEvidence, members: readonly MemberEvidence[]): void {
   const { voters, alive } = quorumStateOf(evidence);
-  const down = voters.filter((each) => !alive.includes(each) && !members.includes(each));
+  const down = awayBeside(evidence, members);
+  const partitioned = down.filter((each) => alive.includes(each));
+  if (partitioned.length > 0) throw refused(text.partitioned({ partitioned }), text.partitionedRemedy({ partitioned }));
   if (down.length > 0) {
     const names = [...members, ...down].map(({ name }) => name).join(' ');
     throw refused(

@@ -3,6 +3,7 @@
  * new version and has caught up. Members are matched by peer URL, because some distributions remove a member and add it again.
  */
 import { nowMs, sleep } from '../base/clock.ts';
+import { spareVoter } from '../checks/repairs/preconditions.ts';
 import { answering } from '../checks/repairs/print-steps.ts';
 import type { HandStep, Upgrades } from '../checks/repairs/repair.ts';
 import { successorOf } from '../checks/repairs/upgrade.ts';
@@ -32,7 +33,7 @@ export async function awaitUpgrade(step: UpgradeStep, context: StepContext): Pro
   const [only, second] = own;
   const leads = only !== undefined && second === undefined && quorumStateOf(before).leader === only;
   const successor = leads ? successorOf(before, only, to) : null;
-  if (successor !== null) await moveLeader(only!, successor, context.cluster);
+  if (successor !== null) await moveLeader(only!, successor, before, context.cluster);
   context.say(text.now(step), step.lines);
   return watchTurn(step, before, { ...context, cluster: context.cluster.alsoAt(answering(before)) });
 }
@@ -41,7 +42,7 @@ export async function awaitUpgrade(step: UpgradeStep, context: StepContext): Pro
 async function healthyCluster(cluster: FixedCluster): Promise<ClusterEvidence> {
   for (let checks = 1; ; checks++) {
     const now = await cluster.look();
-    const problem = problemIn(now);
+    const problem = problemIn(now) ?? spareVoter({ evidence: now })?.reason ?? null;
     if (problem === null) return now;
     if (checks > toleratedChecks) throw stuck(text.unhealthy({ problem }), text.unhealthyRemedy);
   }

@@ -13,7 +13,7 @@ renew:
   byRestart: 'Restart {distribution} on one server at a time: it renews its certificates when it starts.'
   byVendor: 'Follow the {distribution} documentation to renew it: {distribution} issues these certificates.'
   ca: This is a CA, which "kubeadm certs renew" does not renew. Rotate it as the Kubernetes documentation describes.
-  startFirst: 'Start {down} first: the renewal restarts each member, and quorum would be lost.'
+  startFirst: 'Start or reconnect {down} first: the renewal restarts each member, and quorum would be lost.'
   kubeadm: Renew the certificates and restart the control plane, on one node at a time, and stop if that fails. Then replace your copies of /etc/kubernetes/admin.conf, which is renewed too.
 
 # These follow "its certificate".

@@ -20,6 +20,8 @@ learner: '{learner} is a learner, and would rejoin as a voter'
 learnerRemedy: run "etcdctl member remove", and then "etcdctl member add --learner"
 othersDown: '{down} {count|is|are} down, and etcd may reject a new member until all other voters are running'
 othersDownRemedy: 'start {down|it|them} first; if that is impossible, replace all at once: bench fix replace {names}'
+partitioned: '{partitioned} {partitioned|is|are} running, but partitioned from the leader, and a replacement needs all other voters'
+partitionedRemedy: reconnect {partitioned} first; "bench check" reports what is wrong with the connection
 onlyMember: '{member} is the only member, so there is no other copy of its data'
 onlyMemberRemedy: save a snapshot, and restore it with "bench fix restore"
 twoMembers: the cluster has only two members, so writes would stop until {member} has rejoined

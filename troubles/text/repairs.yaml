@@ -8,6 +8,7 @@ step:
   join: start etcd with --initial-cluster-state=existing and {initialCluster}
   restartForLogins: once etcd logs that it is ready to serve, restart it. Until then, this version may reject every user
   startFirst: start etcd before anything else, or replace this member first
+  reconnectFirst: restore the connection to the other members before anything else
   startForQuorum: start etcd, because the cluster cannot be changed without this member
   raiseQuota: start etcd again with {flags}
   defragmentLearner: stop etcd, run {tool} defrag --data-dir=DIR, and start it again{needsEtcdutl|. Without etcdutl, remove the member, and add it again with --learner and without its data|}
@@ -18,6 +19,7 @@ step:
 hint:
   oneAtATime: '{where}, one at a time'
   retry: if a command times out or reports an unhealthy cluster, wait 5 s, repeat the failed command, and then run the remaining ones
+  blocked: '{remedy}: {reason}'
   checkFirst: 'check first: {check}'
   newAddress: 'only if the member has a new address (replace {placeholder} with that address):'
   verifySnapshot: 'continue only if this reports an intact snapshot: {command}'
@@ -47,8 +49,11 @@ precondition:
     reason: defragmenting {members} would free nothing
     check: use bench check --contents to see whether live keys fill the database. If they do, defragmentation frees nothing
   spareVoter:
-    reason: quorum would be lost if a member failed during its defragmentation, because {down} {down|is|are} down
-    remedy: start {down} first
+    reason: the quorum cannot spare another member, because {members} {members|is|are} down or partitioned
+    remedy: start or reconnect {members} first
+  successor:
+    reason: the leadership cannot be transferred to {members}, which is down or partitioned
+    remedy: start or reconnect {members} first
   caughtUp:
     reason: '{behind} {behind|has|have} not caught up with the leader, and defragmenting a member while it applies a Raft snapshot can corrupt its data'
     remedy: wait until {behind} {behind|has|have} caught up, and then run this command again

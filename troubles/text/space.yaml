@@ -58,7 +58,7 @@ full:
   ifItReturns: 'If the alarm returns after a full compaction, live data fills the quota. In that case, delete some keys and check again, or restart each member with a larger --quota-backend-bytes.'
 
 nearlyFull:
-  smallQuota: '[Start {down} first: a restart now would lose quorum. ]{restart}.'
+  smallQuota: '[Start or reconnect {down} first: a restart now would lose quorum. ]{restart}.'
   compactNow: 'Compact now: etcd reuses the freed pages before it grows the file.'
   largeFiles: 'Defragment {members}: the other members need much less space for the same data. A member blocks requests while it is defragmented: {pauses}.'
   reclaim: '{reclaim}. Alternatively, restart each member with a larger --quota-backend-bytes (up to 8 GiB). A member blocks requests while it is defragmented: {pauses}.'

@@ -7,7 +7,9 @@ import { hasMajority, memberState, quorumStateOf } from '../../collect/member-st
 import { text } from '../../troubles/text/members.gen.ts';
 import type { Finding, Fix } from '../check.ts';
 import { connectionOf, endpointsBeside, printSteps } from '../repairs/print-steps.ts';
-import { awayBeside, planReplacement } from '../repairs/replacement.ts';
+import { keepsQuorum } from '../repairs/quorum-invariant.ts';
+import { planReplacement } from '../repairs/replacement.ts';
+import { awayBeside, votersOf } from '../repairs/votes.ts';
 import { compareData } from '../view/data-comparison.ts';
 
 /** Undefined without quorum and a leader, which `bench fix` requires. */
@@ -113,8 +115,7 @@ export function namesOf(members: readonly Pick<MemberEvidence, 'name'>[]): strin
  */
 export function mayReplace(evidence: ClusterEvidence, member: MemberEvidence): boolean {
   const { agreeing, odd } = compareData(evidence);
-  const { leader, alive, majority } = quorumStateOf(evidence);
-  const others = alive.filter((each) => each !== member);
-  if (agreeing.length === 0 || leader === null || others.length < majority) return false;
+  const isSpare = hasMajority(evidence) && keepsQuorum(votersOf(evidence), { do: 'stop', id: member.id });
+  if (agreeing.length === 0 || !isSpare) return false;
   return odd.includes(member) || (member.status.value === null && memberState(member, evidence) !== 'unreached');
 }

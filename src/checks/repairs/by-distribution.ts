@@ -24,9 +24,13 @@ const anywhere = repairs.whereToolWorks({ tool: 'etcdctl' });
 /** A command that could be pasted, or that `bench fix` runs, might be wrong for the other candidates. */
 function alternative(distributions: readonly Distribution[], step: RepairStep): HandStep {
   const names = distributions.map(({ name }): string => name).reduce((first, second) => text.either({ first, second }));
-  const { where, lines, until } = step.do === 'by-hand' ? step : byHand(anywhere, linesOf(step));
-  const defragments = step.do === 'defragment' ? [step.member] : step.do === 'by-hand' ? step.defragments : undefined;
-  return { ...byHand(text.alternative({ names, where }), lines, until), ...(defragments && { defragments }) };
+  const manual = step.do === 'by-hand' ? step : byHand(anywhere, linesOf(step));
+  return {
+    ...manual,
+    where: text.alternative({ names, where: manual.where }),
+    ...(step.do === 'defragment' && { defragments: [step.member] }),
+    ...(step.do === 'remove' && { stops: [step.member] }),
+  };
 }
 
 function linesOf(step: Exclude<RepairStep, HandStep>): readonly string[] {

@@ -14,6 +14,7 @@ import { vendorGuides } from './distributions/vendors.ts';
 import { byHand, on, onMachine, until } from './plain.ts';
 import { answering } from './print-steps.ts';
 import type { RepairStep } from './repair.ts';
+import { connectedVoters } from './votes.ts';
 
 /** Less is not worth a pause. */
 const unusedShareMin = 0.1;
@@ -36,7 +37,7 @@ export function hasUnusedSpace(member: MemberEvidence): boolean {
 
 export function defragmentSteps(evidence: ClusterEvidence, members: readonly MemberEvidence[]): readonly RepairStep[] {
   const { leader } = quorumStateOf(evidence);
-  const successor = answering(evidence).find((member) => member !== leader && !member.isLearner);
+  const successor = answering({ members: connectedVoters(evidence) }).find((member) => member !== leader);
   const ordered = defragOrder(evidence, members);
   if (ordered.length === 0) return [];
   const plain = ordered.flatMap((member): RepairStep[] => [

@@ -34,9 +34,16 @@ export function byHand(where: string, lines: readonly string[], until: HandStep[
   return { do: 'by-hand', where, lines, until };
 }
 
-/** `on infra1 and infra2`. Names come from the cluster, so they are quoted for the shell. */
-export function on(...members: readonly (string | Pick<MemberEvidence, 'name'>)[]): string {
-  return text.onHosts({ members: members.map((each) => shellLine([typeof each === 'string' ? each : each.name])) });
+type Named = string | Pick<MemberEvidence, 'name'>;
+
+/** `on infra1 and infra2` */
+export function on(...members: readonly Named[]): string {
+  return text.onHosts({ members: quotedNames(members) });
+}
+
+/** Names come from the cluster, so they are quoted for the shell. */
+export function quotedNames(members: readonly Named[]): readonly string[] {
+  return members.map((each) => shellLine([typeof each === 'string' ? each : each.name]));
 }
 
 /** The postcondition of a manual step. */
@@ -51,4 +58,9 @@ export function onMachine(
   goal: HandStep['until'] = null,
 ): HandStep {
   return byHand(on(...members), [comment(words)], goal);
+}
+
+/** A manual step that restarts a member. */
+export function restartOf(member: MemberEvidence, words: string, goal: HandStep['until'] = null): HandStep {
+  return { ...onMachine([member], words, goal), stops: [member] };
 }

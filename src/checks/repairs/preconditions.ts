@@ -4,7 +4,7 @@
  */
 import { isAtLeast, isBetween } from '../../base/version.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
-import { missedMembers, quorumStateOf } from '../../collect/member-state.ts';
+import { hasMajority, quorumStateOf } from '../../collect/member-state.ts';
 import { text } from '../../troubles/text/repairs.gen.ts';
 import {
   defragmentedBytesMax,
@@ -15,13 +15,15 @@ import {
   reclaimableShareMin,
 } from '../view/quota.ts';
 import { scrapesOf } from '../view/scrape-window.ts';
-import { on } from './plain.ts';
-import type { PrintedStep } from './repair.ts';
+import { on, quotedNames } from './plain.ts';
+import type { QuorumChange } from './quorum-invariant.ts';
+import type { NamedMember, PrintedStep } from './repair.ts';
+import { isConnected, missedMembers } from './votes.ts';
 
 /** False, and the step would do harm: the repair stops. */
 export interface Blocker {
   readonly state: 'blocks';
-  readonly id: 'spare-voter' | 'caught-up' | 'no-snapshot' | 'disk-space';
+  readonly id: 'spare-voter' | 'successor' | 'caught-up' | 'no-snapshot' | 'disk-space';
   /** Neither has a capital letter or a final period. */
   readonly reason: string;
   readonly remedy: string;
@@ -72,6 +74,8 @@ const declarations: readonly {
   readonly requires: readonly Precondition[];
 }[] = [
   { membersOf: defragmentedBy, requires: [reclaimableSpace, spareVoter, caughtUp, noSnapshot, diskSpace] },
+  { membersOf: stoppedBy, requires: [quorumKept] },
+  { membersOf: (step) => (step.do === 'move-leader' ? [step.to] : null), requires: [connectedSuccessor] },
   { membersOf: (step) => (step.do === 'disarm' && step.alarm === 'NOSPACE' ? [] : null), requires: [belowQuota] },
   { membersOf: (step) => (step.do === 'remove' && step.needsCopy ? [step.member] : null), requires: [verifiedCopy] },
 ];
@@ -110,10 +114,21 @@ export function confirmationQuestion({ confirmations: answers }: Unknown): strin
   });
 }
 
-function defragmentedBy(step: PrintedStep): readonly MemberEvidence[] | null {
+export function defragmentedBy(step: PrintedStep): readonly MemberEvidence[] | null {
   if (step.do === 'move-leader') return step.isForDefragmentation ? [step.from] : null;
   if (step.do === 'by-hand') return step.defragments ?? null;
   return step.do === 'defragment' ? [step.member] : null;
+}
+
+function stoppedBy(step: PrintedStep): readonly MemberEvidence[] | null {
+  if (step.do === 'by-hand') return step.stops ?? null;
+  return step.do === 'remove' ? [step.member] : null;
+}
+
+/** The member that is back in the cluster after this step. */
+function joinedBy(step: PrintedStep): NamedMember | null {
+  if (step.do === 'by-hand') return step.until?.is === 'caught-up' ? step.until.member : null;
+  return step.do === 'promote' ? step.member : null;
 }
 
 function latest(evidence: ClusterEvidence, members: readonly MemberEvidence[]): readonly MemberEvidence[] {
@@ -145,10 +160,38 @@ function reclaimableSpace(subject: Subject): Unmet | null {
 
 /** Under NOSPACE no write succeeds anyway, so the last members of a quorum may be paused. */
 export function spareVoter({ evidence }: Pick<Subject, 'evidence'>): Blocker | null {
-  const down = missedMembers(evidence);
-  if (down.length === 0 || isOutOfSpace(evidence)) return null;
-  const { reason, remedy } = text.precondition.spareVoter;
-  return { state: 'blocks', id: 'spare-voter', reason: reason({ down }), remedy: remedy({ down }) };
+  return isOutOfSpace(evidence) ? null : quorumBlocker(missedMembers(evidence));
+}
+
+/** A member that rejoins adds a vote, so the steps after that are decided when their turn comes. */
+function quorumKept({ evidence, steps }: Subject): Blocker | null {
+  const joinAt = steps.findIndex((step) => joinedBy(step) !== null);
+  const changes = (joinAt === -1 ? steps : steps.slice(0, joinAt)).flatMap((step): readonly QuorumChange[] => {
+    // As in spareVoter: this restart is what makes writes work again.
+    if (step.do === 'by-hand' && step.until?.is === 'has-room' && isOutOfSpace(evidence)) return [];
+    return (stoppedBy(step) ?? []).map(({ id }) => ({ do: step.do === 'remove' ? 'remove' : 'stop', id }));
+  });
+  return hasMajority(evidence) ? quorumBlocker(missedMembers(evidence, changes)) : null;
+}
+
+function quorumBlocker(missed: readonly MemberEvidence[]): Blocker | null {
+  return blockedBy('spare-voter', text.precondition.spareVoter, missed);
+}
+
+/** The leader drops all proposals while it waits for its successor. */
+function connectedSuccessor({ evidence, members }: Subject): Blocker | null {
+  const away = members.filter((member) => !isConnected(evidence, member));
+  return blockedBy('successor', text.precondition.successor, away);
+}
+
+/** Null without members. */
+function blockedBy(
+  id: Blocker['id'],
+  { reason, remedy }: Record<'reason' | 'remedy', (facts: { members: readonly string[] }) => string>,
+  members: readonly MemberEvidence[],
+): Blocker | null {
+  const facts = { members: quotedNames(members) };
+  return members.length === 0 ? null : { state: 'blocks', id, reason: reason(facts), remedy: remedy(facts) };
 }
 
 /**

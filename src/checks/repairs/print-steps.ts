@@ -5,14 +5,14 @@
 import { comment, isComment, prompt, shellLine, withFlag } from '../../base/shell-line.ts';
 import { etcdctlCommand } from '../../bench/guards/cleanup.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
-import { quorumStateOf } from '../../collect/member-state.ts';
 import { isDenial } from '../../troubles/find-trouble.ts';
 import { text } from '../../troubles/text/repairs.gen.ts';
 import { hasNewerMember } from '../newer-version.ts';
 import { compareData } from '../view/data-comparison.ts';
 import { describeDistribution } from './by-distribution.ts';
-import { blockerOf, confirmationQuestion, type Unknown, unmetPreconditions } from './preconditions.ts';
+import { blockerOf, confirmationQuestion, defragmentedBy, type Unknown, unmetPreconditions } from './preconditions.ts';
 import type { HandStep, PrintedStep } from './repair.ts';
+import { connectedVoters } from './votes.ts';
 
 /**
  * Empty if no member is left that could run them, or if a member is newer than bench knows. If a precondition is false, only a
@@ -20,7 +20,10 @@ import type { HandStep, PrintedStep } from './repair.ts';
  */
 export function printSteps(evidence: ClusterEvidence, planned: readonly PrintedStep[]): readonly string[] {
   if (hasNewerMember(evidence)) return [];
-  const steps = blockerOf(evidence, planned) === null ? planned : planned.filter((step) => step.do === 'compact');
+  const blocker = blockerOf(evidence, planned);
+  // The remedy of a finding already explains why a defragmentation has to wait.
+  if (blocker !== null && !planned.some(defragmentedBy)) return [comment(text.hint.blocked(blocker))];
+  const steps = blocker === null ? planned : planned.filter((step) => step.do === 'compact');
   const changed = evidence.members.filter((member) => steps.some((step) => changes(step, member)));
   const helpers = changed.length === 0 ? ableEndpoints(evidence) : endpointsBeside(evidence, changed);
   if (changed.length > 0 && helpers.length === 0) return [];
@@ -174,7 +177,7 @@ export function connectionOf({ command, members }: ClusterEvidence): readonly st
 
 /** etcdctl picks any of its endpoints, and learners and partitioned members reject nearly every command. */
 function ableEndpoints(evidence: ClusterEvidence): readonly string[] {
-  const able = answering({ members: quorumStateOf(evidence).voting });
+  const able = answering({ members: connectedVoters(evidence) });
   return (able.length === 0 ? answering(evidence) : able).flatMap(({ endpoint }) => endpoint ?? []);
 }
 
@@ -185,7 +188,8 @@ function ableEndpoints(evidence: ClusterEvidence): readonly string[] {
 export function endpointsBeside(evidence: ClusterEvidence, members: readonly MemberEvidence[]): readonly string[] {
   const others = evidence.members.filter((each) => !members.includes(each) && !each.isLearner);
   const { agreeing } = compareData(evidence);
-  const able = [others.filter((each) => agreeing.includes(each)), answering({ members: others }), others].find(
+  const connected = connectedVoters(evidence).filter((each) => others.includes(each));
+  const able = [connected.filter((each) => agreeing.includes(each)), answering({ members: connected }), others].find(
     (group) => group.length > 0,
   );
   return (able ?? []).flatMap(({ endpoint }) => endpoint ?? []);

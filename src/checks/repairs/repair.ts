@@ -55,6 +55,8 @@ export interface HandStep {
   readonly lines: readonly string[];
   /** `bench fix --ssh` runs it. `lines` then has the same commands, for display. */
   readonly automated?: Automation;
+  /** Members that it stops or restarts, one at a time. */
+  readonly stops?: readonly MemberEvidence[];
   /** Members that it defragments. */
   readonly defragments?: readonly MemberEvidence[];
   /** Members that it upgrades. `bench fix` waits for them, in place of `until`. */

@@ -7,7 +7,7 @@
 import { comment, shellLine } from '../../base/shell-line.ts';
 import { isBetween } from '../../base/version.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
-import { hasMajority, memberState, quorumStateOf } from '../../collect/member-state.ts';
+import { hasMajority, memberState, quorumStateOf, runs } from '../../collect/member-state.ts';
 import { text as distributions } from '../../troubles/text/distributions.gen.ts';
 import { text } from '../../troubles/text/repairs.gen.ts';
 import { compareData, isCorrupt } from '../view/data-comparison.ts';
@@ -16,8 +16,9 @@ import { isVendor, type Replace, type Replacement, type Vendor } from './distrib
 import { replaceKubeadm } from './distributions/kubeadm.ts';
 import { byHand, namedMember, onMachine, replacePlain, until } from './plain.ts';
 import { answering } from './print-steps.ts';
-import type { RepairStep } from './repair.ts';
+import type { HandStep, RepairStep } from './repair.ts';
 import { vendorSteps } from './vendor-steps.ts';
+import { awayBeside, connectedVoters } from './votes.ts';
 
 /** `members` may have new peer URLs, and may include members that have already been removed. */
 export function planReplacement(evidence: ClusterEvidence, members: readonly MemberEvidence[]): readonly RepairStep[] {
@@ -48,15 +49,21 @@ export function ownReplacement(
   added: readonly MemberEvidence[],
   replace: Replace,
 ): readonly RepairStep[] {
-  const running = members.filter((member) => isRunning(evidence, member));
+  // Partitioned members first: the quorum needs the others until these are back.
+  const votes = ({ id }: MemberEvidence): number => Number(connectedVoters(evidence).some((each) => each.id === id));
+  const running = members.filter((member) => isRunning(evidence, member)).sort((a, b) => votes(a) - votes(b));
   const down = members.filter((member) => !added.includes(member) && !running.includes(member));
   const staying = [
     ...evidence.members.filter(({ id }) => members.every((member) => member.id !== id)),
     ...members.filter((member) => !down.includes(member)),
   ];
   const partsOf = (member: MemberEvidence, back: readonly MemberEvidence[]): Replacement => {
-    const parts = replace(inOrderOf(evidence, [...staying, ...back]), member);
-    return rejectsLoginsAfterJoin(evidence) ? { ...parts, rejoin: parts.rejoin.map(withRestart) } : parts;
+    const { preserve, remove, rejoin } = replace(inOrderOf(evidence, [...staying, ...back]), member);
+    return {
+      preserve: declaring({ stops: [member] }, preserve),
+      remove,
+      rejoin: rejectsLoginsAfterJoin(evidence) ? rejoin.map(withRestart) : rejoin,
+    };
   };
 
   const ofDown = down.map((member, i) => partsOf(member, down.slice(0, i + 1)));
@@ -83,6 +90,11 @@ export function ownReplacement(
   ];
 }
 
+/** Declares the effect of consecutive manual steps on the first one, so that its preconditions are checked once, before all of them. */
+function declaring(effect: Pick<HandStep, 'stops'>, steps: readonly RepairStep[]): readonly RepairStep[] {
+  return steps.map((step, i) => (i === 0 && step.do === 'by-hand' ? { ...step, ...effect } : step));
+}
+
 /** A member that joins through a snapshot rejects users until it restarts: etcd issues 13134 and 14571. */
 function rejectsLoginsAfterJoin({ command, members }: ClusterEvidence): boolean {
   const isAffected = ({ status: { value } }: MemberEvidence): boolean =>
@@ -100,8 +112,8 @@ function vendorReplacement(
   members: readonly MemberEvidence[],
   vendor: Vendor,
 ): readonly RepairStep[] {
-  const healthy = answering(evidence).find(
-    ({ id, isLearner }) => !isLearner && members.every((each) => each.id !== id),
+  const healthy = answering({ members: connectedVoters(evidence) }).find(({ id }) =>
+    members.every((each) => each.id !== id),
   );
   const affected = members.map(namedMember);
   return [
@@ -109,7 +121,7 @@ function vendorReplacement(
     ...members
       .filter((each) => isRunning(evidence, each))
       .flatMap((each) => stepsBeforeRemoval(evidence, each, members)),
-    ...vendorSteps(vendor, { task: 'replace', affected, member: affected[0]! }),
+    ...declaring({ stops: members }, vendorSteps(vendor, { task: 'replace', affected, member: affected[0]! })),
     ...members.map(awaitJoin),
     ...disarmSteps(evidence, members),
   ];
@@ -130,17 +142,16 @@ function inOrderOf({ members }: ClusterEvidence, list: readonly MemberEvidence[]
   return list.toSorted((a, b) => placeOf(a) - placeOf(b));
 }
 
-/** Other voters that do not run have to be started first. */
+/** Other voters have to be started or reconnected first. */
 function startSteps(evidence: ClusterEvidence, members: readonly MemberEvidence[]): readonly RepairStep[] {
   const away = awayBeside(evidence, members);
-  if (away.length === 0) return [];
-  return [onMachine(away, hasMajority(evidence) ? text.step.startFirst : text.step.startForQuorum)];
-}
-
-/** The other voters that do not run. */
-export function awayBeside(evidence: ClusterEvidence, members: readonly MemberEvidence[]): readonly MemberEvidence[] {
-  const { voters, alive } = quorumStateOf(evidence);
-  return voters.filter((each) => !alive.includes(each) && members.every(({ id }) => id !== each.id));
+  const partitioned = away.filter((member) => runs(member, evidence));
+  const down = away.filter((member) => !partitioned.includes(member));
+  const { startFirst, startForQuorum, reconnectFirst } = text.step;
+  return [
+    ...(down.length === 0 ? [] : [onMachine(down, hasMajority(evidence) ? startFirst : startForQuorum)]),
+    ...(partitioned.length === 0 ? [] : [onMachine(partitioned, reconnectFirst)]),
+  ];
 }
 
 /** A running member may have the last copy of a key, so it is saved first. A learner has no data of its own. */
@@ -150,7 +161,7 @@ function stepsBeforeRemoval(
   leaving: readonly MemberEvidence[],
 ): readonly RepairStep[] {
   const { leader } = quorumStateOf(evidence);
-  const others = answering(evidence).filter(({ id, isLearner }) => id !== member.id && !isLearner);
+  const others = answering({ members: connectedVoters(evidence) }).filter(({ id }) => id !== member.id);
   const staying = others.filter(({ id }) => leaving.every((each) => each.id !== id));
   const { agreeing } = compareData(evidence);
   const successor = staying.find((each) => agreeing.includes(each)) ?? staying[0] ?? others[0];

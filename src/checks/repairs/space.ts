@@ -18,7 +18,7 @@ import {
   type SmallQuota,
 } from '../view/quota.ts';
 import { defragmentSteps, hasUnusedSpace, learnerSteps } from './defragmentation.ts';
-import { onMachine, until } from './plain.ts';
+import { restartOf, until } from './plain.ts';
 import { spareVoter } from './preconditions.ts';
 import { answering } from './print-steps.ts';
 import type { RepairStep } from './repair.ts';
@@ -62,7 +62,7 @@ export function isFullOfLiveData(evidence: ClusterEvidence): boolean {
 
 /** One member after the other: if all were restarted at once, nothing could be written meanwhile. */
 function quotaStep(member: MemberEvidence, small: SmallQuota): RepairStep {
-  return onMachine([member], text.step.raiseQuota({ flags: flagWords(largerQuota(small)) }), until(member, 'has-room'));
+  return restartOf(member, text.step.raiseQuota({ flags: flagWords(largerQuota(small)) }), until(member, 'has-room'));
 }
 
 /** The quota of the others; -1 is none. */

@@ -7,9 +7,10 @@ import { text } from '../../troubles/text/repairs.gen.ts';
 import { isAt, versionOf } from '../../collect/upgrade-route.ts';
 import { type Distribution, isKubernetes } from './distribution.ts';
 import { plainWay, type UpgradeWay, upgradeWays } from './distributions/upgrades.ts';
-import { byHand, on, onMachine } from './plain.ts';
+import { byHand, on, restartOf } from './plain.ts';
 import { answering } from './print-steps.ts';
 import type { HandStep, RepairStep } from './repair.ts';
+import { connectedVoters } from './votes.ts';
 import { whoRuns } from './who-runs-it.ts';
 
 /** So there is one election at most. */
@@ -24,13 +25,13 @@ export function leaderLast(evidence: ClusterEvidence, members: readonly MemberEv
  */
 export function planRaftSnapshots(evidence: ClusterEvidence, members: readonly MemberEvidence[]): readonly HandStep[] {
   return leaderLast(evidence, members).flatMap((member) => [
-    onMachine([member], text.step.forceRaftSnapshot),
-    onMachine([member], text.step.restoreFlags),
+    restartOf(member, text.step.forceRaftSnapshot),
+    restartOf(member, text.step.restoreFlags),
   ]);
 }
 
 export function planRestarts(evidence: ClusterEvidence): readonly HandStep[] {
-  return leaderLast(evidence, evidence.members).map((member) => onMachine([member], text.step.restart));
+  return leaderLast(evidence, evidence.members).map((member) => restartOf(member, text.step.restart));
 }
 
 /** Those that answer and do not run this version yet, in their order. */
@@ -68,7 +69,7 @@ export function planUpgrade(evidence: ClusterEvidence, to: string): readonly Rep
 
 /** The next leader: preferably an upgraded member, so that the leadership moves only once. Null if there is no other voter. */
 export function successorOf(evidence: ClusterEvidence, member: MemberEvidence, to: string): MemberEvidence | null {
-  const others = quorumStateOf(evidence).voting.filter(({ id }) => id !== member.id);
+  const others = connectedVoters(evidence).filter(({ id }) => id !== member.id);
   return others.find((other) => isAt(versionOf(other), to)) ?? others[0] ?? null;
 }
 

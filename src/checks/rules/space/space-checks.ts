@@ -1,7 +1,7 @@
 /** Checks of the database's space: alarms, the quota, unused pages, and history that is not compacted. */
 import { sentences } from '../../../base/figures.ts';
 import { type ClusterEvidence, statusOf } from '../../../collect/cluster-evidence.ts';
-import { hasMajority, missedMembers, nameWithId } from '../../../collect/member-state.ts';
+import { hasMajority, nameWithId } from '../../../collect/member-state.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/space.gen.ts';
 import { guidedFix, withFix } from '../../advice/fix-commands.ts';
@@ -16,6 +16,7 @@ import {
 import { blockerOf } from '../../repairs/preconditions.ts';
 import { answering, printSteps } from '../../repairs/print-steps.ts';
 import { planCompaction } from '../../repairs/space.ts';
+import { missedMembers } from '../../repairs/votes.ts';
 import { flagWords, hourlyCompaction } from '../../setting-words.ts';
 import { isCorrupt } from '../../view/data-comparison.ts';
 import { isAlarmLeft, isOutOfSpace, isUseOld, quotaShareOf, quotaShareWarn } from '../../view/quota.ts';

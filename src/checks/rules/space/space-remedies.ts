@@ -3,16 +3,17 @@ import { capital, sentences } from '../../../base/figures.ts';
 import { comment } from '../../../base/shell-line.ts';
 import { sum } from '../../../base/sum.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../../collect/cluster-evidence.ts';
-import { hasMajority, missedMembers } from '../../../collect/member-state.ts';
+import { hasMajority } from '../../../collect/member-state.ts';
 import { text } from '../../../troubles/text/space.gen.ts';
 import { guidedFix, recheckLine, type Repair, withFix } from '../../advice/fix-commands.ts';
 import type { CheckJudgement } from '../../check.ts';
 import { defragPauses } from '../../repairs/defragmentation.ts';
-import { onMachine } from '../../repairs/plain.ts';
+import { restartOf } from '../../repairs/plain.ts';
 import { type Blocker, blockerOf } from '../../repairs/preconditions.ts';
 import { answering, printSteps } from '../../repairs/print-steps.ts';
 import type { RepairStep } from '../../repairs/repair.ts';
 import { isFullOfLiveData, keptWords, largerQuota, planSpace, restOfHistory } from '../../repairs/space.ts';
+import { missedMembers } from '../../repairs/votes.ts';
 import { fileLines, flagWords } from '../../setting-words.ts';
 import { isCorrupt } from '../../view/data-comparison.ts';
 import {
@@ -164,7 +165,7 @@ export function restartCommands(
   members: readonly MemberEvidence[],
   settings: Settings,
 ): readonly string[] {
-  const steps = members.map((member) => onMachine([member], text.reclaim.restart({ flags: flagWords(settings) })));
+  const steps = members.map((member) => restartOf(member, text.reclaim.restart({ flags: flagWords(settings) })));
   return [fileHint(settings), ...printSteps(evidence, steps)];
 }
 

@@ -6,7 +6,7 @@ import type {
   PeerEvidence,
 } from '../../../collect/cluster-evidence.ts';
 import { useAs } from '../../../collect/member-probe.ts';
-import { hasMajority, missedMembers } from '../../../collect/member-state.ts';
+import { hasMajority } from '../../../collect/member-state.ts';
 import { foundExcept, type Seen, unseen } from '../../../collect/seen.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/certificates.gen.ts';
@@ -17,6 +17,7 @@ import { byHand, on } from '../../repairs/plain.ts';
 import { printSteps } from '../../repairs/print-steps.ts';
 import { leaderLast } from '../../repairs/upgrade.ts';
 import { whoRuns } from '../../repairs/who-runs-it.ts';
+import { missedMembers } from '../../repairs/votes.ts';
 import type { ClusterCheck } from '../needs.ts';
 
 const dayMs = 24 * 3600 * 1e3;
