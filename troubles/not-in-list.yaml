@@ -1,7 +1,7 @@
 told: the member cannot join, because it is missing from the cluster's member list or listed with other URLs
 why: A joining member fetches the member list from its peers, and that list must match --initial-cluster.
 check: '"etcdctl member list" on another member shows no entry with its peer URL.'
-remedy: Add the member first with "etcdctl member add". Start it with the --initial-cluster that this command prints, and with --initial-cluster-state=existing. Compare the peer URLs with "etcdctl member list".
+remedy: Add the member first with "etcdctl member add --learner". Start it with the --initial-cluster that this command prints, and with --initial-cluster-state=existing. Promote it once it has caught up. Compare the peer URLs with "etcdctl member list".
 destructive: true
 effect: does-not-start
 log:

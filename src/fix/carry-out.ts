@@ -20,7 +20,7 @@ import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidenc
 import { quorumStateOf } from '../collect/member-state.ts';
 import { text } from '../troubles/text/fix.gen.ts';
 import type { FixedCluster } from './fixed-cluster.ts';
-import { addMember, awaitHand, moveLeader, removeMember } from './member-steps.ts';
+import { addMember, awaitHand, moveLeader, promoteMember, removeMember } from './member-steps.ts';
 import { blocked, demandMajority, refused, type StepContext, stuck } from './procedure.ts';
 import { saveCopy } from './saved-copy.ts';
 import { awaitUpgrade } from './upgrade-step.ts';
@@ -93,6 +93,8 @@ async function run(step: RepairStep, evidence: ClusterEvidence | null, context: 
       return removeMember(step, context);
     case 'add':
       return addMember(step, context);
+    case 'promote':
+      return promoteMember(step.member, context);
     case 'by-hand':
       if (step.automated) await context.hosts!.runStep(step.automated);
       return step.upgrades === undefined

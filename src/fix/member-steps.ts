@@ -2,8 +2,9 @@
 import { Cluster, Maintenance } from '../api/methods.ts';
 import { nowMs, sleep } from '../base/clock.ts';
 import { messageOf } from '../base/failure.ts';
-import { blockerOf } from '../checks/repairs/preconditions.ts';
-import type { HandStep, RepairStep } from '../checks/repairs/repair.ts';
+import { sharePeerUrl } from '../checks/repairs/plain.ts';
+import { blockerOf, isCatchingUp, isPromotable } from '../checks/repairs/preconditions.ts';
+import type { HandStep, NamedMember, RepairStep } from '../checks/repairs/repair.ts';
 import { quotaShareOf, quotaShareWarn } from '../checks/view/quota.ts';
 import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
 import { hasMajority, memberState, quorumStateOf } from '../collect/member-state.ts';
@@ -49,6 +50,17 @@ export async function addMember(
   return text.outcome.added;
 }
 
+export async function promoteMember(member: NamedMember, context: StepContext): Promise<string> {
+  await withRetries(context, async (now, leader) => {
+    const listed = now.members.find((each) => sharePeerUrl(each, member));
+    if (listed?.isLearner === false) return null;
+    if (listed === undefined || !isPromotable(now, listed)) return text.outcome.notPromotable({ member });
+    const promotion = context.cluster.on(leader, Cluster.MemberPromote, { ID: BigInt(`0x${listed.id}`) });
+    return rejectionOf(promotion, /can only promote a learner member$/);
+  });
+  return text.outcome.promoted;
+}
+
 export async function moveLeader(
   from: MemberEvidence,
   to: MemberEvidence,
@@ -63,7 +75,8 @@ export async function moveLeader(
   return text.outcome.leads({ leader: next });
 }
 
-const transientError = /unhealthy cluster|timed out|deadline|no leader|leader changed|re-configuration failed/i;
+const transientError =
+  /unhealthy cluster|timed out|deadline|no leader|leader changed|re-configuration failed|in sync with leader/i;
 
 /** Null on success, or the message of a transient error. `done` is etcd's error if an earlier attempt has succeeded. */
 async function rejectionOf(change: Promise<unknown>, done: RegExp): Promise<string | null> {
@@ -101,9 +114,9 @@ export async function awaitHand(
   { cluster, hosts, awayMsMax, tell, stop }: StepContext,
 ): Promise<string> {
   if (until === null) return automated ? sshText.ran({ where }) : text.manual.undetectable;
-  const { name, peerUrls } = until.member;
+  const { name } = until.member;
   const isAwaited = (member: MemberEvidence): boolean =>
-    member.id !== until.formerId && member.peerUrls.some((url) => peerUrls.includes(url));
+    member.id !== until.formerId && sharePeerUrl(member, until.member);
   const goal = (until.is === 'caught-up' ? text.manual.caughtUp : text.manual.hasRoom)({ name });
   tell(text.manual.waiting({ goal }));
   const untilMs = nowMs() + (automated ? awayMsMax : Infinity);
@@ -115,7 +128,10 @@ export async function awaitHand(
     const { leader } = quorumStateOf(now);
     if (member !== undefined && member.status.value !== null) {
       if (until.is === 'has-room' && (quotaShareOf(member) ?? 1) < quotaShareWarn) return goal;
-      if (until.is === 'caught-up' && leader !== null) return cluster.caughtUp(member, leader).then(() => goal);
+      // A learner accepts no login, so only a full check can read its status.
+      if (until.is === 'caught-up' && member.isLearner && !isCatchingUp(now, member)) return goal;
+      if (until.is === 'caught-up' && !member.isLearner && leader !== null)
+        return cluster.caughtUp(member, leader).then(() => goal);
     }
     const isHeard = until.is === 'caught-up' && member !== undefined && memberState(member, now) === 'unreached';
     unreachedLooks = isHeard ? unreachedLooks + 1 : 0;

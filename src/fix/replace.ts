@@ -1,10 +1,13 @@
 /** `bench fix replace`: replaces members with empty ones, which receive the data from the others. */
+import { sentences } from '../base/figures.ts';
 import { clusterList } from '../checks/repairs/initial-cluster.ts';
-import { planReplacement } from '../checks/repairs/replacement.ts';
+import { forgetsPromotion } from '../checks/repairs/preconditions.ts';
+import { awaitsPromotion, planReplacement } from '../checks/repairs/replacement.ts';
 import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
 import { memberState } from '../collect/member-state.ts';
 import { unseen } from '../collect/seen.ts';
 import { text } from '../troubles/text/fix-replace.gen.ts';
+import { text as repairs } from '../troubles/text/repairs.gen.ts';
 import { demandMajority, type Procedure, refused } from './procedure.ts';
 import { demandReplaceable } from './replaceable.ts';
 
@@ -18,14 +21,24 @@ export function replaceProcedure(
   peerUrls: readonly string[],
 ): Procedure {
   demandMajority(evidence);
-  const targets = findTargets(evidence, wanted, peerUrls);
+  const targets = findTargets(evidence, wanted, peerUrls).map((target) => ({ ...target, isLearner: false }));
   demandReplaceable(evidence, targets);
-  const areAdded = targets.every((target) => !isRemoved(target) && memberState(target, evidence) === 'unstarted');
+  const joined = targets.filter((target) => awaitsPromotion(evidence, target));
+  const members = targets.filter((target) => !joined.includes(target));
+  const steps = planReplacement(evidence, targets);
+  const areAdded = members.every((target) => !isRemoved(target) && memberState(target, evidence) === 'unstarted');
   const again = targets.map((target) => clusterList([target], target)).join(' ');
   return {
-    words: (areAdded ? text.planAdded : text.plan)({ members: targets }),
-    steps: planReplacement(evidence, targets),
-    notes: [text.faultTolerance, text.resume({ members: again })],
+    words: sentences(
+      joined.length > 0 && text.planJoined({ members: joined }),
+      members.length > 0 && (areAdded ? text.planAdded : text.plan)({ members }),
+    ),
+    steps,
+    notes: [
+      text.faultTolerance,
+      ...(forgetsPromotion(evidence, steps) ? [`${repairs.hint.forgetsPromotion}.`] : []),
+      text.resume({ members: again }),
+    ],
   };
 }
 

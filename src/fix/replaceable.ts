@@ -13,8 +13,6 @@ import { refused } from './procedure.ts';
 /** Throws a Failure unless the other members are connected, form a quorum, and have the right data. Unlisted targets are only added. */
 export function demandReplaceable(evidence: ClusterEvidence, targets: readonly MemberEvidence[]): void {
   const members = evidence.members.filter(({ id }) => targets.some((target) => target.id === id));
-  const learner = members.find((member) => member.isLearner && memberState(member, evidence) !== 'unstarted');
-  if (learner !== undefined) throw refused(text.learner({ learner }), text.learnerRemedy);
   demandData(evidence, members); // first, because demandOthers may advise replacing more members
   demandOthers(evidence, members);
   demandEndpoint(evidence, members);
@@ -33,7 +31,8 @@ function demandOthers(evidence: ClusterEvidence, members: readonly MemberEvidenc
     );
   }
   const member = members.find((each) => alive.includes(each));
-  if (member === undefined || voters.length > 2) return;
+  // Learners among the targets become voters before a running member is removed.
+  if (member === undefined || new Set([...voters, ...members]).size > 2) return;
   if (voters.length === 1) throw refused(text.onlyMember({ member }), text.onlyMemberRemedy);
   throw refused(text.twoMembers({ member }), text.twoMembersRemedy);
 }
@@ -49,7 +48,9 @@ function demandEndpoint(evidence: ClusterEvidence, members: readonly MemberEvide
 function demandData(evidence: ClusterEvidence, members: readonly MemberEvidence[]): void {
   const { agreeing, odd, differing } = compareData(evidence);
   if (odd.length === 0 && differing.length > 0) throw refused(differenceWords(evidence), text.undecidedRemedy);
-  const hidden = members.find((member) => memberState(member, evidence) === 'unreached' && !agreeing.includes(member));
+  const hidden = members.find(
+    (member) => !member.isLearner && memberState(member, evidence) === 'unreached' && !agreeing.includes(member),
+  );
   if (hidden !== undefined) throw refused(text.unreachable({ member: hidden }), text.unreachableRemedy({ itsData }));
   const left = odd.filter((each) => !members.includes(each));
   if (left.length > 0) throw refused(text.diverged({ members: left }), text.divergedRemedy({ members: left }));

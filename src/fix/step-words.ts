@@ -23,7 +23,9 @@ export function stepWords(step: RepairStep, evidence: ClusterEvidence | null): s
     case 'remove':
       return text.step.remove({ member: step.member, id: step.member.id });
     case 'add':
-      return text.step.add({ member: step.member, peerUrls: step.member.peerUrls });
+      return text.step.add({ member: step.member, peerUrls: step.member.peerUrls, isLearner: step.isLearner });
+    case 'promote':
+      return text.step.promote(step);
     case 'by-hand':
       if (step.automated) return step.automated.title;
       return step.upgrades ? text.step.upgrade({ ...step.upgrades, where: step.where }) : text.step.byHand(step);

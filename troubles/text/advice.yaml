@@ -20,8 +20,9 @@ restoreQuorum: >-
 
 rejoin: >-
   To rejoin the member, first check that the other members have a quorum, and that they still store the cluster's data ("bench check --endpoints ...").
-  (1) Stop the member, move away {itsData}, and keep what you moved. (2) Run "etcdctl member add", after "member remove" if it is still listed.
+  (1) Stop the member, move away {itsData}, and keep what you moved. (2) Run "etcdctl member add --learner", after "member remove" if it is still listed.
   (3) Start the member with --initial-cluster-state=existing and the --initial-cluster value that step 2 printed.
+  (4) Once it has caught up, run "etcdctl member promote".
 
 join: Stop the member, move away {itsData}, and keep what you moved. Then start the member with --initial-cluster-state=existing, and with all members in --initial-cluster.
 

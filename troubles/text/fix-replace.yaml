@@ -1,6 +1,7 @@
 # What `bench fix replace` says. An error is printed as "why; remedy".
 plan: '{members} will get a fresh copy of the data from the other members. Keys that exist only on {members|its disk|their disks} will be lost from the cluster.'
 planAdded: '{members} {members|has|have} already been added, but {members|has|have} not started.'
+planJoined: '{members} {members|is|are} already running as {members|a learner|learners}, and will only be promoted. To give a learner a fresh copy of the data, stop it first.'
 faultTolerance: Until all members have caught up, the cluster has reduced fault tolerance.
 resume: 'To resume after an interrupt: bench fix replace {members} --endpoints ...'
 removed: the member has been removed
@@ -10,21 +11,19 @@ severalUrlsRemedy: 'give each member with its URL: infra1=http://10.0.0.5:2380'
 twice: '{member} is named twice'
 twiceRemedy: name each member only once
 moved: '{member} is running at {actual}, not at {peerUrls}'
-movedRemedy: 'to replace it, give its ID: {id}; if another member called {name} has already been removed, run "etcdctl member add" first'
+movedRemedy: 'to replace it, give its ID: {id}; if another member called {name} has already been removed, run "etcdctl member add --learner" first'
 unknown: 'no member is called "{wanted}": the cluster has {members}'
 unknownRemedy: 'if it has already been removed, add its peer URL: {wanted}=http://10.0.0.5:2380'
 ambiguous: '{count} members are called {wanted}'
 ambiguousRemedy: give one of the IDs {ids}
 
-learner: '{learner} is a learner, and would rejoin as a voter'
-learnerRemedy: run "etcdctl member remove", and then "etcdctl member add --learner"
 othersDown: '{down} {count|is|are} down, and etcd may reject a new member until all other voters are running'
 othersDownRemedy: 'start {down|it|them} first; if that is impossible, replace all at once: bench fix replace {names}'
 partitioned: '{partitioned} {partitioned|is|are} running, but partitioned from the leader, and a replacement needs all other voters'
 partitionedRemedy: reconnect {partitioned} first; "bench check" reports what is wrong with the connection
 onlyMember: '{member} is the only member, so there is no other copy of its data'
 onlyMemberRemedy: save a snapshot, and restore it with "bench fix restore"
-twoMembers: the cluster has only two members, so writes would stop until {member} has rejoined
+twoMembers: the cluster has only two members, so it loses its quorum if {member} stops
 twoMembersRemedy: add a third member first
 onlyEndpoint: --endpoints lists only {member}, which is about to be removed
 onlyEndpointRemedy: list another member there[, such as {other}]

@@ -30,7 +30,8 @@ step:
   disarm: Disarm the {alarm} alarm, and test a write
   save: Save a snapshot of {member} in the current directory, and verify it
   remove: Remove {member} ({id}) from the cluster
-  add: Add {member} again, with {peerUrls}
+  add: Add {member} again{isLearner| as a learner|}, with {peerUrls}
+  promote: Promote {member} to a voter, once it has caught up
   byHand: 'By hand, {where}:'
   upgrade: 'Upgrade {members} by hand, {where}:'
 
@@ -42,6 +43,8 @@ outcome:
   stillFull: a test write failed, because the database is still above its quota
   removed: removed; if the member is still running, it exits by itself
   added: added
+  promoted: promoted
+  notPromotable: '{member} is still a learner, because it is not connected to the leader or has not caught up'
   leads: '{leader} is the leader'
   alreadyLeads: '{leader} is already the leader'
   stillLeads: '{member} is still the leader'

@@ -28,7 +28,7 @@ availability:
   passed: '{count} {count|member|members}[; {unreached}]'
   strangers: '[{only} is the only member of its cluster, and ]{urls} {urls|does|do} not respond[ ({why})] and {urls|is|are} not in the member list'
   remedy:
-    stranger: Check the endpoint's address. If a member ran there, it was removed, and its log says "permanently removed". It can only rejoin after "member add", with an empty data directory.
+    stranger: Check the endpoint's address. If a member ran there, it was removed, and its log says "permanently removed". It can only rejoin after "member add --learner", with an empty data directory.
     strangersOfOne: Check the endpoint addresses. If members ran there, they were removed when {only} was started with --force-new-cluster, and their logs say "permanently removed". The removed members may have newer writes than {only}. They exit again if you start them while {only} is running. Stop {only}, copy all data directories, and compare the revisions (bench check --backup DIR/member/snap/db). Keep the data with the highest revision.
     partitioned: Check for a network partition first. If there is one, the other side has its own leader and accepts writes, and the cluster recovers once the network is fixed. If the members are down, start those whose data directories are intact.
     downWithoutQuorum: 'Check the server {members|log|logs} of {members} to find out why etcd stopped. Start etcd on each member whose data directory is intact. Do not start a member whose log says "tocommit ... is out of range" or "has already been bootstrapped": it has lost its data.'
@@ -109,7 +109,7 @@ outsiders:
     otherCluster: Check one cluster at a time.
     newer: That server has the higher revision ({revision}, compared with {clusterRevision}), so it may have the newest writes. Before you stop either side, find out which one clients write to, and copy all data directories.
     ownWrites: That server has accepted {writes} {writes|write|writes} that the cluster lacks, and rejoining discards them. Stop it, so that it accepts no more, and copy {itsData}. Once you know which of the keys written there you need, rejoin the server with "bench fix replace".
-    sameIds: Decide which cluster to keep. To make the other server a member of it, stop that server, move away {itsData}, and add it with "member add".
+    sameIds: Decide which cluster to keep. To make the other server a member of it, stop that server, move away {itsData}, and add it with "member add --learner". Promote it once it has caught up.
     rejoinManaged: 'Stop that server, and copy {itsData}. Anything that clients wrote to that server exists only in this data. Then rejoin the server to the cluster.'
     rejoin: Stop that server, move away {itsData}, and rejoin it with --initial-cluster-state=existing. Anything that clients wrote to that server exists only in the moved data.
 

@@ -23,6 +23,8 @@ hint:
   checkFirst: 'check first: {check}'
   newAddress: 'only if the member has a new address (replace {placeholder} with that address):'
   verifySnapshot: 'continue only if this reports an intact snapshot: {command}'
+  awaitLearner: continue only when bench check reports that the learner has caught up, because etcd would also promote a learner that has just crashed
+  forgetsPromotion: etcd 3.5.1 to 3.5.19 does not store a promotion in its database. Upgrade to 3.5.26 or later before you upgrade to 3.6
   verifyFile: continue only if bench check --backup FILE reports an intact snapshot
   verifyCopy: continue only if the copy step has printed Copy verified
 
@@ -54,6 +56,9 @@ precondition:
   successor:
     reason: the leadership cannot be transferred to {members}, which is down or partitioned
     remedy: start or reconnect {members} first
+  learnerLimit:
+    reason: the member has to rejoin as a learner, and etcd would reject it while {members} {members|is a learner|are learners}
+    remedy: promote or remove {members} first
   caughtUp:
     reason: '{behind} {behind|has|have} not caught up with the leader, and defragmenting a member while it applies a Raft snapshot can corrupt its data'
     remedy: wait until {behind} {behind|has|have} caught up, and then run this command again

@@ -41,7 +41,7 @@ faults:
 remedy:
   moved: 'Bring the old addresses back temporarily, and make each member listen on its old peer URL. Once there is a quorum, run "etcdctl member update ID --peer-urls=NEW_URL" for one member at a time. etcd ignores --initial-cluster once it has data. If the old addresses cannot be used, "bench fix restore" prints the steps to rebuild the cluster from a data directory.'
   otherCluster: 'Compare --initial-cluster, --initial-cluster-token and the data directories of the members, and find out which cluster has your data. Keep a copy of every data directory before you add a member to that cluster again.'
-  unlisted: 'Run "etcdctl member list" at a working member. If this member was removed, add it again with "etcdctl member add".'
+  unlisted: 'Run "etcdctl member list" at a working member. If this member was removed, add it again with "etcdctl member add --learner", and promote it once it has caught up.'
   unresolved: &dns 'Make the peer hostnames resolve to the right addresses on every member, in DNS or /etc/hosts. Test with "getent hosts NAME".'
   dnsTimeout: 'Check the name servers in /etc/resolv.conf, or add the peer hostnames to /etc/hosts on every member.'
   resolvesHere: *dns

@@ -6,6 +6,7 @@ import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evid
 import { hasMajority, memberState, quorumStateOf } from '../../collect/member-state.ts';
 import { text } from '../../troubles/text/members.gen.ts';
 import type { Finding, Fix } from '../check.ts';
+import { blockerOf } from '../repairs/preconditions.ts';
 import { connectionOf, endpointsBeside, printSteps } from '../repairs/print-steps.ts';
 import { keepsQuorum } from '../repairs/quorum-invariant.ts';
 import { planReplacement } from '../repairs/replacement.ts';
@@ -62,6 +63,7 @@ export function guidedReplacement(evidence: ClusterEvidence, ...members: readonl
   const isInDoubt = odd.length === 0 ? differing.length > 0 : odd.some((other) => !members.includes(other));
   const areSafe = members.every(({ isLearner }) => !isLearner) && voters.length > 2;
   if (isInDoubt || !areSafe || awayBeside(evidence, members).length > 0) return undefined;
+  if (blockerOf(evidence, planReplacement(evidence, members)) !== null) return undefined;
   const isUnique = (member: MemberEvidence): boolean =>
     evidence.members.every((other) => other === member || other.name !== member.name);
   const words = ['replace', ...members.map((member) => (isUnique(member) ? member.name : member.id))];

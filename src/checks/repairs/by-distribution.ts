@@ -45,6 +45,8 @@ function linesOf(step: Exclude<RepairStep, HandStep>): readonly string[] {
       const kind = step.isLearner ? ['--learner'] : [];
       return [etcdctl('member', 'add', step.member.name, ...kind, `--peer-urls=${step.member.peerUrls.join()}`)];
     }
+    case 'promote':
+      return [comment(repairs.hint.awaitLearner), etcdctl('member', 'promote', step.member.id ?? 'NEW-ID')];
     case 'save':
       return [
         etcdctl(`--endpoints=${step.member.endpoint ?? 'URL'}`, 'snapshot', 'save', 'FILE'),

@@ -9,20 +9,26 @@ import type { HandStep, NamedMember } from './repair.ts';
 
 /**
  * The member is removed before it is emptied, because a voter that forgets what it has acknowledged can lose writes. No step deletes
- * anything, so there is nothing to copy first.
+ * anything, so there is nothing to copy first. It joins as a learner, because a voter counts toward the quorum before it runs.
  */
 export const replacePlain: Replace = (members, member) => ({
   preserve: [],
   remove: { do: 'remove', member },
   rejoin: [
     onMachine([member], text.step.moveData({ itsData })),
-    { do: 'add', member: namedMember(member), isLearner: member.isLearner },
+    { do: 'add', member: namedMember(member), isLearner: true },
     onMachine([member], startWords(members, member), until(member, 'caught-up')),
+    ...(member.isLearner ? [] : [{ do: 'promote', member: namedMember(member) } as const]),
   ],
 });
 
 export function namedMember({ name, ownName = name, peerUrls }: Listed): NamedMember {
   return { name: ownName, peerUrls };
+}
+
+/** A member keeps its peer URL when it is removed and added again, but not its id. */
+export function sharePeerUrl(a: NamedMember, b: NamedMember): boolean {
+  return a.peerUrls.some((url) => b.peerUrls.includes(url));
 }
 
 /** The host of its peer URL, without the brackets of an IPv6 address. */

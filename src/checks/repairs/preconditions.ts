@@ -4,8 +4,9 @@
  */
 import { isAtLeast, isBetween } from '../../base/version.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
-import { hasMajority, quorumStateOf } from '../../collect/member-state.ts';
+import { hasMajority, isOutOfReach, quorumStateOf } from '../../collect/member-state.ts';
 import { text } from '../../troubles/text/repairs.gen.ts';
+import { flagOf } from '../view/member-flags.ts';
 import {
   defragmentedBytesMax,
   hasReclaimableSpace,
@@ -15,15 +16,15 @@ import {
   reclaimableShareMin,
 } from '../view/quota.ts';
 import { scrapesOf } from '../view/scrape-window.ts';
-import { on, quotedNames } from './plain.ts';
+import { on, quotedNames, sharePeerUrl } from './plain.ts';
 import type { QuorumChange } from './quorum-invariant.ts';
 import type { NamedMember, PrintedStep } from './repair.ts';
-import { isConnected, missedMembers } from './votes.ts';
+import { connectedVoters, isConnected, missedMembers } from './votes.ts';
 
 /** False, and the step would do harm: the repair stops. */
 export interface Blocker {
   readonly state: 'blocks';
-  readonly id: 'spare-voter' | 'successor' | 'caught-up' | 'no-snapshot' | 'disk-space';
+  readonly id: 'spare-voter' | 'successor' | 'learner-limit' | 'caught-up' | 'no-snapshot' | 'disk-space';
   /** Neither has a capital letter or a final period. */
   readonly reason: string;
   readonly remedy: string;
@@ -75,6 +76,7 @@ const declarations: readonly {
 }[] = [
   { membersOf: defragmentedBy, requires: [reclaimableSpace, spareVoter, caughtUp, noSnapshot, diskSpace] },
   { membersOf: stoppedBy, requires: [quorumKept] },
+  { membersOf: (step) => (step.do === 'add' ? [] : stoppedBy(step)), requires: [learnerLimit] },
   { membersOf: (step) => (step.do === 'move-leader' ? [step.to] : null), requires: [connectedSuccessor] },
   { membersOf: (step) => (step.do === 'disarm' && step.alarm === 'NOSPACE' ? [] : null), requires: [belowQuota] },
   { membersOf: (step) => (step.do === 'remove' && step.needsCopy ? [step.member] : null), requires: [verifiedCopy] },
@@ -182,6 +184,40 @@ function quorumBlocker(missed: readonly MemberEvidence[]): Blocker | null {
 function connectedSuccessor({ evidence, members }: Subject): Blocker | null {
   const away = members.filter((member) => !isConnected(evidence, member));
   return blockedBy('successor', text.precondition.successor, away);
+}
+
+/** etcd would reject the new learner only after the old member has been removed. Only 3.6 and later can allow more than one. */
+function learnerLimit({ evidence, steps }: Subject): Blocker | null {
+  const joining = steps.flatMap((step) => joinedBy(step) ?? []);
+  const leaving = steps.flatMap((step) => stoppedBy(step) ?? []);
+  const others = evidence.members.filter(
+    (each) =>
+      each.isLearner && !leaving.some(({ id }) => id === each.id) && !joining.some((own) => sharePeerUrl(own, each)),
+  );
+  const limits = connectedVoters(evidence).map((voter) => Number(flagOf(voter, 'max-learners')) || 1);
+  if (joining.length === 0 || others.length < Math.min(...limits)) return null;
+  return blockedBy('learner-limit', text.precondition.learnerLimit, others);
+}
+
+/**
+ * etcd compares only the Raft logs, so it would promote a learner that has just died. That comparison is all there is for a learner
+ * that only the leader reaches.
+ */
+export function isPromotable(evidence: ClusterEvidence, learner: MemberEvidence): boolean {
+  const { leader } = quorumStateOf(evidence);
+  if (leader === null || !isConnected(evidence, learner) || isOutOfReach(learner, evidence)) return false;
+  if (learner.status.value === null) {
+    const view = leader.metrics.value?.peers.find(({ id }) => id === learner.id);
+    return view?.heard === true && !view.snapshots?.inFlight;
+  }
+  const stillResponds = learner.later !== null || learner.savedState !== undefined;
+  return stillResponds && statusOf(leader) !== null && !isCatchingUp(evidence, learner);
+}
+
+/** 3.5.1 to 3.5.19 do not store a promotion in the database, from which 3.6 reads its members: etcd issue 19557. */
+export function forgetsPromotion({ members }: ClusterEvidence, steps: readonly PrintedStep[]): boolean {
+  const isAffected = members.some((member) => isBetween(statusOf(member)?.version, '3.5.1', '3.5.20'));
+  return isAffected && steps.some((step) => step.do === 'promote');
 }
 
 /** Null without members. */

@@ -3,14 +3,22 @@
  * host is a comment, so that pasting all lines runs nothing in the wrong place.
  */
 import { comment, isComment, prompt, shellLine, withFlag } from '../../base/shell-line.ts';
-import { etcdctlCommand } from '../../bench/guards/cleanup.ts';
+import { etcdctlCommand, valueOf } from '../../bench/guards/cleanup.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
+import { quorumStateOf } from '../../collect/member-state.ts';
 import { isDenial } from '../../troubles/find-trouble.ts';
 import { text } from '../../troubles/text/repairs.gen.ts';
 import { hasNewerMember } from '../newer-version.ts';
 import { compareData } from '../view/data-comparison.ts';
 import { describeDistribution } from './by-distribution.ts';
-import { blockerOf, confirmationQuestion, defragmentedBy, type Unknown, unmetPreconditions } from './preconditions.ts';
+import {
+  blockerOf,
+  confirmationQuestion,
+  defragmentedBy,
+  forgetsPromotion,
+  type Unknown,
+  unmetPreconditions,
+} from './preconditions.ts';
 import type { HandStep, PrintedStep } from './repair.ts';
 import { connectedVoters } from './votes.ts';
 
@@ -37,13 +45,15 @@ export function printSteps(evidence: ClusterEvidence, planned: readonly PrintedS
   const lines = [
     ...(distribution === null ? [] : [comment(distribution)]),
     ...(steps.some((step) => step.do === 'remove' || step.do === 'add') ? [comment(text.hint.retry)] : []),
+    ...(forgetsPromotion(evidence, steps) ? [comment(text.hint.forgetsPromotion)] : []),
     ...unknown.map(checkLine),
     ...unknown.flatMap(promptFor),
-    ...steps.flatMap((step) => [
+    ...steps.flatMap((step, i) => [
       ...(step.do === 'remove'
         ? unknownIn(evidence, [step]).flatMap((each) => [checkLine(each), ...promptFor(each)])
         : []),
-      ...(step.do === 'by-hand' ? handLines(step) : [commandFor(evidence, step, helpers)]),
+      ...(step.do === 'promote' && step.member.id === undefined ? [comment(text.hint.awaitLearner)] : []),
+      ...(step.do === 'by-hand' ? handLines(step) : [commandFor(evidence, step, helpers, steps.slice(0, i))]),
       ...(step.do === 'save' ? [comment(text.hint.verifySnapshot({ command: checkOf(step.member) }))] : []),
     ]),
   ];
@@ -93,6 +103,7 @@ function commandFor(
   evidence: ClusterEvidence,
   step: Exclude<PrintedStep, HandStep>,
   helpers: readonly string[],
+  earlier: readonly PrintedStep[],
 ): string {
   switch (step.do) {
     case 'compact':
@@ -116,13 +127,29 @@ function commandFor(
         helpers,
       );
     }
-    case 'promote':
-      return etcdctl(evidence, ['member', 'promote', step.member.id], helpers);
+    case 'promote': {
+      const { id, peerUrls } = step.member;
+      const words = ['member', 'promote', ...(id === undefined ? [] : [id])];
+      // With authentication enabled, a promotion through a follower times out.
+      const leader = earlier.findLast((each) => each.do === 'move-leader')?.to ?? quorumStateOf(evidence).leader;
+      const command = leader?.status.value ? etcdctlOn(evidence, leader, words) : etcdctl(evidence, words, helpers);
+      return id === undefined ? `${command} "$(${idCommand(evidence, peerUrls, helpers)})"` : command;
+    }
     case 'update':
       return etcdctl(evidence, ['member', 'update', step.member.id, `--peer-urls=${step.peerUrls.join(',')}`], helpers);
     case 'cancel-downgrade':
       return etcdctl(evidence, ['downgrade', 'cancel'], helpers);
   }
+}
+
+/** Prints the id that `member add` has assigned. etcdctl prompts for a password on stdout, hence the copy to the terminal. */
+function idCommand(evidence: ClusterEvidence, peerUrls: readonly string[], helpers: readonly string[]): string {
+  return [
+    etcdctl(evidence, ['member', 'list'], helpers),
+    ...(valueOf('--user', connectionOf(evidence)) === null ? [] : ['tee /dev/tty']),
+    shellLine(['grep', '-F', `${peerUrls[0] ?? 'PEER-URL'},`]),
+    'cut -d, -f1',
+  ].join(' | ');
 }
 
 /** The name has a timestamp, because etcdctl overwrites an existing file. */

@@ -29,12 +29,13 @@ export type RepairStep =
   /** `needsCopy`: a later step deletes the member's data, so an earlier manual step must have copied it. */
   | { readonly do: 'remove'; readonly member: MemberEvidence; readonly needsCopy?: true }
   | { readonly do: 'add'; readonly member: NamedMember; readonly isLearner: boolean }
+  /** A learner that an earlier step adds has no id yet. */
+  | { readonly do: 'promote'; readonly member: NamedMember & { readonly id?: string } }
   | HandStep;
 
 /** Steps that only `bench check` prints: no repair of `bench fix` has them. */
 export type PrintedStep =
   | RepairStep
-  | { readonly do: 'promote'; readonly member: MemberEvidence }
   | { readonly do: 'update'; readonly member: MemberEvidence; readonly peerUrls: readonly string[] }
   | { readonly do: 'cancel-downgrade' };
 

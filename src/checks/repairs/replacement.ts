@@ -20,9 +20,14 @@ import type { HandStep, RepairStep } from './repair.ts';
 import { vendorSteps } from './vendor-steps.ts';
 import { awayBeside, connectedVoters } from './votes.ts';
 
-/** `members` may have new peer URLs, and may include members that have already been removed. */
-export function planReplacement(evidence: ClusterEvidence, members: readonly MemberEvidence[]): readonly RepairStep[] {
+/** `targets` have the peer URLs and the role that they are to get, and may include members that have already been removed. */
+export function planReplacement(evidence: ClusterEvidence, targets: readonly MemberEvidence[]): readonly RepairStep[] {
+  const joined = targets.filter((target) => awaitsPromotion(evidence, target));
+  const members = targets.filter((target) => !joined.includes(target));
+  const promotions = joined.map((member) => ({ do: 'promote', member }) as const);
+  if (members.length === 0) return promotions;
   return [
+    ...promotions,
     ...startSteps(evidence, members),
     ...byDistribution(evidence, (distribution) => {
       if (isVendor(distribution)) return vendorReplacement(evidence, members, distribution);
@@ -32,6 +37,15 @@ export function planReplacement(evidence: ClusterEvidence, members: readonly Mem
       return ownReplacement(evidence, members, added, replacePlain);
     }),
   ];
+}
+
+/** An interrupted replacement can leave a running learner. */
+export function awaitsPromotion(evidence: ClusterEvidence, target: MemberEvidence): boolean {
+  return !target.isLearner && isListedLearner(evidence, target) && runs(target, evidence);
+}
+
+function isListedLearner({ members }: ClusterEvidence, { id }: MemberEvidence): boolean {
+  return members.some((each) => each.id === id && each.isLearner);
 }
 
 function isListed({ members }: ClusterEvidence, { id }: MemberEvidence): boolean {
@@ -74,7 +88,11 @@ export function ownReplacement(
     ...ofDown.flatMap(({ preserve }) => preserve),
     ...removals,
     ...(running.length === 0 ? disarm : []),
-    ...added.flatMap((member) => partsOf(member, []).rejoin.filter((step) => step.do !== 'add')),
+    ...added.flatMap((member) => {
+      const isLeft = (step: RepairStep): boolean =>
+        step.do === 'promote' ? isListedLearner(evidence, member) : step.do !== 'add';
+      return partsOf(member, []).rejoin.filter(isLeft);
+    }),
     ...ofDown.flatMap(({ rejoin }) => rejoin),
     ...running.flatMap((member) => {
       const { preserve, remove, rejoin } = partsOf(member, down);

@@ -2,7 +2,7 @@
 import { comment } from '../../../base/shell-line.ts';
 import { isAtLeast, isBetween } from '../../../base/version.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../../collect/cluster-evidence.ts';
-import { isDisplaced, memberState, quorumStateOf } from '../../../collect/member-state.ts';
+import { isDisplaced, memberState } from '../../../collect/member-state.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { troubles, ways } from '../../../troubles/table.gen.ts';
 import { text } from '../../../troubles/text/members.gen.ts';
@@ -10,6 +10,7 @@ import { mayReplace } from '../../advice/fix-commands.ts';
 import { allOf, check, type Problem } from '../../check.ts';
 import { memberVersions } from '../../newer-version.ts';
 import { describeDistribution } from '../../repairs/by-distribution.ts';
+import { isPromotable } from '../../repairs/preconditions.ts';
 import { printSteps } from '../../repairs/print-steps.ts';
 import { describeTolerance, stateWords, unstartedVoters, whoWords } from '../member-words.ts';
 import { asked, type ClusterCheck } from '../needs.ts';
@@ -75,14 +76,8 @@ function unstartedProblem(member: MemberEvidence, evidence: ClusterEvidence): Pr
   };
 }
 
-/** etcd promotes a learner that has this share of the leader's Raft log. */
-const readyShare = 0.9;
-
 function learnerProblem(member: MemberEvidence, evidence: ClusterEvidence): Problem {
-  const { leader } = quorumStateOf(evidence);
-  const ownIndex = statusOf(member)?.appliedIndex ?? 0;
-  const leaderIndex = (leader === null ? null : statusOf(leader))?.appliedIndex ?? Infinity;
-  const isReady = ownIndex >= readyShare * leaderIndex;
+  const isReady = isPromotable(evidence, member);
   return {
     trouble: 'learner-left',
     seen: text.membership.learner({ member }),
