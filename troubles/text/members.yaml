@@ -67,6 +67,7 @@ membership:
   cannotJoin: 'The new member cannot join: the member list has {urls} for {hidden}, so the new member would connect to its own host. Fix that peer URL, then add the member again.'
   unstartedLearner: '{who} is a learner that never started; etcd accepts no other learner until it is promoted or removed'
   unstartedVoter: '{who} was added but never started, and still counts toward quorum'
+  inspectFirst: 'Start {member} only if it has no data yet. If it has, the other members may have lost theirs and formed a new cluster: run "bench check --backup DATA-DIR" on {member}, and if that is your data, "bench fix restore DATA-DIR".'
   start: 'Start the member{canRemove|, or remove it if it is not needed|}. The cluster does not know its name yet, so replace NAME with the name of the member.'
   or: 'or:'
   learner: '{member} is a learner: it does not vote, and rejects most requests'

@@ -44,6 +44,7 @@ confirmation:
   choice: '{answer} if {condition}'
   diskSpace: the disk has enough free space
   copy: the copy is verified
+  noNewerData: the member has no data that the cluster lacks
   dataLoss: the data cannot be copied and you accept losing it
 
 precondition:
@@ -77,4 +78,8 @@ precondition:
       because defragmentation writes a copy of the
       database{isFragile|. If a defragmentation fails, restart that member at once, or this etcd version crashes|}
   belowQuota: the next put would raise NOSPACE again, because the database of {members} is still above its quota
+  onlyCopy: >-
+    {members} may have the only copy of your data. The running members {isEmpty|have no keys|have never seen that member start}, which
+    also happens when they lose their data and form a new cluster. Run bench check --backup DATA-DIR on {members}. If that
+    directory has your data, do not replace the member, but use bench fix restore DATA-DIR
   verifiedCopy: '{where}, the copy step must have printed Copy verified'

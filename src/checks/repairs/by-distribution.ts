@@ -29,7 +29,7 @@ function alternative(distributions: readonly Distribution[], step: RepairStep): 
     ...manual,
     where: text.alternative({ names, where: manual.where }),
     ...(step.do === 'defragment' && { defragments: [step.member] }),
-    ...(step.do === 'remove' && { stops: [step.member] }),
+    ...(step.do === 'remove' && { stops: [step.member], discards: [step.member] }),
   };
 }
 

@@ -4,7 +4,7 @@
  */
 import { isAtLeast, isBetween } from '../../base/version.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
-import { hasMajority, isOutOfReach, quorumStateOf } from '../../collect/member-state.ts';
+import { hasMajority, highestRevision, isOutOfReach, quorumStateOf } from '../../collect/member-state.ts';
 import { text } from '../../troubles/text/repairs.gen.ts';
 import { flagOf } from '../view/member-flags.ts';
 import {
@@ -39,7 +39,7 @@ export interface Pointless {
 
 export interface Unknown {
   readonly state: 'unknown';
-  readonly id: 'no-snapshot' | 'disk-space' | 'reclaimable-space' | 'copy';
+  readonly id: 'no-snapshot' | 'disk-space' | 'reclaimable-space' | 'copy' | 'only-copy';
   /** How the operator can check it. */
   readonly check: string;
   /** The step runs only after one of these. Empty if the cluster survives a failure of the step, and nothing suggests one. */
@@ -52,6 +52,7 @@ export type Unmet = Blocker | Pointless | Unknown;
 export const confirmations = {
   'disk-space': text.confirmation.diskSpace,
   copy: text.confirmation.copy,
+  'no-newer-data': text.confirmation.noNewerData,
   'data-loss': text.confirmation.dataLoss,
 } as const;
 
@@ -79,6 +80,7 @@ const declarations: readonly {
   { membersOf: (step) => (step.do === 'add' ? [] : stoppedBy(step)), requires: [learnerLimit] },
   { membersOf: (step) => (step.do === 'move-leader' ? [step.to] : null), requires: [connectedSuccessor] },
   { membersOf: (step) => (step.do === 'disarm' && step.alarm === 'NOSPACE' ? [] : null), requires: [belowQuota] },
+  { membersOf: discardedBy, requires: [notOnlyCopy] },
   { membersOf: (step) => (step.do === 'remove' && step.needsCopy ? [step.member] : null), requires: [verifiedCopy] },
 ];
 
@@ -124,6 +126,11 @@ export function defragmentedBy(step: PrintedStep): readonly MemberEvidence[] | n
 
 function stoppedBy(step: PrintedStep): readonly MemberEvidence[] | null {
   if (step.do === 'by-hand') return step.stops ?? null;
+  return step.do === 'remove' ? [step.member] : null;
+}
+
+function discardedBy(step: PrintedStep): readonly MemberEvidence[] | null {
+  if (step.do === 'by-hand') return step.discards ?? null;
   return step.do === 'remove' ? [step.member] : null;
 }
 
@@ -326,6 +333,29 @@ function belowQuota({ evidence, steps }: Subject): Unmet | null {
   const isPrepared = steps[0]?.do !== 'disarm';
   if (full.length === 0 || isPrepared) return null;
   return { state: 'pointless', id: 'below-quota', reason: text.precondition.belowQuota({ members: full }) };
+}
+
+/**
+ * Members that lose their data and start with `--initial-cluster-state=new` form an empty cluster with the old ids. That cluster lists
+ * the remaining member with its name but without client URLs, whereas a member from `member add` has no name before its first start.
+ */
+export function mayHaveOnlyCopy(evidence: ClusterEvidence, member: MemberEvidence): boolean {
+  const { id, name, peerUrls, clientUrls, isLearner, status, savedState } = member;
+  const responds =
+    status.value !== null || evidence.outsiders.some((each) => each.listedAs === id && each.status !== null);
+  const isAdded = peerUrls.includes(name) || savedState === 'unstarted';
+  if (responds || isAdded || isLearner) return false;
+  return (clientUrls.length === 0 && peerUrls.length > 0) || highestRevision(evidence) === 1;
+}
+
+function notOnlyCopy({ evidence, members }: Subject): Unmet | null {
+  const doubtful = members.filter((member) => mayHaveOnlyCopy(evidence, member));
+  if (doubtful.length === 0) return null;
+  const check = text.precondition.onlyCopy({
+    members: quotedNames(doubtful),
+    isEmpty: highestRevision(evidence) === 1,
+  });
+  return { state: 'unknown', id: 'only-copy', check, confirmations: ['no-newer-data', 'data-loss'] };
 }
 
 /** bench cannot see the host of a member that is down. */

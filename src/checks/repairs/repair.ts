@@ -58,6 +58,8 @@ export interface HandStep {
   readonly automated?: Automation;
   /** Members that it stops or restarts, one at a time. */
   readonly stops?: readonly MemberEvidence[];
+  /** Members whose data it takes out of service, if no `remove` step does. */
+  readonly discards?: readonly MemberEvidence[];
   /** Members that it defragments. */
   readonly defragments?: readonly MemberEvidence[];
   /** Members that it upgrades. `bench fix` waits for them, in place of `until`. */

@@ -91,7 +91,7 @@ export function ownReplacement(
     ...added.flatMap((member) => {
       const isLeft = (step: RepairStep): boolean =>
         step.do === 'promote' ? isListedLearner(evidence, member) : step.do !== 'add';
-      return partsOf(member, []).rejoin.filter(isLeft);
+      return declaring({ discards: [member] }, partsOf(member, []).rejoin.filter(isLeft));
     }),
     ...ofDown.flatMap(({ rejoin }) => rejoin),
     ...running.flatMap((member) => {
@@ -109,7 +109,7 @@ export function ownReplacement(
 }
 
 /** Declares the effect of consecutive manual steps on the first one, so that its preconditions are checked once, before all of them. */
-function declaring(effect: Pick<HandStep, 'stops'>, steps: readonly RepairStep[]): readonly RepairStep[] {
+function declaring(effect: Pick<HandStep, 'stops' | 'discards'>, steps: readonly RepairStep[]): readonly RepairStep[] {
   return steps.map((step, i) => (i === 0 && step.do === 'by-hand' ? { ...step, ...effect } : step));
 }
 
@@ -139,7 +139,10 @@ function vendorReplacement(
     ...members
       .filter((each) => isRunning(evidence, each))
       .flatMap((each) => stepsBeforeRemoval(evidence, each, members)),
-    ...declaring({ stops: members }, vendorSteps(vendor, { task: 'replace', affected, member: affected[0]! })),
+    ...declaring(
+      { stops: members, discards: members },
+      vendorSteps(vendor, { task: 'replace', affected, member: affected[0]! }),
+    ),
     ...members.map(awaitJoin),
     ...disarmSteps(evidence, members),
   ];

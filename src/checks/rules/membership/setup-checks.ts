@@ -10,7 +10,7 @@ import { mayReplace } from '../../advice/fix-commands.ts';
 import { allOf, check, type Problem } from '../../check.ts';
 import { memberVersions } from '../../newer-version.ts';
 import { describeDistribution } from '../../repairs/by-distribution.ts';
-import { isPromotable } from '../../repairs/preconditions.ts';
+import { isPromotable, mayHaveOnlyCopy } from '../../repairs/preconditions.ts';
 import { printSteps } from '../../repairs/print-steps.ts';
 import { describeTolerance, stateWords, unstartedVoters, whoWords } from '../member-words.ts';
 import { asked, type ClusterCheck } from '../needs.ts';
@@ -64,11 +64,15 @@ function unstartedProblem(member: MemberEvidence, evidence: ClusterEvidence): Pr
     const remedy = cannotJoin({ urls: hidden.flatMap(({ peerUrls }) => peerUrls), hidden });
     return { trouble: 'never-started', seen: stateWords('unstarted', [member], evidence), remedy };
   }
-  const join = describeDistribution(evidence) === null ? planJoin(evidence, member, 'NAME').slice(-1) : [];
+  const isFounder = mayHaveOnlyCopy(evidence, member);
+  const join =
+    describeDistribution(evidence) === null
+      ? planJoin(evidence, member, isFounder ? member.name : 'NAME').slice(-1)
+      : [];
   return {
     trouble: 'never-started',
     seen: (member.isLearner ? unstartedLearner : unstartedVoter)({ who: whoWords([member]) }),
-    remedy: start({ canRemove }),
+    remedy: isFounder ? text.membership.inspectFirst({ member }) : start({ canRemove }),
     commands: [
       ...printSteps(evidence, join),
       ...(canRemove ? [comment(or), ...printSteps(evidence, [{ do: 'remove', member }])] : []),

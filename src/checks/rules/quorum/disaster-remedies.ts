@@ -61,5 +61,8 @@ export function planJoin(evidence: ClusterEvidence, member: MemberEvidence, name
   if (describeDistribution(evidence) !== null) return planReplacement(evidence, [{ ...member, name }]);
   const named = { name, peerUrls: member.peerUrls };
   const members = evidence.members.map((each) => (each === member ? named : each));
-  return [onMachine([named], text.recovery.moveData({ itsData })), onMachine([named], startWords(members))];
+  return [
+    { ...onMachine([named], text.recovery.moveData({ itsData })), discards: [member] },
+    onMachine([named], startWords(members)),
+  ];
 }
