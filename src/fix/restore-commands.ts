@@ -15,14 +15,25 @@ export interface NewCluster {
   readonly hasHash: boolean;
   /** Clients are known to hold revisions that the restored data lacks. */
   readonly needsBump: boolean;
+  /** How far the highest revision in another data directory is ahead of the restored one. */
+  readonly revisionsBehind: number;
   /** With the old token, a forgotten member could find the new cluster and mix two histories. */
   readonly token: string;
 }
 
 export const revisionBump = 1_000_000_000;
 
-/** A watcher that resumes at a revision the cluster has not reached silently misses events. These flags make it list again. */
-export const bumpFlags = [`--bump-revision=${revisionBump}`, '--mark-compacted'] as const;
+/**
+ * A watcher that resumes at a revision the cluster has not reached silently misses events. These flags make it list again. Data from
+ * before earlier restores has to make up for their bumps too.
+ */
+export function bumpFlags({ revisionsBehind }: NewCluster): readonly string[] {
+  return [`--bump-revision=${revisionBump * (1 + missedBumps(revisionsBehind))}`, '--mark-compacted'];
+}
+
+export function missedBumps(revisionsBehind: number): number {
+  return Math.round(revisionsBehind / revisionBump);
+}
 
 /** etcd's own tools have the flags from 3.4.27 and 3.5.10 on, so for a snapshot only 3.6 is certain. */
 export function bumps({ version, needsBump }: NewCluster): boolean {
@@ -43,7 +54,7 @@ export function restoreCommand(member: NamedMember, cluster: NewCluster): string
     `--initial-advertise-peer-urls=${member.peerUrls.join(',')}`,
     `--initial-cluster=${clusterList(members)}`,
     `--initial-cluster-token=${token}`,
-    ...(bumps(cluster) ? bumpFlags : []),
+    ...(bumps(cluster) ? bumpFlags(cluster) : []),
     ...(hasHash ? [] : ['--skip-hash-check']),
   ];
   return `${restoreTool(cluster)} snapshot restore ${snapshot} ${shellLine(flags)} && touch ${markerOf(cluster)}`;

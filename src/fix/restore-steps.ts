@@ -18,6 +18,7 @@ import {
   bumpFlags,
   bumps,
   forcedSnapshotCommands,
+  missedBumps,
   type NewCluster,
   restoreCommand,
   restoreTool,
@@ -26,7 +27,7 @@ import {
 import type { SavedCluster } from './saved-cluster.ts';
 
 export interface Restore {
-  readonly cluster: Pick<NewCluster, 'snapshot' | 'members' | 'hasHash'>;
+  readonly cluster: Pick<NewCluster, 'snapshot' | 'members' | 'hasHash' | 'revisionsBehind'>;
   /** The cluster that wrote the data. */
   readonly saved: SavedCluster;
   /** The copy of a data directory from which a forced start makes the snapshot; null if the snapshot exists. */
@@ -76,6 +77,7 @@ function ownSteps(restore: Restore, isKubeadm: boolean): readonly string[] {
     ? [text.steps.stopKubeadm, ...failFast(stopControlPlane)]
     : [text.steps.stop({ isKubernetes })];
   return [
+    ...(missedBumps(cluster.revisionsBehind) > 0 ? [text.steps.newerDirectory(cluster), ''] : []),
     text.steps.members({ hosts: cluster.members.map(({ name, peerUrls }) => `${name} (${peerUrls.join(', ')})`) }),
     ...(saved.release === '3.5' ? [text.steps.staleUrls] : []),
     ...saved.learners.map(({ name, peerUrls }) => text.steps.learner({ learner: name || peerUrls.join() })),
@@ -91,7 +93,7 @@ function ownSteps(restore: Restore, isKubeadm: boolean): readonly string[] {
       ...rejoinSteps(cluster.members, saved),
     ]),
     ...(cluster.version === null ? [text.steps.unknownVersion, ''] : []),
-    ...(bumps(cluster) ? [] : [text.steps.optionalBump({ flags: bumpFlags.join(' ') }), '']),
+    ...(bumps(cluster) ? [] : [text.steps.optionalBump({ flags: bumpFlags(cluster).join(' ') }), '']),
   ];
 }
 

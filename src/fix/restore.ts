@@ -26,7 +26,10 @@ export interface RestoreRequest {
 }
 
 /** Throws a Failure for a file that cannot be restored, and if it is not certain who the members are. */
-export async function restoreInstructions({ path, members, now, choose }: RestoreRequest): Promise<string> {
+export async function restoreInstructions(
+  { path, members, now, choose }: RestoreRequest,
+  revisionsBehind = 0,
+): Promise<string> {
   const backup = await restorableBackup(path);
   const { file, hasHash, bytes, keys } = backup;
   const saved = await savedCluster(file);
@@ -47,7 +50,12 @@ export async function restoreInstructions({ path, members, now, choose }: Restor
     ...stepsByDistribution(
       candidates,
       () => ({
-        cluster: { snapshot: shellLine([basename(file)]), members: typed ?? knownMembers(file, saved), hasHash },
+        cluster: {
+          snapshot: shellLine([basename(file)]),
+          members: typed ?? knownMembers(file, saved),
+          hasHash,
+          revisionsBehind,
+        },
         ...{ saved, folder: null, isFromDirectory: !hasHash, time: timeOf(now) },
       }),
       () => ({

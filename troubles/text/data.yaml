@@ -40,4 +40,5 @@ undecided:
     newCluster: '{many} appear to have lost their data, and formed a new cluster when they were started with --initial-cluster-state=new.'
     lostOrDeleted: Either {many} lost the keys that exist only on {few}, or those keys were deleted and {few} missed the deletion.
   copy: stop etcd, and copy {itsData}
+  bump: clients have seen revision {revision}, so restore with --mark-compacted and a --bump-revision above that
   ifDecided: 'only after you have decided which snapshot is correct:'

@@ -5,6 +5,7 @@
 import { comment } from '../../../base/shell-line.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../../collect/cluster-evidence.ts';
 import type { KeySetsEvidence, KeySideEvidence } from '../../../collect/key-sets.ts';
+import { highestRevision } from '../../../collect/member-state.ts';
 import { text } from '../../../troubles/text/data.gen.ts';
 import { namesOf } from '../../advice/fix-commands.ts';
 import type { CheckJudgement } from '../../check.ts';
@@ -60,6 +61,7 @@ export function undecidedAdvice(evidence: ClusterEvidence): Pick<CheckJudgement,
         ...saved.map((member) => ({ do: 'save', member }) as const),
         ...(silent.length === 0 ? [] : [onMachine(silent, undecided.copy({ itsData }))]),
       ]),
+      comment(undecided.bump({ revision: String(highestRevision(evidence)) })),
       ...(whole === null ? [comment(undecided.ifDecided)] : []),
       restoreCommand(evidence, whole === null ? undefined : snapshotFile(evidence, whole)),
     ],
