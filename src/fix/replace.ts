@@ -1,7 +1,7 @@
 /** `bench fix replace`: replaces members with empty ones, which receive the data from the others. */
 import { sentences } from '../base/figures.ts';
 import { clusterList } from '../checks/repairs/initial-cluster.ts';
-import { forgetsPromotion } from '../checks/repairs/preconditions.ts';
+import { forgetsPromotion, mayHaveOnlyCopy } from '../checks/repairs/preconditions.ts';
 import { awaitsPromotion, planReplacement } from '../checks/repairs/replacement.ts';
 import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
 import { memberState } from '../collect/member-state.ts';
@@ -26,7 +26,9 @@ export function replaceProcedure(
   const joined = targets.filter((target) => awaitsPromotion(evidence, target));
   const members = targets.filter((target) => !joined.includes(target));
   const steps = planReplacement(evidence, targets);
-  const areAdded = members.every((target) => !isRemoved(target) && memberState(target, evidence) === 'unstarted');
+  const mayLoseData = evidence.members.some((member) => mayHaveOnlyCopy(evidence, member));
+  const areAdded =
+    !mayLoseData && members.every((target) => !isRemoved(target) && memberState(target, evidence) === 'unstarted');
   const again = targets.map((target) => clusterList([target], target)).join(' ');
   return {
     words: sentences(
