@@ -255,7 +255,7 @@ const snapshotGauges = [
 /** Saved statuses were taken in any order, so a busy cluster's indexes differ without any lag. */
 const savedEntriesApartMax = 1_000;
 
-export function isCatchingUp(evidence: ClusterEvidence, member: MemberEvidence): boolean {
+export function isCatchingUp(evidence: Pick<ClusterEvidence, 'members'>, member: MemberEvidence): boolean {
   const scrape = scrapesOf(member).at(-1);
   if (snapshotGauges.some((name) => (scrape?.sum(name) ?? 0) > 0)) return true;
   // The member's second status is compared with the leader's first, so that writes in flight do not count.

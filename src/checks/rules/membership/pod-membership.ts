@@ -30,7 +30,7 @@ export function unlistedPodClues(
     stops.some(({ problem }) => problem === 'not-in-list' || problem === 'name-not-listed') &&
     members.every(({ clientUrls }) => clientUrls.length > 0); // an unstarted member may be this pod, with a wrong URL
   if (!ranAsRemoved(log, beside) && !isNotAdded) return stops;
-  const words = text.unlisted[isNotAdded ? 'notAdded' : 'removed']({ pod, id: log.id });
+  const words = isNotAdded ? text.unlisted.notAdded({ pod }) : text.unlisted.removed({ pod, id: log.id });
   const clue = clueOf('pod-not-member', name, words);
   const finding = findingOf(podsRules['pod-membership'], { status: 'fail', evidence: words, members: [{ name }] });
   const shares = endpointShares(cluster, (url) => url.includes(`//${pod.name}.`));
