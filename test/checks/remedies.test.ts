@@ -79,9 +79,13 @@ describe('the steps', () => {
       expect.stringMatching(
         /^# on infra3: after the member has been removed from the cluster, stop etcd and move away its data directory/,
       ),
-      `${env} member add infra3 --peer-urls=https://infra3:2380`,
+      `${env} member add infra3 --learner --peer-urls=https://infra3:2380`,
       '# on infra3: start etcd with --initial-cluster-state=existing and ' +
         '--initial-cluster=infra1=https://infra1:2380,infra2=https://infra2:2380,infra3=https://infra3:2380',
+      expect.stringMatching(/^# continue only when/),
+      expect.stringMatching(
+        /^env ETCDCTL_ENDPOINTS=https:..infra1:2379 .* member promote .* member list .*infra3:2380/,
+      ),
     ]);
   });
 

@@ -99,5 +99,5 @@ it.each([
 ])('a replaced member of etcd %s with %j needs a restart: %s', (version, flags, isNeeded) => {
   const evidence = { ...withAll(() => newStatus({ version })), command: ['bench', 'check', ...flags] };
   const { steps } = replaceProcedure(evidence, ['infra2'], []);
-  expect(printSteps(evidence, steps).at(-1)!.includes('restart')).toBe(isNeeded);
+  expect(printSteps(evidence, steps).join().includes('restart')).toBe(isNeeded);
 });

@@ -18,7 +18,6 @@ const quoting = [
   'checks/repairs/distributions/vendors.ts',
   'checks/repairs/host-commands.ts',
   'checks/repairs/host-steps.ts',
-  'fix/member-steps.ts',
   'fix/restore-commands.ts',
 ];
 

@@ -151,7 +151,7 @@ export class Patient extends Cluster<Etcd> {
         const words = String(thrown);
         if (hasTimedOut && /already exists|member not found/.test(words)) return '';
         const isTimeout = /timed out|deadline exceeded|no leader/.test(words);
-        if (left === 0 || !(isTimeout || words.includes('unhealthy cluster'))) throw thrown;
+        if (left === 0 || !(isTimeout || /unhealthy cluster|in sync with leader/.test(words))) throw thrown;
         hasTimedOut ||= isTimeout;
         await pause(2_000);
       }

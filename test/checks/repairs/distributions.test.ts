@@ -103,7 +103,7 @@ function printed(look: Look): Readonly<Record<string, readonly string[]>> {
     stepsByDistribution(
       whoRuns(whole),
       () => ({
-        cluster: { snapshot: 'etcd.db', members, hasHash: true },
+        cluster: { snapshot: 'etcd.db', members, hasHash: true, revisionsBehind: 0 },
         saved,
         folder,
         isFromDirectory: false,

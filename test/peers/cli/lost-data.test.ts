@@ -147,6 +147,18 @@ describe.concurrent('the only member with the data is kept', () => {
   );
 });
 
+it('the only member with the data is not replaced without a confirmation while it is down', async () => {
+  await withLostDisks({ release: etcd37, keeper: 'infra0', users: false }, async ({ site, keeper, others, access }) => {
+    await put(others[0]!, ['new-first']);
+    const refused = await start(['fix', 'replace', keeper.name, ...access, '--yes'], { cwd: site.folder }).ended;
+    expect(refused).toMatchObject({ code: 2, stderr: expect.stringContaining('--confirm no-newer-data') as string });
+    const { findings } = JSON.parse((await bench('check', '--json', ...access)).stdout) as CheckVerdict;
+    const advice = findings.flatMap(({ remedy, commands }) => [remedy ?? '', ...commands]).join('\n');
+    expect(advice).toContain('bench fix restore DATA-DIR');
+    expect(advice.split('Type no-newer-data')[0]).not.toMatch(/member remove|fix replace|move away/);
+  });
+});
+
 it('a member that answers is saved before it is replaced', async () => {
   const site = await Site.start(etcd35, 3, { args: ['--election-timeout=3000'] });
   try {

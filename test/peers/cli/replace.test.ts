@@ -12,7 +12,7 @@ import { bench, type Ended, start } from '../../tools/bench.ts';
 import { cases } from '../../tools/cases.ts';
 import { TestCa } from '../../tools/certificates.ts';
 import { Patient, patientOf } from '../../tools/patient.ts';
-import { etcd34, etcd35, etcd36, etcd37, type Release } from '../../tools/releases.ts';
+import { etcd34, etcd35, etcd35Late, etcd36, etcd37, type Release } from '../../tools/releases.ts';
 
 function cluster(
   name: string,
@@ -49,7 +49,7 @@ async function replace(patient: Patient, words: readonly string[], until?: RegEx
   while (!hasEnded) {
     for (const [, step, where, line] of shown.matchAll(/^(\d+)\. By hand, (on \S+):\n {3}# (.*)$/gm)) {
       // Its turn comes after the step before.
-      const before = new RegExp(`^${Number(step) - 1}\\. (removed|added|do it now|\\S+ has caught up)`, 'm');
+      const before = new RegExp(`^${Number(step) - 1}\\. (removed|added|promoted|do it now|\\S+ has caught up)`, 'm');
       if (obeyed.has(step!) || (step !== '1' && !before.test(shown))) continue;
       obeyed.add(step!);
       await patient.run([`# ${where!}: ${line!} ${settings}`]);
@@ -90,7 +90,7 @@ cluster('five members of 3.4', etcd34, 5, (of) => {
   );
 });
 
-describe.concurrent.each(cases([etcd37], [etcd36, etcd37]))('users of $version', (release) => {
+describe.concurrent.each(cases([etcd37], [etcd34, etcd35Late, etcd36, etcd37]))('users of $version', (release) => {
   cluster(`who have a password on ${release.version}`, release, 3, (of) => {
     it.sequential('see the cluster, and only root changes it', async () => {
       const patient = of();
@@ -114,9 +114,37 @@ describe.concurrent.each(cases([etcd37], [etcd36, etcd37]))('users of $version',
       }
       const ended = await replace(patient, ['infra2', '--endpoints', urls, '--user', 'root:secret']);
       expect(ended, ended.stderr).toMatchObject({ code: 0 });
+      await patient
+        .member(
+          (await patient.etcdctl('infra1', 'endpoint status --user=root:secret')).includes(', true,')
+            ? 'infra2'
+            : 'infra1',
+        )
+        .stop();
+      const down = await bench('check', '--json', '--endpoints', urls, '--user', 'root:secret');
+      const { commands } = (JSON.parse(down.stdout) as CheckVerdict).findings.find(({ id }) => id === 'members')!;
+      await patient.run(commands.map((line) => line.replaceAll('USER=root ', 'USER=root:secret ')));
       await patient.etcdctl('infra0', 'auth disable --user=root:secret');
       await patient.expectHealthy();
     });
+  });
+});
+
+cluster('learners of 3.7', etcd37, 3, (of) => {
+  it.sequential('block a replacement before the removal, and are promoted after an interrupt', async () => {
+    const patient = of();
+    const [leader, lost] = await patient.roles();
+    const words = [lost!, ...endpointsOf(patient, leader)];
+    const added = await patient.etcdctl(leader, 'member add other --learner --peer-urls=http://127.0.0.1:9');
+    await patient.member(lost!).stop();
+    expect(await replace(patient, words)).toMatchObject({ code: 2, stdout: '' });
+    await patient.etcdctl(leader, `member remove ${/Member +(\w+)/.exec(added)![1]!}`);
+
+    await replace(patient, words, /^\d\. \S+ has caught up/m);
+    expect(await patient.etcdctl(leader, 'member list')).toMatch(/, true$/m);
+    const ended = await replace(patient, words);
+    expect(ended, ended.stderr).toMatchObject({ code: 0, stdout: expect.stringMatching(/^1\. promoted/m) as string });
+    await patient.expectHealthy();
   });
 });
 

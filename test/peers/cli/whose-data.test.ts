@@ -197,3 +197,29 @@ if (kills > 0)
       }),
     );
   });
+
+it('a restore of an old directory stays above the revision of one from after an earlier restore', async () => {
+  const site = await Site.start(etcd37, 1);
+  try {
+    const revision = async (): Promise<number> =>
+      Number(/"revision":(\d+)/.exec(await site.etcdctl('get x -w json'))![1]);
+    const copy = async (name: string): Promise<string> => {
+      await site.first.stop(true);
+      cpSync(join(site.first.dataDir, 'member'), join(site.folder, name, 'member'), { recursive: true });
+      return join(site.folder, name);
+    };
+    await site.save();
+    const old = await copy('old');
+    await site.follow(await restore(site, join(old, 'member/snap/db')));
+    await site.etcdctl('put newer x');
+    const seen = await revision();
+    const newer = await copy('newer');
+    for (const path of [old, newer]) rmSync(join(path, 'member/wal'), { recursive: true });
+    const printed = await restore(site, old, newer);
+    expect(printed).toContain('revisions ahead');
+    await site.follow(printed);
+    expect(await revision()).toBeGreaterThan(seen);
+  } finally {
+    await site.close();
+  }
+});
