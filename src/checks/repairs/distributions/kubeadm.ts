@@ -14,8 +14,11 @@ import { byHand, namedMember, on, until } from '../plain.ts';
 const manifests = '/etc/kubernetes/manifests';
 /** On the same file system as the manifests, so that the kubelet never reads half a file. */
 const stopped = '/etc/kubernetes/stopped';
-/** Controllers and schedulers restart too, because their caches are ahead of restored data. */
-const controlPlane = String.raw`\( -name etcd.yaml -o -name kube-apiserver.yaml -o -name kube-controller-manager.yaml -o -name kube-scheduler.yaml \)`;
+/**
+ * Controllers and schedulers restart too, because their caches are ahead of restored data. etcd comes last, so that its manifest
+ * moves only after all others have.
+ */
+const controlPlane = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'etcd'];
 const waitSeconds = 180;
 
 function waitUntil(test: string, reason: string): string {
@@ -45,10 +48,17 @@ const hostPathOfData =
 /** The host path of the volume, which differs from --data-dir after a restore as the Kubernetes documentation describes it. */
 export const findData = `DATA=$(awk '${hostPathOfData}' ${stopped}/etcd.yaml)`;
 
+/** Runs `command` with `$f` set to the name of each control plane manifest in `directory`. */
+function forManifestsIn(directory: string, command: string): string {
+  const files = controlPlane.map((name) => `${name}.yaml`).join(' ');
+  return `( for f in ${files}; do test ! -e ${directory}/$f || ${command} || exit; done )`;
+}
+
 /** Can be repeated. Sets `$DATA`. */
 export const stopControlPlane: readonly string[] = [
   `mkdir -p ${stopped}`,
-  `find ${manifests} ${controlPlane} -exec mv -t ${stopped} {} +`,
+  forManifestsIn(manifests, `mv ${manifests}/$f ${stopped}`),
+  `sync ${manifests} ${stopped}`,
   findData,
   'mkdir -p "$DATA"',
   ...stopApiServer,
@@ -57,13 +67,21 @@ export const stopControlPlane: readonly string[] = [
 
 export const isStopped = orStop(`test ! -e ${manifests}/etcd.yaml`, 'stop the control plane first');
 
-export const startControlPlane: readonly string[] = [`find ${stopped} ${controlPlane} -exec mv -t ${manifests} {} +`];
+/** A manifest that the operator has put back wins. Its stopped version is renamed, so that no later start picks it up. */
+export const startControlPlane: readonly string[] = [
+  forManifestsIn(
+    stopped,
+    `if test -e ${manifests}/$f; then mv ${stopped}/$f ${stopped}/$f.old; else mv ${stopped}/$f ${manifests}; fi`,
+  ),
+];
 
 export const restartKubelet = 'systemctl restart kubelet';
 
-/** `grep -q` succeeds if either file matches, even if the other is missing. */
+/** The stopped manifest counts only if there is no live one. */
+const printManifest = `{ cat ${manifests}/etcd.yaml || cat ${stopped}/etcd.yaml; } 2>/dev/null`;
+
 function manifestHas(pattern: string): string {
-  return shellLine(['grep', '-qsE', '--', pattern, `${manifests}/etcd.yaml`, `${stopped}/etcd.yaml`]);
+  return `${printManifest} | ${shellLine(['grep', '-qE', '--', pattern])}`;
 }
 
 export function isNode(name: string): string {
@@ -71,7 +89,7 @@ export function isNode(name: string): string {
 }
 
 /** Prints the data directory, wherever the manifest is. */
-export const printDataDirectory = `cat ${manifests}/etcd.yaml ${stopped}/etcd.yaml 2>/dev/null | awk '${hostPathOfData}'`;
+export const printDataDirectory = `${printManifest} | awk '${hostPathOfData}'`;
 
 const isDataMounted =
   'sub(/.*--data-dir=/, "") && !d { d = $0 } /mountPath:/ && $NF == d { found = 1 } END { exit !found }';
@@ -84,7 +102,7 @@ export const isEditable = [
     `another file in ${manifests} starts etcd too`,
   ),
   orStop(
-    `cat ${manifests}/etcd.yaml ${stopped}/etcd.yaml 2>/dev/null | awk '${isDataMounted}'`,
+    `${printManifest} | awk '${isDataMounted}'`,
     'the data directory is not the root of a volume',
   ),
 ];
@@ -105,8 +123,9 @@ export function joinWith(initialCluster: string, id: string): readonly string[] 
   ];
   return [
     isStopped,
-    `{ test -e ${original} || ln ${manifest} ${original}; }`,
+    `{ test -e ${original} || { cp -p ${manifest} ${original}.tmp && mv ${original}.tmp ${original}; }; }`,
     shellLine(['sed', '-E', '-i', edits.join('; '), manifest]),
+    `sync ${original} ${manifest} ${stopped}`,
   ];
 }
 
