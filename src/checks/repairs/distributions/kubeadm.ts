@@ -1,7 +1,7 @@
 /**
  * Procedures for kubeadm's stacked etcd, all of which test/kubernetes runs on a real cluster.
  *
- * etcd is a static pod: the kubelet stops it when its manifest leaves the manifests directory. Started without data, the first
+ * etcd is a static pod: the kubelet starts it while its manifest is in the manifests directory. Started without data, the first
  * member would create a new cluster, so a replaced member rejoins through `kubeadm join`.
  */
 import { comment, orStop, shellLine } from '../../../base/shell-line.ts';
@@ -25,17 +25,43 @@ function waitUntil(test: string, reason: string): string {
   return orStop(shellLine(['timeout', `${waitSeconds}`, 'sh', '-c', `until ${test}; do sleep 1; done`]), reason);
 }
 
-/** The one on the host network: pods on this node may run API servers of their own. */
-const apiServer = '--ns 1 --nslist net -x kube-apiserver';
+/**
+ * A kubelet that has not reached an API server since it started, as after a power failure, neither stops the pod of a removed
+ * manifest nor starts an edited version of it. After a restart it knows only the present manifests. Containers keep running.
+ */
+export const restartKubelet = 'systemctl restart kubelet';
 
 /**
- * Without a quorum the API server accepts requests and never responds, and the kubelet waits for it for minutes before it stops
- * any pod. It has no state, so it is killed after a grace period. `pkill` exits with 1 only if it has looked and found nothing.
+ * Tests the process `$p`, with any container runtime and without crictl. The mount of its termination log names the container and
+ * the pod's UID, which has no dashes only in a static pod. Another etcd, such as one for Events, has other peer URLs.
  */
-const stopApiServer = [
-  `{ timeout 30 sh -c 'while pgrep ${apiServer} >/dev/null; do sleep 1; done' || true; }`,
-  waitUntil(`pkill -KILL ${apiServer}; test $? = 1`, 'kube-apiserver is still running'),
-];
+const isOfControlPlane = [
+  `grep -qsE "/[0-9a-f]{32}/containers/(${controlPlane.join('|')})/" /proc/$p/mountinfo`,
+  `grep -qF -e "$(grep -aso -e "--listen-peer-urls=[[:graph:]]*" /proc/$p/cmdline)" ${stopped}/etcd.yaml`,
+].join(' && ');
+
+/**
+ * SIGTERM lets etcd transfer its leadership. SIGKILL follows after 15 s, because a shutdown can hang without a quorum. The first
+ * pause lets the runtime finish starting a container.
+ */
+const killControlPlane = waitUntil(
+  [
+    'sleep 2',
+    `pids=$(for p in $(pgrep --ns 1 --nslist net "^(etcd|kube-)"); do ${isOfControlPlane} && echo $p; done)`,
+    'if test $((n += 1)) -le 5; then kill $pids; else kill -KILL $pids; fi 2>/dev/null',
+    'test -z "$pids"',
+  ].join('; '),
+  'the control plane is still running',
+);
+
+const hasPgrep = orStop('command -v pgrep >/dev/null', 'pgrep is not installed');
+
+/** The kubelet also runs a copy that somebody has left next to a manifest. */
+const hasNoCopies = orStop(
+  `! grep -lsE '^  name: (${controlPlane.join('|')}|etcd-recovery)$' ${manifests}/* | grep -vE '/(${controlPlane.join('|')}).yaml$'`,
+  `move these copies out of ${manifests}`,
+);
+
 const etcdIsHealthy = waitUntil(
   'curl -fs "http://127.0.0.1:2381/health?exclude=NOSPACE" >/dev/null',
   'etcd is not healthy',
@@ -54,16 +80,22 @@ function forManifestsIn(directory: string, command: string): string {
   return `( for f in ${files}; do test ! -e ${directory}/$f || ${command} || exit; done )`;
 }
 
-/** Can be repeated. Sets `$DATA`. */
+const removeManifests = [forManifestsIn(manifests, `mv ${manifests}/$f ${stopped}`), `sync ${manifests} ${stopped}`];
+
+/** Can be repeated. Sets `$DATA`. Nothing runs again before `startControlPlane`, not even a pod in a crash loop. */
 export const stopControlPlane: readonly string[] = [
   `mkdir -p ${stopped}`,
-  forManifestsIn(manifests, `mv ${manifests}/$f ${stopped}`),
-  `sync ${manifests} ${stopped}`,
+  hasPgrep,
+  hasNoCopies,
+  ...removeManifests,
   findData,
   'mkdir -p "$DATA"',
-  ...stopApiServer,
+  restartKubelet,
+  killControlPlane,
   etcdHasStopped('$DATA', waitSeconds),
 ];
+
+export const stopForGood = stopControlPlane;
 
 export const isStopped = orStop(`test ! -e ${manifests}/etcd.yaml`, 'stop the control plane first');
 
@@ -75,13 +107,12 @@ export const startControlPlane: readonly string[] = [
   ),
 ];
 
-export const restartKubelet = 'systemctl restart kubelet';
-
 /** The stopped manifest counts only if there is no live one. */
 const printManifest = `{ cat ${manifests}/etcd.yaml || cat ${stopped}/etcd.yaml; } 2>/dev/null`;
 
 function manifestHas(pattern: string): string {
-  return `${printManifest} | ${shellLine(['grep', '-qE', '--', pattern])}`;
+  const grep = (directory: string): string => shellLine(['grep', '-qsE', '--', pattern, `${directory}/etcd.yaml`]);
+  return `{ ${grep(manifests)} || { test ! -e ${manifests}/etcd.yaml && ${grep(stopped)}; }; }`;
 }
 
 export function isNode(name: string): string {
@@ -94,24 +125,15 @@ export const printDataDirectory = `${printManifest} | awk '${hostPathOfData}'`;
 const isDataMounted =
   'sub(/.*--data-dir=/, "") && !d { d = $0 } /mountPath:/ && $NF == d { found = 1 } END { exit !found }';
 
-/** The kubelet also runs a copy that somebody has left next to the manifest. */
 export const isEditable = [
+  hasPgrep,
+  hasNoCopies,
   orStop(manifestHas('^ *- etcd$'), 'the manifest does not have the layout of kubeadm'),
   orStop(
     `! grep -ls '^ *- etcd$' ${manifests}/* | grep -qv '/etcd.yaml$'`,
     `another file in ${manifests} starts etcd too`,
   ),
-  orStop(
-    `${printManifest} | awk '${isDataMounted}'`,
-    'the data directory is not the root of a volume',
-  ),
-];
-
-/** A pod in a crash loop looks stopped, but can restart until the kubelet rescans its manifests, which it does every 20 s. */
-export const stopForGood = [
-  ...stopControlPlane,
-  `until test $(($(date +%s) - $(stat -c %Z ${stopped}/etcd.yaml))) -gt 20; do sleep 1; done`,
-  etcdHasStopped('$DATA', waitSeconds),
+  orStop(`${printManifest} | awk '${isDataMounted}'`, 'the data directory is not the root of a volume'),
 ];
 
 /** Edits the stopped manifest as `kubeadm join` would write it, and keeps all other flags. */
@@ -195,7 +217,8 @@ export function forcedSnapshotKubeadm(folder: string, snapshot: string): readonl
     `sed ${edits.join(' ')} ${stopped}/etcd.yaml >${stopped}/${pod}`,
     orStop(`grep -q ${folder} ${stopped}/${pod}`, 'the manifest has no etcd-data volume'),
     `mv ${stopped}/${pod} ${manifests}`,
-    `( trap 'rm ${manifests}/${pod}' EXIT; trap exit INT TERM; ${etcdIsHealthy} && ${save} )`,
+    `stop_recovery() { rm ${manifests}/${pod} && ${restartKubelet} && ${killControlPlane}; }`,
+    `( trap stop_recovery EXIT; trap exit INT TERM; ${etcdIsHealthy} && ${save} )`,
     etcdHasStopped(folder, waitSeconds),
   ];
 }
@@ -204,9 +227,13 @@ export function forcedSnapshotKubeadm(folder: string, snapshot: string): readonl
 export function renewCertificates(waits: boolean): readonly string[] {
   return [
     orStop(manifestHas('--data-dir'), 'this host is not a control plane node'),
+    hasPgrep,
     'cp -a /etc/kubernetes "$(mktemp -d /var/lib/kubernetes-copy-XXXX)"',
     'kubeadm certs renew all',
-    ...stopControlPlane,
+    `mkdir -p ${stopped}`,
+    // The kubelet keeps running: it would not start again if its own certificate has expired too.
+    ...removeManifests,
+    killControlPlane,
     ...startControlPlane,
     ...(waits ? [etcdIsHealthy] : []),
   ];

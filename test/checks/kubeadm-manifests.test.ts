@@ -1,0 +1,38 @@
+/** The commands that move and edit kubeadm's manifests, in a temporary directory. */
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { isEditable, isNode, joinWith, startControlPlane } from '../../src/checks/repairs/distributions/kubeadm.ts';
+
+const manifestOf = (name: string): string => `  name: etcd\n    - etcd\n    - --name=${name}\n`;
+
+describe.runIf(process.platform === 'linux')('a stopped manifest', () => {
+  let cwd: string;
+  const run = (...lines: readonly string[]): string =>
+    execFileSync('sh', ['-c', lines.join(' && ').replaceAll('/etc/kubernetes/', './')], { cwd, encoding: 'utf8' });
+
+  beforeEach(() => {
+    cwd = mkdtempSync(join(tmpdir(), 'manifests-'));
+    for (const name of ['manifests', 'stopped']) mkdirSync(join(cwd, name));
+    writeFileSync(join(cwd, 'stopped/etcd.yaml'), manifestOf('old'));
+    return () => rmSync(cwd, { recursive: true });
+  });
+
+  it('gives way to one that the operator has put back', () => {
+    writeFileSync(join(cwd, 'manifests/etcd.yaml'), manifestOf('new'));
+    expect(() => run(isNode('old'))).toThrow();
+    expect(run(isNode('new'), ...startControlPlane, ...startControlPlane, 'cat manifests/*')).toBe(manifestOf('new'));
+  });
+
+  it('is not editable while the kubelet runs a copy', () => {
+    expect(run('cp stopped/etcd.yaml manifests/etcd.bak', ...isEditable, ': || true')).toMatch(/etcd.bak\nSTOP/);
+  });
+
+  it('has only the last member list, and keeps its original', () => {
+    const edited = run(...joinWith('a=x', '1'), ...joinWith('b=y', '1'), ...startControlPlane, 'cat manifests/*');
+    expect(edited.match(/--initial.*/g)).toEqual(['--initial-cluster=b=y', '--initial-cluster-state=existing']);
+    expect(run('cat stopped/*')).toBe(manifestOf('old'));
+  });
+});
