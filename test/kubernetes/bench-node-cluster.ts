@@ -83,8 +83,9 @@ const raiseCpuWeight = `
 /** Kills the containers, because the kubelet would give each API server 30 s to exit. */
 const stopControlPlane = `
   rm -f ${manifests}/*.yaml
+  systemctl restart kubelet
   containers() {
-    for name in kube-apiserver kube-controller-manager kube-scheduler; do
+    for name in etcd kube-apiserver kube-controller-manager kube-scheduler; do
       ctr -n k8s.io containers list -q "labels.\\"io.kubernetes.container.name\\"==$name"
     done
   }

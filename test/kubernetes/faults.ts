@@ -1,7 +1,7 @@
 /** Faults of the lab's control plane. Each lasts while `during` runs, and is then undone. */
 import { expect } from 'vitest';
 import { etcdctl, mustRun, type NodeName, nodes, waitUntilHealthy } from './lab.ts';
-import { withEtcdStopped } from './operator.ts';
+import { waitForEtcdToStop, withEtcdStopped } from './operator.ts';
 
 export type Fault = (during: () => Promise<void>) => Promise<void>;
 
@@ -49,7 +49,7 @@ export function oomKilled(node: NodeName): Fault {
 
 export function removedManifest(node: NodeName): Fault {
   return async (during) => {
-    await mustRun(node, `mv /etc/kubernetes/manifests/etcd.yaml ${manifest}`);
+    await mustRun(node, `mv /etc/kubernetes/manifests/etcd.yaml ${manifest}; ${waitForEtcdToStop}`);
     try {
       await during();
     } finally {

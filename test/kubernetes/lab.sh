@@ -397,11 +397,6 @@ up() {
   run_kubeadm cp3 "${join[@]:1}"
   start_laptop
   (on cp1 kubectl wait --for=condition=Ready nodes --all --timeout=2m >/dev/null)
-  # A kubelet ignores removed manifests until it has listed its pods from the API server. Only then is a mirror pod Running.
-  for number in 1 2 3; do
-    (on cp1 kubectl -n kube-system wait --timeout=3m --for=create "pod/etcd-cp$number" >/dev/null)
-    (on cp1 kubectl -n kube-system wait --timeout=3m --for=jsonpath='{.status.phase}'=Running "pod/etcd-cp$number" >/dev/null)
-  done
 }
 
 # --- Diagnosis and teardown

@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import type { NodeName } from './lab.ts';
 import { copy, etcdctl, eventually, kubectl, mustRun, on, ownApiServer, start, waitUntilHealthy } from './lab.ts';
+import { waitForEtcdToStop } from './operator.ts';
 
 async function rejoin(node: NodeName): Promise<void> {
   // In this order: kubeadm reset removes the node's etcd member only while the Node object exists.
@@ -44,7 +45,7 @@ it("rejoins a node while another node's API server runs without its etcd", async
   const members = await etcdctl('cp1', ['member', 'list']);
   // etcd rejects membership changes for 5 s after a peer has connected.
   await eventually(() => etcdctl('cp1', ['member', 'remove', /^(\w+), started, cp2,/m.exec(members)![1]!]));
-  await mustRun('cp2', 'rm /etc/kubernetes/manifests/etcd.yaml');
+  await mustRun('cp2', `rm /etc/kubernetes/manifests/etcd.yaml; ${waitForEtcdToStop}`);
   await eventually(async () => {
     expect((await on('cp2', `kubectl ${ownApiServer('cp2')} get --raw=/readyz`)).stderr).toContain('etcd failed');
   });

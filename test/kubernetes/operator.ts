@@ -107,12 +107,17 @@ export async function createConfigMap(node: NodeName, name: string): Promise<str
   return `/registry/configmaps/default/${unique}`;
 }
 
+/** A kubelet that has not yet reached an API server ignores the removal of a manifest. */
+export const waitForEtcdToStop = `
+  timeout 20 sh -c 'while pgrep -x etcd; do sleep 0.2; done' || systemctl restart kubelet
+  while pkill -KILL --ns 1 --nslist net -x etcd; do sleep 0.2; done`;
+
 /** Changes a node's etcd while it is stopped. */
 export function withEtcdStopped(node: NodeName, script: string): Promise<string> {
   return mustRun(
     node,
     `mv /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/etcd.yaml
-     while pgrep -x etcd; do sleep 0.2; done
+     ${waitForEtcdToStop}
      ${script}
      mv /etc/kubernetes/etcd.yaml /etc/kubernetes/manifests`,
   );

@@ -11,6 +11,7 @@ import {
   manualStep,
   Operator,
   paste,
+  waitForEtcdToStop,
   withEtcdStopped,
 } from './operator.ts';
 
@@ -28,7 +29,7 @@ async function follow(steps: RestoreSteps, directory: string, isForced: boolean)
   // Nodes have no etcdutl, so this is the printed alternative.
   await onEach(members, (host) => steps.restoreOf(host).replace(/^etcdutl/m, 'bench ctl'));
   await onEach(members, () => `${steps.places}\n${steps.swap}`);
-  await onEach(members, () => steps.block(/^find \/etc\/kubernetes\/stopped/));
+  await onEach(members, () => steps.block(/^\( for f in .*\$f\.old/));
   await onEach(nodes, () => steps.block(/^systemctl restart kubelet/));
 }
 
@@ -59,7 +60,7 @@ if (isFullRun)
     const stopEtcd = (node: NodeName): Promise<string> =>
       mustRun(
         node,
-        'mkdir -p /etc/kubernetes/stopped; mv /etc/kubernetes/{manifests,stopped}/etcd.yaml; while pgrep -x etcd; do sleep 0.2; done',
+        `mkdir -p /etc/kubernetes/stopped; mv /etc/kubernetes/{manifests,stopped}/etcd.yaml; ${waitForEtcdToStop}`,
       );
     // cp1 is partitioned from its peers, and keeps running. With a reset, TCP does not deliver the missed write later.
     const partition =

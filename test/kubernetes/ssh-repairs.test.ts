@@ -16,6 +16,7 @@ import {
 import { createConfigMap, keysOn, withEtcdStopped } from './operator.ts';
 
 const timeoutMs = 600_000;
+const manifests = '/etc/kubernetes/manifests';
 
 function suggested(pattern: RegExp): Promise<string> {
   return eventually(async () => {
@@ -53,12 +54,38 @@ it.for([
 ] as const)('$name', { timeout: timeoutMs }, async ({ broken, command }) => {
   const key = await createConfigMap('cp2', 'saved');
   await Promise.all(broken.map((node) => corrupt(node)));
+  for (const node of broken)
+    await mustRun(node, `cd ${manifests}; mkdir backup; cp *.yaml backup; sed -i '1i # old copy' backup/*`);
   await repair(await suggested(command));
   await waitUntilHealthy();
   for (const node of broken) {
+    const copies = await mustRun(node, `cd ${manifests}; grep -rl '# old copy' | xargs dirname; rm -r backup`);
+    expect(copies.split('\n')).toEqual(Array(4).fill('backup'));
     expect(await keysOn(node)).toContain(key);
     await mustRun(node, 'ls /var/lib/etcd/before-*/member/snap/db');
   }
+});
+
+it('recovers from a power failure of all nodes that corrupts two members', { timeout: timeoutMs }, async () => {
+  const onAll = (script: string): Promise<unknown> => Promise.all(nodes.map((node) => mustRun(node, script)));
+  await createConfigMap('cp1', 'saved');
+  const keys = await keysOn('cp1');
+  await onAll(`touch /run/kubelet.stopped; kill -KILL $(cat /run/kubelet.pid)
+    while pids=$(ctr -n k8s.io tasks list | awk '$3 == "RUNNING" { print $2 }' | grep .); do kill -KILL $pids || true; done`);
+  for (const node of ['cp2', 'cp3'] as const) await mustRun(node, 'truncate -s 100 /var/lib/etcd/member/snap/db');
+  await onAll('systemctl start kubelet; until pgrep -x kube-scheduler; do sleep 1; done');
+  await eventually(() => mustRun('cp1', 'pgrep -x etcd'));
+  const scheduler = await mustRun('cp1', 'pgrep -x kube-scheduler');
+  // It only has the name of a control plane process.
+  const bystander = await mustRun(
+    'cp1',
+    'cp /bin/sleep /tmp/kube-scheduler; /tmp/kube-scheduler 600 &>/dev/null & echo $!',
+  );
+
+  await repair(await suggested(/bench fix restore --ssh \S+/));
+  await waitUntilHealthy();
+  for (const node of nodes) expect(await keysOn(node)).toEqual(expect.arrayContaining([...keys]));
+  await mustRun('cp1', `kill ${bystander}; ! ps -p ${scheduler}`);
 });
 
 it('frees a quota that is full of history', { timeout: timeoutMs }, async () => {
