@@ -3,6 +3,12 @@ title: Hosts
 onHost: 'on {host}: {evidence}'
 runOn: 'Run as root on {hosts}:'
 restore: Delete nothing, and check that the data volumes are mounted. If the data remains unusable, rebuild the cluster from the newest data that is left. The plan says what would be lost.
+restoreUnlessStarts: Delete nothing. Check the server {members|log|logs} of {members}, and try to start etcd there. If that fails, this command reads every data directory and shows a plan to rebuild the cluster. It refuses if a quorum can still start.
+
+unfinished:
+  found: 'a repair is unfinished on {hosts}: "{command}"'
+  down: '{members} {members|is|are} down, and {found}'
+  remedy: 'Unless the repair is still running, run "{command}" again to resume it. To abandon it and restart what it stopped, run:'
 
 gaps:
   unreachable: '{host} was not checked: {why}'

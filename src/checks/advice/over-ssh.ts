@@ -5,12 +5,18 @@
 import { comment, isComment, shellLine, withFlag } from '../../base/shell-line.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { HostEvidence } from '../../collect/host-facts.ts';
-import { describeGap, type MemberArtifacts, type SshEvidence } from '../../collect/member-artifacts.ts';
+import {
+  describeGap,
+  type LocalMemberEvidence,
+  type MemberArtifacts,
+  type SshEvidence,
+} from '../../collect/member-artifacts.ts';
 import { hasMajority } from '../../collect/member-state.ts';
-import { listOf } from '../../collect/settings.ts';
+import { listOf, valueOf } from '../../collect/settings.ts';
+import { runnerOfPath } from '../../logs/runners.ts';
 import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/ssh-report.gen.ts';
-import type { Block, Cause, Reason, Remarks } from '../answer.ts';
+import type { Block, Cause, Remarks } from '../answer.ts';
 import type { Assessment } from '../assessment.ts';
 import type { Finding } from '../check.ts';
 import { hostChecks } from '../machine/machine-checks.ts';
@@ -30,7 +36,10 @@ type OverSsh = Checked & { readonly ssh: SshEvidence };
 export function withHostNames(answer: Assessment, { ssh, ...rest }: Checked): Assessment {
   if (ssh === undefined) return answer;
   const checked = { ...rest, ssh };
-  const findings = answer.findings.map((finding) => namedFinding(finding, answer.causes, checked));
+  const restore = restoreAdvice(answer.causes, checked);
+  const findings = answer.findings.map((finding) =>
+    finding.id === restore?.id ? { ...finding, ...restore } : namedFinding(finding, answer.causes, checked),
+  );
   const blocks = [...hostRemarks(checked), ...answer.blocks.map((block) => namedBlock(block, checked))];
   const names = [...(answer.names ?? []), ...ssh.hosts, ...ssh.gaps.map(({ host }) => host)];
   return { ...answer, findings, blocks, names };
@@ -51,8 +60,6 @@ function namedFinding(finding: Finding, causes: readonly Cause[], checked: OverS
     return { ...finding, ...placed };
   }
   const reasons = causes.flatMap((cause) => cause.reasons ?? []);
-  if (id === causes[0]?.id && hasLostQuorumForGood(reasons, checked))
-    return { ...finding, remedy: text.restore, fix: undefined, commands: [fixLine(['restore'], checked.ssh.command)] };
   // A reason's commands repair one member. All others connect to the cluster with the paths of the first host.
   const placeOf = (command: string): readonly string[] => {
     const repaired = reasons.filter((reason) => reason.commands?.includes(command)).map(({ member }) => member);
@@ -62,16 +69,73 @@ function namedFinding(finding: Finding, causes: readonly Cause[], checked: OverS
   return { ...finding, fix, commands: withHeadings(commands, placeOf) };
 }
 
-/** Too many members have unusable data for a quorum to start. `bench fix restore` verifies that on their files. */
-function hasLostQuorumForGood(reasons: readonly Reason[], checked: OverSsh): boolean {
-  const { cluster, story, ssh } = checked;
-  const lost = new Set(
-    reasons.flatMap(({ id, member }) => (Object.hasOwn(troubles, id) && isOfData(id as TroubleId) ? member : [])),
-  );
-  const isOfVendor = story?.members.some(({ runner }) => runner && runner !== 'kubeadm' && runner !== 'static-pod');
-  if (isOfVendor || ssh.gaps.length > 0 || uncheckedMembers(checked).length > 0 || (cluster && hasMajority(cluster)))
-    return false;
-  return lost.size >= ssh.hosts.length / 2;
+/** For the finding about the lost members, if the others are too few for a quorum. `bench fix restore` verifies that on their files. */
+function restoreAdvice(
+  causes: readonly Cause[],
+  checked: OverSsh,
+): Pick<Finding, 'id' | 'remedy' | 'fix' | 'commands'> | null {
+  const { cluster, local, ssh } = checked;
+  const isComplete = ssh.gaps.length === 0 && uncheckedMembers(checked).length === 0;
+  if (!isComplete || isOfVendor(checked) || (cluster && hasMajority(cluster))) return null;
+  const reasons = causes.flatMap((cause) => cause.reasons ?? []);
+  const voters = (local?.members ?? []).flatMap((member) => {
+    const listed = cluster?.members.find(({ id }) => id === member.id);
+    if (listed?.isLearner) return [];
+    // In a crash loop, the member may have had no process when it was dialed, and a new one when its host was examined.
+    const isDown = member.startedAt === null || Date.parse(member.startedAt) > dialedAtMs(checked) - startupMs;
+    const problems = reasons.filter((reason) => reason.member === member.name).map(({ id }) => id);
+    return { name: member.name, loss: lossOf(member, problems, isDown && !listed?.status.value) };
+  });
+  const lost = voters.filter(({ loss }) => loss !== null);
+  const cause = causes.find(({ members }) => lost.some(({ name }) => members.includes(name))) ?? causes[0];
+  if (cause === undefined || lost.length === 0 || lost.length < voters.length / 2) return null;
+  const members = lost.filter(({ loss }) => loss === 'unknown').map(({ name }) => name);
+  const remedy =
+    lost.length - members.length < voters.length / 2 ? text.restoreUnlessStarts({ members }) : text.restore;
+  return { id: cause.id, remedy, fix: undefined, commands: [fixLine(['restore'], ssh.command)] };
+}
+
+function dialedAtMs({ cluster, config }: Checked): number {
+  return Date.parse((cluster ?? config)?.checkedAt ?? '');
+}
+
+/** etcd opens its data within this time. */
+const startupMs = 5_000;
+/** bbolt creates a database with four pages. */
+const databaseBytesMin = 4 * 4096;
+
+/** These say that etcd exited, but not why. */
+const unexplained: ReadonlySet<string> = new Set<TroubleId>([
+  'crash',
+  'crash-loop',
+  'etcd-bug',
+  'killed',
+  'killed-unseen',
+  'silent',
+  'unknown-end',
+  'unopened-database',
+]);
+
+/** Null if the member runs, was only stopped, or has a problem with a remedy of its own. */
+function lossOf(
+  { exit }: LocalMemberEvidence,
+  problems: readonly string[],
+  isDown: boolean,
+): 'data' | 'unknown' | null {
+  if (problems.some((id) => Object.hasOwn(troubles, id) && isOfData(id as TroubleId))) return 'data';
+  if (!isDown || problems.some((id) => id !== 'stopped-once' && !unexplained.has(id))) return null;
+  if (exit !== undefined && (exit.databaseBytes ?? 0) < databaseBytesMin) return 'data';
+  return problems.includes('stopped-once') ? null : 'unknown';
+}
+
+/** A member without a log still has the paths of its distribution. */
+function isOfVendor({ story, config }: Checked): boolean {
+  const paths = (config?.configurations ?? []).flatMap((each) => [
+    valueOf(each, 'data-dir'),
+    valueOf(each, 'cert-file'),
+  ]);
+  const runners = [...(story?.members ?? []).map(({ runner }) => runner), ...paths.map(runnerOfPath)];
+  return runners.some((runner) => runner && runner !== 'kubeadm' && runner !== 'static-pod');
 }
 
 /** These run where the user is. */
