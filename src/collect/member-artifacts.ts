@@ -80,6 +80,8 @@ export interface LocalMemberEvidence {
   readonly unlistedPeers?: readonly UnlistedPeer[];
   /** No endpoint responds, and the check had no client certificate to present. */
   readonly lacksClientCertificate?: boolean;
+  /** The command in the repair journal of its host. The host supplies this text, so it is never offered as a command. */
+  readonly unfinishedRepair?: string;
 }
 
 export interface CertificateFile {

@@ -69,10 +69,10 @@ export function assessCluster(
     ...clues,
   ]);
   const fails = hasStatus(findings, 'fail');
+  const isPast = causes.length === 0 && hasStatus(findings, 'warn', 'error');
   const unchecked = fails ? [] : uncheckedAreas(settled, findings, beside);
   return {
-    meaning: (verdict) =>
-      headline(evidence, verdict === 'WARNING' && causes.length === 0 ? 'past' : verdict, unchecked),
+    meaning: (verdict) => headline(evidence, verdict === 'WARNING' && isPast ? 'past' : verdict, unchecked),
     checkedAt: evidence.checkedAt,
     causes,
     findings,

@@ -3,6 +3,7 @@ import { type Artifact, backupIn, type Evidence, type EvidenceWith, has } from '
 import { found } from '../../collect/seen.ts';
 import { withNewerVersions } from '../advice/newer-version.ts';
 import { withHostNames } from '../advice/over-ssh.ts';
+import { withUnfinishedRepair } from '../advice/unfinished-repair.ts';
 import type { Answer } from '../answer.ts';
 import { withAccessReport, withKubeReport } from '../assess/access-report.ts';
 import { assessApiServer } from '../assess/api-server.ts';
@@ -49,9 +50,11 @@ const subjects: readonly Subject[] = [
   subject(['cluster', 'upgrade'], ofMembers, (of) =>
     withHostNames(assessUpgrade({ ...of, configurations: of.config?.configurations ?? [] }, !!(of.ssh ?? of.kube)), of),
   ),
-  subject(['cluster'], ofMembers, (of, profile) => withHostNames(assessCluster(of.cluster, profile, of.host, of), of)),
+  subject(['cluster'], ofMembers, (of, profile) =>
+    withUnfinishedRepair(withHostNames(assessCluster(of.cluster, profile, of.host, of), of), of),
+  ),
   subject(['silence'], ofMembers, (of) =>
-    withHostNames(assessSilence({ ...of, evidence: of.silence }), { ...of, cluster: null }),
+    withUnfinishedRepair(withHostNames(assessSilence({ ...of, evidence: of.silence }), { ...of, cluster: null }), of),
   ),
   subject(['kube', 'checkedAt'], ofMembers, assessPods),
   subject(['apiServer'], [], ({ apiServer }) => assessApiServer(apiServer)),

@@ -7,6 +7,7 @@ import { withoutFlag } from '../../base/shell-line.ts';
 import type { ClientsEvidence } from '../../collect/client-tallies.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import { type Artifact, type Evidence, has, hasOnly, type SnapshotEvidence } from '../../collect/evidence.ts';
+import type { LocalMemberEvidence } from '../../collect/member-artifacts.ts';
 import { found } from '../../collect/seen.ts';
 import type { ConfigEvidence, Setting, Settings } from '../../collect/settings.ts';
 import { etcdFlags } from '../../flags/flag-table.ts';
@@ -92,14 +93,22 @@ export function forOthers(given: Evidence, showsKeys = false): Evidence {
     backup: withoutPrefixes,
     apiServer: sharedApiServer,
     period: (period) => ({ ...period, members: period.members.map((member) => ({ ...member, writers: {} })) }),
-    // These two are reduced below, together with other artifacts.
-    ...{ local: kept, saved: kept },
+    // These two are also reduced below, together with other artifacts.
+    local: (local) => ({ ...local, members: local.members.map(withoutRepairArguments) }),
+    saved: kept,
     ...{ checkedAt: kept, zoneMinutes: kept, ssh: kept, silence: kept, host: kept, machine: kept },
     ...{ directory: kept, directories: kept, upgrade: kept },
   };
   const listed: Evidence = Object.fromEntries(Object.entries(given).filter(([name]) => Object.hasOwn(reducers, name)));
   const of = reduced(withoutHostNames(listed), reducers);
   return has(of, 'saved', 'checkedAt') ? { ...of, ...sharedFiles(of) } : of;
+}
+
+/** The arguments name the user's files. */
+function withoutRepairArguments(member: LocalMemberEvidence): LocalMemberEvidence {
+  if (member.unfinishedRepair === undefined) return member;
+  const [command = 'bench fix'] = /^bench fix (replace|restore)\b/.exec(member.unfinishedRepair) ?? [];
+  return { ...member, unfinishedRepair: `${command} ${hidden}` };
 }
 
 /** As in `sharedKube`: these flags name the user's context and files. */

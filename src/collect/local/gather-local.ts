@@ -14,9 +14,11 @@ import { quorumStateOf } from '../member-state.ts';
 import { gatherStartup } from '../network/gather-startup.ts';
 import { findObstacles } from '../obstacles.ts';
 import { driftOf, type Started } from '../process-drift.ts';
+import { journalPath, parseJournal } from '../repair-journal.ts';
 import { exitOf } from '../resources/oom-kills.ts';
 import { volumesOfStopped } from '../resources/volumes.ts';
 import { sampleProcess } from '../resources/watch-resources.ts';
+import { printable } from '../saved/saved-records.ts';
 import type { Seen } from '../seen.ts';
 import { isKnown, limitsOf, listOf, type Settings, settingsOf, valueOf } from '../settings.ts';
 import { unlistedPeers } from '../unlisted-peers.ts';
@@ -35,6 +37,8 @@ export interface LocalOptions {
   readonly readsLogs: boolean;
 }
 
+const commandCharsMax = 1_000;
+
 export async function gatherLocal(
   host: Host,
   etcds: readonly LocalMember[],
@@ -45,6 +49,7 @@ export async function gatherLocal(
   const all = await Promise.all(etcds.map(async (etcd) => ({ etcd, member: await memberOf(etcd, cluster) })));
   const own = all.filter(({ etcd, member }) => member !== null || etcd === asked);
   const hasLeader = cluster !== null && quorumStateOf(cluster).leader !== null;
+  const journal = parseJournal(await host.read(journalPath));
   const members: LocalMemberEvidence[] = [];
   const stories = new Map<string, Seen<LogStory>>(); // several members may write into one file
   for (const { etcd, member } of own) {
@@ -72,6 +77,7 @@ export async function gatherLocal(
       ...(obstacles.length > 0 && { obstacles }),
       ...(unlisted.length > 0 && { unlistedPeers: unlisted }),
       ...(cluster === null && !hasClientCertificate && { lacksClientCertificate: true }),
+      ...(journal && { unfinishedRepair: printable(journal.command, commandCharsMax) }),
     });
   }
   const others = await Promise.all(all.filter((each) => !own.includes(each)).map(({ etcd }) => otherEtcd(etcd)));

@@ -1,0 +1,38 @@
+/** Reports the journals that `bench fix --ssh` has left on the hosts of members. */
+import { groupBy } from '../../base/group-by.ts';
+import type { MemberArtifacts } from '../../collect/member-artifacts.ts';
+import { clusterRules } from '../../troubles/rules.gen.ts';
+import { text } from '../../troubles/text/ssh-report.gen.ts';
+import type { Cause } from '../answer.ts';
+import type { Assessment } from '../assessment.ts';
+import { findingOf } from '../check.ts';
+import { diagnoseFindings } from '../diagnosis/causes.ts';
+import { fixLine } from './fix-commands.ts';
+
+/** The repair comes first if it may have stopped a member, and otherwise first among the warnings. */
+export function withUnfinishedRepair(answer: Assessment, { local, ssh }: MemberArtifacts): Assessment {
+  const members = (local?.members ?? []).filter(({ unfinishedRepair }) => unfinishedRepair !== undefined);
+  if (members.length === 0) return answer;
+  const down = members.filter(({ startedAt }) => startedAt === null);
+  const isUrgent = down.length > 0;
+  const found = [...groupBy(members, ({ unfinishedRepair }) => unfinishedRepair!)]
+    .map(([command, own]) => text.unfinished.found({ command, hosts: own.map(({ host, name }) => host ?? name) }))
+    .join('; ');
+  const finding = findingOf(clusterRules['unfinished-repair'], {
+    status: isUrgent ? 'fail' : 'warn',
+    evidence: isUrgent ? text.unfinished.down({ members: down, found }) : found,
+    members,
+    ...(ssh && {
+      remedy: text.unfinished.remedy({ command: (down[0] ?? members[0]!).unfinishedRepair! }),
+      commands: [fixLine(['undo'], ssh.command)],
+    }),
+  });
+  const isWorse = ({ explains }: Cause): boolean =>
+    !isUrgent && answer.findings.some(({ id, status }) => status === 'fail' && explains.includes(id));
+  const causes = answer.causes.toSpliced(
+    answer.causes.findLastIndex(isWorse) + 1,
+    0,
+    ...diagnoseFindings([finding]).causes,
+  );
+  return { ...answer, causes, findings: [...answer.findings, finding] };
+}

@@ -1,0 +1,88 @@
+/** The next step of a check over ssh, after a lost quorum or an unfinished repair. */
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { withHostNames } from '../../src/checks/advice/over-ssh.ts';
+import { assessCluster } from '../../src/checks/assess/cluster.ts';
+import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
+import { forOthers } from '../../src/checks/evidence/redaction.ts';
+import type { Evidence } from '../../src/collect/evidence.ts';
+import type { LocalMemberEvidence } from '../../src/collect/member-artifacts.ts';
+import { readBundle } from '../../src/library/read-bundle.ts';
+import { summarizeCheck } from '../../src/report/check-summary.ts';
+
+const recorded = (name: string): Evidence => readBundle(readFileSync(`test/golden/faults/ssh-${name}.tgz`), name);
+const summaryOf = (evidence: Evidence) => summarizeCheck(judgeEvidence(evidence));
+
+function withMember(evidence: Evidence, name: string, changes: Partial<LocalMemberEvidence>): Evidence {
+  const members = evidence.local!.members.map((each) => (each.name === name ? { ...each, ...changes } : each));
+  return { ...evidence, local: { ...evidence.local!, members } };
+}
+
+describe('a lost quorum', () => {
+  const lost = recorded('missing-directory-h2-h3');
+  const restore = 'bench fix restore --ssh h1,h2,h3';
+
+  it('leads to a restore if the data directories are gone, and no log says so', () => {
+    expect(summaryOf(lost).commands).toEqual([restore]);
+  });
+
+  it('leads to a restore if a crash loop has just restarted a member', () => {
+    expect(summaryOf(withMember(lost, 'h2', { startedAt: lost.cluster!.checkedAt })).commands).toEqual([restore]);
+  });
+
+  it.for([
+    [[], 1e6, true],
+    [['crash'], 1e6, true],
+    [['damaged-log'], 1e6, true],
+    [['stopped-once'], null, true],
+    [['stopped-once'], 1e6, false],
+    [['disk-full'], 0, false],
+    [['certificate-file'], 1e6, false],
+  ] as const)('with %j and a database of %s bytes on h2 leads to a restore: %s', ([ids, databaseBytes, expected]) => {
+    const evidence = withMember(lost, 'h2', { exit: { kills: null, podKills: 0, limit: null, databaseBytes } });
+    const cluster = lost.cluster!;
+    const answer = assessCluster(cluster);
+    const reasons = ids.map((id) => ({ member: 'h2', from: 'log', id, words: '', proof: null, remedy: null }) as const);
+    const { findings } = withHostNames(
+      { ...answer, causes: [{ ...answer.causes[0]!, reasons }] },
+      { ...evidence, cluster },
+    );
+    expect(findings.some(({ commands }) => commands.includes(restore))).toBe(expected);
+  });
+
+  it.for<[string, Evidence]>([
+    ['a member runs behind a partition', withMember(lost, 'h2', { startedAt: '2020-01-01T00:00:00Z' })],
+    ['a flag is misspelled', recorded('unknown-flag-cp1-cp2-cp3')],
+    ['a vendor runs etcd', JSON.parse(JSON.stringify(lost).replaceAll('/mnt/a/', '/var/lib/k0s/')) as Evidence],
+  ])('keeps its advice if %s', ([, evidence]) => {
+    expect(summaryOf(evidence).commands.join()).not.toContain('fix restore');
+  });
+});
+
+describe('an unfinished repair', () => {
+  const unfinishedRepair = 'bench fix restore private.db --ssh cp1,cp2,cp3';
+  const interrupted = (name: string, member = 'cp2'): Evidence =>
+    withMember(recorded(name), member, { unfinishedRepair });
+
+  it.for([
+    ['cpu-quota-cp2', 'WARNING'],
+    ['unknown-flag-cp2', 'FAIL'],
+    ['unknown-flag-cp1-cp2-cp3', 'FAIL'],
+  ] as const)('is the next step in %s', ([name, word]) => {
+    const summary = summaryOf(interrupted(name));
+    expect(summary).toMatchObject({ word, commands: ['bench fix undo --ssh cp1,cp2,cp3'] });
+    expect(summary.advice.join()).toContain(unfinishedRepair);
+  });
+
+  it('stays visible below the failure of another member', () => {
+    const { headline, problems } = summaryOf(interrupted('unknown-flag-cp2', 'cp1'));
+    expect(headline).not.toContain(unfinishedRepair);
+    expect(problems[0]!.evidence).toContain(unfinishedRepair);
+  });
+
+  it('is in a bundle without its arguments', () => {
+    const shared = forOthers(interrupted('unknown-flag-cp2'));
+    expect(JSON.stringify(shared)).not.toContain('private.db');
+    expect(judgeEvidence(shared).causes[0]!.id).toBe('unfinished-repair');
+  });
+});
