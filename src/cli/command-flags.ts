@@ -518,7 +518,7 @@ const yes = { name: 'yes', value: null, help: 'Apply the plan without asking.' }
 const confirm = {
   name: 'confirm',
   value: 'WHAT,…',
-  help: "Confirm a precondition that bench cannot check: disk-space (there is enough free disk space), copy (you have copied the member's data), no-newer-data (the member has no data that the cluster lacks), or data-loss (you accept losing that data). --yes does not confirm these preconditions.",
+  help: "Confirm a precondition that bench cannot check: disk-space (there is enough free disk space), copy (you have copied the member's data), no-newer-data (the member has no data that the cluster lacks), or data-loss (you accept losing that data). With --ssh, also other-cluster (the snapshot is from another cluster), or the word loss-ID that a refusal names. --yes confirms none of these.",
 };
 
 const overSsh = [
@@ -558,10 +558,16 @@ export const fixSubcommandFlags = {
       value: 'NAME',
       help: 'Print only the steps for this distribution, such as kubeadm, k3s or standalone.',
     },
+    {
+      name: 'from',
+      value: 'MEMBER',
+      help: 'With --ssh: restore the data of this member, even if the others have a quorum or different data.',
+    },
     yes,
     confirm,
     ...overSsh,
   ]),
+  undo: group(repair, [yes, confirm, ...overSsh]),
   salvage: group(repair, [
     { name: 'out', value: 'FILE', help: 'The snapshot to write. It must not exist yet.' },
     { name: 'wal-dir', value: 'DIR', help: "The member's --wal-dir, if it has one." },

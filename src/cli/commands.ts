@@ -74,6 +74,18 @@ const fixSubcommands: readonly HelpTopic[] = [
     pages: ['docs/restore.md', 'docs/fix.md'],
   },
   {
+    name: 'undo',
+    usage: 'fix undo --ssh HOSTS [flags]',
+    summary: 'Abandon an unfinished repair, or undo the last restore',
+    description: [
+      'Abandon an unfinished repair over ssh, and restart the members that it stopped where that is safe.',
+      'If no repair is unfinished, return to the data that the last restore moved aside. If clients have written since that restore, the command needs a confirmation.',
+    ],
+    flags: fixSubcommandFlags.undo,
+    examples: [['bench fix undo --ssh cp1,cp2,cp3', 'Show the plan, and ask before applying it']],
+    pages: ['docs/fix.md'],
+  },
+  {
     name: 'salvage',
     usage: 'fix salvage <data-directory> --out FILE [flags]',
     summary: 'Recover the keys of a corrupt data directory as a snapshot',

@@ -1,10 +1,11 @@
 /** `bench fix`: shows what it would do to a cluster, and does it one step at a time once somebody has agreed. */
 import { parseDurationMs } from '../base/duration.ts';
-import { ExitCode, usage } from '../base/failure.ts';
+import { usage } from '../base/failure.ts';
 import { formatList } from '../base/figures.ts';
 import { memberVersions } from '../checks/newer-version.ts';
 import { confirmations } from '../checks/repairs/preconditions.ts';
 import { inspectForUpgrade } from '../collect/sources/upgrade.ts';
+import { lossWordPattern, otherClusterWord } from '../fix/controller/plan.ts';
 import { defragProcedure } from '../fix/defragment.ts';
 import { demandAccess, demandKnownVersions } from '../fix/procedure.ts';
 import { replaceProcedure } from '../fix/replace.ts';
@@ -15,14 +16,13 @@ import { withChildPrograms } from './check-remote.ts';
 import { withNamedCluster } from './connection-options.ts';
 import { bringBackCommand } from './fix-bring-back.ts';
 import { clusterFrom } from './fix-cluster.ts';
-import { isAgreed } from './fix-dialog.ts';
 import { fixRestore } from './fix-restore.ts';
-import { apply, show } from './fix-steps.ts';
+import { offer } from './fix-steps.ts';
 import type { Typed, TypedFlags } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
 import { Progress } from './progress.ts';
 
-const procedures = ['space', 'defrag', 'replace', 'restore', 'salvage', 'bring-back', 'upgrade'];
+const procedures = ['space', 'defrag', 'replace', 'restore', 'undo', 'salvage', 'bring-back', 'upgrade'];
 const subjectsOf: Readonly<Record<string, string>> = {
   replace: 'one or more member names',
   restore: 'a snapshot file or data directories',
@@ -34,10 +34,13 @@ const ownFlags: Readonly<Record<string, readonly string[]>> = {
   to: ['upgrade'],
   json: ['bring-back', 'salvage'],
   distribution: ['restore'],
-  ...Object.fromEntries(['confirm', 'ssh', 'all'].map((name) => [name, ['space', 'defrag', 'replace', 'restore']])),
+  ...Object.fromEntries(
+    ['confirm', 'ssh', 'all'].map((name) => [name, ['space', 'defrag', 'replace', 'restore', 'undo']]),
+  ),
   ...Object.fromEntries(['out', 'wal-dir', 'include-deleted', 'without-auth'].map((name) => [name, ['salvage']])),
   wait: ['upgrade', 'bring-back'],
-  ...Object.fromEntries(['from', 'rev', 'restarted'].map((name) => [name, ['bring-back']])),
+  from: ['restore', 'bring-back'],
+  ...Object.fromEntries(['rev', 'restarted'].map((name) => [name, ['bring-back']])),
 };
 /** A machine may restart with its member. */
 const usualAwayMsMax = 10 * 60_000;
@@ -57,6 +60,10 @@ export async function fixCommand(typed: Typed, interrupts: Interrupts): Promise<
     if (given.flags.has(name) && !owners.includes(procedure))
       throw usage(`--${name} applies only to bench fix ${formatList(owners)}`, `remove --${name}`);
   }
+  if (procedure === 'undo' && !given.flags.has('ssh'))
+    throw usage('bench fix undo needs the hosts of the repair', 'add them, such as --ssh cp1,cp2,cp3');
+  if (procedure === 'restore' && given.flags.has('from') && subjects.length > 0)
+    throw usage('--from names a member on the hosts of --ssh, instead of a file', 'pass either --from or the file');
   const to = procedure === 'upgrade' ? readTarget(given, 'to') : null;
   const awayMsMax = waitIn(given.flags);
   const confirmed = confirmationsIn(given.flags);
@@ -84,10 +91,7 @@ export async function fixCommand(typed: Typed, interrupts: Interrupts): Promise<
         : procedure === 'defrag'
           ? defragProcedure(evidence)
           : replaceProcedure(evidence, subjects, peerUrlsIn(given.flags));
-  show(plan, evidence);
-  if (plan.steps.length === 0) return ExitCode.pass;
-  if (!(await isAgreed(given.flags))) return ExitCode.pass;
-  return apply(plan, evidence, { cluster, awayMsMax, confirmed }, interrupts);
+  return offer(plan, evidence, { cluster, awayMsMax, confirmed }, given.flags, interrupts);
 }
 
 function waitIn(flags: TypedFlags): number {
@@ -104,8 +108,9 @@ function peerUrlsIn(flags: TypedFlags): readonly string[] {
 
 function confirmationsIn(flags: TypedFlags): readonly string[] {
   const words = flags.all('confirm').flatMap((text) => text.split(','));
-  const unknown = words.find((word) => !Object.hasOwn(confirmations, word));
+  const known = [...Object.keys(confirmations), otherClusterWord];
+  const unknown = words.find((word) => !known.includes(word) && !lossWordPattern.test(word));
   if (unknown !== undefined)
-    throw usage(`--confirm does not accept "${unknown}"`, `use ${Object.keys(confirmations).join(', ')}`);
+    throw usage(`--confirm does not accept "${unknown}"`, `use ${known.join(', ')}, or the word that a refusal names`);
   return words;
 }

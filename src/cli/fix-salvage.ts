@@ -36,6 +36,7 @@ export async function fixSalvage(path: string, flags: TypedFlags, interrupts: In
   const progress = new Progress();
   progress.status(text.reading({ directory }));
   const result = await withSalvage(directory, flags.text('wal-dir'), async (found) => {
+    if (found.keys.length === 0) throw refused(text.nothing({ directory }), text.nothingRemedy);
     if (found.authentication === 'unknown' && !flags.has('without-auth')) throw refused(text.noAuth, text.noAuthRemedy);
     interrupts.watch();
     const onProgress = (bytes: number): void => {

@@ -1,25 +1,31 @@
-/** `bench fix --ssh`: plans a repair from the hosts, or resumes the one that was interrupted. */
-import { ExitCode } from '../base/failure.ts';
+/** `bench fix --ssh`: connects to the hosts, locks them, and chooses between the controller and a procedure of etcd calls. */
+import { createHash } from 'node:crypto';
+import { rmSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { makeDirectories } from '../base/files.ts';
+import { shellLine } from '../base/shell-line.ts';
+import { connectionWords } from '../checks/advice/fix-commands.ts';
 import { memberVersions } from '../checks/newer-version.ts';
-import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import { describeGap } from '../collect/member-artifacts.ts';
 import { hostNamesIn, routeOverSsh, withSites } from '../collect/sources/ssh.ts';
+import type { Request } from '../fix/controller/request.ts';
 import { defragProcedure } from '../fix/defragment.ts';
 import { FixedCluster } from '../fix/fixed-cluster.ts';
-import { demandAccess, demandKnownVersions, type Procedure, refused } from '../fix/procedure.ts';
+import { demandAccess, demandKnownVersions, refused } from '../fix/procedure.ts';
+import { replaceProcedure } from '../fix/replace.ts';
+import { timeOf } from '../fix/restore.ts';
 import { spaceProcedure } from '../fix/space.ts';
 import { RepairHosts } from '../fix/ssh/hosts.ts';
-import { Journal } from '../fix/ssh/journal.ts';
-import { replaceOverSsh } from '../fix/ssh/replace.ts';
-import { demandLostQuorum, restoreProcedure } from '../fix/ssh/restore.ts';
+import { demandSupported, openSnapshot, replacementOf, supportedAmong } from '../fix/ssh/prepare.ts';
+import { Survey } from '../fix/ssh/survey.ts';
 import { text } from '../troubles/text/fix-ssh.gen.ts';
 import { printVariables, readConnection, readUser } from './connection-options.ts';
-import { isAgreed } from './fix-dialog.ts';
-import { apply, type Settings, show } from './fix-steps.ts';
+import { runController } from './fix-controller.ts';
+import { offer, type Settings } from './fix-steps.ts';
 import type { Typed } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
 import { printLine } from './output.ts';
-import { Progress } from './progress.ts';
 import { repeatingCommand } from './repeating-command.ts';
 
 type Options = Omit<Settings, 'cluster'> & { readonly peerUrls: readonly string[] };
@@ -27,65 +33,67 @@ type Options = Omit<Settings, 'cluster'> & { readonly peerUrls: readonly string[
 /** Returns the exit code. */
 export function fixOverSsh(typed: Typed, options: Options, interrupts: Interrupts): Promise<number> {
   const { flags, positional } = typed;
+  const [kind, ...subjects] = positional;
   printVariables(flags);
-  const request = {
-    ...readConnection(flags),
-    ssh: flags.all('ssh'),
-    command: repeatingCommand(typed.words, undefined),
-  };
-  return withSites(request, { user: () => readUser(flags, process.env) }, async (sites, gaps, given) => {
-    const isRestore = positional[0] === 'restore';
-    if (isRestore && gaps.length > 0) throw refused(describeGap(gaps[0]!), text.restore.gapRemedy);
+  const access = { ...readConnection(flags), ssh: flags.all('ssh'), command: repeatingCommand(typed.words, undefined) };
+  return withSites(access, { user: () => readUser(flags, process.env) }, async (sites, gaps, given) => {
+    if (kind === 'restore' && gaps.length > 0) throw refused(describeGap(gaps[0]!), text.restore.gapRemedy);
     for (const gap of gaps) printLine(`warning: ${describeGap(gap)}`);
     const hosts = new RepairHosts(sites);
     await hosts.lock();
-    const cluster = new FixedCluster(await routeOverSsh(sites, request, given));
-    const journal = new Journal(hosts, [
-      'bench',
-      'fix',
-      ...positional,
-      '--ssh',
-      hostNamesIn(flags.all('ssh')).toSorted().join(),
-    ]);
-    const remaining = await journal.unfinished();
-    const evidence = await (isRestore ? cluster.lookIfReachable() : cluster.look());
+    const route = await routeOverSsh(sites, access, given);
+    const settings = { ...options, cluster: new FixedCluster(route), hosts };
+    const needsHosts = kind !== 'space' && kind !== 'defrag';
+    const evidence = await (needsHosts ? settings.cluster.lookIfReachable() : settings.cluster.look());
     if (evidence !== null) demandKnownVersions(memberVersions(evidence));
-    let isKept = remaining !== null;
-    try {
-      if (!isKept) await journal.discard();
-      const plan = remaining
-        ? { words: text.resuming, steps: remaining, notes: [] }
-        : await planOn(hosts, positional, evidence, journal.directory, options);
-      show(plan, evidence, flags.has('all'));
-      if (plan.steps.length === 0 ? remaining === null : !(await isAgreed(flags))) return ExitCode.pass;
-      // A quorum that has returned may have accepted writes since the data was copied. The last step starts the new cluster.
-      if (isRestore && positional.length === 1 && plan.steps.length > 1)
-        demandLostQuorum(await cluster.lookIfReachable());
-      // The other repairs can be planned again from the state of the cluster.
-      isKept ||= plan.steps.some((step) => step.do === 'by-hand' && step.automated);
-      if (isKept) await journal.begin(plan.steps);
-      return await apply(plan, evidence, { ...options, cluster, hosts, ...(isKept && { journal }) }, interrupts);
-    } finally {
-      if (!isKept) await journal.discard();
+    if (!needsHosts) {
+      demandAccess(evidence!);
+      return offer(
+        (kind === 'space' ? spaceProcedure : defragProcedure)(evidence!),
+        evidence!,
+        settings,
+        flags,
+        interrupts,
+      );
     }
+
+    const found = await hosts.installations();
+    const replacement =
+      kind === 'replace' ? replacementOf({ ...options, wanted: subjects }, evidence, hosts, found) : null;
+    if (typeof replacement === 'string') {
+      const manual = replaceProcedure(evidence!, subjects, options.peerUrls);
+      const notes = [text.manual({ reason: replacement }), ...manual.notes];
+      return offer({ ...manual, notes }, evidence!, settings, flags, interrupts);
+    }
+    if (kind === 'restore' || (kind === 'undo' && supportedAmong(found).length === 0)) demandSupported(found);
+
+    const from = flags.text('from');
+    const words = [...positional, ...(from === null ? [] : ['--from', from])];
+    const command = shellLine(['bench', 'fix', ...words, '--ssh', hostNamesIn(access.ssh).toSorted().join()]);
+    const directory = scratchDirectory(command);
+    const snapshot = kind === 'restore' && subjects.length > 0 ? await openSnapshot(subjects[0]!, directory) : null;
+    const invocation = {
+      command,
+      flags: shellLine(connectionWords(access.command)),
+      id: timeOf(new Date()),
+      confirmed: options.confirmed,
+    };
+    const request: Request = replacement
+      ? { ...invocation, ...replacement, kind: 'replace' }
+      : { ...invocation, snapshot, from, kind: kind === 'undo' ? 'undo' : 'restore' };
+    const members = (replacement ? evidence?.members : snapshot?.members) ?? [];
+    const survey = new Survey(sites, route);
+    return runController(request, { ...settings, found, replacement, survey, directory, members, flags, interrupts });
   });
 }
 
-async function planOn(
-  hosts: RepairHosts,
-  [procedure, ...subjects]: readonly string[],
-  evidence: ClusterEvidence | null,
-  directory: string,
-  { confirmed, peerUrls }: Options,
-): Promise<Procedure> {
-  if (procedure === 'restore' || evidence === null) {
-    const progress = new Progress();
-    progress.status(text.restore.preparing);
-    return restoreProcedure({ hosts, snapshot: subjects[0] ?? null, evidence, directory, confirmed }).finally(() =>
-      progress.clear(),
-    );
-  }
-  demandAccess(evidence);
-  if (procedure === 'replace') return replaceOverSsh(hosts, evidence, subjects, peerUrls);
-  return procedure === 'space' ? spaceProcedure(evidence) : defragProcedure(evidence);
+/** It holds all keys, so it is private, and lasts only as long as this process. The next run removes what a crash has left. */
+function scratchDirectory(command: string): string {
+  const state = process.env['XDG_STATE_HOME'] || join(homedir(), '.local/state');
+  const path = join(state, 'quorumbench', `repair-${createHash('sha256').update(command).digest('hex').slice(0, 16)}`);
+  const remove = (): void => rmSync(path, { recursive: true, force: true });
+  remove();
+  makeDirectories(path, 0o700);
+  process.once('exit', remove);
+  return path;
 }

@@ -12,50 +12,46 @@ import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import { quorumStateOf } from '../collect/member-state.ts';
 import { carryOut } from '../fix/carry-out.ts';
 import { afterChange, blocked, type Procedure, type StepContext } from '../fix/procedure.ts';
-import type { Journal } from '../fix/ssh/journal.ts';
+import type { FixedCluster } from '../fix/fixed-cluster.ts';
 import { stepWords } from '../fix/step-words.ts';
 import { text } from '../troubles/text/fix.gen.ts';
-import { ask, print, showLines } from './fix-dialog.ts';
+import { ask, isAgreed, print, showLines } from './fix-dialog.ts';
+import type { TypedFlags } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
 import { Progress } from './progress.ts';
 
 /** Throws a Failure, and shows no plan, if a precondition is already known to be false. */
-export function show({ words, steps, notes }: Procedure, evidence: ClusterEvidence | null, showsAll = false): void {
-  const unmet = evidence ? unmetPreconditions(evidence, steps) : [];
+export function show({ words, steps, notes }: Procedure, evidence: ClusterEvidence): void {
+  const unmet = unmetPreconditions(evidence, steps);
   const blocker = unmet.find((each) => each.state === 'blocks');
   if (blocker !== undefined) throw blocked(blocker);
   print('', words);
   if (steps.length === 0) return;
   process.stdout.write('\n');
   for (const [i, step] of steps.entries())
-    showLines(
-      `${i + 1}. `,
-      stepWords(step, evidence),
-      step.do === 'by-hand' && (showsAll || !step.automated) ? step.lines : [],
-    );
+    showLines(`${i + 1}. `, stepWords(step, evidence), step.do === 'by-hand' ? step.lines : []);
   process.stdout.write('\n');
-  const distribution =
-    steps.some((step) => step.do === 'by-hand' && !step.upgrades && !step.automated) &&
-    evidence &&
-    describeDistribution(evidence);
+  const distribution = steps.some((step) => step.do === 'by-hand' && !step.upgrades) && describeDistribution(evidence);
   if (distribution) print('', `Note: ${distribution}.`);
   for (const each of unmet) if (each.state === 'unknown') print('', `Check first: ${each.check}.`);
   for (const note of notes) print('', note);
 }
 
 export interface Settings extends Pick<StepContext, 'cluster' | 'hosts' | 'awayMsMax'> {
-  readonly journal?: Journal;
   /** The values of `--confirm`. */
   readonly confirmed: readonly string[];
 }
 
-/** Returns the exit code. */
-export async function apply(
+/** Shows the plan, and runs it if the user agrees. Returns the exit code. */
+export async function offer(
   plan: Procedure,
-  evidence: ClusterEvidence | null,
+  evidence: ClusterEvidence,
   settings: Settings,
+  flags: TypedFlags,
   interrupts: Interrupts,
 ): Promise<number> {
+  show(plan, evidence);
+  if (plan.steps.length === 0 || !(await isAgreed(flags))) return ExitCode.pass;
   interrupts.watch();
   return carryOutAll(plan, evidence, settings, interrupts).finally(() => interrupts.release());
 }
@@ -63,11 +59,11 @@ export async function apply(
 /** Ctrl-C lets the current step finish, because etcd continues with it anyway. */
 async function carryOutAll(
   { steps, next }: Procedure,
-  evidence: ClusterEvidence | null,
+  evidence: ClusterEvidence,
   settings: Settings,
   interrupts: Interrupts,
 ): Promise<number> {
-  const { cluster, hosts, journal, confirmed } = settings;
+  const { cluster, hosts, confirmed } = settings;
   const progress = new Progress();
   const done: RepairStep[] = [];
   const confirm = async (unknown: Unknown): Promise<boolean> => {
@@ -80,7 +76,6 @@ async function carryOutAll(
   for (const [i, step] of steps.entries()) {
     if (interrupts.stop.aborted) return interrupted(steps.length - i);
     hosts?.demandConnected();
-    await journal?.save(steps.slice(i));
     const startedMs = nowMs();
     const tell = (words: string): void => progress.status(`${i + 1} of ${steps.length}: ${words}`);
     const say = (words: string, lines: readonly string[]): void => {
@@ -90,7 +85,7 @@ async function carryOutAll(
     tell(stepWords(step, evidence));
     const context = { ...settings, steps, done, confirm, stop: interrupts.stop, tell, say };
     const running = carryOut(step, context).catch((thrown: unknown) => {
-      throw done.every((each) => each.do === 'by-hand' && !each.automated) ? thrown : afterChange(thrown);
+      throw done.every((each) => each.do === 'by-hand') ? thrown : afterChange(thrown);
     });
     const outcome = await orAborted(running, interrupts.abandon).finally(() => progress.clear());
     if (outcome === null) return interrupted(steps.length - i);
@@ -102,7 +97,7 @@ async function carryOutAll(
   process.stdout.write('\n');
   const after = await cluster.look();
   const rest = next?.(after) ?? null;
-  if (rest === null) return conclude(after, settings, interrupts.stop);
+  if (rest === null) return conclude(after, cluster, false, interrupts.stop);
   try {
     show(rest, after);
     return await carryOutAll(rest, after, settings, interrupts);
@@ -115,7 +110,12 @@ async function carryOutAll(
 const settleMs = 60_000;
 
 /** A repair on the hosts must leave no failure. The others may leave those that they do not concern, such as a member that is down. */
-async function conclude(first: ClusterEvidence, { cluster, journal }: Settings, stop: AbortSignal): Promise<number> {
+export async function conclude(
+  first: ClusterEvidence,
+  cluster: FixedCluster,
+  isOnHosts: boolean,
+  stop: AbortSignal,
+): Promise<number> {
   const failuresIn = (evidence: ClusterEvidence): readonly string[] =>
     assessCluster(evidence).findings.flatMap((finding) =>
       finding.status === 'fail' && finding.effect !== 'slow' ? finding.evidence : [],
@@ -123,16 +123,15 @@ async function conclude(first: ClusterEvidence, { cluster, journal }: Settings, 
   let evidence = first;
   for (
     const untilMs = nowMs() + settleMs;
-    journal && failuresIn(evidence).length > 0 && nowMs() < untilMs && !stop.aborted;
+    isOnHosts && failuresIn(evidence).length > 0 && nowMs() < untilMs && !stop.aborted;
   )
     evidence = await cluster.look();
   const { leader } = quorumStateOf(evidence);
   const error = await cluster.testWrite(leader?.status.value ? leader : answering(evidence)[0]!);
   const failures = [...(error === null ? [] : [text.testWriteFailed({ error })]), ...failuresIn(evidence)];
-  const isDone = journal ? failures.length === 0 : error === null;
+  const isDone = isOnHosts ? failures.length === 0 : error === null;
   for (const failure of failures) print('', text.remains({ failure }));
   print('', isDone ? text.done : text.notDone);
-  await journal?.finish();
   return isDone ? ExitCode.pass : ExitCode.fail;
 }
 

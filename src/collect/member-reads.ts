@@ -47,13 +47,13 @@ export async function readsAt(known: Known, { asked, calls }: Around): Promise<S
 
 /** What is slow or fails once is tried again. */
 async function tryRead(member: ServerCaller, serializable: boolean): Promise<ReadEvidence> {
-  const first = await read(member, serializable, firstTimeoutMs);
+  const first = await readOnce(member, serializable, firstTimeoutMs);
   if (first.outcome === 'answered') return first;
   await samplingPause(readPauseMs);
-  return read(member, serializable, secondTimeoutMs);
+  return readOnce(member, serializable, secondTimeoutMs);
 }
 
-async function read(member: ServerCaller, serializable: boolean, timeoutMs: number): Promise<ReadEvidence> {
+export async function readOnce(member: ServerCaller, serializable: boolean, timeoutMs: number): Promise<ReadEvidence> {
   const startMs = nowMs();
   const end = (outcome: ReadEvidence['outcome'], why: string | null): ReadEvidence => ({
     outcome,

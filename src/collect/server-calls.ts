@@ -120,7 +120,7 @@ export class ServerCalls {
     if (this.#token.length === 0) return false;
     const read = { key: utf8('quorumbench/no-such-key'), serializable: true, count_only: true };
     const refusals = places.map((place) =>
-      this.#onConnection(place, (server) => server.unary(KV.Range, read)).then(() => false, isBadToken),
+      this.at(place, (server) => server.unary(KV.Range, read)).then(() => false, isBadToken),
     );
     return !(await Promise.all(refusals)).includes(true);
   }
@@ -164,7 +164,7 @@ export class ServerCalls {
   async identify(place: Place): Promise<Answer> {
     for (let tries = 1; ; tries++) {
       try {
-        return await this.#onConnection(place, (server) => introduction(place, server));
+        return await this.at(place, (server) => introduction(place, server));
       } catch (thrown) {
         if (tries >= triesMax || !isCut(thrown)) throw thrown;
         await sleep(tries * pauseMs);
@@ -184,7 +184,7 @@ export class ServerCalls {
     let failure: unknown = new Error('the member stopped responding');
     for (let finds = 0; finds < findsMax; finds++) {
       try {
-        return await this.#onConnection(places[finds % places.length]!, async (server) => {
+        return await this.at(places[finds % places.length]!, async (server) => {
           const member = only(ids, server);
           // First, because another call may cost the wrong member much.
           const status = await member.unary(Maintenance.Status, {}).catch(unlessRefused);
@@ -200,7 +200,8 @@ export class ServerCalls {
     throw failure;
   }
 
-  async #onConnection<T>(place: Place, use: (server: ServerCaller) => Promise<T>): Promise<T> {
+  /** Calls whoever answers there, on one connection and without retries. */
+  async at<T>(place: Place, use: (server: ServerCaller) => Promise<T>): Promise<T> {
     const { endpoint, isTrusted } = place;
     const client = new Client({ ...optionsFor(place), user: null, attemptsMax: 1 });
     const metadata = (): Metadata => (isTrusted ? (this.#ownTokens?.get(endpoint.url) ?? this.#token) : []);

@@ -88,7 +88,7 @@ async function run(step: RepairStep, evidence: ClusterEvidence | null, context: 
     case 'disarm':
       return disarm(step.alarm, cluster);
     case 'save':
-      return saveCopy(context, step.member);
+      return saveCopy(step.member, cluster.snapshot(step.member), context.tell);
     case 'remove':
       return removeMember(step, context);
     case 'add':
@@ -96,7 +96,6 @@ async function run(step: RepairStep, evidence: ClusterEvidence | null, context: 
     case 'promote':
       return promoteMember(step.member, context);
     case 'by-hand':
-      if (step.automated) await context.hosts!.runStep(step.automated);
       return step.upgrades === undefined
         ? awaitHand(step, context)
         : awaitUpgrade({ ...step, upgrades: step.upgrades }, context);
@@ -138,7 +137,7 @@ async function defragment(
 }
 
 /** If a quota is still full, the next put raises the alarm again: this shows it at once. */
-async function disarm(name: 'NOSPACE' | 'CORRUPT', cluster: FixedCluster): Promise<string> {
+export async function disarm(name: 'NOSPACE' | 'CORRUPT', cluster: FixedCluster): Promise<string> {
   const raised = (await cluster.look()).alarms.value?.filter((alarm) => alarm.name === name) ?? [];
   for (const { memberId } of raised) {
     const alarm = { memberID: BigInt(`0x${memberId}`), alarm: AlarmType[name] };

@@ -22,9 +22,6 @@ const pollMs = 500;
 /** Between two chunks of a snapshot. */
 const silentMsMax = 120_000;
 
-/** Has a type of its own, because a membership change retries it. */
-export class NoLeader extends Failure {}
-
 export class FixedCluster {
   readonly #options: GatherOptions;
   readonly #calls: ServerCalls;
@@ -98,31 +95,15 @@ export class FixedCluster {
     return this.#calls.clientOf(member.id, [this.#placeOf(member)]);
   }
 
-  /** Streams the member's database, followed by its checksum. */
   async *snapshot(member: MemberEvidence): AsyncGenerator<Uint8Array> {
-    const client = await this.clientOf(member);
-    const silence = new AbortController();
-    const timer = setTimeout(() => silence.abort(), silentMsMax);
-    try {
-      const stream = await client.serverStream(Maintenance.Snapshot, {}, { timeoutMs: 0, signal: silence.signal });
-      for await (const { blob } of stream) {
-        yield blob;
-        timer.refresh();
-      }
-    } catch (thrown) {
-      throw silence.signal.aborted ? stuck(text.cluster.snapshotStalled({ member }), text.runAgain) : failureOf(thrown);
-    } finally {
-      clearTimeout(timer);
-      await client.close();
-    }
+    yield* streamSnapshot(await this.clientOf(member), member.name);
   }
 
   /** Calls the leader, which needs no other member for an answer. */
   async onLeader<Q, R>(method: UnaryMethod<Q, R>, request: DeepPartial<Q>, timeoutMs?: number): Promise<R> {
     const { leader } = quorumStateOf(await this.look());
     if (leader !== null) return this.on(leader, method, request, timeoutMs);
-    const { noLeader, noLeaderRemedy: remedy } = text.cluster;
-    throw new NoLeader('FIX_STUCK', noLeader, { exitCode: ExitCode.fail, remedy });
+    throw stuck(text.cluster.noLeader, text.cluster.noLeaderRemedy);
   }
 
   /** Waits until the member answers and has all that the leader had when this was called. */
@@ -159,6 +140,24 @@ export class FixedCluster {
     const { endpoints, tls, user, host } = this.#options;
     const isGiven = endpoints.some((each) => each.url === endpoint.url);
     return { endpoint, tls, host, isTrusted: isGiven || user === null || !isLocal(endpoint) };
+  }
+}
+
+/** Streams the database, followed by its checksum, and closes the client. */
+export async function* streamSnapshot(client: Client, member: string): AsyncGenerator<Uint8Array> {
+  const silence = new AbortController();
+  const timer = setTimeout(() => silence.abort(), silentMsMax);
+  try {
+    const stream = await client.serverStream(Maintenance.Snapshot, {}, { timeoutMs: 0, signal: silence.signal });
+    for await (const { blob } of stream) {
+      yield blob;
+      timer.refresh();
+    }
+  } catch (thrown) {
+    throw silence.signal.aborted ? stuck(text.cluster.snapshotStalled({ member }), text.runAgain) : failureOf(thrown);
+  } finally {
+    clearTimeout(timer);
+    await client.close();
   }
 }
 

@@ -8,7 +8,6 @@ import type { HandStep, NamedMember, RepairStep } from '../checks/repairs/repair
 import { quotaShareOf, quotaShareWarn } from '../checks/view/quota.ts';
 import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
 import { hasMajority, memberState, quorumStateOf } from '../collect/member-state.ts';
-import { text as sshText } from '../troubles/text/fix-ssh.gen.ts';
 import { text } from '../troubles/text/fix.gen.ts';
 import type { FixedCluster } from './fixed-cluster.ts';
 import { blocked, type StepContext, stuck } from './procedure.ts';
@@ -79,7 +78,7 @@ const transientError =
   /unhealthy cluster|timed out|deadline|no leader|leader changed|re-configuration failed|in sync with leader/i;
 
 /** Null on success, or the message of a transient error. `done` is etcd's error if an earlier attempt has succeeded. */
-async function rejectionOf(change: Promise<unknown>, done: RegExp): Promise<string | null> {
+export async function rejectionOf(change: Promise<unknown>, done: RegExp): Promise<string | null> {
   try {
     await change;
     return null;
@@ -109,21 +108,16 @@ async function withRetries(
 }
 
 /** Waits until the operator has done the step, or interrupts. */
-export async function awaitHand(
-  { until, automated, where }: HandStep,
-  { cluster, hosts, awayMsMax, tell, stop }: StepContext,
-): Promise<string> {
-  if (until === null) return automated ? sshText.ran({ where }) : text.manual.undetectable;
+export async function awaitHand({ until }: HandStep, { cluster, hosts, tell, stop }: StepContext): Promise<string> {
+  if (until === null) return text.manual.undetectable;
   const { name } = until.member;
   const isAwaited = (member: MemberEvidence): boolean =>
     member.id !== until.formerId && sharePeerUrl(member, until.member);
   const goal = (until.is === 'caught-up' ? text.manual.caughtUp : text.manual.hasRoom)({ name });
   tell(text.manual.waiting({ goal }));
-  const untilMs = nowMs() + (automated ? awayMsMax : Infinity);
   for (let unreachedLooks = 0; !stop.aborted;) {
     hosts?.demandConnected();
-    if (nowMs() > untilMs) throw stuck(sshText.notBack({ member: name, ms: awayMsMax }), sshText.notBackRemedy);
-    const now = (await (automated ? cluster.lookIfReachable() : cluster.look())) ?? { members: [] };
+    const now = await cluster.look();
     const member = now.members.find(isAwaited);
     const { leader } = quorumStateOf(now);
     if (member !== undefined && member.status.value !== null) {

@@ -7,7 +7,7 @@ import { type Salvage, salvage } from '../salvage/salvage.ts';
 import { text } from '../troubles/text/salvage.gen.ts';
 import { demandKnownVersions, refused } from './procedure.ts';
 
-/** Throws a Failure if no key can be recovered. The database stays open during `use`. */
+/** The database stays open during `use`. */
 export async function withSalvage<T>(
   directory: string,
   walDirectory: string | null,
@@ -29,7 +29,6 @@ export async function withSalvage<T>(
       walDirectory ?? join(directory, 'member/wal'),
     ).catch(unreadable);
     demandKnownVersions([result.storageVersion]);
-    if (result.keys.length === 0) throw refused(text.nothing({ directory }), text.nothingRemedy);
     return await use(result);
   } finally {
     await file?.close();

@@ -12,6 +12,7 @@ import { type KeyMark, keyMarksIn } from '../collect/distribution-marks.ts';
 import type { NamedMember } from '../checks/repairs/repair.ts';
 import { text } from '../troubles/text/restore.gen.ts';
 import { clusterVersionIn } from '../bolt/stored-versions.ts';
+import type { Member } from './controller/state.ts';
 import { refused } from './procedure.ts';
 
 export interface SavedCluster {
@@ -49,11 +50,15 @@ export async function savedCluster(path: string): Promise<SavedCluster> {
   }
 }
 
-function clusterIn(database: BoltFile): SavedCluster {
-  const saved = [...database.records('members')].map(({ key, value }) => {
+export function savedMembersIn(database: BoltFile): readonly Required<Member>[] {
+  return [...database.records('members')].map(({ key, value }) => {
     const { name = '', peerURLs, clientURLs = [], isLearner = false } = JSON.parse(value.toString()) as SavedMember;
     return { id: key.toString(), name, peerUrls: peerURLs, clientUrls: clientURLs, isLearner };
   });
+}
+
+function clusterIn(database: BoltFile): SavedCluster {
+  const saved = savedMembersIn(database);
   const release = clusterVersionIn(database);
   const voterIds = idsIn(valueIn(database, 'meta', 'confState') ?? '');
   const isCurrent = saved.some(({ id }) => voterIds.includes(id));

@@ -11,10 +11,14 @@ import { text } from '../troubles/text/fix.gen.ts';
 import { type StepContext, stuck } from './procedure.ts';
 
 /** Writes to the current directory. Throws a Failure unless the snapshot is complete, so that no removal follows. */
-export async function saveCopy({ cluster, tell }: StepContext, member: MemberEvidence): Promise<string> {
+export async function saveCopy(
+  member: Pick<MemberEvidence, 'name'>,
+  snapshot: AsyncIterable<Uint8Array>,
+  tell: StepContext['tell'],
+): Promise<string> {
   const path = resolve(snapshotFile({ checkedAt: new Date().toISOString() }, member));
   try {
-    await writeAtomically(path, cluster.snapshot(member), (bytes) => tell(text.save.progress({ member, bytes })));
+    await writeAtomically(path, snapshot, (bytes) => tell(text.save.progress({ member, bytes })));
   } catch (thrown) {
     throw stuck(text.save.failed({ member, path, error: messageOf(thrown) }), text.save.failedRemedy);
   }

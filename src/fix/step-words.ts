@@ -5,11 +5,10 @@ import type { RepairStep } from '../checks/repairs/repair.ts';
 import { keptWords } from '../checks/repairs/space.ts';
 import { text } from '../troubles/text/fix.gen.ts';
 
-/** `evidence` is null only for a restore. */
-export function stepWords(step: RepairStep, evidence: ClusterEvidence | null): string {
+export function stepWords(step: RepairStep, evidence: ClusterEvidence): string {
   switch (step.do) {
     case 'compact':
-      return text.step.compact({ revision: String(step.revision), kept: keptWords(evidence!, step.revision) });
+      return text.step.compact({ revision: String(step.revision), kept: keptWords(evidence, step.revision) });
     case 'defragment': {
       const sizeBytes = statusOf(step.member)?.dbSizeBytes ?? 0;
       return text.step.defragment({ member: step.member, sizeBytes, pauseMs: defragMsOf(step.member) });
@@ -27,7 +26,6 @@ export function stepWords(step: RepairStep, evidence: ClusterEvidence | null): s
     case 'promote':
       return text.step.promote(step);
     case 'by-hand':
-      if (step.automated) return step.automated.title;
       return step.upgrades ? text.step.upgrade({ ...step.upgrades, where: step.where }) : text.step.byHand(step);
   }
 }

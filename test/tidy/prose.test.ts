@@ -17,7 +17,7 @@ const quoting = [
   'checks/repairs/distributions/systemd.ts',
   'checks/repairs/distributions/vendors.ts',
   'checks/repairs/host-commands.ts',
-  'checks/repairs/host-steps.ts',
+  'fix/ssh/scripts.ts',
   'fix/restore-commands.ts',
 ];
 

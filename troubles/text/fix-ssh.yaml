@@ -1,22 +1,32 @@
-# bench fix --ssh. src/troubles/template.ts describes the syntax.
+# bench fix --ssh. An error is printed as "why; remedy". src/troubles/template.ts describes the syntax.
 resume: run the same command again to resume
-resuming: This repair was interrupted, and resumes where it stopped.
+planAgain: run the command again, and read its new plan
+interrupted: Interrupted. Run the same command again to resume, or "bench fix undo {flags}" to abandon the repair.
+unfinished: 'warning: "{command}" is unfinished; "bench fix undo {flags}" abandons it'
+undoRemedy: abandon the restore with "bench fix undo {flags}"
+restartedRemedy: what this repair had stopped is restarted, so run "bench check {flags}" for the next step
 locked: another repair is running on {host}
-lockedRemedy: wait for it to finish; after a dropped connection, its lock expires within {ms}
+lockedRemedy: wait for it to finish, or interrupt it; after a dropped connection, its lock expires within {ms}
 lockLost: the lock on {host} was lost
 needsRoot: use an ssh user with passwordless sudo
-unfinished: 'another repair is unfinished: {command}'
-unfinishedRemedy: finish it on the machine and with the version that began it; to abandon it, delete {marker} on each host
-noHost: '{host} is part of this repair, but was not reached'
 failed: 'a command failed on {host}[: {output}]'
 failedRemedy: correct that, and run the same command again to resume
-notBack: '{member} did not rejoin within {ms}'
-notBackRemedy: find the cause with "bench check --ssh", correct it, and run the same command again
+reading: reading the data of {host}
+waiting: 'waiting: {reason}'
+notBack: '{hosts} {hosts|has|have} not joined the cluster'
+notBackRemedy: find the cause with "bench check {flags}", correct it, and run the same command again
+reverted: something keeps reverting this repair on {hosts}
+revertedRemedy: pause whatever manages etcd there, and run the same command again
 noSpace: '{dataDirectory} on {host} has {freeBytes} free, but the new data needs {neededBytes} next to the old'
 noSpaceRemedy: enlarge the volume, or remove unrelated files
+noLocalSpace: 'cannot copy the data of the hosts to {directory}: {reason}'
+noLocalSpaceRemedy: set XDG_STATE_HOME to a directory with more free space
 manual: 'You must run the steps marked "By hand" yourself: {reason}.'
-replaceLoss: The old data of {targets} stays on disk.
-ran: done {where}
+foreign: etcd on {foreign} is not in the same cluster as etcd on {own}
+foreignRemedy: name the hosts of one cluster, such as --ssh {own}
+loss: '{members} {members|has|have} writes that {survivor} lacks[ ({keys} {keys|key|keys})][, as {others|does|do} {others}]'
+salvageRemedy: the data of {member} is corrupt, but "bench fix salvage" may recover them from a copy; to discard them, add --confirm {word}
+changed: the data has changed since the plan was made, and writes on {members} could be lost
 
 unsupported:
   unknown: etcd on {host} is run neither by kubeadm nor by systemd
@@ -27,24 +37,61 @@ unsupported:
   notNamed: no host of --ssh is configured as {member}
 
 step:
+  save: Save a snapshot of {hosts} in the current directory, and verify it
+  move-leader: Transfer the leadership from {hosts} to another member
   stop: Stop {isKubeadm|the control plane|etcd} on {hosts}
-  moveAside: Configure {member} to join, and move its data to {dataDirectory}/before-{id}
-  rejoin: Start {member}, and wait until it has caught up
-  resetUnit: Remove the temporary systemd drop-in of {member}{restarts|, and restart it|}
-  upload: Copy the new data to {hosts}, and verify it
-  swap: Move the old data to before-{id} in each data directory, and put the new data in its place
+  restart: Start {isKubeadm|the control plane|etcd} on {hosts} again
+  remove: Remove {hosts} from the cluster
+  disarm: Disarm the CORRUPT alarm, once {hosts} has left
+  clear: Configure {hosts} to join, and move its data to {dataDirectory}/before-{id}
+  add: Add {hosts} as a learner
+  join: Start {hosts}, and wait until it has caught up
+  reset-unit: Remove the temporary systemd drop-in of {hosts}{restarts|, and restart it|}
+  promote: Promote {hosts} to a voting member
+  stage: Copy the new data to {hosts}, and verify it
+  install: Move the old data to before-{id} in each data directory, and put the new data in its place
   start: '{isKubeadm|Start the control plane, restart its kubelets|Start etcd}, and wait for a quorum'
+  finish: Remove the journal of the repair from {hosts}
+
+done:
+  move-leader: '{hosts} is no longer the leader'
+  stop: stopped {hosts}
+  restart: restarted {hosts}
+  remove: removed {hosts}
+  clear: '{hosts} is ready to join'
+  add: added {hosts} as a learner
+  join: started {hosts}
+  reset-unit: removed the drop-in of {hosts}
+  promote: promoted {hosts}
+  stage: copied the new data to {hosts}
+  install: the new data is in place on {hosts}
+  start: started {hosts}
+  finish: removed the journal from {hosts}
+
+replace:
+  plan: '{members} will get a fresh copy of the data from the other members.'
+  oldData: The old data of {members} stays on disk.
+  survivor: the running cluster
+  lossRemedy: to keep them, run "bench fix restore --from {member} {flags}"; to discard them, add --confirm {word}
+  foreignRemedy: check the name of the host; to move it to this cluster, first remove it from the other one, empty its data directory, and correct its --initial-cluster
+  noQuorum: the cluster has no quorum, so no member can be replaced
+  noQuorumRemedy: start or reconnect the members that are down; if their data is lost, run "bench fix restore {flags}"
+  restartRemedy: restart {stopped} with "bench fix undo {flags}"
+  needed: the cluster would lose its quorum without {member}[, because {absent} {absent|is|are} down or partitioned]
+  neededRemedy: repair {absent} first; "bench check {flags}" shows what is wrong
+  tooFewRemedy: add members until there are three
+  split: these hosts serve as several separate clusters
+  rival: '{member} is serving in a separate cluster that has a quorum'
+  rivalRemedy: compare the clusters with "bench check {flags}", stop the one that you do not need, and run this again
 
 restore:
-  preparing: preparing the new data on this machine
-  plan: Restore {members} as a new cluster from {origin}.
-  snapshot: '{file}[ ({keys} {keys|key|keys})]'
-  member: the data of {member} ({keys} {keys|key|keys} at revision {revision})
+  plan: Restore {hosts} as a new cluster from {source} ({keys} {keys|key|keys} at revision {revision}).
+  resuming: Resume the interrupted restore. The old data has not changed since you agreed to it.
+  member: the data of {name}
   sinceSnapshot: All writes after revision {revision} are lost.[ The cluster is at revision {current}.]
   noLoss: No acknowledged write is lost.
-  lacksWrites: '{isAtLeast|At least |}{writes} newer {writes|write is|writes are} lost, which only a corrupt member has.'
   unknownLoss: Writes that only the other members had are lost. Their number is unknown.
-  keepStopped: Never start {omitted} with the old data again. "bench fix replace NAME=PEER-URL" adds a member back.
+  keepStopped: Never start {labels} with the old data again. "bench fix replace NAME --ssh HOSTS" adds a member back.
   clients:
     kubeadm: The Kubernetes API is down meanwhile. Afterwards, restart the kubelets of the worker nodes.
     kubernetes: Stop all API servers first. Afterwards, restart all Kubernetes components.
@@ -52,11 +99,46 @@ restore:
   printRemedy: omit --ssh, and pass a snapshot or the data directories, to print the manual steps
   gapRemedy: restore access to that host, or leave it out of --ssh if it is lost
   twins: several hosts have the same member name or peer URL
-  omitted: '{omitted} {omitted|is|are} not on these hosts, and may still be running or have newer writes'
-  omittedRemedy: add {omitted|that host|those hosts} to --ssh; if {omitted|it is|they are} shut down for good, add --confirm data-loss
+  omitted: '{labels} {labels|is|are} not on these hosts, and may still be running or have newer writes'
+  omittedRemedy: add {labels|that host|those hosts} to --ssh; if {labels|it is|they are} shut down for good, add --confirm data-loss
+  reachable: '{members} {members|is|are} running but not on these hosts, so a restore would create a second cluster'
+  reachableRemedy: add {members|that host|those hosts} to --ssh, or stop and disable etcd there
+  foreign: '{source} is not a snapshot of the cluster on these hosts[ (its members: {saved})]'
+  foreignRemedy: check the file; to replace the data of this cluster with it, add --confirm other-cluster
+  lossRemedy:
+    outage: to keep them, run "bench fix restore {flags}" without a snapshot; to discard them, add --confirm {word}
+    diverged: to keep them instead, run "bench fix restore --from {member} {flags}"; to discard them, add --confirm {word}
+    serving: the cluster is serving, so save a snapshot of it first; to discard them and all further writes, add --confirm {word}
+    unfinished: to keep them, run "bench fix undo {flags}"; to discard them and all further writes, add --confirm {word}
   hasQuorum: the cluster has a quorum, so it needs no restore
   hasQuorumRemedy: repair single members with "bench fix replace", or pass a snapshot to roll back
-  intact: the data of {members} is intact, which is enough for a quorum
-  intactRemedy: start etcd there instead; "bench check --ssh" shows what prevents that
+  quorumLacks: the running members have a quorum, but lack writes that {member} has
+  quorumLacksRemedy: to return to that data, run "bench fix restore --from {member} {flags}"
+  quorumIsBack: the cluster has regained its quorum since the plan was made
+  ahead: the revision of {member} has passed that of the new data
+  gone: the new data has disappeared from {members}
+  intact: the data of {intact} is intact, which is enough for a quorum
+  intactRemedy: start etcd there instead; "bench check {flags}" shows what prevents that
+  copy: '{name} ({keys} {keys|key|keys} at revision {revision})'
+  diverged: none of {copies} has all writes of the others
+  divergedRemedy: choose the data to keep with --from MEMBER
   noData: no member has data that can be recovered completely
   noDataRemedy: pass a backup, or copy a data directory here and run "bench fix salvage DIR --out FILE"
+  from:
+    unknown: --from {name} is not a member on these hosts
+    unknownRemedy: name one of {hosts}
+    serving: '{name} is serving, so its data may still change'
+    servingRemedy: stop etcd there first, or replace the other members with "bench fix replace"
+    unusable: '{name} has no data that can be recovered completely'
+
+undo:
+  abandon: Abandon {commands}.
+  abandoned: The repair is abandoned. Run "bench check {flags}" to see the state of the cluster.
+  leftStopped: '{left} cannot safely rejoin with {left|its|their} present data. Afterwards, run "bench fix {next} {flags}".'
+  staysRestored: The restored data stays in place. To return to the data from before the restore, run this command again.
+  source: the data in before-{id} on {member}
+  note: This undoes the last restore. The data that is in service now stays on disk.
+  nothing: these hosts have no unfinished repair, and no data that a restore has moved aside
+  nothingRemedy: run "bench check {flags}" if something is wrong
+  unusable: no directory before-{id} has a complete copy of the old data
+  unusableRemedy: copy one here, run "bench fix salvage DIR --out FILE", and restore that file

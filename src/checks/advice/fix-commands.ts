@@ -34,11 +34,14 @@ export function withFix(fix: Fix | undefined, commands: readonly string[] = []):
 
 /** `bench fix` with the connection of this command. */
 export function fixLine(words: readonly string[], command: readonly string[]): string {
-  const connection = command.filter((word, at) => {
+  return shellLine(['bench', 'fix', ...words, ...connectionWords(command)]);
+}
+
+export function connectionWords(command: readonly string[]): readonly string[] {
+  return command.filter((word, at) => {
     const flag = word.startsWith('--') ? word.replace(/=.*$/s, '') : command[at - 1]!;
     return word === '--insecure-skip-tls-verify' || connectionFlags.has(flag);
   });
-  return shellLine(['bench', 'fix', ...words, ...connection]);
 }
 
 /** Repeats the check with one more flag. */

@@ -153,7 +153,10 @@ function idCommand(evidence: ClusterEvidence, peerUrls: readonly string[], helpe
 }
 
 /** The name has a timestamp, because etcdctl overwrites an existing file. */
-export function snapshotFile({ checkedAt }: Pick<ClusterEvidence, 'checkedAt'>, { name }: MemberEvidence): string {
+export function snapshotFile(
+  { checkedAt }: Pick<ClusterEvidence, 'checkedAt'>,
+  { name }: Pick<MemberEvidence, 'name'>,
+): string {
   return `${name.replace(/[^\w.-]/g, '-')}-${checkedAt.slice(0, 19).replace(/\D/g, '')}.db`;
 }
 

@@ -54,8 +54,6 @@ export interface HandStep {
   readonly where: string;
   /** Shell lines. Consecutive commands form one `&&` chain; what no command can do is a comment. */
   readonly lines: readonly string[];
-  /** `bench fix --ssh` runs it. `lines` then has the same commands, for display. */
-  readonly automated?: Automation;
   /** Members that it stops or restarts, one at a time. */
   readonly stops?: readonly MemberEvidence[];
   /** Members whose data it takes out of service, if no `remove` step does. */
@@ -72,11 +70,4 @@ export interface HandStep {
     /** The member's id before it is replaced: a member that still has this id does not count. */
     readonly formerId?: string;
   } | null;
-}
-
-export interface Automation {
-  readonly title: string;
-  readonly scripts: readonly { readonly host: string; readonly lines: readonly string[] }[];
-  /** Local files that are copied after the scripts. */
-  readonly uploads?: readonly { readonly host: string; readonly from: string; readonly to: string }[];
 }

@@ -57,7 +57,7 @@ function isRunning(evidence: ClusterEvidence, { id }: MemberEvidence): boolean {
 }
 
 /** `added` are those of `members` that only need to be started. */
-export function ownReplacement(
+function ownReplacement(
   evidence: ClusterEvidence,
   members: readonly MemberEvidence[],
   added: readonly MemberEvidence[],

@@ -111,7 +111,7 @@ function noUsableHost(gaps: readonly HostGap[]): Failure {
 }
 
 /** The advertised URL first, because only that one identifies the member from every host. */
-function clientUrlsOf(site: Site): readonly string[] {
+export function clientUrlsOf(site: Site): readonly string[] {
   return [
     ...new Set([advertisedUrlOf(site.etcds[0]), site.access?.endpoints].flatMap((urls) => urls?.split(',') ?? [])),
   ];

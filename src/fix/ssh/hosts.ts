@@ -1,18 +1,17 @@
 /** The hosts of a repair: locks them, finds out how etcd is installed, and runs steps there. */
-import { createHash } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { basename } from 'node:path/posix';
-import { messageOf } from '../../base/failure.ts';
+import { basename, dirname } from 'node:path/posix';
+import { messageOf, systemCodeOf } from '../../base/failure.ts';
 import { shellLine } from '../../base/shell-line.ts';
 import { isNode, printDataDirectory } from '../../checks/repairs/distributions/kubeadm.ts';
-import { type Installation, preconditionsOn } from '../../checks/repairs/host-steps.ts';
-import type { Automation } from '../../checks/repairs/repair.ts';
 import { isOn, listOf, valueOf } from '../../collect/settings.ts';
 import type { Site } from '../../collect/ssh/sites.ts';
 import { upload } from '../../collect/ssh/transfer.ts';
 import { runnerOfPath } from '../../logs/runners.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { refused, stuck } from '../procedure.ts';
+import { type Installation, preconditionsOn, withData } from './scripts.ts';
 
 const scriptMsMax = 600_000;
 const outputBytesMax = 2 ** 20;
@@ -22,6 +21,9 @@ const renewalMs = 20_000;
 
 /** Names and URLs end up in unit files and manifests, each with quoting rules of its own. */
 export const plainWord = /^[\w.:/@[\]-]+$/;
+
+/** By ssh destination: how etcd is installed, or why bench cannot run the steps there. */
+export type Installations = ReadonlyMap<string, Installation | string>;
 
 export class RepairHosts {
   readonly sites: readonly Site[];
@@ -52,30 +54,40 @@ export class RepairHosts {
     }
   }
 
-  /** Returns the output. Throws a Failure at the first command that fails. */
-  async run(host: string, lines: readonly string[]): Promise<string> {
-    const { isDone, output } = await this.#try(host, lines);
-    if (isDone) return output;
-    throw stuck(text.failed({ host, output: output.split('\n').slice(-2).join(' ') }), text.failedRemedy);
+  /** Throws a Failure at the first command that fails. */
+  async run(host: Installation, lines: readonly string[]): Promise<void> {
+    const { isDone, output } = await this.#try(host.host, withData(host, lines));
+    if (!isDone) throw stuck(text.failed({ host, output: output.split('\n').slice(-2).join(' ') }), text.failedRemedy);
   }
 
-  async runStep({ scripts, uploads = [] }: Automation): Promise<void> {
-    await Promise.all(scripts.map(({ host, lines }) => this.run(host, lines)));
-    for (const { host, from, to } of uploads) {
-      const checksum = createHash('sha256');
-      for await (const chunk of createReadStream(from)) checksum.update(chunk as Buffer);
-      const verify = [
-        `${shellLine(['sha256sum', to])} | grep -q ${checksum.digest('hex')}`,
-        shellLine(['sync', '-f', to]),
-      ];
-      if ((await this.#try(host, verify)).isDone) continue;
-      await upload(host, from, to);
-      await this.run(host, verify);
-    }
+  /** The output of each command, in one round trip. */
+  async read<K extends string>(host: Installation, commands: Readonly<Record<K, string>>): Promise<Record<K, string>> {
+    const separator = randomUUID();
+    const lines = Object.values<string>(commands).map(
+      (command) => `{ { ${command}; } 2>/dev/null; echo ${separator}; }`,
+    );
+    const outputs = (await this.#try(host.host, withData(host, lines))).output.split(separator);
+    if (outputs.length <= lines.length) throw stuck(text.failed({ host }), text.resume);
+    return Object.fromEntries(Object.keys(commands).map((name, i) => [name, outputs[i]!.trim()])) as Record<K, string>;
   }
 
-  /** Or the reason why bench cannot run the steps there. */
-  async installationOn({ name: host, etcds: [etcd] }: Site): Promise<Installation | string> {
+  async upload(host: Installation, from: string, to: string): Promise<void> {
+    const checksum = createHash('sha256');
+    for await (const chunk of createReadStream(from)) checksum.update(chunk as Buffer);
+    await upload(host.host, from, to);
+    await this.run(host, [
+      `${shellLine(['sha256sum', to])} | grep -q ${checksum.digest('hex')}`,
+      shellLine(['sync', to]),
+    ]);
+  }
+
+  async installations(): Promise<Installations> {
+    return new Map(
+      await Promise.all(this.sites.map(async (site) => [site.name, await this.#installationOn(site)] as const)),
+    );
+  }
+
+  async #installationOn({ name: host, etcds: [etcd] }: Site): Promise<Installation | string> {
     const { settings, launch, pid } = etcd;
     const cgroup = pid === null ? '' : await etcd.host.read(`/proc/${pid}/cgroup`);
     const unit = launch.file.endsWith('.service')
@@ -92,13 +104,23 @@ export class RepairHosts {
     const service = ofKubeadm.isDone ? null : { unit: unit!, configFile: launch.configFile?.file ?? null };
     const isPlain = [name, ...peerUrls, service?.unit ?? name].every((word) => plainWord.test(word));
     if (!isPlain || !dataDirectory.startsWith('/')) return text.unsupported.unclear({ host });
-    const installation = { host, name, peerUrls, dataDirectory, service };
-    const { isDone, output } = await this.#try(host, preconditionsOn(installation));
+    const initialCluster = listOf(settings, 'initial-cluster').map((entry) => ({
+      name: entry.replace(/=.*/s, ''),
+      peerUrls: [entry.replace(/^[^=]*=/, '')],
+    }));
+    const installation = { host, name, peerUrls, initialCluster, dataDirectory, service };
+    const { isDone, output } = await this.#try(host, withData(installation, preconditionsOn(installation)));
     return isDone ? installation : text.unsupported.precondition({ host, output });
   }
 
-  freeBytes({ host, dataDirectory }: Installation): Promise<number> {
-    return this.#connection(host).files.freeBytes(dataDirectory);
+  /** Of the nearest directory that exists. */
+  freeBytes({ host, dataDirectory }: Pick<Installation, 'host' | 'dataDirectory'>): Promise<number> {
+    return this.#connection(host)
+      .files.freeBytes(dataDirectory)
+      .catch((thrown: unknown) => {
+        if (systemCodeOf(thrown) !== 'ENOENT' || dataDirectory === '/') throw thrown;
+        return this.freeBytes({ host, dataDirectory: dirname(dataDirectory) });
+      });
   }
 
   /** After a lost connection, the members behind it only seem to be down. */
@@ -119,8 +141,6 @@ export class RepairHosts {
   }
 
   #connection(host: string): Site['host'] {
-    const site = this.sites.find(({ name }) => name === host);
-    if (site === undefined) throw stuck(text.noHost({ host }), text.resume);
-    return site.host;
+    return this.sites.find(({ name }) => name === host)!.host;
   }
 }

@@ -95,8 +95,6 @@ export const stopControlPlane: readonly string[] = [
   etcdHasStopped('$DATA', waitSeconds),
 ];
 
-export const stopForGood = stopControlPlane;
-
 export const isStopped = orStop(`test ! -e ${manifests}/etcd.yaml`, 'stop the control plane first');
 
 /** A manifest that the operator has put back wins. Its stopped version is renamed, so that no later start picks it up. */

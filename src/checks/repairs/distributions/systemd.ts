@@ -34,6 +34,16 @@ export function stop(service: Service): readonly string[] {
   return [systemctl(service, 'stop'), etcdHasStopped('$DATA', 60)];
 }
 
+export function isStopped(service: Service): string {
+  return `${systemctl(service, 'show', '-p', 'ActiveState')} | grep -qE '=(inactive|failed)$'`;
+}
+
+/** `path` is a shell word. A unit without a user runs as root, and a dynamic user exists only while the unit runs. */
+export function giveToUser(service: Service, path: string): string {
+  const user = `OWNER=$(${systemctl(service, 'show', '-p', 'User')} | cut -d= -f2)`;
+  return `${user} && { test -z "$OWNER" || ! id "$OWNER" >/dev/null 2>&1 || chown -R "$OWNER" ${path}; }`;
+}
+
 /** etcd reports that it is ready only once it has a quorum. A crash loop may have used up the unit's start limit. */
 export function start(service: Service): readonly string[] {
   return [`{ ${systemctl(service, 'reset-failed')} || true; }`, systemctl(service, 'start', '--no-block')];
@@ -64,8 +74,9 @@ export function joinWith(service: Service, initialCluster: string): readonly str
     ...(configFile === null
       ? []
       : [
-          `${shellLine(['cp', '-p', configFile])} ${yaml}`,
-          `{ ${shellLine(['awk', withoutMembership, configFile])} && ${settings}; } >${yaml}`,
+          `${shellLine(['cp', '-p', configFile])} ${yaml}.part`,
+          `{ ${shellLine(['awk', withoutMembership, configFile])} && ${settings}; } >${yaml}.part`,
+          `mv ${yaml}.part ${yaml}`,
         ]),
     `COMMAND=$(${systemctl(service, 'cat')} | ${shellLine(['awk', lastCommand])})`,
     `printf '%s\\n' '[Service]' '${unset}' ExecStart= "$COMMAND "${shellLine([flags])} >${conf}.part`,
@@ -75,9 +86,22 @@ export function joinWith(service: Service, initialCluster: string): readonly str
   ];
 }
 
+export function hasDropIn(service: Service): string {
+  return `{ test -e ${dropIn(service, 'conf')} || test -e ${dropIn(service, 'yaml')}; }`;
+}
+
+/** `between` runs when the unit no longer needs the copy of the configuration file. */
+export function removeDropIn(service: Service, between: readonly string[] = []): readonly string[] {
+  const lines = [
+    `rm -f ${dropIn(service, 'conf')}`,
+    'systemctl daemon-reload',
+    ...between,
+    `rm -f ${dropIn(service, 'yaml')}`,
+  ];
+  return [`if ${hasDropIn(service)}; then ${lines.join(' && ')}; fi`];
+}
+
 /** etcd ignores these flags once it has data. With a file it restarts, so that its command line names the operator's file again. */
 export function forgetJoin(service: Service): readonly string[] {
-  const restart =
-    service.configFile === null ? [] : [systemctl(service, 'restart'), `rm -f ${dropIn(service, 'yaml')}`];
-  return [`rm -f ${dropIn(service, 'conf')}`, 'systemctl daemon-reload', ...restart];
+  return removeDropIn(service, service.configFile === null ? [] : [systemctl(service, 'restart')]);
 }

@@ -1,0 +1,136 @@
+/** Shows the plan of a repair on the hosts, asks, and reports each step of the controller. */
+import { nowMs, sleep } from '../base/clock.ts';
+import { formatDurationMs } from '../base/duration.ts';
+import { ExitCode, Failure } from '../base/failure.ts';
+import { comment } from '../base/shell-line.ts';
+import { on } from '../checks/repairs/plain.ts';
+import { outlineOf } from '../fix/controller/outline.ts';
+import { isRefusal, type Plan, type Step } from '../fix/controller/plan.ts';
+import { reconcile, restartStopped, type World } from '../fix/controller/reconcile.ts';
+import { planFor, type Request } from '../fix/controller/request.ts';
+import type { State } from '../fix/controller/state.ts';
+import { afterChange, refused, stuck } from '../fix/procedure.ts';
+import type { Installations } from '../fix/ssh/hosts.ts';
+import { Observer } from '../fix/ssh/observer.ts';
+import { perform, scriptsOf, type Session } from '../fix/ssh/perform.ts';
+import { checkRestore, demandSupported, type Replacement, supportedAmong } from '../fix/ssh/prepare.ts';
+import { withData, writeJournal } from '../fix/ssh/scripts.ts';
+import { text } from '../troubles/text/fix-ssh.gen.ts';
+import { isAgreed, print, showLines } from './fix-dialog.ts';
+import { conclude } from './fix-steps.ts';
+import type { TypedFlags } from './flags.ts';
+import type { Interrupts } from './interrupts.ts';
+import { printLine } from './output.ts';
+import { Progress } from './progress.ts';
+
+interface Context extends Pick<Session, 'hosts' | 'cluster' | 'survey' | 'directory' | 'members'> {
+  readonly found: Installations;
+  readonly replacement: Replacement | null;
+  readonly awayMsMax: number;
+  readonly flags: TypedFlags;
+  readonly interrupts: Interrupts;
+}
+
+const pauseMs = 500;
+
+/** Returns the exit code. */
+export async function runController(request: Request, context: Context): Promise<number> {
+  const { flags, interrupts, cluster } = context;
+  const progress = new Progress();
+  const onProgress = (message: string): void => progress.status(message);
+  const options = { ...context, kind: request.kind, installations: supportedAmong(context.found), onProgress };
+  const session = { ...options, observer: new Observer(options) };
+  const world = worldOf(session, progress, interrupts.stop);
+  const state = await world.observe([]).finally(() => progress.clear());
+  const unfinished = new Set(state.hosts.flatMap(({ journal }) => journal?.command ?? []));
+  for (const command of request.kind === 'undo' ? [] : unfinished) printLine(text.unfinished({ ...request, command }));
+
+  const plan = planFor(request, state);
+  // A missing confirmation is no reason to restart anything: the user is about to give it.
+  if (isRefusal(plan) && 'word' in plan) throw refused(plan.reason, plan.remedy);
+  try {
+    if (isRefusal(plan)) throw refused(plan.reason, plan.remedy);
+    show(plan, await checkPlan(plan, context), state, session, flags.has('all'));
+  } catch (thrown) {
+    const mayRestart = thrown instanceof Failure && flags.has('yes') && unfinished.has(request.command);
+    if (!mayRestart || !(await restartStopped(request, world).finally(() => progress.clear()))) throw thrown;
+    throw stuck(thrown.message, text.restartedRemedy(request));
+  }
+  if (!(await isAgreed(flags))) return ExitCode.pass;
+
+  process.stdout.write('\n');
+  interrupts.watch();
+  try {
+    const { end, done } = await reconcile(plan, world, context.awayMsMax).catch((thrown: unknown) => {
+      throw afterChange(thrown);
+    });
+    progress.clear();
+    if (typeof end !== 'string') throw (done.length > 0 ? stuck : refused)(end.reason, end.remedy);
+    process.stdout.write('\n');
+    if (end === 'finished' && plan.kind !== 'abandon')
+      return await conclude(await cluster.look(), cluster, true, interrupts.stop);
+    print('', (end === 'finished' ? text.undo.abandoned : text.interrupted)(request));
+    return end === 'finished' ? ExitCode.pass : ExitCode.interrupted;
+  } finally {
+    progress.clear();
+    interrupts.release();
+  }
+}
+
+/** Returns further notes. */
+async function checkPlan(plan: Plan, { replacement, found, hosts }: Context): Promise<readonly string[]> {
+  if (plan.kind !== 'restore') return (await replacement?.check()) ?? [];
+  demandSupported(found);
+  return checkRestore(plan, hosts, supportedAmong(found));
+}
+
+function show(plan: Plan, notes: readonly string[], state: State, session: Session, showsScripts: boolean): void {
+  const steps = outlineOf(plan, state)
+    .map((step) => ({ step, scripts: scriptsOf(step, plan, state, session) }))
+    .filter(({ step, scripts }) => step.do !== 'reset-unit' || scripts.length > 0);
+  print('', plan.summary);
+  process.stdout.write('\n');
+  for (const [i, { step, scripts }] of steps.entries()) {
+    const lines = scripts.flatMap(([host, script]) => [
+      comment(`${on(host.host)}:`),
+      withData(host, script).join(' && '),
+    ]);
+    showLines(`${i + 1}. `, titleOf(step, plan, session), showsScripts ? lines : []);
+  }
+  process.stdout.write('\n');
+  for (const note of [...plan.notes, ...notes]) print('', note);
+}
+
+function titleOf({ do: kind, hosts }: Step, { id }: Plan, { installations }: Session): string {
+  const { service, dataDirectory } = installations.find(({ host }) => host === hosts[0]!.host)!;
+  const facts = { hosts, id, dataDirectory, isKubeadm: service === null, restarts: Boolean(service?.configFile) };
+  return text.step[kind](facts);
+}
+
+function worldOf(session: Session, progress: Progress, stop: AbortSignal): World {
+  const { hosts, installations, observer } = session;
+  let count = 0;
+  return {
+    nowMs,
+    isInterrupted: () => stop.aborted,
+    observe: (renewed) => observer.observe(renewed),
+    record: ({ host }, journal) =>
+      hosts.run(
+        installations.find((each) => each.host === host)!,
+        writeJournal(journal),
+      ),
+    pause: (reason) => {
+      progress.status(text.waiting({ reason }));
+      return sleep(pauseMs, stop);
+    },
+    perform: async (step, plan, state) => {
+      const startedMs = nowMs();
+      progress.status(titleOf(step, plan, session));
+      const outcome = await perform(step, plan, state, session).finally(() => progress.clear());
+      if (typeof outcome !== 'string') return outcome;
+      if (step.do !== 'finish' || plan.kind === 'abandon')
+        print(`${++count}. `, `${outcome} (${formatDurationMs(nowMs() - startedMs)})`);
+      return null;
+    },
+  };
+}

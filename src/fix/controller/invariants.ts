@@ -1,0 +1,147 @@
+/**
+ * What must hold before every step of a repair over ssh, whatever the plan says and however the state has changed since.
+ * test/mutations/repair-bugs.ts removes each check in turn, to show that the search of test/fix/model needs it.
+ */
+import { keepsQuorum, type Voter } from '../../checks/repairs/quorum-invariant.ts';
+import type { NamedMember } from '../../checks/repairs/repair.ts';
+import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { fingerprintOf, lossOf } from './copies.ts';
+import { clustersAmong, isOfOtherCluster } from './membership.ts';
+import type { Plan, Refusal, ReplacePlan, Step } from './plan.ts';
+import {
+  clusterIdOn,
+  type HostState,
+  isStartable,
+  labelOf,
+  lists,
+  memberIdOn,
+  type Quorum,
+  type State,
+} from './state.ts';
+
+interface Subject {
+  readonly step: Step;
+  readonly plan: Plan;
+  readonly state: State;
+  /** The hosts whose data the plan has yet to take out of service. */
+  readonly pending: readonly HostState[];
+}
+
+/** Null if it holds. */
+type Invariant = (subject: Subject) => Refusal | null;
+
+const invariants: readonly Invariant[] = [
+  touchesNoOtherCluster,
+  createsNoSecondCluster,
+  keepsWorkingQuorum,
+  hasConfirmations,
+  losesOnlyAgreedData,
+  keepsRevision,
+];
+
+export function violationOf(subject: Subject): Refusal | null {
+  if (subject.step.do === 'finish') return null;
+  return invariants.reduce<Refusal | null>((found, invariant) => found ?? invariant(subject), null);
+}
+
+function touchesNoOtherCluster({ plan, state, pending }: Subject): Refusal | null {
+  if (plan.kind !== 'replace') return pending.length === 0 ? null : mixedClusters(state);
+  const quorum = quorumFor(plan, state)!;
+  const foreign = pending.filter((host) => isOfOtherCluster(host, quorum));
+  if (foreign.length === 0) return null;
+  return { reason: text.foreign({ foreign, own: quorum.members.map(labelOf) }), remedy: text.replace.foreignRemedy };
+}
+
+export function mixedClusters({ hosts }: State): Refusal | null {
+  const [own, foreign] = clustersAmong(hosts).map((group) => group.map(({ host }) => host));
+  if (own === undefined || foreign === undefined) return null;
+  return { reason: text.foreign({ foreign, own }), remedy: text.foreignRemedy({ own: own.join() }) };
+}
+
+function createsNoSecondCluster({ plan, state }: Subject): Refusal | null {
+  return plan.kind === 'restore' ? reachableMembers(state, plan.omitted) : null;
+}
+
+/** An old snapshot or configuration may name an address that now belongs to an unrelated cluster. */
+export function reachableMembers({ hosts, outsiders }: State, omitted: readonly NamedMember[]): Refusal | null {
+  const reachable = outsiders.filter((outsider) => {
+    const { cluster } = outsider;
+    if (cluster === null || lists(omitted, outsider)) return true;
+    return hosts.some((host) => clusterIdOn(host) === cluster.id || lists(cluster.members, host));
+  });
+  if (reachable.length === 0) return null;
+  const members = reachable.map(labelOf);
+  return { reason: text.restore.reachable({ members }), remedy: text.restore.reachableRemedy({ members }) };
+}
+
+function keepsWorkingQuorum({ step, plan, state, pending }: Subject): Refusal | null {
+  if (plan.kind === 'restore') {
+    const isServing = pending.some(({ quorum }) => quorum !== null);
+    return isServing && !plan.stopsQuorum ? { reason: text.restore.quorumIsBack, remedy: text.undoRemedy(plan) } : null;
+  }
+  if (plan.kind !== 'replace') return null;
+  const [host, quorum] = [step.hosts[0]!, quorumFor(plan, state)!];
+  // A sole member in the place of a listed one has started on an empty disk. Ending that split is the point of the repair.
+  const rival = pending.find(
+    (each) => each.quorum !== null && each.quorum !== quorum && each.quorum.members.length > 1,
+  );
+  if (rival) return { reason: text.replace.rival({ member: rival }), remedy: text.replace.rivalRemedy(plan) };
+  // The first two only prepare the stop, and a reset may restart the member.
+  if (!['save', 'move-leader', 'stop', 'remove', 'reset-unit'].includes(step.do)) return null;
+  const voters = votersOf(quorum, state);
+  const ids = [plan.formerIds.get(host.host), memberIdOn(host)].flatMap((id) => id ?? []);
+  if (ids.every((id) => keepsQuorum(voters, { do: 'stop', id }))) return null;
+  const absent = quorum.members.filter(({ id }) => !ids.includes(id) && !quorum.serving.includes(id)).map(labelOf);
+  const remedy = absent.length > 0 ? text.replace.neededRemedy({ ...plan, absent }) : text.replace.tooFewRemedy;
+  return { reason: text.replace.needed({ member: host, absent }), remedy, awaits: 'election' };
+}
+
+function votersOf({ members, serving }: Quorum, { hosts }: State): readonly Voter[] {
+  return members.flatMap((member): Voter[] => {
+    const isDown = hosts.some((host) => lists([member], host) && host.service !== 'running');
+    const state = serving.includes(member.id) ? 'voting' : isDown ? 'down' : 'unknown';
+    return member.isLearner ? [] : [{ id: member.id, state }];
+  });
+}
+
+/** The cluster that the replaced members join. After `--force-new-cluster`, a sole member has the same cluster ID. */
+export function quorumFor({ clusterId }: Pick<ReplacePlan, 'clusterId'>, { quorums }: State): Quorum | undefined {
+  return quorums.filter((each) => each.clusterId === clusterId).sort((a, b) => b.members.length - a.members.length)[0];
+}
+
+function hasConfirmations({ plan }: Subject): Refusal | null {
+  return plan.risks.find(({ word }) => !plan.confirmed.includes(word)) ?? null;
+}
+
+function losesOnlyAgreedData({ plan, state, pending }: Subject): Refusal | null {
+  const quorum = plan.kind === 'replace' ? quorumFor(plan, state) : undefined;
+  const survivor = plan.kind === 'restore' ? plan.source : (quorum?.data ?? null);
+  const changed = pending.filter(({ host, hasFiles, data, quorum: own }) => {
+    if (own === quorum) return false; // compared once it has stopped
+    if (data === null) return hasFiles;
+    const agreed = plan.discards.get(host);
+    if (agreed === fingerprintOf(data) || agreed === data.clusterId) return false;
+    return survivor === null || lossOf(data, survivor) !== null;
+  });
+  return changed.length === 0 ? null : { reason: text.changed({ members: changed }), remedy: text.planAgain };
+}
+
+function keepsRevision({ plan, pending }: Subject): Refusal | null {
+  const ahead = plan.kind === 'restore' && pending.find(({ data }) => data !== null && data.revision > plan.revision);
+  return ahead ? { reason: text.restore.ahead({ member: ahead }), remedy: text.planAgain } : null;
+}
+
+/**
+ * Whether a member that a repair has stopped may be started as it is. On an empty directory it would found a cluster, next to the
+ * data of another cluster it would split the clients, and a leader would overwrite the writes that only this member has.
+ */
+export function mayRestart(host: HostState, state: State): boolean {
+  const { data, journal } = host;
+  if (data === null || !isStartable(host)) return false;
+  const isRestored = host.installedId !== null && host.installedId === journal?.details?.id;
+  if (isRestored && reachableMembers(state, journal.details.restore?.omitted ?? []) !== null) return false;
+  const own = state.quorums.find(({ members }) => members.some(({ id }) => id === memberIdOn(host)));
+  if (own !== undefined) return own.data !== null && lossOf(data, own.data) === null;
+  const peers = state.hosts.filter((other) => lists(data.members, other));
+  return state.quorums.length === 0 && peers.every((other) => [null, data.clusterId].includes(clusterIdOn(other)));
+}

@@ -1,0 +1,56 @@
+/** Whether the hosts of `--ssh` belong to one cluster, and which of its members they leave out. */
+import { groupBy } from '../../base/group-by.ts';
+import type { NamedMember } from '../../checks/repairs/repair.ts';
+import { clusterIdOn, type HostState, lists, memberIdOn, membersOn, type Quorum, sharesUrl } from './state.ts';
+
+/** The hosts by cluster, the largest group first. A host with neither data nor peers fits any cluster, and is left out. */
+export function clustersAmong(hosts: readonly HostState[]): readonly (readonly HostState[])[] {
+  let groups: (readonly HostState[])[] = [];
+  for (const host of hosts.filter((each) => !isBlank(each))) {
+    const joined = groups.filter((group) => group.some((other) => areTogether(host, other)));
+    groups = [...groups.filter((group) => !joined.includes(group)), [...joined.flat(), host]];
+  }
+  return groups.sort((a, b) => b.length - a.length);
+}
+
+function isBlank(host: HostState): boolean {
+  return host.quorum === null && !host.hasFiles && peersOf(host).length === 0;
+}
+
+/** A sole member may have been restored alone, or started empty, so its configuration tells more than its data. */
+function peersOf(host: HostState): readonly NamedMember[] {
+  const listed = membersOn(host).length > 1 ? membersOn(host) : host.initialCluster;
+  return listed.filter((member) => !sharesUrl(member, host));
+}
+
+function areTogether(one: HostState, other: HostState): boolean {
+  if (clusterIdOn(one) !== null && clusterIdOn(one) === clusterIdOn(other)) return true;
+  return isListedBy(one, other) || isListedBy(other, one);
+}
+
+/** A member list can be outdated: the address may since have been given to a member of another cluster. */
+function isListedBy(host: HostState, other: HostState): boolean {
+  const [own, theirs] = [peersOf(host), [other, ...peersOf(other)]];
+  return lists(theirs, host) && (own.length === 0 || own.some((peer) => lists(theirs, peer)));
+}
+
+/** Whether a host that joins `quorum` is taken from another cluster. */
+export function isOfOtherCluster(host: HostState, { clusterId, members }: Quorum): boolean {
+  if (clusterIdOn(host) === clusterId || peersOf(host).some((peer) => lists(members, peer))) return false;
+  return peersOf(host).length > 0 || (host.quorum !== null && !lists(members, host));
+}
+
+/** By the newest member list of each cluster on the hosts. Without any, by their configuration and by `saved`. */
+export function omittedMembers(hosts: readonly HostState[], saved: readonly NamedMember[]): readonly NamedMember[] {
+  const listing = hosts.filter((host) => membersOn(host).length > 0);
+  const newestFirst = listing.sort((a, b) => (b.data?.index ?? 0) - (a.data?.index ?? 0));
+  const current = [...groupBy(newestFirst, clusterIdOn).values()].flatMap(([host]) => membersOn(host!));
+  const members =
+    current.length > 0
+      ? current.filter(({ id }) => !hosts.some((host) => memberIdOn(host) === id))
+      : [...saved, ...hosts.flatMap(({ initialCluster }) => initialCluster)];
+  return members
+    .filter((member) => !lists(hosts, member) && !hosts.some(({ name }) => name === member.name))
+    .filter((member, i, all) => !lists(all.slice(0, i), member))
+    .map(({ name, peerUrls }) => ({ name, peerUrls }));
+}

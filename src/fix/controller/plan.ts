@@ -1,0 +1,108 @@
+/** A plan is a goal, and the losses that the user accepts for it. It has no list of steps: decide.ts derives each from the state. */
+import { createHash } from 'node:crypto';
+import type { NamedMember } from '../../checks/repairs/repair.ts';
+import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import type { Copy, HostState } from './state.ts';
+
+export interface Invocation {
+  /** Identifies the repair in its journals. */
+  readonly command: string;
+  /** `--ssh` and the other connection flags, for the commands that a refusal suggests. */
+  readonly flags: string;
+  /** A timestamp. */
+  readonly id: string;
+  /** The values of `--confirm`. */
+  readonly confirmed: readonly string[];
+}
+
+interface Common extends Invocation {
+  readonly summary: string;
+  readonly notes: readonly string[];
+  /** The hosts that it changes. */
+  readonly hosts: readonly string[];
+  /**
+   * By host, the data that may go out of service although it has writes of its own: its fingerprint or, for a cluster that accepts
+   * writes until it is stopped, the cluster ID.
+   */
+  readonly discards: ReadonlyMap<string, string>;
+  /** What `--yes` does not cover. */
+  readonly risks: readonly Risk[];
+}
+
+export interface Risk extends Refusal {
+  /** The value of `--confirm` that accepts it. */
+  readonly word: string;
+}
+
+export interface ReplacePlan extends Common {
+  readonly kind: 'replace';
+  readonly clusterId: string;
+  /** By host, the member to remove. */
+  readonly formerIds: ReadonlyMap<string, string>;
+  /** The removals end a CORRUPT alarm. */
+  readonly disarms: boolean;
+}
+
+export interface RestorePlan extends Common {
+  readonly kind: 'restore';
+  /** See JournalDetails. */
+  readonly origin: string;
+  /** Null if an earlier run has copied the new data to all hosts. */
+  readonly source: Copy | null;
+  /** Of the new cluster. */
+  readonly revision: number;
+  readonly omitted: readonly NamedMember[];
+  /** The user knows that the cluster is serving. */
+  readonly stopsQuorum: boolean;
+}
+
+/** Restarts what a repair has stopped. */
+export interface AbandonPlan extends Common {
+  readonly kind: 'abandon';
+  /** False if the repair can still be resumed, and so keeps its learner and its journals. */
+  readonly isFinal: boolean;
+}
+
+export type Plan = ReplacePlan | RestorePlan | AbandonPlan;
+
+export interface Step {
+  readonly do:
+    | ('stop' | 'restart' | 'clear' | 'join' | 'reset-unit' | 'stage' | 'install' | 'start' | 'finish')
+    | ('save' | 'move-leader' | 'remove' | 'disarm' | 'add' | 'promote');
+  readonly hosts: readonly HostState[];
+  /** The member that a call to etcd is about. For `move-leader`, the new leader, and for `add`, the leader. */
+  readonly memberId?: string;
+}
+
+/** Printed as "reason; remedy". */
+export interface Refusal {
+  readonly reason: string;
+  readonly remedy: string;
+  /** Set if time may remove the obstacle. */
+  readonly awaits?: 'election' | 'member';
+}
+
+export function isRefusal(value: object): value is Refusal {
+  return 'reason' in value;
+}
+
+export function notServing(hosts: readonly HostState[], { flags }: Invocation): Refusal {
+  return { reason: text.notBack({ hosts }), remedy: text.notBackRemedy({ flags }), awaits: 'member' };
+}
+
+export function hasRun(done: readonly Step[], kind: Step['do'], { host }: HostState): boolean {
+  return done.some((step) => step.do === kind && step.hosts.some((each) => each.host === host));
+}
+
+/** An earlier stop may have been cut short, or may have covered only etcd and not the rest of the control plane. */
+export function isStopped(host: HostState, done: readonly Step[]): boolean {
+  return host.service === 'stopped' && hasRun(done, 'stop', host);
+}
+
+export const otherClusterWord = 'other-cluster';
+export const lossWordPattern = /^loss-[\da-f]{6}$/;
+
+/** A command from the shell history must not confirm a loss other than the one that the user has read about. */
+export function lossWord(facts: readonly unknown[]): string {
+  return `loss-${createHash('sha256').update(JSON.stringify(facts)).digest('hex').slice(0, 6)}`;
+}

@@ -1,0 +1,102 @@
+/** The loop of a repair over ssh: observe, decide, take one step. docs/decisions/0018-repair-controller.md gives the reasons. */
+import { Failure } from '../../base/failure.ts';
+import type { Journal } from '../../collect/repair-journal.ts';
+import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { fingerprintOf } from './copies.ts';
+import { decide } from './decide.ts';
+import { type Invocation, isRefusal, type Plan, type Refusal, type Step } from './plan.ts';
+import type { HostState, State } from './state.ts';
+import { planAbandonment, stoppedByRepair } from './undo.ts';
+
+/** The hosts, or a model of them. */
+export interface World {
+  /** The data of the `renewed` hosts is not read. */
+  observe(renewed: readonly string[]): Promise<State>;
+  record(host: HostState, journal: Journal): Promise<void>;
+  /** Resolves with a refusal if etcd rejects the step for now. Rejects with a Failure if the step fails. */
+  perform(step: Step, plan: Plan, state: State): Promise<Refusal | null>;
+  pause(reason: string): Promise<void>;
+  nowMs(): number;
+  isInterrupted(): boolean;
+}
+
+export interface Result {
+  readonly end: 'finished' | 'interrupted' | Refusal;
+  readonly done: readonly Step[];
+}
+
+/** Long enough for an election, and for the 5 s that etcd wants all members to be connected before a membership change. */
+const electionMsMax = 20_000;
+/** Beyond this, something else keeps reverting the step. */
+const repeatsMax = 3;
+
+/** A repair that cannot go on restarts what it has stopped. After an interrupt it does not, because the user may want to resume. */
+export async function reconcile(plan: Plan, world: World, waitMsMax: number): Promise<Result> {
+  const done: Step[] = [];
+  const end = await takeSteps(plan, world, waitMsMax, done).catch(async (thrown: unknown) => {
+    await restartStopped(plan, world);
+    throw thrown;
+  });
+  if (typeof end !== 'string') await restartStopped(plan, world);
+  return { end, done };
+}
+
+/** Returns whether it restarted any. Its own failure must not hide why the repair ended. */
+export async function restartStopped(invocation: Invocation, world: World): Promise<boolean> {
+  try {
+    const state = await world.observe([]);
+    const plan = planAbandonment(invocation, state, false);
+    const step = decide(plan, state, []);
+    return !isRefusal(step) && step.do === 'restart' && (await world.perform(step, plan, state)) === null;
+  } catch (thrown) {
+    if (thrown instanceof Failure) return false;
+    throw thrown;
+  }
+}
+
+async function takeSteps(plan: Plan, world: World, waitMsMax: number, done: Step[]): Promise<Result['end']> {
+  const patienceMs = { election: electionMsMax, member: waitMsMax };
+  for (let lastStepMs = world.nowMs(); ;) {
+    const renewed = done.flatMap((step) => (step.do === 'join' || step.do === 'install' ? step.hosts : []));
+    const state = await world.observe(renewed.map(({ host }) => host));
+    const step = decide(plan, state, done);
+    if (world.isInterrupted() && (isRefusal(step) || step.do !== 'finish')) {
+      if (!isRefusal(step) && done.length > 0) await record(plan, state, null, world);
+      return 'interrupted';
+    }
+    const obstacle = isRefusal(step) ? step : await attempt(step, plan, state, done, world);
+    if (done.at(-1)?.do === 'finish') return 'finished';
+    if (obstacle === null) lastStepMs = world.nowMs();
+    else if (!obstacle.awaits || world.nowMs() - lastStepMs > patienceMs[obstacle.awaits]) return obstacle;
+    else await world.pause(obstacle.reason);
+  }
+}
+
+async function attempt(step: Step, plan: Plan, state: State, done: Step[], world: World): Promise<Refusal | null> {
+  const repeats = done.filter((each) => each.do === step.do && each.hosts[0]?.host === step.hosts[0]?.host);
+  if (repeats.length >= repeatsMax) return { reason: text.reverted(step), remedy: text.revertedRemedy };
+  await record(plan, state, step, world);
+  const rejection = await world.perform(step, plan, state);
+  if (rejection === null) done.push(step);
+  return rejection;
+}
+
+/** Before the step, so that a crash leaves no change unrecorded. The invariants have just accepted the data of each host. */
+async function record(plan: Plan, state: State, step: Step | null, world: World): Promise<void> {
+  if (plan.kind === 'abandon') return;
+  const members = state.hosts.map(({ name }) => name);
+  const restore =
+    plan.kind === 'restore' ? { origin: plan.origin, revision: plan.revision, members, omitted: plan.omitted } : null;
+  const hosts = state.hosts.filter(({ host }) => plan.hosts.includes(host));
+  const journalOf = (host: HostState): Journal => {
+    const earlier = host.journal?.details;
+    const isContinued = earlier?.id === plan.id || (plan.kind === 'replace' && !plan.formerIds.has(host.host));
+    const steps = new Set(isContinued ? earlier?.steps : []);
+    if (stoppedByRepair(state).includes(host)) steps.add('stop');
+    // A member that the user has stopped is not ours to restart.
+    if (step?.hosts.includes(host) && (step.do !== 'stop' || host.service !== 'stopped')) steps.add(step.do);
+    const discards = host.data && fingerprintOf(host.data);
+    return { command: plan.command, details: { format: 2, id: plan.id, steps: [...steps], discards, restore } };
+  };
+  await Promise.all(hosts.map((host) => world.record(host, journalOf(host))));
+}

@@ -1,0 +1,130 @@
+/** A replacement: stop, remove, move the data aside, add as a learner, start, promote. */
+import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { fingerprintOf, lossOf } from './copies.ts';
+import { mayRestart, mixedClusters, quorumFor } from './invariants.ts';
+import {
+  hasRun,
+  type Invocation,
+  isStopped,
+  lossWord,
+  notServing,
+  type Refusal,
+  type ReplacePlan,
+  type Risk,
+  type Step,
+} from './plan.ts';
+import { type HostState, lists, type Member, type Quorum, sharesUrl, type State } from './state.ts';
+import { stoppedByRepair } from './undo.ts';
+
+export interface ReplaceRequest extends Invocation {
+  /** `formerId` finds a member that moves to a new address. */
+  readonly targets: readonly { readonly host: string; readonly formerId: string | null }[];
+  /** The IDs of running members whose hash differs from that of a majority that has all their keys. */
+  readonly inconsistent: readonly string[];
+  readonly disarms: boolean;
+}
+
+export function planReplacement(request: ReplaceRequest, state: State): ReplacePlan | Refusal {
+  const named = state.hosts.filter(({ host }) => request.targets.some((target) => target.host === host));
+  const others = state.quorums.filter(({ members }) => members.some((member) => !lists(named, member)));
+  const [quorum, second] = others.length > 0 ? others : state.quorums;
+  if (quorum === undefined) return noQuorum(request, state);
+  if (second !== undefined || quorumFor(quorum, state) !== quorum)
+    return mixedClusters(state) ?? { reason: text.replace.split, remedy: text.replace.rivalRemedy(request) };
+
+  const hasJoined = (host: HostState): boolean =>
+    host.quorum === quorum && !!host.journal?.details?.steps.includes('join');
+  const targets = named.filter((host) => !hasJoined(host));
+  const [formerIds, discards, risks] = [new Map<string, string>(), new Map<string, string>(), [] as Risk[]];
+  for (const host of targets) {
+    const id = entryOf(host, quorum)?.id ?? request.targets.find((target) => target.host === host.host)!.formerId;
+    if (id !== null) formerIds.set(host.host, id);
+    if (host.quorum === quorum && request.inconsistent.includes(id!)) discards.set(host.host, quorum.clusterId);
+    const loss = host.quorum !== quorum && host.data && quorum.data && lossOf(host.data, quorum.data);
+    if (!loss || !host.data) continue;
+    discards.set(host.host, host.quorum?.clusterId ?? fingerprintOf(host.data));
+    const word = lossWord([quorum.clusterId, discards.get(host.host)]);
+    const remedy = host.data.isComplete ? text.replace.lossRemedy : text.salvageRemedy;
+    const reason = text.loss({ members: [host], keys: loss.keys || null, survivor: text.replace.survivor });
+    risks.push({ word, reason, remedy: remedy({ ...request, member: host, word }) });
+  }
+  return {
+    ...{ ...request, kind: 'replace', clusterId: quorum.clusterId, formerIds, discards, risks },
+    hosts: named.map(({ host }) => host),
+    summary: text.replace.plan({ members: named }),
+    notes: [text.replace.oldData({ members: named })],
+  };
+}
+
+function noQuorum({ flags }: Invocation, state: State): Refusal {
+  const stopped = stoppedByRepair(state).filter((host) => mayRestart(host, state));
+  const remedy =
+    stopped.length > 0 ? text.replace.restartRemedy({ stopped, flags }) : text.replace.noQuorumRemedy({ flags });
+  return { reason: text.replace.noQuorum, remedy, awaits: 'election' };
+}
+
+export function entryOf(host: HostState, { members }: Quorum): Member | undefined {
+  return members.find((member) => sharesUrl(member, host));
+}
+
+/** The hosts that do not yet run their new member. */
+export function unreplaced(plan: ReplacePlan, state: State, done: readonly Step[]): readonly HostState[] {
+  const quorum = quorumFor(plan, state);
+  return state.hosts.filter((host) => {
+    if (quorum === undefined || !plan.hosts.includes(host.host)) return false;
+    const id = entryOf(host, quorum)?.id;
+    const isStarted = hasRun(done, 'join', host) || !hasRun(done, 'clear', host);
+    return id === undefined || id === plan.formerIds.get(host.host) || !isStarted;
+  });
+}
+
+export function nextOfReplacement(plan: ReplacePlan, state: State, done: readonly Step[]): Step | Refusal {
+  const quorum = quorumFor(plan, state);
+  if (quorum === undefined) return noQuorum(plan, state);
+  const targets = state.hosts.filter(({ host }) => plan.hosts.includes(host));
+  const listed = targets.filter(({ host }) => quorum.members.some(({ id }) => id === plan.formerIds.get(host)));
+  // Before 3.5.30 and 3.6.11, etcd adds no member while a voter is down. Members that serve leave last, and one at a time.
+  const down = listed.find((host) => host.quorum !== quorum || entryOf(host, quorum)?.isLearner);
+  if (down !== undefined) return nextToLeave(down, plan, quorum, done);
+  if (listed.length === 0 && plan.disarms && !hasRun(done, 'disarm', targets[0]!))
+    return { do: 'disarm', hosts: [targets[0]!] };
+  const pending = unreplaced(plan, state, done);
+  const joining =
+    targets.find((host) => entryOf(host, quorum)?.isLearner) ?? pending.find((host) => !listed.includes(host));
+  if (joining !== undefined) return nextToJoin(joining, pending.includes(joining), plan, quorum, done);
+  if (listed.length > 0) return nextToLeave(listed[0]!, plan, quorum, done);
+  // Journals of format 1 are on all hosts.
+  return {
+    do: 'finish',
+    hosts: state.hosts.filter((host) => targets.includes(host) || host.journal?.command === plan.command),
+  };
+}
+
+/** The stop comes before the removal, because only a stop can be taken back. */
+function nextToLeave(host: HostState, plan: ReplacePlan, quorum: Quorum, done: readonly Step[]): Step {
+  const [hosts, memberId] = [[host], plan.formerIds.get(host.host)!];
+  const voters = quorum.members.filter(({ id, isLearner }) => !isLearner && quorum.serving.includes(id));
+  if (voters.some(({ id }) => id === memberId) && !hasRun(done, 'save', host)) return { do: 'save', hosts, memberId };
+  const others = voters.filter(({ id }) => id !== memberId);
+  const successor = others.find(({ id }) => ![...plan.formerIds.values()].includes(id)) ?? others[0];
+  if (quorum.leaderId === memberId && successor) return { do: 'move-leader', hosts, memberId: successor.id };
+  return isStopped(host, done) ? { do: 'remove', hosts, memberId } : { do: 'stop', hosts };
+}
+
+function nextToJoin(
+  host: HostState,
+  isPending: boolean,
+  plan: ReplacePlan,
+  quorum: Quorum,
+  done: readonly Step[],
+): Step | Refusal {
+  const [hosts, entry] = [[host], entryOf(host, quorum)];
+  if (isPending) {
+    if (!isStopped(host, done)) return { do: 'stop', hosts };
+    if (host.hasFiles || !hasRun(done, 'clear', host)) return { do: 'clear', hosts };
+    return entry === undefined ? { do: 'add', hosts, memberId: quorum.leaderId } : { do: 'join', hosts };
+  }
+  // etcd itself would promote a learner that has caught up once, and has died since.
+  if (host.quorum !== quorum) return notServing(hosts, plan);
+  return host.hasDropIn ? { do: 'reset-unit', hosts } : { do: 'promote', hosts, memberId: entry!.id };
+}

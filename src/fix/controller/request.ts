@@ -1,0 +1,42 @@
+/** From a command and the observed state to a plan. */
+import { fingerprintOf } from './copies.ts';
+import { decide } from './decide.ts';
+import { mayRestart } from './invariants.ts';
+import { type Invocation, isRefusal, type Plan, type Refusal } from './plan.ts';
+import { planReplacement, type ReplaceRequest } from './replace.ts';
+import { planRestore, resumedRestore } from './restore.ts';
+import { fromMember, fromNewest, fromSnapshot, intactQuorum, type Snapshot } from './sources.ts';
+import type { State } from './state.ts';
+import { planAbandonment, planUndo, stoppedByRepair } from './undo.ts';
+
+export type Request =
+  | (ReplaceRequest & { readonly kind: 'replace' })
+  | (Invocation & { readonly kind: 'restore'; readonly snapshot: Snapshot | null; readonly from: string | null })
+  | (Invocation & { readonly kind: 'undo' });
+
+/** A plan whose first step would be refused is not worth showing. */
+export function planFor(request: Request, state: State): Plan | Refusal {
+  const plan = goalOf(request, state);
+  const first = isRefusal(plan) ? plan : decide(plan, state, []);
+  return isRefusal(first) && first.awaits !== 'member' ? first : plan;
+}
+
+function goalOf(request: Request, state: State): Plan | Refusal {
+  if (request.kind === 'replace') return planReplacement(request, state);
+  if (request.kind === 'undo') return planUndo(request, state);
+  const { snapshot, from } = request;
+  // By content, because a new backup may have the name of the old one.
+  const origin = snapshot ? `snapshot ${fingerprintOf(snapshot)}` : `member ${from ?? '*'}`;
+  const resumed = resumedRestore(request, origin, state);
+  if (resumed !== null) return resumed;
+  if (snapshot !== null) return planRestore(request, origin, fromSnapshot(snapshot, state), state);
+  if (from !== null) return planRestore(request, origin, fromMember(from, state), state);
+  return needsOnlyRestart(state)
+    ? planAbandonment(request, state, true)
+    : planRestore(request, origin, fromNewest(request, state), state);
+}
+
+function needsOnlyRestart(state: State): boolean {
+  const intact = state.quorums.length === 0 ? intactQuorum(state.hosts) : null;
+  return stoppedByRepair(state).some((host) => intact?.includes(host) && mayRestart(host, state));
+}

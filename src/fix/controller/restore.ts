@@ -1,0 +1,126 @@
+/** A restore: copy the data of a new cluster to all hosts, stop them, put it in place, and start them. */
+import { maxOf } from '../../base/extremes.ts';
+import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { fingerprintOf, lossOf, revisionAfterRestore } from './copies.ts';
+import { mixedClusters, reachableMembers } from './invariants.ts';
+import { omittedMembers } from './membership.ts';
+import { hasRun, type Invocation, isRefusal, isStopped, lossWord, notServing, otherClusterWord } from './plan.ts';
+import type { Refusal, RestorePlan, Risk, Step } from './plan.ts';
+import type { Source } from './sources.ts';
+import { type HostState, isStartable, labelOf, type State } from './state.ts';
+
+/** `origin` identifies what the user asked for, and `source` is what that means now. */
+export function planRestore(
+  invocation: Invocation,
+  origin: string,
+  source: Source | Refusal,
+  state: State,
+): RestorePlan | Refusal {
+  const { hosts } = state;
+  const omitted = omittedMembers(hosts, isRefusal(source) || source.isForeign ? [] : source.data.members);
+  // With the wrong hosts, any other advice would be wrong too.
+  const obstacle = mixedClusters(state) ?? reachableMembers(state, omitted);
+  if (obstacle !== null) return obstacle;
+  if (isRefusal(source)) return source;
+  const { discards, risks } = lossesOf(invocation, source, state);
+  const [labels, saved] = [omitted.map(labelOf), source.data.members.map(labelOf)];
+  const { foreign, foreignRemedy, omittedRemedy, keepStopped } = text.restore;
+  if (omitted.length > 0)
+    risks.unshift({ word: 'data-loss', reason: text.restore.omitted({ labels }), remedy: omittedRemedy({ labels }) });
+  if (source.isForeign)
+    risks.unshift({ word: otherClusterWord, reason: foreign({ source, saved }), remedy: foreignRemedy });
+  const highest = maxOf(
+    hosts.map(({ data }) => data?.revision ?? 0),
+    source.data.revision,
+  );
+  return {
+    ...{ ...invocation, kind: 'restore', origin, source: source.data, omitted, discards, risks },
+    hosts: hosts.map(({ host }) => host),
+    revision: revisionAfterRestore(highest),
+    stopsQuorum: hosts.some(({ quorum }) => quorum !== null),
+    summary: text.restore.plan({ hosts, source, keys: source.data.keys.size, revision: source.data.revision }),
+    notes: [source.note, ...(omitted.length > 0 ? [keepStopped({ labels })] : [])],
+  };
+}
+
+/**
+ * To restore a snapshot over a cluster that is serving is a deliberate rollback, which `--yes` covers. During an outage, or after an
+ * interrupted restore, the user may not know that the hosts have more than the source.
+ */
+function lossesOf(
+  { flags }: Invocation,
+  source: Source,
+  { hosts }: State,
+): { readonly discards: ReadonlyMap<string, string>; readonly risks: Risk[] } {
+  const quorums = [...new Set(hosts.flatMap(({ quorum }) => quorum ?? []))];
+  const unfinished = hosts.flatMap(({ journal }) => (journal && journal.details?.restore !== null ? journal : []));
+  const isRollback = source.isFile && quorums.length === 1 && unfinished.length === 0;
+  const discards = new Map<string, string>();
+  const losing = hosts.flatMap((host) => {
+    const { data } = host;
+    if (data === null) return [];
+    const quorum = host.quorum ?? quorums.find((each) => each.data !== null && lossOf(data, each.data) === null);
+    const [loss, isRolledBack] = [lossOf(data, source.data), isRollback && quorum !== undefined];
+    if (loss !== null || isRolledBack)
+      discards.set(host.host, quorum?.clusterId === data.clusterId ? quorum.clusterId : fingerprintOf(data));
+    return loss === null || isRolledBack ? [] : [{ ...host, data, ...loss }];
+  });
+  const [worst] = losing.toSorted((a, b) => b.keys - a.keys);
+  if (worst === undefined) return { discards, risks: [] };
+  const word = lossWord([fingerprintOf(source.data), [...discards], unfinished.map(({ details }) => details?.id)]);
+  const { lossRemedy: remedies } = text.restore;
+  const isServing = worst.quorum !== null;
+  const remedy = isServing
+    ? remedies[unfinished.length > 0 && source.isFile ? 'unfinished' : 'serving']
+    : worst.data.isComplete
+      ? remedies[source.isFile ? 'outage' : 'diverged']
+      : text.salvageRemedy;
+  const members = losing.filter(({ keys }) => keys === worst.keys);
+  const others = losing.filter((each) => !members.includes(each));
+  const reason = text.loss({ members, others, keys: worst.keys || null, survivor: source });
+  const facts = { flags, word, member: worst };
+  return { discards, risks: [{ word, reason, remedy: remedy(facts) }] };
+}
+
+/** The interrupted restore, if every host has its data and nothing that the user agreed to has changed. Otherwise null. */
+export function resumedRestore(invocation: Invocation, origin: string, { hosts }: State): RestorePlan | null {
+  const { id, restore } = hosts.find(({ journal }) => journal?.details?.restore)?.journal?.details ?? {};
+  if (!id || restore?.origin !== origin || restore.members.join() !== hosts.map(({ name }) => name).join()) return null;
+  const pending = hosts.filter(({ installedId }) => installedId !== id);
+
+  const isUnchanged = ({ journal, stagedId, quorum, data }: HostState): boolean =>
+    stagedId === id && quorum === null && (data === null || journal?.details?.discards === fingerprintOf(data));
+  if (!hosts.every((host) => (pending.includes(host) ? isUnchanged(host) : host.quorum !== null || isStartable(host))))
+    return null;
+  return {
+    ...{ ...invocation, ...restore, kind: 'restore', id, source: null, stopsQuorum: false, risks: [], notes: [] },
+    hosts: hosts.map(({ host }) => host),
+    discards: new Map(pending.flatMap(({ host, data }) => (data ? [[host, fingerprintOf(data)] as const] : []))),
+    summary: text.restore.resuming,
+  };
+}
+
+export function unrestored({ id }: RestorePlan, { hosts }: State): readonly HostState[] {
+  return hosts.filter(({ installedId }) => installedId !== id);
+}
+
+/** Those that remain. */
+export function stepsOfRestore(plan: RestorePlan, state: State, done: readonly Step[]): readonly Step[] {
+  const pending = unrestored(plan, state);
+  const steps: readonly Step[] = [
+    { do: 'stage', hosts: pending.filter(({ stagedId }) => stagedId !== plan.id) },
+    { do: 'stop', hosts: pending.filter((host) => !isStopped(host, done)) },
+    { do: 'install', hosts: pending },
+    { do: 'start', hosts: state.hosts.filter((host) => !hasRun(done, 'start', host)) },
+  ];
+  return steps.filter(({ hosts }) => hosts.length > 0);
+}
+
+export function nextOfRestore(plan: RestorePlan, state: State, done: readonly Step[]): Step | Refusal {
+  const [step] = stepsOfRestore(plan, state, done);
+  // A member that got its initial data a second time would have forgotten its votes and the writes that it acknowledged.
+  if (step?.do === 'stage' && (plan.source === null || done.length > 0))
+    return { reason: text.restore.gone({ members: step.hosts }), remedy: text.planAgain };
+  const idle = state.hosts.filter(({ quorum }) => quorum === null);
+  return step ?? (idle.length > 0 ? notServing(idle, plan) : { do: 'finish', hosts: state.hosts });
+}

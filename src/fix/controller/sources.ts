@@ -1,0 +1,95 @@
+/** The data that a restore starts from: a snapshot file, or the best copy on the hosts. */
+import { maxOf } from '../../base/extremes.ts';
+import { choose } from '../../checks/directories/choice.ts';
+import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { isSameCluster, lossOf, sharesHistory } from './copies.ts';
+import type { Invocation, Refusal } from './plan.ts';
+import { type Copy, type HostState, isStartable, lists, membersOn, type State } from './state.ts';
+
+export interface Source {
+  /** For messages. */
+  readonly name: string;
+  readonly data: Copy;
+  readonly isFile: boolean;
+  readonly isForeign: boolean;
+  /** What is known about lost writes. */
+  readonly note: string;
+}
+
+export type Snapshot = Copy & { readonly name: string };
+
+export function fromSnapshot(data: Snapshot, { hosts }: State): Source {
+  const current = maxOf(
+    hosts.map((host) => host.data?.revision ?? 0),
+    0,
+  );
+  const note = text.restore.sinceSnapshot({ revision: data.revision, current: current || null });
+  return { name: data.name, data, isFile: true, isForeign: isForeign(data, hosts), note };
+}
+
+/** Two clusters can have the same addresses, and with them the same IDs. A salvaged snapshot may list no members. */
+function isForeign(snapshot: Copy, hosts: readonly HostState[]): boolean {
+  const copies = hosts.flatMap(({ data }) => data ?? []);
+  const known = hosts.flatMap((host) => [host, ...host.initialCluster, ...membersOn(host)]);
+  const isListed =
+    snapshot.members.some((member) => lists(known, member)) || copies.some((copy) => isSameCluster(copy, snapshot));
+  const witnesses = copies.filter(({ isComplete, keys }) => isComplete && keys.size > 0);
+  const isUnrelated = witnesses.length > 0 && !witnesses.some((copy) => sharesHistory(copy, snapshot));
+  return isUnrelated || (snapshot.members.length > 0 && !isListed);
+}
+
+/** `--from`. */
+export function fromMember(name: string, { hosts }: State): Source | Refusal {
+  const host = hosts.find((each) => each.name === name || each.host === name);
+  const { from } = text.restore;
+  if (host === undefined) return { reason: from.unknown({ name }), remedy: from.unknownRemedy({ hosts }) };
+  if (host.quorum !== null) return { reason: from.serving({ name }), remedy: from.servingRemedy };
+  if (!isUsable(host)) return { reason: from.unusable({ name }), remedy: text.restore.noDataRemedy };
+  return sourceOf(host, text.restore.unknownLoss);
+}
+
+export function fromNewest({ flags }: Invocation, { hosts }: State): Source | Refusal {
+  const quorum = hosts.find((host) => host.quorum !== null)?.quorum;
+  if (quorum) {
+    const ahead = hosts.filter((host) => !host.quorum && host.data && quorum.data && lossOf(host.data, quorum.data));
+    const member = bestOf(ahead) ?? ahead.find(isUsable);
+    if (member === undefined) return { reason: text.restore.hasQuorum, remedy: text.restore.hasQuorumRemedy };
+    return { reason: text.restore.quorumLacks({ member }), remedy: text.restore.quorumLacksRemedy({ member, flags }) };
+  }
+  const [best, usable] = [bestOf(hosts), hosts.filter(isUsable)];
+  if (usable.length === 0) return { reason: text.restore.noData, remedy: text.restore.noDataRemedy };
+  if (best === undefined) {
+    const copies = usable.map(({ name, data }) => text.restore.copy({ ...data, name, keys: data.keys.size }));
+    return { reason: text.restore.diverged({ copies }), remedy: text.restore.divergedRemedy };
+  }
+  const intact = intactQuorum(hosts);
+  if (intact !== null) return { reason: text.restore.intact({ intact }), remedy: text.restore.intactRemedy({ flags }) };
+  const { isProven, newest } = choose(hosts.flatMap(({ data }) => data?.directory ?? []));
+  const hasAll = isProven && newest === best.data.directory;
+  return sourceOf(best, hasAll ? text.restore.noLoss : text.restore.unknownLoss);
+}
+
+/** The hosts that would form a quorum, without losing a write, if they were started; null if there are too few. */
+export function intactQuorum(hosts: readonly HostState[]): readonly HostState[] | null {
+  const { way } = choose(hosts.flatMap(({ data }) => data?.directory ?? []));
+  const first = way.is === 'start' && hosts.find(({ data }) => data?.directory === way.best)?.data;
+  const hasAll = first && hosts.every(({ data }) => data === null || lossOf(data, first) === null);
+  return hasAll ? hosts.filter(isStartable) : null;
+}
+
+type Holder = Pick<HostState, 'name' | 'data'>;
+type Usable = Holder & { readonly data: Copy };
+
+function isUsable<T extends Holder>(holder: T): holder is T & Usable {
+  return holder.data !== null && holder.data.isComplete && holder.data.keys.size > 0;
+}
+
+/** The complete copy that has the writes of all others. Among equals, the one that Raft would elect. */
+export function bestOf(holders: readonly Holder[]): Usable | undefined {
+  const usable = holders.filter(isUsable).sort((a, b) => b.data.term - a.data.term || b.data.index - a.data.index);
+  return usable.find(({ data }) => usable.every((other) => lossOf(other.data, data) === null));
+}
+
+function sourceOf({ name, data }: Usable, note: string): Source {
+  return { name: text.restore.member({ name }), data, isFile: false, isForeign: false, note };
+}

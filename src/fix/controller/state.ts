@@ -1,0 +1,119 @@
+/** What a repair over ssh observes before each step. It is plain data, from real hosts or from the model in test/fix/model. */
+import { canStart } from '../../checks/directories/choice.ts';
+import type { NamedMember } from '../../checks/repairs/repair.ts';
+import type { DirectoryEvidence } from '../../collect/directories.ts';
+import type { Journal } from '../../collect/repair-journal.ts';
+
+export interface State {
+  readonly hosts: readonly HostState[];
+  /** Every cluster that serves linearizable reads, on these hosts or on the members that they list. */
+  readonly quorums: readonly Quorum[];
+  /** Listed members that are on none of the hosts, and accept connections. */
+  readonly outsiders: readonly Outsider[];
+}
+
+/** The name and the peer URLs are those of its configuration. */
+export interface HostState extends NamedMember {
+  /** The ssh destination. */
+  readonly host: string;
+  readonly initialCluster: readonly NamedMember[];
+  /** `failing`: etcd is not running, but systemd or the kubelet may start it at any moment. */
+  readonly service: 'running' | 'failing' | 'stopped';
+  /** Null unless it serves. */
+  readonly memberId: string | null;
+  /** The cluster in which it serves. */
+  readonly quorum: Quorum | null;
+  /** The data directory has a `member` directory. */
+  readonly hasFiles: boolean;
+  /** Null if it has none, or if this run has put it there. */
+  readonly data: Copy | null;
+  /** The restore whose data waits next to the old data, and the one whose data is in place. */
+  readonly stagedId: string | null;
+  readonly installedId: string | null;
+  /** What the latest restore moved aside. Only an undo reads it. */
+  readonly kept: { readonly id: string; readonly data: Copy } | null;
+  /** systemd has the temporary drop-in with which a member joins. */
+  readonly hasDropIn: boolean;
+  readonly journal: Journal | null;
+}
+
+export interface Member extends NamedMember {
+  /** Hexadecimal. */
+  readonly id: string;
+  readonly isLearner: boolean;
+  readonly clientUrls?: readonly string[];
+}
+
+export interface Quorum {
+  readonly clusterId: string;
+  readonly members: readonly Member[];
+  readonly leaderId: string;
+  /** The IDs of the members, learners included, that have just proven to be connected and caught up. */
+  readonly serving: readonly string[];
+  /** Taken after the data of the hosts was read. Null if there is nothing to compare it with. */
+  readonly data: Copy | null;
+}
+
+export interface Outsider extends NamedMember {
+  /** Null if it does not report that. */
+  readonly cluster: { readonly id: string; readonly members: readonly NamedMember[] } | null;
+}
+
+/** The keys of a data directory, of a snapshot file or of a serving cluster. */
+export interface Copy {
+  /** A snapshot of it on this machine. */
+  readonly file: string;
+  /** Null for a snapshot file, and without a WAL. */
+  readonly clusterId: string | null;
+  readonly members: readonly Member[];
+  readonly revision: number;
+  /** Later revisions are from Raft entries that may never have been committed. */
+  readonly committedRevision: number;
+  /** Of its last Raft entry. The term is 0 without a WAL, and infinite for a serving cluster. */
+  readonly term: number;
+  readonly index: number;
+  /** The live keys, by a hash of their names. */
+  readonly keys: ReadonlyMap<number, KeyState>;
+  /** False if it is corrupt, and `keys` has only those that are left. */
+  readonly isComplete: boolean;
+  /** Null unless it is the directory from which etcd would start. */
+  readonly directory: DirectoryEvidence | null;
+}
+
+export interface KeyState {
+  readonly createRevision: number;
+  readonly modRevision: number;
+  readonly version: number;
+  readonly valueHash: number;
+  readonly hasLease: boolean;
+}
+
+export function sharesUrl(one: Pick<NamedMember, 'peerUrls'>, other: Pick<NamedMember, 'peerUrls'>): boolean {
+  return one.peerUrls.some((url) => other.peerUrls.includes(url));
+}
+
+export function lists(members: readonly NamedMember[], wanted: NamedMember): boolean {
+  return members.some((member) => sharesUrl(member, wanted));
+}
+
+export function memberIdOn({ memberId, data }: HostState): string | null {
+  return memberId ?? data?.directory?.log.value?.memberId ?? null;
+}
+
+export function clusterIdOn({ quorum, data }: HostState): string | null {
+  return quorum?.clusterId ?? data?.clusterId ?? null;
+}
+
+/** The member list of its cluster, as far as the host knows it. */
+export function membersOn({ quorum, data }: HostState): readonly Member[] {
+  return (quorum ?? data)?.members ?? [];
+}
+
+/** A member that has never started has no name. */
+export function labelOf({ name, peerUrls }: NamedMember): string {
+  return name || peerUrls.join();
+}
+
+export function isStartable({ data }: HostState): boolean {
+  return !!data?.directory && canStart(data.directory);
+}

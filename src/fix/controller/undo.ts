@@ -1,0 +1,91 @@
+/**
+ * Abandons an unfinished repair, or returns to the data that a restore moved aside. That return is a restore too: to move the old
+ * directories back would lower the revision.
+ */
+import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { isSameCluster } from './copies.ts';
+import { mayRestart } from './invariants.ts';
+import { type AbandonPlan, hasRun, type Invocation, type Plan, type Refusal, type Step } from './plan.ts';
+import { planRestore, resumedRestore } from './restore.ts';
+import { bestOf } from './sources.ts';
+import { type HostState, type Member, sharesUrl, type State } from './state.ts';
+
+const origin = 'undo';
+
+export function planUndo(invocation: Invocation, state: State): Plan | Refusal {
+  const resumed = resumedRestore(invocation, origin, state);
+  if (resumed !== null) return resumed;
+  const { hosts } = state;
+  const id = hosts
+    .flatMap(({ kept }) => kept?.id ?? [])
+    .sort()
+    .at(-1);
+  const isUnfinished = hosts.some(({ journal }) => journal !== null);
+  // The hosts that an unfinished restore has not reached still have their old data in place.
+  const hasOldData = ({ journal, installedId }: HostState): boolean => journal !== null && installedId !== id;
+  const best = bestOf(
+    hosts.map((host) => ({
+      ...host,
+      data: host.kept?.id === id ? (host.kept?.data ?? null) : hasOldData(host) ? host.data : null,
+    })),
+  );
+  if (isUnfinished) {
+    const hasMovedData = id !== undefined && hosts.some(({ journal }) => journal?.details?.id === id);
+    const isServing = hosts.some(({ quorum }) => quorum !== null);
+    if (!hasMovedData || isServing || best === undefined) return planAbandonment(invocation, state, true);
+  }
+  // Earlier versions did not mark the directories that a replacement had moved aside.
+  const isCurrent = !isUnfinished && best && hosts.some(({ data }) => data && isSameCluster(data, best.data));
+  if (id === undefined || isCurrent) return { reason: text.undo.nothing, remedy: text.undo.nothingRemedy(invocation) };
+  if (best === undefined) return { reason: text.undo.unusable({ id }), remedy: text.undo.unusableRemedy };
+  const name = text.undo.source({ member: best, id });
+  const source = { name, data: best.data, isFile: false, isForeign: false, note: text.undo.note };
+  return planRestore(invocation, origin, source, state);
+}
+
+export function planAbandonment(invocation: Invocation, state: State, isFinal: boolean): AbandonPlan {
+  const hosts = state.hosts.filter(({ journal }) => journal && (isFinal || journal.command === invocation.command));
+  const stopped = stoppedByRepair(state);
+  const left = hosts.filter(
+    (host) => addedLearner(host, state) || (stopped.includes(host) && !mayRestart(host, state)),
+  );
+  const restored = hosts.filter(({ installedId, journal }) => installedId === journal?.details?.id);
+  const next = state.quorums.length > 0 ? `replace ${left.map(({ name }) => name).join(' ')}` : 'restore';
+  return {
+    ...{ ...invocation, kind: 'abandon', isFinal, discards: new Map(), risks: [] },
+    hosts: hosts.map(({ host }) => host),
+    summary: text.undo.abandon({ commands: [...new Set(hosts.map(({ journal }) => `"${journal!.command}"`))] }),
+    notes: [
+      ...(left.length > 0 ? [text.undo.leftStopped({ ...invocation, left, next })] : []),
+      ...(restored.length === state.hosts.length ? [text.undo.staysRestored] : []),
+    ],
+  };
+}
+
+export function stoppedByRepair({ hosts }: State): readonly HostState[] {
+  return hosts.filter(({ name, service, journal }) => {
+    if (service !== 'stopped' || journal === null) return false;
+    // Format 1 is on every host, and does not say how far the repair got.
+    const words = journal.command.split(/[ =]/);
+    return journal.details?.steps.includes('stop') ?? (words.includes('restore') || words.includes(name));
+  });
+}
+
+/** A learner that a replacement has added would keep etcd from accepting another one. */
+function addedLearner(host: HostState, { quorums }: State): Member | undefined {
+  if (!host.journal?.details?.steps.includes('add')) return undefined;
+  return quorums.flatMap(({ members }) => members).find((member) => member.isLearner && sharesUrl(member, host));
+}
+
+/** Those that remain. */
+export function stepsOfAbandonment(plan: AbandonPlan, state: State, done: readonly Step[]): readonly Step[] {
+  const hosts = state.hosts.filter(({ host }) => plan.hosts.includes(host));
+  const steps = hosts.flatMap((host): Step[] => {
+    const learner = plan.isFinal && addedLearner(host, state);
+    return learner ? [{ do: 'remove', hosts: [host], memberId: learner.id }] : [];
+  });
+  const stopped = stoppedByRepair(state).filter((host) => hosts.includes(host) && !hasRun(done, 'restart', host));
+  const safe = stopped.filter((host) => mayRestart(host, state));
+  if (safe.length > 0) steps.push({ do: 'restart', hosts: safe });
+  return [...steps, { do: 'finish', hosts }];
+}

@@ -1,0 +1,162 @@
+/** Builds the State of the controller from real hosts. It only reads, and downloads data again only if that has changed. */
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { systemCodeOf, systemReason } from '../../base/failure.ts';
+import { parseJournal } from '../../collect/repair-journal.ts';
+import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import type { Copy, HostState, Member, Quorum, State } from '../controller/state.ts';
+import { refused } from '../procedure.ts';
+import { writeAtomically } from '../saved-copy.ts';
+import type { RepairHosts } from './hosts.ts';
+import { readDirectory, readSnapshotFile } from './read-copy.ts';
+import { type Fact, factsOf, type Installation } from './scripts.ts';
+import type { Server } from './server.ts';
+import type { ServingCluster, Survey } from './survey.ts';
+
+export interface ObserverOptions {
+  readonly hosts: RepairHosts;
+  readonly installations: readonly Installation[];
+  readonly survey: Survey;
+  /** For the downloads. */
+  readonly directory: string;
+  readonly kind: 'replace' | 'restore' | 'undo';
+  /** Members that the hosts may not list, such as those of a snapshot. */
+  readonly members: readonly Member[];
+  readonly onProgress: (message: string) => void;
+}
+
+type Facts = Readonly<Record<Fact, string>>;
+
+export class Observer {
+  readonly #options: ObserverOptions;
+  readonly #copies = new Map<string, { readonly version: string; readonly copy: Copy }>();
+  #facts = new Map<string, Facts>();
+  #clusters: readonly ServingCluster[] = [];
+  #downloads = 0;
+  /** A plan can restore any copy of the first observation, so those files are kept. */
+  #isFirst = true;
+
+  constructor(options: ObserverOptions) {
+    this.#options = options;
+  }
+
+  /** As of the last observation. */
+  stampOn(host: string): string {
+    return this.#facts.get(host)!.stamp;
+  }
+
+  /** As of the last observation. */
+  clusterWith(memberId: string): ServingCluster | undefined {
+    const listing = this.#clusters.filter(({ members }) => members.some(({ id }) => id === memberId));
+    return listing.sort((a, b) => b.members.length - a.members.length)[0];
+  }
+
+  /** A download can take minutes, so another pass follows it, to see who serves by then. */
+  async observe(renewed: readonly string[]): Promise<State> {
+    const downloads = this.#downloads;
+    const first = await this.#pass(renewed);
+    const state = this.#downloads === downloads ? first : await this.#pass(renewed);
+    this.#isFirst = false;
+    this.#options.hosts.demandConnected();
+    return state;
+  }
+
+  async #pass(renewed: readonly string[]): Promise<State> {
+    const { hosts, installations, survey, kind } = this.#options;
+    const stored = (): readonly Member[] => [...this.#copies.values()].flatMap(({ copy }) => copy.members);
+    this.#clusters = await survey.clusters(kind === 'replace' ? [...this.#options.members, ...stored()] : stored());
+    const reads = installations.map(async (each) => [each.host, await hosts.read(each, factsOf(each))] as const);
+    this.#facts = new Map(await Promise.all(reads));
+    const idle: HostState[] = [];
+    for (const each of installations) idle.push(await this.#hostState(each, renewed.includes(each.host)));
+
+    const needsData =
+      kind === 'replace' ? idle.some(({ data }) => data) || this.#clusters.length > 1 : renewed.length === 0;
+    const quorums: Quorum[] = [];
+    for (const cluster of this.#clusters) {
+      const data = needsData ? await this.#dataOf(cluster, idle) : null;
+      quorums.push({ ...cluster, serving: cluster.servers.map(({ id }) => id), data });
+    }
+    const states = idle.map((host): HostState => {
+      const at = this.#clusters.findIndex((cluster) => servingOn(cluster, host));
+      const [cluster, quorum] = [this.#clusters[at], quorums[at]];
+      if (!cluster || !quorum) return host;
+      const data = quorum.data && { ...quorum.data, revision: Math.max(quorum.data.revision, cluster.revision) };
+      return { ...host, service: 'running', memberId: servingOn(cluster, host)!.id, quorum, data };
+    });
+    const named = states.flatMap((host) => [
+      ...host.initialCluster,
+      ...(host.journal?.details?.restore?.omitted ?? []),
+    ]);
+    const known = [...stored(), ...this.#options.members, ...named];
+    return { hosts: states, quorums, outsiders: kind === 'replace' ? [] : await survey.outsiders(known) };
+  }
+
+  /** As if it did not serve. */
+  async #hostState(installation: Installation, isRenewed: boolean): Promise<HostState> {
+    const facts = this.#facts.get(installation.host)!;
+    const isRead = !isRenewed && !this.#clusters.some((cluster) => servingOn(cluster, installation));
+    const readsKept = this.#isFirst && this.#options.kind === 'undo' && facts.keptId !== '';
+    return {
+      ...installation,
+      service: facts.isLocked ? 'running' : facts.isStopped ? 'stopped' : 'failing',
+      ...{ memberId: null, quorum: null, hasFiles: facts.created !== '', hasDropIn: facts.hasDropIn !== '' },
+      data: isRead ? await this.#dataOn(installation, facts) : null,
+      ...{ stagedId: facts.stagedId || null, installedId: facts.installedId || null },
+      kept: readsKept ? { id: facts.keptId, data: await this.#movedAside(installation, facts.keptId) } : null,
+      journal: parseJournal(facts.journal),
+    };
+  }
+
+  async #dataOn(installation: Installation, facts: Facts): Promise<Copy | null> {
+    const { host, dataDirectory } = installation;
+    if (facts.created) return this.#copy(host, host, facts.stamp, (file) => readDirectory(host, dataDirectory, file));
+    // What an unfinished repair has moved aside may have become the last copy.
+    if (facts.movedId === parseJournal(facts.journal)?.details?.id)
+      return this.#movedAside(installation, facts.movedId);
+    // So may the open files of an etcd whose directory was deleted.
+    const server = facts.isStopped ? undefined : this.#options.survey.serverOn(host);
+    const revision = await server?.revision();
+    return revision ? this.#copy(host, host, String(revision), (file) => readServer(server!, file)) : null;
+  }
+
+  async #movedAside({ host, dataDirectory }: Installation, id: string): Promise<Copy> {
+    const path = `${dataDirectory}/before-${id}`;
+    // The move has changed no file, so a copy from before it is still valid.
+    const known = this.#isFirst ? undefined : this.#copies.get(host)?.copy;
+    const copy = known ?? (await this.#copy(`${host}:${path}`, host, id, (file) => readDirectory(host, path, file)));
+    return { ...copy, directory: null };
+  }
+
+  /** A snapshot stays valid for a comparison until the data of another host changes, or a member starts from new files. */
+  async #dataOf({ clusterId, members, servers }: ServingCluster, hosts: readonly HostState[]): Promise<Copy> {
+    const { server, host, id } = servers[0]!;
+    const version = hosts
+      .map((each) => each.data?.file ?? (each.host === host && this.#facts.get(host)!.created))
+      .join();
+    const copy = await this.#copy(`${clusterId} ${id}`, host ?? id, version, (file) => readServer(server, file));
+    return { ...copy, clusterId, members, term: Infinity };
+  }
+
+  async #copy(key: string, host: string, version: string, read: (file: string) => Promise<Copy>): Promise<Copy> {
+    const [known, { directory, onProgress }] = [this.#copies.get(key), this.#options];
+    if (known?.version === version) return known.copy;
+    onProgress(text.reading({ host }));
+    const copy = await read(join(directory, `${++this.#downloads}.db`)).catch((thrown: unknown) => {
+      if (systemCodeOf(thrown) !== 'ENOSPC') throw thrown;
+      throw refused(text.noLocalSpace({ directory, reason: systemReason(thrown) }), text.noLocalSpaceRemedy);
+    });
+    if (!this.#isFirst) await rm(copy.file);
+    this.#copies.set(key, { version, copy });
+    return copy;
+  }
+}
+
+function servingOn({ servers }: ServingCluster, { host }: { readonly host: string }) {
+  return servers.find((each) => each.host === host);
+}
+
+async function readServer(server: Server, file: string): Promise<Copy> {
+  await writeAtomically(file, server.snapshot(), () => {});
+  return readSnapshotFile(file);
+}

@@ -1,0 +1,94 @@
+/** Takes one step of the controller on real hosts. It decides nothing. */
+import { join } from 'node:path';
+import { Cluster, Maintenance } from '../../api/methods.ts';
+import { BoltFile } from '../../bolt/bolt-file.ts';
+import { foundingRecords } from '../../bolt/member-records.ts';
+import { raisedRevision, restoredImage } from '../../bolt/restored-database.ts';
+import { withOpenFile } from '../../collect/data-files.ts';
+import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { text as fixText } from '../../troubles/text/fix.gen.ts';
+import { firstLogOf } from '../../wal/first-log.ts';
+import { foundersOf } from '../../wal/new-cluster.ts';
+import { disarm } from '../carry-out.ts';
+import { quorumFor } from '../controller/invariants.ts';
+import type { Plan, Refusal, RestorePlan, Step } from '../controller/plan.ts';
+import { labelOf, type State } from '../controller/state.ts';
+import type { FixedCluster } from '../fixed-cluster.ts';
+import { rejectionOf } from '../member-steps.ts';
+import { stuck } from '../procedure.ts';
+import { saveCopy, writeAtomically } from '../saved-copy.ts';
+import { plainWord } from './hosts.ts';
+import type { Observer, ObserverOptions } from './observer.ts';
+import { type Installation, finishStaging, scriptOf } from './scripts.ts';
+import type { Server } from './server.ts';
+
+export interface Session extends ObserverOptions {
+  readonly observer: Observer;
+  readonly cluster: FixedCluster;
+}
+
+/** Resolves with what to print, or with a refusal if etcd rejects the step for now. */
+export async function perform(step: Step, plan: Plan, state: State, session: Session): Promise<string | Refusal> {
+  const scripts = scriptsOf(step, plan, state, session);
+  // After a failure, what was stopped is restarted. No script may still be running by then.
+  const results = await Promise.allSettled(scripts.map(([host, lines]) => session.hosts.run(host, lines)));
+  for (const result of results) if (result.status === 'rejected') throw result.reason;
+  if (step.do === 'stage' && plan.kind === 'restore') await uploadNewCluster(plan, session);
+  if (step.do === 'disarm') return disarm('CORRUPT', session.cluster);
+  if (step.do === 'save') return saveCopy(step.hosts[0]!, serverFor(step, session).snapshot(), session.onProgress);
+  const reason = await rejectionOf(
+    changeMembers(step, session),
+    /member not found|not leader|Peer URLs already exists/,
+  );
+  return reason === null ? text.done[step.do](step) : { reason, remedy: fixText.runAgainLater, awaits: 'election' };
+}
+
+async function changeMembers(step: Step, session: Session): Promise<void> {
+  if (step.memberId === undefined) return;
+  const [server, ID] = [serverFor(step, session), BigInt(`0x${step.memberId}`)];
+  if (step.do === 'move-leader') await server.call(Maintenance.MoveLeader, { targetID: ID });
+  if (step.do === 'remove') await server.call(Cluster.MemberRemove, { ID });
+  if (step.do === 'add') await server.call(Cluster.MemberAdd, { peerURLs: step.hosts[0]!.peerUrls, isLearner: true });
+  if (step.do === 'promote') await server.call(Cluster.MemberPromote, { ID });
+}
+
+function serverFor(step: Step, { observer }: Session): Server {
+  const { servers, leaderId } = observer.clusterWith(step.memberId!)!;
+  return (servers.find(({ id }) => id === (step.do === 'save' ? step.memberId : leaderId)) ?? servers[0]!).server;
+}
+
+export function scriptsOf(
+  step: Step,
+  plan: Plan,
+  state: State,
+  { installations, observer }: Session,
+): readonly (readonly [Installation, readonly string[]])[] {
+  const members = plan.kind === 'replace' ? quorumFor(plan, state)!.members : [];
+  const odd = members.find((member) => ![labelOf(member), ...member.peerUrls].every((word) => plainWord.test(word)));
+  if (odd !== undefined) throw stuck(text.unsupported.unclear({ host: odd }), text.resume);
+  return installations
+    .filter(({ host }) => step.hosts.some((each) => each.host === host))
+    .map(
+      (each) => [each, scriptOf(step.do, each, { id: plan.id, members, stamp: observer.stampOn(each.host) })] as const,
+    )
+    .filter(([, lines]) => lines.length > 0);
+}
+
+/** Builds what `etcdutl snapshot restore` would, so that the hosts need no tool. The old cluster is still untouched. */
+async function uploadNewCluster({ id, source, revision }: RestorePlan, session: Session): Promise<void> {
+  const { hosts, installations, directory } = session;
+  const founders = foundersOf(new Map(installations.map(({ name, peerUrls }) => [name, peerUrls])), `restored-${id}`);
+  const database = join(directory, 'db');
+  await withOpenFile(source!.file, ({ fd }) => {
+    const own = [...foundingRecords(founders, founders.length), ...raisedRevision(revision, 0)];
+    return writeAtomically(database, restoredImage(BoltFile.open(fd)!, own).chunks(), () => {});
+  });
+  for (const host of installations) {
+    const { segment, snap } = firstLogOf(founders, founders.find(({ name }) => name === host.name)!.ID);
+    await hosts.upload(host, database, `${host.dataDirectory}/restored-${id}/snap/db`);
+    await hosts.run(
+      host,
+      finishStaging(id, { [`snap/${snap.name}`]: snap.bytes, [`wal/${segment.name}`]: segment.bytes }),
+    );
+  }
+}

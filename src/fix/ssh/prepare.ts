@@ -1,0 +1,127 @@
+/** From the command line to a request of the controller, and the checks of a plan that need no state of the cluster. */
+import { constants } from 'node:fs';
+import { copyFile, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { maxOf } from '../../base/extremes.ts';
+import { isVendor } from '../../checks/repairs/distribution.ts';
+import { clusterList } from '../../checks/repairs/initial-cluster.ts';
+import { blockerOf, forgetsPromotion } from '../../checks/repairs/preconditions.ts';
+import { whoHas, whoRuns } from '../../checks/repairs/who-runs-it.ts';
+import { compareData, isCorrupt } from '../../checks/view/data-comparison.ts';
+import { type ClusterEvidence, statusOf } from '../../collect/cluster-evidence.ts';
+import { hasMajority } from '../../collect/member-state.ts';
+import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { text as repairs } from '../../troubles/text/repairs.gen.ts';
+import type { RestorePlan } from '../controller/plan.ts';
+import type { ReplaceRequest } from '../controller/replace.ts';
+import type { Snapshot } from '../controller/sources.ts';
+import { lists, sharesUrl } from '../controller/state.ts';
+import { blocked, demandAccess, refused } from '../procedure.ts';
+import { findTargets, replaceProcedure } from '../replace.ts';
+import { restorableBackup } from '../restore.ts';
+import { savedCluster } from '../saved-cluster.ts';
+import { type Installations, plainWord, type RepairHosts } from './hosts.ts';
+import { readSnapshotFile } from './read-copy.ts';
+import type { Installation } from './scripts.ts';
+import { peerUrlsOn } from './survey.ts';
+
+/** etcd preallocates two WAL segments. */
+const walBytes = 128_000_000;
+
+export function supportedAmong(found: Installations): readonly Installation[] {
+  return [...found.values()].filter((each) => typeof each !== 'string').sort((a, b) => a.name.localeCompare(b.name));
+}
+
+export function demandSupported(found: Installations): void {
+  const obstacle = [...found.values()].find((each) => typeof each === 'string');
+  if (obstacle !== undefined) throw refused(obstacle, text.restore.printRemedy);
+  const hosts = supportedAmong(found);
+  const isTwin = (host: Installation): boolean =>
+    hosts.some((other) => other !== host && (other.name === host.name || sharesUrl(other, host)));
+  if (hosts.some(isTwin)) throw refused(text.restore.twins, text.restore.printRemedy);
+}
+
+/** Works on a copy, because a backup job may overwrite the file between the plan and the upload. */
+export async function openSnapshot(path: string, directory: string): Promise<Snapshot> {
+  const [{ file: name }, file] = [await restorableBackup(path), join(directory, 'snapshot.db')];
+  await copyFile(name, file, constants.COPYFILE_FICLONE);
+  await restorableBackup(file);
+  return { ...(await readSnapshotFile(file)), name };
+}
+
+/** Returns further notes for the plan. */
+export async function checkRestore(
+  { source }: RestorePlan,
+  hosts: RepairHosts,
+  members: readonly Installation[],
+): Promise<readonly string[]> {
+  if (source === null) return [];
+  const { keyMarks } = await savedCluster(source.file);
+  const runner = whoHas({ members, keys: keyMarks, certificates: [] });
+  if (runner.every(isVendor))
+    throw refused(text.unsupported.vendor({ host: members, runner }), text.restore.printRemedy);
+  await demandSpace(hosts, members, (await stat(source.file)).size);
+  return [
+    text.restore.clients[members[0]!.service === null ? 'kubeadm' : keyMarks.length > 0 ? 'kubernetes' : 'other'],
+  ];
+}
+
+export interface Replacement extends Pick<ReplaceRequest, 'targets' | 'inconsistent' | 'disarms'> {
+  /** Applies the rules of a replacement without ssh, which compare the hashes of running members. Returns notes for the plan. */
+  check(): Promise<readonly string[]>;
+}
+
+/** Or the reason why the user has to run the steps. Without a quorum there are no targets, and the controller refuses. */
+export function replacementOf(
+  { wanted, peerUrls }: { readonly wanted: readonly string[]; readonly peerUrls: readonly string[] },
+  evidence: ClusterEvidence | null,
+  hosts: RepairHosts,
+  found: Installations,
+): Replacement | string {
+  if (evidence === null || !hasMajority(evidence)) {
+    const check = (): never => {
+      throw refused(text.replace.noQuorum, text.resume);
+    };
+    return { targets: [], inconsistent: [], disarms: false, check };
+  }
+  demandAccess(evidence);
+  const runner = whoRuns(evidence);
+  if (runner.every(isVendor)) return text.unsupported.vendor({ host: hosts.sites, runner });
+  // A member that has been removed is known only to its host.
+  const words = wanted.map((word) => {
+    const host = supportedAmong(found).find(({ name }) => name === word);
+    const isListed = evidence.members.some(({ name }) => name === word);
+    return host && !isListed && peerUrls.length === 0 ? clusterList([host], host) : word;
+  });
+  const isPlain = evidence.members
+    .flatMap((each) => [each.name, ...each.peerUrls])
+    .every((word) => plainWord.test(word));
+  const targets: (Installation & { formerId: string | null })[] = [];
+  for (const member of findTargets(evidence, words, peerUrls)) {
+    const site = hosts.sites.find((each) => peerUrlsOn(each).join() === member.peerUrls.join());
+    const host = site && isPlain ? found.get(site.name)! : text.unsupported.notNamed({ member });
+    if (typeof host === 'string') return host;
+    targets.push({ ...host, formerId: member.id || null });
+  }
+  const { agreeing, odd } = compareData(evidence);
+  return {
+    targets,
+    inconsistent: odd.map(({ id }) => id),
+    disarms: isCorrupt(evidence) && agreeing.length > 0 && odd.every((member) => lists(targets, member)),
+    check: async () => {
+      const { steps } = replaceProcedure(evidence, words, peerUrls);
+      const blocker = blockerOf(evidence, steps);
+      if (blocker !== null) throw blocked(blocker);
+      await demandSpace(hosts, targets, maxOf(evidence.members.map((each) => statusOf(each)?.dbSizeBytes ?? 0)));
+      return forgetsPromotion(evidence, steps) ? [`${repairs.hint.forgetsPromotion}.`] : [];
+    },
+  };
+}
+
+/** The old data stays on the same disk. */
+async function demandSpace(hosts: RepairHosts, members: readonly Installation[], databaseBytes: number): Promise<void> {
+  for (const member of members) {
+    const facts = { ...member, freeBytes: await hosts.freeBytes(member), neededBytes: databaseBytes + walBytes };
+    if (facts.freeBytes < facts.neededBytes) throw refused(text.noSpace(facts), text.noSpaceRemedy);
+  }
+}

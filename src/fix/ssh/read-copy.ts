@@ -1,0 +1,97 @@
+/** Reads the keys of a snapshot, or of a data directory on a host. Nothing is installed there, so the files are downloaded. */
+import { hash } from 'node:crypto';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { KeyValue } from '../../api/gen/mvccpb/kv.ts';
+import { entriesOf } from '../../archive/entries.ts';
+import type { Unreadable } from '../../archive/entry.ts';
+import { maxOf } from '../../base/extremes.ts';
+import { shellLine } from '../../base/shell-line.ts';
+import { BoltFile } from '../../bolt/bolt-file.ts';
+import { keptRevisions, liveRecords } from '../../bolt/live-keys.ts';
+import { lastOf, writesAfter } from '../../checks/directories/logs.ts';
+import { appliedIndexIn } from '../../collect/data-directory.ts';
+import { withOpenFile } from '../../collect/data-files.ts';
+import { gatherDirectories } from '../../collect/directories.ts';
+import { download } from '../../collect/ssh/transfer.ts';
+import { keyText } from '../../salvage/records.ts';
+import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import type { Copy, KeyState } from '../controller/state.ts';
+import { refused } from '../procedure.ts';
+import { isComplete, withSalvage } from '../salvage-directory.ts';
+import { savedMembersIn } from '../saved-cluster.ts';
+import { writeAtomically } from '../saved-copy.ts';
+
+export function readSnapshotFile(file: string, isWanted?: (key: Uint8Array) => boolean): Promise<Copy> {
+  return withOpenFile(file, ({ fd }) => {
+    const database = BoltFile.open(fd)!;
+    const keys = new Map<number, KeyState>();
+    for (const record of liveRecords(database, isWanted)) {
+      const { key, value, version, lease, create_revision, mod_revision } = KeyValue.decode(record);
+      const [valueHash, hasLease] = [hashOf(value), lease !== 0n];
+      keys.set(hashOf(key), {
+        createRevision: create_revision,
+        modRevision: mod_revision,
+        version,
+        valueHash,
+        hasLease,
+      });
+    }
+    const revision = keptRevisions(database).newest;
+    return {
+      ...{ file, keys, revision, committedRevision: revision, term: 0, index: appliedIndexIn(database) },
+      ...{ clusterId: null, members: savedMembersIn(database), isComplete: true, directory: null },
+    };
+  });
+}
+
+/** 48 bits fit a number, which keeps millions of keys in memory. */
+function hashOf(bytes: Uint8Array): number {
+  return hash('sha1', bytes, 'buffer').readUIntBE(0, 6);
+}
+
+/** `path` on the host has `member`. A salvage applies the WAL, and so finds the writes that the database lacks after a crash. */
+export async function readDirectory(host: string, path: string, file: string): Promise<Copy> {
+  const local = `${file}.d`;
+  await downloadDirectory(host, path, local);
+  const directory = (await gatherDirectories([local]))[0]!;
+  const [log, database] = [directory.log.value, directory.database.value];
+  const copy = await withSalvage(local, null, async (result) => {
+    await writeAtomically(file, result.snapshot(false), () => {});
+    const isGenuine = (key: Uint8Array): boolean => (result.doubts.get(keyText(key)) ?? 'outdated') === 'outdated';
+    return { ...(await readSnapshotFile(file, isGenuine)), isComplete: isComplete(result) };
+  });
+  await rm(local, { recursive: true });
+  // An incomplete salvage invents revisions for the writes that it finds only in the WAL.
+  const puts = [...copy.keys.values()].map(({ modRevision }) => modRevision);
+  const revision = copy.isComplete ? copy.revision : maxOf(puts, database?.revision ?? 1);
+  if (log === null) return { ...copy, directory, revision, committedRevision: revision };
+  const uncommitted = copy.isComplete ? writesAfter(log, Math.max(log.commitIndex, database?.appliedIndex ?? 0)) : 0;
+  // The WAL has the current members, and the database their names and client URLs.
+  const members = log.members[1].map((member) => ({
+    ...{ name: '', ...copy.members.find(({ id }) => id === member.id) },
+    ...member,
+  }));
+  const committedRevision = Math.max(revision - uncommitted, database?.revision ?? 1);
+  return { ...copy, ...lastOf(log), clusterId: log.clusterId, directory, members, revision, committedRevision };
+}
+
+const dataFile = /\/(member\/(?:snap\/(?:db|[\da-f-]+\.snap(?:\.db)?)|wal\/[\da-f-]+\.wal))$/;
+
+async function downloadDirectory(host: string, path: string, to: string): Promise<void> {
+  const archive = `${to}.tar.gz`;
+  await mkdir(join(to, 'member/snap'), { recursive: true });
+  // tar exits with 1 if a file has changed meanwhile, as a WAL does with an election. Unreadable sectors become zeros.
+  const tar = "tar -I 'gzip -1' --exclude='*.tmp' --ignore-failed-read -cf - member";
+  await download(host, `${shellLine(['cd', path])} && { ${tar} || test $? = 1; }`, archive);
+  const onUnreadable = ({ why }: Unreadable): never => {
+    throw refused(text.failed({ host, output: why }), text.resume);
+  };
+  for await (const entry of entriesOf(archive, { wants: () => true, onUnreadable, onBytes() {} })) {
+    const name = dataFile.exec(entry.path)?.[1];
+    if (name === undefined) continue;
+    await mkdir(dirname(join(to, name)), { recursive: true });
+    await writeFile(join(to, name), entry.read());
+  }
+  await rm(archive);
+}

@@ -1,0 +1,171 @@
+/**
+ * What `bench fix --ssh` runs on the hosts of kubeadm and systemd. Each script is one `&&` chain that can be repeated after an
+ * interruption at any point, and none deletes a member's data. `$DATA` is the data directory:
+ *
+ *   member            the data of etcd; after a restore, its file `restored` has the ID
+ *   restored-ID       the next `member`, which is complete once it has that file
+ *   before-ID/member  the data that was moved aside; a replacement adds the file `replaced` next to it
+ */
+import { orStop, shellLine } from '../../base/shell-line.ts';
+import * as kubeadm from '../../checks/repairs/distributions/kubeadm.ts';
+import * as systemd from '../../checks/repairs/distributions/systemd.ts';
+import { etcdHasStopped } from '../../checks/repairs/host-commands.ts';
+import { clusterList } from '../../checks/repairs/initial-cluster.ts';
+import type { NamedMember } from '../../checks/repairs/repair.ts';
+import { formatJournal, type Journal, journalPath } from '../../collect/repair-journal.ts';
+import type { Step } from '../controller/plan.ts';
+import { labelOf, sharesUrl } from '../controller/state.ts';
+
+/** How etcd is installed on a host. */
+export interface Installation extends NamedMember {
+  /** The ssh destination. */
+  readonly host: string;
+  readonly initialCluster: readonly NamedMember[];
+  readonly dataDirectory: string;
+  /** Null for kubeadm's static pod. */
+  readonly service: systemd.Service | null;
+}
+
+export function withData({ dataDirectory }: Installation, lines: readonly string[]): readonly string[] {
+  return [`DATA=${shellLine([dataDirectory])}`, ...lines];
+}
+
+/** Without its volume, the directory only seems to be missing or empty. */
+const isMounted = `findmnt --fstab -nlo TARGET 2>/dev/null | while read -r m; do case "$(readlink -m "$DATA")/" in "\${m%/}"/*) mountpoint -q "$m" || exit; esac; done`;
+
+/** Fails unless the scripts fit this host. It changes nothing. */
+export function preconditionsOn({ service }: Installation): readonly string[] {
+  const isPlain = (path: string): string => `test ! -L "${path}" && ! mountpoint -q "${path}"`;
+  return [
+    ...['flock', 'mountpoint', 'sha256sum', 'tar'].map((tool) =>
+      orStop(`command -v ${tool} >/dev/null`, `${tool} is not installed`),
+    ),
+    orStop(isMounted, 'the volume of the data directory is in /etc/fstab, but is not mounted'),
+    orStop('test -w "$DATA" || test ! -e "$DATA" -a ! -L "$DATA"', 'the data directory is read-only or a broken link'),
+    orStop(
+      ['', '/snap', '/wal'].map((part) => isPlain(`$DATA/member${part}`)).join(' && '),
+      'part of the data is on another volume',
+    ),
+    ...(service ? systemd.isEditable(service) : kubeadm.isEditable),
+  ];
+}
+
+/** Changes with every write to the data. */
+const printStamp = `stat -c '%n %i %s %y' "$DATA"/member/snap/db "$DATA"/member/wal/*.wal 2>/dev/null | sha256sum | cut -c-16`;
+const anyId = '[0-9]'.repeat(14);
+
+/** Commands that each print one fact about the host, or nothing. They change nothing. */
+export function factsOf({ service }: Installation): Readonly<Record<Fact, string>> {
+  const newestKept = (test: string): string =>
+    `for d in "$DATA"/before-${anyId}; do ${test} && echo "\${d##*-}"; done | tail -n 1`;
+  return {
+    stamp: printStamp,
+    created: 'stat -c %y "$DATA/member"',
+    isLocked: `test -e "$DATA/member/snap/db" && { flock -n "$DATA/member/snap/db" true; test $? = 1; } && echo yes`,
+    isStopped: `${service ? systemd.isStopped(service) : kubeadm.isStopped} >/dev/null && echo yes`,
+    hasDropIn: service ? `${systemd.hasDropIn(service)} && echo yes` : ':',
+    stagedId: `cat "$DATA"/restored-${anyId}/restored | tail -n 1`,
+    installedId: 'cat "$DATA/member/restored"',
+    movedId: newestKept('test -d "$d/member"'),
+    keptId: newestKept('test -d "$d/member" -a ! -e "$d/replaced"'),
+    journal: `cat ${journalPath}`,
+  };
+}
+
+export type Fact =
+  | 'stamp'
+  | 'created'
+  | 'isLocked'
+  | 'isStopped'
+  | 'hasDropIn'
+  | 'stagedId'
+  | 'installedId'
+  | 'movedId'
+  | 'keptId'
+  | 'journal';
+
+export function writeJournal(journal: Journal): readonly string[] {
+  const part = `${journalPath}.part`;
+  const write = `${shellLine(['printf', '%s\\n', formatJournal(journal)])} >${part}`;
+  return [write, `sync ${part}`, `mv ${part} ${journalPath}`, `sync "$(dirname ${journalPath})"`];
+}
+
+export interface ScriptContext {
+  readonly id: string;
+  /** Of the cluster that a member joins. */
+  readonly members: readonly NamedMember[];
+  /** Of the data that the decision was based on. */
+  readonly stamp: string;
+}
+
+/** Empty for a step that is a call to etcd. */
+export function scriptOf(kind: Step['do'], host: Installation, context: ScriptContext): readonly string[] {
+  const [{ service }, { id }] = [host, context];
+  const restored = `"$DATA/restored-${id}"`;
+  const start = service ? systemd.start(service) : kubeadm.startControlPlane;
+  switch (kind) {
+    case 'stop':
+      return service ? systemd.stop(service) : kubeadm.stopControlPlane;
+    case 'restart':
+      return start;
+    case 'start':
+      return service ? start : [...start, kubeadm.restartKubelet];
+    // The member gets its new flags before it loses its data, so that not even a reboot makes it found a cluster of its own.
+    case 'clear':
+      return [...joinWith(host, context), createData(host), ...moveAside(context, 'replaced'), 'sync -f "$DATA"'];
+    case 'join':
+      return [...joinWith(host, context), ...start];
+    case 'reset-unit':
+      return service ? systemd.forgetJoin(service) : [];
+    case 'stage':
+      return [createData(host), `mkdir -p -m 700 ${restored} ${restored}/snap ${restored}/wal`];
+    case 'install':
+      return [
+        `test -e ${restored}/restored`,
+        giveToEtcd(host, restored),
+        ...moveAside(context),
+        `mv -T ${restored} "$DATA/member"`,
+        'sync -f "$DATA"',
+        ...(service ? systemd.removeDropIn(service) : []),
+      ];
+    case 'finish':
+      return [`rm -rf "$DATA"/restored-${anyId}`, `rm -f ${journalPath}`];
+    default:
+      return [];
+  }
+}
+
+/** After the upload of the database. The other `files` have a few hundred bytes for each member. */
+export function finishStaging(id: string, files: Readonly<Record<string, Uint8Array>>): readonly string[] {
+  const writes = Object.entries(files).map(
+    ([path, bytes]) => `echo ${Buffer.from(bytes).toString('base64')} | base64 -d >${path}`,
+  );
+  return [`cd "$DATA/restored-${id}"`, 'umask 077', ...writes, 'sync -f .', `echo ${id} >restored`, 'sync -f .'];
+}
+
+function joinWith(host: Installation, { id, members }: ScriptContext): readonly string[] {
+  const others = members.filter((member) => !sharesUrl(member, host));
+  const list = clusterList([...others.map((member) => ({ ...member, name: labelOf(member) })), host], host);
+  return host.service ? systemd.joinWith(host.service, list) : kubeadm.joinWith(list, id);
+}
+
+function createData(host: Installation): string {
+  return `{ test -e "$DATA" || { (umask 022 && mkdir -p -m 700 "$DATA") && ${giveToEtcd(host, '"$DATA"')}; }; }`;
+}
+
+/** A mount point often belongs to root, and is writable for etcd only through its group. */
+function giveToEtcd({ service }: Installation, path: string): string {
+  const likeParent = `chown -R --reference="$DATA" ${path}`;
+  return service ? `${likeParent} && ${systemd.giveToUser(service, path)}` : likeParent;
+}
+
+/** The stamp closes the gap between the observation and the step. */
+function moveAside({ id, stamp }: ScriptContext, mark?: string): readonly string[] {
+  const kept = `"$DATA/before-${id}"`;
+  const move = [`mkdir -p ${kept}`, ...(mark ? [`touch ${kept}/${mark}`] : []), `mv -T "$DATA/member" ${kept}/member`];
+  return [
+    etcdHasStopped(),
+    orStop(`test "$(${printStamp})" = ${shellLine([stamp])}`, 'the data has just changed'),
+    `{ test ! -e "$DATA/member" || { ${move.join(' && ')}; }; }`,
+  ];
+}

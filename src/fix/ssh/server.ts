@@ -1,0 +1,74 @@
+/** The etcd at one address. Unlike a check, a repair must not assume that all servers belong to one cluster. */
+import type { DeepPartial } from '../../api/message.ts';
+import { Maintenance, type UnaryMethod } from '../../api/methods.ts';
+import { sleep } from '../../base/clock.ts';
+import { targetFailure } from '../../client/control.ts';
+import type { User } from '../../client/token-source.ts';
+import { readOnce } from '../../collect/member-reads.ts';
+import { type Answer, type Place, ServerCalls } from '../../collect/server-calls.ts';
+import { failureOf, streamSnapshot } from '../fixed-cluster.ts';
+
+const readMsMax = 2_000;
+const catchUpPolls = 10;
+const pollMs = 100;
+
+export class Server {
+  readonly #place: Place;
+  readonly #calls: ServerCalls;
+
+  constructor(place: Place, user: User | null) {
+    this.#place = place;
+    this.#calls = new ServerCalls(user);
+  }
+
+  /** Its status, if it serves a linearizable read. That proves that its leader has a quorum, and that it has caught up. */
+  async ifServing(): Promise<Answer | null> {
+    const read = await this.#calls.at(this.#place, (server) => readOnce(server, false, readMsMax)).catch(() => null);
+    // etcd checks the token and the CORRUPT alarm only after the quorum has confirmed the read.
+    if (read === null || read.outcome === 'late') return null;
+    if (read.outcome === 'failed' && !read.why?.includes('corrupt cluster')) return null;
+    await this.#calls.login([this.#place]);
+    const answer = await this.#calls.identify(this.#place).catch((thrown: unknown) => {
+      const failure = targetFailure(thrown);
+      if (failure?.code === 'AUTH' && !this.#calls.hasUser) throw failure;
+      return null;
+    });
+    return answer?.list && answer.status.value?.leaderId ? answer : null;
+  }
+
+  /** Needs no quorum, except for a login. Null if it does not respond, and for a learner. */
+  async revision(): Promise<number | null> {
+    const answer = await this.#calls.identify(this.#place).catch(() => null);
+    return answer?.isLearner === false ? (answer.status.value?.revision ?? null) : null;
+  }
+
+  /** Whether this learner applies a new entry of `voter`. A learner rejects reads and logins, and never notices a partition. */
+  async follows(voter: Server, memberId: string): Promise<boolean> {
+    try {
+      await this.#calls.login([voter.#place, this.#place]);
+      await voter.call(Maintenance.Alarm, {}); // goes through the Raft log, and changes nothing
+      const goal = (await voter.call(Maintenance.Status, {})).raftIndex;
+      for (let polls = 0; polls < catchUpPolls; polls++) {
+        const answer = await this.#calls.identify(this.#place);
+        if (answer.memberId === memberId && (answer.status.value?.appliedIndex ?? 0) >= goal) return true;
+        await sleep(pollMs);
+      }
+    } catch {
+      // It is down, or the leader has changed.
+    }
+    return false;
+  }
+
+  async call<Q, R>(method: UnaryMethod<Q, R>, request: DeepPartial<Q>): Promise<R> {
+    try {
+      await this.#calls.login([this.#place]);
+      return await this.#calls.at(this.#place, (server) => server.unary(method, request));
+    } catch (thrown) {
+      throw failureOf(thrown);
+    }
+  }
+
+  snapshot(): AsyncGenerator<Uint8Array> {
+    return streamSnapshot(this.#calls.client(this.#place), this.#place.endpoint.url);
+  }
+}

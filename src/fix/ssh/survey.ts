@@ -1,0 +1,137 @@
+/** Which clusters serve, and which members beside the hosts of `--ssh` can be reached. */
+import type { Member as ListedMember } from '../../api/gen/etcdserverpb/cluster.ts';
+import { groupBy } from '../../base/group-by.ts';
+import type { NamedMember } from '../../checks/repairs/repair.ts';
+import { withSocket } from '../../client/dial.ts';
+import type { Endpoint } from '../../client/endpoint.ts';
+import { isLocal } from '../../collect/ask-servers.ts';
+import type { Host } from '../../collect/host.ts';
+import { hasAddress } from '../../collect/member-hosts.ts';
+import { endpointsOf } from '../../collect/metrics-routes.ts';
+import { peerListAt, unverified } from '../../collect/peer-port.ts';
+import { type Answer, hex } from '../../collect/server-calls.ts';
+import { listOf } from '../../collect/settings.ts';
+import type { ClientRoute } from '../../collect/sources/cluster.ts';
+import { clientUrlsOf } from '../../collect/sources/ssh.ts';
+import type { Site } from '../../collect/ssh/sites.ts';
+import { lists, type Member, type Outsider, type Quorum, sharesUrl } from '../controller/state.ts';
+import { Server } from './server.ts';
+
+export interface Serving {
+  readonly id: string;
+  /** Null if it is on none of the hosts. */
+  readonly host: string | null;
+  readonly server: Server;
+}
+
+export interface ServingCluster extends Pick<Quorum, 'clusterId' | 'members' | 'leaderId'> {
+  readonly revision: number;
+  /** Voters first. */
+  readonly servers: readonly Serving[];
+}
+
+type Voter = Serving & { readonly answer: Answer };
+
+export class Survey {
+  readonly #sites: readonly Site[];
+  readonly #route: ClientRoute;
+  /** Kept for their tokens. */
+  readonly #servers = new Map<string, Server>();
+
+  constructor(sites: readonly Site[], route: ClientRoute) {
+    this.#sites = sites;
+    this.#route = route;
+  }
+
+  /** `known` are members that may run elsewhere. */
+  async clusters(known: readonly Member[]): Promise<readonly ServingCluster[]> {
+    const onHosts = await servingAmong(this.#sites.flatMap((site) => this.#serversOn(site)));
+    const listed = [...known, ...onHosts.flatMap(({ answer }) => answer.list!.map(memberOf))];
+    const urls = listed.filter((member) => !this.#siteOf(member)).flatMap(({ clientUrls = [] }) => clientUrls);
+    const elsewhere = endpointsOf([...new Set(urls)])
+      .filter((endpoint) => !isLocal(endpoint))
+      .map((endpoint) => ({ host: null, server: this.#server(endpoint, this.#route.host!) }));
+    // After --force-new-cluster, only the member list tells two clusters apart.
+    const identityOf = ({ answer }: Voter): string =>
+      [answer.clusterId, ...answer.list!.map(({ ID }) => ID).sort()].join();
+    const groups = groupBy([...onHosts, ...(await servingAmong(elsewhere))], identityOf);
+    return Promise.all([...groups.values()].map((voters) => this.#clusterOf(voters)));
+  }
+
+  async #clusterOf(voters: readonly Voter[]): Promise<ServingCluster> {
+    const { answer, server: voter } = voters[0]!;
+    const members = answer.list!.map(memberOf);
+    const servers: Serving[] = [...voters];
+    for (const learner of members.filter(({ isLearner }) => isLearner)) {
+      const site = this.#siteOf(learner);
+      const [own] = site ? this.#serversOn(site) : [];
+      if (own && (await own.server.follows(voter, learner.id))) servers.push({ ...own, id: learner.id });
+    }
+    const { leaderId, revision } = answer.status.value!;
+    return { clusterId: answer.clusterId, members, leaderId: leaderId!, revision, servers };
+  }
+
+  /** From every host, because a partition may hide a member from only some of them. */
+  async outsiders(known: readonly (NamedMember & Pick<Member, 'clientUrls'>)[]): Promise<readonly Outsider[]> {
+    const distinct = known.filter((member, i) => !lists(known.slice(0, i), member));
+    const probes = distinct.map(async (member): Promise<Outsider[]> => {
+      const [peer] = endpointsOf(member.peerUrls);
+      if (peer === undefined || (await this.#isOnSite(member, peer))) return [];
+      const clientUrls = known.filter((each) => sharesUrl(each, member)).flatMap((each) => each.clientUrls ?? []);
+      const endpoints = [peer, ...endpointsOf([...new Set(clientUrls)]).filter((endpoint) => !isLocal(endpoint))];
+      const attempts = this.#sites.flatMap(({ host }) => endpoints.map((endpoint) => accepts(endpoint, host)));
+      if (!(await Promise.all(attempts)).includes(true)) return [];
+      const list = await peerListAt({ ...this.#route, endpoint: peer });
+      return [{ ...member, cluster: list && { id: list.clusterId, members: list.members.map(memberOf) } }];
+    });
+    return (await Promise.all(probes)).flat();
+  }
+
+  /** At its advertised URL, if it has one. */
+  serverOn(host: string): Server | undefined {
+    return this.#serversOn(this.#sites.find(({ name }) => name === host)!)[0]?.server;
+  }
+
+  /** A member list may have a hostname where the configuration has an address. */
+  async #isOnSite(member: NamedMember, peer: Endpoint): Promise<boolean> {
+    if (this.#siteOf(member)) return true;
+    const addresses = await this.#route.host!.resolve(peer.host ?? '').catch(() => []);
+    return this.#sites.some(
+      (site) =>
+        endpointsOf(peerUrlsOn(site)).some(({ port }) => port === peer.port) &&
+        [peer.host, ...addresses].some((host) => hasAddress(site.host, { host, socketPath: null })),
+    );
+  }
+
+  #siteOf(member: NamedMember): Site | undefined {
+    return this.#sites.find((site) => sharesUrl(member, { peerUrls: peerUrlsOn(site) }));
+  }
+
+  #serversOn(site: Site): readonly Omit<Serving, 'id'>[] {
+    return endpointsOf(clientUrlsOf(site)).map((url) => ({ host: site.name, server: this.#server(url, site.host) }));
+  }
+
+  #server(endpoint: Endpoint, host: Host): Server {
+    const [key, { tls, user }] = [`${host.remote?.name} ${endpoint.url}`, this.#route];
+    if (!this.#servers.has(key)) this.#servers.set(key, new Server({ endpoint, tls, host, isTrusted: true }, user));
+    return this.#servers.get(key)!;
+  }
+}
+
+async function servingAmong(servers: readonly Omit<Serving, 'id'>[]): Promise<readonly Voter[]> {
+  const answers = await Promise.all(servers.map(({ server }) => server.ifServing()));
+  return answers.flatMap((answer, i) => (answer ? { ...servers[i]!, id: answer.memberId, answer } : []));
+}
+
+function accepts(endpoint: Endpoint, host: Host): Promise<boolean> {
+  const options = { ...unverified({ endpoint, host, tls: null }), tls: null };
+  return withSocket(endpoint, options, () => true).catch(() => false);
+}
+
+export function peerUrlsOn({ etcds: [{ settings }] }: Site): readonly string[] {
+  return listOf(settings, 'initial-advertise-peer-urls');
+}
+
+function memberOf({ ID, name, peerURLs, clientURLs, isLearner }: ListedMember): Member {
+  return { id: hex(ID), name, peerUrls: peerURLs, clientUrls: clientURLs, isLearner };
+}
