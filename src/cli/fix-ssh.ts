@@ -43,20 +43,21 @@ export function fixOverSsh(typed: Typed, options: Options, interrupts: Interrupt
     await hosts.lock();
     const route = await routeOverSsh(sites, access, given);
     const settings = { ...options, cluster: new FixedCluster(route), hosts };
-    const needsHosts = kind !== 'space' && kind !== 'defrag';
-    const evidence = await (needsHosts ? settings.cluster.lookIfReachable() : settings.cluster.look());
-    if (evidence !== null) demandKnownVersions(memberVersions(evidence));
-    if (!needsHosts) {
-      demandAccess(evidence!);
+    if (kind === 'space' || kind === 'defrag') {
+      const evidence = await settings.cluster.look();
+      demandKnownVersions(memberVersions(evidence));
+      demandAccess(evidence);
       return offer(
-        (kind === 'space' ? spaceProcedure : defragProcedure)(evidence!),
-        evidence!,
+        (kind === 'space' ? spaceProcedure : defragProcedure)(evidence),
+        evidence,
         settings,
         flags,
         interrupts,
       );
     }
 
+    const evidence = kind === 'replace' ? await settings.cluster.lookIfReachable() : null;
+    if (evidence !== null) demandKnownVersions(memberVersions(evidence));
     const found = await hosts.installations();
     const replacement =
       kind === 'replace' ? replacementOf({ ...options, wanted: subjects }, evidence, hosts, found) : null;

@@ -25,7 +25,13 @@ manual: 'You must run the steps marked "By hand" yourself: {reason}.'
 foreign: etcd on {foreign} is not in the same cluster as etcd on {own}
 foreignRemedy: name the hosts of one cluster, such as --ssh {own}
 loss: '{members} {members|has|have} writes that {survivor} lacks[ ({keys} {keys|key|keys})][, as {others|does|do} {others}]'
-salvageRemedy: the data of {member} is corrupt, but "bench fix salvage" may recover them from a copy; to discard them, add --confirm {word}
+lossRemedy:
+  intact: to keep them, start etcd instead, because enough data for a quorum is intact; to discard them, add --confirm {word}
+  outage: to keep them, run "bench fix restore {flags}" without a snapshot; to discard them, add --confirm {word}
+  diverged: to keep them, run "bench fix restore --from {member} {flags}"; to discard them, add --confirm {word}
+  corrupt: the data of {member} is corrupt, but "bench fix salvage" may recover them from a copy; to discard them, add --confirm {word}
+  serving: save a snapshot of {member} first; to discard them and all further writes, add --confirm {word}
+  unfinished: to keep them, run "bench fix undo {flags}"; to discard them and all further writes, add --confirm {word}
 changed: the data has changed since the plan was made, and writes on {members} could be lost
 
 unsupported:
@@ -72,7 +78,6 @@ replace:
   plan: '{members} will get a fresh copy of the data from the other members.'
   oldData: The old data of {members} stays on disk.
   survivor: the running cluster
-  lossRemedy: to keep them, run "bench fix restore --from {member} {flags}"; to discard them, add --confirm {word}
   foreignRemedy: check the name of the host; to move it to this cluster, first remove it from the other one, empty its data directory, and correct its --initial-cluster
   noQuorum: the cluster has no quorum, so no member can be replaced
   noQuorumRemedy: start or reconnect the members that are down; if their data is lost, run "bench fix restore {flags}"
@@ -105,11 +110,6 @@ restore:
   reachableRemedy: add {members|that host|those hosts} to --ssh, or stop and disable etcd there
   foreign: '{source} is not a snapshot of the cluster on these hosts[ (its members: {saved})]'
   foreignRemedy: check the file; to replace the data of this cluster with it, add --confirm other-cluster
-  lossRemedy:
-    outage: to keep them, run "bench fix restore {flags}" without a snapshot; to discard them, add --confirm {word}
-    diverged: to keep them instead, run "bench fix restore --from {member} {flags}"; to discard them, add --confirm {word}
-    serving: the cluster is serving, so save a snapshot of it first; to discard them and all further writes, add --confirm {word}
-    unfinished: to keep them, run "bench fix undo {flags}"; to discard them and all further writes, add --confirm {word}
   hasQuorum: the cluster has a quorum, so it needs no restore
   hasQuorumRemedy: repair single members with "bench fix replace", or pass a snapshot to roll back
   quorumLacks: the running members have a quorum, but lack writes that {member} has

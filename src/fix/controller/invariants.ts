@@ -5,11 +5,12 @@
 import { keepsQuorum, type Voter } from '../../checks/repairs/quorum-invariant.ts';
 import type { NamedMember } from '../../checks/repairs/repair.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { fingerprintOf, lossOf } from './copies.ts';
+import { fingerprintOf, lossOf, sharesHistory } from './copies.ts';
 import { clustersAmong, isOfOtherCluster } from './membership.ts';
-import type { Plan, Refusal, ReplacePlan, Step } from './plan.ts';
+import type { Discard, Plan, Refusal, ReplacePlan, Step } from './plan.ts';
 import {
   clusterIdOn,
+  type Copy,
   type HostState,
   isStartable,
   labelOf,
@@ -120,10 +121,15 @@ function losesOnlyAgreedData({ plan, state, pending }: Subject): Refusal | null 
     if (own === quorum) return false; // compared once it has stopped
     if (data === null) return hasFiles;
     const agreed = plan.discards.get(host);
-    if (agreed === fingerprintOf(data) || agreed === data.clusterId) return false;
+    if (agreed !== undefined && covers(agreed, data)) return false;
     return survivor === null || lossOf(data, survivor) !== null;
   });
   return changed.length === 0 ? null : { reason: text.changed({ members: changed }), remedy: text.planAgain };
+}
+
+function covers({ data: agreed, isGrowing }: Discard, data: Copy): boolean {
+  if (isGrowing) return agreed.clusterId === data.clusterId && sharesHistory(agreed, data);
+  return fingerprintOf(agreed) === fingerprintOf(data);
 }
 
 function keepsRevision({ plan, pending }: Subject): Refusal | null {
@@ -142,6 +148,12 @@ export function mayRestart(host: HostState, state: State): boolean {
   if (isRestored && reachableMembers(state, journal.details.restore?.omitted ?? []) !== null) return false;
   const own = state.quorums.find(({ members }) => members.some(({ id }) => id === memberIdOn(host)));
   if (own !== undefined) return own.data !== null && lossOf(data, own.data) === null;
-  const peers = state.hosts.filter((other) => lists(data.members, other));
-  return state.quorums.length === 0 && peers.every((other) => [null, data.clusterId].includes(clusterIdOn(other)));
+  const peers = state.hosts.flatMap((other) => (lists(data.members, other) && other.data) || []);
+  return state.quorums.length === 0 && peers.every((other) => canReplicate(data, other));
+}
+
+function canReplicate(one: Copy, other: Copy): boolean {
+  if (other.clusterId === null) return true;
+  const [older, newer] = [one, other].sort((a, b) => a.term - b.term || a.index - b.index);
+  return one.clusterId === other.clusterId && (!newer!.isComplete || lossOf(older!, newer!) === null);
 }

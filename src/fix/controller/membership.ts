@@ -3,23 +3,19 @@ import { groupBy } from '../../base/group-by.ts';
 import type { NamedMember } from '../../checks/repairs/repair.ts';
 import { clusterIdOn, type HostState, lists, memberIdOn, membersOn, type Quorum, sharesUrl } from './state.ts';
 
-/** The hosts by cluster, the largest group first. A host with neither data nor peers fits any cluster, and is left out. */
+/** The hosts by cluster, the largest group first. */
 export function clustersAmong(hosts: readonly HostState[]): readonly (readonly HostState[])[] {
   let groups: (readonly HostState[])[] = [];
-  for (const host of hosts.filter((each) => !isBlank(each))) {
+  for (const host of hosts) {
     const joined = groups.filter((group) => group.some((other) => areTogether(host, other)));
     groups = [...groups.filter((group) => !joined.includes(group)), [...joined.flat(), host]];
   }
   return groups.sort((a, b) => b.length - a.length);
 }
 
-function isBlank(host: HostState): boolean {
-  return host.quorum === null && !host.hasFiles && peersOf(host).length === 0;
-}
-
 /** A sole member may have been restored alone, or started empty, so its configuration tells more than its data. */
 function peersOf(host: HostState): readonly NamedMember[] {
-  const listed = membersOn(host).length > 1 ? membersOn(host) : host.initialCluster;
+  const listed = host.hasFiles && membersOn(host).length > 1 ? membersOn(host) : host.initialCluster;
   return listed.filter((member) => !sharesUrl(member, host));
 }
 
@@ -31,7 +27,9 @@ function areTogether(one: HostState, other: HostState): boolean {
 /** A member list can be outdated: the address may since have been given to a member of another cluster. */
 function isListedBy(host: HostState, other: HostState): boolean {
   const [own, theirs] = [peersOf(host), [other, ...peersOf(other)]];
-  return lists(theirs, host) && (own.length === 0 || own.some((peer) => lists(theirs, peer)));
+  if (own.length > 0) return lists(theirs, host) && own.some((peer) => lists(theirs, peer));
+  // The first node of kubeadm names no peers. Once it has been removed, only the configuration of the others names it.
+  return lists(theirs, host) || (host.quorum === null && lists(other.initialCluster, host));
 }
 
 /** Whether a host that joins `quorum` is taken from another cluster. */

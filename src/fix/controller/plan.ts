@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { NamedMember } from '../../checks/repairs/repair.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { fingerprintOf } from './copies.ts';
 import type { Copy, HostState } from './state.ts';
 
 export interface Invocation {
@@ -20,13 +21,16 @@ interface Common extends Invocation {
   readonly notes: readonly string[];
   /** The hosts that it changes. */
   readonly hosts: readonly string[];
-  /**
-   * By host, the data that may go out of service although it has writes of its own: its fingerprint or, for a cluster that accepts
-   * writes until it is stopped, the cluster ID.
-   */
-  readonly discards: ReadonlyMap<string, string>;
+  /** By host, the data that may go out of service although it has writes of its own. */
+  readonly discards: ReadonlyMap<string, Discard>;
   /** What `--yes` does not cover. */
   readonly risks: readonly Risk[];
+}
+
+export interface Discard {
+  readonly data: Copy;
+  /** Its cluster accepts writes until it is stopped, and those are given up too. */
+  readonly isGrowing: boolean;
 }
 
 export interface Risk extends Refusal {
@@ -103,6 +107,7 @@ export const otherClusterWord = 'other-cluster';
 export const lossWordPattern = /^loss-[\da-f]{6}$/;
 
 /** A command from the shell history must not confirm a loss other than the one that the user has read about. */
-export function lossWord(facts: readonly unknown[]): string {
+export function lossWord(discards: readonly Discard[], context: readonly unknown[]): string {
+  const facts = [context, discards.map(({ data, isGrowing }) => (isGrowing ? data.clusterId : fingerprintOf(data)))];
   return `loss-${createHash('sha256').update(JSON.stringify(facts)).digest('hex').slice(0, 6)}`;
 }

@@ -61,7 +61,7 @@ async function takeSteps(plan: Plan, world: World, waitMsMax: number, done: Step
     const state = await world.observe(renewed.map(({ host }) => host));
     const step = decide(plan, state, done);
     if (world.isInterrupted() && (isRefusal(step) || step.do !== 'finish')) {
-      if (!isRefusal(step) && done.length > 0) await record(plan, state, null, world);
+      if (!isRefusal(step)) await record(plan, state, null, world);
       return 'interrupted';
     }
     const obstacle = isRefusal(step) ? step : await attempt(step, plan, state, done, world);

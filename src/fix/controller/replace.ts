@@ -1,8 +1,9 @@
 /** A replacement: stop, remove, move the data aside, add as a learner, start, promote. */
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { fingerprintOf, lossOf } from './copies.ts';
+import { lossOf } from './copies.ts';
 import { mayRestart, mixedClusters, quorumFor } from './invariants.ts';
 import {
+  type Discard,
   hasRun,
   type Invocation,
   isStopped,
@@ -17,8 +18,13 @@ import { type HostState, lists, type Member, type Quorum, sharesUrl, type State 
 import { stoppedByRepair } from './undo.ts';
 
 export interface ReplaceRequest extends Invocation {
-  /** `formerId` finds a member that moves to a new address. */
-  readonly targets: readonly { readonly host: string; readonly formerId: string | null }[];
+  readonly targets: readonly {
+    readonly host: string;
+    /** Finds a member that moves to a new address. */
+    readonly formerId: string | null;
+    /** The user gave its peer URL, so it may be a new host that nothing else ties to the cluster. */
+    readonly mayBeNew: boolean;
+  }[];
   /** The IDs of running members whose hash differs from that of a majority that has all their keys. */
   readonly inconsistent: readonly string[];
   readonly disarms: boolean;
@@ -26,25 +32,31 @@ export interface ReplaceRequest extends Invocation {
 
 export function planReplacement(request: ReplaceRequest, state: State): ReplacePlan | Refusal {
   const named = state.hosts.filter(({ host }) => request.targets.some((target) => target.host === host));
+  const isNew = ({ host, journal }: HostState): boolean =>
+    request.targets.some((target) => target.host === host && (target.mayBeNew || journal?.command === request.command));
+  const mixed = mixedClusters({ ...state, hosts: state.hosts.filter((host) => !isNew(host)) });
+  if (mixed !== null) return mixed;
   const others = state.quorums.filter(({ members }) => members.some((member) => !lists(named, member)));
   const [quorum, second] = others.length > 0 ? others : state.quorums;
   if (quorum === undefined) return noQuorum(request, state);
   if (second !== undefined || quorumFor(quorum, state) !== quorum)
-    return mixedClusters(state) ?? { reason: text.replace.split, remedy: text.replace.rivalRemedy(request) };
+    return { reason: text.replace.split, remedy: text.replace.rivalRemedy(request) };
 
   const hasJoined = (host: HostState): boolean =>
     host.quorum === quorum && !!host.journal?.details?.steps.includes('join');
   const targets = named.filter((host) => !hasJoined(host));
-  const [formerIds, discards, risks] = [new Map<string, string>(), new Map<string, string>(), [] as Risk[]];
+  const [formerIds, discards, risks] = [new Map<string, string>(), new Map<string, Discard>(), [] as Risk[]];
   for (const host of targets) {
     const id = entryOf(host, quorum)?.id ?? request.targets.find((target) => target.host === host.host)!.formerId;
     if (id !== null) formerIds.set(host.host, id);
-    if (host.quorum === quorum && request.inconsistent.includes(id!)) discards.set(host.host, quorum.clusterId);
-    const loss = host.quorum !== quorum && host.data && quorum.data && lossOf(host.data, quorum.data);
-    if (!loss || !host.data) continue;
-    discards.set(host.host, host.quorum?.clusterId ?? fingerprintOf(host.data));
-    const word = lossWord([quorum.clusterId, discards.get(host.host)]);
-    const remedy = host.data.isComplete ? text.replace.lossRemedy : text.salvageRemedy;
+    if (host.data === null) continue;
+    const discard = { data: host.data, isGrowing: host.quorum !== null };
+    const loss = host.quorum === quorum ? null : quorum.data && lossOf(host.data, quorum.data);
+    if (loss !== null || (host.quorum === quorum && request.inconsistent.includes(id!)))
+      discards.set(host.host, discard);
+    if (loss === null) continue;
+    const word = lossWord([discard], [quorum.clusterId]);
+    const remedy = text.lossRemedy[host.quorum ? 'serving' : host.data.isComplete ? 'diverged' : 'corrupt'];
     const reason = text.loss({ members: [host], keys: loss.keys || null, survivor: text.replace.survivor });
     risks.push({ word, reason, remedy: remedy({ ...request, member: host, word }) });
   }

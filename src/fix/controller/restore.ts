@@ -1,13 +1,13 @@
 /** A restore: copy the data of a new cluster to all hosts, stop them, put it in place, and start them. */
 import { maxOf } from '../../base/extremes.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { fingerprintOf, lossOf, revisionAfterRestore } from './copies.ts';
+import { fingerprintOf, lossOf, revisionAfterRestore, sharesHistory } from './copies.ts';
 import { mixedClusters, reachableMembers } from './invariants.ts';
 import { omittedMembers } from './membership.ts';
 import { hasRun, type Invocation, isRefusal, isStopped, lossWord, notServing, otherClusterWord } from './plan.ts';
-import type { Refusal, RestorePlan, Risk, Step } from './plan.ts';
-import type { Source } from './sources.ts';
-import { type HostState, isStartable, labelOf, type State } from './state.ts';
+import type { Discard, Refusal, RestorePlan, Risk, Step } from './plan.ts';
+import { intactQuorum, type Source } from './sources.ts';
+import { type HostState, isStartable, labelOf, memberIdOn, membersOn, type State } from './state.ts';
 
 /** `origin` identifies what the user asked for, and `source` is what that means now. */
 export function planRestore(
@@ -51,35 +51,44 @@ function lossesOf(
   { flags }: Invocation,
   source: Source,
   { hosts }: State,
-): { readonly discards: ReadonlyMap<string, string>; readonly risks: Risk[] } {
+): { readonly discards: ReadonlyMap<string, Discard>; readonly risks: Risk[] } {
   const quorums = [...new Set(hosts.flatMap(({ quorum }) => quorum ?? []))];
   const unfinished = hosts.flatMap(({ journal }) => (journal && journal.details?.restore !== null ? journal : []));
-  const isRollback = source.isFile && quorums.length === 1 && unfinished.length === 0;
-  const discards = new Map<string, string>();
+  const served = quorums.length === 1 ? quorums[0]!.data : null;
+  const isRollback =
+    source.isFile &&
+    unfinished.length === 0 &&
+    !!served?.keys.size &&
+    (source.isForeign || sharesHistory(served, source.data));
+  const discards = new Map<string, Discard>();
   const losing = hosts.flatMap((host) => {
     const { data } = host;
     if (data === null) return [];
     const quorum = host.quorum ?? quorums.find((each) => each.data !== null && lossOf(data, each.data) === null);
     const [loss, isRolledBack] = [lossOf(data, source.data), isRollback && quorum !== undefined];
-    if (loss !== null || isRolledBack)
-      discards.set(host.host, quorum?.clusterId === data.clusterId ? quorum.clusterId : fingerprintOf(data));
+    const isGrowing = quorum?.clusterId === data.clusterId;
+    if (loss !== null || isRolledBack) discards.set(host.host, { data: isGrowing ? quorum.data! : data, isGrowing });
     return loss === null || isRolledBack ? [] : [{ ...host, data, ...loss }];
   });
   const [worst] = losing.toSorted((a, b) => b.keys - a.keys);
   if (worst === undefined) return { discards, risks: [] };
-  const word = lossWord([fingerprintOf(source.data), [...discards], unfinished.map(({ details }) => details?.id)]);
-  const { lossRemedy: remedies } = text.restore;
-  const isServing = worst.quorum !== null;
-  const remedy = isServing
-    ? remedies[unfinished.length > 0 && source.isFile ? 'unfinished' : 'serving']
-    : worst.data.isComplete
-      ? remedies[source.isFile ? 'outage' : 'diverged']
-      : text.salvageRemedy;
+  const word = lossWord(
+    [...discards.values()],
+    [fingerprintOf(source.data), unfinished.map(({ details }) => details?.id)],
+  );
   const members = losing.filter(({ keys }) => keys === worst.keys);
   const others = losing.filter((each) => !members.includes(each));
   const reason = text.loss({ members, others, keys: worst.keys || null, survivor: source });
-  const facts = { flags, word, member: worst };
-  return { discards, risks: [{ word, reason, remedy: remedy(facts) }] };
+  const remedy = text.lossRemedy[situationOf(worst, source, hosts, unfinished.length > 0)];
+  return { discards, risks: [{ word, reason, remedy: remedy({ flags, word, member: worst }) }] };
+}
+
+/** Decides how the writes of `loser` can be kept. */
+function situationOf(loser: HostState, { isFile }: Source, hosts: readonly HostState[], isUnfinished: boolean) {
+  if (loser.quorum !== null) return isUnfinished && isFile ? 'unfinished' : 'serving';
+  if (!loser.data?.isComplete) return 'corrupt';
+  if (!isFile || hosts.some(({ quorum }) => quorum !== null)) return 'diverged';
+  return intactQuorum(hosts) === null ? 'outage' : 'intact';
 }
 
 /** The interrupted restore, if every host has its data and nothing that the user agreed to has changed. Otherwise null. */
@@ -90,12 +99,15 @@ export function resumedRestore(invocation: Invocation, origin: string, { hosts }
 
   const isUnchanged = ({ journal, stagedId, quorum, data }: HostState): boolean =>
     stagedId === id && quorum === null && (data === null || journal?.details?.discards === fingerprintOf(data));
-  if (!hosts.every((host) => (pending.includes(host) ? isUnchanged(host) : host.quorum !== null || isStartable(host))))
-    return null;
+  const lists = hosts.filter((host) => !pending.includes(host)).map(membersOn);
+  const canServe = (host: HostState): boolean =>
+    (host.quorum !== null || isStartable(host)) &&
+    lists.every((list) => list.some((each) => each.id === memberIdOn(host)));
+  if (!hosts.every((host) => (pending.includes(host) ? isUnchanged(host) : canServe(host)))) return null;
   return {
     ...{ ...invocation, ...restore, kind: 'restore', id, source: null, stopsQuorum: false, risks: [], notes: [] },
     hosts: hosts.map(({ host }) => host),
-    discards: new Map(pending.flatMap(({ host, data }) => (data ? [[host, fingerprintOf(data)] as const] : []))),
+    discards: new Map(pending.flatMap(({ host, data }) => (data ? [[host, { data, isGrowing: false }] as const] : []))),
     summary: text.restore.resuming,
   };
 }

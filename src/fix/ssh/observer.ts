@@ -70,8 +70,7 @@ export class Observer {
     const idle: HostState[] = [];
     for (const each of installations) idle.push(await this.#hostState(each, renewed.includes(each.host)));
 
-    const needsData =
-      kind === 'replace' ? idle.some(({ data }) => data) || this.#clusters.length > 1 : renewed.length === 0;
+    const needsData = renewed.length === 0 || idle.some(({ data }) => data !== null) || this.#clusters.length > 1;
     const quorums: Quorum[] = [];
     for (const cluster of this.#clusters) {
       const data = needsData ? await this.#dataOf(cluster, idle) : null;

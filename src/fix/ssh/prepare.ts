@@ -96,12 +96,12 @@ export function replacementOf(
   const isPlain = evidence.members
     .flatMap((each) => [each.name, ...each.peerUrls])
     .every((word) => plainWord.test(word));
-  const targets: (Installation & { formerId: string | null })[] = [];
-  for (const member of findTargets(evidence, words, peerUrls)) {
+  const targets: (Installation & ReplaceRequest['targets'][number])[] = [];
+  for (const [i, member] of findTargets(evidence, words, peerUrls).entries()) {
     const site = hosts.sites.find((each) => peerUrlsOn(each).join() === member.peerUrls.join());
     const host = site && isPlain ? found.get(site.name)! : text.unsupported.notNamed({ member });
     if (typeof host === 'string') return host;
-    targets.push({ ...host, formerId: member.id || null });
+    targets.push({ ...host, formerId: member.id || null, mayBeNew: peerUrls.length > 0 || wanted[i]!.includes('=') });
   }
   const { agreeing, odd } = compareData(evidence);
   return {

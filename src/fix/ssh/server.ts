@@ -7,6 +7,7 @@ import type { User } from '../../client/token-source.ts';
 import { readOnce } from '../../collect/member-reads.ts';
 import { type Answer, type Place, ServerCalls } from '../../collect/server-calls.ts';
 import { failureOf, streamSnapshot } from '../fixed-cluster.ts';
+import { demandKnownVersions } from '../procedure.ts';
 
 const readMsMax = 2_000;
 const catchUpPolls = 10;
@@ -33,6 +34,7 @@ export class Server {
       if (failure?.code === 'AUTH' && !this.#calls.hasUser) throw failure;
       return null;
     });
+    demandKnownVersions([answer?.status.value?.version]);
     return answer?.list && answer.status.value?.leaderId ? answer : null;
   }
 
