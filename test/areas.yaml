@@ -140,6 +140,22 @@ areas:
     etcd: [3.7.4]
     tests:
       - hosts/systemd
+  ssh-mistakes:
+    etcd: [3.7.4]
+    tests:
+      - hosts/mistakes
+  replay-37:
+    etcd: [3.7.4]
+    tests:
+      - hosts/replay-37
+  replay-35:
+    etcd: [3.5.36, 3.7.4]
+    tests:
+      - hosts/replay-35
+  replay-auth:
+    etcd: [3.7.4]
+    tests:
+      - hosts/replay-auth
   salvage:
     etcd: [3.5.1, 3.6.4, 3.7.4]
     tests:

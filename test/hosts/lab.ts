@@ -59,6 +59,17 @@ export function startBench(args: string) {
   return {
     ended,
     untilLoading: (phase = /warm-up/) => expect.poll(() => stderr, { timeout: 60_000 }).toMatch(phase),
+    /** Presses Ctrl-C as soon as stdout matches. */
+    ctrlCAt(pattern: RegExp) {
+      let stdout = '';
+      child.stdout!.on('data', function onData(chunk) {
+        if (!pattern.test((stdout += chunk))) return;
+        child.stdout!.off('data', onData);
+        // nsenter's only child. A command in the lab would arrive a step too late.
+        process.kill(-Number(readFileSync(`/proc/${child.pid}/task/${child.pid}/children`, 'utf8')), 'SIGINT');
+      });
+      return ended;
+    },
     ctrlC: () => on('laptop', 'kill -INT -- -$(<bench)'),
     kill: () => on('laptop', 'kill -KILL $(<bench)'),
   };

@@ -1,0 +1,12 @@
+/** The controller of `bench fix --ssh`, against random histories of a model. */
+import { expect, it } from 'vitest';
+import { cases, seed } from '../tools/cases.ts';
+import { search } from './model/simulation.ts';
+
+it('holds its invariants, and can always restore in the end', async () => {
+  const numRuns = cases(500, 10_000);
+  const counts = await search({ seed, numRuns });
+  // A controller that refused everything would hold them too.
+  for (const name of ['finished', 'interrupted', 'stuck', 'refused', 'install', 'promote', 'restart'])
+    expect(counts[name], name).toBeGreaterThan(numRuns / 25);
+});

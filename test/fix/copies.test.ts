@@ -1,0 +1,64 @@
+/** The comparison of two copies, with the updates and deletions that the model of test/fix/model leaves out. */
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { lossOf, revisionAfterRestore } from '../../src/fix/controller/copies.ts';
+import type { Copy } from '../../src/fix/controller/state.ts';
+
+const empty: Copy = {
+  ...{ file: '', clusterId: 'a', members: [], revision: 1, committedRevision: 1, term: 2, index: 0 },
+  ...{ keys: new Map(), isComplete: true, directory: null },
+};
+
+/** `a=1` is a put, and `a` a deletion. */
+function after(writes: string, from = empty): Copy {
+  const keys = new Map(from.keys);
+  let { revision } = from;
+  for (const [name, value] of writes.split(' ').map((write) => write.split('='))) {
+    const key = name!.charCodeAt(0);
+    const { createRevision = revision + 1, version = 0 } = keys.get(key) ?? {};
+    if (value === undefined) revision += Number(keys.delete(key));
+    else
+      keys.set(key, {
+        createRevision,
+        modRevision: ++revision,
+        version: version + 1,
+        valueHash: Number(value),
+        hasLease: false,
+      });
+  }
+  return { ...from, keys, revision, committedRevision: revision };
+}
+
+const restored = (copy: Copy) => ({ ...copy, clusterId: 'b', revision: revisionAfterRestore(copy.revision) });
+
+it('finds no loss in any continuation, and one in any return to the past', () => {
+  const writes = fc.array(fc.stringMatching(/^[a-d](=[1-3])?$/)).map((list) => list.join(' '));
+  fc.assert(
+    fc.property(writes, writes, (first, second) => {
+      const older = after(`z=1 ${first}`);
+      const newer = after(second, older);
+      expect(lossOf(older, newer)).toBeNull();
+      expect(lossOf(older, restored(older))).toBeNull();
+      expect(lossOf(newer, older) === null).toBe(newer.revision === older.revision);
+    }),
+    { numRuns: 1_000 },
+  );
+});
+
+it.for([
+  ['a new cluster with the same keys and revisions', after('a=1 b=1'), after('a=2 b=2 c=1'), 2],
+  ['a new cluster that only updates one key', after('a=1 b=1 c=1'), after('a=1 a=2 a=3 a=4 a=1'), 2],
+  ['a new cluster whose first keys are gone', after('a=1'), after('b=1 b c=1'), 1],
+  ['a fork', after('a=1 b=1'), after('a=1 c=1 d=1'), 1],
+  ['a restore of an older backup', after('a=1 b=1'), after('c=1', restored(after('a=1'))), 1],
+  ['a restore from before a deletion', after('a=1 b=1 b'), restored(after('a=1 b=1')), 0],
+  ['the undo of a restore after a deletion', after('b', restored(after('a=1 b=1'))), after('a=1 b=1'), 0],
+] as const)('finds the loss in %s', ([, copy, survivor, keys]) => {
+  expect(lossOf(copy, survivor)).toEqual({ keys });
+});
+
+it('gives up an uncommitted write only for a later term', () => {
+  const deposed = { ...after('a=1 b=1'), committedRevision: 2 };
+  expect(lossOf(deposed, { ...after('a=1 c=1'), term: 3 })).toBeNull();
+  expect(lossOf(deposed, after('a=1'))).toEqual({ keys: 1 });
+});

@@ -1,0 +1,123 @@
+/** What src/fix/ssh does on real hosts, on the model: observe them, and take a step. */
+import type { DirectoryEvidence } from '../../../src/collect/directories.ts';
+import { found, unseen } from '../../../src/collect/seen.ts';
+import type { Plan, Refusal, Step } from '../../../src/fix/controller/plan.ts';
+import type { Copy, HostState, State } from '../../../src/fix/controller/state.ts';
+import { type Disk, type Host, type Hosts, named } from './hosts.ts';
+
+/** In the place of Copy.file. */
+const disks = new WeakMap<Copy['keys'], Disk>();
+
+export const diskOf = ({ keys }: Copy) => disks.get(keys)!;
+
+function directoryOf({ isCorrupt, log, members, revision, clusterId, memberId }: Disk): DirectoryEvidence {
+  const common = { path: memberId, isRunning: false, misfit: null };
+  if (isCorrupt) return { ...common, log: unseen('corrupt'), database: unseen('corrupt') };
+  const all = log.map(({ term }) => term);
+  const terms = [...new Set(all)].map((term) => ({ term, from: all.indexOf(term) + 1, to: all.lastIndexOf(term) + 1 }));
+  const writes = log.flatMap(({ isWrite }, i) => (isWrite ? { from: i + 1, to: i + 1 } : []));
+  return {
+    ...common,
+    log: found({ memberId, clusterId, commitIndex: log.length, terms, writes, members: [members, members] }),
+    database: found({ revision, appliedIndex: log.length, members: [] }),
+  };
+}
+
+export function copyOf(disk: Disk): Copy {
+  const { clusterId, members, revision, writes, log } = disk.isCorrupt
+    ? { clusterId: null, members: [], revision: 1, writes: [], log: [] }
+    : disk;
+  const keys = new Map(
+    writes.map(({ key, revision: at }) => [
+      key,
+      { createRevision: at, modRevision: at, version: 1, valueHash: key, hasLease: false },
+    ]),
+  );
+  disks.set(keys, disk);
+  return {
+    ...{ file: '', clusterId, members, revision, committedRevision: revision, keys },
+    ...{ term: log.at(-1)?.term ?? 0, index: log.length, isComplete: !disk.isCorrupt, directory: directoryOf(disk) },
+  };
+}
+
+export function observe(model: Hosts, ssh: readonly Host[], renewed: readonly string[]): State {
+  const listed = new Set([
+    ...ssh.flatMap(({ founders, disk }) => [
+      ...founders,
+      ...(disk ? copyOf(disk).members : []).map(({ name }) => name),
+    ]),
+  ]);
+  const leaders = model.leaders.filter((leader) => model.followersOf(leader).some(({ name }) => listed.has(name)));
+  const quorums = leaders.map((leader) => ({
+    ...{ clusterId: leader.disk!.clusterId, members: leader.disk!.members, leaderId: leader.disk!.memberId },
+    serving: model.followersOf(leader).map(({ disk }) => disk!.memberId),
+    data: { ...copyOf(leader.disk!), term: Infinity, directory: null },
+  }));
+  const hosts = ssh.map((host): HostState => {
+    const { name, disk, journal, moved } = host;
+    const quorum = quorums[leaders.indexOf(model.leaderOf(host)!)] ?? null;
+    const [aside, kept] = [
+      moved.find(({ id }) => id === journal?.details?.id),
+      moved.findLast((each) => !each.isReplaced),
+    ];
+    const own = disk ? copyOf(disk) : aside ? { ...copyOf(aside.disk), directory: null } : null;
+    return {
+      ...{ ...named(name), host: name, initialCluster: host.founders.map(named), quorum, journal },
+      service: host.isRunning ? 'running' : host.isEnabled ? 'failing' : 'stopped',
+      ...{ memberId: quorum && disk!.memberId, hasFiles: disk !== null, hasDropIn: host.joins },
+      data: quorum?.data ?? (renewed.includes(name) ? null : own),
+      ...{ stagedId: host.staged?.restoredId ?? null, installedId: disk?.restoredId ?? null },
+      kept: kept ? { id: kept.id, data: { ...copyOf(kept.disk), directory: null } } : null,
+    };
+  });
+  const outsiders = model.all
+    .filter((host) => host.isRunning && listed.has(host.name) && !ssh.includes(host))
+    .map(({ name, disk, isPartitioned }) => ({
+      ...named(name),
+      cluster: isPartitioned ? null : { id: disk!.clusterId, members: disk!.members },
+    }));
+  return { hosts, quorums, outsiders };
+}
+
+export function perform(model: Hosts, step: Step, plan: Plan): Refusal | null {
+  if (step.memberId !== undefined) return changeMembers(model, step);
+  const lineage = model.unique();
+  for (const host of step.hosts.map(({ name }) => model.get(name))) {
+    if (step.do === 'stop') host.stop();
+    if (step.do === 'clear' || step.do === 'install') {
+      if (host.disk) host.moved.push({ id: plan.id, disk: host.disk, isReplaced: step.do === 'clear' });
+      host.disk = step.do === 'install' ? host.staged : null;
+      host.joins = step.do === 'clear';
+    }
+    if (step.do === 'install' || step.do === 'finish') host.staged = null;
+    if (step.do === 'restart' || step.do === 'start' || step.do === 'join') host.isEnabled = true;
+    if (step.do === 'reset-unit') host.joins = false;
+    if (step.do === 'finish') host.journal = null;
+    if (step.do === 'stage' && plan.kind === 'restore') {
+      const data = { writes: diskOf(plan.source!).writes, revision: plan.revision, restoredId: plan.id };
+      host.staged = { ...model.found(host.name, plan.hosts, plan.id, lineage), ...data };
+    }
+  }
+  return null;
+}
+
+/** Apart from the limit on learners, it has none of etcd's own safeguards, which `--strict-reconfig-check=false` turns off. */
+function changeMembers(model: Hosts, { do: kind, hosts, memberId }: Step): Refusal | null {
+  const leader = model.leaders.find(({ disk }) => disk!.members.some(({ id }) => id === memberId))!;
+  const { members } = leader.disk!;
+  if (kind === 'add' && members.some(({ isLearner }) => isLearner)) return { reason: 'too many learners', remedy: '' };
+  if (kind === 'add')
+    model.commit(leader, {
+      members: [...members, { ...named(hosts[0]!.name), id: `added-${model.unique()}`, isLearner: true }],
+    });
+  if (kind === 'remove') model.commit(leader, { members: members.filter(({ id }) => id !== memberId) });
+  if (kind === 'promote')
+    model.commit(leader, {
+      members: members.map((each) => (each.id === memberId ? { ...each, isLearner: false } : each)),
+    });
+  if (kind === 'move-leader')
+    model.leaders[model.leaders.indexOf(leader)] = model
+      .followersOf(leader)
+      .find(({ disk }) => disk!.memberId === memberId)!;
+  return null;
+}

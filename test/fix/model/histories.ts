@@ -1,0 +1,74 @@
+/** What can happen to a cluster, and what a tired operator may type. Hosts are indexes, modulo the size of the cluster. */
+import fc from 'fast-check';
+
+export interface Fault {
+  /**
+   * `wipe` empties the data directory, and `foreign` puts that of another cluster there. `bump` is a manual restore that keeps the
+   * IDs. `downgrade` turns the journals into format 1.
+   */
+  readonly do:
+    | ('kill' | 'start' | 'wipe' | 'wipe-and-start' | 'corrupt' | 'foreign' | 'partition' | 'heal')
+    | ('write' | 'backup' | 'bump' | 'downgrade');
+  readonly hosts: readonly number[];
+}
+
+export interface Command {
+  /** `again` repeats the last command from the shell history, with its confirmations. */
+  readonly do: 'replace' | 'restore' | 'restore-from' | 'restore-backup' | 'restore-foreign' | 'undo' | 'again';
+  /** For `replace` and `restore-from`, and for `--ssh` if that is `some`. */
+  readonly hosts: readonly number[];
+  readonly ssh: 'all' | 'some' | 'with-stranger';
+  /** Whether the operator adds the confirmations that the refusals name. */
+  readonly confirms: boolean;
+  /** After that many steps. 0 is at the prompt. */
+  readonly faults: readonly { readonly after: number; readonly fault: Fault }[];
+  /** `crash` and `failure` hit the next step when only its first host has finished. */
+  readonly end: { readonly after: number; readonly by: 'ctrl-c' | 'crash' | 'failure' } | null;
+}
+
+export interface History {
+  readonly size: number;
+  readonly restartsOnFailure: boolean;
+  readonly events: readonly (Fault | Command)[];
+}
+
+function weighted<T extends string>(weights: Record<T, number>) {
+  return fc.constantFrom(...Object.entries<number>(weights).flatMap(([value, n]) => Array<T>(n).fill(value as T)));
+}
+
+const some = fc.uniqueArray(fc.nat(4), { minLength: 1, maxLength: 2 });
+const hosts = fc.oneof({ weight: 4, arbitrary: some }, { weight: 1, arbitrary: fc.constant([0, 1, 2, 3, 4]) });
+const fault = fc.record<Fault>({
+  do: weighted({
+    ...{ write: 8, kill: 6, start: 6, corrupt: 3, partition: 3, heal: 2, wipe: 2, 'wipe-and-start': 3 },
+    ...{ backup: 1, foreign: 1, bump: 1, downgrade: 1 },
+  }),
+  hosts,
+});
+const after = fc.constantFrom(0, 0, 1, 1, 2, 2, 2, 3, 3, 4, 5, 6, 7);
+const command = fc.record<Command>({
+  do: weighted({
+    replace: 5,
+    restore: 4,
+    'restore-backup': 3,
+    again: 4,
+    undo: 3,
+    'restore-from': 1,
+    'restore-foreign': 1,
+  }),
+  hosts: some,
+  ssh: weighted({ all: 8, some: 2, 'with-stranger': 1 }),
+  confirms: fc.boolean(),
+  faults: fc.array(fc.record({ after, fault }), { maxLength: 3 }),
+  end: fc.option(fc.record({ after, by: weighted({ 'ctrl-c': 3, crash: 1, failure: 1 }) }), { freq: 2 }),
+});
+
+export const histories = fc.record<History>({
+  size: fc.constantFrom(3, 3, 3, 3, 3, 5, 2, 1),
+  restartsOnFailure: fc.boolean(),
+  events: fc.array(fc.oneof(fault, fault, command), { maxLength: 30, size: 'max' }),
+});
+
+export function isCommand(event: Fault | Command): event is Command {
+  return 'ssh' in event;
+}

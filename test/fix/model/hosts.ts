@@ -1,0 +1,180 @@
+/**
+ * A small model of hosts that run etcd. Elections and replication take no time, and every write creates a key of its own.
+ * test/hosts/replay.ts compares it with real etcd.
+ */
+import type { Journal } from '../../../src/collect/repair-journal.ts';
+import type { Member } from '../../../src/fix/controller/state.ts';
+
+export interface Write {
+  readonly key: number;
+  readonly revision: number;
+}
+
+/** Immutable, so that a snapshot or a directory that was moved aside is just a reference. */
+export interface Disk {
+  /** What bench cannot see: whose data this is, and which founding of the cluster it comes from. */
+  readonly owner: 'us' | 'others';
+  readonly lineage: number;
+  readonly clusterId: string;
+  readonly memberId: string;
+  readonly members: readonly Member[];
+  readonly log: readonly { readonly term: number; readonly isWrite: boolean }[];
+  readonly writes: readonly Write[];
+  readonly revision: number;
+  readonly isCorrupt?: boolean;
+  readonly restoredId?: string | undefined;
+}
+
+export class Host {
+  /** Whether systemd or the kubelet wants etcd to run. */
+  isEnabled = true;
+  isRunning = false;
+  isPartitioned = false;
+  /** It has `--initial-cluster-state=existing`. */
+  joins = false;
+  disk: Disk | null = null;
+  staged: Disk | null = null;
+  moved: { id: string; disk: Disk; isReplaced: boolean }[] = [];
+  journal: Journal | null = null;
+  readonly name: string;
+  readonly founders: readonly string[];
+
+  constructor(name: string, founders: readonly string[]) {
+    this.name = name;
+    this.founders = founders;
+  }
+
+  stop() {
+    this.isEnabled = this.isRunning = false;
+  }
+}
+
+export const named = (name: string) => ({ name, peerUrls: [`http://${name}:2380`] });
+
+export class Hosts {
+  readonly ours: readonly Host[];
+  /** The sole member of another cluster. */
+  readonly stranger: Host;
+  readonly all: readonly Host[];
+  leaders: Host[] = [];
+  /** Members with the same IDs but different histories have met. Real etcd then panics or mixes them, depending on timing. */
+  isUnpredictable = false;
+  readonly #restartsOnFailure: boolean;
+  readonly #started = new Set<string>();
+  #count = 0;
+
+  constructor(size: number, restartsOnFailure: boolean) {
+    const names = Array.from({ length: size }, (_, i) => `h${i + 1}`);
+    this.ours = names.map((name) => new Host(name, names));
+    this.stranger = new Host(`h${size + 1}`, [`h${size + 1}`]);
+    this.all = [...this.ours, this.stranger];
+    this.#restartsOnFailure = restartsOnFailure;
+    this.settle();
+  }
+
+  unique() {
+    return ++this.#count;
+  }
+
+  get(name: string) {
+    return this.all.find((host) => host.name === name)!;
+  }
+
+  /** As in etcd, the IDs follow from the token and the URLs. */
+  found(name: string, founders: readonly string[], token: string, lineage: number): Disk {
+    return {
+      ...{ owner: name === this.stranger.name ? 'others' : 'us', lineage, writes: [], revision: 1 },
+      ...{ clusterId: `${token}-${founders.join()}`, memberId: `${token}-${name}` },
+      members: founders.map((each) => ({ ...named(each), id: `${token}-${each}`, isLearner: false })),
+      log: [{ term: 1, isWrite: false }],
+    };
+  }
+
+  /** The members that `host` would lead, itself included. */
+  followersOf(host: Host) {
+    const { clusterId, members } = host.disk!;
+    return this.#reachedBy(host).filter(
+      ({ disk }) => disk!.clusterId === clusterId && members.some(({ id }) => id === disk!.memberId),
+    );
+  }
+
+  leaderOf(host: Host) {
+    return this.leaders.find((leader) => this.followersOf(leader).includes(host));
+  }
+
+  commit(leader: Host, change: Partial<Disk>, term = leader.disk!.log.at(-1)!.term) {
+    const followers = this.followersOf(leader);
+    leader.disk = { ...leader.disk!, ...change, log: [...leader.disk!.log, { term, isWrite: 'writes' in change }] };
+    for (const follower of followers) this.#replicate(leader, follower);
+  }
+
+  /** Returns the new key. */
+  write(leader: Host) {
+    const [key, revision] = [this.unique(), leader.disk!.revision + 1];
+    this.commit(leader, { revision, writes: [...leader.disk!.writes, { key, revision }] });
+    return key;
+  }
+
+  /** Starts what is enabled, elects leaders and replicates. */
+  settle() {
+    const lineage = this.unique();
+    const starting = this.all.filter((host) => host.isEnabled && !host.isRunning);
+    for (const host of starting) host.isRunning = host.disk !== null && !host.disk.isCorrupt;
+    for (const host of starting.filter(({ disk }) => disk === null)) {
+      host.disk = this.#firstDisk(host, lineage);
+      host.isRunning = host.disk !== null;
+    }
+    for (const host of this.all.filter((each) => each.isRunning && this.#isRemoved(each))) host.isRunning = false;
+    for (const host of this.all) host.isEnabled = host.isRunning || (host.isEnabled && this.#restartsOnFailure);
+
+    this.leaders = this.leaders.filter((host) => host.isRunning && this.#canLead(host));
+    const termOf = ({ disk }: Host) => disk!.log.at(-1)!.term;
+    const running = this.all.filter(({ isRunning }) => isRunning);
+    for (const host of running.sort((a, b) => termOf(b) - termOf(a) || b.disk!.log.length - a.disk!.log.length)) {
+      const followers = this.followersOf(host);
+      if (followers.some(({ disk }) => disk!.lineage !== host.disk!.lineage)) this.isUnpredictable = true;
+      const isOutvoted = (other: Host) => this.leaderOf(other) || running.indexOf(other) < running.indexOf(host);
+      if (followers.some(isOutvoted) || !this.#canLead(host)) continue;
+      this.leaders.push(host);
+      this.commit(host, {}, termOf(host) + 1);
+    }
+    for (const leader of this.leaders) for (const host of this.followersOf(leader)) this.#replicate(leader, host);
+  }
+
+  #reachedBy(host: Host) {
+    return this.all.filter((each) => each.isRunning && (each === host || !(each.isPartitioned || host.isPartitioned)));
+  }
+
+  #canLead(host: Host) {
+    const voters = host.disk!.members.filter(({ isLearner }) => !isLearner);
+    const voting = this.followersOf(host).filter(({ disk }) => voters.some(({ id }) => id === disk!.memberId));
+    return voting.includes(host) && 2 * voting.length > voters.length;
+  }
+
+  #isRemoved(host: Host) {
+    const { lineage, log, memberId } = host.disk!;
+    return this.#reachedBy(host).some(
+      ({ disk }) =>
+        disk!.lineage === lineage && disk!.log.length >= log.length && disk!.members.every(({ id }) => id !== memberId),
+    );
+  }
+
+  #replicate(leader: Host, host: Host) {
+    host.disk = { ...leader.disk!, memberId: host.disk!.memberId, restoredId: host.disk!.restoredId };
+    this.#started.add(`${host.disk.lineage} ${host.disk.memberId}`);
+  }
+
+  /** Null if etcd exits: "member has already been bootstrapped", or there is nothing to join. */
+  #firstDisk(host: Host, lineage: number): Disk | null {
+    for (const { disk } of this.#reachedBy(host)) {
+      const entry = disk!.members.find(({ name }) => name === host.name);
+      if (entry === undefined) continue;
+      if (this.#started.has(`${disk!.lineage} ${entry.id}`)) return null;
+      if (host.joins) return { ...disk!, memberId: entry.id, restoredId: undefined };
+      if (entry.id === `first-${host.name}`) return this.found(host.name, host.founders, 'first', disk!.lineage);
+    }
+    return host.joins
+      ? null
+      : this.found(host.name, host.founders, 'first', host === this.stranger ? -lineage : lineage);
+  }
+}

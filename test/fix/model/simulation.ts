@@ -1,0 +1,244 @@
+/** Plays a history: the real controller repairs the model, and the judge watches. */
+import assert from 'node:assert';
+import fc from 'fast-check';
+import { Failure } from '../../../src/base/failure.ts';
+import { isRefusal, type Plan, type Refusal, type Risk, type Step } from '../../../src/fix/controller/plan.ts';
+import { reconcile, restartStopped, type World } from '../../../src/fix/controller/reconcile.ts';
+import { planFor, type Request } from '../../../src/fix/controller/request.ts';
+import { copyOf, observe, perform } from './access.ts';
+import { type Command, type Fault, histories, type History, isCommand } from './histories.ts';
+import { type Disk, type Host, Hosts } from './hosts.ts';
+import { type Consent, judge, keysOn } from './judge.ts';
+
+export interface Outcome {
+  /** The command line after `bench fix`. */
+  readonly words: string;
+  readonly end: 'finished' | 'interrupted' | 'refused' | 'stuck';
+  readonly steps: readonly Step[];
+  readonly refusal?: Refusal;
+}
+
+const crash = new Error('bench was killed');
+
+export class Simulation {
+  readonly model: Hosts;
+  readonly trace: string[] = [];
+  #backup: Disk;
+  #last: { command: Command; confirmed: string[] } | null = null;
+  readonly #givenUp = new Set<number>();
+  /** By confirmation word, the clusters that were serving when a refusal named it. */
+  readonly #servingAt = new Map<string, number[]>();
+
+  constructor({ size, restartsOnFailure }: Omit<History, 'events'>) {
+    const model = (this.model = new Hosts(size, restartsOnFailure));
+    for (const leader of model.leaders) model.write(leader);
+    this.#backup = model.ours[0]!.disk!;
+    model.write(model.leaderOf(model.ours[0]!)!);
+  }
+
+  hostsOf({ hosts }: Pick<Fault, 'hosts'>) {
+    return this.model.ours.filter((_, i, all) => hosts.some((each) => each % all.length === i));
+  }
+
+  get leaders() {
+    return this.model.leaders.filter(({ disk }) => disk!.owner === 'us');
+  }
+
+  inject(fault: Fault) {
+    const { model, leaders } = this;
+    for (const host of this.hostsOf(fault)) {
+      if (['kill', 'wipe', 'wipe-and-start', 'corrupt', 'foreign'].includes(fault.do)) host.stop();
+      if (fault.do === 'wipe' || fault.do === 'wipe-and-start') host.disk = null;
+      if (fault.do === 'corrupt') host.disk &&= { ...host.disk, isCorrupt: true };
+      if (fault.do === 'partition' || fault.do === 'heal') host.isPartitioned = fault.do === 'partition';
+      if (fault.do === 'downgrade') host.journal &&= { ...host.journal, details: null };
+      if (fault.do !== 'foreign') continue;
+      const key = model.unique();
+      const founded = model.found(host.name, [host.name, `x${key}`, `y${key}`], `other${key}`, key);
+      host.disk = { ...founded, owner: 'others', writes: [{ key, revision: 2 }], revision: 2 };
+    }
+    if (fault.do === 'backup') this.#backup = leaders[0]?.disk ?? this.#backup;
+    for (const leader of leaders) {
+      if (fault.do === 'write') model.write(leader);
+      if (fault.do === 'bump') model.commit(leader, { revision: leader.disk!.revision + 3e9 });
+    }
+    model.settle();
+    if (fault.do === 'start' || fault.do === 'wipe-and-start')
+      for (const host of this.hostsOf(fault)) host.isEnabled = true;
+    model.settle();
+    this.#note(fault.do, this.hostsOf(fault));
+  }
+
+  async run(typed: Command): Promise<Outcome> {
+    const last = typed.do === 'again' ? this.#last : null;
+    const command = { ...(last?.command ?? typed), faults: typed.faults, end: typed.end };
+    const confirmed = last?.confirmed ?? [];
+    this.#last = { command, confirmed };
+    const { model } = this;
+    const ssh = { all: model.ours, some: this.hostsOf(command), 'with-stranger': model.all }[command.ssh];
+    const request = this.#requestOf(command, ssh, confirmed);
+    const serving = ssh.flatMap((host) => model.leaderOf(host)?.disk!.lineage ?? []);
+    const state = observe(model, ssh, []);
+    let plan = planFor(request, state);
+    for (; typed.confirms && 'word' in plan; plan = planFor(request, state)) {
+      const { word } = plan as Risk;
+      confirmed.push(word);
+      if (!word.startsWith('loss-')) continue;
+      this.#servingAt.set(word, serving);
+      for (const key of keysOn(ssh)) this.#givenUp.add(key);
+    }
+    if (!isRefusal(plan) && !this.#passesCheck(plan)) plan = { reason: 'another member is down', remedy: '' };
+    this.trace.push(`${request.command} ${confirmed.join()}: ${isRefusal(plan) ? plan.reason : plan.summary}`);
+
+    const isRollback =
+      request.kind === 'restore' && request.snapshot !== null && !ssh.some(({ journal }) => journal?.details?.restore);
+    const lineages = [...(isRollback ? serving : []), ...confirmed.flatMap((word) => this.#servingAt.get(word) ?? [])];
+    const consent = {
+      keys: this.#givenUp,
+      lineages,
+      outage: request.kind !== 'replace' && serving.length > 0,
+      words: confirmed,
+    };
+    const [words, steps] = [request.command.replace('bench fix ', ''), [] as Step[]];
+    if (isRefusal(plan)) {
+      if (!('word' in plan)) await restartStopped(request, this.#world({ faults: [], end: null }, ssh, consent, steps));
+      return { words, steps, end: steps.length > 0 ? 'stuck' : 'refused', refusal: plan };
+    }
+    const running = ssh.filter(({ isRunning }) => isRunning);
+    const { end } = await reconcile(plan, this.#world(command, ssh, consent, steps), 20_000).catch(
+      (thrown: unknown) => {
+        if (thrown !== crash && !(thrown instanceof Failure)) throw thrown;
+        return { end: thrown === crash ? ('interrupted' as const) : { reason: 'a step failed', remedy: '' } };
+      },
+    );
+    this.trace.push(`  ${typeof end === 'string' ? end : end.reason}`);
+    for (const key of keysOn(ssh, ({ lineage }) => lineages.includes(lineage))) this.#givenUp.add(key);
+    if (typeof end === 'string') return { words, steps, end };
+    const isReversible =
+      command.faults.every(({ fault }) => ['partition', 'write'].includes(fault.do)) &&
+      !steps.some((step) => step.do === 'remove' || step.do === 'install') &&
+      model.ours.every(({ disk }) => disk?.members === model.ours[0]!.disk?.members);
+    assert(!isReversible || running.every(({ isRunning }) => isRunning), 'a member was left stopped');
+    return { words, steps, end: 'stuck', refusal: end };
+  }
+
+  #requestOf(command: Command, ssh: readonly Host[], confirmed: readonly string[]): Request {
+    const [names, flags] = [
+      this.hostsOf(command).map(({ name }) => name),
+      `--ssh ${ssh.map(({ name }) => name).join()}`,
+    ];
+    const id = String(1e13 + this.model.unique());
+    const invocation = (...words: string[]) => ({
+      command: ['bench fix', ...words, flags].join(' '),
+      flags,
+      id,
+      confirmed,
+    });
+    const restore = { kind: 'restore', snapshot: null, from: null } as const;
+    const fromFile = (name: string, disk: Disk) => {
+      const snapshot = { ...copyOf(disk), name, clusterId: null, term: 0, directory: null };
+      return { ...invocation('restore', name), ...restore, snapshot };
+    };
+    switch (command.do) {
+      case 'replace': {
+        const targets = names.map((host) => ({ host, formerId: null, mayBeNew: false }));
+        return { ...invocation('replace', ...names), kind: 'replace', targets, inconsistent: [], disarms: false };
+      }
+      case 'restore-backup':
+        return fromFile('backup.db', this.#backup);
+      case 'restore-foreign':
+        return fromFile('foreign.db', this.model.stranger.disk!);
+      case 'restore-from':
+        return { ...invocation('restore --from', names[0]!), ...restore, from: names[0]! };
+      case 'undo':
+        return { ...invocation('undo'), kind: 'undo' };
+      default:
+        return { ...invocation('restore'), ...restore };
+    }
+  }
+
+  /** The rule of src/fix/replaceable.ts that the command applies to a plan. */
+  #passesCheck(plan: Plan) {
+    if (plan.kind !== 'replace') return true;
+    const leader = this.model.leaders.find(({ disk }) => disk!.clusterId === plan.clusterId)!;
+    const others = leader.disk!.members.filter(({ name }) => !plan.hosts.includes(name));
+    return others.every(({ name, isLearner }) => !isLearner && this.model.leaderOf(this.model.get(name)) === leader);
+  }
+
+  #world(
+    { faults, end }: Pick<Command, 'faults' | 'end'>,
+    ssh: readonly Host[],
+    consent: Consent,
+    steps: Step[],
+  ): World {
+    const { model } = this;
+    const pending = new Set(faults);
+    let nowMs = 0;
+    return {
+      nowMs: () => nowMs,
+      pause: async () => void (nowMs += 15_000),
+      isInterrupted: () => end?.by === 'ctrl-c' && steps.length >= end.after,
+      record: async ({ name }, journal) => void (model.get(name).journal = journal),
+      observe: async (renewed) => {
+        for (const each of pending) if (each.after <= steps.length && pending.delete(each)) this.inject(each.fault);
+        return observe(model, ssh, renewed);
+      },
+      perform: async (whole, plan) => {
+        const isCut = end !== null && end.by !== 'ctrl-c' && end.after === steps.length && whole.do !== 'restart';
+        const step = isCut ? { ...whole, hosts: whole.hosts.slice(0, 1) } : whole;
+        const verify = judge(model, ssh, step, plan, consent);
+        const rejection = perform(model, step, plan);
+        model.settle();
+        this.#note(`  ${step.do}`, step.hosts);
+        verify();
+        steps.push(step);
+        if (isCut) throw end.by === 'crash' ? crash : new Failure('FIX_STUCK', 'a command failed');
+        return rejection;
+      },
+    };
+  }
+
+  #note(what: string, hosts: readonly { name: string }[]) {
+    const describe = (host: Host) =>
+      `${this.model.leaderOf(host) ? 'serves' : host.isRunning ? 'runs' : 'down'} ${host.disk?.lineage ?? '-'}[${[...keysOn([host])].join()}]`;
+    this.trace.push(
+      `${what} ${hosts.map(({ name }) => name).join()}`.padEnd(32) + this.model.ours.map(describe).join(' | '),
+    );
+  }
+}
+
+/** No history may end in a state that bench cannot repair: once the network and the hosts are ours again, a restore works. */
+async function recover(simulation: Simulation) {
+  const { ours } = simulation.model;
+  simulation.inject({ do: 'heal', hosts: [...ours.keys()] });
+  simulation.inject({ do: 'wipe', hosts: [...ours.keys()].filter((i) => ours[i]!.disk?.owner === 'others') });
+  const { end } = await simulation.run({
+    do: 'restore-backup',
+    hosts: [],
+    ssh: 'all',
+    confirms: true,
+    faults: [],
+    end: null,
+  });
+  assert(end === 'finished' && ours.every(({ journal }) => journal === null), 'a restore was blocked');
+}
+
+/** Rejects with the shortest history that breaks an invariant. Otherwise returns how often each outcome and step occurred. */
+export async function search(options: Pick<fc.Parameters, 'seed' | 'numRuns' | 'endOnFailure'>) {
+  const counts: Record<string, number> = {};
+  const play = async (history: History) => {
+    const simulation = new Simulation(history);
+    try {
+      for (const event of history.events) {
+        const outcome = isCommand(event) ? await simulation.run(event) : simulation.inject(event);
+        for (const name of outcome ? [outcome.end, ...outcome.steps.map((step) => step.do)] : [])
+          counts[name] = (counts[name] ?? 0) + 1;
+      }
+      await recover(simulation);
+    } catch (cause) {
+      throw new Error([String(cause), ...simulation.trace].join('\n'), { cause });
+    }
+  };
+  await fc.assert(fc.asyncProperty(histories, play), { ...options, unbiased: true, includeErrorInReport: true });
+  return counts;
+}

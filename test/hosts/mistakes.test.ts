@@ -1,0 +1,103 @@
+/** `bench fix --ssh`, one ordinary mistake away from the plain cases. */
+import { readFileSync } from 'node:fs';
+import { beforeEach, expect, it } from 'vitest';
+import { change, members, on, startBench, useLab } from './lab.ts';
+import { data, etcdctl, expectExit, fix, install, run, untilServing } from './systemd-cluster.ts';
+
+useLab({ systemd: true });
+
+const done = (words: string, hosts = members) => expectExit(0, fix(`${words} --yes`, hosts).ended);
+const refused = (words: string, hosts = members) => expectExit(2, fix(`${words} --yes`, hosts).ended);
+const interrupted = (words: string, after: RegExp) => expectExit(130, fix(`${words} --yes`).ctrlCAt(after));
+const confirmationIn = (refusal: string) => /--confirm loss-\w+/.exec(refusal)?.[0] ?? expect.fail(refusal);
+const values = (hosts = members) =>
+  [...new Set(hosts.map((host) => etcdctl(host, 'get key --print-value-only')))].join();
+const revision = () => Number(/"Revision" : (\d+)/.exec(etcdctl('h1', 'get key -w fields'))![1]);
+
+beforeEach(async () => {
+  await install();
+  for (const words of ['put key saved', 'snapshot save backup.db', 'put key newer']) etcdctl('h1', words);
+});
+
+it('voids the agreement to a rollback when the cluster has served again', async () => {
+  await interrupted('restore backup.db', /stopped h1/);
+  expect((await startBench('check --ssh h1,h2,h3').ended).stdout).toContain('bench fix undo');
+  run(members, 'start');
+  await untilServing();
+  etcdctl('h1', 'put key newest');
+  expect(await refused('restore backup.db')).toContain('writes that backup.db lacks');
+  etcdctl('h1', 'snapshot save backup.db');
+  await done('restore backup.db');
+  expect(values()).toBe('newest');
+});
+
+it('rolls back during an outage only for the loss that was confirmed, and undoes that', async () => {
+  run(members, 'kill');
+  const outdated = confirmationIn(await refused('restore backup.db --confirm data-loss'));
+  run(members, 'start');
+  await untilServing();
+  etcdctl('h1', 'put key newest');
+  run(members, 'kill');
+  await done(`restore backup.db ${confirmationIn(await refused(`restore backup.db ${outdated}`))}`);
+  expect(values()).toBe('saved');
+  const seen = revision();
+  await done('undo');
+  expect(values()).toBe('newest');
+  expect(revision()).toBeGreaterThan(seen);
+  confirmationIn(await refused('undo'));
+});
+
+it('keeps the only good member, although an empty cluster has its IDs, its key and a higher revision', async () => {
+  run(members, 'kill');
+  run(['h2', 'h3'], 'wipe', 'start');
+  await untilServing(['h2']);
+  for (const words of ['put key default', 'put key default', 'put other x']) etcdctl('h2', words);
+  expect(await refused('replace h1')).toContain('restore --from h1');
+  await done(`restore --from h1 ${confirmationIn(await refused('restore --from h1'))}`);
+  expect(values()).toBe('newer');
+});
+
+it('leaves the host of another cluster alone, and migrates its snapshot only on request', async () => {
+  await install(['h4']);
+  for (const words of ['put key staging', 'snapshot save staging.db']) etcdctl('h4', words);
+  for (const words of ['restore backup.db', 'replace h4=http://192.0.2.4:2380'])
+    expect(await refused(words, [...members, 'h4'])).toContain('not in the same cluster');
+  expect(await refused('restore staging.db')).toContain('--confirm other-cluster');
+  await done('restore staging.db --confirm other-cluster');
+  expect(values([...members, 'h4'])).toBe('staging');
+});
+
+it('restarts the member that it stopped, when the quorum has come to need it', async () => {
+  await interrupted('replace h2', /stopped h2/);
+  run(['h3'], 'kill');
+  expect(await expectExit(1, fix('replace h2 --yes').ended)).toContain('restarted h2');
+  await untilServing(['h1', 'h2']);
+  expect(await refused('replace h2')).toContain('would lose its quorum');
+  await done('replace h3');
+  expect(values()).toBe('newer');
+});
+
+it('keeps the quorum while a new member cannot join', async () => {
+  run(['h2', 'h3'], 'kill');
+  expect(await refused('restore', ['h1'])).toContain('--confirm data-loss');
+  await done('restore --confirm data-loss', ['h1']);
+  run(['h3'], 'partition');
+  await interrupted('replace h3', /started h3/);
+  etcdctl('h1', 'put key newest');
+  run(['h3'], 'heal');
+  await done('replace h2 h3');
+  expect(values()).toBe('newest');
+});
+
+it('plans again after a journal of format 1, with a missing directory and one that belongs to root', async () => {
+  const journal = readFileSync(new URL('../golden/journals/1.txt', import.meta.url), 'utf8');
+  for (const host of members) on(host, `printf '${journal}' >/var/lib/quorumbench-repair`);
+  run(['h2', 'h3'], 'kill', 'wipe');
+  on('h2', `rm -r ${data}`);
+  on('h3', `chown root ${data}; chmod 770 ${data}`);
+  change('h2', `echo '/dev/none ${data} ext4 defaults' >/etc/fstab`, ': >/etc/fstab');
+  expect(await refused('restore')).toContain('is not mounted');
+  on('h2', ': >/etc/fstab');
+  expect(await done('restore')).toContain('is unfinished');
+  expect(values()).toBe('newer');
+});

@@ -1,0 +1,173 @@
+/**
+ * Plays histories of test/fix/model on real hosts. After each event, the command must have ended as in the model, the same members
+ * must serve, and they must have the same keys.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { text } from '../../src/troubles/text/fix-ssh.gen.ts';
+import { type Command, type Fault, histories, isCommand } from '../fix/model/histories.ts';
+import { keysOn } from '../fix/model/judge.ts';
+import { type Outcome, Simulation } from '../fix/model/simulation.ts';
+import { members, on, startBench, useLab } from './lab.ts';
+import { etcdctl, install, run } from './systemd-cluster.ts';
+
+type Event = Fault | Command;
+const cluster = { size: 3, restartsOnFailure: false };
+const exitCodes = { finished: 0, stuck: 1, refused: 2, interrupted: 130 };
+const commandsMax = 3;
+
+/** Faults fall between the commands, because a fault between two real steps would race with the observation. */
+function replayable(events: readonly Event[]) {
+  const kept = events.flatMap((event): Event[] => {
+    if (!isCommand(event)) return ['foreign', 'bump'].includes(event.do) ? [] : [event];
+    return [{ ...event, faults: [], end: event.end && { after: event.end.after || 1, by: 'ctrl-c' } }];
+  });
+  return kept.slice(0, kept.indexOf(kept.filter(isCommand)[commandsMax - 1]!) + 1);
+}
+
+/** It has a fault, two commands that take steps, no wait of ten minutes, and nothing that depends on timing. */
+async function isWorthReplaying(events: readonly Event[]) {
+  const simulation = new Simulation(cluster);
+  const outcomes: Outcome[] = [];
+  for (const event of events) {
+    if (isCommand(event)) outcomes.push(await simulation.run(event));
+    else simulation.inject(event);
+  }
+  const hasFault = events.some((event) =>
+    ['kill', 'corrupt', 'wipe', 'wipe-and-start', 'partition'].includes(event.do),
+  );
+  const dependsOnLeader = outcomes.some(
+    ({ end, steps }) => end === 'interrupted' && steps.at(-1)?.do === 'move-leader',
+  );
+  return (
+    hasFault &&
+    !dependsOnLeader &&
+    !simulation.model.isUnpredictable &&
+    outcomes.filter(({ steps }) => steps.length > 0).length >= 2 &&
+    outcomes.every(({ refusal }) => refusal?.awaits !== 'member')
+  );
+}
+
+export async function replayHistories({
+  binary,
+  seed,
+  hasAuth = false,
+}: {
+  binary: string;
+  seed: number;
+  hasAuth?: boolean;
+}) {
+  const sample: Event[][] = [];
+  for (const { events } of fc.sample(histories, { seed, numRuns: 500, unbiased: true }))
+    if (sample.length < 10 && (await isWorthReplaying(replayable(events)))) sample.push(replayable(events));
+  useLab({ systemd: true });
+  it.for(sample.map((events, i) => ({ events, i })))('history $i ends as in the model', async ({ events }) => {
+    const replay = new Replay(hasAuth ? ' --user root:secret' : '');
+    await replay.setUp(binary);
+    for (const event of events) await replay.play(event);
+  });
+}
+
+class Replay {
+  readonly #simulation = new Simulation(cluster);
+  readonly #user: string;
+  readonly #transcript: string[] = [];
+  #confirmations = '';
+
+  constructor(user: string) {
+    this.#user = user;
+  }
+
+  async setUp(binary: string) {
+    for (const [hosts, file] of [
+      [members, 'backup.db'],
+      [['h4'], 'foreign.db'],
+    ] as const) {
+      await install([...hosts], { binary, restart: 'no' });
+      const host = hosts[0]!;
+      const [first, ...later] = keysOn([this.#simulation.model.get(host)]);
+      if (this.#user) for (const words of ['user add root:secret', 'auth enable']) etcdctl(host, words);
+      for (const words of [`put ${first} x`, `snapshot save ${file}`, ...later.map((key) => `put ${key} x`)])
+        etcdctl(host, words + this.#user);
+    }
+    await this.#compare();
+  }
+
+  async play(event: Event) {
+    await (isCommand(event) ? this.#run(event) : this.#inject(event));
+    await this.#compare();
+  }
+
+  async #inject(fault: Fault) {
+    const { leaders } = this.#simulation;
+    const hosts = this.#simulation.hostsOf(fault).map(({ name }) => name);
+    this.#simulation.inject(fault);
+    switch (fault.do) {
+      case 'write':
+        for (const { name, disk } of leaders) etcdctl(name, `put ${disk!.writes.at(-1)!.key} x${this.#user}`);
+        return;
+      case 'backup':
+        return void (leaders[0] && etcdctl(leaders[0].name, `snapshot save backup.db${this.#user}`));
+      case 'downgrade':
+        for (const host of hosts) on(host, 'sed -i 2d /var/lib/quorumbench-repair 2>/dev/null || true');
+        return;
+      case 'wipe':
+      case 'corrupt':
+        return run(hosts, 'kill', fault.do);
+      case 'wipe-and-start':
+        run(hosts, 'kill', 'wipe', 'start');
+        break;
+      default:
+        run(hosts, fault.do as 'kill' | 'start' | 'partition' | 'heal');
+    }
+    await sleep(1_500); // for a member that cannot start to exit
+  }
+
+  async #run(command: Command) {
+    const { words, end, steps } = await this.#simulation.run(command);
+    if (command.do !== 'again') this.#confirmations = '';
+    for (;;) {
+      const bench = startBench(`fix ${words} --yes${this.#user}${this.#confirmations}`);
+      const last = end === 'interrupted' ? steps.at(-1)! : null;
+      const line =
+        last &&
+        (last.do === 'save' || last.do === 'disarm'
+          ? `saved as \\S*/${last.hosts[0]!.name}`
+          : text.done[last.do](last));
+      const { code, stdout, stderr } = await (line ? bench.ctrlCAt(new RegExp(`\\d\\. ${line}`)) : bench.ended);
+      this.#transcript.push(`$ bench fix ${words}${this.#confirmations}\n${stdout}${stderr}`);
+      const flag = / --confirm \S+/.exec(stderr)?.[0];
+      if (!command.confirms || !flag || this.#confirmations.includes(flag))
+        return expect(code, this.#story()).toBe(exitCodes[end]);
+      this.#confirmations += flag;
+    }
+  }
+
+  async #compare() {
+    const { model } = this.#simulation;
+    const expected = model.all.map((host) => {
+      const isVoter = host.disk?.members.some(({ id, isLearner }) => id === host.disk!.memberId && !isLearner);
+      return model.leaderOf(host) && isVoter ? [...keysOn([host])].map(String).sort() : null;
+    });
+    const served = () => model.all.map(({ name }) => this.#keysServedBy(name));
+    await expect.poll(served, { timeout: 40_000, message: this.#story() }).toEqual(expected);
+  }
+
+  #keysServedBy(host: string) {
+    try {
+      on(host, 'pgrep -x etcd');
+      return (
+        etcdctl(host, `get --prefix '' --keys-only --dial-timeout 1s --command-timeout 1s${this.#user}`).match(
+          /\d+/g,
+        ) ?? []
+      );
+    } catch {
+      return null;
+    }
+  }
+
+  #story() {
+    return [...this.#simulation.trace, ...this.#transcript].join('\n');
+  }
+}

@@ -1,0 +1,71 @@
+/** etcd under the real systemd of the lab. h1 and h4 are configured by flags, h2 by variables and h3 by a file. */
+import { expect, vi } from 'vitest';
+import { etcd37 } from '../tools/releases.ts';
+import { members, on, startBench } from './lab.ts';
+
+export const data = '/mnt/a/etcd';
+export const url = (host: string, port: number) => `http://192.0.2.${host.slice(1)}:${port}`;
+export const etcdctl = (host: string, words: string) =>
+  on('laptop', `${etcd37.etcdctl} --endpoints ${url(host, 2379)} ${words} 2>/dev/null`);
+export const fix = (words: string, hosts = members) => startBench(`fix ${words} --ssh ${hosts.join()}`);
+
+export const scripts = {
+  start: 'systemctl reset-failed; systemctl start --no-block etcd',
+  kill: 'systemctl kill -s KILL etcd 2>/dev/null || true; systemctl stop etcd 2>/dev/null || true',
+  wipe: `rm -rf ${data}/member`,
+  corrupt: `test ! -d ${data}/member || truncate -c -s 100 ${data}/member/{snap/db,wal/*.wal}`,
+  partition: `nft 'table ip cut { chain i { type filter hook input priority 0; iifname eth0 tcp dport 2380 drop; iifname eth0 tcp sport 2380 drop; }; }'`,
+  heal: 'nft flush ruleset',
+};
+
+export function run(hosts: readonly string[], ...names: (keyof typeof scripts)[]) {
+  for (const name of names) for (const host of hosts) on(host, scripts[name]);
+}
+
+function unitOf(host: string, hosts: readonly string[], binary: string) {
+  const settings = Object.entries({
+    name: host,
+    'data-dir': data,
+    'listen-client-urls': url(host, 2379),
+    'advertise-client-urls': url(host, 2379),
+    'listen-peer-urls': url(host, 2380),
+    'initial-advertise-peer-urls': url(host, 2380),
+    'initial-cluster': hosts.map((each) => `${each}=${url(each, 2380)}`).join(),
+    'initial-cluster-state': 'new',
+  });
+  const start = `ExecStart=${binary}`;
+  if (host === 'h1' || host === 'h4')
+    return [start, ...settings.map(([name, value]) => `  --${name} ${value}`)].join(' \\\n');
+  const lines = settings.map(([name, value]) =>
+    host === 'h2' ? `ETCD_${name.toUpperCase().replaceAll('-', '_')}=${value}` : `${name}: ${value}`,
+  );
+  on(host, `echo '${lines.join('\n')}' >/etc/etcd.conf`);
+  return host === 'h2' ? `EnvironmentFile=/etc/etcd.conf\n${start}` : `${start} --config-file /etc/etcd.conf`;
+}
+
+/** Replaces whatever these hosts have with a new, empty cluster. */
+export async function install(hosts = members, { binary = etcd37.etcd, restart = 'on-failure' } = {}) {
+  on('laptop', "sed -i 's/^User guest/User ops/' config");
+  run(hosts, 'kill', 'heal');
+  for (const host of hosts) {
+    const service = `Type=notify\nUser=guest\nRestart=${restart}\nTimeoutStartSec=0\nTimeoutStopSec=10\nStandardOutput=append:/var/log/etcd.log`;
+    const unit = `[Unit]\nDefaultDependencies=no\n[Service]\n${service}\n${unitOf(host, hosts, binary)}`;
+    on(host, `rm -rf ${data} /var/lib/quorumbench-repair /var/log/etcd.log /etc/systemd/system/etcd*`);
+    on(host, `echo '${unit}' >/etc/systemd/system/etcd.service`);
+    await vi.waitFor(() => on(host, 'systemctl daemon-reload'), 10_000);
+  }
+  run(hosts, 'start');
+  await untilServing(hosts);
+}
+
+export async function untilServing(hosts = members) {
+  for (const host of hosts) await vi.waitFor(() => etcdctl(host, 'get key'), 30_000);
+}
+
+/** Returns the output without its line breaks. */
+export async function expectExit(code: number, ended: ReturnType<typeof fix>['ended']) {
+  const result = await ended;
+  if (process.env['SHOW']) console.log(result.stdout, result.stderr);
+  expect(result.code, result.stdout + result.stderr).toBe(code);
+  return (result.stdout + result.stderr).replace(/\s+/g, ' ');
+}

@@ -1,0 +1,33 @@
+/** The checks of src/fix/controller, each removed in turn. */
+import type { PlantedBug } from './planted-bug.ts';
+
+const inFile = (name: string, bugs: readonly (readonly [what: string, good: string, bad: string])[]) =>
+  bugs.map(([what, good, bad]): PlantedBug => ({ what, good, bad, file: `controller/${name}.ts` }));
+
+const invariants = [
+  ...['touchesNoOtherCluster', 'createsNoSecondCluster', 'keepsWorkingQuorum'],
+  ...['hasConfirmations', 'losesOnlyAgreedData', 'keepsRevision'],
+];
+
+export const repairBugs = [
+  ...inFile('invariants', [
+    ...invariants.map((name) => [`${name} is not checked`, `  ${name},\n`, ''] as const),
+    ['a restore stops a quorum that has returned', 'isServing && !plan.stopsQuorum', 'false'],
+    ['a replacement stops a member of a second quorum', 'if (rival)', 'if (false)'],
+    ['a replacement stops a member that the quorum needs', "keepsQuorum(voters, { do: 'stop', id })", 'true'],
+    ['an agreement covers later data', 'fingerprintOf(agreed) === fingerprintOf(data)', 'true'],
+    ['a rollback covers a new cluster with the old ID', ' && sharesHistory(agreed, data)', ''],
+    ['a corrupt member is restarted', ' || !isStartable(host)', ''],
+    ['a member is restarted under a leader that lacks its writes', 'lossOf(data, own.data) === null', 'true'],
+    ['a member is restarted beside another cluster', 'return state.quorums.length === 0 &&', 'return true ||'],
+  ]),
+  ...inFile('replace', [['a learner is promoted unseen', 'if (host.quorum !== quorum) return', 'if (false) return']]),
+  ...inFile('restore', [
+    ['--yes covers a foreign snapshot', 'if (source.isForeign)', 'if (false)'],
+    ['--yes covers a loss during an outage', 'isRollback && quorum !== undefined', 'true'],
+    ['--yes renews a void agreement', 'unfinished.length === 0 &&', ''],
+    ['a restore resumes on changed data', 'journal?.details?.discards === fingerprintOf(data)', 'true'],
+  ]),
+  ...inFile('plan', [['a confirmation fits any loss', 'JSON.stringify(facts)', "''"]]),
+  ...inFile('reconcile', [['stopped members stay stopped', "if (typeof end !== 'string')", 'if (false)']]),
+];
