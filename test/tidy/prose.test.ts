@@ -17,8 +17,8 @@ const quoting = [
   'checks/repairs/distributions/systemd.ts',
   'checks/repairs/distributions/vendors.ts',
   'checks/repairs/host-commands.ts',
-  'fix/ssh/scripts.ts',
   'fix/restore-commands.ts',
+  'fix/ssh/scripts.ts',
 ];
 
 const english = /\b(the|is|are|of|and|it|to|not|a) [a-z]+ [a-z]+|[a-z]+ (the|is|are|of|and|it|to|not) [a-z]+/;
