@@ -518,6 +518,7 @@ const yes = { name: 'yes', value: null, help: 'Apply the plan without asking.' }
 const confirm = {
   name: 'confirm',
   value: 'WHAT,…',
+  repeatable: true,
   help: "Confirm a precondition that bench cannot check: disk-space (there is enough free disk space), copy (you have copied the member's data), no-newer-data (the member has no data that the cluster lacks), or data-loss (you accept losing that data). With --ssh, also other-cluster (the snapshot is from another cluster), or the word loss-ID that a refusal names. --yes confirms none of these.",
 };
 

@@ -62,9 +62,11 @@ export async function runController(request: Request, context: Context): Promise
   interrupts.watch();
   try {
     const { end, done } = await reconcile(plan, world, context.awayMsMax).catch((thrown: unknown) => {
+      progress.line(text.unfinished(request));
       throw afterChange(thrown);
     });
     progress.clear();
+    if (typeof end !== 'string' && done.length > 0) printLine(text.unfinished(request));
     if (typeof end !== 'string') throw (done.length > 0 ? stuck : refused)(end.reason, end.remedy);
     process.stdout.write('\n');
     if (end === 'finished' && plan.kind !== 'abandon')

@@ -10,6 +10,7 @@ import { memberVersions } from '../checks/newer-version.ts';
 import { describeGap } from '../collect/member-artifacts.ts';
 import { hostNamesIn, routeOverSsh, withSites } from '../collect/sources/ssh.ts';
 import type { Request } from '../fix/controller/request.ts';
+import { lists } from '../fix/controller/state.ts';
 import { defragProcedure } from '../fix/defragment.ts';
 import { FixedCluster } from '../fix/fixed-cluster.ts';
 import { demandAccess, demandKnownVersions, refused } from '../fix/procedure.ts';
@@ -36,56 +37,68 @@ export function fixOverSsh(typed: Typed, options: Options, interrupts: Interrupt
   const [kind, ...subjects] = positional;
   printVariables(flags);
   const access = { ...readConnection(flags), ssh: flags.all('ssh'), command: repeatingCommand(typed.words, undefined) };
-  return withSites(access, { user: () => readUser(flags, process.env) }, async (sites, gaps, given) => {
-    if (kind === 'restore' && gaps.length > 0) throw refused(describeGap(gaps[0]!), text.restore.gapRemedy);
-    for (const gap of gaps) printLine(`warning: ${describeGap(gap)}`);
-    const hosts = new RepairHosts(sites);
-    await hosts.lock();
-    const route = await routeOverSsh(sites, access, given);
-    const settings = { ...options, cluster: new FixedCluster(route), hosts };
-    if (kind === 'space' || kind === 'defrag') {
-      const evidence = await settings.cluster.look();
-      demandKnownVersions(memberVersions(evidence));
-      demandAccess(evidence);
-      return offer(
-        (kind === 'space' ? spaceProcedure : defragProcedure)(evidence),
-        evidence,
-        settings,
-        flags,
-        interrupts,
-      );
-    }
+  // Ctrl-C reaches the whole process group, and must not cut a step short.
+  return withSites(
+    { ...access, survivesCtrlC: true },
+    { user: () => readUser(flags, process.env) },
+    async (sites, gaps, given) => {
+      if (kind === 'restore' && gaps.length > 0)
+        throw refused(describeGap(gaps[0]!), text.restore[gaps[0]!.kind === 'no-etcd' ? 'noEtcdRemedy' : 'gapRemedy']);
+      for (const gap of gaps) printLine(`warning: ${describeGap(gap)}`);
+      const hosts = new RepairHosts(sites);
+      await hosts.lock();
+      const route = await routeOverSsh(sites, access, given);
+      const settings = { ...options, cluster: new FixedCluster(route), hosts };
+      if (kind === 'space' || kind === 'defrag') {
+        const evidence = await settings.cluster.look();
+        demandKnownVersions(memberVersions(evidence));
+        demandAccess(evidence);
+        return offer(
+          (kind === 'space' ? spaceProcedure : defragProcedure)(evidence),
+          evidence,
+          settings,
+          flags,
+          interrupts,
+        );
+      }
 
-    const evidence = kind === 'replace' ? await settings.cluster.lookIfReachable() : null;
-    if (evidence !== null) demandKnownVersions(memberVersions(evidence));
-    const found = await hosts.installations();
-    const replacement =
-      kind === 'replace' ? replacementOf({ ...options, wanted: subjects }, evidence, hosts, found) : null;
-    if (typeof replacement === 'string') {
-      const manual = replaceProcedure(evidence!, subjects, options.peerUrls);
-      const notes = [text.manual({ reason: replacement }), ...manual.notes];
-      return offer({ ...manual, notes }, evidence!, settings, flags, interrupts);
-    }
-    if (kind === 'restore' || (kind === 'undo' && supportedAmong(found).length === 0)) demandSupported(found);
+      const evidence = kind === 'replace' ? await settings.cluster.lookIfReachable() : null;
+      if (evidence !== null) demandKnownVersions(memberVersions(evidence));
+      const found = await hosts.installations();
+      const replacement =
+        kind === 'replace' ? replacementOf({ ...options, wanted: subjects }, evidence, hosts, found) : null;
+      if (typeof replacement === 'string') {
+        const manual = replaceProcedure(evidence!, subjects, options.peerUrls);
+        const notes = [text.manual({ reason: replacement }), ...manual.notes];
+        return offer({ ...manual, notes }, evidence!, settings, flags, interrupts);
+      }
+      if (kind === 'restore' || (kind === 'undo' && supportedAmong(found).length === 0)) demandSupported(found);
 
-    const from = flags.text('from');
-    const words = [...positional, ...(from === null ? [] : ['--from', from])];
-    const command = shellLine(['bench', 'fix', ...words, '--ssh', hostNamesIn(access.ssh).toSorted().join()]);
-    const directory = scratchDirectory(command);
-    const snapshot = kind === 'restore' && subjects.length > 0 ? await openSnapshot(subjects[0]!, directory) : null;
-    const invocation = {
-      command,
-      flags: shellLine(connectionWords(access.command)),
-      id: timeOf(new Date()),
-      confirmed: options.confirmed,
-    };
-    const request: Request = replacement
-      ? { ...invocation, ...replacement, kind: 'replace' }
-      : { ...invocation, snapshot, from, kind: kind === 'undo' ? 'undo' : 'restore' };
-    const members = (replacement ? evidence?.members : snapshot?.members) ?? [];
-    const survey = new Survey(sites, route);
-    return runController(request, { ...settings, found, replacement, survey, directory, members, flags, interrupts });
-  });
+      const from = flags.text('from');
+      const words = [...positional, ...(from === null ? [] : ['--from', from])];
+      const command = shellLine(['bench', 'fix', ...words, '--ssh', hostNamesIn(access.ssh).toSorted().join()]);
+      const directory = scratchDirectory(command);
+      const snapshot = kind === 'restore' && subjects.length > 0 ? await openSnapshot(subjects[0]!, directory) : null;
+      const invocation = {
+        command,
+        flags: shellLine(connectionWords(access.command)),
+        id: timeOf(new Date()),
+        confirmed: options.confirmed,
+      };
+      const unseen = [
+        ...gaps.map(({ host }) => host),
+        ...[...found].flatMap(([host, each]) => ('reason' in each ? host : [])),
+      ];
+      const request: Request = replacement
+        ? { ...invocation, ...replacement, kind: 'replace' }
+        : { ...invocation, snapshot, from, unseen, kind: kind === 'undo' ? 'undo' : 'restore' };
+      // The members of another cluster's snapshot are none of our business.
+      const isOwn = snapshot?.members.some((member) => lists(supportedAmong(found), member));
+      const members = (isOwn ? snapshot : evidence)?.members ?? [];
+      const survey = new Survey(sites, route);
+      return runController(request, { ...settings, found, replacement, survey, directory, members, flags, interrupts });
+    },
+  );
 }
 
 /** It holds all keys, so it is private, and lasts only as long as this process. The next run removes what a crash has left. */

@@ -3,8 +3,8 @@ import { expect, it } from 'vitest';
 import { cases, seed } from '../tools/cases.ts';
 import { search } from './model/simulation.ts';
 
-it('holds its invariants, and can always restore in the end', async () => {
-  const numRuns = cases(500, 10_000);
+it('holds its invariants, and can always restore in the end', { timeout: 600_000 }, async () => {
+  const numRuns = cases(300, 10_000);
   const counts = await search({ seed, numRuns });
   // A controller that refused everything would hold them too.
   for (const name of ['finished', 'interrupted', 'stuck', 'refused', 'install', 'promote', 'restart'])

@@ -61,12 +61,13 @@ export function startBench(args: string) {
     untilLoading: (phase = /warm-up/) => expect.poll(() => stderr, { timeout: 60_000 }).toMatch(phase),
     /** Presses Ctrl-C as soon as stdout matches. */
     ctrlCAt(pattern: RegExp) {
-      let stdout = '';
+      let [stdout, pid] = ['', 0];
       child.stdout!.on('data', function onData(chunk) {
+        // lab.sh starts nsenter, which starts bench. A command in the lab would arrive a step too late.
+        pid ||= childOf(childOf(child.pid!));
         if (!pattern.test((stdout += chunk))) return;
         child.stdout!.off('data', onData);
-        // nsenter's only child. A command in the lab would arrive a step too late.
-        process.kill(-Number(readFileSync(`/proc/${child.pid}/task/${child.pid}/children`, 'utf8')), 'SIGINT');
+        process.kill(-pid, 'SIGINT');
       });
       return ended;
     },
@@ -74,6 +75,8 @@ export function startBench(args: string) {
     kill: () => on('laptop', 'kill -KILL $(<bench)'),
   };
 }
+
+const childOf = (pid: number) => Number(execFileSync('pgrep', ['-oP', String(pid)]));
 
 type Files = { 'result.json': RunResult; 'verdict.json': VerdictDocument };
 

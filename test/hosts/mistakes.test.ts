@@ -101,3 +101,25 @@ it('plans again after a journal of format 1, with a missing directory and one th
   expect(await done('restore')).toContain('is unfinished');
   expect(values()).toBe('newer');
 });
+
+it('restarts the other members when it loses a host in the middle of a rollback', async () => {
+  const { ended } = fix('restore backup.db --yes');
+  await expect
+    .poll(() => on('h3', 'cat /var/lib/quorumbench-repair 2>&1 || true'), { timeout: 60_000 })
+    .toContain('"stop"');
+  await expect.poll(() => on('h1', 'systemctl is-active etcd || true'), { timeout: 60_000 }).not.toBe('active');
+  on('h3', 'pkill -KILL -u ops sshd');
+  expect(await expectExit(6, ended)).toContain('bench fix undo');
+  await untilServing(['h1', 'h2']);
+  await done('undo');
+  await untilServing();
+  expect(values()).toBe('newer');
+});
+
+it('saves the data of a member whose files were deleted while it runs', async () => {
+  run(['h2', 'h3'], 'kill', 'wipe');
+  on('h1', `rm ${data}/member/snap/db ${data}/member/wal/*.wal`);
+  confirmationIn(await refused('restore backup.db'));
+  expect(await done('restore')).toContain('saved as');
+  expect(values()).toBe('newer');
+});

@@ -85,7 +85,7 @@ class Replay {
       [['h4'], 'foreign.db'],
     ] as const) {
       await install([...hosts], { binary, restart: 'no' });
-      const host = hosts[0]!;
+      const host = hosts[0];
       const [first, ...later] = keysOn([this.#simulation.model.get(host)]);
       if (this.#user) for (const words of ['user add root:secret', 'auth enable']) etcdctl(host, words);
       for (const words of [`put ${first} x`, `snapshot save ${file}`, ...later.map((key) => `put ${key} x`)])

@@ -26,8 +26,12 @@ export const repairBugs = [
     ['--yes covers a foreign snapshot', 'if (source.isForeign)', 'if (false)'],
     ['--yes covers a loss during an outage', 'isRollback && quorum !== undefined', 'true'],
     ['--yes renews a void agreement', 'unfinished.length === 0 &&', ''],
+    ['the confirmation of one loss becomes a rollback', 'lossWordPattern.test(word)', 'false'],
     ['a restore resumes on changed data', 'journal?.details?.discards === fingerprintOf(data)', 'true'],
   ]),
   ...inFile('plan', [['a confirmation fits any loss', 'JSON.stringify(facts)', "''"]]),
-  ...inFile('reconcile', [['stopped members stay stopped', "if (typeof end !== 'string')", 'if (false)']]),
+  ...inFile('reconcile', [
+    ['stopped members stay stopped', "if (typeof end !== 'string')", 'if (false)'],
+    ['a failed observation prevents the restart', "last?.step.do === 'stop'", 'false'],
+  ]),
 ];

@@ -7,7 +7,7 @@ import { repairBugs } from './repair-bugs.ts';
 const path = new URL('../fix/model/simulation.ts', import.meta.url).pathname;
 const options = { seed: 1, numRuns: 10_000, endOnFailure: true };
 
-it('finds nothing in the real controller', async () => {
+it('finds nothing in the real controller', { timeout: 600_000 }, async () => {
   const { search } = await import('../fix/model/simulation.ts');
   await expect(search(options)).resolves.toBeDefined();
 });

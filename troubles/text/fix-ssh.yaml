@@ -11,6 +11,7 @@ lockLost: the lock on {host} was lost
 needsRoot: use an ssh user with passwordless sudo
 failed: 'a command failed on {host}[: {output}]'
 failedRemedy: correct that, and run the same command again to resume
+faultRemedy: correct that first; the member may then need no repair
 reading: reading the data of {host}
 waiting: 'waiting: {reason}'
 notBack: '{hosts} {hosts|has|have} not joined the cluster'
@@ -24,7 +25,7 @@ noLocalSpaceRemedy: set XDG_STATE_HOME to a directory with more free space
 manual: 'You must run the steps marked "By hand" yourself: {reason}.'
 foreign: etcd on {foreign} is not in the same cluster as etcd on {own}
 foreignRemedy: name the hosts of one cluster, such as --ssh {own}
-loss: '{members} {members|has|have} writes that {survivor} lacks[ ({keys} {keys|key|keys})][, as {others|does|do} {others}]'
+loss: '{members} {members|has|have} writes that {survivor} lacks[ ({keys} {keys|key|keys})][, as {others|does|do} {others}][, and no history in common with it, so {unrelated} may be from another cluster]'
 lossRemedy:
   intact: to keep them, start etcd instead, because enough data for a quorum is intact; to discard them, add --confirm {word}
   outage: to keep them, run "bench fix restore {flags}" without a snapshot; to discard them, add --confirm {word}
@@ -76,6 +77,11 @@ done:
 
 replace:
   plan: '{members} will get a fresh copy of the data from the other members.'
+  resuming: Finish the replacement of {members}, which already {members|has|have} a fresh copy of the data.
+  onlyHost: --ssh names only the host of {member}, which is about to be removed
+  onlyHostRemedy: name the hosts of all members
+  suspicion: the running members look like a new cluster that {member} never joined, so {member} may have the only copy of the data
+  suspicionRemedy: check that the cluster has your keys; if it does, add --confirm no-newer-data
   oldData: The old data of {members} stays on disk.
   survivor: the running cluster
   foreignRemedy: check the name of the host; to move it to this cluster, first remove it from the other one, empty its data directory, and correct its --initial-cluster
@@ -93,7 +99,7 @@ restore:
   plan: Restore {hosts} as a new cluster from {source} ({keys} {keys|key|keys} at revision {revision}).
   resuming: Resume the interrupted restore. The old data has not changed since you agreed to it.
   member: the data of {name}
-  sinceSnapshot: All writes after revision {revision} are lost.[ The cluster is at revision {current}.]
+  sinceSnapshot: All writes after revision {revision} are lost.[ The hosts have revision {current}.]
   noLoss: No acknowledged write is lost.
   unknownLoss: Writes that only the other members had are lost. Their number is unknown.
   keepStopped: Never start {labels} with the old data again. "bench fix replace NAME --ssh HOSTS" adds a member back.
@@ -103,6 +109,7 @@ restore:
     other: Afterwards, restart the clients that cache keys.
   printRemedy: omit --ssh, and pass a snapshot or the data directories, to print the manual steps
   gapRemedy: restore access to that host, or leave it out of --ssh if it is lost
+  noEtcdRemedy: check the name of the host; if you have moved its etcd.yaml away, put it in /etc/kubernetes/stopped
   twins: several hosts have the same member name or peer URL
   omitted: '{labels} {labels|is|are} not on these hosts, and may still be running or have newer writes'
   omittedRemedy: add {labels|that host|those hosts} to --ssh; if {labels|it is|they are} shut down for good, add --confirm data-loss
@@ -138,6 +145,7 @@ undo:
   staysRestored: The restored data stays in place. To return to the data from before the restore, run this command again.
   source: the data in before-{id} on {member}
   note: This undoes the last restore. The data that is in service now stays on disk.
+  unseen: '{unseen} could not be examined, so it is unknown what there is to undo'
   nothing: these hosts have no unfinished repair, and no data that a restore has moved aside
   nothingRemedy: run "bench check {flags}" if something is wrong
   unusable: no directory before-{id} has a complete copy of the old data

@@ -44,7 +44,7 @@ export function collect(request: CheckRequest, context: SourceContext): Promise<
 
 /** Keeps the hosts of `--ssh` connected during `use`. */
 export async function withSites<T>(
-  { ssh, tls }: Pick<CheckRequest, 'ssh' | 'tls'>,
+  { ssh, tls, survivesCtrlC }: Pick<CheckRequest, 'ssh' | 'tls'> & { readonly survivesCtrlC?: boolean },
   dialog: Pick<Dialog, 'user'>,
   use: (sites: Sites, gaps: readonly HostGap[], given: Given) => Promise<T>,
 ): Promise<T> {
@@ -53,7 +53,7 @@ export async function withSites<T>(
   const named = namedTlsFlags((flag) => tls[flag] !== null);
   const connections: SshHost[] = [];
   const survey = async (name: string): Promise<Site | HostGap> => {
-    const connection = await connectSsh(name).catch((thrown: unknown) => {
+    const connection = await connectSsh(name, survivesCtrlC).catch((thrown: unknown) => {
       if (thrown instanceof Failure && names.length > 1) return thrown;
       throw thrown;
     });

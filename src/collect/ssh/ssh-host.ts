@@ -28,8 +28,8 @@ const utilities = ['head', 'tail', 'dd', 'stat', 'readlink'];
 const startMsMax = 30_000;
 
 /** `destination` is `[user@]host`, or an alias from the ssh configuration. Throws a Failure if there is no login. */
-export async function connectSsh(destination: string): Promise<SshHost> {
-  const { login, forwarding } = await inTurn(() => logInWithForwarding(destination));
+export async function connectSsh(destination: string, survivesCtrlC = false): Promise<SshHost> {
+  const { login, forwarding } = await inTurn(() => logInWithForwarding(destination, survivesCtrlC));
   const shell = new RemoteShell(login);
   const close = (): Promise<void> => {
     const closing = shell.close();
@@ -57,14 +57,17 @@ export async function connectSsh(destination: string): Promise<SshHost> {
 }
 
 /** The control socket is deleted as soon as we are connected to it, so that nothing is left even after SIGKILL. */
-async function logInWithForwarding(destination: string): Promise<{ login: Login; forwarding: Forwarding | null }> {
+async function logInWithForwarding(
+  destination: string,
+  survivesCtrlC: boolean,
+): Promise<{ login: Login; forwarding: Forwarding | null }> {
   const directory = controlDirectory();
-  if (directory === null) return { login: await logIn(destination, null), forwarding: null };
+  if (directory === null) return { login: await logIn(destination, null, { survivesCtrlC }), forwarding: null };
   const remove = (): void => rmSync(directory, { recursive: true, force: true });
   process.once('exit', remove);
   try {
     const path = join(directory, 'control');
-    return { login: await logIn(destination, path), forwarding: await Forwarding.attach(path) };
+    return { login: await logIn(destination, path, { survivesCtrlC }), forwarding: await Forwarding.attach(path) };
   } finally {
     process.off('exit', remove);
     remove();

@@ -7,14 +7,14 @@ import { inTurn, logIn, type Login } from './login.ts';
 
 /** Saves the output of a command in a local file. */
 export async function download(destination: string, command: string, path: string): Promise<void> {
-  const login = await inTurn(() => logIn(destination, null));
+  const login = await inTurn(() => logIn(destination, null, { survivesCtrlC: true }));
   login.ssh.stdin.end(`${command}\n`);
   await pipeline(login.ssh.stdout, createWriteStream(path, { mode: 0o600 }));
   await succeeded(login);
 }
 
 export async function upload(destination: string, from: string, to: string): Promise<void> {
-  const login = await inTurn(() => logIn(destination, null));
+  const login = await inTurn(() => logIn(destination, null, { survivesCtrlC: true }));
   // The shell reads ahead, so the data must wait until it has read its command.
   login.ssh.stdin.write(`umask 077; echo; exec cat >${shellLine([to])}\n`);
   await Promise.race([once(login.ssh.stdout, 'data'), login.exited]);

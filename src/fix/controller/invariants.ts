@@ -99,7 +99,7 @@ function keepsWorkingQuorum({ step, plan, state, pending }: Subject): Refusal | 
 
 function votersOf({ members, serving }: Quorum, { hosts }: State): readonly Voter[] {
   return members.flatMap((member): Voter[] => {
-    const isDown = hosts.some((host) => lists([member], host) && host.service !== 'running');
+    const isDown = hosts.some((host) => lists([member], host) && ['failing', 'stopped'].includes(host.service));
     const state = serving.includes(member.id) ? 'voting' : isDown ? 'down' : 'unknown';
     return member.isLearner ? [] : [{ id: member.id, state }];
   });
@@ -143,6 +143,7 @@ function keepsRevision({ plan, pending }: Subject): Refusal | null {
  */
 export function mayRestart(host: HostState, state: State): boolean {
   const { data, journal } = host;
+  if (host.quorum !== null) return !host.isUnlinked;
   if (data === null || !isStartable(host)) return false;
   const isRestored = host.installedId !== null && host.installedId === journal?.details?.id;
   if (isRestored && reachableMembers(state, journal.details.restore?.omitted ?? []) !== null) return false;

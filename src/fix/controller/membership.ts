@@ -1,7 +1,17 @@
 /** Whether the hosts of `--ssh` belong to one cluster, and which of its members they leave out. */
 import { groupBy } from '../../base/group-by.ts';
 import type { NamedMember } from '../../checks/repairs/repair.ts';
-import { clusterIdOn, type HostState, lists, memberIdOn, membersOn, type Quorum, sharesUrl } from './state.ts';
+import { sharesHistory } from './copies.ts';
+import {
+  clusterIdOn,
+  type Copy,
+  type HostState,
+  lists,
+  memberIdOn,
+  membersOn,
+  type Quorum,
+  sharesUrl,
+} from './state.ts';
 
 /** The hosts by cluster, the largest group first. */
 export function clustersAmong(hosts: readonly HostState[]): readonly (readonly HostState[])[] {
@@ -21,13 +31,19 @@ function peersOf(host: HostState): readonly NamedMember[] {
 
 function areTogether(one: HostState, other: HostState): boolean {
   if (clusterIdOn(one) !== null && clusterIdOn(one) === clusterIdOn(other)) return true;
-  return isListedBy(one, other) || isListedBy(other, one);
+  return isListedBy(one, other) || isListedBy(other, one) || (isBlank(one) && isBlank(other));
+}
+
+/** With discovery, not even the configuration names a peer. */
+function isBlank(host: HostState): boolean {
+  return membersOn(host).length === 0 && peersOf(host).length === 0 && !host.data?.keys.size;
 }
 
 /** A member list can be outdated: the address may since have been given to a member of another cluster. */
 function isListedBy(host: HostState, other: HostState): boolean {
   const [own, theirs] = [peersOf(host), [other, ...peersOf(other)]];
-  if (own.length > 0) return lists(theirs, host) && own.some((peer) => lists(theirs, peer));
+  if (own.length > 0)
+    return lists(theirs, host) && own.some((peer) => lists([...theirs, ...other.initialCluster], peer));
   // The first node of kubeadm names no peers. Once it has been removed, only the configuration of the others names it.
   return lists(theirs, host) || (host.quorum === null && lists(other.initialCluster, host));
 }
@@ -38,16 +54,16 @@ export function isOfOtherCluster(host: HostState, { clusterId, members }: Quorum
   return peersOf(host).length > 0 || (host.quorum !== null && !lists(members, host));
 }
 
-/** By the newest member list of each cluster on the hosts. Without any, by their configuration and by `saved`. */
-export function omittedMembers(hosts: readonly HostState[], saved: readonly NamedMember[]): readonly NamedMember[] {
+/** By the newest member list of each cluster on the hosts. If their data is lost, also by their configuration and by `source`. */
+export function omittedMembers(hosts: readonly HostState[], source: Copy | null): readonly NamedMember[] {
   const listing = hosts.filter((host) => membersOn(host).length > 0);
   const newestFirst = listing.sort((a, b) => (b.data?.index ?? 0) - (a.data?.index ?? 0));
   const current = [...groupBy(newestFirst, clusterIdOn).values()].flatMap(([host]) => membersOn(host!));
-  const members =
-    current.length > 0
-      ? current.filter(({ id }) => !hosts.some((host) => memberIdOn(host) === id))
-      : [...saved, ...hosts.flatMap(({ initialCluster }) => initialCluster)];
-  return members
+  const hasHistory = listing.some(({ data }) => data?.keys.size && (source === null || sharesHistory(data, source)));
+  const former = hasHistory
+    ? []
+    : [...(source?.members ?? []), ...hosts.flatMap(({ initialCluster }) => initialCluster)];
+  return [...current.filter(({ id }) => !hosts.some((host) => memberIdOn(host) === id)), ...former]
     .filter((member) => !lists(hosts, member) && !hosts.some(({ name }) => name === member.name))
     .filter((member, i, all) => !lists(all.slice(0, i), member))
     .map(({ name, peerUrls }) => ({ name, peerUrls }));

@@ -16,7 +16,7 @@ export function outlineOf(plan: Plan, state: State): readonly Step[] {
       const [isPending, formerId] = [pending.includes(host), plan.formerIds.get(host.host)];
       const isLearner = entryOf(host, quorum)?.isLearner === true;
       const kinds = [
-        ['save', isPending && host.quorum === quorum && !isLearner],
+        ['save', isPending && (host.isUnlinked || (host.quorum === quorum && !isLearner))],
         ['move-leader', quorum.leaderId === formerId],
         ['stop', isPending],
         ['remove', formerId !== undefined],

@@ -4,6 +4,7 @@ import type { Journal } from '../../collect/repair-journal.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { fingerprintOf } from './copies.ts';
 import { decide } from './decide.ts';
+import { mayRestart } from './invariants.ts';
 import { type Invocation, isRefusal, type Plan, type Refusal, type Step } from './plan.ts';
 import type { HostState, State } from './state.ts';
 import { planAbandonment, stoppedByRepair } from './undo.ts';
@@ -30,28 +31,45 @@ const electionMsMax = 20_000;
 /** Beyond this, something else keeps reverting the step. */
 const repeatsMax = 3;
 
+/** A step that has begun, whether or not it succeeded, and the state that it was decided on. */
+interface Attempt {
+  readonly step: Step;
+  readonly state: State;
+}
+
 /** A repair that cannot go on restarts what it has stopped. After an interrupt it does not, because the user may want to resume. */
 export async function reconcile(plan: Plan, world: World, waitMsMax: number): Promise<Result> {
-  const done: Step[] = [];
-  const end = await takeSteps(plan, world, waitMsMax, done).catch(async (thrown: unknown) => {
-    await restartStopped(plan, world);
+  const [done, attempts]: [Step[], Attempt[]] = [[], []];
+  const perform: World['perform'] = (step, _, state) => {
+    attempts.push({ step, state });
+    return world.perform(step, plan, state);
+  };
+  const end = await takeSteps(plan, { ...world, perform }, waitMsMax, done).catch(async (thrown: unknown) => {
+    await restartStopped(plan, world, attempts.at(-1));
     throw thrown;
   });
-  if (typeof end !== 'string') await restartStopped(plan, world);
+  if (typeof end !== 'string') await restartStopped(plan, world, attempts.at(-1));
   return { end, done };
 }
 
-/** Returns whether it restarted any. Its own failure must not hide why the repair ended. */
-export async function restartStopped(invocation: Invocation, world: World): Promise<boolean> {
-  try {
-    const state = await world.observe([]);
-    const plan = planAbandonment(invocation, state, false);
-    const step = decide(plan, state, []);
-    return !isRefusal(step) && step.do === 'restart' && (await world.perform(step, plan, state)) === null;
-  } catch (thrown) {
-    if (thrown instanceof Failure) return false;
-    throw thrown;
-  }
+/**
+ * Returns whether it restarted any member. A lost host or a full local disk prevents the observation. A stop that nothing has
+ * followed is taken back even then. No failure here may hide why the repair ended.
+ */
+export async function restartStopped(invocation: Invocation, world: World, last?: Attempt): Promise<boolean> {
+  const observed = await world.observe([]).catch(() => null);
+  const state = observed ?? (last?.step.do === 'stop' ? last.state : null);
+  if (state === null) return false;
+  const plan = planAbandonment(invocation, state, false);
+  const wasUp = (host: HostState): boolean => host.service !== 'stopped' && mayRestart(host, state);
+  const step = observed ? decide(plan, state, []) : ({ do: 'restart', hosts: last!.step.hosts.filter(wasUp) } as const);
+  if (isRefusal(step) || step.do !== 'restart') return false;
+  const results = await Promise.allSettled(
+    step.hosts.map((host) => world.perform({ ...step, hosts: [host] }, plan, state)),
+  );
+  for (const result of results)
+    if (result.status === 'rejected' && !(result.reason instanceof Failure)) throw result.reason;
+  return results.some(({ status }) => status === 'fulfilled');
 }
 
 async function takeSteps(plan: Plan, world: World, waitMsMax: number, done: Step[]): Promise<Result['end']> {

@@ -24,6 +24,8 @@ export interface ReplaceRequest extends Invocation {
     readonly formerId: string | null;
     /** The user gave its peer URL, so it may be a new host that nothing else ties to the cluster. */
     readonly mayBeNew: boolean;
+    /** Why the cluster looks as if it had formed anew without this member; null if it does not. */
+    readonly suspicion: string | null;
   }[];
   /** The IDs of running members whose hash differs from that of a majority that has all their keys. */
   readonly inconsistent: readonly string[];
@@ -42,30 +44,44 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
   if (second !== undefined || quorumFor(quorum, state) !== quorum)
     return { reason: text.replace.split, remedy: text.replace.rivalRemedy(request) };
 
+  const isInconsistent = (host: HostState): boolean =>
+    host.quorum === quorum && request.inconsistent.includes(host.memberId!);
   const hasJoined = (host: HostState): boolean =>
-    host.quorum === quorum && !!host.journal?.details?.steps.includes('join');
-  const targets = named.filter((host) => !hasJoined(host));
+    host.quorum === quorum && !isInconsistent(host) && !!host.journal?.details?.steps.includes('join');
   const [formerIds, discards, risks] = [new Map<string, string>(), new Map<string, Discard>(), [] as Risk[]];
-  for (const host of targets) {
-    const id = entryOf(host, quorum)?.id ?? request.targets.find((target) => target.host === host.host)!.formerId;
-    if (id !== null) formerIds.set(host.host, id);
-    if (host.data === null) continue;
-    const discard = { data: host.data, isGrowing: host.quorum !== null };
-    const loss = host.quorum === quorum ? null : quorum.data && lossOf(host.data, quorum.data);
-    if (loss !== null || (host.quorum === quorum && request.inconsistent.includes(id!)))
-      discards.set(host.host, discard);
-    if (loss === null) continue;
-    const word = lossWord([discard], [quorum.clusterId]);
-    const remedy = text.lossRemedy[host.quorum ? 'serving' : host.data.isComplete ? 'diverged' : 'corrupt'];
-    const reason = text.loss({ members: [host], keys: loss.keys || null, survivor: text.replace.survivor });
-    risks.push({ word, reason, remedy: remedy({ ...request, member: host, word }) });
+  for (const host of named.filter((each) => !hasJoined(each))) {
+    const { formerId, suspicion } = request.targets.find((target) => target.host === host.host)!;
+    const former = entryOf(host, quorum) ?? quorum.members.find(({ id }) => id === formerId);
+    if (former !== undefined) formerIds.set(host.host, former.id);
+    const formerHost = former && state.hosts.find((each) => sharesUrl(each, former));
+    const losses = [...new Set([host, formerHost ?? host])].flatMap((each) => riskOfLoss(each, quorum, request) ?? []);
+    if (host.data && (losses.length > 0 || isInconsistent(host))) discards.set(host.host, discardOf(host));
+    risks.push(...losses);
+    // A missing key usually counts as deleted.
+    const isCleared =
+      formerHost && [...(formerHost.data?.keys.keys() ?? [])].every((key) => quorum.data?.keys.has(key));
+    if (suspicion !== null && losses.length === 0 && !isCleared)
+      risks.push({ word: 'no-newer-data', reason: suspicion, remedy: text.replace.suspicionRemedy });
   }
   return {
     ...{ ...request, kind: 'replace', clusterId: quorum.clusterId, formerIds, discards, risks },
     hosts: named.map(({ host }) => host),
-    summary: text.replace.plan({ members: named }),
+    summary: text.replace[named.every(hasJoined) ? 'resuming' : 'plan']({ members: named }),
     notes: [text.replace.oldData({ members: named })],
   };
+}
+
+function riskOfLoss(host: HostState, quorum: Quorum, { flags }: Invocation): Risk | null {
+  const loss = host.quorum !== quorum && host.data && quorum.data && lossOf(host.data, quorum.data);
+  if (!loss) return null;
+  const word = lossWord([discardOf(host)], [quorum.clusterId]);
+  const remedy = text.lossRemedy[host.quorum ? 'serving' : host.data?.isComplete ? 'diverged' : 'corrupt'];
+  const reason = text.loss({ members: [host], keys: loss.keys || null, survivor: text.replace.survivor });
+  return { word, reason, remedy: remedy({ flags, member: host, word }) };
+}
+
+function discardOf({ data, quorum }: HostState): Discard {
+  return { data: data!, isGrowing: quorum !== null };
 }
 
 function noQuorum({ flags }: Invocation, state: State): Refusal {
@@ -116,7 +132,8 @@ export function nextOfReplacement(plan: ReplacePlan, state: State, done: readonl
 function nextToLeave(host: HostState, plan: ReplacePlan, quorum: Quorum, done: readonly Step[]): Step {
   const [hosts, memberId] = [[host], plan.formerIds.get(host.host)!];
   const voters = quorum.members.filter(({ id, isLearner }) => !isLearner && quorum.serving.includes(id));
-  if (voters.some(({ id }) => id === memberId) && !hasRun(done, 'save', host)) return { do: 'save', hosts, memberId };
+  if ((host.isUnlinked || voters.some(({ id }) => id === memberId)) && !hasRun(done, 'save', host))
+    return { do: 'save', hosts };
   const others = voters.filter(({ id }) => id !== memberId);
   const successor = others.find(({ id }) => ![...plan.formerIds.values()].includes(id)) ?? others[0];
   if (quorum.leaderId === memberId && successor) return { do: 'move-leader', hosts, memberId: successor.id };

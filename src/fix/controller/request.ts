@@ -7,12 +7,12 @@ import { planReplacement, type ReplaceRequest } from './replace.ts';
 import { planRestore, resumedRestore } from './restore.ts';
 import { fromMember, fromNewest, fromSnapshot, intactQuorum, type Snapshot } from './sources.ts';
 import type { State } from './state.ts';
-import { planAbandonment, planUndo, stoppedByRepair } from './undo.ts';
+import { planAbandonment, planUndo, stoppedByRepair, type UndoRequest } from './undo.ts';
 
 export type Request =
   | (ReplaceRequest & { readonly kind: 'replace' })
   | (Invocation & { readonly kind: 'restore'; readonly snapshot: Snapshot | null; readonly from: string | null })
-  | (Invocation & { readonly kind: 'undo' });
+  | (UndoRequest & { readonly kind: 'undo' });
 
 /** A plan whose first step would be refused is not worth showing. */
 export function planFor(request: Request, state: State): Plan | Refusal {

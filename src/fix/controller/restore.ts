@@ -4,7 +4,16 @@ import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { fingerprintOf, lossOf, revisionAfterRestore, sharesHistory } from './copies.ts';
 import { mixedClusters, reachableMembers } from './invariants.ts';
 import { omittedMembers } from './membership.ts';
-import { hasRun, type Invocation, isRefusal, isStopped, lossWord, notServing, otherClusterWord } from './plan.ts';
+import {
+  hasRun,
+  type Invocation,
+  isRefusal,
+  isStopped,
+  lossWord,
+  lossWordPattern,
+  notServing,
+  otherClusterWord,
+} from './plan.ts';
 import type { Discard, Refusal, RestorePlan, Risk, Step } from './plan.ts';
 import { intactQuorum, type Source } from './sources.ts';
 import { type HostState, isStartable, labelOf, memberIdOn, membersOn, type State } from './state.ts';
@@ -17,7 +26,7 @@ export function planRestore(
   state: State,
 ): RestorePlan | Refusal {
   const { hosts } = state;
-  const omitted = omittedMembers(hosts, isRefusal(source) || source.isForeign ? [] : source.data.members);
+  const omitted = omittedMembers(hosts, isRefusal(source) || source.isForeign ? null : source.data);
   // With the wrong hosts, any other advice would be wrong too.
   const obstacle = mixedClusters(state) ?? reachableMembers(state, omitted);
   if (obstacle !== null) return obstacle;
@@ -45,10 +54,10 @@ export function planRestore(
 
 /**
  * To restore a snapshot over a cluster that is serving is a deliberate rollback, which `--yes` covers. During an outage, or after an
- * interrupted restore, the user may not know that the hosts have more than the source.
+ * interrupted restore, the user may not know that the hosts have more than the source. A command that names a loss is only for that loss.
  */
 function lossesOf(
-  { flags }: Invocation,
+  { flags, confirmed }: Invocation,
   source: Source,
   { hosts }: State,
 ): { readonly discards: ReadonlyMap<string, Discard>; readonly risks: Risk[] } {
@@ -58,6 +67,7 @@ function lossesOf(
   const isRollback =
     source.isFile &&
     unfinished.length === 0 &&
+    !confirmed.some((word) => lossWordPattern.test(word)) &&
     !!served?.keys.size &&
     (source.isForeign || sharesHistory(served, source.data));
   const discards = new Map<string, Discard>();
@@ -78,7 +88,8 @@ function lossesOf(
   );
   const members = losing.filter(({ keys }) => keys === worst.keys);
   const others = losing.filter((each) => !members.includes(each));
-  const reason = text.loss({ members, others, keys: worst.keys || null, survivor: source });
+  const unrelated = source.isFile && worst.data.isComplete && !sharesHistory(worst.data, source.data) ? source : null;
+  const reason = text.loss({ members, others, unrelated, keys: worst.keys || null, survivor: source });
   const remedy = text.lossRemedy[situationOf(worst, source, hosts, unfinished.length > 0)];
   return { discards, risks: [{ word, reason, remedy: remedy({ flags, word, member: worst }) }] };
 }
@@ -96,7 +107,6 @@ export function resumedRestore(invocation: Invocation, origin: string, { hosts }
   const { id, restore } = hosts.find(({ journal }) => journal?.details?.restore)?.journal?.details ?? {};
   if (!id || restore?.origin !== origin || restore.members.join() !== hosts.map(({ name }) => name).join()) return null;
   const pending = hosts.filter(({ installedId }) => installedId !== id);
-
   const isUnchanged = ({ journal, stagedId, quorum, data }: HostState): boolean =>
     stagedId === id && quorum === null && (data === null || journal?.details?.discards === fingerprintOf(data));
   const lists = hosts.filter((host) => !pending.includes(host)).map(membersOn);
@@ -121,6 +131,7 @@ export function stepsOfRestore(plan: RestorePlan, state: State, done: readonly S
   const pending = unrestored(plan, state);
   const steps: readonly Step[] = [
     { do: 'stage', hosts: pending.filter(({ stagedId }) => stagedId !== plan.id) },
+    { do: 'save', hosts: pending.filter((host) => host.isUnlinked && !hasRun(done, 'save', host)).slice(0, 1) },
     { do: 'stop', hosts: pending.filter((host) => !isStopped(host, done)) },
     { do: 'install', hosts: pending },
     { do: 'start', hosts: state.hosts.filter((host) => !hasRun(done, 'start', host)) },

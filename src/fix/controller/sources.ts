@@ -2,7 +2,7 @@
 import { maxOf } from '../../base/extremes.ts';
 import { choose } from '../../checks/directories/choice.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { isSameCluster, lossOf, sharesHistory } from './copies.ts';
+import { isSameCluster, lossOf } from './copies.ts';
 import type { Invocation, Refusal } from './plan.ts';
 import { type Copy, type HostState, isStartable, lists, membersOn, type State } from './state.ts';
 
@@ -23,19 +23,18 @@ export function fromSnapshot(data: Snapshot, { hosts }: State): Source {
     hosts.map((host) => host.data?.revision ?? 0),
     0,
   );
-  const note = text.restore.sinceSnapshot({ revision: data.revision, current: current || null });
+  const note = text.restore.sinceSnapshot({
+    revision: data.revision,
+    current: current > data.revision ? current : null,
+  });
   return { name: data.name, data, isFile: true, isForeign: isForeign(data, hosts), note };
 }
 
-/** Two clusters can have the same addresses, and with them the same IDs. A salvaged snapshot may list no members. */
+/** A salvaged snapshot may list no members. Two clusters with the same addresses differ only in their keys. */
 function isForeign(snapshot: Copy, hosts: readonly HostState[]): boolean {
-  const copies = hosts.flatMap(({ data }) => data ?? []);
   const known = hosts.flatMap((host) => [host, ...host.initialCluster, ...membersOn(host)]);
-  const isListed =
-    snapshot.members.some((member) => lists(known, member)) || copies.some((copy) => isSameCluster(copy, snapshot));
-  const witnesses = copies.filter(({ isComplete, keys }) => isComplete && keys.size > 0);
-  const isUnrelated = witnesses.length > 0 && !witnesses.some((copy) => sharesHistory(copy, snapshot));
-  return isUnrelated || (snapshot.members.length > 0 && !isListed);
+  if (snapshot.members.length === 0 || snapshot.members.some((member) => lists(known, member))) return false;
+  return !hosts.some(({ data }) => data !== null && isSameCluster(data, snapshot));
 }
 
 /** `--from`. */

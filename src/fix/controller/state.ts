@@ -17,14 +17,16 @@ export interface HostState extends NamedMember {
   /** The ssh destination. */
   readonly host: string;
   readonly initialCluster: readonly NamedMember[];
-  /** `failing`: etcd is not running, but systemd or the kubelet may start it at any moment. */
-  readonly service: 'running' | 'failing' | 'stopped';
+  /** `failing`: etcd is not running, but systemd or the kubelet may start it at any moment. `stopping` is the reverse. */
+  readonly service: 'running' | 'stopping' | 'failing' | 'stopped';
   /** Null unless it serves. */
   readonly memberId: string | null;
   /** The cluster in which it serves. */
   readonly quorum: Quorum | null;
   /** The data directory has a `member` directory. */
   readonly hasFiles: boolean;
+  /** etcd still runs on a database that was deleted, so a stop destroys its data. */
+  readonly isUnlinked: boolean;
   /** Null if it has none, or if this run has put it there. */
   readonly data: Copy | null;
   /** The restore whose data waits next to the old data, and the one whose data is in place. */

@@ -4,7 +4,7 @@
  */
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { isSameCluster } from './copies.ts';
-import { mayRestart } from './invariants.ts';
+import { mayRestart, mixedClusters } from './invariants.ts';
 import { type AbandonPlan, hasRun, type Invocation, type Plan, type Refusal, type Step } from './plan.ts';
 import { planRestore, resumedRestore } from './restore.ts';
 import { bestOf } from './sources.ts';
@@ -12,10 +12,15 @@ import { type HostState, type Member, sharesUrl, type State } from './state.ts';
 
 const origin = 'undo';
 
-export function planUndo(invocation: Invocation, state: State): Plan | Refusal {
-  const resumed = resumedRestore(invocation, origin, state);
-  if (resumed !== null) return resumed;
-  const { hosts } = state;
+export interface UndoRequest extends Invocation {
+  /** Hosts of `--ssh` that could not be observed, and so may have the journal that the user means. */
+  readonly unseen: readonly string[];
+}
+
+export function planUndo(invocation: UndoRequest, state: State): Plan | Refusal {
+  const early = mixedClusters(state) ?? resumedRestore(invocation, origin, state);
+  if (early !== null) return early;
+  const [{ hosts }, { unseen }] = [state, invocation];
   const id = hosts
     .flatMap(({ kept }) => kept?.id ?? [])
     .sort()
@@ -34,6 +39,7 @@ export function planUndo(invocation: Invocation, state: State): Plan | Refusal {
     const isServing = hosts.some(({ quorum }) => quorum !== null);
     if (!hasMovedData || isServing || best === undefined) return planAbandonment(invocation, state, true);
   }
+  if (unseen.length > 0) return { reason: text.undo.unseen({ unseen }), remedy: text.restore.gapRemedy };
   // Earlier versions did not mark the directories that a replacement had moved aside.
   const isCurrent = !isUnfinished && best && hosts.some(({ data }) => data && isSameCluster(data, best.data));
   if (id === undefined || isCurrent) return { reason: text.undo.nothing, remedy: text.undo.nothingRemedy(invocation) };
@@ -64,7 +70,7 @@ export function planAbandonment(invocation: Invocation, state: State, isFinal: b
 
 export function stoppedByRepair({ hosts }: State): readonly HostState[] {
   return hosts.filter(({ name, service, journal }) => {
-    if (service !== 'stopped' || journal === null) return false;
+    if (!['stopped', 'stopping'].includes(service) || journal === null) return false;
     // Format 1 is on every host, and does not say how far the repair got.
     const words = journal.command.split(/[ =]/);
     return journal.details?.steps.includes('stop') ?? (words.includes('restore') || words.includes(name));

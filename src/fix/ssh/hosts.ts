@@ -5,13 +5,13 @@ import { basename, dirname } from 'node:path/posix';
 import { messageOf, systemCodeOf } from '../../base/failure.ts';
 import { shellLine } from '../../base/shell-line.ts';
 import { isNode, printDataDirectory } from '../../checks/repairs/distributions/kubeadm.ts';
-import { isOn, listOf, valueOf } from '../../collect/settings.ts';
+import { isOn, listOf, settingOf, valueOf } from '../../collect/settings.ts';
 import type { Site } from '../../collect/ssh/sites.ts';
 import { upload } from '../../collect/ssh/transfer.ts';
 import { runnerOfPath } from '../../logs/runners.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { refused, stuck } from '../procedure.ts';
-import { type Installation, preconditionsOn, withData } from './scripts.ts';
+import { type Installation, isReady, preconditionsOn, withData } from './scripts.ts';
 
 const scriptMsMax = 600_000;
 const outputBytesMax = 2 ** 20;
@@ -22,8 +22,15 @@ const renewalMs = 20_000;
 /** Names and URLs end up in unit files and manifests, each with quoting rules of its own. */
 export const plainWord = /^[\w.:/@[\]-]+$/;
 
-/** By ssh destination: how etcd is installed, or why bench cannot run the steps there. */
-export type Installations = ReadonlyMap<string, Installation | string>;
+/** Why bench cannot run the steps on a host. */
+export interface Obstacle {
+  readonly reason: string;
+  /** A fault to correct, as opposed to a setup that needs the manual steps. */
+  readonly isFault?: true;
+}
+
+/** By ssh destination. */
+export type Installations = ReadonlyMap<string, Installation | Obstacle>;
 
 export class RepairHosts {
   readonly sites: readonly Site[];
@@ -87,7 +94,7 @@ export class RepairHosts {
     );
   }
 
-  async #installationOn({ name: host, etcds: [etcd] }: Site): Promise<Installation | string> {
+  async #installationOn({ name: host, etcds: [etcd] }: Site): Promise<Installation | Obstacle> {
     const { settings, launch, pid } = etcd;
     const cgroup = pid === null ? '' : await etcd.host.read(`/proc/${pid}/cgroup`);
     const unit = launch.file.endsWith('.service')
@@ -97,20 +104,24 @@ export class RepairHosts {
     const ofKubeadm = await this.#try(host, [isNode(name), printDataDirectory]);
     const dataDirectory = ofKubeadm.isDone ? ofKubeadm.output : valueOf(settings, 'data-dir');
     const runner = runnerOfPath(['data-dir', 'cert-file'].map((flag) => valueOf(settings, flag)).join()) ?? 'kubeadm';
-    if (!ofKubeadm.isDone && unit === undefined) return text.unsupported.unknown({ host });
-    if (runner !== 'kubeadm' && runner !== 'static-pod') return text.unsupported.vendor({ host, runner });
-    if (valueOf(settings, 'wal-dir') !== '') return text.unsupported.flag({ host, flag: '--wal-dir' });
-    if (isOn(settings, 'force-new-cluster')) return text.unsupported.flag({ host, flag: '--force-new-cluster' });
+    if (!ofKubeadm.isDone && unit === undefined) return { reason: text.unsupported.unknown({ host }) };
+    if (runner !== 'kubeadm' && runner !== 'static-pod') return { reason: text.unsupported.vendor({ host, runner }) };
+    if (valueOf(settings, 'wal-dir') !== '') return { reason: text.unsupported.flag({ host, flag: '--wal-dir' }) };
+    if (isOn(settings, 'force-new-cluster'))
+      return { reason: text.unsupported.flag({ host, flag: '--force-new-cluster' }) };
     const service = ofKubeadm.isDone ? null : { unit: unit!, configFile: launch.configFile?.file ?? null };
     const isPlain = [name, ...peerUrls, service?.unit ?? name].every((word) => plainWord.test(word));
-    if (!isPlain || !dataDirectory.startsWith('/')) return text.unsupported.unclear({ host });
-    const initialCluster = listOf(settings, 'initial-cluster').map((entry) => ({
+    if (!isPlain || !dataDirectory.startsWith('/')) return { reason: text.unsupported.unclear({ host }) };
+    const entries = settingOf(settings, 'initial-cluster') === null ? [] : listOf(settings, 'initial-cluster');
+    const initialCluster = entries.map((entry) => ({
       name: entry.replace(/=.*/s, ''),
       peerUrls: [entry.replace(/^[^=]*=/, '')],
     }));
     const installation = { host, name, peerUrls, initialCluster, dataDirectory, service };
+    const ready = await this.#try(host, withData(installation, isReady(installation)));
+    if (!ready.isDone) return { reason: text.unsupported.precondition({ host, ...ready }), isFault: true };
     const { isDone, output } = await this.#try(host, withData(installation, preconditionsOn(installation)));
-    return isDone ? installation : text.unsupported.precondition({ host, output });
+    return isDone ? installation : { reason: text.unsupported.precondition({ host, output }) };
   }
 
   /** Of the nearest directory that exists. */
@@ -137,7 +148,7 @@ export class RepairHosts {
         throw stuck(text.failed({ host, output: messageOf(thrown) }), text.resume);
       });
     const [, output = '', status] = /^(.*) (\d+)\n$/s.exec(String(printed)) ?? [];
-    return { isDone: status === '0', output: output.trim() };
+    return { isDone: status === '0', output: output.trim().replace(/^STOP: /m, '') };
   }
 
   #connection(host: string): Site['host'] {

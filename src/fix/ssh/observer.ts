@@ -81,7 +81,7 @@ export class Observer {
       const [cluster, quorum] = [this.#clusters[at], quorums[at]];
       if (!cluster || !quorum) return host;
       const data = quorum.data && { ...quorum.data, revision: Math.max(quorum.data.revision, cluster.revision) };
-      return { ...host, service: 'running', memberId: servingOn(cluster, host)!.id, quorum, data };
+      return { ...host, memberId: servingOn(cluster, host)!.id, quorum, data };
     });
     const named = states.flatMap((host) => [
       ...host.initialCluster,
@@ -91,16 +91,26 @@ export class Observer {
     return { hosts: states, quorums, outsiders: kind === 'replace' ? [] : await survey.outsiders(known) };
   }
 
-  /** As if it did not serve. */
+  /** Without what its quorum adds. */
   async #hostState(installation: Installation, isRenewed: boolean): Promise<HostState> {
     const facts = this.#facts.get(installation.host)!;
-    const isRead = !isRenewed && !this.#clusters.some((cluster) => servingOn(cluster, installation));
+    const isServing = this.#clusters.some((cluster) => servingOn(cluster, installation));
+    const server = facts.hasDatabase || isRenewed ? undefined : this.#options.survey.serverOn(installation.host);
+    const unlinkedRevision = (await server?.revision()) ?? null;
+    const isUp = isServing || facts.isLocked !== '' || unlinkedRevision !== null;
+    const read = (): Promise<Copy | null> =>
+      unlinkedRevision === null
+        ? this.#dataOn(installation, facts)
+        : this.#copy(installation.host, installation.host, String(unlinkedRevision), (file) =>
+            readServer(server!, file),
+          );
     const readsKept = this.#isFirst && this.#options.kind === 'undo' && facts.keptId !== '';
     return {
       ...installation,
-      service: facts.isLocked ? 'running' : facts.isStopped ? 'stopped' : 'failing',
+      service: facts.isStopped ? (isUp ? 'stopping' : 'stopped') : isUp ? 'running' : 'failing',
+      isUnlinked: unlinkedRevision !== null,
       ...{ memberId: null, quorum: null, hasFiles: facts.created !== '', hasDropIn: facts.hasDropIn !== '' },
-      data: isRead ? await this.#dataOn(installation, facts) : null,
+      data: isRenewed || isServing ? null : await read(),
       ...{ stagedId: facts.stagedId || null, installedId: facts.installedId || null },
       kept: readsKept ? { id: facts.keptId, data: await this.#movedAside(installation, facts.keptId) } : null,
       journal: parseJournal(facts.journal),
@@ -111,12 +121,7 @@ export class Observer {
     const { host, dataDirectory } = installation;
     if (facts.created) return this.#copy(host, host, facts.stamp, (file) => readDirectory(host, dataDirectory, file));
     // What an unfinished repair has moved aside may have become the last copy.
-    if (facts.movedId === parseJournal(facts.journal)?.details?.id)
-      return this.#movedAside(installation, facts.movedId);
-    // So may the open files of an etcd whose directory was deleted.
-    const server = facts.isStopped ? undefined : this.#options.survey.serverOn(host);
-    const revision = await server?.revision();
-    return revision ? this.#copy(host, host, String(revision), (file) => readServer(server!, file)) : null;
+    return facts.movedId ? this.#movedAside(installation, facts.movedId) : null;
   }
 
   async #movedAside({ host, dataDirectory }: Installation, id: string): Promise<Copy> {

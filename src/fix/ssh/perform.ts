@@ -20,7 +20,6 @@ import { saveCopy, writeAtomically } from '../saved-copy.ts';
 import { plainWord } from './hosts.ts';
 import type { Observer, ObserverOptions } from './observer.ts';
 import { type Installation, finishStaging, scriptOf } from './scripts.ts';
-import type { Server } from './server.ts';
 
 export interface Session extends ObserverOptions {
   readonly observer: Observer;
@@ -35,7 +34,8 @@ export async function perform(step: Step, plan: Plan, state: State, session: Ses
   for (const result of results) if (result.status === 'rejected') throw result.reason;
   if (step.do === 'stage' && plan.kind === 'restore') await uploadNewCluster(plan, session);
   if (step.do === 'disarm') return disarm('CORRUPT', session.cluster);
-  if (step.do === 'save') return saveCopy(step.hosts[0]!, serverFor(step, session).snapshot(), session.onProgress);
+  if (step.do === 'save')
+    return saveCopy(step.hosts[0]!, session.survey.serverOn(step.hosts[0]!.host)!.snapshot(), session.onProgress);
   const reason = await rejectionOf(
     changeMembers(step, session),
     /member not found|not leader|Peer URLs already exists/,
@@ -43,18 +43,14 @@ export async function perform(step: Step, plan: Plan, state: State, session: Ses
   return reason === null ? text.done[step.do](step) : { reason, remedy: fixText.runAgainLater, awaits: 'election' };
 }
 
-async function changeMembers(step: Step, session: Session): Promise<void> {
+async function changeMembers(step: Step, { observer }: Session): Promise<void> {
   if (step.memberId === undefined) return;
-  const [server, ID] = [serverFor(step, session), BigInt(`0x${step.memberId}`)];
+  const { servers, leaderId } = observer.clusterWith(step.memberId)!;
+  const [{ server }, ID] = [servers.find(({ id }) => id === leaderId) ?? servers[0]!, BigInt(`0x${step.memberId}`)];
   if (step.do === 'move-leader') await server.call(Maintenance.MoveLeader, { targetID: ID });
   if (step.do === 'remove') await server.call(Cluster.MemberRemove, { ID });
   if (step.do === 'add') await server.call(Cluster.MemberAdd, { peerURLs: step.hosts[0]!.peerUrls, isLearner: true });
   if (step.do === 'promote') await server.call(Cluster.MemberPromote, { ID });
-}
-
-function serverFor(step: Step, { observer }: Session): Server {
-  const { servers, leaderId } = observer.clusterWith(step.memberId!)!;
-  return (servers.find(({ id }) => id === (step.do === 'save' ? step.memberId : leaderId)) ?? servers[0]!).server;
 }
 
 export function scriptsOf(

@@ -3,9 +3,10 @@ import { constants } from 'node:fs';
 import { copyFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { maxOf } from '../../base/extremes.ts';
+import { isOnlyEndpoint } from '../../checks/advice/fix-commands.ts';
 import { isVendor } from '../../checks/repairs/distribution.ts';
 import { clusterList } from '../../checks/repairs/initial-cluster.ts';
-import { blockerOf, forgetsPromotion } from '../../checks/repairs/preconditions.ts';
+import { blockerOf, forgetsPromotion, mayHaveOnlyCopy } from '../../checks/repairs/preconditions.ts';
 import { whoHas, whoRuns } from '../../checks/repairs/who-runs-it.ts';
 import { compareData, isCorrupt } from '../../checks/view/data-comparison.ts';
 import { type ClusterEvidence, statusOf } from '../../collect/cluster-evidence.ts';
@@ -29,12 +30,13 @@ import { peerUrlsOn } from './survey.ts';
 const walBytes = 128_000_000;
 
 export function supportedAmong(found: Installations): readonly Installation[] {
-  return [...found.values()].filter((each) => typeof each !== 'string').sort((a, b) => a.name.localeCompare(b.name));
+  return [...found.values()].filter((each) => 'host' in each).sort((a, b) => a.name.localeCompare(b.name));
 }
 
 export function demandSupported(found: Installations): void {
-  const obstacle = [...found.values()].find((each) => typeof each === 'string');
-  if (obstacle !== undefined) throw refused(obstacle, text.restore.printRemedy);
+  const obstacle = [...found.values()].find((each) => 'reason' in each);
+  if (obstacle !== undefined)
+    throw refused(obstacle.reason, obstacle.isFault ? text.faultRemedy : text.restore.printRemedy);
   const hosts = supportedAmong(found);
   const isTwin = (host: Installation): boolean =>
     hosts.some((other) => other !== host && (other.name === host.name || sharesUrl(other, host)));
@@ -99,9 +101,18 @@ export function replacementOf(
   const targets: (Installation & ReplaceRequest['targets'][number])[] = [];
   for (const [i, member] of findTargets(evidence, words, peerUrls).entries()) {
     const site = hosts.sites.find((each) => peerUrlsOn(each).join() === member.peerUrls.join());
-    const host = site && isPlain ? found.get(site.name)! : text.unsupported.notNamed({ member });
-    if (typeof host === 'string') return host;
-    targets.push({ ...host, formerId: member.id || null, mayBeNew: peerUrls.length > 0 || wanted[i]!.includes('=') });
+    const host = site && isPlain ? found.get(site.name)! : { reason: text.unsupported.notNamed({ member }) };
+    if ('isFault' in host) throw refused(host.reason, text.faultRemedy);
+    if ('reason' in host) return host.reason;
+    const listed = evidence.members.find(({ id }) => id === member.id);
+    if (listed && isOnlyEndpoint(evidence, listed))
+      throw refused(text.replace.onlyHost({ member }), text.replace.onlyHostRemedy);
+    targets.push({
+      ...host,
+      formerId: member.id || null,
+      suspicion: listed && mayHaveOnlyCopy(evidence, listed) ? text.replace.suspicion({ member }) : null,
+      mayBeNew: peerUrls.length > 0 || wanted[i]!.includes('='),
+    });
   }
   const { agreeing, odd } = compareData(evidence);
   return {

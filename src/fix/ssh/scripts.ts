@@ -4,7 +4,9 @@
  *
  *   member            the data of etcd; after a restore, its file `restored` has the ID
  *   restored-ID       the next `member`, which is complete once it has that file
- *   before-ID/member  the data that was moved aside; a replacement adds the file `replaced` next to it
+ *   before-ID/member  the data that was moved aside
+ *   before-ID/replaced  exists if a replacement moved it
+ *   before-ID/latest  exists until other data has taken its place
  */
 import { orStop, shellLine } from '../../base/shell-line.ts';
 import * as kubeadm from '../../checks/repairs/distributions/kubeadm.ts';
@@ -33,6 +35,12 @@ export function withData({ dataDirectory }: Installation, lines: readonly string
 /** Without its volume, the directory only seems to be missing or empty. */
 const isMounted = `findmnt --fstab -nlo TARGET 2>/dev/null | while read -r m; do case "$(readlink -m "$DATA")/" in "\${m%/}"/*) mountpoint -q "$m" || exit; esac; done`;
 
+/** Fails if the host has a fault that the manual steps would not get around either. It changes nothing. */
+export function isReady({ service }: Installation): readonly string[] {
+  const unmounted = 'the volume of the data directory is in /etc/fstab, but is not mounted';
+  return [orStop(isMounted, unmounted), ...(service ? [] : [kubeadm.hasNoCopies])];
+}
+
 /** Fails unless the scripts fit this host. It changes nothing. */
 export function preconditionsOn({ service }: Installation): readonly string[] {
   const isPlain = (path: string): string => `test ! -L "${path}" && ! mountpoint -q "${path}"`;
@@ -40,7 +48,6 @@ export function preconditionsOn({ service }: Installation): readonly string[] {
     ...['flock', 'mountpoint', 'sha256sum', 'tar'].map((tool) =>
       orStop(`command -v ${tool} >/dev/null`, `${tool} is not installed`),
     ),
-    orStop(isMounted, 'the volume of the data directory is in /etc/fstab, but is not mounted'),
     orStop('test -w "$DATA" || test ! -e "$DATA" -a ! -L "$DATA"', 'the data directory is read-only or a broken link'),
     orStop(
       ['', '/snap', '/wal'].map((part) => isPlain(`$DATA/member${part}`)).join(' && '),
@@ -61,12 +68,13 @@ export function factsOf({ service }: Installation): Readonly<Record<Fact, string
   return {
     stamp: printStamp,
     created: 'stat -c %y "$DATA/member"',
+    hasDatabase: 'test -e "$DATA/member/snap/db" && echo yes',
     isLocked: `test -e "$DATA/member/snap/db" && { flock -n "$DATA/member/snap/db" true; test $? = 1; } && echo yes`,
     isStopped: `${service ? systemd.isStopped(service) : kubeadm.isStopped} >/dev/null && echo yes`,
     hasDropIn: service ? `${systemd.hasDropIn(service)} && echo yes` : ':',
     stagedId: `cat "$DATA"/restored-${anyId}/restored | tail -n 1`,
     installedId: 'cat "$DATA/member/restored"',
-    movedId: newestKept('test -d "$d/member"'),
+    movedId: newestKept('test -d "$d/member" -a -e "$d/latest"'),
     keptId: newestKept('test -d "$d/member" -a ! -e "$d/replaced"'),
     journal: `cat ${journalPath}`,
   };
@@ -75,6 +83,7 @@ export function factsOf({ service }: Installation): Readonly<Record<Fact, string
 export type Fact =
   | 'stamp'
   | 'created'
+  | 'hasDatabase'
   | 'isLocked'
   | 'isStopped'
   | 'hasDropIn'
@@ -98,16 +107,17 @@ export interface ScriptContext {
   readonly stamp: string;
 }
 
-/** Empty for a step that is a call to etcd. */
+/** Empty for a step that is only a call to etcd. */
 export function scriptOf(kind: Step['do'], host: Installation, context: ScriptContext): readonly string[] {
   const [{ service }, { id }] = [host, context];
   const restored = `"$DATA/restored-${id}"`;
+  const supersede = `rm -f "$DATA"/before-${anyId}/latest`;
   const start = service ? systemd.start(service) : kubeadm.startControlPlane;
   switch (kind) {
     case 'stop':
-      return service ? systemd.stop(service) : kubeadm.stopControlPlane;
+      return service ? systemd.stop(service) : [...kubeadm.kubeletRestarts, ...kubeadm.stopControlPlane];
     case 'restart':
-      return start;
+      return [orStop('test -e "$DATA/member/snap/db"', 'the data is missing'), ...start];
     case 'start':
       return service ? start : [...start, kubeadm.restartKubelet];
     // The member gets its new flags before it loses its data, so that not even a reboot makes it found a cluster of its own.
@@ -117,6 +127,8 @@ export function scriptOf(kind: Step['do'], host: Installation, context: ScriptCo
       return [...joinWith(host, context), ...start];
     case 'reset-unit':
       return service ? systemd.forgetJoin(service) : [];
+    case 'promote':
+      return [supersede];
     case 'stage':
       return [createData(host), `mkdir -p -m 700 ${restored} ${restored}/snap ${restored}/wal`];
     case 'install':
@@ -125,6 +137,7 @@ export function scriptOf(kind: Step['do'], host: Installation, context: ScriptCo
         giveToEtcd(host, restored),
         ...moveAside(context),
         `mv -T ${restored} "$DATA/member"`,
+        supersede,
         'sync -f "$DATA"',
         ...(service ? systemd.removeDropIn(service) : []),
       ];
@@ -160,9 +173,13 @@ function giveToEtcd({ service }: Installation, path: string): string {
 }
 
 /** The stamp closes the gap between the observation and the step. */
-function moveAside({ id, stamp }: ScriptContext, mark?: string): readonly string[] {
+function moveAside({ id, stamp }: ScriptContext, ...marks: readonly string[]): readonly string[] {
   const kept = `"$DATA/before-${id}"`;
-  const move = [`mkdir -p ${kept}`, ...(mark ? [`touch ${kept}/${mark}`] : []), `mv -T "$DATA/member" ${kept}/member`];
+  const move = [
+    `mkdir -p ${kept}`,
+    ...['latest', ...marks].map((mark) => `touch ${kept}/${mark}`),
+    `mv -T "$DATA/member" ${kept}/member`,
+  ];
   return [
     etcdHasStopped(),
     orStop(`test "$(${printStamp})" = ${shellLine([stamp])}`, 'the data has just changed'),

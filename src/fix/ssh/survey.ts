@@ -50,7 +50,7 @@ export class Survey {
     const urls = listed.filter((member) => !this.#siteOf(member)).flatMap(({ clientUrls = [] }) => clientUrls);
     const elsewhere = endpointsOf([...new Set(urls)])
       .filter((endpoint) => !isLocal(endpoint))
-      .map((endpoint) => ({ host: null, server: this.#server(endpoint, this.#route.host!) }));
+      .map((endpoint) => ({ host: null, server: this.#server(endpoint, this.#route.host) }));
     // After --force-new-cluster, only the member list tells two clusters apart.
     const identityOf = ({ answer }: Voter): string =>
       [answer.clusterId, ...answer.list!.map(({ ID }) => ID).sort()].join();
@@ -95,7 +95,7 @@ export class Survey {
   /** A member list may have a hostname where the configuration has an address. */
   async #isOnSite(member: NamedMember, peer: Endpoint): Promise<boolean> {
     if (this.#siteOf(member)) return true;
-    const addresses = await this.#route.host!.resolve(peer.host ?? '').catch(() => []);
+    const addresses = await this.#route.host.resolve(peer.host ?? '').catch(() => []);
     return this.#sites.some(
       (site) =>
         endpointsOf(peerUrlsOn(site)).some(({ port }) => port === peer.port) &&

@@ -56,15 +56,12 @@ export function observe(model: Hosts, ssh: readonly Host[], renewed: readonly st
   const hosts = ssh.map((host): HostState => {
     const { name, disk, journal, moved } = host;
     const quorum = quorums[leaders.indexOf(model.leaderOf(host)!)] ?? null;
-    const [aside, kept] = [
-      moved.find(({ id }) => id === journal?.details?.id),
-      moved.findLast((each) => !each.isReplaced),
-    ];
+    const [aside, kept] = [moved.findLast(({ isLatest }) => isLatest), moved.findLast((each) => !each.isReplaced)];
     const own = disk ? copyOf(disk) : aside ? { ...copyOf(aside.disk), directory: null } : null;
     return {
       ...{ ...named(name), host: name, initialCluster: host.founders.map(named), quorum, journal },
       service: host.isRunning ? 'running' : host.isEnabled ? 'failing' : 'stopped',
-      ...{ memberId: quorum && disk!.memberId, hasFiles: disk !== null, hasDropIn: host.joins },
+      ...{ memberId: quorum && disk!.memberId, hasFiles: disk !== null, isUnlinked: false, hasDropIn: host.joins },
       data: quorum?.data ?? (renewed.includes(name) ? null : own),
       ...{ stagedId: host.staged?.restoredId ?? null, installedId: disk?.restoredId ?? null },
       kept: kept ? { id: kept.id, data: { ...copyOf(kept.disk), directory: null } } : null,
@@ -80,17 +77,17 @@ export function observe(model: Hosts, ssh: readonly Host[], renewed: readonly st
 }
 
 export function perform(model: Hosts, step: Step, plan: Plan): Refusal | null {
-  if (step.memberId !== undefined) return changeMembers(model, step);
   const lineage = model.unique();
   for (const host of step.hosts.map(({ name }) => model.get(name))) {
     if (step.do === 'stop') host.stop();
     if (step.do === 'clear' || step.do === 'install') {
-      if (host.disk) host.moved.push({ id: plan.id, disk: host.disk, isReplaced: step.do === 'clear' });
+      if (host.disk) host.moved.push({ id: plan.id, disk: host.disk, isReplaced: step.do === 'clear', isLatest: true });
       host.disk = step.do === 'install' ? host.staged : null;
       host.joins = step.do === 'clear';
     }
     if (step.do === 'install' || step.do === 'finish') host.staged = null;
     if (step.do === 'restart' || step.do === 'start' || step.do === 'join') host.isEnabled = true;
+    if (step.do === 'install' || step.do === 'promote') for (const each of host.moved) each.isLatest = false;
     if (step.do === 'reset-unit') host.joins = false;
     if (step.do === 'finish') host.journal = null;
     if (step.do === 'stage' && plan.kind === 'restore') {
@@ -98,7 +95,7 @@ export function perform(model: Hosts, step: Step, plan: Plan): Refusal | null {
       host.staged = { ...model.found(host.name, plan.hosts, plan.id, lineage), ...data };
     }
   }
-  return null;
+  return step.memberId === undefined ? null : changeMembers(model, step);
 }
 
 /** Apart from the limit on learners, it has none of etcd's own safeguards, which `--strict-reconfig-check=false` turns off. */

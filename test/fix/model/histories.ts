@@ -22,8 +22,8 @@ export interface Command {
   readonly confirms: boolean;
   /** After that many steps. 0 is at the prompt. */
   readonly faults: readonly { readonly after: number; readonly fault: Fault }[];
-  /** `crash` and `failure` hit the next step when only its first host has finished. */
-  readonly end: { readonly after: number; readonly by: 'ctrl-c' | 'crash' | 'failure' } | null;
+  /** `crash` and `failure` hit the next step when only its first host has finished. `blindness` fails every observation. */
+  readonly end: { readonly after: number; readonly by: 'ctrl-c' | 'crash' | 'failure' | 'blindness' } | null;
 }
 
 export interface History {
@@ -60,13 +60,29 @@ const command = fc.record<Command>({
   ssh: weighted({ all: 8, some: 2, 'with-stranger': 1 }),
   confirms: fc.boolean(),
   faults: fc.array(fc.record({ after, fault }), { maxLength: 3 }),
-  end: fc.option(fc.record({ after, by: weighted({ 'ctrl-c': 3, crash: 1, failure: 1 }) }), { freq: 2 }),
+  end: fc.option(fc.record({ after, by: weighted({ 'ctrl-c': 3, crash: 1, failure: 1, blindness: 1 }) }), { freq: 2 }),
 });
+
+const plainly = { ssh: 'all', confirms: true, faults: [], end: null } as const;
+const on = (kind: Fault['do'], ...indexes: number[]) => ({ do: kind, hosts: indexes });
+
+/** States that a random walk reaches too rarely. */
+const openings = fc.constantFrom<History['events']>(
+  ...Array.from({ length: 6 }, () => []),
+  // The only good member is down, and the others have formed an empty cluster.
+  [on('kill', 0), on('wipe-and-start', 1, 2)],
+  // One member was restored alone, and the others have their old data.
+  [on('kill', 1, 2), { ...plainly, do: 'restore', hosts: [0], ssh: 'some' }],
+  // A rollback was interrupted when it had stopped the cluster.
+  [{ ...plainly, do: 'restore-backup', hosts: [0], end: { after: 2, by: 'ctrl-c' } }],
+);
 
 export const histories = fc.record<History>({
   size: fc.constantFrom(3, 3, 3, 3, 3, 5, 2, 1),
   restartsOnFailure: fc.boolean(),
-  events: fc.array(fc.oneof(fault, fault, command), { maxLength: 30, size: 'max' }),
+  events: fc
+    .tuple(openings, fc.array(fc.oneof(fault, fault, command), { maxLength: 30, size: 'max' }))
+    .map((parts) => parts.flat()),
 });
 
 export function isCommand(event: Fault | Command): event is Command {

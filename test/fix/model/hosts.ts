@@ -34,7 +34,7 @@ export class Host {
   joins = false;
   disk: Disk | null = null;
   staged: Disk | null = null;
-  moved: { id: string; disk: Disk; isReplaced: boolean }[] = [];
+  moved: { id: string; disk: Disk; isReplaced: boolean; isLatest: boolean }[] = [];
   journal: Journal | null = null;
   readonly name: string;
   readonly founders: readonly string[];

@@ -16,7 +16,7 @@ export interface Consent {
 
 const intactDisks = (hosts: readonly Host[]) => hosts.flatMap(({ disk }) => (disk && !disk.isCorrupt ? disk : []));
 
-export function keysOn(hosts: readonly Host[], isWanted = (_: Disk) => true) {
+export function keysOn(hosts: readonly Host[], isWanted: (disk: Disk) => boolean = () => true) {
   return new Set(
     intactDisks(hosts)
       .filter(isWanted)

@@ -87,11 +87,14 @@ export class Simulation {
       this.#servingAt.set(word, serving);
       for (const key of keysOn(ssh)) this.#givenUp.add(key);
     }
-    if (!isRefusal(plan) && !this.#passesCheck(plan)) plan = { reason: 'another member is down', remedy: '' };
+    if (!isRefusal(plan) && !this.#passesCheck(plan, ssh)) plan = { reason: 'rejected by the check', remedy: '' };
     this.trace.push(`${request.command} ${confirmed.join()}: ${isRefusal(plan) ? plan.reason : plan.summary}`);
 
     const isRollback =
-      request.kind === 'restore' && request.snapshot !== null && !ssh.some(({ journal }) => journal?.details?.restore);
+      request.kind === 'restore' &&
+      request.snapshot !== null &&
+      !confirmed.some((word) => word.startsWith('loss-')) &&
+      !ssh.some(({ journal }) => journal?.details?.restore);
     const lineages = [...(isRollback ? serving : []), ...confirmed.flatMap((word) => this.#servingAt.get(word) ?? [])];
     const consent = {
       keys: this.#givenUp,
@@ -141,7 +144,7 @@ export class Simulation {
     };
     switch (command.do) {
       case 'replace': {
-        const targets = names.map((host) => ({ host, formerId: null, mayBeNew: false }));
+        const targets = names.map((host) => ({ host, formerId: null, mayBeNew: false, suspicion: null }));
         return { ...invocation('replace', ...names), kind: 'replace', targets, inconsistent: [], disarms: false };
       }
       case 'restore-backup':
@@ -151,15 +154,16 @@ export class Simulation {
       case 'restore-from':
         return { ...invocation('restore --from', names[0]!), ...restore, from: names[0]! };
       case 'undo':
-        return { ...invocation('undo'), kind: 'undo' };
+        return { ...invocation('undo'), kind: 'undo', unseen: [] };
       default:
         return { ...invocation('restore'), ...restore };
     }
   }
 
-  /** The rule of src/fix/replaceable.ts that the command applies to a plan. */
-  #passesCheck(plan: Plan) {
+  /** The rules of src/fix/replaceable.ts that the command applies to a plan. */
+  #passesCheck(plan: Plan, ssh: readonly Host[]) {
     if (plan.kind !== 'replace') return true;
+    if (ssh.length === 1) return false;
     const leader = this.model.leaders.find(({ disk }) => disk!.clusterId === plan.clusterId)!;
     const others = leader.disk!.members.filter(({ name }) => !plan.hosts.includes(name));
     return others.every(({ name, isLearner }) => !isLearner && this.model.leaderOf(this.model.get(name)) === leader);
@@ -180,11 +184,13 @@ export class Simulation {
       isInterrupted: () => end?.by === 'ctrl-c' && steps.length >= end.after,
       record: async ({ name }, journal) => void (model.get(name).journal = journal),
       observe: async (renewed) => {
+        if (end?.by === 'blindness' && steps.length >= end.after) throw new Failure('SSH_LOST', 'no response');
         for (const each of pending) if (each.after <= steps.length && pending.delete(each)) this.inject(each.fault);
         return observe(model, ssh, renewed);
       },
       perform: async (whole, plan) => {
-        const isCut = end !== null && end.by !== 'ctrl-c' && end.after === steps.length && whole.do !== 'restart';
+        const isCut =
+          (end?.by === 'crash' || end?.by === 'failure') && end.after === steps.length && whole.do !== 'restart';
         const step = isCut ? { ...whole, hosts: whole.hosts.slice(0, 1) } : whole;
         const verify = judge(model, ssh, step, plan, consent);
         const rejection = perform(model, step, plan);

@@ -31,6 +31,13 @@ function waitUntil(test: string, reason: string): string {
  */
 export const restartKubelet = 'systemctl restart kubelet';
 
+/** A kubelet with an expired certificate or a bad configuration exits within moments, and could not start the control plane again. */
+export const kubeletRestarts = [
+  restartKubelet,
+  'sleep 3',
+  orStop('pgrep -x kubelet >/dev/null', 'the kubelet does not start'),
+];
+
 /**
  * Tests the process `$p`, with any container runtime and without crictl. The mount of its termination log names the container and
  * the pod's UID, which has no dashes only in a static pod. Another etcd, such as one for Events, has other peer URLs.
@@ -57,7 +64,7 @@ const killControlPlane = waitUntil(
 const hasPgrep = orStop('command -v pgrep >/dev/null', 'pgrep is not installed');
 
 /** The kubelet also runs a copy that somebody has left next to a manifest. */
-const hasNoCopies = orStop(
+export const hasNoCopies = orStop(
   `! grep -lsE '^  name: (${controlPlane.join('|')}|etcd-recovery)$' ${manifests}/* | grep -vE '/(${controlPlane.join('|')}).yaml$'`,
   `move these copies out of ${manifests}`,
 );
@@ -125,7 +132,6 @@ const isDataMounted =
 
 export const isEditable = [
   hasPgrep,
-  hasNoCopies,
   orStop(manifestHas('^ *- etcd$'), 'the manifest does not have the layout of kubeadm'),
   orStop(
     `! grep -ls '^ *- etcd$' ${manifests}/* | grep -qv '/etcd.yaml$'`,
