@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { isEditable, isNode, joinWith, startControlPlane } from '../../src/checks/repairs/distributions/kubeadm.ts';
+import { hasNoCopies, isNode, joinWith, startControlPlane } from '../../src/checks/repairs/distributions/kubeadm.ts';
 
 const manifestOf = (name: string): string => `  name: etcd\n    - etcd\n    - --name=${name}\n`;
 
@@ -26,8 +26,8 @@ describe.runIf(process.platform === 'linux')('a stopped manifest', () => {
     expect(run(isNode('new'), ...startControlPlane, ...startControlPlane, 'cat manifests/*')).toBe(manifestOf('new'));
   });
 
-  it('is not editable while the kubelet runs a copy', () => {
-    expect(run('cp stopped/etcd.yaml manifests/etcd.bak', ...isEditable, ': || true')).toMatch(/etcd.bak\nSTOP/);
+  it('is left alone while the kubelet runs a copy', () => {
+    expect(run('cp stopped/etcd.yaml manifests/etcd.bak', hasNoCopies, ': || true')).toMatch(/etcd.bak\nSTOP/);
   });
 
   it('has only the last member list, and keeps its original', () => {
