@@ -144,6 +144,7 @@ areas:
     etcd: [3.7.4]
     tests:
       - hosts/mistakes
+      - hosts/setups
   replay-37:
     etcd: [3.7.4]
     tests:

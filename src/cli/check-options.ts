@@ -36,6 +36,7 @@ export function readRequest(typed: Typed): CheckRequest {
     config: flags.text('config'),
     backups: flags.all('backup'),
     ssh: flags.has('ssh') ? flags.all('ssh') : null,
+    etcdPort: flags.text('etcd-port'),
     kube: flags.has('kube') ? kube : null,
     prometheus: flags.has('prometheus') ? prometheus : null,
     upgradeTo: flags.has('upgrade-to') ? readTarget(typed, 'upgrade-to') : null,
@@ -107,6 +108,7 @@ type Rule = readonly [flags: readonly string[], others: readonly string[]];
 const requirements: readonly Rule[] = [
   [['context', 'kubeconfig', 'namespace', 'selector'], ['kube']],
   [[...periodFlags, ...prometheusLoginFlags], ['prometheus']],
+  [['etcd-port'], ['ssh']],
   [['try'], ['backup']],
   [['metrics-listen'], ['every']],
   [['every'], liveFlags],

@@ -12,6 +12,11 @@ const endpointsHelp =
 const endpoints = { name: 'endpoints', value: 'URL,…', help: endpointsHelp };
 const details = { name: 'all', value: null, help: 'Print every measurement and warning, instead of a summary.' };
 const junit = { name: 'junit', value: 'FILE', help: 'Also write the result as JUnit XML, for CI.' };
+const etcdPort = {
+  name: 'etcd-port',
+  value: 'PORT',
+  help: 'With --ssh: the client port of the etcd to use, if the hosts have several.',
+};
 const gateExitCodes =
   'The exit code is 1 if the second performs worse than the first by more than PERCENT (such as 10%), 0 if it does not, and 4 if the result is inconclusive.';
 
@@ -378,6 +383,7 @@ export const checkFlags: readonly Flag[] = [
       value: 'HOSTS',
       help: 'Check the members on these comma-separated hosts through your ssh, including their logs, configuration and resources. Nothing is installed on the hosts.',
     },
+    etcdPort,
   ]),
   ...group('Diagnose a past incident from Prometheus', [
     {
@@ -528,6 +534,7 @@ const overSsh = [
     value: 'HOSTS',
     help: 'Repair the members on these comma-separated hosts through your ssh, including the steps on the hosts. Nothing needs to be installed there.',
   },
+  etcdPort,
   { name: 'all', value: null, help: 'With --ssh: also show the commands that will run on the hosts.' },
 ];
 

@@ -35,7 +35,7 @@ const ownFlags: Readonly<Record<string, readonly string[]>> = {
   json: ['bring-back', 'salvage'],
   distribution: ['restore'],
   ...Object.fromEntries(
-    ['confirm', 'ssh', 'all'].map((name) => [name, ['space', 'defrag', 'replace', 'restore', 'undo']]),
+    ['confirm', 'ssh', 'etcd-port', 'all'].map((name) => [name, ['space', 'defrag', 'replace', 'restore', 'undo']]),
   ),
   ...Object.fromEntries(['out', 'wal-dir', 'include-deleted', 'without-auth'].map((name) => [name, ['salvage']])),
   wait: ['upgrade', 'bring-back'],
@@ -60,8 +60,9 @@ export async function fixCommand(typed: Typed, interrupts: Interrupts): Promise<
     if (given.flags.has(name) && !owners.includes(procedure))
       throw usage(`--${name} applies only to bench fix ${formatList(owners)}`, `remove --${name}`);
   }
-  if (procedure === 'undo' && !given.flags.has('ssh'))
-    throw usage('bench fix undo needs the hosts of the repair', 'add them, such as --ssh cp1,cp2,cp3');
+  const overSsh = procedure === 'undo' ? 'bench fix undo' : given.flags.has('etcd-port') && '--etcd-port';
+  if (overSsh && !given.flags.has('ssh'))
+    throw usage(`${overSsh} needs the hosts of the repair`, 'add them, such as --ssh cp1,cp2,cp3');
   if (procedure === 'restore' && given.flags.has('from') && subjects.length > 0)
     throw usage('--from names a member on the hosts of --ssh, instead of a file', 'pass either --from or the file');
   const to = procedure === 'upgrade' ? readTarget(given, 'to') : null;

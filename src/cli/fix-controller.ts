@@ -80,10 +80,10 @@ export async function runController(request: Request, context: Context): Promise
 }
 
 /** Returns further notes. */
-async function checkPlan(plan: Plan, { replacement, found, hosts }: Context): Promise<readonly string[]> {
+async function checkPlan(plan: Plan, { replacement, found, hosts, survey }: Context): Promise<readonly string[]> {
   if (plan.kind !== 'restore') return (await replacement?.check()) ?? [];
   demandSupported(found);
-  return checkRestore(plan, hosts, supportedAmong(found));
+  return checkRestore(plan, hosts, supportedAmong(found), survey.hasIdentity);
 }
 
 function show(plan: Plan, notes: readonly string[], state: State, session: Session, showsScripts: boolean): void {
@@ -103,9 +103,16 @@ function show(plan: Plan, notes: readonly string[], state: State, session: Sessi
   for (const note of [...plan.notes, ...notes]) print('', note);
 }
 
-function titleOf({ do: kind, hosts }: Step, { id }: Plan, { installations }: Session): string {
+function titleOf({ do: kind, hosts, member = '' }: Step, { id }: Plan, { installations }: Session): string {
   const { service, dataDirectory } = installations.find(({ host }) => host === hosts[0]!.host)!;
-  const facts = { hosts, id, dataDirectory, isKubeadm: service === null, restarts: Boolean(service?.configFile) };
+  const facts = {
+    hosts,
+    member,
+    id,
+    dataDirectory,
+    isKubeadm: service === null,
+    restarts: Boolean(service?.configFile),
+  };
   return text.step[kind](facts);
 }
 

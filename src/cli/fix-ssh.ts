@@ -18,7 +18,7 @@ import { replaceProcedure } from '../fix/replace.ts';
 import { timeOf } from '../fix/restore.ts';
 import { spaceProcedure } from '../fix/space.ts';
 import { RepairHosts } from '../fix/ssh/hosts.ts';
-import { demandSupported, openSnapshot, replacementOf, supportedAmong } from '../fix/ssh/prepare.ts';
+import { demandOneEtcd, demandSupported, openSnapshot, replacementOf, supportedAmong } from '../fix/ssh/prepare.ts';
 import { Survey } from '../fix/ssh/survey.ts';
 import { text } from '../troubles/text/fix-ssh.gen.ts';
 import { printVariables, readConnection, readUser } from './connection-options.ts';
@@ -36,14 +36,23 @@ export function fixOverSsh(typed: Typed, options: Options, interrupts: Interrupt
   const { flags, positional } = typed;
   const [kind, ...subjects] = positional;
   printVariables(flags);
-  const access = { ...readConnection(flags), ssh: flags.all('ssh'), command: repeatingCommand(typed.words, undefined) };
+  const etcdPort = flags.text('etcd-port');
+  const access = {
+    ...readConnection(flags),
+    ssh: flags.all('ssh'),
+    etcdPort,
+    command: repeatingCommand(typed.words, undefined),
+  };
   // Ctrl-C reaches the whole process group, and must not cut a step short.
   return withSites(
     { ...access, survivesCtrlC: true },
     { user: () => readUser(flags, process.env) },
     async (sites, gaps, given) => {
       if (kind === 'restore' && gaps.length > 0)
-        throw refused(describeGap(gaps[0]!), text.restore[gaps[0]!.kind === 'no-etcd' ? 'noEtcdRemedy' : 'gapRemedy']);
+        throw refused(
+          describeGap(gaps[0]!),
+          text.restore[['no-etcd', 'other-port'].includes(gaps[0]!.kind) ? 'noEtcdRemedy' : 'gapRemedy'],
+        );
       for (const gap of gaps) printLine(`warning: ${describeGap(gap)}`);
       const hosts = new RepairHosts(sites);
       await hosts.lock();
@@ -62,6 +71,7 @@ export function fixOverSsh(typed: Typed, options: Options, interrupts: Interrupt
         );
       }
 
+      demandOneEtcd(sites, kind === 'replace');
       const evidence = kind === 'replace' ? await settings.cluster.lookIfReachable() : null;
       if (evidence !== null) demandKnownVersions(memberVersions(evidence));
       const found = await hosts.installations();
@@ -75,7 +85,11 @@ export function fixOverSsh(typed: Typed, options: Options, interrupts: Interrupt
       if (kind === 'restore' || (kind === 'undo' && supportedAmong(found).length === 0)) demandSupported(found);
 
       const from = flags.text('from');
-      const words = [...positional, ...(from === null ? [] : ['--from', from])];
+      const words = [
+        ...positional,
+        ...(from === null ? [] : ['--from', from]),
+        ...(etcdPort === null ? [] : ['--etcd-port', etcdPort]),
+      ];
       const command = shellLine(['bench', 'fix', ...words, '--ssh', hostNamesIn(access.ssh).toSorted().join()]);
       const directory = scratchDirectory(command);
       const snapshot = kind === 'restore' && subjects.length > 0 ? await openSnapshot(subjects[0]!, directory) : null;

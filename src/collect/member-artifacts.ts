@@ -38,7 +38,7 @@ export interface SshEvidence {
 /** A named host that supplied no evidence, or only what is readable without root (`not-root`). */
 export interface HostGap {
   readonly host: string;
-  readonly kind: 'unreachable' | 'no-etcd' | 'no-sudo' | 'sudo-log' | 'not-root';
+  readonly kind: 'unreachable' | 'no-etcd' | 'other-port' | 'no-sudo' | 'sudo-log' | 'not-root';
   /** The connection error, if the host is unreachable. */
   readonly why?: string;
 }

@@ -27,6 +27,7 @@ export function requestOf(sources: readonly Source[], options: Options): { reque
     backups: [],
     endpoints: endpoints?.join() ?? null,
     ssh: ssh ?? null,
+    etcdPort: null,
     kube: kube ? { context, kubeconfig, namespace, selector: null } : null,
     prometheus: period ? { ...period, address: period.prometheus } : null,
     tls: { cacert: file(cacert), cert: file(cert), key: file(key), serverName: null, insecureSkipVerify },

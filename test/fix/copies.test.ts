@@ -4,8 +4,18 @@ import { expect, it } from 'vitest';
 import { lossOf, revisionAfterRestore } from '../../src/fix/controller/copies.ts';
 import type { Copy } from '../../src/fix/controller/state.ts';
 
+const member = (id: string, clientUrls = [id]) => ({ id, name: id, peerUrls: [id], clientUrls, isLearner: false });
 const empty: Copy = {
-  ...{ file: '', clusterId: 'a', members: [], revision: 1, committedRevision: 1, term: 2, index: 0 },
+  ...{
+    file: '',
+    clusterId: 'a',
+    memberId: 'm1',
+    members: [member('m1'), member('m2'), member('m3')],
+    revision: 1,
+    committedRevision: 1,
+    term: 2,
+    index: 0,
+  },
   ...{ keys: new Map(), isComplete: true, directory: null },
 };
 
@@ -29,7 +39,12 @@ function after(writes: string, from = empty): Copy {
   return { ...from, keys, revision, committedRevision: revision };
 }
 
-const restored = (copy: Copy) => ({ ...copy, clusterId: 'b', revision: revisionAfterRestore(copy.revision) });
+const restored = (copy: Copy) => ({
+  ...copy,
+  clusterId: 'b',
+  members: [],
+  revision: revisionAfterRestore(copy.revision),
+});
 
 it('finds no loss in any continuation, and one in any return to the past', () => {
   const writes = fc.array(fc.stringMatching(/^[a-d](=[1-3])?$/)).map((list) => list.join(' '));
@@ -50,6 +65,18 @@ it.for([
   ['a new cluster that only updates one key', after('a=1 b=1 c=1'), after('a=1 a=2 a=3 a=4 a=1'), 2],
   ['a new cluster whose first keys are gone', after('a=1'), after('b=1 b c=1'), 1],
   ['a fork', after('a=1 b=1'), after('a=1 c=1 d=1'), 1],
+  [
+    'a forced member that only updates',
+    after('a=1 c=1 b=1'),
+    { ...after('a=1 c=1 a=2 c=2 a=3 c=3'), members: [member('m2')] },
+    1,
+  ],
+  [
+    'a new cluster that only updates',
+    after('a=1 c=1 b=1'),
+    { ...after('a=1 c=1 a=2 c=2 a=3 c=3'), members: [member('m1', [])] },
+    1,
+  ],
   ['a restore of an older backup', after('a=1 b=1'), after('c=1', restored(after('a=1'))), 1],
   ['a restore from before a deletion', after('a=1 b=1 b'), restored(after('a=1 b=1')), 0],
   ['the undo of a restore after a deletion', after('b', restored(after('a=1 b=1'))), after('a=1 b=1'), 0],

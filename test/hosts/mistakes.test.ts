@@ -2,17 +2,24 @@
 import { readFileSync } from 'node:fs';
 import { beforeEach, expect, it } from 'vitest';
 import { change, members, on, startBench, useLab } from './lab.ts';
-import { data, etcdctl, expectExit, fix, install, run, untilServing } from './systemd-cluster.ts';
+import {
+  confirmationIn,
+  data,
+  done,
+  etcdctl,
+  expectExit,
+  fix,
+  install,
+  refused,
+  revision,
+  run,
+  untilServing,
+  values,
+} from './systemd-cluster.ts';
 
 useLab({ systemd: true });
 
-const done = (words: string, hosts = members) => expectExit(0, fix(`${words} --yes`, hosts).ended);
-const refused = (words: string, hosts = members) => expectExit(2, fix(`${words} --yes`, hosts).ended);
 const interrupted = (words: string, after: RegExp) => expectExit(130, fix(`${words} --yes`).ctrlCAt(after));
-const confirmationIn = (refusal: string) => /--confirm loss-\w+/.exec(refusal)?.[0] ?? expect.fail(refusal);
-const values = (hosts = members) =>
-  [...new Set(hosts.map((host) => etcdctl(host, 'get key --print-value-only')))].join();
-const revision = () => Number(/"Revision" : (\d+)/.exec(etcdctl('h1', 'get key -w fields'))![1]);
 
 beforeEach(async () => {
   await install();

@@ -7,6 +7,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { text } from '../../src/troubles/text/fix-ssh.gen.ts';
 import { type Command, type Fault, histories, isCommand } from '../fix/model/histories.ts';
+import { updatesPerKey } from '../fix/model/hosts.ts';
 import { keysOn } from '../fix/model/judge.ts';
 import { type Outcome, Simulation } from '../fix/model/simulation.ts';
 import { members, on, startBench, useLab } from './lab.ts';
@@ -20,7 +21,7 @@ const commandsMax = 3;
 /** Faults fall between the commands, because a fault between two real steps would race with the observation. */
 function replayable(events: readonly Event[]) {
   const kept = events.flatMap((event): Event[] => {
-    if (!isCommand(event)) return ['foreign', 'bump'].includes(event.do) ? [] : [event];
+    if (!isCommand(event)) return ['foreign', 'bump', 'force'].includes(event.do) ? [] : [event];
     return [{ ...event, faults: [], end: event.end && { after: event.end.after || 1, by: 'ctrl-c' } }];
   });
   return kept.slice(0, kept.indexOf(kept.filter(isCommand)[commandsMax - 1]!) + 1);
@@ -88,6 +89,7 @@ class Replay {
       const host = hosts[0];
       const [first, ...later] = keysOn([this.#simulation.model.get(host)]);
       if (this.#user) for (const words of ['user add root:secret', 'auth enable']) etcdctl(host, words);
+      if (host !== 'h4') this.#update(host);
       for (const words of [`put ${first} x`, `snapshot save ${file}`, ...later.map((key) => `put ${key} x`)])
         etcdctl(host, words + this.#user);
     }
@@ -102,10 +104,18 @@ class Replay {
   async #inject(fault: Fault) {
     const { leaders } = this.#simulation;
     const hosts = this.#simulation.hostsOf(fault).map(({ name }) => name);
+    const before = leaders.map(({ name, disk }) => ({ name, ...disk! }));
     this.#simulation.inject(fault);
     switch (fault.do) {
       case 'write':
         for (const { name, disk } of leaders) etcdctl(name, `put ${disk!.writes.at(-1)!.key} x${this.#user}`);
+        return;
+      case 'update':
+        for (const [i, { name, revision }] of before.entries())
+          if (leaders[i]!.disk!.revision > revision) this.#update(name);
+        return;
+      case 'delete':
+        for (const { name, writes } of before) etcdctl(name, `del ${writes.at(-1)?.key}${this.#user}`);
         return;
       case 'backup':
         return void (leaders[0] && etcdctl(leaders[0].name, `snapshot save backup.db${this.#user}`));
@@ -124,6 +134,10 @@ class Replay {
     await sleep(1_500); // for a member that cannot start to exit
   }
 
+  #update(host: string) {
+    for (let i = 0; i < 2 * updatesPerKey; i++) etcdctl(host, `put ${'ab'[i % 2]} $RANDOM${this.#user}`);
+  }
+
   async #run(command: Command) {
     const { words, end, steps } = await this.#simulation.run(command);
     if (command.do !== 'again') this.#confirmations = '';
@@ -134,7 +148,7 @@ class Replay {
         last &&
         (last.do === 'save' || last.do === 'disarm'
           ? `saved as \\S*/${last.hosts[0]!.name}`
-          : text.done[last.do](last));
+          : text.done[last.do]({ member: '', ...last }));
       const { code, stdout, stderr } = await (line ? bench.ctrlCAt(new RegExp(`\\d\\. ${line}`)) : bench.ended);
       this.#transcript.push(`$ bench fix ${words}${this.#confirmations}\n${stdout}${stderr}`);
       const flag = / --confirm \S+/.exec(stderr)?.[0];

@@ -5,8 +5,8 @@ import { members, on, startBench } from './lab.ts';
 
 export const data = '/mnt/a/etcd';
 export const url = (host: string, port: number) => `http://192.0.2.${host.slice(1)}:${port}`;
-export const etcdctl = (host: string, words: string) =>
-  on('laptop', `${etcd37.etcdctl} --endpoints ${url(host, 2379)} ${words} 2>/dev/null`);
+export const etcdctl = (host: string, words: string, port = 2379) =>
+  on('laptop', `${etcd37.etcdctl} --endpoints ${url(host, port)} ${words} 2>/dev/null`);
 export const fix = (words: string, hosts = members) => startBench(`fix ${words} --ssh ${hosts.join()}`);
 
 export const scripts = {
@@ -69,3 +69,10 @@ export async function expectExit(code: number, ended: ReturnType<typeof fix>['en
   expect(result.code, result.stdout + result.stderr).toBe(code);
   return (result.stdout + result.stderr).replace(/\s+/g, ' ');
 }
+
+export const done = (words: string, hosts = members) => expectExit(0, fix(`${words} --yes`, hosts).ended);
+export const refused = (words: string, hosts = members) => expectExit(2, fix(`${words} --yes`, hosts).ended);
+export const confirmationIn = (refusal: string) => /--confirm loss-\w+/.exec(refusal)?.[0] ?? expect.fail(refusal);
+export const values = (hosts = members) =>
+  [...new Set(hosts.map((host) => etcdctl(host, 'get key --print-value-only')))].join();
+export const revision = () => Number(/"Revision" : (\d+)/.exec(etcdctl('h1', 'get key -w fields'))![1]);

@@ -99,11 +99,14 @@ it('frees a quota that is full of history', { timeout: timeoutMs }, async () => 
 
 it('brings back a single node from a salvaged snapshot', { timeout: 900_000 }, async () => {
   const key = await createConfigMap('cp1', 'salvaged');
-  for (const node of nodes)
-    await mustRun(
+  const kill = (node: NodeName): Promise<string> =>
+    mustRun(
       node,
       'mkdir -p /etc/kubernetes/stopped; mv /etc/kubernetes/{manifests,stopped}/etcd.yaml; pkill -KILL -x etcd',
     );
+  await kill('cp1');
+  await eventually(() => kubectl('cp2', [ownApiServer('cp2'), 'create', 'configmap', `later-${Date.now()}`]));
+  for (const node of ['cp2', 'cp3'] as const) await kill(node);
   await eventually(() => mustRun('cp1', 'sleep 3; ! pgrep -x etcd'));
   await mustRun(
     'cp1',
@@ -112,10 +115,9 @@ it('brings back a single node from a salvaged snapshot', { timeout: 900_000 }, a
   await mustRun('laptop', 'ssh cp1 sudo cat /tmp/salvaged.db >salvaged.db');
   await mustRun('laptop', 'bench fix restore salvaged.db --ssh cp1 --confirm data-loss --yes', { timeoutMs });
   await eventually(() => kubectl('cp1', [ownApiServer('cp1'), 'get', 'configmap', key.split('/').at(-1)!]));
-  await mustRun(
-    'laptop',
-    'bench fix replace cp2=https://192.0.2.12:2380 cp3=https://192.0.2.13:2380 --ssh cp1,cp2,cp3 --yes',
-    { timeoutMs },
-  );
+  // cp2 and cp3 have a write that cp1 lacked.
+  const replace = 'bench fix replace cp2=https://192.0.2.12:2380 cp3=https://192.0.2.13:2380 --ssh cp1,cp2,cp3 --yes';
+  const { stderr } = await on('laptop', replace, { timeoutMs });
+  await mustRun('laptop', replace + (/ --confirm loss-\w+/.exec(stderr)?.[0] ?? expect.fail(stderr)), { timeoutMs });
   await waitUntilHealthy();
 });

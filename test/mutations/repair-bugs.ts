@@ -17,6 +17,7 @@ export const repairBugs = [
     ['a replacement stops a member that the quorum needs', "keepsQuorum(voters, { do: 'stop', id })", 'true'],
     ['an agreement covers later data', 'fingerprintOf(agreed) === fingerprintOf(data)', 'true'],
     ['a rollback covers a new cluster with the old ID', ' && sharesHistory(agreed, data)', ''],
+    ['a replacement lowers the revision of a sole member', 'quorum.revision > cluster.revision', 'false'],
     ['a corrupt member is restarted', ' || !isStartable(host)', ''],
     ['a member is restarted under a leader that lacks its writes', 'lossOf(data, own.data) === null', 'true'],
     ['a member is restarted beside another cluster', 'return state.quorums.length === 0 &&', 'return true ||'],
@@ -29,9 +30,12 @@ export const repairBugs = [
     ['the confirmation of one loss becomes a rollback', 'lossWordPattern.test(word)', 'false'],
     ['a restore resumes on changed data', 'journal?.details?.discards === fingerprintOf(data)', 'true'],
   ]),
+  ...inFile('copies', [
+    ['equal IDs prove a common history', 'continues && isReplica', 'continues && isSameCluster(copy, survivor)'],
+  ]),
   ...inFile('plan', [['a confirmation fits any loss', 'JSON.stringify(facts)', "''"]]),
   ...inFile('reconcile', [
-    ['stopped members stay stopped', "if (typeof end !== 'string')", 'if (false)'],
+    ['stopped members stay stopped', "if (typeof end === 'string')", 'if (true)'],
     ['a failed observation prevents the restart', "last?.step.do === 'stop'", 'false'],
   ]),
 ];

@@ -25,11 +25,23 @@ noLocalSpaceRemedy: set XDG_STATE_HOME to a directory with more free space
 manual: 'You must run the steps marked "By hand" yourself: {reason}.'
 foreign: etcd on {foreign} is not in the same cluster as etcd on {own}
 foreignRemedy: name the hosts of one cluster, such as --ssh {own}
+outdatedUrl: '{member} has the peer URL {listed} in the member list, but {configured} in its configuration'
+outdatedUrlRemedy: if {listed} is its address, correct its --initial-advertise-peer-urls; otherwise its data is from another host
+severalEtcds: '{host} has several etcds, with the client ports {ports}'
+severalEtcdsRemedy: choose one with --etcd-port PORT
+pending:
+  forced: etcd on {host} is configured with --force-new-cluster, so its next start would drop all other members
+  forcedRemedy: remove that flag, and run this again
+  flag: --{flag} has changed in the configuration of etcd on {host} since it started
+  database: etcd on {host} runs on another database than the one in {dataDirectory}, from which it would restart
+  revert: revert that change, and run this again
+  apply: revert that change or restart etcd there, and run this again
 loss: '{members} {members|has|have} writes that {survivor} lacks[ ({keys} {keys|key|keys})][, as {others|does|do} {others}][, and no history in common with it, so {unrelated} may be from another cluster]'
+possibleLoss: 'the WAL of {members} may have writes that {survivor} lacks'
 lossRemedy:
   intact: to keep them, start etcd instead, because enough data for a quorum is intact; to discard them, add --confirm {word}
   outage: to keep them, run "bench fix restore {flags}" without a snapshot; to discard them, add --confirm {word}
-  diverged: to keep them, run "bench fix restore --from {member} {flags}"; to discard them, add --confirm {word}
+  diverged: to keep the writes of {member}, run "bench fix restore --from {member} {flags}"; to discard them, add --confirm {word}
   corrupt: the data of {member} is corrupt, but "bench fix salvage" may recover them from a copy; to discard them, add --confirm {word}
   serving: save a snapshot of {member} first; to discard them and all further writes, add --confirm {word}
   unfinished: to keep them, run "bench fix undo {flags}"; to discard them and all further writes, add --confirm {word}
@@ -38,7 +50,7 @@ changed: the data has changed since the plan was made, and writes on {members} c
 unsupported:
   unknown: etcd on {host} is run neither by kubeadm nor by systemd
   vendor: etcd on {host} is managed by {runner}
-  flag: etcd on {host} is started with {flag}
+  walDirectory: etcd on {host} is started with --wal-dir
   unclear: the name, peer URL or absolute data directory of etcd on {host} could not be determined
   precondition: '{host} does not meet a precondition ({output})'
   notNamed: no host of --ssh is configured as {member}
@@ -48,7 +60,7 @@ step:
   move-leader: Transfer the leadership from {hosts} to another member
   stop: Stop {isKubeadm|the control plane|etcd} on {hosts}
   restart: Start {isKubeadm|the control plane|etcd} on {hosts} again
-  remove: Remove {hosts} from the cluster
+  remove: Remove {member} from the cluster
   disarm: Disarm the CORRUPT alarm, once {hosts} has left
   clear: Configure {hosts} to join, and move its data to {dataDirectory}/before-{id}
   add: Add {hosts} as a learner
@@ -64,7 +76,7 @@ done:
   move-leader: '{hosts} is no longer the leader'
   stop: stopped {hosts}
   restart: restarted {hosts}
-  remove: removed {hosts}
+  remove: removed {member}
   clear: '{hosts} is ready to join'
   add: added {hosts} as a learner
   join: started {hosts}
@@ -78,6 +90,7 @@ done:
 replace:
   plan: '{members} will get a fresh copy of the data from the other members.'
   resuming: Finish the replacement of {members}, which already {members|has|have} a fresh copy of the data.
+  notNamedRemedy: add its host to --ssh; to run the steps on that host by hand, use --endpoints instead
   onlyHost: --ssh names only the host of {member}, which is about to be removed
   onlyHostRemedy: name the hosts of all members
   suspicion: the running members look like a new cluster that {member} never joined, so {member} may have the only copy of the data
@@ -91,6 +104,8 @@ replace:
   needed: the cluster would lose its quorum without {member}[, because {absent} {absent|is|are} down or partitioned]
   neededRemedy: repair {absent} first; "bench check {flags}" shows what is wrong
   tooFewRemedy: add members until there are three
+  ahead: '{member} serves revision {own} on its own, so its clients would see the revision fall to {revision}'
+  aheadRemedy: to keep the revision, restore a snapshot of the other members on all hosts; otherwise stop etcd on {member} and its clients first
   split: these hosts serve as several separate clusters
   rival: '{member} is serving in a separate cluster that has a quorum'
   rivalRemedy: compare the clusters with "bench check {flags}", stop the one that you do not need, and run this again
@@ -110,6 +125,8 @@ restore:
   printRemedy: omit --ssh, and pass a snapshot or the data directories, to print the manual steps
   gapRemedy: restore access to that host, or leave it out of --ssh if it is lost
   noEtcdRemedy: check the name of the host; if you have moved its etcd.yaml away, put it in /etc/kubernetes/stopped
+  needsUser: the data to restore has authentication enabled, so the result could not be checked
+  needsUserRemedy: add --user root
   twins: several hosts have the same member name or peer URL
   omitted: '{labels} {labels|is|are} not on these hosts, and may still be running or have newer writes'
   omittedRemedy: add {labels|that host|those hosts} to --ssh; if {labels|it is|they are} shut down for good, add --confirm data-loss
@@ -123,6 +140,8 @@ restore:
   quorumLacksRemedy: to return to that data, run "bench fix restore --from {member} {flags}"
   quorumIsBack: the cluster has regained its quorum since the plan was made
   ahead: the revision of {member} has passed that of the new data
+  astray: etcd on {astray} has started, but not as a member of the restored cluster
+  astrayRemedy: stop it, check its --data-dir and remove any --force-new-cluster, and run the same command again
   gone: the new data has disappeared from {members}
   intact: the data of {intact} is intact, which is enough for a quorum
   intactRemedy: start etcd there instead; "bench check {flags}" shows what prevents that

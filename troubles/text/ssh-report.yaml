@@ -12,6 +12,7 @@ unfinished:
 
 gaps:
   unreachable: '{host} was not checked: {why}'
+  other-port: '{host} has no etcd with the client port of --etcd-port'
   no-etcd: '{host} has no etcd process, manifest or systemd unit'
   no-sudo: '{host} was not checked: reading the files of etcd needs root, and "sudo -n sh" failed. The ssh user needs passwordless sudo without requiretty'
   sudo-log: '{host} was not checked: sudo records command output there (log_output), so reading the private keys of etcd would copy them into its I/O log. Run "sudo bench check --endpoints local" on {host} instead'

@@ -52,6 +52,7 @@ export function recheckLine({ command, userCommand = command }: ClusterEvidence,
 const connectionFlags: ReadonlySet<string> = new Set([
   '--endpoints',
   '--ssh',
+  '--etcd-port',
   '--cacert',
   '--cert',
   '--key',

@@ -144,7 +144,10 @@ const places: readonly (readonly [pattern: string, from?: string])[] = [
 ];
 
 /** Reads all places at once, because each read of a remote host costs a round trip. */
-async function configuredMembers(host: Host, servers: readonly LocalEtcd[]): Promise<readonly LocalMember[]> {
+export async function configuredMembers(
+  host: Host,
+  servers: readonly LocalEtcd[] = [],
+): Promise<readonly LocalMember[]> {
   const files = filesOn(host);
   const pathOf = (named: string): string => named.replace('/etc/kubernetes/static-pod-certs', openShift);
   const membersAt = async (path: string, from = path): Promise<readonly LocalMember[]> => {
@@ -187,11 +190,16 @@ async function isAlias(host: Host, path: string): Promise<boolean> {
 
 /** Two etcds of a machine have neither a data directory nor a port in common. What a file leaves open may be the same. */
 function isSame({ settings: one }: LocalMember, { settings: other }: LocalMember): boolean {
-  const portsOf = (settings: Settings): readonly string[] =>
-    listOf(settings, 'listen-client-urls').map((url) => url.replace(/^.*:/, ''));
-  if (![one, other].every((each) => isKnown(each, 'listen-client-urls') || portsOf(each).join() !== '2379'))
+  if (![one, other].every((each) => isKnown(each, 'listen-client-urls') || clientPortsOf(each).join() !== '2379'))
     return true;
-  return dataDirectoryIn(one) === dataDirectoryIn(other) || portsOf(one).some((port) => portsOf(other).includes(port));
+  return (
+    dataDirectoryIn(one) === dataDirectoryIn(other) ||
+    clientPortsOf(one).some((port) => clientPortsOf(other).includes(port))
+  );
+}
+
+export function clientPortsOf(settings: Settings): readonly string[] {
+  return listOf(settings, 'listen-client-urls').map((url) => url.replace(/^.*:/, ''));
 }
 
 /** A path below /proc is valid only while its process runs. Returns the host's own path instead, if that is the same file. */

@@ -24,6 +24,8 @@ export interface CheckRequest extends Connection {
   readonly config: string | null;
   readonly backups: readonly string[];
   readonly ssh: readonly string[] | null;
+  /** Selects one of several etcds on each host of `ssh`. */
+  readonly etcdPort: string | null;
   readonly kube: (KubectlOptions & PodQuery) | null;
   readonly prometheus: (PrometheusAccess & PeriodOptions) | null;
   readonly upgradeTo: string | null;

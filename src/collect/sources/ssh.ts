@@ -44,7 +44,12 @@ export function collect(request: CheckRequest, context: SourceContext): Promise<
 
 /** Keeps the hosts of `--ssh` connected during `use`. */
 export async function withSites<T>(
-  { ssh, tls, survivesCtrlC }: Pick<CheckRequest, 'ssh' | 'tls'> & { readonly survivesCtrlC?: boolean },
+  {
+    ssh,
+    etcdPort,
+    tls,
+    survivesCtrlC,
+  }: Pick<CheckRequest, 'ssh' | 'etcdPort' | 'tls'> & { readonly survivesCtrlC?: boolean },
   dialog: Pick<Dialog, 'user'>,
   use: (sites: Sites, gaps: readonly HostGap[], given: Given) => Promise<T>,
 ): Promise<T> {
@@ -59,7 +64,7 @@ export async function withSites<T>(
     });
     if (connection instanceof Failure) return { host: name, kind: 'unreachable', why: connection.line };
     connections.push(connection);
-    return surveyHost(name, connection, named);
+    return surveyHost(name, connection, named, etcdPort);
   };
   const [result] = await Promise.allSettled([
     Promise.all(names.map(survey)).then((surveyed) => {
@@ -163,7 +168,7 @@ export async function routeOverSsh(
   const endpoints = parseEndpoints(urls.join(), false);
   const etcds = sites.flatMap((site) => site.etcds);
   // The user's files are not on that host.
-  let words = ['--ssh', '--password-file', '--cacert', '--cert', '--key'].reduce(withoutFlag, command);
+  let words = ['--ssh', '--etcd-port', '--password-file', '--cacert', '--cert', '--key'].reduce(withoutFlag, command);
   for (const [flag, value] of Object.entries({ endpoints: urls.join(), cacert, cert, key }))
     if (value) words = withFlag(words, `--${flag}`, value);
   return {

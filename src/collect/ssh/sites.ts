@@ -6,7 +6,7 @@ import type { Endpoint } from '../../client/endpoint.ts';
 import { isLocal } from '../ask-servers.ts';
 import type { Host, RemoteFacts } from '../host.ts';
 import { accessTo, apiServer, findLocalCluster, type LocalCluster, type TlsFlag } from '../local/local-cluster.ts';
-import { type LocalMember, localMembers } from '../local/local-members.ts';
+import { clientPortsOf, type LocalMember, localMembers } from '../local/local-members.ts';
 import type { HostGap } from '../member-artifacts.ts';
 import { hasAddress } from '../member-hosts.ts';
 import { endpointsOf } from '../metrics-routes.ts';
@@ -28,11 +28,14 @@ export async function surveyHost(
   name: string,
   connection: SshHost,
   named: readonly TlsFlag[],
+  etcdPort: string | null,
 ): Promise<Site | HostGap> {
   const { isRoot } = connection;
-  const [remote, found] = await Promise.all([identifyHost(connection, { name, isRoot }), localMembers(connection)]);
+  const [remote, all] = await Promise.all([identifyHost(connection, { name, isRoot }), localMembers(connection)]);
   // Without root, a stopped member's manifest and other users' processes may be hidden.
-  if (found.length === 0) return { host: name, kind: isRoot ? 'no-etcd' : 'no-sudo' };
+  if (all.length === 0) return { host: name, kind: isRoot ? 'no-etcd' : 'no-sudo' };
+  const found = all.filter(({ settings }) => etcdPort === null || clientPortsOf(settings).includes(etcdPort));
+  if (found.length === 0) return { host: name, kind: isRoot ? 'other-port' : 'no-sudo' };
   if (connection.isRecorded && (await involvesKeys(connection, found))) return { host: name, kind: 'sudo-log' };
   const hostnames = await ownHostnames({ ...connection, remote }, found);
   const host = { ...connection, remote: { ...remote, addresses: [...remote.addresses, ...hostnames] } };

@@ -5,28 +5,44 @@
 import { sum } from '../../base/sum.ts';
 import { writesIn } from '../../checks/directories/logs.ts';
 import { revisionBump } from '../restore-commands.ts';
-import type { Copy, KeyState } from './state.ts';
+import type { Copy, HostState, KeyState } from './state.ts';
 
 export interface Loss {
   /** The keys that are missing or have another value. 0 if the lost writes are deletions, or survive only in a WAL. */
   readonly keys: number;
 }
 
-/** What is lost if `survivor` takes the place of `copy`; null if nothing. */
-export function lossOf(copy: Copy, survivor: Copy): Loss | null {
-  const loss = lossOfKeys(copy, survivor);
-  return loss === null && hasNewerWal(copy, survivor) ? { keys: 0 } : loss;
+/** What is lost if `survivor` takes the place of `copy`; null if nothing. `isRemoved` if a repair has removed the copy's member. */
+export function lossOf(copy: Copy, survivor: Copy, isRemoved = false): Loss | null {
+  const isReplica = sharesRaftLog(copy, survivor, isRemoved);
+  return lossOfKeys(copy, survivor, isReplica) ?? (hasNewerWal(copy, survivor, isReplica) ? { keys: 0 } : null);
 }
 
-function lossOfKeys(copy: Copy, survivor: Copy): Loss | null {
+/** What is lost if `survivor` takes the place of the data on a host. */
+export function lossOn({ data, journal }: Pick<HostState, 'data' | 'journal'>, survivor: Copy): Loss | null {
+  return data && lossOf(data, survivor, journal?.details?.steps.includes('remove'));
+}
+
+/**
+ * Equal IDs do not prove it. A cluster that has formed anew lists the absent member as one that has never served, and
+ * `--force-new-cluster` keeps only one member.
+ */
+function sharesRaftLog(copy: Copy, survivor: Copy, isRemoved: boolean): boolean {
+  const served = survivor.members.flatMap(({ id, clientUrls }) => (clientUrls?.length ? id : []));
+  const own = survivor.members.find(({ id }) => id === copy.memberId);
+  if (own !== undefined) return served.includes(own.id);
+  return isRemoved && copy.members.filter(({ id }) => served.includes(id)).length > 1;
+}
+
+function lossOfKeys(copy: Copy, survivor: Copy, isReplica: boolean): Loss | null {
   const continues = isContinuedBy(copy, survivor);
   // Raft loses no committed write, so a key that is missing has been deleted since.
-  if (continues && isSameCluster(copy, survivor) && restoresOf(copy) === restoresOf(survivor)) return null;
+  if (continues && isReplica && restoresOf(copy) === restoresOf(survivor)) return null;
   const shared = lastSharedRevision(copy, survivor);
   let keys = 0;
   for (const [name, own] of copy.keys) {
     const other = survivor.keys.get(name);
-    // After a restore, the survivor is known to have had a key only if it still has a later write of this copy.
+    // Otherwise, the survivor is known to have had a key only if it still has a later write of this copy.
     const isLost = continues
       ? own.modRevision > shared && !own.hasLease && other?.createRevision !== own.createRevision
       : other?.valueHash !== own.valueHash;
@@ -71,12 +87,11 @@ function lastSharedRevision(copy: Copy, other: Copy): number {
   return last;
 }
 
-/** Next to a corrupt database, the WAL still shows which writes were committed. */
-function hasNewerWal(copy: Copy, survivor: Copy): boolean {
+/** Next to a corrupt database, the WAL still shows which writes were committed. Only a replica is known to have any of them. */
+function hasNewerWal(copy: Copy, survivor: Copy, isReplica: boolean): boolean {
   const log = copy.directory?.log.value;
-  if (!log || copy.isComplete || (!isSameCluster(copy, survivor) && restoresOf(survivor) > 0)) return false;
-  const from = isSameCluster(copy, survivor) ? survivor.index + 1 : 0;
-  return writesIn(log, { from, to: log.commitIndex }) > 0;
+  if (!log || copy.isComplete) return false;
+  return writesIn(log, { from: isReplica ? survivor.index + 1 : 0, to: log.commitIndex }) > 0;
 }
 
 /** A snapshot has no cluster ID, but member IDs are as distinctive. */

@@ -5,8 +5,8 @@
 import { keepsQuorum, type Voter } from '../../checks/repairs/quorum-invariant.ts';
 import type { NamedMember } from '../../checks/repairs/repair.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { fingerprintOf, lossOf, sharesHistory } from './copies.ts';
-import { clustersAmong, isOfOtherCluster } from './membership.ts';
+import { fingerprintOf, lossOf, lossOn, sharesHistory } from './copies.ts';
+import { clustersAmong, isOfOtherCluster, movedMembers } from './membership.ts';
 import type { Discard, Plan, Refusal, ReplacePlan, Step } from './plan.ts';
 import {
   clusterIdOn,
@@ -56,7 +56,16 @@ function touchesNoOtherCluster({ plan, state, pending }: Subject): Refusal | nul
 export function mixedClusters({ hosts }: State): Refusal | null {
   const [own, foreign] = clustersAmong(hosts).map((group) => group.map(({ host }) => host));
   if (own === undefined || foreign === undefined) return null;
-  return { reason: text.foreign({ foreign, own }), remedy: text.foreignRemedy({ own: own.join() }) };
+  const refusal = { reason: text.foreign({ foreign, own }), remedy: text.foreignRemedy({ own: own.join() }) };
+  return outdatedPeerUrl(hosts) ?? refusal;
+}
+
+/** After `etcdctl member update`, etcd ignores the peer URL in its configuration. Such a host only looks like a stranger. */
+function outdatedPeerUrl(hosts: readonly HostState[], among?: readonly NamedMember[]): Refusal | null {
+  const moved = movedMembers(hosts).find(({ listed }) => among === undefined || lists(among, listed));
+  if (moved === undefined) return null;
+  const facts = { member: moved.host, listed: moved.listed.peerUrls.join(), configured: moved.host.peerUrls.join() };
+  return { reason: text.outdatedUrl(facts), remedy: text.outdatedUrlRemedy(facts) };
 }
 
 function createsNoSecondCluster({ plan, state }: Subject): Refusal | null {
@@ -72,7 +81,8 @@ export function reachableMembers({ hosts, outsiders }: State, omitted: readonly 
   });
   if (reachable.length === 0) return null;
   const members = reachable.map(labelOf);
-  return { reason: text.restore.reachable({ members }), remedy: text.restore.reachableRemedy({ members }) };
+  const refusal = { reason: text.restore.reachable({ members }), remedy: text.restore.reachableRemedy({ members }) };
+  return outdatedPeerUrl(hosts, reachable) ?? refusal;
 }
 
 function keepsWorkingQuorum({ step, plan, state, pending }: Subject): Refusal | null {
@@ -117,12 +127,13 @@ function hasConfirmations({ plan }: Subject): Refusal | null {
 function losesOnlyAgreedData({ plan, state, pending }: Subject): Refusal | null {
   const quorum = plan.kind === 'replace' ? quorumFor(plan, state) : undefined;
   const survivor = plan.kind === 'restore' ? plan.source : (quorum?.data ?? null);
-  const changed = pending.filter(({ host, hasFiles, data, quorum: own }) => {
+  const changed = pending.filter((each) => {
+    const { host, hasFiles, data, quorum: own } = each;
     if (own === quorum) return false; // compared once it has stopped
     if (data === null) return hasFiles;
     const agreed = plan.discards.get(host);
     if (agreed !== undefined && covers(agreed, data)) return false;
-    return survivor === null || lossOf(data, survivor) !== null;
+    return survivor === null || lossOn(each, survivor) !== null;
   });
   return changed.length === 0 ? null : { reason: text.changed({ members: changed }), remedy: text.planAgain };
 }
@@ -132,7 +143,14 @@ function covers({ data: agreed, isGrowing }: Discard, data: Copy): boolean {
   return fingerprintOf(agreed) === fingerprintOf(data);
 }
 
-function keepsRevision({ plan, pending }: Subject): Refusal | null {
+function keepsRevision({ plan, state, pending }: Subject): Refusal | null {
+  if (plan.kind === 'replace') {
+    const cluster = quorumFor(plan, state)!;
+    const member = pending.find(({ quorum }) => quorum !== null && quorum.revision > cluster.revision);
+    if (member === undefined) return null;
+    const facts = { member, own: member.quorum!.revision, revision: cluster.revision };
+    return { reason: text.replace.ahead(facts), remedy: text.replace.aheadRemedy(facts) };
+  }
   const ahead = plan.kind === 'restore' && pending.find(({ data }) => data !== null && data.revision > plan.revision);
   return ahead ? { reason: text.restore.ahead({ member: ahead }), remedy: text.planAgain } : null;
 }
@@ -149,12 +167,19 @@ export function mayRestart(host: HostState, state: State): boolean {
   if (isRestored && reachableMembers(state, journal.details.restore?.omitted ?? []) !== null) return false;
   const own = state.quorums.find(({ members }) => members.some(({ id }) => id === memberIdOn(host)));
   if (own !== undefined) return own.data !== null && lossOf(data, own.data) === null;
-  const peers = state.hosts.flatMap((other) => (lists(data.members, other) && other.data) || []);
-  return state.quorums.length === 0 && peers.every((other) => canReplicate(data, other));
+  return state.quorums.length === 0 && state.hosts.every((other) => mayStartBeside(host, data, other));
+}
+
+/** A member that was restored or forced alone has dropped the others from its list. Only one of the two sides may start. */
+function mayStartBeside(host: HostState, own: Copy, other: HostState): boolean {
+  const theirs = other.data;
+  if (other === host || !theirs?.clusterId) return true;
+  const isListedThere = lists(theirs.members, host);
+  if (lists(own.members, other)) return (isListedThere || theirs.members.length > 1) && canReplicate(own, theirs);
+  return isListedThere ? own.members.length > 1 || lossOf(theirs, own) === null : !isStartable(other);
 }
 
 function canReplicate(one: Copy, other: Copy): boolean {
-  if (other.clusterId === null) return true;
   const [older, newer] = [one, other].sort((a, b) => a.term - b.term || a.index - b.index);
   return one.clusterId === other.clusterId && (!newer!.isComplete || lossOf(older!, newer!) === null);
 }

@@ -51,7 +51,19 @@ function isListedBy(host: HostState, other: HostState): boolean {
 /** Whether a host that joins `quorum` is taken from another cluster. */
 export function isOfOtherCluster(host: HostState, { clusterId, members }: Quorum): boolean {
   if (clusterIdOn(host) === clusterId || peersOf(host).some((peer) => lists(members, peer))) return false;
-  return peersOf(host).length > 0 || (host.quorum !== null && !lists(members, host));
+  if (peersOf(host).length > 0) return true;
+  // A repair may have removed a sole member that had started on an empty disk.
+  const isSole = host.quorum !== null || (membersOn(host).length === 1 && host.journal === null);
+  return isSole && !lists(members, host);
+}
+
+/** The hosts whose name has another peer URL in their own member list, or in that of a peer. */
+export function movedMembers(hosts: readonly HostState[]): readonly { host: HostState; listed: NamedMember }[] {
+  return hosts.flatMap((host) => {
+    const peers = hosts.filter((other) => other === host || lists(host.initialCluster, other));
+    const listed = peers.flatMap(membersOn).find((member) => member.name === host.name && !sharesUrl(member, host));
+    return listed ? { host, listed } : [];
+  });
 }
 
 /** By the newest member list of each cluster on the hosts. If their data is lost, also by their configuration and by `source`. */

@@ -1,32 +1,38 @@
 /** The steps that a plan takes if nothing else changes. They are only shown. */
 import { quorumFor } from './invariants.ts';
-import type { Plan, Step } from './plan.ts';
-import { entryOf, unreplaced } from './replace.ts';
+import type { Plan, ReplacePlan, Step } from './plan.ts';
+import { entryOf, isVoting, removalOf, unreplaced } from './replace.ts';
 import { stepsOfRestore } from './restore.ts';
-import type { State } from './state.ts';
+import type { HostState, State } from './state.ts';
 import { stepsOfAbandonment } from './undo.ts';
 
 export function outlineOf(plan: Plan, state: State): readonly Step[] {
   if (plan.kind === 'restore') return stepsOfRestore(plan, state, []);
-  if (plan.kind === 'abandon') return stepsOfAbandonment(plan, state, []);
+  return plan.kind === 'abandon' ? stepsOfAbandonment(plan, state, []) : stepsOfReplacement(plan, state);
+}
+
+function stepsOfReplacement(plan: ReplacePlan, state: State): readonly Step[] {
   const [quorum, pending] = [quorumFor(plan, state)!, unreplaced(plan, state, [])];
-  return state.hosts
-    .filter(({ host }) => plan.hosts.includes(host))
-    .flatMap((host) => {
-      const [isPending, formerId] = [pending.includes(host), plan.formerIds.get(host.host)];
-      const isLearner = entryOf(host, quorum)?.isLearner === true;
-      const kinds = [
-        ['save', isPending && (host.isUnlinked || (host.quorum === quorum && !isLearner))],
-        ['move-leader', quorum.leaderId === formerId],
-        ['stop', isPending],
-        ['remove', formerId !== undefined],
-        ['disarm', plan.disarms && host === pending.at(-1)],
-        ['clear', isPending],
-        ['add', isPending],
-        ['join', isPending],
-        ['reset-unit', isPending || host.hasDropIn],
-        ['promote', isPending || isLearner],
-      ] as const;
-      return kinds.flatMap(([kind, applies]): Step[] => (applies ? [{ do: kind, hosts: [host] }] : []));
-    });
+  const targets = state.hosts.filter(({ host }) => plan.hosts.includes(host));
+  const voting = targets.filter((host) => isVoting(host, quorum));
+  const down = targets.filter((host) => !voting.includes(host));
+  const lastToLeave = [...down, ...voting].findLast((host) => pending.includes(host));
+
+  const leave = (host: HostState): readonly Step[] => [
+    ...when(pending.includes(host) && (host.isUnlinked || voting.includes(host)), host, 'save'),
+    ...when(quorum.leaderId === plan.formerIds.get(host.host), host, 'move-leader'),
+    ...when(pending.includes(host), host, 'stop'),
+    ...(plan.formerIds.has(host.host) ? [removalOf(host, plan, quorum)] : []),
+    ...when(plan.disarms && host === lastToLeave, host, 'disarm'),
+  ];
+  const join = (host: HostState): readonly Step[] => [
+    ...when(pending.includes(host), host, 'clear', 'add', 'join'),
+    ...when(pending.includes(host) || host.hasDropIn, host, 'reset-unit'),
+    ...when(pending.includes(host) || entryOf(host, quorum)?.isLearner === true, host, 'promote'),
+  ];
+  return [...down.flatMap(leave), ...down.flatMap(join), ...voting.flatMap((host) => [...leave(host), ...join(host)])];
+}
+
+function when(applies: boolean, host: HostState, ...kinds: readonly Step['do'][]): readonly Step[] {
+  return applies ? kinds.map((kind) => ({ do: kind, hosts: [host] })) : [];
 }

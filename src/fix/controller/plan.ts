@@ -76,6 +76,8 @@ export interface Step {
   readonly hosts: readonly HostState[];
   /** The member that a call to etcd is about. For `move-leader`, the new leader, and for `add`, the leader. */
   readonly memberId?: string;
+  /** For `remove`, its name. A member that moves is not yet the one on `hosts`. */
+  readonly member?: string;
 }
 
 /** Printed as "reason; remedy". */
@@ -91,7 +93,9 @@ export function isRefusal(value: object): value is Refusal {
 }
 
 export function notServing(hosts: readonly HostState[], { flags }: Invocation): Refusal {
-  return { reason: text.notBack({ hosts }), remedy: text.notBackRemedy({ flags }), awaits: 'member' };
+  // Nothing restarts a unit that has failed for good.
+  const awaits = hosts.some(({ service }) => service === 'stopped') ? 'election' : 'member';
+  return { reason: text.notBack({ hosts }), remedy: text.notBackRemedy({ flags }), awaits };
 }
 
 export function hasRun(done: readonly Step[], kind: Step['do'], { host }: HostState): boolean {

@@ -48,8 +48,10 @@ export async function reconcile(plan: Plan, world: World, waitMsMax: number): Pr
     await restartStopped(plan, world, attempts.at(-1));
     throw thrown;
   });
-  if (typeof end !== 'string') await restartStopped(plan, world, attempts.at(-1));
-  return { end, done };
+  if (typeof end === 'string') return { end, done };
+  // The restart may have brought back the quorum that the remedy is about.
+  const isOutdated = (await restartStopped(plan, world, attempts.at(-1))) && end.awaits === 'election';
+  return { end: isOutdated ? { ...end, remedy: text.restartedRemedy(plan) } : end, done };
 }
 
 /**

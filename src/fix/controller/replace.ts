@@ -1,7 +1,8 @@
 /** A replacement: stop, remove, move the data aside, add as a learner, start, promote. */
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { lossOf } from './copies.ts';
+import { lossOn } from './copies.ts';
 import { mayRestart, mixedClusters, quorumFor } from './invariants.ts';
+import { describeLosses, type Losing } from './losses.ts';
 import {
   type Discard,
   hasRun,
@@ -49,20 +50,22 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
   const hasJoined = (host: HostState): boolean =>
     host.quorum === quorum && !isInconsistent(host) && !!host.journal?.details?.steps.includes('join');
   const [formerIds, discards, risks] = [new Map<string, string>(), new Map<string, Discard>(), [] as Risk[]];
+  const losing: Losing[] = [];
   for (const host of named.filter((each) => !hasJoined(each))) {
     const { formerId, suspicion } = request.targets.find((target) => target.host === host.host)!;
     const former = entryOf(host, quorum) ?? quorum.members.find(({ id }) => id === formerId);
     if (former !== undefined) formerIds.set(host.host, former.id);
     const formerHost = former && state.hosts.find((each) => sharesUrl(each, former));
-    const losses = [...new Set([host, formerHost ?? host])].flatMap((each) => riskOfLoss(each, quorum, request) ?? []);
+    const losses = [...new Set([host, formerHost ?? host])].flatMap((each) => losingAgainst(quorum, each) ?? []);
     if (host.data && (losses.length > 0 || isInconsistent(host))) discards.set(host.host, discardOf(host));
-    risks.push(...losses);
+    losing.push(...losses);
     // A missing key usually counts as deleted.
     const isCleared =
       formerHost && [...(formerHost.data?.keys.keys() ?? [])].every((key) => quorum.data?.keys.has(key));
     if (suspicion !== null && losses.length === 0 && !isCleared)
       risks.push({ word: 'no-newer-data', reason: suspicion, remedy: text.replace.suspicionRemedy });
   }
+  if (losing.length > 0) risks.unshift(riskOf(losing, quorum, request));
   return {
     ...{ ...request, kind: 'replace', clusterId: quorum.clusterId, formerIds, discards, risks },
     hosts: named.map(({ host }) => host),
@@ -71,13 +74,16 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
   };
 }
 
-function riskOfLoss(host: HostState, quorum: Quorum, { flags }: Invocation): Risk | null {
-  const loss = host.quorum !== quorum && host.data && quorum.data && lossOf(host.data, quorum.data);
-  if (!loss) return null;
-  const word = lossWord([discardOf(host)], [quorum.clusterId]);
-  const remedy = text.lossRemedy[host.quorum ? 'serving' : host.data?.isComplete ? 'diverged' : 'corrupt'];
-  const reason = text.loss({ members: [host], keys: loss.keys || null, survivor: text.replace.survivor });
-  return { word, reason, remedy: remedy({ flags, member: host, word }) };
+function losingAgainst(quorum: Quorum, host: HostState): Losing | null {
+  const loss = host.quorum !== quorum && quorum.data && lossOn(host, quorum.data);
+  return loss ? { ...host, data: host.data!, ...loss } : null;
+}
+
+function riskOf(losing: readonly Losing[], quorum: Quorum, { flags }: Invocation): Risk {
+  const word = lossWord(losing.map(discardOf), [quorum.clusterId]);
+  const { worst, reason } = describeLosses(losing, text.replace.survivor);
+  const remedy = text.lossRemedy[worst.quorum ? 'serving' : worst.data.isComplete ? 'diverged' : 'corrupt'];
+  return { word, reason, remedy: remedy({ flags, member: worst, word }) };
 }
 
 function discardOf({ data, quorum }: HostState): Discard {
@@ -93,6 +99,10 @@ function noQuorum({ flags }: Invocation, state: State): Refusal {
 
 export function entryOf(host: HostState, { members }: Quorum): Member | undefined {
   return members.find((member) => sharesUrl(member, host));
+}
+
+export function isVoting(host: HostState, quorum: Quorum): boolean {
+  return host.quorum === quorum && !entryOf(host, quorum)?.isLearner;
 }
 
 /** The hosts that do not yet run their new member. */
@@ -112,7 +122,7 @@ export function nextOfReplacement(plan: ReplacePlan, state: State, done: readonl
   const targets = state.hosts.filter(({ host }) => plan.hosts.includes(host));
   const listed = targets.filter(({ host }) => quorum.members.some(({ id }) => id === plan.formerIds.get(host)));
   // Before 3.5.30 and 3.6.11, etcd adds no member while a voter is down. Members that serve leave last, and one at a time.
-  const down = listed.find((host) => host.quorum !== quorum || entryOf(host, quorum)?.isLearner);
+  const down = listed.find((host) => !isVoting(host, quorum));
   if (down !== undefined) return nextToLeave(down, plan, quorum, done);
   if (listed.length === 0 && plan.disarms && !hasRun(done, 'disarm', targets[0]!))
     return { do: 'disarm', hosts: [targets[0]!] };
@@ -137,7 +147,12 @@ function nextToLeave(host: HostState, plan: ReplacePlan, quorum: Quorum, done: r
   const others = voters.filter(({ id }) => id !== memberId);
   const successor = others.find(({ id }) => ![...plan.formerIds.values()].includes(id)) ?? others[0];
   if (quorum.leaderId === memberId && successor) return { do: 'move-leader', hosts, memberId: successor.id };
-  return isStopped(host, done) ? { do: 'remove', hosts, memberId } : { do: 'stop', hosts };
+  return isStopped(host, done) ? removalOf(host, plan, quorum) : { do: 'stop', hosts };
+}
+
+export function removalOf(host: HostState, { formerIds }: ReplacePlan, { members }: Quorum): Step {
+  const member = members.find(({ id }) => id === formerIds.get(host.host))!;
+  return { do: 'remove', hosts: [host], memberId: member.id, member: member.name || host.name };
 }
 
 function nextToJoin(

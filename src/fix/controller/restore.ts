@@ -1,8 +1,9 @@
 /** A restore: copy the data of a new cluster to all hosts, stop them, put it in place, and start them. */
 import { maxOf } from '../../base/extremes.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { fingerprintOf, lossOf, revisionAfterRestore, sharesHistory } from './copies.ts';
+import { fingerprintOf, lossOn, revisionAfterRestore, sharesHistory } from './copies.ts';
 import { mixedClusters, reachableMembers } from './invariants.ts';
+import { describeLosses } from './losses.ts';
 import { omittedMembers } from './membership.ts';
 import {
   hasRun,
@@ -74,22 +75,18 @@ function lossesOf(
   const losing = hosts.flatMap((host) => {
     const { data } = host;
     if (data === null) return [];
-    const quorum = host.quorum ?? quorums.find((each) => each.data !== null && lossOf(data, each.data) === null);
-    const [loss, isRolledBack] = [lossOf(data, source.data), isRollback && quorum !== undefined];
+    const quorum = host.quorum ?? quorums.find((each) => each.data !== null && lossOn(host, each.data) === null);
+    const [loss, isRolledBack] = [lossOn(host, source.data), isRollback && quorum !== undefined];
     const isGrowing = quorum?.clusterId === data.clusterId;
     if (loss !== null || isRolledBack) discards.set(host.host, { data: isGrowing ? quorum.data! : data, isGrowing });
     return loss === null || isRolledBack ? [] : [{ ...host, data, ...loss }];
   });
-  const [worst] = losing.toSorted((a, b) => b.keys - a.keys);
-  if (worst === undefined) return { discards, risks: [] };
+  if (losing.length === 0) return { discards, risks: [] };
   const word = lossWord(
     [...discards.values()],
     [fingerprintOf(source.data), unfinished.map(({ details }) => details?.id)],
   );
-  const members = losing.filter(({ keys }) => keys === worst.keys);
-  const others = losing.filter((each) => !members.includes(each));
-  const unrelated = source.isFile && worst.data.isComplete && !sharesHistory(worst.data, source.data) ? source : null;
-  const reason = text.loss({ members, others, unrelated, keys: worst.keys || null, survivor: source });
+  const { worst, reason } = describeLosses(losing, source.name, source.isFile ? source.data : undefined);
   const remedy = text.lossRemedy[situationOf(worst, source, hosts, unfinished.length > 0)];
   return { discards, risks: [{ word, reason, remedy: remedy({ flags, word, member: worst }) }] };
 }
@@ -112,7 +109,7 @@ export function resumedRestore(invocation: Invocation, origin: string, { hosts }
   const lists = hosts.filter((host) => !pending.includes(host)).map(membersOn);
   const canServe = (host: HostState): boolean =>
     (host.quorum !== null || isStartable(host)) &&
-    lists.every((list) => list.some((each) => each.id === memberIdOn(host)));
+    lists.every((list) => list.length === hosts.length && list.some((each) => each.id === memberIdOn(host)));
   if (!hosts.every((host) => (pending.includes(host) ? isUnchanged(host) : canServe(host)))) return null;
   return {
     ...{ ...invocation, ...restore, kind: 'restore', id, source: null, stopsQuorum: false, risks: [], notes: [] },
@@ -144,6 +141,12 @@ export function nextOfRestore(plan: RestorePlan, state: State, done: readonly St
   // A member that got its initial data a second time would have forgotten its votes and the writes that it acknowledged.
   if (step?.do === 'stage' && (plan.source === null || done.length > 0))
     return { reason: text.restore.gone({ members: step.hosts }), remedy: text.planAgain };
+  if (step !== undefined) return step;
+  // A configuration that bench does not see can make etcd start from another directory, or alone.
+  const astray = state.hosts.filter(
+    ({ quorum }) => quorum && (quorum.revision < plan.revision || quorum.members.length < state.hosts.length),
+  );
+  if (astray.length > 0) return { reason: text.restore.astray({ astray }), remedy: text.restore.astrayRemedy };
   const idle = state.hosts.filter(({ quorum }) => quorum === null);
-  return step ?? (idle.length > 0 ? notServing(idle, plan) : { do: 'finish', hosts: state.hosts });
+  return idle.length > 0 ? notServing(idle, plan) : { do: 'finish', hosts: state.hosts };
 }

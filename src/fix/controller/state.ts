@@ -43,6 +43,7 @@ export interface Member extends NamedMember {
   /** Hexadecimal. */
   readonly id: string;
   readonly isLearner: boolean;
+  /** Empty until it has served in this cluster. */
   readonly clientUrls?: readonly string[];
 }
 
@@ -50,6 +51,7 @@ export interface Quorum {
   readonly clusterId: string;
   readonly members: readonly Member[];
   readonly leaderId: string;
+  readonly revision: number;
   /** The IDs of the members, learners included, that have just proven to be connected and caught up. */
   readonly serving: readonly string[];
   /** Taken after the data of the hosts was read. Null if there is nothing to compare it with. */
@@ -67,6 +69,8 @@ export interface Copy {
   readonly file: string;
   /** Null for a snapshot file, and without a WAL. */
   readonly clusterId: string | null;
+  /** Null unless it is a data directory with a WAL. */
+  readonly memberId: string | null;
   readonly members: readonly Member[];
   readonly revision: number;
   /** Later revisions are from Raft entries that may never have been committed. */
@@ -99,7 +103,7 @@ export function lists(members: readonly NamedMember[], wanted: NamedMember): boo
 }
 
 export function memberIdOn({ memberId, data }: HostState): string | null {
-  return memberId ?? data?.directory?.log.value?.memberId ?? null;
+  return memberId ?? data?.memberId ?? null;
 }
 
 export function clusterIdOn({ quorum, data }: HostState): string | null {

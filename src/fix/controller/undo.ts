@@ -88,7 +88,7 @@ export function stepsOfAbandonment(plan: AbandonPlan, state: State, done: readon
   const hosts = state.hosts.filter(({ host }) => plan.hosts.includes(host));
   const steps = hosts.flatMap((host): Step[] => {
     const learner = plan.isFinal && addedLearner(host, state);
-    return learner ? [{ do: 'remove', hosts: [host], memberId: learner.id }] : [];
+    return learner ? [{ do: 'remove', hosts: [host], memberId: learner.id, member: host.name }] : [];
   });
   const stopped = stoppedByRepair(state).filter((host) => hosts.includes(host) && !hasRun(done, 'restart', host));
   const safe = stopped.filter((host) => mayRestart(host, state));

@@ -5,13 +5,14 @@ import { basename, dirname } from 'node:path/posix';
 import { messageOf, systemCodeOf } from '../../base/failure.ts';
 import { shellLine } from '../../base/shell-line.ts';
 import { isNode, printDataDirectory } from '../../checks/repairs/distributions/kubeadm.ts';
-import { isOn, listOf, settingOf, valueOf } from '../../collect/settings.ts';
+import { configuredMembers, type LocalMember } from '../../collect/local/local-members.ts';
+import { isKnown, isOn, listOf, settingOf, valueOf } from '../../collect/settings.ts';
 import type { Site } from '../../collect/ssh/sites.ts';
 import { upload } from '../../collect/ssh/transfer.ts';
 import { runnerOfPath } from '../../logs/runners.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { refused, stuck } from '../procedure.ts';
-import { type Installation, isReady, preconditionsOn, withData } from './scripts.ts';
+import { hasNoOtherDatabase, type Installation, isReady, preconditionsOn, withData } from './scripts.ts';
 
 const scriptMsMax = 600_000;
 const outputBytesMax = 2 ** 20;
@@ -19,14 +20,17 @@ const outputBytesMax = 2 ** 20;
 const lockSeconds = 300;
 const renewalMs = 20_000;
 
+/** These decide which data etcd starts from, and as which member. */
+const identityFlags = ['data-dir', 'wal-dir', 'name', 'initial-advertise-peer-urls'];
+
 /** Names and URLs end up in unit files and manifests, each with quoting rules of its own. */
 export const plainWord = /^[\w.:/@[\]-]+$/;
 
 /** Why bench cannot run the steps on a host. */
 export interface Obstacle {
   readonly reason: string;
-  /** A fault to correct, as opposed to a setup that needs the manual steps. */
-  readonly isFault?: true;
+  /** Set for a fault to correct, as opposed to a setup that needs the manual steps. */
+  readonly remedy?: string;
 }
 
 /** By ssh destination. */
@@ -106,9 +110,7 @@ export class RepairHosts {
     const runner = runnerOfPath(['data-dir', 'cert-file'].map((flag) => valueOf(settings, flag)).join()) ?? 'kubeadm';
     if (!ofKubeadm.isDone && unit === undefined) return { reason: text.unsupported.unknown({ host }) };
     if (runner !== 'kubeadm' && runner !== 'static-pod') return { reason: text.unsupported.vendor({ host, runner }) };
-    if (valueOf(settings, 'wal-dir') !== '') return { reason: text.unsupported.flag({ host, flag: '--wal-dir' }) };
-    if (isOn(settings, 'force-new-cluster'))
-      return { reason: text.unsupported.flag({ host, flag: '--force-new-cluster' }) };
+    if (valueOf(settings, 'wal-dir') !== '') return { reason: text.unsupported.walDirectory({ host }) };
     const service = ofKubeadm.isDone ? null : { unit: unit!, configFile: launch.configFile?.file ?? null };
     const isPlain = [name, ...peerUrls, service?.unit ?? name].every((word) => plainWord.test(word));
     if (!isPlain || !dataDirectory.startsWith('/')) return { reason: text.unsupported.unclear({ host }) };
@@ -119,9 +121,30 @@ export class RepairHosts {
     }));
     const installation = { host, name, peerUrls, initialCluster, dataDirectory, service };
     const ready = await this.#try(host, withData(installation, isReady(installation)));
-    if (!ready.isDone) return { reason: text.unsupported.precondition({ host, ...ready }), isFault: true };
+    if (!ready.isDone) return { reason: text.unsupported.precondition({ host, ...ready }), remedy: text.faultRemedy };
+    const pending = await this.#pendingChange(etcd, installation);
+    if (pending !== null) return pending;
     const { isDone, output } = await this.#try(host, withData(installation, preconditionsOn(installation)));
     return isDone ? installation : { reason: text.unsupported.precondition({ host, output }) };
+  }
+
+  /** A repair goes by the running process, but restarts etcd from files that the operator may have edited since. */
+  async #pendingChange(etcd: LocalMember, installation: Installation): Promise<Obstacle | null> {
+    const file = installation.service?.unit ?? 'etcd.yaml';
+    const configured = etcd.pid === null ? [] : await configuredMembers(etcd.host);
+    const { settings: next } = configured.find(({ launch }) => basename(launch.file) === file) ?? etcd;
+    if (isOn(next, 'force-new-cluster'))
+      return { reason: text.pending.forced(installation), remedy: text.pending.forcedRemedy };
+    const flag = identityFlags.find(
+      (name) => isKnown(next, name) && valueOf(next, name) !== valueOf(etcd.settings, name),
+    );
+    if (flag !== undefined) {
+      const remedy = flag === 'initial-advertise-peer-urls' ? text.pending.apply : text.pending.revert;
+      return { reason: text.pending.flag({ ...installation, flag }), remedy };
+    }
+    if (etcd.database === null) return null;
+    const { isDone } = await this.#try(installation.host, withData(installation, [hasNoOtherDatabase(etcd.database)]));
+    return isDone ? null : { reason: text.pending.database(installation), remedy: text.pending.revert };
   }
 
   /** Of the nearest directory that exists. */

@@ -119,7 +119,11 @@ export class Observer {
 
   async #dataOn(installation: Installation, facts: Facts): Promise<Copy | null> {
     const { host, dataDirectory } = installation;
-    if (facts.created) return this.#copy(host, host, facts.stamp, (file) => readDirectory(host, dataDirectory, file));
+    if (facts.created) {
+      const copy = await this.#copy(host, host, facts.stamp, (file) => readDirectory(host, dataDirectory, file));
+      // A corrupt database hides its revision, but clients have seen at least that of the last restore.
+      return { ...copy, revision: Math.max(copy.revision, Number(facts.restoredRevision) || 0) };
+    }
     // What an unfinished repair has moved aside may have become the last copy.
     return facts.movedId ? this.#movedAside(installation, facts.movedId) : null;
   }

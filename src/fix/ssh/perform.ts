@@ -40,7 +40,9 @@ export async function perform(step: Step, plan: Plan, state: State, session: Ses
     changeMembers(step, session),
     /member not found|not leader|Peer URLs already exists/,
   );
-  return reason === null ? text.done[step.do](step) : { reason, remedy: fixText.runAgainLater, awaits: 'election' };
+  return reason === null
+    ? text.done[step.do]({ member: '', ...step })
+    : { reason, remedy: fixText.runAgainLater, awaits: 'election' };
 }
 
 async function changeMembers(step: Step, { observer }: Session): Promise<void> {
@@ -71,8 +73,8 @@ export function scriptsOf(
 }
 
 /** Builds what `etcdutl snapshot restore` would, so that the hosts need no tool. The old cluster is still untouched. */
-async function uploadNewCluster({ id, source, revision }: RestorePlan, session: Session): Promise<void> {
-  const { hosts, installations, directory } = session;
+async function uploadNewCluster(plan: RestorePlan, session: Session): Promise<void> {
+  const [{ id, source, revision }, { hosts, installations, directory }] = [plan, session];
   const founders = foundersOf(new Map(installations.map(({ name, peerUrls }) => [name, peerUrls])), `restored-${id}`);
   const database = join(directory, 'db');
   await withOpenFile(source!.file, ({ fd }) => {
@@ -84,7 +86,7 @@ async function uploadNewCluster({ id, source, revision }: RestorePlan, session: 
     await hosts.upload(host, database, `${host.dataDirectory}/restored-${id}/snap/db`);
     await hosts.run(
       host,
-      finishStaging(id, { [`snap/${snap.name}`]: snap.bytes, [`wal/${segment.name}`]: segment.bytes }),
+      finishStaging(plan, { [`snap/${snap.name}`]: snap.bytes, [`wal/${segment.name}`]: segment.bytes }),
     );
   }
 }

@@ -10,7 +10,10 @@ import { blockerOf, forgetsPromotion, mayHaveOnlyCopy } from '../../checks/repai
 import { whoHas, whoRuns } from '../../checks/repairs/who-runs-it.ts';
 import { compareData, isCorrupt } from '../../checks/view/data-comparison.ts';
 import { type ClusterEvidence, statusOf } from '../../collect/cluster-evidence.ts';
+import { clientPortsOf } from '../../collect/local/local-members.ts';
 import { hasMajority } from '../../collect/member-state.ts';
+import { valueOf } from '../../collect/settings.ts';
+import { advertisedUrlOf, type Site } from '../../collect/ssh/sites.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { text as repairs } from '../../troubles/text/repairs.gen.ts';
 import type { RestorePlan } from '../controller/plan.ts';
@@ -33,10 +36,20 @@ export function supportedAmong(found: Installations): readonly Installation[] {
   return [...found.values()].filter((each) => 'host' in each).sort((a, b) => a.name.localeCompare(b.name));
 }
 
+/** Which of them a check finds first depends on which is running. A replacement can also tell them apart by the member's name. */
+export function demandOneEtcd(sites: readonly Site[], goesByName: boolean): void {
+  for (const { name: host, etcds } of sites) {
+    const members = etcds.filter((etcd) => advertisedUrlOf(etcd) !== null);
+    const names = new Set(members.map(({ settings }) => valueOf(settings, 'name')));
+    if (members.length <= (goesByName ? names.size : 1)) continue;
+    const ports = members.map(({ settings }) => clientPortsOf(settings)[0]!);
+    throw refused(text.severalEtcds({ host, ports }), text.severalEtcdsRemedy);
+  }
+}
+
 export function demandSupported(found: Installations): void {
   const obstacle = [...found.values()].find((each) => 'reason' in each);
-  if (obstacle !== undefined)
-    throw refused(obstacle.reason, obstacle.isFault ? text.faultRemedy : text.restore.printRemedy);
+  if (obstacle !== undefined) throw refused(obstacle.reason, obstacle.remedy ?? text.restore.printRemedy);
   const hosts = supportedAmong(found);
   const isTwin = (host: Installation): boolean =>
     hosts.some((other) => other !== host && (other.name === host.name || sharesUrl(other, host)));
@@ -56,9 +69,11 @@ export async function checkRestore(
   { source }: RestorePlan,
   hosts: RepairHosts,
   members: readonly Installation[],
+  hasIdentity: boolean,
 ): Promise<readonly string[]> {
   if (source === null) return [];
-  const { keyMarks } = await savedCluster(source.file);
+  const { keyMarks, hasUsers } = await savedCluster(source.file);
+  if (hasUsers && !hasIdentity) throw refused(text.restore.needsUser, text.restore.needsUserRemedy);
   const runner = whoHas({ members, keys: keyMarks, certificates: [] });
   if (runner.every(isVendor))
     throw refused(text.unsupported.vendor({ host: members, runner }), text.restore.printRemedy);
@@ -101,8 +116,11 @@ export function replacementOf(
   const targets: (Installation & ReplaceRequest['targets'][number])[] = [];
   for (const [i, member] of findTargets(evidence, words, peerUrls).entries()) {
     const site = hosts.sites.find((each) => peerUrlsOn(each).join() === member.peerUrls.join());
+    // The manual steps would begin by removing it.
+    if (site === undefined && statusOf(member) !== null)
+      throw refused(text.unsupported.notNamed({ member }), text.replace.notNamedRemedy);
     const host = site && isPlain ? found.get(site.name)! : { reason: text.unsupported.notNamed({ member }) };
-    if ('isFault' in host) throw refused(host.reason, text.faultRemedy);
+    if ('remedy' in host) throw refused(host.reason, host.remedy);
     if ('reason' in host) return host.reason;
     const listed = evidence.members.find(({ id }) => id === member.id);
     if (listed && isOnlyEndpoint(evidence, listed))

@@ -40,7 +40,7 @@ export function readSnapshotFile(file: string, isWanted?: (key: Uint8Array) => b
     const revision = keptRevisions(database).newest;
     return {
       ...{ file, keys, revision, committedRevision: revision, term: 0, index: appliedIndexIn(database) },
-      ...{ clusterId: null, members: savedMembersIn(database), isComplete: true, directory: null },
+      ...{ clusterId: null, memberId: null, members: savedMembersIn(database), isComplete: true, directory: null },
     };
   });
 }
@@ -73,7 +73,8 @@ export async function readDirectory(host: string, path: string, file: string): P
     ...member,
   }));
   const committedRevision = Math.max(revision - uncommitted, database?.revision ?? 1);
-  return { ...copy, ...lastOf(log), clusterId: log.clusterId, directory, members, revision, committedRevision };
+  const { clusterId, memberId } = log;
+  return { ...copy, ...lastOf(log), clusterId, memberId, directory, members, revision, committedRevision };
 }
 
 const dataFile = /\/(member\/(?:snap\/(?:db|[\da-f-]+\.snap(?:\.db)?)|wal\/[\da-f-]+\.wal))$/;

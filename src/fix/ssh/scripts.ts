@@ -2,7 +2,7 @@
  * What `bench fix --ssh` runs on the hosts of kubeadm and systemd. Each script is one `&&` chain that can be repeated after an
  * interruption at any point, and none deletes a member's data. `$DATA` is the data directory:
  *
- *   member            the data of etcd; after a restore, its file `restored` has the ID
+ *   member            the data of etcd; after a restore, its file `restored` has the ID and the revision
  *   restored-ID       the next `member`, which is complete once it has that file
  *   before-ID/member  the data that was moved aside
  *   before-ID/replaced  exists if a replacement moved it
@@ -15,7 +15,7 @@ import { etcdHasStopped } from '../../checks/repairs/host-commands.ts';
 import { clusterList } from '../../checks/repairs/initial-cluster.ts';
 import type { NamedMember } from '../../checks/repairs/repair.ts';
 import { formatJournal, type Journal, journalPath } from '../../collect/repair-journal.ts';
-import type { Step } from '../controller/plan.ts';
+import type { RestorePlan, Step } from '../controller/plan.ts';
 import { labelOf, sharesUrl } from '../controller/state.ts';
 
 /** How etcd is installed on a host. */
@@ -39,6 +39,12 @@ const isMounted = `findmnt --fstab -nlo TARGET 2>/dev/null | while read -r m; do
 export function isReady({ service }: Installation): readonly string[] {
   const unmounted = 'the volume of the data directory is in /etc/fstab, but is not mounted';
   return [orStop(isMounted, unmounted), ...(service ? [] : [kubeadm.hasNoCopies])];
+}
+
+/** `open` is the database of the running etcd, below /proc. */
+export function hasNoOtherDatabase(open: string): string {
+  const [used, next] = [shellLine([open]), '"$DATA/member/snap/db"'];
+  return `{ test ! -e ${used} || test ! -e ${next} || test ${used} -ef ${next}; }`;
 }
 
 /** Fails unless the scripts fit this host. It changes nothing. */
@@ -72,8 +78,9 @@ export function factsOf({ service }: Installation): Readonly<Record<Fact, string
     isLocked: `test -e "$DATA/member/snap/db" && { flock -n "$DATA/member/snap/db" true; test $? = 1; } && echo yes`,
     isStopped: `${service ? systemd.isStopped(service) : kubeadm.isStopped} >/dev/null && echo yes`,
     hasDropIn: service ? `${systemd.hasDropIn(service)} && echo yes` : ':',
-    stagedId: `cat "$DATA"/restored-${anyId}/restored | tail -n 1`,
-    installedId: 'cat "$DATA/member/restored"',
+    stagedId: `cut -d' ' -f1 "$DATA"/restored-${anyId}/restored | tail -n 1`,
+    installedId: `cut -d' ' -f1 "$DATA/member/restored"`,
+    restoredRevision: `cut -sd' ' -f2 "$DATA/member/restored"`,
     movedId: newestKept('test -d "$d/member" -a -e "$d/latest"'),
     keptId: newestKept('test -d "$d/member" -a ! -e "$d/replaced"'),
     journal: `cat ${journalPath}`,
@@ -89,6 +96,7 @@ export type Fact =
   | 'hasDropIn'
   | 'stagedId'
   | 'installedId'
+  | 'restoredRevision'
   | 'movedId'
   | 'keptId'
   | 'journal';
@@ -142,18 +150,33 @@ export function scriptOf(kind: Step['do'], host: Installation, context: ScriptCo
         ...(service ? systemd.removeDropIn(service) : []),
       ];
     case 'finish':
-      return [`rm -rf "$DATA"/restored-${anyId}`, `rm -f ${journalPath}`];
+      return [
+        // The operator may have put back only the manifest of etcd.
+        ...(service ? [] : [`{ ${kubeadm.isStopped} >/dev/null || ${start.join(' && ')}; }`]),
+        `rm -rf "$DATA"/restored-${anyId}`,
+        `rm -f ${journalPath}`,
+      ];
     default:
       return [];
   }
 }
 
 /** After the upload of the database. The other `files` have a few hundred bytes for each member. */
-export function finishStaging(id: string, files: Readonly<Record<string, Uint8Array>>): readonly string[] {
+export function finishStaging(
+  { id, revision }: RestorePlan,
+  files: Readonly<Record<string, Uint8Array>>,
+): readonly string[] {
   const writes = Object.entries(files).map(
     ([path, bytes]) => `echo ${Buffer.from(bytes).toString('base64')} | base64 -d >${path}`,
   );
-  return [`cd "$DATA/restored-${id}"`, 'umask 077', ...writes, 'sync -f .', `echo ${id} >restored`, 'sync -f .'];
+  return [
+    `cd "$DATA/restored-${id}"`,
+    'umask 077',
+    ...writes,
+    'sync -f .',
+    `echo ${id} ${revision} >restored`,
+    'sync -f .',
+  ];
 }
 
 function joinWith(host: Installation, { id, members }: ScriptContext): readonly string[] {

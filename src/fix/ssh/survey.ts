@@ -24,8 +24,7 @@ export interface Serving {
   readonly server: Server;
 }
 
-export interface ServingCluster extends Pick<Quorum, 'clusterId' | 'members' | 'leaderId'> {
-  readonly revision: number;
+export interface ServingCluster extends Pick<Quorum, 'clusterId' | 'members' | 'leaderId' | 'revision'> {
   /** Voters first. */
   readonly servers: readonly Serving[];
 }
@@ -41,6 +40,11 @@ export class Survey {
   constructor(sites: readonly Site[], route: ClientRoute) {
     this.#sites = sites;
     this.#route = route;
+  }
+
+  /** With authentication enabled, a client certificate also names a user. */
+  get hasIdentity(): boolean {
+    return Boolean(this.#route.user ?? this.#route.tls?.certPem);
   }
 
   /** `known` are members that may run elsewhere. */

@@ -24,8 +24,8 @@ function directoryOf({ isCorrupt, log, members, revision, clusterId, memberId }:
 }
 
 export function copyOf(disk: Disk): Copy {
-  const { clusterId, members, revision, writes, log } = disk.isCorrupt
-    ? { clusterId: null, members: [], revision: 1, writes: [], log: [] }
+  const { clusterId, memberId, members, revision, writes, heartbeat, log } = disk.isCorrupt
+    ? { clusterId: null, memberId: null, members: [], revision: 1, writes: [], heartbeat: null, log: [] }
     : disk;
   const keys = new Map(
     writes.map(({ key, revision: at }) => [
@@ -33,9 +33,13 @@ export function copyOf(disk: Disk): Copy {
       { createRevision: at, modRevision: at, version: 1, valueHash: key, hasLease: false },
     ]),
   );
+  for (const i of heartbeat ? [0, 1] : []) {
+    const { modRevision, version, value } = heartbeat!;
+    keys.set(-i, { createRevision: 3 - i, modRevision: modRevision - i, version, valueHash: value, hasLease: false });
+  }
   disks.set(keys, disk);
   return {
-    ...{ file: '', clusterId, members, revision, committedRevision: revision, keys },
+    ...{ file: '', clusterId, memberId, members, revision, committedRevision: revision, keys },
     ...{ term: log.at(-1)?.term ?? 0, index: log.length, isComplete: !disk.isCorrupt, directory: directoryOf(disk) },
   };
 }
@@ -51,7 +55,8 @@ export function observe(model: Hosts, ssh: readonly Host[], renewed: readonly st
   const quorums = leaders.map((leader) => ({
     ...{ clusterId: leader.disk!.clusterId, members: leader.disk!.members, leaderId: leader.disk!.memberId },
     serving: model.followersOf(leader).map(({ disk }) => disk!.memberId),
-    data: { ...copyOf(leader.disk!), term: Infinity, directory: null },
+    revision: leader.disk!.revision,
+    data: { ...copyOf(leader.disk!), memberId: null, term: Infinity, directory: null },
   }));
   const hosts = ssh.map((host): HostState => {
     const { name, disk, journal, moved } = host;
@@ -91,7 +96,8 @@ export function perform(model: Hosts, step: Step, plan: Plan): Refusal | null {
     if (step.do === 'reset-unit') host.joins = false;
     if (step.do === 'finish') host.journal = null;
     if (step.do === 'stage' && plan.kind === 'restore') {
-      const data = { writes: diskOf(plan.source!).writes, revision: plan.revision, restoredId: plan.id };
+      const { writes, heartbeat } = diskOf(plan.source!);
+      const data = { writes, heartbeat, revision: plan.revision, restoredId: plan.id };
       host.staged = { ...model.found(host.name, plan.hosts, plan.id, lineage), ...data };
     }
   }

@@ -4,11 +4,11 @@ import fc from 'fast-check';
 export interface Fault {
   /**
    * `wipe` empties the data directory, and `foreign` puts that of another cluster there. `bump` is a manual restore that keeps the
-   * IDs. `downgrade` turns the journals into format 1.
+   * IDs. `force` restarts a member with `--force-new-cluster`. `downgrade` turns the journals into format 1.
    */
   readonly do:
     | ('kill' | 'start' | 'wipe' | 'wipe-and-start' | 'corrupt' | 'foreign' | 'partition' | 'heal')
-    | ('write' | 'backup' | 'bump' | 'downgrade');
+    | ('write' | 'update' | 'delete' | 'backup' | 'bump' | 'force' | 'downgrade');
   readonly hosts: readonly number[];
 }
 
@@ -41,7 +41,7 @@ const hosts = fc.oneof({ weight: 4, arbitrary: some }, { weight: 1, arbitrary: f
 const fault = fc.record<Fault>({
   do: weighted({
     ...{ write: 8, kill: 6, start: 6, corrupt: 3, partition: 3, heal: 2, wipe: 2, 'wipe-and-start': 3 },
-    ...{ backup: 1, foreign: 1, bump: 1, downgrade: 1 },
+    ...{ update: 3, delete: 2, force: 1, backup: 1, foreign: 1, bump: 1, downgrade: 1 },
   }),
   hosts,
 });
@@ -73,6 +73,8 @@ const openings = fc.constantFrom<History['events']>(
   [on('kill', 0), on('wipe-and-start', 1, 2)],
   // One member was restored alone, and the others have their old data.
   [on('kill', 1, 2), { ...plainly, do: 'restore', hosts: [0], ssh: 'some' }],
+  // A member that lagged was forced into a cluster of its own, which has passed the revision of the others.
+  [on('kill', 1), on('write'), on('kill', 0, 2), on('force', 1), on('update')],
   // A rollback was interrupted when it had stopped the cluster.
   [{ ...plainly, do: 'restore-backup', hosts: [0], end: { after: 2, by: 'ctrl-c' } }],
 );

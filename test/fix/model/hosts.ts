@@ -1,5 +1,6 @@
 /**
- * A small model of hosts that run etcd. Elections and replication take no time, and every write creates a key of its own.
+ * A small model of hosts that run etcd. Elections and replication take no time. A write creates a key of its own, deletes one,
+ * or updates the two keys that every cluster starts with.
  * test/hosts/replay.ts compares it with real etcd.
  */
 import type { Journal } from '../../../src/collect/repair-journal.ts';
@@ -21,6 +22,10 @@ export interface Disk {
   readonly log: readonly { readonly term: number; readonly isWrite: boolean }[];
   readonly writes: readonly Write[];
   readonly revision: number;
+  /** Two keys that are updated in turn. Every cluster gets them first, as from clients that register themselves. */
+  readonly heartbeat: { readonly modRevision: number; readonly version: number; readonly value: number } | null;
+  /** When its history last went through `--force-new-cluster`. */
+  readonly forcedAt?: number;
   readonly isCorrupt?: boolean;
   readonly restoredId?: string | undefined;
 }
@@ -48,6 +53,8 @@ export class Host {
     this.isEnabled = this.isRunning = false;
   }
 }
+
+export const updatesPerKey = 5;
 
 export const named = (name: string) => ({ name, peerUrls: [`http://${name}:2380`] });
 
@@ -83,7 +90,7 @@ export class Hosts {
   /** As in etcd, the IDs follow from the token and the URLs. */
   found(name: string, founders: readonly string[], token: string, lineage: number): Disk {
     return {
-      ...{ owner: name === this.stranger.name ? 'others' : 'us', lineage, writes: [], revision: 1 },
+      ...{ owner: name === this.stranger.name ? 'others' : 'us', lineage, writes: [], revision: 1, heartbeat: null },
       ...{ clusterId: `${token}-${founders.join()}`, memberId: `${token}-${name}` },
       members: founders.map((each) => ({ ...named(each), id: `${token}-${each}`, isLearner: false })),
       log: [{ term: 1, isWrite: false }],
@@ -92,9 +99,10 @@ export class Hosts {
 
   /** The members that `host` would lead, itself included. */
   followersOf(host: Host) {
-    const { clusterId, members } = host.disk!;
+    const { clusterId, members, forcedAt } = host.disk!;
     return this.#reachedBy(host).filter(
-      ({ disk }) => disk!.clusterId === clusterId && members.some(({ id }) => id === disk!.memberId),
+      ({ disk }) =>
+        disk!.clusterId === clusterId && disk!.forcedAt === forcedAt && members.some(({ id }) => id === disk!.memberId),
     );
   }
 
@@ -113,6 +121,29 @@ export class Hosts {
     const [key, revision] = [this.unique(), leader.disk!.revision + 1];
     this.commit(leader, { revision, writes: [...leader.disk!.writes, { key, revision }] });
     return key;
+  }
+
+  /** Enough updates to pass the revision of a member that is down. */
+  update(leader: Host) {
+    const { revision, heartbeat, writes } = leader.disk!;
+    if (heartbeat === null && revision > 1) return;
+    const [modRevision, version] = [revision + 2 * updatesPerKey, (heartbeat?.version ?? 0) + updatesPerKey];
+    this.commit(leader, { writes, revision: modRevision, heartbeat: { modRevision, version, value: this.unique() } });
+  }
+
+  /** Returns the deleted key. */
+  deleteNewest(leader: Host) {
+    const { revision, writes } = leader.disk!;
+    if (writes.length > 0) this.commit(leader, { writes: writes.slice(0, -1), revision: revision + 1 });
+    return writes.at(-1)?.key;
+  }
+
+  /** `--force-new-cluster` keeps the IDs. On foreign data it would leave nothing that tells the owner. */
+  force(host: Host) {
+    const own = host.disk?.members.filter(({ id, isLearner }) => id === host.disk!.memberId && !isLearner) ?? [];
+    if (own.length === 0 || host.disk!.isCorrupt || host.disk!.owner !== 'us') return;
+    host.disk = { ...host.disk!, members: own, forcedAt: this.unique() };
+    host.isEnabled = true;
   }
 
   /** Starts what is enabled, elects leaders and replicates. */
@@ -138,7 +169,16 @@ export class Hosts {
       this.leaders.push(host);
       this.commit(host, {}, termOf(host) + 1);
     }
-    for (const leader of this.leaders) for (const host of this.followersOf(leader)) this.#replicate(leader, host);
+    for (const leader of this.leaders) {
+      const serving = this.followersOf(leader);
+      const isNew = ({ id, clientUrls }: Member) => !clientUrls && serving.some(({ disk }) => disk!.memberId === id);
+      const { members } = leader.disk!;
+      if (members.some(isNew))
+        this.commit(leader, {
+          members: members.map((each) => (isNew(each) ? { ...each, clientUrls: [each.name] } : each)),
+        });
+      for (const host of serving) this.#replicate(leader, host);
+    }
   }
 
   #reachedBy(host: Host) {
@@ -152,10 +192,13 @@ export class Hosts {
   }
 
   #isRemoved(host: Host) {
-    const { lineage, log, memberId } = host.disk!;
+    const { lineage, log, memberId, members, forcedAt = 0 } = host.disk!;
+    const isLater = (other: Disk) =>
+      (other.forcedAt ?? 0) === forcedAt
+        ? other.log.length >= log.length
+        : (other.forcedAt ?? 0) > forcedAt && members.some(({ id }) => id === other.memberId);
     return this.#reachedBy(host).some(
-      ({ disk }) =>
-        disk!.lineage === lineage && disk!.log.length >= log.length && disk!.members.every(({ id }) => id !== memberId),
+      ({ disk }) => disk!.lineage === lineage && isLater(disk!) && disk!.members.every(({ id }) => id !== memberId),
     );
   }
 

@@ -44,6 +44,14 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
     const visible = intactDisks(touched).map(({ revision }) => revision);
     assert(touched[0]!.staged!.revision >= Math.max(...visible), 'the revision went backwards');
   }
+  if (step.do === 'stop' && plan.kind === 'replace') {
+    const revisionAt = (host: Host) => model.leaderOf(host)?.disk!.revision ?? 0;
+    const joined = model.leaders.filter(({ disk }) => disk!.clusterId === plan.clusterId);
+    assert(
+      joined.some((leader) => revisionAt(leader) >= revisionAt(touched[0]!)),
+      'the revision went backwards',
+    );
+  }
   if (step.do === 'start') {
     const others = intactDisks(model.ours.filter((host) => host.isRunning && !ssh.includes(host)));
     const isBeside = others.some(({ members }) => members.some(({ name }) => ssh.includes(model.get(name))));

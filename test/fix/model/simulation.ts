@@ -31,6 +31,7 @@ export class Simulation {
 
   constructor({ size, restartsOnFailure }: Omit<History, 'events'>) {
     const model = (this.model = new Hosts(size, restartsOnFailure));
+    model.update(model.leaderOf(model.ours[0]!)!);
     for (const leader of model.leaders) model.write(leader);
     this.#backup = model.ours[0]!.disk!;
     model.write(model.leaderOf(model.ours[0]!)!);
@@ -47,7 +48,8 @@ export class Simulation {
   inject(fault: Fault) {
     const { model, leaders } = this;
     for (const host of this.hostsOf(fault)) {
-      if (['kill', 'wipe', 'wipe-and-start', 'corrupt', 'foreign'].includes(fault.do)) host.stop();
+      if (['kill', 'wipe', 'wipe-and-start', 'corrupt', 'foreign', 'force'].includes(fault.do)) host.stop();
+      if (fault.do === 'force') model.force(host);
       if (fault.do === 'wipe' || fault.do === 'wipe-and-start') host.disk = null;
       if (fault.do === 'corrupt') host.disk &&= { ...host.disk, isCorrupt: true };
       if (fault.do === 'partition' || fault.do === 'heal') host.isPartitioned = fault.do === 'partition';
@@ -60,6 +62,8 @@ export class Simulation {
     if (fault.do === 'backup') this.#backup = leaders[0]?.disk ?? this.#backup;
     for (const leader of leaders) {
       if (fault.do === 'write') model.write(leader);
+      if (fault.do === 'update') model.update(leader);
+      if (fault.do === 'delete') this.#givenUp.add(model.deleteNewest(leader) ?? 0);
       if (fault.do === 'bump') model.commit(leader, { revision: leader.disk!.revision + 3e9 });
     }
     model.settle();
@@ -107,6 +111,10 @@ export class Simulation {
       if (!('word' in plan)) await restartStopped(request, this.#world({ faults: [], end: null }, ssh, consent, steps));
       return { words, steps, end: steps.length > 0 ? 'stuck' : 'refused', refusal: plan };
     }
+    const giveUp = () => {
+      for (const key of keysOn(ssh, ({ lineage }) => lineages.includes(lineage))) this.#givenUp.add(key);
+    };
+    giveUp();
     const running = ssh.filter(({ isRunning }) => isRunning);
     const { end } = await reconcile(plan, this.#world(command, ssh, consent, steps), 20_000).catch(
       (thrown: unknown) => {
@@ -115,7 +123,7 @@ export class Simulation {
       },
     );
     this.trace.push(`  ${typeof end === 'string' ? end : end.reason}`);
-    for (const key of keysOn(ssh, ({ lineage }) => lineages.includes(lineage))) this.#givenUp.add(key);
+    giveUp();
     if (typeof end === 'string') return { words, steps, end };
     const isReversible =
       command.faults.every(({ fault }) => ['partition', 'write'].includes(fault.do)) &&
@@ -139,7 +147,7 @@ export class Simulation {
     });
     const restore = { kind: 'restore', snapshot: null, from: null } as const;
     const fromFile = (name: string, disk: Disk) => {
-      const snapshot = { ...copyOf(disk), name, clusterId: null, term: 0, directory: null };
+      const snapshot = { ...copyOf(disk), name, clusterId: null, memberId: null, term: 0, directory: null };
       return { ...invocation('restore', name), ...restore, snapshot };
     };
     switch (command.do) {

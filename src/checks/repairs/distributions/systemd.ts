@@ -44,9 +44,16 @@ export function giveToUser(service: Service, path: string): string {
   return `${user} && { test -z "$OWNER" || ! id "$OWNER" >/dev/null 2>&1 || chown -R "$OWNER" ${path}; }`;
 }
 
-/** etcd reports that it is ready only once it has a quorum. A crash loop may have used up the unit's start limit. */
+/**
+ * The reload makes systemd use the files that bench has read. A crash loop may have used up the unit's start limit. etcd reports
+ * that it is ready only once it has a quorum.
+ */
 export function start(service: Service): readonly string[] {
-  return [`{ ${systemctl(service, 'reset-failed')} || true; }`, systemctl(service, 'start', '--no-block')];
+  return [
+    'systemctl daemon-reload',
+    `{ ${systemctl(service, 'reset-failed')} || true; }`,
+    systemctl(service, 'start', '--no-block'),
+  ];
 }
 
 /** The last ExecStart= as one line. */

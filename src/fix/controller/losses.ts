@@ -1,0 +1,24 @@
+/** Tells the user whose writes a plan would discard. */
+import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { type Loss, lossOf, sharesHistory } from './copies.ts';
+import type { Copy, HostState } from './state.ts';
+
+export type Losing = HostState & Loss & { readonly data: Copy };
+
+/** `worst` is the host whose data is most worth keeping. `snapshot` is the survivor, if that is a file. */
+export function describeLosses(
+  losing: readonly Losing[],
+  survivor: string,
+  snapshot?: Copy,
+): { readonly worst: Losing; readonly reason: string } {
+  const worst = losing.reduce((most, each) => (each.keys > most.keys ? each : most));
+  // Only the WAL of a corrupt database suggests this loss.
+  if (losing.every(({ keys, data }) => keys === 0 && !data.isComplete))
+    return { worst, reason: text.possibleLoss({ members: losing, survivor }) };
+  const members = losing.filter(
+    (each) => each === worst || (each.keys === worst.keys && !lossOf(each.data, worst.data)),
+  );
+  const others = losing.filter((each) => !members.includes(each));
+  const unrelated = snapshot && worst.data.isComplete && !sharesHistory(worst.data, snapshot) ? survivor : null;
+  return { worst, reason: text.loss({ members, others, unrelated, keys: worst.keys || null, survivor }) };
+}

@@ -1,0 +1,119 @@
+/** `bench fix --ssh` on hosts that an operator has already worked on by hand, or that are set up in an unusual way. */
+import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { etcd37 } from '../tools/releases.ts';
+import { members, on, useLab } from './lab.ts';
+import {
+  confirmationIn,
+  data,
+  done,
+  etcdctl,
+  install,
+  refused,
+  revision,
+  run,
+  untilServing,
+  url,
+  values,
+} from './systemd-cluster.ts';
+
+useLab({ systemd: true });
+
+/** h2 is configured by variables. */
+const configure = (script: string) => on('h2', `sed -i '${script}' /etc/etcd.conf`);
+const heartbeats = (host: string) => {
+  for (const key of 'abababab') etcdctl(host, `put ${key} $RANDOM`);
+};
+
+beforeEach(async () => {
+  await install();
+  heartbeats('h1');
+  for (const words of ['put key saved', 'snapshot save backup.db']) etcdctl('h1', words);
+});
+
+it('sees the writes that a forced member lacks, although clients have only updated keys since', async () => {
+  await vi.waitFor(() => expect(values()).toBe('saved'));
+  run(['h2'], 'kill');
+  await untilServing(['h1']);
+  etcdctl('h1', 'put later x');
+  run(['h1', 'h3'], 'kill');
+  configure('$a ETCD_FORCE_NEW_CLUSTER=true');
+  run(['h2'], 'start');
+  await untilServing(['h2']);
+  heartbeats('h2');
+  expect(await refused('restore backup.db')).toContain('remove that flag');
+  configure('$d');
+  expect(await refused('replace h1 h3')).toContain('h1 and h3 have writes that the running cluster lacks (1 key)');
+  expect(await refused('restore')).toContain('restore --from h');
+});
+
+it('does not restart a member from a configuration that has changed since its start', async () => {
+  configure('$a ETCD_DATA_DIR=/mnt/b/etcd');
+  expect(await refused('restore backup.db')).toContain('--data-dir has changed');
+  configure('$d');
+  on('h3', `cp -a ${data} /mnt/b/copy; sed -i 's|^data-dir:.*|data-dir: /mnt/b/copy|' /etc/etcd.conf`);
+  expect(await refused('replace h3')).toContain('runs on another database');
+});
+
+it('repairs only the etcd that was chosen, on hosts that run two', async () => {
+  const events = (host: string, words: string) => etcdctl(host, words, 2381);
+  for (const host of members) {
+    const flags = `--name ${host} --data-dir /mnt/b/events --listen-client-urls ${url(host, 2381)} --advertise-client-urls ${url(host, 2381)} --listen-peer-urls http://127.0.0.1:2382`;
+    const unit = `[Unit]\nDefaultDependencies=no\n[Service]\nType=notify\nExecStart=${etcd37.etcd} ${flags}`;
+    on(host, `echo '${unit}' >/etc/systemd/system/etcd-events.service`);
+    on(host, 'systemctl daemon-reload; systemctl start etcd-events');
+    onTestFinished(() => void on(host, 'systemctl stop etcd-events'));
+    events(host, 'put key event');
+  }
+  run(members, 'kill', 'corrupt');
+  expect(await refused('restore backup.db --confirm other-cluster')).toContain('--etcd-port');
+  await done('restore backup.db --etcd-port 2379');
+  expect(values()).toBe('saved');
+  for (const host of members) expect(events(host, 'get key --print-value-only')).toBe('event');
+});
+
+it('counts the WAL and the revision of a restored cluster whose databases are corrupt', async () => {
+  await done('restore backup.db');
+  etcdctl('h1', 'snapshot save backup.db');
+  await done('restore backup.db');
+  etcdctl('h1', 'put key newer');
+  const seen = revision();
+  run(members, 'kill');
+  for (const host of members) on(host, `truncate -s 100 ${data}/member/snap/db`);
+  await done(`restore backup.db ${confirmationIn(await refused('restore backup.db'))}`);
+  expect(revision()).toBeGreaterThan(seen);
+});
+
+it('does not lower the revision of a member that was restored alone', async () => {
+  run(['h2', 'h3'], 'kill');
+  await done('restore --confirm data-loss', ['h1']);
+  run(['h2', 'h3'], 'start');
+  await untilServing();
+  expect(await refused('replace h1')).toContain('would see the revision fall');
+  etcdctl('h2', 'snapshot save backup.db');
+  await done('restore backup.db');
+  expect(revision()).toBeGreaterThan(2e9);
+});
+
+it('names an outdated peer URL, instead of calling its member a stranger', async () => {
+  const id = /^(\w+), started, h2/m.exec(etcdctl('h1', 'member list'))![1];
+  await vi.waitFor(() => etcdctl('h1', `member update ${id} --peer-urls ${url('h2', 2390)}`), 10_000);
+  configure('/LISTEN_PEER/s/2380/2390/');
+  run(['h2'], 'kill', 'start');
+  await untilServing();
+  expect(await refused('restore backup.db')).toContain('correct its --initial-advertise-peer-urls');
+});
+
+it('takes neither a stopped host of another cluster, nor a running member whose host is not named', async () => {
+  expect(await refused('replace h3', ['h1', 'h2'])).toContain('add its host to --ssh');
+  await install(['h4']);
+  run(['h3', 'h4'], 'kill');
+  expect(await refused(`replace h3=${url('h4', 2380)}`, ['h1', 'h2', 'h4'])).toContain('not in the same cluster');
+});
+
+it('asks for a user before it restores data with authentication enabled', async () => {
+  for (const words of ['user add root:secret', 'auth enable']) etcdctl('h1', words);
+  run(members, 'kill');
+  run(['h2', 'h3'], 'wipe');
+  expect(await refused('restore')).toContain('add --user root');
+  await done('restore --user root:secret');
+});
