@@ -28,7 +28,8 @@ export const repairBugs = [
     ['--yes covers a loss during an outage', 'isRollback && quorum !== undefined', 'true'],
     ['--yes renews a void agreement', 'unfinished.length === 0 &&', ''],
     ['the confirmation of one loss becomes a rollback', 'lossWordPattern.test(word)', 'false'],
-    ['a restore resumes on changed data', 'journal?.details?.discards === fingerprintOf(data)', 'true'],
+    ['a restore resumes on changed data', 'agreedOn(host) === fingerprintOf(host.data)', 'true'],
+    ['a restore resumes on the agreement of another repair', 'journal?.details?.id === id ?', 'journal?.details ?'],
   ]),
   ...inFile('copies', [
     ['equal IDs prove a common history', 'continues && isReplica', 'continues && isSameCluster(copy, survivor)'],

@@ -160,8 +160,11 @@ function keepsRevision({ plan, state, pending }: Subject): Refusal | null {
  * data of another cluster it would split the clients, and a leader would overwrite the writes that only this member has.
  */
 export function mayRestart(host: HostState, state: State): boolean {
-  const { data, journal } = host;
-  if (host.quorum !== null) return !host.isUnlinked;
+  const { data, journal, quorum } = host;
+  if (quorum !== null)
+    return (
+      !host.isUnlinked && state.quorums.every((each) => each === quorum || each.members.length < quorum.members.length)
+    );
   if (data === null || !isStartable(host)) return false;
   const isRestored = host.installedId !== null && host.installedId === journal?.details?.id;
   if (isRestored && reachableMembers(state, journal.details.restore?.omitted ?? []) !== null) return false;

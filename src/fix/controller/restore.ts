@@ -104,8 +104,10 @@ export function resumedRestore(invocation: Invocation, origin: string, { hosts }
   const { id, restore } = hosts.find(({ journal }) => journal?.details?.restore)?.journal?.details ?? {};
   if (!id || restore?.origin !== origin || restore.members.join() !== hosts.map(({ name }) => name).join()) return null;
   const pending = hosts.filter(({ installedId }) => installedId !== id);
-  const isUnchanged = ({ journal, stagedId, quorum, data }: HostState): boolean =>
-    stagedId === id && quorum === null && (data === null || journal?.details?.discards === fingerprintOf(data));
+  // The journal of a later repair records what was agreed for that repair.
+  const agreedOn = ({ journal }: HostState) => (journal?.details?.id === id ? journal.details.discards : null);
+  const isUnchanged = (host: HostState): boolean =>
+    host.stagedId === id && host.quorum === null && (host.data === null || agreedOn(host) === fingerprintOf(host.data));
   const lists = hosts.filter((host) => !pending.includes(host)).map(membersOn);
   const canServe = (host: HostState): boolean =>
     (host.quorum !== null || isStartable(host)) &&

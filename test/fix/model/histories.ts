@@ -77,6 +77,12 @@ const openings = fc.constantFrom<History['events']>(
   [on('kill', 1), on('write'), on('kill', 0, 2), on('force', 1), on('update')],
   // A rollback was interrupted when it had stopped the cluster.
   [{ ...plainly, do: 'restore-backup', hosts: [0], end: { after: 2, by: 'ctrl-c' } }],
+  // The same, and then a replacement was interrupted in a cluster that had formed anew.
+  [
+    { ...plainly, do: 'restore-backup', hosts: [0], end: { after: 2, by: 'ctrl-c' } },
+    ...[on('corrupt', 2), on('wipe-and-start', 0, 1), on('write')],
+    { ...plainly, do: 'replace', hosts: [0, 2], end: { after: 0, by: 'ctrl-c' } },
+  ],
 );
 
 export const histories = fc.record<History>({
