@@ -17,12 +17,16 @@ export interface Checkpoint {
   /** The last Raft entry that it has applied. */
   readonly index: number;
   readonly compacted: number;
+  /** False while the compaction is still removing records. */
+  readonly isFinished: boolean;
 }
 
 /** What is known of the keys at the compaction revision of a checkpoint. */
 export interface Base extends Checkpoint {
   /** By record: whether a tree has it. */
   readonly isKept: Uint8Array;
+  /** By record: whether it is in an incomplete tree that may be older than the compaction. */
+  readonly mayBeKept: Uint8Array;
   /** The compacted revisions that no tree shows. */
   readonly gaps: readonly Span[];
   /** The revision at `index`, if the tree of this commit is intact. */
@@ -38,7 +42,8 @@ export function findCheckpoints(pages: Pages): readonly Checkpoint[] {
     const index = meta?.get(utf8Text(metaKeys.consistentIndex));
     if (!meta || (index && !isStoredCount(index, 0))) return [];
     const compacted = revisionIn(meta.get(utf8Text(metaKeys.scheduledCompaction)))?.main ?? 0;
-    return { root, index: index ? readBigEndian64(index, 0) : 0, compacted };
+    const finished = revisionIn(meta.get(utf8Text(metaKeys.finishedCompaction)))?.main ?? 0;
+    return { root, index: index ? readBigEndian64(index, 0) : 0, compacted, isFinished: finished >= compacted };
   });
   const isCommitted = ({ root }: Checkpoint): number => Number(pages.committedRoots.includes(root));
   return all
@@ -68,6 +73,8 @@ interface Tree {
   readonly leaves: readonly Leaf[];
   /** The last one is open: a stale page may have cut off the end. */
   readonly gaps: readonly Span[];
+  /** The lowest and the highest revision in its branches and leaves. */
+  readonly extent: Span;
 }
 
 /** `checkpoints` have the same compaction revision, so their trees can fill each other's gaps below it. */
@@ -77,37 +84,55 @@ export function baseOf(checkpoints: readonly Checkpoint[], database: Database): 
   const below = (gaps: readonly Span[]): readonly Span[] => intersection(gaps, [[2, compacted]]);
   const isStale = (record: number): boolean => isCompacted[record] === 1 || records.isSuperseded(record, compacted);
   const isClean = ({ first, last }: Leaf): boolean => !records.ofCopy.subarray(first, last + 1).some(isStale);
-  const isKept = new Uint8Array(records.count);
+  const [isKept, mayBeKept] = [new Uint8Array(records.count), new Uint8Array(records.count)];
   let gaps = below([[0, Infinity]]);
-  for (const { root } of checkpoints) {
+  for (const checkpoint of checkpoints) {
     if (gaps.length === 0) break;
-    const tree = walk(root, database);
+    const tree = walk(checkpoint.root, database);
     const own = below([...unprovenStart(tree, database, compacted), ...tree.gaps]);
     // A part of an uncompacted tree may have the value of a key without its tombstone.
     if (own.length === 0) isKept.fill(0);
     else if (!tree.leaves.every(isClean)) continue;
+    // Clean leaves are no proof: the records that supersede theirs may be lost in a gap.
+    const isProof = below(tree.gaps).length === 0 || isCompactedTree(tree, checkpoint, database);
     for (const { first, last } of tree.leaves)
-      for (let copy = first; copy <= last; copy++) isKept[records.ofCopy[copy]!] = 1;
-    gaps = intersection(gaps, own);
+      for (let copy = first; copy <= last; copy++) (isProof ? isKept : mayBeKept)[records.ofCopy[copy]!] = 1;
+    if (isProof) gaps = intersection(gaps, own);
   }
   const newest = walk(checkpoints[0]!.root, database);
   const isIntact = newest.gaps.length === 1 && (newest.leaves.length > 0 || pages.leaves.size === 0);
   return {
     ...checkpoints[0]!,
     isKept,
+    mayBeKept,
     gaps,
     revision: isIntact ? Math.max(1, newest.gaps[0]![0] - 1) : null,
   };
 }
 
+/** After a lost write, the top page can be any leaf or branch from before the compaction. Those cover only a part of the history. */
+function isCompactedTree(
+  { extent: [from, to] }: Tree,
+  { compacted, isFinished }: Checkpoint,
+  database: Database,
+): boolean {
+  return (
+    isFinished && to >= compacted && !hasKeyBefore(database.records.from({ main: from, sub: 0 }), database, compacted)
+  );
+}
+
+/** Whether a record before `end` may have survived the compaction. */
+function hasKeyBefore(end: number, { records, isCompacted }: Database, compacted: number): boolean {
+  return isCompacted
+    .subarray(0, end)
+    .some((is, record) => !is && records.isPut(record) && !records.isSuperseded(record, compacted));
+}
+
 /** Nothing checks the top page of a bucket, so after a lost write it can be any old page, which covers only later revisions. */
 function unprovenStart({ leaves: [leaf] }: Tree, database: Database, compacted: number): readonly Span[] {
   if (leaf === undefined) return [];
-  const { pages, records, isCompacted } = database;
+  const { pages, records } = database;
   const first = records.ofCopy[leaf.first]!;
-  const hasEarlier = isCompacted
-    .subarray(0, first)
-    .some((is, record) => !is && records.isPut(record) && !records.isSuperseded(record, compacted));
   const confirms = (root: number): boolean => {
     const { leaves, gaps } = walk(root, database);
     return gaps.length === 1 && gaps[0]![0] > records.main(records.count - 1) && leaves[0] === leaf;
@@ -117,7 +142,7 @@ function unprovenStart({ leaves: [leaf] }: Tree, database: Database, compacted: 
       branch.some((child, i) => i > 0 && child.page === pages.roots.get(root) && records.at(child) === first),
     );
   const isProven =
-    !hasEarlier ||
+    !hasKeyBefore(first, database, compacted) ||
     (records.main(first) <= compacted && pages.committedRoots.some((root) => confirms(root) && !isChild(root)));
   return isProven ? [] : [[0, records.main(first)]];
 }
@@ -126,6 +151,8 @@ function unprovenStart({ leaves: [leaf] }: Tree, database: Database, compacted: 
 function walk(root: number, { pages, records }: Database): Tree {
   const [leaves, gaps]: [Leaf[], Span[]] = [[], []];
   const visited = new Set<number>();
+  let extent: Span = [Infinity, 0];
+  const extend = (from: number, to: number): Span => [Math.min(extent[0], from), Math.max(extent[1], to)];
   const visit = (page: number, from: Branch[number] | null, to: number, level: number): void => {
     const [leaf, branch] =
       level > levelsMax || visited.has(page) ? [] : [pages.leaves.get(page), pages.branches.get(page)];
@@ -137,15 +164,17 @@ function walk(root: number, { pages, records }: Database): Tree {
     ) {
       visited.add(page);
       leaves.push(leaf);
+      extent = extend(records.main(first), records.main(last));
       if (!leaf.isIntact) gaps.push([records.main(last), to]);
     } else if (branch?.[0] && (!from || (branch[0].main === from.main && branch[0].sub === from.sub))) {
       visited.add(page);
+      extent = extend(branch[0].main, branch.at(-1)!.main);
       for (const [i, child] of branch.entries()) visit(child.page, child, branch[i + 1]?.main ?? to, level + 1);
     } else gaps.push([from?.main ?? 0, to]);
   };
   visit(pages.roots.get(root) ?? 0, null, Infinity, 0);
-  if (leaves.length === 0) return { leaves, gaps: [[0, Infinity]] };
-  return { leaves, gaps: [...gaps, [records.main(records.ofCopy[leaves.at(-1)!.last]!) + 1, Infinity]] };
+  if (leaves.length === 0) return { leaves, extent, gaps: [[0, Infinity]] };
+  return { leaves, extent, gaps: [...gaps, [records.main(records.ofCopy[leaves.at(-1)!.last]!) + 1, Infinity]] };
 }
 
 function intersection(some: readonly Span[], others: readonly Span[]): readonly Span[] {

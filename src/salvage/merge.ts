@@ -151,10 +151,11 @@ class KeyJudge {
     if (this.#pending.get(key)?.at(-1)?.keepsValue) return suspects.has(record) ? 'corrupt' : 'outdated';
     // The WAL has its write, and so would have its deletion.
     if (index !== null) return null;
-    if (!hasSurvived) return 'deleted';
+    if (!hasSurvived && this.#base?.mayBeKept[record] !== 1) return 'deleted';
     // If old pages are damaged in several places, so may their overflow pages be.
     const isExposed = records.has(record, Flag.overflows) && this.missing.length > 1;
-    return suspects.has(record) || isExposed ? 'corrupt' : records.main(record) <= this.#knownAfter ? 'outdated' : null;
+    if (suspects.has(record) || isExposed) return 'corrupt';
+    return hasSurvived && records.main(record) > this.#knownAfter ? null : 'outdated';
   }
 
   mayBeDeleted(key: string, lease: bigint, afterIndex: number): boolean {
