@@ -144,6 +144,9 @@ areas:
     etcd: [3.7.4]
     tests:
       - hosts/mistakes
+  ssh-setups:
+    etcd: [3.7.4]
+    tests:
       - hosts/setups
   replay-37:
     etcd: [3.7.4]

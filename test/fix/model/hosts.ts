@@ -209,9 +209,13 @@ export class Hosts {
 
   /** Null if etcd exits: "member has already been bootstrapped", or there is nothing to join. */
   #firstDisk(host: Host, lineage: number): Disk | null {
-    for (const { disk } of this.#reachedBy(host)) {
+    let hasUnawarePeer = false;
+    for (const { name: peer, disk } of this.#reachedBy(host)) {
       const entry = disk!.members.find(({ name }) => name === host.name);
+      hasUnawarePeer ||= entry === undefined && host.founders.includes(peer);
       if (entry === undefined) continue;
+      // etcd asks only the first peer that responds. It then starts with its old ID, and panics or catches up.
+      if (hasUnawarePeer && !host.joins) this.isUnpredictable = true;
       if (this.#started.has(`${disk!.lineage} ${entry.id}`)) return null;
       if (host.joins) return { ...disk!, memberId: entry.id, restoredId: undefined };
       if (entry.id === `first-${host.name}`) return this.found(host.name, host.founders, 'first', disk!.lineage);
