@@ -3,11 +3,12 @@ import { createHash } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import type { Failure } from '../base/failure.ts';
 import { makeDirectories } from '../base/files.ts';
 import { shellLine } from '../base/shell-line.ts';
 import { connectionWords } from '../checks/advice/fix-commands.ts';
 import { memberVersions } from '../checks/newer-version.ts';
-import { describeGap } from '../collect/member-artifacts.ts';
+import { describeGap, type HostGap } from '../collect/member-artifacts.ts';
 import { hostNamesIn, routeOverSsh, withSites } from '../collect/sources/ssh.ts';
 import type { Request } from '../fix/controller/request.ts';
 import { lists } from '../fix/controller/state.ts';
@@ -48,11 +49,7 @@ export function fixOverSsh(typed: Typed, options: Options, interrupts: Interrupt
     { ...access, survivesCtrlC: true },
     { user: () => readUser(flags, process.env) },
     async (sites, gaps, given) => {
-      if (kind === 'restore' && gaps.length > 0)
-        throw refused(
-          describeGap(gaps[0]!),
-          text.restore[['no-etcd', 'other-port'].includes(gaps[0]!.kind) ? 'noEtcdRemedy' : 'gapRemedy'],
-        );
+      if (kind === 'restore' && gaps.length > 0) throw refusalOf(gaps[0]!);
       for (const gap of gaps) printLine(`warning: ${describeGap(gap)}`);
       const hosts = new RepairHosts(sites);
       await hosts.lock();
@@ -84,13 +81,7 @@ export function fixOverSsh(typed: Typed, options: Options, interrupts: Interrupt
       }
       if (kind === 'restore' || (kind === 'undo' && supportedAmong(found).length === 0)) demandSupported(found);
 
-      const from = flags.text('from');
-      const words = [
-        ...positional,
-        ...(from === null ? [] : ['--from', from]),
-        ...(etcdPort === null ? [] : ['--etcd-port', etcdPort]),
-      ];
-      const command = shellLine(['bench', 'fix', ...words, '--ssh', hostNamesIn(access.ssh).toSorted().join()]);
+      const [from, command] = [flags.text('from'), commandOf(typed)];
       const directory = scratchDirectory(command);
       const snapshot = kind === 'restore' && subjects.length > 0 ? await openSnapshot(subjects[0]!, directory) : null;
       const invocation = {
@@ -113,6 +104,24 @@ export function fixOverSsh(typed: Typed, options: Options, interrupts: Interrupt
       return runController(request, { ...settings, found, replacement, survey, directory, members, flags, interrupts });
     },
   );
+}
+
+/** Identifies the repair in its journals, whatever the order of the hosts. */
+function commandOf({ flags, positional }: Typed): string {
+  const choices = ['from', 'etcd-port'].flatMap((name) => (flags.has(name) ? [`--${name}`, flags.text(name)!] : []));
+  return shellLine([
+    'bench',
+    'fix',
+    ...positional,
+    ...choices,
+    '--ssh',
+    hostNamesIn(flags.all('ssh')).toSorted().join(),
+  ]);
+}
+
+function refusalOf(gap: HostGap): Failure {
+  const hasNoEtcd = gap.kind === 'no-etcd' || gap.kind === 'other-port';
+  return refused(describeGap(gap), text.restore[hasNoEtcd ? 'noEtcdRemedy' : 'gapRemedy']);
 }
 
 /** It holds all keys, so it is private, and lasts only as long as this process. The next run removes what a crash has left. */

@@ -1,30 +1,31 @@
 /** The comparison of two copies, with the updates and deletions that the model of test/fix/model leaves out. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { lossOf, revisionAfterRestore } from '../../src/fix/controller/copies.ts';
+import { lossOf, putOf, revisionAfterRestore } from '../../src/fix/controller/copies.ts';
 import type { Copy } from '../../src/fix/controller/state.ts';
 
-const member = (id: string, clientUrls = [id]) => ({ id, name: id, peerUrls: [id], clientUrls, isLearner: false });
+const member = (id: string) => ({ id, name: id, peerUrls: [id], clientUrls: [id], isLearner: false });
 const empty: Copy = {
   ...{
     file: '',
     clusterId: 'a',
-    memberId: 'm1',
+    log: null,
     members: [member('m1'), member('m2'), member('m3')],
     revision: 1,
     committedRevision: 1,
     term: 2,
     index: 0,
   },
-  ...{ keys: new Map(), isComplete: true, directory: null },
+  ...{ keys: new Map(), history: new Set<number>(), compactedRevision: 0, isComplete: true, directory: null },
 };
 
 /** `a=1` is a put, and `a` a deletion. */
 function after(writes: string, from = empty): Copy {
   const keys = new Map(from.keys);
+  const history = new Set(from.history);
   let { revision } = from;
   for (const [name, value] of writes.split(' ').map((write) => write.split('='))) {
-    const key = name!.charCodeAt(0);
+    const key = name!.charCodeAt(0) * 2 ** 40;
     const { createRevision = revision + 1, version = 0 } = keys.get(key) ?? {};
     if (value === undefined) revision += Number(keys.delete(key));
     else
@@ -32,11 +33,12 @@ function after(writes: string, from = empty): Copy {
         createRevision,
         modRevision: ++revision,
         version: version + 1,
-        valueHash: Number(value),
+        valueHash: Number(value) * 2 ** 30,
         hasLease: false,
       });
+    if (keys.has(key)) history.add(putOf(key, keys.get(key)!));
   }
-  return { ...from, keys, revision, committedRevision: revision };
+  return { ...from, keys, history, revision, committedRevision: revision };
 }
 
 const restored = (copy: Copy) => ({
@@ -44,6 +46,7 @@ const restored = (copy: Copy) => ({
   clusterId: 'b',
   members: [],
   revision: revisionAfterRestore(copy.revision),
+  compactedRevision: revisionAfterRestore(copy.revision),
 });
 
 it('finds no loss in any continuation, and one in any return to the past', () => {
@@ -65,27 +68,26 @@ it.for([
   ['a new cluster that only updates one key', after('a=1 b=1 c=1'), after('a=1 a=2 a=3 a=4 a=1'), 2],
   ['a new cluster whose first keys are gone', after('a=1'), after('b=1 b c=1'), 1],
   ['a fork', after('a=1 b=1'), after('a=1 c=1 d=1'), 1],
-  [
-    'a forced member that only updates',
-    after('a=1 c=1 b=1'),
-    { ...after('a=1 c=1 a=2 c=2 a=3 c=3'), members: [member('m2')] },
-    1,
-  ],
-  [
-    'a new cluster that only updates',
-    after('a=1 c=1 b=1'),
-    { ...after('a=1 c=1 a=2 c=2 a=3 c=3'), members: [member('m1', [])] },
-    1,
-  ],
+  ['a fork that only updates', after('a=1 c=1 b=1'), after('a=1 c=1 a=2 c=2 a=3 c=3'), 1],
   ['a restore of an older backup', after('a=1 b=1'), after('c=1', restored(after('a=1'))), 1],
   ['a restore from before a deletion', after('a=1 b=1 b'), restored(after('a=1 b=1')), 0],
   ['the undo of a restore after a deletion', after('b', restored(after('a=1 b=1'))), after('a=1 b=1'), 0],
 ] as const)('finds the loss in %s', ([, copy, survivor, keys]) => {
-  expect(lossOf(copy, survivor)).toEqual({ keys });
+  expect(lossOf(copy, survivor)).toEqual({ keys, isCertain: true });
 });
 
 it('gives up an uncommitted write only for a later term', () => {
   const deposed = { ...after('a=1 b=1'), committedRevision: 2 };
   expect(lossOf(deposed, { ...after('a=1 c=1'), term: 3 })).toBeNull();
-  expect(lossOf(deposed, after('a=1'))).toEqual({ keys: 1 });
+  expect(lossOf(deposed, after('a=1'))).toMatchObject({ keys: 1 });
+  expect(lossOf({ ...after('a=1 b=1 b'), committedRevision: 3 }, { ...after('a=1 b=1 a=2'), term: 3 })).toBeNull();
+});
+
+it('asks about a missing key only if the survivor has compacted every proof that it had it', () => {
+  const compacted = (copy: Copy) => ({
+    ...{ ...copy, compactedRevision: copy.revision },
+    history: new Set([...copy.keys].map(([name, key]) => putOf(name, key))),
+  });
+  expect(lossOf(after('a=1 b=1 c=1'), compacted(after('a=1 b=1 c=1 b c=2')))).toBeNull();
+  expect(lossOf(after('a=1 b=1'), compacted(after('a=1 b=1 b')))).toEqual({ keys: 1, isCertain: false });
 });

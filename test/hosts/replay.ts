@@ -21,7 +21,7 @@ const commandsMax = 3;
 /** Faults fall between the commands, because a fault between two real steps would race with the observation. */
 function replayable(events: readonly Event[]) {
   const kept = events.flatMap((event): Event[] => {
-    if (!isCommand(event)) return ['foreign', 'bump', 'force'].includes(event.do) ? [] : [event];
+    if (!isCommand(event)) return ['foreign', 'bump', 'force', 'revert'].includes(event.do) ? [] : [event];
     return [{ ...event, faults: [], end: event.end && { after: event.end.after || 1, by: 'ctrl-c' } }];
   });
   return kept.slice(0, kept.indexOf(kept.filter(isCommand)[commandsMax - 1]!) + 1);
@@ -116,6 +116,13 @@ class Replay {
         return;
       case 'delete':
         for (const { name, writes } of before) etcdctl(name, `del ${writes.at(-1)?.key}${this.#user}`);
+        return;
+      case 'compact':
+        for (const { name } of before)
+          etcdctl(
+            name,
+            `compact ${/"Revision" : (\d+)/.exec(etcdctl(name, `get x -w fields${this.#user}`))![1]}${this.#user} || true`,
+          );
         return;
       case 'backup':
         return void (leaders[0] && etcdctl(leaders[0].name, `snapshot save backup.db${this.#user}`));

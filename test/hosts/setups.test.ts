@@ -1,4 +1,5 @@
 /** `bench fix --ssh` on hosts that an operator has already worked on by hand, or that are set up in an unusual way. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { etcd37 } from '../tools/releases.ts';
 import { members, on, useLab } from './lab.ts';
@@ -7,6 +8,8 @@ import {
   data,
   done,
   etcdctl,
+  expectExit,
+  fix,
   install,
   refused,
   revision,
@@ -44,6 +47,37 @@ it('sees the writes that a forced member lacks, although clients have only updat
   configure('$d');
   expect(await refused('replace h1 h3')).toContain('h1 and h3 have writes that the running cluster lacks (1 key)');
   expect(await refused('restore')).toContain('restore --from h');
+});
+
+it('tells keys that a reverted quorum never had from keys that it has deleted', async () => {
+  run(['h2', 'h3'], 'kill');
+  for (const host of ['h2', 'h3']) on(host, `rm -rf /mnt/b/image; cp -a ${data} /mnt/b/image`);
+  run(['h2', 'h3'], 'start');
+  await untilServing();
+  for (const key of ['order1', 'order2']) etcdctl('h1', `put ${key} x`);
+  await sleep(500); // for the commit index to reach the WAL
+  run(['h1'], 'kill');
+  await untilServing(['h2']);
+  etcdctl('h2', 'del order --prefix');
+  expect(await expectExit(0, fix('replace h1').ended)).toContain('Nothing was changed');
+
+  run(['h2', 'h3'], 'kill');
+  for (const host of ['h2', 'h3']) on(host, `rm -r ${data}; mv /mnt/b/image ${data}`);
+  run(['h2', 'h3'], 'start');
+  await untilServing(['h2']);
+  heartbeats('h2');
+  expect(await refused('replace h1')).toContain('h1 has writes that the running cluster lacks');
+  etcdctl('h2', `compact ${/"Revision" : (\d+)/.exec(etcdctl('h2', 'get key -w fields'))![1]} --physical`);
+  expect(await refused('replace h1')).toContain('h1 may have writes');
+  run(['h2'], 'kill', 'wipe');
+  expect(await refused('restore')).toContain('--from MEMBER');
+});
+
+it('resumes a replacement after clients have deleted the newest keys of the member', async () => {
+  etcdctl('h2', 'put job x');
+  await expectExit(130, fix('replace h2 --yes').ctrlCAt(/added h2/));
+  etcdctl('h1', 'del job');
+  await done('replace h2');
 });
 
 it('does not restart a member from a configuration that has changed since its start', async () => {

@@ -32,7 +32,8 @@ export const repairBugs = [
     ['a restore resumes on the agreement of another repair', 'journal?.details?.id === id ?', 'journal?.details ?'],
   ]),
   ...inFile('copies', [
-    ['equal IDs prove a common history', 'continues && isReplica', 'continues && isSameCluster(copy, survivor)'],
+    ['a put that the history lacks counts as deleted', 'lost++', 'continue'],
+    ['a key behind a compaction counts as deleted', 'doubtful++', 'continue'],
   ]),
   ...inFile('plan', [['a confirmation fits any loss', 'JSON.stringify(facts)', "''"]]),
   ...inFile('reconcile', [

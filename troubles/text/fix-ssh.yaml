@@ -37,11 +37,12 @@ pending:
   revert: revert that change, and run this again
   apply: revert that change or restart etcd there, and run this again
 loss: '{members} {members|has|have} writes that {survivor} lacks[ ({keys} {keys|key|keys})][, as {others|does|do} {others}][, and no history in common with it, so {unrelated} may be from another cluster]'
-possibleLoss: 'the WAL of {members} may have writes that {survivor} lacks'
+possibleLoss: '{members} may have writes that {survivor} lacks[ ({keys} {keys|key|keys} that clients may also have deleted since)]'
 lossRemedy:
   intact: to keep them, start etcd instead, because enough data for a quorum is intact; to discard them, add --confirm {word}
   outage: to keep them, run "bench fix restore {flags}" without a snapshot; to discard them, add --confirm {word}
   diverged: to keep the writes of {member}, run "bench fix restore --from {member} {flags}"; to discard them, add --confirm {word}
+  doubtful: unless the other members have lost or rolled back their data, add --confirm {word}; if they have, run "bench fix restore --from {member} {flags}"
   corrupt: the data of {member} is corrupt, but "bench fix salvage" may recover them from a copy; to discard them, add --confirm {word}
   serving: save a snapshot of {member} first; to discard them and all further writes, add --confirm {word}
   unfinished: to keep them, run "bench fix undo {flags}"; to discard them and all further writes, add --confirm {word}

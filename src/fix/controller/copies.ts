@@ -5,65 +5,81 @@
 import { sum } from '../../base/sum.ts';
 import { writesIn } from '../../checks/directories/logs.ts';
 import { revisionBump } from '../restore-commands.ts';
-import type { Copy, HostState, KeyState } from './state.ts';
+import type { Copy, KeyState } from './state.ts';
 
 export interface Loss {
   /** The keys that are missing or have another value. 0 if the lost writes are deletions, or survive only in a WAL. */
   readonly keys: number;
+  /** False if the survivor may have had these writes, and has only compacted the proof. */
+  readonly isCertain: boolean;
 }
 
-/** What is lost if `survivor` takes the place of `copy`; null if nothing. `isRemoved` if a repair has removed the copy's member. */
-export function lossOf(copy: Copy, survivor: Copy, isRemoved = false): Loss | null {
-  const isReplica = sharesRaftLog(copy, survivor, isRemoved);
-  return lossOfKeys(copy, survivor, isReplica) ?? (hasNewerWal(copy, survivor, isReplica) ? { keys: 0 } : null);
+/** What is lost if `survivor` takes the place of `copy`; null if nothing. */
+export function lossOf(copy: Copy, survivor: Copy): Loss | null {
+  return lossOfKeys(copy, survivor) ?? (hasNewerWal(copy, survivor) ? { keys: 0, isCertain: false } : null);
 }
 
-/** What is lost if `survivor` takes the place of the data on a host. */
-export function lossOn({ data, journal }: Pick<HostState, 'data' | 'journal'>, survivor: Copy): Loss | null {
-  return data && lossOf(data, survivor, journal?.details?.steps.includes('remove'));
+function lossOfKeys(copy: Copy, survivor: Copy): Loss | null {
+  if (isContinuedBy(copy, survivor)) return unprovenKeys(copy, survivor);
+  const keys = [...copy.keys].filter(
+    ([name, own]) => survivor.keys.get(name)?.valueHash !== own.valueHash && !survivor.history.has(putOf(name, own)),
+  ).length;
+  const hasDeletions = lastSharedRevision(copy, survivor) > 0 || lastWriteOf(copy) > survivor.revision;
+  return keys > 0 || hasDeletions ? { keys, isCertain: true } : null;
 }
 
 /**
- * Equal IDs do not prove it. A cluster that has formed anew lists the absent member as one that has never served, and
- * `--force-new-cluster` keeps only one member.
+ * A key that the survivor lacks may have been deleted, or the survivor may have gone back to an earlier state, under the same IDs.
+ * Its history decides. Where that is compacted, it had the key if it has any later write of this copy.
  */
-function sharesRaftLog(copy: Copy, survivor: Copy, isRemoved: boolean): boolean {
-  const served = survivor.members.flatMap(({ id, clientUrls }) => (clientUrls?.length ? id : []));
-  const own = survivor.members.find(({ id }) => id === copy.memberId);
-  if (own !== undefined) return served.includes(own.id);
-  return isRemoved && copy.members.filter(({ id }) => served.includes(id)).length > 1;
+function unprovenKeys(copy: Copy, survivor: Copy): Loss | null {
+  const last = lastAcknowledged(copy, survivor);
+  let shared = 0;
+  for (const [name, own] of copy.keys) {
+    if (survivor.history.has(putOf(name, own))) shared = Math.max(shared, own.modRevision);
+    if (survivor.keys.get(name)?.createRevision === own.createRevision) shared = Math.max(shared, own.createRevision);
+  }
+  let [lost, doubtful] = [0, 0];
+  for (const [name, own] of copy.keys) {
+    if (own.modRevision > last || survivor.history.has(putOf(name, own))) continue;
+    if (copy.isComplete && own.modRevision > survivor.compactedRevision) lost++;
+    else if (own.createRevision > shared && !own.hasLease) doubtful++;
+  }
+  return lost + doubtful === 0 ? null : { keys: lost + doubtful, isCertain: lost > 0 || !seemsReplica(copy, survivor) };
 }
 
-function lossOfKeys(copy: Copy, survivor: Copy, isReplica: boolean): Loss | null {
-  const continues = isContinuedBy(copy, survivor);
-  // Raft loses no committed write, so a key that is missing has been deleted since.
-  if (continues && isReplica && restoresOf(copy) === restoresOf(survivor)) return null;
-  const shared = lastSharedRevision(copy, survivor);
-  let keys = 0;
-  for (const [name, own] of copy.keys) {
-    const other = survivor.keys.get(name);
-    // Otherwise, the survivor is known to have had a key only if it still has a later write of this copy.
-    const isLost = continues
-      ? own.modRevision > shared && !own.hasLease && other?.createRevision !== own.createRevision
-      : other?.valueHash !== own.valueHash;
-    if (isLost) keys++;
-  }
-  const hasDeletions = !continues && (shared > 0 || lastWriteOf(copy) > survivor.revision);
-  return keys > 0 || hasDeletions ? { keys } : null;
+/** Identifies one put of a key. */
+export function putOf(name: number, { modRevision, valueHash }: Pick<KeyState, 'modRevision' | 'valueHash'>): number {
+  return name + valueHash + modRevision;
+}
+
+/**
+ * Whether the Raft indexes of the two can be compared. A cluster that has formed anew under the old IDs lists the absent member as
+ * one that has never served, and `--force-new-cluster` keeps only one member.
+ */
+function seemsReplica(copy: Copy, survivor: Copy): boolean {
+  const served = survivor.members.flatMap(({ id, clientUrls }) => (clientUrls?.length ? id : []));
+  const own = survivor.members.find(({ id }) => id === copy.log?.memberId);
+  return own ? served.includes(own.id) : copy.members.filter(({ id }) => served.includes(id)).length > 1;
+}
+
+/** The leader of a later term has every entry that was committed, and has replaced the others. */
+function lastAcknowledged(copy: Copy, later: Copy): number {
+  const isSettled = later.term > copy.term && seemsReplica(copy, later);
+  return Math.min(lastWriteOf(copy), isSettled ? copy.committedRevision : Infinity);
 }
 
 /** Whether `later` can be the result of further writes to `copy`. */
 function isContinuedBy(copy: Copy, later: Copy): boolean {
-  // The leader of a later term has every entry that was committed, and has replaced the others.
-  const isSettled = isSameCluster(copy, later) && later.term > copy.term;
-  const revision = Math.min(lastWriteOf(copy), isSettled ? copy.committedRevision : Infinity);
+  const revision = lastAcknowledged(copy, later);
+  const mayLackKeys = !copy.isComplete || revision < lastWriteOf(copy); // an uncommitted entry may be a deletion
   if (lastWriteOf(later) < revision && !(isUnwritten(later) && lastPutOf(later) >= lastPutOf(copy))) return false;
   let hasCommonKey = false;
   for (const [name, key] of later.keys) {
     const own = copy.keys.get(name);
     if (own?.createRevision === key.createRevision) hasCommonKey = true;
     if (key.createRevision > revision || (own && own.modRevision > revision)) continue;
-    if (!copy.isComplete && (own === undefined || own.modRevision < key.modRevision)) continue;
+    if (own === undefined ? mayLackKeys : !copy.isComplete && own.modRevision < key.modRevision) continue;
     if (own === undefined || !canBecome(own, key, revision)) return false;
   }
   return hasCommonKey || [...copy.keys.values()].every(({ hasLease }) => hasLease);
@@ -88,10 +104,10 @@ function lastSharedRevision(copy: Copy, other: Copy): number {
 }
 
 /** Next to a corrupt database, the WAL still shows which writes were committed. Only a replica is known to have any of them. */
-function hasNewerWal(copy: Copy, survivor: Copy, isReplica: boolean): boolean {
-  const log = copy.directory?.log.value;
+function hasNewerWal(copy: Copy, survivor: Copy): boolean {
+  const { log } = copy;
   if (!log || copy.isComplete) return false;
-  return writesIn(log, { from: isReplica ? survivor.index + 1 : 0, to: log.commitIndex }) > 0;
+  return writesIn(log, { from: seemsReplica(copy, survivor) ? survivor.index + 1 : 0, to: log.commitIndex }) > 0;
 }
 
 /** A snapshot has no cluster ID, but member IDs are as distinctive. */
@@ -111,11 +127,6 @@ export function revisionAfterRestore(highest: number): number {
 
 function isUnwritten({ revision }: Copy): boolean {
   return revision % revisionBump === 0;
-}
-
-/** Rises with every restore. */
-function restoresOf({ revision }: Copy): number {
-  return Math.floor(revision / revisionBump);
 }
 
 function lastWriteOf(copy: Copy): number {

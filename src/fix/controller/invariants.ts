@@ -5,7 +5,7 @@
 import { keepsQuorum, type Voter } from '../../checks/repairs/quorum-invariant.ts';
 import type { NamedMember } from '../../checks/repairs/repair.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { fingerprintOf, lossOf, lossOn, sharesHistory } from './copies.ts';
+import { fingerprintOf, lossOf, sharesHistory } from './copies.ts';
 import { clustersAmong, isOfOtherCluster, movedMembers } from './membership.ts';
 import type { Discard, Plan, Refusal, ReplacePlan, Step } from './plan.ts';
 import {
@@ -127,13 +127,12 @@ function hasConfirmations({ plan }: Subject): Refusal | null {
 function losesOnlyAgreedData({ plan, state, pending }: Subject): Refusal | null {
   const quorum = plan.kind === 'replace' ? quorumFor(plan, state) : undefined;
   const survivor = plan.kind === 'restore' ? plan.source : (quorum?.data ?? null);
-  const changed = pending.filter((each) => {
-    const { host, hasFiles, data, quorum: own } = each;
+  const changed = pending.filter(({ host, hasFiles, data, quorum: own }) => {
     if (own === quorum) return false; // compared once it has stopped
     if (data === null) return hasFiles;
     const agreed = plan.discards.get(host);
     if (agreed !== undefined && covers(agreed, data)) return false;
-    return survivor === null || lossOn(each, survivor) !== null;
+    return survivor === null || lossOf(data, survivor) !== null;
   });
   return changed.length === 0 ? null : { reason: text.changed({ members: changed }), remedy: text.planAgain };
 }

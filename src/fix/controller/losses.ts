@@ -11,10 +11,9 @@ export function describeLosses(
   survivor: string,
   snapshot?: Copy,
 ): { readonly worst: Losing; readonly reason: string } {
-  const worst = losing.reduce((most, each) => (each.keys > most.keys ? each : most));
-  // Only the WAL of a corrupt database suggests this loss.
-  if (losing.every(({ keys, data }) => keys === 0 && !data.isComplete))
-    return { worst, reason: text.possibleLoss({ members: losing, survivor }) };
+  const worst = losing.toSorted((a, b) => Number(b.isCertain) - Number(a.isCertain) || b.keys - a.keys)[0]!;
+  if (!worst.isCertain)
+    return { worst, reason: text.possibleLoss({ members: losing, keys: worst.keys || null, survivor }) };
   const members = losing.filter(
     (each) => each === worst || (each.keys === worst.keys && !lossOf(each.data, worst.data)),
   );

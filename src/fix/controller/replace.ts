@@ -1,6 +1,6 @@
 /** A replacement: stop, remove, move the data aside, add as a learner, start, promote. */
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { lossOn } from './copies.ts';
+import { lossOf } from './copies.ts';
 import { mayRestart, mixedClusters, quorumFor } from './invariants.ts';
 import { describeLosses, type Losing } from './losses.ts';
 import {
@@ -75,14 +75,17 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
 }
 
 function losingAgainst(quorum: Quorum, host: HostState): Losing | null {
-  const loss = host.quorum !== quorum && quorum.data && lossOn(host, quorum.data);
+  const loss = host.quorum !== quorum && host.data && quorum.data && lossOf(host.data, quorum.data);
   return loss ? { ...host, data: host.data!, ...loss } : null;
 }
 
 function riskOf(losing: readonly Losing[], quorum: Quorum, { flags }: Invocation): Risk {
   const word = lossWord(losing.map(discardOf), [quorum.clusterId]);
   const { worst, reason } = describeLosses(losing, text.replace.survivor);
-  const remedy = text.lossRemedy[worst.quorum ? 'serving' : worst.data.isComplete ? 'diverged' : 'corrupt'];
+  const remedy =
+    text.lossRemedy[
+      worst.quorum ? 'serving' : !worst.data.isComplete ? 'corrupt' : worst.isCertain ? 'diverged' : 'doubtful'
+    ];
   return { word, reason, remedy: remedy({ flags, member: worst, word }) };
 }
 

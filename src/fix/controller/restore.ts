@@ -1,7 +1,7 @@
 /** A restore: copy the data of a new cluster to all hosts, stop them, put it in place, and start them. */
 import { maxOf } from '../../base/extremes.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { fingerprintOf, lossOn, revisionAfterRestore, sharesHistory } from './copies.ts';
+import { fingerprintOf, lossOf, revisionAfterRestore, sharesHistory } from './copies.ts';
 import { mixedClusters, reachableMembers } from './invariants.ts';
 import { describeLosses } from './losses.ts';
 import { omittedMembers } from './membership.ts';
@@ -75,8 +75,8 @@ function lossesOf(
   const losing = hosts.flatMap((host) => {
     const { data } = host;
     if (data === null) return [];
-    const quorum = host.quorum ?? quorums.find((each) => each.data !== null && lossOn(host, each.data) === null);
-    const [loss, isRolledBack] = [lossOn(host, source.data), isRollback && quorum !== undefined];
+    const quorum = host.quorum ?? quorums.find((each) => each.data !== null && lossOf(data, each.data) === null);
+    const [loss, isRolledBack] = [lossOf(data, source.data), isRollback && quorum !== undefined];
     const isGrowing = quorum?.clusterId === data.clusterId;
     if (loss !== null || isRolledBack) discards.set(host.host, { data: isGrowing ? quorum.data! : data, isGrowing });
     return loss === null || isRolledBack ? [] : [{ ...host, data, ...loss }];

@@ -2,7 +2,7 @@
 import { maxOf } from '../../base/extremes.ts';
 import { choose } from '../../checks/directories/choice.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { isSameCluster, lossOf, lossOn } from './copies.ts';
+import { isSameCluster, lossOf } from './copies.ts';
 import type { Invocation, Refusal } from './plan.ts';
 import { type Copy, type HostState, isStartable, lists, membersOn, type State } from './state.ts';
 
@@ -50,7 +50,9 @@ export function fromMember(name: string, { hosts }: State): Source | Refusal {
 export function fromNewest({ flags }: Invocation, { hosts }: State): Source | Refusal {
   const quorum = hosts.find((host) => host.quorum !== null)?.quorum;
   if (quorum) {
-    const ahead = hosts.filter((host) => !host.quorum && quorum.data && lossOn(host, quorum.data));
+    const ahead = hosts.filter(
+      (host) => !host.quorum && host.data && quorum.data && lossOf(host.data, quorum.data)?.isCertain,
+    );
     const member = bestOf(ahead) ?? ahead.find(isUsable);
     if (member === undefined) return { reason: text.restore.hasQuorum, remedy: text.restore.hasQuorumRemedy };
     return { reason: text.restore.quorumLacks({ member }), remedy: text.restore.quorumLacksRemedy({ member, flags }) };

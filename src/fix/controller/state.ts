@@ -1,7 +1,7 @@
 /** What a repair over ssh observes before each step. It is plain data, from real hosts or from the model in test/fix/model. */
 import { canStart } from '../../checks/directories/choice.ts';
 import type { NamedMember } from '../../checks/repairs/repair.ts';
-import type { DirectoryEvidence } from '../../collect/directories.ts';
+import type { DirectoryEvidence, LogEvidence } from '../../collect/directories.ts';
 import type { Journal } from '../../collect/repair-journal.ts';
 
 export interface State {
@@ -70,7 +70,7 @@ export interface Copy {
   /** Null for a snapshot file, and without a WAL. */
   readonly clusterId: string | null;
   /** Null unless it is a data directory with a WAL. */
-  readonly memberId: string | null;
+  readonly log: LogEvidence | null;
   readonly members: readonly Member[];
   readonly revision: number;
   /** Later revisions are from Raft entries that may never have been committed. */
@@ -80,6 +80,9 @@ export interface Copy {
   readonly index: number;
   /** The live keys, by a hash of their names. */
   readonly keys: ReadonlyMap<number, KeyState>;
+  /** The `putOf` of the puts that it still has. After `compactedRevision`, that is all of them. */
+  readonly history: ReadonlySet<number>;
+  readonly compactedRevision: number;
   /** False if it is corrupt, and `keys` has only those that are left. */
   readonly isComplete: boolean;
   /** Null unless it is the directory from which etcd would start. */
@@ -103,7 +106,7 @@ export function lists(members: readonly NamedMember[], wanted: NamedMember): boo
 }
 
 export function memberIdOn({ memberId, data }: HostState): string | null {
-  return memberId ?? data?.memberId ?? null;
+  return memberId ?? data?.log?.memberId ?? null;
 }
 
 export function clusterIdOn({ quorum, data }: HostState): string | null {

@@ -16,6 +16,7 @@ import { gatherDirectories } from '../../collect/directories.ts';
 import { download } from '../../collect/ssh/transfer.ts';
 import { keyText } from '../../salvage/records.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { putOf } from '../controller/copies.ts';
 import type { Copy, KeyState } from '../controller/state.ts';
 import { refused } from '../procedure.ts';
 import { isComplete, withSalvage } from '../salvage-directory.ts';
@@ -37,12 +38,29 @@ export function readSnapshotFile(file: string, isWanted?: (key: Uint8Array) => b
         hasLease,
       });
     }
-    const revision = keptRevisions(database).newest;
+    const { oldest: compactedRevision, newest: revision } = keptRevisions(database);
+    const history = new Set(putsIn(database));
     return {
-      ...{ file, keys, revision, committedRevision: revision, term: 0, index: appliedIndexIn(database) },
-      ...{ clusterId: null, memberId: null, members: savedMembersIn(database), isComplete: true, directory: null },
+      ...{
+        file,
+        keys,
+        history,
+        compactedRevision,
+        revision,
+        committedRevision: revision,
+        term: 0,
+        index: appliedIndexIn(database),
+      },
+      ...{ clusterId: null, log: null, members: savedMembersIn(database), isComplete: true, directory: null },
     };
   });
+}
+
+function* putsIn(database: BoltFile): Generator<number> {
+  for (const record of database.records('key')) {
+    const { key, value, mod_revision } = KeyValue.decode(record.value);
+    yield putOf(hashOf(key), { modRevision: mod_revision, valueHash: hashOf(value) });
+  }
 }
 
 /** 48 bits fit a number, which keeps millions of keys in memory. */
@@ -59,7 +77,11 @@ export async function readDirectory(host: string, path: string, file: string): P
   const copy = await withSalvage(local, null, async (result) => {
     await writeAtomically(file, result.snapshot(false), () => {});
     const isGenuine = (key: Uint8Array): boolean => (result.doubts.get(keyText(key)) ?? 'outdated') === 'outdated';
-    return { ...(await readSnapshotFile(file, isGenuine)), isComplete: isComplete(result) };
+    const salvaged = await readSnapshotFile(file, isGenuine);
+    // A salvage keeps no history. Without that of a corrupt database, fewer deletions can be proven.
+    const readHistory = ({ fd }: { readonly fd: number }): readonly number[] => [...putsIn(BoltFile.open(fd)!)];
+    const earlier = database ? await withOpenFile(join(local, 'member/snap/db'), readHistory).catch(() => []) : [];
+    return { ...salvaged, history: new Set([...earlier, ...salvaged.history]), isComplete: isComplete(result) };
   });
   await rm(local, { recursive: true });
   // An incomplete salvage invents revisions for the writes that it finds only in the WAL.
@@ -73,8 +95,7 @@ export async function readDirectory(host: string, path: string, file: string): P
     ...member,
   }));
   const committedRevision = Math.max(revision - uncommitted, database?.revision ?? 1);
-  const { clusterId, memberId } = log;
-  return { ...copy, ...lastOf(log), clusterId, memberId, directory, members, revision, committedRevision };
+  return { ...copy, ...lastOf(log), clusterId: log.clusterId, log, directory, members, revision, committedRevision };
 }
 
 const dataFile = /\/(member\/(?:snap\/(?:db|[\da-f-]+\.snap(?:\.db)?)|wal\/[\da-f-]+\.wal))$/;

@@ -1,6 +1,7 @@
 /** What src/fix/ssh does on real hosts, on the model: observe them, and take a step. */
 import type { DirectoryEvidence } from '../../../src/collect/directories.ts';
 import { found, unseen } from '../../../src/collect/seen.ts';
+import { putOf } from '../../../src/fix/controller/copies.ts';
 import type { Plan, Refusal, Step } from '../../../src/fix/controller/plan.ts';
 import type { Copy, HostState, State } from '../../../src/fix/controller/state.ts';
 import { type Disk, type Host, type Hosts, named } from './hosts.ts';
@@ -23,25 +24,43 @@ function directoryOf({ isCorrupt, log, members, revision, clusterId, memberId }:
   };
 }
 
-export function copyOf(disk: Disk): Copy {
-  const { clusterId, memberId, members, revision, writes, heartbeat, log } = disk.isCorrupt
-    ? { clusterId: null, memberId: null, members: [], revision: 1, writes: [], heartbeat: null, log: [] }
-    : disk;
+function keysOf({ writes, heartbeat }: Pick<Disk, 'writes' | 'heartbeat'>) {
   const keys = new Map(
     writes.map(({ key, revision: at }) => [
       key,
-      { createRevision: at, modRevision: at, version: 1, valueHash: key, hasLease: false },
+      { createRevision: at, modRevision: at, version: 1, valueHash: 2 ** 42 + key * 2 ** 20, hasLease: false },
     ]),
   );
   for (const i of heartbeat ? [0, 1] : []) {
     const { modRevision, version, value } = heartbeat!;
-    keys.set(-i, { createRevision: 3 - i, modRevision: modRevision - i, version, valueHash: value, hasLease: false });
+    const valueHash = (value + i / 2) * 2 ** 20;
+    keys.set(-i, { createRevision: 3 - i, modRevision: modRevision - i, version, valueHash, hasLease: false });
   }
+  return keys;
+}
+
+const copies = new WeakMap<Disk, Copy>();
+
+/** The history of a directory may lack the puts that are only in its WAL, so it proves no absence. */
+export function copyOf(disk: Disk): Copy {
+  if (copies.has(disk)) return copies.get(disk)!;
+  const { clusterId, members, revision, log, ...rest } = disk.isCorrupt
+    ? { clusterId: null, members: [], revision: 1, writes: [], heartbeat: null, log: [] }
+    : disk;
+  const [keys, directory] = [keysOf(rest), directoryOf(disk)];
+  const puts = [...keys].map(([name, key]) => putOf(name, key));
+  const earlier = disk.isCorrupt ? undefined : disk.past?.disk;
   disks.set(keys, disk);
-  return {
-    ...{ file: '', clusterId, memberId, members, revision, committedRevision: revision, keys },
-    ...{ term: log.at(-1)?.term ?? 0, index: log.length, isComplete: !disk.isCorrupt, directory: directoryOf(disk) },
-  };
+  copies.set(disk, {
+    ...{ file: '', clusterId, members, revision, committedRevision: revision, keys, directory },
+    ...{ term: log.at(-1)?.term ?? 0, index: log.length, isComplete: !disk.isCorrupt, log: directory.log.value },
+    ...{ history: new Set([...puts, ...(earlier ? copyOf(earlier).history : [])]), compactedRevision: revision },
+  });
+  return copies.get(disk)!;
+}
+
+export function snapshotOf(disk: Disk): Copy {
+  return { ...copyOf(disk), compactedRevision: disk.past?.compactedRevision ?? 0, log: null, directory: null };
 }
 
 export function observe(model: Hosts, ssh: readonly Host[], renewed: readonly string[]): State {
@@ -56,7 +75,7 @@ export function observe(model: Hosts, ssh: readonly Host[], renewed: readonly st
     ...{ clusterId: leader.disk!.clusterId, members: leader.disk!.members, leaderId: leader.disk!.memberId },
     serving: model.followersOf(leader).map(({ disk }) => disk!.memberId),
     revision: leader.disk!.revision,
-    data: { ...copyOf(leader.disk!), memberId: null, term: Infinity, directory: null },
+    data: { ...snapshotOf(leader.disk!), term: Infinity },
   }));
   const hosts = ssh.map((host): HostState => {
     const { name, disk, journal, moved } = host;
@@ -97,7 +116,8 @@ export function perform(model: Hosts, step: Step, plan: Plan): Refusal | null {
     if (step.do === 'finish') host.journal = null;
     if (step.do === 'stage' && plan.kind === 'restore') {
       const { writes, heartbeat } = diskOf(plan.source!);
-      const data = { writes, heartbeat, revision: plan.revision, restoredId: plan.id };
+      const past = { compactedRevision: plan.revision };
+      const data = { writes, heartbeat, past, revision: plan.revision, restoredId: plan.id };
       host.staged = { ...model.found(host.name, plan.hosts, plan.id, lineage), ...data };
     }
   }

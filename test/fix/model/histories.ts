@@ -4,11 +4,12 @@ import fc from 'fast-check';
 export interface Fault {
   /**
    * `wipe` empties the data directory, and `foreign` puts that of another cluster there. `bump` is a manual restore that keeps the
-   * IDs. `force` restarts a member with `--force-new-cluster`. `downgrade` turns the journals into format 1.
+   * IDs. `force` restarts a member with `--force-new-cluster`. `revert` puts back the data
+   * that it had when it was last killed. `downgrade` turns the journals into format 1.
    */
   readonly do:
     | ('kill' | 'start' | 'wipe' | 'wipe-and-start' | 'corrupt' | 'foreign' | 'partition' | 'heal')
-    | ('write' | 'update' | 'delete' | 'backup' | 'bump' | 'force' | 'downgrade');
+    | ('write' | 'update' | 'delete' | 'backup' | 'compact' | 'bump' | 'force' | 'revert' | 'downgrade');
   readonly hosts: readonly number[];
 }
 
@@ -41,7 +42,7 @@ const hosts = fc.oneof({ weight: 4, arbitrary: some }, { weight: 1, arbitrary: f
 const fault = fc.record<Fault>({
   do: weighted({
     ...{ write: 8, kill: 6, start: 6, corrupt: 3, partition: 3, heal: 2, wipe: 2, 'wipe-and-start': 3 },
-    ...{ update: 3, delete: 2, force: 1, backup: 1, foreign: 1, bump: 1, downgrade: 1 },
+    ...{ update: 3, delete: 2, compact: 2, force: 1, revert: 1, backup: 1, foreign: 1, bump: 1, downgrade: 1 },
   }),
   hosts,
 });
@@ -75,6 +76,16 @@ const openings = fc.constantFrom<History['events']>(
   [on('kill', 1, 2), { ...plainly, do: 'restore', hosts: [0], ssh: 'some' }],
   // A member that lagged was forced into a cluster of its own, which has passed the revision of the others.
   [on('kill', 1), on('write'), on('kill', 0, 2), on('force', 1), on('update')],
+  // Two members went back to an earlier state, and have passed the revision of the third.
+  [
+    on('kill', 1, 2),
+    on('start', 1, 2),
+    on('write'),
+    on('kill', 0),
+    on('revert', 1, 2),
+    on('start', 1, 2),
+    on('update'),
+  ],
   // A rollback was interrupted when it had stopped the cluster.
   [{ ...plainly, do: 'restore-backup', hosts: [0], end: { after: 2, by: 'ctrl-c' } }],
   // The same, and then a replacement was interrupted in a cluster that had formed anew.

@@ -26,6 +26,8 @@ export interface Disk {
   readonly heartbeat: { readonly modRevision: number; readonly version: number; readonly value: number } | null;
   /** When its history last went through `--force-new-cluster`. */
   readonly forcedAt?: number;
+  /** `disk` is its state before the last write, unless that has been compacted. */
+  readonly past?: { readonly compactedRevision: number; readonly disk?: Disk };
   readonly isCorrupt?: boolean;
   readonly restoredId?: string | undefined;
 }
@@ -39,6 +41,8 @@ export class Host {
   joins = false;
   disk: Disk | null = null;
   staged: Disk | null = null;
+  /** Its data when it was last killed, as in a snapshot of a VM. */
+  image: Disk | null = null;
   moved: { id: string; disk: Disk; isReplaced: boolean; isLatest: boolean }[] = [];
   journal: Journal | null = null;
   readonly name: string;
@@ -112,7 +116,13 @@ export class Hosts {
 
   commit(leader: Host, change: Partial<Disk>, term = leader.disk!.log.at(-1)!.term) {
     const followers = this.followersOf(leader);
-    leader.disk = { ...leader.disk!, ...change, log: [...leader.disk!.log, { term, isWrite: 'writes' in change }] };
+    const past = { compactedRevision: 0, ...leader.disk!.past, ...('writes' in change && { disk: leader.disk! }) };
+    leader.disk = {
+      ...leader.disk!,
+      past,
+      ...change,
+      log: [...leader.disk!.log, { term, isWrite: 'writes' in change }],
+    };
     for (const follower of followers) this.#replicate(leader, follower);
   }
 

@@ -5,7 +5,7 @@ import { Failure } from '../../../src/base/failure.ts';
 import { isRefusal, type Plan, type Refusal, type Risk, type Step } from '../../../src/fix/controller/plan.ts';
 import { reconcile, restartStopped, type World } from '../../../src/fix/controller/reconcile.ts';
 import { planFor, type Request } from '../../../src/fix/controller/request.ts';
-import { copyOf, observe, perform } from './access.ts';
+import { observe, perform, snapshotOf } from './access.ts';
 import { type Command, type Fault, histories, type History, isCommand } from './histories.ts';
 import { type Disk, type Host, Hosts } from './hosts.ts';
 import { type Consent, judge, keysOn } from './judge.ts';
@@ -48,7 +48,9 @@ export class Simulation {
   inject(fault: Fault) {
     const { model, leaders } = this;
     for (const host of this.hostsOf(fault)) {
-      if (['kill', 'wipe', 'wipe-and-start', 'corrupt', 'foreign', 'force'].includes(fault.do)) host.stop();
+      if (['kill', 'wipe', 'wipe-and-start', 'corrupt', 'foreign', 'force', 'revert'].includes(fault.do)) host.stop();
+      if (fault.do === 'kill') host.image = host.disk;
+      if (fault.do === 'revert') host.disk = host.image ?? host.disk;
       if (fault.do === 'force') model.force(host);
       if (fault.do === 'wipe' || fault.do === 'wipe-and-start') host.disk = null;
       if (fault.do === 'corrupt') host.disk &&= { ...host.disk, isCorrupt: true };
@@ -64,6 +66,7 @@ export class Simulation {
       if (fault.do === 'write') model.write(leader);
       if (fault.do === 'update') model.update(leader);
       if (fault.do === 'delete') this.#givenUp.add(model.deleteNewest(leader) ?? 0);
+      if (fault.do === 'compact') model.commit(leader, { past: { compactedRevision: leader.disk!.revision } });
       if (fault.do === 'bump') model.commit(leader, { revision: leader.disk!.revision + 3e9 });
     }
     model.settle();
@@ -147,7 +150,7 @@ export class Simulation {
     });
     const restore = { kind: 'restore', snapshot: null, from: null } as const;
     const fromFile = (name: string, disk: Disk) => {
-      const snapshot = { ...copyOf(disk), name, clusterId: null, memberId: null, term: 0, directory: null };
+      const snapshot = { ...snapshotOf(disk), name, clusterId: null, term: 0 };
       return { ...invocation('restore', name), ...restore, snapshot };
     };
     switch (command.do) {
