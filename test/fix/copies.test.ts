@@ -16,7 +16,14 @@ const empty: Copy = {
     term: 2,
     index: 0,
   },
-  ...{ keys: new Map(), history: new Set<number>(), compactedRevision: 0, isComplete: true, directory: null },
+  ...{
+    keys: new Map(),
+    history: new Set<number>(),
+    historySpan: { after: 0, upTo: Infinity },
+    unappliedDeletions: new Set<number>(),
+    isComplete: true,
+    directory: null,
+  },
 };
 
 /** `a=1` is a put, and `a` a deletion. */
@@ -46,7 +53,7 @@ const restored = (copy: Copy) => ({
   clusterId: 'b',
   members: [],
   revision: revisionAfterRestore(copy.revision),
-  compactedRevision: revisionAfterRestore(copy.revision),
+  historySpan: { after: revisionAfterRestore(copy.revision), upTo: Infinity },
 });
 
 it('finds no loss in any continuation, and one in any return to the past', () => {
@@ -80,12 +87,19 @@ it('gives up an uncommitted write only for a later term', () => {
   const deposed = { ...after('a=1 b=1'), committedRevision: 2 };
   expect(lossOf(deposed, { ...after('a=1 c=1'), term: 3 })).toBeNull();
   expect(lossOf(deposed, after('a=1'))).toMatchObject({ keys: 1 });
-  expect(lossOf({ ...after('a=1 b=1 b'), committedRevision: 3 }, { ...after('a=1 b=1 a=2'), term: 3 })).toBeNull();
+});
+
+it('excuses only the deletions that were never committed', () => {
+  const [b] = after('b=1').keys.keys();
+  const deleting = { ...after('a=1 b=1 b'), committedRevision: 3, unappliedDeletions: new Set([b!]) };
+  const survivor = { ...after('a=1 b=1 a=2 a=3'), term: 3 };
+  expect(lossOf(deleting, survivor)).toBeNull();
+  expect(lossOf({ ...after('a=1 b=1 b c=1'), committedRevision: 4 }, survivor)).not.toBeNull();
 });
 
 it('asks about a missing key only if the survivor has compacted every proof that it had it', () => {
   const compacted = (copy: Copy) => ({
-    ...{ ...copy, compactedRevision: copy.revision },
+    ...{ ...copy, historySpan: { after: copy.revision, upTo: Infinity } },
     history: new Set([...copy.keys].map(([name, key]) => putOf(name, key))),
   });
   expect(lossOf(after('a=1 b=1 c=1'), compacted(after('a=1 b=1 c=1 b c=2')))).toBeNull();

@@ -123,6 +123,7 @@ it('does not lower the revision of a member that was restored alone', async () =
   run(['h2', 'h3'], 'start');
   await untilServing();
   expect(await refused('replace h1')).toContain('would see the revision fall');
+  expect(await expectExit(0, fix('undo').ended)).toContain('This undoes the last restore');
   etcdctl('h2', 'snapshot save backup.db');
   await done('restore backup.db');
   expect(revision()).toBeGreaterThan(2e9);

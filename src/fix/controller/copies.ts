@@ -33,7 +33,7 @@ function lossOfKeys(copy: Copy, survivor: Copy): Loss | null {
  * Its history decides. Where that is compacted, it had the key if it has any later write of this copy.
  */
 function unprovenKeys(copy: Copy, survivor: Copy): Loss | null {
-  const last = lastAcknowledged(copy, survivor);
+  const [last, { after, upTo }] = [lastAcknowledged(copy, survivor), survivor.historySpan];
   let shared = 0;
   for (const [name, own] of copy.keys) {
     if (survivor.history.has(putOf(name, own))) shared = Math.max(shared, own.modRevision);
@@ -42,7 +42,7 @@ function unprovenKeys(copy: Copy, survivor: Copy): Loss | null {
   let [lost, doubtful] = [0, 0];
   for (const [name, own] of copy.keys) {
     if (own.modRevision > last || survivor.history.has(putOf(name, own))) continue;
-    if (copy.isComplete && own.modRevision > survivor.compactedRevision) lost++;
+    if (copy.isComplete && own.modRevision > after && own.modRevision <= upTo) lost++;
     else if (own.createRevision > shared && !own.hasLease) doubtful++;
   }
   return lost + doubtful === 0 ? null : { keys: lost + doubtful, isCertain: lost > 0 || !seemsReplica(copy, survivor) };
@@ -72,14 +72,16 @@ function lastAcknowledged(copy: Copy, later: Copy): number {
 /** Whether `later` can be the result of further writes to `copy`. */
 function isContinuedBy(copy: Copy, later: Copy): boolean {
   const revision = lastAcknowledged(copy, later);
-  const mayLackKeys = !copy.isComplete || revision < lastWriteOf(copy); // an uncommitted entry may be a deletion
+  const isUncommittedDeletion = (name: number): boolean =>
+    revision < lastWriteOf(copy) && copy.unappliedDeletions.has(name);
   if (lastWriteOf(later) < revision && !(isUnwritten(later) && lastPutOf(later) >= lastPutOf(copy))) return false;
   let hasCommonKey = false;
   for (const [name, key] of later.keys) {
     const own = copy.keys.get(name);
     if (own?.createRevision === key.createRevision) hasCommonKey = true;
     if (key.createRevision > revision || (own && own.modRevision > revision)) continue;
-    if (own === undefined ? mayLackKeys : !copy.isComplete && own.modRevision < key.modRevision) continue;
+    if (!copy.isComplete && (own === undefined || own.modRevision < key.modRevision)) continue;
+    if (isUncommittedDeletion(name)) continue;
     if (own === undefined || !canBecome(own, key, revision)) return false;
   }
   return hasCommonKey || [...copy.keys.values()].every(({ hasLease }) => hasLease);

@@ -77,7 +77,7 @@ function lossesOf(
     if (data === null) return [];
     const quorum = host.quorum ?? quorums.find((each) => each.data !== null && lossOf(data, each.data) === null);
     const [loss, isRolledBack] = [lossOf(data, source.data), isRollback && quorum !== undefined];
-    const isGrowing = quorum?.clusterId === data.clusterId;
+    const isGrowing = quorum?.clusterId === data.clusterId && sharesHistory(quorum.data!, data);
     if (loss !== null || isRolledBack) discards.set(host.host, { data: isGrowing ? quorum.data! : data, isGrowing });
     return loss === null || isRolledBack ? [] : [{ ...host, data, ...loss }];
   });

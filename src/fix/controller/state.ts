@@ -80,9 +80,11 @@ export interface Copy {
   readonly index: number;
   /** The live keys, by a hash of their names. */
   readonly keys: ReadonlyMap<number, KeyState>;
-  /** The `putOf` of the puts that it still has. After `compactedRevision`, that is all of them. */
+  /** The `putOf` of the puts that it still has. Within `historySpan`, that is all of them. */
   readonly history: ReadonlySet<number>;
-  readonly compactedRevision: number;
+  readonly historySpan: { readonly after: number; readonly upTo: number };
+  /** The keys that only its WAL deletes. */
+  readonly unappliedDeletions: ReadonlySet<number>;
   /** False if it is corrupt, and `keys` has only those that are left. */
   readonly isComplete: boolean;
   /** Null unless it is the directory from which etcd would start. */

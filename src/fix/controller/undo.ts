@@ -41,7 +41,9 @@ export function planUndo(invocation: UndoRequest, state: State): Plan | Refusal 
   }
   if (unseen.length > 0) return { reason: text.undo.unseen({ unseen }), remedy: text.restore.gapRemedy };
   // Earlier versions did not mark the directories that a replacement had moved aside.
-  const isCurrent = !isUnfinished && best && hosts.some(({ data }) => data && isSameCluster(data, best.data));
+  const isRestored = hosts.some(({ installedId }) => installedId === id);
+  const isCurrent =
+    !isUnfinished && !isRestored && best && hosts.some(({ data }) => data && isSameCluster(data, best.data));
   if (id === undefined || isCurrent) return { reason: text.undo.nothing, remedy: text.undo.nothingRemedy(invocation) };
   if (best === undefined) return { reason: text.undo.unusable({ id }), remedy: text.undo.unusableRemedy };
   const name = text.undo.source({ member: best, id });

@@ -38,7 +38,7 @@ export function readSnapshotFile(file: string, isWanted?: (key: Uint8Array) => b
         hasLease,
       });
     }
-    const { oldest: compactedRevision, newest: revision } = keptRevisions(database);
+    const { oldest: after, newest: revision } = keptRevisions(database);
     const history = new Set(putsIn(database));
     return {
       ...{
@@ -78,10 +78,8 @@ export async function readDirectory(host: string, path: string, file: string): P
     await writeAtomically(file, result.snapshot(false), () => {});
     const isGenuine = (key: Uint8Array): boolean => (result.doubts.get(keyText(key)) ?? 'outdated') === 'outdated';
     const salvaged = await readSnapshotFile(file, isGenuine);
-    // A salvage keeps no history. Without that of a corrupt database, fewer deletions can be proven.
-    const readHistory = ({ fd }: { readonly fd: number }): readonly number[] => [...putsIn(BoltFile.open(fd)!)];
-    const earlier = database ? await withOpenFile(join(local, 'member/snap/db'), readHistory).catch(() => []) : [];
-    return { ...salvaged, history: new Set([...earlier, ...salvaged.history]), isComplete: isComplete(result) };
+    const stored = database && (await readSnapshotFile(join(local, 'member/snap/db')).catch(() => null));
+    return { ...salvaged, ...(stored && withHistory(salvaged, stored)), isComplete: isComplete(result) };
   });
   await rm(local, { recursive: true });
   // An incomplete salvage invents revisions for the writes that it finds only in the WAL.
@@ -96,6 +94,15 @@ export async function readDirectory(host: string, path: string, file: string): P
   }));
   const committedRevision = Math.max(revision - uncommitted, database?.revision ?? 1);
   return { ...copy, ...lastOf(log), clusterId: log.clusterId, log, directory, members, revision, committedRevision };
+}
+
+/** A salvage keeps no history, but an intact database has it, up to the last entry that it has applied. */
+function withHistory(salvaged: Copy, stored: Copy): Pick<Copy, 'history' | 'historySpan' | 'unappliedDeletions'> {
+  return {
+    history: new Set([...stored.history, ...salvaged.history]),
+    historySpan: { ...stored.historySpan, upTo: stored.revision },
+    unappliedDeletions: new Set([...stored.keys.keys()].filter((name) => !salvaged.keys.has(name))),
+  };
 }
 
 const dataFile = /\/(member\/(?:snap\/(?:db|[\da-f-]+\.snap(?:\.db)?)|wal\/[\da-f-]+\.wal))$/;

@@ -41,7 +41,6 @@ function keysOf({ writes, heartbeat }: Pick<Disk, 'writes' | 'heartbeat'>) {
 
 const copies = new WeakMap<Disk, Copy>();
 
-/** The history of a directory may lack the puts that are only in its WAL, so it proves no absence. */
 export function copyOf(disk: Disk): Copy {
   if (copies.has(disk)) return copies.get(disk)!;
   const { clusterId, members, revision, log, ...rest } = disk.isCorrupt
@@ -54,13 +53,17 @@ export function copyOf(disk: Disk): Copy {
   copies.set(disk, {
     ...{ file: '', clusterId, members, revision, committedRevision: revision, keys, directory },
     ...{ term: log.at(-1)?.term ?? 0, index: log.length, isComplete: !disk.isCorrupt, log: directory.log.value },
-    ...{ history: new Set([...puts, ...(earlier ? copyOf(earlier).history : [])]), compactedRevision: revision },
+    ...{
+      history: new Set([...puts, ...(earlier ? copyOf(earlier).history : [])]),
+      unappliedDeletions: new Set<number>(),
+    },
+    historySpan: { after: disk.isCorrupt ? 1 : (disk.past?.compactedRevision ?? 0), upTo: Infinity },
   });
   return copies.get(disk)!;
 }
 
 export function snapshotOf(disk: Disk): Copy {
-  return { ...copyOf(disk), compactedRevision: disk.past?.compactedRevision ?? 0, log: null, directory: null };
+  return { ...copyOf(disk), log: null, directory: null };
 }
 
 export function observe(model: Hosts, ssh: readonly Host[], renewed: readonly string[]): State {

@@ -86,6 +86,15 @@ const openings = fc.constantFrom<History['events']>(
     on('start', 1, 2),
     on('update'),
   ],
+  // During a rollback, the cluster formed anew and got a write.
+  [
+    {
+      ...plainly,
+      do: 'restore-backup',
+      hosts: [0],
+      faults: [on('wipe-and-start', 0, 1, 2), on('write')].map((each) => ({ after: 0, fault: each })),
+    },
+  ],
   // A rollback was interrupted when it had stopped the cluster.
   [{ ...plainly, do: 'restore-backup', hosts: [0], end: { after: 2, by: 'ctrl-c' } }],
   // The same, and then a replacement was interrupted in a cluster that had formed anew.

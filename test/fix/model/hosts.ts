@@ -161,7 +161,10 @@ export class Hosts {
     const lineage = this.unique();
     const starting = this.all.filter((host) => host.isEnabled && !host.isRunning);
     for (const host of starting) host.isRunning = host.disk !== null && !host.disk.isCorrupt;
+    const resuming = starting.filter(({ isRunning }) => isRunning);
     for (const host of starting.filter(({ disk }) => disk === null)) {
+      // Peers that start at the same moment may not respond yet, and the member then starts with its old ID.
+      if (!host.joins && resuming.some(({ name }) => host.founders.includes(name))) this.isUnpredictable = true;
       host.disk = this.#firstDisk(host, lineage);
       host.isRunning = host.disk !== null;
     }

@@ -176,7 +176,12 @@ export class Simulation {
     if (plan.kind !== 'replace') return true;
     if (ssh.length === 1) return false;
     const leader = this.model.leaders.find(({ disk }) => disk!.clusterId === plan.clusterId)!;
-    const others = leader.disk!.members.filter(({ name }) => !plan.hosts.includes(name));
+    const { members } = leader.disk!;
+    const stopsOneOfFew =
+      members.length < 3 &&
+      members.some(({ name }) => plan.hosts.includes(name) && this.model.leaderOf(this.model.get(name)) === leader);
+    if (stopsOneOfFew) return false;
+    const others = members.filter(({ name }) => !plan.hosts.includes(name));
     return others.every(({ name, isLearner }) => !isLearner && this.model.leaderOf(this.model.get(name)) === leader);
   }
 
