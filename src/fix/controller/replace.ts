@@ -76,7 +76,7 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
 
 function losingAgainst(quorum: Quorum, host: HostState): Losing | null {
   const loss = host.quorum !== quorum && host.data && quorum.data && lossOf(host.data, quorum.data);
-  return loss ? { ...host, data: host.data!, ...loss } : null;
+  return loss ? { ...host, data: host.data, ...loss } : null;
 }
 
 function riskOf(losing: readonly Losing[], quorum: Quorum, { flags }: Invocation): Risk {
