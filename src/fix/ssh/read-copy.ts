@@ -41,16 +41,8 @@ export function readSnapshotFile(file: string, isWanted?: (key: Uint8Array) => b
     const { oldest: after, newest: revision } = keptRevisions(database);
     const history = new Set(putsIn(database));
     return {
-      ...{
-        file,
-        keys,
-        history,
-        compactedRevision,
-        revision,
-        committedRevision: revision,
-        term: 0,
-        index: appliedIndexIn(database),
-      },
+      ...{ file, keys, revision, committedRevision: revision, term: 0, index: appliedIndexIn(database) },
+      ...{ history, historySpan: { after, upTo: Infinity }, unappliedDeletions: new Set<number>() },
       ...{ clusterId: null, log: null, members: savedMembersIn(database), isComplete: true, directory: null },
     };
   });
