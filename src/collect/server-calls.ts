@@ -114,13 +114,16 @@ export class ServerCalls {
 
   /**
    * Whether all places take the token of an earlier login, which costs etcd 100 ms and goes through its log. A member that has
-   * restarted may not know it.
+   * restarted may not know it. A restored member does not even reject it, but waits for the Raft index in the token.
    */
   async #isLoggedIn(places: readonly Place[]): Promise<boolean> {
     if (this.#token.length === 0) return false;
     const read = { key: utf8('quorumbench/no-such-key'), serializable: true, count_only: true };
     const refusals = places.map((place) =>
-      this.at(place, (server) => server.unary(KV.Range, read)).then(() => false, isBadToken),
+      this.at(place, (server) => server.unary(KV.Range, read)).then(
+        () => false,
+        (thrown: unknown) => isBadToken(thrown) || isTimeout(thrown),
+      ),
     );
     return !(await Promise.all(refusals)).includes(true);
   }

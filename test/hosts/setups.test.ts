@@ -49,6 +49,24 @@ it('sees the writes that a forced member lacks, although clients have only updat
   expect(await refused('restore')).toContain('restore --from h');
 });
 
+it('does not take the later revision of a stopped, forced member for newer data', async () => {
+  await vi.waitFor(() => expect(values()).toBe('saved'));
+  run(['h2'], 'kill');
+  await untilServing(['h1']);
+  etcdctl('h1', 'put key newer');
+  await sleep(500); // for the commit index to reach the WAL
+  run(['h1', 'h3'], 'kill');
+  run(['h3'], 'wipe');
+  configure('$a ETCD_FORCE_NEW_CLUSTER=true');
+  run(['h2'], 'start');
+  await untilServing(['h2']);
+  configure('$d');
+  for (let i = 0; i < 5; i++) etcdctl('h2', 'put key $RANDOM');
+  await sleep(500); // for the database to be flushed
+  run(['h2'], 'kill');
+  expect(await refused('restore')).toContain('--from MEMBER');
+});
+
 it('tells keys that a reverted quorum never had from keys that it has deleted', async () => {
   run(['h2', 'h3'], 'kill');
   for (const host of ['h2', 'h3']) on(host, `rm -rf /mnt/b/image; cp -a ${data} /mnt/b/image`);
@@ -143,6 +161,12 @@ it('takes neither a stopped host of another cluster, nor a running member whose 
   await install(['h4']);
   run(['h3', 'h4'], 'kill');
   expect(await refused(`replace h3=${url('h4', 2380)}`, ['h1', 'h2', 'h4'])).toContain('not in the same cluster');
+});
+
+it('restores a serving cluster with authentication enabled, whose new members never reach the index of the old token', async () => {
+  for (const words of ['user add root:secret', 'auth enable']) etcdctl('h1', words);
+  etcdctl('h1', 'snapshot save backup.db --user root:secret');
+  await done('restore backup.db --user root:secret');
 });
 
 it('asks for a user before it restores data with authentication enabled', async () => {

@@ -24,8 +24,9 @@ export class Server {
 
   /** Its status, if it serves a linearizable read. That proves that its leader has a quorum, and that it has caught up. */
   async ifServing(): Promise<Answer | null> {
-    const read = await this.#calls.at(this.#place, (server) => readOnce(server, false, readMsMax)).catch(() => null);
-    // etcd checks the token and the CORRUPT alarm only after the quorum has confirmed the read.
+    // etcd checks the user and the CORRUPT alarm only after the quorum has confirmed the read. A token could only delay it.
+    const anonymous = { ...this.#place, isTrusted: false };
+    const read = await this.#calls.at(anonymous, (server) => readOnce(server, false, readMsMax)).catch(() => null);
     if (read === null || read.outcome === 'late') return null;
     if (read.outcome === 'failed' && !read.why?.includes('corrupt cluster')) return null;
     await this.#calls.login([this.#place]);
