@@ -14,6 +14,7 @@ import {
 } from '../../collect/member-state.ts';
 import { text } from '../../troubles/text/members.gen.ts';
 import { text as quorum } from '../../troubles/text/quorum.gen.ts';
+import { mayHaveOnlyCopy } from '../repairs/preconditions.ts';
 import { vantageOf } from '../view/vantage.ts';
 import { hasExpiredServerCertificate } from './tls/certificate-checks.ts';
 
@@ -33,6 +34,8 @@ export function stateWords(
   const names = whoWords(members);
   const who = members.every(({ isLearner }) => isLearner) ? text.names.learners({ members, who: names }) : names;
   const facts = { who, members, why: commonReason(members.map(({ status }) => status.missing)) };
+  if (state === 'unstarted' && members.every((member) => mayHaveOnlyCopy(evidence, member)))
+    return text.state.absentFounder(facts);
   if (state === 'unstarted' || state === 'unknown') return text.state[state](facts);
   const seen = { ...facts, here: vantageOf(members), peers: peerObservation(members, evidence, state === 'unreached') };
   if (state === 'down') return text.state.down({ ...seen, mayRun: mayWorkApart(evidence) });

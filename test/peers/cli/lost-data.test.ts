@@ -153,6 +153,7 @@ it('the only member with the data is not replaced without a confirmation while i
     const refused = await start(['fix', 'replace', keeper.name, ...access, '--yes'], { cwd: site.folder }).ended;
     expect(refused).toMatchObject({ code: 2, stderr: expect.stringContaining('--confirm no-newer-data') as string });
     const { findings } = JSON.parse((await bench('check', '--json', ...access)).stdout) as CheckVerdict;
+    expect(findings.find(({ id }) => id === 'membership')!.evidence).toContain('infra0 has not joined since');
     const advice = findings.flatMap(({ remedy, commands }) => [remedy ?? '', ...commands]).join('\n');
     expect(advice).toContain('bench fix restore DATA-DIR');
     expect(advice.split('Type no-newer-data')[0]).not.toMatch(/member remove|fix replace|move away/);

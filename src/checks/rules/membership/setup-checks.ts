@@ -58,11 +58,11 @@ function memberProblem(member: MemberEvidence, evidence: ClusterEvidence): Probl
 
 function unstartedProblem(member: MemberEvidence, evidence: ClusterEvidence): Problem {
   const { cannotJoin, unstartedLearner, unstartedVoter, start, or } = text.membership;
-  const canRemove = mayReplace(evidence, member);
+  const [canRemove, state] = [mayReplace(evidence, member), stateWords('unstarted', [member], evidence)];
   const hidden = member.peerUrls.every(isLocalUrl) ? [] : evidence.members.filter(isHidden);
   if (hidden.length > 0) {
     const remedy = cannotJoin({ urls: hidden.flatMap(({ peerUrls }) => peerUrls), hidden });
-    return { trouble: 'never-started', seen: stateWords('unstarted', [member], evidence), remedy };
+    return { trouble: 'never-started', seen: state, remedy };
   }
   const isFounder = mayHaveOnlyCopy(evidence, member);
   const join =
@@ -71,7 +71,7 @@ function unstartedProblem(member: MemberEvidence, evidence: ClusterEvidence): Pr
       : [];
   return {
     trouble: 'never-started',
-    seen: (member.isLearner ? unstartedLearner : unstartedVoter)({ who: whoWords([member]) }),
+    seen: member.isLearner ? unstartedLearner({ who: whoWords([member]) }) : unstartedVoter({ state }),
     remedy: isFounder ? text.membership.inspectFirst({ member }) : start({ canRemove }),
     commands: [
       ...printSteps(evidence, join),
