@@ -38,7 +38,8 @@ export async function runController(request: Request, context: Context): Promise
   const { flags, interrupts, cluster } = context;
   const progress = new Progress();
   const onProgress = (message: string): void => progress.status(message);
-  const options = { ...context, kind: request.kind, installations: supportedAmong(context.found), onProgress };
+  const [installations, inconsistent] = [supportedAmong(context.found), context.replacement?.inconsistent ?? []];
+  const options = { ...context, kind: request.kind, installations, inconsistent, onProgress };
   const session = { ...options, observer: new Observer(options) };
   const world = worldOf(session, progress, interrupts.stop);
   const state = await world.observe([]).finally(() => progress.clear());
@@ -60,17 +61,26 @@ export async function runController(request: Request, context: Context): Promise
 
   process.stdout.write('\n');
   interrupts.watch();
+  let exitCode: number = ExitCode.pass;
+  // The journal outlasts the last line of output. After a crash before that line, the same command would otherwise restore again.
+  const perform: World['perform'] = async (step, ...rest) => {
+    if (step.do === 'finish' && plan.kind !== 'abandon') {
+      progress.clear();
+      process.stdout.write('\n');
+      exitCode = await conclude(await cluster.look(), cluster, true, interrupts.stop);
+    }
+    return world.perform(step, ...rest);
+  };
   try {
-    const { end, done } = await reconcile(plan, world, context.awayMsMax).catch((thrown: unknown) => {
+    const { end, done } = await reconcile(plan, { ...world, perform }, context.awayMsMax).catch((thrown: unknown) => {
       progress.line(text.unfinished(request));
       throw afterChange(thrown);
     });
     progress.clear();
     if (typeof end !== 'string' && done.length > 0) printLine(text.unfinished(request));
     if (typeof end !== 'string') throw (done.length > 0 ? stuck : refused)(end.reason, end.remedy);
+    if (end === 'finished' && plan.kind !== 'abandon') return exitCode;
     process.stdout.write('\n');
-    if (end === 'finished' && plan.kind !== 'abandon')
-      return await conclude(await cluster.look(), cluster, true, interrupts.stop);
     print('', (end === 'finished' ? text.undo.abandoned : text.interrupted)(request));
     return end === 'finished' ? ExitCode.pass : ExitCode.interrupted;
   } finally {
@@ -100,7 +110,7 @@ function show(plan: Plan, notes: readonly string[], state: State, session: Sessi
     showLines(`${i + 1}. `, titleOf(step, plan, session), showsScripts ? lines : []);
   }
   process.stdout.write('\n');
-  for (const note of [...plan.notes, ...notes]) print('', note);
+  for (const note of [...plan.risks.map(text.confirmed), ...plan.notes, ...notes]) print('', note);
 }
 
 function titleOf({ do: kind, hosts, member = '' }: Step, { id }: Plan, { installations }: Session): string {

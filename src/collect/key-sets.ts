@@ -5,6 +5,7 @@
  *
  * The keys stay in memory, for a moment. Only their number and the largest prefixes are kept.
  */
+import type { KeyValue } from '../api/gen/mvccpb/kv.ts';
 import { KV } from '../api/methods.ts';
 import { nowMs, sleep } from '../base/clock.ts';
 import { formatNumber } from '../base/figures.ts';
@@ -31,7 +32,7 @@ export interface KeySetsEvidence {
 export interface KeySideEvidence {
   readonly memberIds: readonly string[];
   readonly keys: number;
-  /** How many of them the first of the other sides does not have. */
+  /** How many of them the first of the other sides does not have, or has at a lower version. */
   readonly own: number;
   /** Where these are, the most first, without those that have no prefix. */
   readonly prefixes: readonly Pick<PrefixEvidence, 'prefix' | 'isKind' | 'keys'>[];
@@ -45,8 +46,8 @@ const pageKeys = 1_000;
 const pageTimeoutMs = 10_000;
 const prefixesShown = 3;
 
-/** The revisions that made the keys. A key is Latin-1: a character for each byte. */
-type Keys = ReadonlyMap<string, number>;
+/** A key is Latin-1: a character for each byte. */
+type Keys = ReadonlyMap<string, Pick<KeyValue, 'create_revision' | 'version'>>;
 
 /** A side while its keys are known. */
 interface Side {
@@ -70,7 +71,9 @@ export async function gatherKeySets(around: Surveyed): Promise<Seen<KeySetsEvide
     const [largest, second] = [sides[0]!, sides[1]!];
     return found({
       sides: await Promise.all(sides.map((side) => sideEvidence(side, side === largest ? second : largest, around))),
-      shared: [...largest.keys].filter(([key, revision]) => second.keys.get(key) === revision).length,
+      shared: [...largest.keys].filter(
+        ([key, { create_revision }]) => second.keys.get(key)?.create_revision === create_revision,
+      ).length,
     });
   } catch (thrown) {
     return failed(thrown);
@@ -101,7 +104,7 @@ async function onSide<T>({ id, places }: Known, { calls }: Around, use: (member:
 }
 
 async function readAllKeys(member: Client): Promise<Keys> {
-  const keys = new Map<string, number>();
+  const keys = new Map<string, Pick<KeyValue, 'create_revision' | 'version'>>();
   const ranges = new KeyRanges(pageKeys);
   const endMs = nowMs() + timeMsMax;
   let bytes = 0;
@@ -109,8 +112,8 @@ async function readAllKeys(member: Client): Promise<Keys> {
     const startMs = nowMs();
     const range = { ...ranges.range, limit: pageKeys, keys_only: true, serializable: true };
     const page = await member.unary(KV.Range, range, { timeoutMs: pageTimeoutMs });
-    for (const { key, create_revision: revision } of page.kvs) {
-      keys.set(Buffer.from(key).toString('latin1'), revision);
+    for (const { key, create_revision, version } of page.kvs) {
+      keys.set(Buffer.from(key).toString('latin1'), { create_revision, version });
       bytes += key.length;
     }
     if (keys.size > keysMax || bytes > bytesMax) throw new Error(`it has more than ${formatNumber(keysMax)} keys`);
@@ -122,7 +125,7 @@ async function readAllKeys(member: Client): Promise<Keys> {
 }
 
 async function sideEvidence(side: Side, other: Side, around: Around): Promise<KeySideEvidence> {
-  const only = [...side.keys.keys()].filter((key) => !other.keys.has(key));
+  const only = [...side.keys.keys()].filter((key) => isNewer(key, side.keys, other.keys));
   const own = only.length > recheckedMax ? only : await stillOwn(only, side, other, around);
   const tallies = new Map<string, number>();
   for (const key of own) {
@@ -140,6 +143,10 @@ async function sideEvidence(side: Side, other: Side, around: Around): Promise<Ke
   };
 }
 
+function isNewer(key: string, one: Keys, other: Keys): boolean {
+  return (one.get(key)?.version ?? 0) > (other.get(key)?.version ?? 0);
+}
+
 /** So many may have been made or deleted while the sides were read one page after the other. */
 const recheckedMax = 10_000;
 /** etcd takes up to 128 operations in a transaction. */
@@ -148,23 +155,23 @@ const keysAtOnce = 100;
 /** First the other side is asked again, then this one: what was only written or deleted meanwhile is on both, or on none. */
 async function stillOwn(keys: readonly string[], side: Side, other: Side, around: Around): Promise<readonly string[]> {
   if (keys.length === 0) return keys;
-  const there = await onSide(other.known, around, (member) => present(member, keys));
-  const lacking = keys.filter((key) => !there.has(key));
-  const here = await onSide(side.known, around, (member) => present(member, lacking));
-  return lacking.filter((key) => here.has(key));
+  const there = await onSide(other.known, around, (member) => readAgain(member, keys));
+  const lacking = keys.filter((key) => isNewer(key, side.keys, there));
+  const here = await onSide(side.known, around, (member) => readAgain(member, lacking));
+  return lacking.filter((key) => isNewer(key, here, there));
 }
 
-async function present(member: Client, keys: readonly string[]): Promise<ReadonlySet<string>> {
-  const seen = new Set<string>();
+async function readAgain(member: Client, keys: readonly string[]): Promise<Keys> {
+  const seen = new Map<string, KeyValue>();
   for (let at = 0; at < keys.length; at += keysAtOnce) {
     const some = keys.slice(at, at + keysAtOnce);
     const success = some.map((key) => {
-      const value = { key: Buffer.from(key, 'latin1'), count_only: true, serializable: true };
+      const value = { key: Buffer.from(key, 'latin1'), keys_only: true, serializable: true };
       return { request: { $case: 'request_range' as const, value } };
     });
     const { responses } = await member.unary(KV.Txn, { success }, { timeoutMs: pageTimeoutMs });
     for (const [i, { response }] of responses.entries())
-      if (response?.$case === 'response_range' && response.value.count > 0) seen.add(some[i]!);
+      if (response?.$case === 'response_range' && response.value.kvs[0]) seen.set(some[i]!, response.value.kvs[0]);
   }
   return seen;
 }

@@ -54,18 +54,20 @@ export function startBench(args: string) {
     PATH: `${dirname(etcd37.etcd)}:${process.env['PATH']}`,
   };
   const { child, ended } = start([process.execPath, main, ...args.split(' ')], { program, env });
-  let stderr = '';
+  let [stdout, stderr] = ['', ''];
+  child.stdout!.on('data', (chunk) => (stdout += chunk));
   child.stderr!.on('data', (chunk) => (stderr += chunk));
   return {
     ended,
+    untilPrinted: (pattern: RegExp) => expect.poll(() => stdout, { timeout: 120_000 }).toMatch(pattern),
     untilLoading: (phase = /warm-up/) => expect.poll(() => stderr, { timeout: 60_000 }).toMatch(phase),
     /** Presses Ctrl-C as soon as stdout matches. */
     ctrlCAt(pattern: RegExp) {
-      let [stdout, pid] = ['', 0];
-      child.stdout!.on('data', function onData(chunk) {
+      let pid = 0;
+      child.stdout!.on('data', function onData() {
         // lab.sh starts nsenter, which starts bench. A command in the lab would arrive a step too late.
         pid ||= childOf(childOf(child.pid!));
-        if (!pattern.test((stdout += chunk))) return;
+        if (!pattern.test(stdout)) return;
         child.stdout!.off('data', onData);
         process.kill(-pid, 'SIGINT');
       });

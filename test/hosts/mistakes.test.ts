@@ -14,6 +14,7 @@ import {
   revision,
   run,
   untilServing,
+  url,
   values,
 } from './systemd-cluster.ts';
 
@@ -129,4 +130,38 @@ it('saves the data of a member whose files were deleted while it runs', async ()
   confirmationIn(await refused('restore backup.db'));
   expect(await done('restore')).toContain('saved as');
   expect(values()).toBe('newer');
+});
+
+it('rolls back with --yes only while the cluster is healthy, and only to its own past', async () => {
+  run(['h3'], 'kill');
+  await untilServing(['h1']);
+  expect(await refused('restore backup.db')).toContain('repair the cluster without a restore');
+  run(['h3'], 'start');
+  await untilServing();
+  const alarm = { action: 'ACTIVATE', memberID: '1', alarm: 'NOSPACE' };
+  on('laptop', `curl -sf --noproxy '*' -d '${JSON.stringify(alarm)}' ${url('h1', 2379)}/v3/maintenance/alarm`);
+  expect(await refused('restore backup.db')).toContain('repair the cluster without a restore');
+
+  await install();
+  for (const words of ['put key saved', 'put other x', 'put other y']) etcdctl('h1', words);
+  etcdctl('h1', 'snapshot save rebuilt.db');
+  await install();
+  for (const words of ['put key saved', 'put order paid']) etcdctl('h1', words);
+  const confirmation = confirmationIn(await refused('restore rebuilt.db'));
+  expect(await done(`restore rebuilt.db ${confirmation}`)).toContain('have writes that rebuilt.db lacks');
+});
+
+it('does not restore a second time after a crash in the final check', async () => {
+  const first = fix('restore backup.db --yes');
+  await first.untilPrinted(/started h1.*\n\n/);
+  first.kill();
+  await first.ended;
+  etcdctl('h1', 'put key newest');
+  expect(await done('restore backup.db')).toContain('Resume the interrupted restore');
+  expect(values()).toBe('newest');
+});
+
+it('does not count on a member whose files have been deleted', async () => {
+  run(['h2'], 'wipe');
+  expect(await refused('replace h1')).toMatch(/replace h2 .* first|h2 is down/);
 });

@@ -21,7 +21,7 @@ const commandsMax = 3;
 /** Faults fall between the commands, because a fault between two real steps would race with the observation. */
 function replayable(events: readonly Event[]) {
   const kept = events.flatMap((event): Event[] => {
-    if (!isCommand(event)) return ['foreign', 'bump', 'force', 'revert'].includes(event.do) ? [] : [event];
+    if (!isCommand(event)) return ['foreign', 'alarm', 'bump', 'force', 'revert'].includes(event.do) ? [] : [event];
     return [{ ...event, faults: [], end: event.end && { after: event.end.after || 1, by: 'ctrl-c' } }];
   });
   return kept.slice(0, kept.indexOf(kept.filter(isCommand)[commandsMax - 1]!) + 1);

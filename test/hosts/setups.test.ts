@@ -91,6 +91,34 @@ it('tells keys that a reverted quorum never had from keys that it has deleted', 
   expect(await refused('restore')).toContain('--from MEMBER');
 });
 
+it('replaces a serving member with one corrupt value, but asks if most of its values differ', async () => {
+  const corrupt = async (host: string, script: string) => {
+    on(host, `systemctl stop etcd; LC_ALL=C sed -i '${script}' ${data}/member/snap/db`);
+    run([host], 'start');
+    await untilServing();
+  };
+  for (const key of 'cdefg') etcdctl('h1', `put ${key} original`);
+  await corrupt('h1', 's/saved/SAVED/g');
+  await done('replace h1');
+  await corrupt('h1', 's/original/ORIGINAL/g');
+  const refusal = await refused('replace h1');
+  expect(refusal).toContain('h1 may have writes that the running cluster lacks (5 keys');
+  await done(`replace h1 ${confirmationIn(refusal)}`);
+  expect(etcdctl('h1', 'get c --print-value-only')).toBe('original');
+});
+
+it('does not take a new host for the member whose name it has', async () => {
+  await install(['h4']);
+  run([...members, 'h4'], 'kill');
+  run(['h2', 'h4'], 'wipe');
+  const cluster = ['h4', 'h2', 'h3'].map((host, i) => `${members[i]}=${url(host, 2380)}`).join();
+  on(
+    'h4',
+    `sed -i 's|--name h4|--name h1|; s|h4=\\S*|${cluster}|' /etc/systemd/system/etcd.service; systemctl daemon-reload`,
+  );
+  expect(await refused('restore', ['h2', 'h3', 'h4'])).toContain('--confirm data-loss');
+});
+
 it('resumes a replacement after clients have deleted the newest keys of the member', async () => {
   etcdctl('h2', 'put job x');
   await expectExit(130, fix('replace h2 --yes').ctrlCAt(/added h2/));

@@ -17,7 +17,7 @@ export const repairBugs = [
     ['a replacement stops a member that the quorum needs', "keepsQuorum(voters, { do: 'stop', id })", 'true'],
     ['an agreement covers later data', 'fingerprintOf(agreed) === fingerprintOf(data)', 'true'],
     ['a rollback covers a new cluster with the old ID', ' && sharesHistory(agreed, data)', ''],
-    ['a replacement lowers the revision of a sole member', 'quorum.revision > cluster.revision', 'false'],
+    ['a replacement lowers the revision of a sole member', 'own.revision > theirs.revision', 'false'],
     ['a corrupt member is restarted', ' || !isStartable(host)', ''],
     ['a member is restarted under a leader that lacks its writes', 'lossOf(data, own.data) === null', 'true'],
     ['a member is restarted beside another cluster', 'return state.quorums.length === 0 &&', 'return true ||'],
@@ -25,7 +25,8 @@ export const repairBugs = [
   ...inFile('replace', [['a learner is promoted unseen', 'if (host.quorum !== quorum) return', 'if (false) return']]),
   ...inFile('restore', [
     ['--yes covers a foreign snapshot', 'if (source.isForeign)', 'if (false)'],
-    ['--yes covers a loss during an outage', 'isRollback && quorum !== undefined', 'true'],
+    ['--yes covers a loss while a member is down', 'host.quorum === quorum && host.stagedId', 'host.stagedId'],
+    ['--yes covers a loss during an alarm', ' || quorum.alarm !== null', ''],
     ['--yes renews a void agreement', 'unfinished.length === 0 &&', ''],
     ['the confirmation of one loss becomes a rollback', 'lossWordPattern.test(word)', 'false'],
     ['a restore resumes on changed data', 'agreedOn(host) === fingerprintOf(host.data)', 'true'],
@@ -35,7 +36,10 @@ export const repairBugs = [
     ['a put that the history lacks counts as deleted', 'lost++', 'continue'],
     ['a key behind a compaction counts as deleted', 'doubtful++', 'continue'],
   ]),
-  ...inFile('plan', [['a confirmation fits any loss', 'JSON.stringify(facts)', "''"]]),
+  ...inFile('plan', [
+    ['a confirmation fits any loss', 'JSON.stringify(facts)', "''"],
+    ['a confirmation fits a new cluster with the old ID', '[data.clusterId, created]', 'data.clusterId'],
+  ]),
   ...inFile('reconcile', [
     ['stopped members stay stopped', "if (typeof end === 'string')", 'if (true)'],
     ['a failed observation prevents the restart', "last?.step.do === 'stop'", 'false'],

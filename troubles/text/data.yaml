@@ -31,14 +31,14 @@ undecided:
   uncompared: '{members} do not all have the same data, and their keys could not be compared ({why})'
   sameKeys: the data of {first} differs from that of {others}, although they have the same keys
   ownKeys: 'the data of {first} differs from that of {others}: {counts}'
-  count: '{keys} {keys|key is|keys are} only on {members}[ ({prefixes})]'
+  count: '{keys} {keys|key is|keys are} newer or only on {members}[ ({prefixes})]'
   remedy: 'Do not remove, wipe or restore any member yet. {cause} Save one snapshot from each group of members that agree.[ Also copy the data directory of {silent}.] Inspect each file with "bench check --backup FILE --contents". {restore} Keep the other files, because they contain the data that is not restored.'
   restoreChosen: Then restore all members from the snapshot that has the keys you need.
   restoreFrom: Then restore all members from the snapshot of {member}, because the others have no keys.
   cause:
     unknown: 'Even a majority can have the wrong data. For example, members that lost their data and were restarted with --initial-cluster-state=new all have the same, incomplete data.'
     newCluster: '{many} appear to have lost their data, and formed a new cluster when they were started with --initial-cluster-state=new.'
-    lostOrDeleted: Either {many} lost the keys that exist only on {few}, or those keys were deleted and {few} missed the deletion.
+    lostOrDeleted: Either {many} lost writes that remain on {few}, or {few} missed a deletion.
   copy: stop etcd, and copy {itsData}
   bump: clients have seen revision {revision}, so restore with --mark-compacted and a --bump-revision above that
   ifDecided: 'only after you have decided which snapshot is correct:'

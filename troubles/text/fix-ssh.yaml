@@ -37,15 +37,17 @@ pending:
   revert: revert that change, and run this again
   apply: revert that change or restart etcd there, and run this again
 loss: '{members} {members|has|have} writes that {survivor} lacks[ ({keys} {keys|key|keys})][, as {others|does|do} {others}][, and no history in common with it, so {unrelated} may be from another cluster]'
-possibleLoss: '{members} may have writes that {survivor} lacks[ ({keys} {keys|key|keys} that clients may also have deleted since)]'
+possibleLoss: '{members} may have writes that {survivor} lacks[ ({keys} {keys|key|keys} that clients may also have changed or deleted since)]'
 lossRemedy:
   intact: to keep them, start etcd instead, because enough data for a quorum is intact; to discard them, add --confirm {word}
   outage: to keep them, run "bench fix restore {flags}" without a snapshot; to discard them, add --confirm {word}
   diverged: to keep the writes of {member}, run "bench fix restore --from {member} {flags}"; to discard them, add --confirm {word}
   doubtful: unless the other members have lost or rolled back their data, add --confirm {word}; if they have, run "bench fix restore --from {member} {flags}"
   corrupt: the data of {member} is corrupt, but "bench fix salvage" may recover them from a copy; to discard them, add --confirm {word}
+  repairable: 'to keep them, repair the cluster without a restore, as "bench check {flags}" advises; to discard them and all further writes, add --confirm {word}'
   serving: save a snapshot of {member} first; to discard them and all further writes, add --confirm {word}
   unfinished: to keep them, run "bench fix undo {flags}"; to discard them and all further writes, add --confirm {word}
+confirmed: 'Confirmed with --confirm {word}: {reason}.'
 changed: the data has changed since the plan was made, and writes on {members} could be lost
 
 unsupported:
@@ -104,8 +106,10 @@ replace:
   restartRemedy: restart {stopped} with "bench fix undo {flags}"
   needed: the cluster would lose its quorum without {member}[, because {absent} {absent|is|are} down or partitioned]
   neededRemedy: repair {absent} first; "bench check {flags}" shows what is wrong
+  unlinked: the data files of {unlinked} have been deleted, so the quorum cannot count on {unlinked|that member|those members}
+  unlinkedRemedy: run "bench fix replace {first} {flags}" first
   tooFewRemedy: add members until there are three
-  ahead: '{member} serves revision {own} on its own, so its clients would see the revision fall to {revision}'
+  ahead: '{member} serves revision {own}, so its clients would see the revision fall to {revision}'
   aheadRemedy: to keep the revision, restore a snapshot of the other members on all hosts; otherwise stop etcd on {member} and its clients first
   split: these hosts serve as several separate clusters
   rival: '{member} is serving in a separate cluster that has a quorum'
@@ -116,8 +120,9 @@ restore:
   resuming: Resume the interrupted restore. The old data has not changed since you agreed to it.
   member: the data of {name}
   sinceSnapshot: All writes after revision {revision} are lost.[ The hosts have revision {current}.]
+  notInSnapshot: All writes that the snapshot lacks are lost.
   noLoss: No acknowledged write is lost.
-  unknownLoss: Writes that only the other members had are lost. Their number is unknown.
+  unknownLoss: Writes that only the other members had are lost. Their number is unknown[, and the data of {corrupt} is too corrupt to show it].
   keepStopped: Never start {labels} with the old data again. "bench fix replace NAME --ssh HOSTS" adds a member back.
   clients:
     kubeadm: The Kubernetes API is down meanwhile. Afterwards, restart the kubelets of the worker nodes.
@@ -167,6 +172,6 @@ undo:
   note: This undoes the last restore. The data that is in service now stays on disk.
   unseen: '{unseen} could not be examined, so it is unknown what there is to undo'
   nothing: these hosts have no unfinished repair, and no data that a restore has moved aside
-  nothingRemedy: run "bench check {flags}" if something is wrong
+  nothingRemedy: a finished replacement cannot be undone, but its old data is in before-* in the data directory; run "bench check {flags}" if something is wrong
   unusable: no directory before-{id} has a complete copy of the old data
   unusableRemedy: copy one here, run "bench fix salvage DIR --out FILE", and restore that file

@@ -3,7 +3,7 @@
  * leader differs, and a healthy member after some restarts.
  *
  * A majority does not prove whose data is right. Two members that lost their disks form a new, empty cluster if they are started
- * with `--initial-cluster-state=new`, and only the third has the data. So a member with keys that the majority lacks is never `odd`.
+ * with `--initial-cluster-state=new`, and only the third has the data. So a member with writes that the majority lacks is never `odd`.
  */
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
 import { hasEqualData, hasOtherData } from '../../collect/other-data.ts';
@@ -25,7 +25,7 @@ export function compareData({ members, keySets }: Compared): DataComparison {
   const agreeing = groups.find((group) => group.length > voters.length / 2) ?? [];
   const differing = voters.filter((each) => voters.some((other) => hasOtherData(each, other)));
   const odd = differing.filter((each) => agreeing.length > 0 && !agreeing.includes(each));
-  return odd.every((each) => hasNoOwnKeys(each, agreeing, keySets))
+  return odd.every((each) => hasNoOwnKeys(each, agreeing, keySets) && !agreeing.some((other) => isAhead(each, other)))
     ? { agreeing, odd, differing }
     : { agreeing: [], odd: [], differing };
 }
@@ -45,6 +45,11 @@ function hasNoOwnKeys(
   const isCompared = others.some((other) => largest?.memberIds.includes(other.id) === true);
   const side = rest.find(({ memberIds }) => memberIds.includes(id));
   return isCompared && side !== undefined && side.own === 0 && (side.keys === 0 || shared > 0);
+}
+
+/** It has had more writes from no more Raft entries. They may be deletions, which leave no key to find. */
+function isAhead({ status: { value: own } }: MemberEvidence, { status: { value: other } }: MemberEvidence): boolean {
+  return own !== null && other !== null && own.revision > other.revision && own.appliedIndex <= other.appliedIndex;
 }
 
 /** Whether the alarm CORRUPT is raised. */

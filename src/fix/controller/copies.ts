@@ -19,6 +19,24 @@ export function lossOf(copy: Copy, survivor: Copy): Loss | null {
   return lossOfKeys(copy, survivor) ?? (hasNewerWal(copy, survivor) ? { keys: 0, isCertain: false } : null);
 }
 
+/**
+ * The same for a member that follows the Raft log of `quorum`, but has other data. The keys that it lacks are no loss, and nor are a
+ * few corrupt values. `quorum` must be the later snapshot.
+ */
+export function lossOfFollower(copy: Copy, quorum: Copy): Loss | null {
+  const differing = [...copy.keys].flatMap(([name, own]) => {
+    const theirs = quorum.keys.get(name);
+    return theirs?.valueHash === own.valueHash || quorum.history.has(putOf(name, own)) ? [] : { own, theirs };
+  });
+  const isSamePut = ({ own, theirs }: (typeof differing)[number]): boolean =>
+    own.modRevision === theirs?.modRevision && own.version === theirs.version;
+  if (differing.every(isSamePut) && 2 * differing.length < Math.max(1, copy.keys.size)) return null;
+  return {
+    keys: differing.length,
+    isCertain: differing.some(({ own, theirs }) => theirs && own.version > theirs.version),
+  };
+}
+
 function lossOfKeys(copy: Copy, survivor: Copy): Loss | null {
   if (isContinuedBy(copy, survivor)) return unprovenKeys(copy, survivor);
   const keys = [...copy.keys].filter(
@@ -70,7 +88,7 @@ function lastAcknowledged(copy: Copy, later: Copy): number {
 }
 
 /** Whether `later` can be the result of further writes to `copy`. */
-function isContinuedBy(copy: Copy, later: Copy): boolean {
+export function isContinuedBy(copy: Copy, later: Copy): boolean {
   const revision = lastAcknowledged(copy, later);
   const isUncommittedDeletion = (name: number): boolean =>
     revision < lastWriteOf(copy) && copy.unappliedDeletions.has(name);

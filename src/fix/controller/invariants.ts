@@ -99,18 +99,25 @@ function keepsWorkingQuorum({ step, plan, state, pending }: Subject): Refusal | 
   if (rival) return { reason: text.replace.rival({ member: rival }), remedy: text.replace.rivalRemedy(plan) };
   // The first two only prepare the stop, and a reset may restart the member.
   if (!['save', 'move-leader', 'stop', 'remove', 'reset-unit'].includes(step.do)) return null;
-  const voters = votersOf(quorum, state);
+  // Such a member crashes when it next touches its directory, which takes at most 30 s.
+  const unlinked = host.isUnlinked ? [] : state.hosts.filter((each) => each.isUnlinked && each.quorum === quorum);
+  const voters = votersOf(quorum, state, unlinked);
   const ids = [plan.formerIds.get(host.host), memberIdOn(host)].flatMap((id) => id ?? []);
   if (ids.every((id) => keepsQuorum(voters, { do: 'stop', id }))) return null;
+  if (unlinked.length > 0)
+    return {
+      reason: text.replace.unlinked({ unlinked }),
+      remedy: text.replace.unlinkedRemedy({ ...plan, first: unlinked[0]! }),
+    };
   const absent = quorum.members.filter(({ id }) => !ids.includes(id) && !quorum.serving.includes(id)).map(labelOf);
   const remedy = absent.length > 0 ? text.replace.neededRemedy({ ...plan, absent }) : text.replace.tooFewRemedy;
   return { reason: text.replace.needed({ member: host, absent }), remedy, awaits: 'election' };
 }
 
-function votersOf({ members, serving }: Quorum, { hosts }: State): readonly Voter[] {
+function votersOf({ members, serving }: Quorum, { hosts }: State, doomed: readonly HostState[]): readonly Voter[] {
   return members.flatMap((member): Voter[] => {
     const isDown = hosts.some((host) => lists([member], host) && ['failing', 'stopped'].includes(host.service));
-    const state = serving.includes(member.id) ? 'voting' : isDown ? 'down' : 'unknown';
+    const state = serving.includes(member.id) && !lists(doomed, member) ? 'voting' : isDown ? 'down' : 'unknown';
     return member.isLearner ? [] : [{ id: member.id, state }];
   });
 }
@@ -145,10 +152,13 @@ function covers({ data: agreed, isGrowing }: Discard, data: Copy): boolean {
 function keepsRevision({ plan, state, pending }: Subject): Refusal | null {
   if (plan.kind === 'replace') {
     const cluster = quorumFor(plan, state)!;
-    const member = pending.find(({ quorum }) => quorum !== null && quorum.revision > cluster.revision);
-    if (member === undefined) return null;
-    const facts = { member, own: member.quorum!.revision, revision: cluster.revision };
-    return { reason: text.replace.ahead(facts), remedy: text.replace.aheadRemedy(facts) };
+    const facts = pending.flatMap((member) => {
+      const [own, theirs] = member.mayDiffer ? [member.data, cluster.data] : [member.quorum, cluster];
+      return own && theirs && own.revision > theirs.revision
+        ? { member, own: own.revision, revision: theirs.revision }
+        : [];
+    })[0];
+    return facts ? { reason: text.replace.ahead(facts), remedy: text.replace.aheadRemedy(facts) } : null;
   }
   const ahead = plan.kind === 'restore' && pending.find(({ data }) => data !== null && data.revision > plan.revision);
   return ahead ? { reason: text.restore.ahead({ member: ahead }), remedy: text.planAgain } : null;

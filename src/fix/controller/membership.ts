@@ -76,7 +76,7 @@ export function omittedMembers(hosts: readonly HostState[], source: Copy | null)
     ? []
     : [...(source?.members ?? []), ...hosts.flatMap(({ initialCluster }) => initialCluster)];
   return [...current.filter(({ id }) => !hosts.some((host) => memberIdOn(host) === id)), ...former]
-    .filter((member) => !lists(hosts, member) && !hosts.some(({ name }) => name === member.name))
+    .filter((member) => !lists(hosts, member))
     .filter((member, i, all) => !lists(all.slice(0, i), member))
     .map(({ name, peerUrls }) => ({ name, peerUrls }));
 }

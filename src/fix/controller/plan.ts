@@ -31,6 +31,8 @@ export interface Discard {
   readonly data: Copy;
   /** Its cluster accepts writes until it is stopped, and those are given up too. */
   readonly isGrowing: boolean;
+  /** See HostState. */
+  readonly created: string;
 }
 
 export interface Risk extends Refusal {
@@ -112,6 +114,8 @@ export const lossWordPattern = /^loss-[\da-f]{6}$/;
 
 /** A command from the shell history must not confirm a loss other than the one that the user has read about. */
 export function lossWord(discards: readonly Discard[], context: readonly unknown[]): string {
-  const facts = [context, discards.map(({ data, isGrowing }) => (isGrowing ? data.clusterId : fingerprintOf(data)))];
+  const identityOf = ({ data, isGrowing, created }: Discard): unknown =>
+    isGrowing ? [data.clusterId, created] : fingerprintOf(data);
+  const facts = [context, discards.map(identityOf)];
   return `loss-${createHash('sha256').update(JSON.stringify(facts)).digest('hex').slice(0, 6)}`;
 }

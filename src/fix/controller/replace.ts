@@ -1,6 +1,6 @@
 /** A replacement: stop, remove, move the data aside, add as a learner, start, promote. */
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { lossOf } from './copies.ts';
+import { lossOf, lossOfFollower } from './copies.ts';
 import { mayRestart, mixedClusters, quorumFor } from './invariants.ts';
 import { describeLosses, type Losing } from './losses.ts';
 import {
@@ -28,8 +28,6 @@ export interface ReplaceRequest extends Invocation {
     /** Why the cluster looks as if it had formed anew without this member; null if it does not. */
     readonly suspicion: string | null;
   }[];
-  /** The IDs of running members whose hash differs from that of a majority that has all their keys. */
-  readonly inconsistent: readonly string[];
   readonly disarms: boolean;
 }
 
@@ -45,8 +43,7 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
   if (second !== undefined || quorumFor(quorum, state) !== quorum)
     return { reason: text.replace.split, remedy: text.replace.rivalRemedy(request) };
 
-  const isInconsistent = (host: HostState): boolean =>
-    host.quorum === quorum && request.inconsistent.includes(host.memberId!);
+  const isInconsistent = (host: HostState): boolean => host.quorum === quorum && host.mayDiffer;
   const hasJoined = (host: HostState): boolean =>
     host.quorum === quorum && !isInconsistent(host) && !!host.journal?.details?.steps.includes('join');
   const [formerIds, discards, risks] = [new Map<string, string>(), new Map<string, Discard>(), [] as Risk[]];
@@ -75,22 +72,25 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
 }
 
 function losingAgainst(quorum: Quorum, host: HostState): Losing | null {
-  const loss = host.quorum !== quorum && host.data && quorum.data && lossOf(host.data, quorum.data);
-  return loss ? { ...host, data: host.data, ...loss } : null;
+  const { data, mayDiffer } = host;
+  if (data === null || quorum.data === null || (host.quorum === quorum && !mayDiffer)) return null;
+  const loss = (host.quorum === quorum ? lossOfFollower : lossOf)(data, quorum.data);
+  return loss && { ...host, data, ...loss };
 }
 
 function riskOf(losing: readonly Losing[], quorum: Quorum, { flags }: Invocation): Risk {
   const word = lossWord(losing.map(discardOf), [quorum.clusterId]);
   const { worst, reason } = describeLosses(losing, text.replace.survivor);
+  const isRival = worst.quorum !== null && worst.quorum !== quorum;
   const remedy =
     text.lossRemedy[
-      worst.quorum ? 'serving' : !worst.data.isComplete ? 'corrupt' : worst.isCertain ? 'diverged' : 'doubtful'
+      isRival ? 'serving' : !worst.data.isComplete ? 'corrupt' : worst.isCertain ? 'diverged' : 'doubtful'
     ];
   return { word, reason, remedy: remedy({ flags, member: worst, word }) };
 }
 
-function discardOf({ data, quorum }: HostState): Discard {
-  return { data: data!, isGrowing: quorum !== null };
+function discardOf({ data, quorum, created }: HostState): Discard {
+  return { data: data!, isGrowing: quorum !== null, created };
 }
 
 function noQuorum({ flags }: Invocation, state: State): Refusal {

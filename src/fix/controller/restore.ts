@@ -1,7 +1,7 @@
 /** A restore: copy the data of a new cluster to all hosts, stop them, put it in place, and start them. */
 import { maxOf } from '../../base/extremes.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { fingerprintOf, lossOf, revisionAfterRestore, sharesHistory } from './copies.ts';
+import { fingerprintOf, isContinuedBy, lossOf, revisionAfterRestore, sharesHistory } from './copies.ts';
 import { mixedClusters, reachableMembers } from './invariants.ts';
 import { describeLosses } from './losses.ts';
 import { omittedMembers } from './membership.ts';
@@ -53,10 +53,7 @@ export function planRestore(
   };
 }
 
-/**
- * To restore a snapshot over a cluster that is serving is a deliberate rollback, which `--yes` covers. During an outage, or after an
- * interrupted restore, the user may not know that the hosts have more than the source. A command that names a loss is only for that loss.
- */
+/** A command that names a loss is only for that loss, and so is no rollback. */
 function lossesOf(
   { flags, confirmed }: Invocation,
   source: Source,
@@ -64,22 +61,18 @@ function lossesOf(
 ): { readonly discards: ReadonlyMap<string, Discard>; readonly risks: Risk[] } {
   const quorums = [...new Set(hosts.flatMap(({ quorum }) => quorum ?? []))];
   const unfinished = hosts.flatMap(({ journal }) => (journal && journal.details?.restore !== null ? journal : []));
-  const served = quorums.length === 1 ? quorums[0]!.data : null;
-  const isRollback =
-    source.isFile &&
-    unfinished.length === 0 &&
-    !confirmed.some((word) => lossWordPattern.test(word)) &&
-    !!served?.keys.size &&
-    (source.isForeign || sharesHistory(served, source.data));
+  const isCovered =
+    unfinished.length === 0 && !confirmed.some((word) => lossWordPattern.test(word)) && isRollback(source, hosts);
   const discards = new Map<string, Discard>();
   const losing = hosts.flatMap((host) => {
-    const { data } = host;
+    const { data, created } = host;
     if (data === null) return [];
     const quorum = host.quorum ?? quorums.find((each) => each.data !== null && lossOf(data, each.data) === null);
-    const [loss, isRolledBack] = [lossOf(data, source.data), isRollback && quorum !== undefined];
+    const loss = lossOf(data, source.data);
     const isGrowing = quorum?.clusterId === data.clusterId && sharesHistory(quorum.data!, data);
-    if (loss !== null || isRolledBack) discards.set(host.host, { data: isGrowing ? quorum.data! : data, isGrowing });
-    return loss === null || isRolledBack ? [] : [{ ...host, data, ...loss }];
+    if (loss !== null || isCovered)
+      discards.set(host.host, { data: isGrowing ? quorum.data! : data, isGrowing, created });
+    return loss === null || isCovered ? [] : [{ ...host, data, ...loss }];
   });
   if (losing.length === 0) return { discards, risks: [] };
   const word = lossWord(
@@ -91,9 +84,27 @@ function lossesOf(
   return { discards, risks: [{ word, reason, remedy: remedy({ flags, word, member: worst }) }] };
 }
 
+/**
+ * To take a healthy cluster back to its own snapshot is deliberate, so `--yes` covers it. Whoever restores a cluster that has a fault
+ * may not know that the hosts have more than the snapshot, or that another repair would lose nothing.
+ */
+function isRollback({ isFile, isForeign, data }: Source, hosts: readonly HostState[]): boolean {
+  const { quorum } = hosts[0]!;
+  if (!isFile || !quorum?.data?.keys.size || quorum.alarm !== null) return false;
+  // Staged data shows an unfinished restore even if a repair of another etcd on that host has taken its journal.
+  return (
+    hosts.every((host) => host.quorum === quorum && host.stagedId === null) &&
+    (isForeign || isContinuedBy(data, quorum.data))
+  );
+}
+
 /** Decides how the writes of `loser` can be kept. */
 function situationOf(loser: HostState, { isFile }: Source, hosts: readonly HostState[], isUnfinished: boolean) {
-  if (loser.quorum !== null) return isUnfinished && isFile ? 'unfinished' : 'serving';
+  if (isFile && isUnfinished && loser.quorum !== null) return 'unfinished';
+  const served = hosts.find(({ quorum }) => quorum?.data && loser.data && !lossOf(loser.data, quorum.data))?.quorum;
+  const isDegraded = served && (served.alarm !== null || hosts.some(({ quorum }) => quorum === null));
+  if (isFile && isDegraded) return 'repairable';
+  if (loser.quorum !== null) return 'serving';
   if (!loser.data?.isComplete) return 'corrupt';
   if (!isFile || hosts.some(({ quorum }) => quorum !== null)) return 'diverged';
   return intactQuorum(hosts) === null ? 'outage' : 'intact';
@@ -116,7 +127,11 @@ export function resumedRestore(invocation: Invocation, origin: string, { hosts }
   return {
     ...{ ...invocation, ...restore, kind: 'restore', id, source: null, stopsQuorum: false, risks: [], notes: [] },
     hosts: hosts.map(({ host }) => host),
-    discards: new Map(pending.flatMap(({ host, data }) => (data ? [[host, { data, isGrowing: false }] as const] : []))),
+    discards: new Map(
+      pending.flatMap(({ host, data, created }) =>
+        data ? [[host, { data, isGrowing: false, created }] as const] : [],
+      ),
+    ),
     summary: text.restore.resuming,
   };
 }

@@ -2,7 +2,7 @@
 import { maxOf } from '../../base/extremes.ts';
 import { choose } from '../../checks/directories/choice.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { isSameCluster, lossOf } from './copies.ts';
+import { isContinuedBy, isSameCluster, lossOf } from './copies.ts';
 import type { Invocation, Refusal } from './plan.ts';
 import { type Copy, type HostState, isStartable, lists, membersOn, type State } from './state.ts';
 
@@ -23,10 +23,10 @@ export function fromSnapshot(data: Snapshot, { hosts }: State): Source {
     hosts.map((host) => host.data?.revision ?? 0),
     0,
   );
-  const note = text.restore.sinceSnapshot({
-    revision: data.revision,
-    current: current > data.revision ? current : null,
-  });
+  const isPast = hosts.every((host) => !host.data?.isComplete || isContinuedBy(data, host.data));
+  const note = isPast
+    ? text.restore.sinceSnapshot({ revision: data.revision, current: current > data.revision ? current : null })
+    : text.restore.notInSnapshot;
   return { name: data.name, data, isFile: true, isForeign: isForeign(data, hosts), note };
 }
 
@@ -44,7 +44,7 @@ export function fromMember(name: string, { hosts }: State): Source | Refusal {
   if (host === undefined) return { reason: from.unknown({ name }), remedy: from.unknownRemedy({ hosts }) };
   if (host.quorum !== null) return { reason: from.serving({ name }), remedy: from.servingRemedy };
   if (!isUsable(host)) return { reason: from.unusable({ name }), remedy: text.restore.noDataRemedy };
-  return sourceOf(host, text.restore.unknownLoss);
+  return sourceOf(host, unknownLoss(hosts));
 }
 
 export function fromNewest({ flags }: Invocation, { hosts }: State): Source | Refusal {
@@ -67,7 +67,11 @@ export function fromNewest({ flags }: Invocation, { hosts }: State): Source | Re
   if (intact !== null) return { reason: text.restore.intact({ intact }), remedy: text.restore.intactRemedy({ flags }) };
   const { isProven, newest } = choose(hosts.flatMap(({ data }) => data?.directory ?? []));
   const hasAll = isProven && newest === best.data.directory;
-  return sourceOf(best, hasAll ? text.restore.noLoss : text.restore.unknownLoss);
+  return sourceOf(best, hasAll ? text.restore.noLoss : unknownLoss(hosts));
+}
+
+function unknownLoss(hosts: readonly HostState[]): string {
+  return text.restore.unknownLoss({ corrupt: hosts.filter(({ data }) => data?.isComplete === false) });
 }
 
 /** The hosts that would form a quorum, without losing a write, if they were started; null if there are too few. */

@@ -23,8 +23,12 @@ export interface HostState extends NamedMember {
   readonly memberId: string | null;
   /** The cluster in which it serves. */
   readonly quorum: Quorum | null;
+  /** It may serve other data than the rest of its quorum, so `data` is from this member itself. */
+  readonly mayDiffer: boolean;
   /** The data directory has a `member` directory. */
   readonly hasFiles: boolean;
+  /** Identifies that directory. A member that starts on an empty disk gets its old IDs, but not this. */
+  readonly created: string;
   /** etcd still runs on a database that was deleted, so a stop destroys its data. */
   readonly isUnlinked: boolean;
   /** Null if it has none, or if this run has put it there. */
@@ -52,6 +56,8 @@ export interface Quorum {
   readonly members: readonly Member[];
   readonly leaderId: string;
   readonly revision: number;
+  /** With an alarm, it rejects writes. */
+  readonly alarm: 'CORRUPT' | 'NOSPACE' | null;
   /** The IDs of the members, learners included, that have just proven to be connected and caught up. */
   readonly serving: readonly string[];
   /** Taken after the data of the hosts was read. Null if there is nothing to compare it with. */

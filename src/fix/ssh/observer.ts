@@ -11,7 +11,7 @@ import type { RepairHosts } from './hosts.ts';
 import { readDirectory, readSnapshotFile } from './read-copy.ts';
 import { type Fact, factsOf, type Installation } from './scripts.ts';
 import type { Server } from './server.ts';
-import type { ServingCluster, Survey } from './survey.ts';
+import type { Serving, ServingCluster, Survey } from './survey.ts';
 
 export interface ObserverOptions {
   readonly hosts: RepairHosts;
@@ -22,6 +22,8 @@ export interface ObserverOptions {
   readonly kind: 'replace' | 'restore' | 'undo';
   /** Members that the hosts may not list, such as those of a snapshot. */
   readonly members: readonly Member[];
+  /** The IDs of the members whose hash differs from that of a majority. */
+  readonly inconsistent: readonly string[];
   readonly onProgress: (message: string) => void;
 }
 
@@ -80,8 +82,8 @@ export class Observer {
       const at = this.#clusters.findIndex((cluster) => servingOn(cluster, host));
       const [cluster, quorum] = [this.#clusters[at], quorums[at]];
       if (!cluster || !quorum) return host;
-      const data = quorum.data && { ...quorum.data, revision: Math.max(quorum.data.revision, cluster.revision) };
-      return { ...host, memberId: servingOn(cluster, host)!.id, quorum, data };
+      const common = quorum.data && { ...quorum.data, revision: Math.max(quorum.data.revision, cluster.revision) };
+      return { ...host, memberId: servingOn(cluster, host)!.id, quorum, data: host.mayDiffer ? host.data : common };
     });
     const named = states.flatMap((host) => [
       ...host.initialCluster,
@@ -94,7 +96,10 @@ export class Observer {
   /** Without what its quorum adds. */
   async #hostState(installation: Installation, isRenewed: boolean): Promise<HostState> {
     const facts = this.#facts.get(installation.host)!;
-    const isServing = this.#clusters.some((cluster) => servingOn(cluster, installation));
+    const cluster = this.#clusters.find((each) => servingOn(each, installation));
+    const isServing = cluster !== undefined;
+    const mayDiffer = isServing && !isRenewed && this.#mayDiffer(cluster, servingOn(cluster, installation)!);
+    const served = mayDiffer ? await this.#servedBy(servingOn(cluster, installation)!, cluster, 'own') : null;
     const server = facts.hasDatabase || isRenewed ? undefined : this.#options.survey.serverOn(installation.host);
     const unlinkedRevision = (await server?.revision()) ?? null;
     const isUp = isServing || facts.isLocked !== '' || unlinkedRevision !== null;
@@ -109,12 +114,19 @@ export class Observer {
       ...installation,
       service: facts.isStopped ? (isUp ? 'stopping' : 'stopped') : isUp ? 'running' : 'failing',
       isUnlinked: unlinkedRevision !== null,
-      ...{ memberId: null, quorum: null, hasFiles: facts.created !== '', hasDropIn: facts.hasDropIn !== '' },
-      data: isRenewed || isServing ? null : await read(),
+      ...{ memberId: null, quorum: null, mayDiffer, hasDropIn: facts.hasDropIn !== '' },
+      ...{ hasFiles: facts.created !== '', created: facts.created },
+      data: isRenewed || isServing ? served : await read(),
       ...{ stagedId: facts.stagedId || null, installedId: facts.installedId || null },
       kept: readsKept ? { id: facts.keptId, data: await this.#movedAside(installation, facts.keptId) } : null,
       journal: parseJournal(facts.journal),
     };
+  }
+
+  /** The alarm does not say which member differs. A replacement has compared their hashes. */
+  #mayDiffer({ alarm }: ServingCluster, { id }: Serving): boolean {
+    const { kind, inconsistent } = this.#options;
+    return kind === 'replace' ? inconsistent.includes(id) : alarm === 'CORRUPT';
   }
 
   async #dataOn(installation: Installation, facts: Facts): Promise<Copy | null> {
@@ -137,11 +149,18 @@ export class Observer {
   }
 
   /** A snapshot stays valid for a comparison until the data of another host changes, or a member starts from new files. */
-  async #dataOf({ clusterId, members, servers }: ServingCluster, hosts: readonly HostState[]): Promise<Copy> {
-    const { server, host, id } = servers[0]!;
-    const version = hosts
-      .map((each) => each.data?.file ?? (each.host === host && this.#facts.get(host)!.created))
-      .join();
+  #dataOf(cluster: ServingCluster, hosts: readonly HostState[]): Promise<Copy> {
+    const source = cluster.servers.find((each) => !this.#mayDiffer(cluster, each));
+    if (source === undefined) return this.#servedBy(cluster.servers[0]!, cluster, 'own');
+    const version = hosts.map((each) => each.data?.file ?? (each.host === source.host && each.created)).join();
+    return this.#servedBy(source, cluster, version);
+  }
+
+  async #servedBy(
+    { server, host, id }: Serving,
+    { clusterId, members }: ServingCluster,
+    version: string,
+  ): Promise<Copy> {
     const copy = await this.#copy(`${clusterId} ${id}`, host ?? id, version, (file) => readServer(server, file));
     return { ...copy, clusterId, members, term: Infinity };
   }

@@ -25,6 +25,7 @@ import { findTargets, replaceProcedure } from '../replace.ts';
 import { restorableBackup } from '../restore.ts';
 import { savedCluster } from '../saved-cluster.ts';
 import { type Installations, plainWord, type RepairHosts } from './hosts.ts';
+import type { ObserverOptions } from './observer.ts';
 import { readSnapshotFile } from './read-copy.ts';
 import type { Installation } from './scripts.ts';
 import { peerUrlsOn } from './survey.ts';
@@ -83,7 +84,8 @@ export async function checkRestore(
   ];
 }
 
-export interface Replacement extends Pick<ReplaceRequest, 'targets' | 'inconsistent' | 'disarms'> {
+export interface Replacement
+  extends Pick<ReplaceRequest, 'targets' | 'disarms'>, Pick<ObserverOptions, 'inconsistent'> {
   /** Applies the rules of a replacement without ssh, which compare the hashes of running members. Returns notes for the plan. */
   check(): Promise<readonly string[]>;
 }

@@ -24,7 +24,7 @@ export interface Serving {
   readonly server: Server;
 }
 
-export interface ServingCluster extends Pick<Quorum, 'clusterId' | 'members' | 'leaderId' | 'revision'> {
+export interface ServingCluster extends Pick<Quorum, 'clusterId' | 'members' | 'leaderId' | 'revision' | 'alarm'> {
   /** Voters first. */
   readonly servers: readonly Serving[];
 }
@@ -72,7 +72,9 @@ export class Survey {
       if (own && (await own.server.follows(voter, learner.id))) servers.push({ ...own, id: learner.id });
     }
     const { leaderId, revision } = answer.status.value!;
-    return { clusterId: answer.clusterId, members, leaderId: leaderId!, revision, servers };
+    const errors = voters.flatMap((each) => each.answer.errors).join();
+    const alarm = (['CORRUPT', 'NOSPACE'] as const).find((name) => errors.includes(name)) ?? null;
+    return { clusterId: answer.clusterId, members, leaderId: leaderId!, revision, alarm, servers };
   }
 
   /** From every host, because a partition may hide a member from only some of them. */

@@ -77,7 +77,7 @@ export function observe(model: Hosts, ssh: readonly Host[], renewed: readonly st
   const quorums = leaders.map((leader) => ({
     ...{ clusterId: leader.disk!.clusterId, members: leader.disk!.members, leaderId: leader.disk!.memberId },
     serving: model.followersOf(leader).map(({ disk }) => disk!.memberId),
-    revision: leader.disk!.revision,
+    ...{ revision: leader.disk!.revision, alarm: leader.disk!.hasAlarm ? ('NOSPACE' as const) : null },
     data: { ...snapshotOf(leader.disk!), term: Infinity },
   }));
   const hosts = ssh.map((host): HostState => {
@@ -89,6 +89,7 @@ export function observe(model: Hosts, ssh: readonly Host[], renewed: readonly st
       ...{ ...named(name), host: name, initialCluster: host.founders.map(named), quorum, journal },
       service: host.isRunning ? 'running' : host.isEnabled ? 'failing' : 'stopped',
       ...{ memberId: quorum && disk!.memberId, hasFiles: disk !== null, isUnlinked: false, hasDropIn: host.joins },
+      ...{ mayDiffer: false, created: String(disk?.lineage) },
       data: quorum?.data ?? (renewed.includes(name) ? null : own),
       ...{ stagedId: host.staged?.restoredId ?? null, installedId: disk?.restoredId ?? null },
       kept: kept ? { id: kept.id, data: { ...copyOf(kept.disk), directory: null } } : null,

@@ -9,7 +9,7 @@ export interface Fault {
    */
   readonly do:
     | ('kill' | 'start' | 'wipe' | 'wipe-and-start' | 'corrupt' | 'foreign' | 'partition' | 'heal')
-    | ('write' | 'update' | 'delete' | 'backup' | 'compact' | 'bump' | 'force' | 'revert' | 'downgrade');
+    | ('write' | 'update' | 'delete' | 'backup' | 'compact' | 'alarm' | 'bump' | 'force' | 'revert' | 'downgrade');
   readonly hosts: readonly number[];
 }
 
@@ -43,6 +43,7 @@ const fault = fc.record<Fault>({
   do: weighted({
     ...{ write: 8, kill: 6, start: 6, corrupt: 3, partition: 3, heal: 2, wipe: 2, 'wipe-and-start': 3 },
     ...{ update: 3, delete: 2, compact: 2, force: 1, revert: 1, backup: 1, foreign: 1, bump: 1, downgrade: 1 },
+    alarm: 1,
   }),
   hosts,
 });
@@ -94,6 +95,12 @@ const openings = fc.constantFrom<History['events']>(
       hosts: [0],
       faults: [on('wipe-and-start', 0, 1, 2), on('write')].map((each) => ({ after: 0, fault: each })),
     },
+  ],
+  // The cluster has twice formed anew, and the confirmation of the first loss is still in the shell history.
+  [
+    ...[on('wipe-and-start', 0, 1, 2), on('write')],
+    { ...plainly, do: 'restore-backup', hosts: [0] },
+    ...[on('wipe-and-start', 0, 1, 2), on('write')],
   ],
   // A rollback was interrupted when it had stopped the cluster.
   [{ ...plainly, do: 'restore-backup', hosts: [0], end: { after: 2, by: 'ctrl-c' } }],

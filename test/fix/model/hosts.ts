@@ -28,6 +28,7 @@ export interface Disk {
   readonly forcedAt?: number;
   /** `disk` is its state before the last write, unless that has been compacted. */
   readonly past?: { readonly compactedRevision: number; readonly disk?: Disk };
+  readonly hasAlarm?: boolean;
   readonly isCorrupt?: boolean;
   readonly restoredId?: string | undefined;
 }

@@ -67,6 +67,7 @@ export class Simulation {
       if (fault.do === 'update') model.update(leader);
       if (fault.do === 'delete') this.#givenUp.add(model.deleteNewest(leader) ?? 0);
       if (fault.do === 'compact') model.commit(leader, { past: { compactedRevision: leader.disk!.revision } });
+      if (fault.do === 'alarm') model.commit(leader, { hasAlarm: true });
       if (fault.do === 'bump') model.commit(leader, { revision: leader.disk!.revision + 3e9 });
     }
     model.settle();
@@ -100,6 +101,7 @@ export class Simulation {
     const isRollback =
       request.kind === 'restore' &&
       request.snapshot !== null &&
+      ssh.every((host) => model.leaderOf(host) && !host.disk!.hasAlarm) &&
       !confirmed.some((word) => word.startsWith('loss-')) &&
       !ssh.some(({ journal }) => journal?.details?.restore);
     const lineages = [...(isRollback ? serving : []), ...confirmed.flatMap((word) => this.#servingAt.get(word) ?? [])];
@@ -156,7 +158,7 @@ export class Simulation {
     switch (command.do) {
       case 'replace': {
         const targets = names.map((host) => ({ host, formerId: null, mayBeNew: false, suspicion: null }));
-        return { ...invocation('replace', ...names), kind: 'replace', targets, inconsistent: [], disarms: false };
+        return { ...invocation('replace', ...names), kind: 'replace', targets, disarms: false };
       }
       case 'restore-backup':
         return fromFile('backup.db', this.#backup);

@@ -67,7 +67,7 @@ async function follow({ site, keeper }: Scene, { findings }: CheckVerdict): Prom
 }
 
 async function withLostDisks(
-  { release, keeper: kept, users }: Case,
+  { release, keeper: kept, users, updates = [] }: Case,
   use: (scene: Scene, returning: () => Promise<void>) => Promise<void>,
 ): Promise<void> {
   // A member that comes back answers nobody until the log of the others is longer than its own.
@@ -77,7 +77,7 @@ async function withLostDisks(
     const members = [...site.members];
     const keeper = site.member(kept);
     const others = members.filter((member) => member !== keeper);
-    await put(members[0]!, old);
+    await put(members[0]!, [...old, ...updates]);
     const login = ['user add root:secret', 'user grant-role root root', 'auth enable'];
     for (const words of users ? login : []) await site.etcdctl(words);
     await Promise.all(members.map((member) => member.kill()));
@@ -100,6 +100,7 @@ interface Case {
   /** The only one that has the data. */
   readonly keeper: string;
   readonly users: boolean;
+  readonly updates?: readonly string[];
 }
 
 describe.concurrent('the only member with the data is kept', () => {
@@ -119,7 +120,7 @@ describe.concurrent('the only member with the data is kept', () => {
       const verdict = await expectKept(
         scene,
         new RegExp(
-          `^The data of ${names} differs from that of ${keeper.name}: 30 keys are only on ${keeper.name}, and \\d+ keys? (is|are) only on`,
+          `^The data of ${names} differs from that of ${keeper.name}: 30 keys are newer or only on ${keeper.name}, and \\d+ keys? (is|are) newer or only on`,
           'i',
         ),
       );
@@ -132,6 +133,15 @@ describe.concurrent('the only member with the data is kept', () => {
     });
   });
 
+  it('when the others have the same keys, but lack its updates', async () => {
+    const given = { release: etcd35, keeper: 'infra0', users: false, updates: old.slice(0, 3) };
+    await withLostDisks(given, async (scene, back) => {
+      await put(scene.others[0]!, [...old, ...Array<string>(30).fill(old.at(-1)!)]);
+      await back();
+      await expectKept(scene, /3 keys are newer or only on infra0/);
+    });
+  });
+
   it.each<Case>([{ release: etcd37, keeper: 'infra1', users: false }])(
     'with $release.version, which takes $keeper for the leader, and ends another one',
     async (given) => {
@@ -139,7 +149,7 @@ describe.concurrent('the only member with the data is kept', () => {
         const { site, others } = scene;
         await put(others[0]!, ['new-first']);
         await back();
-        const verdict = await expectKept(scene, new RegExp(`differs from that of .*1 key is only on`));
+        const verdict = await expectKept(scene, new RegExp(`differs from that of .*1 key is newer or only on`));
         await follow(scene, verdict);
         expect(await site.keys()).toEqual(expect.arrayContaining(old));
       });
