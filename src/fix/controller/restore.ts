@@ -101,7 +101,8 @@ function isRollback({ isFile, isForeign, data }: Source, hosts: readonly HostSta
 /** Decides how the writes of `loser` can be kept. */
 function situationOf(loser: HostState, { isFile }: Source, hosts: readonly HostState[], isUnfinished: boolean) {
   if (isFile && isUnfinished && loser.quorum !== null) return 'unfinished';
-  const served = hosts.find(({ quorum }) => quorum?.data && loser.data && !lossOf(loser.data, quorum.data))?.quorum;
+  const hasWrites = ({ quorum }: HostState) => quorum?.data && loser.data && !lossOf(loser.data, quorum.data);
+  const served = loser.quorum ?? hosts.find(hasWrites)?.quorum;
   const isDegraded = served && (served.alarm !== null || hosts.some(({ quorum }) => quorum === null));
   if (isFile && isDegraded) return 'repairable';
   if (loser.quorum !== null) return 'serving';
