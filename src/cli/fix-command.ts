@@ -5,7 +5,7 @@ import { formatList } from '../base/figures.ts';
 import { memberVersions } from '../checks/newer-version.ts';
 import { confirmations } from '../checks/repairs/preconditions.ts';
 import { inspectForUpgrade } from '../collect/sources/upgrade.ts';
-import { lossWordPattern, otherClusterWord } from '../fix/controller/plan.ts';
+import { lossWordPattern, otherClusterWord, v2Word } from '../fix/controller/plan.ts';
 import { defragProcedure } from '../fix/defragment.ts';
 import { demandAccess, demandKnownVersions } from '../fix/procedure.ts';
 import { replaceProcedure } from '../fix/replace.ts';
@@ -109,7 +109,7 @@ function peerUrlsIn(flags: TypedFlags): readonly string[] {
 
 function confirmationsIn(flags: TypedFlags): readonly string[] {
   const words = flags.all('confirm').flatMap((text) => text.split(','));
-  const known = [...Object.keys(confirmations), otherClusterWord];
+  const known = [...Object.keys(confirmations), otherClusterWord, v2Word];
   const unknown = words.find((word) => !known.includes(word) && !lossWordPattern.test(word));
   if (unknown !== undefined)
     throw usage(`--confirm does not accept "${unknown}"`, `use ${known.join(', ')}, or the word that a refusal names`);

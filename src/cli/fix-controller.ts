@@ -13,7 +13,13 @@ import { afterChange, refused, stuck } from '../fix/procedure.ts';
 import type { Installations } from '../fix/ssh/hosts.ts';
 import { Observer } from '../fix/ssh/observer.ts';
 import { perform, scriptsOf, type Session } from '../fix/ssh/perform.ts';
-import { checkRestore, demandSupported, type Replacement, supportedAmong } from '../fix/ssh/prepare.ts';
+import {
+  checkRestore,
+  demandSupported,
+  differingMembers,
+  type Replacement,
+  supportedAmong,
+} from '../fix/ssh/prepare.ts';
 import { withData, writeJournal } from '../fix/ssh/scripts.ts';
 import { text } from '../troubles/text/fix-ssh.gen.ts';
 import { isAgreed, print, showLines } from './fix-dialog.ts';
@@ -38,7 +44,8 @@ export async function runController(request: Request, context: Context): Promise
   const { flags, interrupts, cluster } = context;
   const progress = new Progress();
   const onProgress = (message: string): void => progress.status(message);
-  const [installations, inconsistent] = [supportedAmong(context.found), context.replacement?.inconsistent ?? []];
+  const installations = supportedAmong(context.found);
+  const inconsistent = async () => context.replacement?.inconsistent ?? differingMembers(cluster);
   const options = { ...context, kind: request.kind, installations, inconsistent, onProgress };
   const session = { ...options, observer: new Observer(options) };
   const world = worldOf(session, progress, interrupts.stop);

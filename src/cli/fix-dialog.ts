@@ -16,9 +16,13 @@ export function showLines(prefix: string, words: string, lines: readonly string[
   for (const line of failFast(lines)) process.stdout.write(printable(`   ${line}\n`));
 }
 
+/** A forgotten prompt would hold the lock on the hosts, and keep out a more urgent repair. */
+const agreementMsMax = 300_000;
+
 export async function isAgreed(flags: TypedFlags): Promise<boolean> {
   if (flags.has('yes')) return true;
-  if (/^y(es)?$/i.test((await ask('\nApply this plan? [y/N] ')) ?? '')) return true;
+  const timeout = flags.has('ssh') ? AbortSignal.timeout(agreementMsMax) : undefined;
+  if (/^y(es)?$/i.test((await ask('\nApply this plan? [y/N] ', timeout)) ?? '')) return true;
   print('', 'Nothing was changed. Add --yes to apply this plan.');
   return false;
 }

@@ -1,5 +1,6 @@
 /** `bench fix --ssh`, one ordinary mistake away from the plain cases. */
 import { readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeEach, expect, it } from 'vitest';
 import { change, members, on, startBench, useLab } from './lab.ts';
 import {
@@ -136,6 +137,7 @@ it('rolls back with --yes only while the cluster is healthy, and only to its own
   run(['h3'], 'kill');
   await untilServing(['h1']);
   expect(await refused('restore backup.db')).toContain('repair the cluster without a restore');
+  expect(await refused('restore backup.db --confirm data-loss', ['h1', 'h2'])).toContain('without a restore');
   run(['h3'], 'start');
   await untilServing();
   const alarm = { action: 'ACTIVATE', memberID: '1', alarm: 'NOSPACE' };
@@ -164,4 +166,31 @@ it('does not restore a second time after a crash in the final check', async () =
 it('does not count on a member whose files have been deleted', async () => {
   run(['h2'], 'wipe');
   expect(await refused('replace h1')).toMatch(/replace h2 .* first|h2 is down/);
+});
+
+it('sees running members that only this machine can reach', async () => {
+  on(
+    'h1',
+    "nft 'table ip cut { chain i { type filter hook input priority 0; ip saddr { 192.0.2.2, 192.0.2.3 } drop; }; }'",
+  );
+  await untilServing(['h2']);
+  expect(await refused('restore --confirm data-loss', ['h1'])).toContain('would create a second cluster');
+});
+
+it('undoes a restore although a compaction has left a doubt about a member that was down', async () => {
+  etcdctl('h3', 'put job x');
+  await sleep(500); // for the commit index to reach the WAL
+  run(['h3'], 'kill');
+  await untilServing(['h1']);
+  for (const words of ['del job', 'put key newest']) etcdctl('h1', words);
+  etcdctl('h1', `compact ${revision()} --physical`);
+  const refusal = await refused('restore backup.db');
+  expect(refusal).toContain('repair the cluster without a restore');
+  const rollback = `restore backup.db ${confirmationIn(refusal)}`;
+  await interrupted(rollback, /stopped h1/);
+  expect(await done('undo')).toContain('restarted h1 and h2');
+  await untilServing(['h1', 'h2']);
+  await done(rollback);
+  await done('undo');
+  expect(values()).toBe('newest');
 });

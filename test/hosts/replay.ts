@@ -148,6 +148,11 @@ class Replay {
   async #run(command: Command) {
     const { words, end, steps } = await this.#simulation.run(command);
     if (command.do !== 'again') this.#confirmations = '';
+    // The final check of a replacement also covers the named hosts that are not members.
+    const { model } = this.#simulation;
+    const isDown = (host: string) => !model.leaderOf(model.get(host));
+    const failsCheck =
+      end === 'finished' && words.startsWith('replace') && words.split(' ').at(-1)!.split(',').some(isDown);
     for (;;) {
       const bench = startBench(`fix ${words} --yes${this.#user}${this.#confirmations}`);
       const last = end === 'interrupted' ? steps.at(-1)! : null;
@@ -160,7 +165,7 @@ class Replay {
       this.#transcript.push(`$ bench fix ${words}${this.#confirmations}\n${stdout}${stderr}`);
       const flag = / --confirm \S+/.exec(stderr)?.[0];
       if (!command.confirms || !flag || this.#confirmations.includes(flag))
-        return expect(code, this.#story()).toBe(exitCodes[end]);
+        return expect(code, this.#story()).toBe(failsCheck ? 1 : exitCodes[end]);
       this.#confirmations += flag;
     }
   }

@@ -1,7 +1,7 @@
 /** `bench fix --ssh` on hosts that an operator has already worked on by hand, or that are set up in an unusual way. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
-import { etcd37 } from '../tools/releases.ts';
+import { etcd35, etcd37 } from '../tools/releases.ts';
 import { members, on, useLab } from './lab.ts';
 import {
   confirmationIn,
@@ -99,12 +99,21 @@ it('replaces a serving member with one corrupt value, but asks if most of its va
   };
   for (const key of 'cdefg') etcdctl('h1', `put ${key} original`);
   await corrupt('h1', 's/saved/SAVED/g');
+  expect(await refused('restore backup.db')).toContain('repair the cluster without a restore');
   await done('replace h1');
   await corrupt('h1', 's/original/ORIGINAL/g');
   const refusal = await refused('replace h1');
   expect(refusal).toContain('h1 may have writes that the running cluster lacks (5 keys');
   await done(`replace h1 ${confirmationIn(refusal)}`);
   expect(etcdctl('h1', 'get c --print-value-only')).toBe('original');
+});
+
+it('asks before it drops the keys of the v2 API', async () => {
+  await install(members, { binary: etcd35.etcd });
+  configure('$a ETCD_ENABLE_V2=true');
+  run(['h2'], 'kill', 'start');
+  await untilServing();
+  expect(await refused('restore backup.db')).toContain('--confirm v2-data');
 });
 
 it('does not take a new host for the member whose name it has', async () => {

@@ -25,8 +25,9 @@ export const repairBugs = [
   ...inFile('replace', [['a learner is promoted unseen', 'if (host.quorum !== quorum) return', 'if (false) return']]),
   ...inFile('restore', [
     ['--yes covers a foreign snapshot', 'if (source.isForeign)', 'if (false)'],
-    ['--yes covers a loss while a member is down', 'host.quorum === quorum && host.stagedId', 'host.stagedId'],
-    ['--yes covers a loss during an alarm', ' || quorum.alarm !== null', ''],
+    ['--yes covers a loss while a member is down', 'isHealthy(quorum, hosts) &&', ''],
+    ['--yes covers a loss during an alarm', ' && quorum.alarm === null', ''],
+    ['--yes covers a loss while a host is left out', 'return isComplete &&', 'return'],
     ['--yes renews a void agreement', 'unfinished.length === 0 &&', ''],
     ['the confirmation of one loss becomes a rollback', 'lossWordPattern.test(word)', 'false'],
     ['a restore resumes on changed data', 'agreedOn(host) === fingerprintOf(host.data)', 'true'],

@@ -12,7 +12,7 @@ it('finds nothing in the real controller', { timeout: 600_000 }, async () => {
   await expect(search(options)).resolves.toBeDefined();
 });
 
-it.each(repairBugs)('$what', async (bug) => {
+it.each(repairBugs)('$what', { timeout: 600_000 }, async (bug) => {
   const { search } = (await loadWithBug(path, bug)) as typeof simulation;
   await expect(search(options)).rejects.toThrow('AssertionError');
 });

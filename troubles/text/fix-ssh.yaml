@@ -121,7 +121,7 @@ restore:
   member: the data of {name}
   sinceSnapshot: All writes after revision {revision} are lost.[ The hosts have revision {current}.]
   notInSnapshot: All writes that the snapshot lacks are lost.
-  noLoss: No acknowledged write is lost.
+  noLoss: No acknowledged write{hasV2| of the v3 API|} is lost.
   unknownLoss: Writes that only the other members had are lost. Their number is unknown[, and the data of {corrupt} is too corrupt to show it].
   keepStopped: Never start {labels} with the old data again. "bench fix replace NAME --ssh HOSTS" adds a member back.
   clients:
@@ -140,6 +140,8 @@ restore:
   reachableRemedy: add {members|that host|those hosts} to --ssh, or stop and disable etcd there
   foreign: '{source} is not a snapshot of the cluster on these hosts[ (its members: {saved})]'
   foreignRemedy: check the file; to replace the data of this cluster with it, add --confirm other-cluster
+  v2: 'etcd on {v2} serves the v2 API, whose keys a restore drops'
+  v2Remedy: export those keys first, because no snapshot has them; if you do not need them, add --confirm v2-data
   hasQuorum: the cluster has a quorum, so it needs no restore
   hasQuorumRemedy: repair single members with "bench fix replace", or pass a snapshot to roll back
   quorumLacks: the running members have a quorum, but lack writes that {member} has
@@ -166,7 +168,7 @@ restore:
 undo:
   abandon: Abandon {commands}.
   abandoned: The repair is abandoned. Run "bench check {flags}" to see the state of the cluster.
-  leftStopped: '{left} cannot safely rejoin with {left|its|their} present data. Afterwards, run "bench fix {next} {flags}".'
+  leftStopped: '{left} {left|stays|stay} stopped, because a start with the present data is not known to be safe. Afterwards, run "bench fix {next} {flags}".'
   staysRestored: The restored data stays in place. To return to the data from before the restore, run this command again.
   source: the data in before-{id} on {member}
   note: This undoes the last restore. The data that is in service now stays on disk.

@@ -187,11 +187,14 @@ function mayStartBeside(host: HostState, own: Copy, other: HostState): boolean {
   const theirs = other.data;
   if (other === host || !theirs?.clusterId) return true;
   const isListedThere = lists(theirs.members, host);
-  if (lists(own.members, other)) return (isListedThere || theirs.members.length > 1) && canReplicate(own, theirs);
+  if (lists(own.members, other))
+    return (isListedThere || theirs.members.length > 1) && canReplicate(own, theirs, other.service === 'running');
   return isListedThere ? own.members.length > 1 || lossOf(theirs, own) === null : !isStartable(other);
 }
 
-function canReplicate(one: Copy, other: Copy): boolean {
-  const [older, newer] = [one, other].sort((a, b) => a.term - b.term || a.index - b.index);
-  return one.clusterId === other.clusterId && (!newer!.isComplete || lossOf(older!, newer!) === null);
+/** A compaction often leaves a doubt about the last keys of a member that was down. While it stays down, nothing overwrites them. */
+function canReplicate(own: Copy, theirs: Copy, isOtherUp: boolean): boolean {
+  const [older, newer] = [own, theirs].sort((a, b) => a.term - b.term || a.index - b.index);
+  const loss = newer!.isComplete ? lossOf(older!, newer!) : null;
+  return own.clusterId === theirs.clusterId && (loss === null || (!loss.isCertain && older === theirs && !isOtherUp));
 }

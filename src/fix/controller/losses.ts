@@ -11,7 +11,12 @@ export function describeLosses(
   survivor: string,
   snapshot?: Copy,
 ): { readonly worst: Losing; readonly reason: string } {
-  const worst = losing.toSorted((a, b) => Number(b.isCertain) - Number(a.isCertain) || b.keys - a.keys)[0]!;
+  const isBehind = ({ data }: Losing): boolean =>
+    losing.some((other) => !lossOf(data, other.data)?.isCertain && lossOf(other.data, data)?.isCertain);
+  const newest = losing.filter((each) => !isBehind(each));
+  const worst = (newest.length > 0 ? newest : losing).toSorted(
+    (a, b) => Number(b.isCertain) - Number(a.isCertain) || b.keys - a.keys,
+  )[0]!;
   if (!worst.isCertain)
     return { worst, reason: text.possibleLoss({ members: losing, keys: worst.keys || null, survivor }) };
   const members = losing.filter(

@@ -110,6 +110,7 @@ export function isStopped(host: HostState, done: readonly Step[]): boolean {
 }
 
 export const otherClusterWord = 'other-cluster';
+export const v2Word = 'v2-data';
 export const lossWordPattern = /^loss-[\da-f]{6}$/;
 
 /** A command from the shell history must not confirm a loss other than the one that the user has read about. */

@@ -58,7 +58,8 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
     losing.push(...losses);
     // A missing key usually counts as deleted.
     const isCleared =
-      formerHost && [...(formerHost.data?.keys.keys() ?? [])].every((key) => quorum.data?.keys.has(key));
+      formerHost?.servesV2 === false &&
+      [...(formerHost.data?.keys.keys() ?? [])].every((key) => quorum.data?.keys.has(key));
     if (suspicion !== null && losses.length === 0 && !isCleared)
       risks.push({ word: 'no-newer-data', reason: suspicion, remedy: text.replace.suspicionRemedy });
   }

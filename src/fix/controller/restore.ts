@@ -3,7 +3,7 @@ import { maxOf } from '../../base/extremes.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { fingerprintOf, isContinuedBy, lossOf, revisionAfterRestore, sharesHistory } from './copies.ts';
 import { mixedClusters, reachableMembers } from './invariants.ts';
-import { describeLosses } from './losses.ts';
+import { describeLosses, type Losing } from './losses.ts';
 import { omittedMembers } from './membership.ts';
 import {
   hasRun,
@@ -14,10 +14,11 @@ import {
   lossWordPattern,
   notServing,
   otherClusterWord,
+  v2Word,
 } from './plan.ts';
 import type { Discard, Refusal, RestorePlan, Risk, Step } from './plan.ts';
 import { intactQuorum, type Source } from './sources.ts';
-import { type HostState, isStartable, labelOf, memberIdOn, membersOn, type State } from './state.ts';
+import { type HostState, isStartable, labelOf, memberIdOn, membersOn, type Quorum, type State } from './state.ts';
 
 /** `origin` identifies what the user asked for, and `source` is what that means now. */
 export function planRestore(
@@ -37,6 +38,8 @@ export function planRestore(
   const { foreign, foreignRemedy, omittedRemedy, keepStopped } = text.restore;
   if (omitted.length > 0)
     risks.unshift({ word: 'data-loss', reason: text.restore.omitted({ labels }), remedy: omittedRemedy({ labels }) });
+  const v2 = hosts.filter(({ servesV2 }) => servesV2);
+  if (v2.length > 0) risks.unshift({ word: v2Word, reason: text.restore.v2({ v2 }), remedy: text.restore.v2Remedy });
   if (source.isForeign)
     risks.unshift({ word: otherClusterWord, reason: foreign({ source, saved }), remedy: foreignRemedy });
   const highest = maxOf(
@@ -90,23 +93,25 @@ function lossesOf(
  */
 function isRollback({ isFile, isForeign, data }: Source, hosts: readonly HostState[]): boolean {
   const { quorum } = hosts[0]!;
-  if (!isFile || !quorum?.data?.keys.size || quorum.alarm !== null) return false;
   // Staged data shows an unfinished restore even if a repair of another etcd on that host has taken its journal.
-  return (
-    hosts.every((host) => host.quorum === quorum && host.stagedId === null) &&
-    (isForeign || isContinuedBy(data, quorum.data))
-  );
+  if (!isFile || !quorum?.data?.keys.size || hosts.some(({ stagedId }) => stagedId !== null)) return false;
+  return isHealthy(quorum, hosts) && (isForeign || isContinuedBy(data, quorum.data));
+}
+
+function isHealthy(quorum: Quorum, hosts: readonly HostState[]): boolean {
+  const isComplete = quorum.serving.length === quorum.members.length;
+  return isComplete && quorum.alarm === null && hosts.every((host) => host.quorum === quorum && !host.mayDiffer);
 }
 
 /** Decides how the writes of `loser` can be kept. */
-function situationOf(loser: HostState, { isFile }: Source, hosts: readonly HostState[], isUnfinished: boolean) {
+function situationOf(loser: Losing, { isFile }: Source, hosts: readonly HostState[], isUnfinished: boolean) {
   if (isFile && isUnfinished && loser.quorum !== null) return 'unfinished';
-  const hasWrites = ({ quorum }: HostState) => quorum?.data && loser.data && !lossOf(loser.data, quorum.data);
+  const hasWrites = ({ quorum }: HostState) => quorum?.data && !lossOf(loser.data, quorum.data);
   const served = loser.quorum ?? hosts.find(hasWrites)?.quorum;
-  const isDegraded = served && (served.alarm !== null || hosts.some(({ quorum }) => quorum === null));
-  if (isFile && isDegraded) return 'repairable';
+  if (isFile && served && !isHealthy(served, hosts)) return 'repairable';
   if (loser.quorum !== null) return 'serving';
-  if (!loser.data?.isComplete) return 'corrupt';
+  if (!loser.data.isComplete) return 'corrupt';
+  if (!isFile && !loser.isCertain) return 'doubtful';
   if (!isFile || hosts.some(({ quorum }) => quorum !== null)) return 'diverged';
   return intactQuorum(hosts) === null ? 'outage' : 'intact';
 }

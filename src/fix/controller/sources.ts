@@ -67,7 +67,10 @@ export function fromNewest({ flags }: Invocation, { hosts }: State): Source | Re
   if (intact !== null) return { reason: text.restore.intact({ intact }), remedy: text.restore.intactRemedy({ flags }) };
   const { isProven, newest } = choose(hosts.flatMap(({ data }) => data?.directory ?? []));
   const hasAll = isProven && newest === best.data.directory;
-  return sourceOf(best, hasAll ? text.restore.noLoss : unknownLoss(hosts));
+  return sourceOf(
+    best,
+    hasAll ? text.restore.noLoss({ hasV2: hosts.some(({ servesV2 }) => servesV2) }) : unknownLoss(hosts),
+  );
 }
 
 function unknownLoss(hosts: readonly HostState[]): string {
@@ -89,10 +92,19 @@ function isUsable<T extends Holder>(holder: T): holder is T & Usable {
   return holder.data !== null && holder.data.isComplete && holder.data.keys.size > 0;
 }
 
-/** The complete copy that has the writes of all others. Among equals, the one that Raft would elect. */
+/** The complete copy that has the writes of all others, or failing that, may have them. Among equals, the newest. */
 export function bestOf(holders: readonly Holder[]): Usable | undefined {
-  const usable = holders.filter(isUsable).sort((a, b) => b.data.term - a.data.term || b.data.index - a.data.index);
-  return usable.find(({ data }) => usable.every((other) => lossOf(other.data, data) === null));
+  const usable = newestFirst(holders);
+  const lossesIn = ({ data }: Usable) => usable.flatMap((other) => lossOf(other.data, data) ?? []);
+  return (
+    usable.find((each) => lossesIn(each).length === 0) ??
+    usable.find((each) => lossesIn(each).every(({ isCertain }) => !isCertain))
+  );
+}
+
+/** The complete copies, in the order in which Raft would elect them. */
+export function newestFirst(holders: readonly Holder[]): readonly Usable[] {
+  return holders.filter(isUsable).sort((a, b) => b.data.term - a.data.term || b.data.index - a.data.index);
 }
 
 function sourceOf({ name, data }: Usable, note: string): Source {

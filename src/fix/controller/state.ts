@@ -17,6 +17,8 @@ export interface HostState extends NamedMember {
   /** The ssh destination. */
   readonly host: string;
   readonly initialCluster: readonly NamedMember[];
+  /** It has `--enable-v2`. The keys of that API are in no Copy. */
+  readonly servesV2: boolean;
   /** `failing`: etcd is not running, but systemd or the kubelet may start it at any moment. `stopping` is the reverse. */
   readonly service: 'running' | 'stopping' | 'failing' | 'stopped';
   /** Null unless it serves. */

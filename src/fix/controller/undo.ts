@@ -7,7 +7,7 @@ import { isSameCluster } from './copies.ts';
 import { mayRestart, mixedClusters } from './invariants.ts';
 import { type AbandonPlan, hasRun, type Invocation, type Plan, type Refusal, type Step } from './plan.ts';
 import { planRestore, resumedRestore } from './restore.ts';
-import { bestOf } from './sources.ts';
+import { bestOf, newestFirst } from './sources.ts';
 import { type HostState, type Member, sharesUrl, type State } from './state.ts';
 
 const origin = 'undo';
@@ -28,12 +28,12 @@ export function planUndo(invocation: UndoRequest, state: State): Plan | Refusal 
   const isUnfinished = hosts.some(({ journal }) => journal !== null);
   // The hosts that an unfinished restore has not reached still have their old data in place.
   const hasOldData = ({ journal, installedId }: HostState): boolean => journal !== null && installedId !== id;
-  const best = bestOf(
-    hosts.map((host) => ({
-      ...host,
-      data: host.kept?.id === id ? (host.kept?.data ?? null) : hasOldData(host) ? host.data : null,
-    })),
-  );
+  const old = hosts.map((host) => ({
+    ...host,
+    data: host.kept?.id === id ? (host.kept?.data ?? null) : hasOldData(host) ? host.data : null,
+  }));
+  // Copies that have diverged are already out of service, and stay on disk.
+  const best = bestOf(old) ?? newestFirst(old)[0];
   if (isUnfinished) {
     const hasMovedData = id !== undefined && hosts.some(({ journal }) => journal?.details?.id === id);
     const isServing = hosts.some(({ quorum }) => quorum !== null);

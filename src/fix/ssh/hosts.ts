@@ -119,7 +119,15 @@ export class RepairHosts {
       name: entry.replace(/=.*/s, ''),
       peerUrls: [entry.replace(/^[^=]*=/, '')],
     }));
-    const installation = { host, name, peerUrls, initialCluster, dataDirectory, service };
+    const installation = {
+      host,
+      name,
+      peerUrls,
+      initialCluster,
+      dataDirectory,
+      service,
+      servesV2: isOn(settings, 'enable-v2'),
+    };
     const ready = await this.#try(host, withData(installation, isReady(installation)));
     if (!ready.isDone) return { reason: text.unsupported.precondition({ host, ...ready }), remedy: text.faultRemedy };
     const pending = await this.#pendingChange(etcd, installation);

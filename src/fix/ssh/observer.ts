@@ -22,8 +22,8 @@ export interface ObserverOptions {
   readonly kind: 'replace' | 'restore' | 'undo';
   /** Members that the hosts may not list, such as those of a snapshot. */
   readonly members: readonly Member[];
-  /** The IDs of the members whose hash differs from that of a majority. */
-  readonly inconsistent: readonly string[];
+  /** The IDs of the members whose data must be read from themselves, because their hashes differ. It is called at most once. */
+  readonly inconsistent: () => Promise<readonly string[]>;
   readonly onProgress: (message: string) => void;
 }
 
@@ -34,6 +34,7 @@ export class Observer {
   readonly #copies = new Map<string, { readonly version: string; readonly copy: Copy }>();
   #facts = new Map<string, Facts>();
   #clusters: readonly ServingCluster[] = [];
+  #inconsistent: readonly string[] = [];
   #downloads = 0;
   /** A plan can restore any copy of the first observation, so those files are kept. */
   #isFirst = true;
@@ -67,6 +68,7 @@ export class Observer {
     const { hosts, installations, survey, kind } = this.#options;
     const stored = (): readonly Member[] => [...this.#copies.values()].flatMap(({ copy }) => copy.members);
     this.#clusters = await survey.clusters(kind === 'replace' ? [...this.#options.members, ...stored()] : stored());
+    if (this.#facts.size === 0 && this.#clusters.length > 0) this.#inconsistent = await this.#options.inconsistent();
     const reads = installations.map(async (each) => [each.host, await hosts.read(each, factsOf(each))] as const);
     this.#facts = new Map(await Promise.all(reads));
     const idle: HostState[] = [];
@@ -98,7 +100,7 @@ export class Observer {
     const facts = this.#facts.get(installation.host)!;
     const cluster = this.#clusters.find((each) => servingOn(each, installation));
     const isServing = cluster !== undefined;
-    const mayDiffer = isServing && !isRenewed && this.#mayDiffer(cluster, servingOn(cluster, installation)!);
+    const mayDiffer = isServing && !isRenewed && this.#inconsistent.includes(servingOn(cluster, installation)!.id);
     const served = mayDiffer ? await this.#servedBy(servingOn(cluster, installation)!, cluster, 'own') : null;
     const server = facts.hasDatabase || isRenewed ? undefined : this.#options.survey.serverOn(installation.host);
     const unlinkedRevision = (await server?.revision()) ?? null;
@@ -123,12 +125,6 @@ export class Observer {
     };
   }
 
-  /** The alarm does not say which member differs. A replacement has compared their hashes. */
-  #mayDiffer({ alarm }: ServingCluster, { id }: Serving): boolean {
-    const { kind, inconsistent } = this.#options;
-    return kind === 'replace' ? inconsistent.includes(id) : alarm === 'CORRUPT';
-  }
-
   async #dataOn(installation: Installation, facts: Facts): Promise<Copy | null> {
     const { host, dataDirectory } = installation;
     if (facts.created) {
@@ -150,9 +146,11 @@ export class Observer {
 
   /** A snapshot stays valid for a comparison until the data of another host changes, or a member starts from new files. */
   #dataOf(cluster: ServingCluster, hosts: readonly HostState[]): Promise<Copy> {
-    const source = cluster.servers.find((each) => !this.#mayDiffer(cluster, each));
+    const source = cluster.servers.find(({ id }) => !this.#inconsistent.includes(id));
     if (source === undefined) return this.#servedBy(cluster.servers[0]!, cluster, 'own');
-    const version = hosts.map((each) => each.data?.file ?? (each.host === source.host && each.created)).join();
+    const version = hosts
+      .map((each) => each.data?.file ?? (each.host === source.host && this.#facts.get(each.host)!.modified))
+      .join();
     return this.#servedBy(source, cluster, version);
   }
 

@@ -3,6 +3,7 @@ import { constants } from 'node:fs';
 import { copyFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { maxOf } from '../../base/extremes.ts';
+import { Failure } from '../../base/failure.ts';
 import { isOnlyEndpoint } from '../../checks/advice/fix-commands.ts';
 import { isVendor } from '../../checks/repairs/distribution.ts';
 import { clusterList } from '../../checks/repairs/initial-cluster.ts';
@@ -20,12 +21,12 @@ import type { RestorePlan } from '../controller/plan.ts';
 import type { ReplaceRequest } from '../controller/replace.ts';
 import type { Snapshot } from '../controller/sources.ts';
 import { lists, sharesUrl } from '../controller/state.ts';
+import type { FixedCluster } from '../fixed-cluster.ts';
 import { blocked, demandAccess, refused } from '../procedure.ts';
 import { findTargets, replaceProcedure } from '../replace.ts';
 import { restorableBackup } from '../restore.ts';
 import { savedCluster } from '../saved-cluster.ts';
 import { type Installations, plainWord, type RepairHosts } from './hosts.ts';
-import type { ObserverOptions } from './observer.ts';
 import { readSnapshotFile } from './read-copy.ts';
 import type { Installation } from './scripts.ts';
 import { peerUrlsOn } from './survey.ts';
@@ -84,8 +85,9 @@ export async function checkRestore(
   ];
 }
 
-export interface Replacement
-  extends Pick<ReplaceRequest, 'targets' | 'disarms'>, Pick<ObserverOptions, 'inconsistent'> {
+export interface Replacement extends Pick<ReplaceRequest, 'targets' | 'disarms'> {
+  /** The IDs of the members whose hash differs from that of a majority that has all their keys. */
+  readonly inconsistent: readonly string[];
   /** Applies the rules of a replacement without ssh, which compare the hashes of running members. Returns notes for the plan. */
   check(): Promise<readonly string[]>;
 }
@@ -147,6 +149,16 @@ export function replacementOf(
       return forgetsPromotion(evidence, steps) ? [`${repairs.hint.forgetsPromotion}.`] : [];
     },
   };
+}
+
+/** The IDs of the members whose hashes differ. A list of hosts that a check rejects is left to the controller. */
+export async function differingMembers(cluster: FixedCluster): Promise<readonly string[]> {
+  try {
+    return compareData(await cluster.look()).differing.map(({ id }) => id);
+  } catch (thrown) {
+    if (thrown instanceof Failure) return [];
+    throw thrown;
+  }
 }
 
 /** The old data stays on the same disk. */

@@ -24,6 +24,7 @@ export interface Installation extends NamedMember {
   readonly host: string;
   readonly initialCluster: readonly NamedMember[];
   readonly dataDirectory: string;
+  readonly servesV2: boolean;
   /** Null for kubeadm's static pod. */
   readonly service: systemd.Service | null;
 }
@@ -73,7 +74,8 @@ export function factsOf({ service }: Installation): Readonly<Record<Fact, string
     `for d in "$DATA"/before-${anyId}; do ${test} && echo "\${d##*-}"; done | tail -n 1`;
   return {
     stamp: printStamp,
-    created: 'stat -c %y "$DATA/member"',
+    modified: 'stat -c %y "$DATA/member"', // changes at every start of etcd
+    created: `stat -c '%i %w' "$DATA/member"`,
     hasDatabase: 'test -e "$DATA/member/snap/db" && echo yes',
     isLocked: `test -e "$DATA/member/snap/db" && { flock -n "$DATA/member/snap/db" true; test $? = 1; } && echo yes`,
     isStopped: `${service ? systemd.isStopped(service) : kubeadm.isStopped} >/dev/null && echo yes`,
@@ -89,6 +91,7 @@ export function factsOf({ service }: Installation): Readonly<Record<Fact, string
 
 export type Fact =
   | 'stamp'
+  | 'modified'
   | 'created'
   | 'hasDatabase'
   | 'isLocked'

@@ -8,8 +8,8 @@ import { isLocal } from '../../collect/ask-servers.ts';
 import type { Host } from '../../collect/host.ts';
 import { hasAddress } from '../../collect/member-hosts.ts';
 import { endpointsOf } from '../../collect/metrics-routes.ts';
-import { peerListAt, unverified } from '../../collect/peer-port.ts';
-import { type Answer, hex } from '../../collect/server-calls.ts';
+import { type PeerList, peerListAt, unverified } from '../../collect/peer-port.ts';
+import { type Answer, hex, ServerCalls } from '../../collect/server-calls.ts';
 import { listOf } from '../../collect/settings.ts';
 import type { ClientRoute } from '../../collect/sources/cluster.ts';
 import { clientUrlsOf } from '../../collect/sources/ssh.ts';
@@ -77,7 +77,7 @@ export class Survey {
     return { clusterId: answer.clusterId, members, leaderId: leaderId!, revision, alarm, servers };
   }
 
-  /** From every host, because a partition may hide a member from only some of them. */
+  /** From every host and from here, because a partition may hide a member from only some of them. */
   async outsiders(known: readonly (NamedMember & Pick<Member, 'clientUrls'>)[]): Promise<readonly Outsider[]> {
     const distinct = known.filter((member, i) => !lists(known.slice(0, i), member));
     const probes = distinct.map(async (member): Promise<Outsider[]> => {
@@ -86,11 +86,27 @@ export class Survey {
       const clientUrls = known.filter((each) => sharesUrl(each, member)).flatMap((each) => each.clientUrls ?? []);
       const endpoints = [peer, ...endpointsOf([...new Set(clientUrls)]).filter((endpoint) => !isLocal(endpoint))];
       const attempts = this.#sites.flatMap(({ host }) => endpoints.map((endpoint) => accepts(endpoint, host)));
-      if (!(await Promise.all(attempts)).includes(true)) return [];
-      const list = await peerListAt({ ...this.#route, endpoint: peer });
+      const isReached = (await Promise.all(attempts)).includes(true);
+      const list = await (isReached ? peerListAt({ ...this.#route, endpoint: peer }) : this.#listFromHere(endpoints));
+      if (!isReached && list === null) return [];
       return [{ ...member, cluster: list && { id: list.clusterId, members: list.members.map(memberOf) } }];
     });
     return (await Promise.all(probes)).flat();
+  }
+
+  /** On this machine's network, the address may belong to anything. So no password is sent, and the list must name a host. */
+  async #listFromHere([peer, ...clients]: readonly Endpoint[]): Promise<PeerList | null> {
+    const { tls } = this.#route;
+    const lists = await Promise.all([
+      isLocal(peer!) ? null : peerListAt({ endpoint: peer!, tls }),
+      ...clients.map((endpoint) =>
+        new ServerCalls(null).identify({ endpoint, tls, isTrusted: false }).then(
+          ({ clusterId, list }) => list && { clusterId, members: list },
+          () => null,
+        ),
+      ),
+    ]);
+    return lists.find((list) => list?.members.some((member) => this.#siteOf(memberOf(member)))) ?? null;
   }
 
   /** At its advertised URL, if it has one. */

@@ -87,6 +87,12 @@ const openings = fc.constantFrom<History['events']>(
     on('start', 1, 2),
     on('update'),
   ],
+  // The same, while a replacement had stopped the third.
+  [
+    ...[on('kill', 1, 2), on('start', 1, 2), on('write')],
+    { ...plainly, do: 'replace', hosts: [0], end: { after: 3, by: 'ctrl-c' } },
+    ...[on('revert', 1, 2), on('start', 1, 2), on('update')],
+  ],
   // During a rollback, the cluster formed anew and got a write.
   [
     {

@@ -102,6 +102,7 @@ export class Simulation {
       request.kind === 'restore' &&
       request.snapshot !== null &&
       ssh.every((host) => model.leaderOf(host) && !host.disk!.hasAlarm) &&
+      ssh[0]!.disk!.members.every(({ name }) => model.leaderOf(model.get(name))) &&
       !confirmed.some((word) => word.startsWith('loss-')) &&
       !ssh.some(({ journal }) => journal?.details?.restore);
     const lineages = [...(isRollback ? serving : []), ...confirmed.flatMap((word) => this.#servingAt.get(word) ?? [])];
