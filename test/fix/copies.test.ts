@@ -21,6 +21,7 @@ const empty: Copy = {
     history: new Set<number>(),
     historySpan: { after: 0, upTo: Infinity },
     unappliedDeletions: new Set<number>(),
+    entries: new Map(),
     isComplete: true,
     directory: null,
   },

@@ -194,3 +194,30 @@ it('undoes a restore although a compaction has left a doubt about a member that 
   await done('undo');
   expect(values()).toBe('newest');
 });
+
+it('restarts a member whose last key is gone from the history of the others, but not from their WAL', async () => {
+  etcdctl('h2', 'put job x');
+  await interrupted('replace h2', /stopped h2/);
+  for (const words of ['del job', 'put key newest']) etcdctl('h1', words);
+  etcdctl('h1', `compact ${revision()} --physical`);
+  run(['h3'], 'kill');
+  expect(await done('undo')).toContain('restarted h2');
+  await untilServing(['h1', 'h2']);
+});
+
+it('finds the last copy behind a learner that never caught up', async () => {
+  await interrupted('replace h2', /added h2/);
+  run(['h1', 'h3'], 'kill', 'wipe');
+  on('h2', `install -d -o guest ${data}/member/snap; touch ${data}/member/snap/db`);
+  confirmationIn(await refused('restore backup.db'));
+  await done('restore');
+  expect(values()).toBe('newer');
+});
+
+it('does not take the confirmation of an earlier outage for the members that are down now', async () => {
+  run(['h2', 'h3'], 'kill');
+  await done('restore --confirm data-loss', ['h1']);
+  await expectExit(0, fix('replace h2 h3 --yes').ended);
+  run(['h2', 'h3'], 'kill');
+  await done(`restore ${confirmationIn(await refused('restore --confirm data-loss', ['h1']))}`, ['h1']);
+});

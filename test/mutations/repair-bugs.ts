@@ -36,6 +36,7 @@ export const repairBugs = [
   ...inFile('copies', [
     ['a put that the history lacks counts as deleted', 'lost++', 'continue'],
     ['a key behind a compaction counts as deleted', 'doubtful++', 'continue'],
+    ['any entry at the same index proves a write', ' && entries.get(index) === copy.entries.get(index)', ''],
   ]),
   ...inFile('plan', [
     ['a confirmation fits any loss', 'JSON.stringify(facts)', "''"],

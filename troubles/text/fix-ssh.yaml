@@ -135,7 +135,7 @@ restore:
   needsUserRemedy: add --user root
   twins: several hosts have the same member name or peer URL
   omitted: '{labels} {labels|is|are} not on these hosts, and may still be running or have newer writes'
-  omittedRemedy: add {labels|that host|those hosts} to --ssh; if {labels|it is|they are} shut down for good, add --confirm data-loss
+  omittedRemedy: add {labels|that host|those hosts} to --ssh; if {labels|it is|they are} shut down for good, add --confirm {word}
   reachable: '{members} {members|is|are} running but not on these hosts, so a restore would create a second cluster'
   reachableRemedy: add {members|that host|those hosts} to --ssh, or stop and disable etcd there
   foreign: '{source} is not a snapshot of the cluster on these hosts[ (its members: {saved})]'

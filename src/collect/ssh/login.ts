@@ -176,7 +176,7 @@ function unreachable(code: string, message: string, destination: string): Failur
 function dropped(destination: string, errors: string): Failure {
   // Earlier lines may come from the user's shell profile.
   const reason = /closed|reset|broken pipe|timeout|disconnect/i.test(lastLine(errors)) ? ` (${lastLine(errors)})` : '';
-  return failure('SSH_LOST', `the ssh connection to ${destination} was lost${reason}`, 'run the check again');
+  return failure('SSH_LOST', `the ssh connection to ${destination} was lost${reason}`, 'run the command again');
 }
 
 /** Without control characters, because the host may have written it. */

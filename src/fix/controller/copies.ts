@@ -2,6 +2,7 @@
  * Whether one copy of the data has writes that another lacks. IDs, terms and revisions cannot tell: members that start on empty
  * disks get their old IDs again, and soon pass the old revision. So the keys themselves are compared.
  */
+import { maxOf } from '../../base/extremes.ts';
 import { sum } from '../../base/sum.ts';
 import { writesIn } from '../../checks/directories/logs.ts';
 import { revisionBump } from '../restore-commands.ts';
@@ -63,7 +64,13 @@ function unprovenKeys(copy: Copy, survivor: Copy): Loss | null {
     if (copy.isComplete && own.modRevision > after && own.modRevision <= upTo) lost++;
     else if (own.createRevision > shared && !own.hasLease) doubtful++;
   }
+  if (hasLastEntry(survivor, copy)) doubtful = 0;
   return lost + doubtful === 0 ? null : { keys: lost + doubtful, isCertain: lost > 0 || !seemsReplica(copy, survivor) };
+}
+
+function hasLastEntry({ entries }: Copy, copy: Copy): boolean {
+  const index = maxOf([...copy.entries.keys()], 0);
+  return entries.has(index) && entries.get(index) === copy.entries.get(index);
 }
 
 /** Identifies one put of a key. */

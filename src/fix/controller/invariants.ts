@@ -102,7 +102,9 @@ function keepsWorkingQuorum({ step, plan, state, pending }: Subject): Refusal | 
   // Such a member crashes when it next touches its directory, which takes at most 30 s.
   const unlinked = host.isUnlinked ? [] : state.hosts.filter((each) => each.isUnlinked && each.quorum === quorum);
   const voters = votersOf(quorum, state, unlinked);
-  const ids = [plan.formerIds.get(host.host), memberIdOn(host)].flatMap((id) => id ?? []);
+  const ids = [plan.formerIds.get(host.host), host.service === 'stopped' ? null : memberIdOn(host)].flatMap(
+    (id) => id ?? [],
+  );
   if (ids.every((id) => keepsQuorum(voters, { do: 'stop', id }))) return null;
   if (unlinked.length > 0)
     return {

@@ -44,13 +44,15 @@ export async function reconcile(plan: Plan, world: World, waitMsMax: number): Pr
     attempts.push({ step, state });
     return world.perform(step, plan, state);
   };
+  // A removal that has failed has left the stop before it reversible.
+  const last = () => attempts.findLast(({ step }) => step.do !== 'remove' || done.includes(step));
   const end = await takeSteps(plan, { ...world, perform }, waitMsMax, done).catch(async (thrown: unknown) => {
-    await restartStopped(plan, world, attempts.at(-1));
+    await restartStopped(plan, world, last());
     throw thrown;
   });
   if (typeof end === 'string') return { end, done };
   // The restart may have brought back the quorum that the remedy is about.
-  const isOutdated = (await restartStopped(plan, world, attempts.at(-1))) && end.awaits === 'election';
+  const isOutdated = (await restartStopped(plan, world, last())) && end.awaits === 'election';
   return { end: isOutdated ? { ...end, remedy: text.restartedRemedy(plan) } : end, done };
 }
 

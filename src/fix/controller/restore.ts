@@ -36,8 +36,10 @@ export function planRestore(
   const { discards, risks } = lossesOf(invocation, source, state);
   const [labels, saved] = [omitted.map(labelOf), source.data.members.map(labelOf)];
   const { foreign, foreignRemedy, omittedRemedy, keepStopped } = text.restore;
+  const earlier = hosts.flatMap(({ hasOmitted, installedId }) => (hasOmitted ? installedId : []));
+  const word = earlier.length === 0 ? 'data-loss' : lossWord([], [earlier[0], labels.toSorted()]);
   if (omitted.length > 0)
-    risks.unshift({ word: 'data-loss', reason: text.restore.omitted({ labels }), remedy: omittedRemedy({ labels }) });
+    risks.unshift({ word, reason: text.restore.omitted({ labels }), remedy: omittedRemedy({ labels, word }) });
   const v2 = hosts.filter(({ servesV2 }) => servesV2);
   if (v2.length > 0) risks.unshift({ word: v2Word, reason: text.restore.v2({ v2 }), remedy: text.restore.v2Remedy });
   if (source.isForeign)
@@ -95,7 +97,10 @@ function isRollback({ isFile, isForeign, data }: Source, hosts: readonly HostSta
   const { quorum } = hosts[0]!;
   // Staged data shows an unfinished restore even if a repair of another etcd on that host has taken its journal.
   if (!isFile || !quorum?.data?.keys.size || hosts.some(({ stagedId }) => stagedId !== null)) return false;
-  return isHealthy(quorum, hosts) && (isForeign || isContinuedBy(data, quorum.data));
+  return (
+    isHealthy(quorum, hosts) &&
+    (isForeign || (isContinuedBy(data, quorum.data) && !lossOf(data, quorum.data)?.isCertain))
+  );
 }
 
 function isHealthy(quorum: Quorum, hosts: readonly HostState[]): boolean {

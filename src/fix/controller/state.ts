@@ -38,6 +38,8 @@ export interface HostState extends NamedMember {
   /** The restore whose data waits next to the old data, and the one whose data is in place. */
   readonly stagedId: string | null;
   readonly installedId: string | null;
+  /** That restore left members out, so the shell history may have its `--confirm data-loss`. */
+  readonly hasOmitted: boolean;
   /** What the latest restore moved aside. Only an undo reads it. */
   readonly kept: { readonly id: string; readonly data: Copy } | null;
   /** systemd has the temporary drop-in with which a member joins. */
@@ -91,6 +93,8 @@ export interface Copy {
   /** The `putOf` of the puts that it still has. Within `historySpan`, that is all of them. */
   readonly history: ReadonlySet<number>;
   readonly historySpan: { readonly after: number; readonly upTo: number };
+  /** By Raft index, a hash of each write in its WAL. A write has a unique request ID, and outlasts a compaction there. */
+  readonly entries: ReadonlyMap<number, number>;
   /** The keys that only its WAL deletes. */
   readonly unappliedDeletions: ReadonlySet<number>;
   /** False if it is corrupt, and `keys` has only those that are left. */

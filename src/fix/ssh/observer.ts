@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { systemCodeOf, systemReason } from '../../base/failure.ts';
 import { parseJournal } from '../../collect/repair-journal.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { lossOf } from '../controller/copies.ts';
 import type { Copy, HostState, Member, Quorum, State } from '../controller/state.ts';
 import { refused } from '../procedure.ts';
 import { writeAtomically } from '../saved-copy.ts';
@@ -120,27 +121,36 @@ export class Observer {
       ...{ hasFiles: facts.created !== '', created: facts.created },
       data: isRenewed || isServing ? served : await read(),
       ...{ stagedId: facts.stagedId || null, installedId: facts.installedId || null },
+      hasOmitted: Number(facts.omittedCount) > 0,
       kept: readsKept ? { id: facts.keptId, data: await this.#movedAside(installation, facts.keptId) } : null,
       journal: parseJournal(facts.journal),
     };
   }
 
+  /** What an unfinished repair has moved aside may have become the last copy. A learner that never caught up must not hide it. */
   async #dataOn(installation: Installation, facts: Facts): Promise<Copy | null> {
-    const { host, dataDirectory } = installation;
-    if (facts.created) {
-      const copy = await this.#copy(host, host, facts.stamp, (file) => readDirectory(host, dataDirectory, file));
-      // A corrupt database hides its revision, but clients have seen at least that of the last restore.
-      return { ...copy, revision: Math.max(copy.revision, Number(facts.restoredRevision) || 0) };
+    let best = facts.created ? await this.#inPlace(installation, facts) : null;
+    const ids = facts.installedId ? [] : (facts.movedIds.match(/\d+/g) ?? []);
+    for (const id of ids.toReversed()) {
+      const moved = await this.#movedAside(installation, id, best === null);
+      if (best === null || (lossOf(moved, best) !== null && (best.keys.size === 0 || lossOf(best, moved) === null)))
+        best = moved;
     }
-    // What an unfinished repair has moved aside may have become the last copy.
-    return facts.movedId ? this.#movedAside(installation, facts.movedId) : null;
+    return best;
   }
 
-  async #movedAside({ host, dataDirectory }: Installation, id: string): Promise<Copy> {
+  async #inPlace({ host, dataDirectory }: Installation, facts: Facts): Promise<Copy> {
+    const copy = await this.#copy(host, host, facts.stamp, (file) => readDirectory(host, dataDirectory, file));
+    // A corrupt database hides its revision, but clients have seen at least that of the last restore.
+    return { ...copy, revision: Math.max(copy.revision, Number(facts.restoredRevision) || 0) };
+  }
+
+  /** `wasInPlace`: no other data has been there since. The move has changed no file, so a copy from before it is still valid. */
+  async #movedAside({ host, dataDirectory }: Installation, id: string, wasInPlace = false): Promise<Copy> {
     const path = `${dataDirectory}/before-${id}`;
-    // The move has changed no file, so a copy from before it is still valid.
-    const known = this.#isFirst ? undefined : this.#copies.get(host)?.copy;
-    const copy = known ?? (await this.#copy(`${host}:${path}`, host, id, (file) => readDirectory(host, path, file)));
+    const key = `${host}:${path}`;
+    const known = wasInPlace && !this.#copies.has(key) ? this.#copies.get(host)?.copy : undefined;
+    const copy = known ?? (await this.#copy(key, host, id, (file) => readDirectory(host, path, file)));
     return { ...copy, directory: null };
   }
 

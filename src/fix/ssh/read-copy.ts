@@ -16,6 +16,7 @@ import { gatherDirectories } from '../../collect/directories.ts';
 import { download } from '../../collect/ssh/transfer.ts';
 import { keyText } from '../../salvage/records.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { readWholeLog } from '../../wal/whole-log.ts';
 import { putOf } from '../controller/copies.ts';
 import type { Copy, KeyState } from '../controller/state.ts';
 import { refused } from '../procedure.ts';
@@ -43,6 +44,7 @@ export function readSnapshotFile(file: string, isWanted?: (key: Uint8Array) => b
     return {
       ...{ file, keys, revision, committedRevision: revision, term: 0, index: appliedIndexIn(database) },
       ...{ history, historySpan: { after, upTo: Infinity }, unappliedDeletions: new Set<number>() },
+      entries: new Map<number, number>(),
       ...{ clusterId: null, log: null, members: savedMembersIn(database), isComplete: true, directory: null },
     };
   });
@@ -73,6 +75,7 @@ export async function readDirectory(host: string, path: string, file: string): P
     const stored = database && (await readSnapshotFile(join(local, 'member/snap/db')).catch(() => null));
     return { ...salvaged, ...(stored && withHistory(salvaged, stored)), isComplete: isComplete(result) };
   });
+  const entries = log === null ? copy.entries : await entriesIn(join(local, 'member/wal'));
   await rm(local, { recursive: true });
   // An incomplete salvage invents revisions for the writes that it finds only in the WAL.
   const puts = [...copy.keys.values()].map(({ modRevision }) => modRevision);
@@ -85,7 +88,25 @@ export async function readDirectory(host: string, path: string, file: string): P
     ...member,
   }));
   const committedRevision = Math.max(revision - uncommitted, database?.revision ?? 1);
-  return { ...copy, ...lastOf(log), clusterId: log.clusterId, log, directory, members, revision, committedRevision };
+  return {
+    ...copy,
+    ...lastOf(log),
+    clusterId: log.clusterId,
+    log,
+    entries,
+    directory,
+    members,
+    revision,
+    committedRevision,
+  };
+}
+
+async function entriesIn(wal: string): Promise<Copy['entries']> {
+  const entries = new Map<number, number>();
+  const onEntry = (index: number, data: Uint8Array, isWrite: boolean): void =>
+    void (isWrite ? entries.set(index, hashOf(data)) : entries.delete(index));
+  await readWholeLog(wal, { onEntry, skipsUnknownRecords: true });
+  return entries;
 }
 
 /** A salvage keeps no history, but an intact database has it, up to the last entry that it has applied. */

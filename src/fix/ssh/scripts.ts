@@ -2,7 +2,7 @@
  * What `bench fix --ssh` runs on the hosts of kubeadm and systemd. Each script is one `&&` chain that can be repeated after an
  * interruption at any point, and none deletes a member's data. `$DATA` is the data directory:
  *
- *   member            the data of etcd; after a restore, its file `restored` has the ID and the revision
+ *   member            the data of etcd; after a restore, its file `restored` has the ID, the revision and the number of omitted members
  *   restored-ID       the next `member`, which is complete once it has that file
  *   before-ID/member  the data that was moved aside
  *   before-ID/replaced  exists if a replacement moved it
@@ -70,8 +70,7 @@ const anyId = '[0-9]'.repeat(14);
 
 /** Commands that each print one fact about the host, or nothing. They change nothing. */
 export function factsOf({ service }: Installation): Readonly<Record<Fact, string>> {
-  const newestKept = (test: string): string =>
-    `for d in "$DATA"/before-${anyId}; do ${test} && echo "\${d##*-}"; done | tail -n 1`;
+  const keptIds = (test: string): string => `for d in "$DATA"/before-${anyId}; do ${test} && echo "\${d##*-}"; done`;
   return {
     stamp: printStamp,
     modified: 'stat -c %y "$DATA/member"', // changes at every start of etcd
@@ -83,8 +82,9 @@ export function factsOf({ service }: Installation): Readonly<Record<Fact, string
     stagedId: `cut -d' ' -f1 "$DATA"/restored-${anyId}/restored | tail -n 1`,
     installedId: `cut -d' ' -f1 "$DATA/member/restored"`,
     restoredRevision: `cut -sd' ' -f2 "$DATA/member/restored"`,
-    movedId: newestKept('test -d "$d/member" -a -e "$d/latest"'),
-    keptId: newestKept('test -d "$d/member" -a ! -e "$d/replaced"'),
+    omittedCount: `cut -sd' ' -f3 "$DATA/member/restored"`,
+    movedIds: keptIds('test -d "$d/member" -a -e "$d/latest"'),
+    keptId: `${keptIds('test -d "$d/member" -a ! -e "$d/replaced"')} | tail -n 1`,
     journal: `cat ${journalPath}`,
   };
 }
@@ -100,7 +100,8 @@ export type Fact =
   | 'stagedId'
   | 'installedId'
   | 'restoredRevision'
-  | 'movedId'
+  | 'omittedCount'
+  | 'movedIds'
   | 'keptId'
   | 'journal';
 
@@ -166,7 +167,7 @@ export function scriptOf(kind: Step['do'], host: Installation, context: ScriptCo
 
 /** After the upload of the database. The other `files` have a few hundred bytes for each member. */
 export function finishStaging(
-  { id, revision }: RestorePlan,
+  { id, revision, omitted }: RestorePlan,
   files: Readonly<Record<string, Uint8Array>>,
 ): readonly string[] {
   const writes = Object.entries(files).map(
@@ -177,7 +178,7 @@ export function finishStaging(
     'umask 077',
     ...writes,
     'sync -f .',
-    `echo ${id} ${revision} >restored`,
+    `echo ${id} ${revision} ${omitted.length} >restored`,
     'sync -f .',
   ];
 }

@@ -16,7 +16,7 @@ function directoryOf({ isCorrupt, log, members, revision, clusterId, memberId }:
   if (isCorrupt) return { ...common, log: unseen('corrupt'), database: unseen('corrupt') };
   const all = log.map(({ term }) => term);
   const terms = [...new Set(all)].map((term) => ({ term, from: all.indexOf(term) + 1, to: all.lastIndexOf(term) + 1 }));
-  const writes = log.flatMap(({ isWrite }, i) => (isWrite ? { from: i + 1, to: i + 1 } : []));
+  const writes = log.flatMap(({ requestId }, i) => (requestId ? { from: i + 1, to: i + 1 } : []));
   return {
     ...common,
     log: found({ memberId, clusterId, commitIndex: log.length, terms, writes, members: [members, members] }),
@@ -56,6 +56,7 @@ export function copyOf(disk: Disk): Copy {
     ...{
       history: new Set([...puts, ...(earlier ? copyOf(earlier).history : [])]),
       unappliedDeletions: new Set<number>(),
+      entries: new Map(log.flatMap(({ requestId }, i) => (requestId ? [[i + 1, requestId] as const] : []))),
     },
     historySpan: { after: disk.isCorrupt ? 1 : (disk.past?.compactedRevision ?? 0), upTo: Infinity },
   });
@@ -63,7 +64,7 @@ export function copyOf(disk: Disk): Copy {
 }
 
 export function snapshotOf(disk: Disk): Copy {
-  return { ...copyOf(disk), log: null, directory: null };
+  return { ...copyOf(disk), log: null, directory: null, entries: new Map() };
 }
 
 export function observe(model: Hosts, ssh: readonly Host[], renewed: readonly string[]): State {
@@ -89,7 +90,7 @@ export function observe(model: Hosts, ssh: readonly Host[], renewed: readonly st
       ...{ ...named(name), host: name, initialCluster: host.founders.map(named), quorum, journal },
       service: host.isRunning ? 'running' : host.isEnabled ? 'failing' : 'stopped',
       ...{ memberId: quorum && disk!.memberId, hasFiles: disk !== null, isUnlinked: false, hasDropIn: host.joins },
-      ...{ mayDiffer: false, servesV2: false, created: String(disk?.lineage) },
+      ...{ mayDiffer: false, hasOmitted: false, servesV2: false, created: String(disk?.lineage) },
       data: quorum?.data ?? (renewed.includes(name) ? null : own),
       ...{ stagedId: host.staged?.restoredId ?? null, installedId: disk?.restoredId ?? null },
       kept: kept ? { id: kept.id, data: { ...copyOf(kept.disk), directory: null } } : null,

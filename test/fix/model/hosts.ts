@@ -19,7 +19,8 @@ export interface Disk {
   readonly clusterId: string;
   readonly memberId: string;
   readonly members: readonly Member[];
-  readonly log: readonly { readonly term: number; readonly isWrite: boolean }[];
+  /** Only writes have a request ID. */
+  readonly log: readonly { readonly term: number; readonly requestId?: number }[];
   readonly writes: readonly Write[];
   readonly revision: number;
   /** Two keys that are updated in turn. Every cluster gets them first, as from clients that register themselves. */
@@ -74,6 +75,7 @@ export class Hosts {
   readonly #restartsOnFailure: boolean;
   readonly #started = new Set<string>();
   #count = 0;
+  #requests = 0;
 
   constructor(size: number, restartsOnFailure: boolean) {
     const names = Array.from({ length: size }, (_, i) => `h${i + 1}`);
@@ -98,7 +100,7 @@ export class Hosts {
       ...{ owner: name === this.stranger.name ? 'others' : 'us', lineage, writes: [], revision: 1, heartbeat: null },
       ...{ clusterId: `${token}-${founders.join()}`, memberId: `${token}-${name}` },
       members: founders.map((each) => ({ ...named(each), id: `${token}-${each}`, isLearner: false })),
-      log: [{ term: 1, isWrite: false }],
+      log: [{ term: 1 }],
     };
   }
 
@@ -122,7 +124,7 @@ export class Hosts {
       ...leader.disk!,
       past,
       ...change,
-      log: [...leader.disk!.log, { term, isWrite: 'writes' in change }],
+      log: [...leader.disk!.log, { term, ...('writes' in change && { requestId: ++this.#requests }) }],
     };
     for (const follower of followers) this.#replicate(leader, follower);
   }
