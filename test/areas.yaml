@@ -145,7 +145,7 @@ areas:
     tests:
       - hosts/mistakes
   ssh-setups:
-    etcd: [3.7.4]
+    etcd: [3.7.4, 3.5.36]
     tests:
       - hosts/setups
   replay-37:

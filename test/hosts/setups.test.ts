@@ -1,7 +1,7 @@
 /** `bench fix --ssh` on hosts that an operator has already worked on by hand, or that are set up in an unusual way. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
-import { etcd35, etcd37 } from '../tools/releases.ts';
+import { etcd35Late, etcd37 } from '../tools/releases.ts';
 import { members, on, useLab } from './lab.ts';
 import {
   confirmationIn,
@@ -88,7 +88,7 @@ it('tells keys that a reverted quorum never had from keys that it has deleted', 
   etcdctl('h2', `compact ${/"Revision" : (\d+)/.exec(etcdctl('h2', 'get key -w fields'))![1]} --physical`);
   expect(await refused('replace h1')).toContain('h1 may have writes');
   run(['h2'], 'kill', 'wipe');
-  expect(await refused('restore')).toContain('--from MEMBER');
+  expect(await refused('restore')).toContain('h1 may have writes that the data of h3 lacks');
 });
 
 it('replaces a serving member with one corrupt value, but asks if most of its values differ', async () => {
@@ -109,7 +109,7 @@ it('replaces a serving member with one corrupt value, but asks if most of its va
 });
 
 it('asks before it drops the keys of the v2 API', async () => {
-  await install(members, { binary: etcd35.etcd });
+  await install(members, { binary: etcd35Late.etcd });
   configure('$a ETCD_ENABLE_V2=true');
   run(['h2'], 'kill', 'start');
   await untilServing();
