@@ -106,3 +106,11 @@ it('asks about a missing key only if the survivor has compacted every proof that
   expect(lossOf(after('a=1 b=1 c=1'), compacted(after('a=1 b=1 c=1 b c=2')))).toBeNull();
   expect(lossOf(after('a=1 b=1'), compacted(after('a=1 b=1 b')))).toEqual({ keys: 1, isCertain: false });
 });
+
+it('takes a missing key with a lease for expired in a replica, but not in a restored cluster', () => {
+  const [older, newer] = [after('a=1'), after('a=1 b=1')];
+  const leased = { ...newer, keys: new Map([...newer.keys].map(([name, key]) => [name, { ...key, hasLease: true }])) };
+  const compacted = { ...older, revision: 9, historySpan: { after: 9, upTo: Infinity } };
+  expect(lossOf(leased, compacted)).toBeNull();
+  expect(lossOf(leased, after('a=2', restored(older)))).toEqual({ keys: 1, isCertain: true });
+});

@@ -163,8 +163,8 @@ it('does not restore a second time after a crash in the final check', async () =
   expect(values()).toBe('newest');
 });
 
-it('does not count on a member whose files have been deleted', async () => {
-  run(['h2'], 'wipe');
+it.for(['member', 'member/wal'])('does not count on a member whose %s has been deleted', async (path) => {
+  on('h2', `rm -r ${data}/${path}`);
   expect(await refused('replace h1')).toMatch(/replace h2 .* first|h2 is down/);
 });
 

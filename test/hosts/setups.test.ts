@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { etcd35Late, etcd37 } from '../tools/releases.ts';
-import { members, on, useLab } from './lab.ts';
+import { change, members, on, useLab } from './lab.ts';
 import {
   confirmationIn,
   data,
@@ -114,6 +114,15 @@ it('asks before it drops the keys of the v2 API', async () => {
   run(['h2'], 'kill', 'start');
   await untilServing();
   expect(await refused('restore backup.db')).toContain('--confirm v2-data');
+});
+
+it('sees --force-new-cluster in the environment of systemd', async () => {
+  change(
+    'h1',
+    'systemctl set-environment ETCD_FORCE_NEW_CLUSTER=true',
+    'systemctl unset-environment ETCD_FORCE_NEW_CLUSTER',
+  );
+  expect(await refused('replace h1')).toContain('remove that flag');
 });
 
 it('does not take a new host for the member whose name it has', async () => {

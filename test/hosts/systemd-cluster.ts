@@ -26,7 +26,7 @@ function unitOf(host: string, hosts: readonly string[], binary: string) {
   const settings = Object.entries({
     name: host,
     'data-dir': data,
-    'listen-client-urls': url(host, 2379),
+    'listen-client-urls': `${url(host, 2379)},http://127.0.0.1:2379`,
     'advertise-client-urls': url(host, 2379),
     'listen-peer-urls': url(host, 2380),
     'initial-advertise-peer-urls': url(host, 2380),

@@ -31,7 +31,7 @@ severalEtcds: '{host} has several etcds, with the client ports {ports}'
 severalEtcdsRemedy: choose one with --etcd-port PORT
 pending:
   forced: etcd on {host} is configured with --force-new-cluster, so its next start would drop all other members
-  forcedRemedy: remove that flag, and run this again
+  forcedRemedy: remove that flag (also see "systemctl show-environment"), and run this again
   flag: --{flag} has changed in the configuration of etcd on {host} since it started
   database: etcd on {host} runs on another database than the one in {dataDirectory}, from which it would restart
   revert: revert that change, and run this again

@@ -58,14 +58,16 @@ function unprovenKeys(copy: Copy, survivor: Copy): Loss | null {
     if (survivor.history.has(putOf(name, own))) shared = Math.max(shared, own.modRevision);
     if (survivor.keys.get(name)?.createRevision === own.createRevision) shared = Math.max(shared, own.createRevision);
   }
+  // In a replica, a missing key with a lease has most likely expired.
+  const isReplica = seemsReplica(copy, survivor);
   let [lost, doubtful] = [0, 0];
   for (const [name, own] of copy.keys) {
     if (own.modRevision > last || survivor.history.has(putOf(name, own))) continue;
     if (copy.isComplete && own.modRevision > after && own.modRevision <= upTo) lost++;
-    else if (own.createRevision > shared && !own.hasLease) doubtful++;
+    else if (own.createRevision > shared && !(own.hasLease && isReplica)) doubtful++;
   }
   if (hasLastEntry(survivor, copy)) doubtful = 0;
-  return lost + doubtful === 0 ? null : { keys: lost + doubtful, isCertain: lost > 0 || !seemsReplica(copy, survivor) };
+  return lost + doubtful === 0 ? null : { keys: lost + doubtful, isCertain: lost > 0 || !isReplica };
 }
 
 function hasLastEntry({ entries }: Copy, copy: Copy): boolean {

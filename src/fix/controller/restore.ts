@@ -1,7 +1,7 @@
 /** A restore: copy the data of a new cluster to all hosts, stop them, put it in place, and start them. */
 import { maxOf } from '../../base/extremes.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { fingerprintOf, isContinuedBy, lossOf, revisionAfterRestore, sharesHistory } from './copies.ts';
+import { fingerprintOf, isContinuedBy, isSameCluster, lossOf, revisionAfterRestore, sharesHistory } from './copies.ts';
 import { mixedClusters, reachableMembers } from './invariants.ts';
 import { describeLosses, type Losing } from './losses.ts';
 import { omittedMembers } from './membership.ts';
@@ -97,14 +97,13 @@ function isRollback({ isFile, isForeign, data }: Source, hosts: readonly HostSta
   const { quorum } = hosts[0]!;
   // Staged data shows an unfinished restore even if a repair of another etcd on that host has taken its journal.
   if (!isFile || !quorum?.data?.keys.size || hosts.some(({ stagedId }) => stagedId !== null)) return false;
-  return (
-    isHealthy(quorum, hosts) &&
-    (isForeign || (isContinuedBy(data, quorum.data) && !lossOf(data, quorum.data)?.isCertain))
-  );
+  const isOwnPast =
+    isContinuedBy(data, quorum.data) && (isSameCluster(data, quorum.data) || !lossOf(data, quorum.data));
+  return isHealthy(quorum, hosts) && (isForeign || isOwnPast);
 }
 
 function isHealthy(quorum: Quorum, hosts: readonly HostState[]): boolean {
-  const isComplete = quorum.serving.length === quorum.members.length;
+  const isComplete = quorum.members.every(({ id }) => quorum.serving.includes(id));
   return isComplete && quorum.alarm === null && hosts.every((host) => host.quorum === quorum && !host.mayDiffer);
 }
 

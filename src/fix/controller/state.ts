@@ -31,7 +31,7 @@ export interface HostState extends NamedMember {
   readonly hasFiles: boolean;
   /** Identifies that directory. A member that starts on an empty disk gets its old IDs, but not this. */
   readonly created: string;
-  /** etcd still runs on a database that was deleted, so a stop destroys its data. */
+  /** etcd still runs on a database or WAL that was deleted, so a stop destroys its data. */
   readonly isUnlinked: boolean;
   /** Null if it has none, or if this run has put it there. */
   readonly data: Copy | null;

@@ -5,6 +5,7 @@ import { basename, dirname } from 'node:path/posix';
 import { messageOf, systemCodeOf } from '../../base/failure.ts';
 import { shellLine } from '../../base/shell-line.ts';
 import { isNode, printDataDirectory } from '../../checks/repairs/distributions/kubeadm.ts';
+import { forcesNewCluster } from '../../checks/repairs/distributions/systemd.ts';
 import { configuredMembers, type LocalMember } from '../../collect/local/local-members.ts';
 import { isKnown, isOn, listOf, settingOf, valueOf } from '../../collect/settings.ts';
 import type { Site } from '../../collect/ssh/sites.ts';
@@ -141,7 +142,8 @@ export class RepairHosts {
     const file = installation.service?.unit ?? 'etcd.yaml';
     const configured = etcd.pid === null ? [] : await configuredMembers(etcd.host);
     const { settings: next } = configured.find(({ launch }) => basename(launch.file) === file) ?? etcd;
-    if (isOn(next, 'force-new-cluster'))
+    const { host, service } = installation;
+    if (isOn(next, 'force-new-cluster') || (service && (await this.#try(host, [forcesNewCluster(service)])).isDone))
       return { reason: text.pending.forced(installation), remedy: text.pending.forcedRemedy };
     const flag = identityFlags.find(
       (name) => isKnown(next, name) && valueOf(next, name) !== valueOf(etcd.settings, name),
@@ -151,7 +153,7 @@ export class RepairHosts {
       return { reason: text.pending.flag({ ...installation, flag }), remedy };
     }
     if (etcd.database === null) return null;
-    const { isDone } = await this.#try(installation.host, withData(installation, [hasNoOtherDatabase(etcd.database)]));
+    const { isDone } = await this.#try(host, withData(installation, [hasNoOtherDatabase(etcd.database)]));
     return isDone ? null : { reason: text.pending.database(installation), remedy: text.pending.revert };
   }
 

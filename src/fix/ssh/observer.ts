@@ -103,7 +103,7 @@ export class Observer {
     const isServing = cluster !== undefined;
     const mayDiffer = isServing && !isRenewed && this.#inconsistent.includes(servingOn(cluster, installation)!.id);
     const served = mayDiffer ? await this.#servedBy(servingOn(cluster, installation)!, cluster, 'own') : null;
-    const server = facts.hasDatabase || isRenewed ? undefined : this.#options.survey.serverOn(installation.host);
+    const server = facts.hasDatabaseAndWal || isRenewed ? undefined : this.#options.survey.serverOn(installation.host);
     const unlinkedRevision = (await server?.revision()) ?? null;
     const isUp = isServing || facts.isLocked !== '' || unlinkedRevision !== null;
     const read = (): Promise<Copy | null> =>

@@ -75,7 +75,7 @@ export function factsOf({ service }: Installation): Readonly<Record<Fact, string
     stamp: printStamp,
     modified: 'stat -c %y "$DATA/member"', // changes at every start of etcd
     created: `stat -c '%i %w' "$DATA/member"`,
-    hasDatabase: 'test -e "$DATA/member/snap/db" && echo yes',
+    hasDatabaseAndWal: 'ls "$DATA/member/snap/db" "$DATA"/member/wal/*.wal >/dev/null && echo yes',
     isLocked: `test -e "$DATA/member/snap/db" && { flock -n "$DATA/member/snap/db" true; test $? = 1; } && echo yes`,
     isStopped: `${service ? systemd.isStopped(service) : kubeadm.isStopped} >/dev/null && echo yes`,
     hasDropIn: service ? `${systemd.hasDropIn(service)} && echo yes` : ':',
@@ -93,7 +93,7 @@ export type Fact =
   | 'stamp'
   | 'modified'
   | 'created'
-  | 'hasDatabase'
+  | 'hasDatabaseAndWal'
   | 'isLocked'
   | 'isStopped'
   | 'hasDropIn'

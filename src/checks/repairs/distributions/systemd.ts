@@ -30,6 +30,12 @@ export function isEditable(service: Service): readonly string[] {
   ];
 }
 
+/** Whether systemd would pass `--force-new-cluster`. `systemctl set-environment` and `edit --runtime` change none of the usual files. */
+export function forcesNewCluster(service: Service): string {
+  const print = `{ systemctl show-environment; ${systemctl(service, 'show', '-p', 'Environment', '-p', 'ExecStart')}; }`;
+  return `${print} | grep -qiE 'force.new.cluster([^=]|=[1t]|$)'`;
+}
+
 export function stop(service: Service): readonly string[] {
   return [systemctl(service, 'stop'), etcdHasStopped('$DATA', 60)];
 }
