@@ -232,9 +232,11 @@ export class Hosts {
       if (entry === undefined) continue;
       // etcd asks only the first peer that responds. It then starts with its old ID, and panics or catches up.
       if (hasUnawarePeer && !host.joins) this.isUnpredictable = true;
-      if (this.#started.has(`${disk!.lineage} ${entry.id}`)) return null;
+      // A founder looks for the ID that it derives, which a restore or a replacement has changed.
+      const isRecognized = host.joins || entry.id === `first-${host.name}`;
+      if (isRecognized && this.#started.has(`${disk!.lineage} ${entry.id}`)) return null;
       if (host.joins) return { ...disk!, memberId: entry.id, restoredId: undefined };
-      if (entry.id === `first-${host.name}`) return this.found(host.name, host.founders, 'first', disk!.lineage);
+      if (isRecognized) return this.found(host.name, host.founders, 'first', disk!.lineage);
     }
     return host.joins
       ? null
