@@ -93,6 +93,8 @@ function targetFor(evidence: ClusterEvidence, wanted: string, peerUrls: readonly
 function findMember({ members }: ClusterEvidence, wanted: string, peerUrls: readonly string[]): MemberEvidence | null {
   const named = members.filter(({ name, ownName, id }) => [name, ownName, id].includes(wanted));
   const [found, other] = members.filter((each) => hasOneOf(each, [wanted, ...peerUrls]));
+  if (found?.clientUrls.length && named.length > 0 && !named.includes(found))
+    throw refused(text.otherUrl({ wanted, found }), text.otherUrlRemedy({ wanted }));
   if (found !== undefined && other === undefined) return found;
   const ids = named.map(({ id, peerUrls: [url] }) => `${id} (${url ?? ''})`);
   if (ids.length > 1) throw refused(text.ambiguous({ count: ids.length, wanted }), text.ambiguousRemedy({ ids }));

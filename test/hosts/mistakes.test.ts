@@ -190,7 +190,7 @@ it('undoes a restore although a compaction has left a doubt about a member that 
   await interrupted(rollback, /stopped h1/);
   expect(await done('undo')).toContain('restarted h1 and h2');
   await untilServing(['h1', 'h2']);
-  await done(rollback);
+  await done(`restore backup.db ${confirmationIn(await refused(rollback))}`);
   await done('undo');
   expect(values()).toBe('newest');
 });
@@ -220,4 +220,13 @@ it('does not take the confirmation of an earlier outage for the members that are
   await expectExit(0, fix('replace h2 h3 --yes').ended);
   run(['h2', 'h3'], 'kill');
   await done(`restore ${confirmationIn(await refused('restore --confirm data-loss', ['h1']))}`, ['h1']);
+});
+
+it('remembers across a restore that the last write was a deletion', async () => {
+  for (const words of ['put token x', 'snapshot save backup.db', 'del token']) etcdctl('h1', words);
+  await sleep(500); // for the commit index to reach the WAL
+  run(['h2', 'h3'], 'kill', 'wipe');
+  await done('restore');
+  run(['h2', 'h3'], 'kill');
+  expect(await refused('restore backup.db')).toContain('writes that backup.db lacks');
 });

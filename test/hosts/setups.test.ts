@@ -203,6 +203,7 @@ it('names an outdated peer URL, instead of calling its member a stranger', async
 });
 
 it('takes neither a stopped host of another cluster, nor a running member whose host is not named', async () => {
+  expect(await refused(`replace h2=${url('h3', 2380)}`)).toContain('belongs to h3, not to h2');
   expect(await refused('replace h3', ['h1', 'h2'])).toContain('add its host to --ssh');
   await install(['h4']);
   run(['h3', 'h4'], 'kill');

@@ -12,6 +12,8 @@ twice: '{member} is named twice'
 twiceRemedy: name each member only once
 moved: '{member} is running at {actual}, not at {peerUrls}'
 movedRemedy: 'to move it, stop etcd there first; to replace it in place, give only its ID: {id}; if another member called {name} has already been removed, run "etcdctl member add --learner" first'
+otherUrl: that peer URL belongs to {found}, not to {wanted}
+otherUrlRemedy: correct the URL, or leave it out to replace {wanted} at its present address
 unknown: 'no member is called "{wanted}": the cluster has {members}'
 unknownRemedy: 'if it has already been removed, add its peer URL: {wanted}=http://10.0.0.5:2380'
 ambiguous: '{count} members are called {wanted}'

@@ -158,8 +158,8 @@ function isUnwritten({ revision }: Copy): boolean {
   return revision % revisionBump === 0;
 }
 
-function lastWriteOf(copy: Copy): number {
-  return isUnwritten(copy) ? lastPutOf(copy) : copy.revision;
+export function lastWriteOf(copy: Copy): number {
+  return isUnwritten(copy) ? Math.max(lastPutOf(copy), copy.sourceRevision ?? 0) : copy.revision;
 }
 
 function lastPutOf({ keys }: Copy): number {

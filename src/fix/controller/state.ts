@@ -29,7 +29,7 @@ export interface HostState extends NamedMember {
   readonly mayDiffer: boolean;
   /** The data directory has a `member` directory. */
   readonly hasFiles: boolean;
-  /** Identifies that directory. A member that starts on an empty disk gets its old IDs, but not this. */
+  /** Identifies that directory, which IDs do not. For a serving member, it also changes with a restart or an abandoned repair. */
   readonly created: string;
   /** etcd still runs on a database or WAL that was deleted, so a stop destroys its data. */
   readonly isUnlinked: boolean;
@@ -85,6 +85,8 @@ export interface Copy {
   readonly revision: number;
   /** Later revisions are from Raft entries that may never have been committed. */
   readonly committedRevision: number;
+  /** The last write of the data that it was restored from, if that is known. It may have been a deletion. */
+  readonly sourceRevision?: number;
   /** Of its last Raft entry. The term is 0 without a WAL, and infinite for a serving cluster. */
   readonly term: number;
   readonly index: number;

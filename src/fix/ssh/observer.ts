@@ -85,7 +85,11 @@ export class Observer {
       const at = this.#clusters.findIndex((cluster) => servingOn(cluster, host));
       const [cluster, quorum] = [this.#clusters[at], quorums[at]];
       if (!cluster || !quorum) return host;
-      const common = quorum.data && { ...quorum.data, revision: Math.max(quorum.data.revision, cluster.revision) };
+      const common = quorum.data && {
+        ...quorum.data,
+        revision: Math.max(quorum.data.revision, cluster.revision),
+        sourceRevision: Number(this.#facts.get(host.host)!.sourceRevision) || 0,
+      };
       return { ...host, memberId: servingOn(cluster, host)!.id, quorum, data: host.mayDiffer ? host.data : common };
     });
     const named = states.flatMap((host) => [
@@ -118,7 +122,7 @@ export class Observer {
       service: facts.isStopped ? (isUp ? 'stopping' : 'stopped') : isUp ? 'running' : 'failing',
       isUnlinked: unlinkedRevision !== null,
       ...{ memberId: null, quorum: null, mayDiffer, hasDropIn: facts.hasDropIn !== '' },
-      ...{ hasFiles: facts.created !== '', created: facts.created },
+      ...{ hasFiles: facts.created !== '', created: facts.created + (isServing ? facts.touched : '') },
       data: isRenewed || isServing ? served : await read(),
       ...{ stagedId: facts.stagedId || null, installedId: facts.installedId || null },
       hasOmitted: Number(facts.omittedCount) > 0,
@@ -142,7 +146,11 @@ export class Observer {
   async #inPlace({ host, dataDirectory }: Installation, facts: Facts): Promise<Copy> {
     const copy = await this.#copy(host, host, facts.stamp, (file) => readDirectory(host, dataDirectory, file));
     // A corrupt database hides its revision, but clients have seen at least that of the last restore.
-    return { ...copy, revision: Math.max(copy.revision, Number(facts.restoredRevision) || 0) };
+    return {
+      ...copy,
+      revision: Math.max(copy.revision, Number(facts.restoredRevision) || 0),
+      sourceRevision: Number(facts.sourceRevision) || 0,
+    };
   }
 
   /** `wasInPlace`: no other data has been there since. The move has changed no file, so a copy from before it is still valid. */

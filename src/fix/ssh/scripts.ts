@@ -2,7 +2,8 @@
  * What `bench fix --ssh` runs on the hosts of kubeadm and systemd. Each script is one `&&` chain that can be repeated after an
  * interruption at any point, and none deletes a member's data. `$DATA` is the data directory:
  *
- *   member            the data of etcd; after a restore, its file `restored` has the ID, the revision and the number of omitted members
+ *   member            the data of etcd; after a restore, its file `restored` has the ID, the revision, the number of
+ *                     omitted members and the last write of the source
  *   restored-ID       the next `member`, which is complete once it has that file
  *   before-ID/member  the data that was moved aside
  *   before-ID/replaced  exists if a replacement moved it
@@ -15,6 +16,7 @@ import { etcdHasStopped } from '../../checks/repairs/host-commands.ts';
 import { clusterList } from '../../checks/repairs/initial-cluster.ts';
 import type { NamedMember } from '../../checks/repairs/repair.ts';
 import { formatJournal, type Journal, journalPath } from '../../collect/repair-journal.ts';
+import { lastWriteOf } from '../controller/copies.ts';
 import type { RestorePlan, Step } from '../controller/plan.ts';
 import { labelOf, sharesUrl } from '../controller/state.ts';
 
@@ -74,6 +76,7 @@ export function factsOf({ service }: Installation): Readonly<Record<Fact, string
   return {
     stamp: printStamp,
     modified: 'stat -c %y "$DATA/member"', // changes at every start of etcd
+    touched: 'stat -c %y "$DATA"', // also changes when a restore stages its data
     created: `stat -c '%i %w' "$DATA/member"`,
     hasDatabaseAndWal: 'ls "$DATA/member/snap/db" "$DATA"/member/wal/*.wal >/dev/null && echo yes',
     isLocked: `test -e "$DATA/member/snap/db" && { flock -n "$DATA/member/snap/db" true; test $? = 1; } && echo yes`,
@@ -82,6 +85,7 @@ export function factsOf({ service }: Installation): Readonly<Record<Fact, string
     stagedId: `cut -d' ' -f1 "$DATA"/restored-${anyId}/restored | tail -n 1`,
     installedId: `cut -d' ' -f1 "$DATA/member/restored"`,
     restoredRevision: `cut -sd' ' -f2 "$DATA/member/restored"`,
+    sourceRevision: `cut -sd' ' -f4 "$DATA/member/restored"`,
     omittedCount: `cut -sd' ' -f3 "$DATA/member/restored"`,
     movedIds: keptIds('test -d "$d/member" -a -e "$d/latest"'),
     keptId: `${keptIds('test -d "$d/member" -a ! -e "$d/replaced"')} | tail -n 1`,
@@ -92,6 +96,7 @@ export function factsOf({ service }: Installation): Readonly<Record<Fact, string
 export type Fact =
   | 'stamp'
   | 'modified'
+  | 'touched'
   | 'created'
   | 'hasDatabaseAndWal'
   | 'isLocked'
@@ -100,6 +105,7 @@ export type Fact =
   | 'stagedId'
   | 'installedId'
   | 'restoredRevision'
+  | 'sourceRevision'
   | 'omittedCount'
   | 'movedIds'
   | 'keptId'
@@ -167,7 +173,7 @@ export function scriptOf(kind: Step['do'], host: Installation, context: ScriptCo
 
 /** After the upload of the database. The other `files` have a few hundred bytes for each member. */
 export function finishStaging(
-  { id, revision, omitted }: RestorePlan,
+  { id, revision, omitted, source }: RestorePlan,
   files: Readonly<Record<string, Uint8Array>>,
 ): readonly string[] {
   const writes = Object.entries(files).map(
@@ -178,7 +184,7 @@ export function finishStaging(
     'umask 077',
     ...writes,
     'sync -f .',
-    `echo ${id} ${revision} ${omitted.length} >restored`,
+    `echo ${id} ${revision} ${omitted.length} ${lastWriteOf(source!)} >restored`,
     'sync -f .',
   ];
 }
