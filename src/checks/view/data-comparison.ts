@@ -47,7 +47,7 @@ function hasNoOwnKeys(
   return isCompared && side !== undefined && side.own === 0 && (side.keys === 0 || shared > 0);
 }
 
-/** It has had more writes from no more Raft entries. They may be deletions, which leave no key to find. */
+/** A higher revision without a higher applied index means extra writes. They may be deletions, which leave no key to find. */
 function isAhead({ status: { value: own } }: MemberEvidence, { status: { value: other } }: MemberEvidence): boolean {
   return own !== null && other !== null && own.revision > other.revision && own.appliedIndex <= other.appliedIndex;
 }

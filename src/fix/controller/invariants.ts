@@ -99,7 +99,7 @@ function keepsWorkingQuorum({ step, plan, state, pending }: Subject): Refusal | 
   if (rival) return { reason: text.replace.rival({ member: rival }), remedy: text.replace.rivalRemedy(plan) };
   // The first two only prepare the stop, and a reset may restart the member.
   if (!['save', 'move-leader', 'stop', 'remove', 'reset-unit'].includes(step.do)) return null;
-  // Such a member crashes when it next touches its directory, which takes at most 30 s.
+  // A member whose files were deleted crashes at its next WAL purge, which etcd runs every 30 s.
   const unlinked = host.isUnlinked ? [] : state.hosts.filter((each) => each.isUnlinked && each.quorum === quorum);
   const voters = votersOf(quorum, state, unlinked);
   const ids = [plan.formerIds.get(host.host), host.service === 'stopped' ? null : memberIdOn(host)].flatMap(
@@ -116,10 +116,10 @@ function keepsWorkingQuorum({ step, plan, state, pending }: Subject): Refusal | 
   return { reason: text.replace.needed({ member: host, absent }), remedy, awaits: 'election' };
 }
 
-function votersOf({ members, serving }: Quorum, { hosts }: State, doomed: readonly HostState[]): readonly Voter[] {
+function votersOf({ members, serving }: Quorum, { hosts }: State, unlinked: readonly HostState[]): readonly Voter[] {
   return members.flatMap((member): Voter[] => {
     const isDown = hosts.some((host) => lists([member], host) && ['failing', 'stopped'].includes(host.service));
-    const state = serving.includes(member.id) && !lists(doomed, member) ? 'voting' : isDown ? 'down' : 'unknown';
+    const state = serving.includes(member.id) && !lists(unlinked, member) ? 'voting' : isDown ? 'down' : 'unknown';
     return member.isLearner ? [] : [{ id: member.id, state }];
   });
 }

@@ -44,7 +44,7 @@ export async function reconcile(plan: Plan, world: World, waitMsMax: number): Pr
     attempts.push({ step, state });
     return world.perform(step, plan, state);
   };
-  // A removal that has failed has left the stop before it reversible.
+  // If the removal has failed, the stop before it can still be taken back.
   const last = () => attempts.findLast(({ step }) => step.do !== 'remove' || done.includes(step));
   const end = await takeSteps(plan, { ...world, perform }, waitMsMax, done).catch(async (thrown: unknown) => {
     await restartStopped(plan, world, last());
