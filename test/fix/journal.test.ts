@@ -1,9 +1,11 @@
-/** Every format of the journal that a repair leaves on a host still opens. */
+/** Every format of the journal and of the mark that a repair leaves on a host still opens. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { formatJournal, parseJournal } from '../../src/collect/repair-journal.ts';
+import { formatRestoreMark, parseRestoreMark } from '../../src/fix/ssh/restore-mark.ts';
 
-const golden = (format: number) => readFileSync(new URL(`../golden/journals/${format}.txt`, import.meta.url), 'utf8');
+const golden = (format: number, kind = 'journals') =>
+  readFileSync(new URL(`../golden/${kind}/${format}.txt`, import.meta.url), 'utf8');
 
 it('reads format 1 as a command without details', () => {
   expect(parseJournal(golden(1))).toEqual({ command: golden(1).trim(), details: null });
@@ -11,4 +13,12 @@ it('reads format 1 as a command without details', () => {
 
 it('reads all of format 2', () => {
   expect(formatJournal(parseJournal(golden(2))!)).toBe(golden(2).trim());
+});
+
+it('reads the mark of a restore, with two fields and with four', () => {
+  const common = { id: '20261230101500', revision: 2e9 };
+  const [short, full] = [2, 4].map((fields) => parseRestoreMark(golden(fields, 'restore-marks')));
+  expect(short).toEqual({ ...common, omittedCount: 0, sourceRevision: 0 });
+  expect(full).toEqual({ ...common, omittedCount: 1, sourceRevision: 4711 });
+  expect(formatRestoreMark(full!)).toBe(golden(4, 'restore-marks').trim());
 });

@@ -106,7 +106,9 @@ it('plans again after a journal of format 1, with a missing directory and one th
   on('h3', `chown root ${data}; chmod 770 ${data}`);
   change('h2', `echo '/dev/none ${data} ext4 defaults' >/etc/fstab`, ': >/etc/fstab');
   expect(await refused('restore')).toContain('is not mounted');
-  on('h2', ': >/etc/fstab');
+  on('h2', `: >/etc/fstab; echo Where=${data} >/etc/systemd/system/etcd-data.mount`);
+  expect(await refused('restore')).toContain('is not mounted');
+  on('h2', 'rm /etc/systemd/system/etcd-data.mount');
   expect(await done('restore')).toContain('is unfinished');
   expect(values()).toBe('newer');
 });

@@ -223,3 +223,10 @@ it('asks for a user before it restores data with authentication enabled', async 
   expect(await refused('restore')).toContain('add --user root');
   await done('restore --user root:secret');
 });
+
+it('does not stop a member on deleted files whose data it cannot read without a login', async () => {
+  for (const words of ['user add root:secret', 'auth enable']) etcdctl('h1', words);
+  run(['h2', 'h3'], 'kill', 'wipe');
+  on('h1', `rm ${data}/member/snap/db ${data}/member/wal/*.wal`);
+  expect(await refused('restore backup.db --user root:secret')).toMatch(/runs on a deleted database.* copy \/proc\//);
+});

@@ -40,7 +40,7 @@ export const repairBugs = [
   ]),
   ...inFile('plan', [
     ['a confirmation fits any loss', 'JSON.stringify(facts)', "''"],
-    ['a confirmation fits a new cluster with the old ID', '[data.clusterId, created]', 'data.clusterId'],
+    ['a confirmation fits a new cluster with the old ID', '[data.clusterId, generation]', 'data.clusterId'],
   ]),
   ...inFile('reconcile', [
     ['stopped members stay stopped', "if (typeof end === 'string')", 'if (true)'],

@@ -22,6 +22,8 @@ noSpace: '{dataDirectory} on {host} has {freeBytes} free, but the new data needs
 noSpaceRemedy: enlarge the volume, or remove unrelated files
 noLocalSpace: 'cannot copy the data of the hosts to {directory}: {reason}'
 noLocalSpaceRemedy: set XDG_STATE_HOME to a directory with more free space
+deletedDatabase: etcd on {host} runs on a deleted database, and does not serve a snapshot of it
+deletedDatabaseRemedy: if you need that data, copy {path} there now; then stop that etcd, and run this again
 manual: 'You must run the steps marked "By hand" yourself: {reason}.'
 foreign: etcd on {foreign} is not in the same cluster as etcd on {own}
 foreignRemedy: name the hosts of one cluster, such as --ssh {own}

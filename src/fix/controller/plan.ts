@@ -32,7 +32,7 @@ export interface Discard {
   /** Its cluster accepts writes until it is stopped, and those are given up too. */
   readonly isGrowing: boolean;
   /** See HostState. */
-  readonly created: string;
+  readonly generation: string;
 }
 
 export interface Risk extends Refusal {
@@ -115,8 +115,8 @@ export const lossWordPattern = /^loss-[\da-f]{6}$/;
 
 /** A command from the shell history must not confirm a loss other than the one that the user has read about. */
 export function lossWord(discards: readonly Discard[], context: readonly unknown[]): string {
-  const identityOf = ({ data, isGrowing, created }: Discard): unknown =>
-    isGrowing ? [data.clusterId, created] : fingerprintOf(data);
+  const identityOf = ({ data, isGrowing, generation }: Discard): unknown =>
+    isGrowing ? [data.clusterId, generation] : fingerprintOf(data);
   const facts = [context, discards.map(identityOf)];
   return `loss-${createHash('sha256').update(JSON.stringify(facts)).digest('hex').slice(0, 6)}`;
 }

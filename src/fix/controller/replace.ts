@@ -90,8 +90,8 @@ function riskOf(losing: readonly Losing[], quorum: Quorum, { flags }: Invocation
   return { word, reason, remedy: remedy({ flags, member: worst, word }) };
 }
 
-function discardOf({ data, quorum, created }: HostState): Discard {
-  return { data: data!, isGrowing: quorum !== null, created };
+function discardOf({ data, quorum, generation }: HostState): Discard {
+  return { data: data!, isGrowing: quorum !== null, generation };
 }
 
 function noQuorum({ flags }: Invocation, state: State): Refusal {

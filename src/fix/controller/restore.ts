@@ -70,13 +70,13 @@ function lossesOf(
     unfinished.length === 0 && !confirmed.some((word) => lossWordPattern.test(word)) && isRollback(source, hosts);
   const discards = new Map<string, Discard>();
   const losing = hosts.flatMap((host) => {
-    const { data, created } = host;
+    const { data, generation } = host;
     if (data === null) return [];
     const quorum = host.quorum ?? quorums.find((each) => each.data !== null && lossOf(data, each.data) === null);
     const loss = lossOf(data, source.data);
     const isGrowing = quorum?.clusterId === data.clusterId && sharesHistory(quorum.data!, data);
     if (loss !== null || isCovered)
-      discards.set(host.host, { data: isGrowing ? quorum.data! : data, isGrowing, created });
+      discards.set(host.host, { data: isGrowing ? quorum.data! : data, isGrowing, generation });
     return loss === null || isCovered ? [] : [{ ...host, data, ...loss }];
   });
   if (losing.length === 0) return { discards, risks: [] };
@@ -138,8 +138,8 @@ export function resumedRestore(invocation: Invocation, origin: string, { hosts }
     ...{ ...invocation, ...restore, kind: 'restore', id, source: null, stopsQuorum: false, risks: [], notes: [] },
     hosts: hosts.map(({ host }) => host),
     discards: new Map(
-      pending.flatMap(({ host, data, created }) =>
-        data ? [[host, { data, isGrowing: false, created }] as const] : [],
+      pending.flatMap(({ host, data, generation }) =>
+        data ? [[host, { data, isGrowing: false, generation }] as const] : [],
       ),
     ),
     summary: text.restore.resuming,

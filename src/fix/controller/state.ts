@@ -30,7 +30,7 @@ export interface HostState extends NamedMember {
   /** The data directory has a `member` directory. */
   readonly hasFiles: boolean;
   /** Identifies that directory, which IDs do not. For a serving member, it also changes with a restart or an abandoned repair. */
-  readonly created: string;
+  readonly generation: string;
   /** etcd still runs on a database or WAL that was deleted, so a stop destroys its data. */
   readonly isUnlinked: boolean;
   /** Null if it has none, or if this run has put it there. */

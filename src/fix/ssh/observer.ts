@@ -10,7 +10,8 @@ import { refused } from '../procedure.ts';
 import { writeAtomically } from '../saved-copy.ts';
 import type { RepairHosts } from './hosts.ts';
 import { readDirectory, readSnapshotFile } from './read-copy.ts';
-import { type Fact, factsOf, type Installation } from './scripts.ts';
+import { parseRestoreMark } from './restore-mark.ts';
+import { type Facts, factsOf, type Installation } from './scripts.ts';
 import type { Server } from './server.ts';
 import type { Serving, ServingCluster, Survey } from './survey.ts';
 
@@ -27,8 +28,6 @@ export interface ObserverOptions {
   readonly inconsistent: () => Promise<readonly string[]>;
   readonly onProgress: (message: string) => void;
 }
-
-type Facts = Readonly<Record<Fact, string>>;
 
 export class Observer {
   readonly #options: ObserverOptions;
@@ -88,7 +87,7 @@ export class Observer {
       const common = quorum.data && {
         ...quorum.data,
         revision: Math.max(quorum.data.revision, cluster.revision),
-        sourceRevision: Number(this.#facts.get(host.host)!.sourceRevision) || 0,
+        sourceRevision: parseRestoreMark(this.#facts.get(host.host)!.installed)?.sourceRevision ?? 0,
       };
       return { ...host, memberId: servingOn(cluster, host)!.id, quorum, data: host.mayDiffer ? host.data : common };
     });
@@ -109,6 +108,10 @@ export class Observer {
     const served = mayDiffer ? await this.#servedBy(servingOn(cluster, installation)!, cluster, 'own') : null;
     const server = facts.hasDatabaseAndWal || isRenewed ? undefined : this.#options.survey.serverOn(installation.host);
     const unlinkedRevision = (await server?.revision()) ?? null;
+    // With authentication, a member without a quorum accepts no login.
+    if (facts.deletedDatabase && !isServing && unlinkedRevision === null)
+      throw refused(text.deletedDatabase(installation), text.deletedDatabaseRemedy({ path: facts.deletedDatabase }));
+    const [staged, installed] = [facts.staged, facts.installed].map(parseRestoreMark);
     const isUp = isServing || facts.isLocked !== '' || unlinkedRevision !== null;
     const read = (): Promise<Copy | null> =>
       unlinkedRevision === null
@@ -122,10 +125,10 @@ export class Observer {
       service: facts.isStopped ? (isUp ? 'stopping' : 'stopped') : isUp ? 'running' : 'failing',
       isUnlinked: unlinkedRevision !== null,
       ...{ memberId: null, quorum: null, mayDiffer, hasDropIn: facts.hasDropIn !== '' },
-      ...{ hasFiles: facts.created !== '', created: facts.created + (isServing ? facts.touched : '') },
+      ...{ hasFiles: facts.created !== '', generation: facts.created + (isServing ? facts.touched : '') },
       data: isRenewed || isServing ? served : await read(),
-      ...{ stagedId: facts.stagedId || null, installedId: facts.installedId || null },
-      hasOmitted: Number(facts.omittedCount) > 0,
+      ...{ stagedId: staged?.id ?? null, installedId: installed?.id ?? null },
+      hasOmitted: Boolean(installed?.omittedCount),
       kept: readsKept ? { id: facts.keptId, data: await this.#movedAside(installation, facts.keptId) } : null,
       journal: parseJournal(facts.journal),
     };
@@ -134,7 +137,7 @@ export class Observer {
   /** What an unfinished repair has moved aside may have become the last copy. A learner that never caught up must not hide it. */
   async #dataOn(installation: Installation, facts: Facts): Promise<Copy | null> {
     let best = facts.created ? await this.#inPlace(installation, facts) : null;
-    const ids = facts.installedId ? [] : (facts.movedIds.match(/\d+/g) ?? []);
+    const ids = facts.installed ? [] : (facts.movedIds.match(/\d+/g) ?? []);
     for (const id of ids.toReversed()) {
       const moved = await this.#movedAside(installation, id, best === null);
       if (best === null || (lossOf(moved, best) !== null && (best.keys.size === 0 || lossOf(best, moved) === null)))
@@ -145,12 +148,9 @@ export class Observer {
 
   async #inPlace({ host, dataDirectory }: Installation, facts: Facts): Promise<Copy> {
     const copy = await this.#copy(host, host, facts.stamp, (file) => readDirectory(host, dataDirectory, file));
+    const { revision = 0, sourceRevision = 0 } = parseRestoreMark(facts.installed) ?? {};
     // A corrupt database hides its revision, but clients have seen at least that of the last restore.
-    return {
-      ...copy,
-      revision: Math.max(copy.revision, Number(facts.restoredRevision) || 0),
-      sourceRevision: Number(facts.sourceRevision) || 0,
-    };
+    return { ...copy, revision: Math.max(copy.revision, revision), sourceRevision };
   }
 
   /** `wasInPlace`: no other data has been there since. The move has changed no file, so a copy from before it is still valid. */

@@ -2,12 +2,11 @@
  * What `bench fix --ssh` runs on the hosts of kubeadm and systemd. Each script is one `&&` chain that can be repeated after an
  * interruption at any point, and none deletes a member's data. `$DATA` is the data directory:
  *
- *   member            the data of etcd; after a restore, its file `restored` has the ID, the revision, the number of
- *                     omitted members and the last write of the source
- *   restored-ID       the next `member`, which is complete once it has that file
- *   before-ID/member  the data that was moved aside
+ *   member              the data of etcd; after a restore, with the file `restored` (restore-mark.ts)
+ *   restored-ID         the next `member`, which is complete once it has that file
+ *   before-ID/member    the data that was moved aside
  *   before-ID/replaced  exists if a replacement moved it
- *   before-ID/latest  exists until other data has taken its place
+ *   before-ID/latest    exists until other data has taken its place
  */
 import { orStop, shellLine } from '../../base/shell-line.ts';
 import * as kubeadm from '../../checks/repairs/distributions/kubeadm.ts';
@@ -19,6 +18,7 @@ import { formatJournal, type Journal, journalPath } from '../../collect/repair-j
 import { lastWriteOf } from '../controller/copies.ts';
 import type { RestorePlan, Step } from '../controller/plan.ts';
 import { labelOf, sharesUrl } from '../controller/state.ts';
+import { formatRestoreMark } from './restore-mark.ts';
 
 /** How etcd is installed on a host. */
 export interface Installation extends NamedMember {
@@ -35,12 +35,14 @@ export function withData({ dataDirectory }: Installation, lines: readonly string
   return [`DATA=${shellLine([dataDirectory])}`, ...lines];
 }
 
+const printMountPoints =
+  "{ findmnt --fstab -nlo TARGET; sed -n 's/^Where *= *//p' /etc/systemd/system/*.mount; } 2>/dev/null";
 /** Without its volume, the directory only seems to be missing or empty. */
-const isMounted = `findmnt --fstab -nlo TARGET 2>/dev/null | while read -r m; do case "$(readlink -m "$DATA")/" in "\${m%/}"/*) mountpoint -q "$m" || exit; esac; done`;
+const isMounted = `${printMountPoints} | while read -r m; do case "$(readlink -m "$DATA")/" in "\${m%/}"/*) mountpoint -q "$m" || exit; esac; done`;
 
 /** Fails if the host has a fault that the manual steps would not get around either. It changes nothing. */
 export function isReady({ service }: Installation): readonly string[] {
-  const unmounted = 'the volume of the data directory is in /etc/fstab, but is not mounted';
+  const unmounted = 'the volume of the data directory is in /etc/fstab or a mount unit, but is not mounted';
   return [orStop(isMounted, unmounted), ...(service ? [] : [kubeadm.hasNoCopies])];
 }
 
@@ -71,7 +73,7 @@ const printStamp = `stat -c '%n %i %s %y' "$DATA"/member/snap/db "$DATA"/member/
 const anyId = '[0-9]'.repeat(14);
 
 /** Commands that each print one fact about the host, or nothing. They change nothing. */
-export function factsOf({ service }: Installation): Readonly<Record<Fact, string>> {
+export function factsOf({ service }: Installation) {
   const keptIds = (test: string): string => `for d in "$DATA"/before-${anyId}; do ${test} && echo "\${d##*-}"; done`;
   return {
     stamp: printStamp,
@@ -79,37 +81,19 @@ export function factsOf({ service }: Installation): Readonly<Record<Fact, string
     touched: 'stat -c %y "$DATA"', // also changes when a restore stages its data
     created: `stat -c '%i %w' "$DATA/member"`,
     hasDatabaseAndWal: 'ls "$DATA/member/snap/db" "$DATA"/member/wal/*.wal >/dev/null && echo yes',
+    deletedDatabase: `test -e "$DATA/member/snap/db" || find /proc/[0-9]*/fd -lname "$(readlink -m "$DATA")/member/snap/db (deleted)" | head -n 1`,
     isLocked: `test -e "$DATA/member/snap/db" && { flock -n "$DATA/member/snap/db" true; test $? = 1; } && echo yes`,
     isStopped: `${service ? systemd.isStopped(service) : kubeadm.isStopped} >/dev/null && echo yes`,
     hasDropIn: service ? `${systemd.hasDropIn(service)} && echo yes` : ':',
-    stagedId: `cut -d' ' -f1 "$DATA"/restored-${anyId}/restored | tail -n 1`,
-    installedId: `cut -d' ' -f1 "$DATA/member/restored"`,
-    restoredRevision: `cut -sd' ' -f2 "$DATA/member/restored"`,
-    sourceRevision: `cut -sd' ' -f4 "$DATA/member/restored"`,
-    omittedCount: `cut -sd' ' -f3 "$DATA/member/restored"`,
+    staged: `cat "$DATA"/restored-${anyId}/restored | tail -n 1`,
+    installed: 'cat "$DATA/member/restored"',
     movedIds: keptIds('test -d "$d/member" -a -e "$d/latest"'),
     keptId: `${keptIds('test -d "$d/member" -a ! -e "$d/replaced"')} | tail -n 1`,
     journal: `cat ${journalPath}`,
   };
 }
 
-export type Fact =
-  | 'stamp'
-  | 'modified'
-  | 'touched'
-  | 'created'
-  | 'hasDatabaseAndWal'
-  | 'isLocked'
-  | 'isStopped'
-  | 'hasDropIn'
-  | 'stagedId'
-  | 'installedId'
-  | 'restoredRevision'
-  | 'sourceRevision'
-  | 'omittedCount'
-  | 'movedIds'
-  | 'keptId'
-  | 'journal';
+export type Facts = Readonly<ReturnType<typeof factsOf>>;
 
 export function writeJournal(journal: Journal): readonly string[] {
   const part = `${journalPath}.part`;
@@ -184,7 +168,7 @@ export function finishStaging(
     'umask 077',
     ...writes,
     'sync -f .',
-    `echo ${id} ${revision} ${omitted.length} ${lastWriteOf(source!)} >restored`,
+    `echo ${formatRestoreMark({ id, revision, omittedCount: omitted.length, sourceRevision: lastWriteOf(source!) })} >restored`,
     'sync -f .',
   ];
 }
