@@ -114,3 +114,40 @@ it('takes a missing key with a lease for expired in a replica, but not in a rest
   expect(lossOf(leased, compacted)).toBeNull();
   expect(lossOf(leased, after('a=2', restored(older)))).toEqual({ keys: 1, isCertain: true });
 });
+
+/** Each entry from index `from` on is a write: its term, and a letter for its request. */
+function withWal(entries: string, { from = 1, uncommitted = 0 } = {}): Copy {
+  const all = entries.split(' ').map(([term, id], i) => ({ term: Number(term), id: id!.charCodeAt(0), at: from + i }));
+  const terms = [...new Set(all.map(({ term }) => term))].map((term) => ({
+    term,
+    from: all.find((each) => each.term === term)!.at,
+    to: all.findLast((each) => each.term === term)!.at,
+  }));
+  const { term, at: index } = all.at(-1)!;
+  const log = {
+    memberId: 'm1',
+    clusterId: 'a',
+    commitIndex: index - uncommitted,
+    terms,
+    writes: [{ from, to: index }],
+  };
+  return {
+    ...{ ...empty, term, index, log: { ...log, members: [empty.members, empty.members] } },
+    entries: new Map(all.map(({ at, id }) => [at, id])),
+  };
+}
+
+it.for([
+  ['a replica that is ahead', '2a 2b 2c', 0, withWal('2a 2b 2c 2d'), false],
+  ['a replica that got a Raft snapshot', '2a 2b 2c', 0, withWal('2c', { from: 3 }), false],
+  ['a later leader that replaced an uncommitted write', '2a 2b 2c', 1, withWal('2a 2b 3d'), false],
+  ['a snapshot of the same entry', '2a 2b 2c', 0, { ...empty, term: 0, index: 3 }, false],
+  ['a serving cluster that is ahead', '2a 2b 2c', 0, { ...empty, term: Infinity, index: 9 }, false],
+  ['a deposed leader with a longer log', '2a 3b', 0, withWal('2a 2c 2d 2e'), true],
+  ['a follower that lacks a write whose commit was not synced', '2a 2b 2c', 1, withWal('2a 2b'), true],
+  ['a log from before a restore by etcdutl', '2a 2b 2c', 0, withWal('2x 2y', { from: 50 }), true],
+  ['a snapshot from before a restore by etcdutl', '2a 2b 2c', 0, { ...empty, term: 0, index: 50 }, true],
+] as const)('compares the WAL of a corrupt database with %s', ([, entries, uncommitted, survivor, isLost]) => {
+  const corrupt = { ...withWal(entries, { uncommitted }), isComplete: false };
+  expect(lossOf(corrupt, survivor)).toEqual(isLost ? { keys: 0, isCertain: false } : null);
+});

@@ -181,6 +181,32 @@ it('counts the WAL and the revision of a restored cluster whose databases are co
   expect(revision()).toBeGreaterThan(seen);
 });
 
+it('remembers the revision of a restore whose data has been deleted', async () => {
+  await done('restore backup.db');
+  etcdctl('h1', 'put key newer');
+  const seen = revision();
+  run(members, 'kill', 'wipe');
+  await done('restore backup.db');
+  expect(revision()).toBeGreaterThan(seen);
+});
+
+it('counts the WAL that began with a restore by etcdutl, although the snapshot has a higher index', async () => {
+  for (let i = 0; i < 3; i++) heartbeats('h1');
+  etcdctl('h1', 'snapshot save backup.db');
+  run(members, 'kill');
+  const cluster = members.map((host) => `${host}=${url(host, 2380)}`).join();
+  for (const host of members) {
+    const flags = `--data-dir ${data} --name ${host} --initial-advertise-peer-urls ${url(host, 2380)} --initial-cluster ${cluster}`;
+    on(host, `rm -r ${data}; ${etcd37.etcdutl} snapshot restore backup.db ${flags} 2>&1; chown -R guest ${data}`);
+  }
+  run(members, 'start');
+  await untilServing();
+  etcdctl('h1', 'put job new');
+  run(members, 'kill');
+  for (const host of members) on(host, `truncate -s 100 ${data}/member/snap/db`);
+  expect(await refused('restore backup.db')).toContain('may have writes that backup.db lacks');
+});
+
 it('does not lower the revision of a member that was restored alone', async () => {
   run(['h2', 'h3'], 'kill');
   await done('restore --confirm data-loss', ['h1']);

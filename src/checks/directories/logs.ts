@@ -34,6 +34,11 @@ export function writesAfter(log: LogEvidence, index: number): number {
   return writesIn(log, { from: index + 1, to: Infinity });
 }
 
+export function lastWriteUpTo({ writes }: LogEvidence, index: number): number | null {
+  const span = writes.findLast(({ from }) => from <= index);
+  return span === undefined ? null : Math.min(span.to, index);
+}
+
 /** Whether `other` has committed what the newest log does not have. Raft never lets that happen: a restore or a forced start does. */
 export function hasOwnHistory(other: LogEvidence, newest: LogEvidence): boolean {
   const from = Math.max(firstIndexOf(other), firstIndexOf(newest));

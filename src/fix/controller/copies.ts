@@ -4,7 +4,7 @@
  */
 import { maxOf } from '../../base/extremes.ts';
 import { sum } from '../../base/sum.ts';
-import { writesIn } from '../../checks/directories/logs.ts';
+import { commonIndex, firstIndexOf, lastWriteUpTo } from '../../checks/directories/logs.ts';
 import { revisionBump } from '../restore-commands.ts';
 import type { Copy, KeyState } from './state.ts';
 
@@ -91,9 +91,12 @@ function seemsReplica(copy: Copy, survivor: Copy): boolean {
 }
 
 /** The leader of a later term has every entry that was committed, and has replaced the others. */
+function isSettled(copy: Copy, later: Copy): boolean {
+  return later.term > copy.term && seemsReplica(copy, later);
+}
+
 function lastAcknowledged(copy: Copy, later: Copy): number {
-  const isSettled = later.term > copy.term && seemsReplica(copy, later);
-  return Math.min(lastWriteOf(copy), isSettled ? copy.committedRevision : Infinity);
+  return Math.min(lastWriteOf(copy), isSettled(copy, later) ? copy.committedRevision : Infinity);
 }
 
 /** Whether `later` can be the result of further writes to `copy`. */
@@ -132,11 +135,20 @@ function lastSharedRevision(copy: Copy, other: Copy): number {
   return last;
 }
 
-/** Next to a corrupt database, the WAL still shows which writes were committed. Only a replica is known to have any of them. */
+/**
+ * Next to a corrupt database, the WAL still shows the writes. A higher index does not prove that the survivor has the last of them: a
+ * deposed leader has entries of its own, and etcdutl restores under the same IDs but begins a new log.
+ */
 function hasNewerWal(copy: Copy, survivor: Copy): boolean {
   const { log } = copy;
   if (!log || copy.isComplete) return false;
-  return writesIn(log, { from: seemsReplica(copy, survivor) ? survivor.index + 1 : 0, to: log.commitIndex }) > 0;
+  const last = lastWriteUpTo(log, isSettled(copy, survivor) ? log.commitIndex : Infinity);
+  if (last === null) return false;
+  if (survivor.log && last > firstIndexOf(survivor.log)) return survivor.entries.get(last) !== copy.entries.get(last);
+  if (!seemsReplica(copy, survivor)) return true;
+  if (survivor.log) return last > (commonIndex(log, survivor.log) ?? 0);
+  const isServing = survivor.term === Infinity;
+  return last > survivor.index || (!isServing && survivor.index > copy.index);
 }
 
 /** A snapshot has no cluster ID, but member IDs are as distinctive. */

@@ -36,7 +36,7 @@ export function planRestore(
   const { discards, risks } = lossesOf(invocation, source, state);
   const [labels, saved] = [omitted.map(labelOf), source.data.members.map(labelOf)];
   const { foreign, foreignRemedy, omittedRemedy, keepStopped } = text.restore;
-  const earlier = hosts.flatMap(({ hasOmitted, installedId }) => (hasOmitted ? installedId : []));
+  const earlier = hosts.flatMap(({ lastRestore }) => (lastRestore?.omittedCount ? lastRestore.id : []));
   const word = earlier.length === 0 ? 'data-loss' : lossWord([], [earlier[0], labels.toSorted()]);
   if (omitted.length > 0)
     risks.unshift({ word, reason: text.restore.omitted({ labels }), remedy: omittedRemedy({ labels, word }) });
@@ -45,7 +45,7 @@ export function planRestore(
   if (source.isForeign)
     risks.unshift({ word: otherClusterWord, reason: foreign({ source, saved }), remedy: foreignRemedy });
   const highest = maxOf(
-    hosts.map(({ data }) => data?.revision ?? 0),
+    hosts.flatMap(({ data, lastRestore }) => [data?.revision ?? 0, lastRestore?.revision ?? 0]),
     source.data.revision,
   );
   return {

@@ -38,13 +38,21 @@ export interface HostState extends NamedMember {
   /** The restore whose data waits next to the old data, and the one whose data is in place. */
   readonly stagedId: string | null;
   readonly installedId: string | null;
-  /** That restore left members out, so the shell history may have its `--confirm data-loss`. */
-  readonly hasOmitted: boolean;
+  /** The latest that put data here, even if that data has since been replaced or deleted. */
+  readonly lastRestore: PastRestore | null;
   /** What the latest restore moved aside. Only an undo reads it. */
   readonly kept: { readonly id: string; readonly data: Copy } | null;
   /** systemd has the temporary drop-in with which a member joins. */
   readonly hasDropIn: boolean;
   readonly journal: Journal | null;
+}
+
+export interface PastRestore {
+  readonly id: string;
+  /** At which the restored cluster started. */
+  readonly revision: number;
+  /** How many members it left out. If any, the shell history may have its `--confirm data-loss`. */
+  readonly omittedCount: number;
 }
 
 export interface Member extends NamedMember {

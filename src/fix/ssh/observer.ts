@@ -128,7 +128,7 @@ export class Observer {
       ...{ hasFiles: facts.created !== '', generation: facts.created + (isServing ? facts.touched : '') },
       data: isRenewed || isServing ? served : await read(),
       ...{ stagedId: staged?.id ?? null, installedId: installed?.id ?? null },
-      hasOmitted: Boolean(installed?.omittedCount),
+      lastRestore: parseRestoreMark(facts.lastRestore),
       kept: readsKept ? { id: facts.keptId, data: await this.#movedAside(installation, facts.keptId) } : null,
       journal: parseJournal(facts.journal),
     };

@@ -1,11 +1,7 @@
 /** The file `member/restored`, which a restore leaves in each data directory: one line of fields, separated by spaces. */
+import type { PastRestore } from '../controller/state.ts';
 
-export interface RestoreMark {
-  readonly id: string;
-  /** At which the restored cluster started. */
-  readonly revision: number;
-  /** How many members the restore left out. */
-  readonly omittedCount: number;
+export interface RestoreMark extends PastRestore {
   /** The last write of the data that was restored. */
   readonly sourceRevision: number;
 }

@@ -6,6 +6,7 @@
  *   restored-ID         the next `member`, which is complete once it has that file
  *   before-ID/member    the data that was moved aside
  *   before-ID/replaced  exists if a replacement moved it
+ *   before-ID/restored  a copy of that file from the data that took its place
  *   before-ID/latest    exists until other data has taken its place
  */
 import { orStop, shellLine } from '../../base/shell-line.ts';
@@ -87,6 +88,7 @@ export function factsOf({ service }: Installation) {
     hasDropIn: service ? `${systemd.hasDropIn(service)} && echo yes` : ':',
     staged: `cat "$DATA"/restored-${anyId}/restored | tail -n 1`,
     installed: 'cat "$DATA/member/restored"',
+    lastRestore: `cat "$DATA/member/restored" "$DATA"/before-${anyId}/restored | sort | tail -n 1`,
     movedIds: keptIds('test -d "$d/member" -a -e "$d/latest"'),
     keptId: `${keptIds('test -d "$d/member" -a ! -e "$d/replaced"')} | tail -n 1`,
     journal: `cat ${journalPath}`,
@@ -139,6 +141,7 @@ export function scriptOf(kind: Step['do'], host: Installation, context: ScriptCo
         giveToEtcd(host, restored),
         ...moveAside(context),
         `mv -T ${restored} "$DATA/member"`,
+        `{ test ! -d "$DATA/before-${id}" || cp "$DATA/member/restored" "$DATA/before-${id}"; }`,
         supersede,
         'sync -f "$DATA"',
         ...(service ? systemd.removeDropIn(service) : []),

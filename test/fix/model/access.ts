@@ -90,7 +90,7 @@ export function observe(model: Hosts, ssh: readonly Host[], renewed: readonly st
       ...{ ...named(name), host: name, initialCluster: host.founders.map(named), quorum, journal },
       service: host.isRunning ? 'running' : host.isEnabled ? 'failing' : 'stopped',
       ...{ memberId: quorum && disk!.memberId, hasFiles: disk !== null, isUnlinked: false, hasDropIn: host.joins },
-      ...{ mayDiffer: false, hasOmitted: false, servesV2: false, generation: String(disk?.lineage) },
+      ...{ mayDiffer: false, lastRestore: null, servesV2: false, generation: String(disk?.lineage) },
       data: quorum?.data ?? (renewed.includes(name) ? null : own),
       ...{ stagedId: host.staged?.restoredId ?? null, installedId: disk?.restoredId ?? null },
       kept: kept ? { id: kept.id, data: { ...copyOf(kept.disk), directory: null } } : null,
