@@ -22,6 +22,7 @@ const empty: Copy = {
     historySpan: { after: 0, upTo: Infinity },
     unappliedDeletions: new Set<number>(),
     entries: new Map(),
+    entriesAfter: Infinity,
     isComplete: true,
     directory: null,
   },
@@ -77,6 +78,7 @@ it.for([
   ['a new cluster whose first keys are gone', after('a=1'), after('b=1 b c=1'), 1],
   ['a fork', after('a=1 b=1'), after('a=1 c=1 d=1'), 1],
   ['a fork that only updates', after('a=1 c=1 b=1'), after('a=1 c=1 a=2 c=2 a=3 c=3'), 1],
+  ['a fork that lacks a deletion, and has updated all other keys', after('a=1 b=1 b'), after('a=1 b=1 a=2 a=3'), 0],
   ['a restore of an older backup', after('a=1 b=1'), after('c=1', restored(after('a=1'))), 1],
   ['a restore from before a deletion', after('a=1 b=1 b'), restored(after('a=1 b=1')), 0],
   ['the undo of a restore after a deletion', after('b', restored(after('a=1 b=1'))), after('a=1 b=1'), 0],
@@ -134,6 +136,7 @@ function withWal(entries: string, { from = 1, uncommitted = 0 } = {}): Copy {
   return {
     ...{ ...empty, term, index, log: { ...log, members: [empty.members, empty.members] } },
     entries: new Map(all.map(({ at, id }) => [at, id])),
+    entriesAfter: from,
   };
 }
 
@@ -143,6 +146,13 @@ it.for([
   ['a later leader that replaced an uncommitted write', '2a 2b 2c', 1, withWal('2a 2b 3d'), false],
   ['a snapshot of the same entry', '2a 2b 2c', 0, { ...empty, term: 0, index: 3 }, false],
   ['a serving cluster that is ahead', '2a 2b 2c', 0, { ...empty, term: Infinity, index: 9 }, false],
+  [
+    'a reverted quorum that has passed its index',
+    '2a 2b',
+    0,
+    { ...withWal('2a 3c 3d'), log: null, term: Infinity },
+    true,
+  ],
   ['a deposed leader with a longer log', '2a 3b', 0, withWal('2a 2c 2d 2e'), true],
   ['a follower that lacks a write whose commit was not synced', '2a 2b 2c', 1, withWal('2a 2b'), true],
   ['a log from before a restore by etcdutl', '2a 2b 2c', 0, withWal('2x 2y', { from: 50 }), true],

@@ -135,6 +135,17 @@ it('saves the data of a member whose files were deleted while it runs', async ()
   expect(values()).toBe('newer');
 });
 
+it('keeps the staged data of a restore whose source has been lost since', async () => {
+  run(['h2', 'h3'], 'kill', 'wipe');
+  await interrupted('restore', /copied the new data/);
+  run(['h1'], 'kill', 'wipe');
+  for (const words of ['undo', 'restore backup.db']) expect(await refused(words)).toContain('that no member has');
+  run(members, 'start');
+  await untilServing();
+  expect(await done('restore')).toContain('from the data in restored-');
+  expect(values()).toBe('newer');
+});
+
 it('rolls back with --yes only while the cluster is healthy, and only to its own past', async () => {
   run(['h3'], 'kill');
   await untilServing(['h1']);

@@ -27,6 +27,21 @@ const heartbeats = (host: string) => {
   for (const key of 'abababab') etcdctl(host, `put ${key} $RANDOM`);
 };
 
+/** Copies the data of h2 and h3, as a snapshot of their VMs would. The result goes back to it, and lets clients write. */
+async function saveImages() {
+  run(['h2', 'h3'], 'kill');
+  for (const host of ['h2', 'h3']) on(host, `rm -rf /mnt/b/image; cp -a ${data} /mnt/b/image`);
+  run(['h2', 'h3'], 'start');
+  await untilServing();
+  return async () => {
+    run(['h2', 'h3'], 'kill');
+    for (const host of ['h2', 'h3']) on(host, `rm -r ${data}; mv /mnt/b/image ${data}`);
+    run(['h2', 'h3'], 'start');
+    await untilServing(['h2']);
+    heartbeats('h2');
+  };
+}
+
 beforeEach(async () => {
   await install();
   heartbeats('h1');
@@ -67,11 +82,31 @@ it('does not take the later revision of a stopped, forced member for newer data'
   expect(await refused('restore')).toContain('--from MEMBER');
 });
 
+it('looks for the last write of a corrupt member in the WAL of a serving one', async () => {
+  await done('restore backup.db'); // so that the WAL alone cannot rebuild the keys
+  const revert = await saveImages();
+  for (const words of ['del key', 'alarm list']) etcdctl('h1', words); // the second syncs the commit of the first
+  run(['h1'], 'kill');
+  on('h1', `truncate -s 100 ${data}/member/snap/db`);
+  await untilServing(['h2']);
+  expect(await expectExit(0, fix('replace h1').ended)).toContain('Nothing was changed');
+
+  await revert();
+  confirmationIn(await refused('replace h1'));
+});
+
+it('does not roll back to the snapshot of an earlier cluster with the same IDs and the same first key', async () => {
+  const begin = async (writes: readonly string[]) => {
+    await install();
+    for (const words of ['put schema 1', ...writes]) etcdctl('h1', words);
+  };
+  await begin(['put test x', 'snapshot save backup.db']);
+  await begin(['put job x', 'del job', 'put key newer']);
+  confirmationIn(await refused('restore backup.db'));
+});
+
 it('tells keys that a reverted quorum never had from keys that it has deleted', async () => {
-  run(['h2', 'h3'], 'kill');
-  for (const host of ['h2', 'h3']) on(host, `rm -rf /mnt/b/image; cp -a ${data} /mnt/b/image`);
-  run(['h2', 'h3'], 'start');
-  await untilServing();
+  const revert = await saveImages();
   for (const key of ['order1', 'order2']) etcdctl('h1', `put ${key} x`);
   await sleep(500); // for the commit index to reach the WAL
   run(['h1'], 'kill');
@@ -79,11 +114,7 @@ it('tells keys that a reverted quorum never had from keys that it has deleted', 
   etcdctl('h2', 'del order --prefix');
   expect(await expectExit(0, fix('replace h1').ended)).toContain('Nothing was changed');
 
-  run(['h2', 'h3'], 'kill');
-  for (const host of ['h2', 'h3']) on(host, `rm -r ${data}; mv /mnt/b/image ${data}`);
-  run(['h2', 'h3'], 'start');
-  await untilServing(['h2']);
-  heartbeats('h2');
+  await revert();
   expect(await refused('replace h1')).toContain('h1 has writes that the running cluster lacks');
   etcdctl('h2', `compact ${/"Revision" : (\d+)/.exec(etcdctl('h2', 'get key -w fields'))![1]} --physical`);
   expect(await refused('replace h1')).toContain('h1 may have writes');
@@ -182,6 +213,7 @@ it('counts the WAL and the revision of a restored cluster whose databases are co
 });
 
 it('remembers the revision of a restore whose data has been deleted', async () => {
+  run(members, 'kill', 'wipe');
   await done('restore backup.db');
   etcdctl('h1', 'put key newer');
   const seen = revision();
@@ -253,6 +285,8 @@ it('asks for a user before it restores data with authentication enabled', async 
 it('does not stop a member on deleted files whose data it cannot read without a login', async () => {
   for (const words of ['user add root:secret', 'auth enable']) etcdctl('h1', words);
   run(['h2', 'h3'], 'kill', 'wipe');
-  on('h1', `rm ${data}/member/snap/db ${data}/member/wal/*.wal`);
-  expect(await refused('restore backup.db --user root:secret')).toMatch(/runs on a deleted database.* copy \/proc\//);
+  for (const mistake of ['mv member/snap/db member/db', 'rm member/db']) {
+    on('h1', `cd ${data}; ${mistake}`);
+    expect(await refused('restore backup.db --user root:secret')).toMatch(/moved or deleted.* copy \/proc\//);
+  }
 });

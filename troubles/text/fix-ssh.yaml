@@ -22,8 +22,8 @@ noSpace: '{dataDirectory} on {host} has {freeBytes} free, but the new data needs
 noSpaceRemedy: enlarge the volume, or remove unrelated files
 noLocalSpace: 'cannot copy the data of the hosts to {directory}: {reason}'
 noLocalSpaceRemedy: set XDG_STATE_HOME to a directory with more free space
-deletedDatabase: etcd on {host} runs on a deleted database, and does not serve a snapshot of it
-deletedDatabaseRemedy: if you need that data, copy {path} there now; then stop that etcd, and run this again
+strayDatabase: etcd on {host} runs on a database that was moved or deleted, and does not serve a snapshot of it
+strayDatabaseRemedy: if you need that data, copy {path} there now; then stop that etcd, and run this again
 manual: 'You must run the steps marked "By hand" yourself: {reason}.'
 foreign: etcd on {foreign} is not in the same cluster as etcd on {own}
 foreignRemedy: name the hosts of one cluster, such as --ssh {own}
@@ -50,6 +50,7 @@ lossRemedy:
   serving: save a snapshot of {member} first; to discard them and all further writes, add --confirm {word}
   unfinished: to keep them, run "bench fix undo {flags}"; to discard them and all further writes, add --confirm {word}
 confirmed: 'Confirmed with --confirm {word}: {reason}.'
+stranded: '{name} has writes that no member has any more, and this repair would delete it'
 changed: the data has changed since the plan was made, and writes on {members} could be lost
 
 unsupported:
@@ -121,6 +122,7 @@ restore:
   plan: Restore {hosts} as a new cluster from {source} ({keys} {keys|key|keys} at revision {revision}).
   resuming: Resume the interrupted restore. The old data has not changed since you agreed to it.
   member: the data of {name}
+  staged: the data in restored-{id} on {member}
   sinceSnapshot: All writes after revision {revision} are lost.[ The hosts have revision {current}.]
   notInSnapshot: All writes that the snapshot lacks are lost.
   noLoss: No acknowledged write{hasV2| of the v3 API|} is lost.

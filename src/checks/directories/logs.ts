@@ -12,7 +12,7 @@ export function newestFirst(a: LogEvidence, b: LogEvidence): number {
   return lastOf(b).term - lastOf(a).term || lastOf(b).index - lastOf(a).index;
 }
 
-export function firstIndexOf({ terms }: LogEvidence): number {
+export function firstIndexOf({ terms }: Pick<LogEvidence, 'terms'>): number {
   return terms[0]!.from;
 }
 

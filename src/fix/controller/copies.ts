@@ -4,7 +4,7 @@
  */
 import { maxOf } from '../../base/extremes.ts';
 import { sum } from '../../base/sum.ts';
-import { commonIndex, firstIndexOf, lastWriteUpTo } from '../../checks/directories/logs.ts';
+import { commonIndex, lastWriteUpTo } from '../../checks/directories/logs.ts';
 import { revisionBump } from '../restore-commands.ts';
 import type { Copy, KeyState } from './state.ts';
 
@@ -43,7 +43,7 @@ function lossOfKeys(copy: Copy, survivor: Copy): Loss | null {
   const keys = [...copy.keys].filter(
     ([name, own]) => survivor.keys.get(name)?.valueHash !== own.valueHash && !survivor.history.has(putOf(name, own)),
   ).length;
-  const hasDeletions = lastSharedRevision(copy, survivor) > 0 || lastWriteOf(copy) > survivor.revision;
+  const hasDeletions = sharesPut(copy, survivor) || lastWriteOf(copy) > survivor.revision;
   return keys > 0 || hasDeletions ? { keys, isCertain: true } : null;
 }
 
@@ -128,23 +128,21 @@ function isEqual(key: KeyState, other: KeyState | undefined): boolean {
   return key.modRevision === other?.modRevision && key.valueHash === other.valueHash;
 }
 
-/** 0 if they have no write in common. */
-function lastSharedRevision(copy: Copy, other: Copy): number {
-  let last = 0;
-  for (const [name, key] of copy.keys) if (isEqual(key, other.keys.get(name))) last = Math.max(last, key.modRevision);
-  return last;
+function sharesPut(copy: Copy, other: Copy): boolean {
+  for (const [name, key] of copy.keys) if (other.history.has(putOf(name, key))) return true;
+  return false;
 }
 
 /**
  * Next to a corrupt database, the WAL still shows the writes. A higher index does not prove that the survivor has the last of them: a
- * deposed leader has entries of its own, and etcdutl restores under the same IDs but begins a new log.
+ * deposed leader and a reverted quorum have entries of their own, and etcdutl restores under the same IDs but begins a new log.
  */
 function hasNewerWal(copy: Copy, survivor: Copy): boolean {
   const { log } = copy;
   if (!log || copy.isComplete) return false;
   const last = lastWriteUpTo(log, isSettled(copy, survivor) ? log.commitIndex : Infinity);
   if (last === null) return false;
-  if (survivor.log && last > firstIndexOf(survivor.log)) return survivor.entries.get(last) !== copy.entries.get(last);
+  if (last > survivor.entriesAfter) return survivor.entries.get(last) !== copy.entries.get(last);
   if (!seemsReplica(copy, survivor)) return true;
   if (survivor.log) return last > (commonIndex(log, survivor.log) ?? 0);
   const isServing = survivor.term === Infinity;
@@ -158,7 +156,7 @@ export function isSameCluster(one: Copy, other: Copy): boolean {
 }
 
 export function sharesHistory(one: Copy, other: Copy): boolean {
-  return lastSharedRevision(one, other) > 0 || isContinuedBy(one, other) || isContinuedBy(other, one);
+  return sharesPut(one, other) || isContinuedBy(one, other) || isContinuedBy(other, one);
 }
 
 /** At least one billion higher, and a round number, so that the revision shows whether a client has written since. */

@@ -58,6 +58,8 @@ export interface RestorePlan extends Common {
   /** Of the new cluster. */
   readonly revision: number;
   readonly omitted: readonly NamedMember[];
+  /** By host, the data of the members that run on deleted files. They may crash at any moment. */
+  readonly unlinked: ReadonlyMap<string, Copy>;
   /** The user knows that the cluster is serving. */
   readonly stopsQuorum: boolean;
 }

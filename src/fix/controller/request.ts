@@ -7,6 +7,7 @@ import { planReplacement, type ReplaceRequest } from './replace.ts';
 import { planRestore, resumedRestore } from './restore.ts';
 import { fromMember, fromNewest, fromSnapshot, intactQuorum, type Snapshot } from './sources.ts';
 import type { State } from './state.ts';
+import { strandedRisk, strandedSource } from './stranded.ts';
 import { planAbandonment, planUndo, stoppedByRepair, type UndoRequest } from './undo.ts';
 
 export type Request =
@@ -17,8 +18,12 @@ export type Request =
 /** A plan whose first step would be refused is not worth showing. */
 export function planFor(request: Request, state: State): Plan | Refusal {
   const plan = goalOf(request, state);
-  const first = isRefusal(plan) ? plan : decide(plan, state, []);
-  return isRefusal(first) && first.awaits !== 'member' ? first : plan;
+  if (isRefusal(plan)) return plan;
+  const risk = strandedRisk(plan, state);
+  if (risk !== null && !plan.confirmed.includes(risk.word)) return risk;
+  const first = decide(plan, state, []);
+  if (isRefusal(first) && first.awaits !== 'member') return first;
+  return risk === null ? plan : { ...plan, risks: [risk, ...plan.risks] };
 }
 
 function goalOf(request: Request, state: State): Plan | Refusal {
@@ -31,6 +36,8 @@ function goalOf(request: Request, state: State): Plan | Refusal {
   if (resumed !== null) return resumed;
   if (snapshot !== null) return planRestore(request, origin, fromSnapshot(snapshot, state), state);
   if (from !== null) return planRestore(request, origin, fromMember(from, state), state);
+  const stranded = strandedSource(state);
+  if (stranded !== null) return planRestore(request, origin, stranded, state);
   return needsOnlyRestart(state)
     ? planAbandonment(request, state, true)
     : planRestore(request, origin, fromNewest(request, state), state);

@@ -52,6 +52,9 @@ export function planRestore(
     ...{ ...invocation, kind: 'restore', origin, source: source.data, omitted, discards, risks },
     hosts: hosts.map(({ host }) => host),
     revision: revisionAfterRestore(highest),
+    unlinked: new Map(
+      hosts.flatMap(({ host, isUnlinked, data }) => (isUnlinked && data ? [[host, data] as const] : [])),
+    ),
     stopsQuorum: hosts.some(({ quorum }) => quorum !== null),
     summary: text.restore.plan({ hosts, source, keys: source.data.keys.size, revision: source.data.revision }),
     notes: [source.note, ...(omitted.length > 0 ? [keepStopped({ labels })] : [])],
@@ -97,8 +100,10 @@ function isRollback({ isFile, isForeign, data }: Source, hosts: readonly HostSta
   const { quorum } = hosts[0]!;
   // Staged data shows an unfinished restore even if a repair of another etcd on that host has taken its journal.
   if (!isFile || !quorum?.data?.keys.size || hosts.some(({ stagedId }) => stagedId !== null)) return false;
+  // Two clusters with the same addresses have the same IDs, so those only settle a doubt.
+  const loss = lossOf(data, quorum.data);
   const isOwnPast =
-    isContinuedBy(data, quorum.data) && (isSameCluster(data, quorum.data) || !lossOf(data, quorum.data));
+    isContinuedBy(data, quorum.data) && (loss === null || (!loss.isCertain && isSameCluster(data, quorum.data)));
   return isHealthy(quorum, hosts) && (isForeign || isOwnPast);
 }
 
@@ -142,6 +147,7 @@ export function resumedRestore(invocation: Invocation, origin: string, { hosts }
         data ? [[host, { data, isGrowing: false, generation }] as const] : [],
       ),
     ),
+    unlinked: new Map(),
     summary: text.restore.resuming,
   };
 }
@@ -153,9 +159,10 @@ export function unrestored({ id }: RestorePlan, { hosts }: State): readonly Host
 /** Those that remain. */
 export function stepsOfRestore(plan: RestorePlan, state: State, done: readonly Step[]): readonly Step[] {
   const pending = unrestored(plan, state);
+  const unlinked = pending.filter(({ host, isUnlinked }) => isUnlinked || plan.unlinked.has(host));
   const steps: readonly Step[] = [
+    { do: 'save', hosts: unlinked.filter((host) => !hasRun(done, 'save', host)).slice(0, 1) },
     { do: 'stage', hosts: pending.filter(({ stagedId }) => stagedId !== plan.id) },
-    { do: 'save', hosts: pending.filter((host) => host.isUnlinked && !hasRun(done, 'save', host)).slice(0, 1) },
     { do: 'stop', hosts: pending.filter((host) => !isStopped(host, done)) },
     { do: 'install', hosts: pending },
     { do: 'start', hosts: state.hosts.filter((host) => !hasRun(done, 'start', host)) },
@@ -166,7 +173,7 @@ export function stepsOfRestore(plan: RestorePlan, state: State, done: readonly S
 export function nextOfRestore(plan: RestorePlan, state: State, done: readonly Step[]): Step | Refusal {
   const [step] = stepsOfRestore(plan, state, done);
   // A member that got its initial data a second time would have forgotten its votes and the writes that it acknowledged.
-  if (step?.do === 'stage' && (plan.source === null || done.length > 0))
+  if (step?.do === 'stage' && (plan.source === null || done.some((each) => each.do !== 'save')))
     return { reason: text.restore.gone({ members: step.hosts }), remedy: text.planAgain };
   if (step !== undefined) return step;
   // A configuration that bench does not see can make etcd start from another directory, or alone.

@@ -38,6 +38,8 @@ export interface HostState extends NamedMember {
   /** The restore whose data waits next to the old data, and the one whose data is in place. */
   readonly stagedId: string | null;
   readonly installedId: string | null;
+  /** The data of `stagedId`, if it came from a member. Only the first observation reads it. */
+  readonly staged: Copy | null;
   /** The latest that put data here, even if that data has since been replaced or deleted. */
   readonly lastRestore: PastRestore | null;
   /** What the latest restore moved aside. Only an undo reads it. */
@@ -105,6 +107,8 @@ export interface Copy {
   readonly historySpan: { readonly after: number; readonly upTo: number };
   /** By Raft index, a hash of each write in its WAL. A write has a unique request ID, and outlasts a compaction there. */
   readonly entries: ReadonlyMap<number, number>;
+  /** `entries` has every write after this index. Infinite if no WAL was read. */
+  readonly entriesAfter: number;
   /** The keys that only its WAL deletes. */
   readonly unappliedDeletions: ReadonlySet<number>;
   /** False if it is corrupt, and `keys` has only those that are left. */

@@ -127,6 +127,7 @@ export class RepairHosts {
       initialCluster,
       dataDirectory,
       service,
+      pid,
       servesV2: isOn(settings, 'enable-v2'),
     };
     const ready = await this.#try(host, withData(installation, isReady(installation)));

@@ -9,8 +9,8 @@ import type { Copy, HostState, Member, Quorum, State } from '../controller/state
 import { refused } from '../procedure.ts';
 import { writeAtomically } from '../saved-copy.ts';
 import type { RepairHosts } from './hosts.ts';
-import { readDirectory, readSnapshotFile } from './read-copy.ts';
-import { parseRestoreMark } from './restore-mark.ts';
+import { readDatabase, readDirectory, readSnapshotFile, readWal, type Wal } from './read-copy.ts';
+import { parseRestoreMark, type RestoreMark } from './restore-mark.ts';
 import { type Facts, factsOf, type Installation } from './scripts.ts';
 import type { Server } from './server.ts';
 import type { Serving, ServingCluster, Survey } from './survey.ts';
@@ -32,6 +32,7 @@ export interface ObserverOptions {
 export class Observer {
   readonly #options: ObserverOptions;
   readonly #copies = new Map<string, { readonly version: string; readonly copy: Copy }>();
+  readonly #wals = new Map<string, Wal | null>();
   #facts = new Map<string, Facts>();
   #clusters: readonly ServingCluster[] = [];
   #inconsistent: readonly string[] = [];
@@ -77,7 +78,7 @@ export class Observer {
     const needsData = renewed.length === 0 || idle.some(({ data }) => data !== null) || this.#clusters.length > 1;
     const quorums: Quorum[] = [];
     for (const cluster of this.#clusters) {
-      const data = needsData ? await this.#dataOf(cluster, idle) : null;
+      const data = needsData ? { ...(await this.#dataOf(cluster, idle)), ...(await this.#walOf(cluster, idle)) } : null;
       quorums.push({ ...cluster, serving: cluster.servers.map(({ id }) => id), data });
     }
     const states = idle.map((host): HostState => {
@@ -109,8 +110,8 @@ export class Observer {
     const server = facts.hasDatabaseAndWal || isRenewed ? undefined : this.#options.survey.serverOn(installation.host);
     const unlinkedRevision = (await server?.revision()) ?? null;
     // With authentication, a member without a quorum accepts no login.
-    if (facts.deletedDatabase && !isServing && unlinkedRevision === null)
-      throw refused(text.deletedDatabase(installation), text.deletedDatabaseRemedy({ path: facts.deletedDatabase }));
+    if (facts.strayDatabase && !isServing && unlinkedRevision === null)
+      throw refused(text.strayDatabase(installation), text.strayDatabaseRemedy({ path: facts.strayDatabase }));
     const [staged, installed] = [facts.staged, facts.installed].map(parseRestoreMark);
     const isUp = isServing || facts.isLocked !== '' || unlinkedRevision !== null;
     const read = (): Promise<Copy | null> =>
@@ -119,6 +120,8 @@ export class Observer {
         : this.#copy(installation.host, installation.host, String(unlinkedRevision), (file) =>
             readServer(server!, file),
           );
+    const journal = parseJournal(facts.journal);
+    const readsStaged = this.#isFirst && staged && journal?.details?.restore?.origin.startsWith('member');
     const readsKept = this.#isFirst && this.#options.kind === 'undo' && facts.keptId !== '';
     return {
       ...installation,
@@ -130,7 +133,8 @@ export class Observer {
       ...{ stagedId: staged?.id ?? null, installedId: installed?.id ?? null },
       lastRestore: parseRestoreMark(facts.lastRestore),
       kept: readsKept ? { id: facts.keptId, data: await this.#movedAside(installation, facts.keptId) } : null,
-      journal: parseJournal(facts.journal),
+      staged: readsStaged ? await this.#staged(installation, staged) : null,
+      journal,
     };
   }
 
@@ -153,6 +157,13 @@ export class Observer {
     return { ...copy, revision: Math.max(copy.revision, revision), sourceRevision };
   }
 
+  /** All hosts have the same. */
+  async #staged({ host, dataDirectory }: Installation, { id, sourceRevision }: RestoreMark): Promise<Copy> {
+    const path = `restored-${id}/snap/db`;
+    const copy = await this.#copy(path, host, id, (file) => readDatabase(host, `${dataDirectory}/${path}`, file));
+    return { ...copy, sourceRevision };
+  }
+
   /** `wasInPlace`: no other data has been there since. The move has changed no file, so a copy from before it is still valid. */
   async #movedAside({ host, dataDirectory }: Installation, id: string, wasInPlace = false): Promise<Copy> {
     const path = `${dataDirectory}/before-${id}`;
@@ -170,6 +181,20 @@ export class Observer {
       .map((each) => each.data?.file ?? (each.host === source.host && this.#facts.get(each.host)!.modified))
       .join();
     return this.#servedBy(source, cluster, version);
+  }
+
+  /** Only the WAL of a serving member shows whether its cluster has the writes in the WAL of a corrupt one. */
+  async #walOf({ servers }: ServingCluster, hosts: readonly HostState[]): Promise<Wal | null> {
+    const { installations, directory, onProgress } = this.#options;
+    const corrupt = hosts.flatMap(({ data }) => (data?.log && !data.isComplete ? data.file : []));
+    const source = installations.find(({ host }) => host === servers.find((each) => each.host !== null)?.host);
+    if (source === undefined || corrupt.length === 0) return null;
+    const key = [source.host, this.#facts.get(source.host)!.modified, ...corrupt].join();
+    if (!this.#wals.has(key)) {
+      onProgress(text.reading(source));
+      this.#wals.set(key, await readWal(source.host, source.dataDirectory, join(directory, `${++this.#downloads}.d`)));
+    }
+    return this.#wals.get(key)!;
   }
 
   async #servedBy(

@@ -9,14 +9,14 @@ import { maxOf } from '../../base/extremes.ts';
 import { shellLine } from '../../base/shell-line.ts';
 import { BoltFile } from '../../bolt/bolt-file.ts';
 import { keptRevisions, liveRecords } from '../../bolt/live-keys.ts';
-import { lastOf, writesAfter } from '../../checks/directories/logs.ts';
+import { firstIndexOf, lastOf, writesAfter } from '../../checks/directories/logs.ts';
 import { appliedIndexIn } from '../../collect/data-directory.ts';
 import { withOpenFile } from '../../collect/data-files.ts';
 import { gatherDirectories } from '../../collect/directories.ts';
 import { download } from '../../collect/ssh/transfer.ts';
 import { keyText } from '../../salvage/records.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { readWholeLog } from '../../wal/whole-log.ts';
+import { CorruptLog, readWholeLog } from '../../wal/whole-log.ts';
 import { putOf } from '../controller/copies.ts';
 import type { Copy, KeyState } from '../controller/state.ts';
 import { refused } from '../procedure.ts';
@@ -44,10 +44,16 @@ export function readSnapshotFile(file: string, isWanted?: (key: Uint8Array) => b
     return {
       ...{ file, keys, revision, committedRevision: revision, term: 0, index: appliedIndexIn(database) },
       ...{ history, historySpan: { after, upTo: Infinity }, unappliedDeletions: new Set<number>() },
-      entries: new Map<number, number>(),
+      ...{ entries: new Map<number, number>(), entriesAfter: Infinity },
       ...{ clusterId: null, log: null, members: savedMembersIn(database), isComplete: true, directory: null },
     };
   });
+}
+
+/** A database on the host that no etcd has open. */
+export async function readDatabase(host: string, path: string, file: string): Promise<Copy> {
+  await download(host, shellLine(['cat', path]), file);
+  return readSnapshotFile(file);
 }
 
 function* putsIn(database: BoltFile): Generator<number> {
@@ -75,7 +81,7 @@ export async function readDirectory(host: string, path: string, file: string): P
     const stored = database && (await readSnapshotFile(join(local, 'member/snap/db')).catch(() => null));
     return { ...salvaged, ...(stored && withHistory(salvaged, stored)), isComplete: isComplete(result) };
   });
-  const entries = log === null ? copy.entries : await entriesIn(join(local, 'member/wal'));
+  const wal = log && (await entriesIn(local));
   await rm(local, { recursive: true });
   // An incomplete salvage invents revisions for the writes that it finds only in the WAL.
   const puts = [...copy.keys.values()].map(({ modRevision }) => modRevision);
@@ -93,7 +99,7 @@ export async function readDirectory(host: string, path: string, file: string): P
     ...lastOf(log),
     clusterId: log.clusterId,
     log,
-    entries,
+    ...wal,
     directory,
     members,
     revision,
@@ -101,12 +107,26 @@ export async function readDirectory(host: string, path: string, file: string): P
   };
 }
 
-async function entriesIn(wal: string): Promise<Copy['entries']> {
+export type Wal = Pick<Copy, 'entries' | 'entriesAfter'>;
+
+/** Of a member that runs. Null if its WAL was cut or purged during the download. */
+export async function readWal(host: string, path: string, local: string): Promise<Wal | null> {
+  await downloadDirectory(host, path, local, 'member/wal');
+  const wal = await entriesIn(local).catch((thrown: unknown) => {
+    if (thrown instanceof CorruptLog) return null;
+    throw thrown;
+  });
+  await rm(local, { recursive: true });
+  return wal;
+}
+
+/** The first entry of a WAL may stand for a Raft snapshot. */
+async function entriesIn(local: string): Promise<Wal> {
   const entries = new Map<number, number>();
   const onEntry = (index: number, data: Uint8Array, isWrite: boolean): void =>
     void (isWrite ? entries.set(index, hashOf(data)) : entries.delete(index));
-  await readWholeLog(wal, { onEntry, skipsUnknownRecords: true });
-  return entries;
+  const log = await readWholeLog(join(local, 'member/wal'), { onEntry, skipsUnknownRecords: true });
+  return { entries, entriesAfter: firstIndexOf(log) };
 }
 
 /** A salvage keeps no history, but an intact database has it, up to the last entry that it has applied. */
@@ -120,11 +140,11 @@ function withHistory(salvaged: Copy, stored: Copy): Pick<Copy, 'history' | 'hist
 
 const dataFile = /\/(member\/(?:snap\/(?:db|[\da-f-]+\.snap(?:\.db)?)|wal\/[\da-f-]+\.wal))$/;
 
-async function downloadDirectory(host: string, path: string, to: string): Promise<void> {
+async function downloadDirectory(host: string, path: string, to: string, part = 'member'): Promise<void> {
   const archive = `${to}.tar.gz`;
   await mkdir(join(to, 'member/snap'), { recursive: true });
   // tar exits with 1 if a file has changed meanwhile, as a WAL does with an election. Unreadable sectors become zeros.
-  const tar = "tar -I 'gzip -1' --exclude='*.tmp' --ignore-failed-read -cf - member";
+  const tar = `tar -I 'gzip -1' --exclude='*.tmp' --ignore-failed-read -cf - ${part}`;
   await download(host, `${shellLine(['cd', path])} && { ${tar} || test $? = 1; }`, archive);
   const onUnreadable = ({ why }: Unreadable): never => {
     throw refused(text.failed({ host, output: why }), text.resume);

@@ -3,10 +3,10 @@
  * interruption at any point, and none deletes a member's data. `$DATA` is the data directory:
  *
  *   member              the data of etcd; after a restore, with the file `restored` (restore-mark.ts)
+ *   last-restore        a copy of that file, which outlasts `member`
  *   restored-ID         the next `member`, which is complete once it has that file
  *   before-ID/member    the data that was moved aside
  *   before-ID/replaced  exists if a replacement moved it
- *   before-ID/restored  a copy of that file from the data that took its place
  *   before-ID/latest    exists until other data has taken its place
  */
 import { orStop, shellLine } from '../../base/shell-line.ts';
@@ -28,6 +28,8 @@ export interface Installation extends NamedMember {
   readonly initialCluster: readonly NamedMember[];
   readonly dataDirectory: string;
   readonly servesV2: boolean;
+  /** Of the etcd that ran when the command began. */
+  readonly pid: number | null;
   /** Null for kubeadm's static pod. */
   readonly service: systemd.Service | null;
 }
@@ -74,7 +76,7 @@ const printStamp = `stat -c '%n %i %s %y' "$DATA"/member/snap/db "$DATA"/member/
 const anyId = '[0-9]'.repeat(14);
 
 /** Commands that each print one fact about the host, or nothing. They change nothing. */
-export function factsOf({ service }: Installation) {
+export function factsOf({ service, pid }: Installation) {
   const keptIds = (test: string): string => `for d in "$DATA"/before-${anyId}; do ${test} && echo "\${d##*-}"; done`;
   return {
     stamp: printStamp,
@@ -82,13 +84,13 @@ export function factsOf({ service }: Installation) {
     touched: 'stat -c %y "$DATA"', // also changes when a restore stages its data
     created: `stat -c '%i %w' "$DATA/member"`,
     hasDatabaseAndWal: 'ls "$DATA/member/snap/db" "$DATA"/member/wal/*.wal >/dev/null && echo yes',
-    deletedDatabase: `test -e "$DATA/member/snap/db" || find /proc/[0-9]*/fd -lname "$(readlink -m "$DATA")/member/snap/db (deleted)" | head -n 1`,
+    strayDatabase: `test -e "$DATA/member/snap/db" || find /proc/${pid ?? 0}/fd -lname '*/db' -o -lname '*/db (deleted)' | head -n 1`,
     isLocked: `test -e "$DATA/member/snap/db" && { flock -n "$DATA/member/snap/db" true; test $? = 1; } && echo yes`,
     isStopped: `${service ? systemd.isStopped(service) : kubeadm.isStopped} >/dev/null && echo yes`,
     hasDropIn: service ? `${systemd.hasDropIn(service)} && echo yes` : ':',
     staged: `cat "$DATA"/restored-${anyId}/restored | tail -n 1`,
     installed: 'cat "$DATA/member/restored"',
-    lastRestore: `cat "$DATA/member/restored" "$DATA"/before-${anyId}/restored | sort | tail -n 1`,
+    lastRestore: `cat "$DATA/member/restored" "$DATA/last-restore" | sort | tail -n 1`,
     movedIds: keptIds('test -d "$d/member" -a -e "$d/latest"'),
     keptId: `${keptIds('test -d "$d/member" -a ! -e "$d/replaced"')} | tail -n 1`,
     journal: `cat ${journalPath}`,
@@ -139,9 +141,9 @@ export function scriptOf(kind: Step['do'], host: Installation, context: ScriptCo
       return [
         `test -e ${restored}/restored`,
         giveToEtcd(host, restored),
+        `cp ${restored}/restored "$DATA/last-restore"`,
         ...moveAside(context),
         `mv -T ${restored} "$DATA/member"`,
-        `{ test ! -d "$DATA/before-${id}" || cp "$DATA/member/restored" "$DATA/before-${id}"; }`,
         supersede,
         'sync -f "$DATA"',
         ...(service ? systemd.removeDropIn(service) : []),

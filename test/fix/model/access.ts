@@ -55,6 +55,7 @@ export function copyOf(disk: Disk): Copy {
     ...{ term: log.at(-1)?.term ?? 0, index: log.length, isComplete: !disk.isCorrupt, log: directory.log.value },
     ...{
       history: new Set([...puts, ...(earlier ? copyOf(earlier).history : [])]),
+      entriesAfter: disk.isCorrupt ? Infinity : 0,
       unappliedDeletions: new Set<number>(),
       entries: new Map(log.flatMap(({ requestId }, i) => (requestId ? [[i + 1, requestId] as const] : []))),
     },
@@ -64,7 +65,7 @@ export function copyOf(disk: Disk): Copy {
 }
 
 export function snapshotOf(disk: Disk): Copy {
-  return { ...copyOf(disk), log: null, directory: null, entries: new Map() };
+  return { ...copyOf(disk), log: null, directory: null, entries: new Map(), entriesAfter: Infinity };
 }
 
 export function observe(model: Hosts, ssh: readonly Host[], renewed: readonly string[]): State {
@@ -90,7 +91,7 @@ export function observe(model: Hosts, ssh: readonly Host[], renewed: readonly st
       ...{ ...named(name), host: name, initialCluster: host.founders.map(named), quorum, journal },
       service: host.isRunning ? 'running' : host.isEnabled ? 'failing' : 'stopped',
       ...{ memberId: quorum && disk!.memberId, hasFiles: disk !== null, isUnlinked: false, hasDropIn: host.joins },
-      ...{ mayDiffer: false, lastRestore: null, servesV2: false, generation: String(disk?.lineage) },
+      ...{ mayDiffer: false, lastRestore: null, staged: null, servesV2: false, generation: String(disk?.lineage) },
       data: quorum?.data ?? (renewed.includes(name) ? null : own),
       ...{ stagedId: host.staged?.restoredId ?? null, installedId: disk?.restoredId ?? null },
       kept: kept ? { id: kept.id, data: { ...copyOf(kept.disk), directory: null } } : null,
