@@ -76,7 +76,7 @@ const printStamp = `stat -c '%n %i %s %y' "$DATA"/member/snap/db "$DATA"/member/
 const anyId = '[0-9]'.repeat(14);
 
 /** Commands that each print one fact about the host, or nothing. They change nothing. */
-export function factsOf({ service, pid }: Installation) {
+export function factsOf({ service, pid }: Installation): Facts {
   const keptIds = (test: string): string => `for d in "$DATA"/before-${anyId}; do ${test} && echo "\${d##*-}"; done`;
   return {
     stamp: printStamp,
@@ -97,7 +97,12 @@ export function factsOf({ service, pid }: Installation) {
   };
 }
 
-export type Facts = Readonly<ReturnType<typeof factsOf>>;
+type Fact =
+  | ('stamp' | 'modified' | 'touched' | 'created' | 'hasDatabaseAndWal' | 'strayDatabase')
+  | ('isLocked' | 'isStopped' | 'hasDropIn')
+  | ('staged' | 'installed' | 'lastRestore' | 'movedIds' | 'keptId' | 'journal');
+
+export type Facts = Readonly<Record<Fact, string>>;
 
 export function writeJournal(journal: Journal): readonly string[] {
   const part = `${journalPath}.part`;
