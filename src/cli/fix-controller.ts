@@ -1,4 +1,5 @@
 /** Shows the plan of a repair on the hosts, asks, and reports each step of the controller. */
+import { dirname } from 'node:path';
 import { nowMs, sleep } from '../base/clock.ts';
 import { formatDurationMs } from '../base/duration.ts';
 import { ExitCode, Failure } from '../base/failure.ts';
@@ -20,6 +21,7 @@ import {
   type Replacement,
   supportedAmong,
 } from '../fix/ssh/prepare.ts';
+import { rescuer } from '../fix/ssh/rescue.ts';
 import { withData, writeJournal } from '../fix/ssh/scripts.ts';
 import { text } from '../troubles/text/fix-ssh.gen.ts';
 import { isAgreed, print, showLines } from './fix-dialog.ts';
@@ -46,7 +48,8 @@ export async function runController(request: Request, context: Context): Promise
   const onProgress = (message: string): void => progress.status(message);
   const installations = supportedAmong(context.found);
   const inconsistent = async () => context.replacement?.inconsistent ?? differingMembers(cluster);
-  const options = { ...context, kind: request.kind, installations, inconsistent, onProgress };
+  const onFirst = rescuer(dirname(context.directory), request.id, (line) => progress.line(line));
+  const options = { ...context, kind: request.kind, installations, inconsistent, onProgress, onFirst };
   const session = { ...options, observer: new Observer(options) };
   const world = worldOf(session, progress, interrupts.stop);
   const state = await world.observe([]).finally(() => progress.clear());

@@ -131,8 +131,28 @@ it('saves the data of a member whose files were deleted while it runs', async ()
   run(['h2', 'h3'], 'kill', 'wipe');
   on('h1', `rm ${data}/member/snap/db ${data}/member/wal/*.wal`);
   confirmationIn(await refused('restore backup.db'));
-  expect(await done('restore')).toContain('saved as');
+  expect(await done('restore')).toMatch(/\d\. saved as/);
   expect(values()).toBe('newer');
+});
+
+it('saves the data of a cluster on deleted files even when it refuses, and does not call that cluster healthy', async () => {
+  for (const host of members) on(host, `rm ${data}/member/snap/db ${data}/member/wal/*.wal`);
+  confirmationIn(await refused('restore backup.db'));
+  const [, saved] = /saved as (\S+)/.exec(await refused('restore'))!;
+  run(members, 'kill', 'wipe');
+  await done(`restore ${saved}`);
+  expect(values()).toBe('newer');
+});
+
+it('leaves staged data on disk if a cluster that lacks its writes has begun to serve', async () => {
+  run(['h2', 'h3'], 'kill', 'wipe');
+  await interrupted('restore', /copied the new data/);
+  run(['h1'], 'kill', 'wipe');
+  run(members, 'start');
+  await untilServing();
+  for (const value of ['saved', 'a', 'b', 'c']) etcdctl('h1', `put key ${value}`);
+  expect(await done('undo')).toContain('It stays on disk as abandoned-');
+  expect(on('h1', `grep -c newer ${data}/abandoned-*/snap/db`)).not.toBe('0');
 });
 
 it('keeps the staged data of a restore whose source has been lost since', async () => {

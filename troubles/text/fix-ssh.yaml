@@ -22,6 +22,7 @@ noSpace: '{dataDirectory} on {host} has {freeBytes} free, but the new data needs
 noSpaceRemedy: enlarge the volume, or remove unrelated files
 noLocalSpace: 'cannot copy the data of the hosts to {directory}: {reason}'
 noLocalSpaceRemedy: set XDG_STATE_HOME to a directory with more free space
+rescued: 'warning: etcd on {hosts} runs on deleted files, and may crash at any moment; its data is saved as {path}'
 strayDatabase: etcd on {host} runs on a database that was moved or deleted, and does not serve a snapshot of it
 strayDatabaseRemedy: if you need that data, copy {path} there now; then stop that etcd, and run this again
 manual: 'You must run the steps marked "By hand" yourself: {reason}.'
@@ -50,7 +51,8 @@ lossRemedy:
   serving: save a snapshot of {member} first; to discard them and all further writes, add --confirm {word}
   unfinished: to keep them, run "bench fix undo {flags}"; to discard them and all further writes, add --confirm {word}
 confirmed: 'Confirmed with --confirm {word}: {reason}.'
-stranded: '{name} has writes that no member has any more, and this repair would delete it'
+stranded: '{name} has writes that no member has any more'
+keptStaged: The data in restored-{stagedId} may have writes that no member has. It stays on disk as abandoned-{stagedId}.
 changed: the data has changed since the plan was made, and writes on {members} could be lost
 
 unsupported:
@@ -122,7 +124,7 @@ restore:
   plan: Restore {hosts} as a new cluster from {source} ({keys} {keys|key|keys} at revision {revision}).
   resuming: Resume the interrupted restore. The old data has not changed since you agreed to it.
   member: the data of {name}
-  staged: the data in restored-{id} on {member}
+  staged: the data in restored-{stagedId} on {name}
   sinceSnapshot: All writes after revision {revision} are lost.[ The hosts have revision {current}.]
   notInSnapshot: All writes that the snapshot lacks are lost.
   noLoss: No acknowledged write{hasV2| of the v3 API|} is lost.
@@ -148,6 +150,8 @@ restore:
   v2Remedy: export those keys first, because no snapshot has them; if you do not need them, add --confirm v2-data
   hasQuorum: the cluster has a quorum, so it needs no restore
   hasQuorumRemedy: repair single members with "bench fix replace", or pass a snapshot to roll back
+  allUnlinked: the cluster has a quorum, but no data on disk
+  allUnlinkedRemedy: stop its clients, and restore the snapshot that has just been saved
   quorumLacks: the running members have a quorum, but lack writes that {member} has
   quorumLacksRemedy: to return to that data, run "bench fix restore --from {member} {flags}"
   quorumIsBack: the cluster has regained its quorum since the plan was made

@@ -41,7 +41,7 @@ const invariants: readonly Invariant[] = [
 ];
 
 export function violationOf(subject: Subject): Refusal | null {
-  if (subject.step.do === 'finish') return null;
+  if (subject.step.do === 'finish') return hasConfirmations(subject);
   return invariants.reduce<Refusal | null>((found, invariant) => found ?? invariant(subject), null);
 }
 

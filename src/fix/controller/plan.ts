@@ -25,6 +25,8 @@ interface Common extends Invocation {
   readonly discards: ReadonlyMap<string, Discard>;
   /** What `--yes` does not cover. */
   readonly risks: readonly Risk[];
+  /** What another restore has staged is not deleted in the end. */
+  readonly keepsStaged?: true;
 }
 
 export interface Discard {
@@ -58,8 +60,6 @@ export interface RestorePlan extends Common {
   /** Of the new cluster. */
   readonly revision: number;
   readonly omitted: readonly NamedMember[];
-  /** By host, the data of the members that run on deleted files. They may crash at any moment. */
-  readonly unlinked: ReadonlyMap<string, Copy>;
   /** The user knows that the cluster is serving. */
   readonly stopsQuorum: boolean;
 }

@@ -7,7 +7,7 @@ import { planReplacement, type ReplaceRequest } from './replace.ts';
 import { planRestore, resumedRestore } from './restore.ts';
 import { fromMember, fromNewest, fromSnapshot, intactQuorum, type Snapshot } from './sources.ts';
 import type { State } from './state.ts';
-import { strandedRisk, strandedSource } from './stranded.ts';
+import { strandedSource, withStranded } from './stranded.ts';
 import { planAbandonment, planUndo, stoppedByRepair, type UndoRequest } from './undo.ts';
 
 export type Request =
@@ -17,13 +17,11 @@ export type Request =
 
 /** A plan whose first step would be refused is not worth showing. */
 export function planFor(request: Request, state: State): Plan | Refusal {
-  const plan = goalOf(request, state);
-  if (isRefusal(plan)) return plan;
-  const risk = strandedRisk(plan, state);
-  if (risk !== null && !plan.confirmed.includes(risk.word)) return risk;
+  const goal = goalOf(request, state);
+  if (isRefusal(goal)) return goal;
+  const plan = withStranded(goal, state);
   const first = decide(plan, state, []);
-  if (isRefusal(first) && first.awaits !== 'member') return first;
-  return risk === null ? plan : { ...plan, risks: [risk, ...plan.risks] };
+  return isRefusal(first) && first.awaits !== 'member' ? first : plan;
 }
 
 function goalOf(request: Request, state: State): Plan | Refusal {

@@ -18,7 +18,16 @@ import {
 } from './plan.ts';
 import type { Discard, Refusal, RestorePlan, Risk, Step } from './plan.ts';
 import { intactQuorum, type Source } from './sources.ts';
-import { type HostState, isStartable, labelOf, memberIdOn, membersOn, type Quorum, type State } from './state.ts';
+import {
+  type HostState,
+  isOnDisk,
+  isStartable,
+  labelOf,
+  memberIdOn,
+  membersOn,
+  type Quorum,
+  type State,
+} from './state.ts';
 
 /** `origin` identifies what the user asked for, and `source` is what that means now. */
 export function planRestore(
@@ -52,9 +61,6 @@ export function planRestore(
     ...{ ...invocation, kind: 'restore', origin, source: source.data, omitted, discards, risks },
     hosts: hosts.map(({ host }) => host),
     revision: revisionAfterRestore(highest),
-    unlinked: new Map(
-      hosts.flatMap(({ host, isUnlinked, data }) => (isUnlinked && data ? [[host, data] as const] : [])),
-    ),
     stopsQuorum: hosts.some(({ quorum }) => quorum !== null),
     summary: text.restore.plan({ hosts, source, keys: source.data.keys.size, revision: source.data.revision }),
     notes: [source.note, ...(omitted.length > 0 ? [keepStopped({ labels })] : [])],
@@ -109,7 +115,11 @@ function isRollback({ isFile, isForeign, data }: Source, hosts: readonly HostSta
 
 function isHealthy(quorum: Quorum, hosts: readonly HostState[]): boolean {
   const isComplete = quorum.members.every(({ id }) => quorum.serving.includes(id));
-  return isComplete && quorum.alarm === null && hosts.every((host) => host.quorum === quorum && !host.mayDiffer);
+  return (
+    isComplete &&
+    quorum.alarm === null &&
+    hosts.every((host) => host.quorum === quorum && !host.mayDiffer && !host.isUnlinked)
+  );
 }
 
 /** Decides how the writes of `loser` can be kept. */
@@ -117,7 +127,7 @@ function situationOf(loser: Losing, { isFile }: Source, hosts: readonly HostStat
   if (isFile && isUnfinished && loser.quorum !== null) return 'unfinished';
   const hasWrites = ({ quorum }: HostState) => quorum?.data && !lossOf(loser.data, quorum.data);
   const served = loser.quorum ?? hosts.find(hasWrites)?.quorum;
-  if (isFile && served && !isHealthy(served, hosts)) return 'repairable';
+  if (isFile && served && isOnDisk(served, hosts) && !isHealthy(served, hosts)) return 'repairable';
   if (loser.quorum !== null) return 'serving';
   if (!loser.data.isComplete) return 'corrupt';
   if (!isFile && !loser.isCertain) return 'doubtful';
@@ -147,7 +157,6 @@ export function resumedRestore(invocation: Invocation, origin: string, { hosts }
         data ? [[host, { data, isGrowing: false, generation }] as const] : [],
       ),
     ),
-    unlinked: new Map(),
     summary: text.restore.resuming,
   };
 }
@@ -159,10 +168,9 @@ export function unrestored({ id }: RestorePlan, { hosts }: State): readonly Host
 /** Those that remain. */
 export function stepsOfRestore(plan: RestorePlan, state: State, done: readonly Step[]): readonly Step[] {
   const pending = unrestored(plan, state);
-  const unlinked = pending.filter(({ host, isUnlinked }) => isUnlinked || plan.unlinked.has(host));
   const steps: readonly Step[] = [
-    { do: 'save', hosts: unlinked.filter((host) => !hasRun(done, 'save', host)).slice(0, 1) },
     { do: 'stage', hosts: pending.filter(({ stagedId }) => stagedId !== plan.id) },
+    { do: 'save', hosts: pending.filter((host) => host.isUnlinked && !hasRun(done, 'save', host)).slice(0, 1) },
     { do: 'stop', hosts: pending.filter((host) => !isStopped(host, done)) },
     { do: 'install', hosts: pending },
     { do: 'start', hosts: state.hosts.filter((host) => !hasRun(done, 'start', host)) },
@@ -173,7 +181,7 @@ export function stepsOfRestore(plan: RestorePlan, state: State, done: readonly S
 export function nextOfRestore(plan: RestorePlan, state: State, done: readonly Step[]): Step | Refusal {
   const [step] = stepsOfRestore(plan, state, done);
   // A member that got its initial data a second time would have forgotten its votes and the writes that it acknowledged.
-  if (step?.do === 'stage' && (plan.source === null || done.some((each) => each.do !== 'save')))
+  if (step?.do === 'stage' && (plan.source === null || done.length > 0))
     return { reason: text.restore.gone({ members: step.hosts }), remedy: text.planAgain };
   if (step !== undefined) return step;
   // A configuration that bench does not see can make etcd start from another directory, or alone.

@@ -4,7 +4,7 @@ import { choose } from '../../checks/directories/choice.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { isContinuedBy, isSameCluster, lossOf } from './copies.ts';
 import type { Invocation, Refusal } from './plan.ts';
-import { type Copy, type HostState, isStartable, lists, membersOn, type State } from './state.ts';
+import { type Copy, type HostState, isOnDisk, isStartable, lists, membersOn, type State } from './state.ts';
 
 export interface Source {
   /** For messages. */
@@ -50,6 +50,7 @@ export function fromMember(name: string, { hosts }: State): Source | Refusal {
 export function fromNewest({ flags }: Invocation, { hosts }: State): Source | Refusal {
   const quorum = hosts.find((host) => host.quorum !== null)?.quorum;
   if (quorum) {
+    if (!isOnDisk(quorum, hosts)) return { reason: text.restore.allUnlinked, remedy: text.restore.allUnlinkedRemedy };
     const ahead = hosts.filter(
       (host) => !host.quorum && host.data && quorum.data && lossOf(host.data, quorum.data)?.isCertain,
     );

@@ -1,7 +1,7 @@
 /** Builds the State of the controller from real hosts. It only reads, and downloads data again only if that has changed. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { systemCodeOf, systemReason } from '../../base/failure.ts';
+import { Failure, systemCodeOf, systemReason } from '../../base/failure.ts';
 import { parseJournal } from '../../collect/repair-journal.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { lossOf } from '../controller/copies.ts';
@@ -27,6 +27,8 @@ export interface ObserverOptions {
   /** The IDs of the members whose data must be read from themselves, because their hashes differ. It is called at most once. */
   readonly inconsistent: () => Promise<readonly string[]>;
   readonly onProgress: (message: string) => void;
+  /** Gets each pass of the first observation, while its downloads exist. */
+  readonly onFirst: (hosts: readonly HostState[]) => Promise<void>;
 }
 
 export class Observer {
@@ -92,6 +94,7 @@ export class Observer {
       };
       return { ...host, memberId: servingOn(cluster, host)!.id, quorum, data: host.mayDiffer ? host.data : common };
     });
+    if (this.#isFirst) await this.#options.onFirst(states);
     const named = states.flatMap((host) => [
       ...host.initialCluster,
       ...(host.journal?.details?.restore?.omitted ?? []),
@@ -120,8 +123,7 @@ export class Observer {
         : this.#copy(installation.host, installation.host, String(unlinkedRevision), (file) =>
             readServer(server!, file),
           );
-    const journal = parseJournal(facts.journal);
-    const readsStaged = this.#isFirst && staged && journal?.details?.restore?.origin.startsWith('member');
+    const readsStaged = this.#isFirst && staged;
     const readsKept = this.#isFirst && this.#options.kind === 'undo' && facts.keptId !== '';
     return {
       ...installation,
@@ -134,7 +136,7 @@ export class Observer {
       lastRestore: parseRestoreMark(facts.lastRestore),
       kept: readsKept ? { id: facts.keptId, data: await this.#movedAside(installation, facts.keptId) } : null,
       staged: readsStaged ? await this.#staged(installation, staged) : null,
-      journal,
+      journal: parseJournal(facts.journal),
     };
   }
 
@@ -157,11 +159,16 @@ export class Observer {
     return { ...copy, revision: Math.max(copy.revision, revision), sourceRevision };
   }
 
-  /** All hosts have the same. */
-  async #staged({ host, dataDirectory }: Installation, { id, sourceRevision }: RestoreMark): Promise<Copy> {
+  /** All hosts have the same. Null if it is corrupt on this one. */
+  async #staged({ host, dataDirectory }: Installation, { id, sourceRevision }: RestoreMark): Promise<Copy | null> {
     const path = `restored-${id}/snap/db`;
-    const copy = await this.#copy(path, host, id, (file) => readDatabase(host, `${dataDirectory}/${path}`, file));
-    return { ...copy, sourceRevision };
+    const copy = await this.#copy(path, host, id, (file) => readDatabase(host, `${dataDirectory}/${path}`, file)).catch(
+      (thrown: unknown) => {
+        if (thrown instanceof Failure) throw thrown;
+        return null;
+      },
+    );
+    return copy && { ...copy, sourceRevision };
   }
 
   /** `wasInPlace`: no other data has been there since. The move has changed no file, so a copy from before it is still valid. */

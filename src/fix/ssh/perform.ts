@@ -1,5 +1,4 @@
 /** Takes one step of the controller on real hosts. It decides nothing. */
-import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster, Maintenance } from '../../api/methods.ts';
 import { BoltFile } from '../../bolt/bolt-file.ts';
@@ -13,7 +12,7 @@ import { foundersOf } from '../../wal/new-cluster.ts';
 import { disarm } from '../carry-out.ts';
 import { quorumFor } from '../controller/invariants.ts';
 import type { Plan, Refusal, RestorePlan, Step } from '../controller/plan.ts';
-import { type HostState, labelOf, type State } from '../controller/state.ts';
+import { labelOf, type State } from '../controller/state.ts';
 import type { FixedCluster } from '../fixed-cluster.ts';
 import { rejectionOf } from '../member-steps.ts';
 import { stuck } from '../procedure.ts';
@@ -35,7 +34,8 @@ export async function perform(step: Step, plan: Plan, state: State, session: Ses
   for (const result of results) if (result.status === 'rejected') throw result.reason;
   if (step.do === 'stage' && plan.kind === 'restore') await uploadNewCluster(plan, session);
   if (step.do === 'disarm') return disarm('CORRUPT', session.cluster);
-  if (step.do === 'save') return save(step.hosts[0]!, plan, session);
+  if (step.do === 'save')
+    return saveCopy(step.hosts[0]!, session.survey.serverOn(step.hosts[0]!.host)!.snapshot(), session.onProgress);
   const reason = await rejectionOf(
     changeMembers(step, session),
     /member not found|not leader|Peer URLs already exists/,
@@ -43,11 +43,6 @@ export async function perform(step: Step, plan: Plan, state: State, session: Ses
   return reason === null
     ? text.done[step.do]({ member: '', ...step })
     : { reason, remedy: fixText.runAgainLater, awaits: 'election' };
-}
-
-function save(member: HostState, plan: Plan, { survey, onProgress }: Session): Promise<string> {
-  const known = plan.kind === 'restore' ? plan.unlinked.get(member.host) : undefined;
-  return saveCopy(member, known ? createReadStream(known.file) : survey.serverOn(member.host)!.snapshot(), onProgress);
 }
 
 async function changeMembers(step: Step, { observer }: Session): Promise<void> {
@@ -71,9 +66,7 @@ export function scriptsOf(
   if (odd !== undefined) throw stuck(text.unsupported.unclear({ host: odd }), text.resume);
   return installations
     .filter(({ host }) => step.hosts.some((each) => each.host === host))
-    .map(
-      (each) => [each, scriptOf(step.do, each, { id: plan.id, members, stamp: observer.stampOn(each.host) })] as const,
-    )
+    .map((each) => [each, scriptOf(step.do, each, { ...plan, members, stamp: observer.stampOn(each.host) })] as const)
     .filter(([, lines]) => lines.length > 0);
 }
 
