@@ -71,6 +71,8 @@ export async function runController(request: Request, context: Context): Promise
 
   process.stdout.write('\n');
   interrupts.watch();
+  // An undo without a confirmation is its own resumption.
+  const resumable = request.kind === 'undo' && request.confirmed.length === 0 ? { ...request, flags: null } : request;
   let exitCode: number = ExitCode.pass;
   // The journal outlasts the last line of output. After a crash before that line, the same command would otherwise restore again.
   const perform: World['perform'] = async (step, ...rest) => {
@@ -83,15 +85,15 @@ export async function runController(request: Request, context: Context): Promise
   };
   try {
     const { end, done } = await reconcile(plan, { ...world, perform }, context.awayMsMax).catch((thrown: unknown) => {
-      progress.line(text.unfinished(request));
+      progress.line(text.unfinished(resumable));
       throw afterChange(thrown);
     });
     progress.clear();
-    if (typeof end !== 'string' && done.length > 0) printLine(text.unfinished(request));
+    if (typeof end !== 'string' && done.length > 0) printLine(text.unfinished(resumable));
     if (typeof end !== 'string') throw (done.length > 0 ? stuck : refused)(end.reason, end.remedy);
     if (end === 'finished' && plan.kind !== 'abandon') return exitCode;
     process.stdout.write('\n');
-    print('', (end === 'finished' ? text.undo.abandoned : text.interrupted)(request));
+    print('', end === 'finished' ? text.undo.abandoned(request) : text.interrupted(resumable));
     return end === 'finished' ? ExitCode.pass : ExitCode.interrupted;
   } finally {
     progress.clear();

@@ -81,6 +81,7 @@ it.for([
   ['a fork that lacks a deletion, and has updated all other keys', after('a=1 b=1 b'), after('a=1 b=1 a=2 a=3'), 0],
   ['a restore of an older backup', after('a=1 b=1'), after('c=1', restored(after('a=1'))), 1],
   ['a restore from before a deletion', after('a=1 b=1 b'), restored(after('a=1 b=1')), 0],
+  ['a restore from before all keys were deleted', after('a=1 b=1 a b'), restored(after('a=1')), 0],
   ['the undo of a restore after a deletion', after('b', restored(after('a=1 b=1'))), after('a=1 b=1'), 0],
 ] as const)('finds the loss in %s', ([, copy, survivor, keys]) => {
   expect(lossOf(copy, survivor)).toEqual({ keys, isCertain: true });

@@ -166,6 +166,23 @@ it('keeps the staged data of a restore whose source has been lost since', async 
   expect(values()).toBe('newer');
 });
 
+it('abandons an interrupted undo unless its loss is confirmed again', async () => {
+  await done('restore backup.db');
+  etcdctl('h1', 'put key newest');
+  await interrupted(`undo ${confirmationIn(await refused('undo'))}`, /copied the new data/);
+  await done('undo');
+  await untilServing();
+  expect(values()).toBe('newest');
+});
+
+it('does not start a cancelled rollback if the upload of its undo was cut short', async () => {
+  await interrupted('restore backup.db', /new data is in place/);
+  await interrupted('undo', /copied the new data/);
+  on('h3', `rm ${data}/restored-*/restored`);
+  await done('undo');
+  expect(values()).toBe('newer');
+});
+
 it('rolls back with --yes only while the cluster is healthy, and only to its own past', async () => {
   run(['h3'], 'kill');
   await untilServing(['h1']);

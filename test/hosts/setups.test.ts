@@ -290,3 +290,16 @@ it('does not stop a member on deleted files whose data it cannot read without a 
     expect(await refused('restore backup.db --user root:secret')).toMatch(/moved or deleted.* copy \/proc\//);
   }
 });
+
+it('does not take back a former member that has become a cluster of its own', async () => {
+  const hosts = [...members, 'h4'];
+  await install(hosts);
+  etcdctl('h1', 'put key saved');
+  const [id] = /^\w+(?=, started, h4)/m.exec(etcdctl('h1', 'member list'))!;
+  await vi.waitFor(() => etcdctl('h1', `member remove ${id}`), 20_000);
+  await install(['h4']);
+  etcdctl('h4', 'put other x');
+  run(hosts, 'kill');
+  run(['h2', 'h3'], 'wipe');
+  expect(await refused('restore', hosts)).toContain('etcd on h4 is not in the same cluster');
+});

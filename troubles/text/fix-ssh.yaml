@@ -1,8 +1,8 @@
 # bench fix --ssh. An error is printed as "why; remedy". src/troubles/template.ts describes the syntax.
 resume: run the same command again to resume
 planAgain: run the command again, and read its new plan
-interrupted: Interrupted. Run the same command again to resume, or "bench fix undo {flags}" to abandon the repair.
-unfinished: 'warning: "{command}" is unfinished; "bench fix undo {flags}" abandons it'
+interrupted: Interrupted. Run the same command again to resume[, or "bench fix undo {flags}" to abandon the repair].
+unfinished: 'warning: "{command}" is unfinished[; "bench fix undo {flags}" abandons it]'
 undoRemedy: abandon the restore with "bench fix undo {flags}"
 restartedRemedy: what this repair had stopped is restarted, so run "bench check {flags}" for the next step
 locked: another repair is running on {host}

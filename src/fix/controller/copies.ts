@@ -43,7 +43,7 @@ function lossOfKeys(copy: Copy, survivor: Copy): Loss | null {
   const keys = [...copy.keys].filter(
     ([name, own]) => survivor.keys.get(name)?.valueHash !== own.valueHash && !survivor.history.has(putOf(name, own)),
   ).length;
-  const hasDeletions = sharesPut(copy, survivor) || lastWriteOf(copy) > survivor.revision;
+  const hasDeletions = sharesPut(copy, survivor) || lastWriteOf(copy) > lastWriteOf(survivor);
   return keys > 0 || hasDeletions ? { keys, isCertain: true } : null;
 }
 
@@ -114,7 +114,7 @@ export function isContinuedBy(copy: Copy, later: Copy): boolean {
     if (isUncommittedDeletion(name)) continue;
     if (own === undefined || !canBecome(own, key, revision)) return false;
   }
-  return hasCommonKey || [...copy.keys.values()].every(({ hasLease }) => hasLease);
+  return hasCommonKey || sharesPut(copy, later) || [...copy.keys.values()].every(({ hasLease }) => hasLease);
 }
 
 /** Each update after `revision` takes a revision of its own. */

@@ -13,6 +13,7 @@ import {
   type Copy,
   type HostState,
   isStartable,
+  isSuperseded,
   labelOf,
   lists,
   memberIdOn,
@@ -176,7 +177,7 @@ export function mayRestart(host: HostState, state: State): boolean {
     return (
       !host.isUnlinked && state.quorums.every((each) => each === quorum || each.members.length < quorum.members.length)
     );
-  if (data === null || !isStartable(host)) return false;
+  if (data === null || !isStartable(host) || isSuperseded(host)) return false;
   const isRestored = host.installedId !== null && host.installedId === journal?.details?.id;
   if (isRestored && reachableMembers(state, journal.details.restore?.omitted ?? []) !== null) return false;
   const own = state.quorums.find(({ members }) => members.some(({ id }) => id === memberIdOn(host)));

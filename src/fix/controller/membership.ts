@@ -15,12 +15,25 @@ import {
 
 /** The hosts by cluster, the largest group first. */
 export function clustersAmong(hosts: readonly HostState[]): readonly (readonly HostState[])[] {
+  const left = hosts.filter((host) => hasLeft(host, hosts));
   let groups: (readonly HostState[])[] = [];
   for (const host of hosts) {
-    const joined = groups.filter((group) => group.some((other) => areTogether(host, other)));
+    const joined = groups.filter((group) =>
+      group.some((other) => areTogether(host, other) && !left.includes(host) && !left.includes(other)),
+    );
     groups = [...groups.filter((group) => !joined.includes(group)), [...joined.flat(), host]];
   }
   return groups.sort((a, b) => b.length - a.length);
+}
+
+/** A former member that has become a cluster of its own is still in the configuration of the others, but not in their data. */
+function hasLeft(host: HostState, hosts: readonly HostState[]): boolean {
+  const { data, journal } = host;
+  if (!data?.keys.size || journal !== null || membersOn(host).length !== 1 || peersOf(host).length > 0) return false;
+  const others = hosts.filter((other) => other !== host && other.data?.keys.size && membersOn(other).length > 1);
+  const isRelated = (other: HostState): boolean =>
+    clusterIdOn(other) === clusterIdOn(host) || lists(membersOn(other), host) || sharesHistory(data, other.data!);
+  return others.length > 0 && !others.some(isRelated);
 }
 
 /** A sole member may have been restored alone, or started empty, so its configuration tells more than its data. */

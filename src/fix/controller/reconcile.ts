@@ -6,7 +6,7 @@ import { fingerprintOf } from './copies.ts';
 import { decide } from './decide.ts';
 import { mayRestart } from './invariants.ts';
 import { type Invocation, isRefusal, type Plan, type Refusal, type Step } from './plan.ts';
-import type { HostState, State } from './state.ts';
+import { type HostState, isSuperseded, type State } from './state.ts';
 import { planAbandonment, stoppedByRepair } from './undo.ts';
 
 /** The hosts, or a model of them. */
@@ -118,7 +118,10 @@ async function record(plan: Plan, state: State, step: Step | null, world: World)
     // A member that the user has stopped is not ours to restart.
     if (step?.hosts.includes(host) && (step.do !== 'stop' || host.service !== 'stopped')) steps.add(step.do);
     const discards = host.data && fingerprintOf(host.data);
-    return { command: plan.command, details: { format: 2, id: plan.id, steps: [...steps], discards, restore } };
+    const isGivenUp = host.quorum === null && host.installedId === earlier?.id && earlier.id !== plan.id;
+    const superseded = isGivenUp || isSuperseded(host) ? { supersedes: host.installedId! } : {};
+    const details = { format: 2 as const, id: plan.id, steps: [...steps], discards, ...superseded, restore };
+    return { command: plan.command, details };
   };
   await Promise.all(hosts.map((host) => world.record(host, journalOf(host))));
 }

@@ -38,7 +38,7 @@ export interface HostState extends NamedMember {
   /** The restore whose data waits next to the old data, and the one whose data is in place. */
   readonly stagedId: string | null;
   readonly installedId: string | null;
-  /** The data of `stagedId`. Only the first observation reads it. */
+  /** The data of `stagedId`, if it can be read. Only the first observation reads it. */
   readonly staged: Copy | null;
   /** The latest that put data here, even if that data has since been replaced or deleted. */
   readonly lastRestore: PastRestore | null;
@@ -158,4 +158,9 @@ export function isStartable({ data }: HostState): boolean {
 /** False if all of its members on these hosts run on deleted files. */
 export function isOnDisk(quorum: Quorum, hosts: readonly HostState[]): boolean {
   return hosts.some((host) => host.quorum === quorum && !host.isUnlinked);
+}
+
+/** Its data is from a restore that the user has given up for another repair. */
+export function isSuperseded({ installedId, journal, quorum }: HostState): boolean {
+  return quorum === null && installedId === journal?.details?.supersedes;
 }

@@ -5,12 +5,18 @@
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { isSameCluster } from './copies.ts';
 import { mayRestart, mixedClusters } from './invariants.ts';
-import { type AbandonPlan, hasRun, type Invocation, type Plan, type Refusal, type Step } from './plan.ts';
+import {
+  type AbandonPlan,
+  hasRun,
+  type Invocation,
+  lossWordPattern,
+  type Plan,
+  type Refusal,
+  type Step,
+} from './plan.ts';
 import { planRestore, resumedRestore } from './restore.ts';
 import { bestOf, newestFirst } from './sources.ts';
-import { type HostState, type Member, sharesUrl, type State } from './state.ts';
-
-const origin = 'undo';
+import { type HostState, isSuperseded, type Member, sharesUrl, type State } from './state.ts';
 
 export interface UndoRequest extends Invocation {
   /** Hosts of `--ssh` that could not be observed, and so may have the journal that the user means. */
@@ -18,6 +24,8 @@ export interface UndoRequest extends Invocation {
 }
 
 export function planUndo(invocation: UndoRequest, state: State): Plan | Refusal {
+  // Without its confirmation, the same words abandon an undo instead of resuming it.
+  const origin = invocation.confirmed.some((word) => lossWordPattern.test(word)) ? 'undo with a loss' : 'undo';
   const early = mixedClusters(state) ?? resumedRestore(invocation, origin, state);
   if (early !== null) return early;
   const [{ hosts }, { unseen }] = [state, invocation];
@@ -35,7 +43,8 @@ export function planUndo(invocation: UndoRequest, state: State): Plan | Refusal 
   // Copies that have diverged are already out of service, and stay on disk.
   const best = bestOf(old) ?? newestFirst(old)[0];
   if (isUnfinished) {
-    const hasMovedData = id !== undefined && hosts.some(({ journal }) => journal?.details?.id === id);
+    const hasMovedData =
+      id !== undefined && hosts.some((host) => host.journal?.details?.id === id || isSuperseded(host));
     const isServing = hosts.some(({ quorum }) => quorum !== null);
     if (!hasMovedData || isServing || best === undefined) return planAbandonment(invocation, state, true);
   }

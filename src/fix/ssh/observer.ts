@@ -159,7 +159,7 @@ export class Observer {
     return { ...copy, revision: Math.max(copy.revision, revision), sourceRevision };
   }
 
-  /** All hosts have the same. Null if it is corrupt on this one. */
+  /** All hosts have the same. Null if it cannot be read from this one. */
   async #staged({ host, dataDirectory }: Installation, { id, sourceRevision }: RestoreMark): Promise<Copy | null> {
     const path = `restored-${id}/snap/db`;
     const copy = await this.#copy(path, host, id, (file) => readDatabase(host, `${dataDirectory}/${path}`, file)).catch(
