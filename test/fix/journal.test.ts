@@ -15,10 +15,11 @@ it('reads all of format 2', () => {
   expect(formatJournal(parseJournal(golden(2))!)).toBe(golden(2).trim());
 });
 
-it('reads the mark of a restore, with two fields and with four', () => {
+it('reads the mark of a restore, with two, four and five fields', () => {
   const common = { id: '20261230101500', revision: 2e9 };
-  const [short, full] = [2, 4].map((fields) => parseRestoreMark(golden(fields, 'restore-marks')));
-  expect(short).toEqual({ ...common, omittedCount: 0, sourceRevision: 0 });
-  expect(full).toEqual({ ...common, omittedCount: 1, sourceRevision: 4711 });
-  expect(formatRestoreMark(full!)).toBe(golden(4, 'restore-marks').trim());
+  const [short, longer, full] = [2, 4, 5].map((fields) => parseRestoreMark(golden(fields, 'restore-marks')));
+  expect(short).toEqual({ ...common, omittedCount: 0, sourceRevision: 0, origin: '' });
+  expect(longer).toEqual({ ...common, omittedCount: 1, sourceRevision: 4711, origin: '' });
+  expect(full).toEqual({ ...longer, origin: 'member' });
+  expect(formatRestoreMark(full!)).toBe(golden(5, 'restore-marks').trim());
 });

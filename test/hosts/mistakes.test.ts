@@ -159,7 +159,9 @@ it('keeps the staged data of a restore whose source has been lost since', async 
   run(['h2', 'h3'], 'kill', 'wipe');
   await interrupted('restore', /copied the new data/);
   run(['h1'], 'kill', 'wipe');
-  for (const words of ['undo', 'restore backup.db']) expect(await refused(words)).toContain('that no member has');
+  expect(await refused('undo')).toContain('that no member has');
+  for (const host of members) on(host, 'rm /var/lib/quorumbench-repair'); // a second attempt would overwrite it
+  expect(await refused('restore backup.db')).toContain('that no member has');
   run(members, 'start');
   await untilServing();
   expect(await done('restore')).toContain('from the data in restored-');

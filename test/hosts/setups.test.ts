@@ -303,3 +303,14 @@ it('does not take back a former member that has become a cluster of its own', as
   run(['h2', 'h3'], 'wipe');
   expect(await refused('restore', hosts)).toContain('etcd on h4 is not in the same cluster');
 });
+
+it('asks before emptied members join a reinstalled host that their configuration still names', async () => {
+  run(['h1', 'h2'], 'kill', 'corrupt');
+  await install(['h3']);
+  expect(await refused('replace h1 h2')).toContain('h3 is a cluster of its own');
+});
+
+it('does not stop a healthy member while the disk of another is full', async () => {
+  change('h3', `fallocate -l $(($(stat -f -c '%a * %S' ${data}) - 2 ** 25)) /mnt/a/filler`, 'rm /mnt/a/filler');
+  expect(await refused('replace h2')).toContain('the data volume of h3 is full');
+});

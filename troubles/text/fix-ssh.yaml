@@ -102,6 +102,7 @@ replace:
   onlyHost: --ssh names only the host of {member}, which is about to be removed
   onlyHostRemedy: name the hosts of all members
   suspicion: the running members look like a new cluster that {member} never joined, so {member} may have the only copy of the data
+  stranger: '{sole} is a cluster of its own, and nothing shows that it has the data of the cluster of {member}'
   suspicionRemedy: check that the cluster has your keys; if it does, add --confirm no-newer-data
   oldData: The old data of {members} stays on disk.
   survivor: the running cluster
@@ -113,6 +114,7 @@ replace:
   neededRemedy: repair {absent} first; "bench check {flags}" shows what is wrong
   unlinked: the data files of {unlinked} have been deleted, so the quorum cannot count on {unlinked|that member|those members}
   unlinkedRemedy: run "bench fix replace {first} {flags}" first
+  full: the data volume of {full} is full, so the quorum cannot count on {full|that member|those members}
   tooFewRemedy: add members until there are three
   ahead: '{member} serves revision {own}, so its clients would see the revision fall to {revision}'
   aheadRemedy: to keep the revision, restore a snapshot of the other members on all hosts; otherwise stop etcd on {member} and its clients first

@@ -164,7 +164,7 @@ export function revisionAfterRestore(highest: number): number {
   return (Math.ceil(highest / revisionBump) + 1) * revisionBump;
 }
 
-function isUnwritten({ revision }: Copy): boolean {
+export function isUnwritten({ revision }: Copy): boolean {
   return revision % revisionBump === 0;
 }
 

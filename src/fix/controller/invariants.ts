@@ -102,7 +102,9 @@ function keepsWorkingQuorum({ step, plan, state, pending }: Subject): Refusal | 
   if (!['save', 'move-leader', 'stop', 'remove', 'reset-unit'].includes(step.do)) return null;
   // A member whose files were deleted crashes at its next WAL purge, which etcd runs every 30 s.
   const unlinked = host.isUnlinked ? [] : state.hosts.filter((each) => each.isUnlinked && each.quorum === quorum);
-  const voters = votersOf(quorum, state, unlinked);
+  const isSound = host.quorum === quorum && !host.isUnlinked && !host.isDiskFull;
+  const full = isSound ? state.hosts.filter((each) => each.isDiskFull && each.quorum === quorum) : [];
+  const voters = votersOf(quorum, state, [...unlinked, ...full]);
   const ids = [plan.formerIds.get(host.host), host.service === 'stopped' ? null : memberIdOn(host)].flatMap(
     (id) => id ?? [],
   );
@@ -112,15 +114,16 @@ function keepsWorkingQuorum({ step, plan, state, pending }: Subject): Refusal | 
       reason: text.replace.unlinked({ unlinked }),
       remedy: text.replace.unlinkedRemedy({ ...plan, first: unlinked[0]! }),
     };
+  if (full.length > 0) return { reason: text.replace.full({ full }), remedy: text.noSpaceRemedy };
   const absent = quorum.members.filter(({ id }) => !ids.includes(id) && !quorum.serving.includes(id)).map(labelOf);
   const remedy = absent.length > 0 ? text.replace.neededRemedy({ ...plan, absent }) : text.replace.tooFewRemedy;
   return { reason: text.replace.needed({ member: host, absent }), remedy, awaits: 'election' };
 }
 
-function votersOf({ members, serving }: Quorum, { hosts }: State, unlinked: readonly HostState[]): readonly Voter[] {
+function votersOf({ members, serving }: Quorum, { hosts }: State, fragile: readonly HostState[]): readonly Voter[] {
   return members.flatMap((member): Voter[] => {
     const isDown = hosts.some((host) => lists([member], host) && ['failing', 'stopped'].includes(host.service));
-    const state = serving.includes(member.id) && !lists(unlinked, member) ? 'voting' : isDown ? 'down' : 'unknown';
+    const state = serving.includes(member.id) && !lists(fragile, member) ? 'voting' : isDown ? 'down' : 'unknown';
     return member.isLearner ? [] : [{ id: member.id, state }];
   });
 }

@@ -70,6 +70,13 @@ export function isOfOtherCluster(host: HostState, { clusterId, members }: Quorum
   return isSole && !lists(members, host);
 }
 
+/** Whether only the configuration of `host` ties it to the sole member of `quorum`, which may have been reinstalled since. */
+export function mayJoinStranger(host: HostState, quorum: Quorum, hosts: readonly HostState[]): boolean {
+  const sole = quorum.members.length === 1 ? hosts.find((each) => each.quorum === quorum) : undefined;
+  if (sole === undefined || sole.installedId !== null || lists(sole.initialCluster, host)) return false;
+  return host.journal === null && !host.data?.keys.size && clusterIdOn(host) !== quorum.clusterId;
+}
+
 /** The hosts whose name has another peer URL in their own member list, or in that of a peer. */
 export function movedMembers(hosts: readonly HostState[]): readonly { host: HostState; listed: NamedMember }[] {
   return hosts.flatMap((host) => {

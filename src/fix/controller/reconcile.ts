@@ -2,7 +2,7 @@
 import { Failure } from '../../base/failure.ts';
 import type { Journal } from '../../collect/repair-journal.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { fingerprintOf } from './copies.ts';
+import { fingerprintOf, isUnwritten } from './copies.ts';
 import { decide } from './decide.ts';
 import { mayRestart } from './invariants.ts';
 import { type Invocation, isRefusal, type Plan, type Refusal, type Step } from './plan.ts';
@@ -118,7 +118,8 @@ async function record(plan: Plan, state: State, step: Step | null, world: World)
     // A member that the user has stopped is not ours to restart.
     if (step?.hosts.includes(host) && (step.do !== 'stop' || host.service !== 'stopped')) steps.add(step.do);
     const discards = host.data && fingerprintOf(host.data);
-    const isGivenUp = host.quorum === null && host.installedId === earlier?.id && earlier.id !== plan.id;
+    const isUnused = host.quorum === null && host.data !== null && isUnwritten(host.data);
+    const isGivenUp = isUnused && host.installedId === earlier?.id && earlier.id !== plan.id;
     const superseded = isGivenUp || isSuperseded(host) ? { supersedes: host.installedId! } : {};
     const details = { format: 2 as const, id: plan.id, steps: [...steps], discards, ...superseded, restore };
     return { command: plan.command, details };

@@ -3,6 +3,7 @@ import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { lossOf, lossOfFollower } from './copies.ts';
 import { mayRestart, mixedClusters, quorumFor } from './invariants.ts';
 import { describeLosses, type Losing } from './losses.ts';
+import { mayJoinStranger } from './membership.ts';
 import {
   type Discard,
   hasRun,
@@ -49,7 +50,7 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
   const [formerIds, discards, risks] = [new Map<string, string>(), new Map<string, Discard>(), [] as Risk[]];
   const losing: Losing[] = [];
   for (const host of named.filter((each) => !hasJoined(each))) {
-    const { formerId, suspicion } = request.targets.find((target) => target.host === host.host)!;
+    const { formerId, suspicion, mayBeNew } = request.targets.find((target) => target.host === host.host)!;
     const former = entryOf(host, quorum) ?? quorum.members.find(({ id }) => id === formerId);
     if (former !== undefined) formerIds.set(host.host, former.id);
     const formerHost = former && state.hosts.find((each) => sharesUrl(each, former));
@@ -62,6 +63,10 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
       [...(formerHost.data?.keys.keys() ?? [])].every((key) => quorum.data?.keys.has(key));
     if (suspicion !== null && losses.length === 0 && !isCleared)
       risks.push({ word: 'no-newer-data', reason: suspicion, remedy: text.replace.suspicionRemedy });
+    if (!mayBeNew && mayJoinStranger(host, quorum, state.hosts)) {
+      const reason = text.replace.stranger({ member: host, sole: quorum.members });
+      risks.push({ word: 'no-newer-data', reason, remedy: text.replace.suspicionRemedy });
+    }
   }
   if (losing.length > 0) risks.unshift(riskOf(losing, quorum, request));
   return {

@@ -33,13 +33,15 @@ export interface HostState extends NamedMember {
   readonly generation: string;
   /** etcd still runs on a database or WAL that was deleted, so a stop destroys its data. */
   readonly isUnlinked: boolean;
+  /** There is no space for the next WAL segment, so a write can crash it. */
+  readonly isDiskFull: boolean;
   /** Null if it has none, or if this run has put it there. */
   readonly data: Copy | null;
   /** The restore whose data waits next to the old data, and the one whose data is in place. */
   readonly stagedId: string | null;
   readonly installedId: string | null;
   /** The data of `stagedId`, if it can be read. Only the first observation reads it. */
-  readonly staged: Copy | null;
+  readonly staged: (Copy & { readonly isFromMember: boolean }) | null;
   /** The latest that put data here, even if that data has since been replaced or deleted. */
   readonly lastRestore: PastRestore | null;
   /** What the latest restore moved aside. Only an undo reads it. */

@@ -12,8 +12,7 @@ function copiesIn({ hosts, quorums }: State): readonly Copy[] {
 /** Null if any member may have continued from it, and for the copy of a snapshot file, which may be old or from another cluster. */
 export function strandedSource(state: State): Source | null {
   const { staged: data, stagedId, name } = state.hosts.find(({ staged }) => staged !== null) ?? {};
-  const journal = state.hosts.find((host) => host.journal?.details?.id === stagedId)?.journal;
-  if (!data || !journal?.details?.restore?.origin.startsWith('member')) return null;
+  if (!data?.isFromMember) return null;
   if (copiesIn(state).some((copy) => isContinuedBy(data, copy))) return null;
   const note = text.restore.unknownLoss({ corrupt: [] });
   return {

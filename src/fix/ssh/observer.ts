@@ -128,7 +128,7 @@ export class Observer {
     return {
       ...installation,
       service: facts.isStopped ? (isUp ? 'stopping' : 'stopped') : isUp ? 'running' : 'failing',
-      isUnlinked: unlinkedRevision !== null,
+      ...{ isUnlinked: unlinkedRevision !== null, isDiskFull: facts.isDiskFull !== '' },
       ...{ memberId: null, quorum: null, mayDiffer, hasDropIn: facts.hasDropIn !== '' },
       ...{ hasFiles: facts.created !== '', generation: facts.created + (isServing ? facts.touched : '') },
       data: isRenewed || isServing ? served : await read(),
@@ -160,7 +160,10 @@ export class Observer {
   }
 
   /** All hosts have the same. Null if it cannot be read from this one. */
-  async #staged({ host, dataDirectory }: Installation, { id, sourceRevision }: RestoreMark): Promise<Copy | null> {
+  async #staged(
+    { host, dataDirectory }: Installation,
+    { id, sourceRevision, origin }: RestoreMark,
+  ): Promise<HostState['staged']> {
     const path = `restored-${id}/snap/db`;
     const copy = await this.#copy(path, host, id, (file) => readDatabase(host, `${dataDirectory}/${path}`, file)).catch(
       (thrown: unknown) => {
@@ -168,7 +171,7 @@ export class Observer {
         return null;
       },
     );
-    return copy && { ...copy, sourceRevision };
+    return copy && { ...copy, sourceRevision, isFromMember: origin === 'member' };
   }
 
   /** `wasInPlace`: no other data has been there since. The move has changed no file, so a copy from before it is still valid. */

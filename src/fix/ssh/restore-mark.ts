@@ -4,15 +4,17 @@ import type { PastRestore } from '../controller/state.ts';
 export interface RestoreMark extends PastRestore {
   /** The last write of the data that was restored. */
   readonly sourceRevision: number;
+  /** The first word of the origin in its journal, which a later repair overwrites. */
+  readonly origin: string;
 }
 
-export function formatRestoreMark({ id, revision, omittedCount, sourceRevision }: RestoreMark): string {
-  return [id, revision, omittedCount, sourceRevision].join(' ');
+export function formatRestoreMark({ id, revision, omittedCount, sourceRevision, origin }: RestoreMark): string {
+  return [id, revision, omittedCount, sourceRevision, origin.split(' ')[0]].join(' ');
 }
 
-/** Null for an empty text. Earlier versions wrote fewer fields, and those that are missing read as 0. */
+/** Null for an empty text. Earlier versions wrote fewer fields, and those that are missing read as 0 or empty. */
 export function parseRestoreMark(text: string): RestoreMark | null {
-  const [id, ...numbers] = text.trim().split(' ');
-  const [revision = 0, omittedCount = 0, sourceRevision = 0] = numbers.map((field) => Number(field) || 0);
-  return id ? { id, revision, omittedCount, sourceRevision } : null;
+  const [id, ...fields] = text.trim().split(' ');
+  const [revision = 0, omittedCount = 0, sourceRevision = 0] = fields.map((field) => Number(field) || 0);
+  return id ? { id, revision, omittedCount, sourceRevision, origin: fields[3] ?? '' } : null;
 }

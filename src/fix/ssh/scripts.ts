@@ -74,6 +74,7 @@ export function preconditionsOn({ service }: Installation): readonly string[] {
 
 /** Changes with every write to the data. */
 const printStamp = `stat -c '%n %i %s %y' "$DATA"/member/snap/db "$DATA"/member/wal/*.wal 2>/dev/null | sha256sum | cut -c-16`;
+const walSegmentBytes = 64_000_000;
 const anyId = '[0-9]'.repeat(14);
 
 /** Commands that each print one fact about the host, or nothing. They change nothing. */
@@ -86,6 +87,7 @@ export function factsOf({ service, pid }: Installation): Facts {
     created: `stat -c '%i %w' "$DATA/member"`,
     hasDatabaseAndWal: 'ls "$DATA/member/snap/db" "$DATA"/member/wal/*.wal >/dev/null && echo yes',
     strayDatabase: `test -e "$DATA/member/snap/db" || find /proc/${pid ?? 0}/fd -lname '*/db' -o -lname '*/db (deleted)' | head -n 1`,
+    isDiskFull: `test -e "$DATA" && test $(($(stat -f -c '%a * %S' "$DATA"))) -lt ${walSegmentBytes} && echo yes`,
     isLocked: `test -e "$DATA/member/snap/db" && { flock -n "$DATA/member/snap/db" true; test $? = 1; } && echo yes`,
     isStopped: `${service ? systemd.isStopped(service) : kubeadm.isStopped} >/dev/null && echo yes`,
     hasDropIn: service ? `${systemd.hasDropIn(service)} && echo yes` : ':',
@@ -100,7 +102,7 @@ export function factsOf({ service, pid }: Installation): Facts {
 
 type Fact =
   | ('stamp' | 'modified' | 'touched' | 'created' | 'hasDatabaseAndWal' | 'strayDatabase')
-  | ('isLocked' | 'isStopped' | 'hasDropIn')
+  | ('isDiskFull' | 'isLocked' | 'isStopped' | 'hasDropIn')
   | ('staged' | 'installed' | 'lastRestore' | 'movedIds' | 'keptId' | 'journal');
 
 export type Facts = Readonly<Record<Fact, string>>;
@@ -173,7 +175,7 @@ export function scriptOf(kind: Step['do'], host: Installation, context: ScriptCo
 
 /** After the upload of the database. The other `files` have a few hundred bytes for each member. */
 export function finishStaging(
-  { id, revision, omitted, source }: RestorePlan,
+  { id, revision, omitted, source, origin }: RestorePlan,
   files: Readonly<Record<string, Uint8Array>>,
 ): readonly string[] {
   const writes = Object.entries(files).map(
@@ -184,7 +186,7 @@ export function finishStaging(
     'umask 077',
     ...writes,
     'sync -f .',
-    `echo ${formatRestoreMark({ id, revision, omittedCount: omitted.length, sourceRevision: lastWriteOf(source!) })} >restored`,
+    `echo ${formatRestoreMark({ id, revision, omittedCount: omitted.length, sourceRevision: lastWriteOf(source!), origin })} >restored`,
     'sync -f .',
   ];
 }
