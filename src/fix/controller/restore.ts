@@ -115,11 +115,8 @@ function isRollback({ isFile, isForeign, data }: Source, hosts: readonly HostSta
 
 function isHealthy(quorum: Quorum, hosts: readonly HostState[]): boolean {
   const isComplete = quorum.members.every(({ id }) => quorum.serving.includes(id));
-  return (
-    isComplete &&
-    quorum.alarm === null &&
-    hosts.every((host) => host.quorum === quorum && !host.mayDiffer && !host.isUnlinked)
-  );
+  const isIntact = (host: HostState): boolean => host.quorum === quorum && !host.mayDiffer && !host.isUnlinked;
+  return isComplete && quorum.alarm === null && hosts.every(isIntact);
 }
 
 /** Decides how the writes of `loser` can be kept. */
