@@ -71,7 +71,7 @@ export async function runController(request: Request, context: Context): Promise
 
   process.stdout.write('\n');
   interrupts.watch();
-  // An undo without a confirmation is its own resumption.
+  // "bench fix undo" would resume such an undo, so the messages must not offer it as the way to abandon it.
   const resumable = request.kind === 'undo' && request.confirmed.length === 0 ? { ...request, flags: null } : request;
   let exitCode: number = ExitCode.pass;
   // The journal outlasts the last line of output. After a crash before that line, the same command would otherwise restore again.

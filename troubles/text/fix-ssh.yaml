@@ -102,7 +102,7 @@ replace:
   onlyHost: --ssh names only the host of {member}, which is about to be removed
   onlyHostRemedy: name the hosts of all members
   suspicion: the running members look like a new cluster that {member} never joined, so {member} may have the only copy of the data
-  stranger: '{sole} is a cluster of its own, and nothing shows that it has the data of the cluster of {member}'
+  stranger: '{sole} is a cluster of its own, and may have been reinstalled since {member} was its peer'
   suspicionRemedy: check that the cluster has your keys; if it does, add --confirm no-newer-data
   oldData: The old data of {members} stays on disk.
   survivor: the running cluster

@@ -25,7 +25,7 @@ interface Common extends Invocation {
   readonly discards: ReadonlyMap<string, Discard>;
   /** What `--yes` does not cover. */
   readonly risks: readonly Risk[];
-  /** What another restore has staged is not deleted in the end. */
+  /** The data that an earlier restore staged is renamed instead of deleted. */
   readonly keepsStaged?: true;
 }
 

@@ -106,7 +106,7 @@ function isRollback({ isFile, isForeign, data }: Source, hosts: readonly HostSta
   const { quorum } = hosts[0]!;
   // Staged data shows an unfinished restore even if a repair of another etcd on that host has taken its journal.
   if (!isFile || !quorum?.data?.keys.size || hosts.some(({ stagedId }) => stagedId !== null)) return false;
-  // Two clusters with the same addresses have the same IDs, so those only settle a doubt.
+  // Two clusters with the same addresses have the same IDs, so equal IDs excuse only an uncertain loss.
   const loss = lossOf(data, quorum.data);
   const isOwnPast =
     isContinuedBy(data, quorum.data) && (loss === null || (!loss.isCertain && isSameCluster(data, quorum.data)));

@@ -24,7 +24,7 @@ export interface UndoRequest extends Invocation {
 }
 
 export function planUndo(invocation: UndoRequest, state: State): Plan | Refusal {
-  // Without its confirmation, the same words abandon an undo instead of resuming it.
+  // An undo that needed --confirm resumes only with it. Without that flag, this command abandons it.
   const origin = invocation.confirmed.some((word) => lossWordPattern.test(word)) ? 'undo with a loss' : 'undo';
   const early = mixedClusters(state) ?? resumedRestore(invocation, origin, state);
   if (early !== null) return early;

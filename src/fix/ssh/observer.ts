@@ -27,7 +27,7 @@ export interface ObserverOptions {
   /** The IDs of the members whose data must be read from themselves, because their hashes differ. It is called at most once. */
   readonly inconsistent: () => Promise<readonly string[]>;
   readonly onProgress: (message: string) => void;
-  /** Gets each pass of the first observation, while its downloads exist. */
+  /** Called with the hosts in each pass of the first observation, whose downloads are still on disk. */
   readonly onFirst: (hosts: readonly HostState[]) => Promise<void>;
 }
 
@@ -159,7 +159,7 @@ export class Observer {
     return { ...copy, revision: Math.max(copy.revision, revision), sourceRevision };
   }
 
-  /** All hosts have the same. Null if it cannot be read from this one. */
+  /** Downloaded once, because all hosts get the same database. Null if it cannot be read from this host. */
   async #staged(
     { host, dataDirectory }: Installation,
     { id, sourceRevision, origin }: RestoreMark,

@@ -6,7 +6,7 @@ import { groupBy } from '../../base/group-by.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { type HostState, isOnDisk } from '../controller/state.ts';
 
-/** The result keeps each such download once. `directory` is on the file system of the downloads. */
+/** Returns a function that hard-links each such download into `directory`, which must be on the file system of the downloads. */
 export function rescuer(
   directory: string,
   id: string,
