@@ -28,11 +28,11 @@ import { restorableBackup } from '../restore.ts';
 import { savedCluster } from '../saved-cluster.ts';
 import { type Installations, plainWord, type RepairHosts } from './hosts.ts';
 import { readSnapshotFile } from './read-copy.ts';
-import type { Installation } from './scripts.ts';
+import { type Installation, walSegmentBytes } from './scripts.ts';
 import { peerUrlsOn } from './survey.ts';
 
 /** etcd preallocates two WAL segments. */
-const walBytes = 128_000_000;
+const walBytes = 2 * walSegmentBytes;
 
 export function supportedAmong(found: Installations): readonly Installation[] {
   return [...found.values()].filter((each) => 'host' in each).sort((a, b) => a.name.localeCompare(b.name));

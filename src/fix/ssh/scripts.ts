@@ -74,7 +74,7 @@ export function preconditionsOn({ service }: Installation): readonly string[] {
 
 /** Changes with every write to the data. */
 const printStamp = `stat -c '%n %i %s %y' "$DATA"/member/snap/db "$DATA"/member/wal/*.wal 2>/dev/null | sha256sum | cut -c-16`;
-const walSegmentBytes = 64_000_000;
+export const walSegmentBytes = 64_000_000;
 const anyId = '[0-9]'.repeat(14);
 
 /** Commands that each print one fact about the host, or nothing. They change nothing. */
