@@ -17,6 +17,7 @@ import { bench, linesOf, start, type Started } from '../../tools/bench.ts';
 import { TestCa } from '../../tools/certificates.ts';
 import { discard } from '../../tools/cluster.ts';
 import { type Etcd, startEtcd, startEtcdCluster } from '../../tools/etcd.ts';
+import { skipAsTooBusy } from '../../tools/too-busy.ts';
 
 const megabyte = 'x'.repeat(1_000_000);
 
@@ -37,12 +38,15 @@ afterAll(async () => {
   await rm(machineFolder, { recursive: true, force: true });
 });
 
+/** `troubles` leaves out `cpu-contention`, which is about the host of the tests. */
 async function checked(...args: readonly string[]): Promise<CheckVerdict & { troubles: Record<string, Finding> }> {
   const { stdout, stderr, code } = await bench('check', '--json', ...args);
   expect(stderr).toBe('');
   const verdict = JSON.parse(stdout) as CheckVerdict;
   expect(code).toBe(verdict.exitCode);
-  const found = verdict.findings.filter(({ status }) => status !== 'pass' && status !== 'skip');
+  const found = verdict.findings.filter(
+    ({ id, status }) => !['pass', 'skip'].includes(status) && id !== 'cpu-contention',
+  );
   return { ...verdict, troubles: Object.fromEntries(found.map((finding) => [finding.id, finding])) };
 }
 
@@ -53,8 +57,9 @@ describe('three members of etcd', () => {
   });
   afterAll(() => discard(members));
 
-  it('are healthy, in one line', async () => {
+  it('are healthy, in one line', async (context) => {
     const { stdout, stderr, code } = await bench('check', '--endpoints', members[0]!.url);
+    if (/starved\s+of\s+CPU/.test(stdout)) skipAsTooBusy(context, linesOf(stdout)[0]!);
     expect({ stderr, code }).toEqual({ stderr: '', code: 0 });
     expect(stdout).not.toMatch(/Next|warn/);
     expect(stdout).toMatch(/^PASS {2}healthy: 3 members of etcd 3\.\d+\.\d+, infra\d leads\n.*\n\d\d checks passed/s);
@@ -91,7 +96,7 @@ describe('three members of etcd', () => {
       words: expect.stringContaining('7.6 MiB') as unknown,
     });
     for (const command of troubles['alarms']!.commands) shell(command);
-    expect((await checked('--endpoints', members[0]!.url)).verdict).toBe('PASS');
+    expect((await checked('--endpoints', members[0]!.url)).troubles).toEqual({});
     shell(put, megabyte);
   });
 
