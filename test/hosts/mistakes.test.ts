@@ -151,7 +151,7 @@ it('leaves staged data on disk if a cluster that lacks its writes has begun to s
   run(members, 'start');
   await untilServing();
   for (const value of ['saved', 'a', 'b', 'c']) etcdctl('h1', `put key ${value}`);
-  expect(await done('undo')).toContain('It stays on disk as abandoned-');
+  expect(await done('undo')).toContain('stays on disk as abandoned-');
   expect(on('h1', `grep -c newer ${data}/abandoned-*/snap/db`)).not.toBe('0');
 });
 

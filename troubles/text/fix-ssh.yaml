@@ -52,7 +52,7 @@ lossRemedy:
   unfinished: to keep them, run "bench fix undo {flags}"; to discard them and all further writes, add --confirm {word}
 confirmed: 'Confirmed with --confirm {word}: {reason}.'
 stranded: '{name} has writes that no member has any more'
-keptStaged: The data in restored-{stagedId} may have writes that no member has. It stays on disk as abandoned-{stagedId}.
+keptStaged: The data in restored-{stagedId}, from an unfinished restore, stays on disk as abandoned-{stagedId}.
 changed: the data has changed since the plan was made, and writes on {members} could be lost
 
 unsupported:

@@ -25,8 +25,6 @@ interface Common extends Invocation {
   readonly discards: ReadonlyMap<string, Discard>;
   /** What `--yes` does not cover. */
   readonly risks: readonly Risk[];
-  /** The data that an earlier restore staged is renamed instead of deleted. */
-  readonly keepsStaged?: true;
 }
 
 export interface Discard {

@@ -24,20 +24,15 @@ export function strandedSource(state: State): Source | null {
   };
 }
 
-/**
- * Keeps staged data on disk, unless other data is known to have all of its writes. Where a restore of it is the better repair, the
- * plan also needs a confirmation.
- */
+/** Where a restore of the staged data is the better repair, any other plan needs a confirmation. */
 export function withStranded(plan: Plan, state: State): Plan {
   const { stagedId } = state.hosts.find((host) => host.stagedId !== null) ?? {};
-  if (!stagedId || (plan.kind === 'restore' && plan.source === null)) return plan;
-  const staged = state.hosts.find((host) => host.staged !== null)?.staged;
-  const survivors = [...(plan.kind === 'restore' ? [plan.source!] : []), ...copiesIn(state)];
-  if (staged && survivors.some((copy) => lossOf(staged, copy) === null)) return plan;
-  const kept = { ...plan, keepsStaged: true as const, notes: [...plan.notes, text.keptStaged({ stagedId })] };
+  if (!stagedId || (plan.kind === 'restore' && plan.id === stagedId)) return plan;
+  const noted = { ...plan, notes: [...plan.notes, text.keptStaged({ stagedId })] };
   const source = plan.kind === 'restore' || state.quorums.length === 0 ? strandedSource(state) : null;
-  if (source === null) return kept;
+  if (source === null) return noted;
+  if (plan.kind === 'restore' && (plan.source === null || lossOf(source.data, plan.source) === null)) return noted;
   const word = lossWord([], [fingerprintOf(source.data)]);
   const risk = { word, reason: text.stranded(source), remedy: text.lossRemedy.outage({ ...plan, word }) };
-  return { ...kept, risks: [risk, ...plan.risks] };
+  return { ...noted, risks: [risk, ...plan.risks] };
 }

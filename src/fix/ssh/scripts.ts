@@ -5,7 +5,7 @@
  *   member              the data of etcd; after a restore, with the file `restored` (restore-mark.ts)
  *   last-restore        a copy of that file, which outlasts `member`
  *   restored-ID         the next `member`, which is complete once it has that file
- *   abandoned-ID        the same, after another repair, if it may be the last copy of some writes
+ *   abandoned-ID        the same, after another repair; it may have become the last copy of some writes
  *   before-ID/member    the data that was moved aside
  *   before-ID/replaced  exists if a replacement moved it
  *   before-ID/latest    exists until other data has taken its place
@@ -119,7 +119,6 @@ export interface ScriptContext {
   readonly members: readonly NamedMember[];
   /** Of the data that the decision was based on. */
   readonly stamp: string;
-  readonly keepsStaged?: true;
 }
 
 const abandonStaged = `(for d in "$DATA"/restored-${anyId}; do test ! -e "$d/restored" || mv -T "$d" "$DATA/abandoned-\${d##*-}" || exit; done)`;
@@ -130,7 +129,6 @@ export function scriptOf(kind: Step['do'], host: Installation, context: ScriptCo
   const restored = `"$DATA/restored-${id}"`;
   const supersede = `rm -f "$DATA"/before-${anyId}/latest`;
   const start = service ? systemd.start(service) : kubeadm.startControlPlane;
-  const keepStaged = context.keepsStaged ? [abandonStaged] : [];
   switch (kind) {
     case 'stop':
       return service ? systemd.stop(service) : [...kubeadm.kubeletRestarts, ...kubeadm.stopControlPlane];
@@ -148,7 +146,7 @@ export function scriptOf(kind: Step['do'], host: Installation, context: ScriptCo
     case 'promote':
       return [supersede];
     case 'stage':
-      return [...keepStaged, createData(host), `mkdir -p -m 700 ${restored} ${restored}/snap ${restored}/wal`];
+      return [createData(host), `mkdir -p -m 700 ${restored} ${restored}/snap ${restored}/wal`];
     case 'install':
       return [
         `test -e ${restored}/restored`,
@@ -164,7 +162,7 @@ export function scriptOf(kind: Step['do'], host: Installation, context: ScriptCo
       return [
         // The operator may have put back only the manifest of etcd.
         ...(service ? [] : [`{ ${kubeadm.isStopped} >/dev/null || ${start.join(' && ')}; }`]),
-        ...keepStaged,
+        abandonStaged,
         `rm -rf "$DATA"/restored-${anyId}`,
         `rm -f ${journalPath}`,
       ];
