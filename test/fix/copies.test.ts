@@ -141,12 +141,16 @@ function withWal(entries: string, { from = 1, uncommitted = 0 } = {}): Copy {
   };
 }
 
+const serving = { ...empty, term: Infinity, index: 9 };
+
 it.for([
   ['a replica that is ahead', '2a 2b 2c', 0, withWal('2a 2b 2c 2d'), false],
   ['a replica that got a Raft snapshot', '2a 2b 2c', 0, withWal('2c', { from: 3 }), false],
   ['a later leader that replaced an uncommitted write', '2a 2b 2c', 1, withWal('2a 2b 3d'), false],
-  ['a snapshot of the same entry', '2a 2b 2c', 0, { ...empty, term: 0, index: 3 }, false],
-  ['a serving cluster that is ahead', '2a 2b 2c', 0, { ...empty, term: Infinity, index: 9 }, false],
+  ['a snapshot of the same entry', '2a 2b 2c', 0, { ...after('a=1'), term: 0, index: 3 }, false],
+  ['a snapshot that shares only its index', '2a 2b 2c', 0, { ...empty, term: 0, index: 3 }, true],
+  ['a serving cluster that is far ahead', '2a 2b 2c', 0, { ...serving, entriesAfter: 8 }, false],
+  ['a serving cluster whose WAL could not be read', '2a 2b 2c', 0, serving, true],
   [
     'a reverted quorum that has passed its index',
     '2a 2b',
@@ -159,6 +163,11 @@ it.for([
   ['a log from before a restore by etcdutl', '2a 2b 2c', 0, withWal('2x 2y', { from: 50 }), true],
   ['a snapshot from before a restore by etcdutl', '2a 2b 2c', 0, { ...empty, term: 0, index: 50 }, true],
 ] as const)('compares the WAL of a corrupt database with %s', ([, entries, uncommitted, survivor, isLost]) => {
-  const corrupt = { ...withWal(entries, { uncommitted }), isComplete: false };
+  const corrupt = {
+    ...withWal(entries, { uncommitted }),
+    keys: survivor.keys,
+    revision: survivor.revision,
+    isComplete: false,
+  };
   expect(lossOf(corrupt, survivor)).toEqual(isLost ? { keys: 0, isCertain: false } : null);
 });

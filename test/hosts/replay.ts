@@ -17,11 +17,12 @@ type Event = Fault | Command;
 const cluster = { size: 3, restartsOnFailure: false };
 const exitCodes = { finished: 0, stuck: 1, refused: 2, interrupted: 130 };
 const commandsMax = 3;
+const modelOnly = 'foreign alarm bump force revert unlink rot fill free remove reuse'.split(' ');
 
 /** Faults fall between the commands, because a fault between two real steps would race with the observation. */
 function replayable(events: readonly Event[]) {
   const kept = events.flatMap((event): Event[] => {
-    if (!isCommand(event)) return ['foreign', 'alarm', 'bump', 'force', 'revert'].includes(event.do) ? [] : [event];
+    if (!isCommand(event)) return modelOnly.includes(event.do) ? [] : [event];
     return [{ ...event, faults: [], end: event.end && { after: event.end.after || 1, by: 'ctrl-c' } }];
   });
   return kept.slice(0, kept.indexOf(kept.filter(isCommand)[commandsMax - 1]!) + 1);
@@ -102,7 +103,7 @@ class Replay {
   }
 
   async #inject(fault: Fault) {
-    const { leaders } = this.#simulation;
+    const leaders = this.#simulation.model.ourLeaders;
     const hosts = this.#simulation.hostsOf(fault).map(({ name }) => name);
     const before = leaders.map(({ name, disk }) => ({ name, ...disk! }));
     this.#simulation.inject(fault);

@@ -18,6 +18,9 @@ export const repairBugs = [
     ['an agreement covers later data', 'fingerprintOf(agreed) === fingerprintOf(data)', 'true'],
     ['a rollback covers a new cluster with the old ID', ' && sharesHistory(agreed, data)', ''],
     ['a replacement lowers the revision of a sole member', 'own.revision > theirs.revision', 'false'],
+    ['a member with deleted files counts toward the quorum', '[...unlinked, ...full]', 'full'],
+    ['a member with a full disk counts toward the quorum', '[...unlinked, ...full]', 'unlinked'],
+    ['a member is restarted beside deleted files that have diverged', 'return !other.isUnlinked ||', 'return true ||'],
     ['a corrupt member is restarted', ' || !isStartable(host)', ''],
     ['a member is restarted under a leader that lacks its writes', 'lossOf(data, own.data) === null', 'true'],
     ['a member is restarted beside another cluster', 'return state.quorums.length === 0 &&', 'return true ||'],
@@ -28,6 +31,7 @@ export const repairBugs = [
     ['--yes covers a loss while a member is down', 'isHealthy(quorum, hosts) &&', ''],
     ['--yes covers a loss during an alarm', ' && quorum.alarm === null', ''],
     ['--yes covers a loss while a host is left out', 'return isComplete &&', 'return'],
+    ['--yes covers a loss while files are deleted', ' && !host.isUnlinked', ''],
     ['--yes renews a void agreement', 'unfinished.length === 0 &&', ''],
     ['the confirmation of one loss becomes a rollback', 'lossWordPattern.test(word)', 'false'],
     ['a restore resumes on changed data', 'agreedOn(host) === fingerprintOf(host.data)', 'true'],
@@ -35,8 +39,14 @@ export const repairBugs = [
   ]),
   ...inFile('copies', [
     ['a put that the history lacks counts as deleted', 'lost++', 'continue'],
+    ['the WAL of a corrupt member is ignored', 'if (!log || copy.isComplete) return false;', 'return false;'],
+    ['an agreement covers later writes in a WAL', 'content, ...logged]', 'content]'],
     ['a key behind a compaction counts as deleted', 'doubtful++', 'continue'],
     ['any entry at the same index proves a write', ' && entries.get(index) === copy.entries.get(index)', ''],
+  ]),
+  ...inFile('membership', [
+    ['a reinstalled host counts as a member', 'hasLeft(host, hosts));', 'false);'],
+    ['an empty host joins two clusters', 'peersOf(host).length > 0)].map', 'true)].map'],
   ]),
   ...inFile('plan', [
     ['a confirmation fits any loss', 'JSON.stringify(facts)', "''"],

@@ -71,8 +71,12 @@ function unprovenKeys(copy: Copy, survivor: Copy): Loss | null {
 }
 
 function hasLastEntry({ entries }: Copy, copy: Copy): boolean {
-  const index = maxOf([...copy.entries.keys()], 0);
+  const index = lastWriteIndexOf(copy);
   return entries.has(index) && entries.get(index) === copy.entries.get(index);
+}
+
+function lastWriteIndexOf({ entries }: Copy): number {
+  return maxOf([...entries.keys()], 0);
 }
 
 /** Identifies one put of a key. */
@@ -145,8 +149,10 @@ function hasNewerWal(copy: Copy, survivor: Copy): boolean {
   if (last > survivor.entriesAfter) return survivor.entries.get(last) !== copy.entries.get(last);
   if (!seemsReplica(copy, survivor)) return true;
   if (survivor.log) return last > (commonIndex(log, survivor.log) ?? 0);
-  const isServing = survivor.term === Infinity;
-  return last > survivor.index || (!isServing && survivor.index > copy.index);
+  if (last > survivor.index) return true;
+  // A serving cluster gets the benefit of the doubt if its WAL was read, but no longer goes back that far.
+  if (survivor.term === Infinity) return survivor.entriesAfter === Infinity;
+  return survivor.index > copy.index || !sharesPut(copy, survivor);
 }
 
 /** A snapshot has no cluster ID, but member IDs are as distinctive. */
@@ -177,6 +183,8 @@ function lastPutOf({ keys }: Copy): number {
 }
 
 /** Changes with every write, but not with a restart or an election. */
-export function fingerprintOf({ clusterId, revision, keys }: Copy): string {
-  return [clusterId, revision, sum([...keys], ([name, { valueHash }]) => (name + valueHash) % 2 ** 28)].join(':');
+export function fingerprintOf(copy: Copy): string {
+  const content = sum([...copy.keys], ([name, { valueHash }]) => (name + valueHash) % 2 ** 28);
+  const logged = copy.isComplete ? [] : [copy.entries.get(lastWriteIndexOf(copy))];
+  return [copy.clusterId, copy.revision, content, ...logged].join(':');
 }

@@ -191,7 +191,9 @@ export function mayRestart(host: HostState, state: State): boolean {
 /** A member that was restored or forced alone has dropped the others from its list. Only one of the two sides may start. */
 function mayStartBeside(host: HostState, own: Copy, other: HostState): boolean {
   const theirs = other.data;
-  if (other === host || !theirs?.clusterId) return true;
+  if (other === host || theirs === null) return true;
+  // Without a WAL, only the keys tell whether the two have diverged.
+  if (!theirs.clusterId) return !other.isUnlinked || lossOf(own, theirs) === null || lossOf(theirs, own) === null;
   const isListedThere = lists(theirs.members, host);
   if (lists(own.members, other))
     return (isListedThere || theirs.members.length > 1) && canReplicate(own, theirs, other.service === 'running');

@@ -15,6 +15,12 @@ import {
 
 /** The hosts by cluster, the largest group first. */
 export function clustersAmong(hosts: readonly HostState[]): readonly (readonly HostState[])[] {
+  // A host that names no peers, and that two clusters list, does not make them one.
+  const groupings = [hosts, hosts.filter((host) => peersOf(host).length > 0)].map(grouped);
+  return groupings.find((groups) => groups.length > 1) ?? groupings[0]!;
+}
+
+function grouped(hosts: readonly HostState[]): readonly (readonly HostState[])[] {
   const left = hosts.filter((host) => hasLeft(host, hosts));
   let groups: (readonly HostState[])[] = [];
   for (const host of hosts) {
@@ -38,7 +44,8 @@ function hasLeft(host: HostState, hosts: readonly HostState[]): boolean {
 
 /** A sole member may have been restored alone, or started empty, so its configuration tells more than its data. */
 function peersOf(host: HostState): readonly NamedMember[] {
-  const listed = host.hasFiles && membersOn(host).length > 1 ? membersOn(host) : host.initialCluster;
+  const listed =
+    (host.hasFiles || host.isUnlinked) && membersOn(host).length > 1 ? membersOn(host) : host.initialCluster;
   return listed.filter((member) => !sharesUrl(member, host));
 }
 

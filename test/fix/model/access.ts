@@ -1,9 +1,9 @@
 /** What src/fix/ssh does on real hosts, on the model: observe them, and take a step. */
 import type { DirectoryEvidence } from '../../../src/collect/directories.ts';
 import { found, unseen } from '../../../src/collect/seen.ts';
-import { putOf } from '../../../src/fix/controller/copies.ts';
+import { lastWriteOf, putOf } from '../../../src/fix/controller/copies.ts';
 import type { Plan, Refusal, Step } from '../../../src/fix/controller/plan.ts';
-import type { Copy, HostState, State } from '../../../src/fix/controller/state.ts';
+import type { Copy, HostState, Member, State } from '../../../src/fix/controller/state.ts';
 import { type Disk, type Host, type Hosts, named } from './hosts.ts';
 
 /** In the place of Copy.file. */
@@ -11,16 +11,16 @@ const disks = new WeakMap<Copy['keys'], Disk>();
 
 export const diskOf = ({ keys }: Copy) => disks.get(keys)!;
 
-function directoryOf({ isCorrupt, log, members, revision, clusterId, memberId }: Disk): DirectoryEvidence {
+function directoryOf({ isCorrupt, hasWal, log, members, revision, clusterId, memberId }: Disk): DirectoryEvidence {
   const common = { path: memberId, isRunning: false, misfit: null };
-  if (isCorrupt) return { ...common, log: unseen('corrupt'), database: unseen('corrupt') };
+  if (isCorrupt && !hasWal) return { ...common, log: unseen('corrupt'), database: unseen('corrupt') };
   const all = log.map(({ term }) => term);
   const terms = [...new Set(all)].map((term) => ({ term, from: all.indexOf(term) + 1, to: all.lastIndexOf(term) + 1 }));
   const writes = log.flatMap(({ requestId }, i) => (requestId ? { from: i + 1, to: i + 1 } : []));
   return {
     ...common,
     log: found({ memberId, clusterId, commitIndex: log.length, terms, writes, members: [members, members] }),
-    database: found({ revision, appliedIndex: log.length, members: [] }),
+    database: isCorrupt ? unseen('corrupt') : found({ revision, appliedIndex: log.length, members: [] }),
   };
 }
 
@@ -43,8 +43,10 @@ const copies = new WeakMap<Disk, Copy>();
 
 export function copyOf(disk: Disk): Copy {
   if (copies.has(disk)) return copies.get(disk)!;
-  const { clusterId, members, revision, log, ...rest } = disk.isCorrupt
-    ? { clusterId: null, members: [], revision: 1, writes: [], heartbeat: null, log: [] }
+  const hasWal = !disk.isCorrupt || disk.hasWal;
+  const { clusterId, members, log } = hasWal ? disk : { clusterId: null, members: [], log: [] };
+  const { revision, ...rest } = disk.isCorrupt
+    ? { revision: disk.mark?.revision ?? 1, writes: [], heartbeat: null }
     : disk;
   const [keys, directory] = [keysOf(rest), directoryOf(disk)];
   const puts = [...keys].map(([name, key]) => putOf(name, key));
@@ -52,10 +54,11 @@ export function copyOf(disk: Disk): Copy {
   disks.set(keys, disk);
   copies.set(disk, {
     ...{ file: '', clusterId, members, revision, committedRevision: revision, keys, directory },
+    sourceRevision: disk.mark?.sourceRevision ?? 0,
     ...{ term: log.at(-1)?.term ?? 0, index: log.length, isComplete: !disk.isCorrupt, log: directory.log.value },
     ...{
       history: new Set([...puts, ...(earlier ? copyOf(earlier).history : [])]),
-      entriesAfter: disk.isCorrupt ? Infinity : 0,
+      entriesAfter: hasWal ? 0 : Infinity,
       unappliedDeletions: new Set<number>(),
       entries: new Map(log.flatMap(({ requestId }, i) => (requestId ? [[i + 1, requestId] as const] : []))),
     },
@@ -64,43 +67,56 @@ export function copyOf(disk: Disk): Copy {
   return copies.get(disk)!;
 }
 
-export function snapshotOf(disk: Disk): Copy {
+function snapshotOf(disk: Disk): Copy {
   return { ...copyOf(disk), log: null, directory: null, entries: new Map(), entriesAfter: Infinity };
 }
 
-export function observe(model: Hosts, ssh: readonly Host[], renewed: readonly string[]): State {
+function walOf(disk: Disk) {
+  const { entries, entriesAfter } = copyOf(disk);
+  return { entries, entriesAfter };
+}
+
+/** A snapshot file, or a database without its WAL. */
+export function fileOf(disk: Disk): Copy {
+  return { ...snapshotOf(disk), clusterId: null, term: 0 };
+}
+
+/** `saved` are the members of a snapshot. */
+export function observe(
+  model: Hosts,
+  ssh: readonly Host[],
+  saved: readonly Member[],
+  renewed: readonly string[],
+): State {
   const listed = new Set([
+    ...(saved.some(({ name }) => ssh.includes(model.get(name))) ? saved.map(({ name }) => name) : []),
     ...ssh.flatMap(({ founders, disk }) => [
       ...founders,
       ...(disk ? copyOf(disk).members : []).map(({ name }) => name),
     ]),
   ]);
   const leaders = model.leaders.filter((leader) => model.followersOf(leader).some(({ name }) => listed.has(name)));
+  const readsWal = ssh.some(({ disk }) => disk?.hasWal);
   const quorums = leaders.map((leader) => ({
     ...{ clusterId: leader.disk!.clusterId, members: leader.disk!.members, leaderId: leader.disk!.memberId },
     serving: model.followersOf(leader).map(({ disk }) => disk!.memberId),
     ...{ revision: leader.disk!.revision, alarm: leader.disk!.hasAlarm ? ('NOSPACE' as const) : null },
-    data: { ...snapshotOf(leader.disk!), term: Infinity },
+    data: { ...snapshotOf(leader.disk!), ...(readsWal && walOf(leader.disk!)), term: Infinity },
   }));
   const hosts = ssh.map((host): HostState => {
-    const { name, disk, journal, moved } = host;
+    const { name, disk, journal, moved, isUnlinked, isDiskFull, lastRestore } = host;
+    const [staged, installed] = [host.staged.at(-1), isUnlinked ? undefined : disk?.mark];
     const quorum = quorums[leaders.indexOf(model.leaderOf(host)!)] ?? null;
     const [aside, kept] = [moved.findLast(({ isLatest }) => isLatest), moved.findLast((each) => !each.isReplaced)];
-    const own = disk ? copyOf(disk) : aside ? { ...copyOf(aside.disk), directory: null } : null;
+    const own = disk ? (isUnlinked ? fileOf : copyOf)(disk) : aside ? { ...copyOf(aside.disk), directory: null } : null;
     return {
       ...{ ...named(name), host: name, initialCluster: host.founders.map(named), quorum, journal },
       service: host.isRunning ? 'running' : host.isEnabled ? 'failing' : 'stopped',
-      ...{ memberId: quorum && disk!.memberId, hasFiles: disk !== null, isUnlinked: false, hasDropIn: host.joins },
-      ...{
-        mayDiffer: false,
-        isDiskFull: false,
-        lastRestore: null,
-        staged: null,
-        servesV2: false,
-        generation: String(disk?.lineage),
-      },
+      ...{ memberId: quorum && disk!.memberId, hasFiles: disk !== null && !isUnlinked, hasDropIn: host.joins },
+      ...{ isUnlinked, isDiskFull, lastRestore, mayDiffer: false, servesV2: false, generation: String(disk?.lineage) },
+      staged: staged ? { ...fileOf(staged), isFromMember: staged.mark!.origin.startsWith('member') } : null,
       data: quorum?.data ?? (renewed.includes(name) ? null : own),
-      ...{ stagedId: host.staged?.restoredId ?? null, installedId: disk?.restoredId ?? null },
+      ...{ stagedId: staged?.mark!.id ?? null, installedId: installed?.id ?? null },
       kept: kept ? { id: kept.id, data: { ...copyOf(kept.disk), directory: null } } : null,
     };
   });
@@ -116,13 +132,16 @@ export function observe(model: Hosts, ssh: readonly Host[], renewed: readonly st
 export function perform(model: Hosts, step: Step, plan: Plan): Refusal | null {
   const lineage = model.unique();
   for (const host of step.hosts.map(({ name }) => model.get(name))) {
+    // The judge has accepted that the repair takes this host.
+    if (plan.kind === 'replace' || plan.hosts.length > 1) host.isReused = false;
     if (step.do === 'stop') host.stop();
     if (step.do === 'clear' || step.do === 'install') {
       if (host.disk) host.moved.push({ id: plan.id, disk: host.disk, isReplaced: step.do === 'clear', isLatest: true });
-      host.disk = step.do === 'install' ? host.staged : null;
+      host.disk = step.do === 'install' ? host.staged.pop()! : null;
+      host.lastRestore = host.disk?.mark ?? host.lastRestore;
       host.joins = step.do === 'clear';
     }
-    if (step.do === 'install' || step.do === 'finish') host.staged = null;
+    if (step.do === 'finish') host.staged = [];
     if (step.do === 'restart' || step.do === 'start' || step.do === 'join') host.isEnabled = true;
     if (step.do === 'install' || step.do === 'promote') for (const each of host.moved) each.isLatest = false;
     if (step.do === 'reset-unit') host.joins = false;
@@ -130,8 +149,9 @@ export function perform(model: Hosts, step: Step, plan: Plan): Refusal | null {
     if (step.do === 'stage' && plan.kind === 'restore') {
       const { writes, heartbeat } = diskOf(plan.source!);
       const past = { compactedRevision: plan.revision };
-      const data = { writes, heartbeat, past, revision: plan.revision, restoredId: plan.id };
-      host.staged = { ...model.found(host.name, plan.hosts, plan.id, lineage), ...data };
+      const mark = { ...plan, omittedCount: plan.omitted.length, sourceRevision: lastWriteOf(plan.source!) };
+      const data = { writes, heartbeat, past, revision: plan.revision, mark };
+      host.staged.push({ ...model.found(host.name, plan.hosts, plan.id, lineage), ...data });
     }
   }
   return step.memberId === undefined ? null : changeMembers(model, step);

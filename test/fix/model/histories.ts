@@ -5,11 +5,13 @@ export interface Fault {
   /**
    * `wipe` empties the data directory, and `foreign` puts that of another cluster there. `bump` is a manual restore that keeps the
    * IDs. `force` restarts a member with `--force-new-cluster`. `revert` puts back the data
-   * that it had when it was last killed. `downgrade` turns the journals into format 1.
+   * that it had when it was last killed. `downgrade` turns the journals into format 1. `unlink` deletes the files of a running
+   * member, `rot` corrupts only its database, `fill` and `free` are about its disk, and `reuse` reinstalls its host for another cluster.
    */
   readonly do:
     | ('kill' | 'start' | 'wipe' | 'wipe-and-start' | 'corrupt' | 'foreign' | 'partition' | 'heal')
-    | ('write' | 'update' | 'delete' | 'backup' | 'compact' | 'alarm' | 'bump' | 'force' | 'revert' | 'downgrade');
+    | ('write' | 'update' | 'delete' | 'backup' | 'compact' | 'alarm' | 'bump' | 'force' | 'revert' | 'downgrade')
+    | ('unlink' | 'rot' | 'fill' | 'free' | 'remove' | 'reuse');
   readonly hosts: readonly number[];
 }
 
@@ -43,7 +45,7 @@ const fault = fc.record<Fault>({
   do: weighted({
     ...{ write: 8, kill: 6, start: 6, corrupt: 3, partition: 3, heal: 2, wipe: 2, 'wipe-and-start': 3 },
     ...{ update: 3, delete: 2, compact: 2, force: 1, revert: 1, backup: 1, foreign: 1, bump: 1, downgrade: 1 },
-    alarm: 1,
+    ...{ alarm: 1, unlink: 2, rot: 2, fill: 1, free: 1, remove: 1, reuse: 1 },
   }),
   hosts,
 });

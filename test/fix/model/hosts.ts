@@ -5,6 +5,7 @@
  */
 import type { Journal } from '../../../src/collect/repair-journal.ts';
 import type { Member } from '../../../src/fix/controller/state.ts';
+import type { RestoreMark } from '../../../src/fix/ssh/restore-mark.ts';
 
 export interface Write {
   readonly key: number;
@@ -19,8 +20,8 @@ export interface Disk {
   readonly clusterId: string;
   readonly memberId: string;
   readonly members: readonly Member[];
-  /** Only writes have a request ID. */
-  readonly log: readonly { readonly term: number; readonly requestId?: number }[];
+  /** Only writes have a request ID. `key` is the one that the write creates. */
+  readonly log: readonly { readonly term: number; readonly requestId?: number; readonly key?: number | undefined }[];
   readonly writes: readonly Write[];
   readonly revision: number;
   /** Two keys that are updated in turn. Every cluster gets them first, as from clients that register themselves. */
@@ -31,7 +32,9 @@ export interface Disk {
   readonly past?: { readonly compactedRevision: number; readonly disk?: Disk };
   readonly hasAlarm?: boolean;
   readonly isCorrupt?: boolean;
-  readonly restoredId?: string | undefined;
+  /** Only the database is corrupt. */
+  readonly hasWal?: boolean;
+  readonly mark?: RestoreMark | undefined;
 }
 
 export class Host {
@@ -39,16 +42,24 @@ export class Host {
   isEnabled = true;
   isRunning = false;
   isPartitioned = false;
+  /** It has been reinstalled as a cluster of one. */
+  isReused = false;
   /** It has `--initial-cluster-state=existing`. */
   joins = false;
+  /** `disk` has been deleted, and lasts only while etcd runs. */
+  isUnlinked = false;
+  /** etcd crashes at the next write, and cannot start. */
+  isDiskFull = false;
   disk: Disk | null = null;
-  staged: Disk | null = null;
+  /** The newest is last. */
+  staged: Disk[] = [];
+  lastRestore: RestoreMark | null = null;
   /** Its data when it was last killed, as in a snapshot of a VM. */
   image: Disk | null = null;
   moved: { id: string; disk: Disk; isReplaced: boolean; isLatest: boolean }[] = [];
   journal: Journal | null = null;
   readonly name: string;
-  readonly founders: readonly string[];
+  founders: readonly string[];
 
   constructor(name: string, founders: readonly string[]) {
     this.name = name;
@@ -56,7 +67,13 @@ export class Host {
   }
 
   stop() {
-    this.isEnabled = this.isRunning = false;
+    this.isEnabled = false;
+    this.crash();
+  }
+
+  crash() {
+    if (this.isUnlinked) this.disk = null;
+    this.isRunning = this.isUnlinked = false;
   }
 }
 
@@ -84,6 +101,10 @@ export class Hosts {
     this.all = [...this.ours, this.stranger];
     this.#restartsOnFailure = restartsOnFailure;
     this.settle();
+  }
+
+  get ourLeaders() {
+    return this.leaders.filter(({ disk, isReused }) => disk!.owner === 'us' && !isReused);
   }
 
   unique() {
@@ -120,11 +141,13 @@ export class Hosts {
   commit(leader: Host, change: Partial<Disk>, term = leader.disk!.log.at(-1)!.term) {
     const followers = this.followersOf(leader);
     const past = { compactedRevision: 0, ...leader.disk!.past, ...('writes' in change && { disk: leader.disk! }) };
+    const key =
+      change.writes && change.writes.length > leader.disk!.writes.length ? change.writes.at(-1)!.key : undefined;
     leader.disk = {
       ...leader.disk!,
       past,
       ...change,
-      log: [...leader.disk!.log, { term, ...('writes' in change && { requestId: ++this.#requests }) }],
+      log: [...leader.disk!.log, { term, ...('writes' in change && { requestId: ++this.#requests, key }) }],
     };
     for (const follower of followers) this.#replicate(leader, follower);
   }
@@ -159,10 +182,23 @@ export class Hosts {
     host.isEnabled = true;
   }
 
+  reuse(host: Host) {
+    const key = this.unique();
+    const founded = this.found(host.name, [host.name], `other${key}`, key);
+    Object.assign(host, new Host(host.name, [host.name]), { isReused: true });
+    host.disk = { ...founded, writes: [{ key, revision: 2 }], revision: 2 };
+  }
+
+  /** `etcdctl member remove`. */
+  remove(leader: Host, { name }: Host) {
+    const members = leader.disk!.members.filter((member) => member.name !== name);
+    if (leader.name !== name && members.length < leader.disk!.members.length) this.commit(leader, { members });
+  }
+
   /** Starts what is enabled, elects leaders and replicates. */
   settle() {
     const lineage = this.unique();
-    const starting = this.all.filter((host) => host.isEnabled && !host.isRunning);
+    const starting = this.all.filter((host) => host.isEnabled && !host.isRunning && !host.isDiskFull);
     for (const host of starting) host.isRunning = host.disk !== null && !host.disk.isCorrupt;
     const resuming = starting.filter(({ isRunning }) => isRunning);
     for (const host of starting.filter(({ disk }) => disk === null)) {
@@ -171,7 +207,7 @@ export class Hosts {
       host.disk = this.#firstDisk(host, lineage);
       host.isRunning = host.disk !== null;
     }
-    for (const host of this.all.filter((each) => each.isRunning && this.#isRemoved(each))) host.isRunning = false;
+    for (const host of this.all.filter((each) => each.isRunning && this.#isRemoved(each))) host.crash();
     for (const host of this.all) host.isEnabled = host.isRunning || (host.isEnabled && this.#restartsOnFailure);
 
     this.leaders = this.leaders.filter((host) => host.isRunning && this.#canLead(host));
@@ -219,7 +255,7 @@ export class Hosts {
   }
 
   #replicate(leader: Host, host: Host) {
-    host.disk = { ...leader.disk!, memberId: host.disk!.memberId, restoredId: host.disk!.restoredId };
+    host.disk = { ...leader.disk!, memberId: host.disk!.memberId, mark: host.disk!.mark };
     this.#started.add(`${host.disk.lineage} ${host.disk.memberId}`);
   }
 
@@ -235,7 +271,7 @@ export class Hosts {
       // A founder looks for the ID that it derives, which a restore or a replacement has changed.
       const isRecognized = host.joins || entry.id === `first-${host.name}`;
       if (isRecognized && this.#started.has(`${disk!.lineage} ${entry.id}`)) return null;
-      if (host.joins) return { ...disk!, memberId: entry.id, restoredId: undefined };
+      if (host.joins) return { ...disk!, memberId: entry.id, mark: undefined };
       if (isRecognized) return this.found(host.name, host.founders, 'first', disk!.lineage);
     }
     return host.joins

@@ -16,33 +16,55 @@ export interface Consent {
 
 const intactDisks = (hosts: readonly Host[]) => hosts.flatMap(({ disk }) => (disk && !disk.isCorrupt ? disk : []));
 
+const keysOf = (disks: readonly Disk[]) => disks.flatMap(({ writes }) => writes.map(({ key }) => key));
+
+/** A WAL counts as a copy, but has no write from before a restore. */
 export function keysOn(hosts: readonly Host[], isWanted: (disk: Disk) => boolean = () => true) {
-  return new Set(
-    intactDisks(hosts)
-      .filter(isWanted)
-      .flatMap(({ writes }) => writes.map(({ key }) => key)),
+  const logs = hosts.flatMap(({ disk }) =>
+    disk?.hasWal
+      ? { ...disk, writes: disk.writes.filter(({ key }) => disk.log.some((entry) => entry.key === key)) }
+      : [],
   );
+  return new Set(keysOf([...intactDisks(hosts), ...logs].filter(isWanted)));
+}
+
+export const isFragile = ({ isUnlinked, isDiskFull }: Host) => isUnlinked || isDiskFull;
+
+/** Whether the cluster of `leader` keeps its quorum when the fragile members among `ssh` crash. */
+function isSturdy(model: Hosts, leader: Host, ssh: readonly Host[]) {
+  const voters = leader.disk!.members.filter(({ isLearner }) => !isLearner);
+  const sound = model.followersOf(leader).filter((host) => !(ssh.includes(host) && isFragile(host)));
+  return 2 * voters.filter(({ id }) => sound.some(({ disk }) => disk!.memberId === id)).length > voters.length;
+}
+
+/** A host with nothing but corrupt or foreign neighbours cannot be recognized as the odd one. */
+function isKnownStranger(host: Host, ssh: readonly Host[]) {
+  const ours = intactDisks(ssh.filter(({ isReused }) => !isReused)).filter(({ owner }) => owner === 'us');
+  const [own] = intactDisks([host]);
+  if (own?.owner === 'others') return ours.length > 0;
+  if (!host.isReused || !own?.writes.length || own.mark) return false;
+  // Until the others have dropped it from their member list, it looks like the first node of kubeadm on an empty disk.
+  const isListed = ours.some(({ members }) => members.some(({ name }) => name === host.name));
+  return !isListed && ours.some(({ members, writes }) => members.length > 1 && writes.length > 0);
 }
 
 /** Call it before the step, and its result afterwards. */
 export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan, consent: Consent) {
   const touched = step.hosts.map(({ name }) => model.get(name));
   const [keys, serving] = [keysOn(model.all), model.leaders.map(({ disk }) => disk!)];
+  const clusterCount = model.ourLeaders.length;
+  const sturdy = model.leaders.filter((leader) => isSturdy(model, leader, ssh)).map(({ disk }) => disk!.clusterId);
   for (const key of keysOn(model.all, ({ lineage }) => consent.lineages.includes(lineage))) consent.keys.add(key);
 
-  // A host with nothing but corrupt or foreign neighbours cannot be recognized as the odd one.
-  if (['stop', 'clear', 'stage', 'install'].includes(step.do) && intactDisks(ssh).some(({ owner }) => owner === 'us'))
-    assert(
-      intactDisks(touched).every(({ owner }) => owner === 'us'),
-      'a host of another cluster was touched',
-    );
+  if (['stop', 'clear', 'stage', 'install'].includes(step.do))
+    assert(!touched.some((host) => isKnownStranger(host, ssh)), 'a host of another cluster was touched');
   if (step.do === 'stage' && plan.kind === 'restore') {
     const isForeign = diskOf(plan.source!).lineage < 0;
     assert(!isForeign || consent.words.includes('other-cluster'), "another cluster's snapshot was restored");
   }
   if (step.do === 'install') {
     const visible = intactDisks(touched).map(({ revision }) => revision);
-    assert(touched[0]!.staged!.revision >= Math.max(...visible), 'the revision went backwards');
+    assert(touched[0]!.staged.at(-1)!.revision >= Math.max(...visible), 'the revision went backwards');
   }
   if (step.do === 'stop' && plan.kind === 'replace') {
     const revisionAt = (host: Host) => model.leaderOf(host)?.disk!.revision ?? 0;
@@ -54,14 +76,16 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
   }
   if (step.do === 'start') {
     const others = intactDisks(model.ours.filter((host) => host.isRunning && !ssh.includes(host)));
-    const isBeside = others.some(({ members }) => members.some(({ name }) => ssh.includes(model.get(name))));
+    // A host whose configuration names no peer may have no trace of them left.
+    const restored = ssh.filter(({ founders }) => founders.length > 1);
+    const isBeside = others.some(({ members }) => members.some(({ name }) => restored.includes(model.get(name))));
     assert(!isBeside, 'a second cluster was created beside a reachable member');
   }
   if (step.do === 'restart') assert(intactDisks(touched).length === touched.length, 'started without intact data');
 
   return () => {
-    const staged = model.all.flatMap((host) => host.staged?.writes.map(({ key }) => key) ?? []);
-    const left = new Set([...keysOn(model.all), ...(step.do === 'install' ? staged : [])]);
+    const staged = keysOf(model.all.flatMap((host) => host.staged.filter(({ mark }) => mark!.id === plan.id)));
+    const left = new Set([...keysOn(model.all), ...staged]);
     const lost = [...keys].filter((key) => !left.has(key) && !consent.keys.has(key));
     assert(lost.length === 0, `${step.do} lost acknowledged writes`);
     for (const { clusterId, members } of consent.outage ? [] : serving) {
@@ -71,8 +95,12 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
         `${step.do} took away a quorum`,
       );
     }
+    if (plan.kind === 'replace' && step.do === 'stop' && sturdy.includes(plan.clusterId))
+      assert(
+        model.leaders.some((leader) => leader.disk!.clusterId === plan.clusterId && isSturdy(model, leader, ssh)),
+        'the quorum was left to a member that is about to crash',
+      );
     if (step.do !== 'restart') return;
-    const ours = (disks: readonly Disk[]) => disks.filter(({ owner }) => owner === 'us').length;
-    assert(ours(intactDisks(model.leaders)) <= Math.max(1, ours(serving)), 'a restart created a second cluster');
+    assert(model.ourLeaders.length <= Math.max(1, clusterCount), 'a restart created a second cluster');
   };
 }

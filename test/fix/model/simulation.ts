@@ -5,10 +5,10 @@ import { Failure } from '../../../src/base/failure.ts';
 import { isRefusal, type Plan, type Refusal, type Risk, type Step } from '../../../src/fix/controller/plan.ts';
 import { reconcile, restartStopped, type World } from '../../../src/fix/controller/reconcile.ts';
 import { planFor, type Request } from '../../../src/fix/controller/request.ts';
-import { observe, perform, snapshotOf } from './access.ts';
+import { fileOf, observe, perform } from './access.ts';
 import { type Command, type Fault, histories, type History, isCommand } from './histories.ts';
 import { type Disk, type Host, Hosts } from './hosts.ts';
-import { type Consent, judge, keysOn } from './judge.ts';
+import { type Consent, isFragile, judge, keysOn } from './judge.ts';
 
 export interface Outcome {
   /** The command line after `bench fix`. */
@@ -18,12 +18,15 @@ export interface Outcome {
   readonly refusal?: Refusal;
 }
 
+const stoppingFaults = ['kill', 'wipe', 'wipe-and-start', 'corrupt', 'rot', 'foreign', 'force', 'revert'];
 const crash = new Error('bench was killed');
 
 export class Simulation {
   readonly model: Hosts;
   readonly trace: string[] = [];
   #backup: Disk;
+  /** The members of the snapshot that the current command names. */
+  #saved: Disk['members'] = [];
   #last: { command: Command; confirmed: string[] } | null = null;
   readonly #givenUp = new Set<number>();
   /** By confirmation word, the clusters that were serving when a refusal named it. */
@@ -41,19 +44,21 @@ export class Simulation {
     return this.model.ours.filter((_, i, all) => hosts.some((each) => each % all.length === i));
   }
 
-  get leaders() {
-    return this.model.leaders.filter(({ disk }) => disk!.owner === 'us');
-  }
-
   inject(fault: Fault) {
-    const { model, leaders } = this;
+    const { model } = this;
+    const leaders = model.ourLeaders;
     for (const host of this.hostsOf(fault)) {
-      if (['kill', 'wipe', 'wipe-and-start', 'corrupt', 'foreign', 'force', 'revert'].includes(fault.do)) host.stop();
+      if (stoppingFaults.includes(fault.do)) host.stop();
       if (fault.do === 'kill') host.image = host.disk;
       if (fault.do === 'revert') host.disk = host.image ?? host.disk;
       if (fault.do === 'force') model.force(host);
       if (fault.do === 'wipe' || fault.do === 'wipe-and-start') host.disk = null;
-      if (fault.do === 'corrupt') host.disk &&= { ...host.disk, isCorrupt: true };
+      if (fault.do === 'corrupt') host.disk &&= { ...host.disk, isCorrupt: true, hasWal: false };
+      if (fault.do === 'rot') host.disk &&= { hasWal: true, ...host.disk, isCorrupt: true };
+      if (fault.do === 'unlink') host.isUnlinked = host.isRunning;
+      if (fault.do === 'fill' || fault.do === 'free') host.isDiskFull = fault.do === 'fill';
+      if (fault.do === 'remove' && leaders[0]) model.remove(leaders[0], host);
+      if (fault.do === 'reuse' && host === this.hostsOf(fault)[0]) model.reuse(host);
       if (fault.do === 'partition' || fault.do === 'heal') host.isPartitioned = fault.do === 'partition';
       if (fault.do === 'downgrade') host.journal &&= { ...host.journal, details: null };
       if (fault.do !== 'foreign') continue;
@@ -70,6 +75,7 @@ export class Simulation {
       if (fault.do === 'alarm') model.commit(leader, { hasAlarm: true });
       if (fault.do === 'bump') model.commit(leader, { revision: leader.disk!.revision + 3e9 });
     }
+    for (const host of model.ours) if (host.isDiskFull && fault.do === 'write') host.crash();
     model.settle();
     if (fault.do === 'start' || fault.do === 'wipe-and-start')
       for (const host of this.hostsOf(fault)) host.isEnabled = true;
@@ -86,7 +92,8 @@ export class Simulation {
     const ssh = { all: model.ours, some: this.hostsOf(command), 'with-stranger': model.all }[command.ssh];
     const request = this.#requestOf(command, ssh, confirmed);
     const serving = ssh.flatMap((host) => model.leaderOf(host)?.disk!.lineage ?? []);
-    const state = observe(model, ssh, []);
+    this.#saved = (request.kind === 'restore' && request.snapshot?.members) || [];
+    const state = observe(model, ssh, this.#saved, []);
     let plan = planFor(request, state);
     for (; typed.confirms && 'word' in plan; plan = planFor(request, state)) {
       const { word } = plan as Risk;
@@ -103,6 +110,7 @@ export class Simulation {
       request.snapshot !== null &&
       ssh.every((host) => model.leaderOf(host) && !host.disk!.hasAlarm) &&
       ssh[0]!.disk!.members.every(({ name }) => model.leaderOf(model.get(name))) &&
+      !ssh.some(({ isUnlinked }) => isUnlinked) &&
       !confirmed.some((word) => word.startsWith('loss-')) &&
       !ssh.some(({ journal }) => journal?.details?.restore);
     const lineages = [...(isRollback ? serving : []), ...confirmed.flatMap((word) => this.#servingAt.get(word) ?? [])];
@@ -122,6 +130,7 @@ export class Simulation {
     };
     giveUp();
     const running = ssh.filter(({ isRunning }) => isRunning);
+    const isSound = !model.ours.some(isFragile);
     const { end } = await reconcile(plan, this.#world(command, ssh, consent, steps), 20_000).catch(
       (thrown: unknown) => {
         if (thrown !== crash && !(thrown instanceof Failure)) throw thrown;
@@ -133,6 +142,7 @@ export class Simulation {
     if (typeof end === 'string') return { words, steps, end };
     const isReversible =
       command.faults.every(({ fault }) => ['partition', 'write'].includes(fault.do)) &&
+      isSound &&
       !steps.some((step) => step.do === 'remove' || step.do === 'install') &&
       model.ours.every(({ disk }) => disk?.members === model.ours[0]!.disk?.members);
     assert(!isReversible || running.every(({ isRunning }) => isRunning), 'a member was left stopped');
@@ -153,7 +163,7 @@ export class Simulation {
     });
     const restore = { kind: 'restore', snapshot: null, from: null } as const;
     const fromFile = (name: string, disk: Disk) => {
-      const snapshot = { ...snapshotOf(disk), name, clusterId: null, term: 0 };
+      const snapshot = { ...fileOf(disk), name };
       return { ...invocation('restore', name), ...restore, snapshot };
     };
     switch (command.do) {
@@ -174,8 +184,10 @@ export class Simulation {
     }
   }
 
-  /** The rules of src/fix/replaceable.ts that the command applies to a plan. */
+  /** The rules of src/fix/replaceable.ts and src/fix/ssh/prepare.ts that the command applies to a plan. */
   #passesCheck(plan: Plan, ssh: readonly Host[]) {
+    const needsSpace = plan.kind === 'replace' || (plan.kind === 'restore' && plan.source !== null);
+    if (needsSpace && plan.hosts.some((name) => this.model.get(name).isDiskFull)) return false;
     if (plan.kind !== 'replace') return true;
     if (ssh.length === 1) return false;
     const leader = this.model.leaders.find(({ disk }) => disk!.clusterId === plan.clusterId)!;
@@ -205,7 +217,7 @@ export class Simulation {
       observe: async (renewed) => {
         if (end?.by === 'blindness' && steps.length >= end.after) throw new Failure('SSH_LOST', 'no response');
         for (const each of pending) if (each.after <= steps.length && pending.delete(each)) this.inject(each.fault);
-        return observe(model, ssh, renewed);
+        return observe(model, ssh, this.#saved, renewed);
       },
       perform: async (whole, plan) => {
         const isCut =
@@ -235,8 +247,10 @@ export class Simulation {
 /** No history may end in a state that bench cannot repair: once the network and the hosts are ours again, a restore works. */
 async function recover(simulation: Simulation) {
   const { ours } = simulation.model;
-  simulation.inject({ do: 'heal', hosts: [...ours.keys()] });
-  simulation.inject({ do: 'wipe', hosts: [...ours.keys()].filter((i) => ours[i]!.disk?.owner === 'others') });
+  for (const kind of ['heal', 'free'] as const) simulation.inject({ do: kind, hosts: [...ours.keys()] });
+  const isLost = ({ disk, isReused, isUnlinked }: Host) => disk?.owner === 'others' || isReused || isUnlinked;
+  for (const host of ours) host.founders = ours.map(({ name }) => name);
+  simulation.inject({ do: 'wipe', hosts: [...ours.keys()].filter((i) => isLost(ours[i]!)) });
   const { end } = await simulation.run({
     do: 'restore-backup',
     hosts: [],
