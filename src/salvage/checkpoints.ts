@@ -35,7 +35,7 @@ export interface Base extends Checkpoint {
 
 const checkpointsMax = 32;
 
-/** Newest first. Free pages of a restored database have higher indexes, from the old cluster, so a meta page decides first. */
+/** Newest first. Earlier commits of a restored database have higher indexes, from the old cluster, so the meta pages decide first. */
 export function findCheckpoints(pages: Pages): readonly Checkpoint[] {
   const all = [...pages.roots.keys()].flatMap((root) => {
     const meta = pages.table(root, 'meta');
@@ -45,9 +45,10 @@ export function findCheckpoints(pages: Pages): readonly Checkpoint[] {
     const finished = revisionIn(meta.get(utf8Text(metaKeys.finishedCompaction)))?.main ?? 0;
     return { root, index: index ? readBigEndian64(index, 0) : 0, compacted, isFinished: finished >= compacted };
   });
-  const isCommitted = ({ root }: Checkpoint): number => Number(pages.committedRoots.includes(root));
+  const oldestFirst = pages.committedRoots.toReversed();
+  const rankOf = ({ root }: Checkpoint): number => oldestFirst.lastIndexOf(root);
   return all
-    .sort((a, b) => b.compacted - a.compacted || isCommitted(b) - isCommitted(a) || b.index - a.index)
+    .sort((a, b) => b.compacted - a.compacted || rankOf(b) - rankOf(a) || b.index - a.index)
     .slice(0, checkpointsMax);
 }
 
