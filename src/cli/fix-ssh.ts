@@ -90,10 +90,9 @@ export function fixOverSsh(typed: Typed, options: Options, interrupts: Interrupt
         id: timeOf(new Date()),
         confirmed: options.confirmed,
       };
-      const unseen = [
-        ...gaps.map(({ host }) => host),
-        ...[...found].flatMap(([host, each]) => ('reason' in each ? host : [])),
-      ];
+      const obstacles = [...found].flatMap(([host, each]) => ('reason' in each ? { ...each, host } : []));
+      for (const obstacle of obstacles) printLine(text.unexamined(obstacle));
+      const unseen = [...gaps, ...obstacles].map(({ host }) => host);
       const request: Request = replacement
         ? { ...invocation, ...replacement, kind: 'replace' }
         : { ...invocation, snapshot, from, unseen, kind: kind === 'undo' ? 'undo' : 'restore' };

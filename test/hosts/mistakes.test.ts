@@ -139,6 +139,7 @@ it('saves the data of a cluster on deleted files even when it refuses, and does 
   for (const host of members) on(host, `rm ${data}/member/snap/db ${data}/member/wal/*.wal`);
   confirmationIn(await refused('restore backup.db'));
   const [, saved] = /saved as (\S+)/.exec(await refused('restore'))!;
+  expect(await refused(`restore ${saved}`)).toContain('may have writes');
   run(members, 'kill', 'wipe');
   await done(`restore ${saved}`);
   expect(values()).toBe('newer');
@@ -281,4 +282,14 @@ it('remembers across a restore that the last write was a deletion', async () => 
   await done('restore');
   run(['h2', 'h3'], 'kill');
   expect(await refused('restore backup.db')).toContain('writes that backup.db lacks');
+});
+
+it('asks before it restarts the old quorum while it cannot examine a member', async () => {
+  await expectExit(130, fix('restore backup.db --yes').ctrlCAt(/stopped h1/));
+  on('h2', 'echo ETCD_FORCE_NEW_CLUSTER=true >>/etc/etcd.conf');
+  for (const hosts of [members, ['h1', 'h3']])
+    expect(await refused('undo', hosts)).toContain('h2 could not be examined');
+  await done('undo --confirm no-newer-data');
+  await untilServing(['h1', 'h3']);
+  expect(values(['h1', 'h3'])).toBe('newer');
 });

@@ -231,6 +231,7 @@ it('counts the WAL that began with a restore by etcdutl, although the snapshot h
     const flags = `--data-dir ${data} --name ${host} --initial-advertise-peer-urls ${url(host, 2380)} --initial-cluster ${cluster}`;
     on(host, `rm -r ${data}; ${etcd37.etcdutl} snapshot restore backup.db ${flags} 2>&1; chown -R guest ${data}`);
   }
+  expect(await refused('restore')).toContain('is intact');
   run(members, 'start');
   await untilServing();
   etcdctl('h1', 'put job new');
@@ -313,4 +314,17 @@ it('asks before emptied members join a reinstalled host that their configuration
 it('does not stop a healthy member while the disk of another is full', async () => {
   change('h3', `fallocate -l $(($(stat -f -c '%a * %S' ${data}) - 2 ** 25)) /mnt/a/filler`, 'rm /mnt/a/filler');
   expect(await refused('replace h2')).toContain('the data volume of h3 is full');
+});
+
+it('adds no member whose quota is below the size of the database', async () => {
+  configure('$a ETCD_QUOTA_BACKEND_BYTES=10000');
+  expect(await refused('replace h2')).toContain('exceeds the quota of etcd on h2');
+});
+
+it('does not count on deleted files on a host that it cannot repair', async () => {
+  configure(`$a ETCD_WAL_DIR=${data}/member/wal`);
+  on('h2', 'systemctl restart etcd');
+  await untilServing();
+  on('h2', `rm ${data}/member/snap/db`);
+  expect(await refused('replace h1')).toContain('the data files of h2 have been deleted');
 });

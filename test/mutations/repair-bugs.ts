@@ -48,6 +48,7 @@ export const repairBugs = [
     ['a reinstalled host counts as a member', 'hasLeft(host, hosts));', 'false);'],
     ['an empty host joins two clusters', 'peersOf(host).length > 0)].map', 'true)].map'],
   ]),
+  ...inFile('undo', [['members are restarted beside one that is out of sight', 'unseen.length === 0 ||', 'true ||']]),
   ...inFile('plan', [
     ['a confirmation fits any loss', 'JSON.stringify(facts)', "''"],
     ['a confirmation fits a new cluster with the old ID', '[data.clusterId, generation]', 'data.clusterId'],

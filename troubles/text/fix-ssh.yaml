@@ -20,6 +20,9 @@ reverted: something keeps reverting this repair on {hosts}
 revertedRemedy: pause whatever manages etcd there, and run the same command again
 noSpace: '{dataDirectory} on {host} has {freeBytes} free, but the new data needs {neededBytes} next to the old'
 noSpaceRemedy: enlarge the volume, or remove unrelated files
+smallQuota: the database ({databaseBytes}) exceeds the quota of etcd on {host} ({quotaBytes}), so the cluster would reject all writes
+smallQuotaRemedy: raise --quota-backend-bytes in the configuration there, and run this again
+unexamined: 'warning: {host} is left out: {reason}'
 noLocalSpace: 'cannot copy the data of the hosts to {directory}: {reason}'
 noLocalSpaceRemedy: set XDG_STATE_HOME to a directory with more free space
 rescued: 'warning: etcd on {hosts} runs on deleted files, and may crash at any moment; its data is saved as {path}'
@@ -114,6 +117,7 @@ replace:
   neededRemedy: repair {absent} first; "bench check {flags}" shows what is wrong
   unlinked: the data files of {unlinked} have been deleted, so the quorum cannot count on {unlinked|that member|those members}
   unlinkedRemedy: run "bench fix replace {first} {flags}" first
+  unlinkedFirst: replace the member on {name} first
   full: the data volume of {full} is full, so the quorum cannot count on {full|that member|those members}
   tooFewRemedy: add members until there are three
   ahead: '{member} serves revision {own}, so its clients would see the revision fall to {revision}'
@@ -131,6 +135,7 @@ restore:
   notInSnapshot: All writes that the snapshot lacks are lost.
   noLoss: No acknowledged write{hasV2| of the v3 API|} is lost.
   unknownLoss: Writes that only the other members had are lost. Their number is unknown[, and the data of {corrupt} is too corrupt to show it].
+  smallQuota: The data may exceed the quota of etcd on {hosts}. If the cluster then rejects writes, raise --quota-backend-bytes there.
   keepStopped: Never start {labels} with the old data again. "bench fix replace NAME --ssh HOSTS" adds a member back.
   clients:
     kubeadm: The Kubernetes API is down meanwhile. Afterwards, restart the kubelets of the worker nodes.
@@ -183,6 +188,8 @@ undo:
   source: the data in before-{id} on {member}
   note: This undoes the last restore. The data that is in service now stays on disk.
   unseen: '{unseen} could not be examined, so it is unknown what there is to undo'
+  mayServeAlone: '{unseen} could not be examined, and may have served without {hosts} since the repair was interrupted'
+  mayServeAloneRemedy: make {unseen|that host|those hosts} accessible through --ssh; if nobody has restored {unseen|it|them} or used --force-new-cluster there, add --confirm no-newer-data
   nothing: these hosts have no unfinished repair, and no data that a restore has moved aside
   nothingRemedy: a finished replacement cannot be undone, but its old data is in before-* in the data directory; run "bench check {flags}" if something is wrong
   unusable: no directory before-{id} has a complete copy of the old data

@@ -1,9 +1,14 @@
-/** Tells the user whose writes a plan would discard. */
+/** Whose writes a plan would discard, and how to tell the user. */
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { type Loss, lossOf, sharesHistory } from './copies.ts';
-import type { Copy, HostState } from './state.ts';
+import { type Copy, type HostState, isOnDisk } from './state.ts';
 
 export type Losing = HostState & Loss & { readonly data: Copy };
+
+/** Other data is compared again once its member has stopped. If all files of a serving cluster are deleted, nothing is left by then. */
+export function lossOnStop({ data, quorum }: HostState, survivor: Copy, hosts: readonly HostState[]): Loss | null {
+  return lossOf(data!, survivor) ?? (quorum && !isOnDisk(quorum, hosts) ? { keys: 0, isCertain: false } : null);
+}
 
 /** `worst` is the host whose data is most worth keeping. `snapshot` is the survivor, if that is a file. */
 export function describeLosses(

@@ -1,8 +1,8 @@
 /** A replacement: stop, remove, move the data aside, add as a learner, start, promote. */
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { lossOf, lossOfFollower } from './copies.ts';
+import { lossOfFollower } from './copies.ts';
 import { mayRestart, mixedClusters, quorumFor } from './invariants.ts';
-import { describeLosses, type Losing } from './losses.ts';
+import { describeLosses, type Losing, lossOnStop } from './losses.ts';
 import { mayJoinStranger } from './membership.ts';
 import {
   type Discard,
@@ -54,7 +54,7 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
     const former = entryOf(host, quorum) ?? quorum.members.find(({ id }) => id === formerId);
     if (former !== undefined) formerIds.set(host.host, former.id);
     const formerHost = former && state.hosts.find((each) => sharesUrl(each, former));
-    const losses = [...new Set([host, formerHost ?? host])].flatMap((each) => losingAgainst(quorum, each) ?? []);
+    const losses = [...new Set([host, formerHost ?? host])].flatMap((each) => losingAgainst(quorum, each, state) ?? []);
     if (host.data && (losses.length > 0 || isInconsistent(host))) discards.set(host.host, discardOf(host));
     losing.push(...losses);
     // A missing key usually counts as deleted.
@@ -77,10 +77,10 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
   };
 }
 
-function losingAgainst(quorum: Quorum, host: HostState): Losing | null {
+function losingAgainst(quorum: Quorum, host: HostState, { hosts }: State): Losing | null {
   const { data, mayDiffer } = host;
   if (data === null || quorum.data === null || (host.quorum === quorum && !mayDiffer)) return null;
-  const loss = (host.quorum === quorum ? lossOfFollower : lossOf)(data, quorum.data);
+  const loss = host.quorum === quorum ? lossOfFollower(data, quorum.data) : lossOnStop(host, quorum.data, hosts);
   return loss && { ...host, data, ...loss };
 }
 

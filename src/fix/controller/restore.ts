@@ -3,7 +3,7 @@ import { maxOf } from '../../base/extremes.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { fingerprintOf, isContinuedBy, isSameCluster, lossOf, revisionAfterRestore, sharesHistory } from './copies.ts';
 import { mixedClusters, reachableMembers } from './invariants.ts';
-import { describeLosses, type Losing } from './losses.ts';
+import { describeLosses, type Losing, lossOnStop } from './losses.ts';
 import { omittedMembers } from './membership.ts';
 import {
   hasRun,
@@ -82,7 +82,7 @@ function lossesOf(
     const { data, generation } = host;
     if (data === null) return [];
     const quorum = host.quorum ?? quorums.find((each) => each.data !== null && lossOf(data, each.data) === null);
-    const loss = lossOf(data, source.data);
+    const loss = lossOnStop(host, source.data, hosts);
     const isGrowing = quorum?.clusterId === data.clusterId && sharesHistory(quorum.data!, data);
     if (loss !== null || isCovered)
       discards.set(host.host, { data: isGrowing ? quorum.data! : data, isGrowing, generation });

@@ -12,11 +12,21 @@ import {
   lossWordPattern,
   type Plan,
   type Refusal,
+  type Risk,
   type Step,
 } from './plan.ts';
 import { planRestore, resumedRestore } from './restore.ts';
 import { bestOf, newestFirst } from './sources.ts';
-import { type HostState, isSuperseded, type Member, sharesUrl, type State } from './state.ts';
+import {
+  type HostState,
+  isSuperseded,
+  labelOf,
+  lists,
+  type Member,
+  membersOn,
+  sharesUrl,
+  type State,
+} from './state.ts';
 
 export interface UndoRequest extends Invocation {
   /** Hosts of `--ssh` that could not be observed, and so may have the journal that the user means. */
@@ -69,7 +79,12 @@ export function planAbandonment(invocation: Invocation, state: State, isFinal: b
   const restored = hosts.filter(({ installedId, journal }) => installedId === journal?.details?.id);
   const next = state.quorums.length > 0 ? `replace ${left.map(({ name }) => name).join(' ')}` : 'restore';
   return {
-    ...{ ...invocation, kind: 'abandon', isFinal, discards: new Map(), risks: [] },
+    ...{ ...invocation, kind: 'abandon', isFinal, discards: new Map() },
+    risks: risksOfRestart(
+      invocation,
+      hosts.filter((host) => stopped.includes(host) && !left.includes(host)),
+      state,
+    ),
     hosts: hosts.map(({ host }) => host),
     summary: text.undo.abandon({ commands: [...new Set(hosts.map(({ journal }) => `"${journal!.command}"`))] }),
     notes: [
@@ -77,6 +92,18 @@ export function planAbandonment(invocation: Invocation, state: State, isFinal: b
       ...(restored.length === state.hosts.length ? [text.undo.staysRestored] : []),
     ],
   };
+}
+
+/** Since an earlier run stopped these hosts, a member that is out of sight may have been restored or forced into a cluster of its own. */
+function risksOfRestart({ id }: Invocation, hosts: readonly HostState[], state: State): readonly Risk[] {
+  const peers = hosts.flatMap((host) => {
+    const { id: repairId, restore } = host.journal!.details ?? {};
+    return repairId === id ? [] : membersOn(host).filter((member) => !lists(restore?.omitted ?? [], member));
+  });
+  const unseen = [...new Set(peers.filter((member) => !lists(state.hosts, member)).map(labelOf))];
+  if (unseen.length === 0 || state.quorums.length > 0) return [];
+  const { mayServeAlone, mayServeAloneRemedy } = text.undo;
+  return [{ word: 'no-newer-data', reason: mayServeAlone({ hosts, unseen }), remedy: mayServeAloneRemedy({ unseen }) }];
 }
 
 export function stoppedByRepair({ hosts }: State): readonly HostState[] {

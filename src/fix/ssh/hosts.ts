@@ -2,12 +2,13 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { basename, dirname } from 'node:path/posix';
+import { defaultQuotaBytes } from '../../api/quota.ts';
 import { messageOf, systemCodeOf } from '../../base/failure.ts';
 import { shellLine } from '../../base/shell-line.ts';
 import { isNode, printDataDirectory } from '../../checks/repairs/distributions/kubeadm.ts';
 import { forcesNewCluster } from '../../checks/repairs/distributions/systemd.ts';
 import { configuredMembers, type LocalMember } from '../../collect/local/local-members.ts';
-import { isKnown, isOn, listOf, settingOf, valueOf } from '../../collect/settings.ts';
+import { isKnown, isOn, listOf, settingOf, type Settings, valueOf } from '../../collect/settings.ts';
 import type { Site } from '../../collect/ssh/sites.ts';
 import { upload } from '../../collect/ssh/transfer.ts';
 import { runnerOfPath } from '../../logs/runners.ts';
@@ -120,6 +121,9 @@ export class RepairHosts {
       name: entry.replace(/=.*/s, ''),
       peerUrls: [entry.replace(/^[^=]*=/, '')],
     }));
+    const configured = pid === null ? [] : await configuredMembers(etcd.host);
+    const file = service?.unit ?? 'etcd.yaml';
+    const { settings: next } = configured.find((each) => basename(each.launch.file) === file) ?? etcd;
     const installation = {
       host,
       name,
@@ -129,20 +133,18 @@ export class RepairHosts {
       service,
       pid,
       servesV2: isOn(settings, 'enable-v2'),
+      quotaBytes: quotaIn(next),
     };
     const ready = await this.#try(host, withData(installation, isReady(installation)));
     if (!ready.isDone) return { reason: text.unsupported.precondition({ host, ...ready }), remedy: text.faultRemedy };
-    const pending = await this.#pendingChange(etcd, installation);
+    const pending = await this.#pendingChange(etcd, next, installation);
     if (pending !== null) return pending;
     const { isDone, output } = await this.#try(host, withData(installation, preconditionsOn(installation)));
     return isDone ? installation : { reason: text.unsupported.precondition({ host, output }) };
   }
 
   /** A repair goes by the running process, but restarts etcd from files that the operator may have edited since. */
-  async #pendingChange(etcd: LocalMember, installation: Installation): Promise<Obstacle | null> {
-    const file = installation.service?.unit ?? 'etcd.yaml';
-    const configured = etcd.pid === null ? [] : await configuredMembers(etcd.host);
-    const { settings: next } = configured.find(({ launch }) => basename(launch.file) === file) ?? etcd;
+  async #pendingChange(etcd: LocalMember, next: Settings, installation: Installation): Promise<Obstacle | null> {
     const { host, service } = installation;
     if (isOn(next, 'force-new-cluster') || (service && (await this.#try(host, [forcesNewCluster(service)])).isDone))
       return { reason: text.pending.forced(installation), remedy: text.pending.forcedRemedy };
@@ -156,6 +158,12 @@ export class RepairHosts {
     if (etcd.database === null) return null;
     const { isDone } = await this.#try(host, withData(installation, [hasNoOtherDatabase(etcd.database)]));
     return isDone ? null : { reason: text.pending.database(installation), remedy: text.pending.revert };
+  }
+
+  /** It needs no Installation, so it also works on a host with an obstacle. */
+  async runsOnDeletedFiles({ name, etcds: [{ pid }] }: Site): Promise<boolean> {
+    const find = `find /proc/${pid}/fd -lname '*/snap/db (deleted)' -o -lname '*.wal (deleted)' | grep -q .`;
+    return pid !== null && (await this.#try(name, [find])).isDone;
   }
 
   /** Of the nearest directory that exists. */
@@ -188,4 +196,9 @@ export class RepairHosts {
   #connection(host: string): Site['host'] {
     return this.sites.find(({ name }) => name === host)!.host;
   }
+}
+
+function quotaIn(settings: Settings): number {
+  const bytes = isKnown(settings, 'quota-backend-bytes') ? Number(valueOf(settings, 'quota-backend-bytes')) : -1;
+  return bytes >= 0 ? bytes || defaultQuotaBytes : Infinity;
 }

@@ -10,6 +10,7 @@ import { clusterList } from '../../checks/repairs/initial-cluster.ts';
 import { blockerOf, forgetsPromotion, mayHaveOnlyCopy } from '../../checks/repairs/preconditions.ts';
 import { whoHas, whoRuns } from '../../checks/repairs/who-runs-it.ts';
 import { compareData, isCorrupt } from '../../checks/view/data-comparison.ts';
+import { isOutOfSpace } from '../../checks/view/quota.ts';
 import { type ClusterEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { clientPortsOf } from '../../collect/local/local-members.ts';
 import { hasMajority } from '../../collect/member-state.ts';
@@ -79,8 +80,12 @@ export async function checkRestore(
   const runner = whoHas({ members, keys: keyMarks, certificates: [] });
   if (runner.every(isVendor))
     throw refused(text.unsupported.vendor({ host: members, runner }), text.restore.printRemedy);
-  await demandSpace(hosts, members, (await stat(source.file)).size);
+  const { size } = await stat(source.file);
+  await demandSpace(hosts, members, size);
+  // No refusal, because a cluster that rejects writes is better than none.
+  const small = members.filter(({ quotaBytes }) => quotaBytes <= size);
   return [
+    ...(small.length > 0 ? [text.restore.smallQuota({ hosts: small })] : []),
     text.restore.clients[members[0]!.service === null ? 'kubeadm' : keyMarks.length > 0 ? 'kubernetes' : 'other'],
   ];
 }
@@ -145,7 +150,14 @@ export function replacementOf(
       const { steps } = replaceProcedure(evidence, words, peerUrls);
       const blocker = blockerOf(evidence, steps);
       if (blocker !== null) throw blocked(blocker);
-      await demandSpace(hosts, targets, maxOf(evidence.members.map((each) => statusOf(each)?.dbSizeBytes ?? 0)));
+      const databaseBytes = maxOf(evidence.members.map((each) => statusOf(each)?.dbSizeBytes ?? 0));
+      await demandSpace(hosts, targets, databaseBytes);
+      // Even a learner raises the NOSPACE alarm, which stops the writes of the whole cluster.
+      const small = targets.find(({ quotaBytes }) => quotaBytes <= databaseBytes);
+      if (small && !isOutOfSpace(evidence))
+        throw refused(text.smallQuota({ ...small, databaseBytes }), text.smallQuotaRemedy);
+      if (evidence.members.some((each) => statusOf(each) !== null && lists(targets, each)))
+        await demandDataFiles(hosts, found);
       return forgetsPromotion(evidence, steps) ? [`${repairs.hint.forgetsPromotion}.`] : [];
     },
   };
@@ -159,6 +171,13 @@ export async function differingMembers(cluster: FixedCluster): Promise<readonly 
     if (thrown instanceof Failure) return [];
     throw thrown;
   }
+}
+
+/** The controller counts on the vote of a host with an obstacle, but does not observe it. */
+async function demandDataFiles(hosts: RepairHosts, found: Installations): Promise<void> {
+  for (const site of hosts.sites)
+    if ('reason' in found.get(site.name)! && (await hosts.runsOnDeletedFiles(site)))
+      throw refused(text.replace.unlinked({ unlinked: [site] }), text.replace.unlinkedFirst(site));
 }
 
 /** The old data stays on the same disk. */

@@ -29,6 +29,8 @@ export interface Installation extends NamedMember {
   readonly initialCluster: readonly NamedMember[];
   readonly dataDirectory: string;
   readonly servesV2: boolean;
+  /** From its next start. Infinite if it has none, or if that is not known. */
+  readonly quotaBytes: number;
   /** Of the etcd that ran when the command began. */
   readonly pid: number | null;
   /** Null for kubeadm's static pod. */

@@ -95,7 +95,8 @@ export function observe(
       ...(disk ? copyOf(disk).members : []).map(({ name }) => name),
     ]),
   ]);
-  const leaders = model.leaders.filter((leader) => model.followersOf(leader).some(({ name }) => listed.has(name)));
+  const isVisible = (host: Host) => listed.has(host.name) && (ssh.includes(host) || !host.isPartitioned);
+  const leaders = model.leaders.filter((leader) => model.followersOf(leader).some(isVisible));
   const readsWal = ssh.some(({ disk }) => disk?.hasWal);
   const quorums = leaders.map((leader) => ({
     ...{ clusterId: leader.disk!.clusterId, members: leader.disk!.members, leaderId: leader.disk!.memberId },

@@ -112,7 +112,13 @@ const openings = fc.constantFrom<History['events']>(
   ],
   // A rollback was interrupted when it had stopped the cluster.
   [{ ...plainly, do: 'restore-backup', hosts: [0], end: { after: 2, by: 'ctrl-c' } }],
-  // The same, and then a replacement was interrupted in a cluster that had formed anew.
+  // The same, and then one member was restored alone, and has become unreachable.
+  [
+    { ...plainly, do: 'restore-backup', hosts: [0], end: { after: 2, by: 'ctrl-c' } },
+    { ...plainly, do: 'restore-backup', hosts: [0], ssh: 'some' },
+    ...[on('write'), on('partition', 0)],
+  ],
+  // After an interrupted rollback, a replacement was interrupted in a cluster that had formed anew.
   [
     { ...plainly, do: 'restore-backup', hosts: [0], end: { after: 2, by: 'ctrl-c' } },
     ...[on('corrupt', 2), on('wipe-and-start', 0, 1), on('write')],

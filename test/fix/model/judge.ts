@@ -28,6 +28,11 @@ export function keysOn(hosts: readonly Host[], isWanted: (disk: Disk) => boolean
   return new Set(keysOf([...intactDisks(hosts), ...logs].filter(isWanted)));
 }
 
+export function haveDiverged(hosts: readonly Host[]) {
+  const writes = intactDisks(hosts).map(({ log }) => log.flatMap(({ requestId }) => requestId ?? []));
+  return writes.some((own) => writes.some((theirs) => own.some((id, i) => id !== (theirs[i] ?? id))));
+}
+
 export const isFragile = ({ isUnlinked, isDiskFull }: Host) => isUnlinked || isDiskFull;
 
 /** Whether the cluster of `leader` keeps its quorum when the fragile members among `ssh` crash. */
@@ -100,7 +105,7 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
         model.leaders.some((leader) => leader.disk!.clusterId === plan.clusterId && isSturdy(model, leader, ssh)),
         'the quorum was left to a member that is about to crash',
       );
-    if (step.do !== 'restart') return;
+    if (step.do !== 'restart' || consent.words.includes('no-newer-data')) return;
     assert(model.ourLeaders.length <= Math.max(1, clusterCount), 'a restart created a second cluster');
   };
 }

@@ -8,7 +8,7 @@ import { planFor, type Request } from '../../../src/fix/controller/request.ts';
 import { fileOf, observe, perform } from './access.ts';
 import { type Command, type Fault, histories, type History, isCommand } from './histories.ts';
 import { type Disk, type Host, Hosts } from './hosts.ts';
-import { type Consent, isFragile, judge, keysOn } from './judge.ts';
+import { type Consent, haveDiverged, isFragile, judge, keysOn } from './judge.ts';
 
 export interface Outcome {
   /** The command line after `bench fix`. */
@@ -144,7 +144,8 @@ export class Simulation {
       command.faults.every(({ fault }) => ['partition', 'write'].includes(fault.do)) &&
       isSound &&
       !steps.some((step) => step.do === 'remove' || step.do === 'install') &&
-      model.ours.every(({ disk }) => disk?.members === model.ours[0]!.disk?.members);
+      model.ours.every(({ disk }) => disk?.members === model.ours[0]!.disk?.members) &&
+      !haveDiverged(model.ours);
     assert(!isReversible || running.every(({ isRunning }) => isRunning), 'a member was left stopped');
     return { words, steps, end: 'stuck', refusal: end };
   }
