@@ -1,7 +1,7 @@
 told: the data directory, or its parent, has the wrong owner or permissions
 why: The data directory contains every key in the cluster, including secrets.
 check: '"ls -ld DATA-DIR" must show drwx------ and the user that etcd runs as.'
-remedy: As root, make the etcd user the owner of the data directory ("chown -R"), and run "chmod 700" on that directory only.
+remedy: If the data of a member has disappeared, check that its volume is mounted. Otherwise, as root, make the etcd user the owner of the data directory ("chown -R"), and run "chmod 700" on that directory only.
 effect: does-not-start
 run:
   says: '{who} lacks permission to use its files or ports'

@@ -24,7 +24,7 @@ remedy:
   tlsFile: Put a valid file there, or correct the path in the configuration.
   tlsMismatch: Install the certificate together with the key that it was issued for.
   access: 'Give {user} access to {path}, with chown or chmod.'
-  dataDenied: 'Make {user} the owner of the data directory and its contents ("chown -R"), and check that it can enter the parent directories. Then start etcd.'
+  dataDenied: 'If the data of a member has disappeared, check that its volume is mounted. Otherwise, make {user} the owner of the data directory and its contents ("chown -R"), and check that it can enter the parent directories. Then start etcd.'
   notExecutable: Make the binary executable ("chmod 755"), and start etcd.
   portTaken: 'Identify that process ("ps -fp {pid}"). Stop it or move it to another port, and start etcd.'
   noAddress: 'Compare the listen URLs with "ip addr". Restore the address, or correct the URLs. A new peer address must also be updated in the member list.'
