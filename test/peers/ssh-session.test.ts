@@ -6,6 +6,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterAll, afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { connectSsh } from '../../src/collect/ssh/ssh-host.ts';
+import { upload } from '../../src/collect/ssh/transfer.ts';
 import { type Alias, Sshd } from './sshd.ts';
 
 const sshd = new Sshd();
@@ -107,6 +108,11 @@ it('reports a dropped connection, and leaves no process on the host', async () =
   await expect(running).rejects.toMatchObject({ code: 'SSH_LOST', exitCode: 6 });
   expect(host.lost()).toMatchObject({ code: 'SSH_LOST' });
   await expect.poll(() => sshd.processes('dropped')).toEqual([]);
+});
+
+it('tells a full disk from a dropped connection', async () => {
+  const uploading = upload(sshd.alias('full'), process.execPath, '/dev/full');
+  await expect(uploading).rejects.toHaveProperty('line', expect.stringContaining('No space left on device'));
 });
 
 it('connects without a control socket', async () => {

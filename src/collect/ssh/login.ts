@@ -12,6 +12,8 @@ export interface Login {
   readonly isRecorded: boolean;
   /** Resolves when ssh has exited, with the failure to report if nobody asked for that. */
   readonly exited: Promise<Failure>;
+  /** The last line of its stderr. */
+  lastError(): string;
 }
 
 /** Long enough to type a passphrase or to touch a security key. */
@@ -83,7 +85,14 @@ export async function logIn(
       `set UserKnownHostsFile to a real file for this host, run "ssh ${destination}" once, and verify the fingerprint`,
     );
   });
-  return { destination, ssh, isRoot: uid === '0', isRecorded: recorded !== undefined, exited };
+  return {
+    destination,
+    ssh,
+    isRoot: uid === '0',
+    isRecorded: recorded !== undefined,
+    exited,
+    lastError: () => lastLine(errors()),
+  };
 }
 
 /** The login shell may be csh or fish, so the quoted script has no single quote, backslash, `!` or newline. */

@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { createReadStream, createWriteStream } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
+import { Failure } from '../../base/failure.ts';
 import { shellLine } from '../../base/shell-line.ts';
 import { inTurn, logIn, type Login } from './login.ts';
 
@@ -21,7 +22,13 @@ export async function upload(destination: string, from: string, to: string): Pro
   await pipeline(createReadStream(from), login.ssh.stdin).finally(() => succeeded(login));
 }
 
-async function succeeded({ ssh, exited }: Login): Promise<void> {
-  const failure = await exited;
-  if (ssh.exitCode !== 0) throw failure;
+async function succeeded({ destination, ssh, exited, lastError }: Login): Promise<void> {
+  const dropped = await exited;
+  if (ssh.exitCode === 0) return;
+  // ssh exits with 255 for its own errors, and otherwise with the status of the command.
+  if (ssh.exitCode === null || ssh.exitCode === 255) throw dropped;
+  throw new Failure('SSH_TRANSFER', `a file transfer failed on ${destination}: ${lastError()}`, {
+    remedy: 'correct that, and run the command again',
+    exitCode: dropped.exitCode,
+  });
 }
