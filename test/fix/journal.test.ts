@@ -4,15 +4,15 @@ import { expect, it } from 'vitest';
 import { formatJournal, parseJournal } from '../../src/collect/repair-journal.ts';
 import { formatRestoreMark, parseRestoreMark } from '../../src/fix/ssh/restore-mark.ts';
 
-const golden = (format: number, kind = 'journals') =>
+const golden = (format: number | string, kind = 'journals') =>
   readFileSync(new URL(`../golden/${kind}/${format}.txt`, import.meta.url), 'utf8');
 
 it('reads format 1 as a command without details', () => {
   expect(parseJournal(golden(1))).toEqual({ command: golden(1).trim(), details: null });
 });
 
-it('reads all of format 2', () => {
-  expect(formatJournal(parseJournal(golden(2))!)).toBe(golden(2).trim());
+it.for(['2', '2-supersedes'])('reads all of format %s', (name) => {
+  expect(formatJournal(parseJournal(golden(name))!)).toBe(golden(name).trim());
 });
 
 it('reads the mark of a restore, with two, four and five fields', () => {
