@@ -9,12 +9,13 @@ import { outlineOf } from '../fix/controller/outline.ts';
 import { isRefusal, type Plan, type Step } from '../fix/controller/plan.ts';
 import { reconcile, restartStopped, type World } from '../fix/controller/reconcile.ts';
 import { planFor, type Request } from '../fix/controller/request.ts';
-import type { State } from '../fix/controller/state.ts';
+import { lists, type State } from '../fix/controller/state.ts';
 import { afterChange, refused, stuck } from '../fix/procedure.ts';
 import type { Installations } from '../fix/ssh/hosts.ts';
 import { Observer } from '../fix/ssh/observer.ts';
 import { perform, scriptsOf, type Session } from '../fix/ssh/perform.ts';
 import {
+  checkPeerUrls,
   checkRestore,
   demandSupported,
   differingMembers,
@@ -61,7 +62,7 @@ export async function runController(request: Request, context: Context): Promise
   if (isRefusal(plan) && 'word' in plan) throw refused(plan.reason, plan.remedy);
   try {
     if (isRefusal(plan)) throw refused(plan.reason, plan.remedy);
-    show(plan, await checkPlan(plan, context), state, session, flags.has('all'));
+    show(plan, await checkPlan(plan, state, context), state, session, flags.has('all'));
   } catch (thrown) {
     const mayRestart = thrown instanceof Failure && flags.has('yes') && unfinished.has(request.command);
     if (!mayRestart || !(await restartStopped(request, world).finally(() => progress.clear()))) throw thrown;
@@ -79,7 +80,8 @@ export async function runController(request: Request, context: Context): Promise
     if (step.do === 'finish' && plan.kind !== 'abandon') {
       progress.clear();
       process.stdout.write('\n');
-      exitCode = await conclude(await cluster.look(), cluster, true, interrupts.stop);
+      const remaining = cluster.without(retiredUrls(plan, state));
+      exitCode = await conclude(await remaining.look(), remaining, true, interrupts.stop);
     }
     return world.perform(step, ...rest);
   };
@@ -101,11 +103,28 @@ export async function runController(request: Request, context: Context): Promise
   }
 }
 
+/** The client URLs of the members that move to another host. */
+function retiredUrls(plan: Plan, { quorums, hosts }: State): readonly string[] {
+  const [ids, targets] = [
+    plan.kind === 'replace' ? [...plan.formerIds.values()] : [],
+    hosts.filter(({ host }) => plan.hosts.includes(host)),
+  ];
+  const retired = quorums
+    .flatMap(({ members }) => members)
+    .filter((each) => ids.includes(each.id) && !lists(targets, each));
+  return retired.flatMap(({ clientUrls = [] }) => clientUrls);
+}
+
 /** Returns further notes. */
-async function checkPlan(plan: Plan, { replacement, found, hosts, survey }: Context): Promise<readonly string[]> {
+async function checkPlan(
+  plan: Plan,
+  state: State,
+  { replacement, found, hosts, survey }: Context,
+): Promise<readonly string[]> {
   if (plan.kind !== 'restore') return (await replacement?.check()) ?? [];
   demandSupported(found);
-  return checkRestore(plan, hosts, supportedAmong(found), survey.hasIdentity);
+  const moves = await checkPeerUrls(state, survey);
+  return [...moves, ...(await checkRestore(plan, hosts, supportedAmong(found), survey.hasIdentity))];
 }
 
 function show(plan: Plan, notes: readonly string[], state: State, session: Session, showsScripts: boolean): void {

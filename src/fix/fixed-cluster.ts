@@ -41,6 +41,12 @@ export class FixedCluster {
     return new FixedCluster({ ...this.#options, endpoints: [...endpoints, ...more.map(({ endpoint }) => endpoint)] });
   }
 
+  /** Keeps all endpoints if none would remain, as with one URL that all members advertise. */
+  without(urls: readonly string[]): FixedCluster {
+    const endpoints = this.#options.endpoints.filter(({ url }) => !urls.includes(url));
+    return endpoints.length === 0 ? this : new FixedCluster({ ...this.#options, endpoints });
+  }
+
   /** Takes two or three seconds. */
   async look(): Promise<ClusterEvidence> {
     return withUniqueNames(await withLocalLimits(await gatherCluster(this.#options), this.#options.host ?? localHost));

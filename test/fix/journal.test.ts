@@ -1,7 +1,8 @@
-/** Every format of the journal and of the mark that a repair leaves on a host still opens. */
+/** Every format of the journal and of the marks that a repair leaves on a host still opens. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { formatJournal, parseJournal } from '../../src/collect/repair-journal.ts';
+import { formatLastMembers, parseLastMembers } from '../../src/fix/ssh/last-members.ts';
 import { formatRestoreMark, parseRestoreMark } from '../../src/fix/ssh/restore-mark.ts';
 
 const golden = (format: number | string, kind = 'journals') =>
@@ -22,4 +23,10 @@ it('reads the mark of a restore, with two, four and five fields', () => {
   expect(longer).toEqual({ ...common, omittedCount: 1, sourceRevision: 4711, origin: '' });
   expect(full).toEqual({ ...longer, origin: 'member' });
   expect(formatRestoreMark(full!)).toBe(golden(5, 'restore-marks').trim());
+});
+
+it('reads the members that a replacement has recorded', () => {
+  const text = golden(1, 'last-members');
+  expect(parseLastMembers(text)!.members.at(-1)).toEqual({ name: 'h3', peerUrls: ['http://192.0.2.4:2380'] });
+  expect(formatLastMembers(parseLastMembers(text)!)).toBe(text.trim());
 });

@@ -321,10 +321,30 @@ it('adds no member whose quota is below the size of the database', async () => {
   expect(await refused('replace h2')).toContain('exceeds the quota of etcd on h2');
 });
 
-it('does not count on deleted files on a host that it cannot repair', async () => {
+it('does not count on a host that it cannot examine', async () => {
+  expect(await refused('replace h1', ['h1', 'h2'])).toContain('would depend on h3');
   configure(`$a ETCD_WAL_DIR=${data}/member/wal`);
   on('h2', 'systemctl restart etcd');
   await untilServing();
-  on('h2', `rm ${data}/member/snap/db`);
-  expect(await refused('replace h1')).toContain('the data files of h2 have been deleted');
+  expect(await refused('replace h1')).toContain('would depend on h2');
+});
+
+it('does not restore with an outdated peer address from the configuration', async () => {
+  configure('s/2\\.2:2380,/2.12:2380,/; /ADVERTISE_PEER/s/2\\.2:/2.12:/');
+  on('h2', 'systemctl restart etcd');
+  await untilServing();
+  expect(await refused('restore backup.db')).toContain('but http://192.0.2.12:2380 in its configuration');
+});
+
+it('remembers where a member has moved, although its old host still has data', async () => {
+  await install(['h4']);
+  run(['h3', 'h4'], 'kill');
+  on('h4', `rm -r ${data}; sed -i 's/h4/h3/g' /etc/systemd/system/etcd.service; systemctl daemon-reload`);
+  await done(`replace h3=${url('h4', 2380)}`, [...members, 'h4']);
+  for (const words of ['put key newer', 'snapshot save backup.db']) etcdctl('h1', words);
+  run(['h1', 'h2'], 'kill', 'wipe');
+  expect(await refused('restore')).toContain('is running but not on these hosts');
+  run(['h4'], 'kill');
+  for (const host of members) on(host, `rm ${data}/last-members`);
+  expect(await refused('restore backup.db')).toContain('--confirm data-loss');
 });

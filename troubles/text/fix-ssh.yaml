@@ -117,7 +117,8 @@ replace:
   neededRemedy: repair {absent} first; "bench check {flags}" shows what is wrong
   unlinked: the data files of {unlinked} have been deleted, so the quorum cannot count on {unlinked|that member|those members}
   unlinkedRemedy: run "bench fix replace {first} {flags}" first
-  unlinkedFirst: replace the member on {name} first
+  unseen: '{member} is serving, and the quorum would depend on {unseen}, which could not be examined'
+  unseenRemedy: make {unseen|that host|those hosts} accessible through --ssh, or stop etcd on {member} yourself
   full: the data volume of {full} is full, so the quorum cannot count on {full|that member|those members}
   tooFewRemedy: add members until there are three
   ahead: '{member} serves revision {own}, so its clients would see the revision fall to {revision}'
@@ -136,6 +137,7 @@ restore:
   noLoss: No acknowledged write{hasV2| of the v3 API|} is lost.
   unknownLoss: Writes that only the other members had are lost. Their number is unknown[, and the data of {corrupt} is too corrupt to show it].
   smallQuota: The data may exceed the quota of etcd on {hosts}. If the cluster then rejects writes, raise --quota-backend-bytes there.
+  moved: '{member} gets the peer URL {configured} from its configuration, instead of {listed}.'
   keepStopped: Never start {labels} with the old data again. "bench fix replace NAME --ssh HOSTS" adds a member back.
   clients:
     kubeadm: The Kubernetes API is down meanwhile. Afterwards, restart the kubelets of the worker nodes.

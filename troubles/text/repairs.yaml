@@ -59,7 +59,7 @@ precondition:
     remedy: start or reconnect {members} first
   learnerLimit:
     reason: the member has to rejoin as a learner, and etcd would reject it while {members} {members|is a learner|are learners}
-    remedy: promote or remove {members} first
+    remedy: promote or remove {members} first, with "etcdctl member promote" or "etcdctl member remove"
   caughtUp:
     reason: '{behind} {behind|has|have} not caught up with the leader, and defragmenting a member while it applies a Raft snapshot can corrupt its data'
     remedy: wait until {behind} {behind|has|have} caught up, and then run this command again

@@ -6,7 +6,7 @@ import { keepsQuorum, type Voter } from '../../checks/repairs/quorum-invariant.t
 import type { NamedMember } from '../../checks/repairs/repair.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { fingerprintOf, lossOf, sharesHistory } from './copies.ts';
-import { clustersAmong, isOfOtherCluster, movedMembers } from './membership.ts';
+import { clustersAmong, isOfOtherCluster, movedMembers, urlsOf } from './membership.ts';
 import type { Discard, Plan, Refusal, ReplacePlan, Step } from './plan.ts';
 import {
   clusterIdOn,
@@ -14,6 +14,7 @@ import {
   type HostState,
   isStartable,
   isSuperseded,
+  isVoting,
   labelOf,
   lists,
   memberIdOn,
@@ -64,9 +65,7 @@ export function mixedClusters({ hosts }: State): Refusal | null {
 /** After `etcdctl member update`, etcd ignores the peer URL in its configuration. Such a host only looks like a stranger. */
 function outdatedPeerUrl(hosts: readonly HostState[], among?: readonly NamedMember[]): Refusal | null {
   const moved = movedMembers(hosts).find(({ listed }) => among === undefined || lists(among, listed));
-  if (moved === undefined) return null;
-  const facts = { member: moved.host, listed: moved.listed.peerUrls.join(), configured: moved.host.peerUrls.join() };
-  return { reason: text.outdatedUrl(facts), remedy: text.outdatedUrlRemedy(facts) };
+  return moved ? { reason: text.outdatedUrl(urlsOf(moved)), remedy: text.outdatedUrlRemedy(urlsOf(moved)) } : null;
 }
 
 function createsNoSecondCluster({ plan, state }: Subject): Refusal | null {
@@ -102,9 +101,13 @@ function keepsWorkingQuorum({ step, plan, state, pending }: Subject): Refusal | 
   if (!['save', 'move-leader', 'stop', 'remove', 'reset-unit'].includes(step.do)) return null;
   // A member whose files were deleted crashes at its next WAL purge, which etcd runs every 30 s.
   const unlinked = host.isUnlinked ? [] : state.hosts.filter((each) => each.isUnlinked && each.quorum === quorum);
-  const isSound = host.quorum === quorum && !host.isUnlinked && !host.isDiskFull;
+  const isSound = isVoting(host, quorum) && !host.isUnlinked && !host.isDiskFull;
   const full = isSound ? state.hosts.filter((each) => each.isDiskFull && each.quorum === quorum) : [];
-  const voters = votersOf(quorum, state, [...unlinked, ...full]);
+  // It may have either fault, or another repair may be about to stop it.
+  const unseen = quorum.members.filter(
+    (each) => isSound && quorum.serving.includes(each.id) && !lists(state.hosts, each),
+  );
+  const voters = votersOf(quorum, state, [...unlinked, ...full, ...unseen]);
   const ids = [plan.formerIds.get(host.host), host.service === 'stopped' ? null : memberIdOn(host)].flatMap(
     (id) => id ?? [],
   );
@@ -115,12 +118,17 @@ function keepsWorkingQuorum({ step, plan, state, pending }: Subject): Refusal | 
       remedy: text.replace.unlinkedRemedy({ ...plan, first: unlinked[0]! }),
     };
   if (full.length > 0) return { reason: text.replace.full({ full }), remedy: text.noSpaceRemedy };
+  if (unseen.length > 0)
+    return {
+      reason: text.replace.unseen({ member: host, unseen }),
+      remedy: text.replace.unseenRemedy({ member: host, unseen }),
+    };
   const absent = quorum.members.filter(({ id }) => !ids.includes(id) && !quorum.serving.includes(id)).map(labelOf);
   const remedy = absent.length > 0 ? text.replace.neededRemedy({ ...plan, absent }) : text.replace.tooFewRemedy;
   return { reason: text.replace.needed({ member: host, absent }), remedy, awaits: 'election' };
 }
 
-function votersOf({ members, serving }: Quorum, { hosts }: State, fragile: readonly HostState[]): readonly Voter[] {
+function votersOf({ members, serving }: Quorum, { hosts }: State, fragile: readonly NamedMember[]): readonly Voter[] {
   return members.flatMap((member): Voter[] => {
     const isDown = hosts.some((host) => lists([member], host) && ['failing', 'stopped'].includes(host.service));
     const state = serving.includes(member.id) && !lists(fragile, member) ? 'voting' : isDown ? 'down' : 'unknown';

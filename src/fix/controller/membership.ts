@@ -1,7 +1,8 @@
 /** Whether the hosts of `--ssh` belong to one cluster, and which of its members they leave out. */
+import { maxOf } from '../../base/extremes.ts';
 import { groupBy } from '../../base/group-by.ts';
 import type { NamedMember } from '../../checks/repairs/repair.ts';
-import { sharesHistory } from './copies.ts';
+import { lastWriteOf, sharesHistory } from './copies.ts';
 import {
   clusterIdOn,
   type Copy,
@@ -84,8 +85,18 @@ export function mayJoinStranger(host: HostState, quorum: Quorum, hosts: readonly
   return host.journal === null && !host.data?.keys.size && clusterIdOn(host) !== quorum.clusterId;
 }
 
+interface Moved {
+  readonly host: HostState;
+  readonly listed: NamedMember;
+}
+
+/** For messages. */
+export function urlsOf({ host, listed }: Moved) {
+  return { member: host, listed: listed.peerUrls.join(), configured: host.peerUrls.join() };
+}
+
 /** The hosts whose name has another peer URL in their own member list, or in that of a peer. */
-export function movedMembers(hosts: readonly HostState[]): readonly { host: HostState; listed: NamedMember }[] {
+export function movedMembers(hosts: readonly HostState[]): readonly Moved[] {
   return hosts.flatMap((host) => {
     const peers = hosts.filter((other) => other === host || lists(host.initialCluster, other));
     const listed = peers.flatMap(membersOn).find((member) => member.name === host.name && !sharesUrl(member, host));
@@ -93,7 +104,10 @@ export function movedMembers(hosts: readonly HostState[]): readonly { host: Host
   });
 }
 
-/** By the newest member list of each cluster on the hosts. If their data is lost, also by their configuration and by `source`. */
+/**
+ * By the newest member list of each cluster on the hosts, and by any list that is newer than their data. If that is lost, also by
+ * their configuration and by `source`.
+ */
 export function omittedMembers(hosts: readonly HostState[], source: Copy | null): readonly NamedMember[] {
   const listing = hosts.filter((host) => membersOn(host).length > 0);
   const newestFirst = listing.sort((a, b) => (b.data?.index ?? 0) - (a.data?.index ?? 0));
@@ -102,8 +116,23 @@ export function omittedMembers(hosts: readonly HostState[], source: Copy | null)
   const former = hasHistory
     ? []
     : [...(source?.members ?? []), ...hosts.flatMap(({ initialCluster }) => initialCluster)];
-  return [...current.filter(({ id }) => !hosts.some((host) => memberIdOn(host) === id)), ...former]
+  const later = laterMembers(hosts, source);
+  return [...current.filter(({ id }) => !hosts.some((host) => memberIdOn(host) === id)), ...former, ...later]
     .filter((member) => !lists(hosts, member))
     .filter((member, i, all) => !lists(all.slice(0, i), member))
     .map(({ name, peerUrls }) => ({ name, peerUrls }));
+}
+
+/** A member that was down or has moved away does not know who has joined since. */
+function laterMembers(hosts: readonly HostState[], source: Copy | null): readonly NamedMember[] {
+  if (hosts.some((host) => host.quorum !== null && membersOn(host).length > 1)) return [];
+  const known = maxOf(
+    hosts.flatMap(({ data, lastRestore }) => [data?.revision ?? 0, lastRestore?.revision ?? 0]),
+    0,
+  );
+  const recorded = hosts.flatMap(({ lastMembers }) => lastMembers ?? []).sort((a, b) => b.revision - a.revision)[0];
+  return [
+    ...(source && lastWriteOf(source) > known ? source.members : []),
+    ...(recorded && recorded.revision >= known ? recorded.members : []),
+  ];
 }

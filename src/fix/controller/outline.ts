@@ -1,9 +1,9 @@
 /** The steps that a plan takes if nothing else changes. They are only shown. */
 import { quorumFor } from './invariants.ts';
 import type { Plan, ReplacePlan, Step } from './plan.ts';
-import { entryOf, isVoting, removalOf, unreplaced } from './replace.ts';
+import { removalOf, unreplaced } from './replace.ts';
 import { stepsOfRestore } from './restore.ts';
-import type { HostState, State } from './state.ts';
+import { entryOf, type HostState, isVoting, type State } from './state.ts';
 import { stepsOfAbandonment } from './undo.ts';
 
 export function outlineOf(plan: Plan, state: State): readonly Step[] {

@@ -16,7 +16,7 @@ import {
   type Risk,
   type Step,
 } from './plan.ts';
-import { type HostState, lists, type Member, type Quorum, sharesUrl, type State } from './state.ts';
+import { entryOf, type HostState, isVoting, lists, type Quorum, sharesUrl, type State } from './state.ts';
 import { stoppedByRepair } from './undo.ts';
 
 export interface ReplaceRequest extends Invocation {
@@ -104,14 +104,6 @@ function noQuorum({ flags }: Invocation, state: State): Refusal {
   const remedy =
     stopped.length > 0 ? text.replace.restartRemedy({ stopped, flags }) : text.replace.noQuorumRemedy({ flags });
   return { reason: text.replace.noQuorum, remedy, awaits: 'election' };
-}
-
-export function entryOf(host: HostState, { members }: Quorum): Member | undefined {
-  return members.find((member) => sharesUrl(member, host));
-}
-
-export function isVoting(host: HostState, quorum: Quorum): boolean {
-  return host.quorum === quorum && !entryOf(host, quorum)?.isLearner;
 }
 
 /** The hosts that do not yet run their new member. */

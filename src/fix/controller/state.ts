@@ -44,6 +44,8 @@ export interface HostState extends NamedMember {
   readonly staged: (Copy & { readonly isFromMember: boolean }) | null;
   /** The latest that put data here, even if that data has since been replaced or deleted. */
   readonly lastRestore: PastRestore | null;
+  /** As of the last member that a repair has added. It outlasts the data, and a member that has moved away has it too. */
+  readonly lastMembers: PastMembers | null;
   /** What the latest restore moved aside. Only an undo reads it. */
   readonly kept: { readonly id: string; readonly data: Copy } | null;
   /** systemd has the temporary drop-in with which a member joins. */
@@ -57,6 +59,11 @@ export interface PastRestore {
   readonly revision: number;
   /** How many members it left out. If any, the shell history may have its `--confirm data-loss`. */
   readonly omittedCount: number;
+}
+
+export interface PastMembers {
+  readonly revision: number;
+  readonly members: readonly NamedMember[];
 }
 
 export interface Member extends NamedMember {
@@ -151,6 +158,14 @@ export function membersOn({ quorum, data }: HostState): readonly Member[] {
 /** A member that has never started has no name. */
 export function labelOf({ name, peerUrls }: NamedMember): string {
   return name || peerUrls.join();
+}
+
+export function entryOf(host: HostState, { members }: Quorum): Member | undefined {
+  return members.find((member) => sharesUrl(member, host));
+}
+
+export function isVoting(host: HostState, quorum: Quorum): boolean {
+  return host.quorum === quorum && !entryOf(host, quorum)?.isLearner;
 }
 
 export function isStartable({ data }: HostState): boolean {

@@ -14,6 +14,7 @@ import { upload } from '../../collect/ssh/transfer.ts';
 import { runnerOfPath } from '../../logs/runners.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { refused, stuck } from '../procedure.ts';
+import { parseMember } from './last-members.ts';
 import { hasNoOtherDatabase, type Installation, isReady, preconditionsOn, withData } from './scripts.ts';
 
 const scriptMsMax = 600_000;
@@ -117,10 +118,7 @@ export class RepairHosts {
     const isPlain = [name, ...peerUrls, service?.unit ?? name].every((word) => plainWord.test(word));
     if (!isPlain || !dataDirectory.startsWith('/')) return { reason: text.unsupported.unclear({ host }) };
     const entries = settingOf(settings, 'initial-cluster') === null ? [] : listOf(settings, 'initial-cluster');
-    const initialCluster = entries.map((entry) => ({
-      name: entry.replace(/=.*/s, ''),
-      peerUrls: [entry.replace(/^[^=]*=/, '')],
-    }));
+    const initialCluster = entries.map(parseMember);
     const configured = pid === null ? [] : await configuredMembers(etcd.host);
     const file = service?.unit ?? 'etcd.yaml';
     const { settings: next } = configured.find((each) => basename(each.launch.file) === file) ?? etcd;
@@ -158,12 +156,6 @@ export class RepairHosts {
     if (etcd.database === null) return null;
     const { isDone } = await this.#try(host, withData(installation, [hasNoOtherDatabase(etcd.database)]));
     return isDone ? null : { reason: text.pending.database(installation), remedy: text.pending.revert };
-  }
-
-  /** It needs no Installation, so it also works on a host with an obstacle. */
-  async runsOnDeletedFiles({ name, etcds: [{ pid }] }: Site): Promise<boolean> {
-    const find = `find /proc/${pid}/fd -lname '*/snap/db (deleted)' -o -lname '*.wal (deleted)' | grep -q .`;
-    return pid !== null && (await this.#try(name, [find])).isDone;
   }
 
   /** Of the nearest directory that exists. */

@@ -9,6 +9,7 @@ import type { Copy, HostState, Member, Quorum, State } from '../controller/state
 import { refused } from '../procedure.ts';
 import { writeAtomically } from '../saved-copy.ts';
 import type { RepairHosts } from './hosts.ts';
+import { parseLastMembers } from './last-members.ts';
 import { readDatabase, readDirectory, readSnapshotFile, readWal, type Wal } from './read-copy.ts';
 import { parseRestoreMark, type RestoreMark } from './restore-mark.ts';
 import { type Facts, factsOf, type Installation } from './scripts.ts';
@@ -97,6 +98,7 @@ export class Observer {
     if (this.#isFirst) await this.#options.onFirst(states);
     const named = states.flatMap((host) => [
       ...host.initialCluster,
+      ...(host.lastMembers?.members ?? []),
       ...(host.journal?.details?.restore?.omitted ?? []),
     ]);
     const known = [...stored(), ...this.#options.members, ...named];
@@ -134,6 +136,7 @@ export class Observer {
       data: isRenewed || isServing ? served : await read(),
       ...{ stagedId: staged?.id ?? null, installedId: installed?.id ?? null },
       lastRestore: parseRestoreMark(facts.lastRestore),
+      lastMembers: parseLastMembers(facts.lastMembers),
       kept: readsKept ? { id: facts.keptId, data: await this.#movedAside(installation, facts.keptId) } : null,
       staged: readsStaged ? await this.#staged(installation, staged) : null,
       journal: parseJournal(facts.journal),

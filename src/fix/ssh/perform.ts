@@ -12,14 +12,14 @@ import { foundersOf } from '../../wal/new-cluster.ts';
 import { disarm } from '../carry-out.ts';
 import { quorumFor } from '../controller/invariants.ts';
 import type { Plan, Refusal, RestorePlan, Step } from '../controller/plan.ts';
-import { labelOf, type State } from '../controller/state.ts';
+import { labelOf, lists, type State } from '../controller/state.ts';
 import type { FixedCluster } from '../fixed-cluster.ts';
 import { rejectionOf } from '../member-steps.ts';
 import { stuck } from '../procedure.ts';
 import { saveCopy, writeAtomically } from '../saved-copy.ts';
 import { plainWord } from './hosts.ts';
 import type { Observer, ObserverOptions } from './observer.ts';
-import { type Installation, finishStaging, scriptOf } from './scripts.ts';
+import { type Installation, finishStaging, scriptOf, writeLastMembers } from './scripts.ts';
 
 export interface Session extends ObserverOptions {
   readonly observer: Observer;
@@ -61,9 +61,13 @@ export function scriptsOf(
   state: State,
   { installations, observer }: Session,
 ): readonly (readonly [Installation, readonly string[]])[] {
-  const members = plan.kind === 'replace' ? quorumFor(plan, state)!.members : [];
+  const { members = [], revision = 0 } = (plan.kind === 'replace' && quorumFor(plan, state)) || {};
   const odd = members.find((member) => ![labelOf(member), ...member.peerUrls].every((word) => plainWord.test(word)));
   if (odd !== undefined) throw stuck(text.unsupported.unclear({ host: odd }), text.resume);
+  if (step.do === 'add') {
+    const all = [...members.filter((member) => !lists(step.hosts, member)), ...step.hosts];
+    return installations.map((each) => [each, writeLastMembers({ revision, members: all })]);
+  }
   return installations
     .filter(({ host }) => step.hosts.some((each) => each.host === host))
     .map((each) => [each, scriptOf(step.do, each, { ...plan, members, stamp: observer.stampOn(each.host) })] as const)

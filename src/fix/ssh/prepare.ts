@@ -18,10 +18,11 @@ import { valueOf } from '../../collect/settings.ts';
 import { advertisedUrlOf, type Site } from '../../collect/ssh/sites.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { text as repairs } from '../../troubles/text/repairs.gen.ts';
+import { movedMembers, urlsOf } from '../controller/membership.ts';
 import type { RestorePlan } from '../controller/plan.ts';
 import type { ReplaceRequest } from '../controller/replace.ts';
 import type { Snapshot } from '../controller/sources.ts';
-import { lists, sharesUrl } from '../controller/state.ts';
+import { lists, sharesUrl, type State } from '../controller/state.ts';
 import type { FixedCluster } from '../fixed-cluster.ts';
 import { blocked, demandAccess, refused } from '../procedure.ts';
 import { findTargets, replaceProcedure } from '../replace.ts';
@@ -30,7 +31,7 @@ import { savedCluster } from '../saved-cluster.ts';
 import { type Installations, plainWord, type RepairHosts } from './hosts.ts';
 import { readSnapshotFile } from './read-copy.ts';
 import { type Installation, walSegmentBytes } from './scripts.ts';
-import { peerUrlsOn } from './survey.ts';
+import { peerUrlsOn, type Survey } from './survey.ts';
 
 /** etcd preallocates two WAL segments. */
 const walBytes = 2 * walSegmentBytes;
@@ -88,6 +89,17 @@ export async function checkRestore(
     ...(small.length > 0 ? [text.restore.smallQuota({ hosts: small })] : []),
     text.restore.clients[members[0]!.service === null ? 'kubeadm' : keyMarks.length > 0 ? 'kubernetes' : 'other'],
   ];
+}
+
+/** A restore takes the peer URLs from the configuration, which etcd has ignored since its first start. Returns notes for the plan. */
+export async function checkPeerUrls({ hosts }: State, survey: Survey): Promise<readonly string[]> {
+  for (const moved of movedMembers(hosts)) {
+    const { host, listed } = moved;
+    if (await survey.isAddressOf(host.host, host)) continue;
+    if (host.quorum !== null || (await survey.isAddressOf(host.host, listed)))
+      throw refused(text.outdatedUrl(urlsOf(moved)), text.outdatedUrlRemedy(urlsOf(moved)));
+  }
+  return movedMembers(hosts).map((moved) => text.restore.moved(urlsOf(moved)));
 }
 
 export interface Replacement extends Pick<ReplaceRequest, 'targets' | 'disarms'> {
@@ -156,8 +168,6 @@ export function replacementOf(
       const small = targets.find(({ quotaBytes }) => quotaBytes <= databaseBytes);
       if (small && !isOutOfSpace(evidence))
         throw refused(text.smallQuota({ ...small, databaseBytes }), text.smallQuotaRemedy);
-      if (evidence.members.some((each) => statusOf(each) !== null && lists(targets, each)))
-        await demandDataFiles(hosts, found);
       return forgetsPromotion(evidence, steps) ? [`${repairs.hint.forgetsPromotion}.`] : [];
     },
   };
@@ -171,13 +181,6 @@ export async function differingMembers(cluster: FixedCluster): Promise<readonly 
     if (thrown instanceof Failure) return [];
     throw thrown;
   }
-}
-
-/** The controller counts on the vote of a host with an obstacle, but does not observe it. */
-async function demandDataFiles(hosts: RepairHosts, found: Installations): Promise<void> {
-  for (const site of hosts.sites)
-    if ('reason' in found.get(site.name)! && (await hosts.runsOnDeletedFiles(site)))
-      throw refused(text.replace.unlinked({ unlinked: [site] }), text.replace.unlinkedFirst(site));
 }
 
 /** The old data stays on the same disk. */

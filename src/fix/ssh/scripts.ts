@@ -4,6 +4,7 @@
  *
  *   member              the data of etcd; after a restore, with the file `restored` (restore-mark.ts)
  *   last-restore        a copy of that file, which outlasts `member`
+ *   last-members        the members when a repair last added one (last-members.ts)
  *   restored-ID         the next `member`, which is complete once it has that file
  *   abandoned-ID        the same, after another repair; it may have become the last copy of some writes
  *   before-ID/member    the data that was moved aside
@@ -19,7 +20,8 @@ import type { NamedMember } from '../../checks/repairs/repair.ts';
 import { formatJournal, type Journal, journalPath } from '../../collect/repair-journal.ts';
 import { lastWriteOf } from '../controller/copies.ts';
 import type { RestorePlan, Step } from '../controller/plan.ts';
-import { labelOf, sharesUrl } from '../controller/state.ts';
+import { labelOf, type PastMembers, sharesUrl } from '../controller/state.ts';
+import { formatLastMembers } from './last-members.ts';
 import { formatRestoreMark } from './restore-mark.ts';
 
 /** How etcd is installed on a host. */
@@ -96,6 +98,7 @@ export function factsOf({ service, pid }: Installation): Facts {
     staged: `cat "$DATA"/restored-${anyId}/restored | tail -n 1`,
     installed: 'cat "$DATA/member/restored"',
     lastRestore: `cat "$DATA/member/restored" "$DATA/last-restore" | sort | tail -n 1`,
+    lastMembers: 'cat "$DATA/last-members"',
     movedIds: keptIds('test -d "$d/member" -a -e "$d/latest"'),
     keptId: `${keptIds('test -d "$d/member" -a ! -e "$d/replaced"')} | tail -n 1`,
     journal: `cat ${journalPath}`,
@@ -105,7 +108,7 @@ export function factsOf({ service, pid }: Installation): Facts {
 type Fact =
   | ('stamp' | 'modified' | 'touched' | 'created' | 'hasDatabaseAndWal' | 'strayDatabase')
   | ('isDiskFull' | 'isLocked' | 'isStopped' | 'hasDropIn')
-  | ('staged' | 'installed' | 'lastRestore' | 'movedIds' | 'keptId' | 'journal');
+  | ('staged' | 'installed' | 'lastRestore' | 'lastMembers' | 'movedIds' | 'keptId' | 'journal');
 
 export type Facts = Readonly<Record<Fact, string>>;
 
@@ -113,6 +116,12 @@ export function writeJournal(journal: Journal): readonly string[] {
   const part = `${journalPath}.part`;
   const write = `${shellLine(['printf', '%s\\n', formatJournal(journal)])} >${part}`;
   return [write, `sync ${part}`, `mv ${part} ${journalPath}`, `sync "$(dirname ${journalPath})"`];
+}
+
+/** It never fails, because it also runs on hosts that the repair does not need. */
+export function writeLastMembers(members: PastMembers): readonly string[] {
+  const path = '"$DATA/last-members"';
+  return [`{ ${shellLine(['echo', formatLastMembers(members)])} >${path} && sync ${path} || true; }`];
 }
 
 export interface ScriptContext {
@@ -157,6 +166,7 @@ export function scriptOf(kind: Step['do'], host: Installation, context: ScriptCo
         ...moveAside(context),
         `mv -T ${restored} "$DATA/member"`,
         supersede,
+        'rm -f "$DATA/last-members"',
         'sync -f "$DATA"',
         ...(service ? systemd.removeDropIn(service) : []),
       ];

@@ -117,12 +117,19 @@ export class Survey {
   /** A member list may have a hostname where the configuration has an address. */
   async #isOnSite(member: NamedMember, peer: Endpoint): Promise<boolean> {
     if (this.#siteOf(member)) return true;
-    const addresses = await this.#route.host.resolve(peer.host ?? '').catch(() => []);
-    return this.#sites.some(
-      (site) =>
-        endpointsOf(peerUrlsOn(site)).some(({ port }) => port === peer.port) &&
-        [peer.host, ...addresses].some((host) => hasAddress(site.host, { host, socketPath: null })),
-    );
+    const sites = await this.#sitesAt(peer);
+    return sites.some((site) => endpointsOf(peerUrlsOn(site)).some(({ port }) => port === peer.port));
+  }
+
+  /** False behind NAT, too. */
+  async isAddressOf(host: string, { peerUrls }: NamedMember): Promise<boolean> {
+    const sites = await Promise.all(endpointsOf(peerUrls).map((peer) => this.#sitesAt(peer)));
+    return sites.flat().some(({ name }) => name === host);
+  }
+
+  async #sitesAt(peer: Endpoint): Promise<readonly Site[]> {
+    const addresses = [peer.host, ...(await this.#route.host.resolve(peer.host ?? '').catch(() => []))];
+    return this.#sites.filter((site) => addresses.some((host) => hasAddress(site.host, { host, socketPath: null })));
   }
 
   #siteOf(member: NamedMember): Site | undefined {

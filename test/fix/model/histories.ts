@@ -69,10 +69,17 @@ const command = fc.record<Command>({
 
 const plainly = { ssh: 'all', confirms: true, faults: [], end: null } as const;
 const on = (kind: Fault['do'], ...indexes: number[]) => ({ do: kind, hosts: indexes });
+const atPrompt = (...faults: Fault[]) => faults.map((each) => ({ after: 0, fault: each }));
+
+const saveImages = [on('kill', 1, 2), on('start', 1, 2), on('write')];
+const revertImages = [on('revert', 1, 2), on('start', 1, 2), on('update')];
+const interruptedReplacement: Command = { ...plainly, do: 'replace', hosts: [0], end: { after: 3, by: 'ctrl-c' } };
+const reverted = [...saveImages, on('kill', 0), ...revertImages];
+const revertedMeanwhile = [...saveImages, interruptedReplacement, ...revertImages];
 
 /** States that a random walk reaches too rarely. */
 const openings = fc.constantFrom<History['events']>(
-  ...Array.from({ length: 6 }, () => []),
+  ...Array.from({ length: 10 }, () => []),
   // The only good member is down, and the others have formed an empty cluster.
   [on('kill', 0), on('wipe-and-start', 1, 2)],
   // One member was restored alone, and the others have their old data.
@@ -80,28 +87,39 @@ const openings = fc.constantFrom<History['events']>(
   // A member that lagged was forced into a cluster of its own, which has passed the revision of the others.
   [on('kill', 1), on('write'), on('kill', 0, 2), on('force', 1), on('update')],
   // Two members went back to an earlier state, and have passed the revision of the third.
-  [
-    on('kill', 1, 2),
-    on('start', 1, 2),
-    on('write'),
-    on('kill', 0),
-    on('revert', 1, 2),
-    on('start', 1, 2),
-    on('update'),
-  ],
+  reverted,
   // The same, while a replacement had stopped the third.
+  revertedMeanwhile,
+  // Then one of the two died, and the files of the other were deleted.
+  [...revertedMeanwhile, on('rot', 2), on('unlink', 1)],
+  // A host got the disk of another cluster during its replacement.
+  [interruptedReplacement, on('foreign', 0)],
+  // An empty host, which names no peers, and a host with the disk of another cluster.
+  [on('reuse', 1), on('wipe', 1), on('foreign', 0)],
+  // Two members were restored, and the third was forced into a cluster of its own.
+  [on('kill', 2), { ...plainly, do: 'restore-backup', hosts: [0, 1], ssh: 'some' }, on('force', 2)],
+  // The cluster served again for a moment, after the user had agreed to a loss.
   [
-    ...[on('kill', 1, 2), on('start', 1, 2), on('write')],
-    { ...plainly, do: 'replace', hosts: [0], end: { after: 3, by: 'ctrl-c' } },
-    ...[on('revert', 1, 2), on('start', 1, 2), on('update')],
+    on('kill', 0, 1, 2),
+    {
+      ...plainly,
+      do: 'restore-backup',
+      hosts: [0],
+      faults: atPrompt(on('start', 0, 1, 2), on('write'), on('kill', 0, 1, 2)),
+    },
   ],
+  // One member is about to crash.
+  [on('fill', 2)],
+  // The same after a compaction, with and without a quorum.
+  [...reverted, on('compact')],
+  [...reverted, on('compact'), on('kill', 1, 2), on('wipe', 2)],
   // During a rollback, the cluster formed anew and got a write.
   [
     {
       ...plainly,
       do: 'restore-backup',
       hosts: [0],
-      faults: [on('wipe-and-start', 0, 1, 2), on('write')].map((each) => ({ after: 0, fault: each })),
+      faults: atPrompt(on('wipe-and-start', 0, 1, 2), on('write')),
     },
   ],
   // The cluster has twice formed anew, and the confirmation of the first loss is still in the shell history.

@@ -35,10 +35,10 @@ export function haveDiverged(hosts: readonly Host[]) {
 
 export const isFragile = ({ isUnlinked, isDiskFull }: Host) => isUnlinked || isDiskFull;
 
-/** Whether the cluster of `leader` keeps its quorum when the fragile members among `ssh` crash. */
-function isSturdy(model: Hosts, leader: Host, ssh: readonly Host[]) {
+/** Whether the cluster of `leader` keeps its quorum when the fragile members crash. */
+function isSturdy(model: Hosts, leader: Host) {
   const voters = leader.disk!.members.filter(({ isLearner }) => !isLearner);
-  const sound = model.followersOf(leader).filter((host) => !(ssh.includes(host) && isFragile(host)));
+  const sound = model.followersOf(leader).filter((host) => !isFragile(host));
   return 2 * voters.filter(({ id }) => sound.some(({ disk }) => disk!.memberId === id)).length > voters.length;
 }
 
@@ -58,7 +58,7 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
   const touched = step.hosts.map(({ name }) => model.get(name));
   const [keys, serving] = [keysOn(model.all), model.leaders.map(({ disk }) => disk!)];
   const clusterCount = model.ourLeaders.length;
-  const sturdy = model.leaders.filter((leader) => isSturdy(model, leader, ssh)).map(({ disk }) => disk!.clusterId);
+  const sturdy = model.leaders.filter((leader) => isSturdy(model, leader)).map(({ disk }) => disk!.clusterId);
   for (const key of keysOn(model.all, ({ lineage }) => consent.lineages.includes(lineage))) consent.keys.add(key);
 
   if (['stop', 'clear', 'stage', 'install'].includes(step.do))
@@ -102,7 +102,7 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
     }
     if (plan.kind === 'replace' && step.do === 'stop' && sturdy.includes(plan.clusterId))
       assert(
-        model.leaders.some((leader) => leader.disk!.clusterId === plan.clusterId && isSturdy(model, leader, ssh)),
+        model.leaders.some((leader) => leader.disk!.clusterId === plan.clusterId && isSturdy(model, leader)),
         'the quorum was left to a member that is about to crash',
       );
     if (step.do !== 'restart' || consent.words.includes('no-newer-data')) return;
