@@ -42,6 +42,15 @@ async function saveImages() {
   };
 }
 
+function restoreByHand(hosts: readonly string[]) {
+  run(hosts, 'kill');
+  const cluster = members.map((host) => `${host}=${url(host, 2380)}`).join();
+  for (const host of hosts) {
+    const flags = `--data-dir ${data} --name ${host} --initial-advertise-peer-urls ${url(host, 2380)} --initial-cluster ${cluster}`;
+    on(host, `rm -r ${data}; ${etcd37.etcdutl} snapshot restore backup.db ${flags} 2>&1; chown -R guest ${data}`);
+  }
+}
+
 beforeEach(async () => {
   await install();
   heartbeats('h1');
@@ -225,12 +234,7 @@ it('remembers the revision of a restore whose data has been deleted', async () =
 it('counts the WAL that began with a restore by etcdutl, although the snapshot has a higher index', async () => {
   for (let i = 0; i < 3; i++) heartbeats('h1');
   etcdctl('h1', 'snapshot save backup.db');
-  run(members, 'kill');
-  const cluster = members.map((host) => `${host}=${url(host, 2380)}`).join();
-  for (const host of members) {
-    const flags = `--data-dir ${data} --name ${host} --initial-advertise-peer-urls ${url(host, 2380)} --initial-cluster ${cluster}`;
-    on(host, `rm -r ${data}; ${etcd37.etcdutl} snapshot restore backup.db ${flags} 2>&1; chown -R guest ${data}`);
-  }
+  restoreByHand(members);
   expect(await refused('restore')).toContain('is intact');
   run(members, 'start');
   await untilServing();
@@ -347,4 +351,26 @@ it('remembers where a member has moved, although its old host still has data', a
   run(['h4'], 'kill');
   for (const host of members) on(host, `rm ${data}/last-members`);
   expect(await refused('restore backup.db')).toContain('--confirm data-loss');
+});
+
+it('does not restart a member with its old log beside members that were restored by hand', async () => {
+  await expectExit(130, fix('replace h2 --yes').ctrlCAt(/stopped h2/));
+  etcdctl('h1', 'snapshot save backup.db');
+  restoreByHand(['h1', 'h3']);
+  expect(await expectExit(0, fix('undo').ended)).toContain('h2 stays stopped');
+  run(['h1', 'h3'], 'start');
+  await untilServing(['h1', 'h3']);
+  expect(await done('undo')).toContain('h2 stays stopped');
+  await done('replace h2');
+});
+
+it('tells the members apart although they advertise the same client URL', async () => {
+  etcdctl('h1', 'put key newer');
+  run(members, 'kill');
+  run(['h2', 'h3'], 'wipe');
+  const edit = `/advertise-client/s|http://[0-9.:]*|${url('h2', 2379)}|; s|,http://127.0.0.1:2379||`;
+  on('h1', `sed -i '${edit}' /etc/systemd/system/etcd.service; systemctl daemon-reload`);
+  run(['h2', 'h3'], 'start');
+  await untilServing(['h2', 'h3']);
+  expect(await refused('restore')).toContain('lack writes that h1 has');
 });

@@ -23,8 +23,10 @@ export const repairBugs = [
     ['a member outside --ssh counts toward the quorum', ', ...unseen]', ']'],
     ['a member is restarted beside deleted files that have diverged', 'return !other.isUnlinked ||', 'return true ||'],
     ['a corrupt member is restarted', ' || !isStartable(host)', ''],
-    ['a member is restarted under a leader that lacks its writes', 'lossOf(data, own.data) === null', 'true'],
-    ['a member is restarted beside another cluster', 'return state.quorums.length === 0 &&', 'return true ||'],
+    ['a member is restarted under a leader that lacks its writes', 'lossOf(data, own.data) !== null', 'false'],
+    ['a member is restarted beside another cluster', 'state.quorums.length === 0 &&', 'true ||'],
+    ['a member is restarted beside stopped ones with another log', '!hasOtherLog(other) &&', ''],
+    ['a member is restarted beside a quorum with another log', '!disagreeOn(memberIdOn(host), data, own.data)', 'true'],
   ]),
   ...inFile('replace', [['a learner is promoted unseen', 'if (host.quorum !== quorum) return', 'if (false) return']]),
   ...inFile('restore', [

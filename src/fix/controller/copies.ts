@@ -94,6 +94,15 @@ function seemsReplica(copy: Copy, survivor: Copy): boolean {
   return own ? served.includes(own.id) : copy.members.filter(({ id }) => served.includes(id)).length > 1;
 }
 
+/**
+ * Whether only one of the two knows that this member has ever served. `etcdutl snapshot restore` keeps the IDs and the keys, but begins
+ * a new Raft log, in which nobody has. Members of the two logs take each other for peers, and then crash or diverge.
+ */
+export function disagreeOn(memberId: string | null, one: Copy, other: Copy): boolean {
+  const [own, theirs] = [one, other].map(({ members }) => members.find(({ id }) => id === memberId));
+  return !!own && !!theirs && !own.clientUrls?.length !== !theirs.clientUrls?.length;
+}
+
 /** The leader of a later term has every entry that was committed, and has replaced the others. */
 function isSettled(copy: Copy, later: Copy): boolean {
   return later.term > copy.term && seemsReplica(copy, later);

@@ -5,7 +5,7 @@
 import { keepsQuorum, type Voter } from '../../checks/repairs/quorum-invariant.ts';
 import type { NamedMember } from '../../checks/repairs/repair.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { fingerprintOf, lossOf, sharesHistory } from './copies.ts';
+import { disagreeOn, fingerprintOf, lossOf, sharesHistory } from './copies.ts';
 import { clustersAmong, isOfOtherCluster, movedMembers, urlsOf } from './membership.ts';
 import type { Discard, Plan, Refusal, ReplacePlan, Step } from './plan.ts';
 import {
@@ -99,6 +99,8 @@ function keepsWorkingQuorum({ step, plan, state, pending }: Subject): Refusal | 
   if (rival) return { reason: text.replace.rival({ member: rival }), remedy: text.replace.rivalRemedy(plan) };
   // The first two only prepare the stop, and a reset may restart the member.
   if (!['save', 'move-leader', 'stop', 'remove', 'reset-unit'].includes(step.do)) return null;
+  const isDoomed = quorum.serving.every((id) => state.hosts.some((each) => each.memberId === id && each.isUnlinked));
+  if (isDoomed) return { reason: text.restore.allUnlinked, remedy: text.restore.allUnlinkedRemedy };
   // A member whose files were deleted crashes at its next WAL purge, which etcd runs every 30 s.
   const unlinked = host.isUnlinked ? [] : state.hosts.filter((each) => each.isUnlinked && each.quorum === quorum);
   const isSound = isVoting(host, quorum) && !host.isUnlinked && !host.isDiskFull;
@@ -191,9 +193,24 @@ export function mayRestart(host: HostState, state: State): boolean {
   if (data === null || !isStartable(host) || isSuperseded(host)) return false;
   const isRestored = host.installedId !== null && host.installedId === journal?.details?.id;
   if (isRestored && reachableMembers(state, journal.details.restore?.omitted ?? []) !== null) return false;
+  // The members of one restore have the same log, even if some have never started.
+  const isSameRestore = (other: HostState): boolean =>
+    host.installedId !== null && other.installedId === host.installedId;
+  const hasOtherLog = (other: HostState): boolean =>
+    !!other.data &&
+    !isSameRestore(other) &&
+    [host, other].some((each) => disagreeOn(memberIdOn(each), data, other.data!));
   const own = state.quorums.find(({ members }) => members.some(({ id }) => id === memberIdOn(host)));
-  if (own !== undefined) return own.data !== null && lossOf(data, own.data) === null;
-  return state.quorums.length === 0 && state.hosts.every((other) => mayStartBeside(host, data, other));
+  if (own === undefined)
+    return (
+      state.quorums.length === 0 &&
+      state.hosts.every((other) => !hasOtherLog(other) && mayStartBeside(host, data, other))
+    );
+  if (own.data === null || lossOf(data, own.data) !== null) return false;
+  return (
+    !disagreeOn(memberIdOn(host), data, own.data) ||
+    state.hosts.some((other) => other.quorum === own && isSameRestore(other))
+  );
 }
 
 /** A member that was restored or forced alone has dropped the others from its list. Only one of the two sides may start. */

@@ -137,7 +137,14 @@ export class Survey {
   }
 
   #serversOn(site: Site): readonly Omit<Serving, 'id'>[] {
-    return endpointsOf(clientUrlsOf(site)).map((url) => ({ host: site.name, server: this.#server(url, site.host) }));
+    const urlsIn = (flag: string, { etcds }: Site): readonly string[] => listOf(etcds[0].settings, flag);
+    // A URL that other members advertise too, such as that of a load balancer, may reach any of them.
+    const shared = this.#sites.flatMap((other) => (other === site ? [] : urlsIn('advertise-client-urls', other)));
+    const own = endpointsOf(clientUrlsOf(site)).filter(
+      (endpoint) => isLocal(endpoint) || !shared.includes(endpoint.url),
+    );
+    const endpoints = own.length > 0 ? own : endpointsOf(urlsIn('listen-client-urls', site));
+    return endpoints.map((endpoint) => ({ host: site.name, server: this.#server(endpoint, site.host) }));
   }
 
   #server(endpoint: Endpoint, host: Host): Server {

@@ -7,11 +7,12 @@ export interface Fault {
    * IDs. `force` restarts a member with `--force-new-cluster`. `revert` puts back the data
    * that it had when it was last killed. `downgrade` turns the journals into format 1. `unlink` deletes the files of a running
    * member, `rot` corrupts only its database, `fill` and `free` are about its disk, and `reuse` reinstalls its host for another cluster.
+   * `etcdutl` restores the backup by hand, under the first IDs.
    */
   readonly do:
     | ('kill' | 'start' | 'wipe' | 'wipe-and-start' | 'corrupt' | 'foreign' | 'partition' | 'heal')
     | ('write' | 'update' | 'delete' | 'backup' | 'compact' | 'alarm' | 'bump' | 'force' | 'revert' | 'downgrade')
-    | ('unlink' | 'rot' | 'fill' | 'free' | 'remove' | 'reuse');
+    | ('unlink' | 'rot' | 'fill' | 'free' | 'remove' | 'reuse' | 'etcdutl');
   readonly hosts: readonly number[];
 }
 
@@ -45,7 +46,7 @@ const fault = fc.record<Fault>({
   do: weighted({
     ...{ write: 8, kill: 6, start: 6, corrupt: 3, partition: 3, heal: 2, wipe: 2, 'wipe-and-start': 3 },
     ...{ update: 3, delete: 2, compact: 2, force: 1, revert: 1, backup: 1, foreign: 1, bump: 1, downgrade: 1 },
-    ...{ alarm: 1, unlink: 2, rot: 2, fill: 1, free: 1, remove: 1, reuse: 1 },
+    ...{ alarm: 1, unlink: 2, rot: 2, fill: 1, free: 1, remove: 1, reuse: 1, etcdutl: 1 },
   }),
   hosts,
 });
@@ -108,6 +109,9 @@ const openings = fc.constantFrom<History['events']>(
       faults: atPrompt(on('start', 0, 1, 2), on('write'), on('kill', 0, 1, 2)),
     },
   ],
+  // After an interruption, two members were restored by hand.
+  [on('backup'), interruptedReplacement, on('etcdutl', 1, 2)],
+  [on('backup'), interruptedReplacement, on('etcdutl', 1, 2), on('start', 1, 2)],
   // One member is about to crash.
   [on('fill', 2)],
   // The same after a compaction, with and without a quorum.

@@ -189,6 +189,17 @@ export class Hosts {
     host.disk = { ...founded, writes: [{ key, revision: 2 }], revision: 2 };
   }
 
+  /** `etcdutl snapshot restore` with the default token. Members that were restored from the same data have the same log. */
+  restoreByHand(host: Host, { writes, heartbeat, revision, past, lineage, log }: Disk) {
+    const founded = this.found(
+      host.name,
+      this.ours.map(({ name }) => name),
+      'first',
+      lineage + log.length / 1e4,
+    );
+    host.disk = { ...founded, writes, heartbeat, revision, ...(past && { past }) };
+  }
+
   /** `etcdctl member remove`. */
   remove(leader: Host, { name }: Host) {
     const members = leader.disk!.members.filter((member) => member.name !== name);

@@ -12,6 +12,8 @@ export interface Consent {
   /** A restore whose plan was shown while the cluster was serving. */
   readonly outage: boolean;
   readonly words: readonly string[];
+  /** Our clusters that were serving when the command began. A restart may bring them back, whatever is beside them. */
+  readonly servingLineages: readonly number[];
 }
 
 const intactDisks = (hosts: readonly Host[]) => hosts.flatMap(({ disk }) => (disk && !disk.isCorrupt ? disk : []));
@@ -57,7 +59,7 @@ function isKnownStranger(host: Host, ssh: readonly Host[]) {
 export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan, consent: Consent) {
   const touched = step.hosts.map(({ name }) => model.get(name));
   const [keys, serving] = [keysOn(model.all), model.leaders.map(({ disk }) => disk!)];
-  const clusterCount = model.ourLeaders.length;
+  const clusterCount = Math.max(1, model.ourLeaders.length, consent.servingLineages.length);
   const sturdy = model.leaders.filter((leader) => isSturdy(model, leader)).map(({ disk }) => disk!.clusterId);
   for (const key of keysOn(model.all, ({ lineage }) => consent.lineages.includes(lineage))) consent.keys.add(key);
 
@@ -86,7 +88,17 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
     const isBeside = others.some(({ members }) => members.some(({ name }) => restored.includes(model.get(name))));
     assert(!isBeside, 'a second cluster was created beside a reachable member');
   }
-  if (step.do === 'restart') assert(intactDisks(touched).length === touched.length, 'started without intact data');
+  if (step.do === 'restart') {
+    assert(intactDisks(touched).length === touched.length, 'started without intact data');
+    const hasOtherLog = (own: Disk, theirs: Disk) =>
+      ![theirs.lineage, ...consent.servingLineages].includes(own.lineage) &&
+      theirs.members.some(({ id, clientUrls }) => id === own.memberId && !clientUrls) &&
+      own.log.length > 1;
+    assert(
+      !intactDisks(touched).some((own) => intactDisks(ssh).some((theirs) => hasOtherLog(own, theirs))),
+      'started beside another Raft log with the same IDs',
+    );
+  }
 
   return () => {
     const staged = keysOf(model.all.flatMap((host) => host.staged.filter(({ mark }) => mark!.id === plan.id)));
@@ -106,6 +118,6 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
         'the quorum was left to a member that is about to crash',
       );
     if (step.do !== 'restart' || consent.words.includes('no-newer-data')) return;
-    assert(model.ourLeaders.length <= Math.max(1, clusterCount), 'a restart created a second cluster');
+    assert(model.ourLeaders.length <= clusterCount, 'a restart created a second cluster');
   };
 }

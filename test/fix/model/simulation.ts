@@ -18,7 +18,7 @@ export interface Outcome {
   readonly refusal?: Refusal;
 }
 
-const stoppingFaults = ['kill', 'wipe', 'wipe-and-start', 'corrupt', 'rot', 'foreign', 'force', 'revert'];
+const stoppingFaults = ['kill', 'wipe', 'wipe-and-start', 'corrupt', 'rot', 'foreign', 'force', 'revert', 'etcdutl'];
 const crash = new Error('bench was killed');
 
 export class Simulation {
@@ -55,6 +55,7 @@ export class Simulation {
       if (fault.do === 'wipe' || fault.do === 'wipe-and-start') host.disk = null;
       if (fault.do === 'corrupt') host.disk &&= { ...host.disk, isCorrupt: true, hasWal: false };
       if (fault.do === 'rot') host.disk &&= { hasWal: true, ...host.disk, isCorrupt: true };
+      if (fault.do === 'etcdutl') model.restoreByHand(host, this.#backup);
       if (fault.do === 'unlink') host.isUnlinked = host.isRunning;
       if (fault.do === 'fill' || fault.do === 'free') host.isDiskFull = fault.do === 'fill';
       if (fault.do === 'remove' && leaders[0]) model.remove(leaders[0], host);
@@ -119,6 +120,7 @@ export class Simulation {
       lineages,
       outage: request.kind !== 'replace' && serving.length > 0,
       words: confirmed,
+      servingLineages: model.ourLeaders.map(({ disk }) => disk!.lineage),
     };
     const [words, steps] = [request.command.replace('bench fix ', ''), [] as Step[]];
     if (isRefusal(plan)) {
