@@ -75,6 +75,11 @@ const atPrompt = (...faults: Fault[]) => faults.map((each) => ({ after: 0, fault
 const saveImages = [on('kill', 1, 2), on('start', 1, 2), on('write')];
 const revertImages = [on('revert', 1, 2), on('start', 1, 2), on('update')];
 const interruptedReplacement: Command = { ...plainly, do: 'replace', hosts: [0], end: { after: 3, by: 'ctrl-c' } };
+const restoredWithoutThird: History['events'] = [
+  on('kill', 2),
+  on('write'),
+  { ...plainly, do: 'restore-backup', hosts: [0, 1], ssh: 'some' },
+];
 const reverted = [...saveImages, on('kill', 0), ...revertImages];
 const revertedMeanwhile = [...saveImages, interruptedReplacement, ...revertImages];
 
@@ -92,13 +97,20 @@ const openings = fc.constantFrom<History['events']>(
   // The same, while a replacement had stopped the third.
   revertedMeanwhile,
   // Then one of the two died, and the files of the other were deleted.
-  [...revertedMeanwhile, on('rot', 2), on('unlink', 1)],
+  [...revertedMeanwhile, on('rot', 2), on('unlink', 1), { ...plainly, do: 'undo', hosts: [0] }],
   // A host got the disk of another cluster during its replacement.
   [interruptedReplacement, on('foreign', 0)],
   // An empty host, which names no peers, and a host with the disk of another cluster.
   [on('reuse', 1), on('wipe', 1), on('foreign', 0)],
   // Two members were restored, and the third was forced into a cluster of its own.
-  [on('kill', 2), { ...plainly, do: 'restore-backup', hosts: [0, 1], ssh: 'some' }, on('force', 2)],
+  [...restoredWithoutThird, on('force', 2)],
+  // The same, but only after the prompt of a replacement did the two serve again.
+  [
+    ...restoredWithoutThird,
+    on('kill', 0, 1),
+    on('force', 2),
+    { ...plainly, do: 'replace', hosts: [0, 1], faults: atPrompt(on('start', 0, 1)) },
+  ],
   // The cluster served again for a moment, after the user had agreed to a loss.
   [
     on('kill', 0, 1, 2),
