@@ -374,3 +374,28 @@ it('tells the members apart although they advertise the same client URL', async 
   await untilServing(['h2', 'h3']);
   expect(await refused('restore')).toContain('lack writes that h1 has');
 });
+
+it('restarts the healthy members beside one with a corrupt database', async () => {
+  await done('restore backup.db');
+  run(['h3'], 'kill');
+  on('h3', `truncate -s 100 ${data}/member/snap/db`);
+  await untilServing(['h1']);
+  etcdctl('h1', 'put key newer');
+  const confirmation = confirmationIn(await refused('restore backup.db'));
+  await expectExit(130, fix(`restore backup.db --yes ${confirmation}`).ctrlCAt(/stopped h1/));
+  expect(await done('undo')).toContain('restarted h1 and h2');
+});
+
+it('does not take a clone with the same cluster ID for a member', async () => {
+  await install(['h4']);
+  run([...members, 'h4'], 'kill');
+  on('h1', `cp -a ${data} clone`);
+  on('h4', `rm -r ${data}; mv clone ${data}; systemctl set-environment ETCD_FORCE_NEW_CLUSTER=true`);
+  run(['h4'], 'start');
+  await untilServing(['h4']);
+  on('h4', 'systemctl unset-environment ETCD_FORCE_NEW_CLUSTER');
+  etcdctl('h4', `member update ${etcdctl('h4', 'member list').split(',')[0]} --peer-urls ${url('h4', 2380)}`);
+  on('h4', 'systemctl restart etcd');
+  run(['h2', 'h3'], 'wipe');
+  expect(await refused('restore --from h1', [...members, 'h4'])).toMatch(/h4 is not in the same cluster/);
+});

@@ -5,15 +5,13 @@
 import { keepsQuorum, type Voter } from '../../checks/repairs/quorum-invariant.ts';
 import type { NamedMember } from '../../checks/repairs/repair.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { disagreeOn, fingerprintOf, lossOf, sharesHistory } from './copies.ts';
+import { fingerprintOf, lossOf, sharesHistory } from './copies.ts';
 import { clustersAmong, isOfOtherCluster, movedMembers, urlsOf } from './membership.ts';
 import type { Discard, Plan, Refusal, ReplacePlan, Step } from './plan.ts';
 import {
   clusterIdOn,
   type Copy,
   type HostState,
-  isStartable,
-  isSuperseded,
   isVoting,
   labelOf,
   lists,
@@ -178,56 +176,4 @@ function keepsRevision({ plan, state, pending }: Subject): Refusal | null {
   }
   const ahead = plan.kind === 'restore' && pending.find(({ data }) => data !== null && data.revision > plan.revision);
   return ahead ? { reason: text.restore.ahead({ member: ahead }), remedy: text.planAgain } : null;
-}
-
-/**
- * Whether a member that a repair has stopped may be started as it is. On an empty directory it would found a cluster, next to the
- * data of another cluster it would split the clients, and a leader would overwrite the writes that only this member has.
- */
-export function mayRestart(host: HostState, state: State): boolean {
-  const { data, journal, quorum } = host;
-  if (quorum !== null)
-    return (
-      !host.isUnlinked && state.quorums.every((each) => each === quorum || each.members.length < quorum.members.length)
-    );
-  if (data === null || !isStartable(host) || isSuperseded(host)) return false;
-  const isRestored = host.installedId !== null && host.installedId === journal?.details?.id;
-  if (isRestored && reachableMembers(state, journal.details.restore?.omitted ?? []) !== null) return false;
-  // The members of one restore have the same log, even if some have never started.
-  const isSameRestore = (other: HostState): boolean =>
-    host.installedId !== null && other.installedId === host.installedId;
-  const hasOtherLog = (other: HostState): boolean =>
-    !!other.data &&
-    !isSameRestore(other) &&
-    [host, other].some((each) => disagreeOn(memberIdOn(each), data, other.data!));
-  const own = state.quorums.find(({ members }) => members.some(({ id }) => id === memberIdOn(host)));
-  if (own === undefined)
-    return (
-      state.quorums.length === 0 &&
-      state.hosts.every((other) => !hasOtherLog(other) && mayStartBeside(host, data, other))
-    );
-  if (own.data === null || lossOf(data, own.data) !== null) return false;
-  return (
-    !disagreeOn(memberIdOn(host), data, own.data) ||
-    state.hosts.some((other) => other.quorum === own && isSameRestore(other))
-  );
-}
-
-/** A member that was restored or forced alone has dropped the others from its list. Only one of the two sides may start. */
-function mayStartBeside(host: HostState, own: Copy, other: HostState): boolean {
-  const theirs = other.data;
-  if (other === host || theirs === null) return true;
-  // Without a WAL, only the keys tell whether the two have diverged.
-  if (!theirs.clusterId) return !other.isUnlinked || lossOf(own, theirs) === null || lossOf(theirs, own) === null;
-  const isListedThere = lists(theirs.members, host);
-  if (lists(own.members, other))
-    return (isListedThere || theirs.members.length > 1) && canReplicate(own, theirs, other.service === 'running');
-  return isListedThere ? own.members.length > 1 || lossOf(theirs, own) === null : !isStartable(other);
-}
-
-/** A compaction often leaves a doubt about the last keys of a member that was down. While it stays down, nothing overwrites them. */
-function canReplicate(own: Copy, theirs: Copy, isOtherUp: boolean): boolean {
-  const [older, newer] = [own, theirs].sort((a, b) => a.term - b.term || a.index - b.index);
-  const loss = newer!.isComplete ? lossOf(older!, newer!) : null;
-  return own.clusterId === theirs.clusterId && (loss === null || (!loss.isCertain && older === theirs && !isOtherUp));
 }

@@ -10,6 +10,7 @@ import {
   lists,
   memberIdOn,
   membersOn,
+  namedBy,
   type Quorum,
   sharesUrl,
 } from './state.ts';
@@ -51,8 +52,13 @@ function peersOf(host: HostState): readonly NamedMember[] {
 }
 
 function areTogether(one: HostState, other: HostState): boolean {
-  if (clusterIdOn(one) !== null && clusterIdOn(one) === clusterIdOn(other)) return true;
+  if (isInCluster(one, clusterIdOn(other), namedBy(other))) return true;
   return isListedBy(one, other) || isListedBy(other, one) || (isBlank(one) && isBlank(other));
+}
+
+/** A clone, such as one for staging, has the ID of the original, but none of its addresses. */
+function isInCluster(host: HostState, clusterId: string | null, members: readonly NamedMember[]): boolean {
+  return clusterId !== null && clusterIdOn(host) === clusterId && namedBy(host).some((each) => lists(members, each));
 }
 
 /** With discovery, not even the configuration names a peer. */
@@ -71,7 +77,7 @@ function isListedBy(host: HostState, other: HostState): boolean {
 
 /** Whether a host that joins `quorum` is taken from another cluster. */
 export function isOfOtherCluster(host: HostState, { clusterId, members }: Quorum): boolean {
-  if (clusterIdOn(host) === clusterId || peersOf(host).some((peer) => lists(members, peer))) return false;
+  if (isInCluster(host, clusterId, members) || peersOf(host).some((peer) => lists(members, peer))) return false;
   if (peersOf(host).length > 0) return true;
   // A repair may have removed a sole member that had started on an empty disk.
   const isSole = host.quorum !== null || (membersOn(host).length === 1 && host.journal === null);

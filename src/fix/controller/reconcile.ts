@@ -4,8 +4,8 @@ import type { Journal } from '../../collect/repair-journal.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { fingerprintOf, isUnwritten } from './copies.ts';
 import { decide } from './decide.ts';
-import { mayRestart } from './invariants.ts';
 import { type Invocation, isRefusal, type Plan, type Refusal, type Step } from './plan.ts';
+import { mayRestart } from './restart.ts';
 import { type HostState, isSuperseded, type State } from './state.ts';
 import { planAbandonment, stoppedByRepair } from './undo.ts';
 

@@ -1,7 +1,7 @@
 /** A replacement: stop, remove, move the data aside, add as a learner, start, promote. */
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { lossOfFollower } from './copies.ts';
-import { mayRestart, mixedClusters, quorumFor } from './invariants.ts';
+import { mixedClusters, quorumFor } from './invariants.ts';
 import { describeLosses, type Losing, lossOnStop } from './losses.ts';
 import { mayJoinStranger } from './membership.ts';
 import {
@@ -16,6 +16,7 @@ import {
   type Risk,
   type Step,
 } from './plan.ts';
+import { mayRestart } from './restart.ts';
 import { entryOf, type HostState, isVoting, lists, type Quorum, sharesUrl, type State } from './state.ts';
 import { stoppedByRepair } from './undo.ts';
 

@@ -1,9 +1,9 @@
 /** From a command and the observed state to a plan. */
 import { fingerprintOf } from './copies.ts';
 import { decide } from './decide.ts';
-import { mayRestart } from './invariants.ts';
 import { type Invocation, isRefusal, type Plan, type Refusal } from './plan.ts';
 import { planReplacement, type ReplaceRequest } from './replace.ts';
+import { mayRestart } from './restart.ts';
 import { planRestore, resumedRestore } from './restore.ts';
 import { fromMember, fromNewest, fromSnapshot, intactQuorum, type Snapshot } from './sources.ts';
 import type { State } from './state.ts';

@@ -155,6 +155,11 @@ export function membersOn({ quorum, data }: HostState): readonly Member[] {
   return (quorum ?? data)?.members ?? [];
 }
 
+/** The host itself, and the members in its configuration and in its data. */
+export function namedBy(host: HostState): readonly NamedMember[] {
+  return [host, ...host.initialCluster, ...membersOn(host)];
+}
+
 /** A member that has never started has no name. */
 export function labelOf({ name, peerUrls }: NamedMember): string {
   return name || peerUrls.join();

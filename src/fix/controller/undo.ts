@@ -4,7 +4,7 @@
  */
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { isSameCluster } from './copies.ts';
-import { mayRestart, mixedClusters } from './invariants.ts';
+import { mixedClusters } from './invariants.ts';
 import {
   type AbandonPlan,
   hasRun,
@@ -15,6 +15,7 @@ import {
   type Risk,
   type Step,
 } from './plan.ts';
+import { mayRestart } from './restart.ts';
 import { planRestore, resumedRestore } from './restore.ts';
 import { bestOf, newestFirst } from './sources.ts';
 import {

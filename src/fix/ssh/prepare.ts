@@ -118,7 +118,7 @@ export function replacementOf(
 ): Replacement | string {
   if (evidence === null || !hasMajority(evidence)) {
     const check = (): never => {
-      throw refused(text.replace.noQuorum, text.resume);
+      throw refused(text.replace.noQuorum, text.planAgain);
     };
     return { targets: [], inconsistent: [], disarms: false, check };
   }

@@ -53,7 +53,15 @@ export function copyOf(disk: Disk): Copy {
   const earlier = disk.isCorrupt ? undefined : disk.past?.disk;
   disks.set(keys, disk);
   copies.set(disk, {
-    ...{ file: '', clusterId, members, revision, committedRevision: revision, keys, directory },
+    ...{
+      file: '',
+      clusterId,
+      members: disk.isCorrupt ? members.map(({ clientUrls: _, ...member }) => member) : members,
+      revision,
+      committedRevision: revision,
+      keys,
+      directory,
+    },
     sourceRevision: disk.mark?.sourceRevision ?? 0,
     ...{ term: log.at(-1)?.term ?? 0, index: log.length, isComplete: !disk.isCorrupt, log: directory.log.value },
     ...{

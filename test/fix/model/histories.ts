@@ -80,6 +80,7 @@ const restoredWithoutThird: History['events'] = [
   on('write'),
   { ...plainly, do: 'restore-backup', hosts: [0, 1], ssh: 'some' },
 ];
+const interruptedRollback: Command = { ...plainly, do: 'restore-backup', hosts: [0], end: { after: 2, by: 'ctrl-c' } };
 const reverted = [...saveImages, on('kill', 0), ...revertImages];
 const revertedMeanwhile = [...saveImages, interruptedReplacement, ...revertImages];
 
@@ -97,7 +98,7 @@ const openings = fc.constantFrom<History['events']>(
   // The same, while a replacement had stopped the third.
   revertedMeanwhile,
   // Then one of the two died, and the files of the other were deleted.
-  [...revertedMeanwhile, on('rot', 2), on('unlink', 1), { ...plainly, do: 'undo', hosts: [0] }],
+  [...revertedMeanwhile, on('write'), on('rot', 2), on('unlink', 1), { ...plainly, do: 'undo', hosts: [0] }],
   // A host got the disk of another cluster during its replacement.
   [interruptedReplacement, on('foreign', 0)],
   // An empty host, which names no peers, and a host with the disk of another cluster.
@@ -124,7 +125,10 @@ const openings = fc.constantFrom<History['events']>(
   // After an interruption, two members were restored by hand.
   [on('backup'), interruptedReplacement, on('etcdutl', 1, 2)],
   [on('backup'), interruptedReplacement, on('etcdutl', 1, 2), on('start', 1, 2)],
-  // One member is about to crash.
+  // Two members went back to an earlier state while a rollback had stopped the cluster.
+  [...saveImages, interruptedRollback, on('revert', 1, 2)],
+  // One member is about to crash, or has a corrupt database.
+  [on('rot', 2)],
   [on('fill', 2)],
   // The same after a compaction, with and without a quorum.
   [...reverted, on('compact')],
@@ -145,16 +149,16 @@ const openings = fc.constantFrom<History['events']>(
     ...[on('wipe-and-start', 0, 1, 2), on('write')],
   ],
   // A rollback was interrupted when it had stopped the cluster.
-  [{ ...plainly, do: 'restore-backup', hosts: [0], end: { after: 2, by: 'ctrl-c' } }],
+  [interruptedRollback],
   // The same, and then one member was restored alone, and has become unreachable.
   [
-    { ...plainly, do: 'restore-backup', hosts: [0], end: { after: 2, by: 'ctrl-c' } },
+    interruptedRollback,
     { ...plainly, do: 'restore-backup', hosts: [0], ssh: 'some' },
     ...[on('write'), on('partition', 0)],
   ],
   // After an interrupted rollback, a replacement was interrupted in a cluster that had formed anew.
   [
-    { ...plainly, do: 'restore-backup', hosts: [0], end: { after: 2, by: 'ctrl-c' } },
+    interruptedRollback,
     ...[on('corrupt', 2), on('wipe-and-start', 0, 1), on('write')],
     { ...plainly, do: 'replace', hosts: [0, 2], end: { after: 0, by: 'ctrl-c' } },
   ],

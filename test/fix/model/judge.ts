@@ -55,6 +55,20 @@ function isKnownStranger(host: Host, ssh: readonly Host[]) {
   return !isListed && ours.some(({ members, writes }) => members.length > 1 && writes.length > 0);
 }
 
+/** In the model the newest log always wins the election. On real hosts, a slow start is enough to lose it. */
+function completesOutdatedMajority(host: Host, starting: readonly Host[], ssh: readonly Host[]) {
+  const { lineage, forcedAt, members } = host.disk!;
+  const peers = ssh.filter(
+    ({ disk }) =>
+      disk?.lineage === lineage && disk.forcedAt === forcedAt && disk.members === members && !disk.isCorrupt,
+  );
+  const newest = peers.toSorted((a, b) => b.disk!.log.length - a.disk!.log.length)[0]!;
+  const behind = peers.filter(
+    (each) => (each.isRunning || starting.includes(each)) && each.disk!.revision < newest.disk!.revision,
+  );
+  return behind.includes(host) && 2 * behind.length > members.length;
+}
+
 /** Call it before the step, and its result afterwards. */
 export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan, consent: Consent) {
   const touched = step.hosts.map(({ name }) => model.get(name));
@@ -90,6 +104,7 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
   }
   if (step.do === 'restart') {
     assert(intactDisks(touched).length === touched.length, 'started without intact data');
+    assert(!touched.some((host) => completesOutdatedMajority(host, touched, ssh)), 'started an outdated majority');
     const hasOtherLog = (own: Disk, theirs: Disk) =>
       ![theirs.lineage, ...consent.servingLineages].includes(own.lineage) &&
       theirs.members.some(({ id, clientUrls }) => id === own.memberId && !clientUrls) &&

@@ -1,0 +1,74 @@
+/** Whether a member that a repair has stopped may be started as it is. */
+import { choose } from '../../checks/directories/choice.ts';
+import { disagreeOn, lossOf } from './copies.ts';
+import { reachableMembers } from './invariants.ts';
+import {
+  type Copy,
+  type HostState,
+  isStartable,
+  isSuperseded,
+  lists,
+  memberIdOn,
+  type Quorum,
+  type State,
+} from './state.ts';
+
+/**
+ * On an empty directory it would found a cluster, next to the data of another cluster it would split the clients, and a leader would
+ * overwrite the writes that only this member has.
+ */
+export function mayRestart(host: HostState, state: State): boolean {
+  const [{ data, journal, quorum }, { hosts, quorums }] = [host, state];
+  if (quorum !== null)
+    return !host.isUnlinked && quorums.every((each) => each === quorum || each.members.length < quorum.members.length);
+  if (data === null || !isStartable(host) || isSuperseded(host)) return false;
+  const isRestored = host.installedId !== null && host.installedId === journal?.details?.id;
+  if (isRestored && reachableMembers(state, journal.details.restore?.omitted ?? []) !== null) return false;
+  const own = quorums.find(({ members }) => members.some(({ id }) => id === memberIdOn(host)));
+  if (own !== undefined) return mayRejoin(host, data, own, hosts);
+  if (quorums.length > 0 || isOutdated(data, hosts)) return false;
+  return hosts.every((other) => !hasOtherLog(host, data, other) && mayStartBeside(host, data, other));
+}
+
+function mayRejoin(host: HostState, own: Copy, quorum: Quorum, hosts: readonly HostState[]): boolean {
+  if (quorum.data === null || lossOf(own, quorum.data) !== null) return false;
+  const hasPeer = hosts.some((other) => other.quorum === quorum && isSameRestore(host, other));
+  return hasPeer || !disagreeOn(memberIdOn(host), own, quorum.data);
+}
+
+/** Such members have the same log, even if some have never started. */
+function isSameRestore({ installedId }: HostState, other: HostState): boolean {
+  return installedId !== null && other.installedId === installedId;
+}
+
+/** Only an intact database tells who has served. */
+function hasOtherLog(host: HostState, own: Copy, other: HostState): boolean {
+  const theirs = other.data;
+  if (!theirs?.isComplete || isSameRestore(host, other)) return false;
+  return [host, other].some((each) => disagreeOn(memberIdOn(each), own, theirs));
+}
+
+/** A majority that has gone back to an earlier state can win the election before the member with the newest data is up. */
+function isOutdated({ clusterId, directory }: Copy, hosts: readonly HostState[]): boolean {
+  const directories = hosts.flatMap(({ data }) => (data?.clusterId === clusterId ? (data.directory ?? []) : []));
+  return choose(directories).outdated.some((each) => each === directory);
+}
+
+/** A member that was restored or forced alone has dropped the others from its list. Only one of the two sides may start. */
+function mayStartBeside(host: HostState, own: Copy, other: HostState): boolean {
+  const theirs = other.data;
+  if (other === host || theirs === null) return true;
+  // Without a WAL, nothing tells whether the other would win the election.
+  if (!theirs.clusterId) return !other.isUnlinked || lossOf(theirs, own) === null;
+  const isListedThere = lists(theirs.members, host);
+  if (lists(own.members, other))
+    return (isListedThere || theirs.members.length > 1) && canReplicate(own, theirs, other.service === 'running');
+  return isListedThere ? own.members.length > 1 || lossOf(theirs, own) === null : !isStartable(other);
+}
+
+/** A compaction often leaves a doubt about the last keys of a member that was down. While it stays down, nothing overwrites them. */
+function canReplicate(own: Copy, theirs: Copy, isOtherUp: boolean): boolean {
+  const [older, newer] = [own, theirs].sort((a, b) => a.term - b.term || a.index - b.index);
+  const loss = newer!.isComplete ? lossOf(older!, newer!) : null;
+  return own.clusterId === theirs.clusterId && (loss === null || (!loss.isCertain && older === theirs && !isOtherUp));
+}
