@@ -105,10 +105,8 @@ export async function runController(request: Request, context: Context): Promise
 
 /** The client URLs of the members that move to another host. */
 function retiredUrls(plan: Plan, { quorums, hosts }: State): readonly string[] {
-  const [ids, targets] = [
-    plan.kind === 'replace' ? [...plan.formerIds.values()] : [],
-    hosts.filter(({ host }) => plan.hosts.includes(host)),
-  ];
+  if (plan.kind !== 'replace') return [];
+  const [ids, targets] = [[...plan.formerIds.values()], hosts.filter(({ host }) => plan.hosts.includes(host))];
   const retired = quorums
     .flatMap(({ members }) => members)
     .filter((each) => ids.includes(each.id) && !lists(targets, each));

@@ -103,7 +103,7 @@ function keepsWorkingQuorum({ step, plan, state, pending }: Subject): Refusal | 
   const unlinked = host.isUnlinked ? [] : state.hosts.filter((each) => each.isUnlinked && each.quorum === quorum);
   const isSound = isVoting(host, quorum) && !host.isUnlinked && !host.isDiskFull;
   const full = isSound ? state.hosts.filter((each) => each.isDiskFull && each.quorum === quorum) : [];
-  // It may have either fault, or another repair may be about to stop it.
+  // A member that was not examined may have either fault, and its host is not locked against another repair.
   const unseen = quorum.members.filter(
     (each) => isSound && quorum.serving.includes(each.id) && !lists(state.hosts, each),
   );
