@@ -13,7 +13,7 @@ export interface Login {
   /** Resolves when ssh has exited, with the failure to report if nobody asked for that. */
   readonly exited: Promise<Failure>;
   /** The last line of its stderr. */
-  lastError(): string;
+  readonly lastError: () => string;
 }
 
 /** Long enough to type a passphrase or to touch a security key. */

@@ -97,7 +97,7 @@ interface Moved {
 }
 
 /** For messages. */
-export function urlsOf({ host, listed }: Moved) {
+export function urlsOf({ host, listed }: Moved): { member: HostState; listed: string; configured: string } {
   return { member: host, listed: listed.peerUrls.join(), configured: host.peerUrls.join() };
 }
 

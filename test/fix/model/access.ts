@@ -56,7 +56,7 @@ export function copyOf(disk: Disk): Copy {
     ...{
       file: '',
       clusterId,
-      members: disk.isCorrupt ? members.map(({ clientUrls: _, ...member }) => member) : members,
+      members: disk.isCorrupt ? members.map((member) => ({ ...member, clientUrls: [] })) : members,
       revision,
       committedRevision: revision,
       keys,
