@@ -15,11 +15,18 @@ import { lists } from '../fix/controller/state.ts';
 import { defragProcedure } from '../fix/defragment.ts';
 import { FixedCluster } from '../fix/fixed-cluster.ts';
 import { demandAccess, demandKnownVersions, refused } from '../fix/procedure.ts';
-import { replaceProcedure } from '../fix/replace.ts';
+import { findTargets, replaceProcedure } from '../fix/replace.ts';
 import { timeOf } from '../fix/restore.ts';
 import { spaceProcedure } from '../fix/space.ts';
 import { RepairHosts } from '../fix/ssh/hosts.ts';
-import { demandOneEtcd, demandSupported, openSnapshot, replacementOf, supportedAmong } from '../fix/ssh/prepare.ts';
+import {
+  demandOneEtcd,
+  demandSoundPeers,
+  demandSupported,
+  openSnapshot,
+  replacementOf,
+  supportedAmong,
+} from '../fix/ssh/prepare.ts';
 import { Survey } from '../fix/ssh/survey.ts';
 import { text } from '../troubles/text/fix-ssh.gen.ts';
 import { printVariables, readConnection, readUser } from './connection-options.ts';
@@ -75,6 +82,11 @@ export function fixOverSsh(typed: Typed, options: Options, interrupts: Interrupt
       const replacement =
         kind === 'replace' ? replacementOf({ ...options, wanted: subjects }, evidence, hosts, found) : null;
       if (typeof replacement === 'string') {
+        const named = findTargets(evidence!, subjects, options.peerUrls).map(({ id }) => id);
+        await demandSoundPeers(
+          hosts,
+          evidence!.members.filter(({ id }) => named.includes(id)),
+        );
         const manual = replaceProcedure(evidence!, subjects, options.peerUrls);
         const notes = [text.manual({ reason: replacement }), ...manual.notes];
         return offer({ ...manual, notes }, evidence!, settings, flags, interrupts);

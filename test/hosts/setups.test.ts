@@ -399,3 +399,32 @@ it('does not take a clone with the same cluster ID for a member', async () => {
   run(['h2', 'h3'], 'wipe');
   expect(await refused('restore --from h1', [...members, 'h4'])).toMatch(/h4 is not in the same cluster/);
 });
+
+it('leaves a unit with a wrapper to the manual steps, and guards their quorum', async () => {
+  on('h2', `printf '#!/bin/sh\\nexec ${etcd37.etcd}\\n' >/mnt/b/run-etcd; chmod 755 /mnt/b/run-etcd`);
+  on('h2', "sed -i 's|^ExecStart=.*|ExecStart=/mnt/b/run-etcd|' /etc/systemd/system/etcd.service");
+  on('h2', 'systemctl daemon-reload; systemctl restart etcd');
+  await untilServing();
+  expect(await expectExit(0, fix('replace h2').ended)).toContain('By hand');
+  on('h3', `rm ${data}/member/snap/db`);
+  expect(await refused('replace h2')).toContain('etcd on h3 has a full disk or deleted data files');
+});
+
+it('sees the updates of an old quorum that has served again after a restore', async () => {
+  await vi.waitFor(() => expect(values()).toBe('saved'));
+  run(['h2', 'h3'], 'kill');
+  await done('restore --confirm data-loss', ['h1']);
+  for (const value of 'abcd') etcdctl('h1', `put key ${value}`);
+  run(['h2', 'h3'], 'start');
+  await untilServing(['h2']);
+  etcdctl('h2', 'put key latest');
+  run(['h2', 'h3'], 'kill');
+  expect(await refused('replace h2 h3')).toContain('writes that the running cluster lacks');
+});
+
+it('does not promote a learner whose files have been deleted', async () => {
+  await expectExit(130, fix('replace h2 --yes').ctrlCAt(/started h2/));
+  on('h2', `rm -r ${data}/member`);
+  const { code, stdout, stderr } = await fix('replace h2 --yes').ended;
+  expect([code, stdout + stderr]).toEqual([expect.toBeOneOf([1, 2]), expect.not.stringContaining('promoted')]);
+});

@@ -117,6 +117,7 @@ export function isContinuedBy(copy: Copy, later: Copy): boolean {
   const revision = lastAcknowledged(copy, later);
   const isUncommittedDeletion = (name: number): boolean =>
     revision < lastWriteOf(copy) && copy.unappliedDeletions.has(name);
+  if (isPastSource(copy, revision, later)) return false;
   if (lastWriteOf(later) < revision && !(isUnwritten(later) && lastPutOf(later) >= lastPutOf(copy))) return false;
   let hasCommonKey = false;
   for (const [name, key] of later.keys) {
@@ -128,6 +129,12 @@ export function isContinuedBy(copy: Copy, later: Copy): boolean {
     if (own === undefined || !canBecome(own, key, revision)) return false;
   }
   return hasCommonKey || sharesPut(copy, later) || [...copy.keys.values()].every(({ hasLease }) => hasLease);
+}
+
+/** After the revision bump of a restore, any update of the old cluster seems to have been followed by later ones. */
+function isPastSource({ clusterId }: Copy, revision: number, { sourceRevision, ...restored }: Copy): boolean {
+  const isOtherCluster = clusterId !== null && restored.clusterId !== null && clusterId !== restored.clusterId;
+  return isOtherCluster && !!sourceRevision && revision > sourceRevision;
 }
 
 /** Each update after `revision` takes a revision of its own. */

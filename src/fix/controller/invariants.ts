@@ -95,6 +95,10 @@ function keepsWorkingQuorum({ step, plan, state, pending }: Subject): Refusal | 
     (each) => each.quorum !== null && each.quorum !== quorum && each.quorum.members.length > 1,
   );
   if (rival) return { reason: text.replace.rival({ member: rival }), remedy: text.replace.rivalRemedy(plan) };
+  if (step.do === 'promote' && host.isDiskFull)
+    return { reason: text.replace.full({ full: [host] }), remedy: text.noSpaceRemedy };
+  if (step.do === 'promote' && !host.hasFiles)
+    return { reason: text.replace.unlinked({ unlinked: [host] }), remedy: text.replace.unlinkedLearnerRemedy };
   // The first two only prepare the stop, and a reset may restart the member.
   if (!['save', 'move-leader', 'stop', 'remove', 'reset-unit'].includes(step.do)) return null;
   const isDoomed = quorum.serving.every((id) => state.hosts.some((each) => each.memberId === id && each.isUnlinked));

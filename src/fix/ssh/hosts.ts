@@ -15,7 +15,14 @@ import { runnerOfPath } from '../../logs/runners.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { refused, stuck } from '../procedure.ts';
 import { parseMember } from './last-members.ts';
-import { hasNoOtherDatabase, type Installation, isReady, preconditionsOn, withData } from './scripts.ts';
+import {
+  hasFragileFiles,
+  hasNoOtherDatabase,
+  type Installation,
+  isReady,
+  preconditionsOn,
+  withData,
+} from './scripts.ts';
 
 const scriptMsMax = 600_000;
 const outputBytesMax = 2 ** 20;
@@ -156,6 +163,11 @@ export class RepairHosts {
     if (etcd.database === null) return null;
     const { isDone } = await this.#try(host, withData(installation, [hasNoOtherDatabase(etcd.database)]));
     return isDone ? null : { reason: text.pending.database(installation), remedy: text.pending.revert };
+  }
+
+  /** It needs no Installation, so it also works on a host with an obstacle. */
+  async isAboutToCrash({ name, etcds: [{ pid }] }: Site): Promise<boolean> {
+    return pid !== null && (await this.#try(name, [hasFragileFiles(pid)])).isDone;
   }
 
   /** Of the nearest directory that exists. */

@@ -82,7 +82,15 @@ export class Observer {
     const quorums: Quorum[] = [];
     for (const cluster of this.#clusters) {
       const data = needsData ? { ...(await this.#dataOf(cluster, idle)), ...(await this.#walOf(cluster, idle)) } : null;
-      quorums.push({ ...cluster, serving: cluster.servers.map(({ id }) => id), data });
+      const marks = cluster.servers.flatMap(
+        ({ host }) => parseRestoreMark(this.#facts.get(host!)?.installed ?? '') ?? [],
+      );
+      const sourceRevision = marks[0]?.sourceRevision ?? 0;
+      quorums.push({
+        ...cluster,
+        serving: cluster.servers.map(({ id }) => id),
+        data: data && { ...data, sourceRevision },
+      });
     }
     const states = idle.map((host): HostState => {
       const at = this.#clusters.findIndex((cluster) => servingOn(cluster, host));
@@ -91,7 +99,6 @@ export class Observer {
       const common = quorum.data && {
         ...quorum.data,
         revision: Math.max(quorum.data.revision, cluster.revision),
-        sourceRevision: parseRestoreMark(this.#facts.get(host.host)!.installed)?.sourceRevision ?? 0,
       };
       return { ...host, memberId: servingOn(cluster, host)!.id, quorum, data: host.mayDiffer ? host.data : common };
     });

@@ -11,7 +11,7 @@ import { blockerOf, forgetsPromotion, mayHaveOnlyCopy } from '../../checks/repai
 import { whoHas, whoRuns } from '../../checks/repairs/who-runs-it.ts';
 import { compareData, isCorrupt } from '../../checks/view/data-comparison.ts';
 import { isOutOfSpace } from '../../checks/view/quota.ts';
-import { type ClusterEvidence, statusOf } from '../../collect/cluster-evidence.ts';
+import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { clientPortsOf } from '../../collect/local/local-members.ts';
 import { hasMajority } from '../../collect/member-state.ts';
 import { valueOf } from '../../collect/settings.ts';
@@ -163,7 +163,8 @@ export function replacementOf(
       const blocker = blockerOf(evidence, steps);
       if (blocker !== null) throw blocked(blocker);
       const databaseBytes = maxOf(evidence.members.map((each) => statusOf(each)?.dbSizeBytes ?? 0));
-      await demandSpace(hosts, targets, databaseBytes);
+      // With less than a segment left, the new member would not be promoted.
+      await demandSpace(hosts, targets, databaseBytes + walSegmentBytes);
       // Even a learner raises the NOSPACE alarm, which stops the writes of the whole cluster.
       const small = targets.find(({ quotaBytes }) => quotaBytes <= databaseBytes);
       if (small && !isOutOfSpace(evidence))
@@ -171,6 +172,16 @@ export function replacementOf(
       return forgetsPromotion(evidence, steps) ? [`${repairs.hint.forgetsPromotion}.`] : [];
     },
   };
+}
+
+/** The manual steps remove a member without the controller, which would not count on a voter that is about to crash. */
+export async function demandSoundPeers(hosts: RepairHosts, targets: readonly MemberEvidence[]): Promise<void> {
+  if (targets.every((member) => statusOf(member) === null)) return;
+  const fragile: Site[] = [];
+  for (const site of hosts.sites)
+    if (!lists(targets, { name: site.name, peerUrls: peerUrlsOn(site) }) && (await hosts.isAboutToCrash(site)))
+      fragile.push(site);
+  if (fragile.length > 0) throw refused(text.replace.fragile({ fragile }), text.replace.fragileRemedy);
 }
 
 /** The IDs of the members whose hashes differ. A list of hosts that a check rejects is left to the controller. */

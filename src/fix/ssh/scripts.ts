@@ -79,6 +79,15 @@ export function preconditionsOn({ service }: Installation): readonly string[] {
 /** Changes with every write to the data. */
 const printStamp = `stat -c '%n %i %s %y' "$DATA"/member/snap/db "$DATA"/member/wal/*.wal 2>/dev/null | sha256sum | cut -c-16`;
 export const walSegmentBytes = 64_000_000;
+
+/** Succeeds if the open database or WAL of this process has been deleted, or is on a full disk. */
+export function hasFragileFiles(pid: number): string {
+  const open = (suffix: string): string =>
+    `find /proc/${pid}/fd \\( -lname '*/snap/db${suffix}' -o -lname '*.wal${suffix}' \\)`;
+  const isFull = `awk '$1 * $2 < ${walSegmentBytes}'`;
+  return `{ ${open(' (deleted)')}; ${open('')} -exec stat -f -c '%a %S' {} + | ${isFull}; } | grep -q .`;
+}
+
 const anyId = '[0-9]'.repeat(14);
 
 /** Commands that each print one fact about the host, or nothing. They change nothing. */

@@ -130,6 +130,12 @@ const openings = fc.constantFrom<History['events']>(
   // One member is about to crash, or has a corrupt database.
   [on('rot', 2)],
   [on('fill', 2)],
+  // The disk of a learner fills up while it joins a single voter.
+  [
+    on('kill', 1, 2),
+    { ...plainly, do: 'restore', hosts: [0], ssh: 'some' },
+    { ...plainly, do: 'replace', hosts: [1], faults: [{ after: 4, fault: on('fill', 1) }] },
+  ],
   // The same after a compaction, with and without a quorum.
   [...reverted, on('compact')],
   [...reverted, on('compact'), on('kill', 1, 2), on('wipe', 2)],

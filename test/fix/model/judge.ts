@@ -127,7 +127,7 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
         `${step.do} took away a quorum`,
       );
     }
-    if (plan.kind === 'replace' && step.do === 'stop' && sturdy.includes(plan.clusterId))
+    if (plan.kind === 'replace' && ['stop', 'promote'].includes(step.do) && sturdy.includes(plan.clusterId))
       assert(
         model.leaders.some((leader) => leader.disk!.clusterId === plan.clusterId && isSturdy(model, leader)),
         'the quorum was left to a member that is about to crash',

@@ -19,9 +19,11 @@ function dropIn({ unit }: Service, extension: string): string {
 
 export function isEditable(service: Service): readonly string[] {
   const { configFile } = service;
+  const printProgram = `${systemctl(service, 'show', '-p', 'ExecStart')} | sed -n 's/.*path=\\([^ ]*etcd\\) ;.*/\\1/p'`;
   return [
+    // A script may drop the flags that a repair adds, whatever its name.
     orStop(
-      `${systemctl(service, 'show', '-p', 'ExecStart')} | grep -q 'path=[^ ]*etcd ;'`,
+      `head -c 4 "$(command -v "$(${printProgram})")" 2>/dev/null | grep -q ELF`,
       'the unit starts etcd through a wrapper',
     ),
     ...(configFile === null
