@@ -82,11 +82,7 @@ export function fixOverSsh(typed: Typed, options: Options, interrupts: Interrupt
       const replacement =
         kind === 'replace' ? replacementOf({ ...options, wanted: subjects }, evidence, hosts, found) : null;
       if (typeof replacement === 'string') {
-        const named = findTargets(evidence!, subjects, options.peerUrls).map(({ id }) => id);
-        await demandSoundPeers(
-          hosts,
-          evidence!.members.filter(({ id }) => named.includes(id)),
-        );
+        await demandSoundPeers(hosts, findTargets(evidence!, subjects, options.peerUrls));
         const manual = replaceProcedure(evidence!, subjects, options.peerUrls);
         const notes = [text.manual({ reason: replacement }), ...manual.notes];
         return offer({ ...manual, notes }, evidence!, settings, flags, interrupts);
