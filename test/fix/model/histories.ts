@@ -110,6 +110,7 @@ const openings = fc.constantFrom<History['events']>(
     ...restoredWithoutThird,
     on('kill', 0, 1),
     on('force', 2),
+    on('bump'),
     { ...plainly, do: 'replace', hosts: [0, 1], faults: atPrompt(on('start', 0, 1)) },
   ],
   // The cluster served again for a moment, after the user had agreed to a loss.
