@@ -128,8 +128,9 @@ const openings = fc.constantFrom<History['events']>(
   [on('backup'), interruptedReplacement, on('etcdutl', 1, 2), on('start', 1, 2)],
   // Two members went back to an earlier state while a rollback had stopped the cluster.
   [...saveImages, interruptedRollback, on('revert', 1, 2)],
-  // One member is about to crash, or has a corrupt database.
-  [on('rot', 2)],
+  // A restore failed beside a member with a corrupt database.
+  [on('rot', 2), { ...interruptedRollback, end: { after: 1, by: 'failure' } }],
+  // One member is about to crash.
   [on('fill', 2)],
   // The disk of a learner fills up while it joins a single voter.
   [
