@@ -81,6 +81,7 @@ const restoredWithoutThird: History['events'] = [
   { ...plainly, do: 'restore-backup', hosts: [0, 1], ssh: 'some' },
 ];
 const interruptedRollback: Command = { ...plainly, do: 'restore-backup', hosts: [0], end: { after: 2, by: 'ctrl-c' } };
+const restoredAlone: History['events'] = [on('kill', 1, 2), { ...plainly, do: 'restore', hosts: [0], ssh: 'some' }];
 const reverted = [...saveImages, on('kill', 0), ...revertImages];
 const revertedMeanwhile = [...saveImages, interruptedReplacement, ...revertImages];
 
@@ -90,7 +91,7 @@ const openings = fc.constantFrom<History['events']>(
   // The only good member is down, and the others have formed an empty cluster.
   [on('kill', 0), on('wipe-and-start', 1, 2)],
   // One member was restored alone, and the others have their old data.
-  [on('kill', 1, 2), { ...plainly, do: 'restore', hosts: [0], ssh: 'some' }],
+  restoredAlone,
   // A member that lagged was forced into a cluster of its own, which has passed the revision of the others.
   [on('kill', 1), on('write'), on('kill', 0, 2), on('force', 1), on('update')],
   // Two members went back to an earlier state, and have passed the revision of the third.
@@ -105,14 +106,8 @@ const openings = fc.constantFrom<History['events']>(
   [on('reuse', 1), on('wipe', 1), on('foreign', 0)],
   // Two members were restored, and the third was forced into a cluster of its own.
   [...restoredWithoutThird, on('force', 2)],
-  // The same, but only after the prompt of a replacement did the two serve again.
-  [
-    ...restoredWithoutThird,
-    on('kill', 0, 1),
-    on('force', 2),
-    on('bump'),
-    { ...plainly, do: 'replace', hosts: [0, 1], faults: atPrompt(on('start', 0, 1)) },
-  ],
+  // One member was restored alone. The old quorum returned at the prompt of its replacement.
+  [...restoredAlone, { ...plainly, do: 'replace', hosts: [1, 2], faults: atPrompt(on('start', 1, 2)) }],
   // The cluster served again for a moment, after the user had agreed to a loss.
   [
     on('kill', 0, 1, 2),
@@ -133,11 +128,7 @@ const openings = fc.constantFrom<History['events']>(
   // One member is about to crash.
   [on('fill', 2)],
   // The disk of a learner fills up while it joins a single voter.
-  [
-    on('kill', 1, 2),
-    { ...plainly, do: 'restore', hosts: [0], ssh: 'some' },
-    { ...plainly, do: 'replace', hosts: [1], faults: [{ after: 4, fault: on('fill', 1) }] },
-  ],
+  [...restoredAlone, { ...plainly, do: 'replace', hosts: [1], faults: [{ after: 4, fault: on('fill', 1) }] }],
   // The same after a compaction, with and without a quorum.
   [...reverted, on('compact')],
   [...reverted, on('compact'), on('kill', 1, 2), on('wipe', 2)],
