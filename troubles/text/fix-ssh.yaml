@@ -118,7 +118,7 @@ replace:
   unlinked: the data files of {unlinked} have been deleted, so the quorum cannot count on {unlinked|that member|those members}
   unlinkedRemedy: run "bench fix replace {first} {flags}" first
   unseen: '{member} is serving, and the quorum would depend on {unseen}, which could not be examined'
-  unseenRemedy: make {unseen|that host|those hosts} accessible through --ssh, or stop etcd on {member} yourself
+  unseenRemedy: make {unseen|that host|those hosts} accessible through --ssh, and run this again
   unlinkedLearnerRemedy: stop etcd there, and run the same command again
   fragile: 'etcd on {fragile} has a full disk or deleted data files, so the quorum cannot count on {fragile|that member|those members}'
   fragileRemedy: repair that first

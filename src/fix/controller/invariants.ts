@@ -125,7 +125,7 @@ function keepsWorkingQuorum({ step, plan, state, pending }: Subject): Refusal | 
   if (unseen.length > 0)
     return {
       reason: text.replace.unseen({ member: host, unseen }),
-      remedy: text.replace.unseenRemedy({ member: host, unseen }),
+      remedy: text.replace.unseenRemedy({ unseen }),
     };
   const absent = quorum.members.filter(({ id }) => !ids.includes(id) && !quorum.serving.includes(id)).map(labelOf);
   const remedy = absent.length > 0 ? text.replace.neededRemedy({ ...plan, absent }) : text.replace.tooFewRemedy;
