@@ -131,7 +131,7 @@ export function isContinuedBy(copy: Copy, later: Copy): boolean {
   return hasCommonKey || sharesPut(copy, later) || [...copy.keys.values()].every(({ hasLease }) => hasLease);
 }
 
-/** After the revision bump of a restore, any update of the old cluster seems to have been followed by later ones. */
+/** Whether the old cluster got writes after the data that was restored. The revision bump hides that from a comparison of keys. */
 function isPastSource({ clusterId }: Copy, revision: number, { sourceRevision, ...restored }: Copy): boolean {
   const isOtherCluster = clusterId !== null && restored.clusterId !== null && clusterId !== restored.clusterId;
   return isOtherCluster && !!sourceRevision && revision > sourceRevision;

@@ -121,7 +121,7 @@ export class Survey {
     return sites.some((site) => endpointsOf(peerUrlsOn(site)).some(({ port }) => port === peer.port));
   }
 
-  /** False behind NAT, too. */
+  /** Whether a peer URL points to an interface of this host. Behind NAT, none does. */
   async isAddressOf(host: string, { peerUrls }: NamedMember): Promise<boolean> {
     const sites = await Promise.all(endpointsOf(peerUrls).map((peer) => this.#sitesAt(peer)));
     return sites.flat().some(({ name }) => name === host);
