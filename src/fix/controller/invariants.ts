@@ -97,7 +97,7 @@ function keepsWorkingQuorum({ step, plan, state, pending }: Subject): Refusal | 
   if (rival) return { reason: text.replace.rival({ member: rival }), remedy: text.replace.rivalRemedy(plan) };
   if (step.do === 'promote' && host.isDiskFull)
     return { reason: text.replace.full({ full: [host] }), remedy: text.noSpaceRemedy };
-  if (step.do === 'promote' && !host.hasFiles)
+  if (step.do === 'promote' && host.isUnlinked)
     return { reason: text.replace.unlinked({ unlinked: [host] }), remedy: text.replace.unlinkedLearnerRemedy };
   // The first two only prepare the stop, and a reset may restart the member.
   if (!['save', 'move-leader', 'stop', 'remove', 'reset-unit'].includes(step.do)) return null;

@@ -129,8 +129,10 @@ export function nextOfReplacement(plan: ReplacePlan, state: State, done: readonl
   if (listed.length === 0 && plan.disarms && !hasRun(done, 'disarm', targets[0]!))
     return { do: 'disarm', hosts: [targets[0]!] };
   const pending = unreplaced(plan, state, done);
-  const joining =
-    targets.find((host) => entryOf(host, quorum)?.isLearner) ?? pending.find((host) => !listed.includes(host));
+  // Somebody may have promoted it by hand. Its drop-in would then hide every later edit of the unit.
+  const isUnfinished = (host: HostState): boolean =>
+    entryOf(host, quorum)?.isLearner || (host.hasDropIn && !pending.includes(host));
+  const joining = targets.find(isUnfinished) ?? pending.find((host) => !listed.includes(host));
   if (joining !== undefined) return nextToJoin(joining, pending.includes(joining), plan, quorum, done);
   if (listed.length > 0) return nextToLeave(listed[0]!, plan, quorum, done);
   // Journals of format 1 are on all hosts.
