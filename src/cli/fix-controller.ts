@@ -19,6 +19,7 @@ import {
   checkRestore,
   demandSupported,
   differingMembers,
+  observableAmong,
   type Replacement,
   supportedAmong,
 } from '../fix/ssh/prepare.ts';
@@ -42,16 +43,30 @@ interface Context extends Pick<Session, 'hosts' | 'cluster' | 'survey' | 'direct
 
 const pauseMs = 500;
 
+function sessionOf({ kind, id }: Request, context: Context, progress: Progress): Session {
+  const onProgress = (message: string): void => progress.status(message);
+  const installations = observableAmong(context.found, kind);
+  const inconsistent = async () => context.replacement?.inconsistent ?? differingMembers(context.cluster);
+  const onFirst = rescuer(dirname(context.directory), id, (line) => progress.line(line));
+  const options = { ...context, kind, installations, inconsistent, onProgress, onFirst };
+  return { ...options, observer: new Observer(options) };
+}
+
+/** For the manual steps. Each call of the result observes the hosts, and throws a Failure if the controller would refuse. */
+export function invariantCheck(request: Request, context: Context): () => Promise<void> {
+  const progress = new Progress();
+  const { observer } = sessionOf(request, context, progress);
+  return async () => {
+    const plan = planFor(request, await observer.observe([]).finally(() => progress.clear()));
+    if (isRefusal(plan)) throw refused(plan.reason, plan.remedy);
+  };
+}
+
 /** Returns the exit code. */
 export async function runController(request: Request, context: Context): Promise<number> {
   const { flags, interrupts, cluster } = context;
   const progress = new Progress();
-  const onProgress = (message: string): void => progress.status(message);
-  const installations = supportedAmong(context.found);
-  const inconsistent = async () => context.replacement?.inconsistent ?? differingMembers(cluster);
-  const onFirst = rescuer(dirname(context.directory), request.id, (line) => progress.line(line));
-  const options = { ...context, kind: request.kind, installations, inconsistent, onProgress, onFirst };
-  const session = { ...options, observer: new Observer(options) };
+  const session = sessionOf(request, context, progress);
   const world = worldOf(session, progress, interrupts.stop);
   const state = await world.observe([]).finally(() => progress.clear());
   const unfinished = new Set(state.hosts.flatMap(({ journal }) => journal?.command ?? []));

@@ -15,22 +15,14 @@ import { lists } from '../fix/controller/state.ts';
 import { defragProcedure } from '../fix/defragment.ts';
 import { FixedCluster } from '../fix/fixed-cluster.ts';
 import { demandAccess, demandKnownVersions, refused } from '../fix/procedure.ts';
-import { findTargets, replaceProcedure } from '../fix/replace.ts';
 import { timeOf } from '../fix/restore.ts';
 import { spaceProcedure } from '../fix/space.ts';
 import { RepairHosts } from '../fix/ssh/hosts.ts';
-import {
-  demandOneEtcd,
-  demandSoundPeers,
-  demandSupported,
-  openSnapshot,
-  replacementOf,
-  supportedAmong,
-} from '../fix/ssh/prepare.ts';
+import { demandOneEtcd, demandSupported, openSnapshot, replacementOf, supportedAmong } from '../fix/ssh/prepare.ts';
 import { Survey } from '../fix/ssh/survey.ts';
 import { text } from '../troubles/text/fix-ssh.gen.ts';
 import { printVariables, readConnection, readUser } from './connection-options.ts';
-import { runController } from './fix-controller.ts';
+import { invariantCheck, runController } from './fix-controller.ts';
 import { offer, type Settings } from './fix-steps.ts';
 import type { Typed } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
@@ -81,12 +73,6 @@ export function fixOverSsh(typed: Typed, options: Options, interrupts: Interrupt
       const found = await hosts.installations();
       const replacement =
         kind === 'replace' ? replacementOf({ ...options, wanted: subjects }, evidence, hosts, found) : null;
-      if (typeof replacement === 'string') {
-        await demandSoundPeers(hosts, findTargets(evidence!, subjects, options.peerUrls));
-        const manual = replaceProcedure(evidence!, subjects, options.peerUrls);
-        const notes = [text.manual({ reason: replacement }), ...manual.notes];
-        return offer({ ...manual, notes }, evidence!, settings, flags, interrupts);
-      }
       if (kind === 'restore' || (kind === 'undo' && supportedAmong(found).length === 0)) demandSupported(found);
 
       const [from, command] = [flags.text('from'), commandOf(typed)];
@@ -98,8 +84,10 @@ export function fixOverSsh(typed: Typed, options: Options, interrupts: Interrupt
         id: timeOf(new Date()),
         confirmed: options.confirmed,
       };
-      const obstacles = [...found].flatMap(([host, each]) => ('reason' in each ? { ...each, host } : []));
-      for (const obstacle of obstacles) printLine(text.unexamined(obstacle));
+      const obstacles = [...found].flatMap(([host, each]) =>
+        'reason' in each && !(replacement && each.readable) ? { ...each, host } : [],
+      );
+      for (const obstacle of replacement?.manual ? [] : obstacles) printLine(text.unexamined(obstacle));
       const unseen = [...gaps, ...obstacles].map(({ host }) => host);
       const request: Request = replacement
         ? { ...invocation, ...replacement, kind: 'replace' }
@@ -108,7 +96,11 @@ export function fixOverSsh(typed: Typed, options: Options, interrupts: Interrupt
       const isOwn = snapshot?.members.some((member) => lists(supportedAmong(found), member));
       const members = (isOwn ? snapshot : evidence)?.members ?? [];
       const survey = new Survey(sites, route);
-      return runController(request, { ...settings, found, replacement, survey, directory, members, flags, interrupts });
+      const context = { ...settings, found, replacement, survey, directory, members, flags, interrupts };
+      if (!replacement?.manual) return runController(request, context);
+      const recheck = replacement.targets.length > 0 ? invariantCheck(request, context) : undefined;
+      await recheck?.();
+      return offer(await replacement.manual(), evidence!, { ...settings, recheck }, flags, interrupts);
     },
   );
 }

@@ -40,6 +40,8 @@ export function show({ words, steps, notes }: Procedure, evidence: ClusterEviden
 export interface Settings extends Pick<StepContext, 'cluster' | 'hosts' | 'awayMsMax'> {
   /** The values of `--confirm`. */
   readonly confirmed: readonly string[];
+  /** Throws a Failure if the plan has become unsafe while the prompt was open. */
+  readonly recheck?: (() => Promise<void>) | undefined;
 }
 
 /** Shows the plan, and runs it if the user agrees. Returns the exit code. */
@@ -52,6 +54,7 @@ export async function offer(
 ): Promise<number> {
   show(plan, evidence);
   if (plan.steps.length === 0 || !(await isAgreed(flags))) return ExitCode.pass;
+  if (!flags.has('yes')) await settings.recheck?.();
   interrupts.watch();
   return carryOutAll(plan, evidence, settings, interrupts).finally(() => interrupts.release());
 }

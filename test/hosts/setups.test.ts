@@ -27,18 +27,18 @@ const heartbeats = (host: string) => {
   for (const key of 'abababab') etcdctl(host, `put ${key} $RANDOM`);
 };
 
-/** Copies the data of h2 and h3, as a snapshot of their VMs would. The result goes back to it, and lets clients write. */
-async function saveImages() {
-  run(['h2', 'h3'], 'kill');
-  for (const host of ['h2', 'h3']) on(host, `rm -rf /mnt/b/image; cp -a ${data} /mnt/b/image`);
-  run(['h2', 'h3'], 'start');
+/** Copies the data of `hosts`, as a snapshot of their VMs would. The result goes back to it, and lets clients write. */
+async function saveImages(hosts = ['h2', 'h3']) {
+  run(hosts, 'kill');
+  for (const host of hosts) on(host, `rm -rf /mnt/b/image; cp -a ${data} /mnt/b/image`);
+  run(hosts, 'start');
   await untilServing();
   return async () => {
-    run(['h2', 'h3'], 'kill');
-    for (const host of ['h2', 'h3']) on(host, `rm -r ${data}; mv /mnt/b/image ${data}`);
-    run(['h2', 'h3'], 'start');
-    await untilServing(['h2']);
-    heartbeats('h2');
+    run(hosts, 'kill');
+    for (const host of hosts) on(host, `rm -r ${data}; mv /mnt/b/image ${data}`);
+    run(hosts, 'start');
+    await untilServing(hosts);
+    heartbeats(hosts[0]!);
   };
 }
 
@@ -327,10 +327,26 @@ it('adds no member whose quota is below the size of the database', async () => {
 
 it('does not count on a host that it cannot examine', async () => {
   expect(await refused('replace h1', ['h1', 'h2'])).toContain('would depend on h3');
-  configure(`$a ETCD_WAL_DIR=${data}/member/wal`);
-  on('h2', 'systemctl restart etcd');
-  await untilServing();
+  configure('$a ETCD_NAME=other');
   expect(await refused('replace h1')).toContain('would depend on h2');
+});
+
+it('compares the data of a member with a separate WAL directory before the manual steps', async () => {
+  const revert = await saveImages(['h1', 'h3']);
+  on('h2', `systemctl stop etcd; install -d -o guest /mnt/b/etcd; mv ${data}/member/wal /mnt/b/etcd`);
+  configure('$a ETCD_WAL_DIR=/mnt/b/etcd/wal');
+  run(['h2'], 'start');
+  await untilServing();
+  expect(await expectExit(0, fix('replace h1').ended)).toContain('Nothing was changed');
+  const plan = await expectExit(0, fix('replace h2').ended);
+  expect([plan.includes('By hand'), plan.includes('could not compare')]).toEqual([true, false]);
+
+  etcdctl('h1', 'put order x');
+  await sleep(500); // for the commit index to reach the WAL
+  run(['h2'], 'kill');
+  await revert();
+  expect(await expectExit(0, fix('replace h2', ['h1', 'h3']).ended)).toContain('could not compare the data of h2');
+  confirmationIn(await refused('replace h2'));
 });
 
 it('does not restore with an outdated peer address from the configuration', async () => {
@@ -407,7 +423,7 @@ it('leaves a unit with a wrapper to the manual steps, and guards their quorum', 
   await untilServing();
   expect(await expectExit(0, fix('replace h2').ended)).toContain('By hand');
   on('h3', `rm ${data}/member/snap/db`);
-  expect(await refused('replace h2')).toContain('etcd on h3 has a full disk or deleted data files');
+  expect(await refused('replace h2')).toContain('the quorum cannot count on that member');
 });
 
 it('sees the updates of an old quorum that has served again after a restore', async () => {
@@ -422,9 +438,18 @@ it('sees the updates of an old quorum that has served again after a restore', as
   expect(await refused('replace h2 h3')).toContain('writes that the running cluster lacks');
 });
 
-it('does not promote a learner whose files have been deleted', async () => {
+it('does not promote a learner whose database has been deleted', async () => {
   await expectExit(130, fix('replace h2 --yes').ctrlCAt(/started h2/));
-  on('h2', `rm -r ${data}/member`);
-  const { code, stdout, stderr } = await fix('replace h2 --yes').ended;
-  expect([code, stdout + stderr]).toEqual([expect.toBeOneOf([1, 2]), expect.not.stringContaining('promoted')]);
+  on('h2', `rm ${data}/member/snap/db`);
+  const { stdout, stderr } = await fix('replace h2 --yes').ended;
+  expect(stderr).toContain('the data files of h2 have been deleted');
+  expect(stdout).not.toContain('promoted');
+});
+
+it('removes its drop-in from a member that was promoted by hand', async () => {
+  await expectExit(130, fix('replace h2 --yes').ctrlCAt(/started h2/));
+  const learner = /^(\w+),.*true$/m;
+  await vi.waitFor(() => etcdctl('h1', `member promote ${learner.exec(etcdctl('h1', 'member list'))![1]}`), 30_000);
+  await done('replace h2');
+  expect(on('h2', 'systemctl cat etcd')).not.toContain('--initial-cluster-state');
 });

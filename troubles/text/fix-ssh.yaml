@@ -28,7 +28,7 @@ noLocalSpaceRemedy: set XDG_STATE_HOME to a directory with more free space
 rescued: 'warning: etcd on {hosts} runs on deleted files, and may crash at any moment; its data is saved as {path}'
 strayDatabase: etcd on {host} runs on a database that was moved or deleted, and does not serve a snapshot of it
 strayDatabaseRemedy: if you need that data, copy {path} there now; then stop that etcd, and run this again
-manual: 'You must run the steps marked "By hand" yourself: {reason}. bench has not compared the data of a member that is down with that of the cluster.'
+manual: 'You must run the steps marked "By hand" yourself: {reason}.[ bench could not compare the data of {unread} with that of the cluster.]'
 foreign: etcd on {foreign} is not in the same cluster as etcd on {own}
 foreignRemedy: name the hosts of one cluster, such as --ssh {own}
 outdatedUrl: '{member} has the peer URL {listed} in the member list, but {configured} in its configuration'

@@ -21,6 +21,7 @@ import {
   type Installation,
   isReady,
   preconditionsOn,
+  seesSameDirectories,
   withData,
 } from './scripts.ts';
 
@@ -41,6 +42,8 @@ export interface Obstacle {
   readonly reason: string;
   /** Set for a fault to correct, as opposed to a setup that needs the manual steps. */
   readonly remedy?: string;
+  /** Set if its data can be read all the same. */
+  readonly readable?: Installation;
 }
 
 /** By ssh destination. */
@@ -120,10 +123,11 @@ export class RepairHosts {
     const runner = runnerOfPath(['data-dir', 'cert-file'].map((flag) => valueOf(settings, flag)).join()) ?? 'kubeadm';
     if (!ofKubeadm.isDone && unit === undefined) return { reason: text.unsupported.unknown({ host }) };
     if (runner !== 'kubeadm' && runner !== 'static-pod') return { reason: text.unsupported.vendor({ host, runner }) };
-    if (valueOf(settings, 'wal-dir') !== '') return { reason: text.unsupported.walDirectory({ host }) };
+    const walDirectory = valueOf(settings, 'wal-dir');
     const service = ofKubeadm.isDone ? null : { unit: unit!, configFile: launch.configFile?.file ?? null };
     const isPlain = [name, ...peerUrls, service?.unit ?? name].every((word) => plainWord.test(word));
-    if (!isPlain || !dataDirectory.startsWith('/')) return { reason: text.unsupported.unclear({ host }) };
+    const isAbsolute = [dataDirectory, walDirectory || '/'].every((path) => path.startsWith('/'));
+    if (!isPlain || !isAbsolute) return { reason: text.unsupported.unclear({ host }) };
     const entries = settingOf(settings, 'initial-cluster') === null ? [] : listOf(settings, 'initial-cluster');
     const initialCluster = entries.map(parseMember);
     const configured = pid === null ? [] : await configuredMembers(etcd.host);
@@ -135,6 +139,7 @@ export class RepairHosts {
       peerUrls,
       initialCluster,
       dataDirectory,
+      walDirectory,
       service,
       pid,
       servesV2: isOn(settings, 'enable-v2'),
@@ -142,10 +147,19 @@ export class RepairHosts {
     };
     const ready = await this.#try(host, withData(installation, isReady(installation)));
     if (!ready.isDone) return { reason: text.unsupported.precondition({ host, ...ready }), remedy: text.faultRemedy };
-    const pending = await this.#pendingChange(etcd, next, installation);
-    if (pending !== null) return pending;
+    return (await this.#pendingChange(etcd, next, installation)) ?? (await this.#misfit(installation)) ?? installation;
+  }
+
+  /** Null if the scripts of the steps fit this host. */
+  async #misfit(installation: Installation): Promise<Obstacle | null> {
+    const { host, walDirectory } = installation;
     const { isDone, output } = await this.#try(host, withData(installation, preconditionsOn(installation)));
-    return isDone ? installation : { reason: text.unsupported.precondition({ host, output }) };
+    if (isDone && walDirectory === '') return null;
+    const reason = walDirectory
+      ? text.unsupported.walDirectory({ host })
+      : text.unsupported.precondition({ host, output });
+    const same = await this.#try(host, withData(installation, seesSameDirectories(installation)));
+    return same.isDone ? { reason, readable: installation } : { reason };
   }
 
   /** A repair goes by the running process, but restarts etcd from files that the operator may have edited since. */

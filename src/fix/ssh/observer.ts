@@ -137,7 +137,8 @@ export class Observer {
     return {
       ...installation,
       service: facts.isStopped ? (isUp ? 'stopping' : 'stopped') : isUp ? 'running' : 'failing',
-      ...{ isUnlinked: unlinkedRevision !== null, isDiskFull: facts.isDiskFull !== '' },
+      isUnlinked: isServing ? !facts.hasDatabaseAndWal : unlinkedRevision !== null,
+      isDiskFull: facts.isDiskFull !== '',
       ...{ memberId: null, quorum: null, mayDiffer, hasDropIn: facts.hasDropIn !== '' },
       ...{ hasFiles: facts.created !== '', generation: facts.created + (isServing ? facts.touched : '') },
       data: isRenewed || isServing ? served : await read(),
@@ -162,8 +163,9 @@ export class Observer {
     return best;
   }
 
-  async #inPlace({ host, dataDirectory }: Installation, facts: Facts): Promise<Copy> {
-    const copy = await this.#copy(host, host, facts.stamp, (file) => readDirectory(host, dataDirectory, file));
+  async #inPlace(installation: Installation, facts: Facts): Promise<Copy> {
+    const { host } = installation;
+    const copy = await this.#copy(host, host, facts.stamp, (file) => readDirectory(installation, file));
     const { revision = 0, sourceRevision = 0 } = parseRestoreMark(facts.installed) ?? {};
     // A corrupt database hides its revision, but clients have seen at least that of the last restore.
     return { ...copy, revision: Math.max(copy.revision, revision), sourceRevision };
@@ -186,10 +188,10 @@ export class Observer {
 
   /** `wasInPlace`: no other data has been there since. The move has changed no file, so a copy from before it is still valid. */
   async #movedAside({ host, dataDirectory }: Installation, id: string, wasInPlace = false): Promise<Copy> {
-    const path = `${dataDirectory}/before-${id}`;
-    const key = `${host}:${path}`;
+    const moved = { host, dataDirectory: `${dataDirectory}/before-${id}`, walDirectory: '' };
+    const key = `${host}:${moved.dataDirectory}`;
     const known = wasInPlace && !this.#copies.has(key) ? this.#copies.get(host)?.copy : undefined;
-    const copy = known ?? (await this.#copy(key, host, id, (file) => readDirectory(host, path, file)));
+    const copy = known ?? (await this.#copy(key, host, id, (file) => readDirectory(moved, file)));
     return { ...copy, directory: null };
   }
 
@@ -212,7 +214,7 @@ export class Observer {
     const key = [source.host, this.#facts.get(source.host)!.modified, ...corrupt].join();
     if (!this.#wals.has(key)) {
       onProgress(text.reading(source));
-      this.#wals.set(key, await readWal(source.host, source.dataDirectory, join(directory, `${++this.#downloads}.d`)));
+      this.#wals.set(key, await readWal(source, join(directory, `${++this.#downloads}.d`)));
     }
     return this.#wals.get(key)!;
   }

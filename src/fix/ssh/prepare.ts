@@ -21,10 +21,11 @@ import { text as repairs } from '../../troubles/text/repairs.gen.ts';
 import { movedMembers, urlsOf } from '../controller/membership.ts';
 import type { RestorePlan } from '../controller/plan.ts';
 import type { ReplaceRequest } from '../controller/replace.ts';
+import type { Request } from '../controller/request.ts';
 import type { Snapshot } from '../controller/sources.ts';
 import { lists, sharesUrl, type State } from '../controller/state.ts';
 import type { FixedCluster } from '../fixed-cluster.ts';
-import { blocked, demandAccess, refused } from '../procedure.ts';
+import { blocked, demandAccess, type Procedure, refused } from '../procedure.ts';
 import { findTargets, replaceProcedure } from '../replace.ts';
 import { restorableBackup } from '../restore.ts';
 import { savedCluster } from '../saved-cluster.ts';
@@ -38,6 +39,12 @@ const walBytes = 2 * walSegmentBytes;
 
 export function supportedAmong(found: Installations): readonly Installation[] {
   return [...found.values()].filter((each) => 'host' in each).sort((a, b) => a.name.localeCompare(b.name));
+}
+
+/** A replacement changes only its targets, so it also observes the hosts that would need the manual steps. */
+export function observableAmong(found: Installations, kind: Request['kind']): readonly Installation[] {
+  if (kind !== 'replace') return supportedAmong(found);
+  return [...found.values()].flatMap((each) => ('host' in each ? each : (each.readable ?? [])));
 }
 
 /** Which of them a check finds first depends on which is running. A replacement can also tell them apart by the member's name. */
@@ -105,29 +112,32 @@ export async function checkPeerUrls({ hosts }: State, survey: Survey): Promise<r
 export interface Replacement extends Pick<ReplaceRequest, 'targets' | 'disarms'> {
   /** The IDs of the members whose hash differs from that of a majority that has all their keys. */
   readonly inconsistent: readonly string[];
+  /** Set if the user has to run the steps. `targets` then has only the members whose data can be read. */
+  readonly manual: (() => Promise<Procedure>) | null;
   /** Applies the rules of a replacement without ssh, which compare the hashes of running members. Returns notes for the plan. */
   check(): Promise<readonly string[]>;
 }
 
-/** Or the reason why the user has to run the steps. Without a quorum there are no targets, and the controller refuses. */
+/** Without a quorum there are no targets, and the controller refuses. */
 export function replacementOf(
   { wanted, peerUrls }: { readonly wanted: readonly string[]; readonly peerUrls: readonly string[] },
   evidence: ClusterEvidence | null,
   hosts: RepairHosts,
   found: Installations,
-): Replacement | string {
+): Replacement {
   if (evidence === null || !hasMajority(evidence)) {
     const check = (): never => {
       throw refused(text.replace.noQuorum, text.planAgain);
     };
-    return { targets: [], inconsistent: [], disarms: false, check };
+    return { targets: [], inconsistent: [], manual: null, disarms: false, check };
   }
   demandAccess(evidence);
   const runner = whoRuns(evidence);
-  if (runner.every(isVendor)) return text.unsupported.vendor({ host: hosts.sites, runner });
+  let reason = runner.every(isVendor) ? text.unsupported.vendor({ host: hosts.sites, runner }) : null;
+  const observable = observableAmong(found, 'replace');
   // A member that has been removed is known only to its host.
   const words = wanted.map((word) => {
-    const host = supportedAmong(found).find(({ name }) => name === word);
+    const host = observable.find(({ name }) => name === word);
     const isListed = evidence.members.some(({ name }) => name === word);
     return host && !isListed && peerUrls.length === 0 ? clusterList([host], host) : word;
   });
@@ -135,14 +145,17 @@ export function replacementOf(
     .flatMap((each) => [each.name, ...each.peerUrls])
     .every((word) => plainWord.test(word));
   const targets: (Installation & ReplaceRequest['targets'][number])[] = [];
-  for (const [i, member] of findTargets(evidence, words, peerUrls).entries()) {
+  const members = findTargets(evidence, words, peerUrls);
+  for (const [i, member] of reason === null ? members.entries() : []) {
     const site = hosts.sites.find((each) => peerUrlsOn(each).join() === member.peerUrls.join());
     // The manual steps would begin by removing it.
     if (site === undefined && statusOf(member) !== null)
       throw refused(text.unsupported.notNamed({ member }), text.replace.notNamedRemedy);
-    const host = site && isPlain ? found.get(site.name)! : { reason: text.unsupported.notNamed({ member }) };
-    if ('remedy' in host) throw refused(host.reason, host.remedy);
-    if ('reason' in host) return host.reason;
+    const setup = site && isPlain ? found.get(site.name)! : { reason: text.unsupported.notNamed({ member }) };
+    if ('remedy' in setup) throw refused(setup.reason, setup.remedy);
+    if ('reason' in setup) reason ??= setup.reason;
+    const host = observable.find((each) => each.host === site?.name);
+    if (host === undefined) continue;
     const listed = evidence.members.find(({ id }) => id === member.id);
     if (listed && isOnlyEndpoint(evidence, listed))
       throw refused(text.replace.onlyHost({ member }), text.replace.onlyHostRemedy);
@@ -154,8 +167,15 @@ export function replacementOf(
     });
   }
   const { agreeing, odd } = compareData(evidence);
+  const manual = async (): Promise<Procedure> => {
+    await demandSoundPeers(hosts, members);
+    const procedure = replaceProcedure(evidence, words, peerUrls);
+    const unread = members.filter((member) => statusOf(member) === null && !lists(targets, member));
+    return { ...procedure, notes: [text.manual({ reason: reason!, unread }), ...procedure.notes] };
+  };
   return {
     targets,
+    manual: reason === null ? null : manual,
     inconsistent: odd.map(({ id }) => id),
     disarms: isCorrupt(evidence) && agreeing.length > 0 && odd.every((member) => lists(targets, member)),
     check: async () => {
@@ -174,8 +194,8 @@ export function replacementOf(
   };
 }
 
-/** The manual steps remove a member without the controller, which would not count on a voter that is about to crash. */
-export async function demandSoundPeers(hosts: RepairHosts, targets: readonly MemberEvidence[]): Promise<void> {
+/** The controller does not count on a voter that is about to crash, but it cannot observe every host that needs the manual steps. */
+async function demandSoundPeers(hosts: RepairHosts, targets: readonly MemberEvidence[]): Promise<void> {
   if (targets.every((member) => statusOf(member) === null)) return;
   const fragile: Site[] = [];
   for (const site of hosts.sites)

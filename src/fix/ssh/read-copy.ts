@@ -23,6 +23,7 @@ import { refused } from '../procedure.ts';
 import { isComplete, withSalvage } from '../salvage-directory.ts';
 import { savedMembersIn } from '../saved-cluster.ts';
 import { writeAtomically } from '../saved-copy.ts';
+import type { Installation } from './scripts.ts';
 
 export function readSnapshotFile(file: string, isWanted?: (key: Uint8Array) => boolean): Promise<Copy> {
   return withOpenFile(file, ({ fd }) => {
@@ -68,10 +69,12 @@ function hashOf(bytes: Uint8Array): number {
   return hash('sha1', bytes, 'buffer').readUIntBE(0, 6);
 }
 
-/** `path` on the host has `member`. A salvage applies the WAL, and so finds the writes that the database lacks after a crash. */
-export async function readDirectory(host: string, path: string, file: string): Promise<Copy> {
+type Location = Pick<Installation, 'host' | 'dataDirectory' | 'walDirectory'>;
+
+/** A salvage applies the WAL, and so finds the writes that the database lacks after a crash. */
+export async function readDirectory(location: Location, file: string): Promise<Copy> {
   const local = `${file}.d`;
-  await downloadDirectory(host, path, local);
+  await downloadWal(location, local, 'member/snap');
   const directory = (await gatherDirectories([local]))[0]!;
   const [log, database] = [directory.log.value, directory.database.value];
   const copy = await withSalvage(local, null, async (result) => {
@@ -110,8 +113,8 @@ export async function readDirectory(host: string, path: string, file: string): P
 export type Wal = Pick<Copy, 'entries' | 'entriesAfter'>;
 
 /** Of a member that runs. Null if its WAL was cut or purged during the download. */
-export async function readWal(host: string, path: string, local: string): Promise<Wal | null> {
-  await downloadDirectory(host, path, local, 'member/wal');
+export async function readWal(location: Location, local: string): Promise<Wal | null> {
+  await downloadWal(location, local);
   const wal = await entriesIn(local).catch((thrown: unknown) => {
     if (thrown instanceof CorruptLog) return null;
     throw thrown;
@@ -138,22 +141,26 @@ function withHistory(salvaged: Copy, stored: Copy): Pick<Copy, 'history' | 'hist
   };
 }
 
-const dataFile = /\/(member\/(?:snap\/(?:db|[\da-f-]+\.snap(?:\.db)?)|wal\/[\da-f-]+\.wal))$/;
+const dataFile = /\/(?:member\/snap\/(db|[\da-f-]+\.snap(?:\.db)?)|([\da-f-]+\.wal))$/;
 
-async function downloadDirectory(host: string, path: string, to: string, part = 'member'): Promise<void> {
+/** `more` are relative to the data directory. The copy has the default layout, wherever the WAL is on the host. */
+async function downloadWal(location: Location, to: string, ...more: readonly string[]): Promise<void> {
+  const { host, dataDirectory, walDirectory } = location;
   const archive = `${to}.tar.gz`;
   await mkdir(join(to, 'member/snap'), { recursive: true });
   // tar exits with 1 if a file has changed meanwhile, as a WAL does with an election. Unreadable sectors become zeros.
-  const tar = `tar -I 'gzip -1' --exclude='*.tmp' --ignore-failed-read -cf - ${part}`;
-  await download(host, `${shellLine(['cd', path])} && { ${tar} || test $? = 1; }`, archive);
+  const parts = shellLine([...more, walDirectory || 'member/wal']);
+  const tar = `tar -I 'gzip -1' --exclude='*.tmp' --ignore-failed-read -chf - ${parts}`;
+  await download(host, `${shellLine(['cd', dataDirectory])} && { ${tar} || test $? = 1; }`, archive);
   const onUnreadable = ({ why }: Unreadable): never => {
     throw refused(text.failed({ host, output: why }), text.resume);
   };
   for await (const entry of entriesOf(archive, { wants: () => true, onUnreadable, onBytes() {} })) {
-    const name = dataFile.exec(entry.path)?.[1];
-    if (name === undefined) continue;
-    await mkdir(dirname(join(to, name)), { recursive: true });
-    await writeFile(join(to, name), entry.read());
+    const [, snap, wal] = dataFile.exec(entry.path) ?? [];
+    const path = snap ? join(to, 'member/snap', snap) : wal && join(to, 'member/wal', wal);
+    if (!path) continue;
+    await mkdir(dirname(path), { recursive: true });
+    await writeFile(path, entry.read());
   }
   await rm(archive);
 }

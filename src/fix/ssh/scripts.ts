@@ -30,6 +30,8 @@ export interface Installation extends NamedMember {
   readonly host: string;
   readonly initialCluster: readonly NamedMember[];
   readonly dataDirectory: string;
+  /** `--wal-dir`, or empty. Such a host can be observed, but the steps do not fit it. */
+  readonly walDirectory: string;
   readonly servesV2: boolean;
   /** From its next start. Infinite if it has none, or if that is not known. */
   readonly quotaBytes: number;
@@ -76,8 +78,21 @@ export function preconditionsOn({ service }: Installation): readonly string[] {
   ];
 }
 
+/** Fails if etcd runs in a container, where these paths mean other directories than on the host. */
+export function seesSameDirectories({ pid, dataDirectory, walDirectory }: Installation): readonly string[] {
+  const paths = pid === null ? [] : [dataDirectory, walDirectory || dataDirectory];
+  return paths.map((path) => shellLine(['test', `/proc/${pid}/root${path}`, '-ef', path]));
+}
+
+function dataFiles({ walDirectory }: Installation): string {
+  return `"$DATA"/member/snap/db ${walDirectory ? shellLine([walDirectory]) : '"$DATA"/member/wal'}/*.wal`;
+}
+
 /** Changes with every write to the data. */
-const printStamp = `stat -c '%n %i %s %y' "$DATA"/member/snap/db "$DATA"/member/wal/*.wal 2>/dev/null | sha256sum | cut -c-16`;
+function printStamp(host: Installation): string {
+  return `stat -c '%n %i %s %y' ${dataFiles(host)} 2>/dev/null | sha256sum | cut -c-16`;
+}
+
 export const walSegmentBytes = 64_000_000;
 
 /** Succeeds if the open database or WAL of this process has been deleted, or is on a full disk. */
@@ -91,14 +106,15 @@ export function hasFragileFiles(pid: number): string {
 const anyId = '[0-9]'.repeat(14);
 
 /** Commands that each print one fact about the host, or nothing. They change nothing. */
-export function factsOf({ service, pid }: Installation): Facts {
+export function factsOf(host: Installation): Facts {
+  const { service, pid } = host;
   const keptIds = (test: string): string => `for d in "$DATA"/before-${anyId}; do ${test} && echo "\${d##*-}"; done`;
   return {
-    stamp: printStamp,
+    stamp: printStamp(host),
     modified: 'stat -c %y "$DATA/member"', // changes at every start of etcd
     touched: 'stat -c %y "$DATA"', // also changes when a restore stages its data
     created: `stat -c '%i %w' "$DATA/member"`,
-    hasDatabaseAndWal: 'ls "$DATA/member/snap/db" "$DATA"/member/wal/*.wal >/dev/null && echo yes',
+    hasDatabaseAndWal: `ls ${dataFiles(host)} >/dev/null && echo yes`,
     strayDatabase: `test -e "$DATA/member/snap/db" || find /proc/${pid ?? 0}/fd -lname '*/db' -o -lname '*/db (deleted)' | head -n 1`,
     isDiskFull: `test -e "$DATA" && test $(($(stat -f -c '%a * %S' "$DATA"))) -lt ${walSegmentBytes} && echo yes`,
     isLocked: `test -e "$DATA/member/snap/db" && { flock -n "$DATA/member/snap/db" true; test $? = 1; } && echo yes`,
@@ -158,7 +174,7 @@ export function scriptOf(kind: Step['do'], host: Installation, context: ScriptCo
       return service ? start : [...start, kubeadm.restartKubelet];
     // The member gets its new flags before it loses its data, so that not even a reboot makes it found a cluster of its own.
     case 'clear':
-      return [...joinWith(host, context), createData(host), ...moveAside(context, 'replaced'), 'sync -f "$DATA"'];
+      return [...joinWith(host, context), createData(host), ...moveAside(host, context, 'replaced'), 'sync -f "$DATA"'];
     case 'join':
       return [...joinWith(host, context), ...start];
     case 'reset-unit':
@@ -172,7 +188,7 @@ export function scriptOf(kind: Step['do'], host: Installation, context: ScriptCo
         `test -e ${restored}/restored`,
         giveToEtcd(host, restored),
         `cp ${restored}/restored ${restored}/copy && mv ${restored}/copy "$DATA/last-restore"`,
-        ...moveAside(context),
+        ...moveAside(host, context),
         `mv -T ${restored} "$DATA/member"`,
         supersede,
         'rm -f "$DATA/last-members"',
@@ -227,7 +243,7 @@ function giveToEtcd({ service }: Installation, path: string): string {
 }
 
 /** The stamp closes the gap between the observation and the step. */
-function moveAside({ id, stamp }: ScriptContext, ...marks: readonly string[]): readonly string[] {
+function moveAside(host: Installation, { id, stamp }: ScriptContext, ...marks: readonly string[]): readonly string[] {
   const kept = `"$DATA/before-${id}"`;
   const move = [
     `mkdir -p ${kept}`,
@@ -236,7 +252,7 @@ function moveAside({ id, stamp }: ScriptContext, ...marks: readonly string[]): r
   ];
   return [
     etcdHasStopped(),
-    orStop(`test "$(${printStamp})" = ${shellLine([stamp])}`, 'the data has just changed'),
+    orStop(`test "$(${printStamp(host)})" = ${shellLine([stamp])}`, 'the data has just changed'),
     `{ test ! -e "$DATA/member" || { ${move.join(' && ')}; }; }`,
   ];
 }
