@@ -44,9 +44,13 @@ function isSturdy(model: Hosts, leader: Host) {
   return 2 * voters.filter(({ id }) => sound.some(({ disk }) => disk!.memberId === id)).length > voters.length;
 }
 
-/** A host with nothing but corrupt or foreign neighbours cannot be recognized as the odd one. */
+/** A host with nothing but corrupt, foreign or reinstalled neighbours cannot be recognized as the odd one. */
 function isKnownStranger(host: Host, ssh: readonly Host[]) {
-  const ours = intactDisks(ssh.filter(({ isReused }) => !isReused)).filter(({ owner }) => owner === 'us');
+  // The first step of a repair clears `isReused`, but the disk stays blank until a later one.
+  const isBlank = ({ founders, disk }: Host) => founders.length === 1 && disk?.revision === 1;
+  const ours = intactDisks(ssh.filter((each) => !each.isReused && !isBlank(each))).filter(
+    ({ owner }) => owner === 'us',
+  );
   const [own] = intactDisks([host]);
   if (own?.owner === 'others') return ours.length > 0;
   if (!host.isReused || !own?.writes.length || own.mark) return false;
