@@ -1,6 +1,6 @@
 /** Whether a member that a repair has stopped may be started as it is. */
 import { choose } from '../../checks/directories/choice.ts';
-import { disagreeOn, lossOf } from './copies.ts';
+import { disagreeOn, fingerprintOf, lossOf } from './copies.ts';
 import { reachableMembers } from './invariants.ts';
 import {
   type Copy,
@@ -27,7 +27,16 @@ export function mayRestart(host: HostState, state: State): boolean {
   const own = quorums.find(({ members }) => members.some(({ id }) => id === memberIdOn(host)));
   if (own !== undefined) return mayRejoin(host, data, own, hosts);
   if (quorums.length > 0 || isOutdated(data, hosts)) return false;
-  return hosts.every((other) => !hasOtherLog(host, data, other) && mayStartBeside(host, data, other));
+  const relevant = hosts.filter((other) => isRestored || !isBystander(other, data, hosts));
+  return relevant.every((other) => !hasOtherLog(host, data, other) && mayStartBeside(host, data, other));
+}
+
+/** It had another cluster ID before the repair, has not changed since, and has too few peers to serve. Raft never touches its data. */
+function isBystander({ data: theirs, journal }: HostState, own: Copy, hosts: readonly HostState[]): boolean {
+  if (!theirs?.clusterId || theirs.clusterId === own.clusterId) return false;
+  const ours = hosts.filter(({ data }) => data?.clusterId === own.clusterId);
+  const taken = theirs.members.filter((member) => lists(ours, member));
+  return 2 * taken.length > theirs.members.length && journal?.details?.discards === fingerprintOf(theirs);
 }
 
 function mayRejoin(host: HostState, own: Copy, quorum: Quorum, hosts: readonly HostState[]): boolean {
