@@ -17,6 +17,7 @@ import {
   lists,
   memberIdOn,
   type Quorum,
+  sharesUrl,
   type State,
 } from './state.ts';
 
@@ -74,7 +75,10 @@ function createsNoSecondCluster({ plan, state }: Subject): Refusal | null {
 export function reachableMembers({ hosts, outsiders }: State, omitted: readonly NamedMember[]): Refusal | null {
   const reachable = outsiders.filter((outsider) => {
     const { cluster } = outsider;
-    if (cluster === null || lists(omitted, outsider)) return true;
+    if (cluster === null) return true;
+    // A member that was restored alone, or has started empty, has other IDs but keeps its name.
+    const isRenamed = cluster.members.some((each) => sharesUrl(each, outsider) && each.name !== outsider.name);
+    if (lists(omitted, outsider) && !(isRenamed && outsider.name !== '')) return true;
     return hosts.some((host) => clusterIdOn(host) === cluster.id || lists(cluster.members, host));
   });
   if (reachable.length === 0) return null;
