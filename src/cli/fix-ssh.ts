@@ -15,10 +15,16 @@ import { lists } from '../fix/controller/state.ts';
 import { defragProcedure } from '../fix/defragment.ts';
 import { FixedCluster } from '../fix/fixed-cluster.ts';
 import { demandAccess, demandKnownVersions, refused } from '../fix/procedure.ts';
-import { timeOf } from '../fix/restore.ts';
 import { spaceProcedure } from '../fix/space.ts';
 import { RepairHosts } from '../fix/ssh/hosts.ts';
-import { demandOneEtcd, demandSupported, openSnapshot, replacementOf, supportedAmong } from '../fix/ssh/prepare.ts';
+import {
+  demandOneEtcd,
+  demandSupported,
+  nextRepairId,
+  openSnapshot,
+  replacementOf,
+  supportedAmong,
+} from '../fix/ssh/prepare.ts';
 import { Survey } from '../fix/ssh/survey.ts';
 import { text } from '../troubles/text/fix-ssh.gen.ts';
 import { printVariables, readConnection, readUser } from './connection-options.ts';
@@ -81,7 +87,7 @@ export function fixOverSsh(typed: Typed, options: Options, interrupts: Interrupt
       const invocation = {
         command,
         flags: shellLine(connectionWords(access.command)),
-        id: timeOf(new Date()),
+        id: await nextRepairId(hosts, found),
         confirmed: options.confirmed,
       };
       const obstacles = [...found].flatMap(([host, each]) =>

@@ -42,12 +42,15 @@ async function saveImages(hosts = ['h2', 'h3']) {
   };
 }
 
-function restoreByHand(hosts: readonly string[]) {
+function restoreByHand(hosts: readonly string[], more = '') {
   run(hosts, 'kill');
   const cluster = members.map((host) => `${host}=${url(host, 2380)}`).join();
   for (const host of hosts) {
     const flags = `--data-dir ${data} --name ${host} --initial-advertise-peer-urls ${url(host, 2380)} --initial-cluster ${cluster}`;
-    on(host, `rm -r ${data}; ${etcd37.etcdutl} snapshot restore backup.db ${flags} 2>&1; chown -R guest ${data}`);
+    on(
+      host,
+      `rm -r ${data}; ${etcd37.etcdutl} snapshot restore backup.db ${flags} ${more} 2>&1; chown -R guest ${data}`,
+    );
   }
 }
 
@@ -452,4 +455,35 @@ it('removes its drop-in from a member that was promoted by hand', async () => {
   await vi.waitFor(() => etcdctl('h1', `member promote ${learner.exec(etcdctl('h1', 'member list'))![1]}`), 30_000);
   await done('replace h2');
   expect(on('h2', 'systemctl cat etcd')).not.toContain('--initial-cluster-state');
+});
+
+it('undoes the last restore although the one before it ran on a clock that was ahead', async () => {
+  await done('restore backup.db');
+  for (const host of members) on(host, `mv ${data}/before-* ${data}/before-29990101000000`);
+  etcdctl('h1', 'put key newer');
+  await done('restore backup.db');
+  await done('undo');
+  expect(values()).toBe('newer');
+});
+
+it('restarts the old quorum beside a member that had been restored by hand under another cluster ID', async () => {
+  restoreByHand(['h3'], '--initial-cluster-token other');
+  run(['h3'], 'start');
+  await untilServing(['h1']);
+  etcdctl('h1', 'put key newer');
+  const confirmation = confirmationIn(await refused('restore backup.db'));
+  await expectExit(130, fix(`restore backup.db --yes ${confirmation}`).ctrlCAt(/stopped h1/));
+  expect(await done('undo')).toContain('h3 stays stopped');
+  await untilServing(['h1', 'h2']);
+  expect(values(['h1', 'h2'])).toBe('newer');
+});
+
+it('does not advise stopping an unrelated etcd that has got the address of a lost member', async () => {
+  run(members, 'kill');
+  await install(['h3']);
+  on('h3', `systemctl stop etcd; rm -r ${data}; sed -i 's/h3/other/' /etc/etcd.conf`);
+  run(['h3'], 'start');
+  await untilServing(['h3']);
+  run(['h2'], 'wipe');
+  expect(await refused('restore', ['h1', 'h2'])).toContain('--confirm data-loss');
 });

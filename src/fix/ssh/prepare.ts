@@ -27,11 +27,11 @@ import { lists, sharesUrl, type State } from '../controller/state.ts';
 import type { FixedCluster } from '../fixed-cluster.ts';
 import { blocked, demandAccess, type Procedure, refused } from '../procedure.ts';
 import { findTargets, replaceProcedure } from '../replace.ts';
-import { restorableBackup } from '../restore.ts';
+import { restorableBackup, timeOf } from '../restore.ts';
 import { savedCluster } from '../saved-cluster.ts';
 import { type Installations, plainWord, type RepairHosts } from './hosts.ts';
 import { readSnapshotFile } from './read-copy.ts';
-import { type Installation, walSegmentBytes } from './scripts.ts';
+import { type Installation, printLastId, walSegmentBytes } from './scripts.ts';
 import { peerUrlsOn, type Survey } from './survey.ts';
 
 /** etcd preallocates two WAL segments. */
@@ -65,6 +65,12 @@ export function demandSupported(found: Installations): void {
   const isTwin = (host: Installation): boolean =>
     hosts.some((other) => other !== host && (other.name === host.name || sharesUrl(other, host)));
   if (hosts.some(isTwin)) throw refused(text.restore.twins, text.restore.printRemedy);
+}
+
+/** The order of the IDs tells which restore was the last, and the clock of this machine may be behind that of an earlier one. */
+export async function nextRepairId(hosts: RepairHosts, found: Installations): Promise<string> {
+  const last = await Promise.all(supportedAmong(found).map((each) => hosts.read(each, { id: printLastId })));
+  return String(Math.max(Number(timeOf(new Date())), ...last.map(({ id }) => Number(id) + 1)));
 }
 
 /** Works on a copy, because a backup job may overwrite the file between the plan and the upload. */
