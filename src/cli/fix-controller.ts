@@ -11,18 +11,11 @@ import { reconcile, restartStopped, type World } from '../fix/controller/reconci
 import { planFor, type Request } from '../fix/controller/request.ts';
 import { lists, type State } from '../fix/controller/state.ts';
 import { afterChange, refused, stuck } from '../fix/procedure.ts';
-import type { Installations } from '../fix/ssh/hosts.ts';
+import { demandSupported, type Installations, observableAmong, supportedAmong } from '../fix/ssh/installations.ts';
 import { Observer } from '../fix/ssh/observer.ts';
 import { perform, scriptsOf, type Session } from '../fix/ssh/perform.ts';
-import {
-  checkPeerUrls,
-  checkRestore,
-  demandSupported,
-  differingMembers,
-  observableAmong,
-  type Replacement,
-  supportedAmong,
-} from '../fix/ssh/prepare.ts';
+import { checkPeerUrls, checkRestore, differingMembers } from '../fix/ssh/prepare.ts';
+import type { Replacement } from '../fix/ssh/replacement.ts';
 import { rescuer } from '../fix/ssh/rescue.ts';
 import { withData, writeJournal } from '../fix/ssh/scripts.ts';
 import { text } from '../troubles/text/fix-ssh.gen.ts';

@@ -9,6 +9,7 @@ import { shellLine } from '../base/shell-line.ts';
 import { connectionWords } from '../checks/advice/fix-commands.ts';
 import { memberVersions } from '../checks/newer-version.ts';
 import { describeGap, type HostGap } from '../collect/member-artifacts.ts';
+import type { ClientRoute } from '../collect/sources/cluster.ts';
 import { hostNamesIn, routeOverSsh, withSites } from '../collect/sources/ssh.ts';
 import type { Request } from '../fix/controller/request.ts';
 import { lists } from '../fix/controller/state.ts';
@@ -17,14 +18,9 @@ import { FixedCluster } from '../fix/fixed-cluster.ts';
 import { demandAccess, demandKnownVersions, refused } from '../fix/procedure.ts';
 import { spaceProcedure } from '../fix/space.ts';
 import { RepairHosts } from '../fix/ssh/hosts.ts';
-import {
-  demandOneEtcd,
-  demandSupported,
-  nextRepairId,
-  openSnapshot,
-  replacementOf,
-  supportedAmong,
-} from '../fix/ssh/prepare.ts';
+import { demandOneEtcd, demandSupported, findInstallations, supportedAmong } from '../fix/ssh/installations.ts';
+import { nextRepairId, openSnapshot } from '../fix/ssh/prepare.ts';
+import { replacementOf } from '../fix/ssh/replacement.ts';
 import { Survey } from '../fix/ssh/survey.ts';
 import { text } from '../troubles/text/fix-ssh.gen.ts';
 import { printVariables, readConnection, readUser } from './connection-options.ts';
@@ -40,7 +36,7 @@ type Options = Omit<Settings, 'cluster'> & { readonly peerUrls: readonly string[
 /** Returns the exit code. */
 export function fixOverSsh(typed: Typed, options: Options, interrupts: Interrupts): Promise<number> {
   const { flags, positional } = typed;
-  const [kind, ...subjects] = positional;
+  const [kind] = positional;
   printVariables(flags);
   const etcdPort = flags.text('etcd-port');
   const access = {
@@ -60,55 +56,72 @@ export function fixOverSsh(typed: Typed, options: Options, interrupts: Interrupt
       await hosts.lock();
       const route = await routeOverSsh(sites, access, given);
       const settings = { ...options, cluster: new FixedCluster(route), hosts };
-      if (kind === 'space' || kind === 'defrag') {
-        const evidence = await settings.cluster.look();
-        demandKnownVersions(memberVersions(evidence));
-        demandAccess(evidence);
-        return offer(
-          (kind === 'space' ? spaceProcedure : defragProcedure)(evidence),
-          evidence,
-          settings,
-          flags,
-          interrupts,
-        );
-      }
-
-      demandOneEtcd(sites, kind === 'replace');
-      const evidence = kind === 'replace' ? await settings.cluster.lookIfReachable() : null;
-      if (evidence !== null) demandKnownVersions(memberVersions(evidence));
-      const found = await hosts.installations();
-      const replacement =
-        kind === 'replace' ? replacementOf({ ...options, wanted: subjects }, evidence, hosts, found) : null;
-      if (kind === 'restore' || (kind === 'undo' && supportedAmong(found).length === 0)) demandSupported(found);
-
-      const [from, command] = [flags.text('from'), commandOf(typed)];
-      const directory = scratchDirectory(command);
-      const snapshot = kind === 'restore' && subjects.length > 0 ? await openSnapshot(subjects[0]!, directory) : null;
-      const invocation = {
-        command,
-        flags: shellLine(connectionWords(access.command)),
-        id: await nextRepairId(hosts, found),
-        confirmed: options.confirmed,
-      };
-      const obstacles = [...found].flatMap(([host, each]) =>
-        'reason' in each && !(replacement && each.readable) ? { ...each, host } : [],
+      if (kind !== 'space' && kind !== 'defrag')
+        return fixOnHosts(typed, settings, { gaps, route, command: access.command }, interrupts);
+      const evidence = await settings.cluster.look();
+      demandKnownVersions(memberVersions(evidence));
+      demandAccess(evidence);
+      return offer(
+        (kind === 'space' ? spaceProcedure : defragProcedure)(evidence),
+        evidence,
+        settings,
+        flags,
+        interrupts,
       );
-      for (const obstacle of replacement?.manual ? [] : obstacles) printLine(text.unexamined(obstacle));
-      const unseen = [...gaps, ...obstacles].map(({ host }) => host);
-      const request: Request = replacement
-        ? { ...invocation, ...replacement, kind: 'replace' }
-        : { ...invocation, snapshot, from, unseen, kind: kind === 'undo' ? 'undo' : 'restore' };
-      // The members of another cluster's snapshot are none of our business.
-      const isOwn = snapshot?.members.some((member) => lists(supportedAmong(found), member));
-      const members = (isOwn ? snapshot : evidence)?.members ?? [];
-      const survey = new Survey(sites, route);
-      const context = { ...settings, found, replacement, survey, directory, members, flags, interrupts };
-      if (!replacement?.manual) return runController(request, context);
-      const recheck = replacement.targets.length > 0 ? invariantCheck(request, context) : undefined;
-      await recheck?.();
-      return offer(await replacement.manual(), evidence!, { ...settings, recheck }, flags, interrupts);
     },
   );
+}
+
+interface Connection {
+  readonly gaps: readonly HostGap[];
+  readonly route: ClientRoute;
+  /** Repeats the connection flags. */
+  readonly command: readonly string[];
+}
+
+/** `replace`, `restore` and `undo`. */
+async function fixOnHosts(
+  typed: Typed,
+  settings: Settings & Options & { readonly hosts: RepairHosts },
+  connection: Connection,
+  interrupts: Interrupts,
+): Promise<number> {
+  const [{ flags }, [kind, ...subjects]] = [typed, typed.positional];
+  const [{ hosts }, { gaps, route }] = [settings, connection];
+  demandOneEtcd(hosts.sites, kind === 'replace');
+  const evidence = kind === 'replace' ? await settings.cluster.lookIfReachable() : null;
+  if (evidence !== null) demandKnownVersions(memberVersions(evidence));
+  const found = await findInstallations(hosts);
+  const replacement =
+    kind === 'replace' ? replacementOf({ ...settings, wanted: subjects }, evidence, hosts, found) : null;
+  if (kind === 'restore' || (kind === 'undo' && supportedAmong(found).length === 0)) demandSupported(found);
+
+  const [from, command] = [flags.text('from'), commandOf(typed)];
+  const directory = scratchDirectory(command);
+  const snapshot = kind === 'restore' && subjects.length > 0 ? await openSnapshot(subjects[0]!, directory) : null;
+  const invocation = {
+    command,
+    flags: shellLine(connectionWords(connection.command)),
+    id: await nextRepairId(hosts, found),
+    confirmed: settings.confirmed,
+  };
+  const obstacles = [...found].flatMap(([host, each]) =>
+    'reason' in each && !(replacement && each.readable) ? { ...each, host } : [],
+  );
+  for (const obstacle of replacement?.manual ? [] : obstacles) printLine(text.unexamined(obstacle));
+  const unseen = [...gaps, ...obstacles].map(({ host }) => host);
+  const request: Request = replacement
+    ? { ...invocation, ...replacement, kind: 'replace' }
+    : { ...invocation, snapshot, from, unseen, kind: kind === 'undo' ? 'undo' : 'restore' };
+  // The members of another cluster's snapshot are none of our business.
+  const isOwn = snapshot?.members.some((member) => lists(supportedAmong(found), member));
+  const members = (isOwn ? snapshot : evidence)?.members ?? [];
+  const survey = new Survey(hosts.sites, route);
+  const context = { ...settings, found, replacement, survey, directory, members, flags, interrupts };
+  if (!replacement?.manual) return runController(request, context);
+  const recheck = replacement.targets.length > 0 ? invariantCheck(request, context) : undefined;
+  await recheck?.();
+  return offer(await replacement.manual(), evidence!, { ...settings, recheck }, flags, interrupts);
 }
 
 /** Identifies the repair in its journals, whatever the order of the hosts. */

@@ -17,7 +17,7 @@ import type { FixedCluster } from '../fixed-cluster.ts';
 import { rejectionOf } from '../member-steps.ts';
 import { stuck } from '../procedure.ts';
 import { saveCopy, writeAtomically } from '../saved-copy.ts';
-import { plainWord } from './hosts.ts';
+import { plainWord } from './installations.ts';
 import type { Observer, ObserverOptions } from './observer.ts';
 import { type Installation, finishStaging, scriptOf, writeLastMembers } from './scripts.ts';
 

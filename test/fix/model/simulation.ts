@@ -187,7 +187,7 @@ export class Simulation {
     }
   }
 
-  /** The rules of src/fix/replaceable.ts and src/fix/ssh/prepare.ts that the command applies to a plan. */
+  /** The rules of src/fix/replaceable.ts and src/fix/ssh/{prepare,replacement}.ts that the command applies to a plan. */
   #passesCheck(plan: Plan, ssh: readonly Host[]) {
     const needsSpace = plan.kind === 'replace' || (plan.kind === 'restore' && plan.source !== null);
     if (needsSpace && plan.hosts.some((name) => this.model.get(name).isDiskFull)) return false;

@@ -1,0 +1,160 @@
+/** How etcd is installed on each host, or why bench cannot repair it there. */
+import { basename } from 'node:path/posix';
+import { defaultQuotaBytes } from '../../api/quota.ts';
+import { isNode, printDataDirectory } from '../../checks/repairs/distributions/kubeadm.ts';
+import { forcesNewCluster } from '../../checks/repairs/distributions/systemd.ts';
+import { clientPortsOf, configuredMembers, type LocalMember } from '../../collect/local/local-members.ts';
+import { isKnown, isOn, listOf, settingOf, type Settings, valueOf } from '../../collect/settings.ts';
+import { advertisedUrlOf, type Site } from '../../collect/ssh/sites.ts';
+import { runnerOfPath } from '../../logs/runners.ts';
+import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import type { Request } from '../controller/request.ts';
+import { sharesUrl } from '../controller/state.ts';
+import { refused } from '../procedure.ts';
+import type { RepairHosts } from './hosts.ts';
+import { parseMember } from './last-members.ts';
+import {
+  hasNoOtherDatabase,
+  type Installation,
+  isReady,
+  preconditionsOn,
+  seesSameDirectories,
+  withData,
+} from './scripts.ts';
+
+/** These decide which data etcd starts from, and as which member. */
+const identityFlags = ['data-dir', 'wal-dir', 'name', 'initial-advertise-peer-urls'];
+
+/** Names and URLs end up in unit files and manifests, each with quoting rules of its own. */
+export const plainWord = /^[\w.:/@[\]-]+$/;
+
+/** Why bench cannot run the steps on a host. */
+export interface Obstacle {
+  readonly reason: string;
+  /** Set for a fault to correct, as opposed to a setup that needs the manual steps. */
+  readonly remedy?: string;
+  /** Set if its data can be read all the same. */
+  readonly readable?: Installation;
+}
+
+/** By ssh destination. */
+export type Installations = ReadonlyMap<string, Installation | Obstacle>;
+
+export async function findInstallations(hosts: RepairHosts): Promise<Installations> {
+  return new Map(
+    await Promise.all(hosts.sites.map(async (site) => [site.name, await installationOn(hosts, site)] as const)),
+  );
+}
+
+async function installationOn(
+  hosts: RepairHosts,
+  { name: host, etcds: [etcd] }: Site,
+): Promise<Installation | Obstacle> {
+  const { settings, launch, pid } = etcd;
+  const cgroup = pid === null ? '' : await etcd.host.read(`/proc/${pid}/cgroup`);
+  const unit = launch.file.endsWith('.service')
+    ? basename(launch.file)
+    : /\/system\.slice\/(?:.*\/)?([\w@.-]+\.service)$/m.exec(cgroup)?.[1];
+  const [name, peerUrls] = [valueOf(settings, 'name'), listOf(settings, 'initial-advertise-peer-urls')];
+  const ofKubeadm = await hosts.attempt(host, [isNode(name), printDataDirectory]);
+  const dataDirectory = ofKubeadm.isDone ? ofKubeadm.output : valueOf(settings, 'data-dir');
+  const runner = runnerOfPath(['data-dir', 'cert-file'].map((flag) => valueOf(settings, flag)).join()) ?? 'kubeadm';
+  if (!ofKubeadm.isDone && unit === undefined) return { reason: text.unsupported.unknown({ host }) };
+  if (runner !== 'kubeadm' && runner !== 'static-pod') return { reason: text.unsupported.vendor({ host, runner }) };
+  const walDirectory = valueOf(settings, 'wal-dir');
+  const service = ofKubeadm.isDone ? null : { unit: unit!, configFile: launch.configFile?.file ?? null };
+  const isPlain = [name, ...peerUrls, service?.unit ?? name].every((word) => plainWord.test(word));
+  const isAbsolute = [dataDirectory, walDirectory || '/'].every((path) => path.startsWith('/'));
+  if (!isPlain || !isAbsolute) return { reason: text.unsupported.unclear({ host }) };
+  const entries = settingOf(settings, 'initial-cluster') === null ? [] : listOf(settings, 'initial-cluster');
+  const initialCluster = entries.map(parseMember);
+  const configured = pid === null ? [] : await configuredMembers(etcd.host);
+  const file = service?.unit ?? 'etcd.yaml';
+  const { settings: next } = configured.find((each) => basename(each.launch.file) === file) ?? etcd;
+  const installation = {
+    host,
+    name,
+    peerUrls,
+    initialCluster,
+    dataDirectory,
+    walDirectory,
+    service,
+    pid,
+    servesV2: isOn(settings, 'enable-v2'),
+    quotaBytes: quotaIn(next),
+  };
+  const ready = await hosts.attempt(host, withData(installation, isReady(installation)));
+  if (!ready.isDone) return { reason: text.unsupported.precondition({ host, ...ready }), remedy: text.faultRemedy };
+  return (
+    (await pendingChangeOn(hosts, etcd, next, installation)) ?? (await misfitOn(hosts, installation)) ?? installation
+  );
+}
+
+/** Null if the scripts of the steps fit this host. */
+async function misfitOn(hosts: RepairHosts, installation: Installation): Promise<Obstacle | null> {
+  const { host, walDirectory } = installation;
+  const { isDone, output } = await hosts.attempt(host, withData(installation, preconditionsOn(installation)));
+  if (isDone && walDirectory === '') return null;
+  const reason = walDirectory
+    ? text.unsupported.walDirectory({ host })
+    : text.unsupported.precondition({ host, output });
+  const same = await hosts.attempt(host, withData(installation, seesSameDirectories(installation)));
+  return same.isDone ? { reason, readable: installation } : { reason };
+}
+
+/** A repair goes by the running process, but restarts etcd from files that the operator may have edited since. */
+async function pendingChangeOn(
+  hosts: RepairHosts,
+  etcd: LocalMember,
+  next: Settings,
+  installation: Installation,
+): Promise<Obstacle | null> {
+  const { host, service } = installation;
+  if (isOn(next, 'force-new-cluster') || (service && (await hosts.attempt(host, [forcesNewCluster(service)])).isDone))
+    return { reason: text.pending.forced(installation), remedy: text.pending.forcedRemedy };
+  const flag = identityFlags.find(
+    (name) => isKnown(next, name) && valueOf(next, name) !== valueOf(etcd.settings, name),
+  );
+  if (flag !== undefined) {
+    const remedy = flag === 'initial-advertise-peer-urls' ? text.pending.apply : text.pending.revert;
+    return { reason: text.pending.flag({ ...installation, flag }), remedy };
+  }
+  if (etcd.database === null) return null;
+  const { isDone } = await hosts.attempt(host, withData(installation, [hasNoOtherDatabase(etcd.database)]));
+  return isDone ? null : { reason: text.pending.database(installation), remedy: text.pending.revert };
+}
+
+function quotaIn(settings: Settings): number {
+  const bytes = isKnown(settings, 'quota-backend-bytes') ? Number(valueOf(settings, 'quota-backend-bytes')) : -1;
+  return bytes >= 0 ? bytes || defaultQuotaBytes : Infinity;
+}
+
+export function supportedAmong(found: Installations): readonly Installation[] {
+  return [...found.values()].filter((each) => 'host' in each).sort((a, b) => a.name.localeCompare(b.name));
+}
+
+/** A replacement changes only its targets, so it also observes the hosts that would need the manual steps. */
+export function observableAmong(found: Installations, kind: Request['kind']): readonly Installation[] {
+  if (kind !== 'replace') return supportedAmong(found);
+  return [...found.values()].flatMap((each) => ('host' in each ? each : (each.readable ?? [])));
+}
+
+/** Which of them a check finds first depends on which is running. A replacement can also tell them apart by the member's name. */
+export function demandOneEtcd(sites: readonly Site[], goesByName: boolean): void {
+  for (const { name: host, etcds } of sites) {
+    const members = etcds.filter((etcd) => advertisedUrlOf(etcd) !== null);
+    const names = new Set(members.map(({ settings }) => valueOf(settings, 'name')));
+    if (members.length <= (goesByName ? names.size : 1)) continue;
+    const ports = members.map(({ settings }) => clientPortsOf(settings)[0]!);
+    throw refused(text.severalEtcds({ host, ports }), text.severalEtcdsRemedy);
+  }
+}
+
+export function demandSupported(found: Installations): void {
+  const obstacle = [...found.values()].find((each) => 'reason' in each);
+  if (obstacle !== undefined) throw refused(obstacle.reason, obstacle.remedy ?? text.restore.printRemedy);
+  const hosts = supportedAmong(found);
+  const isTwin = (host: Installation): boolean =>
+    hosts.some((other) => other !== host && (other.name === host.name || sharesUrl(other, host)));
+  if (hosts.some(isTwin)) throw refused(text.restore.twins, text.restore.printRemedy);
+}

@@ -1,0 +1,129 @@
+/** From the arguments of `bench fix replace --ssh` to a request of the controller, or to the manual steps. */
+import { maxOf } from '../../base/extremes.ts';
+import { isOnlyEndpoint } from '../../checks/advice/fix-commands.ts';
+import { isVendor } from '../../checks/repairs/distribution.ts';
+import { clusterList } from '../../checks/repairs/initial-cluster.ts';
+import { blockerOf, forgetsPromotion, mayHaveOnlyCopy } from '../../checks/repairs/preconditions.ts';
+import { whoRuns } from '../../checks/repairs/who-runs-it.ts';
+import { compareData, isCorrupt } from '../../checks/view/data-comparison.ts';
+import { isOutOfSpace } from '../../checks/view/quota.ts';
+import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
+import { hasMajority } from '../../collect/member-state.ts';
+import type { Site } from '../../collect/ssh/sites.ts';
+import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { text as repairs } from '../../troubles/text/repairs.gen.ts';
+import type { ReplaceRequest } from '../controller/replace.ts';
+import { lists } from '../controller/state.ts';
+import { blocked, demandAccess, type Procedure, refused } from '../procedure.ts';
+import { findTargets, replaceProcedure } from '../replace.ts';
+import type { RepairHosts } from './hosts.ts';
+import { type Installations, observableAmong, plainWord } from './installations.ts';
+import { demandSpace } from './prepare.ts';
+import { hasFragileFiles, type Installation, walSegmentBytes } from './scripts.ts';
+import { peerUrlsOn } from './survey.ts';
+
+export interface Replacement extends Pick<ReplaceRequest, 'targets' | 'disarms'> {
+  /** The IDs of the members whose hash differs from that of a majority that has all their keys. */
+  readonly inconsistent: readonly string[];
+  /** Set if the user has to run the steps. `targets` then has only the members whose data can be read. */
+  readonly manual: (() => Promise<Procedure>) | null;
+  /** Applies the rules of a replacement without ssh, which compare the hashes of running members. Returns notes for the plan. */
+  check(): Promise<readonly string[]>;
+}
+
+/** Without a quorum there are no targets, and the controller refuses. */
+export function replacementOf(
+  { wanted, peerUrls }: { readonly wanted: readonly string[]; readonly peerUrls: readonly string[] },
+  evidence: ClusterEvidence | null,
+  hosts: RepairHosts,
+  found: Installations,
+): Replacement {
+  if (evidence === null || !hasMajority(evidence)) {
+    const check = (): never => {
+      throw refused(text.replace.noQuorum, text.planAgain);
+    };
+    return { targets: [], inconsistent: [], manual: null, disarms: false, check };
+  }
+  demandAccess(evidence);
+  const runner = whoRuns(evidence);
+  let reason = runner.every(isVendor) ? text.unsupported.vendor({ host: hosts.sites, runner }) : null;
+  const observable = observableAmong(found, 'replace');
+  // A member that has been removed is known only to its host.
+  const words = wanted.map((word) => {
+    const host = observable.find(({ name }) => name === word);
+    const isListed = evidence.members.some(({ name }) => name === word);
+    return host && !isListed && peerUrls.length === 0 ? clusterList([host], host) : word;
+  });
+  const isPlain = evidence.members
+    .flatMap((each) => [each.name, ...each.peerUrls])
+    .every((word) => plainWord.test(word));
+  const targets: (Installation & ReplaceRequest['targets'][number])[] = [];
+  const members = findTargets(evidence, words, peerUrls);
+  for (const [i, member] of reason === null ? members.entries() : []) {
+    const site = hosts.sites.find((each) => peerUrlsOn(each).join() === member.peerUrls.join());
+    // The manual steps would begin by removing it.
+    if (site === undefined && statusOf(member) !== null)
+      throw refused(text.unsupported.notNamed({ member }), text.replace.notNamedRemedy);
+    const setup = site && isPlain ? found.get(site.name)! : { reason: text.unsupported.notNamed({ member }) };
+    if ('remedy' in setup) throw refused(setup.reason, setup.remedy);
+    if ('reason' in setup) reason ??= setup.reason;
+    const host = observable.find((each) => each.host === site?.name);
+    if (host === undefined) continue;
+    const listed = evidence.members.find(({ id }) => id === member.id);
+    if (listed && isOnlyEndpoint(evidence, listed))
+      throw refused(text.replace.onlyHost({ member }), text.replace.onlyHostRemedy);
+    targets.push({
+      ...host,
+      formerId: member.id || null,
+      suspicion: listed && mayHaveOnlyCopy(evidence, listed) ? text.replace.suspicion({ member }) : null,
+      mayBeNew: peerUrls.length > 0 || wanted[i]!.includes('='),
+    });
+  }
+  const { agreeing, odd } = compareData(evidence);
+  const manual = async (): Promise<Procedure> => {
+    await demandSoundPeers(hosts, members);
+    await demandCapacity(hosts, targets, evidence);
+    const procedure = replaceProcedure(evidence, words, peerUrls);
+    const unread = members.filter((member) => statusOf(member) === null && !lists(targets, member));
+    return { ...procedure, notes: [text.manual({ reason: reason!, unread }), ...procedure.notes] };
+  };
+  return {
+    targets,
+    manual: reason === null ? null : manual,
+    inconsistent: odd.map(({ id }) => id),
+    disarms: isCorrupt(evidence) && agreeing.length > 0 && odd.every((member) => lists(targets, member)),
+    check: async () => {
+      const { steps } = replaceProcedure(evidence, words, peerUrls);
+      const blocker = blockerOf(evidence, steps);
+      if (blocker !== null) throw blocked(blocker);
+      await demandCapacity(hosts, targets, evidence);
+      return forgetsPromotion(evidence, steps) ? [`${repairs.hint.forgetsPromotion}.`] : [];
+    },
+  };
+}
+
+async function demandCapacity(
+  hosts: RepairHosts,
+  targets: readonly Installation[],
+  evidence: ClusterEvidence,
+): Promise<void> {
+  const databaseBytes = maxOf(evidence.members.map((each) => statusOf(each)?.dbSizeBytes ?? 0));
+  // With less than a segment left, the new member would not be promoted.
+  await demandSpace(hosts, targets, databaseBytes + walSegmentBytes);
+  // Even a learner raises the NOSPACE alarm, which stops the writes of the whole cluster.
+  const small = targets.find(({ quotaBytes }) => quotaBytes <= databaseBytes);
+  if (small && !isOutOfSpace(evidence))
+    throw refused(text.smallQuota({ ...small, databaseBytes }), text.smallQuotaRemedy);
+}
+
+/** The controller does not count on a voter that is about to crash, but it cannot observe every host that needs the manual steps. */
+async function demandSoundPeers(hosts: RepairHosts, targets: readonly MemberEvidence[]): Promise<void> {
+  if (targets.every((member) => statusOf(member) === null)) return;
+  const fragile: Site[] = [];
+  for (const site of hosts.sites) {
+    const [{ pid }, isTarget] = [site.etcds[0], lists(targets, { name: site.name, peerUrls: peerUrlsOn(site) })];
+    if (!isTarget && pid !== null && (await hosts.attempt(site.name, [hasFragileFiles(pid)])).isDone)
+      fragile.push(site);
+  }
+  if (fragile.length > 0) throw refused(text.replace.fragile({ fragile }), text.replace.fragileRemedy);
+}
