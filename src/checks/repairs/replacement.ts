@@ -65,7 +65,12 @@ function ownReplacement(
 ): readonly RepairStep[] {
   // Partitioned members first: the quorum needs the others until these are back.
   const votes = ({ id }: MemberEvidence): number => Number(connectedVoters(evidence).some((each) => each.id === id));
-  const running = members.filter((member) => isRunning(evidence, member)).sort((a, b) => votes(a) - votes(b));
+  // A new member gets the database of the leader, so those with other data go first, and none of them may lead meanwhile.
+  const agrees = ({ id }: MemberEvidence): number => Number(compareData(evidence).odd.every((each) => each.id !== id));
+  const running = members
+    .filter((member) => isRunning(evidence, member))
+    .sort((a, b) => votes(a) - votes(b) || agrees(a) - agrees(b));
+  const oddLeader = running.find((each) => each.id === quorumStateOf(evidence).leader?.id && !agrees(each));
   const down = members.filter((member) => !added.includes(member) && !running.includes(member));
   const staying = [
     ...evidence.members.filter(({ id }) => members.every((member) => member.id !== id)),
@@ -85,6 +90,7 @@ function ownReplacement(
   // The alarm can be disarmed as soon as the last member with other data has been removed.
   const disarm = disarmSteps(evidence, members);
   return [
+    ...(oddLeader ? stepsBeforeRemoval(evidence, oddLeader, members) : []),
     ...ofDown.flatMap(({ preserve }) => preserve),
     ...removals,
     ...(running.length === 0 ? disarm : []),
@@ -98,7 +104,7 @@ function ownReplacement(
       const { preserve, remove, rejoin } = partsOf(member, down);
       const isLast = member === running.at(-1);
       return [
-        ...stepsBeforeRemoval(evidence, member, members),
+        ...(member === oddLeader ? [] : stepsBeforeRemoval(evidence, member, members)),
         ...preserve,
         remove,
         ...(isLast ? disarm : []),
@@ -185,7 +191,7 @@ function stepsBeforeRemoval(
   const others = answering({ members: connectedVoters(evidence) }).filter(({ id }) => id !== member.id);
   const staying = others.filter(({ id }) => leaving.every((each) => each.id !== id));
   const { agreeing } = compareData(evidence);
-  const successor = staying.find((each) => agreeing.includes(each)) ?? staying[0] ?? others[0];
+  const successor = [...staying, ...others].find((each) => agreeing.includes(each)) ?? staying[0] ?? others[0];
   return [
     ...(member.status.value === null || member.isLearner ? [] : [{ do: 'save', member } as const]),
     ...(leader?.id === member.id && successor !== undefined

@@ -1,7 +1,7 @@
 /** The steps that a plan takes if nothing else changes. They are only shown. */
 import { quorumFor } from './invariants.ts';
 import type { Plan, ReplacePlan, Step } from './plan.ts';
-import { removalOf, unreplaced } from './replace.ts';
+import { firstToLeave, removalOf, unreplaced } from './replace.ts';
 import { stepsOfRestore } from './restore.ts';
 import { entryOf, type HostState, isVoting, type State } from './state.ts';
 import { stepsOfAbandonment } from './undo.ts';
@@ -14,12 +14,12 @@ export function outlineOf(plan: Plan, state: State): readonly Step[] {
 function stepsOfReplacement(plan: ReplacePlan, state: State): readonly Step[] {
   const [quorum, pending] = [quorumFor(plan, state)!, unreplaced(plan, state, [])];
   const targets = state.hosts.filter(({ host }) => plan.hosts.includes(host));
-  const voting = targets.filter((host) => isVoting(host, quorum));
-  const down = targets.filter((host) => !voting.includes(host));
-  const lastToLeave = [...down, ...voting].findLast((host) => pending.includes(host));
+  const faulty = firstToLeave(targets, quorum);
+  const sound = targets.filter((host) => !faulty.includes(host));
+  const lastToLeave = [...faulty, ...sound].findLast((host) => pending.includes(host));
 
   const leave = (host: HostState): readonly Step[] => [
-    ...when(pending.includes(host) && (host.isUnlinked || voting.includes(host)), host, 'save'),
+    ...when(pending.includes(host) && (host.isUnlinked || isVoting(host, quorum)), host, 'save'),
     ...when(quorum.leaderId === plan.formerIds.get(host.host), host, 'move-leader'),
     ...when(pending.includes(host), host, 'stop'),
     ...(plan.formerIds.has(host.host) ? [removalOf(host, plan, quorum)] : []),
@@ -30,7 +30,11 @@ function stepsOfReplacement(plan: ReplacePlan, state: State): readonly Step[] {
     ...when(pending.includes(host) || host.hasDropIn, host, 'reset-unit'),
     ...when(pending.includes(host) || entryOf(host, quorum)?.isLearner === true, host, 'promote'),
   ];
-  return [...down.flatMap(leave), ...down.flatMap(join), ...voting.flatMap((host) => [...leave(host), ...join(host)])];
+  return [
+    ...faulty.flatMap(leave),
+    ...faulty.flatMap(join),
+    ...sound.flatMap((host) => [...leave(host), ...join(host)]),
+  ];
 }
 
 function when(applies: boolean, host: HostState, ...kinds: readonly Step['do'][]): readonly Step[] {

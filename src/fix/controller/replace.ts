@@ -123,9 +123,8 @@ export function nextOfReplacement(plan: ReplacePlan, state: State, done: readonl
   if (quorum === undefined) return noQuorum(plan, state);
   const targets = state.hosts.filter(({ host }) => plan.hosts.includes(host));
   const listed = targets.filter(({ host }) => quorum.members.some(({ id }) => id === plan.formerIds.get(host)));
-  // Before 3.5.30 and 3.6.11, etcd adds no member while a voter is down. Members that serve leave last, and one at a time.
-  const down = listed.find((host) => !isVoting(host, quorum));
-  if (down !== undefined) return nextToLeave(down, plan, quorum, done);
+  const [faulty] = firstToLeave(listed, quorum);
+  if (faulty !== undefined) return nextToLeave(faulty, plan, quorum, done);
   if (listed.length === 0 && plan.disarms && !hasRun(done, 'disarm', targets[0]!))
     return { do: 'disarm', hosts: [targets[0]!] };
   const pending = unreplaced(plan, state, done);
@@ -140,6 +139,15 @@ export function nextOfReplacement(plan: ReplacePlan, state: State, done: readonl
     do: 'finish',
     hosts: state.hosts.filter((host) => targets.includes(host) || host.journal?.command === plan.command),
   };
+}
+
+/**
+ * These leave before any member joins. Before 3.5.30 and 3.6.11, etcd adds no member while a voter is down. A voter with other data
+ * may be the leader, from which a new member gets its database. The others leave last, and one at a time.
+ */
+export function firstToLeave(targets: readonly HostState[], quorum: Quorum): readonly HostState[] {
+  const down = targets.filter((host) => !isVoting(host, quorum));
+  return [...down, ...targets.filter((host) => host.mayDiffer && !down.includes(host))];
 }
 
 /** The stop comes before the removal, because only a stop can be taken back. */

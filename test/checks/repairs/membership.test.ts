@@ -7,6 +7,7 @@ import { blockerOf, isPromotable, spareVoter, unmetPreconditions } from '../../.
 import { printSteps } from '../../../src/checks/repairs/print-steps.ts';
 import { planReplacement } from '../../../src/checks/repairs/replacement.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../../src/collect/cluster-evidence.ts';
+import { found } from '../../../src/collect/seen.ts';
 import { removeMember } from '../../../src/fix/member-steps.ts';
 import type { StepContext } from '../../../src/fix/procedure.ts';
 import { replaceProcedure } from '../../../src/fix/replace.ts';
@@ -47,6 +48,19 @@ describe.each([
     expect(blockerOf(evidence, steps)).toBeNull();
   });
 });
+
+it.for(['down', 'up'] as const)(
+  'takes the leadership from a member with other data before one that is %s joins',
+  (b) => {
+    const { keySets: _, ...cluster } = clusterOf({ e: 'up', a: 'up', b, c: 'up', d: 'up' });
+    const evidence = changed(cluster, 'e', ({ hash }) => ({ hash: found({ ...hash.value!, hash: 1 }) }));
+    const kinds = planReplacement(
+      evidence,
+      evidence.members.filter(({ name }) => 'be'.includes(name)).toReversed(),
+    ).flatMap((step) => (step.do === 'move-leader' || step.do === 'add' ? step.do : []));
+    expect(kinds).toEqual(['move-leader', 'add', 'add']);
+  },
+);
 
 it('does not retry a removal once another member is partitioned', async () => {
   const looks = [withThird('up'), withThird('cutOff')];
