@@ -150,15 +150,15 @@ function show(plan: Plan, notes: readonly string[], state: State, session: Sessi
   for (const note of [...plan.risks.map(text.confirmed), ...plan.notes, ...notes]) print('', note);
 }
 
-function titleOf({ do: kind, hosts, member = '' }: Step, { id }: Plan, { installations }: Session): string {
+function titleOf({ do: kind, hosts, member = '' }: Step, plan: Plan, { installations }: Session): string {
   const { service, dataDirectory } = installations.find(({ host }) => host === hosts[0]!.host)!;
   const facts = {
     hosts,
     member,
-    id,
+    id: plan.id,
     dataDirectory,
     isKubeadm: service === null,
-    restarts: Boolean(service?.configFile),
+    restarts: plan.kind === 'replace' && Boolean(service?.configFile),
   };
   return text.step[kind](facts);
 }

@@ -54,6 +54,12 @@ function restoreByHand(hosts: readonly string[], more = '') {
   }
 }
 
+async function corrupt(host: string, script: string) {
+  on(host, `systemctl stop etcd; LC_ALL=C sed -i '${script}' ${data}/member/snap/db`);
+  run([host], 'start');
+  await untilServing();
+}
+
 beforeEach(async () => {
   await install();
   heartbeats('h1');
@@ -135,11 +141,6 @@ it('tells keys that a reverted quorum never had from keys that it has deleted', 
 });
 
 it('replaces a serving member with one corrupt value, but asks if most of its values differ', async () => {
-  const corrupt = async (host: string, script: string) => {
-    on(host, `systemctl stop etcd; LC_ALL=C sed -i '${script}' ${data}/member/snap/db`);
-    run([host], 'start');
-    await untilServing();
-  };
   for (const key of 'cdefg') etcdctl('h1', `put ${key} original`);
   await corrupt('h1', 's/saved/SAVED/g');
   expect(await refused('restore backup.db')).toContain('repair the cluster without a restore');
@@ -149,6 +150,22 @@ it('replaces a serving member with one corrupt value, but asks if most of its va
   expect(refusal).toContain('h1 may have writes that the running cluster lacks (5 keys');
   await done(`replace h1 ${confirmationIn(refusal)}`);
   expect(etcdctl('h1', 'get c --print-value-only')).toBe('original');
+});
+
+it('lets no member join while a leader with a corrupt value could send it a snapshot', async () => {
+  await done('restore backup.db'); // so that a new member needs a snapshot
+  await corrupt('h3', 's/saved/SAVED/g');
+  const id = /^(\w+), started, h3,/m.exec(etcdctl('h1', 'member list'))![1];
+  on('laptop', `${etcd37.etcdctl} --endpoints ${members.map((host) => url(host, 2379)).join()} move-leader ${id}`);
+  expect(await done('replace h2 h3')).toMatch(/Remove h3.*Add h3.*Stop etcd on h2.*removed h3.*stopped h2/);
+  expect(values()).toBe('saved');
+});
+
+it('undoes a restore from the copies that agree, not from the one with a corrupt value', async () => {
+  await corrupt('h1', 's/saved/SAVED/g');
+  await done(`restore backup.db ${confirmationIn(await refused('restore backup.db'))}`);
+  await done('undo');
+  expect(values()).toBe('saved');
 });
 
 it('asks before it drops the keys of the v2 API', async () => {
@@ -247,6 +264,16 @@ it('counts the WAL that began with a restore by etcdutl, although the snapshot h
   expect(await refused('restore backup.db')).toContain('may have writes that backup.db lacks');
 });
 
+it('remembers the revision that it saw during a replacement', async () => {
+  restoreByHand(members, '--bump-revision 5000000000 --mark-compacted');
+  run(members, 'start');
+  await untilServing();
+  await done('replace h2');
+  run(members, 'kill', 'wipe');
+  await done('restore backup.db');
+  expect(revision()).toBeGreaterThan(6e9);
+});
+
 it('does not lower the revision of a member that was restored alone', async () => {
   run(['h2', 'h3'], 'kill');
   await done('restore --confirm data-loss', ['h1']);
@@ -320,7 +347,20 @@ it('asks before emptied members join a reinstalled host that their configuration
 
 it('does not stop a healthy member while the disk of another is full', async () => {
   change('h3', `fallocate -l $(($(stat -f -c '%a * %S' ${data}) - 2 ** 25)) /mnt/a/filler`, 'rm /mnt/a/filler');
-  expect(await refused('replace h2')).toContain('the data volume of h3 is full');
+  expect(await refused('replace h2')).toContain('a data volume of h3 is full');
+});
+
+it('also looks at the volume of a separate WAL directory', async () => {
+  on('h3', `systemctl stop etcd; install -d -o guest /mnt/b/etcd; mv ${data}/member/wal /mnt/b/etcd`);
+  on('h3', 'echo "wal-dir: /mnt/b/etcd/wal" >>/etc/etcd.conf');
+  run(['h3'], 'start');
+  await untilServing();
+  change(
+    'h3',
+    `fallocate -l $(($(stat -f -c '%a * %S' /mnt/b) - 2 ** 25)) /mnt/b/filler`,
+    'rm -r /mnt/b/{filler,etcd}',
+  );
+  expect(await refused('replace h2')).toContain('a data volume of h3 is full');
 });
 
 it('adds no member whose quota is below the size of the database', async () => {
@@ -349,7 +389,8 @@ it('compares the data of a member with a separate WAL directory before the manua
   run(['h2'], 'kill');
   await revert();
   expect(await expectExit(0, fix('replace h2', ['h1', 'h3']).ended)).toContain('could not compare the data of h2');
-  confirmationIn(await refused('replace h2'));
+  for (const member of ['h2', `h2=${url('h4', 2380)}`]) confirmationIn(await refused(`replace ${member}`));
+  on('h2', 'rm -r /mnt/b/etcd');
 });
 
 it('does not restore with an outdated peer address from the configuration', async () => {
@@ -449,11 +490,11 @@ it('does not promote a learner whose database has been deleted', async () => {
   expect(stdout).not.toContain('promoted');
 });
 
-it('removes its drop-in from a member that was promoted by hand', async () => {
+it.for(['replace h2', 'undo'])('%s removes the drop-in of a member that was promoted by hand', async (words) => {
   await expectExit(130, fix('replace h2 --yes').ctrlCAt(/started h2/));
   const learner = /^(\w+),.*true$/m;
   await vi.waitFor(() => etcdctl('h1', `member promote ${learner.exec(etcdctl('h1', 'member list'))![1]}`), 30_000);
-  await done('replace h2');
+  await done(words);
   expect(on('h2', 'systemctl cat etcd')).not.toContain('--initial-cluster-state');
 });
 

@@ -20,6 +20,7 @@ reverted: something keeps reverting this repair on {hosts}
 revertedRemedy: pause whatever manages etcd there, and run the same command again
 noSpace: '{dataDirectory} on {host} has {freeBytes} free, but the new data needs {neededBytes} next to the old'
 noSpaceRemedy: enlarge the volume, or remove unrelated files
+unwritableRemedy: free space there, or repair the file system
 smallQuota: the database ({databaseBytes}) exceeds the quota of etcd on {host} ({quotaBytes}), so the cluster would reject all writes
 smallQuotaRemedy: raise --quota-backend-bytes in the configuration there, and run this again
 unexamined: 'warning: {host} is left out: {reason}'
@@ -28,7 +29,8 @@ noLocalSpaceRemedy: set XDG_STATE_HOME to a directory with more free space
 rescued: 'warning: etcd on {hosts} runs on deleted files, and may crash at any moment; its data is saved as {path}'
 strayDatabase: etcd on {host} runs on a database that was moved or deleted, and does not serve a snapshot of it
 strayDatabaseRemedy: if you need that data, copy {path} there now; then stop that etcd, and run this again
-manual: 'You must run the steps marked "By hand" yourself: {reason}.[ bench could not compare the data of {unread} with that of the cluster.]'
+manual: 'You must run the steps marked "By hand" yourself: {reason}.'
+unread: bench could not compare the data of {unread} with that of the cluster. If it may have writes that the cluster lacks, stop here.
 foreign: etcd on {foreign} is not in the same cluster as etcd on {own}
 foreignRemedy: name the hosts of one cluster, such as --ssh {own}
 outdatedUrl: '{member} has the peer URL {listed} in the member list, but {configured} in its configuration'
@@ -64,7 +66,7 @@ unsupported:
   walDirectory: etcd on {host} is started with --wal-dir
   unclear: the name, peer URL or absolute data directory of etcd on {host} could not be determined
   precondition: '{host} does not meet a precondition ({output})'
-  notNamed: no host of --ssh is configured as {member}
+  notNamed: no host of --ssh is configured as {member} with the peer URL {peerUrls}
 
 step:
   save: Save a snapshot of {hosts} in the current directory, and verify it
@@ -122,7 +124,7 @@ replace:
   unlinkedLearnerRemedy: stop etcd there, and run the same command again
   fragile: 'etcd on {fragile} has a full disk or deleted data files, so the quorum cannot count on {fragile|that member|those members}'
   fragileRemedy: repair that first
-  full: the data volume of {full} is full, so the quorum cannot count on {full|that member|those members}
+  full: a data volume of {full} is full or read-only, so the quorum cannot count on {full|that member|those members}
   tooFewRemedy: add members until there are three
   ahead: '{member} serves revision {own}, so its clients would see the revision fall to {revision}'
   aheadRemedy: to keep the revision, restore a snapshot of the other members on all hosts; otherwise stop etcd on {member} and its clients first
@@ -191,7 +193,7 @@ undo:
   leftStopped: '{left} {left|stays|stay} stopped, because a start with the present data is not known to be safe. Afterwards, run "bench fix {next} {flags}".'
   staysRestored: The restored data stays in place. To return to the data from before the restore, run this command again.
   source: the data in before-{id} on {member}
-  note: This undoes the last restore. The data that is in service now stays on disk.
+  note: This undoes the restore of {id}. The data that is in service now stays on disk.
   unseen: '{unseen} could not be examined, so it is unknown what there is to undo'
   mayServeAlone: '{unseen} could not be examined, and may have served without {hosts} since the repair was interrupted'
   mayServeAloneRemedy: make {unseen|that host|those hosts} accessible through --ssh; if nobody has restored {unseen|it|them} or used --force-new-cluster there, add --confirm no-newer-data

@@ -100,7 +100,7 @@ function keepsWorkingQuorum({ step, plan, state, pending }: Subject): Refusal | 
   );
   if (rival) return { reason: text.replace.rival({ member: rival }), remedy: text.replace.rivalRemedy(plan) };
   if (step.do === 'promote' && host.isDiskFull)
-    return { reason: text.replace.full({ full: [host] }), remedy: text.noSpaceRemedy };
+    return { reason: text.replace.full({ full: [host] }), remedy: text.unwritableRemedy };
   if (step.do === 'promote' && host.isUnlinked)
     return { reason: text.replace.unlinked({ unlinked: [host] }), remedy: text.replace.unlinkedLearnerRemedy };
   // The first two only prepare the stop, and a reset may restart the member.
@@ -125,7 +125,7 @@ function keepsWorkingQuorum({ step, plan, state, pending }: Subject): Refusal | 
       reason: text.replace.unlinked({ unlinked }),
       remedy: text.replace.unlinkedRemedy({ ...plan, first: unlinked[0]! }),
     };
-  if (full.length > 0) return { reason: text.replace.full({ full }), remedy: text.noSpaceRemedy };
+  if (full.length > 0) return { reason: text.replace.full({ full }), remedy: text.unwritableRemedy };
   if (unseen.length > 0)
     return {
       reason: text.replace.unseen({ member: host, unseen }),

@@ -19,6 +19,7 @@ import {
 import type { Discard, Refusal, RestorePlan, Risk, Step } from './plan.ts';
 import { intactQuorum, type Source } from './sources.ts';
 import {
+  type Copy,
   type HostState,
   isOnDisk,
   isStartable,
@@ -54,7 +55,9 @@ export function planRestore(
   if (source.isForeign)
     risks.unshift({ word: otherClusterWord, reason: foreign({ source, saved }), remedy: foreignRemedy });
   const highest = maxOf(
-    hosts.flatMap(({ data, lastRestore }) => [data?.revision ?? 0, lastRestore?.revision ?? 0]),
+    hosts.flatMap(({ data, lastRestore, lastMembers }) =>
+      [data, lastRestore, lastMembers].map((each) => each?.revision ?? 0),
+    ),
     source.data.revision,
   );
   return {
@@ -139,8 +142,12 @@ export function resumedRestore(invocation: Invocation, origin: string, { hosts }
   const pending = hosts.filter(({ installedId }) => installedId !== id);
   // The journal of a later repair records what was agreed for that repair.
   const agreedOn = ({ journal }: HostState) => (journal?.details?.id === id ? journal.details.discards : null);
+  // etcd 3.5 leaves an empty database behind when it fails to start on an empty directory.
+  const isEmpty = (data: Copy): boolean => data.log === null && data.keys.size === 0;
   const isUnchanged = (host: HostState): boolean =>
-    host.stagedId === id && host.quorum === null && (host.data === null || agreedOn(host) === fingerprintOf(host.data));
+    host.stagedId === id &&
+    host.quorum === null &&
+    (host.data === null || isEmpty(host.data) || agreedOn(host) === fingerprintOf(host.data));
   const lists = hosts.filter((host) => !pending.includes(host)).map(membersOn);
   const canServe = (host: HostState): boolean =>
     (host.quorum !== null || isStartable(host)) &&

@@ -103,8 +103,15 @@ export function bestOf(holders: readonly Holder[]): Usable | undefined {
   );
 }
 
+/** The complete copy that has the writes of the most others, so that one corrupt value does not win. Among equals, the newest. */
+export function mostAgreedOf(holders: readonly Holder[]): Usable | undefined {
+  const usable = newestFirst(holders);
+  const agreeing = ({ data }: Usable): number => usable.filter((other) => lossOf(other.data, data) === null).length;
+  return usable.toSorted((a, b) => agreeing(b) - agreeing(a))[0];
+}
+
 /** The complete copies, in the order in which Raft would elect them. */
-export function newestFirst(holders: readonly Holder[]): readonly Usable[] {
+function newestFirst(holders: readonly Holder[]): readonly Usable[] {
   return holders.filter(isUsable).sort((a, b) => b.data.term - a.data.term || b.data.index - a.data.index);
 }
 

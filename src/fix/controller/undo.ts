@@ -17,10 +17,11 @@ import {
 } from './plan.ts';
 import { mayRestart } from './restart.ts';
 import { planRestore, resumedRestore } from './restore.ts';
-import { bestOf, newestFirst } from './sources.ts';
+import { bestOf, mostAgreedOf } from './sources.ts';
 import {
   type HostState,
   isSuperseded,
+  isVoting,
   labelOf,
   lists,
   type Member,
@@ -52,7 +53,7 @@ export function planUndo(invocation: UndoRequest, state: State): Plan | Refusal 
     data: host.kept?.id === id ? (host.kept?.data ?? null) : hasOldData(host) ? host.data : null,
   }));
   // Copies that have diverged are already out of service, and stay on disk.
-  const best = bestOf(old) ?? newestFirst(old)[0];
+  const best = bestOf(old) ?? mostAgreedOf(old);
   if (isUnfinished) {
     const hasMovedData =
       id !== undefined && hosts.some((host) => host.journal?.details?.id === id || isSuperseded(host));
@@ -67,7 +68,7 @@ export function planUndo(invocation: UndoRequest, state: State): Plan | Refusal 
   if (id === undefined || isCurrent) return { reason: text.undo.nothing, remedy: text.undo.nothingRemedy(invocation) };
   if (best === undefined) return { reason: text.undo.unusable({ id }), remedy: text.undo.unusableRemedy };
   const name = text.undo.source({ member: best, id });
-  const source = { name, data: best.data, isFile: false, isForeign: false, note: text.undo.note };
+  const source = { name, data: best.data, isFile: false, isForeign: false, note: text.undo.note({ id }) };
   return planRestore(invocation, origin, source, state);
 }
 
@@ -129,6 +130,10 @@ export function stepsOfAbandonment(plan: AbandonPlan, state: State, done: readon
     const learner = plan.isFinal && addedLearner(host, state);
     return learner ? [{ do: 'remove', hosts: [host], memberId: learner.id, member: host.name }] : [];
   });
+  // Somebody has promoted its learner. The drop-in would hide every later edit of the unit.
+  const promoted = hosts.filter((host) => host.hasDropIn && host.quorum !== null && isVoting(host, host.quorum));
+  for (const host of plan.isFinal ? promoted : [])
+    if (!hasRun(done, 'reset-unit', host)) steps.push({ do: 'reset-unit', hosts: [host] });
   const stopped = stoppedByRepair(state).filter((host) => hosts.includes(host) && !hasRun(done, 'restart', host));
   const safe = stopped.filter((host) => mayRestart(host, state));
   if (safe.length > 0) steps.push({ do: 'restart', hosts: safe });

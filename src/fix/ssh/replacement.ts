@@ -13,7 +13,7 @@ import type { Site } from '../../collect/ssh/sites.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { text as repairs } from '../../troubles/text/repairs.gen.ts';
 import type { ReplaceRequest } from '../controller/replace.ts';
-import { lists } from '../controller/state.ts';
+import { lists, sharesUrl } from '../controller/state.ts';
 import { blocked, demandAccess, type Procedure, refused } from '../procedure.ts';
 import { findTargets, replaceProcedure } from '../replace.ts';
 import type { RepairHosts } from './hosts.ts';
@@ -45,51 +45,33 @@ export function replacementOf(
     return { targets: [], inconsistent: [], manual: null, disarms: false, check };
   }
   demandAccess(evidence);
-  const runner = whoRuns(evidence);
-  let reason = runner.every(isVendor) ? text.unsupported.vendor({ host: hosts.sites, runner }) : null;
-  const observable = observableAmong(found, 'replace');
   // A member that has been removed is known only to its host.
   const words = wanted.map((word) => {
-    const host = observable.find(({ name }) => name === word);
+    const host = observableAmong(found, 'replace').find(({ name }) => name === word);
     const isListed = evidence.members.some(({ name }) => name === word);
     return host && !isListed && peerUrls.length === 0 ? clusterList([host], host) : word;
   });
-  const isPlain = evidence.members
-    .flatMap((each) => [each.name, ...each.peerUrls])
-    .every((word) => plainWord.test(word));
-  const targets: (Installation & ReplaceRequest['targets'][number])[] = [];
   const members = findTargets(evidence, words, peerUrls);
-  for (const [i, member] of reason === null ? members.entries() : []) {
-    const site = hosts.sites.find((each) => peerUrlsOn(each).join() === member.peerUrls.join());
-    // The manual steps would begin by removing it.
-    if (site === undefined && statusOf(member) !== null)
-      throw refused(text.unsupported.notNamed({ member }), text.replace.notNamedRemedy);
-    const setup = site && isPlain ? found.get(site.name)! : { reason: text.unsupported.notNamed({ member }) };
-    if ('remedy' in setup) throw refused(setup.reason, setup.remedy);
-    if ('reason' in setup) reason ??= setup.reason;
-    const host = observable.find((each) => each.host === site?.name);
-    if (host === undefined) continue;
-    const listed = evidence.members.find(({ id }) => id === member.id);
-    if (listed && isOnlyEndpoint(evidence, listed))
-      throw refused(text.replace.onlyHost({ member }), text.replace.onlyHostRemedy);
-    targets.push({
-      ...host,
-      formerId: member.id || null,
-      suspicion: listed && mayHaveOnlyCopy(evidence, listed) ? text.replace.suspicion({ member }) : null,
-      mayBeNew: peerUrls.length > 0 || wanted[i]!.includes('='),
-    });
-  }
-  const { agreeing, odd } = compareData(evidence);
+  const runner = whoRuns(evidence);
+  const vendor = runner.every(isVendor) && text.unsupported.vendor({ host: hosts.sites, runner });
+  const places = vendor ? [] : members.map((member) => placeOf(member, evidence, hosts.sites, found));
+  const targets = places.flatMap(({ target }, i) =>
+    target ? { ...target, mayBeNew: peerUrls.length > 0 || wanted[i]!.includes('=') } : [],
+  );
+  const reason = vendor || places.find(({ obstacle }) => obstacle !== null)?.obstacle;
+  const unread = places.flatMap((place) => place.unread ?? []);
+  const notes = unread.length > 0 ? [text.unread({ unread })] : [];
   const manual = async (): Promise<Procedure> => {
     await demandSoundPeers(hosts, members);
-    await demandCapacity(hosts, targets, evidence);
+    const joining = targets.filter((each) => lists(members, each));
+    await demandCapacity(hosts, joining, evidence);
     const procedure = replaceProcedure(evidence, words, peerUrls);
-    const unread = members.filter((member) => statusOf(member) === null && !lists(targets, member));
-    return { ...procedure, notes: [text.manual({ reason: reason!, unread }), ...procedure.notes] };
+    return { ...procedure, notes: [text.manual({ reason: reason! }), ...notes, ...procedure.notes] };
   };
+  const { agreeing, odd } = compareData(evidence);
   return {
     targets,
-    manual: reason === null ? null : manual,
+    manual: reason ? manual : null,
     inconsistent: odd.map(({ id }) => id),
     disarms: isCorrupt(evidence) && agreeing.length > 0 && odd.every((member) => lists(targets, member)),
     check: async () => {
@@ -97,8 +79,48 @@ export function replacementOf(
       const blocker = blockerOf(evidence, steps);
       if (blocker !== null) throw blocked(blocker);
       await demandCapacity(hosts, targets, evidence);
-      return forgetsPromotion(evidence, steps) ? [`${repairs.hint.forgetsPromotion}.`] : [];
+      return forgetsPromotion(evidence, steps) ? [...notes, `${repairs.hint.forgetsPromotion}.`] : notes;
     },
+  };
+}
+
+interface Place {
+  /** Null if none of its hosts can be observed. */
+  readonly target: (Installation & Omit<ReplaceRequest['targets'][number], 'mayBeNew'>) | null;
+  /** Why the user has to run the steps. */
+  readonly obstacle: string | null;
+  /** Set if it is down, and its data cannot be read. */
+  readonly unread: MemberEvidence | null;
+}
+
+/** `member` has the peer URLs that it is to get. */
+function placeOf(
+  member: MemberEvidence,
+  evidence: ClusterEvidence,
+  sites: readonly Site[],
+  found: Installations,
+): Place {
+  const site = sites.find((each) => peerUrlsOn(each).join() === member.peerUrls.join());
+  const notNamed = text.unsupported.notNamed({ ...member, member });
+  // The manual steps would begin by removing it.
+  if (site === undefined && statusOf(member) !== null) throw refused(notNamed, text.replace.notNamedRemedy);
+  const isPlain = evidence.members
+    .flatMap((each) => [each.name, ...each.peerUrls])
+    .every((word) => plainWord.test(word));
+  const setup = site && isPlain ? found.get(site.name)! : { reason: notNamed };
+  if ('remedy' in setup) throw refused(setup.reason, setup.remedy);
+
+  const [listed, observable] = [evidence.members.find(({ id }) => id === member.id), observableAmong(found, 'replace')];
+  const formerHost = listed && observable.find((each) => sharesUrl(each, listed));
+  // If it moves to a host that cannot be observed, the invariants still apply to the one that it leaves.
+  const host = observable.find((each) => each.host === site?.name) ?? formerHost;
+  if (host && listed && isOnlyEndpoint(evidence, listed))
+    throw refused(text.replace.onlyHost({ member }), text.replace.onlyHostRemedy);
+  const suspicion = listed && mayHaveOnlyCopy(evidence, listed) ? text.replace.suspicion({ member }) : null;
+  return {
+    target: host ? { ...host, formerId: member.id || null, suspicion } : null,
+    obstacle: 'reason' in setup ? setup.reason : null,
+    unread: listed?.clientUrls.length && !formerHost && statusOf(listed) === null ? listed : null,
   };
 }
 

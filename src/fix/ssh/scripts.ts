@@ -19,7 +19,7 @@ import { clusterList } from '../../checks/repairs/initial-cluster.ts';
 import type { NamedMember } from '../../checks/repairs/repair.ts';
 import { formatJournal, type Journal, journalPath } from '../../collect/repair-journal.ts';
 import { lastWriteOf } from '../controller/copies.ts';
-import type { RestorePlan, Step } from '../controller/plan.ts';
+import type { Plan, RestorePlan, Step } from '../controller/plan.ts';
 import { labelOf, type PastMembers, sharesUrl } from '../controller/state.ts';
 import { formatLastMembers } from './last-members.ts';
 import { formatRestoreMark } from './restore-mark.ts';
@@ -84,8 +84,12 @@ export function seesSameDirectories({ pid, dataDirectory, walDirectory }: Instal
   return paths.map((path) => shellLine(['test', `/proc/${pid}/root${path}`, '-ef', path]));
 }
 
-function dataFiles({ walDirectory }: Installation): string {
-  return `"$DATA"/member/snap/db ${walDirectory ? shellLine([walDirectory]) : '"$DATA"/member/wal'}/*.wal`;
+function walOf({ walDirectory }: Installation): string {
+  return walDirectory ? shellLine([walDirectory]) : '"$DATA"/member/wal';
+}
+
+function dataFiles(host: Installation): string {
+  return `"$DATA"/member/snap/db ${walOf(host)}/*.wal`;
 }
 
 /** Changes with every write to the data. */
@@ -94,6 +98,12 @@ function printStamp(host: Installation): string {
 }
 
 export const walSegmentBytes = 64_000_000;
+
+/** btrfs reports no inodes at all. After an I/O error, ext4 shows `emergency_ro` or `shutdown`, and still passes `test -w`. */
+function printIfUnwritable(path: string): string {
+  const isFull = `stat -f -c '%a %S %c %d' ${path} | awk '$1 * $2 < ${walSegmentBytes} || $3 && !$4'`;
+  return `${isFull}; findmnt -no OPTIONS -T ${path} | tail -n 1 | grep -E '(^|,)(ro|emergency_ro|shutdown)(,|$)'`;
+}
 
 /** Succeeds if the open database or WAL of this process has been deleted, or is on a full disk. */
 export function hasFragileFiles(pid: number): string {
@@ -119,7 +129,7 @@ export function factsOf(host: Installation): Facts {
     created: `stat -c '%i %w' "$DATA/member"`,
     hasDatabaseAndWal: `ls ${dataFiles(host)} >/dev/null && echo yes`,
     strayDatabase: `test -e "$DATA/member/snap/db" || find /proc/${pid ?? 0}/fd -lname '*/db' -o -lname '*/db (deleted)' | head -n 1`,
-    isDiskFull: `test -e "$DATA" && test $(($(stat -f -c '%a * %S' "$DATA"))) -lt ${walSegmentBytes} && echo yes`,
+    isDiskFull: `for d in "$DATA" "$DATA/member/snap" ${walOf(host)}; do ${printIfUnwritable('"$d"')}; done`,
     isLocked: `test -e "$DATA/member/snap/db" && { flock -n "$DATA/member/snap/db" true; test $? = 1; } && echo yes`,
     isStopped: `${service ? systemd.isStopped(service) : kubeadm.isStopped} >/dev/null && echo yes`,
     hasDropIn: service ? `${systemd.hasDropIn(service)} && echo yes` : ':',
@@ -154,6 +164,7 @@ export function writeLastMembers(members: PastMembers): readonly string[] {
 
 export interface ScriptContext {
   readonly id: string;
+  readonly kind: Plan['kind'];
   /** Of the cluster that a member joins. */
   readonly members: readonly NamedMember[];
   /** Of the data that the decision was based on. */
@@ -181,7 +192,7 @@ export function scriptOf(kind: Step['do'], host: Installation, context: ScriptCo
     case 'join':
       return [...joinWith(host, context), ...start];
     case 'reset-unit':
-      return service ? systemd.forgetJoin(service) : [];
+      return service ? systemd.forgetJoin(service, context.kind === 'replace') : [];
     case 'promote':
       return [supersede];
     case 'stage':

@@ -116,7 +116,12 @@ export function removeDropIn(service: Service, between: readonly string[] = []):
   return [`if ${hasDropIn(service)}; then ${lines.join(' && ')}; fi`];
 }
 
-/** etcd ignores these flags once it has data. With a file it restarts, so that its command line names the operator's file again. */
-export function forgetJoin(service: Service): readonly string[] {
-  return removeDropIn(service, service.configFile === null ? [] : [systemctl(service, 'restart')]);
+/**
+ * etcd ignores these flags once it has data. Its command line names the copy of a configuration file until it restarts, so without
+ * a restart, that copy stays.
+ */
+export function forgetJoin(service: Service, mayRestart: boolean): readonly string[] {
+  if (service.configFile === null) return removeDropIn(service);
+  if (mayRestart) return removeDropIn(service, [systemctl(service, 'restart')]);
+  return [`rm -f ${dropIn(service, 'conf')}`, 'systemctl daemon-reload'];
 }
