@@ -93,7 +93,7 @@ async function fixOnHosts(
   if (evidence !== null) demandKnownVersions(memberVersions(evidence));
   const found = await findInstallations(hosts);
   const replacement =
-    kind === 'replace' ? replacementOf({ ...settings, wanted: subjects }, evidence, hosts, found) : null;
+    kind === 'replace' ? await replacementOf({ ...settings, wanted: subjects }, evidence, hosts, found) : null;
   if (kind === 'restore' || (kind === 'undo' && supportedAmong(found).length === 0)) demandSupported(found);
 
   const [from, command] = [flags.text('from'), commandOf(typed)];

@@ -388,7 +388,9 @@ it('compares the data of a member with a separate WAL directory before the manua
   await sleep(500); // for the commit index to reach the WAL
   run(['h2'], 'kill');
   await revert();
-  expect(await expectExit(0, fix('replace h2', ['h1', 'h3']).ended)).toContain('could not compare the data of h2');
+  expect(await refused('replace h2', ['h1', 'h3'])).toContain('the host of h2 is up but was not examined');
+  const unread = fix('replace h2 --confirm no-newer-data', ['h1', 'h3']);
+  expect(await expectExit(0, unread.ended)).toContain('could not compare the data of h2');
   for (const member of ['h2', `h2=${url('h4', 2380)}`]) confirmationIn(await refused(`replace ${member}`));
   on('h2', 'rm -r /mnt/b/etcd');
 });

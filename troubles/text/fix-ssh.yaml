@@ -104,6 +104,8 @@ replace:
   plan: '{members} will get a fresh copy of the data from the other members.'
   resuming: Finish the replacement of {members}, which already {members|has|have} a fresh copy of the data.
   notNamedRemedy: add its host to --ssh; to run the steps on that host by hand, use --endpoints instead
+  leftOut: the host of {member} is up but was not examined, and may have writes that the cluster lacks
+  leftOutRemedy: make that host accessible through --ssh; if its data is lost or not needed, add --confirm no-newer-data
   onlyHost: --ssh names only the host of {member}, which is about to be removed
   onlyHostRemedy: name the hosts of all members
   suspicion: the running members look like a new cluster that {member} never joined, so {member} may have the only copy of the data

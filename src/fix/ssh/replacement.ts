@@ -20,7 +20,7 @@ import type { RepairHosts } from './hosts.ts';
 import { type Installations, observableAmong, plainWord } from './installations.ts';
 import { demandSpace } from './prepare.ts';
 import { hasFragileFiles, type Installation, walSegmentBytes } from './scripts.ts';
-import { peerUrlsOn } from './survey.ts';
+import { isHostUp, peerUrlsOn } from './survey.ts';
 
 export interface Replacement extends Pick<ReplaceRequest, 'targets' | 'disarms'> {
   /** The IDs of the members whose hash differs from that of a majority that has all their keys. */
@@ -32,12 +32,12 @@ export interface Replacement extends Pick<ReplaceRequest, 'targets' | 'disarms'>
 }
 
 /** Without a quorum there are no targets, and the controller refuses. */
-export function replacementOf(
-  { wanted, peerUrls }: { readonly wanted: readonly string[]; readonly peerUrls: readonly string[] },
+export async function replacementOf(
+  { wanted, peerUrls, confirmed }: Readonly<Record<'wanted' | 'peerUrls' | 'confirmed', readonly string[]>>,
   evidence: ClusterEvidence | null,
   hosts: RepairHosts,
   found: Installations,
-): Replacement {
+): Promise<Replacement> {
   if (evidence === null || !hasMajority(evidence)) {
     const check = (): never => {
       throw refused(text.replace.noQuorum, text.planAgain);
@@ -60,6 +60,7 @@ export function replacementOf(
   );
   const reason = vendor || places.find(({ obstacle }) => obstacle !== null)?.obstacle;
   const unread = places.flatMap((place) => place.unread ?? []);
+  if (!confirmed.includes('no-newer-data')) await demandNamed(unread, hosts.sites);
   const notes = unread.length > 0 ? [text.unread({ unread })] : [];
   const manual = async (): Promise<Procedure> => {
     await demandSoundPeers(hosts, members);
@@ -122,6 +123,15 @@ function placeOf(
     obstacle: 'reason' in setup ? setup.reason : null,
     unread: listed?.clientUrls.length && !formerHost && statusOf(listed) === null ? listed : null,
   };
+}
+
+/** The data on a host that is up could be compared. One that is silent may be lost for good. */
+async function demandNamed(unread: readonly MemberEvidence[], sites: readonly Site[]): Promise<void> {
+  for (const member of unread) {
+    const isNamed = sites.some((site) => sharesUrl(member, { peerUrls: peerUrlsOn(site) }));
+    if (!isNamed && (await isHostUp(member, sites)))
+      throw refused(text.replace.leftOut({ member }), text.replace.leftOutRemedy);
+  }
 }
 
 async function demandCapacity(
