@@ -115,12 +115,13 @@ export class Simulation {
       !confirmed.some((word) => word.startsWith('loss-')) &&
       !ssh.some(({ journal }) => journal?.details?.restore);
     const lineages = [...(isRollback ? serving : []), ...confirmed.flatMap((word) => this.#servingAt.get(word) ?? [])];
+    const taken = ssh.filter((host) => request.kind === 'restore' && host.isReused && model.leaders.includes(host));
     const consent = {
       keys: this.#givenUp,
       lineages,
       outage: request.kind !== 'replace' && serving.length > 0,
       words: confirmed,
-      servingLineages: model.ourLeaders.map(({ disk }) => disk!.lineage),
+      servingLineages: [...model.ourLeaders, ...taken].map(({ disk }) => disk!.lineage),
     };
     const [words, steps] = [request.command.replace('bench fix ', ''), [] as Step[]];
     if (isRefusal(plan)) {
