@@ -12,6 +12,7 @@ import {
   clusterIdOn,
   type Copy,
   type HostState,
+  isStartable,
   isVoting,
   labelOf,
   lists,
@@ -109,13 +110,15 @@ function keepsWorkingQuorum({ step, plan, state, pending }: Subject): Refusal | 
   if (isDoomed) return { reason: text.restore.allUnlinked, remedy: text.restore.allUnlinkedRemedy };
   // A member whose files were deleted crashes at its next WAL purge, which etcd runs every 30 s.
   const unlinked = host.isUnlinked ? [] : state.hosts.filter((each) => each.isUnlinked && each.quorum === quorum);
-  const isSound = isVoting(host, quorum) && !host.isUnlinked && !host.isDiskFull;
+  // A voter that the repair has only stopped can still be restarted, until it is removed.
+  const isPaused = host.service === 'stopped' && isStartable(host) && !!host.journal?.details?.steps.includes('save');
+  const isSound = (isVoting(host, quorum) || isPaused) && !host.isUnlinked && !host.isDiskFull;
   const full = isSound ? state.hosts.filter((each) => each.isDiskFull && each.quorum === quorum) : [];
   // A member that was not examined may have either fault, and its host is not locked against another repair.
   const unseen = quorum.members.filter(
     (each) => isSound && quorum.serving.includes(each.id) && !lists(state.hosts, each),
   );
-  const voters = votersOf(quorum, state, [...unlinked, ...full, ...unseen]);
+  const voters = votersOf(quorum, state, [...unlinked, ...full, ...unseen], isPaused && isSound ? host : null);
   const ids = [plan.formerIds.get(host.host), host.service === 'stopped' ? null : memberIdOn(host)].flatMap(
     (id) => id ?? [],
   );
@@ -136,9 +139,15 @@ function keepsWorkingQuorum({ step, plan, state, pending }: Subject): Refusal | 
   return { reason: text.replace.needed({ member: host, absent }), remedy, awaits: 'election' };
 }
 
-function votersOf({ members, serving }: Quorum, { hosts }: State, fragile: readonly NamedMember[]): readonly Voter[] {
+function votersOf(
+  { members, serving }: Quorum,
+  { hosts }: State,
+  fragile: readonly NamedMember[],
+  paused: HostState | null,
+): readonly Voter[] {
+  const down = hosts.filter((host) => host !== paused && ['failing', 'stopped'].includes(host.service));
   return members.flatMap((member): Voter[] => {
-    const isDown = hosts.some((host) => lists([member], host) && ['failing', 'stopped'].includes(host.service));
+    const isDown = lists(down, member);
     const state = serving.includes(member.id) && !lists(fragile, member) ? 'voting' : isDown ? 'down' : 'unknown';
     return member.isLearner ? [] : [{ id: member.id, state }];
   });

@@ -127,6 +127,8 @@ const openings = fc.constantFrom<History['events']>(
   [on('rot', 2), { ...interruptedRollback, end: { after: 1, by: 'failure' } }],
   // One member is about to crash.
   [on('fill', 2)],
+  // The same, once a replacement has stopped another.
+  [interruptedReplacement, on('fill', 2)],
   // The disk of a learner fills up while it joins a single voter.
   [...restoredAlone, { ...plainly, do: 'replace', hosts: [1], faults: [{ after: 4, fault: on('fill', 1) }] }],
   // The same after a compaction, with and without a quorum.

@@ -99,6 +99,11 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
       'the revision went backwards',
     );
   }
+  if (step.do === 'remove' && plan.kind === 'replace' && !sturdy.includes(plan.clusterId)) {
+    const { journal, disk, isDiskFull } = touched[0]!;
+    const wasVoting = journal?.details?.steps.includes('save') && disk?.clusterId === plan.clusterId;
+    assert(!wasVoting || disk.isCorrupt || isDiskFull, 'a sound member was removed beside one that is about to crash');
+  }
   if (step.do === 'start') {
     const others = intactDisks(model.ours.filter((host) => host.isRunning && !ssh.includes(host)));
     // A host whose configuration names no peer may have no trace of them left.
