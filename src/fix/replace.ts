@@ -22,6 +22,7 @@ export function replaceProcedure(
 ): Procedure {
   demandMajority(evidence);
   const targets = findTargets(evidence, wanted, peerUrls).map((target) => ({ ...target, isLearner: false }));
+  demandStoppedMovers(evidence, targets);
   demandReplaceable(evidence, targets);
   const joined = targets.filter((target) => awaitsPromotion(evidence, target));
   const members = targets.filter((target) => !joined.includes(target));
@@ -42,6 +43,26 @@ export function replaceProcedure(
       text.resume({ members: again }),
     ],
   };
+}
+
+/** The members, as listed, that respond although they are to get another peer URL. */
+export function runningMovers(
+  { members }: ClusterEvidence,
+  targets: readonly MemberEvidence[],
+): readonly MemberEvidence[] {
+  const isMoving = (member: MemberEvidence): boolean =>
+    targets.some(({ id, peerUrls }) => id === member.id && !hasOneOf(member, peerUrls));
+  return members.filter((member) => member.status.value !== null && isMoving(member));
+}
+
+/** The refusal advises a stop, so the quorum must be able to do without the member. */
+export function demandStoppedMovers(evidence: ClusterEvidence, targets: readonly MemberEvidence[]): void {
+  const [member] = runningMovers(evidence, targets);
+  if (member === undefined) return;
+  demandReplaceable(evidence, [member]);
+  const { id, name, ownName, peerUrls } = targets.find((each) => each.id === member.id)!;
+  const why = text.moved({ member: name, actual: member.peerUrls, peerUrls });
+  throw refused(why, text.movedRemedy({ id, name: ownName ?? name }));
 }
 
 /** A stand-in for a member that is not in the member list. */
@@ -82,10 +103,6 @@ function targetFor(evidence: ClusterEvidence, wanted: string, peerUrls: readonly
     throw refused(text.unknown({ wanted, members: evidence.members }), text.unknownRemedy({ wanted }));
   const [shown, name] = member.clientUrls.length > 0 ? [member.name, member.ownName ?? member.name] : [wanted, wanted];
   const hasMoved = peerUrls.length > 0 && !hasOneOf(member, peerUrls);
-  if (hasMoved && member.status.value !== null) {
-    const why = text.moved({ member: shown, actual: member.peerUrls, peerUrls });
-    throw refused(why, text.movedRemedy({ id: member.id, name }));
-  }
   return { ...member, name: shown, ownName: name, peerUrls: hasMoved ? peerUrls : member.peerUrls };
 }
 

@@ -60,6 +60,14 @@ async function corrupt(host: string, script: string) {
   await untilServing();
 }
 
+/** Configures h4 as the new host of h3, and returns the command. */
+async function prepareMove() {
+  await install(['h4']);
+  run(['h4'], 'kill');
+  on('h4', `rm -r ${data}; sed -i 's/h4/h3/g' /etc/systemd/system/etcd.service; systemctl daemon-reload`);
+  return `replace h3=${url('h4', 2380)}`;
+}
+
 beforeEach(async () => {
   await install();
   heartbeats('h1');
@@ -382,15 +390,15 @@ it('compares the data of a member with a separate WAL directory before the manua
   await untilServing();
   expect(await expectExit(0, fix('replace h1').ended)).toContain('Nothing was changed');
   const plan = await expectExit(0, fix('replace h2').ended);
-  expect([plan.includes('By hand'), plan.includes('could not compare')]).toEqual([true, false]);
+  expect(plan).toContain('By hand');
 
   etcdctl('h1', 'put order x');
   await sleep(500); // for the commit index to reach the WAL
   run(['h2'], 'kill');
   await revert();
-  expect(await refused('replace h2', ['h1', 'h3'])).toContain('the host of h2 is up but was not examined');
-  const unread = fix('replace h2 --confirm no-newer-data', ['h1', 'h3']);
-  expect(await expectExit(0, unread.ended)).toContain('could not compare the data of h2');
+  expect(await refused('replace h2', ['h1', 'h3'])).toContain('h2 may have writes that the cluster lacks');
+  const unread = fix('replace h2 --confirm data-loss', ['h1', 'h3']);
+  expect(await expectExit(0, unread.ended)).toContain('any writes that only h2 has are lost');
   for (const member of ['h2', `h2=${url('h4', 2380)}`]) confirmationIn(await refused(`replace ${member}`));
   on('h2', 'rm -r /mnt/b/etcd');
 });
@@ -402,11 +410,42 @@ it('does not restore with an outdated peer address from the configuration', asyn
   expect(await refused('restore backup.db')).toContain('but http://192.0.2.12:2380 in its configuration');
 });
 
+it('asks before it moves a member whose data it has not read, whatever the state of its host', async () => {
+  const move = await prepareMove();
+  etcdctl('h1', 'put key newer');
+  restoreByHand(['h1', 'h2'], '--initial-cluster-token other');
+  run(['h1', 'h2'], 'start');
+  await untilServing(['h1', 'h2']);
+  expect(await refused(move, ['h1', 'h2', 'h4'])).toContain('--confirm data-loss');
+  run(['h3'], 'kill', 'partition');
+  expect(await refused(move, ['h1', 'h2', 'h4'])).toContain('--confirm data-loss');
+  change('h3', `echo 'none ${data} xfs' >>/etc/fstab`, "sed -i '$d' /etc/fstab");
+  expect(await refused(move, [...members, 'h4'])).toMatch(/not mounted.*--confirm data-loss/);
+  expect(await done(`${move} --confirm data-loss --confirm no-newer-data`, ['h1', 'h2', 'h4'])).toContain(
+    'moves to h4',
+  );
+});
+
+it('advises stopping a member for its move only if the quorum can do without it', async () => {
+  const [move, hosts] = [await prepareMove(), [...members, 'h4']];
+  expect(await refused(move, hosts)).toContain('stop etcd there first');
+  run(['h2'], 'kill');
+  await untilServing(['h1']);
+  expect(await refused(move, hosts)).not.toContain('stop etcd');
+});
+
+it('adds no member to one whose next start would drop it again', async () => {
+  run(members, 'kill');
+  configure('$a ETCD_FORCE_NEW_CLUSTER=true');
+  run(['h2'], 'start');
+  await untilServing(['h2']);
+  expect(await refused('replace h1')).toContain('remove that flag');
+});
+
 it('remembers where a member has moved, although its old host still has data', async () => {
-  await install(['h4']);
-  run(['h3', 'h4'], 'kill');
-  on('h4', `rm -r ${data}; sed -i 's/h4/h3/g' /etc/systemd/system/etcd.service; systemctl daemon-reload`);
-  await done(`replace h3=${url('h4', 2380)}`, [...members, 'h4']);
+  const move = await prepareMove();
+  run(['h3'], 'kill');
+  await done(move, [...members, 'h4']);
   for (const words of ['put key newer', 'snapshot save backup.db']) etcdctl('h1', words);
   run(['h1', 'h2'], 'kill', 'wipe');
   expect(await refused('restore')).toContain('is running but not on these hosts');

@@ -30,11 +30,11 @@ rescued: 'warning: etcd on {hosts} runs on deleted files, and may crash at any m
 strayDatabase: etcd on {host} runs on a database that was moved or deleted, and does not serve a snapshot of it
 strayDatabaseRemedy: if you need that data, copy {path} there now; then stop that etcd, and run this again
 manual: 'You must run the steps marked "By hand" yourself: {reason}.'
-unread: bench could not compare the data of {unread} with that of the cluster. If it may have writes that the cluster lacks, stop here.
+unread: 'Confirmed with --confirm data-loss: any writes that only {unread} {unread|has|have} are lost.'
 foreign: etcd on {foreign} is not in the same cluster as etcd on {own}
 foreignRemedy: name the hosts of one cluster, such as --ssh {own}
 outdatedUrl: '{member} has the peer URL {listed} in the member list, but {configured} in its configuration'
-outdatedUrlRemedy: if {listed} is its address, correct its --initial-advertise-peer-urls; otherwise its data is from another host
+outdatedUrlRemedy: if {listed} is its address, correct its --initial-advertise-peer-urls; otherwise {member} has moved there, or its data is from another host
 severalEtcds: '{host} has several etcds, with the client ports {ports}'
 severalEtcdsRemedy: choose one with --etcd-port PORT
 pending:
@@ -104,13 +104,16 @@ replace:
   plan: '{members} will get a fresh copy of the data from the other members.'
   resuming: Finish the replacement of {members}, which already {members|has|have} a fresh copy of the data.
   notNamedRemedy: add its host to --ssh; to run the steps on that host by hand, use --endpoints instead
-  leftOut: the host of {member} is up but was not examined, and may have writes that the cluster lacks
-  leftOutRemedy: make that host accessible through --ssh; if its data is lost or not needed, add --confirm no-newer-data
+  unread: '{member} may have writes that the cluster lacks, and its data cannot be read[ ({reason})]'
+  unreadRemedy: '{first}; if that data is lost or not needed, add --confirm data-loss'
+  accessRemedy: make its host accessible through --ssh
+  compareRemedy: check that the other members have not been restored or reverted without it
+  moves: '{member} moves to {host}, where these steps run. Keep etcd stopped on its old host.'
   onlyHost: --ssh names only the host of {member}, which is about to be removed
   onlyHostRemedy: name the hosts of all members
   suspicion: the running members look like a new cluster that {member} never joined, so {member} may have the only copy of the data
   stranger: '{sole} is a cluster of its own, and may have been reinstalled since {member} was its peer'
-  suspicionRemedy: check that the cluster has your keys; if it does, add --confirm no-newer-data
+  suspicionRemedy: check that the cluster has your latest writes; if it does, add --confirm no-newer-data
   oldData: The old data of {members} stays on disk.
   survivor: the running cluster
   foreignRemedy: check the name of the host; to move it to this cluster, first remove it from the other one, empty its data directory, and correct its --initial-cluster

@@ -165,7 +165,8 @@ function hasConfirmations({ plan }: Subject): Refusal | null {
 function losesOnlyAgreedData({ plan, state, pending }: Subject): Refusal | null {
   const quorum = plan.kind === 'replace' ? quorumFor(plan, state) : undefined;
   const survivor = plan.kind === 'restore' ? plan.source : (quorum?.data ?? null);
-  const changed = pending.filter(({ host, hasFiles, data, quorum: own }) => {
+  const vacated = plan.kind === 'replace' ? vacatedHosts(plan, state) : [];
+  const changed = [...pending, ...vacated].filter(({ host, hasFiles, data, quorum: own }) => {
     if (own === quorum) return false; // compared once it has stopped
     if (data === null) return hasFiles;
     const agreed = plan.discards.get(host);
@@ -173,6 +174,12 @@ function losesOnlyAgreedData({ plan, state, pending }: Subject): Refusal | null 
     return survivor === null || lossOf(data, survivor) !== null;
   });
   return changed.length === 0 ? null : { reason: text.changed({ members: changed }), remedy: text.planAgain };
+}
+
+/** The old hosts of the members that move, until these are removed. */
+function vacatedHosts(plan: ReplacePlan, state: State): readonly HostState[] {
+  const leaving = quorumFor(plan, state)!.members.filter(({ id }) => [...plan.formerIds.values()].includes(id));
+  return state.hosts.filter((host) => !plan.hosts.includes(host.host) && lists(leaving, host));
 }
 
 function covers({ data: agreed, isGrowing }: Discard, data: Copy): boolean {

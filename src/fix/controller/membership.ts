@@ -79,8 +79,9 @@ function isListedBy(host: HostState, other: HostState): boolean {
 export function isOfOtherCluster(host: HostState, { clusterId, members }: Quorum): boolean {
   if (isInCluster(host, clusterId, members) || peersOf(host).some((peer) => lists(members, peer))) return false;
   if (peersOf(host).length > 0) return true;
-  // A repair may have removed a sole member that had started on an empty disk.
-  const isSole = host.quorum !== null || (membersOn(host).length === 1 && host.journal === null);
+  // A replacement may have removed a sole member that had started on an empty disk.
+  const isReplacing = host.journal !== null && !host.journal.details?.restore;
+  const isSole = host.quorum !== null || (membersOn(host).length === 1 && !isReplacing);
   return isSole && !lists(members, host);
 }
 

@@ -49,14 +49,15 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
   const hasJoined = (host: HostState): boolean =>
     host.quorum === quorum && !isInconsistent(host) && !!host.journal?.details?.steps.includes('join');
   const [formerIds, discards, risks] = [new Map<string, string>(), new Map<string, Discard>(), [] as Risk[]];
-  const losing: Losing[] = [];
+  const [losing, notes] = [[] as Losing[], [text.replace.oldData({ members: named })]];
   for (const host of named.filter((each) => !hasJoined(each))) {
     const { formerId, suspicion, mayBeNew } = request.targets.find((target) => target.host === host.host)!;
     const former = entryOf(host, quorum) ?? quorum.members.find(({ id }) => id === formerId);
     if (former !== undefined) formerIds.set(host.host, former.id);
     const formerHost = former && state.hosts.find((each) => sharesUrl(each, former));
     const losses = [...new Set([host, formerHost ?? host])].flatMap((each) => losingAgainst(quorum, each, state) ?? []);
-    if (host.data && (losses.length > 0 || isInconsistent(host))) discards.set(host.host, discardOf(host));
+    for (const each of isInconsistent(host) ? [host, ...losses] : losses) discards.set(each.host, discardOf(each));
+    if (former && !sharesUrl(former, host)) notes.push(text.replace.moves({ member: host, host: host.host }));
     losing.push(...losses);
     // A missing key usually counts as deleted.
     const isCleared =
@@ -74,7 +75,7 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
     ...{ ...request, kind: 'replace', clusterId: quorum.clusterId, formerIds, discards, risks },
     hosts: named.map(({ host }) => host),
     summary: text.replace[named.every(hasJoined) ? 'resuming' : 'plan']({ members: named }),
-    notes: [text.replace.oldData({ members: named })],
+    notes,
   };
 }
 

@@ -33,6 +33,8 @@ export interface Obstacle {
   readonly reason: string;
   /** Set for a fault to correct, as opposed to a setup that needs the manual steps. */
   readonly remedy?: string;
+  /** Its next start would drop any member that has joined. */
+  readonly isForced?: true;
   /** Set if its data can be read all the same. */
   readonly readable?: Installation;
 }
@@ -111,7 +113,7 @@ async function pendingChangeOn(
 ): Promise<Obstacle | null> {
   const { host, service } = installation;
   if (isOn(next, 'force-new-cluster') || (service && (await hosts.attempt(host, [forcesNewCluster(service)])).isDone))
-    return { reason: text.pending.forced(installation), remedy: text.pending.forcedRemedy };
+    return { reason: text.pending.forced(installation), remedy: text.pending.forcedRemedy, isForced: true };
   const flag = identityFlags.find(
     (name) => isKnown(next, name) && valueOf(next, name) !== valueOf(etcd.settings, name),
   );

@@ -1,5 +1,6 @@
 /** From the arguments of `bench fix replace --ssh` to a request of the controller, or to the manual steps. */
 import { maxOf } from '../../base/extremes.ts';
+import type { Failure } from '../../base/failure.ts';
 import { isOnlyEndpoint } from '../../checks/advice/fix-commands.ts';
 import { isVendor } from '../../checks/repairs/distribution.ts';
 import { clusterList } from '../../checks/repairs/initial-cluster.ts';
@@ -15,12 +16,12 @@ import { text as repairs } from '../../troubles/text/repairs.gen.ts';
 import type { ReplaceRequest } from '../controller/replace.ts';
 import { lists, sharesUrl } from '../controller/state.ts';
 import { blocked, demandAccess, type Procedure, refused } from '../procedure.ts';
-import { findTargets, replaceProcedure } from '../replace.ts';
+import { demandStoppedMovers, findTargets, replaceProcedure, runningMovers } from '../replace.ts';
 import type { RepairHosts } from './hosts.ts';
-import { type Installations, observableAmong, plainWord } from './installations.ts';
+import { type Installations, type Obstacle, observableAmong, plainWord } from './installations.ts';
 import { demandSpace } from './prepare.ts';
 import { hasFragileFiles, type Installation, walSegmentBytes } from './scripts.ts';
-import { isHostUp, peerUrlsOn } from './survey.ts';
+import { peerUrlsOn } from './survey.ts';
 
 export interface Replacement extends Pick<ReplaceRequest, 'targets' | 'disarms'> {
   /** The IDs of the members whose hash differs from that of a majority that has all their keys. */
@@ -45,6 +46,7 @@ export async function replacementOf(
     return { targets: [], inconsistent: [], manual: null, disarms: false, check };
   }
   demandAccess(evidence);
+  for (const each of found.values()) if ('isForced' in each) throw refused(each.reason, each.remedy!);
   // A member that has been removed is known only to its host.
   const words = wanted.map((word) => {
     const host = observableAmong(found, 'replace').find(({ name }) => name === word);
@@ -52,6 +54,8 @@ export async function replacementOf(
     return host && !isListed && peerUrls.length === 0 ? clusterList([host], host) : word;
   });
   const members = findTargets(evidence, words, peerUrls);
+  await demandSoundPeers(hosts, runningMovers(evidence, members));
+  demandStoppedMovers(evidence, members);
   const runner = whoRuns(evidence);
   const vendor = runner.every(isVendor) && text.unsupported.vendor({ host: hosts.sites, runner });
   const places = vendor ? [] : members.map((member) => placeOf(member, evidence, hosts.sites, found));
@@ -60,7 +64,7 @@ export async function replacementOf(
   );
   const reason = vendor || places.find(({ obstacle }) => obstacle !== null)?.obstacle;
   const unread = places.flatMap((place) => place.unread ?? []);
-  if (!confirmed.includes('no-newer-data')) await demandNamed(unread, hosts.sites);
+  if (unread.length > 0 && !confirmed.includes('data-loss')) throw unreadRefusal(unread[0]!, hosts.sites, found);
   const notes = unread.length > 0 ? [text.unread({ unread })] : [];
   const manual = async (): Promise<Procedure> => {
     await demandSoundPeers(hosts, members);
@@ -121,17 +125,19 @@ function placeOf(
   return {
     target: host ? { ...host, formerId: member.id || null, suspicion } : null,
     obstacle: 'reason' in setup ? setup.reason : null,
-    unread: listed?.clientUrls.length && !formerHost && statusOf(listed) === null ? listed : null,
+    unread: listed && !formerHost && statusOf(listed) === null ? listed : null,
   };
 }
 
-/** The data on a host that is up could be compared. One that is silent may be lost for good. */
-async function demandNamed(unread: readonly MemberEvidence[], sites: readonly Site[]): Promise<void> {
-  for (const member of unread) {
-    const isNamed = sites.some((site) => sharesUrl(member, { peerUrls: peerUrlsOn(site) }));
-    if (!isNamed && (await isHostUp(member, sites)))
-      throw refused(text.replace.leftOut({ member }), text.replace.leftOutRemedy);
-  }
+/** Whatever the reason why its data cannot be read, the quorum may have been restored or reverted without this member. */
+function unreadRefusal(member: MemberEvidence, sites: readonly Site[], found: Installations): Failure {
+  const site = sites.find((each) => sharesUrl(member, { peerUrls: peerUrlsOn(each) }));
+  const obstacle = site && (found.get(site.name) as Obstacle);
+  const first = obstacle?.remedy ?? (obstacle ? text.replace.compareRemedy : text.replace.accessRemedy);
+  return refused(
+    text.replace.unread({ member, reason: obstacle?.reason ?? null }),
+    text.replace.unreadRemedy({ first }),
+  );
 }
 
 async function demandCapacity(

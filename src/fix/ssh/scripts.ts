@@ -153,7 +153,12 @@ export type Facts = Readonly<Record<Fact, string>>;
 export function writeJournal(journal: Journal): readonly string[] {
   const part = `${journalPath}.part`;
   const write = `${shellLine(['printf', '%s\\n', formatJournal(journal)])} >${part}`;
-  return [write, `sync ${part}`, `mv ${part} ${journalPath}`, `sync "$(dirname ${journalPath})"`];
+  return [
+    orStop(write, `cannot write ${journalPath}`),
+    `sync ${part}`,
+    `mv ${part} ${journalPath}`,
+    `sync "$(dirname ${journalPath})"`,
+  ];
 }
 
 /** It never fails, because it also runs on hosts that the repair does not need. */

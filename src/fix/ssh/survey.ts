@@ -1,6 +1,5 @@
 /** Which clusters serve, and which members beside the hosts of `--ssh` can be reached. */
 import type { Member as ListedMember } from '../../api/gen/etcdserverpb/cluster.ts';
-import { systemCodeOf } from '../../base/failure.ts';
 import { groupBy } from '../../base/group-by.ts';
 import type { NamedMember } from '../../checks/repairs/repair.ts';
 import { withSocket } from '../../client/dial.ts';
@@ -86,9 +85,7 @@ export class Survey {
       if (peer === undefined || (await this.#isOnSite(member, peer))) return [];
       const clientUrls = known.filter((each) => sharesUrl(each, member)).flatMap((each) => each.clientUrls ?? []);
       const endpoints = [peer, ...endpointsOf([...new Set(clientUrls)]).filter((endpoint) => !isLocal(endpoint))];
-      const attempts = this.#sites.flatMap(({ host }) =>
-        endpoints.map((endpoint) => connect(endpoint, host).catch(() => false)),
-      );
+      const attempts = this.#sites.flatMap(({ host }) => endpoints.map((endpoint) => accepts(endpoint, host)));
       const isReached = (await Promise.all(attempts)).includes(true);
       const list = await (isReached ? peerListAt({ ...this.#route, endpoint: peer }) : this.#listFromHere(endpoints));
       if (!isReached && list === null) return [];
@@ -162,17 +159,9 @@ async function servingAmong(servers: readonly Omit<Serving, 'id'>[]): Promise<re
   return answers.flatMap((answer, i) => (answer ? { ...servers[i]!, id: answer.memberId, answer } : []));
 }
 
-function connect(endpoint: Endpoint, host: Host): Promise<true> {
+function accepts(endpoint: Endpoint, host: Host): Promise<boolean> {
   const options = { ...unverified({ endpoint, host, tls: null }), tls: null };
-  return withSocket(endpoint, options, () => true);
-}
-
-/** Whether its peer port accepts or rejects a connection from any of `sites`. */
-export async function isHostUp({ peerUrls }: NamedMember, sites: readonly Site[]): Promise<boolean> {
-  const attempts = endpointsOf(peerUrls).flatMap((peer) =>
-    sites.map(({ host }) => connect(peer, host).catch((thrown: unknown) => systemCodeOf(thrown) === 'ECONNREFUSED')),
-  );
-  return (await Promise.all(attempts)).includes(true);
+  return withSocket(endpoint, options, () => true).catch(() => false);
 }
 
 export function peerUrlsOn({ etcds: [{ settings }] }: Site): readonly string[] {
