@@ -288,7 +288,7 @@ it('does not lower the revision of a member that was restored alone', async () =
   run(['h2', 'h3'], 'start');
   await untilServing();
   expect(await refused('replace h1')).toContain('would see the revision fall');
-  expect(await expectExit(0, fix('undo').ended)).toContain('This undoes the last restore');
+  expect(await expectExit(0, fix('undo').ended)).toContain('This undoes the restore');
   etcdctl('h2', 'snapshot save backup.db');
   await done('restore backup.db');
   expect(revision()).toBeGreaterThan(2e9);
@@ -398,7 +398,7 @@ it('compares the data of a member with a separate WAL directory before the manua
   await revert();
   expect(await refused('replace h2', ['h1', 'h3'])).toContain('h2 may have writes that the cluster lacks');
   const unread = fix('replace h2 --confirm data-loss', ['h1', 'h3']);
-  expect(await expectExit(0, unread.ended)).toContain('any writes that only h2 has are lost');
+  expect(await expectExit(0, unread.ended)).toContain('Confirmed with --confirm data-loss');
   for (const member of ['h2', `h2=${url('h4', 2380)}`]) confirmationIn(await refused(`replace ${member}`));
   on('h2', 'rm -r /mnt/b/etcd');
 });

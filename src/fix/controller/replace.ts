@@ -30,6 +30,8 @@ export interface ReplaceRequest extends Invocation {
     /** Why the cluster looks as if it had formed anew without this member; null if it does not. */
     readonly suspicion: string | null;
   }[];
+  /** About the members whose data cannot be read. */
+  readonly risks: readonly Risk[];
   readonly disarms: boolean;
 }
 
@@ -48,7 +50,7 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
   const isInconsistent = (host: HostState): boolean => host.quorum === quorum && host.mayDiffer;
   const hasJoined = (host: HostState): boolean =>
     host.quorum === quorum && !isInconsistent(host) && !!host.journal?.details?.steps.includes('join');
-  const [formerIds, discards, risks] = [new Map<string, string>(), new Map<string, Discard>(), [] as Risk[]];
+  const [formerIds, discards, risks] = [new Map<string, string>(), new Map<string, Discard>(), [...request.risks]];
   const [losing, notes] = [[] as Losing[], [text.replace.oldData({ members: named })]];
   for (const host of named.filter((each) => !hasJoined(each))) {
     const { formerId, suspicion, mayBeNew } = request.targets.find((target) => target.host === host.host)!;

@@ -1,6 +1,5 @@
 /** From the arguments of `bench fix replace --ssh` to a request of the controller, or to the manual steps. */
 import { maxOf } from '../../base/extremes.ts';
-import type { Failure } from '../../base/failure.ts';
 import { isOnlyEndpoint } from '../../checks/advice/fix-commands.ts';
 import { isVendor } from '../../checks/repairs/distribution.ts';
 import { clusterList } from '../../checks/repairs/initial-cluster.ts';
@@ -13,6 +12,7 @@ import { hasMajority } from '../../collect/member-state.ts';
 import type { Site } from '../../collect/ssh/sites.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { text as repairs } from '../../troubles/text/repairs.gen.ts';
+import type { Risk } from '../controller/plan.ts';
 import type { ReplaceRequest } from '../controller/replace.ts';
 import { lists, sharesUrl } from '../controller/state.ts';
 import { blocked, demandAccess, type Procedure, refused } from '../procedure.ts';
@@ -23,7 +23,7 @@ import { demandSpace } from './prepare.ts';
 import { hasFragileFiles, type Installation, walSegmentBytes } from './scripts.ts';
 import { peerUrlsOn } from './survey.ts';
 
-export interface Replacement extends Pick<ReplaceRequest, 'targets' | 'disarms'> {
+export interface Replacement extends Pick<ReplaceRequest, 'targets' | 'risks' | 'disarms'> {
   /** The IDs of the members whose hash differs from that of a majority that has all their keys. */
   readonly inconsistent: readonly string[];
   /** Set if the user has to run the steps. `targets` then has only the members whose data can be read. */
@@ -43,7 +43,7 @@ export async function replacementOf(
     const check = (): never => {
       throw refused(text.replace.noQuorum, text.planAgain);
     };
-    return { targets: [], inconsistent: [], manual: null, disarms: false, check };
+    return { targets: [], risks: [], inconsistent: [], manual: null, disarms: false, check };
   }
   demandAccess(evidence);
   for (const each of found.values()) if ('isForced' in each) throw refused(each.reason, each.remedy!);
@@ -63,19 +63,23 @@ export async function replacementOf(
     target ? { ...target, mayBeNew: peerUrls.length > 0 || wanted[i]!.includes('=') } : [],
   );
   const reason = vendor || places.find(({ obstacle }) => obstacle !== null)?.obstacle;
-  const unread = places.flatMap((place) => place.unread ?? []);
-  if (unread.length > 0 && !confirmed.includes('data-loss')) throw unreadRefusal(unread[0]!, hosts.sites, found);
-  const notes = unread.length > 0 ? [text.unread({ unread })] : [];
+  const risks = places.flatMap(({ unread }) => (unread ? unreadRisk(unread, hosts.sites, found) : []));
   const manual = async (): Promise<Procedure> => {
+    const open = risks.find(({ word }) => !confirmed.includes(word));
+    if (open) throw refused(open.reason, open.remedy);
     await demandSoundPeers(hosts, members);
     const joining = targets.filter((each) => lists(members, each));
     await demandCapacity(hosts, joining, evidence);
     const procedure = replaceProcedure(evidence, words, peerUrls);
-    return { ...procedure, notes: [text.manual({ reason: reason! }), ...notes, ...procedure.notes] };
+    return {
+      ...procedure,
+      notes: [text.manual({ reason: reason! }), ...risks.map(text.confirmed), ...procedure.notes],
+    };
   };
   const { agreeing, odd } = compareData(evidence);
   return {
     targets,
+    risks,
     manual: reason ? manual : null,
     inconsistent: odd.map(({ id }) => id),
     disarms: isCorrupt(evidence) && agreeing.length > 0 && odd.every((member) => lists(targets, member)),
@@ -84,7 +88,7 @@ export async function replacementOf(
       const blocker = blockerOf(evidence, steps);
       if (blocker !== null) throw blocked(blocker);
       await demandCapacity(hosts, targets, evidence);
-      return forgetsPromotion(evidence, steps) ? [...notes, `${repairs.hint.forgetsPromotion}.`] : notes;
+      return forgetsPromotion(evidence, steps) ? [`${repairs.hint.forgetsPromotion}.`] : [];
     },
   };
 }
@@ -130,14 +134,12 @@ function placeOf(
 }
 
 /** Whatever the reason why its data cannot be read, the quorum may have been restored or reverted without this member. */
-function unreadRefusal(member: MemberEvidence, sites: readonly Site[], found: Installations): Failure {
+function unreadRisk(member: MemberEvidence, sites: readonly Site[], found: Installations): Risk {
   const site = sites.find((each) => sharesUrl(member, { peerUrls: peerUrlsOn(each) }));
   const obstacle = site && (found.get(site.name) as Obstacle);
   const first = obstacle?.remedy ?? (obstacle ? text.replace.compareRemedy : text.replace.accessRemedy);
-  return refused(
-    text.replace.unread({ member, reason: obstacle?.reason ?? null }),
-    text.replace.unreadRemedy({ first }),
-  );
+  const reason = text.replace.unread({ member, reason: obstacle?.reason ?? null });
+  return { word: 'data-loss', reason, remedy: text.replace.unreadRemedy({ first }) };
 }
 
 async function demandCapacity(

@@ -173,7 +173,7 @@ export class Simulation {
     switch (command.do) {
       case 'replace': {
         const targets = names.map((host) => ({ host, formerId: null, mayBeNew: false, suspicion: null }));
-        return { ...invocation('replace', ...names), kind: 'replace', targets, disarms: false };
+        return { ...invocation('replace', ...names), kind: 'replace', targets, risks: [], disarms: false };
       }
       case 'restore-backup':
         return fromFile('backup.db', this.#backup);
