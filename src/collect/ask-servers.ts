@@ -151,7 +151,7 @@ for (const address of ['::1', '::']) local.addAddress(address, 'ipv6');
 local.addAddress('0.0.0.0');
 
 /** Whether the address means this machine, whichever it is. */
-export function isLocal({ host }: Endpoint): boolean {
+export function isLocal({ host }: Pick<Endpoint, 'host'>): boolean {
   if (host === null || /^(.*\.)?localhost(\.localdomain)?$/i.test(host)) return true;
   const family = isIP(host);
   return family !== 0 && local.check(host, family === 6 ? 'ipv6' : 'ipv4');

@@ -407,7 +407,7 @@ it('does not restore with an outdated peer address from the configuration', asyn
   configure('s/2\\.2:2380,/2.12:2380,/; /ADVERTISE_PEER/s/2\\.2:/2.12:/');
   on('h2', 'systemctl restart etcd');
   await untilServing();
-  expect(await refused('restore backup.db')).toContain('but http://192.0.2.12:2380 in its configuration');
+  expect(await refused('restore backup.db')).toContain('http://192.0.2.12:2380, which is not an address');
 });
 
 it('asks before it moves a member whose data it has not read, whatever the state of its host', async () => {
@@ -440,6 +440,28 @@ it('adds no member to one whose next start would drop it again', async () => {
   run(['h2'], 'start');
   await untilServing(['h2']);
   expect(await refused('replace h1')).toContain('remove that flag');
+});
+
+it('does not take a host with a copy of the configuration or the data of a member for that member', async () => {
+  await install(['h4']);
+  run(['h1', 'h4'], 'kill');
+  on('h4', `rm -r ${data}/member`);
+  on(
+    'h4',
+    `echo ${on('h1', `tar -C ${data} --exclude='*.tmp' -cJ member | base64 -w0`)} | base64 -d | tar -C ${data} -xJ`,
+  );
+  run(['h1'], 'start');
+  await untilServing();
+  etcdctl('h1', 'put key newer');
+  run(members, 'kill');
+  run(['h2', 'h3'], 'wipe');
+  const hosts = ['h2', 'h3', 'h4'];
+  expect(await refused('restore', hosts)).toContain('h1 is not on these hosts');
+  on(
+    'h4',
+    `sed -i '/advertise-peer/s/2\\.4:/2.1:/; s/h4/h1/' /etc/systemd/system/etcd.service; systemctl daemon-reload`,
+  );
+  expect(await refused('restore', hosts)).toContain('which is not an address of that host');
 });
 
 it('remembers where a member has moved, although its old host still has data', async () => {

@@ -34,6 +34,9 @@ foreign: etcd on {foreign} is not in the same cluster as etcd on {own}
 foreignRemedy: name the hosts of one cluster, such as --ssh {own}
 outdatedUrl: '{member} has the peer URL {listed} in the member list, but {configured} in its configuration'
 outdatedUrlRemedy: if {listed} is its address, correct its --initial-advertise-peer-urls; otherwise {member} has moved there, or its data is from another host
+misaddressed: etcd on {host} is configured with the peer URL {peerUrls}, which is not an address of that host
+misaddressedRemedy: name the host that has that address instead, or correct the configuration
+exited: etcd on {host} has just exited
 severalEtcds: '{host} has several etcds, with the client ports {ports}'
 severalEtcdsRemedy: choose one with --etcd-port PORT
 pending:
@@ -103,10 +106,10 @@ replace:
   plan: '{members} will get a fresh copy of the data from the other members.'
   resuming: Finish the replacement of {members}, which already {members|has|have} a fresh copy of the data.
   notNamedRemedy: add its host to --ssh; to run the steps on that host by hand, use --endpoints instead
-  unread: '{member} may have writes that the cluster lacks, and its data cannot be read[ ({reason})]'
+  unread: '{members} may have writes that the cluster lacks, and that data cannot be read[ ({reason})]'
   unreadRemedy: '{first}; if that data is lost or not needed, add --confirm data-loss'
-  accessRemedy: make its host accessible through --ssh
-  compareRemedy: check that the other members have not been restored or reverted without it
+  accessRemedy: make the host of {member} accessible through --ssh
+  compareRemedy: check that the other members have not been restored or reverted without {member}
   moves: '{member} moves to {host}, where these steps run. Keep etcd stopped on its old host.'
   onlyHost: --ssh names only the host of {member}, which is about to be removed
   onlyHostRemedy: name the hosts of all members
@@ -122,7 +125,7 @@ replace:
   needed: the cluster would lose its quorum without {member}[, because {absent} {absent|is|are} down or partitioned]
   neededRemedy: repair {absent} first; "bench check {flags}" shows what is wrong
   unlinked: the data files of {unlinked} have been deleted, so the quorum cannot count on {unlinked|that member|those members}
-  unlinkedRemedy: run "bench fix replace {first} {flags}" first
+  unlinkedRemedy: '[start etcd on {stopped}, and ]run "bench fix replace {first} {flags}" first'
   unseen: '{member} is serving, and the quorum would depend on {unseen}, which could not be examined'
   unseenRemedy: make {unseen|that host|those hosts} accessible through --ssh, and run this again
   unlinkedLearnerRemedy: stop etcd there, and run the same command again
@@ -188,7 +191,7 @@ restore:
     unknown: --from {name} is not a member on these hosts
     unknownRemedy: name one of {hosts}
     serving: '{name} is serving, so its data may still change'
-    servingRemedy: stop etcd there first, or replace the other members with "bench fix replace"
+    servingRemedy: save a snapshot of it and restore that file, or replace the other members with "bench fix replace"
     unusable: '{name} has no data that can be recovered completely'
 
 undo:

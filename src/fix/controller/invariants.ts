@@ -108,17 +108,23 @@ function keepsWorkingQuorum({ step, plan, state, pending }: Subject): Refusal | 
   if (!['save', 'move-leader', 'stop', 'remove', 'reset-unit'].includes(step.do)) return null;
   const isDoomed = quorum.serving.every((id) => state.hosts.some((each) => each.memberId === id && each.isUnlinked));
   if (isDoomed) return { reason: text.restore.allUnlinked, remedy: text.restore.allUnlinkedRemedy };
+  // Until its removal, a voter that is only stopped could take the place of one that crashes.
+  const paused = state.hosts.find(
+    (each) =>
+      each.service === 'stopped' &&
+      isStartable(each) &&
+      !each.isDiskFull &&
+      memberIdOn(each) === plan.formerIds.get(host.host),
+  );
   // A member whose files were deleted crashes at its next WAL purge, which etcd runs every 30 s.
   const unlinked = host.isUnlinked ? [] : state.hosts.filter((each) => each.isUnlinked && each.quorum === quorum);
-  // A voter that the repair has only stopped can still be restarted, until it is removed.
-  const isPaused = host.service === 'stopped' && isStartable(host) && !!host.journal?.details?.steps.includes('save');
-  const isSound = (isVoting(host, quorum) || isPaused) && !host.isUnlinked && !host.isDiskFull;
-  const full = isSound ? state.hosts.filter((each) => each.isDiskFull && each.quorum === quorum) : [];
+  const isSound = isVoting(host, quorum) && !host.isUnlinked && !host.isDiskFull;
+  const full = isSound || paused ? state.hosts.filter((each) => each.isDiskFull && each.quorum === quorum) : [];
   // A member that was not examined may have either fault, and its host is not locked against another repair.
   const unseen = quorum.members.filter(
     (each) => isSound && quorum.serving.includes(each.id) && !lists(state.hosts, each),
   );
-  const voters = votersOf(quorum, state, [...unlinked, ...full, ...unseen], isPaused && isSound ? host : null);
+  const voters = votersOf(quorum, state, [...unlinked, ...full, ...unseen], paused);
   const ids = [plan.formerIds.get(host.host), host.service === 'stopped' ? null : memberIdOn(host)].flatMap(
     (id) => id ?? [],
   );
@@ -126,7 +132,7 @@ function keepsWorkingQuorum({ step, plan, state, pending }: Subject): Refusal | 
   if (unlinked.length > 0)
     return {
       reason: text.replace.unlinked({ unlinked }),
-      remedy: text.replace.unlinkedRemedy({ ...plan, first: unlinked[0]! }),
+      remedy: text.replace.unlinkedRemedy({ ...plan, first: unlinked[0]!, stopped: paused ?? null }),
     };
   if (full.length > 0) return { reason: text.replace.full({ full }), remedy: text.unwritableRemedy };
   if (unseen.length > 0)
@@ -143,7 +149,7 @@ function votersOf(
   { members, serving }: Quorum,
   { hosts }: State,
   fragile: readonly NamedMember[],
-  paused: HostState | null,
+  paused: HostState | undefined,
 ): readonly Voter[] {
   const down = hosts.filter((host) => host !== paused && ['failing', 'stopped'].includes(host.service));
   return members.flatMap((member): Voter[] => {

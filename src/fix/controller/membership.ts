@@ -3,17 +3,7 @@ import { maxOf } from '../../base/extremes.ts';
 import { groupBy } from '../../base/group-by.ts';
 import type { NamedMember } from '../../checks/repairs/repair.ts';
 import { lastWriteOf, sharesHistory } from './copies.ts';
-import {
-  clusterIdOn,
-  type Copy,
-  type HostState,
-  lists,
-  memberIdOn,
-  membersOn,
-  namedBy,
-  type Quorum,
-  sharesUrl,
-} from './state.ts';
+import { clusterIdOn, type Copy, type HostState, lists, membersOn, namedBy, type Quorum, sharesUrl } from './state.ts';
 
 /** The hosts by cluster, the largest group first. */
 export function clustersAmong(hosts: readonly HostState[]): readonly (readonly HostState[])[] {
@@ -124,7 +114,8 @@ export function omittedMembers(hosts: readonly HostState[], source: Copy | null)
     ? []
     : [...(source?.members ?? []), ...hosts.flatMap(({ initialCluster }) => initialCluster)];
   const later = laterMembers(hosts, source);
-  return [...current.filter(({ id }) => !hosts.some((host) => memberIdOn(host) === id)), ...former, ...later]
+  // A data directory with the ID of a member may be only a copy, so just a serving host stands for it at another address.
+  return [...current.filter(({ id }) => !hosts.some(({ memberId }) => memberId === id)), ...former, ...later]
     .filter((member) => !lists(hosts, member))
     .filter((member, i, all) => !lists(all.slice(0, i), member))
     .map(({ name, peerUrls }) => ({ name, peerUrls }));

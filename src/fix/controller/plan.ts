@@ -58,6 +58,8 @@ export interface RestorePlan extends Common {
   /** Of the new cluster. */
   readonly revision: number;
   readonly omitted: readonly NamedMember[];
+  /** See PastRestore. */
+  readonly omittedCount: number;
   /** The user knows that the cluster is serving. */
   readonly stopsQuorum: boolean;
 }

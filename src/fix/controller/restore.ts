@@ -64,6 +64,12 @@ export function planRestore(
     ...{ ...invocation, kind: 'restore', origin, source: source.data, omitted, discards, risks },
     hosts: hosts.map(({ host }) => host),
     revision: revisionAfterRestore(highest),
+    omittedCount:
+      omitted.length ||
+      maxOf(
+        hosts.map(({ lastRestore }) => lastRestore?.omittedCount ?? 0),
+        0,
+      ),
     stopsQuorum: hosts.some(({ quorum }) => quorum !== null),
     summary: text.restore.plan({ hosts, source, keys: source.data.keys.size, revision: source.data.revision }),
     notes: [source.note, ...(omitted.length > 0 ? [keepStopped({ labels })] : [])],
@@ -161,6 +167,7 @@ export function resumedRestore(invocation: Invocation, origin: string, { hosts }
         data ? [[host, { data, isGrowing: false, generation }] as const] : [],
       ),
     ),
+    omittedCount: restore.omitted.length,
     summary: text.restore.resuming,
   };
 }

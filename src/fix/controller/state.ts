@@ -57,7 +57,7 @@ export interface PastRestore {
   readonly id: string;
   /** At which the restored cluster started. */
   readonly revision: number;
-  /** How many members it left out. If any, the shell history may have its `--confirm data-loss`. */
+  /** How many members it, or else an earlier restore, left out. If any, the shell history may have its `--confirm data-loss`. */
   readonly omittedCount: number;
 }
 

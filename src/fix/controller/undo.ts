@@ -102,10 +102,21 @@ function risksOfRestart({ id }: Invocation, hosts: readonly HostState[], state: 
     const { id: repairId, restore } = host.journal!.details ?? {};
     return repairId === id ? [] : membersOn(host).filter((member) => !lists(restore?.omitted ?? [], member));
   });
-  const unseen = [...new Set(peers.filter((member) => !lists(state.hosts, member)).map(labelOf))];
+  // A sole member lists nobody, but a replacement has stopped it in favour of a cluster on the other hosts of its command.
+  const others = hosts.flatMap((host) => (membersOn(host).length === 1 ? hostsOfReplacement(host) : []));
+  const unseen = [
+    ...new Set([
+      ...peers.filter((member) => !lists(state.hosts, member)).map(labelOf),
+      ...others.filter((other) => state.hosts.every(({ host }) => host !== other)),
+    ]),
+  ];
   if (unseen.length === 0 || state.quorums.length > 0) return [];
   const { mayServeAlone, mayServeAloneRemedy } = text.undo;
   return [{ word: 'no-newer-data', reason: mayServeAlone({ hosts, unseen }), remedy: mayServeAloneRemedy({ unseen }) }];
+}
+
+function hostsOfReplacement({ journal }: HostState): readonly string[] {
+  return /^bench fix replace .*--ssh (\S+)/.exec(journal!.command)?.[1]!.split(',') ?? [];
 }
 
 export function stoppedByRepair({ hosts }: State): readonly HostState[] {

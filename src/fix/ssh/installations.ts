@@ -11,6 +11,7 @@ import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import type { Request } from '../controller/request.ts';
 import { sharesUrl } from '../controller/state.ts';
 import { refused } from '../procedure.ts';
+import { misaddressedAmong } from './addresses.ts';
 import type { RepairHosts } from './hosts.ts';
 import { parseMember } from './last-members.ts';
 import {
@@ -43,9 +44,14 @@ export interface Obstacle {
 export type Installations = ReadonlyMap<string, Installation | Obstacle>;
 
 export async function findInstallations(hosts: RepairHosts): Promise<Installations> {
-  return new Map(
-    await Promise.all(hosts.sites.map(async (site) => [site.name, await installationOn(hosts, site)] as const)),
-  );
+  const misaddressed = await misaddressedAmong(hosts.sites);
+  const examine = async (site: Site): Promise<Installation | Obstacle> => {
+    const found = await installationOn(hosts, site);
+    const installation = 'host' in found ? found : found.readable;
+    if (installation === undefined || !misaddressed.includes(site)) return found;
+    return { reason: text.misaddressed(installation), remedy: text.misaddressedRemedy };
+  };
+  return new Map(await Promise.all(hosts.sites.map(async (site) => [site.name, await examine(site)] as const)));
 }
 
 async function installationOn(
@@ -61,7 +67,12 @@ async function installationOn(
   const ofKubeadm = await hosts.attempt(host, [isNode(name), printDataDirectory]);
   const dataDirectory = ofKubeadm.isDone ? ofKubeadm.output : valueOf(settings, 'data-dir');
   const runner = runnerOfPath(['data-dir', 'cert-file'].map((flag) => valueOf(settings, flag)).join()) ?? 'kubeadm';
-  if (!ofKubeadm.isDone && unit === undefined) return { reason: text.unsupported.unknown({ host }) };
+  if (!ofKubeadm.isDone && unit === undefined) {
+    const hasExited = pid !== null && cgroup === '';
+    return hasExited
+      ? { reason: text.exited({ host }), remedy: text.planAgain }
+      : { reason: text.unsupported.unknown({ host }) };
+  }
   if (runner !== 'kubeadm' && runner !== 'static-pod') return { reason: text.unsupported.vendor({ host, runner }) };
   const walDirectory = valueOf(settings, 'wal-dir');
   const service = ofKubeadm.isDone ? null : { unit: unit!, configFile: launch.configFile?.file ?? null };

@@ -63,7 +63,8 @@ export async function replacementOf(
     target ? { ...target, mayBeNew: peerUrls.length > 0 || wanted[i]!.includes('=') } : [],
   );
   const reason = vendor || places.find(({ obstacle }) => obstacle !== null)?.obstacle;
-  const risks = places.flatMap(({ unread }) => (unread ? unreadRisk(unread, hosts.sites, found) : []));
+  const unread = places.flatMap((place) => place.unread ?? []);
+  const risks = unread.length > 0 ? [unreadRisk(unread, hosts.sites, found)] : [];
   const manual = async (): Promise<Procedure> => {
     const open = risks.find(({ word }) => !confirmed.includes(word));
     if (open) throw refused(open.reason, open.remedy);
@@ -133,12 +134,13 @@ function placeOf(
   };
 }
 
-/** Whatever the reason why its data cannot be read, the quorum may have been restored or reverted without this member. */
-function unreadRisk(member: MemberEvidence, sites: readonly Site[], found: Installations): Risk {
+/** Whatever the reason why its data cannot be read, the quorum may have been restored or reverted without these members. */
+function unreadRisk(members: readonly MemberEvidence[], sites: readonly Site[], found: Installations): Risk {
+  const member = members[0]!;
   const site = sites.find((each) => sharesUrl(member, { peerUrls: peerUrlsOn(each) }));
   const obstacle = site && (found.get(site.name) as Obstacle);
-  const first = obstacle?.remedy ?? (obstacle ? text.replace.compareRemedy : text.replace.accessRemedy);
-  const reason = text.replace.unread({ member, reason: obstacle?.reason ?? null });
+  const first = obstacle?.remedy ?? text.replace[obstacle ? 'compareRemedy' : 'accessRemedy']({ member });
+  const reason = text.replace.unread({ members, reason: obstacle?.reason ?? null });
   return { word: 'data-loss', reason, remedy: text.replace.unreadRemedy({ first }) };
 }
 

@@ -229,7 +229,7 @@ export function scriptOf(kind: Step['do'], host: Installation, context: ScriptCo
 
 /** After the upload of the database. The other `files` have a few hundred bytes for each member. */
 export function finishStaging(
-  { id, revision, omitted, source, origin }: RestorePlan,
+  { id, revision, omittedCount, source, origin }: RestorePlan,
   files: Readonly<Record<string, Uint8Array>>,
 ): readonly string[] {
   const writes = Object.entries(files).map(
@@ -240,7 +240,7 @@ export function finishStaging(
     'umask 077',
     ...writes,
     'sync -f .',
-    `echo ${formatRestoreMark({ id, revision, omittedCount: omitted.length, sourceRevision: lastWriteOf(source!), origin })} >restored`,
+    `echo ${formatRestoreMark({ id, revision, omittedCount, sourceRevision: lastWriteOf(source!), origin })} >restored`,
     'sync -f .',
   ];
 }

@@ -166,7 +166,7 @@ export function perform(model: Hosts, step: Step, plan: Plan): Refusal | null {
     if (step.do === 'stage' && plan.kind === 'restore') {
       const { writes, heartbeat } = diskOf(plan.source!);
       const past = { compactedRevision: plan.revision };
-      const mark = { ...plan, omittedCount: plan.omitted.length, sourceRevision: lastWriteOf(plan.source!) };
+      const mark = { ...plan, sourceRevision: lastWriteOf(plan.source!) };
       const data = { writes, heartbeat, past, revision: plan.revision, mark };
       host.staged.push({ ...model.found(host.name, plan.hosts, plan.id, lineage), ...data });
     }

@@ -100,9 +100,11 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
     );
   }
   if (step.do === 'remove' && plan.kind === 'replace' && !sturdy.includes(plan.clusterId)) {
-    const { journal, disk, isDiskFull } = touched[0]!;
-    const wasVoting = journal?.details?.steps.includes('save') && disk?.clusterId === plan.clusterId;
-    assert(!wasVoting || disk.isCorrupt || isDiskFull, 'a sound member was removed beside one that is about to crash');
+    const { disk, isDiskFull } = touched[0]!;
+    const wasVoting = disk?.members.some(
+      ({ id, isLearner }) => id === step.memberId && id === disk.memberId && !isLearner,
+    );
+    assert(!wasVoting || disk!.isCorrupt || isDiskFull, 'a sound member was removed beside one that is about to crash');
   }
   if (step.do === 'start') {
     const others = intactDisks(model.ours.filter((host) => host.isRunning && !ssh.includes(host)));

@@ -1,0 +1,34 @@
+/** Whether a configuration is that of the host that has it. A cloned VM, or a copied unit, still names the address of the original. */
+import { BlockList, isIP, isIPv6 } from 'node:net';
+import { isLocal } from '../../collect/ask-servers.ts';
+import { endpointsOf } from '../../collect/metrics-routes.ts';
+import { listOf } from '../../collect/settings.ts';
+import type { Site } from '../../collect/ssh/sites.ts';
+
+/** Behind NAT no host has the address that it advertises, so that alone proves nothing. */
+export async function misaddressedAmong(sites: readonly Site[]): Promise<readonly Site[]> {
+  const checkAll = (flag: string) => Promise.all(sites.map((site) => hasAddressIn(site, flag)));
+  const [advertised, bound] = await Promise.all([
+    checkAll('initial-advertise-peer-urls'),
+    checkAll('listen-peer-urls'),
+  ]);
+  const cannotBind = ({ etcds }: Site, i: number): boolean => bound[i] === false && etcds[0].pid === null;
+  return sites.filter((site, i) => advertised[i] === false && (advertised.includes(true) || cannotBind(site, i)));
+}
+
+/** Null if that cannot be told, as for a wildcard or a name that does not resolve. */
+async function hasAddressIn({ host, etcds: [{ settings }] }: Site, flag: string): Promise<boolean | null> {
+  const names = endpointsOf(listOf(settings, flag)).flatMap((endpoint) => endpoint.host ?? []);
+  const resolved = await Promise.all(
+    names.map(async (name) => (isIP(name) ? name : host.resolve(name).catch(() => []))),
+  );
+  const [wanted, own] = [resolved.flat(), (host.remote?.addresses ?? []).filter(isIP)];
+  if (wanted.length === 0 || own.length === 0 || wanted.some((address) => isLocal({ host: address }))) return null;
+  const list = new BlockList(); // compares IPv6 addresses in any notation
+  for (const address of own) list.addAddress(address, familyOf(address));
+  return wanted.some((address) => list.check(address, familyOf(address)));
+}
+
+function familyOf(address: string): 'ipv4' | 'ipv6' {
+  return isIPv6(address) ? 'ipv6' : 'ipv4';
+}
