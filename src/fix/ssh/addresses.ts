@@ -16,17 +16,17 @@ export async function misaddressedAmong(sites: readonly Site[]): Promise<readonl
   return sites.filter((site, i) => advertised[i] === false && (advertised.includes(true) || cannotBind(site, i)));
 }
 
-/** Null if that cannot be told, as for a wildcard or a name that does not resolve. */
+/** Null if that cannot be told, as for a name that does not resolve. */
 async function hasAddressIn({ host, etcds: [{ settings }] }: Site, flag: string): Promise<boolean | null> {
   const names = endpointsOf(listOf(settings, flag)).flatMap((endpoint) => endpoint.host ?? []);
   const resolved = await Promise.all(
     names.map(async (name) => (isIP(name) ? name : host.resolve(name).catch(() => []))),
   );
   const [wanted, own] = [resolved.flat(), (host.remote?.addresses ?? []).filter(isIP)];
-  if (wanted.length === 0 || own.length === 0 || wanted.some((address) => isLocal({ host: address }))) return null;
+  if (wanted.length === 0 || own.length === 0) return null;
   const list = new BlockList(); // compares IPv6 addresses in any notation
   for (const address of own) list.addAddress(address, familyOf(address));
-  return wanted.some((address) => list.check(address, familyOf(address)));
+  return wanted.some((address) => isLocal({ host: address }) || list.check(address, familyOf(address)));
 }
 
 function familyOf(address: string): 'ipv4' | 'ipv6' {
