@@ -380,6 +380,9 @@ it('does not count on a host that it cannot examine', async () => {
   expect(await refused('replace h1', ['h1', 'h2'])).toContain('would depend on h3');
   configure('$a ETCD_NAME=other');
   expect(await refused('replace h1')).toContain('would depend on h2');
+  run(['h1'], 'kill');
+  await untilServing(['h2']);
+  expect(await refused('replace h1')).toContain('would depend on h2');
 });
 
 it('compares the data of a member with a separate WAL directory before the manual steps', async () => {
@@ -462,6 +465,25 @@ it('does not take a host with a copy of the configuration or the data of a membe
     `sed -i '/advertise-peer/s/2\\.4:/2.1:/; s/h4/h1/' /etc/systemd/system/etcd.service; systemctl daemon-reload`,
   );
   expect(await refused('restore', hosts)).toContain('which is not an address of that host');
+});
+
+it('recognizes a clone whose hostname resolves to loopback', async () => {
+  await prepareMove();
+  run(members, 'kill');
+  const hosts = ['h1', 'h2', 'h4'];
+  for (const host of hosts) {
+    const entry = `${host === 'h4' ? '127.0.1.1' : '192.0.2.3'} etcd3`;
+    change(host, `cp /etc/hosts /mnt/b/hosts; echo ${entry} >>/etc/hosts`, 'cat /mnt/b/hosts >/etc/hosts');
+  }
+  on('h4', `sed -i '/advertise-peer/s/192.0.2.4/etcd3/' /etc/systemd/system/etcd.service; systemctl daemon-reload`);
+  expect(await refused('restore backup.db', hosts)).toContain('which is not an address of that host');
+});
+
+it('goes by the configuration too if only a minority still has a member list', async () => {
+  run(members, 'kill');
+  run(['h1', 'h2'], 'wipe');
+  configure(`s|h3=${url('h3', 2380)}|h4=${url('h4', 2380)}|`);
+  expect(await refused('restore')).toContain('h4 is not on these hosts');
 });
 
 it('remembers where a member has moved, although its old host still has data', async () => {

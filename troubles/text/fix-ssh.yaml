@@ -126,7 +126,7 @@ replace:
   neededRemedy: repair {absent} first; "bench check {flags}" shows what is wrong
   unlinked: the data files of {unlinked} have been deleted, so the quorum cannot count on {unlinked|that member|those members}
   unlinkedRemedy: '[start etcd on {stopped}, and ]run "bench fix replace {first} {flags}" first'
-  unseen: '{member} is serving, and the quorum would depend on {unseen}, which could not be examined'
+  unseen: 'without {member}, the quorum would depend on {unseen}, which could not be examined'
   unseenRemedy: make {unseen|that host|those hosts} accessible through --ssh, and run this again
   unlinkedLearnerRemedy: stop etcd there, and run the same command again
   fragile: 'etcd on {fragile} has a full disk or deleted data files, so the quorum cannot count on {fragile|that member|those members}'
@@ -162,6 +162,7 @@ restore:
   needsUserRemedy: add --user root
   twins: several hosts have the same member name or peer URL
   omitted: '{labels} {labels|is|are} not on these hosts, and may still be running or have newer writes'
+  formerAddress: '{name} at {peerUrls}'
   omittedRemedy: add {labels|that host|those hosts} to --ssh; if {labels|it is|they are} shut down for good, add --confirm {word}
   reachable: '{members} {members|is|are} running but not on these hosts, so a restore would create a second cluster'
   reachableRemedy: add {members|that host|those hosts} to --ssh, or stop and disable etcd there

@@ -119,10 +119,11 @@ function keepsWorkingQuorum({ step, plan, state, pending }: Subject): Refusal | 
   // A member whose files were deleted crashes at its next WAL purge, which etcd runs every 30 s.
   const unlinked = host.isUnlinked ? [] : state.hosts.filter((each) => each.isUnlinked && each.quorum === quorum);
   const isSound = isVoting(host, quorum) && !host.isUnlinked && !host.isDiskFull;
-  const full = isSound || paused ? state.hosts.filter((each) => each.isDiskFull && each.quorum === quorum) : [];
+  const isNeeded = isSound || paused !== undefined;
+  const full = isNeeded ? state.hosts.filter((each) => each.isDiskFull && each.quorum === quorum) : [];
   // A member that was not examined may have either fault, and its host is not locked against another repair.
   const unseen = quorum.members.filter(
-    (each) => isSound && quorum.serving.includes(each.id) && !lists(state.hosts, each),
+    (each) => isNeeded && quorum.serving.includes(each.id) && !lists(state.hosts, each),
   );
   const voters = votersOf(quorum, state, [...unlinked, ...full, ...unseen], paused);
   const ids = [plan.formerIds.get(host.host), host.service === 'stopped' ? null : memberIdOn(host)].flatMap(

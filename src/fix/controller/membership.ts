@@ -102,17 +102,18 @@ export function movedMembers(hosts: readonly HostState[]): readonly Moved[] {
 }
 
 /**
- * By the newest member list of each cluster on the hosts, and by any list that is newer than their data. If that is lost, also by
- * their configuration and by `source`.
+ * By the newest member list of each cluster on the hosts, and by any list that is newer than their data. If that may be outdated,
+ * also by their configuration, and if it is lost, by `source`.
  */
 export function omittedMembers(hosts: readonly HostState[], source: Copy | null): readonly NamedMember[] {
   const listing = hosts.filter((host) => membersOn(host).length > 0);
   const newestFirst = listing.sort((a, b) => (b.data?.index ?? 0) - (a.data?.index ?? 0));
   const current = [...groupBy(newestFirst, clusterIdOn).values()].flatMap(([host]) => membersOn(host!));
   const hasHistory = listing.some(({ data }) => data?.keys.size && (source === null || sharesHistory(data, source)));
-  const former = hasHistory
-    ? []
-    : [...(source?.members ?? []), ...hosts.flatMap(({ initialCluster }) => initialCluster)];
+  // A change of the members reaches a majority of them. A minority may have missed one, and may even have been removed.
+  const isCurrent = 2 * current.filter((member) => lists(listing, member)).length > current.length;
+  const configured = hasHistory && isCurrent ? [] : hosts.flatMap(({ initialCluster }) => initialCluster);
+  const former = [...(hasHistory ? [] : (source?.members ?? [])), ...configured];
   const later = laterMembers(hosts, source);
   // A data directory with the ID of a member may be only a copy, so just a serving host stands for it at another address.
   return [...current.filter(({ id }) => !hosts.some(({ memberId }) => memberId === id)), ...former, ...later]

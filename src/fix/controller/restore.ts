@@ -44,7 +44,10 @@ export function planRestore(
   if (obstacle !== null) return obstacle;
   if (isRefusal(source)) return source;
   const { discards, risks } = lossesOf(invocation, source, state);
-  const [labels, saved] = [omitted.map(labelOf), source.data.members.map(labelOf)];
+  const labels = omitted.map((member) =>
+    hosts.some(({ name }) => name === member.name) ? text.restore.formerAddress(member) : labelOf(member),
+  );
+  const saved = source.data.members.map(labelOf);
   const { foreign, foreignRemedy, omittedRemedy, keepStopped } = text.restore;
   const earlier = hosts.flatMap(({ lastRestore }) => (lastRestore?.omittedCount ? lastRestore.id : []));
   const word = earlier.length === 0 ? 'data-loss' : lossWord([], [earlier[0], labels.toSorted()]);

@@ -102,8 +102,8 @@ function risksOfRestart({ id }: Invocation, hosts: readonly HostState[], state: 
     const { id: repairId, restore } = host.journal!.details ?? {};
     return repairId === id ? [] : membersOn(host).filter((member) => !lists(restore?.omitted ?? [], member));
   });
-  // A sole member lists nobody, but a replacement has stopped it in favour of a cluster on the other hosts of its command.
-  const others = hosts.flatMap((host) => (membersOn(host).length === 1 ? hostsOfReplacement(host) : []));
+  // A sole member lists nobody, but the other hosts of the repair that stopped it may have a cluster of their own.
+  const others = hosts.flatMap((host) => (membersOn(host).length === 1 ? hostsOfRepair(host) : []));
   const unseen = [
     ...new Set([
       ...peers.filter((member) => !lists(state.hosts, member)).map(labelOf),
@@ -115,8 +115,8 @@ function risksOfRestart({ id }: Invocation, hosts: readonly HostState[], state: 
   return [{ word: 'no-newer-data', reason: mayServeAlone({ hosts, unseen }), remedy: mayServeAloneRemedy({ unseen }) }];
 }
 
-function hostsOfReplacement({ journal }: HostState): readonly string[] {
-  return /^bench fix replace .*--ssh (\S+)/.exec(journal!.command)?.[1]!.split(',') ?? [];
+function hostsOfRepair({ journal }: HostState): readonly string[] {
+  return / --ssh (\S+)/.exec(journal!.command)?.[1]!.split(',') ?? [];
 }
 
 export function stoppedByRepair({ hosts }: State): readonly HostState[] {

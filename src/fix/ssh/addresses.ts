@@ -7,7 +7,7 @@ import type { Site } from '../../collect/ssh/sites.ts';
 
 /** Behind NAT no host has the address that it advertises, so that alone proves nothing. */
 export async function misaddressedAmong(sites: readonly Site[]): Promise<readonly Site[]> {
-  const checkAll = (flag: string) => Promise.all(sites.map((site) => hasAddressIn(site, flag)));
+  const checkAll = (flag: string) => Promise.all(sites.map((site) => hasAddressIn(site, flag, sites)));
   const [advertised, bound] = await Promise.all([
     checkAll('initial-advertise-peer-urls'),
     checkAll('listen-peer-urls'),
@@ -16,17 +16,21 @@ export async function misaddressedAmong(sites: readonly Site[]): Promise<readonl
   return sites.filter((site, i) => advertised[i] === false && (advertised.includes(true) || cannotBind(site, i)));
 }
 
-/** Null if that cannot be told, as for a name that does not resolve. */
-async function hasAddressIn({ host, etcds: [{ settings }] }: Site, flag: string): Promise<boolean | null> {
-  const names = endpointsOf(listOf(settings, flag)).flatMap((endpoint) => endpoint.host ?? []);
-  const resolved = await Promise.all(
-    names.map(async (name) => (isIP(name) ? name : host.resolve(name).catch(() => []))),
+/**
+ * Null if that cannot be told, as for a wildcard. All hosts resolve a name, because Debian maps the hostname to 127.0.1.1, and a clone
+ * keeps that entry.
+ */
+async function hasAddressIn({ host, etcds }: Site, flag: string, sites: readonly Site[]): Promise<boolean | null> {
+  const names = endpointsOf(listOf(etcds[0].settings, flag)).flatMap((endpoint) => endpoint.host ?? []);
+  const lookups = names.flatMap((name) =>
+    isIP(name) ? Promise.resolve([name]) : sites.map((site) => site.host.resolve(name).catch(() => [])),
   );
-  const [wanted, own] = [resolved.flat(), (host.remote?.addresses ?? []).filter(isIP)];
+  const wanted = (await Promise.all(lookups)).flat().filter((address) => !isLocal({ host: address }));
+  const own = host.remote.addresses.filter(isIP);
   if (wanted.length === 0 || own.length === 0) return null;
   const list = new BlockList(); // compares IPv6 addresses in any notation
   for (const address of own) list.addAddress(address, familyOf(address));
-  return wanted.some((address) => isLocal({ host: address }) || list.check(address, familyOf(address)));
+  return wanted.some((address) => list.check(address, familyOf(address)));
 }
 
 function familyOf(address: string): 'ipv4' | 'ipv6' {
