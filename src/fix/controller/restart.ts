@@ -28,7 +28,7 @@ export function mayRestart(host: HostState, state: State): boolean {
   if (own !== undefined) return mayRejoin(host, data, own, hosts);
   if (quorums.length > 0 || isOutdated(data, hosts)) return false;
   const relevant = hosts.filter((other) => isRestored || !isBystander(other, data, hosts));
-  return relevant.every((other) => !hasOtherLog(host, data, other) && mayStartBeside(host, data, other));
+  return relevant.every((other) => !hasOtherLog(host, data, other) && mayStartBeside(host, data, other, hosts));
 }
 
 /** It had another cluster ID before the repair, has not changed since, and has too few peers to serve. Raft never touches its data. */
@@ -64,11 +64,11 @@ function isOutdated({ clusterId, directory }: Copy, hosts: readonly HostState[])
 }
 
 /** A member that was restored or forced alone has dropped the others from its list. Only one of the two sides may start. */
-function mayStartBeside(host: HostState, own: Copy, other: HostState): boolean {
+function mayStartBeside(host: HostState, own: Copy, other: HostState, hosts: readonly HostState[]): boolean {
   const theirs = other.data;
   if (other === host || theirs === null) return true;
-  // Without a WAL, nothing tells whether the other would win the election.
-  if (!theirs.clusterId) return !other.isUnlinked || lossOf(theirs, own) === null;
+  // Without a WAL, nothing tells whether the other would win the election, or help this one to win it against a newer member.
+  if (!theirs.clusterId) return !other.isUnlinked || hosts.every(({ data }) => !data || lossOf(data, own) === null);
   const isListedThere = lists(theirs.members, host);
   if (lists(own.members, other))
     return (isListedThere || theirs.members.length > 1) && canReplicate(own, theirs, other.service === 'running');
