@@ -467,12 +467,12 @@ it('does not take a host with a copy of the configuration or the data of a membe
   expect(await refused('restore', hosts)).toContain('which is not an address of that host');
 });
 
-it('recognizes a clone whose hostname resolves to loopback', async () => {
+it.for(['127.0.1.1', '192.0.2.4'])('recognizes a clone that resolves the name of the original to %s', async (own) => {
   await prepareMove();
   run(members, 'kill');
   const hosts = ['h1', 'h2', 'h4'];
   for (const host of hosts) {
-    const entry = `${host === 'h4' ? '127.0.1.1' : '192.0.2.3'} etcd3`;
+    const entry = `${host === 'h4' ? own : '192.0.2.3'} etcd3`;
     change(host, `cp /etc/hosts /mnt/b/hosts; echo ${entry} >>/etc/hosts`, 'cat /mnt/b/hosts >/etc/hosts');
   }
   on('h4', `sed -i '/advertise-peer/s/192.0.2.4/etcd3/' /etc/systemd/system/etcd.service; systemctl daemon-reload`);
@@ -484,6 +484,15 @@ it('goes by the configuration too if only a minority still has a member list', a
   run(['h1', 'h2'], 'wipe');
   configure(`s|h3=${url('h3', 2380)}|h4=${url('h4', 2380)}|`);
   expect(await refused('restore')).toContain('h4 is not on these hosts');
+});
+
+it('asks before it restores from a member that was removed', async () => {
+  const id = /^(\w+), started, h3,/m.exec(etcdctl('h1', 'member list'))![1];
+  await vi.waitFor(() => etcdctl('h1', `member remove ${id}`), 30_000);
+  await sleep(500); // for the entry to reach the WAL
+  run(members, 'kill');
+  run(['h1', 'h2'], 'wipe');
+  expect(await refused('restore')).toContain('a member that was removed');
 });
 
 it('remembers where a member has moved, although its old host still has data', async () => {

@@ -162,6 +162,8 @@ restore:
   needsUserRemedy: add --user root
   twins: several hosts have the same member name or peer URL
   omitted: '{labels} {labels|is|are} not on these hosts, and may still be running or have newer writes'
+  removed: '{source} is from a member that was removed, and the cluster may have gone on with other hosts'
+  removedRemedy: name the hosts of the current members; if their data is lost, add --confirm {word}
   formerAddress: '{name} at {peerUrls}'
   omittedRemedy: add {labels|that host|those hosts} to --ssh; if {labels|it is|they are} shut down for good, add --confirm {word}
   reachable: '{members} {members|is|are} running but not on these hosts, so a restore would create a second cluster'

@@ -17,6 +17,7 @@ import {
   labelOf,
   lists,
   memberIdOn,
+  membersOn,
   type Quorum,
   sharesUrl,
   type State,
@@ -79,7 +80,11 @@ export function reachableMembers({ hosts, outsiders }: State, omitted: readonly 
     if (cluster === null) return true;
     // A member that was restored alone, or has started empty, has other IDs but keeps its name.
     const isRenamed = cluster.members.some((each) => sharesUrl(each, outsider) && each.name !== outsider.name);
-    if (lists(omitted, outsider) && !(isRenamed && outsider.name !== '')) return true;
+    // Where the data has a member list, a member that only an old configuration names may have been reused.
+    const isListed =
+      hosts.some((host) => lists(membersOn(host), outsider)) ||
+      hosts.every(({ data, installedId }) => !data?.keys.size && installedId === null);
+    if (lists(omitted, outsider) && isListed && !(isRenamed && outsider.name !== '')) return true;
     return hosts.some((host) => clusterIdOn(host) === cluster.id || lists(cluster.members, host));
   });
   if (reachable.length === 0) return null;

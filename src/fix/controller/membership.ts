@@ -103,7 +103,7 @@ export function movedMembers(hosts: readonly HostState[]): readonly Moved[] {
 
 /**
  * By the newest member list of each cluster on the hosts, and by any list that is newer than their data. If that may be outdated,
- * also by their configuration, and if it is lost, by `source`.
+ * also by their configuration. The list of `source` counts if it is a member's, or if all others are lost.
  */
 export function omittedMembers(hosts: readonly HostState[], source: Copy | null): readonly NamedMember[] {
   const listing = hosts.filter((host) => membersOn(host).length > 0);
@@ -111,9 +111,10 @@ export function omittedMembers(hosts: readonly HostState[], source: Copy | null)
   const current = [...groupBy(newestFirst, clusterIdOn).values()].flatMap(([host]) => membersOn(host!));
   const hasHistory = listing.some(({ data }) => data?.keys.size && (source === null || sharesHistory(data, source)));
   // A change of the members reaches a majority of them. A minority may have missed one, and may even have been removed.
-  const isCurrent = 2 * current.filter((member) => lists(listing, member)).length > current.length;
+  const witnesses = listing.filter(({ data }) => data?.keys.size);
+  const isCurrent = 2 * current.filter((member) => lists(witnesses, member)).length > current.length;
   const configured = hasHistory && isCurrent ? [] : hosts.flatMap(({ initialCluster }) => initialCluster);
-  const former = [...(hasHistory ? [] : (source?.members ?? [])), ...configured];
+  const former = [...(hasHistory && !source?.directory ? [] : (source?.members ?? [])), ...configured];
   const later = laterMembers(hosts, source);
   // A data directory with the ID of a member may be only a copy, so just a serving host stands for it at another address.
   return [...current.filter(({ id }) => !hosts.some(({ memberId }) => memberId === id)), ...former, ...later]

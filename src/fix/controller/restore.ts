@@ -53,6 +53,9 @@ export function planRestore(
   const word = earlier.length === 0 ? 'data-loss' : lossWord([], [earlier[0], labels.toSorted()]);
   if (omitted.length > 0)
     risks.unshift({ word, reason: text.restore.omitted({ labels }), remedy: omittedRemedy({ labels, word }) });
+  const { log, members } = source.data;
+  if (log !== null && members.every(({ id }) => id !== log.memberId))
+    risks.unshift({ word, reason: text.restore.removed({ source }), remedy: text.restore.removedRemedy({ word }) });
   const v2 = hosts.filter(({ servesV2 }) => servesV2);
   if (v2.length > 0) risks.unshift({ word: v2Word, reason: text.restore.v2({ v2 }), remedy: text.restore.v2Remedy });
   if (source.isForeign)

@@ -67,7 +67,7 @@ export function fromNewest({ flags }: Invocation, { hosts }: State): Source | Re
   const intact = intactQuorum(hosts);
   if (intact !== null) return { reason: text.restore.intact({ intact }), remedy: text.restore.intactRemedy({ flags }) };
   const { isProven, newest } = choose(hosts.flatMap(({ data }) => data?.directory ?? []));
-  const hasAll = isProven && newest === best.data.directory;
+  const hasAll = isProven && newest === best.data.directory && !mayBeOutdated(best.data, hosts);
   return sourceOf(
     best,
     hasAll ? text.restore.noLoss({ hasV2: hosts.some(({ servesV2 }) => servesV2) }) : unknownLoss(hosts),
@@ -83,7 +83,15 @@ export function intactQuorum(hosts: readonly HostState[]): readonly HostState[] 
   const { way } = choose(hosts.flatMap(({ data }) => data?.directory ?? []));
   const first = way.is === 'start' && hosts.find(({ data }) => data?.directory === way.best)?.data;
   const hasAll = first && hosts.every(({ data }) => data === null || lossOf(data, first) === null);
-  return hasAll ? hosts.filter(isStartable) : null;
+  return hasAll && !mayBeOutdated(first, hosts) ? hosts.filter(isStartable) : null;
+}
+
+/** A member that has started on an empty disk vouches for nothing, and a restore may have left the others behind. */
+function mayBeOutdated({ revision, keys, members }: Copy, hosts: readonly HostState[]): boolean {
+  const emptied = keys.size > 0 && hosts.some(({ data }) => data?.isComplete && data.revision <= 1);
+  const witnesses = hosts.filter(({ data }) => data !== null && data.revision > 1);
+  const isRestored = hosts.some(({ lastRestore }) => (lastRestore?.revision ?? 0) > revision);
+  return isRestored || (emptied && 2 * witnesses.length <= members.length);
 }
 
 type Holder = Pick<HostState, 'name' | 'data'>;

@@ -16,21 +16,19 @@ export async function misaddressedAmong(sites: readonly Site[]): Promise<readonl
   return sites.filter((site, i) => advertised[i] === false && (advertised.includes(true) || cannotBind(site, i)));
 }
 
-/**
- * Null if that cannot be told, as for a wildcard. All hosts resolve a name, because Debian maps the hostname to 127.0.1.1, and a clone
- * keeps that entry.
- */
+/** Null if that cannot be told, as for a wildcard. All hosts must agree on a name, because a clone may map it to itself. */
 async function hasAddressIn({ host, etcds }: Site, flag: string, sites: readonly Site[]): Promise<boolean | null> {
   const names = endpointsOf(listOf(etcds[0].settings, flag)).flatMap((endpoint) => endpoint.host ?? []);
-  const lookups = names.flatMap((name) =>
-    isIP(name) ? Promise.resolve([name]) : sites.map((site) => site.host.resolve(name).catch(() => [])),
-  );
-  const wanted = (await Promise.all(lookups)).flat().filter((address) => !isLocal({ host: address }));
+  const resolveOn = async (site: Site): Promise<readonly string[]> => {
+    const lookups = names.map(async (name) => (isIP(name) ? name : site.host.resolve(name).catch(() => [])));
+    return (await Promise.all(lookups)).flat().filter((address) => !isLocal({ host: address }));
+  };
+  const answers = (await Promise.all(sites.map(resolveOn))).filter((addresses) => addresses.length > 0);
   const own = host.remote.addresses.filter(isIP);
-  if (wanted.length === 0 || own.length === 0) return null;
+  if (answers.length === 0 || own.length === 0) return null;
   const list = new BlockList(); // compares IPv6 addresses in any notation
   for (const address of own) list.addAddress(address, familyOf(address));
-  return wanted.some((address) => list.check(address, familyOf(address)));
+  return answers.every((addresses) => addresses.some((address) => list.check(address, familyOf(address))));
 }
 
 function familyOf(address: string): 'ipv4' | 'ipv6' {

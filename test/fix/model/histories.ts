@@ -118,6 +118,16 @@ const openings = fc.constantFrom<History['events']>(
       faults: atPrompt(on('start', 0, 1, 2), on('write'), on('kill', 0, 1, 2)),
     },
   ],
+  // The same, and only a WAL has that write.
+  [
+    ...[on('kill', 0, 1, 2), on('rot', 0), on('wipe', 1, 2)],
+    {
+      ...plainly,
+      do: 'restore-backup',
+      hosts: [0],
+      faults: atPrompt(on('revert', 0, 1, 2), on('start', 0, 1, 2), on('write'), on('rot', 0), on('wipe', 1, 2)),
+    },
+  ],
   // After an interruption, two members were restored by hand.
   [on('backup'), interruptedReplacement, on('etcdutl', 1, 2)],
   [on('backup'), interruptedReplacement, on('etcdutl', 1, 2), on('start', 1, 2)],
