@@ -495,6 +495,43 @@ it('asks before it restores from a member that was removed', async () => {
   expect(await refused('restore')).toContain('a member that was removed');
 });
 
+it('does not let the long log of a stale member hide who has joined since a restore by etcdutl', async () => {
+  await prepareMove();
+  for (let i = 0; i < 3; i++) heartbeats('h1');
+  etcdctl('h1', 'snapshot save backup.db');
+  run(['h3'], 'kill');
+  restoreByHand(['h1', 'h2']);
+  run(['h1', 'h2'], 'start');
+  await untilServing(['h1', 'h2']);
+  etcdctl('h1', 'put key newer');
+  const id = /^(\w+), \w+, h3,/m.exec(etcdctl('h1', 'member list'))![1];
+  etcdctl('h1', `member update ${id} --peer-urls ${url('h4', 2380)}`);
+  etcdctl('h1', 'put key newest');
+  run(['h1', 'h2'], 'kill');
+  expect(await refused('restore --from h3')).toContain(`h3 at ${url('h4', 2380)} is not on these hosts`);
+});
+
+it('restores although a retired host, which only an old configuration names, runs another etcd', async () => {
+  const [move, hosts] = [await prepareMove(), ['h1', 'h2', 'h4']];
+  run(['h3'], 'kill');
+  await done(move, [...members, 'h4']);
+  await install(['h3']);
+  etcdctl('h3', 'put key unrelated');
+  run(hosts, 'kill');
+  run(['h2', 'h4'], 'wipe');
+  await done('restore --confirm data-loss', hosts);
+  expect(values(['h3'])).toBe('unrelated');
+});
+
+it('does not advise starting members whose data is older than the last restore', async () => {
+  run(['h2', 'h3'], 'kill');
+  await done('restore --confirm data-loss', ['h1']);
+  run(['h1'], 'kill', 'wipe');
+  const before = Number(on('h1', `cut -d' ' -f2 ${data}/last-restore`));
+  await done('restore');
+  expect(revision()).toBeGreaterThan(before);
+});
+
 it('remembers where a member has moved, although its old host still has data', async () => {
   const move = await prepareMove();
   run(['h3'], 'kill');

@@ -2,8 +2,18 @@
 import { maxOf } from '../../base/extremes.ts';
 import { groupBy } from '../../base/group-by.ts';
 import type { NamedMember } from '../../checks/repairs/repair.ts';
-import { lastWriteOf, sharesHistory } from './copies.ts';
-import { clusterIdOn, type Copy, type HostState, lists, membersOn, namedBy, type Quorum, sharesUrl } from './state.ts';
+import { lastWriteOf, lossOf, sharesHistory } from './copies.ts';
+import {
+  clusterIdOn,
+  type Copy,
+  type HostState,
+  lists,
+  type Member,
+  membersOn,
+  namedBy,
+  type Quorum,
+  sharesUrl,
+} from './state.ts';
 
 /** The hosts by cluster, the largest group first. */
 export function clustersAmong(hosts: readonly HostState[]): readonly (readonly HostState[])[] {
@@ -107,8 +117,7 @@ export function movedMembers(hosts: readonly HostState[]): readonly Moved[] {
  */
 export function omittedMembers(hosts: readonly HostState[], source: Copy | null): readonly NamedMember[] {
   const listing = hosts.filter((host) => membersOn(host).length > 0);
-  const newestFirst = listing.sort((a, b) => (b.data?.index ?? 0) - (a.data?.index ?? 0));
-  const current = [...groupBy(newestFirst, clusterIdOn).values()].flatMap(([host]) => membersOn(host!));
+  const current = currentMembers(listing);
   const hasHistory = listing.some(({ data }) => data?.keys.size && (source === null || sharesHistory(data, source)));
   // A change of the members reaches a majority of them. A minority may have missed one, and may even have been removed.
   const witnesses = listing.filter(({ data }) => data?.keys.size);
@@ -121,6 +130,18 @@ export function omittedMembers(hosts: readonly HostState[], source: Copy | null)
     .filter((member) => !lists(hosts, member))
     .filter((member, i, all) => !lists(all.slice(0, i), member))
     .map(({ name, peerUrls }) => ({ name, peerUrls }));
+}
+
+/** After a restore by etcdutl, the IDs are the same but the log begins anew. So the highest index alone does not outdate a list. */
+function currentMembers(hosts: readonly HostState[]): readonly Member[] {
+  const newestFirst = hosts.toSorted((a, b) => (b.data?.index ?? 0) - (a.data?.index ?? 0));
+  return [...groupBy(newestFirst, clusterIdOn).values()]
+    .flatMap(([newest, ...others]) => {
+      const isApart = ({ data }: HostState) =>
+        data && newest!.data?.isComplete && lossOf(data, newest!.data)?.isCertain;
+      return [newest!, ...others.filter(isApart)].flatMap(membersOn);
+    })
+    .filter((member, i, all) => !lists(all.slice(0, i), member));
 }
 
 /** A member that was down or has moved away does not know who has joined since. */
