@@ -511,7 +511,7 @@ it('does not let the long log of a stale member hide who has joined since a rest
   expect(await refused('restore --from h3')).toContain(`h3 at ${url('h4', 2380)} is not on these hosts`);
 });
 
-it('restores although a retired host, which only an old configuration names, runs another etcd', async () => {
+it('tells how to forget a retired host that only an old configuration names, and that runs another etcd', async () => {
   const [move, hosts] = [await prepareMove(), ['h1', 'h2', 'h4']];
   run(['h3'], 'kill');
   await done(move, [...members, 'h4']);
@@ -519,8 +519,39 @@ it('restores although a retired host, which only an old configuration names, run
   etcdctl('h3', 'put key unrelated');
   run(hosts, 'kill');
   run(['h2', 'h4'], 'wipe');
-  await done('restore --confirm data-loss', hosts);
+  expect(await refused('restore', hosts)).toContain('remove it from --initial-cluster on h1');
+  const forget = `s|,h3=${url('h3', 2380)}||`;
+  configure(forget);
+  on('h1', `sed -i '${forget}' /etc/systemd/system/etcd.service; systemctl daemon-reload`);
+  await done('restore', hosts);
   expect(values(['h3'])).toBe('unrelated');
+});
+
+it('remembers the new hosts of a restore, although a member that it left out has data again', async () => {
+  await install(['h4']);
+  run(['h3', 'h4'], 'kill');
+  on(
+    'h4',
+    `rm -r ${data}; sed -i 's|cluster h4=|cluster h1=${url('h1', 2380)},h2=${url('h2', 2380)},h4=|' /etc/systemd/system/etcd.service`,
+  );
+  on('h4', 'systemctl daemon-reload');
+  const hosts = ['h1', 'h2', 'h4'];
+  await done('restore backup.db --confirm data-loss', hosts);
+  run(hosts, 'kill');
+  run(['h1', 'h2'], 'wipe');
+  expect(await refused('restore')).toContain('h4 is not on these hosts');
+});
+
+it('remembers whom an interrupted restore has left out, for its undo and for its resumption', async () => {
+  run(['h2', 'h3'], 'kill');
+  await expectExit(130, fix('restore --confirm data-loss --yes', ['h1']).ctrlCAt(/new data is in place/));
+  for (const words of ['undo', 'restore backup.db'])
+    expect(await refused(words, ['h1'])).toMatch(/h. and h. are not on these hosts/);
+  run(['h2', 'h3'], 'start');
+  await untilServing(['h2', 'h3']);
+  const id = /^(\w+), started, h1,/m.exec(etcdctl('h2', 'member list'))![1];
+  await vi.waitFor(() => etcdctl('h2', `member remove ${id}`), 30_000);
+  for (const words of ['undo', 'restore']) expect(await refused(words, ['h1'])).toContain('are running but not on');
 });
 
 it('does not advise starting members whose data is older than the last restore', async () => {
@@ -538,8 +569,17 @@ it('remembers where a member has moved, although its old host still has data', a
   await done(move, [...members, 'h4']);
   for (const words of ['put key newer', 'snapshot save backup.db']) etcdctl('h1', words);
   run(['h1', 'h2'], 'kill', 'wipe');
-  expect(await refused('restore')).toContain('is running but not on these hosts');
+  const moved = `h3 at ${url('h4', 2380)} is`;
+  expect(await refused('restore')).toContain(`${moved} running but not on these hosts`);
+  await install(['h4']);
+  on('h4', `sed -i 's/h4/h3/' /etc/systemd/system/etcd.service; systemctl daemon-reload; systemctl restart etcd`);
+  expect(await refused('restore --confirm data-loss')).toContain(`${moved} running`);
   run(['h4'], 'kill');
+  run(['h1', 'h2'], 'start');
+  await untilServing(['h1', 'h2']);
+  heartbeats('h1');
+  expect(await refused('restore --from h3')).toContain(`${moved} not on these hosts`);
+  run(['h1', 'h2'], 'kill', 'wipe');
   for (const host of members) on(host, `rm ${data}/last-members`);
   expect(await refused('restore backup.db')).toContain('--confirm data-loss');
 });

@@ -34,8 +34,8 @@ foreign: etcd on {foreign} is not in the same cluster as etcd on {own}
 foreignRemedy: name the hosts of one cluster, such as --ssh {own}
 outdatedUrl: '{member} has the peer URL {listed} in the member list, but {configured} in its configuration'
 outdatedUrlRemedy: if {listed} is its address, correct its --initial-advertise-peer-urls; otherwise {member} has moved there, or its data is from another host
-misaddressed: etcd on {host} is configured with the peer URL {peerUrls}, which is not an address of that host
-misaddressedRemedy: name the host that has that address instead, or correct the configuration
+misaddressed: 'etcd on {host} is configured with the peer URL {peerUrls}, which is not an address of that host[ as {resolvers} {resolvers|resolves|resolve} it]'
+misaddressedRemedy: 'name the host that has that address instead, or correct [the name resolution on {resolvers}, or ]the configuration'
 exited: etcd on {host} has just exited
 severalEtcds: '{host} has several etcds, with the client ports {ports}'
 severalEtcdsRemedy: choose one with --etcd-port PORT
@@ -167,7 +167,7 @@ restore:
   formerAddress: '{name} at {peerUrls}'
   omittedRemedy: add {labels|that host|those hosts} to --ssh; if {labels|it is|they are} shut down for good, add --confirm {word}
   reachable: '{members} {members|is|are} running but not on these hosts, so a restore would create a second cluster'
-  reachableRemedy: add {members|that host|those hosts} to --ssh, or stop and disable etcd there
+  reachableRemedy: 'add {members|that host|those hosts} to --ssh, or stop and disable etcd there[; if that etcd is unrelated, remove it from --initial-cluster on {configured} instead][; if it has left this cluster, delete last-members in the data directory on {recorded}]'
   foreign: '{source} is not a snapshot of the cluster on these hosts[ (its members: {saved})]'
   foreignRemedy: check the file; to replace the data of this cluster with it, add --confirm other-cluster
   v2: 'etcd on {v2} serves the v2 API, whose keys a restore drops'

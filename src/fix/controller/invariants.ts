@@ -6,7 +6,7 @@ import { keepsQuorum, type Voter } from '../../checks/repairs/quorum-invariant.t
 import type { NamedMember } from '../../checks/repairs/repair.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { fingerprintOf, lossOf, sharesHistory } from './copies.ts';
-import { clustersAmong, isOfOtherCluster, movedMembers, urlsOf } from './membership.ts';
+import { clustersAmong, isOfOtherCluster, labelBeside, movedMembers, urlsOf } from './membership.ts';
 import type { Discard, Plan, Refusal, ReplacePlan, Step } from './plan.ts';
 import {
   clusterIdOn,
@@ -18,6 +18,7 @@ import {
   lists,
   memberIdOn,
   membersOn,
+  type Outsider,
   type Quorum,
   sharesUrl,
   type State,
@@ -75,21 +76,21 @@ function createsNoSecondCluster({ plan, state }: Subject): Refusal | null {
 
 /** An old snapshot or configuration may name an address that now belongs to an unrelated cluster. */
 export function reachableMembers({ hosts, outsiders }: State, omitted: readonly NamedMember[]): Refusal | null {
-  const reachable = outsiders.filter((outsider) => {
-    const { cluster } = outsider;
-    if (cluster === null) return true;
-    // A member that was restored alone, or has started empty, has other IDs but keeps its name.
-    const isRenamed = cluster.members.some((each) => sharesUrl(each, outsider) && each.name !== outsider.name);
-    // Where the data has a member list, a member that only an old configuration names may have been reused.
-    const isListed =
-      hosts.some((host) => lists(membersOn(host), outsider)) ||
-      hosts.every(({ data, installedId }) => !data?.keys.size && installedId === null);
-    if (lists(omitted, outsider) && isListed && !(isRenamed && outsider.name !== '')) return true;
-    return hosts.some((host) => clusterIdOn(host) === cluster.id || lists(cluster.members, host));
-  });
+  const isOwn = ({ cluster }: Outsider): boolean =>
+    cluster === null || hosts.some((host) => clusterIdOn(host) === cluster.id || lists(cluster.members, host));
+  // A member that was restored alone, or has started empty, has other IDs but keeps its name.
+  const isRenamed = ({ cluster, ...member }: Outsider): boolean =>
+    member.name !== '' && cluster!.members.some((each) => sharesUrl(each, member) && each.name !== member.name);
+  const reachable = outsiders.filter((each) => isOwn(each) || (lists(omitted, each) && !isRenamed(each)));
   if (reachable.length === 0) return null;
-  const members = reachable.map(labelOf);
-  const refusal = { reason: text.restore.reachable({ members }), remedy: text.restore.reachableRemedy({ members }) };
+  const unlisted = reachable.filter((each) => !isOwn(each) && !hosts.some((host) => lists(membersOn(host), each)));
+  const isNaming = (members: readonly NamedMember[] = []): boolean => unlisted.some((each) => lists(members, each));
+  const facts = {
+    members: reachable.map((member) => labelBeside(hosts, member)),
+    configured: hosts.filter(({ initialCluster }) => isNaming(initialCluster)),
+    recorded: hosts.filter(({ lastMembers }) => isNaming(lastMembers?.members)),
+  };
+  const refusal = { reason: text.restore.reachable(facts), remedy: text.restore.reachableRemedy(facts) };
   return outdatedPeerUrl(hosts, reachable) ?? refusal;
 }
 
@@ -170,8 +171,11 @@ export function quorumFor({ clusterId }: Pick<ReplacePlan, 'clusterId'>, { quoru
   return quorums.filter((each) => each.clusterId === clusterId).sort((a, b) => b.members.length - a.members.length)[0];
 }
 
+/** The refusal names everything that its word confirms. */
 function hasConfirmations({ plan }: Subject): Refusal | null {
-  return plan.risks.find(({ word }) => !plan.confirmed.includes(word)) ?? null;
+  const open = plan.risks.find(({ word }) => !plan.confirmed.includes(word));
+  const reasons = new Set(plan.risks.flatMap(({ word, reason }) => (word === open?.word ? reason : [])));
+  return open ? { ...open, reason: [...reasons].join('; ') } : null;
 }
 
 function losesOnlyAgreedData({ plan, state, pending }: Subject): Refusal | null {

@@ -1,12 +1,13 @@
 /** Whether the hosts of `--ssh` belong to one cluster, and which of its members they leave out. */
-import { maxOf } from '../../base/extremes.ts';
 import { groupBy } from '../../base/group-by.ts';
 import type { NamedMember } from '../../checks/repairs/repair.ts';
-import { lastWriteOf, lossOf, sharesHistory } from './copies.ts';
+import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { isContinuedBy, lossOf, sharesHistory } from './copies.ts';
 import {
   clusterIdOn,
   type Copy,
   type HostState,
+  labelOf,
   lists,
   type Member,
   membersOn,
@@ -112,21 +113,24 @@ export function movedMembers(hosts: readonly HostState[]): readonly Moved[] {
 }
 
 /**
- * By the newest member list of each cluster on the hosts, and by any list that is newer than their data. If that may be outdated,
- * also by their configuration. The list of `source` counts if it is a member's, or if all others are lost.
+ * Every member that any record names, because an omission can cost writes, and a needless question only a confirmation. The
+ * configuration and a snapshot outlive many changes, so those two are ignored if the data on the hosts proves them outdated.
  */
 export function omittedMembers(hosts: readonly HostState[], source: Copy | null): readonly NamedMember[] {
-  const listing = hosts.filter((host) => membersOn(host).length > 0);
-  const current = currentMembers(listing);
-  const hasHistory = listing.some(({ data }) => data?.keys.size && (source === null || sharesHistory(data, source)));
+  const current = currentMembers(hosts.filter((host) => membersOn(host).length > 0));
   // A change of the members reaches a majority of them. A minority may have missed one, and may even have been removed.
-  const witnesses = listing.filter(({ data }) => data?.keys.size);
-  const isCurrent = 2 * current.filter((member) => lists(witnesses, member)).length > current.length;
-  const configured = hasHistory && isCurrent ? [] : hosts.flatMap(({ initialCluster }) => initialCluster);
-  const former = [...(hasHistory && !source?.directory ? [] : (source?.members ?? [])), ...configured];
-  const later = laterMembers(hosts, source);
-  // A data directory with the ID of a member may be only a copy, so just a serving host stands for it at another address.
-  return [...current.filter(({ id }) => !hosts.some(({ memberId }) => memberId === id)), ...former, ...later]
+  const witnesses = hosts.filter(({ data }) => data?.keys.size && (source === null || sharesHistory(data, source)));
+  const isProven =
+    2 * current.filter((member) => lists(witnesses, member)).length > current.length &&
+    witnesses.some(({ data }) => source === null || isContinuedBy(source, data!));
+  return [
+    // A data directory with the ID of a member may be only a copy, so just a serving host stands for it at another address.
+    ...current.filter(({ id }) => !hosts.some(({ memberId }) => memberId === id)),
+    ...(source && (source.log || !isProven) ? source.members : []),
+    ...(isProven ? [] : hosts.flatMap(({ initialCluster }) => initialCluster)),
+    ...hosts.flatMap(({ lastMembers }) => lastMembers?.members ?? []),
+    ...hosts.flatMap(({ journal }) => journal?.details?.restore?.omitted ?? []),
+  ]
     .filter((member) => !lists(hosts, member))
     .filter((member, i, all) => !lists(all.slice(0, i), member))
     .map(({ name, peerUrls }) => ({ name, peerUrls }));
@@ -144,16 +148,7 @@ function currentMembers(hosts: readonly HostState[]): readonly Member[] {
     .filter((member, i, all) => !lists(all.slice(0, i), member));
 }
 
-/** A member that was down or has moved away does not know who has joined since. */
-function laterMembers(hosts: readonly HostState[], source: Copy | null): readonly NamedMember[] {
-  if (hosts.some((host) => host.quorum !== null && membersOn(host).length > 1)) return [];
-  const known = maxOf(
-    hosts.flatMap(({ data, lastRestore }) => [data?.revision ?? 0, lastRestore?.revision ?? 0]),
-    0,
-  );
-  const recorded = hosts.flatMap(({ lastMembers }) => lastMembers ?? []).sort((a, b) => b.revision - a.revision)[0];
-  return [
-    ...(source && lastWriteOf(source) > known ? source.members : []),
-    ...(recorded && recorded.revision >= known ? recorded.members : []),
-  ];
+/** For messages. After a move, the name alone would point to the old host. */
+export function labelBeside(hosts: readonly HostState[], member: NamedMember): string {
+  return hosts.some(({ name }) => name === member.name) ? text.restore.formerAddress(member) : labelOf(member);
 }

@@ -4,7 +4,7 @@ import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { fingerprintOf, isContinuedBy, isSameCluster, lossOf, revisionAfterRestore, sharesHistory } from './copies.ts';
 import { mixedClusters, reachableMembers } from './invariants.ts';
 import { describeLosses, type Losing, lossOnStop } from './losses.ts';
-import { omittedMembers } from './membership.ts';
+import { labelBeside, omittedMembers } from './membership.ts';
 import {
   hasRun,
   type Invocation,
@@ -44,9 +44,7 @@ export function planRestore(
   if (obstacle !== null) return obstacle;
   if (isRefusal(source)) return source;
   const { discards, risks } = lossesOf(invocation, source, state);
-  const labels = omitted.map((member) =>
-    hosts.some(({ name }) => name === member.name) ? text.restore.formerAddress(member) : labelOf(member),
-  );
+  const labels = omitted.map((member) => labelBeside(hosts, member));
   const saved = source.data.members.map(labelOf);
   const { foreign, foreignRemedy, omittedRemedy, keepStopped } = text.restore;
   const earlier = hosts.flatMap(({ lastRestore }) => (lastRestore?.omittedCount ? lastRestore.id : []));

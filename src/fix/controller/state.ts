@@ -44,7 +44,7 @@ export interface HostState extends NamedMember {
   readonly staged: (Copy & { readonly isFromMember: boolean }) | null;
   /** The latest that put data here, even if that data has since been replaced or deleted. */
   readonly lastRestore: PastRestore | null;
-  /** As of the last member that a repair has added. It outlasts the data, and a member that has moved away has it too. */
+  /** As of the last restore or replacement. It outlasts the data, and a member that has moved away has it too. */
   readonly lastMembers: PastMembers | null;
   /** What the latest restore moved aside. Only an undo reads it. */
   readonly kept: { readonly id: string; readonly data: Copy } | null;

@@ -48,8 +48,12 @@ export async function findInstallations(hosts: RepairHosts): Promise<Installatio
   const examine = async (site: Site): Promise<Installation | Obstacle> => {
     const found = await installationOn(hosts, site);
     const installation = 'host' in found ? found : found.readable;
-    if (installation === undefined || !misaddressed.includes(site)) return found;
-    return { reason: text.misaddressed(installation), remedy: text.misaddressedRemedy };
+    const resolution = misaddressed.get(site.name);
+    if (installation === undefined || resolution === undefined) return found;
+    return {
+      reason: text.misaddressed({ ...installation, ...resolution }),
+      remedy: text.misaddressedRemedy(resolution),
+    };
   };
   return new Map(await Promise.all(hosts.sites.map(async (site) => [site.name, await examine(site)] as const)));
 }

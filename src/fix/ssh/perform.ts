@@ -12,7 +12,7 @@ import { foundersOf } from '../../wal/new-cluster.ts';
 import { disarm } from '../carry-out.ts';
 import { quorumFor } from '../controller/invariants.ts';
 import type { Plan, Refusal, RestorePlan, Step } from '../controller/plan.ts';
-import { labelOf, lists, type State } from '../controller/state.ts';
+import { labelOf, lists, type PastMembers, type State } from '../controller/state.ts';
 import type { FixedCluster } from '../fixed-cluster.ts';
 import { rejectionOf } from '../member-steps.ts';
 import { stuck } from '../procedure.ts';
@@ -61,7 +61,7 @@ export function scriptsOf(
   state: State,
   { installations, observer }: Session,
 ): readonly (readonly [Installation, readonly string[]])[] {
-  const { members = [], revision = 0 } = (plan.kind === 'replace' && quorumFor(plan, state)) || {};
+  const { members, revision } = joinedCluster(plan, state);
   const odd = members.find((member) => ![labelOf(member), ...member.peerUrls].every((word) => plainWord.test(word)));
   if (odd !== undefined) throw stuck(text.unsupported.unclear({ host: odd }), text.resume);
   if (step.do === 'add') {
@@ -70,8 +70,16 @@ export function scriptsOf(
   }
   return installations
     .filter(({ host }) => step.hosts.some((each) => each.host === host))
-    .map((each) => [each, scriptOf(step.do, each, { ...plan, members, stamp: observer.stampOn(each.host) })] as const)
+    .map(
+      (each) =>
+        [each, scriptOf(step.do, each, { ...plan, members, revision, stamp: observer.stampOn(each.host) })] as const,
+    )
     .filter(([, lines]) => lines.length > 0);
+}
+
+function joinedCluster(plan: Plan, state: State): PastMembers {
+  if (plan.kind === 'restore') return { members: state.hosts, revision: plan.revision };
+  return (plan.kind === 'replace' && quorumFor(plan, state)) || { members: [], revision: 0 };
 }
 
 /** Builds what `etcdutl snapshot restore` would, so that the hosts need no tool. The old cluster is still untouched. */

@@ -4,7 +4,7 @@
  *
  *   member              the data of etcd; after a restore, with the file `restored` (restore-mark.ts)
  *   last-restore        a copy of that file, which outlasts `member`
- *   last-members        the members when a repair last added one (last-members.ts)
+ *   last-members        the members after the last restore or replacement (last-members.ts)
  *   restored-ID         the next `member`, which is complete once it has that file
  *   abandoned-ID        the same, after another repair; it may have become the last copy of some writes
  *   before-ID/member    the data that was moved aside
@@ -167,11 +167,10 @@ export function writeLastMembers(members: PastMembers): readonly string[] {
   return [`{ ${shellLine(['echo', formatLastMembers(members)])} >${path} && sync ${path} || true; }`];
 }
 
-export interface ScriptContext {
+/** `members` and `revision` are those of the cluster that the host joins. */
+export interface ScriptContext extends PastMembers {
   readonly id: string;
   readonly kind: Plan['kind'];
-  /** Of the cluster that a member joins. */
-  readonly members: readonly NamedMember[];
   /** Of the data that the decision was based on. */
   readonly stamp: string;
 }
@@ -210,7 +209,7 @@ export function scriptOf(kind: Step['do'], host: Installation, context: ScriptCo
         ...moveAside(host, context),
         `mv -T ${restored} "$DATA/member"`,
         supersede,
-        'rm -f "$DATA/last-members"',
+        ...writeLastMembers(context),
         'sync -f "$DATA"',
         ...(service ? systemd.removeDropIn(service) : []),
       ];
