@@ -14,7 +14,7 @@ import { afterChange, refused, stuck } from '../fix/procedure.ts';
 import { demandSupported, type Installations, observableAmong, supportedAmong } from '../fix/ssh/installations.ts';
 import { Observer } from '../fix/ssh/observer.ts';
 import { perform, scriptsOf, type Session } from '../fix/ssh/perform.ts';
-import { checkPeerUrls, checkRestore, differingMembers } from '../fix/ssh/prepare.ts';
+import { checkPeerUrls, checkRestore, checkUnits, differingMembers } from '../fix/ssh/prepare.ts';
 import type { Replacement } from '../fix/ssh/replacement.ts';
 import { rescuer } from '../fix/ssh/rescue.ts';
 import { withData, writeJournal } from '../fix/ssh/scripts.ts';
@@ -127,10 +127,11 @@ async function checkPlan(
   state: State,
   { replacement, found, hosts, survey }: Context,
 ): Promise<readonly string[]> {
-  if (plan.kind !== 'restore') return (await replacement?.check()) ?? [];
+  const units = await checkUnits(plan, hosts, found);
+  if (plan.kind !== 'restore') return [...((await replacement?.check()) ?? []), ...units];
   demandSupported(found);
   const moves = await checkPeerUrls(state, survey);
-  return [...moves, ...(await checkRestore(plan, hosts, supportedAmong(found), survey.hasIdentity))];
+  return [...moves, ...(await checkRestore(plan, hosts, supportedAmong(found), survey.hasIdentity)), ...units];
 }
 
 function show(plan: Plan, notes: readonly string[], state: State, session: Session, showsScripts: boolean): void {

@@ -545,13 +545,60 @@ it('remembers the new hosts of a restore, although a member that it left out has
 it('remembers whom an interrupted restore has left out, for its undo and for its resumption', async () => {
   run(['h2', 'h3'], 'kill');
   await expectExit(130, fix('restore --confirm data-loss --yes', ['h1']).ctrlCAt(/new data is in place/));
-  for (const words of ['undo', 'restore backup.db'])
-    expect(await refused(words, ['h1'])).toMatch(/h. and h. are not on these hosts/);
+  for (const words of ['undo', 'restore', 'restore backup.db'])
+    expect(await refused(words, ['h1'])).toMatch(/h. and h. (are not on these hosts|could not be examined)/);
   run(['h2', 'h3'], 'start');
   await untilServing(['h2', 'h3']);
   const id = /^(\w+), started, h1,/m.exec(etcdctl('h2', 'member list'))![1];
   await vi.waitFor(() => etcdctl('h2', `member remove ${id}`), 30_000);
   for (const words of ['undo', 'restore']) expect(await refused(words, ['h1'])).toContain('are running but not on');
+});
+
+it('does not restart members that a later restore has left behind, although its data is gone', async () => {
+  await expectExit(130, fix('restore backup.db --yes').ctrlCAt(/stopped h1/));
+  await done('restore --confirm data-loss', ['h1']);
+  run(['h1'], 'kill', 'wipe');
+  expect(await done('undo')).toContain('h2 and h3 stay stopped');
+});
+
+it('does not take the data of a cancelled rollback for the newest', async () => {
+  etcdctl('h1', 'put key newer');
+  await expectExit(130, fix('restore backup.db --yes').ctrlCAt(/new data is in place/));
+  for (const words of ['restore', 'restore --from h1']) expect(await refused(words)).toContain('run "bench fix undo');
+  await done('undo');
+  expect(values()).toBe('newer');
+});
+
+it('names the host that a member has moved to, when the old members have a quorum of older data', async () => {
+  const move = await prepareMove();
+  run(['h2', 'h3'], 'kill');
+  on('h2', `rm -rf /mnt/b/image; cp -a ${data} /mnt/b/image`);
+  run(['h2'], 'start');
+  await untilServing(['h1', 'h2']);
+  heartbeats('h1');
+  await done(move, [...members, 'h4']);
+  run(['h1', 'h2', 'h4'], 'kill');
+  run(['h1'], 'wipe');
+  on('h2', `rm -r ${data}; mv /mnt/b/image ${data}`);
+  expect(await refused('restore')).toContain(`h3 at ${url('h4', 2380)} is not on these hosts`);
+  run(['h2', 'h3'], 'start');
+  await untilServing(['h2', 'h3']);
+  expect(await refused('replace h1')).toContain(`when h3 at ${url('h4', 2380)} was a member`);
+});
+
+it('sees a member that was restored alone, although only this machine can reach it', async () => {
+  run(['h2', 'h3'], 'kill');
+  await done('restore --confirm data-loss', ['h1']);
+  on('h2', `nft 'table ip cut { chain o { type filter hook output priority 0; ip daddr 192.0.2.1 drop; }; }'`);
+  expect(await refused('restore --confirm data-loss', ['h2'])).toContain('h1 is running but not on these hosts');
+});
+
+it('says so if a member will not start after a reboot', async () => {
+  on(
+    'h2',
+    `printf '[Install]\\nWantedBy=multi-user.target\\n' >>/etc/systemd/system/etcd.service; systemctl daemon-reload`,
+  );
+  expect(await expectExit(0, fix('replace h2').ended)).toContain('etcd on h2 will not start after a reboot');
 });
 
 it('does not advise starting members whose data is older than the last restore', async () => {

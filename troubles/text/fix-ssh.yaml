@@ -18,6 +18,7 @@ notBack: '{hosts} {hosts|has|have} not joined the cluster'
 notBackRemedy: find the cause with "bench check {flags}", correct it, and run the same command again
 reverted: something keeps reverting this repair on {hosts}
 revertedRemedy: pause whatever manages etcd there, and run the same command again
+disabled: etcd on {disabled} will not start after a reboot. Afterwards, run "systemctl enable {unit}" there.
 noSpace: '{dataDirectory} on {host} has {freeBytes} free, but the new data needs {neededBytes} next to the old'
 noSpaceRemedy: enlarge the volume, or remove unrelated files
 unwritableRemedy: free space there, or repair the file system
@@ -114,6 +115,7 @@ replace:
   onlyHost: --ssh names only the host of {member}, which is about to be removed
   onlyHostRemedy: name the hosts of all members
   suspicion: the running members look like a new cluster that {member} never joined, so {member} may have the only copy of the data
+  reverted: the cluster had a higher revision when {unseen} {unseen|was a member|were members}, so {unseen|that host|those hosts} may have newer data
   stranger: '{sole} is a cluster of its own, and may have been reinstalled since {member} was its peer'
   suspicionRemedy: check that the cluster has your latest writes; if it does, add --confirm no-newer-data
   oldData: The old data of {members} stays on disk.
@@ -172,6 +174,8 @@ restore:
   foreignRemedy: check the file; to replace the data of this cluster with it, add --confirm other-cluster
   v2: 'etcd on {v2} serves the v2 API, whose keys a restore drops'
   v2Remedy: export those keys first, because no snapshot has them; if you do not need them, add --confirm v2-data
+  halfDone: an unfinished restore has already moved the data of {restored} aside
+  halfDoneRemedy: to return to that data, run "bench fix undo {flags}"; to finish the restore, run "{command}"
   hasQuorum: the cluster has a quorum, so it needs no restore
   hasQuorumRemedy: repair single members with "bench fix replace", or pass a snapshot to roll back
   allUnlinked: the cluster has a quorum, but no data on disk
@@ -201,7 +205,7 @@ undo:
   abandon: Abandon {commands}.
   abandoned: The repair is abandoned. Run "bench check {flags}" to see the state of the cluster.
   leftStopped: '{left} {left|stays|stay} stopped, because a start with the present data is not known to be safe. Afterwards, run "bench fix {next} {flags}".'
-  staysRestored: The restored data stays in place. To return to the data from before the restore, run this command again.
+  staysRestored: The restored data stays in place. To return to the data from before the restore, run "bench fix undo {flags}" afterwards.
   source: the data in before-{id} on {member}
   note: This undoes the restore of {id}. The data that is in service now stays on disk.
   unseen: '{unseen} could not be examined, so it is unknown what there is to undo'

@@ -3,7 +3,7 @@ import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { lossOfFollower } from './copies.ts';
 import { mixedClusters, quorumFor } from './invariants.ts';
 import { describeLosses, type Losing, lossOnStop } from './losses.ts';
-import { mayJoinStranger } from './membership.ts';
+import { labelBeside, mayJoinStranger } from './membership.ts';
 import {
   type Discard,
   hasRun,
@@ -72,6 +72,7 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
       risks.push({ word: 'no-newer-data', reason, remedy: text.replace.suspicionRemedy });
     }
   }
+  risks.push(...risksOfReversion(quorum, state));
   if (losing.length > 0) risks.unshift(riskOf(losing, quorum, request));
   return {
     ...{ ...request, kind: 'replace', clusterId: quorum.clusterId, formerIds, discards, risks },
@@ -79,6 +80,17 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
     summary: text.replace[named.every(hasJoined) ? 'resuming' : 'plan']({ members: named }),
     notes,
   };
+}
+
+/** The replacement would overwrite the last record of the members that may have the newer data. */
+function risksOfReversion({ members, revision }: Quorum, { hosts }: State): readonly Risk[] {
+  const later = hosts.flatMap(({ lastMembers }) =>
+    lastMembers && lastMembers.revision > revision ? lastMembers.members : [],
+  );
+  const unseen = later.filter((member) => !lists([...members, ...hosts], member));
+  if (unseen.length === 0) return [];
+  const reason = text.replace.reverted({ unseen: [...new Set(unseen.map((member) => labelBeside(hosts, member)))] });
+  return [{ word: 'no-newer-data', reason, remedy: text.replace.suspicionRemedy }];
 }
 
 function losingAgainst(quorum: Quorum, host: HostState, { hosts }: State): Losing | null {

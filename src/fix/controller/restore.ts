@@ -149,6 +149,9 @@ function situationOf(loser: Losing, { isFile }: Source, hosts: readonly HostStat
 export function resumedRestore(invocation: Invocation, origin: string, { hosts }: State): RestorePlan | null {
   const { id, restore } = hosts.find(({ journal }) => journal?.details?.restore)?.journal?.details ?? {};
   if (!id || restore?.origin !== origin || restore.members.join() !== hosts.map(({ name }) => name).join()) return null;
+  // Nothing here shows whether the members that it left out have served since, so the user must still vouch for them.
+  const isConfirmed = invocation.confirmed.some((word) => word === 'data-loss' || lossWordPattern.test(word));
+  if (restore.omitted.length > 0 && !isConfirmed) return null;
   const pending = hosts.filter(({ installedId }) => installedId !== id);
   // The journal of a later repair records what was agreed for that repair.
   const agreedOn = ({ journal }: HostState) => (journal?.details?.id === id ? journal.details.discards : null);

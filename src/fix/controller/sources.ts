@@ -4,7 +4,16 @@ import { choose } from '../../checks/directories/choice.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { isContinuedBy, isSameCluster, lossOf } from './copies.ts';
 import type { Invocation, Refusal } from './plan.ts';
-import { type Copy, type HostState, isOnDisk, isStartable, lists, namedBy, type State } from './state.ts';
+import {
+  type Copy,
+  type HostState,
+  isOnDisk,
+  isStartable,
+  lists,
+  namedBy,
+  recordedRevision,
+  type State,
+} from './state.ts';
 
 export interface Source {
   /** For messages. */
@@ -86,12 +95,11 @@ export function intactQuorum(hosts: readonly HostState[]): readonly HostState[] 
   return hasAll && !mayBeOutdated(first, hosts) ? hosts.filter(isStartable) : null;
 }
 
-/** A member that has started on an empty disk vouches for nothing, and a restore may have left the others behind. */
+/** A member that has started on an empty disk vouches for nothing, and a repair may have left the others behind. */
 function mayBeOutdated({ revision, keys, members }: Copy, hosts: readonly HostState[]): boolean {
   const emptied = keys.size > 0 && hosts.some(({ data }) => data?.isComplete && data.revision <= 1);
   const witnesses = hosts.filter(({ data }) => data !== null && data.revision > 1);
-  const isRestored = hosts.some(({ lastRestore }) => (lastRestore?.revision ?? 0) > revision);
-  return isRestored || (emptied && 2 * witnesses.length <= members.length);
+  return recordedRevision(hosts) > revision || (emptied && 2 * witnesses.length <= members.length);
 }
 
 type Holder = Pick<HostState, 'name' | 'data'>;

@@ -1,4 +1,5 @@
 /** What a repair over ssh observes before each step. It is plain data, from real hosts or from the model in test/fix/model. */
+import { maxOf } from '../../base/extremes.ts';
 import { canStart } from '../../checks/directories/choice.ts';
 import type { NamedMember } from '../../checks/repairs/repair.ts';
 import type { DirectoryEvidence, LogEvidence } from '../../collect/directories.ts';
@@ -180,6 +181,14 @@ export function isStartable({ data }: HostState): boolean {
 /** False if all of its members on these hosts run on deleted files. */
 export function isOnDisk(quorum: Quorum, hosts: readonly HostState[]): boolean {
   return hosts.some((host) => host.quorum === quorum && !host.isUnlinked);
+}
+
+/** Data with a lower revision has been left behind by the last repair of some host. A replacement supersedes a restore. */
+export function recordedRevision(hosts: readonly HostState[]): number {
+  return maxOf(
+    hosts.map(({ lastRestore, lastMembers }) => (lastMembers ?? lastRestore)?.revision ?? 0),
+    0,
+  );
 }
 
 /** Its data is from a restore that the user has given up for another repair. */

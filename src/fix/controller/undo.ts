@@ -79,7 +79,8 @@ export function planAbandonment(invocation: Invocation, state: State, isFinal: b
     (host) => addedLearner(host, state) || (stopped.includes(host) && !mayRestart(host, state)),
   );
   const restored = hosts.filter(({ installedId, journal }) => installedId === journal?.details?.id);
-  const next = state.quorums.length > 0 ? `replace ${left.map(({ name }) => name).join(' ')}` : 'restore';
+  const isServing = state.quorums.some(({ members }) => state.hosts.some((host) => lists(members, host)));
+  const next = isServing ? `replace ${left.map(({ name }) => name).join(' ')}` : 'restore';
   return {
     ...{ ...invocation, kind: 'abandon', isFinal, discards: new Map() },
     risks: risksOfRestart(
@@ -91,7 +92,7 @@ export function planAbandonment(invocation: Invocation, state: State, isFinal: b
     summary: text.undo.abandon({ commands: [...new Set(hosts.map(({ journal }) => `"${journal!.command}"`))] }),
     notes: [
       ...(left.length > 0 ? [text.undo.leftStopped({ ...invocation, left, next })] : []),
-      ...(restored.length === state.hosts.length ? [text.undo.staysRestored] : []),
+      ...(restored.length === state.hosts.length ? [text.undo.staysRestored(invocation)] : []),
     ],
   };
 }
@@ -100,7 +101,8 @@ export function planAbandonment(invocation: Invocation, state: State, isFinal: b
 function risksOfRestart({ id }: Invocation, hosts: readonly HostState[], state: State): readonly Risk[] {
   const peers = hosts.flatMap((host) => {
     const { id: repairId, restore } = host.journal!.details ?? {};
-    return repairId === id ? [] : membersOn(host).filter((member) => !lists(restore?.omitted ?? [], member));
+    const recorded = state.hosts.flatMap(({ lastMembers }) => lastMembers?.members ?? []);
+    return repairId === id ? [] : [...membersOn(host), ...recorded, ...(restore?.omitted ?? [])];
   });
   // A sole member lists nobody, but the other hosts of the repair that stopped it may have a cluster of their own.
   const others = hosts.flatMap((host) => (membersOn(host).length === 1 ? hostsOfRepair(host) : []));

@@ -4,11 +4,12 @@ import { copyFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Failure } from '../../base/failure.ts';
 import { isVendor } from '../../checks/repairs/distribution.ts';
+import { isDisabled } from '../../checks/repairs/distributions/systemd.ts';
 import { whoHas } from '../../checks/repairs/who-runs-it.ts';
 import { compareData } from '../../checks/view/data-comparison.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { movedMembers, urlsOf } from '../controller/membership.ts';
-import type { RestorePlan } from '../controller/plan.ts';
+import type { Plan, RestorePlan } from '../controller/plan.ts';
 import type { Snapshot } from '../controller/sources.ts';
 import type { State } from '../controller/state.ts';
 import type { FixedCluster } from '../fixed-cluster.ts';
@@ -70,6 +71,18 @@ export async function checkPeerUrls({ hosts }: State, survey: Survey): Promise<r
       throw refused(text.outdatedUrl(urlsOf(moved)), text.outdatedUrlRemedy(urlsOf(moved)));
   }
   return movedMembers(hosts).map((moved) => text.restore.moved(urlsOf(moved)));
+}
+
+/** The unit is left as it is, because a cluster manager may start it instead. Returns notes for the plan. */
+export async function checkUnits(
+  { hosts: names }: Plan,
+  hosts: RepairHosts,
+  found: Installations,
+): Promise<readonly string[]> {
+  const disabled: Installation[] = [];
+  for (const each of supportedAmong(found).filter(({ host }) => names.includes(host)))
+    if (each.service && (await hosts.attempt(each.host, [isDisabled(each.service)])).isDone) disabled.push(each);
+  return disabled.length > 0 ? [text.disabled({ disabled, unit: disabled[0]!.service!.unit })] : [];
 }
 
 /** The IDs of the members whose hashes differ. A list of hosts that a check rejects is left to the controller. */

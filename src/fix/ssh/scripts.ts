@@ -163,8 +163,8 @@ export function writeJournal(journal: Journal): readonly string[] {
 
 /** It never fails, because it also runs on hosts that the repair does not need. */
 export function writeLastMembers(members: PastMembers): readonly string[] {
-  const path = '"$DATA/last-members"';
-  return [`{ ${shellLine(['echo', formatLastMembers(members)])} >${path} && sync ${path} || true; }`];
+  const [path, line] = ['"$DATA"/last-members', shellLine(['echo', formatLastMembers(members)])];
+  return [`{ ${line} >${path}.part && sync ${path}.part && mv ${path}.part ${path} && sync "$DATA" || true; }`];
 }
 
 /** `members` and `revision` are those of the cluster that the host joins. */

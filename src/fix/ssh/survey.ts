@@ -87,15 +87,17 @@ export class Survey {
       const endpoints = [peer, ...endpointsOf([...new Set(clientUrls)]).filter((endpoint) => !isLocal(endpoint))];
       const attempts = this.#sites.flatMap(({ host }) => endpoints.map((endpoint) => accepts(endpoint, host)));
       const isReached = (await Promise.all(attempts)).includes(true);
-      const list = await (isReached ? peerListAt({ ...this.#route, endpoint: peer }) : this.#listFromHere(endpoints));
+      const list = await (isReached
+        ? peerListAt({ ...this.#route, endpoint: peer })
+        : this.#listFromHere(member, endpoints));
       if (!isReached && list === null) return [];
       return [{ ...member, cluster: list && { id: list.clusterId, members: list.members.map(memberOf) } }];
     });
     return (await Promise.all(probes)).flat();
   }
 
-  /** On this machine's network, the address may belong to anything. So no password is sent, and the list must name a host. */
-  async #listFromHere([peer, ...clients]: readonly Endpoint[]): Promise<PeerList | null> {
+  /** On this machine's network, the address may belong to anything. So no password is sent, and the list must name a host or `member`. */
+  async #listFromHere(member: NamedMember, [peer, ...clients]: readonly Endpoint[]): Promise<PeerList | null> {
     const { tls } = this.#route;
     const lists = await Promise.all([
       isLocal(peer!) ? null : peerListAt({ endpoint: peer!, tls }),
@@ -106,7 +108,8 @@ export class Survey {
         ),
       ),
     ]);
-    return lists.find((list) => list?.members.some((member) => this.#siteOf(memberOf(member)))) ?? null;
+    const isKnown = (each: Member) => this.#siteOf(each) ?? (sharesUrl(each, member) && each.name === member.name);
+    return lists.find((list) => list?.members.map(memberOf).some(isKnown)) ?? null;
   }
 
   /** At its advertised URL, if it has one. */

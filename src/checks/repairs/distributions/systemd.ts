@@ -46,6 +46,10 @@ export function isStopped(service: Service): string {
   return `${systemctl(service, 'show', '-p', 'ActiveState')} | grep -qE '=(inactive|failed)$'`;
 }
 
+export function isDisabled(service: Service): string {
+  return `${systemctl(service, 'is-enabled')} | grep -qx disabled`;
+}
+
 /** `path` is a shell word. A unit without a user runs as root, and a dynamic user exists only while the unit runs. */
 export function giveToUser(service: Service, path: string): string {
   const user = `OWNER=$(${systemctl(service, 'show', '-p', 'User')} | cut -d= -f2)`;
