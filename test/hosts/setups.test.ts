@@ -565,8 +565,39 @@ it('does not take the data of a cancelled rollback for the newest', async () => 
   etcdctl('h1', 'put key newer');
   await expectExit(130, fix('restore backup.db --yes').ctrlCAt(/new data is in place/));
   for (const words of ['restore', 'restore --from h1']) expect(await refused(words)).toContain('run "bench fix undo');
+  await done(`restore ${confirmationIn(await refused('restore'))}`);
+  expect(values()).toBe('saved');
   await done('undo');
   expect(values()).toBe('newer');
+});
+
+it('recovers the old quorum beside a host with the data of a cancelled restore', async () => {
+  run(['h2', 'h3'], 'kill');
+  await expectExit(130, fix('restore backup.db --confirm data-loss --yes', ['h1']).ctrlCAt(/new data is in place/));
+  run(['h2', 'h3'], 'start');
+  await untilServing(['h2', 'h3']);
+  etcdctl('h2', 'put key newer');
+  run(['h2', 'h3'], 'kill');
+  run(['h3'], 'wipe');
+  await done('restore');
+  expect(values()).toBe('newer');
+});
+
+it('restarts the members of a cluster whose restore was undone by hand', async () => {
+  await done('restore backup.db');
+  run(members, 'kill', 'wipe');
+  for (const host of members) on(host, `mv ${data}/before-*/member ${data}`);
+  run(members, 'start');
+  await untilServing();
+  await expectExit(130, fix('restore backup.db --yes').ctrlCAt(/stopped h1/));
+  expect(await done('undo')).toContain('restarted h1, h2 and h3');
+});
+
+it('remembers the revision of an unfinished restore whose data directories have been emptied', async () => {
+  await expectExit(130, fix('restore backup.db --yes').ctrlCAt(/new data is in place/));
+  for (const host of members) on(host, `rm -r ${data}/*`);
+  await done('restore backup.db');
+  expect(revision()).toBeGreaterThan(2e9);
 });
 
 it('names the host that a member has moved to, when the old members have a quorum of older data', async () => {

@@ -57,8 +57,10 @@ lossRemedy:
   corrupt: the data of {member} is corrupt, but "bench fix salvage" may recover them from a copy; to discard them, add --confirm {word}
   repairable: 'to keep them, repair the cluster without a restore, as "bench check {flags}" advises; to discard them and all further writes, add --confirm {word}'
   serving: save a snapshot of {member} first; to discard them and all further writes, add --confirm {word}
+  displaced: to return to that data, run "bench fix undo {flags}"; to discard it, add --confirm {word}
   unfinished: to keep them, run "bench fix undo {flags}"; to discard them and all further writes, add --confirm {word}
 confirmed: 'Confirmed with --confirm {word}: {reason}.'
+displaced: 'in the data that an unfinished restore has moved aside, {reason}'
 stranded: '{name} has writes that no member has any more'
 keptStaged: The data in restored-{stagedId}, from an unfinished restore, stays on disk as abandoned-{stagedId}.
 changed: the data has changed since the plan was made, and writes on {members} could be lost
@@ -145,6 +147,7 @@ restore:
   plan: Restore {hosts} as a new cluster from {source} ({keys} {keys|key|keys} at revision {revision}).
   resuming: Resume the interrupted restore. The old data has not changed since you agreed to it.
   member: the data of {name}
+  survivor: the data to restore
   staged: the data in restored-{stagedId} on {name}
   sinceSnapshot: All writes after revision {revision} are lost.[ The hosts have revision {current}.]
   notInSnapshot: All writes that the snapshot lacks are lost.
@@ -174,8 +177,6 @@ restore:
   foreignRemedy: check the file; to replace the data of this cluster with it, add --confirm other-cluster
   v2: 'etcd on {v2} serves the v2 API, whose keys a restore drops'
   v2Remedy: export those keys first, because no snapshot has them; if you do not need them, add --confirm v2-data
-  halfDone: an unfinished restore has already moved the data of {restored} aside
-  halfDoneRemedy: to return to that data, run "bench fix undo {flags}"; to finish the restore, run "{command}"
   hasQuorum: the cluster has a quorum, so it needs no restore
   hasQuorumRemedy: repair single members with "bench fix replace", or pass a snapshot to roll back
   allUnlinked: the cluster has a quorum, but no data on disk

@@ -1,13 +1,13 @@
 /** From a command and the observed state to a plan. */
-import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { fingerprintOf, isUnwritten } from './copies.ts';
+import { fingerprintOf } from './copies.ts';
 import { decide } from './decide.ts';
+import { withDisplaced } from './displaced.ts';
 import { type Invocation, isRefusal, type Plan, type Refusal } from './plan.ts';
 import { planReplacement, type ReplaceRequest } from './replace.ts';
 import { mayRestart } from './restart.ts';
 import { planRestore, resumedRestore } from './restore.ts';
 import { fromMember, fromNewest, fromSnapshot, intactQuorum, type Snapshot } from './sources.ts';
-import { isSuperseded, type State } from './state.ts';
+import type { State } from './state.ts';
 import { strandedSource, withStranded } from './stranded.ts';
 import { planAbandonment, planUndo, stoppedByRepair, type UndoRequest } from './undo.ts';
 
@@ -20,7 +20,7 @@ export type Request =
 export function planFor(request: Request, state: State): Plan | Refusal {
   const goal = goalOf(request, state);
   if (isRefusal(goal)) return goal;
-  const plan = withStranded(goal, state);
+  const plan = withStranded(request.kind === 'restore' ? withDisplaced(goal, state) : goal, state);
   const first = decide(plan, state, []);
   return isRefusal(first) && first.awaits !== 'member' ? first : plan;
 }
@@ -34,24 +34,12 @@ function goalOf(request: Request, state: State): Plan | Refusal {
   const resumed = resumedRestore(request, origin, state);
   if (resumed !== null) return resumed;
   if (snapshot !== null) return planRestore(request, origin, fromSnapshot(snapshot, state), state);
-  const halfDone = unusedRestore(request, origin, state);
-  if (halfDone !== null) return halfDone;
   if (from !== null) return planRestore(request, origin, fromMember(from, state), state);
   const stranded = strandedSource(state);
   if (stranded !== null) return planRestore(request, origin, stranded, state);
   return needsOnlyRestart(state)
     ? planAbandonment(request, state, true)
     : planRestore(request, origin, fromNewest(request, state), state);
-}
-
-/** The data that another restore has just put in place only seems to be the newest. The user may have thought better of it. */
-function unusedRestore({ flags }: Invocation, origin: string, { hosts, quorums }: State): Refusal | null {
-  const restored = hosts.filter((host) => host.installedId === host.journal?.details?.id || isSuperseded(host));
-  const journal = restored[0]?.journal;
-  if (!journal || journal.details!.restore?.origin === origin || quorums.length > 0) return null;
-  if (restored.some(({ data }) => data?.isComplete && !isUnwritten(data))) return null;
-  const { command } = journal;
-  return { reason: text.restore.halfDone({ restored }), remedy: text.restore.halfDoneRemedy({ command, flags }) };
 }
 
 function needsOnlyRestart(state: State): boolean {

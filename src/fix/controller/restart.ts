@@ -1,6 +1,6 @@
 /** Whether a member that a repair has stopped may be started as it is. */
 import { choose } from '../../checks/directories/choice.ts';
-import { disagreeOn, fingerprintOf, isUnwritten, lossOf } from './copies.ts';
+import { disagreeOn, fingerprintOf, lossOf } from './copies.ts';
 import { reachableMembers } from './invariants.ts';
 import {
   type Copy,
@@ -10,7 +10,6 @@ import {
   lists,
   memberIdOn,
   type Quorum,
-  recordedRevision,
   type State,
 } from './state.ts';
 
@@ -28,14 +27,10 @@ export function mayRestart(host: HostState, state: State): boolean {
   const own = quorums.find(({ members }) => members.some(({ id }) => id === memberIdOn(host)));
   if (own !== undefined) return mayRejoin(host, data, own, hosts);
   if (quorums.length > 0 || isOutdated(data, hosts)) return false;
-  if (recordedRevision(hosts.filter((each) => !isRestoreUnused(each))) > data.revision) return false;
+  // Since this member was stopped, others have been restored without it. Their data may be gone, but clients have seen its revision.
+  if (hosts.some(({ lastRestore }) => lastRestore && lastRestore.id > (journal?.details?.id ?? ''))) return false;
   const relevant = hosts.filter((other) => isRestored || !isBystander(other, data, hosts));
   return relevant.every((other) => !hasOtherLog(host, data, other) && mayStartBeside(host, data, other, hosts));
-}
-
-/** No client has written to the data of its last restore. */
-function isRestoreUnused({ lastRestore, stagedId, installedId, data }: HostState): boolean {
-  return lastRestore?.id === stagedId || (lastRestore?.id === installedId && !!data?.isComplete && isUnwritten(data));
 }
 
 /** It had another cluster ID before the repair, has not changed since, and has too few peers to serve. Raft never touches its data. */

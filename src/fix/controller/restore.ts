@@ -59,8 +59,8 @@ export function planRestore(
   if (source.isForeign)
     risks.unshift({ word: otherClusterWord, reason: foreign({ source, saved }), remedy: foreignRemedy });
   const highest = maxOf(
-    hosts.flatMap(({ data, lastRestore, lastMembers }) =>
-      [data, lastRestore, lastMembers].map((each) => each?.revision ?? 0),
+    hosts.flatMap(({ data, lastRestore, lastMembers, journal }) =>
+      [data, lastRestore, lastMembers, journal?.details?.restore].map((each) => each?.revision ?? 0),
     ),
     source.data.revision,
   );

@@ -3,17 +3,9 @@ import { maxOf } from '../../base/extremes.ts';
 import { choose } from '../../checks/directories/choice.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { isContinuedBy, isSameCluster, lossOf } from './copies.ts';
+import { displacedLosses } from './displaced.ts';
 import type { Invocation, Refusal } from './plan.ts';
-import {
-  type Copy,
-  type HostState,
-  isOnDisk,
-  isStartable,
-  lists,
-  namedBy,
-  recordedRevision,
-  type State,
-} from './state.ts';
+import { type Copy, type HostState, isOnDisk, isStartable, lists, namedBy, type State } from './state.ts';
 
 export interface Source {
   /** For messages. */
@@ -96,10 +88,14 @@ export function intactQuorum(hosts: readonly HostState[]): readonly HostState[] 
 }
 
 /** A member that has started on an empty disk vouches for nothing, and a repair may have left the others behind. */
-function mayBeOutdated({ revision, keys, members }: Copy, hosts: readonly HostState[]): boolean {
+function mayBeOutdated(copy: Copy, hosts: readonly HostState[]): boolean {
+  const { revision, keys, members } = copy;
   const emptied = keys.size > 0 && hosts.some(({ data }) => data?.isComplete && data.revision <= 1);
   const witnesses = hosts.filter(({ data }) => data !== null && data.revision > 1);
-  return recordedRevision(hosts) > revision || (emptied && 2 * witnesses.length <= members.length);
+  const isBehind = hosts.some(
+    ({ lastRestore, lastMembers }) => ((lastMembers ?? lastRestore)?.revision ?? 0) > revision,
+  );
+  return isBehind || displacedLosses(copy, hosts).length > 0 || (emptied && 2 * witnesses.length <= members.length);
 }
 
 type Holder = Pick<HostState, 'name' | 'data'>;

@@ -1,5 +1,4 @@
 /** What a repair over ssh observes before each step. It is plain data, from real hosts or from the model in test/fix/model. */
-import { maxOf } from '../../base/extremes.ts';
 import { canStart } from '../../checks/directories/choice.ts';
 import type { NamedMember } from '../../checks/repairs/repair.ts';
 import type { DirectoryEvidence, LogEvidence } from '../../collect/directories.ts';
@@ -47,7 +46,7 @@ export interface HostState extends NamedMember {
   readonly lastRestore: PastRestore | null;
   /** As of the last restore or replacement. It outlasts the data, and a member that has moved away has it too. */
   readonly lastMembers: PastMembers | null;
-  /** What the latest restore moved aside. Only an undo reads it. */
+  /** What the latest restore moved aside. Only read for an undo, and behind an unfinished restore. */
   readonly kept: { readonly id: string; readonly data: Copy } | null;
   /** systemd has the temporary drop-in with which a member joins. */
   readonly hasDropIn: boolean;
@@ -181,14 +180,6 @@ export function isStartable({ data }: HostState): boolean {
 /** False if all of its members on these hosts run on deleted files. */
 export function isOnDisk(quorum: Quorum, hosts: readonly HostState[]): boolean {
   return hosts.some((host) => host.quorum === quorum && !host.isUnlinked);
-}
-
-/** Data with a lower revision has been left behind by the last repair of some host. A replacement supersedes a restore. */
-export function recordedRevision(hosts: readonly HostState[]): number {
-  return maxOf(
-    hosts.map(({ lastRestore, lastMembers }) => (lastMembers ?? lastRestore)?.revision ?? 0),
-    0,
-  );
 }
 
 /** Its data is from a restore that the user has given up for another repair. */

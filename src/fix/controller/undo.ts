@@ -92,7 +92,9 @@ export function planAbandonment(invocation: Invocation, state: State, isFinal: b
     summary: text.undo.abandon({ commands: [...new Set(hosts.map(({ journal }) => `"${journal!.command}"`))] }),
     notes: [
       ...(left.length > 0 ? [text.undo.leftStopped({ ...invocation, left, next })] : []),
-      ...(restored.length === state.hosts.length ? [text.undo.staysRestored(invocation)] : []),
+      ...(restored.length === state.hosts.length && restored.some(({ kept }) => kept)
+        ? [text.undo.staysRestored(invocation)]
+        : []),
     ],
   };
 }

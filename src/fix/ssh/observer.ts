@@ -133,7 +133,8 @@ export class Observer {
             readServer(server!, file),
           );
     const readsStaged = this.#isFirst && staged;
-    const readsKept = this.#isFirst && this.#options.kind === 'undo' && facts.keptId !== '';
+    const isDisplaced = !isServing && facts.journal !== '' && facts.keptId === installed?.id;
+    const readsKept = this.#isFirst && facts.keptId !== '' && (this.#options.kind === 'undo' || isDisplaced);
     return {
       ...installation,
       service: facts.isStopped ? (isUp ? 'stopping' : 'stopped') : isUp ? 'running' : 'failing',

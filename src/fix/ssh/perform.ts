@@ -10,6 +10,7 @@ import { text as fixText } from '../../troubles/text/fix.gen.ts';
 import { firstLogOf } from '../../wal/first-log.ts';
 import { foundersOf } from '../../wal/new-cluster.ts';
 import { disarm } from '../carry-out.ts';
+import { hasUnusedRestore } from '../controller/displaced.ts';
 import { quorumFor } from '../controller/invariants.ts';
 import type { Plan, Refusal, RestorePlan, Step } from '../controller/plan.ts';
 import { labelOf, lists, type PastMembers, type State } from '../controller/state.ts';
@@ -68,13 +69,13 @@ export function scriptsOf(
     const all = [...members.filter((member) => !lists(step.hosts, member)), ...step.hosts];
     return installations.map((each) => [each, writeLastMembers({ revision, members: all })]);
   }
-  return installations
-    .filter(({ host }) => step.hosts.some((each) => each.host === host))
-    .map(
-      (each) =>
-        [each, scriptOf(step.do, each, { ...plan, members, revision, stamp: observer.stampOn(each.host) })] as const,
-    )
-    .filter(([, lines]) => lines.length > 0);
+  return installations.flatMap((each) => {
+    const host = step.hosts.find(({ host }) => host === each.host);
+    if (host === undefined) return [];
+    const facts = { stamp: observer.stampOn(host.host), unusedId: hasUnusedRestore(host) ? host.installedId : null };
+    const lines = scriptOf(step.do, each, { ...plan, members, revision, ...facts });
+    return lines.length > 0 ? [[each, lines] as const] : [];
+  });
 }
 
 function joinedCluster(plan: Plan, state: State): PastMembers {

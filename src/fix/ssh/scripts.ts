@@ -6,7 +6,7 @@
  *   last-restore        a copy of that file, which outlasts `member`
  *   last-members        the members after the last restore or replacement (last-members.ts)
  *   restored-ID         the next `member`, which is complete once it has that file
- *   abandoned-ID        the same, after another repair; it may have become the last copy of some writes
+ *   abandoned-ID        the same, or an unused `member`, after another repair; it may have become the last copy of some writes
  *   before-ID/member    the data that was moved aside
  *   before-ID/replaced  exists if a replacement moved it
  *   before-ID/latest    exists until other data has taken its place
@@ -171,6 +171,8 @@ export function writeLastMembers(members: PastMembers): readonly string[] {
 export interface ScriptContext extends PastMembers {
   readonly id: string;
   readonly kind: Plan['kind'];
+  /** The unfinished restore whose data is in place, if no client has written to it. */
+  readonly unusedId: string | null;
   /** Of the data that the decision was based on. */
   readonly stamp: string;
 }
@@ -192,7 +194,12 @@ export function scriptOf(kind: Step['do'], host: Installation, context: ScriptCo
       return service ? start : [...start, kubeadm.restartKubelet];
     // The member gets its new flags before it loses its data, so that not even a reboot makes it found a cluster of its own.
     case 'clear':
-      return [...joinWith(host, context), createData(host), ...moveAside(host, context, 'replaced'), 'sync -f "$DATA"'];
+      return [
+        ...joinWith(host, context),
+        createData(host),
+        ...moveAside(host, context, keep(id, 'replaced')),
+        'sync -f "$DATA"',
+      ];
     case 'join':
       return [...joinWith(host, context), ...start];
     case 'reset-unit':
@@ -206,7 +213,7 @@ export function scriptOf(kind: Step['do'], host: Installation, context: ScriptCo
         `test -e ${restored}/restored`,
         giveToEtcd(host, restored),
         `cp ${restored}/restored ${restored}/copy && mv ${restored}/copy "$DATA/last-restore"`,
-        ...moveAside(host, context),
+        ...moveAside(host, context, context.unusedId ? discardUnused(context.unusedId, id) : keep(id)),
         `mv -T ${restored} "$DATA/member"`,
         supersede,
         ...writeLastMembers(context),
@@ -260,17 +267,24 @@ function giveToEtcd({ service }: Installation, path: string): string {
   return service ? `${likeParent} && ${systemd.giveToUser(service, path)}` : likeParent;
 }
 
-/** The stamp closes the gap between the observation and the step. */
-function moveAside(host: Installation, { id, stamp }: ScriptContext, ...marks: readonly string[]): readonly string[] {
+function keep(id: string, ...marks: readonly string[]): string {
   const kept = `"$DATA/before-${id}"`;
-  const move = [
-    `mkdir -p ${kept}`,
-    ...['latest', ...marks].map((mark) => `touch ${kept}/${mark}`),
-    `mv -T "$DATA/member" ${kept}/member`,
-  ];
+  const touches = ['latest', ...marks].map((mark) => `touch ${kept}/${mark}`);
+  return [`mkdir -p ${kept}`, ...touches, `mv -T "$DATA/member" ${kept}/member`].join(' && ');
+}
+
+/** An undo of restore `id` must return to the data that has served, which the unused restore has moved aside. */
+function discardUnused(unusedId: string, id: string): string {
+  const kept = `"$DATA/before-${unusedId}"`;
+  const moves = `mv -T "$DATA/member" "$DATA/abandoned-${unusedId}" && mv -T ${kept} "$DATA/before-${id}"`;
+  return `if test -d ${kept}/member; then touch ${kept}/latest && ${moves}; else ${keep(id)}; fi`;
+}
+
+/** The stamp closes the gap between the observation and the step. */
+function moveAside(host: Installation, { stamp }: ScriptContext, move: string): readonly string[] {
   return [
     etcdHasStopped(),
     orStop(`test "$(${printStamp(host)})" = ${shellLine([stamp])}`, 'the data has just changed'),
-    `{ test ! -e "$DATA/member" || { ${move.join(' && ')}; }; }`,
+    `{ test ! -e "$DATA/member" || { ${move}; }; }`,
   ];
 }

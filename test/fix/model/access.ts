@@ -2,6 +2,7 @@
 import type { DirectoryEvidence } from '../../../src/collect/directories.ts';
 import { found, unseen } from '../../../src/collect/seen.ts';
 import { lastWriteOf, putOf } from '../../../src/fix/controller/copies.ts';
+import { hasUnusedRestore } from '../../../src/fix/controller/displaced.ts';
 import type { Plan, Refusal, Step } from '../../../src/fix/controller/plan.ts';
 import type { Copy, HostState, Member, State } from '../../../src/fix/controller/state.ts';
 import { type Disk, type Host, type Hosts, named } from './hosts.ts';
@@ -153,7 +154,9 @@ export function perform(model: Hosts, step: Step, plan: Plan): Refusal | null {
     if (plan.kind === 'replace' || plan.hosts.length > 1) host.isReused = false;
     if (step.do === 'stop') host.stop();
     if (step.do === 'clear' || step.do === 'install') {
-      if (host.disk) host.moved.push({ id: plan.id, disk: host.disk, isReplaced: step.do === 'clear', isLatest: true });
+      const isUnused = step.do === 'install' && hasUnusedRestore(step.hosts.find(({ name }) => name === host.name)!);
+      const disk = (isUnused && host.moved.find(({ id }) => id === host.disk?.mark?.id)?.disk) || host.disk;
+      if (disk) host.moved.push({ id: plan.id, disk, isReplaced: step.do === 'clear', isLatest: true });
       host.disk = step.do === 'install' ? host.staged.pop()! : null;
       host.lastRestore = host.disk?.mark ?? host.lastRestore;
       host.joins = step.do === 'clear';
