@@ -148,6 +148,14 @@ areas:
     etcd: [3.7.4, 3.5.36]
     tests:
       - hosts/setups
+  ssh-host-lists:
+    etcd: [3.7.4]
+    tests:
+      - hosts/host-lists
+  ssh-undo:
+    etcd: [3.7.4]
+    tests:
+      - hosts/undo
   replay-37:
     etcd: [3.7.4]
     tests:

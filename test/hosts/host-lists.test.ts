@@ -1,0 +1,254 @@
+/** `bench fix --ssh` with the wrong hosts: after a move, with a clone or a stranger, or without a member. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { beforeEach, expect, it, vi } from 'vitest';
+import { configure, heartbeats, installWithBackup, prepareMove, restoreByHand } from './by-hand.ts';
+import { change, members, on, useLab } from './lab.ts';
+import { data, done, etcdctl, install, refused, run, untilServing, url, values } from './systemd-cluster.ts';
+
+useLab({ systemd: true });
+beforeEach(installWithBackup);
+
+it('does not take a new host for the member whose name it has', async () => {
+  await install(['h4']);
+  run([...members, 'h4'], 'kill');
+  run(['h2', 'h4'], 'wipe');
+  const cluster = ['h4', 'h2', 'h3'].map((host, i) => `${members[i]}=${url(host, 2380)}`).join();
+  on(
+    'h4',
+    `sed -i 's|--name h4|--name h1|; s|h4=\\S*|${cluster}|' /etc/systemd/system/etcd.service; systemctl daemon-reload`,
+  );
+  expect(await refused('restore', ['h2', 'h3', 'h4'])).toContain('--confirm data-loss');
+});
+
+it('names an outdated peer URL, instead of calling its member a stranger', async () => {
+  const id = /^(\w+), started, h2/m.exec(etcdctl('h1', 'member list'))![1];
+  await vi.waitFor(() => etcdctl('h1', `member update ${id} --peer-urls ${url('h2', 2390)}`), 10_000);
+  configure('/LISTEN_PEER/s/2380/2390/');
+  run(['h2'], 'kill', 'start');
+  await untilServing();
+  expect(await refused('restore backup.db')).toContain('correct its --initial-advertise-peer-urls');
+});
+
+it('takes neither a stopped host of another cluster, nor a running member whose host is not named', async () => {
+  expect(await refused(`replace h2=${url('h3', 2380)}`)).toContain('belongs to h3, not to h2');
+  expect(await refused('replace h3', ['h1', 'h2'])).toContain('add its host to --ssh');
+  await install(['h4']);
+  run(['h3', 'h4'], 'kill');
+  expect(await refused(`replace h3=${url('h4', 2380)}`, ['h1', 'h2', 'h4'])).toContain('not in the same cluster');
+});
+
+it('does not take back a former member that has become a cluster of its own', async () => {
+  const hosts = [...members, 'h4'];
+  await install(hosts);
+  etcdctl('h1', 'put key saved');
+  const [id] = /^\w+(?=, started, h4)/m.exec(etcdctl('h1', 'member list'))!;
+  await vi.waitFor(() => etcdctl('h1', `member remove ${id}`), 20_000);
+  await install(['h4']);
+  etcdctl('h4', 'put other x');
+  run(hosts, 'kill');
+  run(['h2', 'h3'], 'wipe');
+  expect(await refused('restore', hosts)).toContain('etcd on h4 is not in the same cluster');
+});
+
+it('asks before emptied members join a reinstalled host that their configuration still names', async () => {
+  run(['h1', 'h2'], 'kill', 'corrupt');
+  await install(['h3']);
+  expect(await refused('replace h1 h2')).toContain('h3 is a cluster of its own');
+});
+
+it('does not restore with an outdated peer address from the configuration', async () => {
+  configure('s/2\\.2:2380,/2.12:2380,/; /ADVERTISE_PEER/s/2\\.2:/2.12:/');
+  on('h2', 'systemctl restart etcd');
+  await untilServing();
+  expect(await refused('restore backup.db')).toContain('http://192.0.2.12:2380, which is not an address');
+});
+
+it('asks before it moves a member whose data it has not read, whatever the state of its host', async () => {
+  const move = await prepareMove();
+  etcdctl('h1', 'put key newer');
+  restoreByHand(['h1', 'h2'], '--initial-cluster-token other');
+  run(['h1', 'h2'], 'start');
+  await untilServing(['h1', 'h2']);
+  expect(await refused(move, ['h1', 'h2', 'h4'])).toContain('--confirm data-loss');
+  run(['h3'], 'kill', 'partition');
+  expect(await refused(move, ['h1', 'h2', 'h4'])).toContain('--confirm data-loss');
+  change('h3', `echo 'none ${data} xfs' >>/etc/fstab`, "sed -i '$d' /etc/fstab");
+  expect(await refused(move, [...members, 'h4'])).toMatch(/not mounted.*--confirm data-loss/);
+  expect(await done(`${move} --confirm data-loss --confirm no-newer-data`, ['h1', 'h2', 'h4'])).toContain(
+    'moves to h4',
+  );
+});
+
+it('advises stopping a member for its move only if the quorum can do without it', async () => {
+  const [move, hosts] = [await prepareMove(), [...members, 'h4']];
+  expect(await refused(move, hosts)).toContain('stop etcd there first');
+  run(['h2'], 'kill');
+  await untilServing(['h1']);
+  expect(await refused(move, hosts)).not.toContain('stop etcd');
+});
+
+it('does not take a host with a copy of the configuration or the data of a member for that member', async () => {
+  await install(['h4']);
+  run(['h1', 'h4'], 'kill');
+  on('h4', `rm -r ${data}/member`);
+  on(
+    'h4',
+    `echo ${on('h1', `tar -C ${data} --exclude='*.tmp' -cJ member | base64 -w0`)} | base64 -d | tar -C ${data} -xJ`,
+  );
+  run(['h1'], 'start');
+  await untilServing();
+  etcdctl('h1', 'put key newer');
+  run(members, 'kill');
+  run(['h2', 'h3'], 'wipe');
+  const hosts = ['h2', 'h3', 'h4'];
+  expect(await refused('restore', hosts)).toContain('h1 is not on these hosts');
+  on(
+    'h4',
+    `sed -i '/advertise-peer/s/2\\.4:/2.1:/; s/h4/h1/' /etc/systemd/system/etcd.service; systemctl daemon-reload`,
+  );
+  expect(await refused('restore', hosts)).toContain('which is not an address of that host');
+});
+
+it.for(['127.0.1.1', '192.0.2.4'])('recognizes a clone that resolves the name of the original to %s', async (own) => {
+  await prepareMove();
+  run(members, 'kill');
+  const hosts = ['h1', 'h2', 'h4'];
+  for (const host of hosts) {
+    const entry = `${host === 'h4' ? own : '192.0.2.3'} etcd3`;
+    change(host, `cp /etc/hosts /mnt/b/hosts; echo ${entry} >>/etc/hosts`, 'cat /mnt/b/hosts >/etc/hosts');
+  }
+  on('h4', `sed -i '/advertise-peer/s/192.0.2.4/etcd3/' /etc/systemd/system/etcd.service; systemctl daemon-reload`);
+  expect(await refused('restore backup.db', hosts)).toContain('which is not an address of that host');
+});
+
+it('goes by the configuration too if only a minority still has a member list', async () => {
+  run(members, 'kill');
+  run(['h1', 'h2'], 'wipe');
+  configure(`s|h3=${url('h3', 2380)}|h4=${url('h4', 2380)}|`);
+  expect(await refused('restore')).toContain('h4 is not on these hosts');
+});
+
+it('asks before it restores from a member that was removed', async () => {
+  const id = /^(\w+), started, h3,/m.exec(etcdctl('h1', 'member list'))![1];
+  await vi.waitFor(() => etcdctl('h1', `member remove ${id}`), 30_000);
+  await sleep(500); // for the entry to reach the WAL
+  run(members, 'kill');
+  run(['h1', 'h2'], 'wipe');
+  expect(await refused('restore')).toContain('a member that was removed');
+});
+
+it('does not let the long log of a stale member hide who has joined since a restore by etcdutl', async () => {
+  await prepareMove();
+  for (let i = 0; i < 3; i++) heartbeats('h1');
+  etcdctl('h1', 'snapshot save backup.db');
+  run(['h3'], 'kill');
+  restoreByHand(['h1', 'h2']);
+  run(['h1', 'h2'], 'start');
+  await untilServing(['h1', 'h2']);
+  etcdctl('h1', 'put key newer');
+  const id = /^(\w+), \w+, h3,/m.exec(etcdctl('h1', 'member list'))![1];
+  etcdctl('h1', `member update ${id} --peer-urls ${url('h4', 2380)}`);
+  etcdctl('h1', 'put key newest');
+  run(['h1', 'h2'], 'kill');
+  expect(await refused('restore --from h3')).toContain(`h3 at ${url('h4', 2380)} is not on these hosts`);
+});
+
+it('tells how to forget a retired host that only an old configuration names, and that runs another etcd', async () => {
+  const [move, hosts] = [await prepareMove(), ['h1', 'h2', 'h4']];
+  run(['h3'], 'kill');
+  await done(move, [...members, 'h4']);
+  await install(['h3']);
+  etcdctl('h3', 'put key unrelated');
+  run(hosts, 'kill');
+  run(['h2', 'h4'], 'wipe');
+  expect(await refused('restore', hosts)).toContain('remove it from --initial-cluster on h1');
+  const forget = `s|,h3=${url('h3', 2380)}||`;
+  configure(forget);
+  on('h1', `sed -i '${forget}' /etc/systemd/system/etcd.service; systemctl daemon-reload`);
+  await done('restore', hosts);
+  expect(values(['h3'])).toBe('unrelated');
+});
+
+it('remembers the new hosts of a restore, although a member that it left out has data again', async () => {
+  await install(['h4']);
+  run(['h3', 'h4'], 'kill');
+  on(
+    'h4',
+    `rm -r ${data}; sed -i 's|cluster h4=|cluster h1=${url('h1', 2380)},h2=${url('h2', 2380)},h4=|' /etc/systemd/system/etcd.service`,
+  );
+  on('h4', 'systemctl daemon-reload');
+  const hosts = ['h1', 'h2', 'h4'];
+  await done('restore backup.db --confirm data-loss', hosts);
+  run(hosts, 'kill');
+  run(['h1', 'h2'], 'wipe');
+  expect(await refused('restore')).toContain('h4 is not on these hosts');
+});
+
+it('names the host that a member has moved to, when the old members have a quorum of older data', async () => {
+  const move = await prepareMove();
+  run(['h2', 'h3'], 'kill');
+  on('h2', `rm -rf /mnt/b/image; cp -a ${data} /mnt/b/image`);
+  run(['h2'], 'start');
+  await untilServing(['h1', 'h2']);
+  heartbeats('h1');
+  await done(move, [...members, 'h4']);
+  run(['h1', 'h2', 'h4'], 'kill');
+  run(['h1'], 'wipe');
+  on('h2', `rm -r ${data}; mv /mnt/b/image ${data}`);
+  expect(await refused('restore')).toContain(`h3 at ${url('h4', 2380)} is not on these hosts`);
+  run(['h2', 'h3'], 'start');
+  await untilServing(['h2', 'h3']);
+  expect(await refused('replace h1')).toContain(`when h3 at ${url('h4', 2380)} was a member`);
+});
+
+it('sees a member that was restored alone, although only this machine can reach it', async () => {
+  run(['h2', 'h3'], 'kill');
+  await done('restore --confirm data-loss', ['h1']);
+  on('h2', `nft 'table ip cut { chain o { type filter hook output priority 0; ip daddr 192.0.2.1 drop; }; }'`);
+  expect(await refused('restore --confirm data-loss', ['h2'])).toContain('h1 is running but not on these hosts');
+});
+
+it('remembers where a member has moved, although its old host still has data', async () => {
+  const move = await prepareMove();
+  run(['h3'], 'kill');
+  await done(move, [...members, 'h4']);
+  for (const words of ['put key newer', 'snapshot save backup.db']) etcdctl('h1', words);
+  run(['h1', 'h2'], 'kill', 'wipe');
+  const moved = `h3 at ${url('h4', 2380)} is`;
+  expect(await refused('restore')).toContain(`${moved} running but not on these hosts`);
+  await install(['h4']);
+  on('h4', `sed -i 's/h4/h3/' /etc/systemd/system/etcd.service; systemctl daemon-reload; systemctl restart etcd`);
+  expect(await refused('restore --confirm data-loss')).toContain(`${moved} running`);
+  run(['h4'], 'kill');
+  run(['h1', 'h2'], 'start');
+  await untilServing(['h1', 'h2']);
+  heartbeats('h1');
+  expect(await refused('restore --from h3')).toContain(`${moved} not on these hosts`);
+  run(['h1', 'h2'], 'kill', 'wipe');
+  for (const host of members) on(host, `rm ${data}/last-members`);
+  expect(await refused('restore backup.db')).toContain('--confirm data-loss');
+});
+
+it('does not take a clone with the same cluster ID for a member', async () => {
+  await install(['h4']);
+  run([...members, 'h4'], 'kill');
+  on('h1', `cp -a ${data} clone`);
+  on('h4', `rm -r ${data}; mv clone ${data}; systemctl set-environment ETCD_FORCE_NEW_CLUSTER=true`);
+  run(['h4'], 'start');
+  await untilServing(['h4']);
+  on('h4', 'systemctl unset-environment ETCD_FORCE_NEW_CLUSTER');
+  etcdctl('h4', `member update ${etcdctl('h4', 'member list').split(',')[0]} --peer-urls ${url('h4', 2380)}`);
+  on('h4', 'systemctl restart etcd');
+  run(['h2', 'h3'], 'wipe');
+  expect(await refused('restore --from h1', [...members, 'h4'])).toMatch(/h4 is not in the same cluster/);
+});
+
+it('does not advise stopping an unrelated etcd that has got the address of a lost member', async () => {
+  run(members, 'kill');
+  await install(['h3']);
+  on('h3', `systemctl stop etcd; rm -r ${data}; sed -i 's/h3/other/' /etc/etcd.conf`);
+  run(['h3'], 'start');
+  await untilServing(['h3']);
+  run(['h2'], 'wipe');
+  expect(await refused('restore', ['h1', 'h2'])).toContain('--confirm data-loss');
+});

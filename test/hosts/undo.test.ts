@@ -1,0 +1,152 @@
+/** `bench fix --ssh` after an interrupted repair, or one that the operator regrets. */
+import { beforeEach, expect, it, vi } from 'vitest';
+import { corrupt, installWithBackup, restoreByHand } from './by-hand.ts';
+import { members, on, useLab } from './lab.ts';
+import {
+  confirmationIn,
+  data,
+  done,
+  etcdctl,
+  expectExit,
+  fix,
+  refused,
+  revision,
+  run,
+  untilServing,
+  values,
+} from './systemd-cluster.ts';
+
+useLab({ systemd: true });
+beforeEach(installWithBackup);
+
+it('undoes a restore from the copies that agree, not from the one with a corrupt value', async () => {
+  await corrupt('h1', 's/saved/SAVED/g');
+  await done(`restore backup.db ${confirmationIn(await refused('restore backup.db'))}`);
+  await done('undo');
+  expect(values()).toBe('saved');
+});
+
+it('resumes a replacement after clients have deleted the newest keys of the member', async () => {
+  etcdctl('h2', 'put job x');
+  await expectExit(130, fix('replace h2 --yes').ctrlCAt(/added h2/));
+  etcdctl('h1', 'del job');
+  await done('replace h2');
+});
+
+it('remembers whom an interrupted restore has left out, for its undo and for its resumption', async () => {
+  run(['h2', 'h3'], 'kill');
+  await expectExit(130, fix('restore --confirm data-loss --yes', ['h1']).ctrlCAt(/new data is in place/));
+  for (const words of ['undo', 'restore', 'restore backup.db'])
+    expect(await refused(words, ['h1'])).toMatch(/h. and h. (are not on these hosts|could not be examined)/);
+  run(['h2', 'h3'], 'start');
+  await untilServing(['h2', 'h3']);
+  const id = /^(\w+), started, h1,/m.exec(etcdctl('h2', 'member list'))![1];
+  await vi.waitFor(() => etcdctl('h2', `member remove ${id}`), 30_000);
+  for (const words of ['undo', 'restore']) expect(await refused(words, ['h1'])).toContain('are running but not on');
+});
+
+it('does not restart members that a later restore has left behind, although its data is gone', async () => {
+  await expectExit(130, fix('restore backup.db --yes').ctrlCAt(/stopped h1/));
+  await done('restore --confirm data-loss', ['h1']);
+  run(['h1'], 'kill', 'wipe');
+  expect(await done('undo')).toContain('h2 and h3 stay stopped');
+});
+
+it('does not take the data of a cancelled rollback for the newest', async () => {
+  etcdctl('h1', 'put key newer');
+  await expectExit(130, fix('restore backup.db --yes').ctrlCAt(/new data is in place/));
+  for (const words of ['restore', 'restore --from h1']) expect(await refused(words)).toContain('run "bench fix undo');
+  await done(`restore ${confirmationIn(await refused('restore'))}`);
+  expect(values()).toBe('saved');
+  await done('undo');
+  expect(values()).toBe('newer');
+});
+
+it('recovers the old quorum beside a host with the data of a cancelled restore', async () => {
+  run(['h2', 'h3'], 'kill');
+  await expectExit(130, fix('restore backup.db --confirm data-loss --yes', ['h1']).ctrlCAt(/new data is in place/));
+  run(['h2', 'h3'], 'start');
+  await untilServing(['h2', 'h3']);
+  etcdctl('h2', 'put key newer');
+  run(['h2', 'h3'], 'kill');
+  run(['h3'], 'wipe');
+  await done('restore');
+  expect(values()).toBe('newer');
+});
+
+it('restarts the members of a cluster whose restore was undone by hand', async () => {
+  await done('restore backup.db');
+  run(members, 'kill', 'wipe');
+  for (const host of members) on(host, `mv ${data}/before-*/member ${data}`);
+  run(members, 'start');
+  await untilServing();
+  await expectExit(130, fix('restore backup.db --yes').ctrlCAt(/stopped h1/));
+  expect(await done('undo')).toContain('restarted h1, h2 and h3');
+});
+
+it('remembers the revision of an unfinished restore whose data directories have been emptied', async () => {
+  await expectExit(130, fix('restore backup.db --yes').ctrlCAt(/new data is in place/));
+  for (const host of members) on(host, `rm -r ${data}/*`);
+  await done('restore backup.db');
+  expect(revision()).toBeGreaterThan(2e9);
+});
+
+it('does not advise starting members whose data is older than the last restore', async () => {
+  run(['h2', 'h3'], 'kill');
+  await done('restore --confirm data-loss', ['h1']);
+  run(['h1'], 'kill', 'wipe');
+  const before = Number(on('h1', `cut -d' ' -f2 ${data}/last-restore`));
+  await done('restore');
+  expect(revision()).toBeGreaterThan(before);
+});
+
+it('does not restart a member with its old log beside members that were restored by hand', async () => {
+  await expectExit(130, fix('replace h2 --yes').ctrlCAt(/stopped h2/));
+  etcdctl('h1', 'snapshot save backup.db');
+  restoreByHand(['h1', 'h3']);
+  expect(await expectExit(0, fix('undo').ended)).toContain('h2 stays stopped');
+  run(['h1', 'h3'], 'start');
+  await untilServing(['h1', 'h3']);
+  expect(await done('undo')).toContain('h2 stays stopped');
+  await done('replace h2');
+});
+
+it('restarts the healthy members beside one with a corrupt database', async () => {
+  await done('restore backup.db');
+  run(['h3'], 'kill');
+  on('h3', `truncate -s 100 ${data}/member/snap/db`);
+  await untilServing(['h1']);
+  etcdctl('h1', 'put key newer');
+  const confirmation = confirmationIn(await refused('restore backup.db'));
+  await expectExit(130, fix(`restore backup.db --yes ${confirmation}`).ctrlCAt(/stopped h1/));
+  expect(await done('undo')).toContain('restarted h1 and h2');
+});
+
+it.for(['replace h2', 'undo'])('%s removes the drop-in of a member that was promoted by hand', async (words) => {
+  await expectExit(130, fix('replace h2 --yes').ctrlCAt(/started h2/));
+  const learner = /^(\w+),.*true$/m;
+  await vi.waitFor(() => etcdctl('h1', `member promote ${learner.exec(etcdctl('h1', 'member list'))![1]}`), 30_000);
+  await done(words);
+  expect(on('h2', 'systemctl cat etcd')).not.toContain('--initial-cluster-state');
+});
+
+it('undoes the last restore although the one before it ran on a clock that was ahead', async () => {
+  await done('restore backup.db');
+  for (const host of members) on(host, `mv ${data}/before-* ${data}/before-29990101000000`);
+  etcdctl('h1', 'put key newer');
+  await done('restore backup.db');
+  await done('undo');
+  expect(values()).toBe('newer');
+});
+
+it('restarts the old quorum beside a member that had been restored by hand under another cluster ID', async () => {
+  restoreByHand(['h3'], '--initial-cluster-token other');
+  run(['h3'], 'start');
+  await untilServing(['h1']);
+  etcdctl('h1', 'put key newer');
+  const confirmation = confirmationIn(await refused('restore backup.db'));
+  await expectExit(130, fix(`restore backup.db --yes ${confirmation}`).ctrlCAt(/stopped h1/));
+  expect(await done('undo')).toContain('h3 stays stopped');
+  await untilServing(['h1', 'h2']);
+  expect(values(['h1', 'h2'])).toBe('newer');
+});
