@@ -1,7 +1,7 @@
 /** `bench fix --ssh` after an interrupted repair, or one that the operator regrets. */
 import { beforeEach, expect, it, vi } from 'vitest';
 import { corrupt, installWithBackup, restoreByHand } from './by-hand.ts';
-import { members, on, useLab } from './lab.ts';
+import { change, members, on, useLab } from './lab.ts';
 import {
   confirmationIn,
   data,
@@ -49,7 +49,9 @@ it('does not restart members that a later restore has left behind, although its 
   await expectExit(130, fix('restore backup.db --yes').ctrlCAt(/stopped h1/));
   await done('restore --confirm data-loss', ['h1']);
   run(['h1'], 'kill', 'wipe');
-  expect(await done('undo')).toContain('h2 and h3 stay stopped');
+  expect(await expectExit(0, fix('undo').ended)).toContain('h2 and h3 stay stopped');
+  await expectExit(130, fix('restore --yes').ctrlCAt(/copied the new data/));
+  expect(await done('undo')).not.toContain('restarted');
 });
 
 it('does not take the data of a cancelled rollback for the newest', async () => {
@@ -58,6 +60,34 @@ it('does not take the data of a cancelled rollback for the newest', async () => 
   for (const words of ['restore', 'restore --from h1']) expect(await refused(words)).toContain('run "bench fix undo');
   await done(`restore ${confirmationIn(await refused('restore'))}`);
   expect(values()).toBe('saved');
+  await done('undo');
+  expect(values()).toBe('newer');
+});
+
+it('does not start a cancelled rollback when the same command is refused for another snapshot', async () => {
+  for (const words of ['put key newer', 'snapshot save newer.db']) etcdctl('h1', words);
+  await expectExit(130, fix('restore backup.db --yes').ctrlCAt(/new data is in place/));
+  on('laptop', 'mv newer.db backup.db');
+  change('h3', `fallocate -l $(($(stat -f -c '%a * %S' ${data}) - 2 ** 26)) /mnt/a/filler`, 'rm /mnt/a/filler');
+  expect(await refused('restore backup.db')).toMatch(/remove unrelated files $/);
+});
+
+it('returns to the data from before a cancelled rollback, although an empty cluster has formed since', async () => {
+  etcdctl('h1', 'put key newer');
+  await expectExit(130, fix('restore backup.db --yes').ctrlCAt(/new data is in place/));
+  run(members, 'wipe', 'start');
+  await untilServing();
+  expect(await refused('restore backup.db')).toContain('run "bench fix undo');
+  await done('undo');
+  expect(values()).toBe('newer');
+});
+
+it('returns to the newest data after a cancelled undo on a stale member', async () => {
+  run(['h3'], 'kill');
+  etcdctl('h1', 'put key newer');
+  const rollback = `restore backup.db ${confirmationIn(await refused('restore backup.db'))} --yes`;
+  await expectExit(130, fix(rollback).ctrlCAt(/new data is in place/));
+  await expectExit(130, fix('undo --confirm data-loss --yes', ['h3']).ctrlCAt(/new data is in place/));
   await done('undo');
   expect(values()).toBe('newer');
 });

@@ -1,23 +1,36 @@
-/** Until clients write to the data of an unfinished restore, the data that it has moved aside is still that of the cluster. */
+/** Until the data of an unfinished restore serves, the data that it has moved aside is still that of the cluster. */
+import type { Journal } from '../../collect/repair-journal.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { fingerprintOf, isUnwritten, lossOf } from './copies.ts';
 import { describeLosses, type Losing } from './losses.ts';
 import { lossWord, type Plan } from './plan.ts';
-import { type Copy, type HostState, isSuperseded, type State } from './state.ts';
+import type { Copy, HostState, State } from './state.ts';
 
 export function hasUnusedRestore(host: HostState): boolean {
-  const { quorum, data, installedId, journal } = host;
-  const isUnfinished = installedId === journal?.details?.id || isSuperseded(host);
-  return isUnfinished && quorum === null && (!data?.isComplete || isUnwritten(data));
+  return isUnfinished(host.journal, host.installedId) && !isInUse(host);
+}
+
+export function isUnfinished(journal: Journal | null, restoreId: string | null): boolean {
+  return restoreId === journal?.details?.id || restoreId === journal?.details?.supersedes;
+}
+
+function isInUse({ quorum, data }: HostState): boolean {
+  return quorum !== null || (!!data?.isComplete && !isUnwritten(data));
+}
+
+export function displacedOn({ kept, journal }: HostState, hosts: readonly HostState[]): Copy | null {
+  if (kept === null || !isUnfinished(journal, kept.id)) return null;
+  return hosts.some((host) => host.installedId === kept.id && isInUse(host)) ? null : kept.data;
 }
 
 /** The hosts whose displaced data has writes that `survivor` lacks. */
 export function displacedLosses(survivor: Copy, hosts: readonly HostState[]): readonly Losing[] {
-  return hosts.filter(hasUnusedRestore).flatMap((host) => {
-    const { kept, installedId } = host;
-    const isInUse = hosts.some((other) => other.installedId === installedId && !hasUnusedRestore(other));
-    const loss = kept?.id === installedId && !isInUse && lossOf(kept.data, survivor);
-    return loss ? { ...host, data: kept.data, ...loss } : [];
+  return hosts.flatMap((host) => {
+    const data = displacedOn(host, hosts);
+    // An install that was cut short leaves it as the data of the host, which the plan compares anyway.
+    const isSeen = data && host.data && fingerprintOf(data) === fingerprintOf(host.data);
+    const loss = data && !isSeen && lossOf(data, survivor);
+    return loss ? { ...host, data, ...loss } : [];
   });
 }
 

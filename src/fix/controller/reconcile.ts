@@ -5,7 +5,7 @@ import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { fingerprintOf, isUnwritten } from './copies.ts';
 import { decide } from './decide.ts';
 import { type Invocation, isRefusal, type Plan, type Refusal, type Step } from './plan.ts';
-import { mayRestart } from './restart.ts';
+import { isLeftBehind, mayRestart } from './restart.ts';
 import { type HostState, isSuperseded, type State } from './state.ts';
 import { planAbandonment, stoppedByRepair } from './undo.ts';
 
@@ -114,7 +114,7 @@ async function record(plan: Plan, state: State, step: Step | null, world: World)
     const earlier = host.journal?.details;
     const isContinued = earlier?.id === plan.id || (plan.kind === 'replace' && !plan.formerIds.has(host.host));
     const steps = new Set(isContinued ? earlier?.steps : []);
-    if (stoppedByRepair(state).includes(host)) steps.add('stop');
+    if (stoppedByRepair(state).includes(host) && !isLeftBehind(host, state)) steps.add('stop');
     // A member that the user has stopped is not ours to restart.
     if (step?.hosts.includes(host) && (step.do !== 'stop' || host.service !== 'stopped')) steps.add(step.do);
     const discards = host.data && fingerprintOf(host.data);

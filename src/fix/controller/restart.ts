@@ -27,10 +27,14 @@ export function mayRestart(host: HostState, state: State): boolean {
   const own = quorums.find(({ members }) => members.some(({ id }) => id === memberIdOn(host)));
   if (own !== undefined) return mayRejoin(host, data, own, hosts);
   if (quorums.length > 0 || isOutdated(data, hosts)) return false;
-  // Since this member was stopped, others have been restored without it. Their data may be gone, but clients have seen its revision.
-  if (hosts.some(({ lastRestore }) => lastRestore && lastRestore.id > (journal?.details?.id ?? ''))) return false;
+  if (isLeftBehind(host, state)) return false;
   const relevant = hosts.filter((other) => isRestored || !isBystander(other, data, hosts));
   return relevant.every((other) => !hasOtherLog(host, data, other) && mayStartBeside(host, data, other, hosts));
+}
+
+/** Since its last repair, other hosts have been restored without it. Their data may be gone, but clients have seen its revision. */
+export function isLeftBehind({ journal }: HostState, { hosts }: State): boolean {
+  return hosts.some(({ lastRestore }) => lastRestore !== null && lastRestore.id > (journal?.details?.id ?? ''));
 }
 
 /** It had another cluster ID before the repair, has not changed since, and has too few peers to serve. Raft never touches its data. */

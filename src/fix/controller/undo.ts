@@ -3,7 +3,8 @@
  * directories back would lower the revision.
  */
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { isSameCluster } from './copies.ts';
+import { isSameCluster, isUnwritten } from './copies.ts';
+import { displacedOn, hasUnusedRestore } from './displaced.ts';
 import { mixedClusters } from './invariants.ts';
 import {
   type AbandonPlan,
@@ -50,30 +51,41 @@ export function planUndo(invocation: UndoRequest, state: State): Plan | Refusal 
   const hasOldData = ({ journal, installedId }: HostState): boolean => journal !== null && installedId !== id;
   const old = hosts.map((host) => ({
     ...host,
-    data: host.kept?.id === id ? (host.kept?.data ?? null) : hasOldData(host) ? host.data : null,
+    data:
+      host.kept?.id === id
+        ? (host.kept?.data ?? null)
+        : (displacedOn(host, hosts) ?? (hasOldData(host) ? host.data : null)),
   }));
   // Copies that have diverged are already out of service, and stay on disk.
-  const best = bestOf(old) ?? mostAgreedOf(old);
-  if (isUnfinished) {
+  const written = old.filter(({ data }) => data !== null && !isUnwritten(data));
+  const best = bestOf(old) ?? mostAgreedOf(written) ?? mostAgreedOf(old);
+  // A host that could not be observed may have the only copy of the old data.
+  if (isUnfinished && !(unseen.length > 0 && hosts.some(hasUnusedRestore))) {
     const hasMovedData =
       id !== undefined && hosts.some((host) => host.journal?.details?.id === id || isSuperseded(host));
-    const isServing = hosts.some(({ quorum }) => quorum !== null);
+    const isServing = hosts.some(({ quorum }) => quorum !== null && quorum.revision > 1);
     if (!hasMovedData || isServing || best === undefined) return planAbandonment(invocation, state, true);
   }
   if (unseen.length > 0) return { reason: text.undo.unseen({ unseen }), remedy: text.restore.gapRemedy };
   // Earlier versions did not mark the directories that a replacement had moved aside.
-  const isRestored = hosts.some(({ installedId }) => installedId === id);
+  const isRestored = hosts.some(({ installedId, lastRestore }) => installedId === id || lastRestore?.id === id);
   const isCurrent =
     !isUnfinished && !isRestored && best && hosts.some(({ data }) => data && isSameCluster(data, best.data));
   if (id === undefined || isCurrent) return { reason: text.undo.nothing, remedy: text.undo.nothingRemedy(invocation) };
   if (best === undefined) return { reason: text.undo.unusable({ id }), remedy: text.undo.unusableRemedy };
-  const name = text.undo.source({ member: best, id });
+  const name = text.undo.source({
+    member: best,
+    id: hosts.find(({ kept }) => kept?.data === best.data)?.kept!.id ?? id,
+  });
   const source = { name, data: best.data, isFile: false, isForeign: false, note: text.undo.note({ id }) };
   return planRestore(invocation, origin, source, state);
 }
 
 export function planAbandonment(invocation: Invocation, state: State, isFinal: boolean): AbandonPlan {
-  const hosts = state.hosts.filter(({ journal }) => journal && (isFinal || journal.command === invocation.command));
+  // The same command may now name another snapshot, so only the run that has installed data may start it.
+  const isOwn = (host: HostState): boolean =>
+    host.journal?.command === invocation.command && (!hasUnusedRestore(host) || host.installedId === invocation.id);
+  const hosts = state.hosts.filter((host) => host.journal && (isFinal || isOwn(host)));
   const stopped = stoppedByRepair(state);
   const left = hosts.filter(
     (host) => addedLearner(host, state) || (stopped.includes(host) && !mayRestart(host, state)),

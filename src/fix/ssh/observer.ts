@@ -5,6 +5,7 @@ import { Failure, systemCodeOf, systemReason } from '../../base/failure.ts';
 import { parseJournal } from '../../collect/repair-journal.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { lossOf } from '../controller/copies.ts';
+import { isUnfinished } from '../controller/displaced.ts';
 import type { Copy, HostState, Member, Quorum, State } from '../controller/state.ts';
 import { refused } from '../procedure.ts';
 import { writeAtomically } from '../saved-copy.ts';
@@ -133,7 +134,7 @@ export class Observer {
             readServer(server!, file),
           );
     const readsStaged = this.#isFirst && staged;
-    const isDisplaced = !isServing && facts.journal !== '' && facts.keptId === installed?.id;
+    const isDisplaced = isUnfinished(parseJournal(facts.journal), facts.keptId) && !(isServing && installed);
     const readsKept = this.#isFirst && facts.keptId !== '' && (this.#options.kind === 'undo' || isDisplaced);
     return {
       ...installation,
