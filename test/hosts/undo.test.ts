@@ -77,8 +77,9 @@ it('returns to the data from before a cancelled rollback, although an empty clus
   await expectExit(130, fix('restore backup.db --yes').ctrlCAt(/new data is in place/));
   run(members, 'wipe', 'start');
   await untilServing();
+  etcdctl('h1', 'put stray write');
   expect(await refused('restore backup.db')).toContain('run "bench fix undo');
-  await done('undo');
+  await done(`undo ${confirmationIn(await refused('undo'))}`);
   expect(values()).toBe('newer');
 });
 
@@ -89,6 +90,22 @@ it('returns to the newest data after a cancelled undo on a stale member', async 
   await expectExit(130, fix(rollback).ctrlCAt(/new data is in place/));
   await expectExit(130, fix('undo --confirm data-loss --yes', ['h3']).ctrlCAt(/new data is in place/));
   await done('undo');
+  expect(values()).toBe('newer');
+});
+
+it('returns to the member that was serving, not to two that an earlier restore had left out', async () => {
+  run(['h1'], 'kill');
+  await untilServing(['h2']);
+  etcdctl('h2', 'put key abandoned');
+  run(['h2', 'h3'], 'kill');
+  await done('restore --confirm data-loss', ['h1']);
+  etcdctl('h1', 'put key newer');
+  const rollBack = async () => fix(`restore backup.db ${confirmationIn(await refused('restore backup.db'))} --yes`);
+  await expectExit(130, (await rollBack()).ctrlCAt(/stopped h1/));
+  expect(await done('undo')).toContain('restarted h1 ');
+  await untilServing(['h1']);
+  await expectExit(130, (await rollBack()).ctrlCAt(/new data is in place/));
+  await done(`undo ${confirmationIn(await refused('undo'))}`);
   expect(values()).toBe('newer');
 });
 

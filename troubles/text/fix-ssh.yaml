@@ -214,5 +214,7 @@ undo:
   mayServeAloneRemedy: make {unseen|that host|those hosts} accessible through --ssh; if nobody has restored {unseen|it|them} or used --force-new-cluster there, add --confirm no-newer-data
   nothing: these hosts have no unfinished repair, and no data that a restore has moved aside
   nothingRemedy: a finished replacement cannot be undone, but its old data is in before-* in the data directory; run "bench check {flags}" if something is wrong
+  diverged: 'in the data from before the restore, {reason}'
+  divergedRemedy: to keep them, copy the last before-* of {member} here, run "bench fix salvage DIR --out FILE", and restore that file; to discard them, add --confirm {word}
   unusable: no directory before-{id} has a complete copy of the old data
   unusableRemedy: copy one here, run "bench fix salvage DIR --out FILE", and restore that file

@@ -37,12 +37,24 @@ export function isLeftBehind({ journal }: HostState, { hosts }: State): boolean 
   return hosts.some(({ lastRestore }) => lastRestore !== null && lastRestore.id > (journal?.details?.id ?? ''));
 }
 
-/** It had another cluster ID before the repair, has not changed since, and has too few peers to serve. Raft never touches its data. */
-function isBystander({ data: theirs, journal }: HostState, own: Copy, hosts: readonly HostState[]): boolean {
+/**
+ * It had another cluster ID before the repair, and has not changed since, so Raft never touches its data. It has too few peers to
+ * serve, or has been stopped ever since a restore left it out.
+ */
+function isBystander({ data: theirs, journal, service }: HostState, own: Copy, hosts: readonly HostState[]): boolean {
   if (!theirs?.clusterId || theirs.clusterId === own.clusterId) return false;
   const ours = hosts.filter(({ data }) => data?.clusterId === own.clusterId);
   const taken = theirs.members.filter((member) => lists(ours, member));
-  return 2 * taken.length > theirs.members.length && journal?.details?.discards === fingerprintOf(theirs);
+  const isLeftOut =
+    service === 'stopped' &&
+    !journal?.details?.steps.includes('stop') &&
+    ours.some(
+      ({ lastRestore }) =>
+        lastRestore && lastRestore.revision > theirs.revision && lastRestore.revision <= own.revision,
+    );
+  return (
+    (isLeftOut || 2 * taken.length > theirs.members.length) && journal?.details?.discards === fingerprintOf(theirs)
+  );
 }
 
 function mayRejoin(host: HostState, own: Copy, quorum: Quorum, hosts: readonly HostState[]): boolean {

@@ -2,7 +2,7 @@
 import { maxOf } from '../../base/extremes.ts';
 import { choose } from '../../checks/directories/choice.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { isContinuedBy, isSameCluster, lossOf } from './copies.ts';
+import { isContinuedBy, isSameCluster, lossOf, sharesHistory } from './copies.ts';
 import { displacedLosses } from './displaced.ts';
 import type { Invocation, Refusal } from './plan.ts';
 import { type Copy, type HostState, isOnDisk, isStartable, lists, namedBy, type State } from './state.ts';
@@ -115,9 +115,11 @@ export function bestOf(holders: readonly Holder[]): Usable | undefined {
   );
 }
 
-/** The complete copy that has the writes of the most others, so that one corrupt value does not win. Among equals, the newest. */
-export function mostAgreedOf(holders: readonly Holder[]): Usable | undefined {
-  const usable = newestFirst(holders);
+/** In the history with the highest revision, the complete copy that the most others agree with, so that one corrupt value does not win. */
+export function latestOf(holders: readonly Holder[]): Usable | undefined {
+  const all = newestFirst(holders);
+  const latest = all.toSorted((a, b) => b.data.revision - a.data.revision)[0]?.data;
+  const usable = all.filter(({ data }) => isSameCluster(data, latest!) && sharesHistory(data, latest!));
   const agreeing = ({ data }: Usable): number => usable.filter((other) => lossOf(other.data, data) === null).length;
   return usable.toSorted((a, b) => agreeing(b) - agreeing(a))[0];
 }

@@ -3,13 +3,16 @@
  * directories back would lower the revision.
  */
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { isSameCluster, isUnwritten } from './copies.ts';
+import { fingerprintOf, isSameCluster, isUnwritten, lossOf, lossOfFollower, sharesHistory } from './copies.ts';
 import { displacedOn, hasUnusedRestore } from './displaced.ts';
 import { mixedClusters } from './invariants.ts';
+import { describeLosses } from './losses.ts';
 import {
   type AbandonPlan,
   hasRun,
   type Invocation,
+  isRefusal,
+  lossWord,
   lossWordPattern,
   type Plan,
   type Refusal,
@@ -18,8 +21,9 @@ import {
 } from './plan.ts';
 import { mayRestart } from './restart.ts';
 import { planRestore, resumedRestore } from './restore.ts';
-import { bestOf, mostAgreedOf } from './sources.ts';
+import { bestOf, latestOf } from './sources.ts';
 import {
+  type Copy,
   type HostState,
   isSuperseded,
   isVoting,
@@ -48,23 +52,19 @@ export function planUndo(invocation: UndoRequest, state: State): Plan | Refusal 
     .at(-1);
   const isUnfinished = hosts.some(({ journal }) => journal !== null);
   // The hosts that an unfinished restore has not reached still have their old data in place.
-  const hasOldData = ({ journal, installedId }: HostState): boolean => journal !== null && installedId !== id;
-  const old = hosts.map((host) => ({
-    ...host,
-    data:
-      host.kept?.id === id
-        ? (host.kept?.data ?? null)
-        : (displacedOn(host, hosts) ?? (hasOldData(host) ? host.data : null)),
-  }));
-  // Copies that have diverged are already out of service, and stay on disk.
+  const oldDataOn = (host: HostState): Copy | null => {
+    if (host.kept?.id === id) return host.kept?.data ?? null;
+    return displacedOn(host, hosts) ?? (host.journal !== null && host.installedId !== id ? host.data : null);
+  };
+  const old = hosts.map((host) => ({ ...host, data: oldDataOn(host) }));
   const written = old.filter(({ data }) => data !== null && !isUnwritten(data));
-  const best = bestOf(old) ?? mostAgreedOf(written) ?? mostAgreedOf(old);
+  const best = bestOf(old) ?? latestOf(written) ?? latestOf(old);
   // A host that could not be observed may have the only copy of the old data.
   if (isUnfinished && !(unseen.length > 0 && hosts.some(hasUnusedRestore))) {
     const hasMovedData =
       id !== undefined && hosts.some((host) => host.journal?.details?.id === id || isSuperseded(host));
-    const isServing = hosts.some(({ quorum }) => quorum !== null && quorum.revision > 1);
-    if (!hasMovedData || isServing || best === undefined) return planAbandonment(invocation, state, true);
+    if (!hasMovedData || best === undefined || hosts.some((host) => servesSuccessorOf(best.data, host)))
+      return planAbandonment(invocation, state, true);
   }
   if (unseen.length > 0) return { reason: text.undo.unseen({ unseen }), remedy: text.restore.gapRemedy };
   // Earlier versions did not mark the directories that a replacement had moved aside.
@@ -78,7 +78,26 @@ export function planUndo(invocation: UndoRequest, state: State): Plan | Refusal 
     id: hosts.find(({ kept }) => kept?.data === best.data)?.kept!.id ?? id,
   });
   const source = { name, data: best.data, isFile: false, isForeign: false, note: text.undo.note({ id }) };
-  return planRestore(invocation, origin, source, state);
+  const plan = planRestore(invocation, origin, source, state);
+  return isRefusal(plan) ? plan : { ...plan, risks: [...risksOfChoice(best.data, written, name), ...plan.risks] };
+}
+
+/** False for a cluster that has formed anew on emptied directories. */
+function servesSuccessorOf(old: Copy, { quorum, installedId }: HostState): boolean {
+  if (quorum === null) return false;
+  return installedId !== null || (quorum.revision > 1 && sharesHistory(old, quorum.data!));
+}
+
+/** The copies that were moved aside may have diverged. A few corrupt values are no divergence. */
+function risksOfChoice(source: Copy, old: readonly HostState[], name: string): readonly Risk[] {
+  const losing = old.flatMap((host) => {
+    const loss = host.data!.isComplete && lossOfFollower(host.data!, source) && lossOf(host.data!, source);
+    return loss && loss.isCertain ? { ...host, data: host.data!, ...loss } : [];
+  });
+  if (losing.length === 0) return [];
+  const word = lossWord([], [source, ...losing.map(({ data }) => data)].map(fingerprintOf));
+  const { worst, reason } = describeLosses(losing, name);
+  return [{ word, reason: text.undo.diverged({ reason }), remedy: text.undo.divergedRemedy({ member: worst, word }) }];
 }
 
 export function planAbandonment(invocation: Invocation, state: State, isFinal: boolean): AbandonPlan {

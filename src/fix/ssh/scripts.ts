@@ -115,8 +115,8 @@ export function hasFragileFiles(pid: number): string {
 
 const anyId = '[0-9]'.repeat(14);
 
-/** Of the last repair that has left a directory here. */
-export const printLastId = `ls "$DATA" | sed -nE 's/^(before|restored|abandoned)-(${anyId})$/\\2/p' | sort | tail -n 1`;
+/** Of the last repair that has left a directory or `last-restore` here. */
+export const printLastId = `{ ls "$DATA"; sed 's/^/restored-/; s/ .*//' "$DATA/last-restore"; } | sed -nE 's/^(before|restored|abandoned)-(${anyId})$/\\2/p' | sort | tail -n 1`;
 
 /** Commands that each print one fact about the host, or nothing. They change nothing. */
 export function factsOf(host: Installation): Facts {
