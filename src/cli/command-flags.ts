@@ -575,7 +575,12 @@ export const fixSubcommandFlags = {
     confirm,
     ...overSsh,
   ]),
-  undo: group(repair, [yes, confirm, ...overSsh]),
+  undo: group(repair, [
+    { name: 'from', value: 'MEMBER', help: 'Return to the old data of this member, if the copies have diverged.' },
+    yes,
+    confirm,
+    ...overSsh,
+  ]),
   salvage: group(repair, [
     { name: 'out', value: 'FILE', help: 'The snapshot to write. It must not exist yet.' },
     { name: 'wal-dir', value: 'DIR', help: "The member's --wal-dir, if it has one." },

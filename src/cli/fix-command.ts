@@ -39,7 +39,7 @@ const ownFlags: Readonly<Record<string, readonly string[]>> = {
   ),
   ...Object.fromEntries(['out', 'wal-dir', 'include-deleted', 'without-auth'].map((name) => [name, ['salvage']])),
   wait: ['upgrade', 'bring-back'],
-  from: ['restore', 'bring-back'],
+  from: ['restore', 'undo', 'bring-back'],
   ...Object.fromEntries(['rev', 'restarted'].map((name) => [name, ['bring-back']])),
 };
 /** A machine may restart with its member. */

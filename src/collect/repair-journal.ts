@@ -14,8 +14,6 @@ const details = z.object({
   steps: z.array(z.string()).readonly(),
   /** The fingerprint of the data on this host that the user has agreed to take out of service. */
   discards: z.string().nullable(),
-  /** The ID of an unfinished restore that had already put its data in place when this repair began. */
-  supersedes: z.string().optional(),
   /** Null for a replacement. */
   restore: z
     .object({

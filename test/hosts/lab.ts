@@ -57,22 +57,24 @@ export function startBench(args: string) {
   let [stdout, stderr] = ['', ''];
   child.stdout!.on('data', (chunk) => (stdout += chunk));
   child.stderr!.on('data', (chunk) => (stderr += chunk));
+  /** Sends the signal as soon as stdout matches. */
+  const signalAt = (signal: NodeJS.Signals) => (pattern: RegExp) => {
+    let pid = 0;
+    child.stdout!.on('data', function onData() {
+      // lab.sh starts nsenter, which starts bench. A command in the lab would arrive a step too late.
+      pid ||= childOf(childOf(child.pid!));
+      if (!pattern.test(stdout)) return;
+      child.stdout!.off('data', onData);
+      process.kill(-pid, signal);
+    });
+    return ended;
+  };
   return {
     ended,
     untilPrinted: (pattern: RegExp) => expect.poll(() => stdout, { timeout: 120_000 }).toMatch(pattern),
     untilLoading: (phase = /warm-up/) => expect.poll(() => stderr, { timeout: 60_000 }).toMatch(phase),
-    /** Presses Ctrl-C as soon as stdout matches. */
-    ctrlCAt(pattern: RegExp) {
-      let pid = 0;
-      child.stdout!.on('data', function onData() {
-        // lab.sh starts nsenter, which starts bench. A command in the lab would arrive a step too late.
-        pid ||= childOf(childOf(child.pid!));
-        if (!pattern.test(stdout)) return;
-        child.stdout!.off('data', onData);
-        process.kill(-pid, 'SIGINT');
-      });
-      return ended;
-    },
+    ctrlCAt: signalAt('SIGINT'),
+    killAt: signalAt('SIGKILL'),
     ctrlC: () => on('laptop', 'kill -INT -- -$(<bench)'),
     kill: () => on('laptop', 'kill -KILL $(<bench)'),
   };

@@ -178,10 +178,11 @@ it('abandons an interrupted undo unless its loss is confirmed again', async () =
   expect(values()).toBe('newest');
 });
 
-it('does not start a cancelled rollback if the upload of its undo was cut short', async () => {
-  await interrupted('restore backup.db', /new data is in place/);
+it('undoes a rollback although the upload of an earlier undo was cut short', async () => {
+  await done('restore backup.db');
   await interrupted('undo', /copied the new data/);
   on('h3', `rm ${data}/restored-*/restored`);
+  await done('undo');
   await done('undo');
   expect(values()).toBe('newer');
 });

@@ -19,6 +19,12 @@ import {
 useLab({ systemd: true });
 beforeEach(installWithBackup);
 
+const installed = /new data is in place/;
+
+async function killAfterInstall(words: string, hosts = members) {
+  expect((await fix(`${words} --yes`, hosts).killAt(installed)).stdout).not.toContain('started');
+}
+
 it('undoes a restore from the copies that agree, not from the one with a corrupt value', async () => {
   await corrupt('h1', 's/saved/SAVED/g');
   await done(`restore backup.db ${confirmationIn(await refused('restore backup.db'))}`);
@@ -35,7 +41,7 @@ it('resumes a replacement after clients have deleted the newest keys of the memb
 
 it('remembers whom an interrupted restore has left out, for its undo and for its resumption', async () => {
   run(['h2', 'h3'], 'kill');
-  await expectExit(130, fix('restore --confirm data-loss --yes', ['h1']).ctrlCAt(/new data is in place/));
+  await killAfterInstall('restore --confirm data-loss', ['h1']);
   for (const words of ['undo', 'restore', 'restore backup.db'])
     expect(await refused(words, ['h1'])).toMatch(/h. and h. (are not on these hosts|could not be examined)/);
   run(['h2', 'h3'], 'start');
@@ -54,27 +60,60 @@ it('does not restart members that a later restore has left behind, although its 
   expect(await done('undo')).not.toContain('restarted');
 });
 
-it('does not take the data of a cancelled rollback for the newest', async () => {
+it('moves the old data back after Ctrl-C, so that a reboot does not complete a rollback', async () => {
   etcdctl('h1', 'put key newer');
-  await expectExit(130, fix('restore backup.db --yes').ctrlCAt(/new data is in place/));
-  for (const words of ['restore', 'restore --from h1']) expect(await refused(words)).toContain('run "bench fix undo');
-  await done(`restore ${confirmationIn(await refused('restore'))}`);
+  await expectExit(130, fix('restore backup.db --yes').ctrlCAt(installed));
+  expect(on('h1', `cat ${data}/last-*`)).toBe('');
+  run(members, 'start');
+  await untilServing();
+  expect(values()).toBe('newer');
+});
+
+it.for(['ctrlCAt', 'killAt'] as const)('resumes a rollback after %s its install', async (signalAt) => {
+  etcdctl('h1', 'put key newer');
+  await fix('restore backup.db --yes')[signalAt](installed);
+  expect(await done('restore backup.db')).toContain('Resume the interrupted restore');
   expect(values()).toBe('saved');
   await done('undo');
   expect(values()).toBe('newer');
 });
 
+it.for(['restore', 'restore --from h1', 'undo'])(
+  '%s keeps the writes behind a rollback that never served',
+  async (words) => {
+    etcdctl('h1', 'put key newer');
+    await killAfterInstall('restore backup.db');
+    run(['h2'], 'start');
+    await done(words);
+    await untilServing();
+    expect(values()).toBe('newer');
+  },
+);
+
+it('does not move the old data back once the new data has served on other hosts', async () => {
+  await killAfterInstall('restore backup.db');
+  run(['h1', 'h2'], 'start');
+  await untilServing(['h1', 'h2']);
+  etcdctl('h1', 'put key newest');
+  expect(await refused('undo', ['h3'])).toContain('are running but not on');
+  expect(await done('undo')).toContain('restarted h3');
+  await untilServing();
+  expect(values()).toBe('newest');
+});
+
 it('does not start a cancelled rollback when the same command is refused for another snapshot', async () => {
   for (const words of ['put key newer', 'snapshot save newer.db']) etcdctl('h1', words);
-  await expectExit(130, fix('restore backup.db --yes').ctrlCAt(/new data is in place/));
+  await killAfterInstall('restore backup.db');
   on('laptop', 'mv newer.db backup.db');
   change('h3', `fallocate -l $(($(stat -f -c '%a * %S' ${data}) - 2 ** 26)) /mnt/a/filler`, 'rm /mnt/a/filler');
-  expect(await refused('restore backup.db')).toMatch(/remove unrelated files $/);
+  expect(await expectExit(1, fix('restore backup.db --yes').ended)).toContain('restarted h1, h2 and h3');
+  await untilServing();
+  expect(values()).toBe('newer');
 });
 
 it('returns to the data from before a cancelled rollback, although an empty cluster has formed since', async () => {
   etcdctl('h1', 'put key newer');
-  await expectExit(130, fix('restore backup.db --yes').ctrlCAt(/new data is in place/));
+  await killAfterInstall('restore backup.db');
   run(members, 'wipe', 'start');
   await untilServing();
   etcdctl('h1', 'put stray write');
@@ -86,9 +125,10 @@ it('returns to the data from before a cancelled rollback, although an empty clus
 it('returns to the newest data after a cancelled undo on a stale member', async () => {
   run(['h3'], 'kill');
   etcdctl('h1', 'put key newer');
-  const rollback = `restore backup.db ${confirmationIn(await refused('restore backup.db'))} --yes`;
-  await expectExit(130, fix(rollback).ctrlCAt(/new data is in place/));
-  await expectExit(130, fix('undo --confirm data-loss --yes', ['h3']).ctrlCAt(/new data is in place/));
+  await done(`restore backup.db ${confirmationIn(await refused('restore backup.db'))}`);
+  run(members, 'kill');
+  await killAfterInstall('undo --confirm data-loss', ['h3']);
+  await done('undo');
   await done('undo');
   expect(values()).toBe('newer');
 });
@@ -104,14 +144,16 @@ it('returns to the member that was serving, not to two that an earlier restore h
   await expectExit(130, (await rollBack()).ctrlCAt(/stopped h1/));
   expect(await done('undo')).toContain('restarted h1 ');
   await untilServing(['h1']);
-  await expectExit(130, (await rollBack()).ctrlCAt(/new data is in place/));
+  await expectExit(0, (await rollBack()).ended);
+  expect(await refused('undo')).toMatch(/run "bench fix undo --from h[23] /);
+  expect(await refused('undo --from h2')).toMatch(/h1 has writes that .* on h2 lacks/);
   await done(`undo ${confirmationIn(await refused('undo'))}`);
   expect(values()).toBe('newer');
 });
 
 it('recovers the old quorum beside a host with the data of a cancelled restore', async () => {
   run(['h2', 'h3'], 'kill');
-  await expectExit(130, fix('restore backup.db --confirm data-loss --yes', ['h1']).ctrlCAt(/new data is in place/));
+  await killAfterInstall('restore backup.db --confirm data-loss', ['h1']);
   run(['h2', 'h3'], 'start');
   await untilServing(['h2', 'h3']);
   etcdctl('h2', 'put key newer');
@@ -132,7 +174,7 @@ it('restarts the members of a cluster whose restore was undone by hand', async (
 });
 
 it('remembers the revision of an unfinished restore whose data directories have been emptied', async () => {
-  await expectExit(130, fix('restore backup.db --yes').ctrlCAt(/new data is in place/));
+  await killAfterInstall('restore backup.db');
   for (const host of members) on(host, `rm -r ${data}/*`);
   await done('restore backup.db');
   expect(revision()).toBeGreaterThan(2e9);

@@ -62,12 +62,17 @@ export const repairBugs = [
     ['an empty host joins two clusters', 'peersOf(host).length > 0)].map', 'true)].map'],
   ]),
   ...inFile('undo', [['members are restarted beside one that is out of sight', 'unseen.length === 0 ||', 'true ||']]),
+  ...inFile('unused', [
+    ['unused data counts as that of the cluster', 'isComplete && term === 1', 'false'],
+    ['data counts as unused although its peers have served', 'usedIds.includes(host.data!.clusterId)', 'false'],
+  ]),
   ...inFile('plan', [
     ['a confirmation fits any loss', 'JSON.stringify(facts)', "''"],
     ['a confirmation fits a new cluster with the old ID', '[data.clusterId, generation]', 'data.clusterId'],
   ]),
   ...inFile('reconcile', [
     ['stopped members stay stopped', "if (typeof end === 'string')", 'if (true)'],
+    ['Ctrl-C leaves unused data in place', "done.at(-1)?.do === 'install'", 'false'],
     ['a failed observation prevents the restart', "last?.step.do === 'stop'", 'false'],
   ]),
 ];

@@ -57,10 +57,8 @@ lossRemedy:
   corrupt: the data of {member} is corrupt, but "bench fix salvage" may recover them from a copy; to discard them, add --confirm {word}
   repairable: 'to keep them, repair the cluster without a restore, as "bench check {flags}" advises; to discard them and all further writes, add --confirm {word}'
   serving: save a snapshot of {member} first; to discard them and all further writes, add --confirm {word}
-  displaced: to return to that data, run "bench fix undo {flags}"; to discard it, add --confirm {word}
   unfinished: to keep them, run "bench fix undo {flags}"; to discard them and all further writes, add --confirm {word}
 confirmed: 'Confirmed with --confirm {word}: {reason}.'
-displaced: 'in the data that an unfinished restore has moved aside, {reason}'
 stranded: '{name} has writes that no member has any more'
 keptStaged: The data in restored-{stagedId}, from an unfinished restore, stays on disk as abandoned-{stagedId}.
 changed: the data has changed since the plan was made, and writes on {members} could be lost
@@ -87,6 +85,7 @@ step:
   promote: Promote {hosts} to a voting member
   stage: Copy the new data to {hosts}, and verify it
   install: Move the old data to before-{id} in each data directory, and put the new data in its place
+  uninstall: Move the old data back on {hosts}, where the data of an unfinished restore has never served
   start: '{isKubeadm|Start the control plane, restart its kubelets|Start etcd}, and wait for a quorum'
   finish: Remove the journal of the repair from {hosts}
 
@@ -102,6 +101,7 @@ done:
   promote: promoted {hosts}
   stage: copied the new data to {hosts}
   install: the new data is in place on {hosts}
+  uninstall: the old data is back in place on {hosts}
   start: started {hosts}
   finish: removed the journal from {hosts}
 
@@ -215,6 +215,8 @@ undo:
   nothing: these hosts have no unfinished repair, and no data that a restore has moved aside
   nothingRemedy: a finished replacement cannot be undone, but its old data is in before-* in the data directory; run "bench check {flags}" if something is wrong
   diverged: 'in the data from before the restore, {reason}'
-  divergedRemedy: to keep them, copy the last before-* of {member} here, run "bench fix salvage DIR --out FILE", and restore that file; to discard them, add --confirm {word}
+  divergedRemedy: to return to the data of {member} instead, run "bench fix undo --from {member} {flags}"; to discard them, add --confirm {word}
+  noCopy: --from {from} is not a member with a complete copy of the data from before the restore
+  noCopyRemedy: name another member, or omit --from
   unusable: no directory before-{id} has a complete copy of the old data
   unusableRemedy: copy one here, run "bench fix salvage DIR --out FILE", and restore that file

@@ -75,7 +75,7 @@ export type Plan = ReplacePlan | RestorePlan | AbandonPlan;
 
 export interface Step {
   readonly do:
-    | ('stop' | 'restart' | 'clear' | 'join' | 'reset-unit' | 'stage' | 'install' | 'start' | 'finish')
+    | ('stop' | 'restart' | 'clear' | 'join' | 'reset-unit' | 'stage' | 'install' | 'uninstall' | 'start' | 'finish')
     | ('save' | 'move-leader' | 'remove' | 'disarm' | 'add' | 'promote');
   readonly hosts: readonly HostState[];
   /** The member that a call to etcd is about. For `move-leader`, the new leader, and for `add`, the leader. */

@@ -2,11 +2,11 @@
 import { Failure } from '../../base/failure.ts';
 import type { Journal } from '../../collect/repair-journal.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { fingerprintOf, isUnwritten } from './copies.ts';
+import { fingerprintOf } from './copies.ts';
 import { decide } from './decide.ts';
 import { type Invocation, isRefusal, type Plan, type Refusal, type Step } from './plan.ts';
 import { isLeftBehind, mayRestart } from './restart.ts';
-import { type HostState, isSuperseded, type State } from './state.ts';
+import { type HostState, type State } from './state.ts';
 import { planAbandonment, stoppedByRepair } from './undo.ts';
 
 /** The hosts, or a model of them. */
@@ -50,6 +50,7 @@ export async function reconcile(plan: Plan, world: World, waitMsMax: number): Pr
     await restartStopped(plan, world, last());
     throw thrown;
   });
+  if (end === 'interrupted' && done.at(-1)?.do === 'install') await uninstallUnused(plan, world);
   if (typeof end === 'string') return { end, done };
   // The restart may have brought back the quorum that the remedy is about.
   const isOutdated = (await restartStopped(plan, world, last())) && end.awaits === 'election';
@@ -58,16 +59,36 @@ export async function reconcile(plan: Plan, world: World, waitMsMax: number): Pr
 
 /**
  * Returns whether it restarted any member. A lost host or a full local disk prevents the observation. A stop that nothing has
- * followed is taken back even then. No failure here may hide why the repair ended.
+ * followed is taken back even then.
  */
 export async function restartStopped(invocation: Invocation, world: World, last?: Attempt): Promise<boolean> {
-  const observed = await world.observe([]).catch(() => null);
-  const state = observed ?? (last?.step.do === 'stop' ? last.state : null);
+  const uninstalled = await uninstallUnused(invocation, world);
+  const state = uninstalled?.state ?? (last?.step.do === 'stop' ? last.state : null);
   if (state === null) return false;
   const plan = planAbandonment(invocation, state, false);
-  const wasUp = (host: HostState): boolean => host.service !== 'stopped' && mayRestart(host, state);
-  const step = observed ? decide(plan, state, []) : ({ do: 'restart', hosts: last!.step.hosts.filter(wasUp) } as const);
-  if (isRefusal(step) || step.do !== 'restart') return false;
+  const wasUp = (host: HostState): boolean => host.service !== 'stopped' && !host.unusedId && mayRestart(host, state);
+  const step = uninstalled?.next ?? ({ do: 'restart', hosts: last!.step.hosts.filter(wasUp) } as const);
+  return !isRefusal(step) && step.do === 'restart' && performOnEach(step, plan, state, world);
+}
+
+/** A reboot would start the new data. Returns the state afterwards and the next step of an abandonment, or null if it is blind. */
+async function uninstallUnused(
+  invocation: Invocation,
+  world: World,
+): Promise<{ readonly state: State; readonly next: Step | Refusal } | null> {
+  for (const done: Step[] = []; ;) {
+    const state = await world.observe([]).catch(() => null);
+    if (state === null) return null;
+    const plan = planAbandonment(invocation, state, false);
+    const next = decide(plan, state, done);
+    if (isRefusal(next) || (next.do !== 'stop' && next.do !== 'uninstall')) return { state, next };
+    await performOnEach(next, plan, state, world);
+    done.push(next);
+  }
+}
+
+/** Returns whether it succeeded on any host. No Failure here may hide why the repair ended. */
+async function performOnEach(step: Step, plan: Plan, state: State, world: World): Promise<boolean> {
   const results = await Promise.allSettled(
     step.hosts.map((host) => world.perform({ ...step, hosts: [host] }, plan, state)),
   );
@@ -117,11 +138,8 @@ async function record(plan: Plan, state: State, step: Step | null, world: World)
     if (stoppedByRepair(state).includes(host) && !isLeftBehind(host, state)) steps.add('stop');
     // A member that the user has stopped is not ours to restart.
     if (step?.hosts.includes(host) && (step.do !== 'stop' || host.service !== 'stopped')) steps.add(step.do);
-    const discards = host.data && fingerprintOf(host.data);
-    const isUnused = host.quorum === null && host.data !== null && isUnwritten(host.data);
-    const isGivenUp = isUnused && host.installedId === earlier?.id && earlier.id !== plan.id;
-    const superseded = isGivenUp || isSuperseded(host) ? { supersedes: host.installedId! } : {};
-    const details = { format: 2 as const, id: plan.id, steps: [...steps], discards, ...superseded, restore };
+    const discards = host.installedId === plan.id ? (earlier?.discards ?? null) : host.data && fingerprintOf(host.data);
+    const details = { format: 2 as const, id: plan.id, steps: [...steps], discards, restore };
     return { command: plan.command, details };
   };
   await Promise.all(hosts.map((host) => world.record(host, journalOf(host))));

@@ -192,6 +192,7 @@ function nextToJoin(
   const [hosts, entry] = [[host], entryOf(host, quorum)];
   if (isPending) {
     if (!isStopped(host, done)) return { do: 'stop', hosts };
+    if (host.unusedId !== null) return { do: 'uninstall', hosts };
     if (host.hasFiles || !hasRun(done, 'clear', host)) return { do: 'clear', hosts };
     return entry === undefined ? { do: 'add', hosts, memberId: quorum.leaderId } : { do: 'join', hosts };
   }

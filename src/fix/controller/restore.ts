@@ -146,13 +146,14 @@ function situationOf(loser: Losing, { isFile }: Source, hosts: readonly HostStat
 }
 
 /** The interrupted restore, if every host has its data and nothing that the user agreed to has changed. Otherwise null. */
-export function resumedRestore(invocation: Invocation, origin: string, { hosts }: State): RestorePlan | null {
+export function resumedRestore(invocation: Invocation, origin: string, state: State): RestorePlan | null {
+  const { hosts } = state;
   const { id, restore } = hosts.find(({ journal }) => journal?.details?.restore)?.journal?.details ?? {};
   if (!id || restore?.origin !== origin || restore.members.join() !== hosts.map(({ name }) => name).join()) return null;
   // Nothing here shows whether the members that it left out have served since, so the user must still vouch for them.
   const isConfirmed = invocation.confirmed.some((word) => word === 'data-loss' || lossWordPattern.test(word));
   if (restore.omitted.length > 0 && !isConfirmed) return null;
-  const pending = hosts.filter(({ installedId }) => installedId !== id);
+  const pending = unrestored({ id }, state);
   // The journal of a later repair records what was agreed for that repair.
   const agreedOn = ({ journal }: HostState) => (journal?.details?.id === id ? journal.details.discards : null);
   // etcd 3.5 leaves an empty database behind when it fails to start on an empty directory.
@@ -161,11 +162,12 @@ export function resumedRestore(invocation: Invocation, origin: string, { hosts }
     host.stagedId === id &&
     host.quorum === null &&
     (host.data === null || isEmpty(host.data) || agreedOn(host) === fingerprintOf(host.data));
-  const lists = hosts.filter((host) => !pending.includes(host)).map(membersOn);
+  const used = hosts.filter(({ installedId }) => installedId === id);
+  const lists = used.map(membersOn);
   const canServe = (host: HostState): boolean =>
     (host.quorum !== null || isStartable(host)) &&
     lists.every((list) => list.length === hosts.length && list.some((each) => each.id === memberIdOn(host)));
-  if (!hosts.every((host) => (pending.includes(host) ? isUnchanged(host) : canServe(host)))) return null;
+  if (!pending.every(isUnchanged) || !used.every(canServe)) return null;
   return {
     ...{ ...invocation, ...restore, kind: 'restore', id, source: null, stopsQuorum: false, risks: [], notes: [] },
     hosts: hosts.map(({ host }) => host),
@@ -179,8 +181,8 @@ export function resumedRestore(invocation: Invocation, origin: string, { hosts }
   };
 }
 
-export function unrestored({ id }: RestorePlan, { hosts }: State): readonly HostState[] {
-  return hosts.filter(({ installedId }) => installedId !== id);
+export function unrestored({ id }: Pick<RestorePlan, 'id'>, { hosts }: State): readonly HostState[] {
+  return hosts.filter(({ installedId, unusedId }) => (unusedId ?? installedId) !== id);
 }
 
 /** Those that remain. */
@@ -190,6 +192,7 @@ export function stepsOfRestore(plan: RestorePlan, state: State, done: readonly S
     { do: 'stage', hosts: pending.filter(({ stagedId }) => stagedId !== plan.id) },
     { do: 'save', hosts: pending.filter((host) => host.isUnlinked && !hasRun(done, 'save', host)).slice(0, 1) },
     { do: 'stop', hosts: pending.filter((host) => !isStopped(host, done)) },
+    { do: 'uninstall', hosts: pending.filter(({ unusedId }) => unusedId !== null) },
     { do: 'install', hosts: pending },
     { do: 'start', hosts: state.hosts.filter((host) => !hasRun(done, 'start', host)) },
   ];

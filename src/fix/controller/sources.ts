@@ -3,7 +3,6 @@ import { maxOf } from '../../base/extremes.ts';
 import { choose } from '../../checks/directories/choice.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { isContinuedBy, isSameCluster, lossOf, sharesHistory } from './copies.ts';
-import { displacedLosses } from './displaced.ts';
 import type { Invocation, Refusal } from './plan.ts';
 import { type Copy, type HostState, isOnDisk, isStartable, lists, namedBy, type State } from './state.ts';
 
@@ -95,13 +94,13 @@ function mayBeOutdated(copy: Copy, hosts: readonly HostState[]): boolean {
   const isBehind = hosts.some(
     ({ lastRestore, lastMembers }) => ((lastMembers ?? lastRestore)?.revision ?? 0) > revision,
   );
-  return isBehind || displacedLosses(copy, hosts).length > 0 || (emptied && 2 * witnesses.length <= members.length);
+  return isBehind || (emptied && 2 * witnesses.length <= members.length);
 }
 
 type Holder = Pick<HostState, 'name' | 'data'>;
 type Usable = Holder & { readonly data: Copy };
 
-function isUsable<T extends Holder>(holder: T): holder is T & Usable {
+export function isUsable<T extends Holder>(holder: T): holder is T & Usable {
   return holder.data !== null && holder.data.isComplete && holder.data.keys.size > 0;
 }
 

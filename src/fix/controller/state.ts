@@ -40,13 +40,15 @@ export interface HostState extends NamedMember {
   /** The restore whose data waits next to the old data, and the one whose data is in place. */
   readonly stagedId: string | null;
   readonly installedId: string | null;
+  /** The restore whose data is in place, but has never served. It counts as staged, and `data` is what it has moved aside. */
+  readonly unusedId: string | null;
   /** The data of `stagedId`, if it can be read. Only the first observation reads it. */
   readonly staged: (Copy & { readonly isFromMember: boolean }) | null;
   /** The latest that put data here, even if that data has since been replaced or deleted. */
   readonly lastRestore: PastRestore | null;
   /** As of the last restore or replacement. It outlasts the data, and a member that has moved away has it too. */
   readonly lastMembers: PastMembers | null;
-  /** What the latest restore moved aside. Only read for an undo, and behind an unfinished restore. */
+  /** What the latest restore moved aside. Only read for an undo. */
   readonly kept: { readonly id: string; readonly data: Copy } | null;
   /** systemd has the temporary drop-in with which a member joins. */
   readonly hasDropIn: boolean;
@@ -180,9 +182,4 @@ export function isStartable({ data }: HostState): boolean {
 /** False if all of its members on these hosts run on deleted files. */
 export function isOnDisk(quorum: Quorum, hosts: readonly HostState[]): boolean {
   return hosts.some((host) => host.quorum === quorum && !host.isUnlinked);
-}
-
-/** Its data is from a restore that the user has given up for another repair. */
-export function isSuperseded({ installedId, journal, quorum }: HostState): boolean {
-  return quorum === null && installedId === journal?.details?.supersedes;
 }

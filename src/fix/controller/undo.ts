@@ -4,7 +4,6 @@
  */
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { fingerprintOf, isSameCluster, isUnwritten, lossOf, lossOfFollower, sharesHistory } from './copies.ts';
-import { displacedOn, hasUnusedRestore } from './displaced.ts';
 import { mixedClusters } from './invariants.ts';
 import { describeLosses } from './losses.ts';
 import {
@@ -21,11 +20,10 @@ import {
 } from './plan.ts';
 import { mayRestart } from './restart.ts';
 import { planRestore, resumedRestore } from './restore.ts';
-import { bestOf, latestOf } from './sources.ts';
+import { bestOf, isUsable, latestOf, type Source } from './sources.ts';
 import {
   type Copy,
   type HostState,
-  isSuperseded,
   isVoting,
   labelOf,
   lists,
@@ -38,14 +36,18 @@ import {
 export interface UndoRequest extends Invocation {
   /** Hosts of `--ssh` that could not be observed, and so may have the journal that the user means. */
   readonly unseen: readonly string[];
+  /** The member whose old data to return to. */
+  readonly from: string | null;
 }
 
 export function planUndo(invocation: UndoRequest, state: State): Plan | Refusal {
   // An undo that needed --confirm resumes only with it. Without that flag, this command abandons it.
-  const origin = invocation.confirmed.some((word) => lossWordPattern.test(word)) ? 'undo with a loss' : 'undo';
+  const { unseen, from, confirmed } = invocation;
+  const hasLoss = confirmed.some((word) => lossWordPattern.test(word));
+  const origin = `undo${from === null ? '' : ` from ${from}`}${hasLoss ? ' with a loss' : ''}`;
   const early = mixedClusters(state) ?? resumedRestore(invocation, origin, state);
   if (early !== null) return early;
-  const [{ hosts }, { unseen }] = [state, invocation];
+  const { hosts } = state;
   const id = hosts
     .flatMap(({ kept }) => kept?.id ?? [])
     .sort()
@@ -54,15 +56,16 @@ export function planUndo(invocation: UndoRequest, state: State): Plan | Refusal 
   // The hosts that an unfinished restore has not reached still have their old data in place.
   const oldDataOn = (host: HostState): Copy | null => {
     if (host.kept?.id === id) return host.kept?.data ?? null;
-    return displacedOn(host, hosts) ?? (host.journal !== null && host.installedId !== id ? host.data : null);
+    return host.journal !== null && host.installedId !== id ? host.data : null;
   };
   const old = hosts.map((host) => ({ ...host, data: oldDataOn(host) }));
   const written = old.filter(({ data }) => data !== null && !isUnwritten(data));
-  const best = bestOf(old) ?? latestOf(written) ?? latestOf(old);
-  // A host that could not be observed may have the only copy of the old data.
-  if (isUnfinished && !(unseen.length > 0 && hosts.some(hasUnusedRestore))) {
-    const hasMovedData =
-      id !== undefined && hosts.some((host) => host.journal?.details?.id === id || isSuperseded(host));
+  const named = old.filter(isUsable).find(({ name, host }) => name === from || host === from);
+  if (from !== null && named === undefined)
+    return { reason: text.undo.noCopy({ from }), remedy: text.undo.noCopyRemedy };
+  const best = named ?? bestOf(old) ?? latestOf(written) ?? latestOf(old);
+  if (isUnfinished) {
+    const hasMovedData = id !== undefined && hosts.some((host) => host.journal?.details?.id === id);
     if (!hasMovedData || best === undefined || hosts.some((host) => servesSuccessorOf(best.data, host)))
       return planAbandonment(invocation, state, true);
   }
@@ -73,13 +76,10 @@ export function planUndo(invocation: UndoRequest, state: State): Plan | Refusal 
     !isUnfinished && !isRestored && best && hosts.some(({ data }) => data && isSameCluster(data, best.data));
   if (id === undefined || isCurrent) return { reason: text.undo.nothing, remedy: text.undo.nothingRemedy(invocation) };
   if (best === undefined) return { reason: text.undo.unusable({ id }), remedy: text.undo.unusableRemedy };
-  const name = text.undo.source({
-    member: best,
-    id: hosts.find(({ kept }) => kept?.data === best.data)?.kept!.id ?? id,
-  });
+  const name = text.undo.source({ member: best, id });
   const source = { name, data: best.data, isFile: false, isForeign: false, note: text.undo.note({ id }) };
   const plan = planRestore(invocation, origin, source, state);
-  return isRefusal(plan) ? plan : { ...plan, risks: [...risksOfChoice(best.data, written, name), ...plan.risks] };
+  return isRefusal(plan) ? plan : { ...plan, risks: [...risksOfChoice(invocation, source, written), ...plan.risks] };
 }
 
 /** False for a cluster that has formed anew on emptied directories. */
@@ -89,7 +89,11 @@ function servesSuccessorOf(old: Copy, { quorum, installedId }: HostState): boole
 }
 
 /** The copies that were moved aside may have diverged. A few corrupt values are no divergence. */
-function risksOfChoice(source: Copy, old: readonly HostState[], name: string): readonly Risk[] {
+function risksOfChoice(
+  { flags }: Invocation,
+  { data: source, name }: Source,
+  old: readonly HostState[],
+): readonly Risk[] {
   const losing = old.flatMap((host) => {
     const loss = host.data!.isComplete && lossOfFollower(host.data!, source) && lossOf(host.data!, source);
     return loss && loss.isCertain ? { ...host, data: host.data!, ...loss } : [];
@@ -97,13 +101,17 @@ function risksOfChoice(source: Copy, old: readonly HostState[], name: string): r
   if (losing.length === 0) return [];
   const word = lossWord([], [source, ...losing.map(({ data }) => data)].map(fingerprintOf));
   const { worst, reason } = describeLosses(losing, name);
-  return [{ word, reason: text.undo.diverged({ reason }), remedy: text.undo.divergedRemedy({ member: worst, word }) }];
+  return [
+    { word, reason: text.undo.diverged({ reason }), remedy: text.undo.divergedRemedy({ member: worst, flags, word }) },
+  ];
 }
 
 export function planAbandonment(invocation: Invocation, state: State, isFinal: boolean): AbandonPlan {
-  // The same command may now name another snapshot, so only the run that has installed data may start it.
-  const isOwn = (host: HostState): boolean =>
-    host.journal?.command === invocation.command && (!hasUnusedRestore(host) || host.installedId === invocation.id);
+  // The new cluster may be about to elect a leader.
+  const isStarting = state.hosts.some(
+    ({ unusedId, service, journal }) => unusedId && service !== 'stopped' && journal?.details?.steps.includes('start'),
+  );
+  const isOwn = (host: HostState): boolean => host.journal?.command === invocation.command && !isStarting;
   const hosts = state.hosts.filter((host) => host.journal && (isFinal || isOwn(host)));
   const stopped = stoppedByRepair(state);
   const left = hosts.filter(
@@ -116,7 +124,7 @@ export function planAbandonment(invocation: Invocation, state: State, isFinal: b
     ...{ ...invocation, kind: 'abandon', isFinal, discards: new Map() },
     risks: risksOfRestart(
       invocation,
-      hosts.filter((host) => stopped.includes(host) && !left.includes(host)),
+      hosts.filter((host) => host.unusedId !== null || (stopped.includes(host) && !left.includes(host))),
       state,
     ),
     hosts: hosts.map(({ host }) => host),
@@ -155,8 +163,8 @@ function hostsOfRepair({ journal }: HostState): readonly string[] {
 }
 
 export function stoppedByRepair({ hosts }: State): readonly HostState[] {
-  return hosts.filter(({ name, service, journal }) => {
-    if (!['stopped', 'stopping'].includes(service) || journal === null) return false;
+  return hosts.filter(({ name, service, unusedId, journal }) => {
+    if (journal === null || (unusedId === null && !['stopped', 'stopping'].includes(service))) return false;
     // Format 1 is on every host, and does not say how far the repair got.
     const words = journal.command.split(/[ =]/);
     return journal.details?.steps.includes('stop') ?? (words.includes('restore') || words.includes(name));
@@ -181,7 +189,12 @@ export function stepsOfAbandonment(plan: AbandonPlan, state: State, done: readon
   for (const host of plan.isFinal ? promoted : [])
     if (!hasRun(done, 'reset-unit', host)) steps.push({ do: 'reset-unit', hosts: [host] });
   const stopped = stoppedByRepair(state).filter((host) => hosts.includes(host) && !hasRun(done, 'restart', host));
-  const safe = stopped.filter((host) => mayRestart(host, state));
-  if (safe.length > 0) steps.push({ do: 'restart', hosts: safe });
-  return [...steps, { do: 'finish', hosts }];
+  const unused = hosts.filter((host) => host.unusedId !== null && !hasRun(done, 'uninstall', host));
+  const hasOldData = (host: HostState): boolean => host.unusedId === null || unused.includes(host);
+  steps.push(
+    { do: 'stop', hosts: unused.filter((host) => host.service !== 'stopped' && !hasRun(done, 'stop', host)) },
+    { do: 'uninstall', hosts: unused },
+    { do: 'restart', hosts: stopped.filter((host) => hasOldData(host) && mayRestart(host, state)) },
+  );
+  return [...steps.filter((step) => step.hosts.length > 0), { do: 'finish', hosts }];
 }

@@ -5,8 +5,8 @@ import { Failure, systemCodeOf, systemReason } from '../../base/failure.ts';
 import { parseJournal } from '../../collect/repair-journal.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { lossOf } from '../controller/copies.ts';
-import { isUnfinished } from '../controller/displaced.ts';
 import type { Copy, HostState, Member, Quorum, State } from '../controller/state.ts';
+import { asBeforeUnusedInstalls, isUntouched, type ObservedHost } from '../controller/unused.ts';
 import { refused } from '../procedure.ts';
 import { writeAtomically } from '../saved-copy.ts';
 import type { RepairHosts } from './hosts.ts';
@@ -76,7 +76,7 @@ export class Observer {
     if (this.#facts.size === 0 && this.#clusters.length > 0) this.#inconsistent = await this.#options.inconsistent();
     const reads = installations.map(async (each) => [each.host, await hosts.read(each, factsOf(each))] as const);
     this.#facts = new Map(await Promise.all(reads));
-    const idle: HostState[] = [];
+    const idle: ObservedHost[] = [];
     for (const each of installations) idle.push(await this.#hostState(each, renewed.includes(each.host)));
 
     const needsData = renewed.length === 0 || idle.some(({ data }) => data !== null) || this.#clusters.length > 1;
@@ -93,7 +93,7 @@ export class Observer {
         data: data && { ...data, sourceRevision },
       });
     }
-    const states = idle.map((host): HostState => {
+    const observed = idle.map((host): ObservedHost => {
       const at = this.#clusters.findIndex((cluster) => servingOn(cluster, host));
       const [cluster, quorum] = [this.#clusters[at], quorums[at]];
       if (!cluster || !quorum) return host;
@@ -103,6 +103,7 @@ export class Observer {
       };
       return { ...host, memberId: servingOn(cluster, host)!.id, quorum, data: host.mayDiffer ? host.data : common };
     });
+    const states = asBeforeUnusedInstalls(observed, quorums);
     if (this.#isFirst) await this.#options.onFirst(states);
     const named = states.flatMap((host) => [
       ...host.initialCluster,
@@ -114,7 +115,7 @@ export class Observer {
   }
 
   /** Without what its quorum adds. */
-  async #hostState(installation: Installation, isRenewed: boolean): Promise<HostState> {
+  async #hostState(installation: Installation, isRenewed: boolean): Promise<ObservedHost> {
     const facts = this.#facts.get(installation.host)!;
     const cluster = this.#clusters.find((each) => servingOn(each, installation));
     const isServing = cluster !== undefined;
@@ -133,9 +134,13 @@ export class Observer {
         : this.#copy(installation.host, installation.host, String(unlinkedRevision), (file) =>
             readServer(server!, file),
           );
-    const readsStaged = this.#isFirst && staged;
-    const isDisplaced = isUnfinished(parseJournal(facts.journal), facts.keptId) && !(isServing && installed);
-    const readsKept = this.#isFirst && facts.keptId !== '' && (this.#options.kind === 'undo' || isDisplaced);
+    const data = isRenewed || isServing ? served : await read();
+    const waiting = {
+      stagedId: staged?.id ?? null,
+      staged: this.#isFirst && staged ? await this.#staged(installation, staged) : null,
+    };
+    const readsKept = this.#isFirst && facts.keptId !== '' && this.#options.kind === 'undo';
+    const kept = readsKept ? await this.#movedAside(installation, facts.keptId) : null;
     return {
       ...installation,
       service: facts.isStopped ? (isUp ? 'stopping' : 'stopped') : isUp ? 'running' : 'failing',
@@ -143,34 +148,57 @@ export class Observer {
       isDiskFull: facts.isDiskFull !== '',
       ...{ memberId: null, quorum: null, mayDiffer, hasDropIn: facts.hasDropIn !== '' },
       ...{ hasFiles: facts.created !== '', generation: facts.created + (isServing ? facts.touched : '') },
-      data: isRenewed || isServing ? served : await read(),
-      ...{ stagedId: staged?.id ?? null, installedId: installed?.id ?? null },
+      ...{ data, ...waiting, installedId: installed?.id ?? null },
+      beforeInstall:
+        installed && data && isUntouched(data) ? await this.#beforeInstall(installation, facts, data, waiting) : null,
       lastRestore: parseRestoreMark(facts.lastRestore),
       lastMembers: parseLastMembers(facts.lastMembers),
-      kept: readsKept ? { id: facts.keptId, data: await this.#movedAside(installation, facts.keptId) } : null,
-      staged: readsStaged ? await this.#staged(installation, staged) : null,
+      kept: kept && { id: facts.keptId, data: kept },
       journal: parseJournal(facts.journal),
     };
   }
 
-  /** What an unfinished repair has moved aside may have become the last copy. A learner that never caught up must not hide it. */
   async #dataOn(installation: Installation, facts: Facts): Promise<Copy | null> {
-    let best = facts.created ? await this.#inPlace(installation, facts) : null;
-    const ids = facts.installed ? [] : (facts.movedIds.match(/\d+/g) ?? []);
-    for (const id of ids.toReversed()) {
-      const moved = await this.#movedAside(installation, id, best === null);
+    const { host } = installation;
+    const read = (file: string): Promise<Copy> => readDirectory(installation, file);
+    const inPlace = facts.created ? await this.#copy(host, host, facts.stamp, read) : null;
+    return this.#withMoved(installation, inPlace, parseRestoreMark(facts.installed), movedIdsIn(facts));
+  }
+
+  async #beforeInstall(
+    installation: Installation,
+    facts: Facts,
+    restored: Copy,
+    { stagedId, staged }: Pick<HostState, 'stagedId' | 'staged'>,
+  ): Promise<ObservedHost['beforeInstall']> {
+    const [{ id, origin }, mark] = [parseRestoreMark(facts.installed)!, parseRestoreMark(facts.installedBefore)];
+    const old = facts.keptId === id ? await this.#movedAside(installation, id) : null;
+    const others = movedIdsIn(facts).filter((each) => each !== id);
+    return {
+      data: await this.#withMoved(installation, old, mark, others),
+      ...{ hasFiles: old !== null, installedId: mark?.id ?? null },
+      ...(stagedId !== null && stagedId > id
+        ? { stagedId, staged }
+        : { stagedId: id, staged: { ...restored, isFromMember: origin === 'member' } }),
+    };
+  }
+
+  /** What an unfinished repair has moved aside may have become the last copy. A learner that never caught up must not hide it. */
+  async #withMoved(
+    installation: Installation,
+    inPlace: Copy | null,
+    mark: RestoreMark | null,
+    ids: readonly string[],
+  ): Promise<Copy | null> {
+    const { revision = 0, sourceRevision = 0 } = mark ?? {};
+    // A corrupt database hides its revision, but clients have seen at least that of the last restore.
+    let best: Copy | null = inPlace && { ...inPlace, revision: Math.max(inPlace.revision, revision), sourceRevision };
+    for (const id of mark ? [] : ids.toReversed()) {
+      const moved: Copy = { ...(await this.#movedAside(installation, id, best === null)), directory: null };
       if (best === null || (lossOf(moved, best) !== null && (best.keys.size === 0 || lossOf(best, moved) === null)))
         best = moved;
     }
     return best;
-  }
-
-  async #inPlace(installation: Installation, facts: Facts): Promise<Copy> {
-    const { host } = installation;
-    const copy = await this.#copy(host, host, facts.stamp, (file) => readDirectory(installation, file));
-    const { revision = 0, sourceRevision = 0 } = parseRestoreMark(facts.installed) ?? {};
-    // A corrupt database hides its revision, but clients have seen at least that of the last restore.
-    return { ...copy, revision: Math.max(copy.revision, revision), sourceRevision };
   }
 
   /** Downloaded once, because all hosts get the same database. Null if it cannot be read from this host. */
@@ -188,17 +216,17 @@ export class Observer {
     return copy && { ...copy, sourceRevision, isFromMember: origin === 'member' };
   }
 
-  /** `wasInPlace`: no other data has been there since. The move has changed no file, so a copy from before it is still valid. */
-  async #movedAside({ host, dataDirectory }: Installation, id: string, wasInPlace = false): Promise<Copy> {
+  /** A move changes no file, so the last copy of `member` is still valid if `isLatest`, and nothing has taken its place. */
+  async #movedAside({ host, dataDirectory }: Installation, id: string, isLatest = false): Promise<Copy> {
     const moved = { host, dataDirectory: `${dataDirectory}/before-${id}`, walDirectory: '' };
     const key = `${host}:${moved.dataDirectory}`;
-    const known = wasInPlace && !this.#copies.has(key) ? this.#copies.get(host)?.copy : undefined;
-    const copy = known ?? (await this.#copy(key, host, id, (file) => readDirectory(moved, file)));
-    return { ...copy, directory: null };
+    const isKnown = isLatest && !this.#facts.get(host)!.created && !this.#copies.has(key);
+    const known = isKnown ? this.#copies.get(host)?.copy : undefined;
+    return known ?? this.#copy(key, host, id, (file) => readDirectory(moved, file));
   }
 
   /** A snapshot stays valid for a comparison until the data of another host changes, or a member starts from new files. */
-  #dataOf(cluster: ServingCluster, hosts: readonly HostState[]): Promise<Copy> {
+  #dataOf(cluster: ServingCluster, hosts: readonly ObservedHost[]): Promise<Copy> {
     const source = cluster.servers.find(({ id }) => !this.#inconsistent.includes(id));
     if (source === undefined) return this.#servedBy(cluster.servers[0]!, cluster, 'own');
     const version = hosts
@@ -208,9 +236,12 @@ export class Observer {
   }
 
   /** Only the WAL of a serving member shows whether its cluster has the writes in the WAL of a corrupt one. */
-  async #walOf({ servers }: ServingCluster, hosts: readonly HostState[]): Promise<Wal | null> {
+  async #walOf({ servers }: ServingCluster, hosts: readonly ObservedHost[]): Promise<Wal | null> {
     const { installations, directory, onProgress } = this.#options;
-    const corrupt = hosts.flatMap(({ data }) => (data?.log && !data.isComplete ? data.file : []));
+    const corrupt = hosts.flatMap((host) => {
+      const { data } = host.beforeInstall ?? host;
+      return data?.log && !data.isComplete ? data.file : [];
+    });
     const source = installations.find(({ host }) => host === servers.find((each) => each.host !== null)?.host);
     if (source === undefined || corrupt.length === 0) return null;
     const key = [source.host, this.#facts.get(source.host)!.modified, ...corrupt].join();
@@ -242,6 +273,10 @@ export class Observer {
     this.#copies.set(key, { version, copy });
     return copy;
   }
+}
+
+function movedIdsIn({ movedIds }: Facts): readonly string[] {
+  return movedIds.match(/\d+/g) ?? [];
 }
 
 function servingOn({ servers }: ServingCluster, { host }: { readonly host: string }) {

@@ -10,7 +10,6 @@ import { text as fixText } from '../../troubles/text/fix.gen.ts';
 import { firstLogOf } from '../../wal/first-log.ts';
 import { foundersOf } from '../../wal/new-cluster.ts';
 import { disarm } from '../carry-out.ts';
-import { hasUnusedRestore } from '../controller/displaced.ts';
 import { quorumFor } from '../controller/invariants.ts';
 import type { Plan, Refusal, RestorePlan, Step } from '../controller/plan.ts';
 import { labelOf, lists, type PastMembers, type State } from '../controller/state.ts';
@@ -72,7 +71,7 @@ export function scriptsOf(
   return installations.flatMap((each) => {
     const host = step.hosts.find(({ host }) => host === each.host);
     if (host === undefined) return [];
-    const facts = { stamp: observer.stampOn(host.host), unusedId: hasUnusedRestore(host) ? host.installedId : null };
+    const facts = { stamp: observer.stampOn(host.host), unusedId: host.unusedId };
     const lines = scriptOf(step.do, each, { ...plan, members, revision, ...facts });
     return lines.length > 0 ? [[each, lines] as const] : [];
   });

@@ -6,10 +6,10 @@
  *   last-restore        a copy of that file, which outlasts `member`
  *   last-members        the members after the last restore or replacement (last-members.ts)
  *   restored-ID         the next `member`, which is complete once it has that file
- *   abandoned-ID        the same, or an unused `member`, after another repair; it may have become the last copy of some writes
+ *   abandoned-ID        the same after another repair; it may have become the last copy of some writes
  *   before-ID/member    the data that was moved aside
  *   before-ID/replaced  exists if a replacement moved it
- *   before-ID/latest    exists until other data has taken its place
+ *   before-ID/latest    exists until a repair has finished with other data in its place
  */
 import { orStop, shellLine } from '../../base/shell-line.ts';
 import * as kubeadm from '../../checks/repairs/distributions/kubeadm.ts';
@@ -135,6 +135,7 @@ export function factsOf(host: Installation): Facts {
     hasDropIn: service ? `${systemd.hasDropIn(service)} && echo yes` : ':',
     staged: `cat "$DATA"/restored-${anyId}/restored | tail -n 1`,
     installed: 'cat "$DATA/member/restored"',
+    installedBefore: `cat "$DATA/before-$(cut -d' ' -f1 "$DATA/member/restored")/member/restored"`,
     lastRestore: `cat "$DATA/member/restored" "$DATA/last-restore" | sort | tail -n 1`,
     lastMembers: 'cat "$DATA/last-members"',
     movedIds: keptIds('test -d "$d/member" -a -e "$d/latest"'),
@@ -146,7 +147,7 @@ export function factsOf(host: Installation): Facts {
 type Fact =
   | ('stamp' | 'modified' | 'touched' | 'created' | 'hasDatabaseAndWal' | 'strayDatabase')
   | ('isDiskFull' | 'isLocked' | 'isStopped' | 'hasDropIn')
-  | ('staged' | 'installed' | 'lastRestore' | 'lastMembers' | 'movedIds' | 'keptId' | 'journal');
+  | ('staged' | 'installed' | 'installedBefore' | 'lastRestore' | 'lastMembers' | 'movedIds' | 'keptId' | 'journal');
 
 export type Facts = Readonly<Record<Fact, string>>;
 
@@ -171,7 +172,7 @@ export function writeLastMembers(members: PastMembers): readonly string[] {
 export interface ScriptContext extends PastMembers {
   readonly id: string;
   readonly kind: Plan['kind'];
-  /** The unfinished restore whose data is in place, if no client has written to it. */
+  /** See HostState. */
   readonly unusedId: string | null;
   /** Of the data that the decision was based on. */
   readonly stamp: string;
@@ -191,15 +192,10 @@ export function scriptOf(kind: Step['do'], host: Installation, context: ScriptCo
     case 'restart':
       return [orStop('test -e "$DATA/member/snap/db"', 'the data is missing'), ...start];
     case 'start':
-      return service ? start : [...start, kubeadm.restartKubelet];
+      return service ? [...systemd.removeDropIn(service), ...start] : [...start, kubeadm.restartKubelet];
     // The member gets its new flags before it loses its data, so that not even a reboot makes it found a cluster of its own.
     case 'clear':
-      return [
-        ...joinWith(host, context),
-        createData(host),
-        ...moveAside(host, context, keep(id, 'replaced')),
-        'sync -f "$DATA"',
-      ];
+      return [...joinWith(host, context), createData(host), ...moveAside(host, context, 'replaced'), 'sync -f "$DATA"'];
     case 'join':
       return [...joinWith(host, context), ...start];
     case 'reset-unit':
@@ -211,19 +207,21 @@ export function scriptOf(kind: Step['do'], host: Installation, context: ScriptCo
     case 'install':
       return [
         `test -e ${restored}/restored`,
+        forEachRecord(`test -e ${restored}/$f || { touch "$DATA/$f" && cp "$DATA/$f" ${restored}; }`),
         giveToEtcd(host, restored),
         `cp ${restored}/restored ${restored}/copy && mv ${restored}/copy "$DATA/last-restore"`,
-        ...moveAside(host, context, context.unusedId ? discardUnused(context.unusedId, id) : keep(id)),
+        ...moveAside(host, context),
         `mv -T ${restored} "$DATA/member"`,
-        supersede,
         ...writeLastMembers(context),
         'sync -f "$DATA"',
-        ...(service ? systemd.removeDropIn(service) : []),
       ];
+    case 'uninstall':
+      return uninstall(host, context);
     case 'finish':
       return [
         // The operator may have put back only the manifest of etcd.
         ...(service ? [] : [`{ ${kubeadm.isStopped} >/dev/null || ${start.join(' && ')}; }`]),
+        `{ test ! -e "$DATA/member/restored" || ${supersede}; }`,
         abandonStaged,
         `rm -rf "$DATA"/restored-${anyId}`,
         `rm -f ${journalPath}`,
@@ -267,24 +265,33 @@ function giveToEtcd({ service }: Installation, path: string): string {
   return service ? `${likeParent} && ${systemd.giveToUser(service, path)}` : likeParent;
 }
 
-function keep(id: string, ...marks: readonly string[]): string {
-  const kept = `"$DATA/before-${id}"`;
-  const touches = ['latest', ...marks].map((mark) => `touch ${kept}/${mark}`);
-  return [`mkdir -p ${kept}`, ...touches, `mv -T "$DATA/member" ${kept}/member`].join(' && ');
+function uninstall(host: Installation, { stamp, unusedId }: ScriptContext): readonly string[] {
+  const kept = `"$DATA/before-${unusedId}"`;
+  return [
+    ...isUnchanged(host, stamp),
+    forEachRecord('test ! -e "$DATA/member/$f" || mv "$DATA/member/$f" "$DATA/$f"'),
+    `mv -T "$DATA/member" "$DATA/restored-${unusedId}"`,
+    `{ test ! -d ${kept}/member || { mv -T ${kept}/member "$DATA/member" && rm -f ${kept}/latest && rmdir ${kept}; }; }`,
+    'sync -f "$DATA"',
+  ];
 }
 
-/** An undo of restore `id` must return to the data that has served, which the unused restore has moved aside. */
-function discardUnused(unusedId: string, id: string): string {
-  const kept = `"$DATA/before-${unusedId}"`;
-  const moves = `mv -T "$DATA/member" "$DATA/abandoned-${unusedId}" && mv -T ${kept} "$DATA/before-${id}"`;
-  return `if test -d ${kept}/member; then touch ${kept}/latest && ${moves}; else ${keep(id)}; fi`;
+/** An install overwrites these files, so it first copies them into the new `member`. */
+function forEachRecord(command: string): string {
+  return `(for f in last-restore last-members; do ${command} || exit; done)`;
 }
 
 /** The stamp closes the gap between the observation and the step. */
-function moveAside(host: Installation, { stamp }: ScriptContext, move: string): readonly string[] {
+function isUnchanged(host: Installation, stamp: string): readonly string[] {
   return [
     etcdHasStopped(),
     orStop(`test "$(${printStamp(host)})" = ${shellLine([stamp])}`, 'the data has just changed'),
-    `{ test ! -e "$DATA/member" || { ${move}; }; }`,
   ];
+}
+
+function moveAside(host: Installation, { id, stamp }: ScriptContext, ...marks: readonly string[]): readonly string[] {
+  const kept = `"$DATA/before-${id}"`;
+  const touches = ['latest', ...marks].map((mark) => `touch ${kept}/${mark}`);
+  const move = [`mkdir -p ${kept}`, ...touches, `mv -T "$DATA/member" ${kept}/member`].join(' && ');
+  return [...isUnchanged(host, stamp), `{ test ! -e "$DATA/member" || { ${move}; }; }`];
 }

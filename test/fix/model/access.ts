@@ -2,9 +2,9 @@
 import type { DirectoryEvidence } from '../../../src/collect/directories.ts';
 import { found, unseen } from '../../../src/collect/seen.ts';
 import { lastWriteOf, putOf } from '../../../src/fix/controller/copies.ts';
-import { hasUnusedRestore } from '../../../src/fix/controller/displaced.ts';
 import type { Plan, Refusal, Step } from '../../../src/fix/controller/plan.ts';
-import type { Copy, HostState, Member, State } from '../../../src/fix/controller/state.ts';
+import type { Copy, Member, State } from '../../../src/fix/controller/state.ts';
+import { asBeforeUnusedInstalls, isUntouched, type ObservedHost } from '../../../src/fix/controller/unused.ts';
 import { type Disk, type Host, type Hosts, named } from './hosts.ts';
 
 /** In the place of Copy.file. */
@@ -90,6 +90,28 @@ export function fileOf(disk: Disk): Copy {
   return { ...snapshotOf(disk), clusterId: null, term: 0 };
 }
 
+/** The parts of the state that depend on which directory is in place. */
+function directoriesOf({ disk, staged, moved, isUnlinked }: Pick<Host, 'disk' | 'staged' | 'moved' | 'isUnlinked'>) {
+  const [next, aside] = [staged.at(-1), moved.findLast(({ isLatest }) => isLatest)];
+  return {
+    data: disk ? (isUnlinked ? fileOf : copyOf)(disk) : aside ? { ...copyOf(aside.disk), directory: null } : null,
+    hasFiles: disk !== null && !isUnlinked,
+    installedId: (!isUnlinked && disk?.mark?.id) || null,
+    stagedId: next?.mark!.id ?? null,
+    staged: next ? { ...fileOf(next), isFromMember: next.mark!.origin.startsWith('member') } : null,
+  };
+}
+
+function uninstalled({ disk, staged, moved }: Host) {
+  const old = moved.find(({ id }) => id === disk!.mark!.id);
+  return {
+    disk: old?.disk ?? null,
+    staged: [...staged, disk!].sort((a, b) => a.mark!.id.localeCompare(b.mark!.id)),
+    moved: moved.filter((each) => each !== old),
+    isUnlinked: false,
+  };
+}
+
 /** `saved` are the members of a snapshot. */
 export function observe(
   model: Hosts,
@@ -99,30 +121,29 @@ export function observe(
 ): State {
   const listed = new Set([
     ...(saved.some(({ name }) => ssh.includes(model.get(name))) ? saved.map(({ name }) => name) : []),
-    ...ssh.flatMap(({ founders, disk }) => [
-      ...founders,
-      ...(disk ? copyOf(disk).members : []).map(({ name }) => name),
+    ...ssh.flatMap((host) => [
+      ...host.founders,
+      ...[host.disk, host.displaced].flatMap((disk) => (disk ? copyOf(disk).members : [])).map(({ name }) => name),
     ]),
   ]);
   const isVisible = (host: Host) => listed.has(host.name) && (ssh.includes(host) || !host.isPartitioned);
   const leaders = model.leaders.filter((leader) => model.followersOf(leader).some(isVisible));
-  const readsWal = ssh.some(({ disk }) => disk?.hasWal);
+  const readsWal = ssh.some(({ disk, displaced }) => (displaced ?? disk)?.hasWal);
   const quorums = leaders.map((leader) => ({
     ...{ clusterId: leader.disk!.clusterId, members: leader.disk!.members, leaderId: leader.disk!.memberId },
     serving: model.followersOf(leader).map(({ disk }) => disk!.memberId),
     ...{ revision: leader.disk!.revision, alarm: leader.disk!.hasAlarm ? ('NOSPACE' as const) : null },
     data: { ...snapshotOf(leader.disk!), ...(readsWal && walOf(leader.disk!)), term: Infinity },
   }));
-  const hosts = ssh.map((host): HostState => {
+  const hosts = ssh.map((host): ObservedHost => {
     const { name, disk, journal, moved, isUnlinked, isDiskFull, lastRestore } = host;
-    const [staged, installed] = [host.staged.at(-1), isUnlinked ? undefined : disk?.mark];
     const quorum = quorums[leaders.indexOf(model.leaderOf(host)!)] ?? null;
-    const [aside, kept] = [moved.findLast(({ isLatest }) => isLatest), moved.findLast((each) => !each.isReplaced)];
-    const own = disk ? (isUnlinked ? fileOf : copyOf)(disk) : aside ? { ...copyOf(aside.disk), directory: null } : null;
+    const [own, kept] = [directoriesOf(host), moved.findLast((each) => !each.isReplaced)];
+    const data = quorum?.data ?? (renewed.includes(name) ? null : own.data);
     return {
       ...{ ...named(name), host: name, initialCluster: host.founders.map(named), quorum, journal },
       service: host.isRunning ? 'running' : host.isEnabled ? 'failing' : 'stopped',
-      ...{ memberId: quorum && disk!.memberId, hasFiles: disk !== null && !isUnlinked, hasDropIn: host.joins },
+      ...{ memberId: quorum && disk!.memberId, hasDropIn: host.joins },
       ...{
         isUnlinked,
         isDiskFull,
@@ -132,9 +153,8 @@ export function observe(
         servesV2: false,
         generation: String(disk?.lineage),
       },
-      staged: staged ? { ...fileOf(staged), isFromMember: staged.mark!.origin.startsWith('member') } : null,
-      data: quorum?.data ?? (renewed.includes(name) ? null : own),
-      ...{ stagedId: staged?.mark!.id ?? null, installedId: installed?.id ?? null },
+      ...{ ...own, data },
+      beforeInstall: own.installedId && data && isUntouched(data) ? directoriesOf(uninstalled(host)) : null,
       kept: kept ? { id: kept.id, data: { ...copyOf(kept.disk), directory: null } } : null,
     };
   });
@@ -144,7 +164,7 @@ export function observe(
       ...named(name),
       cluster: isPartitioned ? null : { id: disk!.clusterId, members: disk!.members },
     }));
-  return { hosts, quorums, outsiders };
+  return { hosts: asBeforeUnusedInstalls(hosts, quorums), quorums, outsiders };
 }
 
 export function perform(model: Hosts, step: Step, plan: Plan): Refusal | null {
@@ -154,16 +174,17 @@ export function perform(model: Hosts, step: Step, plan: Plan): Refusal | null {
     if (plan.kind === 'replace' || plan.hosts.length > 1) host.isReused = false;
     if (step.do === 'stop') host.stop();
     if (step.do === 'clear' || step.do === 'install') {
-      const isUnused = step.do === 'install' && hasUnusedRestore(step.hosts.find(({ name }) => name === host.name)!);
-      const disk = (isUnused && host.moved.find(({ id }) => id === host.disk?.mark?.id)?.disk) || host.disk;
+      const { disk } = host;
       if (disk) host.moved.push({ id: plan.id, disk, isReplaced: step.do === 'clear', isLatest: true });
       host.disk = step.do === 'install' ? host.staged.pop()! : null;
-      host.lastRestore = host.disk?.mark ?? host.lastRestore;
-      host.joins = step.do === 'clear';
     }
+    if (step.do === 'install') [host.priorRestore, host.lastRestore] = [host.lastRestore, host.disk!.mark!];
+    if (step.do === 'uninstall') Object.assign(host, uninstalled(host), { lastRestore: host.priorRestore });
+    if (step.do === 'clear' || step.do === 'start') host.joins = step.do === 'clear';
     if (step.do === 'finish') host.staged = [];
     if (step.do === 'restart' || step.do === 'start' || step.do === 'join') host.isEnabled = true;
-    if (step.do === 'install' || step.do === 'promote') for (const each of host.moved) each.isLatest = false;
+    if ((step.do === 'finish' && host.disk?.mark) || step.do === 'promote')
+      for (const each of host.moved) each.isLatest = false;
     if (step.do === 'reset-unit') host.joins = false;
     if (step.do === 'finish') host.journal = null;
     if (step.do === 'stage' && plan.kind === 'restore') {

@@ -81,6 +81,7 @@ const restoredWithoutThird: History['events'] = [
   { ...plainly, do: 'restore-backup', hosts: [0, 1], ssh: 'some' },
 ];
 const interruptedRollback: Command = { ...plainly, do: 'restore-backup', hosts: [0], end: { after: 2, by: 'ctrl-c' } };
+const killedAfterInstall: Command = { ...interruptedRollback, end: { after: 3, by: 'blindness' } };
 const restoredAlone: History['events'] = [on('kill', 1, 2), { ...plainly, do: 'restore', hosts: [0], ssh: 'some' }];
 const reverted = [...saveImages, on('kill', 0), ...revertImages];
 const revertedMeanwhile = [...saveImages, interruptedReplacement, ...revertImages];
@@ -161,7 +162,11 @@ const openings = fc.constantFrom<History['events']>(
   ],
   // A rollback was interrupted when it had stopped the cluster.
   [interruptedRollback],
-  // The same, and then one member was restored alone, and has become unreachable.
+  // bench was killed between the install and the start.
+  [killedAfterInstall],
+  // Then two members were started, and served.
+  [killedAfterInstall, on('start', 0, 1), on('write'), on('kill', 0, 1)],
+  // A rollback was interrupted, and then one member was restored alone, and has become unreachable.
   [
     interruptedRollback,
     { ...plainly, do: 'restore-backup', hosts: [0], ssh: 'some' },

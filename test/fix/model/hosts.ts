@@ -54,6 +54,7 @@ export class Host {
   /** The newest is last. */
   staged: Disk[] = [];
   lastRestore: RestoreMark | null = null;
+  priorRestore: RestoreMark | null = null;
   /** Its data when it was last killed, as in a snapshot of a VM. */
   image: Disk | null = null;
   moved: { id: string; disk: Disk; isReplaced: boolean; isLatest: boolean }[] = [];
@@ -64,6 +65,16 @@ export class Host {
   constructor(name: string, founders: readonly string[]) {
     this.name = name;
     this.founders = founders;
+  }
+
+  /** A restore has put its data there, and it has never had a leader since. */
+  get isUntouched() {
+    return !!this.disk?.mark && this.disk.log.length === 1 && !this.disk.isCorrupt;
+  }
+
+  /** What that restore has moved aside. */
+  get displaced() {
+    return (this.isUntouched && this.moved.find(({ id }) => id === this.disk!.mark!.id)?.disk) || null;
   }
 
   stop() {

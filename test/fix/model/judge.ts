@@ -76,7 +76,9 @@ function completesOutdatedMajority(host: Host, starting: readonly Host[], ssh: r
 /** Call it before the step, and its result afterwards. */
 export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan, consent: Consent) {
   const touched = step.hosts.map(({ name }) => model.get(name));
-  const [keys, serving] = [keysOn(model.all), model.leaders.map(({ disk }) => disk!)];
+  // Data that has never had a leader has acknowledged nothing.
+  const holders = model.all.filter((host) => step.do !== 'uninstall' || !touched.includes(host) || !host.isUntouched);
+  const [keys, serving] = [keysOn(holders), model.leaders.map(({ disk }) => disk!)];
   const clusterCount = Math.max(1, model.ourLeaders.length, consent.servingLineages.length);
   const sturdy = model.leaders.filter((leader) => isSturdy(model, leader)).map(({ disk }) => disk!.clusterId);
   for (const key of keysOn(model.all, ({ lineage }) => consent.lineages.includes(lineage))) consent.keys.add(key);
@@ -87,6 +89,21 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
     const isForeign = diskOf(plan.source!).lineage < 0;
     assert(!isForeign || consent.words.includes('other-cluster'), "another cluster's snapshot was restored");
   }
+  const hadLeader = ({ disk }: Host, among: readonly (Disk | null)[]) =>
+    among.some((each) => each?.lineage === disk!.lineage && each.log.length > 1);
+  const everywhere = model.all.flatMap(({ disk, moved }) => [disk, ...moved.map((each) => each.disk)]);
+  const cancelled = ssh.flatMap((host) =>
+    host.isUntouched && !host.isUnlinked && !hadLeader(host, everywhere) ? host.disk : [],
+  );
+  if (step.do === 'uninstall')
+    assert(!touched.some((host) => hadLeader(host, intactDisks(ssh))), 'a cluster that has served was uninstalled');
+  if (step.do === 'stage' && plan.kind === 'restore' && cancelled.includes(diskOf(plan.source!)))
+    assert(
+      !diskOf(plan.source!).mark!.origin.startsWith('snapshot'),
+      'a cancelled rollback was taken for the newest data',
+    );
+  if (['restart', 'clear', 'install'].includes(step.do))
+    assert(!touched.some(({ disk }) => cancelled.includes(disk)), `${step.do} used the data of a cancelled restore`);
   if (step.do === 'install') {
     const visible = intactDisks(touched).map(({ revision }) => revision);
     assert(touched[0]!.staged.at(-1)!.revision >= Math.max(...visible), 'the revision went backwards');

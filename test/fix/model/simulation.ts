@@ -142,6 +142,12 @@ export class Simulation {
     );
     this.trace.push(`  ${typeof end === 'string' ? end : end.reason}`);
     giveUp();
+    if (end === 'interrupted' && command.end?.by === 'ctrl-c' && command.faults.length === 0) {
+      const isArmed = ssh.every(
+        ({ isUntouched, isEnabled, disk }) => isUntouched && !isEnabled && disk!.mark!.id === request.id,
+      );
+      assert(!isArmed, 'a reboot would complete the interrupted restore');
+    }
     if (typeof end === 'string') return { words, steps, end };
     const isReversible =
       command.faults.every(({ fault }) => ['partition', 'write'].includes(fault.do)) &&
@@ -182,7 +188,7 @@ export class Simulation {
       case 'restore-from':
         return { ...invocation('restore --from', names[0]!), ...restore, from: names[0]! };
       case 'undo':
-        return { ...invocation('undo'), kind: 'undo', unseen: [] };
+        return { ...invocation('undo'), kind: 'undo', unseen: [], from: null };
       default:
         return { ...invocation('restore'), ...restore };
     }
