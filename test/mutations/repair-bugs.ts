@@ -20,6 +20,7 @@ export const repairBugs = [
     ['a replacement lowers the revision of a sole member', 'own.revision > theirs.revision', 'false'],
     ['a member with deleted files counts toward the quorum', '[...unlinked, ', '['],
     ['a member with a full disk counts toward the quorum', ' ...full,', ''],
+    ['a sole member is stopped for one that is about to crash', '(isSturdy || !isSound) && ', ''],
     ['a learner with a full disk is promoted', "step.do === 'promote' && host.isDiskFull", 'false'],
     ['a stopped member is removed although the quorum may need it', 'host !== paused &&', ''],
     ['a member outside --ssh counts toward the quorum', ', ...unseen]', ']'],

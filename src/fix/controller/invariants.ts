@@ -124,7 +124,7 @@ function keepsWorkingQuorum({ step, plan, state, pending }: Subject): Refusal | 
   );
   // A member whose files were deleted crashes at its next WAL purge, which etcd runs every 30 s.
   const unlinked = host.isUnlinked ? [] : state.hosts.filter((each) => each.isUnlinked && each.quorum === quorum);
-  const isSound = isVoting(host, quorum) && !host.isUnlinked && !host.isDiskFull;
+  const isSound = host.quorum !== null && isVoting(host, host.quorum) && !host.isUnlinked && !host.isDiskFull;
   const isNeeded = isSound || paused !== undefined;
   const full = isNeeded ? state.hosts.filter((each) => each.isDiskFull && each.quorum === quorum) : [];
   // A member that was not examined may have either fault, and its host is not locked against another repair.
@@ -135,7 +135,9 @@ function keepsWorkingQuorum({ step, plan, state, pending }: Subject): Refusal | 
   const ids = [plan.formerIds.get(host.host), host.service === 'stopped' ? null : memberIdOn(host)].flatMap(
     (id) => id ?? [],
   );
-  if (ids.every((id) => keepsQuorum(voters, { do: 'stop', id }))) return null;
+  // A sole member is no voter of the cluster that it joins, but its clients need that cluster to last.
+  const isSturdy = 2 * voters.filter((each) => each.state === 'voting').length > voters.length;
+  if ((isSturdy || !isSound) && ids.every((id) => keepsQuorum(voters, { do: 'stop', id }))) return null;
   if (unlinked.length > 0)
     return {
       reason: text.replace.unlinked({ unlinked }),

@@ -140,6 +140,8 @@ const openings = fc.constantFrom<History['events']>(
   [on('fill', 2)],
   // The same, once a replacement has stopped another.
   [interruptedReplacement, on('fill', 2)],
+  // Two members were each forced into a cluster of their own, and one of them is about to crash.
+  [on('force', 1), on('force', 0), on('fill', 1)],
   // The disk of a learner fills up while it joins a single voter.
   [...restoredAlone, { ...plainly, do: 'replace', hosts: [1], faults: [{ after: 4, fault: on('fill', 1) }] }],
   // The same after a compaction, with and without a quorum.
