@@ -63,7 +63,8 @@ export async function runController(request: Request, context: Context): Promise
   const world = worldOf(session, progress, interrupts.stop);
   const state = await world.observe([]).finally(() => progress.clear());
   const unfinished = new Set(state.hosts.flatMap(({ journal }) => journal?.command ?? []));
-  for (const command of request.kind === 'undo' ? [] : unfinished) printLine(text.unfinished({ ...request, command }));
+  for (const command of request.kind === 'undo' ? [] : unfinished)
+    printLine(text.unfinished({ command, flags: isPlainUndo(command) ? null : request.flags }));
 
   const plan = planFor(request, state);
   // A missing confirmation is no reason to restart anything: the user is about to give it.
@@ -80,8 +81,8 @@ export async function runController(request: Request, context: Context): Promise
 
   process.stdout.write('\n');
   interrupts.watch();
-  // "bench fix undo" would resume such an undo, so the messages must not offer it as the way to abandon it.
-  const resumable = request.kind === 'undo' && request.confirmed.length === 0 ? { ...request, flags: null } : request;
+  const resumable =
+    isPlainUndo(request.command) && request.confirmed.length === 0 ? { ...request, flags: null } : request;
   let exitCode: number = ExitCode.pass;
   // The journal outlasts the last line of output. After a crash before that line, the same command would otherwise restore again.
   const perform: World['perform'] = async (step, ...rest) => {
@@ -109,6 +110,11 @@ export async function runController(request: Request, context: Context): Promise
     progress.clear();
     interrupts.release();
   }
+}
+
+/** "bench fix undo" may resume such a command, so the messages must not offer it as the way to abandon it. */
+function isPlainUndo(command: string): boolean {
+  return command.startsWith('bench fix undo') && !command.includes(' --from ');
 }
 
 /** The client URLs of the members that move to another host. */

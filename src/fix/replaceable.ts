@@ -23,13 +23,8 @@ function demandOthers(evidence: ClusterEvidence, members: readonly MemberEvidenc
   const down = awayBeside(evidence, members);
   const partitioned = down.filter((each) => alive.includes(each));
   if (partitioned.length > 0) throw refused(text.partitioned({ partitioned }), text.partitionedRemedy({ partitioned }));
-  if (down.length > 0) {
-    const names = [...members, ...down].map(({ name }) => name).join(' ');
-    throw refused(
-      text.othersDown({ down: whoWords(down), count: down.length }),
-      text.othersDownRemedy({ down, names }),
-    );
-  }
+  if (down.length > 0)
+    throw refused(text.othersDown({ down: whoWords(down), count: down.length }), text.othersDownRemedy({ down }));
   const member = members.find((each) => alive.includes(each));
   // Learners among the targets become voters before a running member is removed.
   if (member === undefined || new Set([...voters, ...members]).size > 2) return;

@@ -20,7 +20,7 @@ ambiguous: '{count} members are called {wanted}'
 ambiguousRemedy: give one of the IDs {ids}
 
 othersDown: '{down} {count|is|are} down, and etcd may reject a new member until all other voters are running'
-othersDownRemedy: 'start {down|it|them} first; if that is impossible, replace all at once: bench fix replace {names}'
+othersDownRemedy: 'start {down|it|them} first; if that is impossible, add {down} to this command, to replace all at once'
 partitioned: '{partitioned} {partitioned|is|are} running, but partitioned from the leader, and a replacement needs all other voters'
 partitionedRemedy: reconnect {partitioned} first; "bench check" reports what is wrong with the connection
 onlyMember: '{member} is the only member, so there is no other copy of its data'

@@ -136,7 +136,7 @@ replace:
   fragile: 'etcd on {fragile} has a full disk or deleted data files, so the quorum cannot count on {fragile|that member|those members}'
   fragileRemedy: repair that first
   full: a data volume of {full} is full or read-only, so the quorum cannot count on {full|that member|those members}
-  tooFewRemedy: add members until there are three
+  tooFewRemedy: add members, or finish their replacement, until there are three voters
   ahead: '{member} serves revision {own}, so its clients would see the revision fall to {revision}'
   aheadRemedy: to keep the revision, restore a snapshot of the other members on all hosts; otherwise stop etcd on {member} and its clients first
   split: these hosts serve as several separate clusters
