@@ -104,7 +104,8 @@ export async function runController(request: Request, context: Context): Promise
     if (typeof end !== 'string') throw (done.length > 0 ? stuck : refused)(end.reason, end.remedy);
     if (end === 'finished' && plan.kind !== 'abandon') return exitCode;
     process.stdout.write('\n');
-    print('', end === 'finished' ? text.undo.abandoned(request) : text.interrupted(resumable));
+    const interrupted = done.at(-1)?.do === 'start' ? text.interruptedAfterStart : text.interrupted;
+    print('', end === 'finished' ? text.undo.abandoned(request) : interrupted(resumable));
     return end === 'finished' ? ExitCode.pass : ExitCode.interrupted;
   } finally {
     progress.clear();

@@ -101,6 +101,42 @@ it('does not move the old data back once the new data has served on other hosts'
   expect(values()).toBe('newest');
 });
 
+it('keeps the restored data of a member that never started, if those that served it are lost', async () => {
+  for (const words of ['del key', 'put stray write']) etcdctl('h1', words);
+  await killAfterInstall('restore backup.db');
+  run(['h1', 'h2'], 'start');
+  await untilServing(['h1', 'h2']);
+  run(['h1', 'h2'], 'kill', 'corrupt');
+  await done(`restore ${confirmationIn(await refused('restore'))}`);
+  expect(values()).toBe('saved');
+});
+
+it('keeps the new data in place if the old data has been deleted', async () => {
+  await killAfterInstall('restore backup.db');
+  for (const host of members) on(host, `rm -r ${data}/before-*`);
+  await done('undo');
+  await untilServing();
+  expect(values()).toBe('saved');
+});
+
+it('moves the old data back when the restore after a crashed one gets Ctrl-C', async () => {
+  etcdctl('h1', 'put key newer');
+  await killAfterInstall('restore backup.db');
+  await expectExit(130, fix('restore --yes').ctrlCAt(/copied the new data/));
+  run(members, 'start');
+  await untilServing();
+  expect(values()).toBe('newer');
+});
+
+it('asks before it returns to an old copy that has missed a deletion', async () => {
+  etcdctl('h1', 'put token x');
+  run(['h3'], 'kill');
+  await untilServing(['h1']);
+  etcdctl('h1', 'del token');
+  await done(`restore backup.db ${confirmationIn(await refused('restore backup.db'))}`);
+  expect(await refused('undo --from h3')).toMatch(/h1 and h2 have writes/);
+});
+
 it('does not start a cancelled rollback when the same command is refused for another snapshot', async () => {
   for (const words of ['put key newer', 'snapshot save newer.db']) etcdctl('h1', words);
   await killAfterInstall('restore backup.db');

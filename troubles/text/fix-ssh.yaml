@@ -2,9 +2,10 @@
 resume: run the same command again to resume
 planAgain: run the command again, and read its new plan
 interrupted: Interrupted. Run the same command again to resume[, or "bench fix undo {flags}" to abandon the repair].
+interruptedAfterStart: Interrupted, but the restored cluster has been started, and serves whenever it has a quorum. Run the same command again to finish[, or "bench fix undo {flags}" to see how to return to the old data].
 unfinished: 'warning: "{command}" is unfinished[; "bench fix undo {flags}" abandons it]'
 undoRemedy: abandon the restore with "bench fix undo {flags}"
-restartedRemedy: what this repair had stopped is restarted, so run "bench check {flags}" for the next step
+restartedRemedy: bench has tried to restart what this repair had stopped, so run "bench check {flags}" for the next step
 locked: another repair is running on {host}
 lockedRemedy: wait for it to finish, or interrupt it; after a dropped connection, its lock expires within {ms}
 lockLost: the lock on {host} was lost
@@ -57,8 +58,10 @@ lossRemedy:
   corrupt: the data of {member} is corrupt, but "bench fix salvage" may recover them from a copy; to discard them, add --confirm {word}
   repairable: 'to keep them, repair the cluster without a restore, as "bench check {flags}" advises; to discard them and all further writes, add --confirm {word}'
   serving: save a snapshot of {member} first; to discard them and all further writes, add --confirm {word}
+  displaced: to return to that data, run "bench fix undo {flags}"; to discard it, add --confirm {word}
   unfinished: to keep them, run "bench fix undo {flags}"; to discard them and all further writes, add --confirm {word}
 confirmed: 'Confirmed with --confirm {word}: {reason}.'
+displaced: 'in the data that an unfinished restore has moved aside, {reason}'
 stranded: '{name} has writes that no member has any more'
 keptStaged: The data in restored-{stagedId}, from an unfinished restore, stays on disk as abandoned-{stagedId}.
 changed: the data has changed since the plan was made, and writes on {members} could be lost
@@ -85,7 +88,7 @@ step:
   promote: Promote {hosts} to a voting member
   stage: Copy the new data to {hosts}, and verify it
   install: Move the old data to before-{id} in each data directory, and put the new data in its place
-  uninstall: Move the old data back on {hosts}, where the data of an unfinished restore has never served
+  uninstall: Take the unused data of an unfinished restore out of place on {hosts}, and move any old data back
   start: '{isKubeadm|Start the control plane, restart its kubelets|Start etcd}, and wait for a quorum'
   finish: Remove the journal of the repair from {hosts}
 
@@ -101,7 +104,7 @@ done:
   promote: promoted {hosts}
   stage: copied the new data to {hosts}
   install: the new data is in place on {hosts}
-  uninstall: the old data is back in place on {hosts}
+  uninstall: reverted the data {hosts|directory|directories} of {hosts}
   start: started {hosts}
   finish: removed the journal from {hosts}
 
@@ -216,6 +219,7 @@ undo:
   nothingRemedy: a finished replacement cannot be undone, but its old data is in before-* in the data directory; run "bench check {flags}" if something is wrong
   diverged: 'in the data from before the restore, {reason}'
   divergedRemedy: to return to the data of {member} instead, run "bench fix undo --from {member} {flags}"; to discard them, add --confirm {word}
+  hasServed: the restored data on {used} may have served since the plan was made
   noCopy: --from {from} is not a member with a complete copy of the data from before the restore
   noCopyRemedy: name another member, or omit --from
   unusable: no directory before-{id} has a complete copy of the old data

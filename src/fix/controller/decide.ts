@@ -4,7 +4,7 @@ import { isRefusal, type Plan, type Refusal, type Step } from './plan.ts';
 import { nextOfReplacement, unreplaced } from './replace.ts';
 import { nextOfRestore, unrestored } from './restore.ts';
 import type { HostState, State } from './state.ts';
-import { stepsOfAbandonment } from './undo.ts';
+import { nextOfAbandonment } from './undo.ts';
 
 /** `done` has the steps of this run. */
 export function decide(plan: Plan, state: State, done: readonly Step[]): Step | Refusal {
@@ -16,6 +16,6 @@ export function decide(plan: Plan, state: State, done: readonly Step[]): Step | 
     case 'restore':
       return checked(nextOfRestore(plan, state, done), unrestored(plan, state));
     case 'abandon':
-      return checked(stepsOfAbandonment(plan, state, done)[0]!, []);
+      return checked(nextOfAbandonment(plan, state, done), []);
   }
 }

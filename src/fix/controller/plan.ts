@@ -69,6 +69,8 @@ export interface AbandonPlan extends Common {
   readonly kind: 'abandon';
   /** False if the repair can still be resumed, and so keeps its learner and its journals. */
   readonly isFinal: boolean;
+  /** The hosts whose old data it moves back. */
+  readonly uninstalls: readonly string[];
 }
 
 export type Plan = ReplacePlan | RestorePlan | AbandonPlan;

@@ -50,7 +50,6 @@ export async function reconcile(plan: Plan, world: World, waitMsMax: number): Pr
     await restartStopped(plan, world, last());
     throw thrown;
   });
-  if (end === 'interrupted' && done.at(-1)?.do === 'install') await uninstallUnused(plan, world);
   if (typeof end === 'string') return { end, done };
   // The restart may have brought back the quorum that the remedy is about.
   const isOutdated = (await restartStopped(plan, world, last())) && end.awaits === 'election';
@@ -105,6 +104,8 @@ async function takeSteps(plan: Plan, world: World, waitMsMax: number, done: Step
     const step = decide(plan, state, done);
     if (world.isInterrupted() && (isRefusal(step) || step.do !== 'finish')) {
       if (!isRefusal(step)) await record(plan, state, null, world);
+      if (done.at(-1)?.do === 'install' || state.hosts.some(({ unusedId }) => unusedId))
+        await uninstallUnused(plan, world);
       return 'interrupted';
     }
     const obstacle = isRefusal(step) ? step : await attempt(step, plan, state, done, world);

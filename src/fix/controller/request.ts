@@ -1,6 +1,7 @@
 /** From a command and the observed state to a plan. */
 import { fingerprintOf } from './copies.ts';
 import { decide } from './decide.ts';
+import { withDisplaced } from './moved-aside.ts';
 import { type Invocation, isRefusal, type Plan, type Refusal } from './plan.ts';
 import { planReplacement, type ReplaceRequest } from './replace.ts';
 import { mayRestart } from './restart.ts';
@@ -19,7 +20,7 @@ export type Request =
 export function planFor(request: Request, state: State): Plan | Refusal {
   const goal = goalOf(request, state);
   if (isRefusal(goal)) return goal;
-  const plan = withStranded(goal, state);
+  const plan = withStranded(request.kind === 'undo' ? goal : withDisplaced(goal, state), state);
   const first = decide(plan, state, []);
   return isRefusal(first) && first.awaits !== 'member' ? first : plan;
 }

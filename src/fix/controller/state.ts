@@ -42,6 +42,8 @@ export interface HostState extends NamedMember {
   readonly installedId: string | null;
   /** The restore whose data is in place, but has never served. It counts as staged, and `data` is what it has moved aside. */
   readonly unusedId: string | null;
+  /** What `installedId` has moved aside, if nothing shows whether the new data has served. Either may be the one to keep. */
+  readonly displaced: Copy | null;
   /** The data of `stagedId`, if it can be read. Only the first observation reads it. */
   readonly staged: (Copy & { readonly isFromMember: boolean }) | null;
   /** The latest that put data here, even if that data has since been replaced or deleted. */
@@ -49,7 +51,7 @@ export interface HostState extends NamedMember {
   /** As of the last restore or replacement. It outlasts the data, and a member that has moved away has it too. */
   readonly lastMembers: PastMembers | null;
   /** What the latest restore moved aside. Only read for an undo. */
-  readonly kept: { readonly id: string; readonly data: Copy } | null;
+  readonly kept: { readonly id: string; readonly data: Copy; readonly isUnfinished: boolean } | null;
   /** systemd has the temporary drop-in with which a member joins. */
   readonly hasDropIn: boolean;
   readonly journal: Journal | null;

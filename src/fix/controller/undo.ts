@@ -3,15 +3,14 @@
  * directories back would lower the revision.
  */
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { fingerprintOf, isSameCluster, isUnwritten, lossOf, lossOfFollower, sharesHistory } from './copies.ts';
+import { isSameCluster, isUnwritten, sharesHistory } from './copies.ts';
 import { mixedClusters } from './invariants.ts';
-import { describeLosses } from './losses.ts';
+import { risksOfChoice } from './moved-aside.ts';
 import {
   type AbandonPlan,
   hasRun,
   type Invocation,
   isRefusal,
-  lossWord,
   lossWordPattern,
   type Plan,
   type Refusal,
@@ -20,7 +19,7 @@ import {
 } from './plan.ts';
 import { mayRestart } from './restart.ts';
 import { planRestore, resumedRestore } from './restore.ts';
-import { bestOf, isUsable, latestOf, type Source } from './sources.ts';
+import { bestOf, isUsable, latestOf } from './sources.ts';
 import {
   type Copy,
   type HostState,
@@ -88,24 +87,6 @@ function servesSuccessorOf(old: Copy, { quorum, installedId }: HostState): boole
   return installedId !== null || (quorum.revision > 1 && sharesHistory(old, quorum.data!));
 }
 
-/** The copies that were moved aside may have diverged. A few corrupt values are no divergence. */
-function risksOfChoice(
-  { flags }: Invocation,
-  { data: source, name }: Source,
-  old: readonly HostState[],
-): readonly Risk[] {
-  const losing = old.flatMap((host) => {
-    const loss = host.data!.isComplete && lossOfFollower(host.data!, source) && lossOf(host.data!, source);
-    return loss && loss.isCertain ? { ...host, data: host.data!, ...loss } : [];
-  });
-  if (losing.length === 0) return [];
-  const word = lossWord([], [source, ...losing.map(({ data }) => data)].map(fingerprintOf));
-  const { worst, reason } = describeLosses(losing, name);
-  return [
-    { word, reason: text.undo.diverged({ reason }), remedy: text.undo.divergedRemedy({ member: worst, flags, word }) },
-  ];
-}
-
 export function planAbandonment(invocation: Invocation, state: State, isFinal: boolean): AbandonPlan {
   // The new cluster may be about to elect a leader.
   const isStarting = state.hosts.some(
@@ -117,23 +98,22 @@ export function planAbandonment(invocation: Invocation, state: State, isFinal: b
   const left = hosts.filter(
     (host) => addedLearner(host, state) || (stopped.includes(host) && !mayRestart(host, state)),
   );
-  const restored = hosts.filter(({ installedId, journal }) => installedId === journal?.details?.id);
+  const staysRestored = hosts.some(({ installedId, kept }) => kept?.isUnfinished && kept.id === installedId);
   const isServing = state.quorums.some(({ members }) => state.hosts.some((host) => lists(members, host)));
   const next = isServing ? `replace ${left.map(({ name }) => name).join(' ')}` : 'restore';
   return {
     ...{ ...invocation, kind: 'abandon', isFinal, discards: new Map() },
     risks: risksOfRestart(
       invocation,
-      hosts.filter((host) => host.unusedId !== null || (stopped.includes(host) && !left.includes(host))),
+      hosts.filter((host) => stopped.includes(host) && !left.includes(host)),
       state,
     ),
     hosts: hosts.map(({ host }) => host),
+    uninstalls: hosts.flatMap(({ host, unusedId }) => (unusedId === null ? [] : host)),
     summary: text.undo.abandon({ commands: [...new Set(hosts.map(({ journal }) => `"${journal!.command}"`))] }),
     notes: [
       ...(left.length > 0 ? [text.undo.leftStopped({ ...invocation, left, next })] : []),
-      ...(restored.length === state.hosts.length && restored.some(({ kept }) => kept)
-        ? [text.undo.staysRestored(invocation)]
-        : []),
+      ...(staysRestored ? [text.undo.staysRestored(invocation)] : []),
     ],
   };
 }
@@ -175,6 +155,14 @@ export function stoppedByRepair({ hosts }: State): readonly HostState[] {
 function addedLearner(host: HostState, { quorums }: State): Member | undefined {
   if (!host.journal?.details?.steps.includes('add')) return undefined;
   return quorums.flatMap(({ members }) => members).find((member) => member.isLearner && sharesUrl(member, host));
+}
+
+export function nextOfAbandonment(plan: AbandonPlan, state: State, done: readonly Step[]): Step | Refusal {
+  const used = state.hosts.filter(
+    (host) => plan.uninstalls.includes(host.host) && host.unusedId === null && !hasRun(done, 'uninstall', host),
+  );
+  if (used.length > 0) return { reason: text.undo.hasServed({ used }), remedy: text.planAgain };
+  return stepsOfAbandonment(plan, state, done)[0]!;
 }
 
 /** Those that remain. */

@@ -4,7 +4,9 @@
  */
 import type { Copy, HostState, Quorum } from './state.ts';
 
-export interface ObservedHost extends Omit<HostState, 'unusedId'> {
+export interface ObservedHost extends Omit<HostState, 'unusedId' | 'displaced'> {
+  /** All restores whose data waits here. */
+  readonly stagedIds: readonly string[];
   /** Null unless a restore has put the data there, and that data `isUntouched`. */
   readonly beforeInstall: Pick<HostState, 'data' | 'hasFiles' | 'installedId' | 'stagedId' | 'staged'> | null;
 }
@@ -14,18 +16,31 @@ export function isUntouched({ isComplete, term }: Copy): boolean {
   return isComplete && term === 1;
 }
 
-/** Each restore has a cluster ID of its own. */
 export function asBeforeUnusedInstalls(
   hosts: readonly ObservedHost[],
   quorums: readonly Quorum[],
 ): readonly HostState[] {
-  const led = hosts
-    .flatMap(({ data, beforeInstall }) => [data, beforeInstall?.data])
-    .filter((copy) => copy && copy.term > 1);
-  const usedIds = [...quorums, ...led].map((each) => each!.clusterId);
-  return hosts.map(({ beforeInstall, ...host }) =>
-    beforeInstall === null || usedIds.includes(host.data!.clusterId)
-      ? { ...host, unusedId: null }
-      : { ...host, ...beforeInstall, kept: null, unusedId: host.installedId },
+  const copies = hosts.flatMap(({ data, beforeInstall }) => [data, beforeInstall?.data ?? null]);
+  // Each restore has a cluster ID of its own.
+  const usedIds = [...quorums, ...copies.flatMap((copy) => (copy && copy.term > 1 ? copy : []))].map(
+    ({ clusterId }) => clusterId,
   );
+  const hasOldData = hosts.some((host) => (host.beforeInstall ?? host).data !== null);
+  return hosts.map(({ beforeInstall, ...host }) => {
+    const asItIs = { ...host, unusedId: null, displaced: null };
+    if (beforeInstall === null || !hasOldData || usedIds.includes(host.data!.clusterId)) return asItIs;
+    if (mayHaveServed(host, hosts)) return { ...asItIs, displaced: beforeInstall.data };
+    return { ...asItIs, ...beforeInstall, kept: null, unusedId: host.installedId };
+  });
+}
+
+/** It takes a majority to serve. The members that are lost, corrupt or out of sight may have been one. */
+function mayHaveServed(
+  { installedId: id, data }: Pick<HostState, 'installedId' | 'data'>,
+  hosts: readonly ObservedHost[],
+): boolean {
+  const witnesses = hosts.filter(
+    (host) => host.stagedIds.includes(id!) || (host.installedId === id && host.beforeInstall !== null),
+  );
+  return 2 * witnesses.length < data!.members.length;
 }

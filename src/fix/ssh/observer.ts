@@ -126,7 +126,8 @@ export class Observer {
     // With authentication, a member without a quorum accepts no login.
     if (facts.strayDatabase && !isServing && unlinkedRevision === null)
       throw refused(text.strayDatabase(installation), text.strayDatabaseRemedy({ path: facts.strayDatabase }));
-    const [staged, installed] = [facts.staged, facts.installed].map(parseRestoreMark);
+    const allStaged = facts.staged.split('\n').flatMap((line) => parseRestoreMark(line) ?? []);
+    const [staged, installed] = [allStaged.at(-1), parseRestoreMark(facts.installed)];
     const isUp = isServing || facts.isLocked !== '' || unlinkedRevision !== null;
     const read = (): Promise<Copy | null> =>
       unlinkedRevision === null
@@ -148,12 +149,12 @@ export class Observer {
       isDiskFull: facts.isDiskFull !== '',
       ...{ memberId: null, quorum: null, mayDiffer, hasDropIn: facts.hasDropIn !== '' },
       ...{ hasFiles: facts.created !== '', generation: facts.created + (isServing ? facts.touched : '') },
-      ...{ data, ...waiting, installedId: installed?.id ?? null },
+      ...{ data, ...waiting, stagedIds: allStaged.map(({ id }) => id), installedId: installed?.id ?? null },
       beforeInstall:
         installed && data && isUntouched(data) ? await this.#beforeInstall(installation, facts, data, waiting) : null,
       lastRestore: parseRestoreMark(facts.lastRestore),
       lastMembers: parseLastMembers(facts.lastMembers),
-      kept: kept && { id: facts.keptId, data: kept },
+      kept: kept && { id: facts.keptId, data: kept, isUnfinished: movedIdsIn(facts).includes(facts.keptId) },
       journal: parseJournal(facts.journal),
     };
   }

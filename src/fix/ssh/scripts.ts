@@ -133,7 +133,7 @@ export function factsOf(host: Installation): Facts {
     isLocked: `test -e "$DATA/member/snap/db" && { flock -n "$DATA/member/snap/db" true; test $? = 1; } && echo yes`,
     isStopped: `${service ? systemd.isStopped(service) : kubeadm.isStopped} >/dev/null && echo yes`,
     hasDropIn: service ? `${systemd.hasDropIn(service)} && echo yes` : ':',
-    staged: `cat "$DATA"/restored-${anyId}/restored | tail -n 1`,
+    staged: `cat "$DATA"/restored-${anyId}/restored`,
     installed: 'cat "$DATA/member/restored"',
     installedBefore: `cat "$DATA/before-$(cut -d' ' -f1 "$DATA/member/restored")/member/restored"`,
     lastRestore: `cat "$DATA/member/restored" "$DATA/last-restore" | sort | tail -n 1`,

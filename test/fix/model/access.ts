@@ -153,9 +153,9 @@ export function observe(
         servesV2: false,
         generation: String(disk?.lineage),
       },
-      ...{ ...own, data },
+      ...{ ...own, data, stagedIds: host.staged.map(({ mark }) => mark!.id) },
       beforeInstall: own.installedId && data && isUntouched(data) ? directoriesOf(uninstalled(host)) : null,
-      kept: kept ? { id: kept.id, data: { ...copyOf(kept.disk), directory: null } } : null,
+      kept: kept ? { id: kept.id, data: { ...copyOf(kept.disk), directory: null }, isUnfinished: kept.isLatest } : null,
     };
   });
   const outsiders = model.all

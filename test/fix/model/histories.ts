@@ -168,6 +168,10 @@ const openings = fc.constantFrom<History['events']>(
   [killedAfterInstall],
   // Then two members were started, and served.
   [killedAfterInstall, on('start', 0, 1), on('write'), on('kill', 0, 1)],
+  // Then they were lost.
+  [killedAfterInstall, on('start', 0, 1), on('write'), on('corrupt', 0, 1)],
+  // They were lost without having served.
+  [killedAfterInstall, on('corrupt', 0, 1)],
   // A rollback was interrupted, and then one member was restored alone, and has become unreachable.
   [
     interruptedRollback,

@@ -100,6 +100,9 @@ export class Hosts {
   leaders: Host[] = [];
   /** Members with the same IDs but different histories have met. Real etcd then panics or mixes them, depending on timing. */
   isUnpredictable = false;
+  /** The lineages that have had a leader. A `revert` can erase every trace of that, so it clears this too. */
+  readonly led = new Set<number>();
+  wasForced = false;
   readonly #restartsOnFailure: boolean;
   readonly #started = new Set<string>();
   #count = 0;
@@ -190,7 +193,7 @@ export class Hosts {
     const own = host.disk?.members.filter(({ id, isLearner }) => id === host.disk!.memberId && !isLearner) ?? [];
     if (own.length === 0 || host.disk!.isCorrupt || host.disk!.owner !== 'us') return;
     host.disk = { ...host.disk!, members: own, forcedAt: this.unique() };
-    host.isEnabled = true;
+    host.isEnabled = this.wasForced = true;
   }
 
   reuse(host: Host) {
@@ -241,6 +244,7 @@ export class Hosts {
       const isOutvoted = (other: Host) => this.leaderOf(other) || running.indexOf(other) < running.indexOf(host);
       if (followers.some(isOutvoted) || !this.#canLead(host)) continue;
       this.leaders.push(host);
+      this.led.add(host.disk!.lineage);
       this.commit(host, {}, termOf(host) + 1);
     }
     for (const leader of this.leaders) {

@@ -73,6 +73,11 @@ function completesOutdatedMajority(host: Host, starting: readonly Host[], ssh: r
   return behind.includes(host) && 2 * behind.length > members.length;
 }
 
+function isCancelledRollback({ disk, displaced, isUnlinked }: Host, { led }: Hosts) {
+  if (!displaced || displaced.isCorrupt || isUnlinked || led.has(disk!.lineage)) return false;
+  return keysOf([displaced]).some((key) => !keysOf([disk!]).includes(key));
+}
+
 /** Call it before the step, and its result afterwards. */
 export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan, consent: Consent) {
   const touched = step.hosts.map(({ name }) => model.get(name));
@@ -89,21 +94,14 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
     const isForeign = diskOf(plan.source!).lineage < 0;
     assert(!isForeign || consent.words.includes('other-cluster'), "another cluster's snapshot was restored");
   }
-  const hadLeader = ({ disk }: Host, among: readonly (Disk | null)[]) =>
-    among.some((each) => each?.lineage === disk!.lineage && each.log.length > 1);
-  const everywhere = model.all.flatMap(({ disk, moved }) => [disk, ...moved.map((each) => each.disk)]);
-  const cancelled = ssh.flatMap((host) =>
-    host.isUntouched && !host.isUnlinked && !hadLeader(host, everywhere) ? host.disk : [],
-  );
-  if (step.do === 'uninstall')
-    assert(!touched.some((host) => hadLeader(host, intactDisks(ssh))), 'a cluster that has served was uninstalled');
-  if (step.do === 'stage' && plan.kind === 'restore' && cancelled.includes(diskOf(plan.source!)))
-    assert(
-      !diskOf(plan.source!).mark!.origin.startsWith('snapshot'),
-      'a cancelled rollback was taken for the newest data',
-    );
-  if (['restart', 'clear', 'install'].includes(step.do))
-    assert(!touched.some(({ disk }) => cancelled.includes(disk)), `${step.do} used the data of a cancelled restore`);
+  const cancelled = ssh.flatMap((host) => (isCancelledRollback(host, model) ? host.disk : []));
+  // `--force-new-cluster` leads without a majority.
+  if (step.do === 'uninstall' && !model.wasForced)
+    assert(!touched.some(({ disk }) => model.led.has(disk!.lineage)), 'a cluster that has served was uninstalled');
+  if (step.do === 'stage' && plan.kind === 'restore' && !consent.words.some((word) => word.startsWith('loss-')))
+    assert(!cancelled.includes(diskOf(plan.source!)), 'a cancelled rollback was taken for the newest data');
+  if (step.do === 'restart')
+    assert(!touched.some(({ disk }) => cancelled.includes(disk)), 'a cancelled rollback was started');
   if (step.do === 'install') {
     const visible = intactDisks(touched).map(({ revision }) => revision);
     assert(touched[0]!.staged.at(-1)!.revision >= Math.max(...visible), 'the revision went backwards');

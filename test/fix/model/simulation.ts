@@ -51,6 +51,7 @@ export class Simulation {
       if (stoppingFaults.includes(fault.do)) host.stop();
       if (fault.do === 'kill') host.image = host.disk;
       if (fault.do === 'revert') host.disk = host.image ?? host.disk;
+      if (fault.do === 'revert' && host.isUntouched) model.led.delete(host.disk!.lineage);
       if (fault.do === 'force') model.force(host);
       if (fault.do === 'wipe' || fault.do === 'wipe-and-start') host.disk = null;
       if (fault.do === 'corrupt') host.disk &&= { ...host.disk, isCorrupt: true, hasWal: false };
@@ -144,7 +145,7 @@ export class Simulation {
     giveUp();
     if (end === 'interrupted' && command.end?.by === 'ctrl-c' && command.faults.length === 0) {
       const isArmed = ssh.every(
-        ({ isUntouched, isEnabled, disk }) => isUntouched && !isEnabled && disk!.mark!.id === request.id,
+        ({ displaced, isEnabled, disk }) => displaced && !isEnabled && disk!.mark!.id === request.id,
       );
       assert(!isArmed, 'a reboot would complete the interrupted restore');
     }

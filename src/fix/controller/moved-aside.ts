@@ -1,0 +1,44 @@
+/** The confirmations for writes that are only in data that a restore has moved aside. */
+import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { fingerprintOf, lastWriteOf, lossOf, lossOfFollower } from './copies.ts';
+import { quorumFor } from './invariants.ts';
+import { describeLosses, type Losing } from './losses.ts';
+import { type Invocation, lossWord, type Plan, type Risk } from './plan.ts';
+import type { Source } from './sources.ts';
+import type { Copy, HostState, State } from './state.ts';
+
+/** The agreement to the restore that has displaced the data does not carry over to another repair. */
+export function withDisplaced(plan: Plan, state: State): Plan {
+  const survivor = plan.kind === 'replace' ? quorumFor(plan, state)!.data : plan.kind === 'restore' && plan.source;
+  if (!survivor) return plan;
+  const losing = state.hosts.flatMap((host) => {
+    const loss = host.displaced && plan.hosts.includes(host.host) && lossOf(host.displaced, survivor);
+    return loss ? { ...host, data: host.displaced, ...loss } : [];
+  });
+  if (losing.length === 0) return plan;
+  // A serving cluster changes between the refusal and the confirmation.
+  const word = wordFor(losing, plan.kind === 'replace' ? plan.clusterId : fingerprintOf(survivor));
+  const reason = text.displaced(describeLosses(losing, text[plan.kind === 'replace' ? 'replace' : 'restore'].survivor));
+  return { ...plan, risks: [{ word, reason, remedy: text.lossRemedy.displaced({ ...plan, word }) }, ...plan.risks] };
+}
+
+/** The copies that an undo can return to may have diverged. A few corrupt values are no divergence. */
+export function risksOfChoice({ flags }: Invocation, source: Source, old: readonly HostState[]): readonly Risk[] {
+  const isAhead = (copy: Copy): boolean => lastWriteOf(copy) > lastWriteOf(source.data);
+  const losing = old.flatMap(({ data, ...host }) => {
+    const loss = data?.isComplete && lossOf(data, source.data);
+    return loss && (isAhead(data) || (loss.isCertain && lossOfFollower(data, source.data)))
+      ? { ...host, data, ...loss }
+      : [];
+  });
+  if (losing.length === 0) return [];
+  const word = wordFor(losing, fingerprintOf(source.data));
+  const { worst, reason } = describeLosses(losing, source.name);
+  return [
+    { word, reason: text.undo.diverged({ reason }), remedy: text.undo.divergedRemedy({ member: worst, flags, word }) },
+  ];
+}
+
+function wordFor(losing: readonly Losing[], survivor: string): string {
+  return lossWord([], [survivor, ...losing.map(({ data }) => fingerprintOf(data))]);
+}
