@@ -156,6 +156,10 @@ areas:
     etcd: [3.7.4]
     tests:
       - hosts/undo
+  ssh-unused:
+    etcd: [3.7.4]
+    tests:
+      - hosts/unused
   replay-37:
     etcd: [3.7.4]
     tests:
