@@ -89,6 +89,16 @@ it('keeps the restored data of a member that never started, if those that served
   expect(values()).toBe('saved');
 });
 
+it('keeps the displaced data in view behind a second unused restore', async () => {
+  etcdctl('h1', 'put key newer');
+  await killAfterInstall('restore backup.db');
+  for (const host of ['h1', 'h2']) on(host, `rm -r ${data}/* /var/lib/quorumbench-repair`);
+  await killAfterInstall('undo');
+  for (const words of ['restore', 'restore backup.db']) expect(await refused(words)).toContain('run "bench fix undo');
+  await done('undo');
+  expect(values()).toBe('newer');
+});
+
 it('keeps the new data in place if the old data has been deleted', async () => {
   await killAfterInstall('restore backup.db');
   for (const host of members) on(host, `rm -r ${data}/before-*`);

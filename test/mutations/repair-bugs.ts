@@ -65,7 +65,7 @@ export const repairBugs = [
   ...inFile('undo', [['members are restarted beside one that is out of sight', 'unseen.length === 0 ||', 'true ||']]),
   ...inFile('unused', [
     ['unused data counts as that of the cluster', 'isComplete && term === 1', 'false'],
-    ['data counts as unused although lost members may have served it', 'if (mayHaveServed(host, hosts))', 'if (false)'],
+    ['data counts as unused although lost members may have served it', ' && !mayHaveServed(observed, hosts)', ''],
   ]),
   ...inFile('moved-aside', [
     ['a restore ignores the data behind one that may not have served', 'if (!survivor)', 'if (true)'],

@@ -186,7 +186,7 @@ export function revisionAfterRestore(highest: number): number {
   return (Math.ceil(highest / revisionBump) + 1) * revisionBump;
 }
 
-export function isUnwritten({ revision }: Copy): boolean {
+export function isUnwritten({ revision }: Pick<Copy, 'revision'>): boolean {
   return revision % revisionBump === 0;
 }
 

@@ -1,6 +1,6 @@
 /** The confirmations for writes that are only in data that a restore has moved aside. */
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { fingerprintOf, lastWriteOf, lossOf, lossOfFollower } from './copies.ts';
+import { fingerprintOf, isUnwritten, lastWriteOf, lossOf, lossOfFollower } from './copies.ts';
 import { quorumFor } from './invariants.ts';
 import { describeLosses, type Losing } from './losses.ts';
 import { type Invocation, lossWord, type Plan, type Risk } from './plan.ts';
@@ -12,8 +12,8 @@ export function withDisplaced(plan: Plan, state: State): Plan {
   const survivor = plan.kind === 'replace' ? quorumFor(plan, state)!.data : plan.kind === 'restore' && plan.source;
   if (!survivor) return plan;
   const losing = state.hosts.flatMap((host) => {
-    const loss = host.displaced && plan.hosts.includes(host.host) && lossOf(host.displaced, survivor);
-    return loss ? { ...host, data: host.displaced, ...loss } : [];
+    const data = host.displaced.find((each) => lossOf(each, survivor));
+    return data && plan.hosts.includes(host.host) ? { ...host, data, ...lossOf(data, survivor)! } : [];
   });
   if (losing.length === 0) return plan;
   // A serving cluster changes between the refusal and the confirmation.
@@ -25,11 +25,13 @@ export function withDisplaced(plan: Plan, state: State): Plan {
 /** The copies that an undo can return to may have diverged. A few corrupt values are no divergence. */
 export function risksOfChoice({ flags }: Invocation, source: Source, old: readonly HostState[]): readonly Risk[] {
   const isAhead = (copy: Copy): boolean => lastWriteOf(copy) > lastWriteOf(source.data);
-  const losing = old.flatMap(({ data, ...host }) => {
-    const loss = data?.isComplete && lossOf(data, source.data);
-    return loss && (isAhead(data) || (loss.isCertain && lossOfFollower(data, source.data)))
-      ? { ...host, data, ...loss }
-      : [];
+  const isLost = (copy: Copy | null): boolean => {
+    const loss = copy?.isComplete && !isUnwritten(copy) && lossOf(copy, source.data);
+    return !!loss && (isAhead(copy) || (loss.isCertain && lossOfFollower(copy, source.data) !== null));
+  };
+  const losing = old.flatMap((host) => {
+    const data = [host.data, ...host.displaced].find(isLost);
+    return data ? { ...host, data, ...lossOf(data, source.data)! } : [];
   });
   if (losing.length === 0) return [];
   const word = wordFor(losing, fingerprintOf(source.data));

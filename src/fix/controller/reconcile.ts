@@ -61,29 +61,35 @@ export async function reconcile(plan: Plan, world: World, waitMsMax: number): Pr
  * followed is taken back even then.
  */
 export async function restartStopped(invocation: Invocation, world: World, last?: Attempt): Promise<boolean> {
-  const uninstalled = await uninstallUnused(invocation, world);
-  const state = uninstalled?.state ?? (last?.step.do === 'stop' ? last.state : null);
+  const done: Step[] = [];
+  const observed =
+    (await uninstallUnused(invocation, world, done)) ?? (done.length > 0 ? await observeIfPossible(world) : null);
+  const state = observed ?? (last?.step.do === 'stop' ? last.state : null);
   if (state === null) return false;
   const plan = planAbandonment(invocation, state, false);
   const wasUp = (host: HostState): boolean => host.service !== 'stopped' && !host.unusedId && mayRestart(host, state);
-  const step = uninstalled?.next ?? ({ do: 'restart', hosts: last!.step.hosts.filter(wasUp) } as const);
+  const step = observed
+    ? decide(plan, state, done)
+    : ({ do: 'restart', hosts: last!.step.hosts.filter(wasUp) } as const);
   return !isRefusal(step) && step.do === 'restart' && performOnEach(step, plan, state, world);
 }
 
-/** A reboot would start the new data. Returns the state afterwards and the next step of an abandonment, or null if it is blind. */
-async function uninstallUnused(
-  invocation: Invocation,
-  world: World,
-): Promise<{ readonly state: State; readonly next: Step | Refusal } | null> {
-  for (const done: Step[] = []; ;) {
-    const state = await world.observe([]).catch(() => null);
+/** A reboot would start unused data. Returns the last observation, unless a step has outdated it. */
+async function uninstallUnused(invocation: Invocation, world: World, done: Step[]): Promise<State | null> {
+  while (done.at(-1)?.do !== 'uninstall') {
+    const state = await observeIfPossible(world);
     if (state === null) return null;
     const plan = planAbandonment(invocation, state, false);
-    const next = decide(plan, state, done);
-    if (isRefusal(next) || (next.do !== 'stop' && next.do !== 'uninstall')) return { state, next };
-    await performOnEach(next, plan, state, world);
-    done.push(next);
+    const step = decide(plan, state, done);
+    if (isRefusal(step) || (step.do !== 'stop' && step.do !== 'uninstall')) return state;
+    await performOnEach(step, plan, state, world);
+    done.push(step);
   }
+  return null;
+}
+
+function observeIfPossible(world: World): Promise<State | null> {
+  return world.observe([]).catch(() => null);
 }
 
 /** Returns whether it succeeded on any host. No Failure here may hide why the repair ended. */
@@ -105,7 +111,7 @@ async function takeSteps(plan: Plan, world: World, waitMsMax: number, done: Step
     if (world.isInterrupted() && (isRefusal(step) || step.do !== 'finish')) {
       if (!isRefusal(step)) await record(plan, state, null, world);
       if (done.at(-1)?.do === 'install' || state.hosts.some(({ unusedId }) => unusedId))
-        await uninstallUnused(plan, world);
+        await uninstallUnused(plan, world, []);
       return 'interrupted';
     }
     const obstacle = isRefusal(step) ? step : await attempt(step, plan, state, done, world);

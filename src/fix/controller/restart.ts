@@ -12,7 +12,7 @@ export function mayRestart(host: HostState, state: State): boolean {
   const [{ data, journal, quorum }, { hosts, quorums }] = [host, state];
   if (quorum !== null)
     return !host.isUnlinked && quorums.every((each) => each === quorum || each.members.length < quorum.members.length);
-  if (data === null || !isStartable(host) || host.displaced !== null) return false;
+  if (data === null || !isStartable(host) || host.displaced.length > 0) return false;
   const isRestored = host.installedId !== null && host.installedId === journal?.details?.id;
   if (isRestored && reachableMembers(state, journal.details.restore?.omitted ?? []) !== null) return false;
   const own = quorums.find(({ members }) => members.some(({ id }) => id === memberIdOn(host)));

@@ -42,8 +42,8 @@ export interface HostState extends NamedMember {
   readonly installedId: string | null;
   /** The restore whose data is in place, but has never served. It counts as staged, and `data` is what it has moved aside. */
   readonly unusedId: string | null;
-  /** What `installedId` has moved aside, if nothing shows whether the new data has served. Either may be the one to keep. */
-  readonly displaced: Copy | null;
+  /** What was moved aside for `data`, if nothing shows whether `data` has served. Any of them may be the one to keep. */
+  readonly displaced: readonly Copy[];
   /** The data of `stagedId`, if it can be read. Only the first observation reads it. */
   readonly staged: (Copy & { readonly isFromMember: boolean }) | null;
   /** The latest that put data here, even if that data has since been replaced or deleted. */

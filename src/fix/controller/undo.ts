@@ -78,7 +78,7 @@ export function planUndo(invocation: UndoRequest, state: State): Plan | Refusal 
   const name = text.undo.source({ member: best, id });
   const source = { name, data: best.data, isFile: false, isForeign: false, note: text.undo.note({ id }) };
   const plan = planRestore(invocation, origin, source, state);
-  return isRefusal(plan) ? plan : { ...plan, risks: [...risksOfChoice(invocation, source, written), ...plan.risks] };
+  return isRefusal(plan) ? plan : { ...plan, risks: [...risksOfChoice(invocation, source, old), ...plan.risks] };
 }
 
 /** False for a cluster that has formed anew on emptied directories. */
@@ -98,7 +98,10 @@ export function planAbandonment(invocation: Invocation, state: State, isFinal: b
   const left = hosts.filter(
     (host) => addedLearner(host, state) || (stopped.includes(host) && !mayRestart(host, state)),
   );
-  const staysRestored = hosts.some(({ installedId, kept }) => kept?.isUnfinished && kept.id === installedId);
+  const staysRestored = hosts.some(
+    ({ installedId, kept, quorum }) =>
+      kept?.isUnfinished && kept.id === installedId && (quorum !== null || state.quorums.length === 0),
+  );
   const isServing = state.quorums.some(({ members }) => state.hosts.some((host) => lists(members, host)));
   const next = isServing ? `replace ${left.map(({ name }) => name).join(' ')}` : 'restore';
   return {
@@ -161,8 +164,13 @@ export function nextOfAbandonment(plan: AbandonPlan, state: State, done: readonl
   const used = state.hosts.filter(
     (host) => plan.uninstalls.includes(host.host) && host.unusedId === null && !hasRun(done, 'uninstall', host),
   );
-  if (used.length > 0) return { reason: text.undo.hasServed({ used }), remedy: text.planAgain };
-  return stepsOfAbandonment(plan, state, done)[0]!;
+  if (used.length === 0) return stepsOfAbandonment(plan, state, done)[0]!;
+  const hosts = used.filter(
+    (host) => hasRun(done, 'stop', host) && !hasRun(done, 'restart', host) && mayRestart(host, state),
+  );
+  return hosts.length > 0
+    ? { do: 'restart', hosts }
+    : { reason: text.undo.hasServed({ used }), remedy: text.planAgain };
 }
 
 /** Those that remain. */

@@ -2,6 +2,7 @@
  * Until the data of a restore serves, the data that it has moved aside is still that of the cluster. So a host with unused data is
  * described as it was before the install, and the step `uninstall` makes that true before anything else starts or moves its data.
  */
+import { isUnwritten } from './copies.ts';
 import type { Copy, HostState, Quorum } from './state.ts';
 
 export interface ObservedHost extends Omit<HostState, 'unusedId' | 'displaced'> {
@@ -9,11 +10,13 @@ export interface ObservedHost extends Omit<HostState, 'unusedId' | 'displaced'> 
   readonly stagedIds: readonly string[];
   /** Null unless a restore has put the data there, and that data `isUntouched`. */
   readonly beforeInstall: Pick<HostState, 'data' | 'hasFiles' | 'installedId' | 'stagedId' | 'staged'> | null;
+  /** What the unfinished repairs have moved aside. Only read together with `beforeInstall`. */
+  readonly moved: readonly Copy[];
 }
 
-/** The log of a restore is in term 1, and a leader begins its own term with an entry. */
-export function isUntouched({ isComplete, term }: Copy): boolean {
-  return isComplete && term === 1;
+/** The log of a restore is in term 1, and a leader begins its own term with an entry. etcdutl's log is too, but not its revision. */
+export function isUntouched({ isComplete, term, committedRevision }: Copy): boolean {
+  return isComplete && term === 1 && isUnwritten({ revision: committedRevision });
 }
 
 export function asBeforeUnusedInstalls(
@@ -25,12 +28,15 @@ export function asBeforeUnusedInstalls(
   const usedIds = [...quorums, ...copies.flatMap((copy) => (copy && copy.term > 1 ? copy : []))].map(
     ({ clusterId }) => clusterId,
   );
+  const isUnproven = (data: Copy | null): boolean => !!data && isUntouched(data) && !usedIds.includes(data.clusterId);
   const hasOldData = hosts.some((host) => (host.beforeInstall ?? host).data !== null);
-  return hosts.map(({ beforeInstall, ...host }) => {
-    const asItIs = { ...host, unusedId: null, displaced: null };
-    if (beforeInstall === null || !hasOldData || usedIds.includes(host.data!.clusterId)) return asItIs;
-    if (mayHaveServed(host, hosts)) return { ...asItIs, displaced: beforeInstall.data };
-    return { ...asItIs, ...beforeInstall, kept: null, unusedId: host.installedId };
+  return hosts.map(({ beforeInstall, moved, ...observed }) => {
+    const isUnused = beforeInstall && hasOldData && isUnproven(observed.data) && !mayHaveServed(observed, hosts);
+    const host = isUnused
+      ? { ...observed, ...beforeInstall, kept: null, unusedId: observed.installedId }
+      : { ...observed, unusedId: null };
+    const displaced = isUnproven(host.data) ? moved.filter(({ keys }) => keys !== host.data!.keys) : [];
+    return { ...host, displaced };
   });
 }
 

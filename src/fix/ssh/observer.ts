@@ -150,8 +150,9 @@ export class Observer {
       ...{ memberId: null, quorum: null, mayDiffer, hasDropIn: facts.hasDropIn !== '' },
       ...{ hasFiles: facts.created !== '', generation: facts.created + (isServing ? facts.touched : '') },
       ...{ data, ...waiting, stagedIds: allStaged.map(({ id }) => id), installedId: installed?.id ?? null },
-      beforeInstall:
-        installed && data && isUntouched(data) ? await this.#beforeInstall(installation, facts, data, waiting) : null,
+      ...(installed && data && isUntouched(data)
+        ? await this.#beforeInstall(installation, facts, data, waiting)
+        : { beforeInstall: null, moved: [] }),
       lastRestore: parseRestoreMark(facts.lastRestore),
       lastMembers: parseLastMembers(facts.lastMembers),
       kept: kept && { id: facts.keptId, data: kept, isUnfinished: movedIdsIn(facts).includes(facts.keptId) },
@@ -171,17 +172,20 @@ export class Observer {
     facts: Facts,
     restored: Copy,
     { stagedId, staged }: Pick<HostState, 'stagedId' | 'staged'>,
-  ): Promise<ObservedHost['beforeInstall']> {
+  ): Promise<Pick<ObservedHost, 'beforeInstall' | 'moved'>> {
     const [{ id, origin }, mark] = [parseRestoreMark(facts.installed)!, parseRestoreMark(facts.installedBefore)];
     const old = facts.keptId === id ? await this.#movedAside(installation, id) : null;
     const others = movedIdsIn(facts).filter((each) => each !== id);
-    return {
+    const moved = old ? [old] : [];
+    for (const each of others.toReversed()) moved.push(await this.#movedAside(installation, each));
+    const beforeInstall = {
       data: await this.#withMoved(installation, old, mark, others),
       ...{ hasFiles: old !== null, installedId: mark?.id ?? null },
       ...(stagedId !== null && stagedId > id
         ? { stagedId, staged }
         : { stagedId: id, staged: { ...restored, isFromMember: origin === 'member' } }),
     };
+    return { beforeInstall, moved };
   }
 
   /** What an unfinished repair has moved aside may have become the last copy. A learner that never caught up must not hide it. */

@@ -71,7 +71,7 @@ export function scriptsOf(
   return installations.flatMap((each) => {
     const host = step.hosts.find(({ host }) => host === each.host);
     if (host === undefined) return [];
-    const facts = { stamp: observer.stampOn(host.host), unusedId: host.unusedId };
+    const facts = { stamp: observer.stampOn(host.host), unusedId: host.unusedId, isServing: host.quorum !== null };
     const lines = scriptOf(step.do, each, { ...plan, members, revision, ...facts });
     return lines.length > 0 ? [[each, lines] as const] : [];
   });

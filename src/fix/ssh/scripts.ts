@@ -9,7 +9,7 @@
  *   abandoned-ID        the same after another repair; it may have become the last copy of some writes
  *   before-ID/member    the data that was moved aside
  *   before-ID/replaced  exists if a replacement moved it
- *   before-ID/latest    exists until a repair has finished with other data in its place
+ *   before-ID/latest    exists until a repair has finished with other data in service
  */
 import { orStop, shellLine } from '../../base/shell-line.ts';
 import * as kubeadm from '../../checks/repairs/distributions/kubeadm.ts';
@@ -172,6 +172,7 @@ export function writeLastMembers(members: PastMembers): readonly string[] {
 export interface ScriptContext extends PastMembers {
   readonly id: string;
   readonly kind: Plan['kind'];
+  readonly isServing: boolean;
   /** See HostState. */
   readonly unusedId: string | null;
   /** Of the data that the decision was based on. */
@@ -221,7 +222,7 @@ export function scriptOf(kind: Step['do'], host: Installation, context: ScriptCo
       return [
         // The operator may have put back only the manifest of etcd.
         ...(service ? [] : [`{ ${kubeadm.isStopped} >/dev/null || ${start.join(' && ')}; }`]),
-        `{ test ! -e "$DATA/member/restored" || ${supersede}; }`,
+        ...(context.isServing ? [`{ test ! -e "$DATA/member/restored" || ${supersede}; }`] : []),
         abandonStaged,
         `rm -rf "$DATA"/restored-${anyId}`,
         `rm -f ${journalPath}`,

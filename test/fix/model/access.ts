@@ -155,6 +155,7 @@ export function observe(
       },
       ...{ ...own, data, stagedIds: host.staged.map(({ mark }) => mark!.id) },
       beforeInstall: own.installedId && data && isUntouched(data) ? directoriesOf(uninstalled(host)) : null,
+      moved: moved.flatMap(({ isLatest, disk: old }) => (isLatest && own.installedId ? copyOf(old) : [])),
       kept: kept ? { id: kept.id, data: { ...copyOf(kept.disk), directory: null }, isUnfinished: kept.isLatest } : null,
     };
   });
@@ -183,7 +184,7 @@ export function perform(model: Hosts, step: Step, plan: Plan): Refusal | null {
     if (step.do === 'clear' || step.do === 'start') host.joins = step.do === 'clear';
     if (step.do === 'finish') host.staged = [];
     if (step.do === 'restart' || step.do === 'start' || step.do === 'join') host.isEnabled = true;
-    if ((step.do === 'finish' && host.disk?.mark) || step.do === 'promote')
+    if ((step.do === 'finish' && host.disk?.mark && model.leaderOf(host)) || step.do === 'promote')
       for (const each of host.moved) each.isLatest = false;
     if (step.do === 'reset-unit') host.joins = false;
     if (step.do === 'finish') host.journal = null;

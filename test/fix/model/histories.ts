@@ -172,6 +172,8 @@ const openings = fc.constantFrom<History['events']>(
   [killedAfterInstall, on('start', 0, 1), on('write'), on('corrupt', 0, 1)],
   // They were lost without having served.
   [killedAfterInstall, on('corrupt', 0, 1)],
+  // Then its undo was killed too.
+  [killedAfterInstall, on('reuse', 0), on('reuse', 1), on('wipe', 0, 1), { ...killedAfterInstall, do: 'undo' }],
   // A rollback was interrupted, and then one member was restored alone, and has become unreachable.
   [
     interruptedRollback,
