@@ -69,6 +69,19 @@ it('returns to the member that was serving, not to two that an earlier restore h
   expect(values()).toBe('newer');
 });
 
+it.for(['undo', 'restore backup.db'])('finds the last copy that a restore has staged, even after %s', async (words) => {
+  run(['h3'], 'kill');
+  await untilServing(['h1']);
+  etcdctl('h1', 'put key newer');
+  run(['h2'], 'kill', 'wipe');
+  await expectExit(130, fix('restore --from h1 --yes').ctrlCAt(/copied the new data/));
+  if (words === 'undo') await done(words);
+  else await expectExit(130, fix(`${words} --yes ${confirmationIn(await refused(words))}`).ctrlCAt(/copied the new/));
+  run(['h1'], 'kill', 'wipe');
+  await done('restore');
+  expect(values()).toBe('newer');
+});
+
 it('restarts the members of a cluster whose restore was undone by hand', async () => {
   await done('restore backup.db');
   run(members, 'kill', 'wipe');

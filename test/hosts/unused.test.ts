@@ -92,6 +92,7 @@ it('keeps the restored data of a member that never started, if those that served
 it('keeps the displaced data in view behind a second unused restore', async () => {
   etcdctl('h1', 'put key newer');
   await killAfterInstall('restore backup.db');
+  expect(await refused('replace h1')).toContain('a start would complete the unfinished restore');
   for (const host of ['h1', 'h2']) on(host, `rm -r ${data}/* /var/lib/quorumbench-repair`);
   await killAfterInstall('undo');
   for (const words of ['restore', 'restore backup.db']) expect(await refused(words)).toContain('run "bench fix undo');

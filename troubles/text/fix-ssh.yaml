@@ -128,6 +128,7 @@ replace:
   foreignRemedy: check the name of the host; to move it to this cluster, first remove it from the other one, empty its data directory, and correct its --initial-cluster
   noQuorum: the cluster has no quorum, so no member can be replaced
   noQuorumRemedy: start or reconnect the members that are down; if their data is lost, run "bench fix restore {flags}"
+  unusedRemedy: a start would complete the unfinished restore, so resume it, or run "bench fix undo {flags}"
   restartRemedy: restart {stopped} with "bench fix undo {flags}"
   needed: the cluster would lose its quorum without {member}[, because {absent} {absent|is|are} down or partitioned]
   neededRemedy: repair {absent} first; "bench check {flags}" shows what is wrong
@@ -151,7 +152,7 @@ restore:
   resuming: Resume the interrupted restore. The old data has not changed since you agreed to it.
   member: the data of {name}
   survivor: the data to restore
-  staged: the data in restored-{stagedId} on {name}
+  staged: the data in {directory} on {name}
   sinceSnapshot: All writes after revision {revision} are lost.[ The hosts have revision {current}.]
   notInSnapshot: All writes that the snapshot lacks are lost.
   noLoss: No acknowledged write{hasV2| of the v3 API|} is lost.
@@ -209,6 +210,7 @@ undo:
   abandon: Abandon {commands}.
   abandoned: The repair is abandoned. Run "bench check {flags}" to see the state of the cluster.
   leftStopped: '{left} {left|stays|stay} stopped, because a start with the present data is not known to be safe. Afterwards, run "bench fix {next} {flags}".'
+  remainsOn: The restore stays unfinished on {unseen}. Run this again with all hosts as soon as you can.
   staysRestored: The restored data stays in place. To return to the data from before the restore, run "bench fix undo {flags}" afterwards.
   source: the data in before-{id} on {member}
   note: This undoes the restore of {id}. The data that is in service now stays on disk.

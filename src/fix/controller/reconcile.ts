@@ -7,6 +7,7 @@ import { decide } from './decide.ts';
 import { type Invocation, isRefusal, type Plan, type Refusal, type Step } from './plan.ts';
 import { isLeftBehind, mayRestart } from './restart.ts';
 import { type HostState, type State } from './state.ts';
+import { withStranded } from './stranded.ts';
 import { planAbandonment, stoppedByRepair } from './undo.ts';
 
 /** The hosts, or a model of them. */
@@ -66,7 +67,7 @@ export async function restartStopped(invocation: Invocation, world: World, last?
     (await uninstallUnused(invocation, world, done)) ?? (done.length > 0 ? await observeIfPossible(world) : null);
   const state = observed ?? (last?.step.do === 'stop' ? last.state : null);
   if (state === null) return false;
-  const plan = planAbandonment(invocation, state, false);
+  const plan = withStranded(planAbandonment(invocation, state, false), state);
   const wasUp = (host: HostState): boolean => host.service !== 'stopped' && !host.unusedId && mayRestart(host, state);
   const step = observed
     ? decide(plan, state, done)

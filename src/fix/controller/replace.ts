@@ -116,6 +116,8 @@ function discardOf({ data, quorum, generation }: HostState): Discard {
 }
 
 function noQuorum({ flags }: Invocation, state: State): Refusal {
+  if (state.hosts.some(({ unusedId, displaced }) => unusedId !== null || displaced.length > 0))
+    return { reason: text.replace.noQuorum, remedy: text.replace.unusedRemedy({ flags }), awaits: 'election' };
   const stopped = stoppedByRepair(state).filter((host) => mayRestart(host, state));
   const remedy =
     stopped.length > 0 ? text.replace.restartRemedy({ stopped, flags }) : text.replace.noQuorumRemedy({ flags });

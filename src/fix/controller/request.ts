@@ -8,7 +8,7 @@ import { mayRestart } from './restart.ts';
 import { planRestore, resumedRestore } from './restore.ts';
 import { fromMember, fromNewest, fromSnapshot, intactQuorum, type Snapshot } from './sources.ts';
 import type { State } from './state.ts';
-import { strandedSource, withStranded } from './stranded.ts';
+import { strandedSources, withStranded } from './stranded.ts';
 import { planAbandonment, planUndo, stoppedByRepair, type UndoRequest } from './undo.ts';
 
 export type Request =
@@ -35,8 +35,8 @@ function goalOf(request: Request, state: State): Plan | Refusal {
   if (resumed !== null) return resumed;
   if (snapshot !== null) return planRestore(request, origin, fromSnapshot(snapshot, state), state);
   if (from !== null) return planRestore(request, origin, fromMember(from, state), state);
-  const stranded = strandedSource(state);
-  if (stranded !== null) return planRestore(request, origin, stranded, state);
+  const [stranded] = strandedSources(state);
+  if (stranded !== undefined) return planRestore(request, origin, stranded, state);
   return needsOnlyRestart(state)
     ? planAbandonment(request, state, true)
     : planRestore(request, origin, fromNewest(request, state), state);

@@ -25,7 +25,10 @@ export function mayRestart(host: HostState, state: State): boolean {
 
 /** Since its last repair, other hosts have been restored without it. Their data may be gone, but clients have seen its revision. */
 export function isLeftBehind({ journal }: HostState, { hosts }: State): boolean {
-  return hosts.some(({ lastRestore }) => lastRestore !== null && lastRestore.id > (journal?.details?.id ?? ''));
+  return hosts.some(
+    ({ lastRestore, unusedId }) =>
+      lastRestore !== null && unusedId === null && lastRestore.id > (journal?.details?.id ?? ''),
+  );
 }
 
 /**

@@ -80,6 +80,7 @@ function unknownLoss(hosts: readonly HostState[]): string {
 
 /** The hosts that would form a quorum, without losing a write, if they were started; null if there are too few. */
 export function intactQuorum(hosts: readonly HostState[]): readonly HostState[] | null {
+  if (hosts.some(({ unusedId }) => unusedId !== null)) return null;
   const { way } = choose(hosts.flatMap(({ data }) => data?.directory ?? []));
   const first = way.is === 'start' && hosts.find(({ data }) => data?.directory === way.best)?.data;
   const hasAll = first && hosts.every(({ data }) => data === null || lossOf(data, first) === null);

@@ -44,8 +44,11 @@ export interface HostState extends NamedMember {
   readonly unusedId: string | null;
   /** What was moved aside for `data`, if nothing shows whether `data` has served. Any of them may be the one to keep. */
   readonly displaced: readonly Copy[];
-  /** The data of `stagedId`, if it can be read. Only the first observation reads it. */
-  readonly staged: (Copy & { readonly isFromMember: boolean }) | null;
+  /**
+   * What unfinished and abandoned restores have copied here from a member, as of the first observation. The copy of a snapshot file
+   * does not count, because it may be old or from another cluster.
+   */
+  readonly staged: readonly { readonly directory: string; readonly data: Copy }[];
   /** The latest that put data here, even if that data has since been replaced or deleted. */
   readonly lastRestore: PastRestore | null;
   /** As of the last restore or replacement. It outlasts the data, and a member that has moved away has it too. */

@@ -2,36 +2,30 @@
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { fingerprintOf, isContinuedBy, lossOf } from './copies.ts';
 import { lossWord, type Plan } from './plan.ts';
-import type { Source } from './sources.ts';
-import type { Copy, State } from './state.ts';
+import { bestOf, type Source } from './sources.ts';
+import type { State } from './state.ts';
 
-function copiesIn({ hosts, quorums }: State): readonly Copy[] {
-  return [...hosts, ...quorums].flatMap(({ data }) => (data?.isComplete ? data : []));
-}
-
-/** Null if any member may have continued from it, and for the copy of a snapshot file, which may be old or from another cluster. */
-export function strandedSource(state: State): Source | null {
-  const { staged: data, stagedId, name } = state.hosts.find(({ staged }) => staged !== null) ?? {};
-  if (!data?.isFromMember) return null;
-  if (copiesIn(state).some((copy) => isContinuedBy(data, copy))) return null;
+/** The copies that no member may have continued from, the best first. */
+export function strandedSources({ hosts, quorums }: State): readonly Source[] {
+  const copies = [...hosts, ...quorums].flatMap(({ data }) => (data?.isComplete ? data : []));
   const note = text.restore.unknownLoss({ corrupt: [] });
-  return {
-    name: text.restore.staged({ name: name!, stagedId: stagedId! }),
-    data,
-    isFile: false,
-    isForeign: false,
-    note,
-  };
+  const sources = hosts
+    .flatMap(({ name, staged }) => staged.map((each) => ({ ...each, name })))
+    .filter(({ data }) => !copies.some((copy) => isContinuedBy(data, copy)))
+    .map((each) => ({ name: text.restore.staged(each), data: each.data, isFile: false, isForeign: false, note }));
+  const best = bestOf(sources)?.data;
+  return sources.toSorted((a, b) => Number(b.data === best) - Number(a.data === best));
 }
 
 /** Where a restore of the staged data is the better repair, any other plan needs a confirmation. */
 export function withStranded(plan: Plan, state: State): Plan {
   const { stagedId } = state.hosts.find((host) => host.stagedId !== null) ?? {};
-  if (!stagedId || (plan.kind === 'restore' && plan.id === stagedId)) return plan;
-  const noted = { ...plan, notes: [...plan.notes, text.keptStaged({ stagedId })] };
-  const source = plan.kind === 'restore' || state.quorums.length === 0 ? strandedSource(state) : null;
-  if (source === null) return noted;
-  if (plan.kind === 'restore' && (plan.source === null || lossOf(source.data, plan.source) === null)) return noted;
+  if (plan.kind === 'restore' && plan.source === null) return plan;
+  const noted = stagedId ? { ...plan, notes: [...plan.notes, text.keptStaged({ stagedId })] } : plan;
+  const source = strandedSources(state).find(({ data }) =>
+    plan.kind === 'restore' ? lossOf(data, plan.source!) !== null : state.quorums.length === 0,
+  );
+  if (source === undefined) return noted;
   const word = lossWord([], [fingerprintOf(source.data)]);
   const risk = { word, reason: text.stranded(source), remedy: text.lossRemedy.outage({ ...plan, word }) };
   return { ...noted, risks: [risk, ...plan.risks] };

@@ -103,6 +103,8 @@ export function planAbandonment(invocation: Invocation, state: State, isFinal: b
       kept?.isUnfinished && kept.id === installedId && (quorum !== null || state.quorums.length === 0),
   );
   const isServing = state.quorums.some(({ members }) => state.hosts.some((host) => lists(members, host)));
+  const members = hosts.flatMap(({ journal }) => journal!.details?.restore?.members ?? []);
+  const unseen = [...new Set(members)].filter((member) => state.hosts.every(({ name }) => name !== member));
   const next = isServing ? `replace ${left.map(({ name }) => name).join(' ')}` : 'restore';
   return {
     ...{ ...invocation, kind: 'abandon', isFinal, discards: new Map() },
@@ -115,6 +117,7 @@ export function planAbandonment(invocation: Invocation, state: State, isFinal: b
     uninstalls: hosts.flatMap(({ host, unusedId }) => (unusedId === null ? [] : host)),
     summary: text.undo.abandon({ commands: [...new Set(hosts.map(({ journal }) => `"${journal!.command}"`))] }),
     notes: [
+      ...(unseen.length > 0 ? [text.undo.remainsOn({ unseen })] : []),
       ...(left.length > 0 ? [text.undo.leftStopped({ ...invocation, left, next })] : []),
       ...(staysRestored ? [text.undo.staysRestored(invocation)] : []),
     ],

@@ -12,7 +12,7 @@ import { writeAtomically } from '../saved-copy.ts';
 import type { RepairHosts } from './hosts.ts';
 import { parseLastMembers } from './last-members.ts';
 import { readDatabase, readDirectory, readSnapshotFile, readWal, type Wal } from './read-copy.ts';
-import { parseRestoreMark, type RestoreMark } from './restore-mark.ts';
+import { parseRestoreMark, parseRestoreMarks, type RestoreMark } from './restore-mark.ts';
 import { type Facts, factsOf, type Installation } from './scripts.ts';
 import type { Server } from './server.ts';
 import type { Serving, ServingCluster, Survey } from './survey.ts';
@@ -126,8 +126,8 @@ export class Observer {
     // With authentication, a member without a quorum accepts no login.
     if (facts.strayDatabase && !isServing && unlinkedRevision === null)
       throw refused(text.strayDatabase(installation), text.strayDatabaseRemedy({ path: facts.strayDatabase }));
-    const allStaged = facts.staged.split('\n').flatMap((line) => parseRestoreMark(line) ?? []);
-    const [staged, installed] = [allStaged.at(-1), parseRestoreMark(facts.installed)];
+    const stagedIds = parseRestoreMarks(facts.staged).map(({ id }) => id);
+    const installed = parseRestoreMark(facts.installed);
     const isUp = isServing || facts.isLocked !== '' || unlinkedRevision !== null;
     const read = (): Promise<Copy | null> =>
       unlinkedRevision === null
@@ -136,10 +136,7 @@ export class Observer {
             readServer(server!, file),
           );
     const data = isRenewed || isServing ? served : await read();
-    const waiting = {
-      stagedId: staged?.id ?? null,
-      staged: this.#isFirst && staged ? await this.#staged(installation, staged) : null,
-    };
+    const waiting = { stagedId: stagedIds.at(-1) ?? null, staged: await this.#staged(installation, facts) };
     const readsKept = this.#isFirst && facts.keptId !== '' && this.#options.kind === 'undo';
     const kept = readsKept ? await this.#movedAside(installation, facts.keptId) : null;
     return {
@@ -149,7 +146,7 @@ export class Observer {
       isDiskFull: facts.isDiskFull !== '',
       ...{ memberId: null, quorum: null, mayDiffer, hasDropIn: facts.hasDropIn !== '' },
       ...{ hasFiles: facts.created !== '', generation: facts.created + (isServing ? facts.touched : '') },
-      ...{ data, ...waiting, stagedIds: allStaged.map(({ id }) => id), installedId: installed?.id ?? null },
+      ...{ data, ...waiting, stagedIds, installedId: installed?.id ?? null },
       ...(installed && data && isUntouched(data)
         ? await this.#beforeInstall(installation, facts, data, waiting)
         : { beforeInstall: null, moved: [] }),
@@ -181,9 +178,8 @@ export class Observer {
     const beforeInstall = {
       data: await this.#withMoved(installation, old, mark, others),
       ...{ hasFiles: old !== null, installedId: mark?.id ?? null },
-      ...(stagedId !== null && stagedId > id
-        ? { stagedId, staged }
-        : { stagedId: id, staged: { ...restored, isFromMember: origin === 'member' } }),
+      stagedId: stagedId !== null && stagedId > id ? stagedId : id,
+      staged: origin === 'member' ? [...staged, { directory: 'member', data: restored }] : staged,
     };
     return { beforeInstall, moved };
   }
@@ -206,19 +202,23 @@ export class Observer {
     return best;
   }
 
-  /** Downloaded once, because all hosts get the same database. Null if it cannot be read from this host. */
-  async #staged(
-    { host, dataDirectory }: Installation,
-    { id, sourceRevision, origin }: RestoreMark,
-  ): Promise<HostState['staged']> {
-    const path = `restored-${id}/snap/db`;
-    const copy = await this.#copy(path, host, id, (file) => readDatabase(host, `${dataDirectory}/${path}`, file)).catch(
-      (thrown: unknown) => {
-        if (thrown instanceof Failure) throw thrown;
-        return null;
-      },
-    );
-    return copy && { ...copy, sourceRevision, isFromMember: origin === 'member' };
+  /** Each is downloaded once, because all hosts get the same database. One that cannot be read from this host is left out. */
+  async #staged({ host, dataDirectory }: Installation, facts: Facts): Promise<HostState['staged']> {
+    const waiting = { restored: facts.staged, abandoned: this.#options.kind === 'replace' ? '' : facts.abandoned };
+    const copies = [];
+    for (const [prefix, lines] of Object.entries(waiting)) {
+      for (const { id, origin, sourceRevision } of parseRestoreMarks(lines)) {
+        const [key, directory] = [`staged ${id}`, `${prefix}-${id}`];
+        if (origin !== 'member' || !(this.#isFirst || this.#copies.has(key))) continue;
+        const read = (file: string) => readDatabase(host, `${dataDirectory}/${directory}/snap/db`, file);
+        const copy = await this.#copy(key, host, id, read).catch((thrown: unknown) => {
+          if (thrown instanceof Failure) throw thrown;
+          return null;
+        });
+        if (copy) copies.push({ directory, data: { ...copy, sourceRevision } });
+      }
+    }
+    return copies;
   }
 
   /** A move changes no file, so the last copy of `member` is still valid if `isLatest`, and nothing has taken its place. */

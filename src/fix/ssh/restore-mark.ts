@@ -12,6 +12,10 @@ export function formatRestoreMark({ id, revision, omittedCount, sourceRevision, 
   return [id, revision, omittedCount, sourceRevision, origin.split(' ')[0]].join(' ');
 }
 
+export function parseRestoreMarks(lines: string): readonly RestoreMark[] {
+  return lines.split('\n').flatMap((line) => parseRestoreMark(line) ?? []);
+}
+
 /** Null for an empty text. Earlier versions wrote fewer fields, and those that are missing read as 0 or empty. */
 export function parseRestoreMark(text: string): RestoreMark | null {
   const [id, ...fields] = text.trim().split(' ');

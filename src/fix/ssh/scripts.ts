@@ -6,7 +6,8 @@
  *   last-restore        a copy of that file, which outlasts `member`
  *   last-members        the members after the last restore or replacement (last-members.ts)
  *   restored-ID         the next `member`, which is complete once it has that file
- *   abandoned-ID        the same after another repair; it may have become the last copy of some writes
+ *   abandoned-ID        the same after another repair; it may become the last copy of some writes, so it keeps that file until a
+ *                       restore finishes
  *   before-ID/member    the data that was moved aside
  *   before-ID/replaced  exists if a replacement moved it
  *   before-ID/latest    exists until a repair has finished with other data in service
@@ -134,6 +135,7 @@ export function factsOf(host: Installation): Facts {
     isStopped: `${service ? systemd.isStopped(service) : kubeadm.isStopped} >/dev/null && echo yes`,
     hasDropIn: service ? `${systemd.hasDropIn(service)} && echo yes` : ':',
     staged: `cat "$DATA"/restored-${anyId}/restored`,
+    abandoned: `cat "$DATA"/abandoned-${anyId}/restored`,
     installed: 'cat "$DATA/member/restored"',
     installedBefore: `cat "$DATA/before-$(cut -d' ' -f1 "$DATA/member/restored")/member/restored"`,
     lastRestore: `cat "$DATA/member/restored" "$DATA/last-restore" | sort | tail -n 1`,
@@ -147,7 +149,17 @@ export function factsOf(host: Installation): Facts {
 type Fact =
   | ('stamp' | 'modified' | 'touched' | 'created' | 'hasDatabaseAndWal' | 'strayDatabase')
   | ('isDiskFull' | 'isLocked' | 'isStopped' | 'hasDropIn')
-  | ('staged' | 'installed' | 'installedBefore' | 'lastRestore' | 'lastMembers' | 'movedIds' | 'keptId' | 'journal');
+  | (
+      | 'staged'
+      | 'abandoned'
+      | 'installed'
+      | 'installedBefore'
+      | 'lastRestore'
+      | 'lastMembers'
+      | 'movedIds'
+      | 'keptId'
+      | 'journal'
+    );
 
 export type Facts = Readonly<Record<Fact, string>>;
 
@@ -224,6 +236,7 @@ export function scriptOf(kind: Step['do'], host: Installation, context: ScriptCo
         ...(service ? [] : [`{ ${kubeadm.isStopped} >/dev/null || ${start.join(' && ')}; }`]),
         ...(context.isServing ? [`{ test ! -e "$DATA/member/restored" || ${supersede}; }`] : []),
         abandonStaged,
+        ...(context.kind === 'restore' ? [`rm -f "$DATA"/abandoned-${anyId}/restored`] : []),
         `rm -rf "$DATA"/restored-${anyId}`,
         `rm -f ${journalPath}`,
       ];

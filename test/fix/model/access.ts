@@ -91,23 +91,32 @@ export function fileOf(disk: Disk): Copy {
 }
 
 /** The parts of the state that depend on which directory is in place. */
-function directoriesOf({ disk, staged, moved, isUnlinked }: Pick<Host, 'disk' | 'staged' | 'moved' | 'isUnlinked'>) {
+function directoriesOf({
+  disk,
+  staged,
+  abandoned,
+  moved,
+  isUnlinked,
+}: Pick<Host, 'disk' | 'staged' | 'abandoned' | 'moved' | 'isUnlinked'>) {
   const [next, aside] = [staged.at(-1), moved.findLast(({ isLatest }) => isLatest)];
   return {
     data: disk ? (isUnlinked ? fileOf : copyOf)(disk) : aside ? { ...copyOf(aside.disk), directory: null } : null,
     hasFiles: disk !== null && !isUnlinked,
     installedId: (!isUnlinked && disk?.mark?.id) || null,
     stagedId: next?.mark!.id ?? null,
-    staged: next ? { ...fileOf(next), isFromMember: next.mark!.origin.startsWith('member') } : null,
+    staged: [...staged, ...abandoned].flatMap((each) =>
+      each.mark!.origin.startsWith('member') ? { directory: each.mark!.id, data: fileOf(each) } : [],
+    ),
   };
 }
 
-function uninstalled({ disk, staged, moved }: Host) {
+function uninstalled({ disk, staged, abandoned, moved }: Host) {
   const old = moved.find(({ id }) => id === disk!.mark!.id);
   return {
     disk: old?.disk ?? null,
     staged: [...staged, disk!].sort((a, b) => a.mark!.id.localeCompare(b.mark!.id)),
     moved: moved.filter((each) => each !== old),
+    abandoned,
     isUnlinked: false,
   };
 }
@@ -182,7 +191,8 @@ export function perform(model: Hosts, step: Step, plan: Plan): Refusal | null {
     if (step.do === 'install') [host.priorRestore, host.lastRestore] = [host.lastRestore, host.disk!.mark!];
     if (step.do === 'uninstall') Object.assign(host, uninstalled(host), { lastRestore: host.priorRestore });
     if (step.do === 'clear' || step.do === 'start') host.joins = step.do === 'clear';
-    if (step.do === 'finish') host.staged = [];
+    if (step.do === 'finish')
+      [host.staged, host.abandoned] = [[], plan.kind === 'restore' ? [] : [...host.abandoned, ...host.staged]];
     if (step.do === 'restart' || step.do === 'start' || step.do === 'join') host.isEnabled = true;
     if ((step.do === 'finish' && host.disk?.mark && model.leaderOf(host)) || step.do === 'promote')
       for (const each of host.moved) each.isLatest = false;

@@ -53,6 +53,7 @@ export class Host {
   disk: Disk | null = null;
   /** The newest is last. */
   staged: Disk[] = [];
+  abandoned: Disk[] = [];
   lastRestore: RestoreMark | null = null;
   priorRestore: RestoreMark | null = null;
   /** Its data when it was last killed, as in a snapshot of a VM. */
