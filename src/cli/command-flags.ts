@@ -569,7 +569,7 @@ export const fixSubcommandFlags = {
     {
       name: 'from',
       value: 'MEMBER',
-      help: 'With --ssh: restore the data of this member, even if the others have a quorum or different data.',
+      help: 'With --ssh: restore the data of this member, even if the others have a quorum or different data. Also takes a directory that a refusal names.',
     },
     yes,
     confirm,

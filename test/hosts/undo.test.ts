@@ -82,6 +82,18 @@ it.for(['undo', 'restore backup.db'])('finds the last copy that a restore has st
   expect(values()).toBe('newer');
 });
 
+it('offers the staged copy beside an old backup that was restored by hand with a higher revision', async () => {
+  etcdctl('h1', 'put other newer');
+  run(['h2', 'h3'], 'kill', 'wipe');
+  await expectExit(130, fix('restore --yes').ctrlCAt(/copied the new data/));
+  run(['h1'], 'kill', 'wipe');
+  on('h1', `rm ${data}/restored-*/snap/db`);
+  restoreByHand(['h2'], '--bump-revision 1000000000 --mark-compacted');
+  const words = /restore --from restored-\d+/.exec(await refused('restore'))![0];
+  await done(`${words} ${confirmationIn(await refused(words))}`);
+  expect(etcdctl('h1', 'get other --print-value-only')).toBe('newer');
+});
+
 it('restarts the members of a cluster whose restore was undone by hand', async () => {
   await done('restore backup.db');
   run(members, 'kill', 'wipe');

@@ -17,7 +17,16 @@ import {
   type Step,
 } from './plan.ts';
 import { mayRestart } from './restart.ts';
-import { entryOf, type HostState, isVoting, lists, type Quorum, sharesUrl, type State } from './state.ts';
+import {
+  entryOf,
+  hasDoubtfulRestore,
+  type HostState,
+  isVoting,
+  lists,
+  type Quorum,
+  sharesUrl,
+  type State,
+} from './state.ts';
 import { stoppedByRepair } from './undo.ts';
 
 export interface ReplaceRequest extends Invocation {
@@ -116,7 +125,7 @@ function discardOf({ data, quorum, generation }: HostState): Discard {
 }
 
 function noQuorum({ flags }: Invocation, state: State): Refusal {
-  if (state.hosts.some(({ unusedId, displaced }) => unusedId !== null || displaced.length > 0))
+  if (state.hosts.some((host) => host.unusedId !== null || hasDoubtfulRestore(host)))
     return { reason: text.replace.noQuorum, remedy: text.replace.unusedRemedy({ flags }), awaits: 'election' };
   const stopped = stoppedByRepair(state).filter((host) => mayRestart(host, state));
   const remedy =

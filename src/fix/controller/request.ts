@@ -1,5 +1,5 @@
 /** From a command and the observed state to a plan. */
-import { fingerprintOf } from './copies.ts';
+import { fingerprintOf, lossOf } from './copies.ts';
 import { decide } from './decide.ts';
 import { withDisplaced } from './moved-aside.ts';
 import { type Invocation, isRefusal, type Plan, type Refusal } from './plan.ts';
@@ -34,12 +34,18 @@ function goalOf(request: Request, state: State): Plan | Refusal {
   const resumed = resumedRestore(request, origin, state);
   if (resumed !== null) return resumed;
   if (snapshot !== null) return planRestore(request, origin, fromSnapshot(snapshot, state), state);
-  if (from !== null) return planRestore(request, origin, fromMember(from, state), state);
-  const [stranded] = strandedSources(state);
-  if (stranded !== undefined) return planRestore(request, origin, stranded, state);
-  return needsOnlyRestart(state)
-    ? planAbandonment(request, state, true)
-    : planRestore(request, origin, fromNewest(request, state), state);
+  const stranded = strandedSources(state);
+  if (from !== null)
+    return planRestore(
+      request,
+      origin,
+      stranded.find(({ directory }) => directory === from) ?? fromMember(from, state),
+      state,
+    );
+  const [[staged], newest] = [stranded, fromNewest(request, state)];
+  if (staged === undefined && needsOnlyRestart(state)) return planAbandonment(request, state, true);
+  const isBetter = staged && (isRefusal(newest) || lossOf(newest.data, staged.data) === null);
+  return planRestore(request, origin, isBetter ? staged : newest, state);
 }
 
 function needsOnlyRestart(state: State): boolean {

@@ -2,7 +2,16 @@
 import { choose } from '../../checks/directories/choice.ts';
 import { disagreeOn, fingerprintOf, lossOf } from './copies.ts';
 import { reachableMembers } from './invariants.ts';
-import { type Copy, type HostState, isStartable, lists, memberIdOn, type Quorum, type State } from './state.ts';
+import {
+  type Copy,
+  hasDoubtfulRestore,
+  type HostState,
+  isStartable,
+  lists,
+  memberIdOn,
+  type Quorum,
+  type State,
+} from './state.ts';
 
 /**
  * On an empty directory it would found a cluster, next to the data of another cluster it would split the clients, and a leader would
@@ -12,7 +21,7 @@ export function mayRestart(host: HostState, state: State): boolean {
   const [{ data, journal, quorum }, { hosts, quorums }] = [host, state];
   if (quorum !== null)
     return !host.isUnlinked && quorums.every((each) => each === quorum || each.members.length < quorum.members.length);
-  if (data === null || !isStartable(host) || host.displaced.length > 0) return false;
+  if (data === null || !isStartable(host) || hasDoubtfulRestore(host)) return false;
   const isRestored = host.installedId !== null && host.installedId === journal?.details?.id;
   if (isRestored && reachableMembers(state, journal.details.restore?.omitted ?? []) !== null) return false;
   const own = quorums.find(({ members }) => members.some(({ id }) => id === memberIdOn(host)));

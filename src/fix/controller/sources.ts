@@ -55,6 +55,9 @@ export function fromNewest({ flags }: Invocation, { hosts }: State): Source | Re
       (host) => !host.quorum && host.data && quorum.data && lossOf(host.data, quorum.data)?.isCertain,
     );
     const member = bestOf(ahead) ?? ahead.find(isUsable);
+    const keeper = hosts.find(({ displaced }) => displaced.length > 0);
+    if (keeper)
+      return { reason: text.restore.quorumLacks({ member: keeper }), remedy: text.restore.displacedRemedy({ flags }) };
     if (member === undefined) return { reason: text.restore.hasQuorum, remedy: text.restore.hasQuorumRemedy };
     return { reason: text.restore.quorumLacks({ member }), remedy: text.restore.quorumLacksRemedy({ member, flags }) };
   }

@@ -42,7 +42,7 @@ export interface HostState extends NamedMember {
   readonly installedId: string | null;
   /** The restore whose data is in place, but has never served. It counts as staged, and `data` is what it has moved aside. */
   readonly unusedId: string | null;
-  /** What was moved aside for `data`, if nothing shows whether `data` has served. Any of them may be the one to keep. */
+  /** What an unfinished restore has moved aside, if it has writes that `data` lacks, and `data` is not known to be its successor. */
   readonly displaced: readonly Copy[];
   /**
    * What unfinished and abandoned restores have copied here from a member, as of the first observation. The copy of a snapshot file
@@ -182,6 +182,11 @@ export function isVoting(host: HostState, quorum: Quorum): boolean {
 
 export function isStartable({ data }: HostState): boolean {
   return !!data?.directory && canStart(data.directory);
+}
+
+/** A start might complete a restore that the user has given up. */
+export function hasDoubtfulRestore({ installedId, displaced }: HostState): boolean {
+  return installedId !== null && displaced.length > 0;
 }
 
 /** False if all of its members on these hosts run on deleted files. */

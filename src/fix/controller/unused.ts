@@ -2,7 +2,7 @@
  * Until the data of a restore serves, the data that it has moved aside is still that of the cluster. So a host with unused data is
  * described as it was before the install, and the step `uninstall` makes that true before anything else starts or moves its data.
  */
-import { isUnwritten } from './copies.ts';
+import { isUnwritten, lossOf } from './copies.ts';
 import type { Copy, HostState, Quorum } from './state.ts';
 
 export interface ObservedHost extends Omit<HostState, 'unusedId' | 'displaced'> {
@@ -10,7 +10,7 @@ export interface ObservedHost extends Omit<HostState, 'unusedId' | 'displaced'> 
   readonly stagedIds: readonly string[];
   /** Null unless a restore has put the data there, and that data `isUntouched`. */
   readonly beforeInstall: Pick<HostState, 'data' | 'hasFiles' | 'installedId' | 'stagedId' | 'staged'> | null;
-  /** What the unfinished repairs have moved aside. Only read together with `beforeInstall`. */
+  /** What the unfinished repairs have moved aside. Without `beforeInstall`, only that of a restore whose data is gone. */
   readonly moved: readonly Copy[];
 }
 
@@ -35,7 +35,9 @@ export function asBeforeUnusedInstalls(
     const host = isUnused
       ? { ...observed, ...beforeInstall, kept: null, unusedId: observed.installedId }
       : { ...observed, unusedId: null };
-    const displaced = isUnproven(host.data) ? moved.filter(({ keys }) => keys !== host.data!.keys) : [];
+    const { data, installedId } = host;
+    const isLost = (old: Copy): boolean => data !== null && old.keys !== data.keys && lossOf(old, data) !== null;
+    const displaced = installedId === null || isUnproven(data) ? moved.filter(isLost) : [];
     return { ...host, displaced };
   });
 }

@@ -137,6 +137,8 @@ export class Observer {
           );
     const data = isRenewed || isServing ? served : await read();
     const waiting = { stagedId: stagedIds.at(-1) ?? null, staged: await this.#staged(installation, facts) };
+    const isUnfinished = movedIdsIn(facts).includes(facts.keptId);
+    const isOrphaned = isUnfinished && installed === null && !isRenewed;
     const readsKept = this.#isFirst && facts.keptId !== '' && this.#options.kind === 'undo';
     const kept = readsKept ? await this.#movedAside(installation, facts.keptId) : null;
     return {
@@ -149,10 +151,10 @@ export class Observer {
       ...{ data, ...waiting, stagedIds, installedId: installed?.id ?? null },
       ...(installed && data && isUntouched(data)
         ? await this.#beforeInstall(installation, facts, data, waiting)
-        : { beforeInstall: null, moved: [] }),
+        : { beforeInstall: null, moved: isOrphaned ? [await this.#movedAside(installation, facts.keptId)] : [] }),
       lastRestore: parseRestoreMark(facts.lastRestore),
       lastMembers: parseLastMembers(facts.lastMembers),
-      kept: kept && { id: facts.keptId, data: kept, isUnfinished: movedIdsIn(facts).includes(facts.keptId) },
+      kept: kept && { id: facts.keptId, data: kept, isUnfinished },
       journal: parseJournal(facts.journal),
     };
   }
@@ -179,7 +181,7 @@ export class Observer {
       data: await this.#withMoved(installation, old, mark, others),
       ...{ hasFiles: old !== null, installedId: mark?.id ?? null },
       stagedId: stagedId !== null && stagedId > id ? stagedId : id,
-      staged: origin === 'member' ? [...staged, { directory: 'member', data: restored }] : staged,
+      staged: origin === 'member' ? [...staged, { directory: `restored-${id}`, data: restored }] : staged,
     };
     return { beforeInstall, moved };
   }

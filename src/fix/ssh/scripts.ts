@@ -123,6 +123,8 @@ export const printLastId = `{ ls "$DATA"; sed 's/^/restored-/; s/ .*//' "$DATA/l
 export function factsOf(host: Installation): Facts {
   const { service, pid } = host;
   const keptIds = (test: string): string => `for d in "$DATA"/before-${anyId}; do ${test} && echo "\${d##*-}"; done`;
+  const marksOf = (prefix: string): string =>
+    `for d in "$DATA"/${prefix}-${anyId}; do test -s "$d/snap/db" && cat "$d/restored"; done`;
   return {
     stamp: printStamp(host),
     modified: 'stat -c %y "$DATA/member"', // changes at every start of etcd
@@ -134,8 +136,8 @@ export function factsOf(host: Installation): Facts {
     isLocked: `test -e "$DATA/member/snap/db" && { flock -n "$DATA/member/snap/db" true; test $? = 1; } && echo yes`,
     isStopped: `${service ? systemd.isStopped(service) : kubeadm.isStopped} >/dev/null && echo yes`,
     hasDropIn: service ? `${systemd.hasDropIn(service)} && echo yes` : ':',
-    staged: `cat "$DATA"/restored-${anyId}/restored`,
-    abandoned: `cat "$DATA"/abandoned-${anyId}/restored`,
+    staged: marksOf('restored'),
+    abandoned: marksOf('abandoned'),
     installed: 'cat "$DATA/member/restored"',
     installedBefore: `cat "$DATA/before-$(cut -d' ' -f1 "$DATA/member/restored")/member/restored"`,
     lastRestore: `cat "$DATA/member/restored" "$DATA/last-restore" | sort | tail -n 1`,
