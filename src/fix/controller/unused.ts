@@ -14,7 +14,7 @@ export interface ObservedHost extends Omit<HostState, 'unusedId' | 'displaced'> 
   readonly moved: readonly Copy[];
 }
 
-/** The log of a restore is in term 1, and a leader begins its own term with an entry. etcdutl's log is too, but not its revision. */
+/** The log of a restore is in term 1, and a leader begins its own term with an entry. The revision rules out etcdutl. */
 export function isUntouched({ isComplete, term, committedRevision }: Copy): boolean {
   return isComplete && term === 1 && isUnwritten({ revision: committedRevision });
 }

@@ -1,18 +1,16 @@
-/** Builds the State of the controller from real hosts. It only reads, and downloads data again only if that has changed. */
-import { rm } from 'node:fs/promises';
-import { join } from 'node:path';
-import { Failure, systemCodeOf, systemReason } from '../../base/failure.ts';
+/** Builds the State of the controller from real hosts. It only reads. */
 import { parseJournal } from '../../collect/repair-journal.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { lossOf } from '../controller/copies.ts';
 import type { Copy, HostState, Member, Quorum, State } from '../controller/state.ts';
-import { asBeforeUnusedInstalls, isUntouched, type ObservedHost } from '../controller/unused.ts';
+import { asBeforeUnusedInstalls, type ObservedHost } from '../controller/unused.ts';
 import { refused } from '../procedure.ts';
 import { writeAtomically } from '../saved-copy.ts';
+import { DataDirectory } from './data-directory.ts';
+import { Downloads } from './downloads.ts';
 import type { RepairHosts } from './hosts.ts';
 import { parseLastMembers } from './last-members.ts';
-import { readDatabase, readDirectory, readSnapshotFile, readWal, type Wal } from './read-copy.ts';
-import { parseRestoreMark, parseRestoreMarks, type RestoreMark } from './restore-mark.ts';
+import { readSnapshotFile, readWal, type Wal } from './read-copy.ts';
+import { parseRestoreMark } from './restore-mark.ts';
 import { type Facts, factsOf, type Installation } from './scripts.ts';
 import type { Server } from './server.ts';
 import type { Serving, ServingCluster, Survey } from './survey.ts';
@@ -35,17 +33,15 @@ export interface ObserverOptions {
 
 export class Observer {
   readonly #options: ObserverOptions;
-  readonly #copies = new Map<string, { readonly version: string; readonly copy: Copy }>();
+  readonly #downloads: Downloads;
   readonly #wals = new Map<string, Wal | null>();
   #facts = new Map<string, Facts>();
   #clusters: readonly ServingCluster[] = [];
   #inconsistent: readonly string[] = [];
-  #downloads = 0;
-  /** A plan can restore any copy of the first observation, so those files are kept. */
-  #isFirst = true;
 
   constructor(options: ObserverOptions) {
     this.#options = options;
+    this.#downloads = new Downloads(options.directory, options.onProgress);
   }
 
   /** As of the last observation. */
@@ -61,17 +57,17 @@ export class Observer {
 
   /** A download can take minutes, so another pass follows it, to see who serves by then. */
   async observe(renewed: readonly string[]): Promise<State> {
-    const downloads = this.#downloads;
+    const { count } = this.#downloads;
     const first = await this.#pass(renewed);
-    const state = this.#downloads === downloads ? first : await this.#pass(renewed);
-    this.#isFirst = false;
+    const state = this.#downloads.count === count ? first : await this.#pass(renewed);
+    this.#downloads.isFirstObservation = false;
     this.#options.hosts.demandConnected();
     return state;
   }
 
   async #pass(renewed: readonly string[]): Promise<State> {
     const { hosts, installations, survey, kind } = this.#options;
-    const stored = (): readonly Member[] => [...this.#copies.values()].flatMap(({ copy }) => copy.members);
+    const stored = (): readonly Member[] => this.#downloads.all.flatMap(({ members }) => members);
     this.#clusters = await survey.clusters(kind === 'replace' ? [...this.#options.members, ...stored()] : stored());
     if (this.#facts.size === 0 && this.#clusters.length > 0) this.#inconsistent = await this.#options.inconsistent();
     const reads = installations.map(async (each) => [each.host, await hosts.read(each, factsOf(each))] as const);
@@ -104,7 +100,7 @@ export class Observer {
       return { ...host, memberId: servingOn(cluster, host)!.id, quorum, data: host.mayDiffer ? host.data : common };
     });
     const states = asBeforeUnusedInstalls(observed, quorums);
-    if (this.#isFirst) await this.#options.onFirst(states);
+    if (this.#downloads.isFirstObservation) await this.#options.onFirst(states);
     const named = states.flatMap((host) => [
       ...host.initialCluster,
       ...(host.lastMembers?.members ?? []),
@@ -116,7 +112,7 @@ export class Observer {
 
   /** Without what its quorum adds. */
   async #hostState(installation: Installation, isRenewed: boolean): Promise<ObservedHost> {
-    const facts = this.#facts.get(installation.host)!;
+    const [facts, { kind }] = [this.#facts.get(installation.host)!, this.#options];
     const cluster = this.#clusters.find((each) => servingOn(each, installation));
     const isServing = cluster !== undefined;
     const mayDiffer = isServing && !isRenewed && this.#inconsistent.includes(servingOn(cluster, installation)!.id);
@@ -126,21 +122,16 @@ export class Observer {
     // With authentication, a member without a quorum accepts no login.
     if (facts.strayDatabase && !isServing && unlinkedRevision === null)
       throw refused(text.strayDatabase(installation), text.strayDatabaseRemedy({ path: facts.strayDatabase }));
-    const stagedIds = parseRestoreMarks(facts.staged).map(({ id }) => id);
-    const installed = parseRestoreMark(facts.installed);
+    const directory = new DataDirectory(installation, facts, this.#downloads);
     const isUp = isServing || facts.isLocked !== '' || unlinkedRevision !== null;
     const read = (): Promise<Copy | null> =>
       unlinkedRevision === null
-        ? this.#dataOn(installation, facts)
-        : this.#copy(installation.host, installation.host, String(unlinkedRevision), (file) =>
+        ? directory.data()
+        : this.#downloads.copy(installation.host, installation.host, String(unlinkedRevision), (file) =>
             readServer(server!, file),
           );
     const data = isRenewed || isServing ? served : await read();
-    const waiting = { stagedId: stagedIds.at(-1) ?? null, staged: await this.#staged(installation, facts) };
-    const isUnfinished = movedIdsIn(facts).includes(facts.keptId);
-    const isOrphaned = isUnfinished && installed === null && !isRenewed;
-    const readsKept = this.#isFirst && facts.keptId !== '' && this.#options.kind === 'undo';
-    const kept = readsKept ? await this.#movedAside(installation, facts.keptId) : null;
+    const staging = await directory.staging(kind !== 'replace');
     return {
       ...installation,
       service: facts.isStopped ? (isUp ? 'stopping' : 'stopped') : isUp ? 'running' : 'failing',
@@ -148,88 +139,13 @@ export class Observer {
       isDiskFull: facts.isDiskFull !== '',
       ...{ memberId: null, quorum: null, mayDiffer, hasDropIn: facts.hasDropIn !== '' },
       ...{ hasFiles: facts.created !== '', generation: facts.created + (isServing ? facts.touched : '') },
-      ...{ data, ...waiting, stagedIds, installedId: installed?.id ?? null },
-      ...(installed && data && isUntouched(data)
-        ? await this.#beforeInstall(installation, facts, data, waiting)
-        : { beforeInstall: null, moved: isOrphaned ? [await this.#movedAside(installation, facts.keptId)] : [] }),
+      ...{ data, ...staging, installedId: directory.installed?.id ?? null },
+      ...(isRenewed ? { beforeInstall: null, moved: [] } : await directory.behind(data, staging)),
       lastRestore: parseRestoreMark(facts.lastRestore),
       lastMembers: parseLastMembers(facts.lastMembers),
-      kept: kept && { id: facts.keptId, data: kept, isUnfinished },
+      kept: kind === 'undo' && this.#downloads.isFirstObservation ? await directory.kept() : null,
       journal: parseJournal(facts.journal),
     };
-  }
-
-  async #dataOn(installation: Installation, facts: Facts): Promise<Copy | null> {
-    const { host } = installation;
-    const read = (file: string): Promise<Copy> => readDirectory(installation, file);
-    const inPlace = facts.created ? await this.#copy(host, host, facts.stamp, read) : null;
-    return this.#withMoved(installation, inPlace, parseRestoreMark(facts.installed), movedIdsIn(facts));
-  }
-
-  async #beforeInstall(
-    installation: Installation,
-    facts: Facts,
-    restored: Copy,
-    { stagedId, staged }: Pick<HostState, 'stagedId' | 'staged'>,
-  ): Promise<Pick<ObservedHost, 'beforeInstall' | 'moved'>> {
-    const [{ id, origin }, mark] = [parseRestoreMark(facts.installed)!, parseRestoreMark(facts.installedBefore)];
-    const old = facts.keptId === id ? await this.#movedAside(installation, id) : null;
-    const others = movedIdsIn(facts).filter((each) => each !== id);
-    const moved = old ? [old] : [];
-    for (const each of others.toReversed()) moved.push(await this.#movedAside(installation, each));
-    const beforeInstall = {
-      data: await this.#withMoved(installation, old, mark, others),
-      ...{ hasFiles: old !== null, installedId: mark?.id ?? null },
-      stagedId: stagedId !== null && stagedId > id ? stagedId : id,
-      staged: origin === 'member' ? [...staged, { directory: `restored-${id}`, data: restored }] : staged,
-    };
-    return { beforeInstall, moved };
-  }
-
-  /** What an unfinished repair has moved aside may have become the last copy. A learner that never caught up must not hide it. */
-  async #withMoved(
-    installation: Installation,
-    inPlace: Copy | null,
-    mark: RestoreMark | null,
-    ids: readonly string[],
-  ): Promise<Copy | null> {
-    const { revision = 0, sourceRevision = 0 } = mark ?? {};
-    // A corrupt database hides its revision, but clients have seen at least that of the last restore.
-    let best: Copy | null = inPlace && { ...inPlace, revision: Math.max(inPlace.revision, revision), sourceRevision };
-    for (const id of mark ? [] : ids.toReversed()) {
-      const moved: Copy = { ...(await this.#movedAside(installation, id, best === null)), directory: null };
-      if (best === null || (lossOf(moved, best) !== null && (best.keys.size === 0 || lossOf(best, moved) === null)))
-        best = moved;
-    }
-    return best;
-  }
-
-  /** Each is downloaded once, because all hosts get the same database. One that cannot be read from this host is left out. */
-  async #staged({ host, dataDirectory }: Installation, facts: Facts): Promise<HostState['staged']> {
-    const waiting = { restored: facts.staged, abandoned: this.#options.kind === 'replace' ? '' : facts.abandoned };
-    const copies = [];
-    for (const [prefix, lines] of Object.entries(waiting)) {
-      for (const { id, origin, sourceRevision } of parseRestoreMarks(lines)) {
-        const [key, directory] = [`staged ${id}`, `${prefix}-${id}`];
-        if (origin !== 'member' || !(this.#isFirst || this.#copies.has(key))) continue;
-        const read = (file: string) => readDatabase(host, `${dataDirectory}/${directory}/snap/db`, file);
-        const copy = await this.#copy(key, host, id, read).catch((thrown: unknown) => {
-          if (thrown instanceof Failure) throw thrown;
-          return null;
-        });
-        if (copy) copies.push({ directory, data: { ...copy, sourceRevision } });
-      }
-    }
-    return copies;
-  }
-
-  /** A move changes no file, so the last copy of `member` is still valid if `isLatest`, and nothing has taken its place. */
-  async #movedAside({ host, dataDirectory }: Installation, id: string, isLatest = false): Promise<Copy> {
-    const moved = { host, dataDirectory: `${dataDirectory}/before-${id}`, walDirectory: '' };
-    const key = `${host}:${moved.dataDirectory}`;
-    const isKnown = isLatest && !this.#facts.get(host)!.created && !this.#copies.has(key);
-    const known = isKnown ? this.#copies.get(host)?.copy : undefined;
-    return known ?? this.#copy(key, host, id, (file) => readDirectory(moved, file));
   }
 
   /** A snapshot stays valid for a comparison until the data of another host changes, or a member starts from new files. */
@@ -244,7 +160,7 @@ export class Observer {
 
   /** Only the WAL of a serving member shows whether its cluster has the writes in the WAL of a corrupt one. */
   async #walOf({ servers }: ServingCluster, hosts: readonly ObservedHost[]): Promise<Wal | null> {
-    const { installations, directory, onProgress } = this.#options;
+    const { installations } = this.#options;
     const corrupt = hosts.flatMap((host) => {
       const { data } = host.beforeInstall ?? host;
       return data?.log && !data.isComplete ? data.file : [];
@@ -252,10 +168,7 @@ export class Observer {
     const source = installations.find(({ host }) => host === servers.find((each) => each.host !== null)?.host);
     if (source === undefined || corrupt.length === 0) return null;
     const key = [source.host, this.#facts.get(source.host)!.modified, ...corrupt].join();
-    if (!this.#wals.has(key)) {
-      onProgress(text.reading(source));
-      this.#wals.set(key, await readWal(source, join(directory, `${++this.#downloads}.d`)));
-    }
+    if (!this.#wals.has(key)) this.#wals.set(key, await readWal(source, `${this.#downloads.begin(source.host)}.d`));
     return this.#wals.get(key)!;
   }
 
@@ -264,26 +177,11 @@ export class Observer {
     { clusterId, members }: ServingCluster,
     version: string,
   ): Promise<Copy> {
-    const copy = await this.#copy(`${clusterId} ${id}`, host ?? id, version, (file) => readServer(server, file));
+    const copy = await this.#downloads.copy(`${clusterId} ${id}`, host ?? id, version, (file) =>
+      readServer(server, file),
+    );
     return { ...copy, clusterId, members, term: Infinity };
   }
-
-  async #copy(key: string, host: string, version: string, read: (file: string) => Promise<Copy>): Promise<Copy> {
-    const [known, { directory, onProgress }] = [this.#copies.get(key), this.#options];
-    if (known?.version === version) return known.copy;
-    onProgress(text.reading({ host }));
-    const copy = await read(join(directory, `${++this.#downloads}.db`)).catch((thrown: unknown) => {
-      if (systemCodeOf(thrown) !== 'ENOSPC') throw thrown;
-      throw refused(text.noLocalSpace({ directory, reason: systemReason(thrown) }), text.noLocalSpaceRemedy);
-    });
-    if (!this.#isFirst) await rm(copy.file);
-    this.#copies.set(key, { version, copy });
-    return copy;
-  }
-}
-
-function movedIdsIn({ movedIds }: Facts): readonly string[] {
-  return movedIds.match(/\d+/g) ?? [];
 }
 
 function servingOn({ servers }: ServingCluster, { host }: { readonly host: string }) {

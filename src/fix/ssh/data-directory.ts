@@ -1,0 +1,108 @@
+/** The copies in the data directory of one host, whose layout scripts.ts describes. */
+import { Failure } from '../../base/failure.ts';
+import { lossOf } from '../controller/copies.ts';
+import type { Copy, HostState } from '../controller/state.ts';
+import { isUntouched, type ObservedHost } from '../controller/unused.ts';
+import type { Downloads } from './downloads.ts';
+import { readDatabase, readDirectory } from './read-copy.ts';
+import { parseRestoreMark, parseRestoreMarks, type RestoreMark } from './restore-mark.ts';
+import type { Facts, Installation } from './scripts.ts';
+
+type Staging = Pick<ObservedHost, 'stagedId' | 'stagedIds' | 'staged'>;
+
+export class DataDirectory {
+  readonly installed: RestoreMark | null;
+  readonly #installation: Installation;
+  readonly #facts: Facts;
+  readonly #downloads: Downloads;
+  readonly #movedIds: readonly string[];
+
+  constructor(installation: Installation, facts: Facts, downloads: Downloads) {
+    this.installed = parseRestoreMark(facts.installed);
+    this.#installation = installation;
+    this.#facts = facts;
+    this.#downloads = downloads;
+    this.#movedIds = facts.movedIds.match(/\d+/g) ?? [];
+  }
+
+  async data(): Promise<Copy | null> {
+    const [{ host }, { created, stamp }] = [this.#installation, this.#facts];
+    const read = (file: string): Promise<Copy> => readDirectory(this.#installation, file);
+    const inPlace = created ? await this.#downloads.copy(host, host, stamp, read) : null;
+    return this.#withMoved(inPlace, this.installed, this.#movedIds);
+  }
+
+  async kept(): Promise<HostState['kept']> {
+    const { keptId: id } = this.#facts;
+    return id === '' ? null : { id, data: await this.#movedAside(id), isUnfinished: this.#movedIds.includes(id) };
+  }
+
+  async staging(readsAbandoned: boolean): Promise<Staging> {
+    const stagedIds = parseRestoreMarks(this.#facts.staged).map(({ id }) => id);
+    const staged = [...(await this.#staged('restored', this.#facts.staged))];
+    if (readsAbandoned) staged.push(...(await this.#staged('abandoned', this.#facts.abandoned)));
+    return { stagedIds, stagedId: stagedIds.at(-1) ?? null, staged };
+  }
+
+  /** What an unfinished restore has moved aside. `data` is null for a member that serves. */
+  async behind(
+    data: Copy | null,
+    { stagedId, staged }: Staging,
+  ): Promise<Pick<ObservedHost, 'beforeInstall' | 'moved'>> {
+    const { keptId, installedBefore } = this.#facts;
+    if (this.installed === null)
+      return { beforeInstall: null, moved: this.#movedIds.includes(keptId) ? [await this.#movedAside(keptId)] : [] };
+    if (data === null || !isUntouched(data)) return { beforeInstall: null, moved: [] };
+    const [{ id, origin }, mark] = [this.installed, parseRestoreMark(installedBefore)];
+    const old = keptId === id ? await this.#movedAside(id) : null;
+    const others = this.#movedIds.filter((each) => each !== id);
+    const moved = old ? [old] : [];
+    for (const each of others.toReversed()) moved.push(await this.#movedAside(each));
+    const beforeInstall = {
+      data: await this.#withMoved(old, mark, others),
+      ...{ hasFiles: old !== null, installedId: mark?.id ?? null },
+      stagedId: stagedId !== null && stagedId > id ? stagedId : id,
+      staged: origin === 'member' ? [...staged, { directory: `restored-${id}`, data }] : staged,
+    };
+    return { beforeInstall, moved };
+  }
+
+  /** What an unfinished repair has moved aside may have become the last copy. A learner that never caught up must not hide it. */
+  async #withMoved(inPlace: Copy | null, mark: RestoreMark | null, ids: readonly string[]): Promise<Copy | null> {
+    const { revision = 0, sourceRevision = 0 } = mark ?? {};
+    // A corrupt database hides its revision, but clients have seen at least that of the last restore.
+    let best: Copy | null = inPlace && { ...inPlace, revision: Math.max(inPlace.revision, revision), sourceRevision };
+    for (const id of mark ? [] : ids.toReversed()) {
+      const moved: Copy = { ...(await this.#movedAside(id, best === null)), directory: null };
+      if (best === null || (lossOf(moved, best) !== null && (best.keys.size === 0 || lossOf(best, moved) === null)))
+        best = moved;
+    }
+    return best;
+  }
+
+  /** Each is downloaded once, because all hosts get the same database. One that is corrupt on this host is left out. */
+  async #staged(prefix: string, marks: string): Promise<HostState['staged']> {
+    const [{ host, dataDirectory }, downloads] = [this.#installation, this.#downloads];
+    const copies = [];
+    for (const { id, origin, sourceRevision } of parseRestoreMarks(marks)) {
+      const [key, directory] = [`staged ${id}`, `${prefix}-${id}`];
+      if (origin !== 'member' || !(downloads.isFirstObservation || downloads.known(key))) continue;
+      const read = (file: string): Promise<Copy> => readDatabase(host, `${dataDirectory}/${directory}/snap/db`, file);
+      const copy = await downloads.copy(key, host, id, read).catch((thrown: unknown) => {
+        if (thrown instanceof Failure) throw thrown;
+        return null;
+      });
+      if (copy) copies.push({ directory, data: { ...copy, sourceRevision } });
+    }
+    return copies;
+  }
+
+  /** A move changes no file, so the last copy of `member` is still valid if `isLatest`, and nothing has taken its place. */
+  async #movedAside(id: string, isLatest = false): Promise<Copy> {
+    const [{ host, dataDirectory }, downloads] = [this.#installation, this.#downloads];
+    const moved = { host, dataDirectory: `${dataDirectory}/before-${id}`, walDirectory: '' };
+    const key = `${host}:${moved.dataDirectory}`;
+    const known = isLatest && !this.#facts.created && !downloads.known(key) ? downloads.known(host) : undefined;
+    return known ?? downloads.copy(key, host, id, (file) => readDirectory(moved, file));
+  }
+}

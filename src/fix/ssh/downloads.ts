@@ -1,0 +1,49 @@
+/** The copies that a repair has downloaded from the hosts. One is read again only if its version has changed. */
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { systemCodeOf, systemReason } from '../../base/failure.ts';
+import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import type { Copy } from '../controller/state.ts';
+import { refused } from '../procedure.ts';
+
+export class Downloads {
+  readonly #directory: string;
+  readonly #onProgress: (message: string) => void;
+  readonly #copies = new Map<string, { readonly version: string; readonly copy: Copy }>();
+  count = 0;
+  /** A plan can restore any copy of the first observation, so those files are kept. */
+  isFirstObservation = true;
+
+  constructor(directory: string, onProgress: (message: string) => void) {
+    this.#directory = directory;
+    this.#onProgress = onProgress;
+  }
+
+  get all(): readonly Copy[] {
+    return [...this.#copies.values()].map(({ copy }) => copy);
+  }
+
+  /** Of any version. */
+  known(key: string): Copy | undefined {
+    return this.#copies.get(key)?.copy;
+  }
+
+  /** Announces a download from `host`, and returns an unused path for it. */
+  begin(host: string): string {
+    this.#onProgress(text.reading({ host }));
+    return join(this.#directory, `${++this.count}.db`);
+  }
+
+  async copy(key: string, host: string, version: string, read: (file: string) => Promise<Copy>): Promise<Copy> {
+    const known = this.#copies.get(key);
+    if (known?.version === version) return known.copy;
+    const copy = await read(this.begin(host)).catch((thrown: unknown) => {
+      if (systemCodeOf(thrown) !== 'ENOSPC') throw thrown;
+      const reason = text.noLocalSpace({ directory: this.#directory, reason: systemReason(thrown) });
+      throw refused(reason, text.noLocalSpaceRemedy);
+    });
+    if (!this.isFirstObservation) await rm(copy.file);
+    this.#copies.set(key, { version, copy });
+    return copy;
+  }
+}
