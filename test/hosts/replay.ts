@@ -156,7 +156,7 @@ class Replay {
       end === 'finished' && words.startsWith('replace') && words.split(' ').at(-1)!.split(',').some(isDown);
     for (;;) {
       const bench = startBench(`fix ${words} --yes${this.#user}${this.#confirmations}`);
-      const last = end === 'interrupted' ? steps.at(-1)! : null;
+      const last = end === 'interrupted' ? steps[command.end!.after - 1]! : null;
       const line =
         last &&
         (last.do === 'save' || last.do === 'disarm'

@@ -101,9 +101,10 @@ export class Hosts {
   leaders: Host[] = [];
   /** Members with the same IDs but different histories have met. Real etcd then panics or mixes them, depending on timing. */
   isUnpredictable = false;
-  /** The lineages that have had a leader. A `revert` can erase every trace of that, so it clears this too. */
+  /** The lineages that have had a leader. */
   readonly led = new Set<number>();
-  wasForced = false;
+  /** `--force-new-cluster` leads without a majority, and a `revert` erases the traces of a leader. */
+  mayHideLeader = false;
   readonly #restartsOnFailure: boolean;
   readonly #started = new Set<string>();
   #count = 0;
@@ -194,7 +195,7 @@ export class Hosts {
     const own = host.disk?.members.filter(({ id, isLearner }) => id === host.disk!.memberId && !isLearner) ?? [];
     if (own.length === 0 || host.disk!.isCorrupt || host.disk!.owner !== 'us') return;
     host.disk = { ...host.disk!, members: own, forcedAt: this.unique() };
-    host.isEnabled = this.wasForced = true;
+    host.isEnabled = this.mayHideLeader = true;
   }
 
   reuse(host: Host) {

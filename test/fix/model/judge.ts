@@ -95,8 +95,7 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
     assert(!isForeign || consent.words.includes('other-cluster'), "another cluster's snapshot was restored");
   }
   const cancelled = ssh.flatMap((host) => (isCancelledRollback(host, model) ? host.disk : []));
-  // `--force-new-cluster` leads without a majority.
-  if (step.do === 'uninstall' && !model.wasForced)
+  if (step.do === 'uninstall' && !model.mayHideLeader)
     assert(!touched.some(({ disk }) => model.led.has(disk!.lineage)), 'a cluster that has served was uninstalled');
   if (step.do === 'stage' && plan.kind === 'restore' && !consent.words.some((word) => word.startsWith('loss-')))
     assert(!cancelled.includes(diskOf(plan.source!)), 'a cancelled rollback was taken for the newest data');

@@ -51,7 +51,7 @@ export class Simulation {
       if (stoppingFaults.includes(fault.do)) host.stop();
       if (fault.do === 'kill') host.image = host.disk;
       if (fault.do === 'revert') host.disk = host.image ?? host.disk;
-      if (fault.do === 'revert' && host.isUntouched) model.led.delete(host.disk!.lineage);
+      if (fault.do === 'revert' && host.isUntouched) model.mayHideLeader = true;
       if (fault.do === 'force') model.force(host);
       if (fault.do === 'wipe' || fault.do === 'wipe-and-start') host.disk = null;
       if (fault.do === 'corrupt') host.disk &&= { ...host.disk, isCorrupt: true, hasWal: false };
