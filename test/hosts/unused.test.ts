@@ -134,7 +134,7 @@ it('returns to the data from before a cancelled rollback, although an empty clus
   await untilServing();
   etcdctl('h1', 'put stray write');
   expect(await refused('restore')).toContain('run "bench fix undo');
-  expect(await refused('restore backup.db')).toContain('in the data that an unfinished restore has moved aside');
+  expect(await refused('restore backup.db')).toContain('in the data that an unfinished repair has moved aside');
   await done(`undo ${confirmationIn(await refused('undo'))}`);
   expect(values()).toBe('newer');
 });

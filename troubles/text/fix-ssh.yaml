@@ -58,11 +58,11 @@ lossRemedy:
   corrupt: the data of {member} is corrupt, but "bench fix salvage" may recover them from a copy; to discard them, add --confirm {word}
   repairable: 'to keep them, repair the cluster without a restore, as "bench check {flags}" advises; to discard them and all further writes, add --confirm {word}'
   serving: save a snapshot of {member} first; to discard them and all further writes, add --confirm {word}
-  displaced: to return to that data, run "bench fix undo {flags}"; to discard it, add --confirm {word}
+  displaced: to return to that data, run "bench fix undo {flags}", or after a replacement, salvage the last before-* there; to discard it, add --confirm {word}
   stranded: to keep them, run "bench fix restore --from {directory} {flags}"; to discard them, add --confirm {word}
   unfinished: to keep them, run "bench fix undo {flags}"; to discard them and all further writes, add --confirm {word}
 confirmed: 'Confirmed with --confirm {word}: {reason}.'
-displaced: 'in the data that an unfinished restore has moved aside, {reason}'
+displaced: 'in the data that an unfinished repair has moved aside, {reason}'
 stranded: '{sources}, from an unfinished restore, may have writes that no member has any more'
 keptStaged: The data in restored-{stagedId}, from an unfinished restore, stays on disk as abandoned-{stagedId}.
 changed: the data has changed since the plan was made, and writes on {members} could be lost
@@ -188,7 +188,7 @@ restore:
   allUnlinkedRemedy: stop its clients, and restore the snapshot that has just been saved
   quorumLacks: the running members have a quorum, but lack writes that {member} has
   quorumLacksRemedy: to return to that data, run "bench fix restore --from {member} {flags}"
-  displacedRemedy: an unfinished restore has moved that data aside, so run "bench fix undo {flags}" to return to it
+  displacedRemedy: an unfinished repair has moved that data aside; to return to it, run "bench fix undo {flags}", or after a replacement, salvage the last before-* there
   quorumIsBack: the cluster has regained its quorum since the plan was made
   ahead: the revision of {member} has passed that of the new data
   astray: etcd on {astray} has started, but not as a member of the restored cluster

@@ -1,13 +1,13 @@
-/** The confirmations for writes that are only in data that a restore has moved aside. */
+/** The confirmations for writes that are only in data that a repair has moved aside. */
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { fingerprintOf, isUnwritten, lastWriteOf, lossOf, lossOfFollower } from './copies.ts';
+import { fingerprintOf, lastWriteOf, lossOf, lossOfFollower } from './copies.ts';
 import { quorumFor } from './invariants.ts';
 import { describeLosses, type Losing } from './losses.ts';
 import { type Invocation, lossWord, type Plan, type Risk } from './plan.ts';
 import type { Source } from './sources.ts';
 import type { Copy, HostState, State } from './state.ts';
 
-/** The agreement to the restore that has displaced the data does not carry over to another repair. */
+/** The agreement to the repair that has displaced the data does not carry over to another repair. */
 export function withDisplaced(plan: Plan, state: State): Plan {
   const survivor = plan.kind === 'replace' ? quorumFor(plan, state)!.data : plan.kind === 'restore' && plan.source;
   if (!survivor) return plan;
@@ -26,7 +26,7 @@ export function withDisplaced(plan: Plan, state: State): Plan {
 export function risksOfChoice({ flags }: Invocation, source: Source, old: readonly HostState[]): readonly Risk[] {
   const isAhead = (copy: Copy): boolean => lastWriteOf(copy) > lastWriteOf(source.data);
   const isLost = (copy: Copy | null): boolean => {
-    const loss = copy?.isComplete && !isUnwritten(copy) && lossOf(copy, source.data);
+    const loss = copy?.isComplete && lossOf(copy, source.data);
     return !!loss && (isAhead(copy) || (loss.isCertain && lossOfFollower(copy, source.data) !== null));
   };
   const losing = old.flatMap((host) => {

@@ -42,7 +42,7 @@ export interface HostState extends NamedMember {
   readonly installedId: string | null;
   /** The restore whose data is in place, but has never served. It counts as staged, and `data` is what it has moved aside. */
   readonly unusedId: string | null;
-  /** What an unfinished restore has moved aside, if it has writes that `data` lacks, and `data` is not known to be its successor. */
+  /** What an unfinished repair has moved aside, if it has writes that `data` lacks, and `data` is not known to be its successor. */
   readonly displaced: readonly Copy[];
   /**
    * What unfinished and abandoned restores have copied here from a member, as of the first observation. The copy of a snapshot file

@@ -10,7 +10,7 @@ export interface ObservedHost extends Omit<HostState, 'unusedId' | 'displaced'> 
   readonly stagedIds: readonly string[];
   /** Null unless a restore has put the data there, and that data `isUntouched`. */
   readonly beforeInstall: Pick<HostState, 'data' | 'hasFiles' | 'installedId' | 'stagedId' | 'staged'> | null;
-  /** What the unfinished repairs have moved aside. Without `beforeInstall`, only that of a restore whose data is gone. */
+  /** What the unfinished repairs have moved aside. Not read behind the data of a restore that has served. */
   readonly moved: readonly Copy[];
 }
 

@@ -44,14 +44,13 @@ export class DataDirectory {
     return { stagedIds, stagedId: stagedIds.at(-1) ?? null, staged };
   }
 
-  /** What an unfinished restore has moved aside. `data` is null for a member that serves. */
+  /** What the unfinished repairs have moved aside. `data` is null for a member that serves. */
   async behind(
     data: Copy | null,
     { stagedId, staged }: Staging,
   ): Promise<Pick<ObservedHost, 'beforeInstall' | 'moved'>> {
     const { keptId, installedBefore } = this.#facts;
-    if (this.installed === null)
-      return { beforeInstall: null, moved: this.#movedIds.includes(keptId) ? [await this.#movedAside(keptId)] : [] };
+    if (this.installed === null) return { beforeInstall: null, moved: await this.#orphaned() };
     if (data === null || !isUntouched(data)) return { beforeInstall: null, moved: [] };
     const [{ id, origin }, mark] = [this.installed, parseRestoreMark(installedBefore)];
     const old = keptId === id ? await this.#movedAside(id) : null;
@@ -65,6 +64,16 @@ export class DataDirectory {
       staged: origin === 'member' ? [...staged, { directory: `restored-${id}`, data }] : staged,
     };
     return { beforeInstall, moved };
+  }
+
+  /** A replacement has compared the corrupt data that it was run for. */
+  async #orphaned(): Promise<readonly Copy[]> {
+    const copies: Copy[] = [];
+    for (const id of this.#movedIds.toReversed()) {
+      const copy = await this.#movedAside(id, id === this.#movedIds.at(-1));
+      if (copy.isComplete || id === this.#facts.keptId) copies.push(copy);
+    }
+    return copies;
   }
 
   /** What an unfinished repair has moved aside may have become the last copy. A learner that never caught up must not hide it. */

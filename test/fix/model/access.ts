@@ -164,7 +164,9 @@ export function observe(
       },
       ...{ ...own, data, stagedIds: host.staged.map(({ mark }) => mark!.id) },
       beforeInstall: own.installedId && data && isUntouched(data) ? directoriesOf(uninstalled(host)) : null,
-      moved: moved.flatMap((each) => (each.isLatest && (own.installedId || each === kept) ? copyOf(each.disk) : [])),
+      moved: moved.flatMap((each) =>
+        each.isLatest && (own.installedId || each === kept || !each.disk.isCorrupt) ? copyOf(each.disk) : [],
+      ),
       kept: kept ? { id: kept.id, data: { ...copyOf(kept.disk), directory: null }, isUnfinished: kept.isLatest } : null,
     };
   });
