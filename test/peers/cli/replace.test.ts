@@ -74,7 +74,7 @@ cluster('five members of 3.4', etcd34, 5, (of) => {
       for (const name of ['infra1', 'infra3']) {
         const alone = await bench('fix', 'replace', name, ...endpoints, '--yes');
         expect(alone.code).toBe(2);
-        expect(alone.stderr).toMatch(/ down, and etcd may reject a new member .*: bench fix replace infra/);
+        expect(alone.stderr).toMatch(/ down, and etcd may reject a new member .* add infra.* to this command/);
       }
       let words = ['infra3', 'infra4', 'infra1'];
       for (const until of [/^1\. removed/m, /^\d\. added/m]) {
