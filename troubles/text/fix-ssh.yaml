@@ -89,7 +89,7 @@ step:
   promote: Promote {hosts} to a voting member
   stage: Copy the new data to {hosts}, and verify it
   install: Move the old data to before-{id} in each data directory, and put the new data in its place
-  uninstall: Take the unused data of an unfinished restore out of place on {hosts}, and move any old data back
+  uninstall: Move the unused data of the restore aside on {hosts}, and put any old data back
   start: '{isKubeadm|Start the control plane, restart its kubelets|Start etcd}, and wait for a quorum'
   finish: Remove the journal of the repair from {hosts}
 
@@ -212,7 +212,7 @@ undo:
   abandon: Abandon {commands}.
   abandoned: The repair is abandoned. Run "bench check {flags}" to see the state of the cluster.
   leftStopped: '{left} {left|stays|stay} stopped, because a start with the present data is not known to be safe. Afterwards, run "bench fix {next} {flags}".'
-  remainsOn: The restore stays unfinished on {unseen}. Run this again with all hosts as soon as you can.
+  remainsOn: The restore may still be unfinished on {unseen}. Run this again with all hosts as soon as you can.
   staysRestored: The restored data stays in place. To return to the data from before the restore, run "bench fix undo {flags}" afterwards.
   source: the data in before-{id} on {member}
   note: This undoes the restore of {id}. The data that is in service now stays on disk.
