@@ -9,6 +9,7 @@ import {
   isStartable,
   lists,
   memberIdOn,
+  membersOn,
   type Quorum,
   type State,
 } from './state.ts';
@@ -28,7 +29,9 @@ export function mayRestart(host: HostState, state: State): boolean {
   if (own !== undefined) return mayRejoin(host, data, own, hosts);
   if (quorums.length > 0 || isOutdated(data, hosts)) return false;
   if (isLeftBehind(host, state)) return false;
-  const relevant = hosts.filter((other) => isRestored || !isBystander(other, data, hosts));
+  const relevant = hosts.filter(
+    (other) => isRestored || !(isBystander(other, data, hosts) || wasDown(other, host, hosts)),
+  );
   return relevant.every((other) => !hasOtherLog(host, data, other) && mayStartBeside(host, data, other, hosts));
 }
 
@@ -58,6 +61,25 @@ function isBystander({ data: theirs, journal, service }: HostState, own: Copy, h
   return (
     (isLeftOut || 2 * taken.length > theirs.members.length) && journal?.details?.discards === fingerprintOf(theirs)
   );
+}
+
+/**
+ * It was already down when one repair stopped a majority around `host`, and none of them has changed since. A restart only returns to
+ * that state. A member that was restored by hand is excepted, because the user is about to start it.
+ */
+function wasDown(other: HostState, host: HostState, hosts: readonly HostState[]): boolean {
+  const unchanged = hosts.filter(
+    ({ data, journal }) =>
+      data?.clusterId === host.data!.clusterId &&
+      journal?.details?.id === host.journal?.details?.id &&
+      journal?.details?.discards === fingerprintOf(data),
+  );
+  const stopped = unchanged.filter(({ journal }) => journal!.details!.steps.includes('stop'));
+  const hasServedWithHost = membersOn(other).some(
+    ({ id, clientUrls }) => id === memberIdOn(host) && clientUrls?.length,
+  );
+  const isLeftAlone = other.service === 'stopped' && unchanged.includes(other) && !stopped.includes(other);
+  return isLeftAlone && hasServedWithHost && stopped.includes(host) && 2 * stopped.length > membersOn(host).length;
 }
 
 function mayRejoin(host: HostState, own: Copy, quorum: Quorum, hosts: readonly HostState[]): boolean {
