@@ -44,10 +44,7 @@ export interface HostState extends NamedMember {
   readonly unusedId: string | null;
   /** What an unfinished repair has moved aside, if it has writes that `data` lacks, and `data` is not known to be its successor. */
   readonly displaced: readonly Copy[];
-  /**
-   * What unfinished and abandoned restores have copied here from a member, as of the first observation. The copy of a snapshot file
-   * does not count, because it may be old or from another cluster.
-   */
+  /** What unfinished and abandoned restores have copied here from a host, not from a snapshot file. As of the first observation. */
   readonly staged: readonly { readonly directory: string; readonly data: Copy }[];
   /** The latest that put data here, even if that data has since been replaced or deleted. */
   readonly lastRestore: PastRestore | null;

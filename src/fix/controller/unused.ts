@@ -10,8 +10,8 @@ export interface ObservedHost extends Omit<HostState, 'unusedId' | 'displaced'> 
   readonly stagedIds: readonly string[];
   /** Null unless a restore has put the data there, and that data `isUntouched`. */
   readonly beforeInstall: Pick<HostState, 'data' | 'hasFiles' | 'installedId' | 'stagedId' | 'staged'> | null;
-  /** What the unfinished repairs have moved aside. Not read behind the data of a restore that has served. */
-  readonly moved: readonly Copy[];
+  /** What the unfinished repairs have moved aside, by their IDs. Not read behind the data of a later restore that has served. */
+  readonly moved: readonly { readonly id: string; readonly data: Copy }[];
 }
 
 /** The log of a restore is in term 1, and a leader begins its own term with an entry. The revision rules out etcdutl. */
@@ -37,8 +37,8 @@ export function asBeforeUnusedInstalls(
       : { ...observed, unusedId: null };
     const { data, installedId } = host;
     const isLost = (old: Copy): boolean => data !== null && old.keys !== data.keys && lossOf(old, data) !== null;
-    const displaced = installedId === null || isUnproven(data) ? moved.filter(isLost) : [];
-    return { ...host, displaced };
+    const unsettled = moved.filter(({ id }) => isUnproven(data) || id > (installedId ?? ''));
+    return { ...host, displaced: unsettled.map((each) => each.data).filter(isLost) };
   });
 }
 

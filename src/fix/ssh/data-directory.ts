@@ -5,7 +5,7 @@ import type { Copy, HostState } from '../controller/state.ts';
 import { isUntouched, type ObservedHost } from '../controller/unused.ts';
 import type { Downloads } from './downloads.ts';
 import { readDatabase, readDirectory } from './read-copy.ts';
-import { parseRestoreMark, parseRestoreMarks, type RestoreMark } from './restore-mark.ts';
+import { isFromHosts, parseRestoreMark, parseRestoreMarks, type RestoreMark } from './restore-mark.ts';
 import type { Facts, Installation } from './scripts.ts';
 
 type Staging = Pick<ObservedHost, 'stagedId' | 'stagedIds' | 'staged'>;
@@ -50,28 +50,28 @@ export class DataDirectory {
     { stagedId, staged }: Staging,
   ): Promise<Pick<ObservedHost, 'beforeInstall' | 'moved'>> {
     const { keptId, installedBefore } = this.#facts;
-    if (this.installed === null) return { beforeInstall: null, moved: await this.#orphaned() };
-    if (data === null || !isUntouched(data)) return { beforeInstall: null, moved: [] };
+    if (this.installed === null || data === null || !isUntouched(data))
+      return { beforeInstall: null, moved: await this.#orphaned() };
     const [{ id, origin }, mark] = [this.installed, parseRestoreMark(installedBefore)];
     const old = keptId === id ? await this.#movedAside(id) : null;
     const others = this.#movedIds.filter((each) => each !== id);
-    const moved = old ? [old] : [];
-    for (const each of others.toReversed()) moved.push(await this.#movedAside(each));
+    const moved = old ? [{ id, data: old }] : [];
+    for (const each of others.toReversed()) moved.push({ id: each, data: await this.#movedAside(each) });
     const beforeInstall = {
       data: await this.#withMoved(old, mark, others),
       ...{ hasFiles: old !== null, installedId: mark?.id ?? null },
       stagedId: stagedId !== null && stagedId > id ? stagedId : id,
-      staged: origin === 'member' ? [...staged, { directory: `restored-${id}`, data }] : staged,
+      staged: isFromHosts(origin) ? [...staged, { directory: `restored-${id}`, data }] : staged,
     };
     return { beforeInstall, moved };
   }
 
   /** A replacement has compared the corrupt data that it was run for. */
-  async #orphaned(): Promise<readonly Copy[]> {
-    const copies: Copy[] = [];
-    for (const id of this.#movedIds.toReversed()) {
-      const copy = await this.#movedAside(id, id === this.#movedIds.at(-1));
-      if (copy.isComplete || id === this.#facts.keptId) copies.push(copy);
+  async #orphaned(): Promise<ObservedHost['moved']> {
+    const copies = [];
+    for (const id of movedAfter(this.installed, this.#movedIds).toReversed()) {
+      const data = await this.#movedAside(id, id === this.#movedIds.at(-1));
+      if (data.isComplete || id === this.#facts.keptId) copies.push({ id, data });
     }
     return copies;
   }
@@ -81,7 +81,7 @@ export class DataDirectory {
     const { revision = 0, sourceRevision = 0 } = mark ?? {};
     // A corrupt database hides its revision, but clients have seen at least that of the last restore.
     let best: Copy | null = inPlace && { ...inPlace, revision: Math.max(inPlace.revision, revision), sourceRevision };
-    for (const id of mark ? [] : ids.toReversed()) {
+    for (const id of movedAfter(mark, ids).toReversed()) {
       const moved: Copy = { ...(await this.#movedAside(id, best === null)), directory: null };
       if (best === null || (lossOf(moved, best) !== null && (best.keys.size === 0 || lossOf(best, moved) === null)))
         best = moved;
@@ -95,7 +95,7 @@ export class DataDirectory {
     const copies = [];
     for (const { id, origin, sourceRevision } of parseRestoreMarks(marks)) {
       const [key, directory] = [`staged ${id}`, `${prefix}-${id}`];
-      if (origin !== 'member' || !(downloads.isFirstObservation || downloads.known(key))) continue;
+      if (!isFromHosts(origin) || !(downloads.isFirstObservation || downloads.known(key))) continue;
       const read = (file: string): Promise<Copy> => readDatabase(host, `${dataDirectory}/${directory}/snap/db`, file);
       const copy = await downloads.copy(key, host, id, read).catch((thrown: unknown) => {
         if (thrown instanceof Failure) throw thrown;
@@ -114,4 +114,9 @@ export class DataDirectory {
     const known = isLatest && !this.#facts.created && !downloads.known(key) ? downloads.known(host) : undefined;
     return known ?? downloads.copy(key, host, id, (file) => readDirectory(moved, file));
   }
+}
+
+/** A restore supersedes what it and earlier repairs have moved aside. Its data may return from a file backup after a later repair. */
+function movedAfter(mark: RestoreMark | null, ids: readonly string[]): readonly string[] {
+  return ids.filter((id) => id > (mark?.id ?? ''));
 }

@@ -5,6 +5,7 @@ import { lastWriteOf, putOf } from '../../../src/fix/controller/copies.ts';
 import type { Plan, Refusal, Step } from '../../../src/fix/controller/plan.ts';
 import type { Copy, Member, State } from '../../../src/fix/controller/state.ts';
 import { asBeforeUnusedInstalls, isUntouched, type ObservedHost } from '../../../src/fix/controller/unused.ts';
+import { isFromHosts } from '../../../src/fix/ssh/restore-mark.ts';
 import { type Disk, type Host, type Hosts, named } from './hosts.ts';
 
 /** In the place of Copy.file. */
@@ -105,7 +106,7 @@ function directoriesOf({
     installedId: (!isUnlinked && disk?.mark?.id) || null,
     stagedId: next?.mark!.id ?? null,
     staged: [...staged, ...abandoned].flatMap((each) =>
-      each.mark!.origin.startsWith('member') ? { directory: each.mark!.id, data: fileOf(each) } : [],
+      isFromHosts(each.mark!.origin) ? { directory: each.mark!.id, data: fileOf(each) } : [],
     ),
   };
 }
@@ -165,7 +166,9 @@ export function observe(
       ...{ ...own, data, stagedIds: host.staged.map(({ mark }) => mark!.id) },
       beforeInstall: own.installedId && data && isUntouched(data) ? directoriesOf(uninstalled(host)) : null,
       moved: moved.flatMap((each) =>
-        each.isLatest && (own.installedId || each === kept || !each.disk.isCorrupt) ? copyOf(each.disk) : [],
+        each.isLatest && (own.installedId || each === kept || !each.disk.isCorrupt)
+          ? { id: each.id, data: copyOf(each.disk) }
+          : [],
       ),
       kept: kept ? { id: kept.id, data: { ...copyOf(kept.disk), directory: null }, isUnfinished: kept.isLatest } : null,
     };
