@@ -156,6 +156,10 @@ areas:
     etcd: [3.7.4]
     tests:
       - hosts/undo
+  ssh-diverged:
+    etcd: [3.7.4]
+    tests:
+      - hosts/diverged
   ssh-unused:
     etcd: [3.7.4]
     tests:

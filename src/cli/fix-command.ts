@@ -81,7 +81,7 @@ export async function fixCommand(typed: Typed, interrupts: Interrupts): Promise<
   if (procedure === 'bring-back')
     return bringBackCommand({ given, subject: subjects[0]!, waitMsMax: awayMsMax }, interrupts);
   const cluster = await clusterFrom(given);
-  const evidence = await cluster.look();
+  const evidence = await (procedure === 'replace' ? cluster.hashingAll() : cluster).look();
   demandKnownVersions(memberVersions(evidence));
   demandAccess(evidence);
   const plan =

@@ -14,7 +14,7 @@ import { afterChange, refused, stuck } from '../fix/procedure.ts';
 import { demandSupported, type Installations, observableAmong, supportedAmong } from '../fix/ssh/installations.ts';
 import { Observer } from '../fix/ssh/observer.ts';
 import { perform, scriptsOf, type Session } from '../fix/ssh/perform.ts';
-import { checkPeerUrls, checkRestore, checkUnits, differingMembers } from '../fix/ssh/prepare.ts';
+import { checkPeerUrls, checkRestore, checkUnits, compareHashes } from '../fix/ssh/prepare.ts';
 import type { Replacement } from '../fix/ssh/replacement.ts';
 import { rescuer } from '../fix/ssh/rescue.ts';
 import { withData, writeJournal } from '../fix/ssh/scripts.ts';
@@ -39,9 +39,9 @@ const pauseMs = 500;
 function sessionOf({ kind, id }: Request, context: Context, progress: Progress): Session {
   const onProgress = (message: string): void => progress.status(message);
   const installations = observableAmong(context.found, kind);
-  const inconsistent = async () => context.replacement?.inconsistent ?? differingMembers(context.cluster);
+  const hashes = async () => context.replacement?.hashes ?? compareHashes(context.cluster);
   const onFirst = rescuer(dirname(context.directory), id, (line) => progress.line(line));
-  const options = { ...context, kind, installations, inconsistent, onProgress, onFirst };
+  const options = { ...context, kind, installations, compareHashes: hashes, onProgress, onFirst };
   return { ...options, observer: new Observer(options) };
 }
 

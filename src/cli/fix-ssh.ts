@@ -89,7 +89,7 @@ async function fixOnHosts(
   const [{ flags }, [kind, ...subjects]] = [typed, typed.positional];
   const [{ hosts }, { gaps, route }] = [settings, connection];
   demandOneEtcd(hosts.sites, kind === 'replace');
-  const evidence = kind === 'replace' ? await settings.cluster.lookIfReachable() : null;
+  const evidence = kind === 'replace' ? await settings.cluster.hashingAll().lookIfReachable() : null;
   if (evidence !== null) demandKnownVersions(memberVersions(evidence));
   const found = await findInstallations(hosts);
   const replacement =

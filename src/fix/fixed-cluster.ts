@@ -47,6 +47,11 @@ export class FixedCluster {
     return endpoints.length === 0 ? this : new FixedCluster({ ...this.#options, endpoints });
   }
 
+  /** Also compares the hashes of large databases, which a check skips to spare the members. */
+  hashingAll(): FixedCluster {
+    return new FixedCluster({ ...this.#options, hashAll: true });
+  }
+
   /** Takes two or three seconds. */
   async look(): Promise<ClusterEvidence> {
     return withUniqueNames(await withLocalLimits(await gatherCluster(this.#options), this.#options.host ?? localHost));

@@ -124,6 +124,9 @@ replace:
   reverted: the cluster had a higher revision when {unseen} {unseen|was a member|were members}, so {unseen|that host|those hosts} may have newer data
   stranger: '{sole} is a cluster of its own, and may have been reinstalled since {member} was its peer'
   suspicionRemedy: check that the cluster has your latest writes; if it does, add --confirm no-newer-data
+  undecided: the members serve different data, and it is not known whose is correct
+  undecidedRemedy: do not remove any member yet; stop the clients, and run "bench check --hash {flags}"
+  oddRemedy: run "bench fix replace {names} {flags}" first, which asks before it discards a write
   oldData: The old data of {members} stays on disk.
   survivor: the running cluster
   foreignRemedy: check the name of the host; to move it to this cluster, first remove it from the other one, empty its data directory, and correct its --initial-cluster

@@ -1,4 +1,5 @@
 /** A replacement: stop, remove, move the data aside, add as a learner, start, promote. */
+import { text as replaceText } from '../../troubles/text/fix-replace.gen.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { lossOfFollower } from './copies.ts';
 import { mixedClusters, quorumFor } from './invariants.ts';
@@ -56,6 +57,9 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
   if (second !== undefined || quorumFor(quorum, state) !== quorum)
     return { reason: text.replace.split, remedy: text.replace.rivalRemedy(request) };
 
+  const unsettled = unsettledData(request, named, quorum, state);
+  if (unsettled !== null) return unsettled;
+
   const isInconsistent = (host: HostState): boolean => host.quorum === quorum && host.mayDiffer;
   const hasJoined = (host: HostState): boolean =>
     host.quorum === quorum && !isInconsistent(host) && !!host.journal?.details?.steps.includes('join');
@@ -89,6 +93,23 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
     summary: text.replace[named.every(hasJoined) ? 'resuming' : 'plan']({ members: named }),
     notes,
   };
+}
+
+/** A new member gets its database from the leader, which may be any voter that stays. */
+function unsettledData(
+  { flags }: Invocation,
+  named: readonly HostState[],
+  quorum: Quorum,
+  { hosts }: State,
+): Refusal | null {
+  const voters = hosts.filter((host) => isVoting(host, quorum));
+  const odd = voters.filter((host) => host.mayDiffer && !named.includes(host));
+  if (voters.length > 1 && voters.every(({ mayDiffer }) => mayDiffer))
+    return { reason: text.replace.undecided, remedy: text.replace.undecidedRemedy({ flags }) };
+  const names = odd.map(({ name }) => name).join(' ');
+  return odd.length > 0
+    ? { reason: replaceText.diverged({ members: odd }), remedy: text.replace.oddRemedy({ names, flags }) }
+    : null;
 }
 
 /** The replacement would overwrite the last record of the members that may have the newer data. */

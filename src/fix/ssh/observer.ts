@@ -1,10 +1,12 @@
 /** Builds the State of the controller from real hosts. It only reads. */
+import { rm } from 'node:fs/promises';
 import { parseJournal } from '../../collect/repair-journal.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import type { Copy, HostState, Member, Quorum, State } from '../controller/state.ts';
 import { asBeforeUnusedInstalls, type ObservedHost } from '../controller/unused.ts';
 import { refused } from '../procedure.ts';
 import { writeAtomically } from '../saved-copy.ts';
+import { type HashVerdict, inconsistentMembers } from './consistency.ts';
 import { DataDirectory } from './data-directory.ts';
 import { Downloads } from './downloads.ts';
 import type { RepairHosts } from './hosts.ts';
@@ -24,8 +26,8 @@ export interface ObserverOptions {
   readonly kind: 'replace' | 'restore' | 'undo';
   /** Members that the hosts may not list, such as those of a snapshot. */
   readonly members: readonly Member[];
-  /** The IDs of the members whose data must be read from themselves, because their hashes differ. It is called at most once. */
-  readonly inconsistent: () => Promise<readonly string[]>;
+  /** It is called at most once. */
+  readonly compareHashes: () => Promise<HashVerdict>;
   readonly onProgress: (message: string) => void;
   /** Called with the hosts in each pass of the first observation, whose downloads are still on disk. */
   readonly onFirst: (hosts: readonly HostState[]) => Promise<void>;
@@ -37,7 +39,9 @@ export class Observer {
   readonly #wals = new Map<string, Wal | null>();
   #facts = new Map<string, Facts>();
   #clusters: readonly ServingCluster[] = [];
-  #inconsistent: readonly string[] = [];
+  /** The IDs of the members whose data must be read from themselves. */
+  readonly #inconsistent: string[] = [];
+  #hasCompared = false;
 
   constructor(options: ObserverOptions) {
     this.#options = options;
@@ -69,7 +73,7 @@ export class Observer {
     const { hosts, installations, survey, kind } = this.#options;
     const stored = (): readonly Member[] => this.#downloads.all.flatMap(({ members }) => members);
     this.#clusters = await survey.clusters(kind === 'replace' ? [...this.#options.members, ...stored()] : stored());
-    if (this.#facts.size === 0 && this.#clusters.length > 0) this.#inconsistent = await this.#options.inconsistent();
+    if (this.#downloads.isFirstObservation && !this.#hasCompared && this.#clusters.length > 0) await this.#compare();
     const reads = installations.map(async (each) => [each.host, await hosts.read(each, factsOf(each))] as const);
     this.#facts = new Map(await Promise.all(reads));
     const idle: ObservedHost[] = [];
@@ -108,6 +112,19 @@ export class Observer {
     ]);
     const known = [...stored(), ...this.#options.members, ...named];
     return { hosts: states, quorums, outsiders: kind === 'replace' ? [] : await survey.outsiders(known) };
+  }
+
+  async #compare(): Promise<void> {
+    this.#hasCompared = true;
+    const verdict = await this.#options.compareHashes();
+    for (const cluster of this.#clusters) {
+      const read = async (member: Serving): Promise<Copy> => {
+        const copy = await this.#servedBy(member, cluster, `compared ${this.#downloads.count}`);
+        await rm(copy.file);
+        return copy;
+      };
+      this.#inconsistent.push(...(await inconsistentMembers(cluster, verdict, read)));
+    }
   }
 
   /** Without what its quorum adds. */

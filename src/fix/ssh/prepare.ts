@@ -6,7 +6,6 @@ import { Failure } from '../../base/failure.ts';
 import { isVendor } from '../../checks/repairs/distribution.ts';
 import { isDisabled } from '../../checks/repairs/distributions/systemd.ts';
 import { whoHas } from '../../checks/repairs/who-runs-it.ts';
-import { compareData } from '../../checks/view/data-comparison.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { movedMembers, urlsOf } from '../controller/membership.ts';
 import type { Plan, RestorePlan } from '../controller/plan.ts';
@@ -16,6 +15,7 @@ import type { FixedCluster } from '../fixed-cluster.ts';
 import { refused } from '../procedure.ts';
 import { restorableBackup, timeOf } from '../restore.ts';
 import { savedCluster } from '../saved-cluster.ts';
+import { type HashVerdict, hashVerdictOf } from './consistency.ts';
 import type { RepairHosts } from './hosts.ts';
 import { type Installations, supportedAmong } from './installations.ts';
 import { readSnapshotFile } from './read-copy.ts';
@@ -85,12 +85,12 @@ export async function checkUnits(
   return disabled.length > 0 ? [text.disabled({ disabled, unit: disabled[0]!.service!.unit })] : [];
 }
 
-/** The IDs of the members whose hashes differ. A list of hosts that a check rejects is left to the controller. */
-export async function differingMembers(cluster: FixedCluster): Promise<readonly string[]> {
+/** A list of hosts that a check rejects is left to the controller. */
+export async function compareHashes(cluster: FixedCluster): Promise<HashVerdict> {
   try {
-    return compareData(await cluster.look()).differing.map(({ id }) => id);
+    return hashVerdictOf(await cluster.hashingAll().look());
   } catch (thrown) {
-    if (thrown instanceof Failure) return [];
+    if (thrown instanceof Failure) return hashVerdictOf(null);
     throw thrown;
   }
 }

@@ -17,6 +17,7 @@ import type { ReplaceRequest } from '../controller/replace.ts';
 import { lists, sharesUrl } from '../controller/state.ts';
 import { blocked, demandAccess, type Procedure, refused } from '../procedure.ts';
 import { demandStoppedMovers, findTargets, replaceProcedure, runningMovers } from '../replace.ts';
+import { type HashVerdict, hashVerdictOf } from './consistency.ts';
 import type { RepairHosts } from './hosts.ts';
 import { type Installations, type Obstacle, observableAmong, plainWord } from './installations.ts';
 import { demandSpace } from './prepare.ts';
@@ -24,8 +25,7 @@ import { hasFragileFiles, type Installation, walSegmentBytes } from './scripts.t
 import { peerUrlsOn } from './survey.ts';
 
 export interface Replacement extends Pick<ReplaceRequest, 'targets' | 'risks' | 'disarms'> {
-  /** The IDs of the members whose hash differs from that of a majority that has all their keys. */
-  readonly inconsistent: readonly string[];
+  readonly hashes: HashVerdict;
   /** Set if the user has to run the steps. `targets` then has only the members whose data can be read. */
   readonly manual: (() => Promise<Procedure>) | null;
   /** Applies the rules of a replacement without ssh, which compare the hashes of running members. Returns notes for the plan. */
@@ -43,7 +43,7 @@ export async function replacementOf(
     const check = (): never => {
       throw refused(text.replace.noQuorum, text.planAgain);
     };
-    return { targets: [], risks: [], inconsistent: [], manual: null, disarms: false, check };
+    return { targets: [], risks: [], hashes: hashVerdictOf(null), manual: null, disarms: false, check };
   }
   demandAccess(evidence);
   for (const each of found.values()) if ('isForced' in each) throw refused(each.reason, each.remedy!);
@@ -82,7 +82,7 @@ export async function replacementOf(
     targets,
     risks,
     manual: reason ? manual : null,
-    inconsistent: odd.map(({ id }) => id),
+    hashes: hashVerdictOf(evidence),
     disarms: isCorrupt(evidence) && agreeing.length > 0 && odd.every((member) => lists(targets, member)),
     check: async () => {
       const { steps } = replaceProcedure(evidence, words, peerUrls);

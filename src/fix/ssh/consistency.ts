@@ -1,0 +1,51 @@
+/** Which serving members may have other data than their cluster. Members count as equal only with proof. */
+import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
+import { compareData } from '../../checks/view/data-comparison.ts';
+import { lossOf } from '../controller/copies.ts';
+import type { Copy } from '../controller/state.ts';
+import type { Serving, ServingCluster } from './survey.ts';
+
+/** The IDs of a DataComparison. Both lists are empty if the hashes decide nothing. */
+export interface HashVerdict {
+  readonly agreeing: readonly string[];
+  readonly odd: readonly string[];
+}
+
+export function hashVerdictOf(evidence: ClusterEvidence | null): HashVerdict {
+  const { agreeing = [], odd = [] } = evidence ? compareData(evidence) : {};
+  return { agreeing: agreeing.map(({ id }) => id), odd: odd.map(({ id }) => id) };
+}
+
+/**
+ * Hashes cannot be compared across compaction revisions, and while clients write, nor can revisions. The keys then decide.
+ * `read` takes a new snapshot. Returns member IDs.
+ */
+export async function inconsistentMembers(
+  { servers, members }: ServingCluster,
+  { agreeing, odd }: HashVerdict,
+  read: (member: Serving) => Promise<Copy>,
+): Promise<readonly string[]> {
+  const voters = servers.filter(({ id }) => members.some((member) => member.id === id && !member.isLearner));
+  const reference = voters.find(({ id }) => agreeing.includes(id));
+  if (reference === undefined) return (await continueEachOther(voters, read)) ? [] : voters.map(({ id }) => id);
+  const found = [...odd];
+  for (const voter of voters.filter(({ id }) => !agreeing.includes(id) && !odd.includes(id)))
+    if (!(await continueEachOther([voter, reference], read))) found.push(voter.id);
+  return found;
+}
+
+/** The first member is read again at the end, so that each is both the earlier and the later side of a comparison. */
+async function continueEachOther(
+  voters: readonly Serving[],
+  read: (member: Serving) => Promise<Copy>,
+): Promise<boolean> {
+  if (voters.length < 2) return true;
+  let earlier: Copy | null = null;
+  for (const voter of [...voters, voters[0]!]) {
+    await voter.server.ifServing(); // it has then applied all that the previous one had
+    const later = await read(voter);
+    if (earlier !== null && lossOf(earlier, later)?.isCertain) return false;
+    earlier = later;
+  }
+  return true;
+}
