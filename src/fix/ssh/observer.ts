@@ -26,7 +26,6 @@ export interface ObserverOptions {
   readonly kind: 'replace' | 'restore' | 'undo';
   /** Members that the hosts may not list, such as those of a snapshot. */
   readonly members: readonly Member[];
-  /** It is called at most once. */
   readonly compareHashes: () => Promise<HashVerdict>;
   readonly onProgress: (message: string) => void;
   /** Called with the hosts in each pass of the first observation, whose downloads are still on disk. */
@@ -40,8 +39,9 @@ export class Observer {
   #facts = new Map<string, Facts>();
   #clusters: readonly ServingCluster[] = [];
   /** The IDs of the members whose data must be read from themselves. */
-  readonly #inconsistent: string[] = [];
-  #hasCompared = false;
+  #inconsistent: readonly string[] = [];
+  /** The IDs of the members that were serving at the last comparison. */
+  #compared: readonly string[] = [];
 
   constructor(options: ObserverOptions) {
     this.#options = options;
@@ -73,7 +73,7 @@ export class Observer {
     const { hosts, installations, survey, kind } = this.#options;
     const stored = (): readonly Member[] => this.#downloads.all.flatMap(({ members }) => members);
     this.#clusters = await survey.clusters(kind === 'replace' ? [...this.#options.members, ...stored()] : stored());
-    if (this.#downloads.isFirstObservation && !this.#hasCompared && this.#clusters.length > 0) await this.#compare();
+    if (this.#downloads.isFirstObservation) await this.#compare();
     const reads = installations.map(async (each) => [each.host, await hosts.read(each, factsOf(each))] as const);
     this.#facts = new Map(await Promise.all(reads));
     const idle: ObservedHost[] = [];
@@ -115,16 +115,18 @@ export class Observer {
   }
 
   async #compare(): Promise<void> {
-    this.#hasCompared = true;
-    const verdict = await this.#options.compareHashes();
+    const serving = this.#clusters.flatMap(({ servers }) => servers.map(({ id }) => id));
+    if (serving.every((id) => this.#compared.includes(id))) return;
+    const [verdict, inconsistent] = [await this.#options.compareHashes(), [] as string[]];
     for (const cluster of this.#clusters) {
       const read = async (member: Serving): Promise<Copy> => {
         const copy = await this.#servedBy(member, cluster, `compared ${this.#downloads.count}`);
         await rm(copy.file);
         return copy;
       };
-      this.#inconsistent.push(...(await inconsistentMembers(cluster, verdict, read)));
+      inconsistent.push(...(await inconsistentMembers(cluster, verdict, read)));
     }
+    [this.#compared, this.#inconsistent] = [serving, inconsistent];
   }
 
   /** Without what its quorum adds. */
