@@ -61,6 +61,7 @@ lossRemedy:
   displaced: to return to that data, run "bench fix undo {flags}", or after a replacement, salvage the last before-* there; to discard it, add --confirm {word}
   stranded: to keep them, run "bench fix restore --from {directory} {flags}"; to discard them, add --confirm {word}
   unfinished: to keep them, run "bench fix undo {flags}"; to discard them and all further writes, add --confirm {word}
+furtherRemedy: '{remedy}; if you confirm this, keep --confirm {word} too'
 confirmed: 'Confirmed with --confirm {word}: {reason}.'
 displaced: 'in the data that an unfinished repair has moved aside, {reason}'
 stranded: '{sources}, from an unfinished restore, may have writes that no member has any more'

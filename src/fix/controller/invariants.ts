@@ -177,7 +177,10 @@ export function quorumFor({ clusterId }: Pick<ReplacePlan, 'clusterId'>, { quoru
 function hasConfirmations({ plan }: Subject): Refusal | null {
   const open = plan.risks.find(({ word }) => !plan.confirmed.includes(word));
   const reasons = new Set(plan.risks.flatMap(({ word, reason }) => (word === open?.word ? reason : [])));
-  return open ? { ...open, reason: [...reasons].join('; ') } : null;
+  if (open === undefined) return null;
+  const [given] = plan.risks.filter(({ word }) => plan.confirmed.includes(word));
+  const remedy = given ? text.furtherRemedy({ remedy: open.remedy, word: given.word }) : open.remedy;
+  return { ...open, reason: [...reasons].join('; '), remedy };
 }
 
 function losesOnlyAgreedData({ plan, state, pending }: Subject): Refusal | null {
