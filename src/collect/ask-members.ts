@@ -238,6 +238,9 @@ async function hashOf(member: Known, revision: number, around: Around): Promise<
   try {
     const response = await around.calls.onMember(member.ids, member.places, async (caller, status) => {
       if ((status?.revision ?? 0) < revision) await untilRevision(caller, revision);
+      // For the revision of a compaction, etcd returns a cached hash or an error. On an idle cluster, that is the current one.
+      const current = status?.revision === revision && (await caller.unary(Maintenance.HashKV, {}, hashTimeoutMs));
+      if (current && current.header?.revision === revision) return current;
       return caller.unary(Maintenance.HashKV, { revision }, hashTimeoutMs);
     });
     return found({ revision, compactRevision: response.compact_revision, hash: response.hash });
