@@ -1,7 +1,8 @@
 /** `bench fix --ssh` where the hosts have different data that hashes and revisions do not show. */
 import { beforeEach, expect, it, vi } from 'vitest';
+import { etcd37 } from '../tools/releases.ts';
 import { corrupt, installWithBackup } from './by-hand.ts';
-import { members, on, useLab } from './lab.ts';
+import { change, members, on, useLab } from './lab.ts';
 import {
   confirmationIn,
   data,
@@ -13,32 +14,53 @@ import {
   revision,
   run,
   untilServing,
+  url,
   values,
 } from './systemd-cluster.ts';
 
 useLab({ systemd: true });
 beforeEach(installWithBackup);
 
-/** Until the next write, a member that restarts reports another compaction revision than the others. */
 const compactAll = () => etcdctl('h1', `compact ${revision()} --physical`);
 
-it('compares the keys of serving members whose hashes cannot be compared', async () => {
-  for (const key of 'cdefg') etcdctl('h1', `put ${key} original`);
+/** Repeats a script with etcdctl as `ctl` until the test ends. */
+function keepWriting(host: string, script: string) {
+  const ctl = `ctl() { ${etcd37.etcdctl} --endpoints ${url(host, 2379)} "$@"; }`;
+  const loop = `${ctl}; for i in $(seq 5000); do test -e writing || break; ${script}; done`;
+  change('laptop', `touch writing; (set +e; ${loop}) >/dev/null 2>&1 &`, 'rm -f writing');
+}
+
+it('does not trust the hash that etcd has cached at a compaction', async () => {
   compactAll();
-  await corrupt('h1', 's/original/ORIGINAL/g');
-  expect(await refused('restore backup.db')).toContain('--confirm loss-');
-  expect(await refused('replace h2')).toContain('the data of h1 differs from that of the majority');
-  await done(`replace h1 ${confirmationIn(await refused('replace h1'))}`);
-  expect(etcdctl('h1', 'get c --print-value-only')).toBe('original');
+  const database = `${data}/member/snap/db`;
+  const overwrite = `printf SAVED | dd of=${database} bs=1 seek=$at conv=notrunc status=none`;
+  on('h1', `for at in $(grep -abo saved ${database} | cut -d: -f1); do ${overwrite}; done`);
+  expect(values()).toBe('SAVED,saved');
+  for (const hosts of [members, ['h2', 'h3']])
+    expect(await refused('replace h2', hosts)).toContain('the data of h1 differs from that of the majority');
+  await done('replace h1');
+  expect(values()).toBe('saved');
 });
 
-it('rolls back members with the same keys, although their hashes cannot be compared', async () => {
-  etcdctl('h1', 'put key newer');
+it('compares the keys of busy members whose hashes cannot be compared', async () => {
   compactAll();
-  run(['h1'], 'kill', 'start');
+  run(members, 'kill');
+  run(['h2', 'h3'], 'wipe', 'start');
+  await untilServing(['h2', 'h3']);
+  for (const client of 'abc') keepWriting('h2', `ctl put ${client}$i x`);
+  await vi.waitFor(() => expect(etcdctl('h2', 'get a30')).not.toBe(''), 30_000);
+  run(['h1'], 'start');
   await untilServing();
-  await done('restore backup.db');
-  expect(values()).toBe('saved');
+  expect(await refused('restore backup.db')).toContain('--confirm loss-');
+  await refused('replace h1');
+  await refused('replace h2');
+  expect(values()).toBe('saved,');
+});
+
+it('replaces a healthy member while clients delete and compact its last keys', async () => {
+  const head = `$(ctl del churn$((i - 1)) -w fields | sed -n 's/"Revision" : //p')`;
+  keepWriting('h1', `ctl put churn$i x; ctl compact ${head}`);
+  await done('replace h2');
 });
 
 it('compares the members of a database that is too large for a check to hash', async () => {

@@ -51,7 +51,7 @@ pending:
 loss: '{members} {members|has|have} writes that {survivor} lacks[ ({keys} {keys|key|keys})][, as {others|does|do} {others}][, and no history in common with it, so {unrelated} may be from another cluster]'
 possibleLoss: '{members} may have writes that {survivor} lacks[ ({keys} {keys|key|keys} that clients may also have changed or deleted since)]'
 lossRemedy:
-  intact: to keep them, start etcd instead, because enough data for a quorum is intact; to discard them, add --confirm {word}
+  intact: to keep them, start or reconnect the members instead, because enough data for a quorum is intact; to discard them, add --confirm {word}
   outage: to keep them, run "bench fix restore {flags}" without a snapshot; to discard them, add --confirm {word}
   diverged: to keep the writes of {member}, run "bench fix restore --from {member} {flags}"; to discard them, add --confirm {word}
   doubtful: unless the other members have lost or rolled back their data, add --confirm {word}; if they have, run "bench fix restore --from {member} {flags}"
@@ -126,12 +126,13 @@ replace:
   stranger: '{sole} is a cluster of its own, and may have been reinstalled since {member} was its peer'
   suspicionRemedy: check that the cluster has your latest writes; if it does, add --confirm no-newer-data
   undecided: the members serve different data, and it is not known whose is correct
-  undecidedRemedy: do not remove any member yet; stop the clients, and run "bench check --hash {flags}"
+  undecidedRemedy: do not remove any member yet; compare the members with "bench check --hash {flags}" while no client writes
   oddRemedy: run "bench fix replace {names} {flags}" first, which asks before it discards a write
   oldData: The old data of {members} stays on disk.
   survivor: the running cluster
   foreignRemedy: check the name of the host; to move it to this cluster, first remove it from the other one, empty its data directory, and correct its --initial-cluster
   noQuorum: the cluster has no quorum, so no member can be replaced
+  unseenQuorum: the hosts of --ssh did not report a quorum
   noQuorumRemedy: start or reconnect the members that are down; if their data is lost, run "bench fix restore {flags}"
   unusedRemedy: a start would complete the unfinished restore, so resume it, or run "bench fix undo {flags}"
   restartRemedy: restart {stopped} with "bench fix undo {flags}"
@@ -199,7 +200,7 @@ restore:
   astrayRemedy: stop it, check its --data-dir and remove any --force-new-cluster, and run the same command again
   gone: the new data has disappeared from {members}
   intact: the data of {intact} is intact, which is enough for a quorum
-  intactRemedy: start etcd there instead; "bench check {flags}" shows what prevents that
+  intactRemedy: start or reconnect etcd there instead; "bench check {flags}" shows what prevents that
   copy: '{name} ({keys} {keys|key|keys} at revision {revision})'
   diverged: none of {copies} has all writes of the others
   divergedRemedy: choose the data to keep with --from MEMBER

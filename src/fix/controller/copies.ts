@@ -38,6 +38,11 @@ export function lossOfFollower(copy: Copy, quorum: Copy): Loss | null {
   };
 }
 
+/** Only the WAL of a serving cluster shows that it has the writes in the WAL of a corrupt copy, or those that it has compacted. */
+export function needsWal(copy: Copy, serving: Copy): boolean {
+  return copy.log !== null && (!copy.isComplete || lossOf(copy, serving)?.isCertain === false);
+}
+
 function lossOfKeys(copy: Copy, survivor: Copy): Loss | null {
   if (isContinuedBy(copy, survivor)) return unprovenKeys(copy, survivor);
   const keys = [...copy.keys].filter(

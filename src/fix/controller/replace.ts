@@ -23,6 +23,7 @@ import {
   hasDoubtfulRestore,
   type HostState,
   isVoting,
+  labelOf,
   lists,
   type Quorum,
   sharesUrl,
@@ -57,7 +58,7 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
   if (second !== undefined || quorumFor(quorum, state) !== quorum)
     return { reason: text.replace.split, remedy: text.replace.rivalRemedy(request) };
 
-  const unsettled = unsettledData(request, named, quorum, state);
+  const unsettled = unsettledData(request, named, quorum);
   if (unsettled !== null) return unsettled;
 
   const isInconsistent = (host: HostState): boolean => host.quorum === quorum && host.mayDiffer;
@@ -96,20 +97,14 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
 }
 
 /** A new member gets its database from the leader, which may be any voter that stays. */
-function unsettledData(
-  { flags }: Invocation,
-  named: readonly HostState[],
-  quorum: Quorum,
-  { hosts }: State,
-): Refusal | null {
-  const voters = hosts.filter((host) => isVoting(host, quorum));
-  const odd = voters.filter((host) => host.mayDiffer && !named.includes(host));
-  if (voters.length > 1 && voters.every(({ mayDiffer }) => mayDiffer))
+function unsettledData({ flags }: Invocation, named: readonly HostState[], quorum: Quorum): Refusal | null {
+  const voters = quorum.members.filter(({ id, isLearner }) => !isLearner && quorum.serving.includes(id));
+  const differing = voters.filter(({ id }) => quorum.inconsistent.includes(id));
+  if (differing.length === voters.length)
     return { reason: text.replace.undecided, remedy: text.replace.undecidedRemedy({ flags }) };
-  const names = odd.map(({ name }) => name).join(' ');
-  return odd.length > 0
-    ? { reason: replaceText.diverged({ members: odd }), remedy: text.replace.oddRemedy({ names, flags }) }
-    : null;
+  const members = differing.filter(({ id }) => named.every(({ memberId }) => memberId !== id));
+  const names = members.map(labelOf).join(' ');
+  return names ? { reason: replaceText.diverged({ members }), remedy: text.replace.oddRemedy({ names, flags }) } : null;
 }
 
 /** The replacement would overwrite the last record of the members that may have the newer data. */

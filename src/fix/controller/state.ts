@@ -87,6 +87,8 @@ export interface Quorum {
   readonly alarm: 'CORRUPT' | 'NOSPACE' | null;
   /** The IDs of the members, learners included, that have just proven to be connected and caught up. */
   readonly serving: readonly string[];
+  /** Those of them that may have other data than the rest, whether or not they are on the hosts. */
+  readonly inconsistent: readonly string[];
   /** Taken after the data of the hosts was read. Null if there is nothing to compare it with. */
   readonly data: Copy | null;
 }

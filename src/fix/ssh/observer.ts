@@ -2,6 +2,7 @@
 import { rm } from 'node:fs/promises';
 import { parseJournal } from '../../collect/repair-journal.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { needsWal } from '../controller/copies.ts';
 import type { Copy, HostState, Member, Quorum, State } from '../controller/state.ts';
 import { asBeforeUnusedInstalls, type ObservedHost } from '../controller/unused.ts';
 import { refused } from '../procedure.ts';
@@ -82,7 +83,8 @@ export class Observer {
     const needsData = renewed.length === 0 || idle.some(({ data }) => data !== null) || this.#clusters.length > 1;
     const quorums: Quorum[] = [];
     for (const cluster of this.#clusters) {
-      const data = needsData ? { ...(await this.#dataOf(cluster, idle)), ...(await this.#walOf(cluster, idle)) } : null;
+      const snapshot = needsData ? await this.#dataOf(cluster, idle) : null;
+      const data = snapshot && { ...snapshot, ...(await this.#walOf(cluster, snapshot, idle)) };
       const marks = cluster.servers.flatMap(
         ({ host }) => parseRestoreMark(this.#facts.get(host!)?.installed ?? '') ?? [],
       );
@@ -90,6 +92,7 @@ export class Observer {
       quorums.push({
         ...cluster,
         serving: cluster.servers.map(({ id }) => id),
+        inconsistent: this.#inconsistent,
         data: data && { ...data, sourceRevision },
       });
     }
@@ -177,16 +180,15 @@ export class Observer {
     return this.#servedBy(source, cluster, version);
   }
 
-  /** Only the WAL of a serving member shows whether its cluster has the writes in the WAL of a corrupt one. */
-  async #walOf({ servers }: ServingCluster, hosts: readonly ObservedHost[]): Promise<Wal | null> {
+  async #walOf({ servers }: ServingCluster, snapshot: Copy, hosts: readonly ObservedHost[]): Promise<Wal | null> {
     const { installations } = this.#options;
-    const corrupt = hosts.flatMap((host) => {
+    const doubtful = hosts.flatMap((host) => {
       const { data } = host.beforeInstall ?? host;
-      return data?.log && !data.isComplete ? data.file : [];
+      return data && needsWal(data, snapshot) ? data.file : [];
     });
     const source = installations.find(({ host }) => host === servers.find((each) => each.host !== null)?.host);
-    if (source === undefined || corrupt.length === 0) return null;
-    const key = [source.host, this.#facts.get(source.host)!.modified, ...corrupt].join();
+    if (source === undefined || doubtful.length === 0) return null;
+    const key = [source.host, this.#facts.get(source.host)!.modified, ...doubtful].join();
     if (!this.#wals.has(key)) this.#wals.set(key, await readWal(source, `${this.#downloads.begin(source.host)}.d`));
     return this.#wals.get(key)!;
   }

@@ -41,7 +41,7 @@ export async function replacementOf(
 ): Promise<Replacement> {
   if (evidence === null || !hasMajority(evidence)) {
     const check = (): never => {
-      throw refused(text.replace.noQuorum, text.planAgain);
+      throw refused(text.replace.unseenQuorum, text.replace.onlyHostRemedy);
     };
     return { targets: [], risks: [], hashes: hashVerdictOf(null), manual: null, disarms: false, check };
   }

@@ -1,7 +1,7 @@
 /** What src/fix/ssh does on real hosts, on the model: observe them, and take a step. */
 import type { DirectoryEvidence } from '../../../src/collect/directories.ts';
 import { found, unseen } from '../../../src/collect/seen.ts';
-import { lastWriteOf, putOf } from '../../../src/fix/controller/copies.ts';
+import { lastWriteOf, needsWal, putOf } from '../../../src/fix/controller/copies.ts';
 import type { Plan, Refusal, Step } from '../../../src/fix/controller/plan.ts';
 import type { Copy, Member, State } from '../../../src/fix/controller/state.ts';
 import { asBeforeUnusedInstalls, isUntouched, type ObservedHost } from '../../../src/fix/controller/unused.ts';
@@ -138,12 +138,16 @@ export function observe(
   ]);
   const isVisible = (host: Host) => listed.has(host.name) && (ssh.includes(host) || !host.isPartitioned);
   const leaders = model.leaders.filter((leader) => model.followersOf(leader).some(isVisible));
-  const readsWal = ssh.some(({ disk, displaced }) => (displaced ?? disk)?.hasWal);
+  const idle = ssh.flatMap((host) => (model.leaderOf(host) ? [] : (host.displaced ?? host.disk ?? [])));
+  const servedBy = (disk: Disk) => {
+    const snapshot = { ...snapshotOf(disk), term: Infinity };
+    return { ...snapshot, ...(idle.some((each) => needsWal(copyOf(each), snapshot)) && walOf(disk)) };
+  };
   const quorums = leaders.map((leader) => ({
     ...{ clusterId: leader.disk!.clusterId, members: leader.disk!.members, leaderId: leader.disk!.memberId },
     serving: model.followersOf(leader).map(({ disk }) => disk!.memberId),
     ...{ revision: leader.disk!.revision, alarm: leader.disk!.hasAlarm ? ('NOSPACE' as const) : null },
-    data: { ...snapshotOf(leader.disk!), ...(readsWal && walOf(leader.disk!)), term: Infinity },
+    ...{ inconsistent: [], data: servedBy(leader.disk!) },
   }));
   const hosts = ssh.map((host): ObservedHost => {
     const { name, disk, journal, moved, isUnlinked, isDiskFull, lastRestore } = host;
