@@ -44,7 +44,7 @@ async function continueEachOther(
   for (const voter of [...voters, voters[0]!]) {
     await voter.server.ifServing(); // it has then applied all that the previous one had
     const later = await read(voter);
-    if (earlier !== null && lossOf(earlier, later)?.isCertain) return false;
+    if (!later.isComplete || (earlier !== null && lossOf(earlier, later)?.isCertain)) return false;
     earlier = later;
   }
   return true;

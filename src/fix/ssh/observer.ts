@@ -6,16 +6,14 @@ import { needsWal } from '../controller/copies.ts';
 import type { Copy, HostState, Member, Quorum, State } from '../controller/state.ts';
 import { asBeforeUnusedInstalls, type ObservedHost } from '../controller/unused.ts';
 import { refused } from '../procedure.ts';
-import { writeAtomically } from '../saved-copy.ts';
 import { type HashVerdict, inconsistentMembers } from './consistency.ts';
 import { DataDirectory } from './data-directory.ts';
 import { Downloads } from './downloads.ts';
 import type { RepairHosts } from './hosts.ts';
 import { parseLastMembers } from './last-members.ts';
-import { readSnapshotFile, readWal, type Wal } from './read-copy.ts';
+import { readServer, readWal, type Wal } from './read-copy.ts';
 import { parseRestoreMark } from './restore-mark.ts';
 import { type Facts, factsOf, type Installation } from './scripts.ts';
-import type { Server } from './server.ts';
 import type { Serving, ServingCluster, Survey } from './survey.ts';
 
 export interface ObserverOptions {
@@ -186,7 +184,8 @@ export class Observer {
       const { data } = host.beforeInstall ?? host;
       return data && needsWal(data, snapshot) ? data.file : [];
     });
-    const source = installations.find(({ host }) => host === servers.find((each) => each.host !== null)?.host);
+    const server = servers.find(({ host, id }) => host !== null && !this.#inconsistent.includes(id));
+    const source = installations.find(({ host }) => host === server?.host);
     if (source === undefined || doubtful.length === 0) return null;
     const key = [source.host, this.#facts.get(source.host)!.modified, ...doubtful].join();
     if (!this.#wals.has(key)) this.#wals.set(key, await readWal(source, `${this.#downloads.begin(source.host)}.d`));
@@ -207,9 +206,4 @@ export class Observer {
 
 function servingOn({ servers }: ServingCluster, { host }: { readonly host: string }) {
   return servers.find((each) => each.host === host);
-}
-
-async function readServer(server: Server, file: string): Promise<Copy> {
-  await writeAtomically(file, server.snapshot(), () => {});
-  return readSnapshotFile(file);
 }

@@ -1,11 +1,12 @@
 /** Reads the keys of a snapshot, or of a data directory on a host. Nothing is installed there, so the files are downloaded. */
 import { hash } from 'node:crypto';
-import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { KeyValue } from '../../api/gen/mvccpb/kv.ts';
 import { entriesOf } from '../../archive/entries.ts';
 import type { Unreadable } from '../../archive/entry.ts';
 import { maxOf } from '../../base/extremes.ts';
+import { systemCodeOf } from '../../base/failure.ts';
 import { shellLine } from '../../base/shell-line.ts';
 import { BoltFile } from '../../bolt/bolt-file.ts';
 import { keptRevisions, liveRecords } from '../../bolt/live-keys.ts';
@@ -24,6 +25,7 @@ import { isComplete, withSalvage } from '../salvage-directory.ts';
 import { savedMembersIn } from '../saved-cluster.ts';
 import { writeAtomically } from '../saved-copy.ts';
 import type { Installation } from './scripts.ts';
+import type { Server } from './server.ts';
 
 export function readSnapshotFile(file: string, isWanted?: (key: Uint8Array) => boolean): Promise<Copy> {
   return withOpenFile(file, ({ fd }) => {
@@ -77,13 +79,9 @@ export async function readDirectory(location: Location, file: string): Promise<C
   await downloadWal(location, local, 'member/snap');
   const directory = (await gatherDirectories([local]))[0]!;
   const [log, database] = [directory.log.value, directory.database.value];
-  const copy = await withSalvage(local, null, async (result) => {
-    await writeAtomically(file, result.snapshot(false), () => {});
-    const isGenuine = (key: Uint8Array): boolean => (result.doubts.get(keyText(key)) ?? 'outdated') === 'outdated';
-    const salvaged = await readSnapshotFile(file, isGenuine);
-    const stored = database && (await readSnapshotFile(join(local, 'member/snap/db')).catch(() => null));
-    return { ...salvaged, ...(stored && withHistory(salvaged, stored)), isComplete: isComplete(result) };
-  });
+  const salvaged = await readSalvaged(local, file);
+  const stored = database && (await readSnapshotFile(join(local, 'member/snap/db')).catch(() => null));
+  const copy = { ...salvaged, ...(stored && withHistory(salvaged, stored)) };
   const wal = log && (await entriesIn(local));
   await rm(local, { recursive: true });
   // An incomplete salvage invents revisions for the writes that it finds only in the WAL.
@@ -108,6 +106,28 @@ export async function readDirectory(location: Location, file: string): Promise<C
     revision,
     committedRevision,
   };
+}
+
+/** Of a member that runs. etcd sends its database as it is, also with records that it cannot decode. */
+export async function readServer(server: Server, file: string): Promise<Copy> {
+  await writeAtomically(file, server.snapshot(), () => {});
+  return readSnapshotFile(file).catch(async (thrown: unknown) => {
+    if (systemCodeOf(thrown) !== null) throw thrown;
+    const local = `${file}.d`;
+    await mkdir(join(local, 'member/snap'), { recursive: true });
+    await rename(file, join(local, 'member/snap/db'));
+    const salvaged = await readSalvaged(local, file);
+    await rm(local, { recursive: true });
+    return { ...salvaged, isComplete: false };
+  });
+}
+
+function readSalvaged(directory: string, file: string): Promise<Copy> {
+  return withSalvage(directory, null, async (result) => {
+    await writeAtomically(file, result.snapshot(false), () => {});
+    const isGenuine = (key: Uint8Array): boolean => (result.doubts.get(keyText(key)) ?? 'outdated') === 'outdated';
+    return { ...(await readSnapshotFile(file, isGenuine)), isComplete: isComplete(result) };
+  });
 }
 
 export type Wal = Pick<Copy, 'entries' | 'entriesAfter'>;
