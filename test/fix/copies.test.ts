@@ -171,3 +171,18 @@ it.for([
   };
   expect(lossOf(corrupt, survivor)).toEqual(isLost ? { keys: 0, isCertain: false } : null);
 });
+
+it.for([
+  ['has every write', '2n 2a 2b 2d', null],
+  ['has only the later writes', '2n 2a 2x 2d', { keys: 1, isCertain: true }],
+] as const)('compares a deleted and compacted key by a WAL that %s', ([, entries, loss]) => {
+  const { keys, history, revision } = after('a=1 b=1 a=2');
+  const copy = { ...withWal('2n 2a 2b 2d'), keys, history, revision, committedRevision: revision };
+  const later = after('a=1 b=1 a=2 b');
+  const survivor = {
+    ...{ ...withWal(entries), keys: later.keys, revision: later.revision },
+    history: new Set([...later.keys].map(([name, key]) => putOf(name, key))),
+    historySpan: { after: later.revision, upTo: Infinity },
+  };
+  expect(lossOf(copy, survivor)).toEqual(loss);
+});

@@ -1,7 +1,7 @@
 /** `bench fix --ssh` where the hosts have different data that hashes and revisions do not show. */
 import { beforeEach, expect, it, vi } from 'vitest';
 import { etcd37 } from '../tools/releases.ts';
-import { corrupt, installWithBackup } from './by-hand.ts';
+import { corrupt, heartbeats, installWithBackup } from './by-hand.ts';
 import { change, members, on, useLab } from './lab.ts';
 import {
   confirmationIn,
@@ -21,7 +21,14 @@ import {
 useLab({ systemd: true });
 beforeEach(installWithBackup);
 
-const compactAll = () => etcdctl('h1', `compact ${revision()} --physical`);
+const compactAll = (host = 'h1') => etcdctl(host, `compact ${revision(host)} --physical`);
+
+/** In the database of h1, while it runs. */
+function overwrite(value: string, bytes: string, offset = 0) {
+  const database = `${data}/member/snap/db`;
+  const write = `printf '${bytes}' | dd of=${database} bs=1 seek=$((at + ${offset})) conv=notrunc status=none`;
+  on('h1', `for at in $(grep -abo ${value} ${database} | cut -d: -f1); do ${write}; done`);
+}
 
 /** Repeats a script with etcdctl as `ctl` until the test ends. */
 function keepWriting(host: string, script: string) {
@@ -32,9 +39,7 @@ function keepWriting(host: string, script: string) {
 
 it('does not trust the hash that etcd has cached at a compaction', async () => {
   compactAll();
-  const database = `${data}/member/snap/db`;
-  const overwrite = `printf SAVED | dd of=${database} bs=1 seek=$at conv=notrunc status=none`;
-  on('h1', `for at in $(grep -abo saved ${database} | cut -d: -f1); do ${overwrite}; done`);
+  overwrite('saved', 'SAVED');
   expect(values()).toBe('SAVED,saved');
   for (const hosts of [members, ['h2', 'h3']])
     expect(await refused('replace h2', hosts)).toContain('the data of h1 differs from that of the majority');
@@ -61,6 +66,31 @@ it('replaces a healthy member while clients delete and compact its last keys', a
   const head = `$(ctl del churn$((i - 1)) -w fields | sed -n 's/"Revision" : //p')`;
   keepWriting('h1', `ctl put churn$i x; ctl compact ${head}`);
   await done('replace h2');
+});
+
+it('sees the keys of a member that has followed a new cluster, behind a compaction', async () => {
+  run(members, 'kill');
+  run(['h2', 'h3'], 'wipe', 'start');
+  await untilServing(['h2', 'h3']);
+  for (let i = 0; i < 3; i++) heartbeats('h2');
+  run(['h1'], 'start');
+  await untilServing();
+  heartbeats('h2');
+  run(['h1'], 'kill');
+  await untilServing(['h2']);
+  for (let i = 0; i < 3; i++) heartbeats('h2');
+  compactAll('h2');
+  expect(await refused('replace h1')).toContain('h1 has writes that the running cluster lacks');
+  run(['h2', 'h3'], 'kill');
+  run(['h3'], 'wipe');
+  expect(await refused('restore')).toContain('--from');
+});
+
+it('replaces a serving member with a record that cannot be decoded', async () => {
+  await corrupt('h1', ''); // a restart commits the database
+  overwrite('saved', '\\177', -1);
+  await done('replace h1');
+  expect(values()).toBe('saved');
 });
 
 it('compares the members of a database that is too large for a check to hash', async () => {

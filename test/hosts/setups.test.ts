@@ -211,6 +211,10 @@ it('does not lower the revision of a member that was restored alone', async () =
   run(['h2', 'h3'], 'start');
   await untilServing();
   expect(await refused('replace h1')).toContain('would see the revision fall');
+  run(['h1'], 'kill');
+  expect(await refused('replace h1')).toMatch(/would see the revision fall.*--confirm loss-/);
+  run(['h1'], 'start');
+  await untilServing();
   expect(await expectExit(0, fix('undo').ended)).toContain('This undoes the restore');
   etcdctl('h2', 'snapshot save backup.db');
   await done('restore backup.db');

@@ -75,4 +75,4 @@ export const refused = (words: string, hosts = members) => expectExit(2, fix(`${
 export const confirmationIn = (refusal: string) => /--confirm loss-\w+/.exec(refusal)?.[0] ?? expect.fail(refusal);
 export const values = (hosts = members) =>
   [...new Set(hosts.map((host) => etcdctl(host, 'get key --print-value-only')))].join();
-export const revision = () => Number(/"Revision" : (\d+)/.exec(etcdctl('h1', 'get key -w fields'))![1]);
+export const revision = (host = 'h1') => Number(/"Revision" : (\d+)/.exec(etcdctl(host, 'get key -w fields'))![1]);

@@ -57,11 +57,12 @@ lossRemedy:
   doubtful: unless the other members have lost or rolled back their data, add --confirm {word}; if they have, run "bench fix restore --from {member} {flags}"
   corrupt: the data of {member} is corrupt, but "bench fix salvage" may recover them from a copy; to discard them, add --confirm {word}
   repairable: 'to keep them, repair the cluster without a restore, as "bench check {flags}" advises; to discard them and all further writes, add --confirm {word}'
+  follower: to keep them, save a snapshot of {member} and restore that file; to discard them, add --confirm {word}
   serving: save a snapshot of {member} first; to discard them and all further writes, add --confirm {word}
   displaced: to return to that data, run "bench fix undo {flags}", or after a replacement, salvage the last before-* there; to discard it, add --confirm {word}
   stranded: to keep them, run "bench fix restore --from {directory} {flags}"; to discard them, add --confirm {word}
   unfinished: to keep them, run "bench fix undo {flags}"; to discard them and all further writes, add --confirm {word}
-furtherRemedy: '{remedy}; if you confirm this, keep --confirm {word} too'
+further: besides what you have confirmed, {reason}
 confirmed: 'Confirmed with --confirm {word}: {reason}.'
 displaced: 'in the data that an unfinished repair has moved aside, {reason}'
 stranded: '{sources}, from an unfinished restore, may have writes that no member has any more'
@@ -126,7 +127,7 @@ replace:
   stranger: '{sole} is a cluster of its own, and may have been reinstalled since {member} was its peer'
   suspicionRemedy: check that the cluster has your latest writes; if it does, add --confirm no-newer-data
   undecided: the members serve different data, and it is not known whose is correct
-  undecidedRemedy: do not remove any member yet; compare the members with "bench check --hash {flags}" while no client writes
+  undecidedRemedy: do not remove any member yet; compare the members with "bench check --hash {flags}" while no client writes; to keep the data of one, save a snapshot of it and restore that file
   oddRemedy: run "bench fix replace {names} {flags}" first, which asks before it discards a write
   oldData: The old data of {members} stays on disk.
   survivor: the running cluster
@@ -147,6 +148,8 @@ replace:
   fragileRemedy: repair that first
   full: a data volume of {full} is full or read-only, so the quorum cannot count on {full|that member|those members}
   tooFewRemedy: add members, or finish their replacement, until there are three voters
+  wasAhead: '{member} had revision {own}, so its clients would see the revision fall to {revision}'
+  wasAheadRemedy: to keep the revision, restore a snapshot of the other members on all hosts; otherwise restart its clients afterwards, and add --confirm {word}
   ahead: '{member} serves revision {own}, so its clients would see the revision fall to {revision}'
   aheadRemedy: to keep the revision, restore a snapshot of the other members on all hosts; otherwise stop etcd on {member} and its clients first
   split: these hosts serve as several separate clusters

@@ -40,7 +40,9 @@ export function lossOfFollower(copy: Copy, quorum: Copy): Loss | null {
 
 /** Only the WAL of a serving cluster shows that it has the writes in the WAL of a corrupt copy, or those that it has compacted. */
 export function needsWal(copy: Copy, serving: Copy): boolean {
-  return copy.log !== null && (!copy.isComplete || lossOf(copy, serving)?.isCertain === false);
+  if (copy.log === null || !copy.isComplete) return copy.log !== null;
+  const isUnproven = [...copy.keys].some(([name, own]) => !serving.history.has(putOf(name, own)));
+  return isUnproven && copy.clusterId === serving.clusterId;
 }
 
 function lossOfKeys(copy: Copy, survivor: Copy): Loss | null {
@@ -54,7 +56,7 @@ function lossOfKeys(copy: Copy, survivor: Copy): Loss | null {
 
 /**
  * A key that the survivor lacks may have been deleted, or the survivor may have gone back to an earlier state, under the same IDs.
- * Its history decides. Where that is compacted, it had the key if it has any later write of this copy.
+ * Its history decides. Where that is compacted, it had the key if it has any later write of this copy, unless their WALs disagree.
  */
 function unprovenKeys(copy: Copy, survivor: Copy): Loss | null {
   const [last, { after, upTo }] = [lastAcknowledged(copy, survivor), survivor.historySpan];
@@ -63,16 +65,35 @@ function unprovenKeys(copy: Copy, survivor: Copy): Loss | null {
     if (survivor.history.has(putOf(name, own))) shared = Math.max(shared, own.modRevision);
     if (survivor.keys.get(name)?.createRevision === own.createRevision) shared = Math.max(shared, own.createRevision);
   }
+  const agreed = agreedWrites(copy, survivor);
+  if (agreed === null) shared = 0;
+  const vouchedAfter = hasLastEntry(survivor, copy) ? lastWriteOf(copy) - (agreed ?? 0) : Infinity;
   // In a replica, a missing key with a lease has most likely expired.
-  const isReplica = seemsReplica(copy, survivor);
+  const isReplica = agreed !== null && seemsReplica(copy, survivor);
   let [lost, doubtful] = [0, 0];
   for (const [name, own] of copy.keys) {
     if (own.modRevision > last || survivor.history.has(putOf(name, own))) continue;
-    if (copy.isComplete && own.modRevision > after && own.modRevision <= upTo) lost++;
-    else if (own.createRevision > shared && !(own.hasLease && isReplica)) doubtful++;
+    // A compaction keeps the puts that are live at its revision.
+    if (copy.isComplete && (own.modRevision > after || after <= last) && own.modRevision <= upTo) lost++;
+    else if (own.createRevision > shared && own.modRevision <= vouchedAfter && !(own.hasLease && isReplica)) doubtful++;
   }
-  if (hasLastEntry(survivor, copy)) doubtful = 0;
   return lost + doubtful === 0 ? null : { keys: lost + doubtful, isCertain: lost > 0 || !isReplica };
+}
+
+/**
+ * How many writes of `copy` the WAL of `survivor` has too; null if it has another entry in the place of a committed one. Raft compares
+ * only terms and indexes, so a member can follow a quorum that has formed anew, and equal later entries prove nothing about earlier ones.
+ */
+function agreedWrites(copy: Copy, survivor: Copy): number | null {
+  if (copy.clusterId !== survivor.clusterId) return 0;
+  const from = Math.max(copy.entriesAfter, survivor.entriesAfter);
+  const committed = Math.min(copy.log?.commitIndex ?? 0, survivor.log?.commitIndex ?? survivor.index);
+  let count = 0;
+  for (const [index, entry] of copy.entries) {
+    if (index > from && survivor.entries.get(index) === entry) count++;
+    else if (index > from && index <= committed) return null;
+  }
+  return count;
 }
 
 function hasLastEntry({ entries }: Copy, copy: Copy): boolean {
@@ -167,7 +188,8 @@ function hasNewerWal(copy: Copy, survivor: Copy): boolean {
   if (!log || copy.isComplete) return false;
   const last = lastWriteUpTo(log, isSettled(copy, survivor) ? log.commitIndex : Infinity);
   if (last === null) return false;
-  if (last > survivor.entriesAfter) return survivor.entries.get(last) !== copy.entries.get(last);
+  if (last > survivor.entriesAfter)
+    return survivor.entries.get(last) !== copy.entries.get(last) || agreedWrites(copy, survivor) === null;
   if (!seemsReplica(copy, survivor)) return true;
   if (survivor.log) return last > (commonIndex(log, survivor.log) ?? 0);
   if (last > survivor.index) return true;

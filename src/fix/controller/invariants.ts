@@ -178,9 +178,8 @@ function hasConfirmations({ plan }: Subject): Refusal | null {
   const open = plan.risks.find(({ word }) => !plan.confirmed.includes(word));
   const reasons = new Set(plan.risks.flatMap(({ word, reason }) => (word === open?.word ? reason : [])));
   if (open === undefined) return null;
-  const [given] = plan.risks.filter(({ word }) => plan.confirmed.includes(word));
-  const remedy = given ? text.furtherRemedy({ remedy: open.remedy, word: given.word }) : open.remedy;
-  return { ...open, reason: [...reasons].join('; '), remedy };
+  const [reason, isFurther] = [[...reasons].join('; '), plan.risks.some(({ word }) => plan.confirmed.includes(word))];
+  return { ...open, reason: isFurther ? text.further({ reason }) : reason };
 }
 
 function losesOnlyAgreedData({ plan, state, pending }: Subject): Refusal | null {

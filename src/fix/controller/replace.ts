@@ -87,7 +87,8 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
     }
   }
   risks.push(...risksOfReversion(quorum, state));
-  if (losing.length > 0) risks.unshift(riskOf(losing, quorum, request));
+  const loss = losing.length > 0 ? riskOf(losing, quorum, request) : null;
+  risks.unshift(...(loss ? [loss] : []), ...risksOfLowerRevision(named, quorum, loss));
   return {
     ...{ ...request, kind: 'replace', clusterId: quorum.clusterId, formerIds, discards, risks },
     hosts: named.map(({ host }) => host),
@@ -118,6 +119,16 @@ function risksOfReversion({ members, revision }: Quorum, { hosts }: State): read
   return [{ word: 'no-newer-data', reason, remedy: text.replace.suspicionRemedy }];
 }
 
+/** For a member that serves, the invariants refuse this. One that is down may have crashed, so its stop is no agreement. */
+function risksOfLowerRevision(named: readonly HostState[], quorum: Quorum, loss: Risk | null): readonly Risk[] {
+  const revision = Math.max(quorum.revision, quorum.data?.revision ?? 0);
+  const member = named.find((host) => !host.quorum && host.data?.isComplete && host.data.committedRevision > revision);
+  if (member === undefined) return [];
+  const word = loss?.word ?? lossWord([discardOf(member)], [quorum.clusterId]);
+  const reason = text.replace.wasAhead({ member, own: member.data!.committedRevision, revision });
+  return [{ word, reason, remedy: text.replace.wasAheadRemedy({ word }) }];
+}
+
 function losingAgainst(quorum: Quorum, host: HostState, { hosts }: State): Losing | null {
   const { data, mayDiffer } = host;
   if (data === null || quorum.data === null || (host.quorum === quorum && !mayDiffer)) return null;
@@ -128,12 +139,14 @@ function losingAgainst(quorum: Quorum, host: HostState, { hosts }: State): Losin
 function riskOf(losing: readonly Losing[], quorum: Quorum, { flags }: Invocation): Risk {
   const word = lossWord(losing.map(discardOf), [quorum.clusterId]);
   const { worst, reason } = describeLosses(losing, text.replace.survivor);
-  const isRival = worst.quorum !== null && worst.quorum !== quorum;
-  const remedy =
-    text.lossRemedy[
-      isRival ? 'serving' : !worst.data.isComplete ? 'corrupt' : worst.isCertain ? 'diverged' : 'doubtful'
-    ];
-  return { word, reason, remedy: remedy({ flags, member: worst, word }) };
+  return { word, reason, remedy: text.lossRemedy[situationOf(worst, quorum)]({ flags, member: worst, word }) };
+}
+
+/** Decides how the writes of `loser` can be kept. */
+function situationOf(loser: Losing, quorum: Quorum) {
+  if (loser.quorum !== null) return loser.quorum === quorum ? 'follower' : 'serving';
+  if (!loser.data.isComplete) return 'corrupt';
+  return loser.isCertain ? 'diverged' : 'doubtful';
 }
 
 function discardOf({ data, quorum, generation }: HostState): Discard {
