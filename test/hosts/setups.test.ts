@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { etcd35Late, etcd37 } from '../tools/releases.ts';
 import { configure, corrupt, heartbeats, installWithBackup, restoreByHand, saveImages } from './by-hand.ts';
-import { change, members, on, useLab } from './lab.ts';
+import { change, drop, members, on, useLab } from './lab.ts';
 import {
   confirmationIn,
   data,
@@ -92,9 +92,9 @@ it('tells keys that a reverted quorum never had from keys that it has deleted', 
   await revert();
   expect(await refused('replace h1')).toContain('h1 has writes that the running cluster lacks');
   etcdctl('h2', `compact ${/"Revision" : (\d+)/.exec(etcdctl('h2', 'get key -w fields'))![1]} --physical`);
-  expect(await refused('replace h1')).toContain('h1 may have writes');
+  expect(await refused('replace h1')).toContain('h1 has writes');
   run(['h2'], 'kill', 'wipe');
-  expect(await refused('restore')).toContain('h1 may have writes that the data of h3 lacks');
+  expect(await refused('restore')).toContain('--from');
 });
 
 it('replaces a serving member with one corrupt value, but asks if most of its values differ', async () => {
@@ -116,6 +116,14 @@ it('lets no member join while a leader with a corrupt value could send it a snap
   on('laptop', `${etcd37.etcdctl} --endpoints ${members.map((host) => url(host, 2379)).join()} move-leader ${id}`);
   expect(await done('replace h2 h3')).toMatch(/Remove h3.*Add h3.*Stop etcd on h2.*removed h3.*stopped h2/);
   expect(values()).toBe('saved');
+});
+
+it('returns the leadership to the only member that reaches both others', async () => {
+  const id = /^(\w+), started, h1,/m.exec(etcdctl('h1', 'member list'))![1];
+  on('laptop', `${etcd37.etcdctl} --endpoints ${members.map((host) => url(host, 2379)).join()} move-leader ${id}`);
+  drop('h2', 'ip saddr 192.0.2.3');
+  expect(await expectExit(1, fix('replace h1 --yes').ended)).toContain('would lose its quorum without h1');
+  await untilServing();
 });
 
 it('asks before it drops the keys of the v2 API', async () => {

@@ -52,6 +52,7 @@ export async function reconcile(plan: Plan, world: World, waitMsMax: number): Pr
     throw thrown;
   });
   if (typeof end === 'string') return { end, done };
+  await returnLeadership(plan, world, last());
   // The restart may have brought back the quorum that the remedy is about.
   const isOutdated = (await restartStopped(plan, world, last())) && end.awaits === 'election';
   return { end: isOutdated ? { ...end, remedy: text.restartedRemedy(plan) } : end, done };
@@ -73,6 +74,16 @@ export async function restartStopped(invocation: Invocation, world: World, last?
     ? decide(plan, state, done)
     : ({ do: 'restart', hosts: last!.step.hosts.filter(wasUp) } as const);
   return !isRefusal(step) && step.do === 'restart' && performOnEach(step, plan, state, world);
+}
+
+/** If the link between two members is cut, only a third one can lead both. */
+async function returnLeadership(plan: Plan, world: World, last: Attempt | undefined): Promise<void> {
+  const former = last?.step.do === 'move-leader' ? last.step.hosts[0]! : undefined;
+  const state = former && (await observeIfPossible(world));
+  const quorum = state?.hosts.find(({ host }) => host === former!.host)?.quorum;
+  if (!quorum || quorum.serving.length >= former!.quorum!.serving.length) return;
+  const hosts = state.hosts.filter(({ memberId }) => memberId === quorum.leaderId && memberId !== former!.memberId);
+  await performOnEach({ do: 'move-leader', hosts, memberId: former!.memberId! }, plan, state, world);
 }
 
 /** A reboot would start unused data. Returns the last observation, unless a step has outdated it. */
