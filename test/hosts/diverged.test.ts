@@ -1,7 +1,7 @@
 /** `bench fix --ssh` where the hosts have different data that hashes and revisions do not show. */
 import { beforeEach, expect, it, vi } from 'vitest';
 import { etcd37 } from '../tools/releases.ts';
-import { corrupt, heartbeats, installWithBackup } from './by-hand.ts';
+import { corrupt, heartbeats, installWithBackup, saveImages } from './by-hand.ts';
 import { change, members, on, useLab } from './lab.ts';
 import {
   confirmationIn,
@@ -84,6 +84,19 @@ it('sees the keys of a member that has followed a new cluster, behind a compacti
   run(['h2', 'h3'], 'kill');
   run(['h3'], 'wipe');
   expect(await refused('restore')).toContain('--from');
+});
+
+it('sees a deletion that only a serving member has, behind a compaction', async () => {
+  const revert = await saveImages();
+  etcdctl('h1', 'del key');
+  compactAll();
+  run(['h1'], 'kill');
+  await revert();
+  heartbeats('h2');
+  run(['h1'], 'start');
+  await untilServing();
+  expect(values()).toBe(',saved');
+  expect(await refused('replace h1')).toContain('h1 has writes that the running cluster lacks');
 });
 
 it('replaces a serving member with a record that cannot be decoded', async () => {

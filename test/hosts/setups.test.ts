@@ -97,16 +97,13 @@ it('tells keys that a reverted quorum never had from keys that it has deleted', 
   expect(await refused('restore')).toContain('--from');
 });
 
-it('replaces a serving member with one corrupt value, but asks if most of its values differ', async () => {
-  for (const key of 'cdefg') etcdctl('h1', `put ${key} original`);
+it('replaces a serving member with a corrupt value, but asks if its WAL does not prove that', async () => {
+  etcdctl('h1', 'put other original');
   await corrupt('h1', 's/saved/SAVED/g');
   expect(await refused('restore backup.db')).toContain('repair the cluster without a restore');
   await done('replace h1');
-  await corrupt('h1', 's/original/ORIGINAL/g');
-  const refusal = await refused('replace h1');
-  expect(refusal).toContain('h1 may have writes that the running cluster lacks (5 keys');
-  await done(`replace h1 ${confirmationIn(refusal)}`);
-  expect(etcdctl('h1', 'get c --print-value-only')).toBe('original');
+  for (const host of ['h2', 'h3']) await corrupt(host, 's/original/ORIGINAL/g');
+  expect(await refused('replace h1')).toContain('1 key has another value on h1');
 });
 
 it('lets no member join while a leader with a corrupt value could send it a snapshot', async () => {
@@ -114,7 +111,10 @@ it('lets no member join while a leader with a corrupt value could send it a snap
   await corrupt('h3', 's/saved/SAVED/g');
   const id = /^(\w+), started, h3,/m.exec(etcdctl('h1', 'member list'))![1];
   on('laptop', `${etcd37.etcdctl} --endpoints ${members.map((host) => url(host, 2379)).join()} move-leader ${id}`);
-  expect(await done('replace h2 h3')).toMatch(/Remove h3.*Add h3.*Stop etcd on h2.*removed h3.*stopped h2/);
+  const confirmation = confirmationIn(await refused('replace h2 h3')); // no WAL has the restored value
+  expect(await done(`replace h2 h3 ${confirmation}`)).toMatch(
+    /Remove h3.*Add h3.*Stop etcd on h2.*removed h3.*stopped h2/,
+  );
   expect(values()).toBe('saved');
 });
 
@@ -221,6 +221,9 @@ it('does not lower the revision of a member that was restored alone', async () =
   expect(await refused('replace h1')).toContain('would see the revision fall');
   run(['h1'], 'kill');
   expect(await refused('replace h1')).toMatch(/would see the revision fall.*--confirm loss-/);
+  on('h1', `mv ${data}/member ${data}/hidden`);
+  expect(await refused('replace h1')).toContain('h1 had revision 2,000,000,000');
+  on('h1', `mv ${data}/hidden ${data}/member`);
   run(['h1'], 'start');
   await untilServing();
   expect(await expectExit(0, fix('undo').ended)).toContain('This undoes the restore');

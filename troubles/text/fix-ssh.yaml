@@ -129,6 +129,8 @@ replace:
   undecided: the members serve different data, and it is not known whose is correct
   undecidedRemedy: do not remove any member yet; compare the members with "bench check --hash {flags}" while no client writes; to keep the data of one, save a snapshot of it and restore that file
   oddRemedy: run "bench fix replace {names} {flags}" first, which asks before it discards a write
+  values: '{keys} {keys|key has another value|keys have other values} on {member} than on the other members, and either side may be corrupt'
+  valuesRemedy: compare the output of "etcdctl get --prefix ''" on each; if the other members are correct, add --confirm {word}
   oldData: The old data of {members} stays on disk.
   survivor: the running cluster
   foreignRemedy: check the name of the host; to move it to this cluster, first remove it from the other one, empty its data directory, and correct its --initial-cluster

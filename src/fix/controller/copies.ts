@@ -13,6 +13,8 @@ export interface Loss {
   readonly keys: number;
   /** False if the survivor may have had these writes, and has only compacted the proof. */
   readonly isCertain: boolean;
+  /** The same puts have other values. Either side may be corrupt, because a leader sends its database to the members that lag. */
+  readonly isCorruption?: boolean;
 }
 
 /** What is lost if `survivor` takes the place of `copy`; null if nothing. */
@@ -21,20 +23,26 @@ export function lossOf(copy: Copy, survivor: Copy): Loss | null {
 }
 
 /**
- * The same for a member that follows the Raft log of `quorum`, but has other data. The keys that it lacks are no loss, and nor are a
- * few corrupt values. `quorum` must be the later snapshot.
+ * The same for a member that follows the Raft log of `quorum`, but has other data. The writes that it has only skipped are no loss.
+ * `quorum` must be the later snapshot.
  */
 export function lossOfFollower(copy: Copy, quorum: Copy): Loss | null {
   const differing = [...copy.keys].flatMap(([name, own]) => {
     const theirs = quorum.keys.get(name);
     return theirs?.valueHash === own.valueHash || quorum.history.has(putOf(name, own)) ? [] : { own, theirs };
   });
-  const isSamePut = ({ own, theirs }: (typeof differing)[number]): boolean =>
-    own.modRevision === theirs?.modRevision && own.version === theirs.version;
-  if (differing.every(isSamePut) && 2 * differing.length < Math.max(1, copy.keys.size)) return null;
+  const hasOwnEntries = agreedWrites(copy, quorum) === null;
+  const hasOwnDeletions =
+    copy.isComplete &&
+    [...quorum.keys].some(([name, key]) => !copy.keys.has(name) && copy.history.has(putOf(name, key)));
+  if (hasOwnEntries || hasOwnDeletions) return { keys: differing.length, isCertain: true };
+  if (differing.length === 0) return null;
   return {
     keys: differing.length,
     isCertain: differing.some(({ own, theirs }) => theirs && own.version > theirs.version),
+    isCorruption: differing.every(
+      ({ own, theirs }) => own.modRevision === theirs?.modRevision && own.version === theirs.version,
+    ),
   };
 }
 

@@ -22,7 +22,7 @@ export function withDisplaced(plan: Plan, state: State): Plan {
   return { ...plan, risks: [{ word, reason, remedy: text.lossRemedy.displaced({ ...plan, word }) }, ...plan.risks] };
 }
 
-/** The copies that an undo can return to may have diverged. A few corrupt values are no divergence. */
+/** The copies that an undo can return to may have diverged. */
 export function risksOfChoice({ flags }: Invocation, source: Source, old: readonly HostState[]): readonly Risk[] {
   const isAhead = (copy: Copy): boolean => lastWriteOf(copy) > lastWriteOf(source.data);
   const isLost = (copy: Copy | null): boolean => {

@@ -87,8 +87,10 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
     }
   }
   risks.push(...risksOfReversion(quorum, state));
+  const leaving = quorum.members.filter(({ id }) => [...formerIds.values()].includes(id));
+  const vacated = state.hosts.filter((host) => lists(leaving, host));
   const loss = losing.length > 0 ? riskOf(losing, quorum, request) : null;
-  risks.unshift(...(loss ? [loss] : []), ...risksOfLowerRevision(named, quorum, loss));
+  risks.unshift(...(loss ? [loss] : []), ...risksOfLowerRevision([...named, ...vacated], quorum, loss, state));
   return {
     ...{ ...request, kind: 'replace', clusterId: quorum.clusterId, formerIds, discards, risks },
     hosts: named.map(({ host }) => host),
@@ -120,13 +122,27 @@ function risksOfReversion({ members, revision }: Quorum, { hosts }: State): read
 }
 
 /** For a member that serves, the invariants refuse this. One that is down may have crashed, so its stop is no agreement. */
-function risksOfLowerRevision(named: readonly HostState[], quorum: Quorum, loss: Risk | null): readonly Risk[] {
+function risksOfLowerRevision(
+  leaving: readonly HostState[],
+  quorum: Quorum,
+  loss: Risk | null,
+  { hosts }: State,
+): readonly Risk[] {
   const revision = Math.max(quorum.revision, quorum.data?.revision ?? 0);
-  const member = named.find((host) => !host.quorum && host.data?.isComplete && host.data.committedRevision > revision);
+  // If the quorum was part of that restore too, the revision has already fallen.
+  const sharedIds = hosts.flatMap((host) => (host.quorum === quorum ? (host.lastRestore?.id ?? []) : []));
+  const revisionOf = ({ data, lastRestore, unusedId }: HostState): number =>
+    Math.max(
+      data?.isComplete ? data.committedRevision : 0,
+      lastRestore && !unusedId && !sharedIds.includes(lastRestore.id) ? lastRestore.revision : 0,
+    );
+  const member = leaving.find((host) => host.quorum === null && revisionOf(host) > revision);
   if (member === undefined) return [];
-  const word = loss?.word ?? lossWord([discardOf(member)], [quorum.clusterId]);
-  const reason = text.replace.wasAhead({ member, own: member.data!.committedRevision, revision });
-  return [{ word, reason, remedy: text.replace.wasAheadRemedy({ word }) }];
+  const own = revisionOf(member);
+  const word = loss?.word ?? lossWord([], [quorum.clusterId, member.name, own]);
+  return [
+    { word, reason: text.replace.wasAhead({ member, own, revision }), remedy: text.replace.wasAheadRemedy({ word }) },
+  ];
 }
 
 function losingAgainst(quorum: Quorum, host: HostState, { hosts }: State): Losing | null {
@@ -139,6 +155,12 @@ function losingAgainst(quorum: Quorum, host: HostState, { hosts }: State): Losin
 function riskOf(losing: readonly Losing[], quorum: Quorum, { flags }: Invocation): Risk {
   const word = lossWord(losing.map(discardOf), [quorum.clusterId]);
   const { worst, reason } = describeLosses(losing, text.replace.survivor);
+  if (worst.isCorruption)
+    return {
+      word,
+      reason: text.replace.values({ ...worst, member: worst }),
+      remedy: text.replace.valuesRemedy({ word }),
+    };
   return { word, reason, remedy: text.lossRemedy[situationOf(worst, quorum)]({ flags, member: worst, word }) };
 }
 

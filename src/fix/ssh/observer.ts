@@ -11,7 +11,7 @@ import { DataDirectory } from './data-directory.ts';
 import { Downloads } from './downloads.ts';
 import type { RepairHosts } from './hosts.ts';
 import { parseLastMembers } from './last-members.ts';
-import { readServer, readWal, type Wal } from './read-copy.ts';
+import { readServer, readServerWithWal, readWal, type Wal } from './read-copy.ts';
 import { parseRestoreMark } from './restore-mark.ts';
 import { type Facts, factsOf, type Installation } from './scripts.ts';
 import type { Serving, ServingCluster, Survey } from './survey.ts';
@@ -30,6 +30,9 @@ export interface ObserverOptions {
   /** Called with the hosts in each pass of the first observation, whose downloads are still on disk. */
   readonly onFirst: (hosts: readonly HostState[]) => Promise<void>;
 }
+
+/** The data of an inconsistent member is read once. */
+const ownVersion = 'own';
 
 export class Observer {
   readonly #options: ObserverOptions;
@@ -136,7 +139,7 @@ export class Observer {
     const cluster = this.#clusters.find((each) => servingOn(each, installation));
     const isServing = cluster !== undefined;
     const mayDiffer = isServing && !isRenewed && this.#inconsistent.includes(servingOn(cluster, installation)!.id);
-    const served = mayDiffer ? await this.#servedBy(servingOn(cluster, installation)!, cluster, 'own') : null;
+    const served = mayDiffer ? await this.#servedBy(servingOn(cluster, installation)!, cluster, ownVersion) : null;
     const server = facts.hasDatabaseAndWal || isRenewed ? undefined : this.#options.survey.serverOn(installation.host);
     const unlinkedRevision = (await server?.revision()) ?? null;
     // With authentication, a member without a quorum accepts no login.
@@ -171,7 +174,7 @@ export class Observer {
   /** A snapshot stays valid for a comparison until the data of another host changes, or a member starts from new files. */
   #dataOf(cluster: ServingCluster, hosts: readonly ObservedHost[]): Promise<Copy> {
     const source = cluster.servers.find(({ id }) => !this.#inconsistent.includes(id));
-    if (source === undefined) return this.#servedBy(cluster.servers[0]!, cluster, 'own');
+    if (source === undefined) return this.#servedBy(cluster.servers[0]!, cluster, ownVersion);
     const version = hosts
       .map((each) => each.data?.file ?? (each.host === source.host && this.#facts.get(each.host)!.modified))
       .join();
@@ -182,7 +185,7 @@ export class Observer {
     const { installations } = this.#options;
     const doubtful = hosts.flatMap((host) => {
       const { data } = host.beforeInstall ?? host;
-      return data && needsWal(data, snapshot) ? data.file : [];
+      return data && (host.mayDiffer || needsWal(data, snapshot)) ? data.file : [];
     });
     const server = servers.find(({ host, id }) => host !== null && !this.#inconsistent.includes(id));
     const source = installations.find(({ host }) => host === server?.host);
@@ -197,8 +200,9 @@ export class Observer {
     { clusterId, members }: ServingCluster,
     version: string,
   ): Promise<Copy> {
+    const location = version === ownVersion && this.#options.installations.find((each) => each.host === host);
     const copy = await this.#downloads.copy(`${clusterId} ${id}`, host ?? id, version, (file) =>
-      readServer(server, file),
+      location ? readServerWithWal(server, location, file) : readServer(server, file),
     );
     return { ...copy, clusterId, members, term: Infinity };
   }

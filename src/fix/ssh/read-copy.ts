@@ -75,8 +75,20 @@ type Location = Pick<Installation, 'host' | 'dataDirectory' | 'walDirectory'>;
 
 /** A salvage applies the WAL, and so finds the writes that the database lacks after a crash. */
 export async function readDirectory(location: Location, file: string): Promise<Copy> {
+  await downloadWal(location, `${file}.d`, 'member/snap');
+  return readDownloaded(`${file}.d`, file);
+}
+
+/** Of a member that runs, and may have other data than its cluster. Its WAL shows its own writes, and which of its values are corrupt. */
+export async function readServerWithWal(server: Server, location: Location, file: string): Promise<Copy> {
   const local = `${file}.d`;
-  await downloadWal(location, local, 'member/snap');
+  await mkdir(join(local, 'member/snap'), { recursive: true });
+  await writeAtomically(join(local, 'member/snap/db'), server.snapshot(), () => {});
+  await downloadWal(location, local);
+  return { ...(await readDownloaded(local, file)), directory: null };
+}
+
+async function readDownloaded(local: string, file: string): Promise<Copy> {
   const directory = (await gatherDirectories([local]))[0]!;
   const [log, database] = [directory.log.value, directory.database.value];
   const salvaged = await readSalvaged(local, file);
