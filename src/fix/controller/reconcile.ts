@@ -51,8 +51,8 @@ export async function reconcile(plan: Plan, world: World, waitMsMax: number): Pr
     await restartStopped(plan, world, last());
     throw thrown;
   });
-  if (typeof end === 'string') return { end, done };
   await returnLeadership(plan, world, last());
+  if (typeof end === 'string') return { end, done };
   // The restart may have brought back the quorum that the remedy is about.
   const isOutdated = (await restartStopped(plan, world, last())) && end.awaits === 'election';
   return { end: isOutdated ? { ...end, remedy: text.restartedRemedy(plan) } : end, done };
