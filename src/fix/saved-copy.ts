@@ -8,6 +8,7 @@ import { gatherBackup } from '../collect/backup.ts';
 import type { MemberEvidence } from '../collect/cluster-evidence.ts';
 import { snapshotFile } from '../checks/repairs/print-steps.ts';
 import { text } from '../troubles/text/fix.gen.ts';
+import { whileSpaceLasts } from './local-space.ts';
 import { type StepContext, stuck } from './procedure.ts';
 
 /** Writes to the current directory. Throws a Failure unless the snapshot is complete, so that no removal follows. */
@@ -18,7 +19,7 @@ export async function saveCopy(
 ): Promise<string> {
   const path = resolve(snapshotFile({ checkedAt: new Date().toISOString() }, member));
   try {
-    await writeAtomically(path, snapshot, (bytes) => tell(text.save.progress({ member, bytes })));
+    await writeCopy(path, snapshot, (bytes) => tell(text.save.progress({ member, bytes })));
   } catch (thrown) {
     throw stuck(text.save.failed({ member, path, error: messageOf(thrown) }), text.save.failedRemedy);
   }
@@ -27,6 +28,15 @@ export async function saveCopy(
   if (saved === null || !saved.hasHash || (saved.damage !== null && !isOfMember))
     throw stuck(text.save.unusable({ path, reason: saved?.damage ?? text.save.noHash }), text.runAgain);
   return text.save.saved({ path, member, bytes: saved.bytes, revision: saved.revision ?? 0, damage: saved.damage });
+}
+
+/** For data of a cluster that may be serving from the same disk. */
+export function writeCopy(
+  path: string,
+  chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  onProgress: (bytes: number) => void = () => {},
+): Promise<void> {
+  return writeAtomically(path, whileSpaceLasts(dirname(path), chunks), onProgress);
 }
 
 /** The file is renamed once it is complete and synced. It contains all keys, so only its owner may read it. */

@@ -126,6 +126,14 @@ it('returns the leadership to the only member that reaches both others', async (
   await untilServing();
 });
 
+it('leaves free space on the disk that takes its downloads', async () => {
+  on('laptop', 'head -c 1400000 /dev/urandom >large');
+  for (let i = 0; i < 15; i++) etcdctl('h1', `put large${i} <large`);
+  run(['h3'], 'kill');
+  change('laptop', 'mkdir -p state; mount -t tmpfs -o size=120m tmpfs state', 'umount state');
+  expect(await refused('replace h3')).toContain('would leave less than 60 MiB free');
+});
+
 it('asks before it drops the keys of the v2 API', async () => {
   await install(members, { binary: etcd35Late.etcd });
   configure('$a ETCD_ENABLE_V2=true');

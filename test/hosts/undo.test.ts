@@ -21,7 +21,7 @@ beforeEach(installWithBackup);
 
 it('undoes a restore from the copies that agree, not from the one with a corrupt value', async () => {
   await corrupt('h1', 's/saved/SAVED/g');
-  await done(`restore backup.db ${confirmationIn(await refused('restore backup.db'))}`);
+  await done('restore backup.db');
   await done('undo');
   expect(values()).toBe('saved');
 });

@@ -1,5 +1,7 @@
 # What `bench fix` says about its plans and steps. An error is printed as "why; remedy".
 runAgain: run this again
+noLocalSpace: a copy of the data would leave less than {reserveBytes} free in {directory}
+noLocalSpaceRemedy: set XDG_STATE_HOME to a directory with more free space
 runAgainLater: run this again later
 blockedRemedy: '{remedy}. Then run this again'
 rootOnly: 'this requires the root user of etcd: {error}'

@@ -1,16 +1,16 @@
 /** Streams a large file through an ssh session of its own. The shared shell encodes everything as lines, which is too slow for that. */
 import { once } from 'node:events';
-import { createReadStream, createWriteStream } from 'node:fs';
+import { createReadStream } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
 import { Failure } from '../../base/failure.ts';
 import { shellLine } from '../../base/shell-line.ts';
 import { inTurn, logIn, type Login } from './login.ts';
 
-/** Saves the output of a command in a local file. */
-export async function download(destination: string, command: string, path: string): Promise<void> {
+/** The output of a command. */
+export async function* download(destination: string, command: string): AsyncGenerator<Uint8Array> {
   const login = await inTurn(() => logIn(destination, null, { survivesCtrlC: true }));
   login.ssh.stdin.end(`${command}\n`);
-  await pipeline(login.ssh.stdout, createWriteStream(path, { mode: 0o600 }));
+  yield* login.ssh.stdout;
   await succeeded(login);
 }
 

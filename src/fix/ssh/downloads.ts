@@ -3,6 +3,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { systemCodeOf, systemReason } from '../../base/failure.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { text as fixText } from '../../troubles/text/fix.gen.ts';
 import type { Copy } from '../controller/state.ts';
 import { refused } from '../procedure.ts';
 
@@ -40,7 +41,7 @@ export class Downloads {
     const copy = await read(this.begin(host)).catch((thrown: unknown) => {
       if (systemCodeOf(thrown) !== 'ENOSPC') throw thrown;
       const reason = text.noLocalSpace({ directory: this.#directory, reason: systemReason(thrown) });
-      throw refused(reason, text.noLocalSpaceRemedy);
+      throw refused(reason, fixText.noLocalSpaceRemedy);
     });
     if (!this.isFirstObservation) await rm(copy.file);
     this.#copies.set(key, { version, copy });

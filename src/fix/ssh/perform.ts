@@ -16,7 +16,7 @@ import { labelOf, lists, type PastMembers, type State } from '../controller/stat
 import type { FixedCluster } from '../fixed-cluster.ts';
 import { rejectionOf } from '../member-steps.ts';
 import { stuck } from '../procedure.ts';
-import { saveCopy, writeAtomically } from '../saved-copy.ts';
+import { saveCopy, writeCopy } from '../saved-copy.ts';
 import { plainWord } from './installations.ts';
 import type { Observer, ObserverOptions } from './observer.ts';
 import { type Installation, finishStaging, scriptOf, writeLastMembers } from './scripts.ts';
@@ -89,7 +89,7 @@ async function uploadNewCluster(plan: RestorePlan, session: Session): Promise<vo
   const database = join(directory, 'db');
   await withOpenFile(source!.file, ({ fd }) => {
     const own = [...foundingRecords(founders, founders.length), ...raisedRevision(revision, 0)];
-    return writeAtomically(database, restoredImage(BoltFile.open(fd)!, own).chunks(), () => {});
+    return writeCopy(database, restoredImage(BoltFile.open(fd)!, own).chunks());
   });
   for (const host of installations) {
     const { segment, snap } = firstLogOf(founders, founders.find(({ name }) => name === host.name)!.ID);

@@ -12,6 +12,7 @@ import type { Plan, RestorePlan } from '../controller/plan.ts';
 import type { Snapshot } from '../controller/sources.ts';
 import type { State } from '../controller/state.ts';
 import type { FixedCluster } from '../fixed-cluster.ts';
+import { demandLocalSpace } from '../local-space.ts';
 import { refused } from '../procedure.ts';
 import { restorableBackup, timeOf } from '../restore.ts';
 import { savedCluster } from '../saved-cluster.ts';
@@ -34,6 +35,7 @@ export async function nextRepairId(hosts: RepairHosts, found: Installations): Pr
 /** Works on a copy, because a backup job may overwrite the file between the plan and the upload. */
 export async function openSnapshot(path: string, directory: string): Promise<Snapshot> {
   const [{ file: name }, file] = [await restorableBackup(path), join(directory, 'snapshot.db')];
+  await demandLocalSpace(directory, (await stat(name)).size);
   await copyFile(name, file, constants.COPYFILE_FICLONE);
   await restorableBackup(file);
   return { ...(await readSnapshotFile(file)), name };

@@ -20,10 +20,11 @@ import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { CorruptLog, readWholeLog } from '../../wal/whole-log.ts';
 import { putOf } from '../controller/copies.ts';
 import type { Copy, KeyState } from '../controller/state.ts';
+import { whileSpaceLasts } from '../local-space.ts';
 import { refused } from '../procedure.ts';
 import { isComplete, withSalvage } from '../salvage-directory.ts';
 import { savedMembersIn } from '../saved-cluster.ts';
-import { writeAtomically } from '../saved-copy.ts';
+import { writeCopy } from '../saved-copy.ts';
 import type { Installation } from './scripts.ts';
 import type { Server } from './server.ts';
 
@@ -55,7 +56,7 @@ export function readSnapshotFile(file: string, isWanted?: (key: Uint8Array) => b
 
 /** A database on the host that no etcd has open. */
 export async function readDatabase(host: string, path: string, file: string): Promise<Copy> {
-  await download(host, shellLine(['cat', path]), file);
+  await writeCopy(file, download(host, shellLine(['cat', path])));
   return readSnapshotFile(file);
 }
 
@@ -83,7 +84,7 @@ export async function readDirectory(location: Location, file: string): Promise<C
 export async function readServerWithWal(server: Server, location: Location, file: string): Promise<Copy> {
   const local = `${file}.d`;
   await mkdir(join(local, 'member/snap'), { recursive: true });
-  await writeAtomically(join(local, 'member/snap/db'), server.snapshot(), () => {});
+  await writeCopy(join(local, 'member/snap/db'), server.snapshot());
   await downloadWal(location, local);
   return { ...(await readDownloaded(local, file)), directory: null };
 }
@@ -122,7 +123,7 @@ async function readDownloaded(local: string, file: string): Promise<Copy> {
 
 /** Of a member that runs. etcd sends its database as it is, also with records that it cannot decode. */
 export async function readServer(server: Server, file: string): Promise<Copy> {
-  await writeAtomically(file, server.snapshot(), () => {});
+  await writeCopy(file, server.snapshot());
   return readSnapshotFile(file).catch(async (thrown: unknown) => {
     if (systemCodeOf(thrown) !== null) throw thrown;
     const local = `${file}.d`;
@@ -136,7 +137,7 @@ export async function readServer(server: Server, file: string): Promise<Copy> {
 
 function readSalvaged(directory: string, file: string): Promise<Copy> {
   return withSalvage(directory, null, async (result) => {
-    await writeAtomically(file, result.snapshot(false), () => {});
+    await writeCopy(file, result.snapshot(false));
     const isGenuine = (key: Uint8Array): boolean => (result.doubts.get(keyText(key)) ?? 'outdated') === 'outdated';
     return { ...(await readSnapshotFile(file, isGenuine)), isComplete: isComplete(result) };
   });
@@ -183,7 +184,8 @@ async function downloadWal(location: Location, to: string, ...more: readonly str
   // tar exits with 1 if a file has changed meanwhile, as a WAL does with an election. Unreadable sectors become zeros.
   const parts = shellLine([...more, walDirectory || 'member/wal']);
   const tar = `tar -I 'gzip -1' --exclude='*.tmp' --ignore-failed-read -chf - ${parts}`;
-  await download(host, `${shellLine(['cd', dataDirectory])} && { ${tar} || test $? = 1; }`, archive);
+  const command = `${shellLine(['cd', dataDirectory])} && { ${tar} || test $? = 1; }`;
+  await writeFile(archive, whileSpaceLasts(to, download(host, command)));
   const onUnreadable = ({ why }: Unreadable): never => {
     throw refused(text.failed({ host, output: why }), text.resume);
   };
@@ -192,7 +194,7 @@ async function downloadWal(location: Location, to: string, ...more: readonly str
     const path = snap ? join(to, 'member/snap', snap) : wal && join(to, 'member/wal', wal);
     if (!path) continue;
     await mkdir(dirname(path), { recursive: true });
-    await writeFile(path, entry.read());
+    await writeFile(path, whileSpaceLasts(to, entry.read()));
   }
   await rm(archive);
 }
