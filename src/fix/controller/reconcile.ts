@@ -78,12 +78,13 @@ export async function restartStopped(invocation: Invocation, world: World, last?
 
 /** If the link between two members is cut, only a third one can lead both. */
 async function returnLeadership(plan: Plan, world: World, last: Attempt | undefined): Promise<void> {
-  const former = last?.step.do === 'move-leader' ? last.step.hosts[0]! : undefined;
-  const state = former && (await observeIfPossible(world));
-  const quorum = state?.hosts.find(({ host }) => host === former!.host)?.quorum;
-  if (!quorum || quorum.serving.length >= former!.quorum!.serving.length) return;
-  const hosts = state.hosts.filter(({ memberId }) => memberId === quorum.leaderId && memberId !== former!.memberId);
-  await performOnEach({ do: 'move-leader', hosts, memberId: former!.memberId! }, plan, state, world);
+  const former = last?.step.do === 'move-leader' ? last.step.hosts[0] : undefined;
+  const state = former && !former.mayDiffer ? await observeIfPossible(world) : null;
+  if (!former || !state) return;
+  const [memberId, quorum] = [former.memberId!, state.hosts.find(({ host }) => host === former.host)!.quorum];
+  if (!quorum?.serving.includes(memberId) || quorum.serving.length >= former.quorum!.serving.length) return;
+  const hosts = state.hosts.filter((host) => host.memberId === quorum.leaderId && host.memberId !== memberId);
+  await performOnEach({ do: 'move-leader', hosts, memberId }, plan, state, world);
 }
 
 /** A reboot would start unused data. Returns the last observation, unless a step has outdated it. */
