@@ -14,7 +14,7 @@ import { afterChange, refused, stuck } from '../fix/procedure.ts';
 import { demandSupported, type Installations, observableAmong, supportedAmong } from '../fix/ssh/installations.ts';
 import { Observer } from '../fix/ssh/observer.ts';
 import { perform, scriptsOf, type Session } from '../fix/ssh/perform.ts';
-import { checkPeerUrls, checkRestore, checkUnits, compareHashes } from '../fix/ssh/prepare.ts';
+import { checkPeerUrls, checkRestore, checkUnits, compareHashes, demandDownloadSpace } from '../fix/ssh/prepare.ts';
 import type { Replacement } from '../fix/ssh/replacement.ts';
 import { rescuer } from '../fix/ssh/rescue.ts';
 import { withData, writeJournal } from '../fix/ssh/scripts.ts';
@@ -132,8 +132,9 @@ function retiredUrls(plan: Plan, { quorums, hosts }: State): readonly string[] {
 async function checkPlan(
   plan: Plan,
   state: State,
-  { replacement, found, hosts, survey }: Context,
+  { replacement, found, hosts, survey, directory }: Context,
 ): Promise<readonly string[]> {
+  if (plan.kind !== 'abandon') await demandDownloadSpace(plan, state, directory);
   const units = await checkUnits(plan, hosts, found);
   if (plan.kind !== 'restore') return [...((await replacement?.check()) ?? []), ...units];
   demandSupported(found);

@@ -1,7 +1,7 @@
 /** `bench fix --ssh` where the hosts have different data that hashes and revisions do not show. */
 import { beforeEach, expect, it, vi } from 'vitest';
 import { etcd37 } from '../tools/releases.ts';
-import { corrupt, heartbeats, installWithBackup, saveImages } from './by-hand.ts';
+import { corrupt, heartbeats, installWithBackup, restoreByHand, saveImages } from './by-hand.ts';
 import { change, members, on, useLab } from './lab.ts';
 import {
   confirmationIn,
@@ -97,6 +97,25 @@ it('sees a deletion that only a serving member has, behind a compaction', async 
   await untilServing();
   expect(values()).toBe(',saved');
   expect(await refused('replace h1')).toContain('h1 has writes that the running cluster lacks');
+});
+
+it('asks about a member with a lower revision, which may have acknowledged other transactions', async () => {
+  run(members, 'kill');
+  restoreByHand(['h1']);
+  restoreByHand(['h2', 'h3'], '--bump-revision 5 --mark-compacted');
+  run(members, 'start');
+  await untilServing();
+  etcdctl('h1', 'put job x');
+  const txn = `printf 'mod("job") = "${revision()}"\\n\\ndel job\\n\\n\\n'`;
+  expect(etcdctl('h1', `txn < <(${txn})`)).toContain('SUCCESS');
+  expect(etcdctl('h2', 'get job --print-value-only')).toBe('x');
+  await done(`replace h1 ${confirmationIn(await refused('replace h1'))}`);
+});
+
+it('saves the last copy of deleted files, although that takes the reserve of free space', async () => {
+  change('laptop', 'mkdir -p state; mount -t tmpfs -o size=4m tmpfs state', 'umount state');
+  run(members, 'wipe');
+  expect(await refused('restore')).toContain('its data is saved as');
 });
 
 it('replaces a serving member with a record that cannot be decoded', async () => {

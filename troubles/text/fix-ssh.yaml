@@ -57,6 +57,7 @@ lossRemedy:
   corrupt: the data of {member} is corrupt, but "bench fix salvage" may recover them from a copy; to discard them, add --confirm {word}
   repairable: 'to keep them, repair the cluster without a restore, as "bench check {flags}" advises; to discard them and all further writes, add --confirm {word}'
   follower: to keep them, save a snapshot of {member} and restore that file; to discard them, add --confirm {word}
+  odd: check that the other members have your latest writes; if they do, add --confirm {word}
   serving: save a snapshot of {member} first; to discard them and all further writes, add --confirm {word}
   displaced: to return to that data, run "bench fix undo {flags}", or after a replacement, salvage the last before-* there; to discard it, add --confirm {word}
   stranded: to keep them, run "bench fix restore --from {directory} {flags}"; to discard them, add --confirm {word}

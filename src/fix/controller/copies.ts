@@ -23,20 +23,17 @@ export function lossOf(copy: Copy, survivor: Copy): Loss | null {
 }
 
 /**
- * The same for a member that follows the Raft log of `quorum`, but has other data. The writes that it has only skipped are no loss.
- * `quorum` must be the later snapshot.
+ * The same for a member that follows the Raft log of `quorum`, but has other data. Even one that has only skipped writes may since have
+ * acknowledged a transaction that failed on the others. `quorum` must be the later snapshot.
  */
 export function lossOfFollower(copy: Copy, quorum: Copy): Loss | null {
   const differing = [...copy.keys].flatMap(([name, own]) => {
     const theirs = quorum.keys.get(name);
     return theirs?.valueHash === own.valueHash || quorum.history.has(putOf(name, own)) ? [] : { own, theirs };
   });
-  const hasOwnEntries = agreedWrites(copy, quorum) === null;
-  const hasOwnDeletions =
-    copy.isComplete &&
-    [...quorum.keys].some(([name, key]) => !copy.keys.has(name) && copy.history.has(putOf(name, key)));
-  if (hasOwnEntries || hasOwnDeletions) return { keys: differing.length, isCertain: true };
-  if (differing.length === 0) return null;
+  if (agreedWrites(copy, quorum) === null) return { keys: differing.length, isCertain: true };
+  const isOnlyCorrupt = (copy.isCorrected || !copy.isComplete) && lossOf(copy, quorum) === null;
+  if (differing.length === 0) return isOnlyCorrupt ? null : { keys: 0, isCertain: false };
   return {
     keys: differing.length,
     isCertain: differing.some(({ own, theirs }) => theirs && own.version > theirs.version),

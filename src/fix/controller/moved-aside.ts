@@ -1,6 +1,6 @@
 /** The confirmations for writes that are only in data that a repair has moved aside. */
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { fingerprintOf, lastWriteOf, lossOf, lossOfFollower } from './copies.ts';
+import { fingerprintOf, lastWriteOf, lossOf } from './copies.ts';
 import { quorumFor } from './invariants.ts';
 import { describeLosses, type Losing } from './losses.ts';
 import { type Invocation, lossWord, type Plan, type Risk } from './plan.ts';
@@ -27,7 +27,7 @@ export function risksOfChoice({ flags }: Invocation, source: Source, old: readon
   const isAhead = (copy: Copy): boolean => lastWriteOf(copy) > lastWriteOf(source.data);
   const isLost = (copy: Copy | null): boolean => {
     const loss = copy?.isComplete && lossOf(copy, source.data);
-    return !!loss && (isAhead(copy) || (loss.isCertain && lossOfFollower(copy, source.data) !== null));
+    return !!loss && (isAhead(copy) || loss.isCertain);
   };
   const losing = old.flatMap((host) => {
     const data = [host.data, ...host.displaced].find(isLost);

@@ -61,9 +61,8 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
   const unsettled = unsettledData(request, named, quorum);
   if (unsettled !== null) return unsettled;
 
-  const isInconsistent = (host: HostState): boolean => host.quorum === quorum && host.mayDiffer;
   const hasJoined = (host: HostState): boolean =>
-    host.quorum === quorum && !isInconsistent(host) && !!host.journal?.details?.steps.includes('join');
+    host.quorum === quorum && !host.mayDiffer && !!host.journal?.details?.steps.includes('join');
   const [formerIds, discards, risks] = [new Map<string, string>(), new Map<string, Discard>(), [...request.risks]];
   const [losing, notes] = [[] as Losing[], [text.replace.oldData({ members: named })]];
   for (const host of named.filter((each) => !hasJoined(each))) {
@@ -72,7 +71,7 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
     if (former !== undefined) formerIds.set(host.host, former.id);
     const formerHost = former && state.hosts.find((each) => sharesUrl(each, former));
     const losses = [...new Set([host, formerHost ?? host])].flatMap((each) => losingAgainst(quorum, each, state) ?? []);
-    for (const each of isInconsistent(host) ? [host, ...losses] : losses) discards.set(each.host, discardOf(each));
+    for (const each of losses) discards.set(each.host, discardOf(each));
     if (former && !sharesUrl(former, host)) notes.push(text.replace.moves({ member: host, host: host.host }));
     losing.push(...losses);
     // A missing key usually counts as deleted.
@@ -166,7 +165,7 @@ function riskOf(losing: readonly Losing[], quorum: Quorum, { flags }: Invocation
 
 /** Decides how the writes of `loser` can be kept. */
 function situationOf(loser: Losing, quorum: Quorum) {
-  if (loser.quorum !== null) return loser.quorum === quorum ? 'follower' : 'serving';
+  if (loser.quorum !== null) return loser.quorum !== quorum ? 'serving' : loser.isCertain ? 'follower' : 'odd';
   if (!loser.data.isComplete) return 'corrupt';
   return loser.isCertain ? 'diverged' : 'doubtful';
 }

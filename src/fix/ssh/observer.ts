@@ -75,9 +75,9 @@ export class Observer {
     const { hosts, installations, survey, kind } = this.#options;
     const stored = (): readonly Member[] => this.#downloads.all.flatMap(({ members }) => members);
     this.#clusters = await survey.clusters(kind === 'replace' ? [...this.#options.members, ...stored()] : stored());
-    if (this.#downloads.isFirstObservation) await this.#compare();
     const reads = installations.map(async (each) => [each.host, await hosts.read(each, factsOf(each))] as const);
     this.#facts = new Map(await Promise.all(reads));
+    if (this.#downloads.isFirstObservation) await this.#compare();
     const idle: ObservedHost[] = [];
     for (const each of installations) idle.push(await this.#hostState(each, renewed.includes(each.host)));
 
@@ -151,7 +151,7 @@ export class Observer {
       unlinkedRevision === null
         ? directory.data()
         : this.#downloads.copy(installation.host, installation.host, String(unlinkedRevision), (file) =>
-            readServer(server!, file),
+            readServer(server!, file, true),
           );
     const data = isRenewed || isServing ? served : await read();
     const staging = await directory.staging(kind !== 'replace');
@@ -200,9 +200,11 @@ export class Observer {
     { clusterId, members }: ServingCluster,
     version: string,
   ): Promise<Copy> {
-    const location = version === ownVersion && this.#options.installations.find((each) => each.host === host);
+    const isUnlinked = host !== null && this.#facts.get(host)?.hasDatabaseAndWal === '';
+    const location =
+      !isUnlinked && version === ownVersion && this.#options.installations.find((each) => each.host === host);
     const copy = await this.#downloads.copy(`${clusterId} ${id}`, host ?? id, version, (file) =>
-      location ? readServerWithWal(server, location, file) : readServer(server, file),
+      location ? readServerWithWal(server, location, file) : readServer(server, file, isUnlinked),
     );
     return { ...copy, clusterId, members, term: Infinity };
   }

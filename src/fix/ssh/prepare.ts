@@ -97,6 +97,12 @@ export async function compareHashes(cluster: FixedCluster): Promise<HashVerdict>
   }
 }
 
+/** A member is downloaded again once it has stopped, as an archive, a directory and a snapshot. Without the space, the stop is in vain. */
+export async function demandDownloadSpace({ hosts }: Plan, state: State, directory: string): Promise<void> {
+  const data = state.hosts.find(({ host, quorum }) => quorum && hosts.includes(host))?.data;
+  if (data) await demandLocalSpace(directory, walBytes + 3 * (await stat(data.file)).size);
+}
+
 /** The old data stays on the same disk. */
 export async function demandSpace(
   hosts: RepairHosts,
