@@ -72,7 +72,7 @@ function unprovenKeys(copy: Copy, survivor: Copy): Loss | null {
   }
   const agreed = agreedWrites(copy, survivor);
   if (agreed === null) shared = 0;
-  const vouchedAfter = hasLastEntry(survivor, copy) ? lastWriteOf(copy) - (agreed ?? 0) : Infinity;
+  const vouchedAfter = hasEntry(survivor, copy, lastWriteIndexOf(copy)) ? lastWriteOf(copy) - (agreed ?? 0) : Infinity;
   // In a replica, a missing key with a lease has most likely expired.
   const isReplica = agreed !== null && seemsReplica(copy, survivor);
   let [lost, doubtful] = [0, 0];
@@ -94,15 +94,14 @@ function agreedWrites(copy: Copy, survivor: Copy): number | null {
   const from = Math.max(copy.entriesAfter, survivor.entriesAfter);
   const committed = Math.min(copy.log?.commitIndex ?? 0, survivor.log?.commitIndex ?? survivor.index);
   let count = 0;
-  for (const [index, entry] of copy.entries) {
-    if (index > from && survivor.entries.get(index) === entry) count++;
+  for (const index of copy.entries.keys()) {
+    if (index > from && hasEntry(survivor, copy, index)) count++;
     else if (index > from && index <= committed) return null;
   }
   return count;
 }
 
-function hasLastEntry({ entries }: Copy, copy: Copy): boolean {
-  const index = lastWriteIndexOf(copy);
+function hasEntry({ entries }: Copy, copy: Copy, index: number): boolean {
   return entries.has(index) && entries.get(index) === copy.entries.get(index);
 }
 
