@@ -43,7 +43,7 @@ it('does not trust the hash that etcd has cached at a compaction', async () => {
   expect(values()).toBe('SAVED,saved');
   for (const hosts of [members, ['h2', 'h3']])
     expect(await refused('replace h2', hosts)).toContain('the data of h1 differs from that of the majority');
-  await done('replace h1');
+  await done(`replace h1 ${confirmationIn(await refused('replace h1'))}`);
   expect(values()).toBe('saved');
 });
 
@@ -118,10 +118,21 @@ it('saves the last copy of deleted files, although that takes the reserve of fre
   expect(await refused('restore')).toContain('its data is saved as');
 });
 
+it('asks again if the cluster lacks more keys than at the refusal', async () => {
+  const revert = await saveImages();
+  etcdctl('h1', 'put later x');
+  run(['h1'], 'kill');
+  await revert();
+  const confirmation = confirmationIn(await refused('replace h1'));
+  run(['h2', 'h3'], 'kill', 'wipe', 'start');
+  await untilServing(['h2', 'h3']);
+  expect(await refused(`replace h1 ${confirmation}`)).toContain('lacks (4 keys)');
+});
+
 it('replaces a serving member with a record that cannot be decoded', async () => {
   await corrupt('h1', ''); // a restart commits the database
   overwrite('saved', '\\177', -1);
-  await done('replace h1');
+  await done(`replace h1 ${confirmationIn(await refused('replace h1'))}`);
   expect(values()).toBe('saved');
 });
 

@@ -97,11 +97,11 @@ it('tells keys that a reverted quorum never had from keys that it has deleted', 
   expect(await refused('restore')).toContain('--from');
 });
 
-it('replaces a serving member with a corrupt value, but asks if its WAL does not prove that', async () => {
+it('asks about a serving member with another value, whichever side is corrupt', async () => {
   etcdctl('h1', 'put other original');
   await corrupt('h1', 's/saved/SAVED/g');
   expect(await refused('restore backup.db')).toContain('repair the cluster without a restore');
-  await done('replace h1');
+  await done(`replace h1 ${confirmationIn(await refused('replace h1'))}`);
   for (const host of ['h2', 'h3']) await corrupt(host, 's/original/ORIGINAL/g');
   expect(await refused('replace h1')).toContain('1 key has another value on h1');
 });

@@ -23,17 +23,16 @@ export function lossOf(copy: Copy, survivor: Copy): Loss | null {
 }
 
 /**
- * The same for a member that follows the Raft log of `quorum`, but has other data. Even one that has only skipped writes may since have
- * acknowledged a transaction that failed on the others. `quorum` must be the later snapshot.
+ * The same for a member that follows the Raft log of `quorum`, but has other data. Even a skipped write or a corrupt value may have let it
+ * acknowledge a transaction that failed on the others. `quorum` must be the later snapshot.
  */
-export function lossOfFollower(copy: Copy, quorum: Copy): Loss | null {
+export function lossOfFollower(copy: Copy, quorum: Copy): Loss {
   const differing = [...copy.keys].flatMap(([name, own]) => {
     const theirs = quorum.keys.get(name);
     return theirs?.valueHash === own.valueHash || quorum.history.has(putOf(name, own)) ? [] : { own, theirs };
   });
   if (agreedWrites(copy, quorum) === null) return { keys: differing.length, isCertain: true };
-  const isOnlyCorrupt = (copy.isCorrected || !copy.isComplete) && lossOf(copy, quorum) === null;
-  if (differing.length === 0) return isOnlyCorrupt ? null : { keys: 0, isCertain: false };
+  if (differing.length === 0) return { keys: 0, isCertain: false };
   return {
     keys: differing.length,
     isCertain: differing.some(({ own, theirs }) => theirs && own.version > theirs.version),

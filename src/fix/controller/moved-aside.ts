@@ -42,5 +42,5 @@ export function risksOfChoice({ flags }: Invocation, source: Source, old: readon
 }
 
 function wordFor(losing: readonly Losing[], survivor: string): string {
-  return lossWord([], [survivor, ...losing.map(({ data }) => fingerprintOf(data))]);
+  return lossWord([], [survivor, ...losing.map(({ data, keys }) => [fingerprintOf(data), keys])]);
 }

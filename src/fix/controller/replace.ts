@@ -152,7 +152,9 @@ function losingAgainst(quorum: Quorum, host: HostState, { hosts }: State): Losin
 }
 
 function riskOf(losing: readonly Losing[], quorum: Quorum, { flags }: Invocation): Risk {
-  const word = lossWord(losing.map(discardOf), [quorum.clusterId]);
+  // A cluster that forms anew keeps its ID, but lacks more. The keys of a member that serves change all the time.
+  const extents = losing.map((each) => (each.quorum ? null : each.keys));
+  const word = lossWord(losing.map(discardOf), [quorum.clusterId, extents]);
   const { worst, reason } = describeLosses(losing, text.replace.survivor);
   if (worst.isCorruption)
     return {

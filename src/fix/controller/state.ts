@@ -128,8 +128,6 @@ export interface Copy {
   readonly unappliedDeletions: ReadonlySet<number>;
   /** False if it is corrupt, and `keys` has only those that are left. */
   readonly isComplete: boolean;
-  /** Its database has values that its WAL proves corrupt. `keys` has those of the WAL. */
-  readonly isCorrected?: boolean;
   /** Null unless it is the directory from which etcd would start. */
   readonly directory: DirectoryEvidence | null;
 }

@@ -197,14 +197,15 @@ export class Observer {
 
   async #servedBy(
     { server, host, id }: Serving,
-    { clusterId, members }: ServingCluster,
+    { clusterId, members, servers }: ServingCluster,
     version: string,
   ): Promise<Copy> {
-    const isUnlinked = host !== null && this.#facts.get(host)?.hasDatabaseAndWal === '';
+    const isUnlinked = (name: string | null): boolean => this.#facts.get(name ?? '')?.hasDatabaseAndWal === '';
+    const isLastCopy = isUnlinked(host) && servers.every((each) => each.host === null || isUnlinked(each.host));
     const location =
-      !isUnlinked && version === ownVersion && this.#options.installations.find((each) => each.host === host);
+      !isUnlinked(host) && version === ownVersion && this.#options.installations.find((each) => each.host === host);
     const copy = await this.#downloads.copy(`${clusterId} ${id}`, host ?? id, version, (file) =>
-      location ? readServerWithWal(server, location, file) : readServer(server, file, isUnlinked),
+      location ? readServerWithWal(server, location, file) : readServer(server, file, isLastCopy),
     );
     return { ...copy, clusterId, members, term: Infinity };
   }

@@ -93,9 +93,8 @@ async function readDownloaded(local: string, file: string): Promise<Copy> {
   const directory = (await gatherDirectories([local]))[0]!;
   const [log, database] = [directory.log.value, directory.database.value];
   const salvaged = await readSalvaged(local, file);
-  const stored = await readSnapshotFile(join(local, 'member/snap/db')).catch(() => null);
-  const isCorrected = stored !== null && hasOtherValue(stored, salvaged);
-  const copy = { ...salvaged, isCorrected, ...(database && stored && withHistory(salvaged, stored)) };
+  const stored = database && (await readSnapshotFile(join(local, 'member/snap/db')).catch(() => null));
+  const copy = { ...salvaged, ...(stored && withHistory(salvaged, stored)) };
   const wal = log && (await entriesIn(local));
   await rm(local, { recursive: true });
   // An incomplete salvage invents revisions for the writes that it finds only in the WAL.
@@ -123,11 +122,11 @@ async function readDownloaded(local: string, file: string): Promise<Copy> {
 }
 
 /**
- * Of a member that runs. etcd sends its database as it is, also with records that it cannot decode. If its files are deleted, this may
- * be the last copy, which is worth all free space.
+ * Of a member that runs. etcd sends its database as it is, also with records that it cannot decode. The last copy of deleted
+ * files is worth all free space.
  */
-export async function readServer(server: Server, file: string, isUnlinked: boolean): Promise<Copy> {
-  await (isUnlinked ? writeAtomically : writeCopy)(file, server.snapshot(), () => {});
+export async function readServer(server: Server, file: string, isLastCopy: boolean): Promise<Copy> {
+  await (isLastCopy ? writeAtomically : writeCopy)(file, server.snapshot(), () => {});
   return readSnapshotFile(file).catch(async (thrown: unknown) => {
     if (systemCodeOf(thrown) !== null) throw thrown;
     const local = `${file}.d`;
@@ -167,12 +166,6 @@ async function entriesIn(local: string): Promise<Wal> {
     void (isWrite ? entries.set(index, hashOf(data)) : entries.delete(index));
   const log = await readWholeLog(join(local, 'member/wal'), { onEntry, skipsUnknownRecords: true });
   return { entries, entriesAfter: firstIndexOf(log) };
-}
-
-function hasOtherValue(stored: Copy, { keys }: Copy): boolean {
-  return [...stored.keys].some(
-    ([name, own]) => keys.get(name)?.modRevision === own.modRevision && keys.get(name)!.valueHash !== own.valueHash,
-  );
 }
 
 /** A salvage keeps no history, but an intact database has it, up to the last entry that it has applied. */
