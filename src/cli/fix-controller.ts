@@ -40,8 +40,8 @@ function sessionOf({ kind, id }: Request, context: Context, progress: Progress):
   const onProgress = (message: string): void => progress.status(message);
   const installations = observableAmong(context.found, kind);
   const hashes = async () => context.replacement?.hashes ?? compareHashes(context.cluster);
-  const onFirst = rescuer(dirname(context.directory), id, (line) => progress.line(line));
-  const options = { ...context, kind, installations, compareHashes: hashes, onProgress, onFirst };
+  const rescue = rescuer(dirname(context.directory), id, (line) => progress.line(line));
+  const options = { ...context, kind, installations, compareHashes: hashes, onProgress, rescue };
   return { ...options, observer: new Observer(options) };
 }
 

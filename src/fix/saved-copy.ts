@@ -34,7 +34,7 @@ export async function saveCopy(
 export function writeCopy(
   path: string,
   chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
-  onProgress: (bytes: number) => void = () => {},
+  onProgress?: (bytes: number) => void,
 ): Promise<void> {
   return writeAtomically(path, whileSpaceLasts(dirname(path), chunks), onProgress);
 }
@@ -43,7 +43,7 @@ export function writeCopy(
 export async function writeAtomically(
   path: string,
   chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
-  onProgress: (bytes: number) => void,
+  onProgress: (bytes: number) => void = () => {},
 ): Promise<void> {
   const part = `${path}.part`;
   const file = await open(part, constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL, 0o600);

@@ -23,6 +23,7 @@ const empty: Copy = {
     unappliedDeletions: new Set<number>(),
     entries: new Map(),
     entriesAfter: Infinity,
+    auth: { changes: 0, hash: '' },
     isComplete: true,
     directory: null,
   },

@@ -180,3 +180,36 @@ it('counts the data that a cancelled rollback has moved aside, behind a file bac
   await untilServing();
   expect(values()).toBe('newer');
 });
+
+it('asks before a snapshot brings back a user who has been deleted since', async () => {
+  for (const words of ['user add leaver:secret', 'snapshot save backup.db', 'user delete leaver']) etcdctl('h1', words);
+  run(members, 'kill');
+  run(['h2', 'h3'], 'wipe');
+  expect(await refused('restore backup.db')).toContain('h1 has changes to users or roles that');
+  await done('restore');
+  expect(etcdctl('h1', 'user list')).toBe('');
+});
+
+it('tells users that a member has missed from users that only that member has', async () => {
+  etcdctl('h1', 'user add first:secret');
+  run(['h1'], 'kill');
+  await untilServing(['h2']);
+  etcdctl('h2', 'user grant-role first root');
+  await done('replace h1');
+
+  const revert = await saveImages();
+  etcdctl('h1', 'role add lost');
+  await vi.waitFor(() => on('h1', `grep -q lost ${data}/member/snap/db`), 5_000);
+  run(['h1'], 'kill');
+  await revert();
+  for (const role of ['one', 'two']) etcdctl('h2', `role add ${role}`);
+  expect(await refused('replace h1')).toContain('h1 has changes to users or roles that the running cluster may lack');
+});
+
+it('asks again about a serving member once another member has restarted, which may have been on other data', async () => {
+  await corrupt('h1', 's/saved/SAVED/g');
+  const confirmation = confirmationIn(await refused('replace h1'));
+  run(['h2'], 'kill', 'start');
+  await untilServing();
+  expect(confirmationIn(await refused(`replace h1 ${confirmation}`))).not.toBe(confirmation);
+});

@@ -49,6 +49,7 @@ pending:
   apply: revert that change or restart etcd there, and run this again
 loss: '{members} {members|has|have} writes that {survivor} lacks[ ({keys} {keys|key|keys})][, as {others|does|do} {others}][, and no history in common with it, so {unrelated} may be from another cluster]'
 possibleLoss: '{members} may have writes that {survivor} lacks[ ({keys} {keys|key|keys} that clients may also have changed or deleted since)]'
+authLoss: '{members} {members|has|have} changes to users or roles that {survivor} may lack'
 lossRemedy:
   intact: to keep them, start or reconnect the members instead, because enough data for a quorum is intact; to discard them, add --confirm {word}
   outage: to keep them, run "bench fix restore {flags}" without a snapshot; to discard them, add --confirm {word}

@@ -15,11 +15,27 @@ export interface Loss {
   readonly isCertain: boolean;
   /** The same puts have other values. Either side may be corrupt, because a leader sends its database to the members that lag. */
   readonly isCorruption?: boolean;
+  /** Only changes to users or roles are lost. */
+  readonly isAuth?: boolean;
 }
 
 /** What is lost if `survivor` takes the place of `copy`; null if nothing. */
 export function lossOf(copy: Copy, survivor: Copy): Loss | null {
-  return lossOfKeys(copy, survivor) ?? (hasNewerWal(copy, survivor) ? { keys: 0, isCertain: false } : null);
+  const loss = lossOfKeys(copy, survivor);
+  if (loss !== null) return loss;
+  if (hasNewerWal(copy, survivor)) return { keys: 0, isCertain: false };
+  return hasNewerAuth(copy, survivor) ? { keys: 0, isCertain: false, isAuth: true } : null;
+}
+
+/** Users and roles have no history. So a survivor with more changes counts as a successor, unless the WALs disagree. */
+function hasNewerAuth(copy: Copy, survivor: Copy): boolean {
+  const [own, theirs] = [copy.auth, survivor.auth];
+  if (own.changes > theirs.changes) return true;
+  return hasOtherAuth(copy, survivor) && (own.changes === theirs.changes || agreedWrites(copy, survivor) === null);
+}
+
+function hasOtherAuth({ auth }: Copy, other: Copy): boolean {
+  return auth.changes > 0 && auth.hash !== other.auth.hash;
 }
 
 /**
@@ -46,7 +62,7 @@ export function lossOfFollower(copy: Copy, quorum: Copy): Loss {
 export function needsWal(copy: Copy, serving: Copy): boolean {
   if (copy.log === null || !copy.isComplete) return copy.log !== null;
   const isUnproven = [...copy.keys].some(([name, own]) => !serving.history.has(putOf(name, own)));
-  return isUnproven && copy.clusterId === serving.clusterId;
+  return (isUnproven || hasOtherAuth(copy, serving)) && copy.clusterId === serving.clusterId;
 }
 
 function lossOfKeys(copy: Copy, survivor: Copy): Loss | null {
@@ -232,5 +248,6 @@ function lastPutOf({ keys }: Copy): number {
 export function fingerprintOf(copy: Copy): string {
   const content = sum([...copy.keys], ([name, { valueHash }]) => (name + valueHash) % 2 ** 28);
   const logged = copy.isComplete ? [] : [copy.entries.get(lastWriteIndexOf(copy))];
-  return [copy.clusterId, copy.revision, content, ...logged].join(':');
+  const auth = copy.auth.changes > 0 ? [copy.auth.changes] : [];
+  return [copy.clusterId, copy.revision, content, ...logged, ...auth].join(':');
 }

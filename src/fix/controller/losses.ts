@@ -22,6 +22,7 @@ export function describeLosses(
   const worst = (newest.length > 0 ? newest : losing).toSorted(
     (a, b) => Number(b.isCertain) - Number(a.isCertain) || b.keys - a.keys,
   )[0]!;
+  if (losing.every(({ isAuth }) => isAuth)) return { worst, reason: text.authLoss({ members: losing, survivor }) };
   if (!worst.isCertain)
     return { worst, reason: text.possibleLoss({ members: losing, keys: worst.keys || null, survivor }) };
   const members = losing.filter(

@@ -126,10 +126,18 @@ export interface Copy {
   readonly entriesAfter: number;
   /** The keys that only its WAL deletes. */
   readonly unappliedDeletions: ReadonlySet<number>;
+  readonly auth: AuthState;
   /** False if it is corrupt, and `keys` has only those that are left. */
   readonly isComplete: boolean;
   /** Null unless it is the directory from which etcd would start. */
   readonly directory: DirectoryEvidence | null;
+}
+
+/** Its users and roles. */
+export interface AuthState {
+  /** Grows with each change. 0 if there has been none, or if they are corrupt. */
+  readonly changes: number;
+  readonly hash: string;
 }
 
 export interface KeyState {

@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises';
 import { parseJournal } from '../../collect/repair-journal.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { needsWal } from '../controller/copies.ts';
-import type { Copy, HostState, Member, Quorum, State } from '../controller/state.ts';
+import type { Copy, Member, Quorum, State } from '../controller/state.ts';
 import { asBeforeUnusedInstalls, type ObservedHost } from '../controller/unused.ts';
 import { refused } from '../procedure.ts';
 import { type HashVerdict, inconsistentMembers } from './consistency.ts';
@@ -12,6 +12,7 @@ import { Downloads } from './downloads.ts';
 import type { RepairHosts } from './hosts.ts';
 import { parseLastMembers } from './last-members.ts';
 import { readServer, readServerWithWal, readWal, type Wal } from './read-copy.ts';
+import type { Endangered, Rescue } from './rescue.ts';
 import { parseRestoreMark } from './restore-mark.ts';
 import { type Facts, factsOf, type Installation } from './scripts.ts';
 import type { Serving, ServingCluster, Survey } from './survey.ts';
@@ -27,8 +28,7 @@ export interface ObserverOptions {
   readonly members: readonly Member[];
   readonly compareHashes: () => Promise<HashVerdict>;
   readonly onProgress: (message: string) => void;
-  /** Called with the hosts in each pass of the first observation, whose downloads are still on disk. */
-  readonly onFirst: (hosts: readonly HostState[]) => Promise<void>;
+  readonly rescue: Rescue;
 }
 
 /** The data of an inconsistent member is read once. */
@@ -77,7 +77,10 @@ export class Observer {
     this.#clusters = await survey.clusters(kind === 'replace' ? [...this.#options.members, ...stored()] : stored());
     const reads = installations.map(async (each) => [each.host, await hosts.read(each, factsOf(each))] as const);
     this.#facts = new Map(await Promise.all(reads));
-    if (this.#downloads.isFirstObservation) await this.#compare();
+    if (this.#downloads.isFirstObservation) {
+      await this.#options.rescue((await Promise.all(installations.map((each) => this.#ifEndangered(each)))).flat());
+      await this.#compare();
+    }
     const idle: ObservedHost[] = [];
     for (const each of installations) idle.push(await this.#hostState(each, renewed.includes(each.host)));
 
@@ -108,7 +111,6 @@ export class Observer {
       return { ...host, memberId: servingOn(cluster, host)!.id, quorum, data: host.mayDiffer ? host.data : common };
     });
     const states = asBeforeUnusedInstalls(observed, quorums);
-    if (this.#downloads.isFirstObservation) await this.#options.onFirst(states);
     const named = states.flatMap((host) => [
       ...host.initialCluster,
       ...(host.lastMembers?.members ?? []),
@@ -116,6 +118,19 @@ export class Observer {
     ]);
     const known = [...stored(), ...this.#options.members, ...named];
     return { hosts: states, quorums, outsiders: kind === 'replace' ? [] : await survey.outsiders(known) };
+  }
+
+  async #ifEndangered({ host }: Installation): Promise<readonly Endangered[]> {
+    const cluster = this.#clusters.find((each) => servingOn(each, { host }));
+    if ((cluster?.servers ?? [{ host }]).some((each) => this.#isOnDisk(each))) return [];
+    const server = cluster ? servingOn(cluster, { host })!.server : this.#options.survey.serverOn(host);
+    const revision = (await server?.revision()) ?? null;
+    return revision === null ? [] : [{ host, server: server!, clusterId: cluster?.clusterId ?? null, revision }];
+  }
+
+  /** False if it is on none of the hosts. */
+  #isOnDisk({ host }: Pick<Serving, 'host'>): boolean {
+    return host !== null && this.#facts.get(host)?.hasDatabaseAndWal === 'yes';
   }
 
   async #compare(): Promise<void> {
@@ -151,7 +166,7 @@ export class Observer {
       unlinkedRevision === null
         ? directory.data()
         : this.#downloads.copy(installation.host, installation.host, String(unlinkedRevision), (file) =>
-            readServer(server!, file, true),
+            readServer(server!, file),
           );
     const data = isRenewed || isServing ? served : await read();
     const staging = await directory.staging(kind !== 'replace');
@@ -187,7 +202,7 @@ export class Observer {
       const { data } = host.beforeInstall ?? host;
       return data && (host.mayDiffer || needsWal(data, snapshot)) ? data.file : [];
     });
-    const server = servers.find(({ host, id }) => host !== null && !this.#inconsistent.includes(id));
+    const server = servers.find((each) => this.#isOnDisk(each) && !this.#inconsistent.includes(each.id));
     const source = installations.find(({ host }) => host === server?.host);
     if (source === undefined || doubtful.length === 0) return null;
     const key = [source.host, this.#facts.get(source.host)!.modified, ...doubtful].join();
@@ -197,15 +212,15 @@ export class Observer {
 
   async #servedBy(
     { server, host, id }: Serving,
-    { clusterId, members, servers }: ServingCluster,
+    { clusterId, members }: ServingCluster,
     version: string,
   ): Promise<Copy> {
-    const isUnlinked = (name: string | null): boolean => this.#facts.get(name ?? '')?.hasDatabaseAndWal === '';
-    const isLastCopy = isUnlinked(host) && servers.every((each) => each.host === null || isUnlinked(each.host));
     const location =
-      !isUnlinked(host) && version === ownVersion && this.#options.installations.find((each) => each.host === host);
+      this.#isOnDisk({ host }) &&
+      version === ownVersion &&
+      this.#options.installations.find((each) => each.host === host);
     const copy = await this.#downloads.copy(`${clusterId} ${id}`, host ?? id, version, (file) =>
-      location ? readServerWithWal(server, location, file) : readServer(server, file, isLastCopy),
+      location ? readServerWithWal(server, location, file) : readServer(server, file),
     );
     return { ...copy, clusterId, members, term: Infinity };
   }

@@ -24,7 +24,8 @@ import { whileSpaceLasts } from '../local-space.ts';
 import { refused } from '../procedure.ts';
 import { isComplete, withSalvage } from '../salvage-directory.ts';
 import { savedMembersIn } from '../saved-cluster.ts';
-import { writeAtomically, writeCopy } from '../saved-copy.ts';
+import { writeCopy } from '../saved-copy.ts';
+import { authIn } from './read-auth.ts';
 import type { Installation } from './scripts.ts';
 import type { Server } from './server.ts';
 
@@ -48,7 +49,7 @@ export function readSnapshotFile(file: string, isWanted?: (key: Uint8Array) => b
     return {
       ...{ file, keys, revision, committedRevision: revision, term: 0, index: appliedIndexIn(database) },
       ...{ history, historySpan: { after, upTo: Infinity }, unappliedDeletions: new Set<number>() },
-      ...{ entries: new Map<number, number>(), entriesAfter: Infinity },
+      ...{ entries: new Map<number, number>(), entriesAfter: Infinity, auth: authIn(database) },
       ...{ clusterId: null, log: null, members: savedMembersIn(database), isComplete: true, directory: null },
     };
   });
@@ -101,7 +102,9 @@ async function readDownloaded(local: string, file: string): Promise<Copy> {
   const puts = [...copy.keys.values()].map(({ modRevision }) => modRevision);
   const revision = copy.isComplete ? copy.revision : maxOf(puts, database?.revision ?? 1);
   if (log === null) return { ...copy, directory, revision, committedRevision: revision };
-  const uncommitted = copy.isComplete ? writesAfter(log, Math.max(log.commitIndex, database?.appliedIndex ?? 0)) : 0;
+  // etcd syncs a new commit index only with the next entry.
+  const commitIndex = Math.max(log.commitIndex, database?.appliedIndex ?? 0);
+  const uncommitted = copy.isComplete ? writesAfter(log, commitIndex) : 0;
   // The WAL has the current members, and the database their names and client URLs.
   const members = log.members[1].map((member) => ({
     ...{ name: '', ...copy.members.find(({ id }) => id === member.id) },
@@ -112,7 +115,7 @@ async function readDownloaded(local: string, file: string): Promise<Copy> {
     ...copy,
     ...lastOf(log),
     clusterId: log.clusterId,
-    log,
+    log: { ...log, commitIndex },
     ...wal,
     directory,
     members,
@@ -121,12 +124,9 @@ async function readDownloaded(local: string, file: string): Promise<Copy> {
   };
 }
 
-/**
- * Of a member that runs. etcd sends its database as it is, also with records that it cannot decode. The last copy of deleted
- * files is worth all free space.
- */
-export async function readServer(server: Server, file: string, isLastCopy: boolean): Promise<Copy> {
-  await (isLastCopy ? writeAtomically : writeCopy)(file, server.snapshot(), () => {});
+/** Of a member that runs. etcd sends its database as it is, also with records that it cannot decode. */
+export async function readServer(server: Server, file: string): Promise<Copy> {
+  await writeCopy(file, server.snapshot());
   return readSnapshotFile(file).catch(async (thrown: unknown) => {
     if (systemCodeOf(thrown) !== null) throw thrown;
     const local = `${file}.d`;

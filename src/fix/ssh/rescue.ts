@@ -1,27 +1,38 @@
-/** etcd on deleted files crashes within 30 s. Its download may then be the last copy, so it must outlast a refusal or a prompt. */
-import { link } from 'node:fs/promises';
+/** etcd on deleted files crashes within 30 s. Its data is saved before anything else is read, and may take all free space. */
 import { join } from 'node:path';
-import { syncPath } from '../../base/files.ts';
+import { systemCodeOf, systemReason } from '../../base/failure.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { type HostState, isOnDisk } from '../controller/state.ts';
+import { text as fixText } from '../../troubles/text/fix.gen.ts';
+import { refused } from '../procedure.ts';
+import { writeAtomically } from '../saved-copy.ts';
+import type { Server } from './server.ts';
 
-/** Returns a function that hard-links each such download into `directory`, which must be on the file system of the downloads. */
-export function rescuer(
-  directory: string,
-  id: string,
-  warn: (line: string) => void,
-): (hosts: readonly HostState[]) => Promise<void> {
-  const kept = new Set<string>();
-  return async (all) => {
-    const endangered = all.filter(
-      ({ isUnlinked, data, quorum }) => isUnlinked && data !== null && (quorum === null || !isOnDisk(quorum, all)),
-    );
-    for (const [file, hosts] of groupBy(endangered, ({ data }) => data!.file)) {
-      if (kept.has(file)) continue;
-      const path = join(directory, `rescued-${id}-${kept.add(file).size}.db`);
-      await link(file, path);
-      await syncPath(directory);
+/** A member that runs on deleted files, and whose data no other member serves from a disk. */
+export interface Endangered {
+  readonly host: string;
+  readonly server: Server;
+  /** Null unless it serves. */
+  readonly clusterId: string | null;
+  readonly revision: number;
+}
+
+export type Rescue = (members: readonly Endangered[]) => Promise<void>;
+
+/** The result saves each host only once, and one snapshot for the members of a cluster that have the same revision. */
+export function rescuer(directory: string, id: string, warn: (line: string) => void): Rescue {
+  const saved = new Set<string>();
+  let count = 0;
+  return async (members) => {
+    const newestFirst = members.filter(({ host }) => !saved.has(host)).sort((a, b) => b.revision - a.revision);
+    const groups = groupBy(newestFirst, ({ host, clusterId, revision }) => `${clusterId ?? host} ${revision}`);
+    for (const group of groups.values()) {
+      const [hosts, path] = [group.map(({ host }) => host), join(directory, `rescued-${id}-${++count}.db`)];
+      await writeAtomically(path, group[0]!.server.snapshot()).catch((thrown: unknown) => {
+        if (systemCodeOf(thrown) === null) throw thrown;
+        throw refused(text.noLocalSpace({ directory, reason: systemReason(thrown) }), fixText.noLocalSpaceRemedy);
+      });
+      for (const host of hosts) saved.add(host);
       warn(text.rescued({ hosts, path }));
     }
   };

@@ -70,6 +70,7 @@ export function copyOf(disk: Disk): Copy {
       history: new Set([...puts, ...(earlier ? copyOf(earlier).history : [])]),
       entriesAfter: hasWal ? 0 : Infinity,
       unappliedDeletions: new Set<number>(),
+      auth: { changes: 0, hash: '' },
       entries: new Map(log.flatMap(({ requestId }, i) => (requestId ? [[i + 1, requestId] as const] : []))),
     },
     historySpan: { after: disk.isCorrupt ? 1 : (disk.past?.compactedRevision ?? 0), upTo: Infinity },

@@ -1,0 +1,20 @@
+/** The users and roles in a database. */
+import { createHash } from 'node:crypto';
+import { User } from '../../api/gen/authpb/auth.ts';
+import type { BoltFile } from '../../bolt/bolt-file.ts';
+import type { AuthState } from '../controller/state.ts';
+
+export function authIn(database: BoltFile): AuthState {
+  let [revision, isEnabled] = [1, false];
+  for (const { key, value } of database.records('auth')) {
+    if (key.toString() === 'authRevision' && value.length === 8) revision = Number(value.readBigUInt64BE());
+    if (key.toString() === 'authEnabled') isEnabled = value[0] === 1;
+  }
+  const digest = createHash('sha1');
+  for (const { value } of database.records('authRoles')) digest.update(value);
+  // Before 3.5, each member salted the passwords itself, and an upgrade keeps them.
+  for (const { key, value } of database.records('authUsers'))
+    digest.update(key).update(User.decode(value).roles.join());
+  // "auth enable" is the only change that leaves the revision as it is.
+  return { changes: 2 * Math.max(revision - 1, 0) + Number(isEnabled), hash: digest.digest('hex') };
+}
