@@ -48,6 +48,7 @@ export async function reconcile(plan: Plan, world: World, waitMsMax: number): Pr
   // If the removal has failed, the stop before it can still be taken back.
   const last = () => attempts.findLast(({ step }) => step.do !== 'remove' || done.includes(step));
   const end = await takeSteps(plan, { ...world, perform }, waitMsMax, done).catch(async (thrown: unknown) => {
+    await returnLeadership(plan, world, last());
     await restartStopped(plan, world, last());
     throw thrown;
   });

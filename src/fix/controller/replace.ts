@@ -88,7 +88,7 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
   risks.push(...risksOfReversion(quorum, state));
   const leaving = quorum.members.filter(({ id }) => [...formerIds.values()].includes(id));
   const vacated = state.hosts.filter((host) => lists(leaving, host));
-  const loss = losing.length > 0 ? riskOf(losing, quorum, request) : null;
+  const loss = losing.length > 0 ? riskOf(losing, quorum, request, state) : null;
   risks.unshift(...(loss ? [loss] : []), ...risksOfLowerRevision([...named, ...vacated], quorum, loss, state));
   return {
     ...{ ...request, kind: 'replace', clusterId: quorum.clusterId, formerIds, discards, risks },
@@ -151,9 +151,10 @@ function losingAgainst(quorum: Quorum, host: HostState, { hosts }: State): Losin
   return loss && { ...host, data, ...loss };
 }
 
-function riskOf(losing: readonly Losing[], quorum: Quorum, { flags }: Invocation): Risk {
-  // A cluster that forms anew keeps its ID, but lacks more. The keys of a member that serves change all the time.
-  const extents = losing.map((each) => (each.quorum ? null : each.keys));
+function riskOf(losing: readonly Losing[], quorum: Quorum, { flags }: Invocation, { hosts }: State): Risk {
+  // A cluster that forms anew keeps its ID, but lacks more. Beside a member that serves, that number changes all the time.
+  const generations = hosts.flatMap((host) => (host.quorum === quorum ? host.generation : [])).sort();
+  const extents = losing.map((each) => (each.quorum ? generations : each.keys));
   const word = lossWord(losing.map(discardOf), [quorum.clusterId, extents]);
   const { worst, reason } = describeLosses(losing, text.replace.survivor);
   if (worst.isCorruption)

@@ -1,4 +1,5 @@
 /** Takes one step of the controller on real hosts. It decides nothing. */
+import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Cluster, Maintenance } from '../../api/methods.ts';
 import { BoltFile } from '../../bolt/bolt-file.ts';
@@ -19,6 +20,7 @@ import { stuck } from '../procedure.ts';
 import { saveCopy, writeCopy } from '../saved-copy.ts';
 import { plainWord } from './installations.ts';
 import type { Observer, ObserverOptions } from './observer.ts';
+import { demandSpace } from './prepare.ts';
 import { type Installation, finishStaging, scriptOf, writeLastMembers } from './scripts.ts';
 
 export interface Session extends ObserverOptions {
@@ -92,6 +94,8 @@ async function uploadNewCluster(plan: RestorePlan, session: Session): Promise<vo
     return writeCopy(database, restoredImage(BoltFile.open(fd)!, own).chunks());
   });
   for (const host of installations) {
+    // This machine may be that host, and the copies made since the plan may be on the disk of its etcd.
+    await demandSpace(hosts, [host], (await stat(database)).size);
     const { segment, snap } = firstLogOf(founders, founders.find(({ name }) => name === host.name)!.ID);
     await hosts.upload(host, database, `${host.dataDirectory}/restored-${id}/snap/db`);
     await hosts.run(
