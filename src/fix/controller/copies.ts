@@ -23,15 +23,14 @@ export interface Loss {
 export function lossOf(copy: Copy, survivor: Copy): Loss | null {
   const loss = lossOfKeys(copy, survivor);
   if (loss !== null) return loss;
-  if (hasNewerWal(copy, survivor)) return { keys: 0, isCertain: false };
-  return hasNewerAuth(copy, survivor) ? { keys: 0, isCertain: false, isAuth: true } : null;
+  return hasNewerWal(copy, survivor) ? { keys: 0, isCertain: false } : lossOfAuth(copy, survivor);
 }
 
 /** Users and roles have no history. So a survivor with more changes counts as a successor, unless the WALs disagree. */
-function hasNewerAuth(copy: Copy, survivor: Copy): boolean {
-  const [own, theirs] = [copy.auth, survivor.auth];
-  if (own.changes > theirs.changes) return true;
-  return hasOtherAuth(copy, survivor) && (own.changes === theirs.changes || agreedWrites(copy, survivor) === null);
+function lossOfAuth(copy: Copy, survivor: Copy): Loss | null {
+  const lead = copy.auth.changes - survivor.auth.changes;
+  const isLost = lead > 0 || (hasOtherAuth(copy, survivor) && (lead === 0 || agreedWrites(copy, survivor) === null));
+  return isLost ? { keys: 0, isCertain: lead >= 0, isAuth: true } : null;
 }
 
 function hasOtherAuth({ auth }: Copy, other: Copy): boolean {
