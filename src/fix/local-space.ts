@@ -1,5 +1,6 @@
 /** bench may run on the host of a member. etcd exits if its disk fills up even for a moment, so no copy may take the last of it. */
 import { statfs } from 'node:fs/promises';
+import { systemCodeOf } from '../base/failure.ts';
 import { text } from '../troubles/text/fix.gen.ts';
 import { refused } from './procedure.ts';
 
@@ -13,6 +14,12 @@ export async function demandLocalSpace(directory: string, bytes: number): Promis
   const reserveBytes = Math.min(reserveBytesMax, (blocks * bsize) / 2);
   if (bavail * bsize - bytes < reserveBytes)
     throw refused(text.noLocalSpace({ directory, reserveBytes }), text.noLocalSpaceRemedy);
+}
+
+/** For a write that has no reserve, or that another process has overtaken. */
+export function rethrowAsNoSpace(directory: string, thrown: unknown): never {
+  if (systemCodeOf(thrown) !== 'ENOSPC' && systemCodeOf(thrown) !== 'EDQUOT') throw thrown;
+  throw refused(text.noLocalSpace({ directory, reserveBytes: null }), text.noLocalSpaceRemedy);
 }
 
 /** Passes on the chunks of a file in `directory` for as long as they fit. */

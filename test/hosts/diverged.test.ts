@@ -83,7 +83,7 @@ it('sees the keys of a member that has followed a new cluster, behind a compacti
   expect(await refused('replace h1')).toContain('h1 has writes that the running cluster lacks');
   run(['h2', 'h3'], 'kill');
   run(['h3'], 'wipe');
-  expect(await refused('restore')).toContain('--from');
+  expect(await refused('restore')).toContain('has all writes of the others; choose the data to keep with --from');
 });
 
 it('sees a deletion that only a serving member has, behind a compaction', async () => {

@@ -94,7 +94,7 @@ it('tells keys that a reverted quorum never had from keys that it has deleted', 
   etcdctl('h2', `compact ${/"Revision" : (\d+)/.exec(etcdctl('h2', 'get key -w fields'))![1]} --physical`);
   expect(await refused('replace h1')).toContain('h1 has writes');
   run(['h2'], 'kill', 'wipe');
-  expect(await refused('restore')).toContain('--from');
+  expect(await refused('restore')).toContain('has all writes of the others; choose the data to keep with --from');
 });
 
 it('asks about a serving member with another value, whichever side is corrupt', async () => {
@@ -131,7 +131,7 @@ it('leaves free space on the disk that takes its downloads', async () => {
   for (let i = 0; i < 15; i++) etcdctl('h1', `put large${i} <large`);
   run(['h3'], 'kill');
   change('laptop', 'mkdir -p state; mount -t tmpfs -o size=120m tmpfs state', 'umount state');
-  expect(await refused('replace h3')).toContain('would leave less than 60 MiB free');
+  expect(await refused('replace h3')).toContain('because 60 MiB must stay free');
 });
 
 it('asks before it drops the keys of the v2 API', async () => {

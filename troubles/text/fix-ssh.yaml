@@ -26,7 +26,6 @@ unwritableRemedy: free space there, or repair the file system
 smallQuota: the database ({databaseBytes}) exceeds the quota of etcd on {host} ({quotaBytes}), so the cluster would reject all writes
 smallQuotaRemedy: raise --quota-backend-bytes in the configuration there, and run this again
 unexamined: 'warning: {host} is left out: {reason}'
-noLocalSpace: 'cannot copy the data of the hosts to {directory}: {reason}'
 rescued: 'warning: etcd on {hosts} runs on deleted files, and may crash at any moment; its data is saved as {path}'
 strayDatabase: etcd on {host} runs on a database that was moved or deleted, and does not serve a snapshot of it
 strayDatabaseRemedy: if you need that data, copy {path} there now; then stop that etcd, and run this again

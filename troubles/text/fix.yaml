@@ -1,6 +1,6 @@
 # What `bench fix` says about its plans and steps. An error is printed as "why; remedy".
 runAgain: run this again
-noLocalSpace: a copy of the data would leave less than {reserveBytes} free in {directory}
+noLocalSpace: '{directory} has too little space for a copy of the data[, because {reserveBytes} must stay free]'
 noLocalSpaceRemedy: set XDG_STATE_HOME to a directory with more free space
 runAgainLater: run this again later
 blockedRemedy: '{remedy}. Then run this again'

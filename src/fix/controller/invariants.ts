@@ -197,7 +197,10 @@ function losesOnlyAgreedData({ plan, state, pending }: Subject): Refusal | null 
 }
 
 /** The old hosts of the members that move, until these are removed. */
-function vacatedHosts(plan: ReplacePlan, state: State): readonly HostState[] {
+export function vacatedHosts(
+  plan: Pick<ReplacePlan, 'clusterId' | 'formerIds' | 'hosts'>,
+  state: State,
+): readonly HostState[] {
   const leaving = quorumFor(plan, state)!.members.filter(({ id }) => [...plan.formerIds.values()].includes(id));
   return state.hosts.filter((host) => !plan.hosts.includes(host.host) && lists(leaving, host));
 }

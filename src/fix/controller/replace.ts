@@ -2,7 +2,7 @@
 import { text as replaceText } from '../../troubles/text/fix-replace.gen.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { lossOfFollower } from './copies.ts';
-import { mixedClusters, quorumFor } from './invariants.ts';
+import { mixedClusters, quorumFor, vacatedHosts } from './invariants.ts';
 import { describeLosses, type Losing, lossOnStop } from './losses.ts';
 import { labelBeside, mayJoinStranger } from './membership.ts';
 import {
@@ -86,13 +86,12 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
     }
   }
   risks.push(...risksOfReversion(quorum, state));
-  const leaving = quorum.members.filter(({ id }) => [...formerIds.values()].includes(id));
-  const vacated = state.hosts.filter((host) => lists(leaving, host));
+  const goal = { clusterId: quorum.clusterId, formerIds, hosts: named.map(({ host }) => host) };
+  const leaving = [...named, ...vacatedHosts(goal, state)];
   const loss = losing.length > 0 ? riskOf(losing, quorum, request, state) : null;
-  risks.unshift(...(loss ? [loss] : []), ...risksOfLowerRevision([...named, ...vacated], quorum, loss, state));
+  risks.unshift(...(loss ? [loss] : []), ...risksOfLowerRevision(leaving, quorum, loss, state));
   return {
-    ...{ ...request, kind: 'replace', clusterId: quorum.clusterId, formerIds, discards, risks },
-    hosts: named.map(({ host }) => host),
+    ...{ ...request, ...goal, kind: 'replace', discards, risks },
     summary: text.replace[named.every(hasJoined) ? 'resuming' : 'plan']({ members: named }),
     notes,
   };

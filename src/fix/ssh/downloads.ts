@@ -1,11 +1,9 @@
 /** The copies that a repair has downloaded from the hosts. One is read again only if its version has changed. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { systemCodeOf, systemReason } from '../../base/failure.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { text as fixText } from '../../troubles/text/fix.gen.ts';
 import type { Copy } from '../controller/state.ts';
-import { refused } from '../procedure.ts';
+import { rethrowAsNoSpace } from '../local-space.ts';
 
 export class Downloads {
   readonly #directory: string;
@@ -38,11 +36,7 @@ export class Downloads {
   async copy(key: string, host: string, version: string, read: (file: string) => Promise<Copy>): Promise<Copy> {
     const known = this.#copies.get(key);
     if (known?.version === version) return known.copy;
-    const copy = await read(this.begin(host)).catch((thrown: unknown) => {
-      if (systemCodeOf(thrown) !== 'ENOSPC') throw thrown;
-      const reason = text.noLocalSpace({ directory: this.#directory, reason: systemReason(thrown) });
-      throw refused(reason, fixText.noLocalSpaceRemedy);
-    });
+    const copy = await read(this.begin(host)).catch((thrown: unknown) => rethrowAsNoSpace(this.#directory, thrown));
     if (!this.isFirstObservation) await rm(copy.file);
     this.#copies.set(key, { version, copy });
     return copy;

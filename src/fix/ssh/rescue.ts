@@ -1,10 +1,8 @@
 /** etcd on deleted files crashes within 30 s. Its data is saved before anything else is read, and may take all free space. */
 import { join } from 'node:path';
-import { systemCodeOf, systemReason } from '../../base/failure.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { text as fixText } from '../../troubles/text/fix.gen.ts';
-import { refused } from '../procedure.ts';
+import { rethrowAsNoSpace } from '../local-space.ts';
 import { writeAtomically } from '../saved-copy.ts';
 import type { Server } from './server.ts';
 
@@ -28,10 +26,9 @@ export function rescuer(directory: string, id: string, warn: (line: string) => v
     const groups = groupBy(newestFirst, ({ host, clusterId, revision }) => `${clusterId ?? host} ${revision}`);
     for (const group of groups.values()) {
       const [hosts, path] = [group.map(({ host }) => host), join(directory, `rescued-${id}-${++count}.db`)];
-      await writeAtomically(path, group[0]!.server.snapshot()).catch((thrown: unknown) => {
-        if (systemCodeOf(thrown) === null) throw thrown;
-        throw refused(text.noLocalSpace({ directory, reason: systemReason(thrown) }), fixText.noLocalSpaceRemedy);
-      });
+      await writeAtomically(path, group[0]!.server.snapshot()).catch((thrown: unknown) =>
+        rethrowAsNoSpace(directory, thrown),
+      );
       for (const host of hosts) saved.add(host);
       warn(text.rescued({ hosts, path }));
     }
