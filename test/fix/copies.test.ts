@@ -189,12 +189,13 @@ it.for([
 });
 
 it.for([
-  ['the same users', { changes: 4, hash: 'a' }, '2a 2b', null],
-  ['later changes', { changes: 6, hash: 'b' }, '2a 2b 2c', null],
-  ['fewer changes, although the users are the same again', { changes: 2, hash: 'a' }, '2a', true],
-  ['as many changes, but others', { changes: 4, hash: 'b' }, '2a 2b', true],
-  ['more changes, but another WAL', { changes: 6, hash: 'b' }, '2a 3x 3y', false],
-] as const)('compares users and roles with a survivor that has %s', ([, auth, entries, isCertain]) => {
-  const loss = lossOf({ ...withWal('2a 2b'), auth: { changes: 4, hash: 'a' } }, { ...withWal(entries), auth });
+  ['the same users', { changes: 4, hash: 'a' }, withWal('2a 2b'), null],
+  ['later changes', { changes: 6, hash: 'b' }, withWal('2a 2b 2c'), null],
+  ['fewer changes, although the users are the same again', { changes: 2, hash: 'a' }, withWal('2a'), true],
+  ['as many changes, but others', { changes: 4, hash: 'b' }, withWal('2a 2b'), true],
+  ['more changes, but another WAL', { changes: 6, hash: 'b' }, withWal('2a 3x 3y'), false],
+  ['more changes, but another cluster ID', { changes: 6, hash: 'a' }, { ...empty, clusterId: 'b' }, false],
+] as const)('compares users and roles with a survivor that has %s', ([, auth, survivor, isCertain]) => {
+  const loss = lossOf({ ...withWal('2a 2b'), auth: { changes: 4, hash: 'a' } }, { ...survivor, auth });
   expect(loss).toEqual(isCertain === null ? null : { keys: 0, isCertain, isAuth: true });
 });

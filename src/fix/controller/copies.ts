@@ -26,15 +26,16 @@ export function lossOf(copy: Copy, survivor: Copy): Loss | null {
   return hasNewerWal(copy, survivor) ? { keys: 0, isCertain: false } : lossOfAuth(copy, survivor);
 }
 
-/** Users and roles have no history. So a survivor with more changes counts as a successor, unless the WALs disagree. */
+/** Users and roles have no history. So a survivor with more changes counts as a successor only in the same cluster, and if the WALs agree. */
 function lossOfAuth(copy: Copy, survivor: Copy): Loss | null {
-  const lead = copy.auth.changes - survivor.auth.changes;
-  const isLost = lead > 0 || (hasOtherAuth(copy, survivor) && (lead === 0 || agreedWrites(copy, survivor) === null));
-  return isLost ? { keys: 0, isCertain: lead >= 0, isAuth: true } : null;
+  if (!hasOtherAuth(copy, survivor)) return null;
+  const isCertain = copy.auth.changes >= survivor.auth.changes;
+  const isReplica = copy.clusterId !== null && copy.clusterId === survivor.clusterId;
+  return isCertain || !isReplica || agreedWrites(copy, survivor) === null ? { keys: 0, isCertain, isAuth: true } : null;
 }
 
 function hasOtherAuth({ auth }: Copy, other: Copy): boolean {
-  return auth.changes > 0 && auth.hash !== other.auth.hash;
+  return auth.changes > 0 && (auth.changes !== other.auth.changes || auth.hash !== other.auth.hash);
 }
 
 /**
