@@ -160,6 +160,7 @@ areas:
     etcd: [3.7.4]
     tests:
       - hosts/diverged
+      - hosts/deleted-files
   ssh-unused:
     etcd: [3.7.4]
     tests:

@@ -1,5 +1,4 @@
 /** Shows the plan of a repair on the hosts, asks, and reports each step of the controller. */
-import { dirname } from 'node:path';
 import { nowMs, sleep } from '../base/clock.ts';
 import { formatDurationMs } from '../base/duration.ts';
 import { ExitCode, Failure } from '../base/failure.ts';
@@ -16,7 +15,6 @@ import { Observer } from '../fix/ssh/observer.ts';
 import { perform, scriptsOf, type Session } from '../fix/ssh/perform.ts';
 import { checkPeerUrls, checkRestore, checkUnits, compareHashes, demandDownloadSpace } from '../fix/ssh/prepare.ts';
 import type { Replacement } from '../fix/ssh/replacement.ts';
-import { rescuer } from '../fix/ssh/rescue.ts';
 import { withData, writeJournal } from '../fix/ssh/scripts.ts';
 import { text } from '../troubles/text/fix-ssh.gen.ts';
 import { isAgreed, print, showLines } from './fix-dialog.ts';
@@ -26,7 +24,7 @@ import type { Interrupts } from './interrupts.ts';
 import { printLine } from './output.ts';
 import { Progress } from './progress.ts';
 
-interface Context extends Pick<Session, 'hosts' | 'cluster' | 'survey' | 'directory' | 'members'> {
+interface Context extends Pick<Session, 'hosts' | 'cluster' | 'survey' | 'directory' | 'members' | 'rescued'> {
   readonly found: Installations;
   readonly replacement: Replacement | null;
   readonly awayMsMax: number;
@@ -36,12 +34,11 @@ interface Context extends Pick<Session, 'hosts' | 'cluster' | 'survey' | 'direct
 
 const pauseMs = 500;
 
-function sessionOf({ kind, id }: Request, context: Context, progress: Progress): Session {
+function sessionOf({ kind }: Request, context: Context, progress: Progress): Session {
   const onProgress = (message: string): void => progress.status(message);
   const installations = observableAmong(context.found, kind);
   const hashes = async () => context.replacement?.hashes ?? compareHashes(context.cluster);
-  const rescue = rescuer(dirname(context.directory), id, (line) => progress.line(line));
-  const options = { ...context, kind, installations, compareHashes: hashes, onProgress, rescue };
+  const options = { ...context, kind, installations, compareHashes: hashes, onProgress };
   return { ...options, observer: new Observer(options) };
 }
 

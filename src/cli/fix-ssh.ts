@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { Failure } from '../base/failure.ts';
 import { makeDirectories } from '../base/files.ts';
 import { shellLine } from '../base/shell-line.ts';
@@ -18,9 +18,16 @@ import { FixedCluster } from '../fix/fixed-cluster.ts';
 import { demandAccess, demandKnownVersions, refused } from '../fix/procedure.ts';
 import { spaceProcedure } from '../fix/space.ts';
 import { RepairHosts } from '../fix/ssh/hosts.ts';
-import { demandOneEtcd, demandSupported, findInstallations, supportedAmong } from '../fix/ssh/installations.ts';
+import {
+  demandOneEtcd,
+  demandSupported,
+  findInstallations,
+  observableAmong,
+  supportedAmong,
+} from '../fix/ssh/installations.ts';
 import { nextRepairId, openSnapshot } from '../fix/ssh/prepare.ts';
 import { replacementOf } from '../fix/ssh/replacement.ts';
+import { readRescued, rescueDeletedData } from '../fix/ssh/rescue.ts';
 import { Survey } from '../fix/ssh/survey.ts';
 import { text } from '../troubles/text/fix-ssh.gen.ts';
 import { printVariables, readConnection, readUser } from './connection-options.ts';
@@ -50,8 +57,7 @@ export function fixOverSsh(typed: Typed, options: Options, interrupts: Interrupt
     { ...access, survivesCtrlC: true },
     { user: () => readUser(flags, process.env) },
     async (sites, gaps, given) => {
-      if (kind === 'restore' && gaps.length > 0) throw refusalOf(gaps[0]!);
-      for (const gap of gaps) printLine(`warning: ${describeGap(gap)}`);
+      for (const gap of kind === 'restore' ? [] : gaps) printLine(`warning: ${describeGap(gap)}`);
       const hosts = new RepairHosts(sites);
       await hosts.lock();
       const route = await routeOverSsh(sites, access, given);
@@ -89,20 +95,25 @@ async function fixOnHosts(
   const [{ flags }, [kind, ...subjects]] = [typed, typed.positional];
   const [{ hosts }, { gaps, route }] = [settings, connection];
   demandOneEtcd(hosts.sites, kind === 'replace');
+  const [from, command] = [flags.text('from'), commandOf(typed)];
+  const [directory, survey] = [scratchDirectory(command), new Survey(hosts.sites, route)];
+  const found = await findInstallations(hosts);
+  const [id, installations] = [await nextRepairId(hosts, found), observableAmong(found, 'replace')];
+  const rescue = { hosts, installations, survey, directory: dirname(directory), id, warn: printLine };
+  await rescueDeletedData(rescue);
+  if (kind === 'restore' && gaps.length > 0) throw refusalOf(gaps[0]!);
+
   const evidence = kind === 'replace' ? await settings.cluster.hashingAll().lookIfReachable() : null;
   if (evidence !== null) demandKnownVersions(memberVersions(evidence));
-  const found = await findInstallations(hosts);
   const replacement =
     kind === 'replace' ? await replacementOf({ ...settings, wanted: subjects }, evidence, hosts, found) : null;
   if (kind === 'restore' || (kind === 'undo' && supportedAmong(found).length === 0)) demandSupported(found);
 
-  const [from, command] = [flags.text('from'), commandOf(typed)];
-  const directory = scratchDirectory(command);
   const snapshot = kind === 'restore' && subjects.length > 0 ? await openSnapshot(subjects[0]!, directory) : null;
   const invocation = {
     command,
     flags: shellLine(connectionWords(connection.command)),
-    id: await nextRepairId(hosts, found),
+    id,
     confirmed: settings.confirmed,
   };
   const obstacles = [...found].flatMap(([host, each]) =>
@@ -116,8 +127,8 @@ async function fixOnHosts(
   // The members of another cluster's snapshot are none of our business.
   const isOwn = snapshot?.members.some((member) => lists(supportedAmong(found), member));
   const members = (isOwn ? snapshot : evidence)?.members ?? [];
-  const survey = new Survey(hosts.sites, route);
-  const context = { ...settings, found, replacement, survey, directory, members, flags, interrupts };
+  const rescued = await readRescued(rescue);
+  const context = { ...settings, found, replacement, survey, directory, members, rescued, flags, interrupts };
   if (!replacement?.manual) return runController(request, context);
   const recheck = replacement.targets.length > 0 ? invariantCheck(request, context) : undefined;
   await recheck?.();

@@ -112,12 +112,6 @@ it('asks about a member with a lower revision, which may have acknowledged other
   await done(`replace h1 ${confirmationIn(await refused('replace h1'))}`);
 });
 
-it('saves the last copy of deleted files, although that takes the reserve of free space', async () => {
-  change('laptop', 'mkdir -p state; mount -t tmpfs -o size=4m tmpfs state', 'umount state');
-  run(members, 'wipe');
-  expect(await refused('restore')).toContain('its data is saved as');
-});
-
 it('asks again if the cluster lacks more keys than at the refusal', async () => {
   const revert = await saveImages();
   etcdctl('h1', 'put later x');
@@ -212,4 +206,11 @@ it('asks again about a serving member once another member has restarted, which m
   run(['h2'], 'kill', 'start');
   await untilServing();
   expect(confirmationIn(await refused(`replace h1 ${confirmation}`))).not.toBe(confirmation);
+});
+
+it('asks before an undo discards a user who was added after the restore', async () => {
+  for (const role of ['one', 'two']) etcdctl('h1', `role add ${role}`);
+  await done('restore backup.db');
+  etcdctl('h1', 'user add app:secret');
+  expect(await refused('undo')).toContain('changes to users or roles');
 });

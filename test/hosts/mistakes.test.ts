@@ -165,7 +165,7 @@ it('keeps the staged data of a restore whose source has been lost since', async 
   expect(await refused('restore backup.db')).toContain('that no member has');
   run(members, 'start');
   await untilServing();
-  expect(await done('restore')).toContain('from the data in restored-');
+  expect(await done('restore')).toContain('an unfinished restore has copied to restored-');
   expect(values()).toBe('newer');
 });
 

@@ -46,6 +46,7 @@ function unitOf(host: string, hosts: readonly string[], binary: string) {
 /** Replaces whatever these hosts have with a new, empty cluster. */
 export async function install(hosts = members, { binary = etcd37.etcd, restart = 'on-failure' } = {}) {
   on('laptop', "sed -i 's/^User guest/User ops/' config");
+  if (hosts.includes('h1')) on('laptop', 'rm -f state/quorumbench/rescued-*');
   run(hosts, 'kill', 'heal');
   for (const host of hosts) {
     const service = `Type=notify\nUser=guest\nRestart=${restart}\nTimeoutStartSec=0\nTimeoutStopSec=10\nStandardOutput=append:/var/log/etcd.log`;

@@ -27,6 +27,7 @@ smallQuota: the database ({databaseBytes}) exceeds the quota of etcd on {host} (
 smallQuotaRemedy: raise --quota-backend-bytes in the configuration there, and run this again
 unexamined: 'warning: {host} is left out: {reason}'
 rescued: 'warning: etcd on {hosts} runs on deleted files, and may crash at any moment; its data is saved as {path}'
+unreadableRescue: 'warning: {path}, a snapshot of deleted data files, cannot be read, so it is not compared'
 strayDatabase: etcd on {host} runs on a database that was moved or deleted, and does not serve a snapshot of it
 strayDatabaseRemedy: if you need that data, copy {path} there now; then stop that etcd, and run this again
 manual: 'You must run the steps marked "By hand" yourself: {reason}.'
@@ -60,12 +61,12 @@ lossRemedy:
   odd: check that the other members have your latest writes; if they do, add --confirm {word}
   serving: save a snapshot of {member} first; to discard them and all further writes, add --confirm {word}
   displaced: to return to that data, run "bench fix undo {flags}", or after a replacement, salvage the last before-* there; to discard it, add --confirm {word}
-  stranded: to keep them, run "bench fix restore --from {directory} {flags}"; to discard them, add --confirm {word}
+  stranded: to keep them, run "bench fix restore {source} {flags}"; to discard them, add --confirm {word}
   unfinished: to keep them, run "bench fix undo {flags}"; to discard them and all further writes, add --confirm {word}
 further: besides what you have confirmed, {reason}
 confirmed: 'Confirmed with --confirm {word}: {reason}.'
 displaced: 'in the data that an unfinished repair has moved aside, {reason}'
-stranded: '{sources}, from an unfinished restore, may have writes that no member has any more'
+stranded: '{sources} may have writes that no member has any more'
 keptStaged: The data in restored-{stagedId}, from an unfinished restore, stays on disk as abandoned-{stagedId}.
 changed: the data has changed since the plan was made, and writes on {members} could be lost
 
@@ -163,7 +164,9 @@ restore:
   resuming: Resume the interrupted restore. The old data has not changed since you agreed to it.
   member: the data of {name}
   survivor: the data to restore
-  staged: the data in {directory} on {name}
+  staged: the data that an unfinished restore has copied to {directory} on {name}
+  rescued: the snapshot of deleted data files in {path}
+  rescuedRemedy: to keep them, run "bench fix restore {source} {flags}"; if that file is outdated or from another cluster, move it away
   sinceSnapshot: All writes after revision {revision} are lost.[ The hosts have revision {current}.]
   notInSnapshot: All writes that the snapshot lacks are lost.
   noLoss: No acknowledged write{hasV2| of the v3 API|} is lost.
@@ -195,7 +198,7 @@ restore:
   hasQuorum: the cluster has a quorum, so it needs no restore
   hasQuorumRemedy: repair single members with "bench fix replace", or pass a snapshot to roll back
   allUnlinked: the cluster has a quorum, but no data on disk
-  allUnlinkedRemedy: stop its clients, and restore the snapshot that has just been saved
+  allUnlinkedRemedy: stop its clients at once, run this again to save their last writes, and then restore the newest snapshot
   quorumLacks: the running members have a quorum, but lack writes that {member} has
   quorumLacksRemedy: to return to that data, run "bench fix restore --from {member} {flags}"
   displacedRemedy: an unfinished repair has moved that data aside; to return to it, run "bench fix undo {flags}", or after a replacement, salvage the last before-* there

@@ -1,4 +1,5 @@
 /** From a command and the observed state to a plan. */
+import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { fingerprintOf, lossOf } from './copies.ts';
 import { decide } from './decide.ts';
 import { withDisplaced } from './moved-aside.ts';
@@ -8,7 +9,7 @@ import { mayRestart } from './restart.ts';
 import { planRestore, resumedRestore } from './restore.ts';
 import { fromMember, fromNewest, fromSnapshot, intactQuorum, type Snapshot } from './sources.ts';
 import type { State } from './state.ts';
-import { strandedSources, withStranded } from './stranded.ts';
+import { strandedSources, withStranded, wordsFor } from './stranded.ts';
 import { planAbandonment, planUndo, stoppedByRepair, type UndoRequest } from './undo.ts';
 
 export type Request =
@@ -36,16 +37,14 @@ function goalOf(request: Request, state: State): Plan | Refusal {
   if (snapshot !== null) return planRestore(request, origin, fromSnapshot(snapshot, state), state);
   const stranded = strandedSources(state);
   if (from !== null)
-    return planRestore(
-      request,
-      origin,
-      stranded.find(({ directory }) => directory === from) ?? fromMember(from, state),
-      state,
-    );
+    return planRestore(request, origin, stranded.find(({ path }) => path === from) ?? fromMember(from, state), state);
   const [[staged], newest] = [stranded, fromNewest(request, state)];
   if (staged === undefined && needsOnlyRestart(state)) return planAbandonment(request, state, true);
   const isBetter = staged && (isRefusal(newest) || lossOf(newest.data, staged.data) === null);
-  return planRestore(request, origin, isBetter ? staged : newest, state);
+  if (!isBetter || !staged.isFile) return planRestore(request, origin, isBetter ? staged : newest, state);
+  // Another cluster may have the same addresses, so only the user can choose a file.
+  const remedy = text.restore.rescuedRemedy({ ...request, source: wordsFor(staged) });
+  return planRestore(request, origin, { reason: text.stranded({ sources: [staged] }), remedy }, state);
 }
 
 function needsOnlyRestart(state: State): boolean {

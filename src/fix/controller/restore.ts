@@ -64,7 +64,10 @@ export function planRestore(
         (each) => each?.revision ?? 0,
       ),
     ),
-    source.data.revision,
+    maxOf(
+      state.rescued.map(({ data }) => data.revision),
+      source.data.revision,
+    ),
   );
   return {
     ...{ ...invocation, kind: 'restore', origin, source: source.data, omitted, discards, risks },

@@ -10,6 +10,14 @@ export interface State {
   readonly quorums: readonly Quorum[];
   /** Listed members that are on none of the hosts, and accept connections. */
   readonly outsiders: readonly Outsider[];
+  readonly rescued: readonly Rescued[];
+}
+
+/** A snapshot on this machine of a member that ran on deleted files. */
+export interface Rescued {
+  /** Of the repair that saved it. */
+  readonly id: string;
+  readonly data: Copy;
 }
 
 /** The name and the peer URLs are those of its configuration. */

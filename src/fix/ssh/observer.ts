@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises';
 import { parseJournal } from '../../collect/repair-journal.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { needsWal } from '../controller/copies.ts';
-import type { Copy, Member, Quorum, State } from '../controller/state.ts';
+import type { Copy, Member, Quorum, Rescued, State } from '../controller/state.ts';
 import { asBeforeUnusedInstalls, type ObservedHost } from '../controller/unused.ts';
 import { refused } from '../procedure.ts';
 import { type HashVerdict, inconsistentMembers } from './consistency.ts';
@@ -12,7 +12,6 @@ import { Downloads } from './downloads.ts';
 import type { RepairHosts } from './hosts.ts';
 import { parseLastMembers } from './last-members.ts';
 import { readServer, readServerWithWal, readWal, type Wal } from './read-copy.ts';
-import type { Endangered, Rescue } from './rescue.ts';
 import { parseRestoreMark } from './restore-mark.ts';
 import { type Facts, factsOf, type Installation } from './scripts.ts';
 import type { Serving, ServingCluster, Survey } from './survey.ts';
@@ -28,7 +27,7 @@ export interface ObserverOptions {
   readonly members: readonly Member[];
   readonly compareHashes: () => Promise<HashVerdict>;
   readonly onProgress: (message: string) => void;
-  readonly rescue: Rescue;
+  readonly rescued: readonly Rescued[];
 }
 
 /** The data of an inconsistent member is read once. */
@@ -72,15 +71,12 @@ export class Observer {
   }
 
   async #pass(renewed: readonly string[]): Promise<State> {
-    const { hosts, installations, survey, kind } = this.#options;
+    const { hosts, installations, survey, kind, rescued } = this.#options;
     const stored = (): readonly Member[] => this.#downloads.all.flatMap(({ members }) => members);
     this.#clusters = await survey.clusters(kind === 'replace' ? [...this.#options.members, ...stored()] : stored());
     const reads = installations.map(async (each) => [each.host, await hosts.read(each, factsOf(each))] as const);
     this.#facts = new Map(await Promise.all(reads));
-    if (this.#downloads.isFirstObservation) {
-      await this.#options.rescue((await Promise.all(installations.map((each) => this.#ifEndangered(each)))).flat());
-      await this.#compare();
-    }
+    if (this.#downloads.isFirstObservation) await this.#compare();
     const idle: ObservedHost[] = [];
     for (const each of installations) idle.push(await this.#hostState(each, renewed.includes(each.host)));
 
@@ -117,15 +113,7 @@ export class Observer {
       ...(host.journal?.details?.restore?.omitted ?? []),
     ]);
     const known = [...stored(), ...this.#options.members, ...named];
-    return { hosts: states, quorums, outsiders: kind === 'replace' ? [] : await survey.outsiders(known) };
-  }
-
-  async #ifEndangered({ host }: Installation): Promise<readonly Endangered[]> {
-    const cluster = this.#clusters.find((each) => servingOn(each, { host }));
-    if ((cluster?.servers ?? [{ host }]).some((each) => this.#isOnDisk(each))) return [];
-    const server = cluster ? servingOn(cluster, { host })!.server : this.#options.survey.serverOn(host);
-    const revision = (await server?.revision()) ?? null;
-    return revision === null ? [] : [{ host, server: server!, clusterId: cluster?.clusterId ?? null, revision }];
+    return { hosts: states, quorums, rescued, outsiders: kind === 'replace' ? [] : await survey.outsiders(known) };
   }
 
   /** False if it is on none of the hosts. */

@@ -184,7 +184,7 @@ export function observe(
       ...named(name),
       cluster: isPartitioned ? null : { id: disk!.clusterId, members: disk!.members },
     }));
-  return { hosts: asBeforeUnusedInstalls(hosts, quorums), quorums, outsiders };
+  return { hosts: asBeforeUnusedInstalls(hosts, quorums), quorums, outsiders, rescued: [] };
 }
 
 export function perform(model: Hosts, step: Step, plan: Plan): Refusal | null {

@@ -1,0 +1,73 @@
+/** `bench fix --ssh` where etcd still runs on data files that were deleted. */
+import { beforeEach, expect, it } from 'vitest';
+import { installWithBackup } from './by-hand.ts';
+import { change, members, on, useLab } from './lab.ts';
+import { confirmationIn, data, done, etcdctl, refused, run, untilServing, values } from './systemd-cluster.ts';
+
+useLab({ systemd: true });
+beforeEach(installWithBackup);
+
+/** Unlike `rm -r member`, this does not crash etcd at its next purge. */
+function unlink(hosts: readonly string[]) {
+  for (const host of hosts) on(host, `rm ${data}/member/snap/db ${data}/member/wal/*.wal`);
+}
+
+const rescuedIn = (output: string) => /its data is saved as (\S+)/.exec(output)?.[1] ?? expect.fail(output);
+const shrinkStateDirectory = () =>
+  change('laptop', 'mkdir -p state; mount -t tmpfs -o size=4m tmpfs state', 'umount state');
+
+/** Leaves the last write only in a rescued snapshot, and returns its path. */
+async function crashAfterRescue() {
+  run(['h3'], 'kill');
+  await untilServing(['h1']);
+  etcdctl('h1', 'put key newer');
+  unlink(['h1', 'h2']);
+  const path = rescuedIn(await refused('restore'));
+  run(['h1', 'h2'], 'kill', 'wipe');
+  return path;
+}
+
+it('saves the last copy, although that takes the reserve of free space', async () => {
+  shrinkStateDirectory();
+  unlink(members);
+  rescuedIn(await refused('restore'));
+});
+
+it('keeps the reserve while a quorum has its files', async () => {
+  shrinkStateDirectory();
+  run(['h3'], 'partition');
+  unlink(['h3']);
+  await untilServing(['h1']);
+  expect(await refused('replace h3')).toContain('must stay free');
+  expect(on('laptop', 'find state -type f')).toBe('');
+});
+
+it('saves the last copy before it refuses a host that it cannot reach', async () => {
+  unlink(members);
+  const refusal = await refused('restore', [...members, 'h4']);
+  expect(refusal).toContain('check the name of the host');
+  rescuedIn(refusal);
+});
+
+it('points to the rescued snapshot after the crash, instead of restoring older data', async () => {
+  const path = await crashAfterRescue();
+  for (const words of ['restore', 'restore --from h3', 'restore backup.db'])
+    expect(await refused(words)).toContain(`to keep them, run "bench fix restore ${path} --ssh`);
+  await done(`restore ${path}`);
+  expect(values()).toBe('newer');
+});
+
+it('asks before a replacement settles for a quorum that lacks the rescued writes', async () => {
+  unlink(members);
+  const path = rescuedIn(await refused('restore'));
+  run(members, 'kill', 'wipe');
+  run(['h1', 'h2'], 'start');
+  await untilServing(['h1', 'h2']);
+  expect(await refused('replace h3')).toContain(`to keep them, run "bench fix restore ${path} --ssh`);
+});
+
+it('asks about a rescued snapshot only until a restore has discarded it', async () => {
+  await crashAfterRescue();
+  await done(`restore --from h3 ${confirmationIn(await refused('restore --from h3'))}`);
+  await done('restore backup.db');
+});
