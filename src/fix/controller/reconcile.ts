@@ -4,7 +4,7 @@ import type { Journal } from '../../collect/repair-journal.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { fingerprintOf } from './copies.ts';
 import { decide } from './decide.ts';
-import { type Invocation, isRefusal, type Plan, type Refusal, type Step } from './plan.ts';
+import { hasRun, type Invocation, isRefusal, type Plan, type Refusal, type Step } from './plan.ts';
 import { isLeftBehind, mayRestart } from './restart.ts';
 import { type HostState, type State } from './state.ts';
 import { withStranded } from './stranded.ts';
@@ -45,17 +45,17 @@ export async function reconcile(plan: Plan, world: World, waitMsMax: number): Pr
     attempts.push({ step, state });
     return world.perform(step, plan, state);
   };
-  // If the removal has failed, the stop before it can still be taken back.
-  const last = () => attempts.findLast(({ step }) => step.do !== 'remove' || done.includes(step));
+  // After a removal that has failed, or an uninstall that has succeeded, the stop before it can still be taken back.
+  const last = () => attempts.findLast(({ step }) => step.do !== (done.includes(step) ? 'uninstall' : 'remove'));
   const end = await takeSteps(plan, { ...world, perform }, waitMsMax, done).catch(async (thrown: unknown) => {
     await returnLeadership(plan, world, last());
-    await restartStopped(plan, world, last());
+    await restartStopped(plan, world, last(), done);
     throw thrown;
   });
   await returnLeadership(plan, world, last());
   if (typeof end === 'string') return { end, done };
   // The restart may have brought back the quorum that the remedy is about.
-  const isOutdated = (await restartStopped(plan, world, last())) && end.awaits === 'election';
+  const isOutdated = (await restartStopped(plan, world, last(), done)) && end.awaits === 'election';
   return { end: isOutdated ? { ...end, remedy: text.restartedRemedy(plan) } : end, done };
 }
 
@@ -63,14 +63,20 @@ export async function reconcile(plan: Plan, world: World, waitMsMax: number): Pr
  * Returns whether it restarted any member. A lost host or a full local disk prevents the observation. A stop that nothing has
  * followed is taken back even then.
  */
-export async function restartStopped(invocation: Invocation, world: World, last?: Attempt): Promise<boolean> {
+export async function restartStopped(
+  invocation: Invocation,
+  world: World,
+  last?: Attempt,
+  earlier: readonly Step[] = [],
+): Promise<boolean> {
   const done: Step[] = [];
   const observed =
     (await uninstallUnused(invocation, world, done)) ?? (done.length > 0 ? await observeIfPossible(world) : null);
   const state = observed ?? (last?.step.do === 'stop' ? last.state : null);
   if (state === null) return false;
   const plan = withStranded(planAbandonment(invocation, state, false), state);
-  const wasUp = (host: HostState): boolean => host.service !== 'stopped' && !host.unusedId && mayRestart(host, state);
+  const wasUp = (host: HostState): boolean =>
+    host.service !== 'stopped' && (!host.unusedId || hasRun(earlier, 'uninstall', host)) && mayRestart(host, state);
   const step = observed
     ? decide(plan, state, done)
     : ({ do: 'restart', hosts: last!.step.hosts.filter(wasUp) } as const);

@@ -53,7 +53,7 @@ export interface HostState extends NamedMember {
   /** What an unfinished repair has moved aside, if it has writes that `data` lacks, and `data` is not known to be its successor. */
   readonly displaced: readonly Copy[];
   /** What unfinished and abandoned restores have copied here from a host, not from a snapshot file. As of the first observation. */
-  readonly staged: readonly { readonly directory: string; readonly data: Copy }[];
+  readonly staged: readonly { readonly directory: string; readonly origin: string; readonly data: Copy }[];
   /** The latest that put data here, even if that data has since been replaced or deleted. */
   readonly lastRestore: PastRestore | null;
   /** As of the last restore or replacement. It outlasts the data, and a member that has moved away has it too. */

@@ -6,8 +6,12 @@ import { lossWord, type Plan } from './plan.ts';
 import { bestOf, type Source } from './sources.ts';
 import type { Copy, State } from './state.ts';
 
-/** `path` is relative to the data directories, unless `isFile`. */
-type Stranded = Source & { readonly path: string };
+interface Stranded extends Source {
+  /** Relative to the data directories, unless `isFile`. */
+  readonly path: string;
+  /** False for what an undo has staged, so a restart of the members returns to the state before that undo. */
+  readonly wasInService: boolean;
+}
 
 /** The copies that no member may have continued from, the best first. */
 export function strandedSources({ hosts, quorums, rescued }: State): readonly Stranded[] {
@@ -16,11 +20,12 @@ export function strandedSources({ hosts, quorums, rescued }: State): readonly St
     copies.some((copy) => isContinuedBy(data, copy) && !lossOf(data, copy)?.isCertain);
   const note = text.restore.unknownLoss({ corrupt: [] });
   const onHosts = hosts.flatMap(({ name, staged }) =>
-    staged.map(({ directory, data }) => ({
+    staged.map(({ directory, origin, data }) => ({
       data,
       path: directory,
       name: text.restore.staged({ directory, name }),
       isFile: false,
+      wasInService: !origin.startsWith('undo'),
     })),
   );
   // A finished restore has either used the snapshot, or asked about it.
@@ -30,7 +35,9 @@ export function strandedSources({ hosts, quorums, rescued }: State): readonly St
         last && last.id >= id && !unusedId && journal?.details?.id !== last.id,
     );
   const files = rescued.flatMap(({ id, data }) =>
-    isSettled(id) ? [] : { data, path: data.file, name: text.restore.rescued({ path: data.file }), isFile: true },
+    isSettled(id)
+      ? []
+      : { data, path: data.file, name: text.restore.rescued({ path: data.file }), isFile: true, wasInService: true },
   );
   const sources = [...onHosts, ...files]
     .filter(({ path }, i, all) => all.findIndex((each) => each.path === path) === i)
@@ -49,9 +56,9 @@ export function withStranded(plan: Plan, state: State): Plan {
   const { stagedId } = state.hosts.find((host) => host.stagedId !== null) ?? {};
   if (plan.kind === 'restore' && plan.source === null) return plan;
   const noted = stagedId ? { ...plan, notes: [...plan.notes, text.keptStaged({ stagedId })] } : plan;
-  const sources = strandedSources(state).filter(({ data, isFile }) => {
+  const sources = strandedSources(state).filter(({ data, isFile, wasInService }) => {
     if (plan.kind === 'restore') return lossOf(data, plan.source!) !== null;
-    return plan.kind === 'replace' ? isFile : state.quorums.length === 0;
+    return plan.kind === 'replace' ? isFile : wasInService && state.quorums.length === 0;
   });
   if (sources.length === 0) return noted;
   const word = lossWord(

@@ -61,7 +61,7 @@ export class DataDirectory {
       data: await this.#withMoved(old, mark, others),
       ...{ hasFiles: old !== null, installedId: mark?.id ?? null },
       stagedId: stagedId !== null && stagedId > id ? stagedId : id,
-      staged: isFromHosts(origin) ? [...staged, { directory: `restored-${id}`, data }] : staged,
+      staged: isFromHosts(origin) ? [...staged, { directory: `restored-${id}`, origin, data }] : staged,
     };
     return { beforeInstall, moved };
   }
@@ -101,7 +101,7 @@ export class DataDirectory {
         if (thrown instanceof Failure) throw thrown;
         return null;
       });
-      if (copy) copies.push({ directory, data: { ...copy, sourceRevision } });
+      if (copy) copies.push({ directory, origin, data: { ...copy, sourceRevision } });
     }
     return copies;
   }
