@@ -54,7 +54,7 @@ export const repairBugs = [
   ...inFile('copies', [
     ['a put that the history lacks counts as deleted', 'lost++', 'continue'],
     ['the WAL of a corrupt member is ignored', 'if (!log || copy.isComplete) return false;', 'return false;'],
-    ['an agreement covers later writes in a WAL', 'content, ...logged]', 'content]'],
+    ['an agreement covers later writes in a WAL', 'content, ...logged,', 'content,'],
     ['a key behind a compaction counts as deleted', 'doubtful++', 'continue'],
     ['any entry at the same index proves a write', ' && entries.get(index) === copy.entries.get(index)', ''],
   ]),
@@ -70,6 +70,7 @@ export const repairBugs = [
   ...inFile('moved-aside', [
     ['a restore ignores the data behind one that may not have served', 'if (!survivor)', 'if (true)'],
   ]),
+  ...inFile('stranded', [['a restore ignores a rescued snapshot', '[...onHosts, ...files]', 'onHosts']]),
   ...inFile('plan', [
     ['a confirmation fits any loss', 'JSON.stringify(facts)', "''"],
     ['a confirmation fits a new cluster with the old ID', '[data.clusterId, generation]', 'data.clusterId'],

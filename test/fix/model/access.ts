@@ -107,7 +107,7 @@ function directoriesOf({
     installedId: (!isUnlinked && disk?.mark?.id) || null,
     stagedId: next?.mark!.id ?? null,
     staged: [...staged, ...abandoned].flatMap((each) =>
-      isFromHosts(each.mark!.origin) ? { directory: each.mark!.id, data: fileOf(each) } : [],
+      isFromHosts(each.mark!.origin) ? { directory: each.mark!.id, origin: each.mark!.origin, data: fileOf(each) } : [],
     ),
   };
 }
@@ -184,7 +184,23 @@ export function observe(
       ...named(name),
       cluster: isPartitioned ? null : { id: disk!.clusterId, members: disk!.members },
     }));
-  return { hosts: asBeforeUnusedInstalls(hosts, quorums), quorums, outsiders, rescued: [] };
+  const rescued = model.rescued.flatMap(({ id, disk }, i) =>
+    listsAny(disk, ssh) ? { id, data: { ...fileOf(disk), file: `rescued-${i}.db` } } : [],
+  );
+  return { hosts: asBeforeUnusedInstalls(hosts, quorums), quorums, outsiders, rescued };
+}
+
+export function listsAny({ members }: Disk, hosts: readonly Host[]) {
+  return members.some(({ name }) => hosts.some((host) => host.name === name));
+}
+
+/** As src/fix/ssh/rescue.ts does before the first observation. */
+export function rescue(model: Hosts, ssh: readonly Host[], id: string) {
+  for (const host of ssh.filter(({ isUnlinked }) => isUnlinked)) {
+    const leader = model.leaderOf(host);
+    const isOnDisk = leader && ssh.some((each) => model.leaderOf(each) === leader && !each.isUnlinked);
+    if (!isOnDisk) model.rescued.push({ id, disk: host.disk!, isOpen: true });
+  }
 }
 
 export function perform(model: Hosts, step: Step, plan: Plan): Refusal | null {
@@ -199,6 +215,7 @@ export function perform(model: Hosts, step: Step, plan: Plan): Refusal | null {
       host.disk = step.do === 'install' ? host.staged.pop()! : null;
     }
     if (step.do === 'install') [host.priorRestore, host.lastRestore] = [host.lastRestore, host.disk!.mark!];
+    if (step.do === 'install') for (const each of model.rescued) each.isOpen = false;
     if (step.do === 'uninstall') Object.assign(host, uninstalled(host), { lastRestore: host.priorRestore });
     if (step.do === 'clear' || step.do === 'start') host.joins = step.do === 'clear';
     if (step.do === 'finish')

@@ -136,6 +136,8 @@ const openings = fc.constantFrom<History['events']>(
   [...saveImages, interruptedRollback, on('revert', 1, 2)],
   // A restore failed beside a member with a corrupt database.
   [on('rot', 2), { ...interruptedRollback, end: { after: 1, by: 'failure' } }],
+  // The only members with the last write crashed on deleted files, after a refused restore.
+  [on('kill', 2), on('write'), on('unlink', 0, 1), { ...plainly, do: 'restore', hosts: [0] }, on('kill', 0, 1)],
   // One member is about to crash.
   [on('fill', 2)],
   // The same, once a replacement has stopped another.

@@ -105,6 +105,8 @@ export class Hosts {
   readonly led = new Set<number>();
   /** `--force-new-cluster` leads without a majority, and a `revert` erases the traces of a leader. */
   mayHideLeader = false;
+  /** The snapshots of deleted files on the operator's machine. `isOpen` until a restore installs its data. */
+  readonly rescued: { id: string; disk: Disk; isOpen: boolean }[] = [];
   readonly #restartsOnFailure: boolean;
   readonly #started = new Set<string>();
   #count = 0;

@@ -1,7 +1,7 @@
 /** Judges each step by what it really did to the model. It shares no code with the invariants of the controller. */
 import assert from 'node:assert';
 import type { Plan, Step } from '../../../src/fix/controller/plan.ts';
-import { diskOf } from './access.ts';
+import { diskOf, listsAny } from './access.ts';
 import type { Disk, Host, Hosts } from './hosts.ts';
 
 /** What the operator has knowingly accepted. */
@@ -99,6 +99,14 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
     assert(!touched.some(({ disk }) => model.led.has(disk!.lineage)), 'a cluster that has served was uninstalled');
   if (step.do === 'stage' && plan.kind === 'restore' && !consent.words.some((word) => word.startsWith('loss-')))
     assert(!cancelled.includes(diskOf(plan.source!)), 'a cancelled rollback was taken for the newest data');
+  if (step.do === 'stage' && plan.kind === 'restore' && !consent.words.some((word) => word.startsWith('loss-'))) {
+    const rescued = model.rescued.flatMap(({ disk, isOpen }) => (isOpen && listsAny(disk, ssh) ? disk : []));
+    const known = new Set([...keys, ...consent.keys, ...keysOf([diskOf(plan.source!)])]);
+    assert(
+      keysOf(rescued).every((key) => known.has(key)),
+      'a restore ignored writes that were rescued',
+    );
+  }
   if (step.do === 'restart')
     assert(!touched.some(({ disk }) => cancelled.includes(disk)), 'a cancelled rollback was started');
   if (step.do === 'install') {

@@ -5,7 +5,7 @@ import { Failure } from '../../../src/base/failure.ts';
 import { isRefusal, type Plan, type Refusal, type Risk, type Step } from '../../../src/fix/controller/plan.ts';
 import { reconcile, restartStopped, type World } from '../../../src/fix/controller/reconcile.ts';
 import { planFor, type Request } from '../../../src/fix/controller/request.ts';
-import { fileOf, observe, perform } from './access.ts';
+import { fileOf, observe, perform, rescue } from './access.ts';
 import { type Command, type Fault, histories, type History, isCommand } from './histories.ts';
 import { type Disk, type Host, Hosts } from './hosts.ts';
 import { type Consent, haveDiverged, isFragile, judge, keysOn } from './judge.ts';
@@ -95,6 +95,7 @@ export class Simulation {
     const request = this.#requestOf(command, ssh, confirmed);
     const serving = ssh.flatMap((host) => model.leaderOf(host)?.disk!.lineage ?? []);
     this.#saved = (request.kind === 'restore' && request.snapshot?.members) || [];
+    rescue(model, ssh, request.id);
     const state = observe(model, ssh, this.#saved, []);
     let plan = planFor(request, state);
     for (; typed.confirms && 'word' in plan; plan = planFor(request, state)) {
