@@ -166,6 +166,7 @@ export function resumedRestore(invocation: Invocation, origin: string, state: St
   const isUnchanged = (host: HostState): boolean =>
     host.stagedId === id &&
     host.quorum === null &&
+    (host.lastRestore?.revision ?? 0) <= restore.revision &&
     (host.data === null || isEmpty(host.data) || agreedOn(host) === fingerprintOf(host.data));
   const used = hosts.filter(({ installedId }) => installedId === id);
   const lists = used.map(membersOn);
