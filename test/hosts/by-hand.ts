@@ -26,6 +26,11 @@ export async function saveImages(hosts = ['h2', 'h3']) {
 
 export function restoreByHand(hosts: readonly string[], more = '') {
   run(hosts, 'kill');
+  restoreFiles(hosts, more);
+}
+
+/** Whether or not etcd runs. */
+export function restoreFiles(hosts: readonly string[], more = '') {
   const cluster = members.map((host) => `${host}=${url(host, 2380)}`).join();
   for (const host of hosts) {
     const flags = `--data-dir ${data} --name ${host} --initial-advertise-peer-urls ${url(host, 2380)} --initial-cluster ${cluster}`;

@@ -1,8 +1,20 @@
 /** `bench fix --ssh` where etcd still runs on data files that were deleted. */
 import { beforeEach, expect, it } from 'vitest';
-import { installWithBackup } from './by-hand.ts';
+import { configure, heartbeats, installWithBackup, restoreByHand, restoreFiles } from './by-hand.ts';
 import { change, members, on, useLab } from './lab.ts';
-import { confirmationIn, data, done, etcdctl, refused, run, untilServing, values } from './systemd-cluster.ts';
+import {
+  confirmationIn,
+  data,
+  done,
+  etcdctl,
+  expectExit,
+  fix,
+  refused,
+  revision,
+  run,
+  untilServing,
+  values,
+} from './systemd-cluster.ts';
 
 useLab({ systemd: true });
 beforeEach(installWithBackup);
@@ -64,6 +76,49 @@ it('asks before a replacement settles for a quorum that lacks the rescued writes
   run(['h1', 'h2'], 'start');
   await untilServing(['h1', 'h2']);
   expect(await refused('replace h3')).toContain(`to keep them, run "bench fix restore ${path} --ssh`);
+});
+
+it('keeps the data of a member whose files were restored by hand while it runs', async () => {
+  etcdctl('h1', 'put key newer');
+  run(['h2', 'h3'], 'kill', 'wipe');
+  restoreFiles(['h1']);
+  expect(await refused('restore backup.db')).toContain('h1 has writes that backup.db lacks');
+  await done('restore');
+  expect(values()).toBe('newer');
+});
+
+it('does not count on members whose files were restored by hand while they serve', async () => {
+  etcdctl('h1', 'put key newer');
+  restoreFiles(['h1', 'h2']);
+  expect(await refused('replace h3')).toContain('the quorum cannot count on');
+  restoreFiles(['h3']);
+  const refusal = await refused('restore backup.db');
+  rescuedIn(refusal);
+  confirmationIn(refusal);
+});
+
+it('saves the last copy on a host whose configuration it refuses', async () => {
+  run(['h1', 'h3'], 'kill', 'wipe');
+  unlink(['h2']);
+  configure('$a ETCD_FORCE_NEW_CLUSTER=true');
+  const refusal = await refused('restore');
+  expect(refusal).toContain('remove that flag');
+  rescuedIn(refusal);
+});
+
+it('asks about a rescued snapshot behind a compaction, without advising its restore', async () => {
+  etcdctl('h1', 'put later x');
+  unlink(members);
+  rescuedIn(await refused('restore'));
+  restoreByHand(members);
+  run(members, 'start');
+  await untilServing();
+  heartbeats('h1');
+  etcdctl('h1', `compact ${revision()} --physical`);
+  const refusal = await refused('replace h3');
+  expect(refusal).toContain('check that the cluster has had those writes');
+  await done(`replace h3 ${confirmationIn(refusal)}`);
+  await expectExit(0, fix('replace h2').ended);
 });
 
 it('asks about a rescued snapshot only until a restore has discarded it', async () => {

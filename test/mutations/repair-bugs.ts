@@ -70,7 +70,7 @@ export const repairBugs = [
   ...inFile('moved-aside', [
     ['a restore ignores the data behind one that may not have served', 'if (!survivor)', 'if (true)'],
   ]),
-  ...inFile('stranded', [['a restore ignores a rescued snapshot', '[...onHosts, ...files]', 'onHosts']]),
+  ...inFile('stranded', [['a restore ignores a rescued snapshot', '!isIn([survivor, ...onHosts], data)', 'false']]),
   ...inFile('plan', [
     ['a confirmation fits any loss', 'JSON.stringify(facts)', "''"],
     ['a confirmation fits a new cluster with the old ID', '[data.clusterId, generation]', 'data.clusterId'],

@@ -28,7 +28,7 @@ smallQuotaRemedy: raise --quota-backend-bytes in the configuration there, and ru
 unexamined: 'warning: {host} is left out: {reason}'
 rescued: 'warning: etcd on {hosts} runs on deleted files, and may crash at any moment; its data is saved as {path}'
 unreadableRescue: 'warning: {path}, a snapshot of deleted data files, cannot be read, so it is not compared'
-strayDatabase: etcd on {host} runs on a database that was moved or deleted, and does not serve a snapshot of it
+strayDatabase: etcd on {host} runs on a database that was moved, replaced or deleted, and does not serve a snapshot of it
 strayDatabaseRemedy: if you need that data, copy {path} there now; then stop that etcd, and run this again
 manual: 'You must run the steps marked "By hand" yourself: {reason}.'
 foreign: etcd on {foreign} is not in the same cluster as etcd on {own}
@@ -62,6 +62,7 @@ lossRemedy:
   serving: save a snapshot of {member} first; to discard them and all further writes, add --confirm {word}
   displaced: to return to that data, run "bench fix undo {flags}", or after a replacement, salvage the last before-* there; to discard it, add --confirm {word}
   stranded: to keep them, run "bench fix restore {source} {flags}"; to discard them, add --confirm {word}
+  rescued: check that the cluster has had those writes; if it has, add --confirm {word}
   unfinished: to keep them, run "bench fix undo {flags}"; to discard them and all further writes, add --confirm {word}
 further: besides what you have confirmed, {reason}
 confirmed: 'Confirmed with --confirm {word}: {reason}.'
@@ -142,7 +143,7 @@ replace:
   restartRemedy: restart {stopped} with "bench fix undo {flags}"
   needed: the cluster would lose its quorum without {member}[, because {absent} {absent|is|are} down or partitioned]
   neededRemedy: repair {absent} first; "bench check {flags}" shows what is wrong
-  unlinked: the data files of {unlinked} have been deleted, so the quorum cannot count on {unlinked|that member|those members}
+  unlinked: the data files of {unlinked} have been deleted or replaced, so the quorum cannot count on {unlinked|that member|those members}
   unlinkedRemedy: '[start etcd on {stopped}, and ]run "bench fix replace {first} {flags}" first'
   unseen: 'without {member}, the quorum would depend on {unseen}, which could not be examined'
   unseenRemedy: make {unseen|that host|those hosts} accessible through --ssh, and run this again

@@ -62,7 +62,7 @@ manual:
 save:
   progress: 'saving a snapshot of {member}: {bytes}'
   failed: 'cannot save a snapshot of {member} to {path}: {error}'
-  failedRemedy: run bench in a directory with enough free space
+  failedRemedy: run this again, in a directory with enough free space
   unusable: '{path} cannot be restored: {reason}'
   noHash: it has no checksum
   saved: 'saved as {path}: {bytes}, revision {revision}[; the database of {member} is corrupt, so the snapshot may be incomplete: {damage}]'

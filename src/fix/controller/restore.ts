@@ -65,7 +65,7 @@ export function planRestore(
       ),
     ),
     maxOf(
-      state.rescued.map(({ data }) => data.revision),
+      state.rescued.map(({ revision }) => revision),
       source.data.revision,
     ),
   );

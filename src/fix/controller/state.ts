@@ -10,14 +10,8 @@ export interface State {
   readonly quorums: readonly Quorum[];
   /** Listed members that are on none of the hosts, and accept connections. */
   readonly outsiders: readonly Outsider[];
-  readonly rescued: readonly Rescued[];
-}
-
-/** A snapshot on this machine of a member that ran on deleted files. */
-export interface Rescued {
-  /** Of the repair that saved it. */
-  readonly id: string;
-  readonly data: Copy;
+  /** Snapshots on this machine of members that ran on deleted files, until a repair has settled them. */
+  readonly rescued: readonly Copy[];
 }
 
 /** The name and the peer URLs are those of its configuration. */

@@ -2,6 +2,7 @@
 import { shellLine } from '../../base/shell-line.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { fingerprintOf, isContinuedBy, lossOf } from './copies.ts';
+import { quorumFor } from './invariants.ts';
 import { lossWord, type Plan } from './plan.ts';
 import { bestOf, type Source } from './sources.ts';
 import type { Copy, State } from './state.ts';
@@ -18,32 +19,26 @@ export function strandedSources({ hosts, quorums, rescued }: State): readonly St
   const copies = [...hosts, ...quorums].flatMap(({ data }) => (data?.isComplete ? data : []));
   const isContinued = (data: Copy): boolean =>
     copies.some((copy) => isContinuedBy(data, copy) && !lossOf(data, copy)?.isCertain);
-  const note = text.restore.unknownLoss({ corrupt: [] });
   const onHosts = hosts.flatMap(({ name, staged }) =>
     staged.map(({ directory, origin, data }) => ({
-      data,
-      path: directory,
-      name: text.restore.staged({ directory, name }),
-      isFile: false,
-      wasInService: !origin.startsWith('undo'),
+      ...sourceOf(data, text.restore.staged({ directory, name })),
+      ...{ path: directory, isFile: false, wasInService: !origin.startsWith('undo') },
     })),
   );
-  // A finished restore has either used the snapshot, or asked about it.
-  const isSettled = (id: string): boolean =>
-    hosts.some(
-      ({ lastRestore: last, unusedId, journal }) =>
-        last && last.id >= id && !unusedId && journal?.details?.id !== last.id,
-    );
-  const files = rescued.flatMap(({ id, data }) =>
-    isSettled(id)
-      ? []
-      : { data, path: data.file, name: text.restore.rescued({ path: data.file }), isFile: true, wasInService: true },
-  );
-  const sources = [...onHosts, ...files]
+  const sources = [...onHosts, ...rescued.map(rescuedSource)]
     .filter(({ path }, i, all) => all.findIndex((each) => each.path === path) === i)
-    .flatMap((each) => (isContinued(each.data) ? [] : { ...each, isForeign: false, note }));
+    .filter(({ data }) => !isContinued(data));
   const best = bestOf(sources)?.data;
   return sources.toSorted((a, b) => Number(b.data === best) - Number(a.data === best));
+}
+
+function sourceOf(data: Copy, name: string): Omit<Source, 'isFile'> {
+  return { data, name, isForeign: false, note: text.restore.unknownLoss({ corrupt: [] }) };
+}
+
+function rescuedSource(data: Copy): Stranded {
+  const path = data.file;
+  return { ...sourceOf(data, text.restore.rescued({ path })), path, isFile: true, wasInService: true };
 }
 
 /** The arguments of `bench fix restore`. */
@@ -55,16 +50,39 @@ export function wordsFor({ path, isFile }: Stranded): string {
 export function withStranded(plan: Plan, state: State): Plan {
   const { stagedId } = state.hosts.find((host) => host.stagedId !== null) ?? {};
   if (plan.kind === 'restore' && plan.source === null) return plan;
-  const noted = stagedId ? { ...plan, notes: [...plan.notes, text.keptStaged({ stagedId })] } : plan;
-  const sources = strandedSources(state).filter(({ data, isFile, wasInService }) => {
-    if (plan.kind === 'restore') return lossOf(data, plan.source!) !== null;
-    return plan.kind === 'replace' ? isFile : wasInService && state.quorums.length === 0;
+  const { settled, unproven } = rescuedUnder(plan, state);
+  const notes = stagedId ? [...plan.notes, text.keptStaged({ stagedId })] : plan.notes;
+  const noted = { ...plan, notes, settles: settled.map(({ file }) => file) };
+  const stranded = strandedSources(state).filter(({ data, isFile, wasInService }) => {
+    if (plan.kind === 'abandon') return wasInService && state.quorums.length === 0;
+    return isFile ? unproven.includes(data) : plan.kind === 'restore' && lossOf(data, plan.source!) !== null;
   });
+  const sources = [
+    ...stranded,
+    ...unproven.filter((each) => stranded.every(({ data }) => data !== each)).map(rescuedSource),
+  ];
   if (sources.length === 0) return noted;
   const word = lossWord(
     [],
     sources.map(({ data }) => fingerprintOf(data)),
   );
-  const remedy = text.lossRemedy.stranded({ ...plan, source: wordsFor(sources[0]!), word });
+  const remedy = stranded[0]
+    ? text.lossRemedy.stranded({ ...plan, source: wordsFor(stranded[0]), word })
+    : text.lossRemedy.rescued({ word });
   return { ...noted, risks: [{ word, reason: text.stranded({ sources }), remedy }, ...plan.risks] };
+}
+
+/**
+ * The rescued snapshots that this plan decides on, and those of them whose writes are not proven to survive or to be on a host. The
+ * plan asks about the data of its own hosts anyway, and decides nothing about what only another host has.
+ */
+function rescuedUnder(plan: Plan, state: State): Readonly<Record<'settled' | 'unproven', readonly Copy[]>> {
+  if (plan.kind === 'abandon') return { settled: [], unproven: [] };
+  const survivor = plan.kind === 'restore' ? plan.source : quorumFor(plan, state)!.data;
+  const own = [survivor, ...state.hosts.flatMap(({ host, data }) => (plan.hosts.includes(host) ? data : []))];
+  const isIn = (copies: readonly (Copy | null)[], data: Copy): boolean =>
+    copies.some((copy) => copy?.isComplete && lossOf(data, copy) === null);
+  const onHosts = state.hosts.map(({ data }) => data);
+  const unproven = state.rescued.filter((data) => !isIn([survivor, ...onHosts], data));
+  return { unproven, settled: state.rescued.filter((data) => unproven.includes(data) || isIn(own, data)) };
 }

@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises';
 import { parseJournal } from '../../collect/repair-journal.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { needsWal } from '../controller/copies.ts';
-import type { Copy, Member, Quorum, Rescued, State } from '../controller/state.ts';
+import type { Copy, Member, Quorum, State } from '../controller/state.ts';
 import { asBeforeUnusedInstalls, type ObservedHost } from '../controller/unused.ts';
 import { refused } from '../procedure.ts';
 import { type HashVerdict, inconsistentMembers } from './consistency.ts';
@@ -27,7 +27,7 @@ export interface ObserverOptions {
   readonly members: readonly Member[];
   readonly compareHashes: () => Promise<HashVerdict>;
   readonly onProgress: (message: string) => void;
-  readonly rescued: readonly Rescued[];
+  readonly rescued: readonly Copy[];
 }
 
 /** The data of an inconsistent member is read once. */
@@ -146,7 +146,7 @@ export class Observer {
     const server = facts.hasDatabaseAndWal || isRenewed ? undefined : this.#options.survey.serverOn(installation.host);
     const unlinkedRevision = (await server?.revision()) ?? null;
     // With authentication, a member without a quorum accepts no login.
-    if (facts.strayDatabase && !isServing && unlinkedRevision === null)
+    if (facts.strayDatabase && !facts.hasDatabaseAndWal && !isServing && unlinkedRevision === null)
       throw refused(text.strayDatabase(installation), text.strayDatabaseRemedy({ path: facts.strayDatabase }));
     const directory = new DataDirectory(installation, facts, this.#downloads);
     const isUp = isServing || facts.isLocked !== '' || unlinkedRevision !== null;

@@ -21,6 +21,7 @@ import { saveCopy, writeCopy } from '../saved-copy.ts';
 import { plainWord } from './installations.ts';
 import type { Observer, ObserverOptions } from './observer.ts';
 import { demandSpace } from './prepare.ts';
+import { settleRescued } from './rescue.ts';
 import { type Installation, finishStaging, scriptOf, writeLastMembers } from './scripts.ts';
 
 export interface Session extends ObserverOptions {
@@ -35,6 +36,7 @@ export async function perform(step: Step, plan: Plan, state: State, session: Ses
   const results = await Promise.allSettled(scripts.map(([host, lines]) => session.hosts.run(host, lines)));
   for (const result of results) if (result.status === 'rejected') throw result.reason;
   if (step.do === 'stage' && plan.kind === 'restore') await uploadNewCluster(plan, session);
+  if (step.do === 'finish') await settleRescued(plan.settles ?? []);
   if (step.do === 'disarm') return disarm('CORRUPT', session.cluster);
   if (step.do === 'save')
     return saveCopy(step.hosts[0]!, session.survey.serverOn(step.hosts[0]!.host)!.snapshot(), session.onProgress);

@@ -1,19 +1,21 @@
 /** etcd on deleted files crashes within 30 s, so its data is saved before anything can refuse the repair. */
-import { readdir } from 'node:fs/promises';
+import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { groupBy } from '../../base/group-by.ts';
+import type { Site } from '../../collect/ssh/sites.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { type Rescued, lists } from '../controller/state.ts';
+import { type Copy, lists } from '../controller/state.ts';
 import { rethrowAsNoSpace } from '../local-space.ts';
 import { writeAtomically, writeCopy } from '../saved-copy.ts';
 import type { RepairHosts } from './hosts.ts';
 import { readSnapshotFile } from './read-copy.ts';
-import { factsOf, type Installation } from './scripts.ts';
+import { factsOf, hasDeletedFiles, type Installation } from './scripts.ts';
 import type { Server } from './server.ts';
-import type { ServingCluster, Survey } from './survey.ts';
+import { peerUrlsOn, type Serving, type Survey } from './survey.ts';
 
 interface RescueOptions {
   readonly hosts: RepairHosts;
+  /** Of the hosts that can be observed. */
   readonly installations: readonly Installation[];
   readonly survey: Survey;
   /** For the snapshots, which outlast the command. */
@@ -31,27 +33,31 @@ interface Endangered {
   readonly revision: number;
 }
 
+/** An empty file beside a snapshot that a finished repair has either kept in service or asked about. */
+const settledSuffix = '.settled';
+
 /** Saves each member that runs on deleted files, unless it is in a quorum with a member that has its files. */
 export async function rescueDeletedData(options: RescueOptions): Promise<void> {
-  const { survey, directory, id, warn } = options;
-  const onDisk = await hostsWithFiles(options);
-  const unlinked = options.installations.filter(({ host, pid }) => pid !== null && !onDisk.includes(host));
+  const { hosts, survey, directory, id, warn } = options;
+  const findings = await Promise.all(hosts.sites.map((site) => isUnlinked(site, options)));
+  const unlinked = hosts.sites.flatMap(({ name }, i) => (findings[i] ? name : []));
   if (unlinked.length === 0) return;
-  const clusters = await survey.clusters([]);
-  const isOnDisk = ({ servers }: ServingCluster): boolean => servers.some(({ host }) => onDisk.includes(host!));
+  const clusters = await survey.clusters((await Promise.all(unlinked.map((host) => survey.membersOn(host)))).flat());
+  const mayHaveFiles = ({ host }: Serving): boolean => host === null || !unlinked.includes(host);
   const endangered: Endangered[] = [];
-  for (const { host } of unlinked) {
+  for (const host of unlinked) {
     const cluster = clusters.find(({ servers }) => servers.some((each) => each.host === host));
+    if (cluster?.servers.some((each) => each.host !== null && mayHaveFiles(each))) continue;
     const server = cluster?.servers.find((each) => each.host === host)?.server ?? survey.serverOn(host);
-    const revision = cluster && isOnDisk(cluster) ? null : await server?.revision();
+    const revision = await server?.revision();
     if (server && revision) endangered.push({ host, server, clusterId: cluster?.clusterId ?? null, revision });
   }
   // The reserve protects a cluster that may run on this disk. Without one, the last copy is worth all free space.
-  const write = clusters.some(isOnDisk) ? writeCopy : writeAtomically;
+  const write = clusters.some(({ servers }) => servers.some(mayHaveFiles)) ? writeCopy : writeAtomically;
   const newestFirst = endangered.sort((a, b) => b.revision - a.revision);
   const groups = groupBy(newestFirst, ({ host, clusterId, revision }) => `${clusterId ?? host} ${revision}`);
-  for (const [i, group] of [...groups.values()].entries()) {
-    const path = join(directory, `rescued-${id}-${i + 1}.db`);
+  for (const group of groups.values()) {
+    const path = await unusedPath(directory, id);
     await fromAny(group, ({ server }) => write(path, server.snapshot())).catch((thrown: unknown) =>
       rethrowAsNoSpace(directory, thrown),
     );
@@ -59,9 +65,19 @@ export async function rescueDeletedData(options: RescueOptions): Promise<void> {
   }
 }
 
-async function hostsWithFiles({ hosts, installations }: RescueOptions): Promise<readonly string[]> {
-  const reads = installations.map((each) => hosts.read(each, { hasFiles: factsOf(each).hasDatabaseAndWal }));
-  return (await Promise.all(reads)).flatMap(({ hasFiles }, i) => (hasFiles ? installations[i]!.host : []));
+async function isUnlinked({ name, etcds: [{ pid }] }: Site, { hosts, installations }: RescueOptions): Promise<boolean> {
+  if (pid === null) return false;
+  const installation = installations.find(({ host }) => host === name);
+  if (installation === undefined) return (await hosts.attempt(name, [hasDeletedFiles(pid)])).isDone;
+  return !(await hosts.read(installation, { isOnDisk: factsOf(installation).hasDatabaseAndWal })).isOnDisk;
+}
+
+/** Two repairs have the same ID if the clock of this machine is behind that of the last one. */
+async function unusedPath(directory: string, id: string): Promise<string> {
+  const names = await readdir(directory);
+  let count = 1;
+  while (names.some((name) => name.startsWith(`rescued-${id}-${count}.db`))) count++;
+  return join(directory, `rescued-${id}-${count}.db`);
 }
 
 /** A member may crash during the download. */
@@ -72,14 +88,22 @@ function fromAny(
   return others.reduce((saved, member) => saved.catch(() => save(member)), save(first!));
 }
 
-/** The snapshots in `directory` that list one of these hosts as a member. */
-export async function readRescued({ directory, installations, warn }: RescueOptions): Promise<readonly Rescued[]> {
-  const found: Rescued[] = [];
-  for (const name of (await readdir(directory)).sort()) {
-    const [path, id] = [join(directory, name), /^rescued-(\d{14})-\d+\.db$/.exec(name)?.[1]];
-    if (id === undefined) continue;
+/** The snapshots that are not settled, and list one of the hosts as a member. */
+export async function readRescued({ directory, hosts, warn }: RescueOptions): Promise<readonly Copy[]> {
+  const names = (await readdir(directory)).sort();
+  const members = hosts.sites.map((site) => ({ name: site.name, peerUrls: peerUrlsOn(site) }));
+  const found: Copy[] = [];
+  for (const name of names.filter(
+    (each) => /^rescued-[\d-]+\.db$/.test(each) && !names.includes(each + settledSuffix),
+  )) {
+    const path = join(directory, name);
     const data = await readSnapshotFile(path).catch(() => warn(text.unreadableRescue({ path })));
-    if (data && data.members.some((member) => lists(installations, member))) found.push({ id, data });
+    if (data && data.members.some((member) => lists(members, member))) found.push(data);
   }
   return found;
+}
+
+/** If that fails, the next repair only asks again. */
+export async function settleRescued(files: readonly string[]): Promise<void> {
+  await Promise.allSettled(files.map((file) => writeFile(file + settledSuffix, '')));
 }

@@ -106,12 +106,30 @@ function printIfUnwritable(path: string): string {
   return `${isFull}; findmnt -no OPTIONS -T ${path} | tail -n 1 | grep -E '(^|,)(ro|emergency_ro|shutdown)(,|$)'`;
 }
 
+const [openDatabase, openWal] = ['*/snap/db', '*.wal'];
+const deleted = (pattern: string): string => `${pattern} (deleted)`;
+
+/** Prints the descriptors of this process whose targets match any of the patterns. */
+function findOpen(pid: number, ...patterns: readonly string[]): string {
+  return `find /proc/${pid}/fd \\( ${patterns.map((pattern) => `-lname '${pattern}'`).join(' -o ')} \\)`;
+}
+
+export function hasDeletedFiles(pid: number): string {
+  return `${findOpen(pid, deleted(openDatabase), deleted(openWal))} | grep -q .`;
+}
+
 /** Succeeds if the open database or WAL of this process has been deleted, or is on a full disk. */
 export function hasFragileFiles(pid: number): string {
-  const open = (suffix: string): string =>
-    `find /proc/${pid}/fd \\( -lname '*/snap/db${suffix}' -o -lname '*.wal${suffix}' \\)`;
-  const isFull = `awk '$1 * $2 < ${walSegmentBytes}'`;
-  return `{ ${open(' (deleted)')}; ${open('')} -exec stat -f -c '%a %S' {} + | ${isFull}; } | grep -q .`;
+  const printSpace = `${findOpen(pid, openDatabase, openWal)} -exec stat -f -c '%a %S' {} +`;
+  return `{ ${hasDeletedFiles(pid)} || ${printSpace} | awk '$1 * $2 < ${walSegmentBytes}' | grep -q .; }`;
+}
+
+/** Fails if the files are missing, or if somebody has put others in their place while etcd still has the old ones open. */
+function isOnDisk(host: Installation): string {
+  const isOpen = (pattern: string, files: string): string =>
+    `(set -- $(${findOpen(host.pid ?? 0, pattern, deleted(pattern))}); for fd; do for f in ${files}; do test $fd -ef "$f" && exit; done; done; test $# = 0)`;
+  const checks = [isOpen(openDatabase, '"$DATA"/member/snap/db'), isOpen(openWal, `${walOf(host)}/*.wal`)];
+  return [`ls ${dataFiles(host)} >/dev/null`, ...checks].join(' && ');
 }
 
 const anyId = '[0-9]'.repeat(14);
@@ -130,8 +148,8 @@ export function factsOf(host: Installation): Facts {
     modified: 'stat -c %y "$DATA/member"', // changes at every start of etcd
     touched: 'stat -c %y "$DATA"', // also changes when a restore stages its data
     created: `stat -c '%i %w' "$DATA/member"`,
-    hasDatabaseAndWal: `ls ${dataFiles(host)} >/dev/null && echo yes`,
-    strayDatabase: `test -e "$DATA/member/snap/db" || find /proc/${pid ?? 0}/fd -lname '*/db' -o -lname '*/db (deleted)' | head -n 1`,
+    hasDatabaseAndWal: `${isOnDisk(host)} && echo yes`,
+    strayDatabase: `for fd in $(${findOpen(pid ?? 0, '*/db', deleted('*/db'))}); do test $fd -ef "$DATA/member/snap/db" || echo $fd; done | head -n 1`,
     isDiskFull: `for d in "$DATA" "$DATA/member/snap" ${walOf(host)}; do ${printIfUnwritable('"$d"')}; done`,
     isLocked: `test -e "$DATA/member/snap/db" && { flock -n "$DATA/member/snap/db" true; test $? = 1; } && echo yes`,
     isStopped: `${service ? systemd.isStopped(service) : kubeadm.isStopped} >/dev/null && echo yes`,

@@ -45,6 +45,11 @@ export class Server {
     return answer?.isLearner === false ? (answer.status.value?.revision ?? null) : null;
   }
 
+  /** Needs no quorum either. Empty if it does not respond. */
+  async members(): Promise<NonNullable<Answer['list']>> {
+    return (await this.#calls.identify(this.#place).catch(() => null))?.list ?? [];
+  }
+
   /** Whether this learner applies a new entry of `voter`. A learner rejects reads and logins, and never notices a partition. */
   async follows(voter: Server, memberId: string): Promise<boolean> {
     try {

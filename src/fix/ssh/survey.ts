@@ -117,6 +117,11 @@ export class Survey {
     return this.#serversOn(this.#sites.find(({ name }) => name === host)!)[0]?.server;
   }
 
+  /** As the etcd there lists them, whether or not it serves. */
+  async membersOn(host: string): Promise<readonly Member[]> {
+    return ((await this.serverOn(host)?.members()) ?? []).map(memberOf);
+  }
+
   /** A member list may have a hostname where the configuration has an address. */
   async #isOnSite(member: NamedMember, peer: Endpoint): Promise<boolean> {
     if (this.#siteOf(member)) return true;

@@ -184,8 +184,8 @@ export function observe(
       ...named(name),
       cluster: isPartitioned ? null : { id: disk!.clusterId, members: disk!.members },
     }));
-  const rescued = model.rescued.flatMap(({ id, disk }, i) =>
-    listsAny(disk, ssh) ? { id, data: { ...fileOf(disk), file: `rescued-${i}.db` } } : [],
+  const rescued = model.rescued.flatMap(({ file, disk, isSettled }) =>
+    !isSettled && listsAny(disk, ssh) ? { ...fileOf(disk), file } : [],
   );
   return { hosts: asBeforeUnusedInstalls(hosts, quorums), quorums, outsiders, rescued };
 }
@@ -195,11 +195,11 @@ export function listsAny({ members }: Disk, hosts: readonly Host[]) {
 }
 
 /** As src/fix/ssh/rescue.ts does before the first observation. */
-export function rescue(model: Hosts, ssh: readonly Host[], id: string) {
+export function rescue(model: Hosts, ssh: readonly Host[]) {
   for (const host of ssh.filter(({ isUnlinked }) => isUnlinked)) {
     const leader = model.leaderOf(host);
     const isOnDisk = leader && ssh.some((each) => model.leaderOf(each) === leader && !each.isUnlinked);
-    if (!isOnDisk) model.rescued.push({ id, disk: host.disk!, isOpen: true });
+    if (!isOnDisk) model.rescued.push({ file: `rescued-${model.rescued.length}.db`, disk: host.disk!, isOpen: true });
   }
 }
 
@@ -225,6 +225,8 @@ export function perform(model: Hosts, step: Step, plan: Plan): Refusal | null {
       for (const each of host.moved) each.isLatest = false;
     if (step.do === 'reset-unit') host.joins = false;
     if (step.do === 'finish') host.journal = null;
+    for (const each of step.do === 'finish' ? model.rescued : [])
+      if (plan.settles?.includes(each.file)) each.isSettled = true;
     if (step.do === 'stage' && plan.kind === 'restore') {
       const { writes, heartbeat } = diskOf(plan.source!);
       const past = { compactedRevision: plan.revision };

@@ -106,7 +106,7 @@ export class Hosts {
   /** `--force-new-cluster` leads without a majority, and a `revert` erases the traces of a leader. */
   mayHideLeader = false;
   /** The snapshots of deleted files on the operator's machine. `isOpen` until a restore installs its data. */
-  readonly rescued: { id: string; disk: Disk; isOpen: boolean }[] = [];
+  readonly rescued: { file: string; disk: Disk; isOpen: boolean; isSettled?: true }[] = [];
   readonly #restartsOnFailure: boolean;
   readonly #started = new Set<string>();
   #count = 0;

@@ -95,7 +95,7 @@ export class Simulation {
     const request = this.#requestOf(command, ssh, confirmed);
     const serving = ssh.flatMap((host) => model.leaderOf(host)?.disk!.lineage ?? []);
     this.#saved = (request.kind === 'restore' && request.snapshot?.members) || [];
-    rescue(model, ssh, request.id);
+    rescue(model, ssh);
     const state = observe(model, ssh, this.#saved, []);
     let plan = planFor(request, state);
     for (; typed.confirms && 'word' in plan; plan = planFor(request, state)) {
@@ -104,6 +104,7 @@ export class Simulation {
       if (!word.startsWith('loss-')) continue;
       this.#servingAt.set(word, serving);
       for (const key of keysOn(ssh)) this.#givenUp.add(key);
+      for (const { key } of model.rescued.flatMap(({ disk }) => disk.writes)) this.#givenUp.add(key);
     }
     if (!isRefusal(plan) && !this.#passesCheck(plan, ssh)) plan = { reason: 'rejected by the check', remedy: '' };
     this.trace.push(`${request.command} ${confirmed.join()}: ${isRefusal(plan) ? plan.reason : plan.summary}`);
