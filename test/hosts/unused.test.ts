@@ -95,8 +95,8 @@ it('keeps the displaced data in view behind a second unused restore', async () =
   expect(await refused('replace h1')).toContain('a start would complete the unfinished restore');
   for (const host of ['h1', 'h2']) on(host, `rm -r ${data}/* /var/lib/quorumbench-repair`);
   await killAfterInstall('undo');
-  for (const words of ['restore', 'restore backup.db']) expect(await refused(words)).toContain('run "bench fix undo');
-  await done('undo');
+  expect(await refused('restore backup.db')).toContain('may have writes that no member has any more');
+  await done('restore');
   expect(values()).toBe('newer');
 });
 
