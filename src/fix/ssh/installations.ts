@@ -136,8 +136,8 @@ async function pendingChangeOn(
     const remedy = flag === 'initial-advertise-peer-urls' ? text.pending.apply : text.pending.revert;
     return { reason: text.pending.flag({ ...installation, flag }), remedy };
   }
-  if (etcd.database === null) return null;
-  const { isDone } = await hosts.attempt(host, withData(installation, [hasNoOtherDatabase(etcd.database)]));
+  if (etcd.pid === null) return null;
+  const { isDone } = await hosts.attempt(host, withData(installation, [hasNoOtherDatabase(etcd.pid)]));
   return isDone ? null : { reason: text.pending.database(installation), remedy: text.pending.revert };
 }
 

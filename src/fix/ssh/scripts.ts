@@ -57,10 +57,9 @@ export function isReady({ service }: Installation): readonly string[] {
   return [orStop(isMounted, unmounted), ...(service ? [] : [kubeadm.hasNoCopies])];
 }
 
-/** `open` is the database of the running etcd, below /proc. */
-export function hasNoOtherDatabase(open: string): string {
-  const [used, next] = [shellLine([open]), '"$DATA/member/snap/db"'];
-  return `{ test ! -e ${used} || test ! -e ${next} || test ${used} -ef ${next}; }`;
+/** Fails if the process runs on a database that was moved, and another one has taken its place. */
+export function hasNoOtherDatabase(pid: number): string {
+  return `{ ! ${findOpen(pid, openDatabase)} | grep -q . || test ! -e ${database} || ${hasOpen(pid, database)}; }`;
 }
 
 /** Fails unless the scripts fit this host. It changes nothing. */
@@ -106,12 +105,18 @@ function printIfUnwritable(path: string): string {
   return `${isFull}; findmnt -no OPTIONS -T ${path} | tail -n 1 | grep -E '(^|,)(ro|emergency_ro|shutdown)(,|$)'`;
 }
 
+const database = '"$DATA"/member/snap/db';
 const [openDatabase, openWal] = ['*/snap/db', '*.wal'];
 const deleted = (pattern: string): string => `${pattern} (deleted)`;
 
 /** Prints the descriptors of this process whose targets match any of the patterns. */
 function findOpen(pid: number, ...patterns: readonly string[]): string {
   return `find /proc/${pid}/fd \\( ${patterns.map((pattern) => `-lname '${pattern}'`).join(' -o ')} \\)`;
+}
+
+/** It does not go by a descriptor's number, which changes when etcd gets a Raft snapshot or defragments. */
+function hasOpen(pid: number, path: string): string {
+  return `find -L /proc/${pid}/fd -maxdepth 1 -samefile ${path} 2>/dev/null | grep -q .`;
 }
 
 export function hasDeletedFiles(pid: number): string {
@@ -126,10 +131,10 @@ export function hasFragileFiles(pid: number): string {
 
 /** Fails if the files are missing, or if somebody has put others in their place while etcd still has the old ones open. */
 function isOnDisk(host: Installation): string {
-  const isOpen = (pattern: string, files: string): string =>
-    `(set -- $(${findOpen(host.pid ?? 0, pattern, deleted(pattern))}); for fd; do for f in ${files}; do test $fd -ef "$f" && exit; done; done; test $# = 0)`;
-  const checks = [isOpen(openDatabase, '"$DATA"/member/snap/db'), isOpen(openWal, `${walOf(host)}/*.wal`)];
-  return [`ls ${dataFiles(host)} >/dev/null`, ...checks].join(' && ');
+  const pid = host.pid ?? 0;
+  const isRunning = `${findOpen(pid, openWal, deleted(openWal))} | grep -q .`;
+  const hasWal = `(for f in ${walOf(host)}/*.wal; do ${hasOpen(pid, '"$f"')} && exit; done)`;
+  return `ls ${dataFiles(host)} >/dev/null && { ! ${isRunning} || { ${hasOpen(pid, database)} && ${hasWal}; }; }`;
 }
 
 const anyId = '[0-9]'.repeat(14);
