@@ -10,7 +10,7 @@ const details = z.object({
   format: z.literal(2),
   /** The timestamp in the names `before-ID` and `restored-ID`. */
   id: z.string().regex(/^\d{14}$/),
-  /** The kinds of step that have begun on this host. */
+  /** The kinds of step that have begun on this host. `unlinked` means that etcd ran on other files than those on disk. */
   steps: z.array(z.string()).readonly(),
   /** The fingerprint of the data on this host that the user has agreed to take out of service. */
   discards: z.string().nullable(),

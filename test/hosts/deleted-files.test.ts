@@ -9,6 +9,7 @@ import {
   etcdctl,
   expectExit,
   fix,
+  install,
   refused,
   revision,
   run,
@@ -95,6 +96,50 @@ it('does not count on members whose files were restored by hand while they serve
   const refusal = await refused('restore backup.db');
   rescuedIn(refusal);
   confirmationIn(refusal);
+});
+
+it('replaces two members whose files were replaced with older ones while they serve', async () => {
+  for (const host of ['h2', 'h3']) on(host, `tar -C ${data} -Scf /mnt/b/old.tar member || true`);
+  heartbeats('h1');
+  for (const host of ['h2', 'h3']) on(host, `tar -C ${data} -xf /mnt/b/old.tar`);
+  await done('replace h2 h3');
+  expect(values()).toBe('saved');
+});
+
+it('does not advise starting members that were restored by hand from an older backup', async () => {
+  etcdctl('h1', 'put later x');
+  etcdctl('h1', 'snapshot save newer.db');
+  restoreByHand(members, '--initial-cluster-token new --bump-revision 1000000000 --mark-compacted');
+  expect(await refused('restore newer.db')).toContain('also lacks writes that the snapshot has');
+});
+
+it('asks about a rescued snapshot before it resumes a rollback', async () => {
+  await fix('restore backup.db --yes').killAt(/copied the new data/);
+  run(members, 'start');
+  await untilServing();
+  etcdctl('h1', 'put key newer');
+  unlink(members);
+  const path = rescuedIn(await refused('restore backup.db'));
+  run(members, 'kill', 'wipe');
+  expect(await refused('restore backup.db')).toContain(`to keep them, run "bench fix restore ${path} --ssh`);
+});
+
+it('tells apart two clusters that have the default peer URL', async () => {
+  for (const host of ['h1', 'h4']) {
+    await install([host]);
+    run([host], 'kill', 'wipe');
+    on(host, "sed -i 's|//[0-9.]*:2380|//localhost:2380|' /etc/systemd/system/etcd.service; systemctl daemon-reload");
+    run([host], 'start');
+    await untilServing([host]);
+    for (const words of [`put key ${host}`, `snapshot save ${host}.db`, 'put later x']) etcdctl(host, words);
+  }
+  unlink(['h1']);
+  const path = rescuedIn(await refused('restore', ['h1']));
+  run(['h1'], 'kill', 'wipe');
+  await done('restore h4.db', ['h4']);
+  expect(await refused('restore h1.db', ['h1'])).toContain(path);
+  on('laptop', `rm ${path}`);
+  expect(await refused('restore h4.db', ['h1'])).toContain('--confirm other-cluster');
 });
 
 it('saves the last copy on a host whose configuration it refuses', async () => {

@@ -62,6 +62,8 @@ lossRemedy:
   serving: save a snapshot of {member} first; to discard them and all further writes, add --confirm {word}
   displaced: to return to that data, run "bench fix undo {flags}", or after a replacement, salvage the last before-* there; to discard it, add --confirm {word}
   stranded: to keep them, run "bench fix restore {source} {flags}"; to discard them, add --confirm {word}
+  unlinked: to keep them, stop its clients, and restore a snapshot that bench has saved after that; to go on with this data, add --confirm {word}
+  behind: '{member} also lacks writes that the snapshot has; if the snapshot is the data that you need, add --confirm {word}'
   rescued: check that the cluster has had those writes; if it has, add --confirm {word}
   unfinished: to keep them, run "bench fix undo {flags}"; to discard them and all further writes, add --confirm {word}
 further: besides what you have confirmed, {reason}

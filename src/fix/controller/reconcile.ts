@@ -6,7 +6,7 @@ import { fingerprintOf } from './copies.ts';
 import { decide } from './decide.ts';
 import { hasRun, type Invocation, isRefusal, type Plan, type Refusal, type Step } from './plan.ts';
 import { isLeftBehind, mayRestart } from './restart.ts';
-import { type HostState, type State } from './state.ts';
+import { type HostState, type State, wasUnlinked } from './state.ts';
 import { withStranded } from './stranded.ts';
 import { planAbandonment, stoppedByRepair } from './undo.ts';
 
@@ -165,6 +165,8 @@ async function record(plan: Plan, state: State, step: Step | null, world: World)
     if (stoppedByRepair(state).includes(host) && !isLeftBehind(host, state)) steps.add('stop');
     // A member that the user has stopped is not ours to restart.
     if (step?.hosts.includes(host) && (step.do !== 'stop' || host.service !== 'stopped')) steps.add(step.do);
+    if ((step?.do === 'stop' && step.hosts.includes(host) && host.isUnlinked) || wasUnlinked(host))
+      steps.add('unlinked');
     const discards = host.installedId === plan.id ? (earlier?.discards ?? null) : host.data && fingerprintOf(host.data);
     const details = { format: 2 as const, id: plan.id, steps: [...steps], discards, restore };
     return { command: plan.command, details };

@@ -21,7 +21,8 @@ export type Request =
 export function planFor(request: Request, state: State): Plan | Refusal {
   const goal = goalOf(request, state);
   if (isRefusal(goal)) return goal;
-  const plan = withStranded(request.kind === 'undo' ? goal : withDisplaced(goal, state), state);
+  const snapshot = request.kind === 'restore' ? request.snapshot : null;
+  const plan = withStranded(request.kind === 'undo' ? goal : withDisplaced(goal, state), state, snapshot);
   const first = decide(plan, state, []);
   return isRefusal(first) && first.awaits !== 'member' ? first : plan;
 }

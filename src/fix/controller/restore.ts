@@ -138,7 +138,10 @@ function isHealthy(quorum: Quorum, hosts: readonly HostState[]): boolean {
 }
 
 /** Decides how the writes of `loser` can be kept. */
-function situationOf(loser: Losing, { isFile }: Source, hosts: readonly HostState[], isUnfinished: boolean) {
+function situationOf(loser: Losing, { isFile, data }: Source, hosts: readonly HostState[], isUnfinished: boolean) {
+  if (loser.quorum !== null && !isOnDisk(loser.quorum, hosts)) return 'unlinked';
+  // The revision that "etcdutl snapshot restore --bump-revision" adds looks like deletions.
+  if (isFile && loser.keys === 0 && lossOf(data, loser.data)?.isCertain && loser.data.isComplete) return 'behind';
   if (isFile && isUnfinished && loser.quorum !== null) return 'unfinished';
   const hasWrites = ({ quorum }: HostState) => quorum?.data && !lossOf(loser.data, quorum.data);
   const served = loser.quorum ?? hosts.find(hasWrites)?.quorum;

@@ -4,7 +4,17 @@ import { choose } from '../../checks/directories/choice.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { isContinuedBy, isSameCluster, lossOf, sharesHistory } from './copies.ts';
 import type { Invocation, Refusal } from './plan.ts';
-import { type Copy, type HostState, isOnDisk, isStartable, lists, namedBy, type State } from './state.ts';
+import {
+  type Copy,
+  hasLoopbackUrl,
+  type HostState,
+  isOnDisk,
+  isStartable,
+  type Member,
+  namedBy,
+  sharesUrl,
+  type State,
+} from './state.ts';
 
 export interface Source {
   /** For messages. */
@@ -33,7 +43,9 @@ export function fromSnapshot(data: Snapshot, { hosts }: State): Source {
 /** A salvaged snapshot may list no members. Two clusters with the same addresses differ only in their keys. */
 function isForeign(snapshot: Copy, hosts: readonly HostState[]): boolean {
   const known = hosts.flatMap(namedBy);
-  if (snapshot.members.length === 0 || snapshot.members.some((member) => lists(known, member))) return false;
+  const isKnown = (member: Member): boolean =>
+    known.some((each) => sharesUrl(each, member) && (each.name === member.name || !hasLoopbackUrl(member)));
+  if (snapshot.members.length === 0 || snapshot.members.some(isKnown)) return false;
   return !hosts.some(({ data }) => data !== null && isSameCluster(data, snapshot));
 }
 

@@ -154,6 +154,11 @@ export function sharesUrl(one: Pick<NamedMember, 'peerUrls'>, other: Pick<NamedM
   return one.peerUrls.some((url) => other.peerUrls.includes(url));
 }
 
+/** Such as etcd's default, which every cluster of one member may have. */
+export function hasLoopbackUrl({ peerUrls }: NamedMember): boolean {
+  return peerUrls.some((url) => /\/\/(localhost|127\.[\d.]+|\[::1]):/.test(url));
+}
+
 export function lists(members: readonly NamedMember[], wanted: NamedMember): boolean {
   return members.some((member) => sharesUrl(member, wanted));
 }
@@ -189,8 +194,14 @@ export function isVoting(host: HostState, quorum: Quorum): boolean {
   return host.quorum === quorum && !entryOf(host, quorum)?.isLearner;
 }
 
-export function isStartable({ data }: HostState): boolean {
-  return !!data?.directory && canStart(data.directory);
+export function isStartable(host: HostState): boolean {
+  return !!host.data?.directory && canStart(host.data.directory) && !wasUnlinked(host);
+}
+
+/** A repair has stopped it while it ran on deleted files. Those in their place lack its votes and its last writes. */
+export function wasUnlinked({ service, installedId, journal }: HostState): boolean {
+  const { id, steps = [] } = journal?.details ?? {};
+  return steps.includes('unlinked') && service !== 'running' && installedId !== id;
 }
 
 /** A start might complete a restore that the user has given up. */

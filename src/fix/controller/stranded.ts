@@ -46,26 +46,25 @@ export function wordsFor({ path, isFile }: Stranded): string {
   return shellLine(isFile ? [path] : ['--from', path]);
 }
 
-/** Where a restore of such a copy may be the better repair, any other plan needs a confirmation. */
-export function withStranded(plan: Plan, state: State): Plan {
+/** Where a restore of such a copy may be the better repair, any other plan needs a confirmation. `snapshot` is that of a restore. */
+export function withStranded(plan: Plan, state: State, snapshot: Copy | null = null): Plan {
   const { stagedId } = state.hosts.find((host) => host.stagedId !== null) ?? {};
-  if (plan.kind === 'restore' && plan.source === null) return plan;
-  const { settled, unproven } = rescuedUnder(plan, state);
-  const notes = stagedId ? [...plan.notes, text.keptStaged({ stagedId })] : plan.notes;
+  const isResumed = plan.kind === 'restore' && plan.source === null;
+  const notes = stagedId && !isResumed ? [...plan.notes, text.keptStaged({ stagedId })] : plan.notes;
+  const { settled, unproven } = rescuedUnder(plan, state, snapshot);
   const noted = { ...plan, notes, settles: settled.map(({ file }) => file) };
   const stranded = strandedSources(state).filter(({ data, isFile, wasInService }) => {
-    if (plan.kind === 'abandon') return wasInService && state.quorums.length === 0;
-    return isFile ? unproven.includes(data) : plan.kind === 'restore' && lossOf(data, plan.source!) !== null;
+    if (isFile) return unproven.includes(data);
+    if (plan.kind === 'restore') return plan.source !== null && lossOf(data, plan.source) !== null;
+    return wasInService && state.quorums.length === 0;
   });
-  const sources = [
-    ...stranded,
-    ...unproven.filter((each) => stranded.every(({ data }) => data !== each)).map(rescuedSource),
-  ];
+  const doubtful = unproven.filter((each) => stranded.every(({ data }) => data !== each));
+  const sources = [...stranded, ...doubtful.map(rescuedSource)];
   if (sources.length === 0) return noted;
-  const word = lossWord(
-    [],
-    sources.map(({ data }) => fingerprintOf(data)),
-  );
+  const fingerprints = sources.map(({ data }) => fingerprintOf(data));
+  // Without that, the word for one repair would give up a rescued snapshot for any other data.
+  const survivor = plan.kind === 'restore' ? plan.origin : plan.kind;
+  const word = lossWord([], unproven.length > 0 ? [survivor, ...fingerprints] : fingerprints);
   const remedy = stranded[0]
     ? text.lossRemedy.stranded({ ...plan, source: wordsFor(stranded[0]), word })
     : text.lossRemedy.rescued({ word });
@@ -76,9 +75,15 @@ export function withStranded(plan: Plan, state: State): Plan {
  * The rescued snapshots that this plan decides on, and those of them whose writes are not proven to survive or to be on a host. The
  * plan asks about the data of its own hosts anyway, and decides nothing about what only another host has.
  */
-function rescuedUnder(plan: Plan, state: State): Readonly<Record<'settled' | 'unproven', readonly Copy[]>> {
+function rescuedUnder(
+  plan: Plan,
+  state: State,
+  snapshot: Copy | null,
+): Readonly<Record<'settled' | 'unproven', readonly Copy[]>> {
   if (plan.kind === 'abandon') return { settled: [], unproven: [] };
-  const survivor = plan.kind === 'restore' ? plan.source : quorumFor(plan, state)!.data;
+  const staged = state.hosts.flatMap((host) => host.staged).find(({ directory }) => directory.endsWith(plan.id));
+  const survivor =
+    plan.kind === 'restore' ? (plan.source ?? snapshot ?? staged?.data ?? null) : quorumFor(plan, state)!.data;
   const own = [survivor, ...state.hosts.flatMap(({ host, data }) => (plan.hosts.includes(host) ? data : []))];
   const isIn = (copies: readonly (Copy | null)[], data: Copy): boolean =>
     copies.some((copy) => copy?.isComplete && lossOf(data, copy) === null);

@@ -2,9 +2,10 @@
 import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { groupBy } from '../../base/group-by.ts';
+import { valueOf } from '../../collect/settings.ts';
 import type { Site } from '../../collect/ssh/sites.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { type Copy, lists } from '../controller/state.ts';
+import { type Copy, hasLoopbackUrl, sharesUrl } from '../controller/state.ts';
 import { rethrowAsNoSpace } from '../local-space.ts';
 import { writeAtomically, writeCopy } from '../saved-copy.ts';
 import type { RepairHosts } from './hosts.ts';
@@ -57,7 +58,7 @@ export async function rescueDeletedData(options: RescueOptions): Promise<void> {
   const newestFirst = endangered.sort((a, b) => b.revision - a.revision);
   const groups = groupBy(newestFirst, ({ host, clusterId, revision }) => `${clusterId ?? host} ${revision}`);
   for (const group of groups.values()) {
-    const path = await unusedPath(directory, id);
+    const path = await unusedPath(directory, id, await hostnameOf(hosts, group[0]!.host));
     await fromAny(group, ({ server }) => write(path, server.snapshot())).catch((thrown: unknown) =>
       rethrowAsNoSpace(directory, thrown),
     );
@@ -73,11 +74,16 @@ async function isUnlinked({ name, etcds: [{ pid }] }: Site, { hosts, installatio
 }
 
 /** Two repairs have the same ID if the clock of this machine is behind that of the last one. */
-async function unusedPath(directory: string, id: string): Promise<string> {
+async function unusedPath(directory: string, id: string, hostname: string): Promise<string> {
   const names = await readdir(directory);
   let count = 1;
-  while (names.some((name) => name.startsWith(`rescued-${id}-${count}.db`))) count++;
-  return join(directory, `rescued-${id}-${count}.db`);
+  while (names.some((name) => name.startsWith(`rescued-${id}-${count}-`))) count++;
+  return join(directory, `rescued-${id}-${count}-${hostname}.db`);
+}
+
+/** Unlike its ssh destination, this is the same in every command. */
+async function hostnameOf(hosts: RepairHosts, host: string): Promise<string> {
+  return (await hosts.attempt(host, ['uname -n'])).output.replace(/[^\w.-]/g, '_');
 }
 
 /** A member may crash during the download. */
@@ -88,19 +94,25 @@ function fromAny(
   return others.reduce((saved, member) => saved.catch(() => save(member)), save(first!));
 }
 
-/** The snapshots that are not settled, and list one of the hosts as a member. */
+/** The snapshots of these hosts that are not settled. */
 export async function readRescued({ directory, hosts, warn }: RescueOptions): Promise<readonly Copy[]> {
   const names = (await readdir(directory)).sort();
-  const members = hosts.sites.map((site) => ({ name: site.name, peerUrls: peerUrlsOn(site) }));
   const found: Copy[] = [];
-  for (const name of names.filter(
-    (each) => /^rescued-[\d-]+\.db$/.test(each) && !names.includes(each + settledSuffix),
-  )) {
-    const path = join(directory, name);
+  for (const name of names.filter((each) => !names.includes(each + settledSuffix))) {
+    const [path, hostname] = [join(directory, name), /^rescued-\d+-\d+-(.*)\.db$/.exec(name)?.[1]];
+    if (hostname === undefined) continue;
     const data = await readSnapshotFile(path).catch(() => warn(text.unreadableRescue({ path })));
-    if (data && data.members.some((member) => lists(members, member))) found.push(data);
+    if (!data) continue;
+    const matches = await Promise.all(hosts.sites.map((site) => isOfSite(data, hostname, site, hosts)));
+    if (matches.includes(true)) found.push(data);
   }
   return found;
+}
+
+async function isOfSite({ members }: Copy, hostname: string, site: Site, hosts: RepairHosts): Promise<boolean> {
+  const member = members.find((each) => sharesUrl(each, { peerUrls: peerUrlsOn(site) }));
+  if (member === undefined || !hasLoopbackUrl(member)) return member !== undefined;
+  return member.name === valueOf(site.etcds[0].settings, 'name') && (await hostnameOf(hosts, site.name)) === hostname;
 }
 
 /** If that fails, the next repair only asks again. */
