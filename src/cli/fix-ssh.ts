@@ -27,7 +27,8 @@ import {
 } from '../fix/ssh/installations.ts';
 import { nextRepairId, openSnapshot } from '../fix/ssh/prepare.ts';
 import { replacementOf } from '../fix/ssh/replacement.ts';
-import { readRescued, rescueDeletedData } from '../fix/ssh/rescue.ts';
+import { rescueDeletedData } from '../fix/ssh/rescue.ts';
+import { readRescued } from '../fix/ssh/rescued-files.ts';
 import { Survey } from '../fix/ssh/survey.ts';
 import { text } from '../troubles/text/fix-ssh.gen.ts';
 import { printVariables, readConnection, readUser } from './connection-options.ts';

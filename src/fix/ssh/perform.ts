@@ -21,7 +21,7 @@ import { saveCopy, writeCopy } from '../saved-copy.ts';
 import { plainWord } from './installations.ts';
 import type { Observer, ObserverOptions } from './observer.ts';
 import { demandSpace } from './prepare.ts';
-import { settleRescued } from './rescue.ts';
+import { settleRescued } from './rescued-files.ts';
 import { type Installation, finishStaging, scriptOf, writeLastMembers } from './scripts.ts';
 
 export interface Session extends ObserverOptions {

@@ -1,0 +1,58 @@
+/** The snapshots that rescue.ts leaves on this machine, as `rescued-ID-N-HOSTNAME.db`. bench never deletes them. */
+import { readdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { valueOf } from '../../collect/settings.ts';
+import type { Site } from '../../collect/ssh/sites.ts';
+import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { type Copy, hasLoopbackUrl, sharesUrl } from '../controller/state.ts';
+import type { RepairHosts } from './hosts.ts';
+import { readSnapshotFile } from './read-copy.ts';
+import { peerUrlsOn } from './survey.ts';
+
+export interface RescueDirectory {
+  readonly directory: string;
+  readonly hosts: RepairHosts;
+  readonly warn: (line: string) => void;
+}
+
+/** An empty file beside a snapshot that a finished repair has either kept in service or asked about. */
+const settledSuffix = '.settled';
+
+/** Two repairs have the same ID if the clock of this machine is behind that of the last one. */
+export async function pathForRescue({ directory, hosts }: RescueDirectory, id: string, host: string): Promise<string> {
+  const [names, hostname] = [await readdir(directory), await hostnameOf(hosts, host)];
+  let count = 1;
+  while (names.some((name) => name.startsWith(`rescued-${id}-${count}-`))) count++;
+  return join(directory, `rescued-${id}-${count}-${hostname}.db`);
+}
+
+/** Unlike its ssh destination, this is the same in every command. */
+async function hostnameOf(hosts: RepairHosts, host: string): Promise<string> {
+  return (await hosts.attempt(host, ['uname -n'])).output.replace(/[^\w.-]/g, '_');
+}
+
+/** The snapshots of these hosts that are not settled. */
+export async function readRescued({ directory, hosts, warn }: RescueDirectory): Promise<readonly Copy[]> {
+  const names = (await readdir(directory)).sort();
+  const found: Copy[] = [];
+  for (const name of names.filter((each) => !names.includes(each + settledSuffix))) {
+    const [path, hostname] = [join(directory, name), /^rescued-\d+-\d+-(.*)\.db$/.exec(name)?.[1]];
+    if (hostname === undefined) continue;
+    const data = await readSnapshotFile(path).catch(() => warn(text.unreadableRescue({ path })));
+    if (!data) continue;
+    const matches = await Promise.all(hosts.sites.map((site) => isOfSite(data, hostname, site, hosts)));
+    if (matches.includes(true)) found.push(data);
+  }
+  return found;
+}
+
+async function isOfSite({ members }: Copy, hostname: string, site: Site, hosts: RepairHosts): Promise<boolean> {
+  const member = members.find((each) => sharesUrl(each, { peerUrls: peerUrlsOn(site) }));
+  if (member === undefined || !hasLoopbackUrl(member)) return member !== undefined;
+  return member.name === valueOf(site.etcds[0].settings, 'name') && (await hostnameOf(hosts, site.name)) === hostname;
+}
+
+/** If that fails, the next repair only asks again. */
+export async function settleRescued(files: readonly string[]): Promise<void> {
+  await Promise.allSettled(files.map((file) => writeFile(file + settledSuffix, '')));
+}
