@@ -12,6 +12,7 @@ const invariants = [
 export const repairBugs = [
   ...inFile('invariants', [
     ...invariants.map((name) => [`${name} is not checked`, `  ${name},\n`, ''] as const),
+    ['a repair finishes on deleted files', ' ?? endsOnDisk(subject)', ''],
     ['a restore stops a quorum that has returned', 'isServing && !plan.stopsQuorum', 'false'],
     ['a replacement stops a member of a second quorum', 'if (rival)', 'if (false)'],
     ['a replacement stops a member that the quorum needs', "keepsQuorum(voters, { do: 'stop', id })", 'true'],
@@ -70,7 +71,10 @@ export const repairBugs = [
   ...inFile('moved-aside', [
     ['a restore ignores the data behind one that may not have served', 'if (!survivor)', 'if (true)'],
   ]),
-  ...inFile('stranded', [['a restore ignores a rescued snapshot', '!isIn([survivor, ...onHosts], data)', 'false']]),
+  ...inFile('stranded', [
+    ['older data than a rescued snapshot is restarted', 'return wasInService &&', 'return !isFile && wasInService &&'],
+    ['a restore ignores a rescued snapshot', '!isIn([survivor, ...onHosts], data)', 'false'],
+  ]),
   ...inFile('plan', [
     ['a confirmation fits any loss', 'JSON.stringify(facts)', "''"],
     ['a confirmation fits a new cluster with the old ID', '[data.clusterId, generation]', 'data.clusterId'],

@@ -12,6 +12,7 @@ import {
   clusterIdOn,
   type Copy,
   type HostState,
+  isOnDisk,
   isStartable,
   isVoting,
   labelOf,
@@ -45,8 +46,14 @@ const invariants: readonly Invariant[] = [
 ];
 
 export function violationOf(subject: Subject): Refusal | null {
-  if (subject.step.do === 'finish') return hasConfirmations(subject);
+  if (subject.step.do === 'finish') return hasConfirmations(subject) ?? endsOnDisk(subject);
   return invariants.reduce<Refusal | null>((found, invariant) => found ?? invariant(subject), null);
+}
+
+/** A repair that finishes stops counting the data that it has moved aside, and the rescued snapshots. */
+function endsOnDisk({ plan, state: { hosts } }: Subject): Refusal | null {
+  const isDoomed = plan.kind !== 'abandon' && hosts.some(({ quorum }) => quorum && !isOnDisk(quorum, hosts));
+  return isDoomed ? { reason: text.restore.allUnlinked, remedy: text.restore.allUnlinkedRemedy } : null;
 }
 
 function touchesNoOtherCluster({ plan, state, pending }: Subject): Refusal | null {

@@ -17,7 +17,7 @@ import {
   v2Word,
 } from './plan.ts';
 import type { Discard, Refusal, RestorePlan, Risk, Step } from './plan.ts';
-import { intactQuorum, type Source } from './sources.ts';
+import { intactQuorum, isUsable, type Source } from './sources.ts';
 import {
   type Copy,
   type HostState,
@@ -141,7 +141,7 @@ function isHealthy(quorum: Quorum, hosts: readonly HostState[]): boolean {
 function situationOf(loser: Losing, { isFile, data }: Source, hosts: readonly HostState[], isUnfinished: boolean) {
   if (loser.quorum !== null && !isOnDisk(loser.quorum, hosts)) return 'unlinked';
   // The revision that "etcdutl snapshot restore --bump-revision" adds looks like deletions.
-  if (isFile && loser.keys === 0 && lossOf(data, loser.data)?.isCertain && loser.data.isComplete) return 'behind';
+  if (isFile && loser.keys === 0 && isUsable(loser) && lossOf(data, loser.data)?.isCertain) return 'behind';
   if (isFile && isUnfinished && loser.quorum !== null) return 'unfinished';
   const hasWrites = ({ quorum }: HostState) => quorum?.data && !lossOf(loser.data, quorum.data);
   const served = loser.quorum ?? hosts.find(hasWrites)?.quorum;
@@ -162,6 +162,7 @@ export function resumedRestore(invocation: Invocation, origin: string, state: St
   const isConfirmed = invocation.confirmed.some((word) => word === 'data-loss' || lossWordPattern.test(word));
   if (restore.omitted.length > 0 && !isConfirmed) return null;
   const pending = unrestored({ id }, state);
+  if (pending.length > 0 && state.rescued.some(({ revision }) => revision > restore.revision)) return null;
   // The journal of a later repair records what was agreed for that repair.
   const agreedOn = ({ journal }: HostState) => (journal?.details?.id === id ? journal.details.discards : null);
   // etcd 3.5 leaves an empty database behind when it fails to start on an empty directory.

@@ -54,9 +54,9 @@ export function withStranded(plan: Plan, state: State, snapshot: Copy | null = n
   const { settled, unproven } = rescuedUnder(plan, state, snapshot);
   const noted = { ...plan, notes, settles: settled.map(({ file }) => file) };
   const stranded = strandedSources(state).filter(({ data, isFile, wasInService }) => {
+    if (plan.kind === 'abandon') return wasInService && state.quorums.length === 0;
     if (isFile) return unproven.includes(data);
-    if (plan.kind === 'restore') return plan.source !== null && lossOf(data, plan.source) !== null;
-    return wasInService && state.quorums.length === 0;
+    return plan.kind === 'restore' && plan.source !== null && lossOf(data, plan.source) !== null;
   });
   const doubtful = unproven.filter((each) => stranded.every(({ data }) => data !== each));
   const sources = [...stranded, ...doubtful.map(rescuedSource)];

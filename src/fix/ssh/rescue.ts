@@ -25,7 +25,7 @@ interface Endangered {
   readonly revision: number;
 }
 
-/** Saves each member that runs on deleted files, unless it is in a quorum with a member that has its files. */
+/** Saves each member that runs on deleted files, unless half of its quorum has files. A minority may have other data. */
 export async function rescueDeletedData(options: RescueOptions): Promise<void> {
   const { hosts, survey, directory, id, warn } = options;
   const findings = await Promise.all(hosts.sites.map((site) => isUnlinked(site, options)));
@@ -36,7 +36,8 @@ export async function rescueDeletedData(options: RescueOptions): Promise<void> {
   const endangered: Endangered[] = [];
   for (const host of unlinked) {
     const cluster = clusters.find(({ servers }) => servers.some((each) => each.host === host));
-    if (cluster?.servers.some((each) => each.host !== null && mayHaveFiles(each))) continue;
+    const named = cluster?.servers.filter((each) => each.host !== null);
+    if (named && 2 * named.filter(mayHaveFiles).length >= named.length) continue;
     const server = cluster?.servers.find((each) => each.host === host)?.server ?? survey.serverOn(host);
     const revision = await server?.revision();
     if (server && revision) endangered.push({ host, server, clusterId: cluster?.clusterId ?? null, revision });

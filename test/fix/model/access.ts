@@ -198,7 +198,8 @@ export function listsAny({ members }: Disk, hosts: readonly Host[]) {
 export function rescue(model: Hosts, ssh: readonly Host[]) {
   for (const host of ssh.filter(({ isUnlinked }) => isUnlinked)) {
     const leader = model.leaderOf(host);
-    const isOnDisk = leader && ssh.some((each) => model.leaderOf(each) === leader && !each.isUnlinked);
+    const quorum = ssh.filter((each) => leader && model.leaderOf(each) === leader);
+    const isOnDisk = leader && 2 * quorum.filter((each) => !each.isUnlinked).length >= quorum.length;
     if (!isOnDisk) model.rescued.push({ file: `rescued-${model.rescued.length}.db`, disk: host.disk!, isOpen: true });
   }
 }

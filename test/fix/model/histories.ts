@@ -138,6 +138,13 @@ const openings = fc.constantFrom<History['events']>(
   [on('rot', 2), { ...interruptedRollback, end: { after: 1, by: 'failure' } }],
   // The only members with the last write crashed on deleted files, after a refused restore.
   [on('kill', 2), on('write'), on('unlink', 0, 1), { ...plainly, do: 'restore', hosts: [0] }, on('kill', 0, 1)],
+  // The same beside a member that a replacement had stopped, and one of them came back with older files.
+  [
+    ...[on('kill', 1), on('start', 1), interruptedReplacement, on('write'), on('unlink', 1, 2)],
+    ...[{ ...plainly, do: 'restore', hosts: [0] } as const, on('revert', 1), on('kill', 2), on('start', 1)],
+  ],
+  // The files of a restored cluster were deleted before its restore had finished.
+  [{ ...interruptedRollback, end: { after: 4, by: 'blindness' } }, on('write'), on('unlink', 0, 1, 2, 3, 4)],
   // One member is about to crash.
   [on('fill', 2)],
   // The same, once a replacement has stopped another.

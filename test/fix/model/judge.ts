@@ -99,14 +99,17 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
     assert(!touched.some(({ disk }) => model.led.has(disk!.lineage)), 'a cluster that has served was uninstalled');
   if (step.do === 'stage' && plan.kind === 'restore' && !consent.words.some((word) => word.startsWith('loss-')))
     assert(!cancelled.includes(diskOf(plan.source!)), 'a cancelled rollback was taken for the newest data');
+  const rescued = model.rescued.flatMap(({ disk, isOpen }) => (isOpen && listsAny(disk, ssh) ? disk : []));
+  const onlyRescued = keysOf(rescued).filter((key) => !keys.has(key) && !consent.keys.has(key));
   if (step.do === 'stage' && plan.kind === 'restore' && !consent.words.some((word) => word.startsWith('loss-'))) {
-    const rescued = model.rescued.flatMap(({ disk, isOpen }) => (isOpen && listsAny(disk, ssh) ? disk : []));
-    const known = new Set([...keys, ...consent.keys, ...keysOf([diskOf(plan.source!)])]);
+    const restored = keysOf([diskOf(plan.source!)]);
     assert(
-      keysOf(rescued).every((key) => known.has(key)),
+      onlyRescued.every((key) => restored.includes(key)),
       'a restore ignored writes that were rescued',
     );
   }
+  if (step.do === 'finish' && plan.settles?.length)
+    assert(!ssh.every(({ isUnlinked }) => isUnlinked), 'a rescued snapshot was settled against deleted files');
   if (step.do === 'restart')
     assert(!touched.some(({ disk }) => cancelled.includes(disk)), 'a cancelled rollback was started');
   if (step.do === 'install') {
@@ -165,6 +168,8 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
         model.leaders.some((leader) => leader.disk!.clusterId === plan.clusterId && isSturdy(model, leader)),
         'the quorum was left to a member that is about to crash',
       );
+    if (step.do === 'restart' && serving.every(({ owner }) => owner !== 'us') && model.ourLeaders.length > 0)
+      assert(onlyRescued.length === 0, 'a restart put older data than a rescued snapshot in service');
     if (step.do !== 'restart' || consent.words.includes('no-newer-data')) return;
     assert(model.ourLeaders.length <= clusterCount, 'a restart created a second cluster');
   };
