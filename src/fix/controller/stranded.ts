@@ -72,8 +72,8 @@ export function withStranded(plan: Plan, state: State, snapshot: Copy | null = n
 }
 
 /**
- * The rescued snapshots that this plan decides on, and those of them whose writes are not proven to survive or to be on a host. The
- * plan asks about the data of its own hosts anyway, and decides nothing about what only another host has.
+ * The rescued snapshots whose writes are neither proven to survive nor on a host, about whose data the plan asks anyway. A replacement
+ * settles only those that it discards, because one that the quorum has continued may still become the last copy.
  */
 function rescuedUnder(
   plan: Plan,
@@ -84,10 +84,12 @@ function rescuedUnder(
   const staged = state.hosts.flatMap((host) => host.staged).find(({ directory }) => directory.endsWith(plan.id));
   const survivor =
     plan.kind === 'restore' ? (plan.source ?? snapshot ?? staged?.data ?? null) : quorumFor(plan, state)!.data;
-  const own = [survivor, ...state.hosts.flatMap(({ host, data }) => (plan.hosts.includes(host) ? data : []))];
   const isIn = (copies: readonly (Copy | null)[], data: Copy): boolean =>
     copies.some((copy) => copy?.isComplete && lossOf(data, copy) === null);
-  const onHosts = state.hosts.map(({ data }) => data);
-  const unproven = state.rescued.filter((data) => !isIn([survivor, ...onHosts], data));
-  return { unproven, settled: state.rescued.filter((data) => unproven.includes(data) || isIn(own, data)) };
+  const unproven = state.rescued.filter((data) => !isIn([survivor, ...state.hosts.map((host) => host.data)], data));
+  if (plan.kind === 'restore') return { unproven, settled: state.rescued };
+  const leaving = state.hosts.flatMap(({ host, data }) => (plan.hosts.includes(host) ? data : []));
+  const isDiscarded = (data: Copy): boolean =>
+    unproven.includes(data) || (isIn(leaving, data) && !isIn([survivor], data));
+  return { unproven, settled: state.rescued.filter(isDiscarded) };
 }

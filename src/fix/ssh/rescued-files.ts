@@ -15,7 +15,7 @@ export interface RescueDirectory {
   readonly warn: (line: string) => void;
 }
 
-/** An empty file beside a snapshot that a finished repair has either kept in service or asked about. */
+/** An empty file beside a snapshot that a finished repair has restored or discarded. */
 const settledSuffix = '.settled';
 
 /** Two repairs have the same ID if the clock of this machine is behind that of the last one. */

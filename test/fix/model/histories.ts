@@ -143,8 +143,11 @@ const openings = fc.constantFrom<History['events']>(
     ...[on('kill', 1), on('start', 1), interruptedReplacement, on('write'), on('unlink', 1, 2)],
     ...[{ ...plainly, do: 'restore', hosts: [0] } as const, on('revert', 1), on('kill', 2), on('start', 1)],
   ],
-  // The files of a restored cluster were deleted before its restore had finished.
-  [{ ...interruptedRollback, end: { after: 4, by: 'blindness' } }, on('write'), on('unlink', 0, 1, 2, 3, 4)],
+  // All files were deleted just before a replacement would have finished.
+  [
+    on('kill', 0),
+    { ...plainly, do: 'replace', hosts: [0], faults: [{ after: 7, fault: on('unlink', 0, 1, 2, 3, 4) }] },
+  ],
   // One member is about to crash.
   [on('fill', 2)],
   // The same, once a replacement has stopped another.

@@ -108,8 +108,8 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
       'a restore ignored writes that were rescued',
     );
   }
-  if (step.do === 'finish' && plan.settles?.length)
-    assert(!ssh.every(({ isUnlinked }) => isUnlinked), 'a rescued snapshot was settled against deleted files');
+  if (step.do === 'finish' && plan.kind !== 'abandon')
+    assert(!ssh.every(({ isUnlinked }) => isUnlinked), 'a repair finished on deleted files');
   if (step.do === 'restart')
     assert(!touched.some(({ disk }) => cancelled.includes(disk)), 'a cancelled rollback was started');
   if (step.do === 'install') {
