@@ -144,6 +144,8 @@ replace:
   unusedRemedy: a start would complete the unfinished restore, so resume it, or run "bench fix undo {flags}"
   restartRemedy: restart {stopped} with "bench fix undo {flags}"
   needed: the cluster would lose its quorum without {member}[, because {absent} {absent|is|are} down or partitioned]
+  stalled: the cluster would lose its quorum without {member}, because {stalled} {stalled|does|do} not apply new writes
+  stalledRemedy: check the disk of {stalled}, and run this again
   neededRemedy: repair {absent} first; "bench check {flags}" shows what is wrong
   unlinked: the data files of {unlinked} have been deleted or replaced, so the quorum cannot count on {unlinked|that member|those members}
   unlinkedRemedy: '[start etcd on {stopped}, and ]run "bench fix replace {first} {flags}" first'
@@ -201,7 +203,7 @@ restore:
   hasQuorum: the cluster has a quorum, so it needs no restore
   hasQuorumRemedy: repair single members with "bench fix replace", or pass a snapshot to roll back
   allUnlinked: the cluster has a quorum, but no data on disk
-  allUnlinkedRemedy: stop its clients at once, run this again to save their last writes, and then restore the newest snapshot
+  allUnlinkedRemedy: stop its clients at once, run this again to save their last writes, and then restore the newest snapshot with the confirmation that it asks for
   quorumLacks: the running members have a quorum, but lack writes that {member} has
   quorumLacksRemedy: to return to that data, run "bench fix restore --from {member} {flags}"
   displacedRemedy: an unfinished repair has moved that data aside; to return to it, run "bench fix undo {flags}", or after a replacement, salvage the last before-* there

@@ -74,7 +74,11 @@ export async function restartStopped(
     (await uninstallUnused(invocation, world, done)) ?? (done.length > 0 ? await observeIfPossible(world) : null);
   const state = observed ?? (last?.step.do === 'stop' ? last.state : null);
   if (state === null) return false;
-  const plan = withStranded(planAbandonment(invocation, state, false), state);
+  // Members that served until this run stopped them only return to that state, whatever was rescued before.
+  const hadServed = [...earlier, last?.step].some(
+    (step) => step?.do === 'stop' && step.hosts.some(({ quorum, isUnlinked }) => quorum && !isUnlinked),
+  );
+  const plan = withStranded(planAbandonment(invocation, state, false), hadServed ? { ...state, rescued: [] } : state);
   const wasUp = (host: HostState): boolean =>
     host.service !== 'stopped' && (!host.unusedId || hasRun(earlier, 'uninstall', host)) && mayRestart(host, state);
   const step = observed

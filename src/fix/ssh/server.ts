@@ -50,7 +50,7 @@ export class Server {
     return (await this.#calls.identify(this.#place).catch(() => null))?.list ?? [];
   }
 
-  /** Whether this learner applies a new entry of `voter`. A learner rejects reads and logins, and never notices a partition. */
+  /** Whether this member applies a new entry of `voter`. A learner rejects reads and logins, and never notices a partition. */
   async follows(voter: Server, memberId: string): Promise<boolean> {
     try {
       await this.#calls.login([voter.#place, this.#place]);

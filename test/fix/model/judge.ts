@@ -168,7 +168,9 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
         model.leaders.some((leader) => leader.disk!.clusterId === plan.clusterId && isSturdy(model, leader)),
         'the quorum was left to a member that is about to crash',
       );
-    if (step.do === 'restart' && serving.every(({ owner }) => owner !== 'us') && model.ourLeaders.length > 0)
+    const wasServing = ({ disk }: Host) =>
+      [...serving.map(({ lineage }) => lineage), ...consent.servingLineages].includes(disk!.lineage);
+    if (step.do === 'restart' && !model.ourLeaders.every(wasServing))
       assert(onlyRescued.length === 0, 'a restart put older data than a rescued snapshot in service');
     if (step.do !== 'restart' || consent.words.includes('no-newer-data')) return;
     assert(model.ourLeaders.length <= clusterCount, 'a restart created a second cluster');
