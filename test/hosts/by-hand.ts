@@ -1,10 +1,13 @@
 /** What an operator does to the cluster of systemd-cluster.ts without bench. */
 import { etcd37 } from '../tools/releases.ts';
-import { members, on } from './lab.ts';
+import { change, members, on } from './lab.ts';
 import { data, etcdctl, install, run, untilServing, url } from './systemd-cluster.ts';
 
 /** h2 is configured by variables. */
 export const configure = (script: string) => on('h2', `sed -i '${script}' /etc/etcd.conf`);
+/** Leaves less than a WAL segment until the test ends. */
+export const fillDisk = (host: string) =>
+  change(host, `fallocate -l $(($(stat -f -c '%a * %S' ${data}) - 2 ** 25)) /mnt/a/filler`, 'rm /mnt/a/filler');
 export const heartbeats = (host: string) => {
   for (const key of 'abababab') etcdctl(host, `put ${key} $RANDOM`);
 };

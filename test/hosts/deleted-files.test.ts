@@ -1,6 +1,6 @@
 /** `bench fix --ssh` where etcd still runs on data files that were deleted. */
 import { beforeEach, expect, it } from 'vitest';
-import { configure, heartbeats, installWithBackup, restoreByHand, restoreFiles } from './by-hand.ts';
+import { configure, fillDisk, heartbeats, installWithBackup, restoreByHand, restoreFiles } from './by-hand.ts';
 import { change, members, on, useLab } from './lab.ts';
 import {
   confirmationIn,
@@ -104,6 +104,27 @@ it('replaces two members whose files were replaced with older ones while they se
   for (const host of ['h2', 'h3']) on(host, `tar -C ${data} -xf /mnt/b/old.tar`);
   await done('replace h2 h3');
   expect(values()).toBe('saved');
+});
+
+it('does not stop a voter on deleted files while the disk of another is full', async () => {
+  unlink(['h2']);
+  fillDisk('h3');
+  expect(await refused('replace h2')).toContain('a data volume of h3 is full');
+});
+
+it('restarts the members after a failed restore, although a rescued snapshot has other writes', async () => {
+  etcdctl('h1', 'put later x');
+  unlink(members);
+  rescuedIn(await refused('restore'));
+  restoreByHand(members);
+  run(members, 'start');
+  await untilServing();
+  const restore = fix(`restore backup.db --yes ${confirmationIn(await refused('restore backup.db'))}`);
+  await expectExit(
+    1,
+    restore.meanwhileAt(/\d\. stopped/, () => on('h2', `rm -r ${data}/restored-*`)),
+  );
+  await untilServing();
 });
 
 it('does not advise starting members that were restored by hand from an older backup', async () => {

@@ -75,6 +75,19 @@ export function startBench(args: string) {
     untilLoading: (phase = /warm-up/) => expect.poll(() => stderr, { timeout: 60_000 }).toMatch(phase),
     ctrlCAt: signalAt('SIGINT'),
     killAt: signalAt('SIGKILL'),
+    /** Suspends bench while `act` runs. */
+    meanwhileAt: async (pattern: RegExp, act: () => void) => {
+      void signalAt('SIGSTOP')(pattern);
+      await expect.poll(() => stdout, { timeout: 120_000 }).toMatch(pattern);
+      try {
+        act();
+      } finally {
+        // nsenter stops together with its child.
+        const nsenter = childOf(child.pid!);
+        for (const pid of [-childOf(nsenter), nsenter]) process.kill(pid, 'SIGCONT');
+      }
+      return ended;
+    },
     ctrlC: () => on('laptop', 'kill -INT -- -$(<bench)'),
     kill: () => on('laptop', 'kill -KILL $(<bench)'),
   };
@@ -117,9 +130,9 @@ export function limitCpu(host: string, cores: number) {
   limit(host, 'cpu.cfs_quota_us', String(cores * 1e5), '-1');
 }
 
-export function limitDisk(host: string, directory: string, iops: number) {
+export function limitDisk(host: string, directory: string, perSecond: number, unit: 'iops' | 'bps' = 'iops') {
   const device = on(host, `findmnt --noheadings --output MAJ:MIN ${directory}`);
-  limit(host, 'blkio.throttle.write_iops_device', `${device} ${iops}`, `${device} 0`);
+  limit(host, `blkio.throttle.write_${unit}_device`, `${device} ${perSecond}`, `${device} 0`);
 }
 
 /** Drops the incoming packets that match an nftables expression. */

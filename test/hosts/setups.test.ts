@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { etcd35Late, etcd37 } from '../tools/releases.ts';
-import { configure, corrupt, heartbeats, installWithBackup, restoreByHand, saveImages } from './by-hand.ts';
-import { change, drop, members, on, useLab } from './lab.ts';
+import { configure, corrupt, fillDisk, heartbeats, installWithBackup, restoreByHand, saveImages } from './by-hand.ts';
+import { change, drop, limitDisk, members, on, useLab } from './lab.ts';
 import {
   confirmationIn,
   data,
@@ -264,8 +264,14 @@ it('does not stop a member on deleted files whose data it cannot read without a 
 });
 
 it('does not stop a healthy member while the disk of another is full', async () => {
-  change('h3', `fallocate -l $(($(stat -f -c '%a * %S' ${data}) - 2 ** 25)) /mnt/a/filler`, 'rm /mnt/a/filler');
+  fillDisk('h3');
   expect(await refused('replace h2')).toContain('a data volume of h3 is full');
+});
+
+it('does not stop a healthy member of an idle cluster once the disk of another has stalled', async () => {
+  const replace = fix('replace h2 --yes').meanwhileAt(/The old data/, () => limitDisk('h3', '/mnt/a', 1, 'bps'));
+  expect(await expectExit(1, replace)).toContain('would lose its quorum without h2');
+  etcdctl('h2', 'put key later');
 });
 
 it('also looks at the volume of a separate WAL directory', async () => {
