@@ -259,7 +259,7 @@ it('does not stop a member on deleted files whose data it cannot read without a 
   run(['h2', 'h3'], 'kill', 'wipe');
   for (const mistake of ['mv member/snap/db member/db', 'rm member/db']) {
     on('h1', `cd ${data}; ${mistake}`);
-    expect(await refused('restore backup.db --user root:secret')).toMatch(/moved or deleted.* copy \/proc\//);
+    expect(await refused('restore backup.db --user root:secret')).toMatch(/replaced or deleted.* copy \/proc\//);
   }
 });
 
