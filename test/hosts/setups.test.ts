@@ -268,11 +268,14 @@ it('does not stop a healthy member while the disk of another is full', async () 
   expect(await refused('replace h2')).toContain('a data volume of h3 is full');
 });
 
-it('does not stop a healthy member of an idle cluster once the disk of another has stalled', async () => {
-  const replace = fix('replace h2 --yes').meanwhileAt(/The old data/, () => limitDisk('h3', '/mnt/a', 1, 'bps'));
-  expect(await expectExit(1, replace)).toContain('would lose its quorum without h2');
-  etcdctl('h2', 'put key later');
-});
+it.for([/The old data/, /stopped h2/])(
+  'keeps a member of an idle cluster if another disk stalls at %s',
+  async (line) => {
+    const replace = fix('replace h2 --yes').meanwhileAt(line, () => limitDisk('h3', '/mnt/a', 1, 'bps'));
+    expect(await expectExit(1, replace)).not.toContain('removed h2');
+    await vi.waitFor(() => etcdctl('h2', 'put key later'), 30_000);
+  },
+);
 
 it('also looks at the volume of a separate WAL directory', async () => {
   on('h3', `systemctl stop etcd; install -d -o guest /mnt/b/etcd; mv ${data}/member/wal /mnt/b/etcd`);

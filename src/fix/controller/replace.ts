@@ -72,7 +72,8 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
     const formerHost = former && state.hosts.find((each) => sharesUrl(each, former));
     const losses = [...new Set([host, formerHost ?? host])].flatMap((each) => losingAgainst(quorum, each, state) ?? []);
     for (const each of losses) discards.set(each.host, discardOf(each));
-    if (former && !sharesUrl(former, host)) notes.push(text.replace.moves({ member: host, host: host.host }));
+    if (former && !sharesUrl(former, host))
+      notes.push(text.replace.moves({ member: labelOf(former), host: host.host }));
     losing.push(...losses);
     // A missing key usually counts as deleted.
     const isCleared =

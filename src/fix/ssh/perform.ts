@@ -13,7 +13,7 @@ import { foundersOf } from '../../wal/new-cluster.ts';
 import { disarm } from '../carry-out.ts';
 import { quorumFor } from '../controller/invariants.ts';
 import type { Plan, Refusal, RestorePlan, Step } from '../controller/plan.ts';
-import { type HostState, isVoting, labelOf, lists, type PastMembers, type State } from '../controller/state.ts';
+import { isVoting, labelOf, lists, type PastMembers, type State } from '../controller/state.ts';
 import type { FixedCluster } from '../fixed-cluster.ts';
 import { rejectionOf } from '../member-steps.ts';
 import { stuck } from '../procedure.ts';
@@ -31,7 +31,7 @@ export interface Session extends ObserverOptions {
 
 /** Resolves with what to print, or with a refusal if etcd rejects the step for now. */
 export async function perform(step: Step, plan: Plan, state: State, session: Session): Promise<string | Refusal> {
-  const stall = step.do === 'stop' && plan.kind === 'replace' ? await stallBeside(step.hosts[0]!, session) : null;
+  const stall = plan.kind === 'replace' ? await stallBeside(step, session) : null;
   if (stall !== null) return stall;
   const scripts = scriptsOf(step, plan, state, session);
   // After a failure, what was stopped is restarted. No script may still be running by then.
@@ -51,12 +51,18 @@ export async function perform(step: Step, plan: Plan, state: State, session: Ses
     : { reason, remedy: fixText.runAgainLater, awaits: 'election' };
 }
 
-/** In an idle cluster, a member whose disk has stalled still serves reads. It would not commit the removal that follows the stop. */
-async function stallBeside(member: HostState, { observer }: Session): Promise<Refusal | null> {
-  if (member.quorum === null || !isVoting(member, member.quorum)) return null;
-  const { members, servers } = observer.clusterWith(member.memberId!)!;
+/**
+ * In an idle cluster, a member whose disk has stalled still serves reads. A removal would then wait in the Raft log, and commit as soon as
+ * the removed member is restarted.
+ */
+async function stallBeside(step: Step, { observer }: Session): Promise<Refusal | null> {
+  const member = step.hosts[0]!;
+  const stopsVoter = step.do === 'stop' && member.quorum !== null && isVoting(member, member.quorum);
+  const memberId = stopsVoter ? member.memberId : step.do === 'remove' && step.memberId;
+  if (!memberId) return null;
+  const { members, servers } = observer.clusterWith(memberId)!;
   const voters = members.filter(({ isLearner }) => !isLearner);
-  const others = servers.filter(({ id }) => id !== member.memberId && voters.some((voter) => voter.id === id));
+  const others = servers.filter(({ id }) => id !== memberId && voters.some((voter) => voter.id === id));
   const follows = await Promise.all(others.map(({ server, id }) => server.follows(server, id)));
   const stalled = voters.filter(({ id }) => others.some((other, i) => other.id === id && !follows[i])).map(labelOf);
   if (stalled.length === 0 || 2 * (others.length - stalled.length) > voters.length) return null;
