@@ -229,6 +229,14 @@ it('remembers where a member has moved, although its old host still has data', a
   expect(await refused('restore backup.db')).toContain('--confirm data-loss');
 });
 
+it('moves a member off a frozen disk', async () => {
+  const move = await prepareMove();
+  run(['h3'], 'kill');
+  await untilServing(['h1']);
+  change('h3', 'fsfreeze -f /mnt/a', 'fsfreeze -u /mnt/a');
+  expect(await done(move, [...members, 'h4'])).toContain('promoted h3');
+});
+
 it('does not take a clone with the same cluster ID for a member', async () => {
   await install(['h4']);
   run([...members, 'h4'], 'kill');

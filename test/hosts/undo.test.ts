@@ -1,7 +1,7 @@
 /** `bench fix --ssh` after an interrupted repair, or one that the operator regrets. */
 import { beforeEach, expect, it, vi } from 'vitest';
 import { corrupt, installWithBackup, restoreByHand } from './by-hand.ts';
-import { members, on, useLab } from './lab.ts';
+import { members, on, startBench, useLab } from './lab.ts';
 import {
   confirmationIn,
   data,
@@ -24,6 +24,19 @@ it('undoes a restore from the copies that agree, not from the one with a corrupt
   await done('restore backup.db');
   await done('undo');
   expect(values()).toBe('saved');
+});
+
+it.for(['corrupt', 'wipe'] as const)('names newer data that a replacement has left, after a %s', async (fault) => {
+  etcdctl('h1', 'put key newer');
+  await done('replace h2');
+  run(members, 'kill', fault, 'start');
+  if (fault === 'wipe') await untilServing();
+  expect(await refused('restore backup.db')).toMatch(/before-\d+ in the data directory on h2 is newer/);
+  on('laptop', 'rm -rf old salvaged.db');
+  on('h2', `cp -r ${data}/before-* old`);
+  await expectExit(0, startBench('fix salvage old --out salvaged.db --yes').ended);
+  await done('restore salvaged.db');
+  expect(values()).toBe('newer');
 });
 
 it('resumes a replacement after clients have deleted the newest keys of the member', async () => {

@@ -70,10 +70,15 @@ export const repairBugs = [
   ]),
   ...inFile('moved-aside', [
     ['a restore ignores the data behind one that may not have served', 'if (!survivor)', 'if (true)'],
+    ['a restore ignores the last copy, which a finished repair has left', 'if (!source)', 'if (true)'],
   ]),
   ...inFile('stranded', [
     ['older data than a rescued snapshot is restarted', 'return wasInService &&', 'return !isFile && wasInService &&'],
-    ['a restore ignores a rescued snapshot', '!isIn([survivor, ...onHosts], data)', 'false'],
+    [
+      'a restore ignores a rescued snapshot',
+      '!isIn([survivor, ...state.hosts.map((host) => host.data)], data)',
+      'false',
+    ],
   ]),
   ...inFile('plan', [
     ['a confirmation fits any loss', 'JSON.stringify(facts)', "''"],

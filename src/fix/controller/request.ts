@@ -2,7 +2,7 @@
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { fingerprintOf, lossOf } from './copies.ts';
 import { decide } from './decide.ts';
-import { withDisplaced } from './moved-aside.ts';
+import { withDisplaced, withRetired } from './moved-aside.ts';
 import { type Invocation, isRefusal, type Plan, type Refusal } from './plan.ts';
 import { planReplacement, type ReplaceRequest } from './replace.ts';
 import { mayRestart } from './restart.ts';
@@ -22,7 +22,8 @@ export function planFor(request: Request, state: State): Plan | Refusal {
   const goal = goalOf(request, state);
   if (isRefusal(goal)) return goal;
   const snapshot = request.kind === 'restore' ? request.snapshot : null;
-  const plan = withStranded(request.kind === 'undo' ? goal : withDisplaced(goal, state), state, snapshot);
+  const informed = withRetired(request.kind === 'undo' ? goal : withDisplaced(goal, state), state);
+  const plan = withStranded(informed, state, snapshot);
   const first = decide(plan, state, []);
   return isRefusal(first) && first.awaits !== 'member' ? first : plan;
 }

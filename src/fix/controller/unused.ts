@@ -5,7 +5,7 @@
 import { isUnwritten, lossOf } from './copies.ts';
 import type { Copy, HostState, Quorum } from './state.ts';
 
-export interface ObservedHost extends Omit<HostState, 'unusedId' | 'displaced'> {
+export interface ObservedHost extends Omit<HostState, 'unusedId' | 'displaced' | 'retired'> {
   /** All restores whose data waits here. */
   readonly stagedIds: readonly string[];
   /** Null unless a restore has put the data there, and that data `isUntouched`. */
@@ -38,7 +38,7 @@ export function asBeforeUnusedInstalls(
     const { data, installedId } = host;
     const isLost = (old: Copy): boolean => data !== null && old.keys !== data.keys && lossOf(old, data) !== null;
     const unsettled = moved.filter(({ id }) => isUnproven(data) || id > (installedId ?? ''));
-    return { ...host, displaced: unsettled.map((each) => each.data).filter(isLost) };
+    return { ...host, retired: [], displaced: unsettled.map((each) => each.data).filter(isLost) };
   });
 }
 

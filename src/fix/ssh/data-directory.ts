@@ -37,6 +37,16 @@ export class DataDirectory {
     return id === '' ? null : { id, data: await this.#movedAside(id), isUnfinished: this.#movedIds.includes(id) };
   }
 
+  /** The newest first, as far back as one that is complete. */
+  async retired(): Promise<HostState['retired']> {
+    const copies = [];
+    for (const id of (this.#facts.retiredIds.match(/\d+/g) ?? []).toReversed()) {
+      copies.push({ id, data: await this.#movedAside(id) });
+      if (copies.at(-1)!.data.isComplete) break;
+    }
+    return copies;
+  }
+
   async staging(readsAbandoned: boolean): Promise<Staging> {
     const stagedIds = parseRestoreMarks(this.#facts.staged).map(({ id }) => id);
     const staged = [...(await this.#staged('restored', this.#facts.staged))];

@@ -3,7 +3,8 @@ import { rm } from 'node:fs/promises';
 import { parseJournal } from '../../collect/repair-journal.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { needsWal } from '../controller/copies.ts';
-import type { Copy, Member, Quorum, State } from '../controller/state.ts';
+import { hasLostRevision } from '../controller/moved-aside.ts';
+import type { Copy, HostState, Member, Quorum, State } from '../controller/state.ts';
 import { asBeforeUnusedInstalls, type ObservedHost } from '../controller/unused.ts';
 import { refused } from '../procedure.ts';
 import { type HashVerdict, inconsistentMembers } from './consistency.ts';
@@ -106,7 +107,7 @@ export class Observer {
       };
       return { ...host, memberId: servingOn(cluster, host)!.id, quorum, data: host.mayDiffer ? host.data : common };
     });
-    const states = asBeforeUnusedInstalls(observed, quorums);
+    const states = await this.#withRetired(asBeforeUnusedInstalls(observed, quorums));
     const named = states.flatMap((host) => [
       ...host.initialCluster,
       ...(host.lastMembers?.members ?? []),
@@ -114,6 +115,17 @@ export class Observer {
     ]);
     const known = [...stored(), ...this.#options.members, ...named];
     return { hosts: states, quorums, rescued, outsiders: kind === 'replace' ? [] : await survey.outsiders(known) };
+  }
+
+  async #withRetired(hosts: readonly HostState[]): Promise<readonly HostState[]> {
+    const { kind, installations } = this.#options;
+    if (kind === 'replace' || !this.#downloads.isFirstObservation || !hasLostRevision(hosts)) return hosts;
+    const read: HostState[] = [];
+    for (const [i, host] of hosts.entries()) {
+      const directory = new DataDirectory(installations[i]!, this.#facts.get(host.host)!, this.#downloads);
+      read.push({ ...host, retired: await directory.retired() });
+    }
+    return read;
   }
 
   /** False if it is on none of the hosts. */

@@ -156,7 +156,8 @@ export function factsOf(host: Installation): Facts {
     hasDatabaseAndWal: `${isOnDisk(host)} && echo yes`,
     strayDatabase: `for fd in $(${findOpen(pid ?? 0, '*/db', deleted('*/db'))}); do test $fd -ef "$DATA/member/snap/db" || echo $fd; done | head -n 1`,
     isDiskFull: `for d in "$DATA" "$DATA/member/snap" ${walOf(host)}; do ${printIfUnwritable('"$d"')}; done`,
-    isLocked: `test -e "$DATA/member/snap/db" && { flock -n "$DATA/member/snap/db" true; test $? = 1; } && echo yes`,
+    // With a path, flock opens the file for creation, which blocks on a frozen file system.
+    isLocked: `{ flock -n 0; test $? = 1; } <${database} && echo yes`,
     isStopped: `${service ? systemd.isStopped(service) : kubeadm.isStopped} >/dev/null && echo yes`,
     hasDropIn: service ? `${systemd.hasDropIn(service)} && echo yes` : ':',
     staged: marksOf('restored'),
@@ -166,6 +167,7 @@ export function factsOf(host: Installation): Facts {
     lastRestore: `cat "$DATA/member/restored" "$DATA/last-restore" | sort | tail -n 1`,
     lastMembers: 'cat "$DATA/last-members"',
     movedIds: keptIds('test -d "$d/member" -a -e "$d/latest"'),
+    retiredIds: keptIds('test -d "$d/member" -a ! -e "$d/latest"'),
     keptId: `${keptIds('test -d "$d/member" -a ! -e "$d/replaced"')} | tail -n 1`,
     journal: `cat ${journalPath}`,
   };
@@ -182,6 +184,7 @@ type Fact =
       | 'lastRestore'
       | 'lastMembers'
       | 'movedIds'
+      | 'retiredIds'
       | 'keptId'
       | 'journal'
     );
@@ -199,10 +202,14 @@ export function writeJournal(journal: Journal): readonly string[] {
   ];
 }
 
-/** It never fails, because it also runs on hosts that the repair does not need. */
+/**
+ * It never fails or hangs, because it also runs on hosts that the repair does not need. No signal ends a write to a stalled disk, so the
+ * time limit is on the reader of its output.
+ */
 export function writeLastMembers(members: PastMembers): readonly string[] {
   const [path, line] = ['"$DATA"/last-members', shellLine(['echo', formatLastMembers(members)])];
-  return [`{ ${line} >${path}.part && sync ${path}.part && mv ${path}.part ${path} && sync "$DATA" || true; }`];
+  const write = `${line} >${path}.part && sync ${path}.part && mv ${path}.part ${path} && sync "$DATA"`;
+  return [`{ ({ ${write}; } 2>&1 &) | timeout 10 cat || true; }`];
 }
 
 /** `members` and `revision` are those of the cluster that the host joins. */

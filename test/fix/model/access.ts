@@ -2,8 +2,9 @@
 import type { DirectoryEvidence } from '../../../src/collect/directories.ts';
 import { found, unseen } from '../../../src/collect/seen.ts';
 import { lastWriteOf, needsWal, putOf } from '../../../src/fix/controller/copies.ts';
+import { hasLostRevision } from '../../../src/fix/controller/moved-aside.ts';
 import type { Plan, Refusal, Step } from '../../../src/fix/controller/plan.ts';
-import type { Copy, Member, State } from '../../../src/fix/controller/state.ts';
+import type { Copy, HostState, Member, State } from '../../../src/fix/controller/state.ts';
 import { asBeforeUnusedInstalls, isUntouched, type ObservedHost } from '../../../src/fix/controller/unused.ts';
 import { isFromHosts } from '../../../src/fix/ssh/restore-mark.ts';
 import { type Disk, type Host, type Hosts, named } from './hosts.ts';
@@ -187,7 +188,14 @@ export function observe(
   const rescued = model.rescued.flatMap(({ file, disk, isSettled }) =>
     !isSettled && listsAny(disk, ssh) ? { ...fileOf(disk), file } : [],
   );
-  return { hosts: asBeforeUnusedInstalls(hosts, quorums), quorums, outsiders, rescued };
+  const states = asBeforeUnusedInstalls(hosts, quorums);
+  const withRetired = (host: HostState) => ({
+    ...host,
+    retired: model
+      .get(host.name)
+      .moved.flatMap(({ id, disk, isLatest }) => (isLatest ? [] : { id, data: copyOf(disk) })),
+  });
+  return { hosts: hasLostRevision(states) ? states.map(withRetired) : states, quorums, outsiders, rescued };
 }
 
 export function listsAny({ members }: Disk, hosts: readonly Host[]) {

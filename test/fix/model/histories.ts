@@ -148,6 +148,8 @@ const openings = fc.constantFrom<History['events']>(
     on('kill', 0),
     { ...plainly, do: 'replace', hosts: [0], faults: [{ after: 7, fault: on('unlink', 0, 1, 2, 3, 4) }] },
   ],
+  // All data was lost after a replacement, which has left a copy that is newer than the backup.
+  [on('backup'), on('write'), { ...plainly, do: 'replace', hosts: [1] }, on('corrupt', 0, 1, 2, 3, 4)],
   // One member is about to crash.
   [on('fill', 2)],
   // The same, once a replacement has stopped another.

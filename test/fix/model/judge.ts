@@ -107,6 +107,14 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
       onlyRescued.every((key) => restored.includes(key)),
       'a restore ignored writes that were rescued',
     );
+    const source = diskOf(plan.source!);
+    const retired = ssh.flatMap(({ moved }) => moved.flatMap(({ disk, isLatest }) => (isLatest ? [] : disk)));
+    const newer = retired.filter((disk) => !disk.isCorrupt && disk.lineage === source.lineage);
+    assert(
+      intactDisks(ssh).length > 0 ||
+        newer.every(({ writes }) => writes.every((each) => each.revision <= source.revision)),
+      'a restore ignored the last copy, which a finished repair had moved aside',
+    );
   }
   if (step.do === 'finish' && plan.kind !== 'abandon')
     assert(!ssh.every(({ isUnlinked }) => isUnlinked), 'a repair finished on deleted files');
