@@ -187,6 +187,18 @@ it('asks about a rescued snapshot behind a compaction, without advising its rest
   await expectExit(0, fix('replace h2').ended);
 });
 
+it('asks once about a rescued snapshot of an earlier cluster at the same addresses', async () => {
+  const path = await crashAfterRescue();
+  run(members, 'kill', 'wipe', 'start');
+  await untilServing();
+  for (const words of ['put key second', 'snapshot save second.db']) etcdctl('h1', words);
+  const refusal = await refused('restore second.db');
+  expect(refusal).toContain(path);
+  await done(`restore second.db ${confirmationIn(refusal)}`);
+  await done('restore second.db');
+  expect(values()).toBe('second');
+});
+
 it('asks about a rescued snapshot only until a restore has discarded it', async () => {
   await crashAfterRescue();
   await done(`restore --from h3 ${confirmationIn(await refused('restore --from h3'))}`);

@@ -74,6 +74,8 @@ export const repairBugs = [
   ]),
   ...inFile('stranded', [
     ['older data than a rescued snapshot is restarted', 'return wasInService &&', 'return !isFile && wasInService &&'],
+  ]),
+  ...inFile('rescued', [
     [
       'a restore ignores a rescued snapshot',
       '!isIn([survivor, ...state.hosts.map((host) => host.data)], data)',

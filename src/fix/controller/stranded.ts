@@ -2,8 +2,8 @@
 import { shellLine } from '../../base/shell-line.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { fingerprintOf, isContinuedBy, lossOf } from './copies.ts';
-import { quorumFor } from './invariants.ts';
 import { lossWord, type Plan } from './plan.ts';
+import { rescuedUnder } from './rescued.ts';
 import { bestOf, type Source } from './sources.ts';
 import type { Copy, State } from './state.ts';
 
@@ -69,27 +69,4 @@ export function withStranded(plan: Plan, state: State, snapshot: Copy | null = n
     ? text.lossRemedy.stranded({ ...plan, source: wordsFor(stranded[0]), word })
     : text.lossRemedy.rescued({ word });
   return { ...noted, risks: [{ word, reason: text.stranded({ sources }), remedy }, ...plan.risks] };
-}
-
-/**
- * The rescued snapshots whose writes are neither proven to survive nor on a host, about whose data the plan asks anyway. A replacement
- * settles only those that it discards, because one that the quorum has continued may still become the last copy.
- */
-function rescuedUnder(
-  plan: Plan,
-  state: State,
-  snapshot: Copy | null,
-): Readonly<Record<'settled' | 'unproven', readonly Copy[]>> {
-  if (plan.kind === 'abandon') return { settled: [], unproven: [] };
-  const staged = state.hosts.flatMap((host) => host.staged).find(({ directory }) => directory.endsWith(plan.id));
-  const survivor =
-    plan.kind === 'restore' ? (plan.source ?? snapshot ?? staged?.data ?? null) : quorumFor(plan, state)!.data;
-  const isIn = (copies: readonly (Copy | null)[], data: Copy): boolean =>
-    copies.some((copy) => copy?.isComplete && lossOf(data, copy) === null);
-  const unproven = state.rescued.filter((data) => !isIn([survivor, ...state.hosts.map((host) => host.data)], data));
-  if (plan.kind === 'restore') return { unproven, settled: state.rescued };
-  const leaving = state.hosts.flatMap(({ host, data }) => (plan.hosts.includes(host) ? data : []));
-  const isDiscarded = (data: Copy): boolean =>
-    unproven.includes(data) || (isIn(leaving, data) && !isIn([survivor], data));
-  return { unproven, settled: state.rescued.filter(isDiscarded) };
 }

@@ -13,7 +13,7 @@ import { foundersOf } from '../../wal/new-cluster.ts';
 import { disarm } from '../carry-out.ts';
 import { quorumFor } from '../controller/invariants.ts';
 import type { Plan, Refusal, RestorePlan, Step } from '../controller/plan.ts';
-import { isVoting, labelOf, lists, type PastMembers, type State } from '../controller/state.ts';
+import { labelOf, lists, type PastMembers, type State } from '../controller/state.ts';
 import type { FixedCluster } from '../fixed-cluster.ts';
 import { rejectionOf } from '../member-steps.ts';
 import { stuck } from '../procedure.ts';
@@ -23,6 +23,7 @@ import type { Observer, ObserverOptions } from './observer.ts';
 import { demandSpace } from './prepare.ts';
 import { settleRescued } from './rescued-files.ts';
 import { type Installation, finishStaging, scriptOf, writeLastMembers } from './scripts.ts';
+import { stallBeside } from './stalled-voters.ts';
 
 export interface Session extends ObserverOptions {
   readonly observer: Observer;
@@ -31,7 +32,7 @@ export interface Session extends ObserverOptions {
 
 /** Resolves with what to print, or with a refusal if etcd rejects the step for now. */
 export async function perform(step: Step, plan: Plan, state: State, session: Session): Promise<string | Refusal> {
-  const stall = plan.kind === 'replace' ? await stallBeside(step, session) : null;
+  const stall = plan.kind === 'replace' ? await stallBeside(step, session.observer) : null;
   if (stall !== null) return stall;
   const scripts = scriptsOf(step, plan, state, session);
   // After a failure, what was stopped is restarted. No script may still be running by then.
@@ -49,28 +50,6 @@ export async function perform(step: Step, plan: Plan, state: State, session: Ses
   return reason === null
     ? text.done[step.do]({ member: '', ...step })
     : { reason, remedy: fixText.runAgainLater, awaits: 'election' };
-}
-
-/**
- * In an idle cluster, a member whose disk has stalled still serves reads. A removal would then wait in the Raft log, and commit as soon as
- * the removed member is restarted.
- */
-async function stallBeside(step: Step, { observer }: Session): Promise<Refusal | null> {
-  const member = step.hosts[0]!;
-  const stopsVoter = step.do === 'stop' && member.quorum !== null && isVoting(member, member.quorum);
-  const memberId = stopsVoter ? member.memberId : step.do === 'remove' && step.memberId;
-  if (!memberId) return null;
-  const { members, servers } = observer.clusterWith(memberId)!;
-  const voters = members.filter(({ isLearner }) => !isLearner);
-  const others = servers.filter(({ id }) => id !== memberId && voters.some((voter) => voter.id === id));
-  const follows = await Promise.all(others.map(({ server, id }) => server.follows(server, id)));
-  const stalled = voters.filter(({ id }) => others.some((other, i) => other.id === id && !follows[i])).map(labelOf);
-  if (stalled.length === 0 || 2 * (others.length - stalled.length) > voters.length) return null;
-  return {
-    reason: text.replace.stalled({ member, stalled }),
-    remedy: text.replace.stalledRemedy({ stalled }),
-    awaits: 'election',
-  };
 }
 
 async function changeMembers(step: Step, { observer }: Session): Promise<void> {

@@ -109,10 +109,11 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
     );
     const source = diskOf(plan.source!);
     const retired = ssh.flatMap(({ moved }) => moved.flatMap(({ disk, isLatest }) => (isLatest ? [] : disk)));
-    const newer = retired.filter((disk) => !disk.isCorrupt && disk.lineage === source.lineage);
+    const newer = retired
+      .filter((disk) => !disk.isCorrupt && disk.lineage === source.lineage)
+      .flatMap(({ writes }) => writes.filter(({ revision }) => revision > source.revision));
     assert(
-      intactDisks(ssh).length > 0 ||
-        newer.every(({ writes }) => writes.every((each) => each.revision <= source.revision)),
+      intactDisks(ssh).length > 0 || newer.every(({ key }) => consent.keys.has(key)),
       'a restore ignored the last copy, which a finished repair had moved aside',
     );
   }
