@@ -5,7 +5,7 @@ import { Failure } from '../../../src/base/failure.ts';
 import { isRefusal, type Plan, type Refusal, type Risk, type Step } from '../../../src/fix/controller/plan.ts';
 import { reconcile, restartStopped, type World } from '../../../src/fix/controller/reconcile.ts';
 import { planFor, type Request } from '../../../src/fix/controller/request.ts';
-import { fileOf, observe, perform, rescue } from './access.ts';
+import { diskOf, fileOf, observe, perform, rescue } from './access.ts';
 import { type Command, type Fault, histories, type History, isCommand } from './histories.ts';
 import { type Disk, type Host, Hosts } from './hosts.ts';
 import { type Consent, haveDiverged, isFragile, judge, keysOn } from './judge.ts';
@@ -104,7 +104,9 @@ export class Simulation {
       if (!word.startsWith('loss-')) continue;
       this.#servingAt.set(word, serving);
       for (const key of keysOn(ssh)) this.#givenUp.add(key);
-      for (const { key } of model.rescued.flatMap(({ disk }) => disk.writes)) this.#givenUp.add(key);
+      const retired = state.hosts.flatMap((host) => host.retired.map(({ data }) => diskOf(data)));
+      for (const { writes } of [...model.rescued.map(({ disk }) => disk), ...retired])
+        for (const { key } of writes) this.#givenUp.add(key);
     }
     if (!isRefusal(plan) && !this.#passesCheck(plan, ssh)) plan = { reason: 'rejected by the check', remedy: '' };
     this.trace.push(`${request.command} ${confirmed.join()}: ${isRefusal(plan) ? plan.reason : plan.summary}`);
