@@ -107,7 +107,7 @@ async function fixOnHosts(
   const evidence = kind === 'replace' ? await settings.cluster.hashingAll().lookIfReachable() : null;
   if (evidence !== null) demandKnownVersions(memberVersions(evidence));
   const replacement =
-    kind === 'replace' ? await replacementOf({ ...settings, wanted: subjects }, evidence, hosts, found) : null;
+    kind === 'replace' ? await replacementOf({ ...settings, wanted: subjects }, evidence, hosts, found, survey) : null;
   if (kind === 'restore' || (kind === 'undo' && supportedAmong(found).length === 0)) demandSupported(found);
 
   const snapshot = kind === 'restore' && subjects.length > 0 ? await openSnapshot(subjects[0]!, directory) : null;

@@ -55,14 +55,14 @@ export function runningMovers(
   return members.filter((member) => member.status.value !== null && isMoving(member));
 }
 
-/** The refusal advises a stop, so the quorum must be able to do without the member. */
+/** The refusal advises a stop, so the quorum must be able to do without the member. A leader may be the only link between the others. */
 export function demandStoppedMovers(evidence: ClusterEvidence, targets: readonly MemberEvidence[]): void {
   const [member] = runningMovers(evidence, targets);
   if (member === undefined) return;
   demandReplaceable(evidence, [member]);
   const { id, name, ownName, peerUrls } = targets.find((each) => each.id === member.id)!;
   const why = text.moved({ member: name, actual: member.peerUrls, peerUrls });
-  throw refused(why, text.movedRemedy({ id, name: ownName ?? name }));
+  throw refused(why, text.movedRemedy({ id, name: ownName ?? name, leads: member.status.value!.leaderId === id }));
 }
 
 /** A stand-in for a member that is not in the member list. */

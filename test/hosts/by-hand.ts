@@ -50,6 +50,11 @@ export async function corrupt(host: string, script: string) {
   await untilServing();
 }
 
+export function lead(host: string) {
+  const id = new RegExp(`^(\\w+), started, ${host},`, 'm').exec(etcdctl(host, 'member list'))![1];
+  on('laptop', `${etcd37.etcdctl} --endpoints ${members.map((each) => url(each, 2379)).join()} move-leader ${id}`);
+}
+
 /** Configures h4 as the new host of h3, and returns the command. */
 export async function prepareMove() {
   await install(['h4']);

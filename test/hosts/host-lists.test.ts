@@ -1,7 +1,7 @@
 /** `bench fix --ssh` with the wrong hosts: after a move, with a clone or a stranger, or without a member. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeEach, expect, it, vi } from 'vitest';
-import { configure, heartbeats, installWithBackup, prepareMove, restoreByHand } from './by-hand.ts';
+import { configure, heartbeats, installWithBackup, lead, prepareMove, restoreByHand } from './by-hand.ts';
 import { change, members, on, useLab } from './lab.ts';
 import { data, done, etcdctl, install, refused, run, untilServing, url, values } from './systemd-cluster.ts';
 
@@ -81,10 +81,21 @@ it('asks before it moves a member whose data it has not read, whatever the state
 
 it('advises stopping a member for its move only if the quorum can do without it', async () => {
   const [move, hosts] = [await prepareMove(), [...members, 'h4']];
+  lead('h3');
+  expect(await refused(move, hosts)).toContain('first transfer its leadership');
+  lead('h1');
   expect(await refused(move, hosts)).toContain('stop etcd there first');
+  expect(await refused(move, ['h2', 'h3', 'h4'])).toContain('depend on h1, which could not be examined');
   run(['h2'], 'kill');
   await untilServing(['h1']);
   expect(await refused(move, hosts)).not.toContain('stop etcd');
+});
+
+it('does not advise that stop while the disk of another member is frozen', async () => {
+  const move = await prepareMove();
+  lead('h1');
+  change('h2', 'fsfreeze -f /mnt/a', 'fsfreeze -u /mnt/a');
+  expect(await refused(move, [...members, 'h4'])).not.toContain('to move it');
 });
 
 it('does not take a host with a copy of the configuration or the data of a member for that member', async () => {

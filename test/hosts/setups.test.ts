@@ -2,7 +2,16 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { etcd35Late, etcd37 } from '../tools/releases.ts';
-import { configure, corrupt, fillDisk, heartbeats, installWithBackup, restoreByHand, saveImages } from './by-hand.ts';
+import {
+  configure,
+  corrupt,
+  fillDisk,
+  heartbeats,
+  installWithBackup,
+  restoreByHand,
+  saveImages,
+  lead,
+} from './by-hand.ts';
 import { change, drop, limitDisk, members, on, useLab } from './lab.ts';
 import {
   confirmationIn,
@@ -109,8 +118,7 @@ it('asks about a serving member with another value, whichever side is corrupt', 
 it('lets no member join while a leader with a corrupt value could send it a snapshot', async () => {
   await done('restore backup.db'); // so that a new member needs a snapshot
   await corrupt('h3', 's/saved/SAVED/g');
-  const id = /^(\w+), started, h3,/m.exec(etcdctl('h1', 'member list'))![1];
-  on('laptop', `${etcd37.etcdctl} --endpoints ${members.map((host) => url(host, 2379)).join()} move-leader ${id}`);
+  lead('h3');
   const confirmation = confirmationIn(await refused('replace h2 h3')); // no WAL has the restored value
   expect(await done(`replace h2 h3 ${confirmation}`)).toMatch(
     /Remove h3.*Add h3.*Stop etcd on h2.*removed h3.*stopped h2/,
@@ -119,8 +127,7 @@ it('lets no member join while a leader with a corrupt value could send it a snap
 });
 
 it('returns the leadership to the only member that reaches both others', async () => {
-  const id = /^(\w+), started, h1,/m.exec(etcdctl('h1', 'member list'))![1];
-  on('laptop', `${etcd37.etcdctl} --endpoints ${members.map((host) => url(host, 2379)).join()} move-leader ${id}`);
+  lead('h1');
   drop('h2', 'ip saddr 192.0.2.3');
   expect(await expectExit(1, fix('replace h1 --yes').ended)).toContain('would lose its quorum without h1');
   await untilServing();

@@ -1,6 +1,6 @@
 /** `bench fix --ssh` after an interrupted repair, or one that the operator regrets. */
 import { beforeEach, expect, it, vi } from 'vitest';
-import { corrupt, installWithBackup, restoreByHand } from './by-hand.ts';
+import { corrupt, heartbeats, installWithBackup, restoreByHand } from './by-hand.ts';
 import { members, on, startBench, useLab } from './lab.ts';
 import {
   confirmationIn,
@@ -31,12 +31,23 @@ it.for(['corrupt', 'wipe'] as const)('names newer data that a replacement has le
   await done('replace h2');
   run(members, 'kill', fault, 'start');
   if (fault === 'wipe') await untilServing();
-  expect(await refused('restore backup.db')).toMatch(/before-\d+ in the data directory on h2 is newer/);
+  expect(await refused('restore backup.db')).toMatch(/before-\d+ in the data directory on h2 may have the last copy/);
   on('laptop', 'rm -rf old salvaged.db');
   on('h2', `cp -r ${data}/before-* old`);
   await expectExit(0, startBench('fix salvage old --out salvaged.db --yes').ended);
   await done('restore salvaged.db');
   expect(values()).toBe('newer');
+});
+
+it('names that data after an empty cluster has passed its revision, and has been repaired', async () => {
+  etcdctl('h1', 'put key newer');
+  await done('replace h2');
+  run(members, 'kill', 'wipe', 'start');
+  await untilServing();
+  for (let i = 0; i < 3; i++) heartbeats('h1');
+  await done('replace h2');
+  const refusal = await refused('restore backup.db');
+  expect(refusal).toContain(`${on('h2', `ls ${data} | grep -m 1 before`)} in the data directory on h2`);
 });
 
 it('resumes a replacement after clients have deleted the newest keys of the member', async () => {

@@ -70,6 +70,8 @@ export const repairBugs = [
   ]),
   ...inFile('moved-aside', [
     ['a restore ignores the data behind one that may not have served', 'if (!survivor)', 'if (true)'],
+  ]),
+  ...inFile('retired', [
     ['a restore ignores the last copy, which a finished repair has left', 'if (!source)', 'if (true)'],
   ]),
   ...inFile('stranded', [

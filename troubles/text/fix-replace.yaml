@@ -11,7 +11,7 @@ severalUrlsRemedy: 'give each member with its URL: infra1=http://10.0.0.5:2380'
 twice: '{member} is named twice'
 twiceRemedy: name each member only once
 moved: '{member} is running at {actual}, not at {peerUrls}'
-movedRemedy: 'to move it, stop etcd there first; to replace it in place, give only its ID: {id}; if another member called {name} has already been removed, run "etcdctl member add --learner" first'
+movedRemedy: 'to move it, {leads|first transfer its leadership with "etcdctl move-leader", and run this again|stop etcd there first}; to replace it in place, give only its ID: {id}; if another member called {name} has already been removed, run "etcdctl member add --learner" first'
 otherUrl: that peer URL belongs to {found}, not to {wanted}
 otherUrlRemedy: correct the URL, or leave it out to replace {wanted} at its present address
 unknown: 'no member is called "{wanted}": the cluster has {members}'

@@ -70,7 +70,7 @@ lossRemedy:
 further: besides what you have confirmed, {reason}
 confirmed: 'Confirmed with --confirm {word}: {reason}.'
 displaced: 'in the data that an unfinished repair has moved aside, {reason}'
-retired: 'before-{id} in the data directory on {host} is newer than the data to restore, and may have the last copy of some writes'
+retired: 'before-{id} in the data directory on {host} may have the last copy of writes that the data to restore lacks'
 stranded: '{sources} may have writes that no member has any more'
 keptStaged: The data in restored-{stagedId}, from an unfinished restore, stays on disk as abandoned-{stagedId}.
 changed: the data has changed since the plan was made, and writes on {members} could be lost
@@ -220,7 +220,7 @@ restore:
   diverged: none of {copies} has all writes of the others
   divergedRemedy: choose the data to keep with --from MEMBER
   noData: no member has data that can be recovered completely
-  noDataRemedy: pass a backup, or copy a data directory here and run "bench fix salvage DIR --out FILE"
+  noDataRemedy: pass a backup, or copy a data directory or a before-* in it here, and run "bench fix salvage DIR --out FILE"
   from:
     unknown: --from {name} is not a member on these hosts
     unknownRemedy: name one of {hosts}

@@ -2,11 +2,12 @@
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { fingerprintOf, lossOf } from './copies.ts';
 import { decide } from './decide.ts';
-import { withDisplaced, withRetired } from './moved-aside.ts';
+import { withDisplaced } from './moved-aside.ts';
 import { type Invocation, isRefusal, type Plan, type Refusal } from './plan.ts';
 import { planReplacement, type ReplaceRequest } from './replace.ts';
 import { mayRestart } from './restart.ts';
 import { planRestore, resumedRestore } from './restore.ts';
+import { withRetired } from './retired.ts';
 import { fromMember, fromNewest, fromSnapshot, intactQuorum, type Snapshot } from './sources.ts';
 import type { State } from './state.ts';
 import { strandedSources, withStranded, wordsFor } from './stranded.ts';

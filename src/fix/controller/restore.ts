@@ -59,10 +59,15 @@ export function planRestore(
   if (source.isForeign)
     risks.unshift({ word: otherClusterWord, reason: foreign({ source, saved }), remedy: foreignRemedy });
   const highest = maxOf(
-    hosts.flatMap(({ data, displaced, staged, lastRestore, lastMembers, journal }) =>
-      [data, ...displaced, ...staged.map((each) => each.data), lastRestore, lastMembers, journal?.details?.restore].map(
-        (each) => each?.revision ?? 0,
-      ),
+    hosts.flatMap(({ data, displaced, staged, retired, lastRestore, lastMembers, journal }) =>
+      [
+        data,
+        ...displaced,
+        ...[...staged, ...retired].map((each) => each.data),
+        lastRestore,
+        lastMembers,
+        journal?.details?.restore,
+      ].map((each) => each?.revision ?? 0),
     ),
     maxOf(
       state.rescued.map(({ revision }) => revision),

@@ -46,7 +46,7 @@ export interface HostState extends NamedMember {
   readonly unusedId: string | null;
   /** What an unfinished repair has moved aside, if it has writes that `data` lacks, and `data` is not known to be its successor. */
   readonly displaced: readonly Copy[];
-  /** What finished repairs have moved aside. Only read at the first observation, and only if `hasLostRevision`. */
+  /** What finished repairs have moved aside. Only read for the plan of a restore or an undo, and if it `isUnsettled`. */
   readonly retired: readonly { readonly id: string; readonly data: Copy }[];
   /** What unfinished and abandoned restores have copied here from a host, not from a snapshot file. As of the first observation. */
   readonly staged: readonly { readonly directory: string; readonly origin: string; readonly data: Copy }[];

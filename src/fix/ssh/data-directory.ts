@@ -37,12 +37,11 @@ export class DataDirectory {
     return id === '' ? null : { id, data: await this.#movedAside(id), isUnfinished: this.#movedIds.includes(id) };
   }
 
-  /** The newest first, as far back as one that is complete. */
-  async retired(): Promise<HostState['retired']> {
+  async retired(isWanted: (id: string) => boolean): Promise<HostState['retired']> {
     const copies = [];
-    for (const id of (this.#facts.retiredIds.match(/\d+/g) ?? []).toReversed()) {
-      copies.push({ id, data: await this.#movedAside(id) });
-      if (copies.at(-1)!.data.isComplete) break;
+    for (const id of this.#facts.retiredIds.match(/\d+/g)?.filter(isWanted) ?? []) {
+      const { key, host, read } = this.#before(id);
+      copies.push({ id, data: await this.#downloads.forComparison(key, host, read) });
     }
     return copies;
   }
@@ -118,11 +117,15 @@ export class DataDirectory {
 
   /** A move changes no file, so the last copy of `member` is still valid if `isLatest`, and nothing has taken its place. */
   async #movedAside(id: string, isLatest = false): Promise<Copy> {
-    const [{ host, dataDirectory }, downloads] = [this.#installation, this.#downloads];
-    const moved = { host, dataDirectory: `${dataDirectory}/before-${id}`, walDirectory: '' };
-    const key = `${host}:${moved.dataDirectory}`;
+    const [{ key, host, read }, downloads] = [this.#before(id), this.#downloads];
     const known = isLatest && !this.#facts.created && !downloads.known(key) ? downloads.known(host) : undefined;
-    return known ?? downloads.copy(key, host, id, (file) => readDirectory(moved, file));
+    return known ?? downloads.copy(key, host, id, read);
+  }
+
+  #before(id: string) {
+    const { host, dataDirectory } = this.#installation;
+    const moved = { host, dataDirectory: `${dataDirectory}/before-${id}`, walDirectory: '' };
+    return { host, key: `${host}:${moved.dataDirectory}`, read: (file: string) => readDirectory(moved, file) };
   }
 }
 

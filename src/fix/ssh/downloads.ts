@@ -9,6 +9,7 @@ export class Downloads {
   readonly #directory: string;
   readonly #onProgress: (message: string) => void;
   readonly #copies = new Map<string, { readonly version: string; readonly copy: Copy }>();
+  readonly #compared = new Map<string, Copy>();
   count = 0;
   /** A plan can restore any copy of the first observation, so those files are kept. */
   isFirstObservation = true;
@@ -36,9 +37,23 @@ export class Downloads {
   async copy(key: string, host: string, version: string, read: (file: string) => Promise<Copy>): Promise<Copy> {
     const known = this.#copies.get(key);
     if (known?.version === version) return known.copy;
-    const copy = await read(this.begin(host)).catch((thrown: unknown) => rethrowAsNoSpace(this.#directory, thrown));
+    const copy = await this.#download(host, read);
     if (!this.isFirstObservation) await rm(copy.file);
     this.#copies.set(key, { version, copy });
     return copy;
+  }
+
+  /** For old data that no plan restores. Its file is deleted, and `all` leaves it out, because its members may be long gone. */
+  async forComparison(key: string, host: string, read: (file: string) => Promise<Copy>): Promise<Copy> {
+    const known = this.known(key) ?? this.#compared.get(key);
+    if (known) return known;
+    const copy = await this.#download(host, read);
+    await rm(copy.file);
+    this.#compared.set(key, copy);
+    return copy;
+  }
+
+  #download(host: string, read: (file: string) => Promise<Copy>): Promise<Copy> {
+    return read(this.begin(host)).catch((thrown: unknown) => rethrowAsNoSpace(this.#directory, thrown));
   }
 }

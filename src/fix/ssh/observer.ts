@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises';
 import { parseJournal } from '../../collect/repair-journal.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { needsWal } from '../controller/copies.ts';
-import { hasLostRevision } from '../controller/moved-aside.ts';
+import { isUnsettled } from '../controller/retired.ts';
 import type { Copy, HostState, Member, Quorum, State } from '../controller/state.ts';
 import { asBeforeUnusedInstalls, type ObservedHost } from '../controller/unused.ts';
 import { refused } from '../procedure.ts';
@@ -119,11 +119,11 @@ export class Observer {
 
   async #withRetired(hosts: readonly HostState[]): Promise<readonly HostState[]> {
     const { kind, installations } = this.#options;
-    if (kind === 'replace' || !this.#downloads.isFirstObservation || !hasLostRevision(hosts)) return hosts;
+    if (kind === 'replace' || !this.#downloads.isFirstObservation) return hosts;
     const read: HostState[] = [];
     for (const [i, host] of hosts.entries()) {
       const directory = new DataDirectory(installations[i]!, this.#facts.get(host.host)!, this.#downloads);
-      read.push({ ...host, retired: await directory.retired() });
+      read.push({ ...host, retired: await directory.retired((id) => isUnsettled(id, hosts)) });
     }
     return read;
   }

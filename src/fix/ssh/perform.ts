@@ -2,6 +2,7 @@
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Cluster, Maintenance } from '../../api/methods.ts';
+import { maxOf } from '../../base/extremes.ts';
 import { BoltFile } from '../../bolt/bolt-file.ts';
 import { foundingRecords } from '../../bolt/member-records.ts';
 import { raisedRevision, restoredImage } from '../../bolt/restored-database.ts';
@@ -73,7 +74,12 @@ export function scriptsOf(
   if (odd !== undefined) throw stuck(text.unsupported.unclear({ host: odd }), text.resume);
   if (step.do === 'add') {
     const all = [...members.filter((member) => !lists(step.hosts, member)), ...step.hosts];
-    return installations.map((each) => [each, writeLastMembers({ revision, members: all })]);
+    // The cluster may have formed anew, and a restore must still pass the revision that clients have seen.
+    const highest = maxOf(
+      state.hosts.map(({ lastMembers }) => lastMembers?.revision ?? 0),
+      revision,
+    );
+    return installations.map((each) => [each, writeLastMembers({ revision: highest, members: all })]);
   }
   return installations.flatMap((each) => {
     const host = step.hosts.find(({ host }) => host === each.host);

@@ -17,12 +17,13 @@ import type { ReplaceRequest } from '../controller/replace.ts';
 import { lists, sharesUrl } from '../controller/state.ts';
 import { blocked, demandAccess, type Procedure, refused } from '../procedure.ts';
 import { demandStoppedMovers, findTargets, replaceProcedure, runningMovers } from '../replace.ts';
+import { demandReplaceable } from '../replaceable.ts';
 import { type HashVerdict, hashVerdictOf } from './consistency.ts';
 import type { RepairHosts } from './hosts.ts';
 import { type Installations, type Obstacle, observableAmong, plainWord } from './installations.ts';
 import { demandSpace } from './prepare.ts';
 import { hasFragileFiles, type Installation, walSegmentBytes } from './scripts.ts';
-import { peerUrlsOn } from './survey.ts';
+import { peerUrlsOn, type Survey } from './survey.ts';
 
 export interface Replacement extends Pick<ReplaceRequest, 'targets' | 'risks' | 'disarms'> {
   readonly hashes: HashVerdict;
@@ -38,6 +39,7 @@ export async function replacementOf(
   evidence: ClusterEvidence | null,
   hosts: RepairHosts,
   found: Installations,
+  survey: Survey,
 ): Promise<Replacement> {
   if (evidence === null || !hasMajority(evidence)) {
     const check = (): never => {
@@ -54,7 +56,7 @@ export async function replacementOf(
     return host && !isListed && peerUrls.length === 0 ? clusterList([host], host) : word;
   });
   const members = findTargets(evidence, words, peerUrls);
-  await demandSoundPeers(hosts, runningMovers(evidence, members));
+  for (const mover of runningMovers(evidence, members)) await demandStoppable(mover, evidence, hosts, survey);
   demandStoppedMovers(evidence, members);
   const runner = whoRuns(evidence);
   const vendor = runner.every(isVendor) && text.unsupported.vendor({ host: hosts.sites, runner });
@@ -156,6 +158,26 @@ async function demandCapacity(
   const small = targets.find(({ quotaBytes }) => quotaBytes <= databaseBytes);
   if (small && !isOutOfSpace(evidence))
     throw refused(text.smallQuota({ ...small, databaseBytes }), text.smallQuotaRemedy);
+}
+
+/** The user is about to be told to stop this member, so what the controller checks before its own stop applies here too. */
+async function demandStoppable(
+  member: MemberEvidence,
+  evidence: ClusterEvidence,
+  hosts: RepairHosts,
+  survey: Survey,
+): Promise<void> {
+  await demandSoundPeers(hosts, [member]);
+  demandReplaceable(evidence, [member]);
+  const peers = evidence.members.filter((each) => each !== member && !each.isLearner);
+  const hostOf = (peer: MemberEvidence) => hosts.sites.find((site) => sharesUrl(peer, { peerUrls: peerUrlsOn(site) }));
+  const unseen = peers.filter((peer) => !hostOf(peer));
+  if (unseen.length > 0) throw refused(text.replace.unseen({ member, unseen }), text.replace.unseenRemedy({ unseen }));
+  for (const peer of peers) {
+    const [server, stalled] = [survey.serverOn(hostOf(peer)!.name), [peer]];
+    if (await server?.follows(server, peer.id)) continue;
+    throw refused(text.replace.stalled({ member, stalled }), text.replace.stalledRemedy({ stalled }));
+  }
 }
 
 /** The controller does not count on a voter that is about to crash, but it cannot observe every host that needs the manual steps. */

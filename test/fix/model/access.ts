@@ -2,8 +2,8 @@
 import type { DirectoryEvidence } from '../../../src/collect/directories.ts';
 import { found, unseen } from '../../../src/collect/seen.ts';
 import { lastWriteOf, needsWal, putOf } from '../../../src/fix/controller/copies.ts';
-import { hasLostRevision } from '../../../src/fix/controller/moved-aside.ts';
 import type { Plan, Refusal, Step } from '../../../src/fix/controller/plan.ts';
+import { isUnsettled } from '../../../src/fix/controller/retired.ts';
 import type { Copy, HostState, Member, State } from '../../../src/fix/controller/state.ts';
 import { asBeforeUnusedInstalls, isUntouched, type ObservedHost } from '../../../src/fix/controller/unused.ts';
 import { isFromHosts } from '../../../src/fix/ssh/restore-mark.ts';
@@ -193,9 +193,11 @@ export function observe(
     ...host,
     retired: model
       .get(host.name)
-      .moved.flatMap(({ id, disk, isLatest }) => (isLatest ? [] : { id, data: copyOf(disk) })),
+      .moved.flatMap(({ id, disk, isLatest }) =>
+        isLatest || !isUnsettled(id, states) ? [] : { id, data: copyOf(disk) },
+      ),
   });
-  return { hosts: hasLostRevision(states) ? states.map(withRetired) : states, quorums, outsiders, rescued };
+  return { hosts: states.map(withRetired), quorums, outsiders, rescued };
 }
 
 export function listsAny({ members }: Disk, hosts: readonly Host[]) {
