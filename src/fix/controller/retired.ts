@@ -37,7 +37,10 @@ function mayBeNewer(copy: Copy, source: Copy): boolean {
   return copy.isComplete ? !sharesHistory(copy, source) : isSameCluster(copy, source) && copy.index > source.index;
 }
 
-/** After months of compactions, nothing proves that any more. */
+/** After a compaction, nothing may prove that. A cluster that has gone back in time has a shorter log, or lists the replaced member again. */
 function mayHaveWritesOf(copy: Copy, live: Copy | null): boolean {
-  return !!live?.isComplete && !lossOf(copy, live)?.isCertain && (copy.isComplete || live.index >= copy.index);
+  if (!live?.isComplete) return false;
+  const loss = lossOf(copy, live);
+  const isLater = live.index >= copy.index && live.members.every(({ id }) => id !== copy.log?.memberId);
+  return loss === null || (!loss.isCertain && isLater);
 }
