@@ -66,6 +66,22 @@ it('does not restart members that a later restore has left behind, although its 
   expect(await done('undo')).not.toContain('restarted');
 });
 
+it('does not restart a removed member beside one that has gone back to before the removal', async () => {
+  run(['h1'], 'kill');
+  on('h1', `rm -rf /mnt/b/image; cp -a ${data} /mnt/b/image`);
+  run(['h1'], 'start');
+  await untilServing();
+  await expectExit(130, fix('replace h2 --yes').ctrlCAt(/\d\. stopped h2/));
+  etcdctl('h1', `member remove ${/^(\w+), started, h2,/m.exec(etcdctl('h1', 'member list'))![1]}`);
+  etcdctl('h1', 'put key newer');
+  run(['h1', 'h3'], 'kill');
+  on('h1', `rm -r ${data}; mv /mnt/b/image ${data}`);
+  run(['h1'], 'start');
+  expect(await done('undo')).toContain('h2 stays stopped');
+  await done('restore');
+  expect(values()).toBe('newer');
+});
+
 it('asks before it returns to an old copy that has missed a deletion', async () => {
   etcdctl('h1', 'put token x');
   run(['h3'], 'kill');

@@ -37,6 +37,7 @@ export const repairBugs = [
     ],
     ['a member is restarted beside stopped ones with another log', '!hasOtherLog(host, data, other) &&', ''],
     ['a member is restarted beside a quorum with another log', 'return hasPeer ||', 'return true ||'],
+    ['a member that was removed is restarted', ' || wasRemoved(data, hosts)', ''],
     ['an outdated majority is restarted', ' || isOutdated(data, hosts)', ''],
     ['a corrupt database prevents every restart', '!theirs?.isComplete ||', '!theirs ||'],
   ]),

@@ -1,7 +1,7 @@
 /** Whether a member that a repair has stopped may be started as it is. */
-import { choose } from '../../checks/directories/choice.ts';
 import { disagreeOn, fingerprintOf, lossOf } from './copies.ts';
 import { reachableMembers } from './invariants.ts';
+import { isOutdated, wasRemoved } from './outdated.ts';
 import {
   type Copy,
   hasDoubtfulRestore,
@@ -27,7 +27,7 @@ export function mayRestart(host: HostState, state: State): boolean {
   if (isRestored && reachableMembers(state, journal.details.restore?.omitted ?? []) !== null) return false;
   const own = quorums.find(({ members }) => members.some(({ id }) => id === memberIdOn(host)));
   if (own !== undefined) return mayRejoin(host, data, own, hosts);
-  if (quorums.length > 0 || isOutdated(data, hosts)) return false;
+  if (quorums.length > 0 || isOutdated(data, hosts) || wasRemoved(data, hosts)) return false;
   if (isLeftBehind(host, state)) return false;
   const relevant = hosts.filter(
     (other) => isRestored || !(isBystander(other, data, hosts) || wasDown(other, host, hosts)),
@@ -98,12 +98,6 @@ function hasOtherLog(host: HostState, own: Copy, other: HostState): boolean {
   const theirs = other.data;
   if (!theirs?.isComplete || isSameRestore(host, other)) return false;
   return [host, other].some((each) => disagreeOn(memberIdOn(each), own, theirs));
-}
-
-/** A majority that has gone back to an earlier state can win the election before the member with the newest data is up. */
-function isOutdated({ clusterId, directory }: Copy, hosts: readonly HostState[]): boolean {
-  const directories = hosts.flatMap(({ data }) => (data?.clusterId === clusterId ? (data.directory ?? []) : []));
-  return choose(directories).outdated.some((each) => each === directory);
 }
 
 /** A member that was restored or forced alone has dropped the others from its list. Only one of the two sides may start. */

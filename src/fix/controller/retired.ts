@@ -5,12 +5,10 @@ import { wordFor } from './moved-aside.ts';
 import type { Plan } from './plan.ts';
 import type { Copy, HostState, State } from './state.ts';
 
-/** A restore has settled what earlier repairs left, and also what it moved aside itself, as long as its data is intact. */
-export function isUnsettled(id: string, hosts: readonly HostState[]): boolean {
-  return hosts.every(
-    ({ data, installedId, unusedId, lastRestore }) =>
-      (!data?.isComplete || id > (installedId ?? '')) && (unusedId !== null || id >= (lastRestore?.id ?? '')),
-  );
+/** A restore settles what it and earlier repairs have moved aside on its hosts, for as long as its data is intact. */
+export function isUnsettled(id: string, host: HostState, hosts: readonly HostState[]): boolean {
+  const lastId = (host.unusedId === null ? host.lastRestore?.id : host.installedId) ?? '';
+  return id > lastId || !hosts.some(({ data, installedId }) => data?.isComplete && installedId === lastId);
 }
 
 /** The repair may have discarded that data on purpose, so only the user can tell whether it is the better source. */
@@ -19,8 +17,10 @@ export function withRetired(plan: Plan, { hosts }: State): Plan {
   if (!source) return plan;
   const losing = hosts.flatMap((host) =>
     host.retired.flatMap(({ id, data }) => {
+      const { lastRestore } = host;
+      const isSuperseded = lastRestore !== null && id <= lastRestore.id && source.revision >= lastRestore.revision;
       const isLast = mayBeNewer(data, source) && hosts.every((each) => !mayHaveWritesOf(data, each.data));
-      const loss = isLast && lossOf(data, source);
+      const loss = isLast && !isSuperseded && lossOf(data, source);
       return loss ? { ...host, id, data, ...loss } : [];
     }),
   );
@@ -31,16 +31,21 @@ export function withRetired(plan: Plan, { hosts }: State): Plan {
   return { ...plan, risks: [risk, ...plan.risks] };
 }
 
-/** A cluster that has formed anew soon passes the old revision. Beside a corrupt database, only the WAL shows the last write. */
+/** A cluster that has formed anew soon passes the old revision. */
 function mayBeNewer(copy: Copy, source: Copy): boolean {
-  if (lastWriteOf(copy) > lastWriteOf(source)) return true;
-  return copy.isComplete ? !sharesHistory(copy, source) : isSameCluster(copy, source) && copy.index > source.index;
+  const isUnrelated = copy.isComplete && !sharesHistory(copy, source);
+  return lastWriteOf(copy) > lastWriteOf(source) || isUnrelated || !mayFollow(source, copy);
 }
 
-/** After a compaction, nothing may prove that. A cluster that has gone back in time has a shorter log, or lists the replaced member again. */
+/** After a compaction, nothing may prove it. */
 function mayHaveWritesOf(copy: Copy, live: Copy | null): boolean {
   if (!live?.isComplete) return false;
   const loss = lossOf(copy, live);
-  const isLater = live.index >= copy.index && live.members.every(({ id }) => id !== copy.log?.memberId);
-  return loss === null || (!loss.isCertain && isLater);
+  return loss === null || (!loss.isCertain && mayFollow(live, copy));
+}
+
+/** A cluster that has gone back in time has other IDs or a shorter log, or lists the replaced member again. */
+function mayFollow(later: Copy, copy: Copy): boolean {
+  const isReplaced = later.members.every(({ id }) => id !== copy.log?.memberId);
+  return isSameCluster(later, copy) && later.index >= copy.index && isReplaced;
 }

@@ -3,6 +3,7 @@ import { maxOf } from '../../base/extremes.ts';
 import { choose } from '../../checks/directories/choice.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { isContinuedBy, isSameCluster, lossOf, sharesHistory } from './copies.ts';
+import { isOutdated, wasRemoved } from './outdated.ts';
 import type { Invocation, Refusal } from './plan.ts';
 import {
   type Copy,
@@ -99,7 +100,9 @@ export function intactQuorum(hosts: readonly HostState[]): readonly HostState[] 
   const { way } = choose(hosts.flatMap(({ data }) => data?.directory ?? []));
   const first = way.is === 'start' && hosts.find(({ data }) => data?.directory === way.best)?.data;
   const hasAll = first && hosts.every(({ data }) => data === null || lossOf(data, first) === null);
-  return hasAll && !mayBeOutdated(first, hosts) ? hosts.filter(isStartable) : null;
+  const startable = hosts.filter(isStartable);
+  if (!hasAll || mayBeOutdated(first, hosts) || startable.some(({ data }) => isOutdated(data!, hosts))) return null;
+  return startable.filter(({ data }) => !wasRemoved(data!, hosts));
 }
 
 /** A member that has started on an empty disk vouches for nothing, and a repair may have left the others behind. */

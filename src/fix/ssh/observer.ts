@@ -123,7 +123,7 @@ export class Observer {
     const read: HostState[] = [];
     for (const [i, host] of hosts.entries()) {
       const directory = new DataDirectory(installations[i]!, this.#facts.get(host.host)!, this.#downloads);
-      read.push({ ...host, retired: await directory.retired((id) => isUnsettled(id, hosts)) });
+      read.push({ ...host, retired: await directory.retired((id) => isUnsettled(id, host, hosts)) });
     }
     return read;
   }

@@ -194,7 +194,7 @@ export function observe(
     retired: model
       .get(host.name)
       .moved.flatMap(({ id, disk, isLatest }) =>
-        isLatest || !isUnsettled(id, states) ? [] : { id, data: copyOf(disk) },
+        isLatest || !isUnsettled(id, host, states) ? [] : { id, data: copyOf(disk) },
       ),
   });
   return { hosts: states.map(withRetired), quorums, outsiders, rescued };

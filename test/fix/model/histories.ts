@@ -101,6 +101,15 @@ const openings = fc.constantFrom<History['events']>(
   revertedMeanwhile,
   // Then one of the two died, and the files of the other were deleted.
   [...revertedMeanwhile, on('write'), on('rot', 2), on('unlink', 1), { ...plainly, do: 'undo', hosts: [0] }],
+  // A replacement had removed a member, and one of the two others went back to before that.
+  [
+    ...saveImages,
+    { ...interruptedReplacement, end: { after: 4, by: 'ctrl-c' } },
+    on('write'),
+    on('kill', 2),
+    on('revert', 1),
+    on('start', 1),
+  ],
   // A host got the disk of another cluster during its replacement.
   [interruptedReplacement, on('foreign', 0)],
   // An empty host, which names no peers, and a host with the disk of another cluster.

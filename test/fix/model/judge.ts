@@ -73,6 +73,13 @@ function completesOutdatedMajority(host: Host, starting: readonly Host[], ssh: r
   return behind.includes(host) && 2 * behind.length > members.length;
 }
 
+function isRemoved({ lineage, forcedAt, memberId, log }: Disk, disks: readonly Disk[]) {
+  const later = disks.filter(
+    (each) => each.lineage === lineage && each.forcedAt === forcedAt && each.log.length > log.length,
+  );
+  return later.some(({ members }) => members.every(({ id }) => id !== memberId));
+}
+
 function isCancelledRollback({ disk, displaced, isUnlinked }: Host, { led }: Hosts) {
   if (!displaced || displaced.isCorrupt || isUnlinked || led.has(disk!.lineage)) return false;
   return keysOf([displaced]).some((key) => !keysOf([disk!]).includes(key));
@@ -149,6 +156,7 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
   }
   if (step.do === 'restart') {
     assert(intactDisks(touched).length === touched.length, 'started without intact data');
+    assert(!touched.some((host) => isRemoved(host.disk!, intactDisks(ssh))), 'started a member that was removed');
     assert(!touched.some((host) => completesOutdatedMajority(host, touched, ssh)), 'started an outdated majority');
     const hasOtherLog = (own: Disk, theirs: Disk) =>
       ![theirs.lineage, ...consent.servingLineages].includes(own.lineage) &&

@@ -1,0 +1,32 @@
+/** Intact data that must not be started, because another host has later writes. */
+import { isSameCluster } from './copies.ts';
+import { type Copy, type HostState, isStartable, lists } from './state.ts';
+
+/**
+ * A majority that has gone back to an earlier state can win the election before the member with the newest data is up. It counts its
+ * votes by its own member list, whatever the newest data says.
+ */
+export function isOutdated(own: Copy, hosts: readonly HostState[]): boolean {
+  const voters = own.members.filter(({ isLearner }) => !isLearner);
+  const able = hosts.filter((host) => lists(voters, host) && (isStartable(host) || host.isUnlinked));
+  return laterThan(own, hosts).some(
+    (later) => 2 * able.filter(({ data }) => data && isBehind(data, later)).length > voters.length,
+  );
+}
+
+/** Its old data could only ever serve with other outdated members. */
+export function wasRemoved(own: Copy, hosts: readonly HostState[]): boolean {
+  return laterThan(own, hosts).some(
+    ({ members }) => members.length > 0 && members.every(({ id }) => id !== own.log?.memberId),
+  );
+}
+
+function laterThan(own: Copy, hosts: readonly HostState[]): readonly Copy[] {
+  return hosts.flatMap(({ data }) => (data && isBehind(own, data) ? data : []));
+}
+
+/** Without a WAL, the index is that of the last applied entry. */
+function isBehind(copy: Copy, other: Copy): boolean {
+  const index = Math.max(copy.index, copy.log?.commitIndex ?? 0);
+  return isSameCluster(copy, other) && index < (other.log?.commitIndex ?? other.index);
+}
