@@ -209,7 +209,9 @@ it('names the host that a member has moved to, when the old members have a quoru
   expect(await refused('restore')).toContain(`h3 at ${url('h4', 2380)} is not on these hosts`);
   run(['h2', 'h3'], 'start');
   await untilServing(['h2', 'h3']);
-  expect(await refused('replace h1')).toContain(`when h3 at ${url('h4', 2380)} was a member`);
+  expect(await refused('replace h1')).toContain(`h3 at ${url('h4', 2380)} was a member`);
+  for (let i = 0; i < 2; i++) heartbeats('h2');
+  expect(await refused('replace h1')).toContain('--confirm no-newer-data');
 });
 
 it('sees a member that was restored alone, although only this machine can reach it', async () => {

@@ -31,6 +31,7 @@ it.for(['corrupt', 'wipe'] as const)('names newer data that a replacement has le
   await done('replace h2');
   run(members, 'kill', fault, 'start');
   if (fault === 'wipe') await untilServing();
+  expect(await refused('restore')).toContain('before-');
   expect(await refused('restore backup.db')).toMatch(/before-\d+ in the data directory on h2 may have the last copy/);
   on('laptop', 'rm -rf old salvaged.db');
   on('h2', `cp -r ${data}/before-* old`);
@@ -46,8 +47,8 @@ it('names that data after an empty cluster has passed its revision, and has been
   await untilServing();
   for (let i = 0; i < 3; i++) heartbeats('h1');
   await done('replace h2');
-  const refusal = await refused('restore backup.db');
-  expect(refusal).toContain(`${on('h2', `ls ${data} | grep -m 1 before`)} in the data directory on h2`);
+  const directory = on('h2', `ls ${data} | grep -m 1 before`);
+  expect(await refused('restore backup.db')).toContain(`${directory} in the data directory on h2`);
 });
 
 it('resumes a replacement after clients have deleted the newest keys of the member', async () => {

@@ -70,7 +70,7 @@ lossRemedy:
 further: besides what you have confirmed, {reason}
 confirmed: 'Confirmed with --confirm {word}: {reason}.'
 displaced: 'in the data that an unfinished repair has moved aside, {reason}'
-retired: 'before-{id} in the data directory on {host} may have the last copy of writes that the data to restore lacks'
+retired: 'before-{id} in the data directory on {host} may have the last copy of writes that {survivor} lacks'
 stranded: '{sources} may have writes that no member has any more'
 keptStaged: The data in restored-{stagedId}, from an unfinished restore, stays on disk as abandoned-{stagedId}.
 changed: the data has changed since the plan was made, and writes on {members} could be lost
@@ -129,7 +129,7 @@ replace:
   onlyHost: --ssh names only the host of {member}, which is about to be removed
   onlyHostRemedy: name the hosts of all members
   suspicion: the running members look like a new cluster that {member} never joined, so {member} may have the only copy of the data
-  reverted: the cluster had a higher revision when {unseen} {unseen|was a member|were members}, so {unseen|that host|those hosts} may have newer data
+  reverted: '{unseen} {unseen|was a member|were members} after the last repair, and may have newer data if the cluster has been reset or rolled back since'
   stranger: '{sole} is a cluster of its own, and may have been reinstalled since {member} was its peer'
   suspicionRemedy: check that the cluster has your latest writes; if it does, add --confirm no-newer-data
   undecided: the members serve different data, and it is not known whose is correct
@@ -209,6 +209,7 @@ restore:
   quorumLacks: the running members have a quorum, but lack writes that {member} has
   quorumLacksRemedy: to return to that data, run "bench fix restore --from {member} {flags}"
   displacedRemedy: an unfinished repair has moved that data aside; to return to it, run "bench fix undo {flags}", or after a replacement, salvage the last before-* there
+  retiredRemedy: to return to that data, copy that directory here, run "bench fix salvage DIR --out FILE", and restore that file
   quorumIsBack: the cluster has regained its quorum since the plan was made
   ahead: the revision of {member} has passed that of the new data
   astray: etcd on {astray} has started, but not as a member of the restored cluster

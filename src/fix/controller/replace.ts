@@ -70,7 +70,9 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
     const former = entryOf(host, quorum) ?? quorum.members.find(({ id }) => id === formerId);
     if (former !== undefined) formerIds.set(host.host, former.id);
     const formerHost = former && state.hosts.find((each) => sharesUrl(each, former));
-    const losses = [...new Set([host, formerHost ?? host])].flatMap((each) => losingAgainst(quorum, each, state) ?? []);
+    const losses = [...new Set([host, formerHost ?? host])].flatMap(
+      (each) => losingAgainst(quorum, each, state.hosts) ?? [],
+    );
     for (const each of losses) discards.set(each.host, discardOf(each));
     if (former && !sharesUrl(former, host))
       notes.push(text.replace.moves({ member: labelOf(former), host: host.host }));
@@ -86,7 +88,7 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
       risks.push({ word: 'no-newer-data', reason, remedy: text.replace.suspicionRemedy });
     }
   }
-  risks.push(...risksOfReversion(quorum, state));
+  risks.push(...risksOfReversion(quorum, named, state));
   const goal = { clusterId: quorum.clusterId, formerIds, hosts: named.map(({ host }) => host) };
   const leaving = [...named, ...vacatedHosts(goal, state)];
   const loss = losing.length > 0 ? riskOf(losing, quorum, request, state) : null;
@@ -109,12 +111,21 @@ function unsettledData({ flags }: Invocation, named: readonly HostState[], quoru
   return names ? { reason: replaceText.diverged({ members }), remedy: text.replace.oddRemedy({ names, flags }) } : null;
 }
 
-/** The replacement would overwrite the last record of the members that may have the newer data. */
-function risksOfReversion({ members, revision }: Quorum, { hosts }: State): readonly Risk[] {
+/**
+ * The replacement would overwrite the last record of the members that may have the newer data. A cluster that has gone back in time soon
+ * passes the recorded revision, so it looks like one from which somebody has removed them.
+ */
+function risksOfReversion(quorum: Quorum, named: readonly HostState[], { hosts }: State): readonly Risk[] {
+  const own = hosts.flatMap((host) => (host.quorum === quorum ? (host.lastMembers ?? []) : []));
+  const hasRemoved = named.some(({ journal }) => journal?.details?.steps.includes('remove'));
+  const latest = hasRemoved ? [] : own.filter((each) => own.every(({ revision }) => revision <= each.revision));
   const later = hosts.flatMap(({ lastMembers }) =>
-    lastMembers && lastMembers.revision > revision ? lastMembers.members : [],
+    lastMembers && lastMembers.revision > quorum.revision ? lastMembers : [],
   );
-  const unseen = later.filter((member) => !lists([...members, ...hosts], member));
+  const cleared = hosts.filter((host) => named.includes(host) || losingAgainst(quorum, host, hosts) === null);
+  const unseen = [...latest, ...later]
+    .flatMap(({ members }) => members)
+    .filter((member) => !lists([...quorum.members, ...cleared], member));
   if (unseen.length === 0) return [];
   const reason = text.replace.reverted({ unseen: [...new Set(unseen.map((member) => labelBeside(hosts, member)))] });
   return [{ word: 'no-newer-data', reason, remedy: text.replace.suspicionRemedy }];
@@ -144,7 +155,7 @@ function risksOfLowerRevision(
   ];
 }
 
-function losingAgainst(quorum: Quorum, host: HostState, { hosts }: State): Losing | null {
+function losingAgainst(quorum: Quorum, host: HostState, hosts: readonly HostState[]): Losing | null {
   const { data, mayDiffer } = host;
   if (data === null || quorum.data === null || (host.quorum === quorum && !mayDiffer)) return null;
   const loss = host.quorum === quorum ? lossOfFollower(data, quorum.data) : lossOnStop(host, quorum.data, hosts);

@@ -1,6 +1,7 @@
 /** What a finished repair has moved aside becomes the newest copy if the members lose their data. */
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { fingerprintOf, isSameCluster, lastWriteOf, lossOf, sharesHistory } from './copies.ts';
+import type { Losing } from './losses.ts';
 import { wordFor } from './moved-aside.ts';
 import type { Plan } from './plan.ts';
 import type { Copy, HostState, State } from './state.ts';
@@ -15,20 +16,28 @@ export function isUnsettled(id: string, host: HostState, hosts: readonly HostSta
 export function withRetired(plan: Plan, { hosts }: State): Plan {
   const source = plan.kind === 'restore' && plan.source;
   if (!source) return plan;
+  const losing = retiredBeside(source, hosts);
+  if (losing.length === 0) return plan;
+  const word = wordFor(losing, fingerprintOf(source));
+  const reason = text.retired({ ...losing[0]!, survivor: text.restore.survivor });
+  return { ...plan, risks: [{ word, reason, remedy: text.lossRemedy.retired({ word }) }, ...plan.risks] };
+}
+
+/** Those with writes that neither `survivor` nor any member has, the newest first. */
+export function retiredBeside(
+  survivor: Copy,
+  hosts: readonly HostState[],
+): readonly (Losing & { readonly id: string })[] {
   const losing = hosts.flatMap((host) =>
     host.retired.flatMap(({ id, data }) => {
       const { lastRestore } = host;
-      const isSuperseded = lastRestore !== null && id <= lastRestore.id && source.revision >= lastRestore.revision;
-      const isLast = mayBeNewer(data, source) && hosts.every((each) => !mayHaveWritesOf(data, each.data));
-      const loss = isLast && !isSuperseded && lossOf(data, source);
+      const isSuperseded = lastRestore !== null && id <= lastRestore.id && survivor.revision >= lastRestore.revision;
+      const isLast = mayBeNewer(data, survivor) && hosts.every((each) => !mayHaveWritesOf(data, each.data));
+      const loss = isLast && !isSuperseded && lossOf(data, survivor);
       return loss ? { ...host, id, data, ...loss } : [];
     }),
   );
-  if (losing.length === 0) return plan;
-  const word = wordFor(losing, fingerprintOf(source));
-  const [newest] = losing.toSorted((a, b) => lastWriteOf(b.data) - lastWriteOf(a.data));
-  const risk = { word, reason: text.retired(newest!), remedy: text.lossRemedy.retired({ word }) };
-  return { ...plan, risks: [risk, ...plan.risks] };
+  return losing.sort((a, b) => lastWriteOf(b.data) - lastWriteOf(a.data));
 }
 
 /** A cluster that has formed anew soon passes the old revision. */

@@ -5,6 +5,7 @@ import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { isContinuedBy, isSameCluster, lossOf, sharesHistory } from './copies.ts';
 import { isOutdated, wasRemoved } from './outdated.ts';
 import type { Invocation, Refusal } from './plan.ts';
+import { retiredBeside } from './retired.ts';
 import {
   type Copy,
   hasLoopbackUrl,
@@ -13,6 +14,7 @@ import {
   isStartable,
   type Member,
   namedBy,
+  type Quorum,
   sharesUrl,
   type State,
 } from './state.ts';
@@ -71,7 +73,7 @@ export function fromNewest({ flags }: Invocation, { hosts }: State): Source | Re
     const keeper = hosts.find(({ displaced }) => displaced.length > 0);
     if (keeper)
       return { reason: text.restore.quorumLacks({ member: keeper }), remedy: text.restore.displacedRemedy({ flags }) };
-    if (member === undefined) return { reason: text.restore.hasQuorum, remedy: text.restore.hasQuorumRemedy };
+    if (member === undefined) return needlessBeside(quorum, hosts);
     return { reason: text.restore.quorumLacks({ member }), remedy: text.restore.quorumLacksRemedy({ member, flags }) };
   }
   const [best, usable] = [bestOf(hosts), hosts.filter(isUsable)];
@@ -88,6 +90,12 @@ export function fromNewest({ flags }: Invocation, { hosts }: State): Source | Re
     best,
     hasAll ? text.restore.noLoss({ hasV2: hosts.some(({ servesV2 }) => servesV2) }) : unknownLoss(hosts),
   );
+}
+
+function needlessBeside({ data }: Quorum, hosts: readonly HostState[]): Refusal {
+  const retired = data && retiredBeside(data, hosts).find(({ isCertain }) => isCertain);
+  if (!retired) return { reason: text.restore.hasQuorum, remedy: text.restore.hasQuorumRemedy };
+  return { reason: text.retired({ ...retired, survivor: text.replace.survivor }), remedy: text.restore.retiredRemedy };
 }
 
 function unknownLoss(hosts: readonly HostState[]): string {
