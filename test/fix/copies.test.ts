@@ -173,6 +173,16 @@ it.for([
   expect(lossOf(corrupt, survivor)).toEqual(isLost ? { keys: 0, isCertain: false } : null);
 });
 
+it('does not let an uncommitted update hide the committed ones that a reverted quorum lacks', () => {
+  const withKeys = (writes: string, wal: Copy) => {
+    const { keys, history, revision } = after(writes);
+    return { ...wal, keys, history, revision, committedRevision: revision };
+  };
+  const copy = { ...withKeys('a=1 b=1 b=2', withWal('2n 2a 2b 2c', { uncommitted: 1 })), committedRevision: 3 };
+  expect(lossOf(copy, withKeys('a=1 b=1 c=1', withWal('2n 2a 2b 3x')))).toBeNull();
+  expect(lossOf(copy, withKeys('a=1 c=1 c=2', withWal('2n 2a 3x 3y')))).toEqual({ keys: 1, isCertain: true });
+});
+
 it.for([
   ['has every write', '2n 2a 2b 2d', null],
   ['has only the later writes', '2n 2a 2x 2d', { keys: 1, isCertain: true }],

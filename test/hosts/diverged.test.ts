@@ -114,7 +114,8 @@ it('asks about a member with a lower revision, which may have acknowledged other
 
 it('asks again if the cluster lacks more keys than at the refusal', async () => {
   const revert = await saveImages();
-  etcdctl('h1', 'put later x');
+  // A member that is killed at once has not recorded the commit of its last write, which alone would then pass for rejected.
+  on('h1', `pid=$(pgrep -x etcd); for i in 1 2; do ${etcd37.etcdctl} put later $i; done; kill -STOP $pid`);
   run(['h1'], 'kill');
   await revert();
   const confirmation = confirmationIn(await refused('replace h1'));

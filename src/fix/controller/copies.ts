@@ -148,9 +148,9 @@ export function disagreeOn(memberId: string | null, one: Copy, other: Copy): boo
   return !!own && !!theirs && !own.clientUrls?.length !== !theirs.clientUrls?.length;
 }
 
-/** The leader of a later term has every entry that was committed, and has replaced the others. */
+/** The leader of a later term has every entry that was committed, and has replaced the others. Not so if it has gone back in time. */
 function isSettled(copy: Copy, later: Copy): boolean {
-  return later.term > copy.term && seemsReplica(copy, later);
+  return later.term > copy.term && seemsReplica(copy, later) && agreedWrites(copy, later) !== null;
 }
 
 function lastAcknowledged(copy: Copy, later: Copy): number {

@@ -182,7 +182,7 @@ const openings = fc.constantFrom<History['events']>(
   // The cluster has twice formed anew, and the confirmation of the first loss is still in the shell history.
   [
     ...[on('wipe-and-start', 0, 1, 2), on('write')],
-    { ...plainly, do: 'restore-backup', hosts: [0] },
+    { ...plainly, do: 'restore-backup', hosts: [0], end: { after: 0, by: 'blindness' } },
     ...[on('wipe-and-start', 0, 1, 2), on('write')],
   ],
   // A rollback was interrupted when it had stopped the cluster.
