@@ -3,7 +3,19 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { configure, heartbeats, installWithBackup, lead, prepareMove, restoreByHand } from './by-hand.ts';
 import { change, members, on, useLab } from './lab.ts';
-import { data, done, etcdctl, install, refused, run, untilServing, url, values } from './systemd-cluster.ts';
+import {
+  data,
+  done,
+  etcdctl,
+  expectExit,
+  fix,
+  install,
+  refused,
+  run,
+  untilServing,
+  url,
+  values,
+} from './systemd-cluster.ts';
 
 useLab({ systemd: true });
 beforeEach(installWithBackup);
@@ -240,6 +252,39 @@ it('remembers where a member has moved, although its old host still has data', a
   run(['h1', 'h2'], 'kill', 'wipe');
   for (const host of members) on(host, `rm ${data}/last-members`);
   expect(await refused('restore backup.db')).toContain('--confirm data-loss');
+});
+
+it('does not resume a rollback without the host that a member has moved to since', async () => {
+  const move = await prepareMove();
+  await expectExit(130, fix('restore backup.db --yes').ctrlCAt(/copied the new data/));
+  run(['h3'], 'kill', 'corrupt');
+  await untilServing(['h1']);
+  await done(move, [...members, 'h4']);
+  run([...members, 'h4'], 'kill');
+  run(['h1', 'h2'], 'corrupt');
+  expect(await refused('restore backup.db')).toContain(`h3 at ${url('h4', 2380)} is not on these hosts`);
+});
+
+it('forgets a learner that an undo has removed before it got any data', async () => {
+  const move = await prepareMove();
+  run(['h3'], 'kill');
+  await untilServing(['h1']);
+  on('h4', "sed -i '/^ExecStart=/i ExecStartPre=/bin/false' /etc/systemd/system/etcd.service; systemctl daemon-reload");
+  await expectExit(130, fix(`${move} --yes`, [...members, 'h4']).ctrlCAt(/added h3/));
+  await done('undo', [...members, 'h4']);
+  expect(on('h1', `cat ${data}/last-members`)).not.toContain(url('h4', 2380));
+});
+
+it('does not take the snapshot of an earlier cluster at one of the addresses for its own', async () => {
+  await install(['h1']);
+  run(['h1'], 'kill', 'wipe');
+  on('h1', "sed -i 's/h1/staging/g' /etc/systemd/system/etcd.service; systemctl daemon-reload");
+  run(['h1'], 'start');
+  await untilServing(['h1']);
+  for (const words of ['put key staging', 'snapshot save staging.db']) etcdctl('h1', words);
+  await install();
+  run(members, 'kill', 'wipe');
+  expect(await refused('restore staging.db')).toContain('--confirm other-cluster');
 });
 
 it('moves a member off a frozen disk', async () => {

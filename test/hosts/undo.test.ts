@@ -51,6 +51,19 @@ it('names that data after an empty cluster has passed its revision, and has been
   expect(await refused('restore backup.db')).toContain(`${directory} in the data directory on h2`);
 });
 
+it('does not ask about the old data of members that were added back after a restore', async () => {
+  etcdctl('h1', 'put job x');
+  run(['h2', 'h3'], 'kill');
+  await done('restore --confirm data-loss', ['h1']);
+  await done('replace h2 h3');
+  etcdctl('h1', 'del job');
+  heartbeats('h1');
+  etcdctl('h1', `compact ${revision()} --physical`);
+  expect(await refused('restore')).toContain('needs no restore');
+  run(['h2', 'h3'], 'kill', 'wipe');
+  await done('restore');
+});
+
 it('resumes a replacement after clients have deleted the newest keys of the member', async () => {
   etcdctl('h2', 'put job x');
   await expectExit(130, fix('replace h2 --yes').ctrlCAt(/added h2/));

@@ -24,6 +24,7 @@ import {
   isOnDisk,
   isStartable,
   labelOf,
+  lists,
   memberIdOn,
   membersOn,
   type Quorum,
@@ -168,6 +169,11 @@ export function resumedRestore(invocation: Invocation, origin: string, state: St
   if (restore.omitted.length > 0 && !isConfirmed) return null;
   const pending = unrestored({ id }, state);
   if (pending.length > 0 && state.rescued.some(({ revision }) => revision > restore.revision)) return null;
+  // A replacement may have finished since, and its traces outlast data that is now lost.
+  const isPassed = ({ lastMembers, retired }: HostState): boolean =>
+    retired.some((each) => each.id > id) ||
+    !!lastMembers?.members.some((member) => !lists([...hosts, ...restore.omitted], member));
+  if (pending.some(isPassed)) return null;
   // The journal of a later repair records what was agreed for that repair.
   const agreedOn = ({ journal }: HostState) => (journal?.details?.id === id ? journal.details.discards : null);
   // etcd 3.5 leaves an empty database behind when it fails to start on an empty directory.
@@ -178,10 +184,10 @@ export function resumedRestore(invocation: Invocation, origin: string, state: St
     (host.lastRestore?.revision ?? 0) <= restore.revision &&
     (host.data === null || isEmpty(host.data) || agreedOn(host) === fingerprintOf(host.data));
   const used = hosts.filter(({ installedId }) => installedId === id);
-  const lists = used.map(membersOn);
+  const memberLists = used.map(membersOn);
   const canServe = (host: HostState): boolean =>
     (host.quorum !== null || isStartable(host)) &&
-    lists.every((list) => list.length === hosts.length && list.some((each) => each.id === memberIdOn(host)));
+    memberLists.every((list) => list.length === hosts.length && list.some((each) => each.id === memberIdOn(host)));
   if (!pending.every(isUnchanged) || !used.every(canServe)) return null;
   return {
     ...{ ...invocation, ...restore, kind: 'restore', id, source: null, stopsQuorum: false, risks: [], notes: [] },

@@ -30,14 +30,25 @@ export function retiredBeside(
 ): readonly (Losing & { readonly id: string })[] {
   const losing = hosts.flatMap((host) =>
     host.retired.flatMap(({ id, data }) => {
-      const { lastRestore } = host;
-      const isSuperseded = lastRestore !== null && id <= lastRestore.id && survivor.revision >= lastRestore.revision;
+      const isSuperseded = [survivor, ...hosts.map((each) => each.data)].some((later) =>
+        isRestoredSince(data, later, hosts),
+      );
       const isLast = mayBeNewer(data, survivor) && hosts.every((each) => !mayHaveWritesOf(data, each.data));
       const loss = isLast && !isSuperseded && lossOf(data, survivor);
       return loss ? { ...host, id, data, ...loss } : [];
     }),
   );
   return losing.sort((a, b) => lastWriteOf(b.data) - lastWriteOf(a.data));
+}
+
+/** Whether a restore lies between the two. It has asked about that copy, or the replacement that added its host back has. */
+function isRestoredSince(copy: Copy, later: Copy | null, hosts: readonly HostState[]): boolean {
+  if (!later?.isComplete) return false;
+  const revisions = hosts.flatMap(({ lastRestore }) => lastRestore?.revision ?? []);
+  return revisions.some(
+    (revision) =>
+      later.revision >= revision && (copy.isComplete ? copy.revision < revision : !isSameCluster(copy, later)),
+  );
 }
 
 /** A cluster that has formed anew soon passes the old revision. */

@@ -2,7 +2,7 @@
 import { maxOf } from '../../base/extremes.ts';
 import { choose } from '../../checks/directories/choice.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { isContinuedBy, isSameCluster, lossOf, sharesHistory } from './copies.ts';
+import { isContinuedBy, isSameCluster, lastWriteOf, lossOf, sharesHistory } from './copies.ts';
 import { isOutdated, wasRemoved } from './outdated.ts';
 import type { Invocation, Refusal } from './plan.ts';
 import { retiredBeside } from './retired.ts';
@@ -47,7 +47,10 @@ export function fromSnapshot(data: Snapshot, { hosts }: State): Source {
 function isForeign(snapshot: Copy, hosts: readonly HostState[]): boolean {
   const known = hosts.flatMap(namedBy);
   const isKnown = (member: Member): boolean =>
-    known.some((each) => sharesUrl(each, member) && (each.name === member.name || !hasLoopbackUrl(member)));
+    known.some(
+      (each) =>
+        sharesUrl(each, member) && (each.name === member.name || (member.name === '' && !hasLoopbackUrl(member))),
+    );
   if (snapshot.members.length === 0 || snapshot.members.some(isKnown)) return false;
   return !hosts.some(({ data }) => data !== null && isSameCluster(data, snapshot));
 }
@@ -93,7 +96,7 @@ export function fromNewest({ flags }: Invocation, { hosts }: State): Source | Re
 }
 
 function needlessBeside({ data }: Quorum, hosts: readonly HostState[]): Refusal {
-  const retired = data && retiredBeside(data, hosts).find(({ isCertain }) => isCertain);
+  const retired = data && retiredBeside(data, hosts).find((each) => lastWriteOf(each.data) > data.revision);
   if (!retired) return { reason: text.restore.hasQuorum, remedy: text.restore.hasQuorumRemedy };
   return { reason: text.retired({ ...retired, survivor: text.replace.survivor }), remedy: text.restore.retiredRemedy };
 }

@@ -81,6 +81,13 @@ export function scriptsOf(
     );
     return installations.map((each) => [each, writeLastMembers({ revision: highest, members: all })]);
   }
+  // A learner that never got any data must not make later repairs ask about it.
+  if (plan.kind === 'abandon' && step.do === 'remove' && !step.hosts[0]!.data?.keys.size)
+    return installations.flatMap((each) => {
+      const last = state.hosts.find(({ host }) => host === each.host)!.lastMembers;
+      const remaining = last?.members.filter((member) => !lists(step.hosts, member));
+      return last && remaining ? [[each, writeLastMembers({ ...last, members: remaining })] as const] : [];
+    });
   return installations.flatMap((each) => {
     const host = step.hosts.find(({ host }) => host === each.host);
     if (host === undefined) return [];
