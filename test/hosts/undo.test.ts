@@ -96,6 +96,17 @@ it('does not restart a removed member beside one that has gone back to before th
   expect(values()).toBe('newer');
 });
 
+it('neither restarts a stale member nor advises that, if an emptied one would vote for it', async () => {
+  await expectExit(130, fix('replace h2 --yes').ctrlCAt(/\d\. stopped h2/));
+  heartbeats('h1');
+  etcdctl('h1', 'put key newer');
+  run(['h1', 'h3'], 'kill');
+  run(['h3'], 'wipe');
+  expect(await done('undo')).toContain('h2 stays stopped');
+  await done('restore');
+  expect(values()).toBe('newer');
+});
+
 it('asks before it returns to an old copy that has missed a deletion', async () => {
   etcdctl('h1', 'put token x');
   run(['h3'], 'kill');

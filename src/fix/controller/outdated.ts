@@ -8,10 +8,16 @@ import { type Copy, type HostState, isStartable, lists } from './state.ts';
  */
 export function isOutdated(own: Copy, hosts: readonly HostState[]): boolean {
   const voters = own.members.filter(({ isLearner }) => !isLearner);
-  const able = hosts.filter((host) => lists(voters, host) && (isStartable(host) || host.isUnlinked));
+  const votesAgainst = (later: Copy, host: HostState): boolean =>
+    mayStartEmpty(host) || ((isStartable(host) || host.isUnlinked) && isBehind(host.data!, later));
   return laterThan(own, hosts).some(
-    (later) => 2 * able.filter(({ data }) => data && isBehind(data, later)).length > voters.length,
+    (later) => 2 * hosts.filter((host) => lists(voters, host) && votesAgainst(later, host)).length > voters.length,
   );
+}
+
+/** With `--initial-cluster-state=existing`, etcd without a WAL takes its old ID from the first peer that is up, and votes for it. */
+function mayStartEmpty({ isUnlinked, hasFiles, data }: HostState): boolean {
+  return data === null || (!isUnlinked && (!hasFiles || data.log === null));
 }
 
 /** Its old data could only ever serve with other outdated members. */

@@ -4,7 +4,7 @@ import { fingerprintOf, isSameCluster, lastWriteOf, lossOf, sharesHistory } from
 import type { Losing } from './losses.ts';
 import { wordFor } from './moved-aside.ts';
 import type { Plan } from './plan.ts';
-import type { Copy, HostState, State } from './state.ts';
+import type { Copy, HostState, PastRestore, State } from './state.ts';
 
 /** A restore settles what it and earlier repairs have moved aside on its hosts, for as long as its data is intact. */
 export function isUnsettled(id: string, host: HostState, hosts: readonly HostState[]): boolean {
@@ -30,8 +30,12 @@ export function retiredBeside(
 ): readonly (Losing & { readonly id: string })[] {
   const losing = hosts.flatMap((host) =>
     host.retired.flatMap(({ id, data }) => {
+      // A restore that came first on this host knew nothing of that copy.
+      const restores = hosts.flatMap(({ lastRestore }) =>
+        lastRestore && (id <= lastRestore.id || lastRestore.id !== host.lastRestore?.id) ? lastRestore : [],
+      );
       const isSuperseded = [survivor, ...hosts.map((each) => each.data)].some((later) =>
-        isRestoredSince(data, later, hosts),
+        isRestoredSince(data, later, restores),
       );
       const isLast = mayBeNewer(data, survivor) && hosts.every((each) => !mayHaveWritesOf(data, each.data));
       const loss = isLast && !isSuperseded && lossOf(data, survivor);
@@ -42,11 +46,10 @@ export function retiredBeside(
 }
 
 /** Whether a restore lies between the two. It has asked about that copy, or the replacement that added its host back has. */
-function isRestoredSince(copy: Copy, later: Copy | null, hosts: readonly HostState[]): boolean {
+function isRestoredSince(copy: Copy, later: Copy | null, restores: readonly PastRestore[]): boolean {
   if (!later?.isComplete) return false;
-  const revisions = hosts.flatMap(({ lastRestore }) => lastRestore?.revision ?? []);
-  return revisions.some(
-    (revision) =>
+  return restores.some(
+    ({ revision }) =>
       later.revision >= revision && (copy.isComplete ? copy.revision < revision : !isSameCluster(copy, later)),
   );
 }

@@ -96,7 +96,9 @@ export function fromNewest({ flags }: Invocation, { hosts }: State): Source | Re
 }
 
 function needlessBeside({ data }: Quorum, hosts: readonly HostState[]): Refusal {
-  const retired = data && retiredBeside(data, hosts).find((each) => lastWriteOf(each.data) > data.revision);
+  const isLost = (copy: Copy): boolean =>
+    lastWriteOf(copy) > data!.revision || (copy.isComplete && !sharesHistory(copy, data!));
+  const retired = data && retiredBeside(data, hosts).find((each) => isLost(each.data));
   if (!retired) return { reason: text.restore.hasQuorum, remedy: text.restore.hasQuorumRemedy };
   return { reason: text.retired({ ...retired, survivor: text.replace.survivor }), remedy: text.restore.retiredRemedy };
 }
