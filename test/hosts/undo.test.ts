@@ -102,6 +102,7 @@ it('neither restarts a stale member nor advises that, if an emptied one would vo
   etcdctl('h1', 'put key newer');
   run(['h1', 'h3'], 'kill');
   run(['h3'], 'wipe');
+  expect(await refused('replace h2')).toContain('keep etcd stopped on h2');
   expect(await done('undo')).toContain('h2 stays stopped');
   await done('restore');
   expect(values()).toBe('newer');

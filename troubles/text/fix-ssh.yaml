@@ -143,6 +143,7 @@ replace:
   noQuorum: the cluster has no quorum, so no member can be replaced
   unseenQuorum: the hosts of --ssh did not report a quorum
   noQuorumRemedy: start or reconnect the members that are down; if their data is lost, run "bench fix restore {flags}"
+  staleRemedy: 'keep etcd stopped on {stale}, whose outdated data could win an election, and run "bench fix restore {flags}"'
   unusedRemedy: a start would complete the unfinished restore, so resume it, or run "bench fix undo {flags}"
   restartRemedy: restart {stopped} with "bench fix undo {flags}"
   needed: the cluster would lose its quorum without {member}[, because {absent} {absent|is|are} down or partitioned]

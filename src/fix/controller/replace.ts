@@ -5,6 +5,7 @@ import { lossOfFollower } from './copies.ts';
 import { mixedClusters, quorumFor, vacatedHosts } from './invariants.ts';
 import { describeLosses, type Losing, lossOnStop } from './losses.ts';
 import { labelBeside, mayJoinStranger } from './membership.ts';
+import { isOutdated } from './outdated.ts';
 import {
   type Discard,
   hasRun,
@@ -22,6 +23,7 @@ import {
   entryOf,
   hasDoubtfulRestore,
   type HostState,
+  isStartable,
   isVoting,
   labelOf,
   lists,
@@ -192,8 +194,9 @@ function noQuorum({ flags }: Invocation, state: State): Refusal {
   if (state.hosts.some((host) => host.unusedId !== null || hasDoubtfulRestore(host)))
     return { reason: text.replace.noQuorum, remedy: text.replace.unusedRemedy({ flags }), awaits: 'election' };
   const stopped = stoppedByRepair(state).filter((host) => mayRestart(host, state));
-  const remedy =
-    stopped.length > 0 ? text.replace.restartRemedy({ stopped, flags }) : text.replace.noQuorumRemedy({ flags });
+  const stale = state.hosts.filter((host) => isStartable(host) && isOutdated(host.data!, state.hosts));
+  const start = stale.length > 0 ? text.replace.staleRemedy({ stale, flags }) : text.replace.noQuorumRemedy({ flags });
+  const remedy = stopped.length > 0 ? text.replace.restartRemedy({ stopped, flags }) : start;
   return { reason: text.replace.noQuorum, remedy, awaits: 'election' };
 }
 
