@@ -304,8 +304,9 @@ export class Hosts {
       if (host.joins) return { ...disk!, memberId: entry.id, mark: undefined };
       if (isRecognized) return this.found(host.name, host.founders, 'first', disk!.lineage);
     }
-    return host.joins
-      ? null
-      : this.found(host.name, host.founders, 'first', host === this.stranger ? -lineage : lineage);
+    if (host.joins) return null;
+    if (host === this.stranger) return this.found(host.name, host.founders, 'first', -lineage);
+    const isApart = host.founders.length < this.ours.length;
+    return this.found(host.name, host.founders, 'first', isApart ? this.unique() : lineage);
   }
 }

@@ -237,14 +237,18 @@ export class Simulation {
       perform: async (whole, plan) => {
         const isCut =
           (end?.by === 'crash' || end?.by === 'failure') && end.after === steps.length && whole.do !== 'restart';
-        const step = isCut ? { ...whole, hosts: whole.hosts.slice(0, 1) } : whole;
+        const reached = isCut ? whole.hosts.slice(0, 1) : whole.hosts;
+        // Its script fails on a host where somebody has started etcd again, and succeeds on the others.
+        const busy = reached.filter(({ name }) => whole.do === 'uninstall' && model.get(name).isRunning);
+        const step = { ...whole, hosts: reached.filter((host) => !busy.includes(host)) };
         const verify = judge(model, ssh, step, plan, consent);
         const rejection = perform(model, step, plan);
         model.settle();
         this.#note(`  ${step.do}`, step.hosts);
         verify();
         steps.push(step);
-        if (isCut) throw end.by === 'crash' ? crash : new Failure('FIX_STUCK', 'a command failed');
+        if (isCut && end.by === 'crash') throw crash;
+        if (isCut || busy.length > 0) throw new Failure('FIX_STUCK', 'a command failed');
         return rejection;
       },
     };
