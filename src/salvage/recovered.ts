@@ -74,11 +74,13 @@ export function ensureLease(leases: Table, ID: bigint, TTL = defaultTtlSeconds):
 function rewindLeases(leases: Table, index: number, live: readonly number[], { wal, records }: Remains): void {
   for (const [key] of leases) if (key.length !== 8) leases.delete(key);
   for (const { lease } of wal.between(index, Infinity)) if (lease) ensureLease(leases, lease.ID, lease.TTL);
+  // The WAL also has the revocations that etcd denied. A lease that still has keys has survived them.
+  const attached = new Set(live.map((record) => records.keyValue(record).lease));
   for (const { lease } of wal.between(0, index)) {
     if (lease?.TTL !== undefined) ensureLease(leases, lease.ID, lease.TTL);
-    else if (lease) leases.delete(keyText(storedId(lease.ID)));
+    else if (lease && !attached.has(lease.ID)) leases.delete(keyText(storedId(lease.ID)));
   }
-  for (const record of live) ensureLease(leases, records.keyValue(record).lease);
+  for (const id of attached) ensureLease(leases, id);
 }
 
 export function isAuthRequest(field: number): boolean {
