@@ -161,6 +161,10 @@ areas:
     tests:
       - hosts/diverged
       - hosts/deleted-files
+  ssh-learners:
+    etcd: [3.5.1, 3.5.36, 3.7.4]
+    tests:
+      - hosts/learners
   ssh-unused:
     etcd: [3.7.4]
     tests:

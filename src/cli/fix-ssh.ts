@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import type { Failure } from '../base/failure.ts';
 import { makeDirectories } from '../base/files.ts';
 import { shellLine } from '../base/shell-line.ts';
@@ -65,6 +65,11 @@ export function fixOverSsh(typed: Typed, options: Options, interrupts: Interrupt
       const settings = { ...options, cluster: new FixedCluster(route), hosts };
       if (kind !== 'space' && kind !== 'defrag')
         return fixOnHosts(typed, settings, { gaps, route, command: access.command }, interrupts);
+      const { unlinked } = await examineHosts(hosts, route);
+      if (unlinked.length > 0) {
+        const remedy = text.defragmentsUnlinkedRemedy({ flags: shellLine(connectionWords(access.command)) });
+        throw refused(text.defragmentsUnlinked({ unlinked }), remedy);
+      }
       const evidence = await settings.cluster.look();
       demandKnownVersions(memberVersions(evidence));
       demandAccess(evidence);
@@ -97,11 +102,9 @@ async function fixOnHosts(
   const [{ hosts }, { gaps, route }] = [settings, connection];
   demandOneEtcd(hosts.sites, kind === 'replace');
   const [from, command] = [flags.text('from'), commandOf(typed)];
-  const [directory, survey] = [scratchDirectory(command), new Survey(hosts.sites, route)];
-  const found = await findInstallations(hosts);
-  const [id, installations] = [await nextRepairId(hosts, found), observableAmong(found, 'replace')];
-  const rescue = { hosts, installations, survey, directory: dirname(directory), id, warn: printLine };
-  await rescueDeletedData(rescue);
+  const directory = scratchDirectory(command);
+  const { found, rescue } = await examineHosts(hosts, route);
+  const { id, survey } = rescue;
   if (kind === 'restore' && gaps.length > 0) throw refusalOf(gaps[0]!);
 
   const evidence = kind === 'replace' ? await settings.cluster.hashingAll().lookIfReachable() : null;
@@ -136,6 +139,14 @@ async function fixOnHosts(
   return offer(await replacement.manual(), evidence!, { ...settings, recheck }, flags, interrupts);
 }
 
+/** Also saves the data of members that run on deleted files. */
+async function examineHosts(hosts: RepairHosts, route: ClientRoute) {
+  const [found, survey] = [await findInstallations(hosts), new Survey(hosts.sites, route)];
+  const [id, installations] = [await nextRepairId(hosts, found), observableAmong(found, 'replace')];
+  const rescue = { hosts, installations, survey, directory: stateDirectory(), id, warn: printLine };
+  return { found, rescue, unlinked: await rescueDeletedData(rescue) };
+}
+
 /** Identifies the repair in its journals, whatever the order of the hosts. */
 function commandOf({ flags, positional }: Typed): string {
   const choices = ['from', 'etcd-port'].flatMap((name) => (flags.has(name) ? [`--${name}`, flags.text(name)!] : []));
@@ -154,10 +165,13 @@ function refusalOf(gap: HostGap): Failure {
   return refused(describeGap(gap), text.restore[hasNoEtcd ? 'noEtcdRemedy' : 'gapRemedy']);
 }
 
+function stateDirectory(): string {
+  return join(process.env['XDG_STATE_HOME'] || join(homedir(), '.local/state'), 'quorumbench');
+}
+
 /** It holds all keys, so it is private, and lasts only as long as this process. The next run removes what a crash has left. */
 function scratchDirectory(command: string): string {
-  const state = process.env['XDG_STATE_HOME'] || join(homedir(), '.local/state');
-  const path = join(state, 'quorumbench', `repair-${createHash('sha256').update(command).digest('hex').slice(0, 16)}`);
+  const path = join(stateDirectory(), `repair-${createHash('sha256').update(command).digest('hex').slice(0, 16)}`);
   const remove = (): void => rmSync(path, { recursive: true, force: true });
   remove();
   makeDirectories(path, 0o700);

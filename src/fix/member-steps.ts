@@ -3,7 +3,7 @@ import { Cluster, Maintenance } from '../api/methods.ts';
 import { nowMs, sleep } from '../base/clock.ts';
 import { messageOf } from '../base/failure.ts';
 import { sharePeerUrl } from '../checks/repairs/plain.ts';
-import { blockerOf, isCatchingUp, isPromotable } from '../checks/repairs/preconditions.ts';
+import { blockerOf, hasSkippedWrites, isCatchingUp, isPromotable } from '../checks/repairs/preconditions.ts';
 import type { HandStep, NamedMember, RepairStep } from '../checks/repairs/repair.ts';
 import { quotaShareOf, quotaShareWarn } from '../checks/view/quota.ts';
 import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
@@ -53,6 +53,8 @@ export async function promoteMember(member: NamedMember, context: StepContext): 
   await withRetries(context, async (now, leader) => {
     const listed = now.members.find((each) => sharePeerUrl(each, member));
     if (listed?.isLearner === false) return null;
+    if (listed && hasSkippedWrites(now, listed))
+      throw stuck(text.outcome.skippedWrites({ member }), text.outcome.skippedWritesRemedy);
     if (listed === undefined || !isPromotable(now, listed)) return text.outcome.notPromotable({ member });
     const promotion = context.cluster.on(leader, Cluster.MemberPromote, { ID: BigInt(`0x${listed.id}`) });
     return rejectionOf(promotion, /can only promote a learner member$/);

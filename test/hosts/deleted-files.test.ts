@@ -204,3 +204,12 @@ it('asks about a rescued snapshot only until a restore has discarded it', async 
   await done(`restore --from h3 ${confirmationIn(await refused('restore --from h3'))}`);
   await done('restore backup.db');
 });
+
+it('saves the last copy instead of defragmenting it', async () => {
+  unlink(members);
+  const refusal = await refused('defrag');
+  expect(refusal).toContain('could crash etcd');
+  run(members, 'kill', 'wipe');
+  await done(`restore ${rescuedIn(refusal)}`);
+  expect(values()).toBe('saved');
+});

@@ -17,7 +17,7 @@ type Event = Fault | Command;
 const cluster = { size: 3, restartsOnFailure: false };
 const exitCodes = { finished: 0, stuck: 1, refused: 2, interrupted: 130 };
 const commandsMax = 3;
-const modelOnly = 'foreign alarm bump force revert unlink rot fill free remove reuse etcdutl'.split(' ');
+const modelOnly = 'foreign alarm bump force revert unlink rot fill free remove reuse etcdutl upgrade'.split(' ');
 
 /** Faults fall between the commands, because a fault between two real steps would race with the observation. */
 function replayable(events: readonly Event[]) {

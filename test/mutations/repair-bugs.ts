@@ -6,7 +6,7 @@ const inFile = (name: string, bugs: readonly (readonly [what: string, good: stri
 
 const invariants = [
   ...['touchesNoOtherCluster', 'createsNoSecondCluster', 'keepsWorkingQuorum'],
-  ...['hasConfirmations', 'losesOnlyAgreedData', 'keepsRevision'],
+  ...['hasConfirmations', 'losesOnlyAgreedData', 'keepsRevision', 'promotesOnlyEqualData'],
 ];
 
 export const repairBugs = [

@@ -27,6 +27,8 @@ smallQuota: the database ({databaseBytes}) exceeds the quota of etcd on {host} (
 smallQuotaRemedy: raise --quota-backend-bytes in the configuration there, and run this again
 unexamined: 'warning: {host} is left out: {reason}'
 rescued: 'warning: etcd on {hosts} runs on deleted files, and may crash at any moment; its data is saved as {path}'
+defragmentsUnlinked: the data files of {unlinked} have been deleted or replaced, so a defragmentation could crash etcd there
+defragmentsUnlinkedRemedy: first run "bench fix replace MEMBER {flags}", or "bench fix restore {flags}" if no member has its files
 unreadableRescue: 'warning: {path}, a snapshot of deleted data files, cannot be read, so it is not compared'
 strayDatabase: etcd on {host} runs on a database that was moved, replaced or deleted, and does not serve a snapshot of it
 strayDatabaseRemedy: if you need that data, copy {path} there now; then stop that etcd, and run this again
@@ -137,12 +139,18 @@ replace:
   oddRemedy: run "bench fix replace {names} {flags}" first, which asks before it discards a write
   values: '{keys} {keys|key has another value|keys have other values} on {member} than on the other members, and either side may be corrupt'
   valuesRemedy: compare the output of "etcdctl get --prefix ''" on each; if the other members are correct, add --confirm {word}
+  oddLearner: '{member} stays a learner, because replaying the Raft log has given it other data than the voters have'
+  oddLearnerRemedy: stop the clients, save a snapshot of a voter, and run "bench fix restore FILE {flags}", which begins a new Raft log
+  uncompared: '{member} stays a learner, because its data could not be compared ({error})'
+  lagging: it has fallen behind the leader
+  # After a Raft snapshot, etcd 3.5.1 rejects all auth tokens until it restarts.
+  uncomparedRemedy: correct that or restart etcd on {member}, and run the same command again
   oldData: The old data of {members} stays on disk.
   survivor: the running cluster
   foreignRemedy: check the name of the host; to move it to this cluster, first remove it from the other one, empty its data directory, and correct its --initial-cluster
   noQuorum: the cluster has no quorum, so no member can be replaced
   unseenQuorum: the hosts of --ssh did not report a quorum
-  noQuorumRemedy: start or reconnect the members that are down; if their data is lost, run "bench fix restore {flags}"
+  noQuorumRemedy: '[first stop etcd on {empty}, because a member without data can elect an outdated one; then ]start or reconnect only the members that still have their data; if those are too few, run "bench fix restore {flags}"'
   staleRemedy: 'keep etcd stopped on {stale}, whose outdated data could win an election, and run "bench fix restore {flags}"'
   unusedRemedy: a start would complete the unfinished restore, so resume it, or run "bench fix undo {flags}"
   restartRemedy: restart {stopped} with "bench fix undo {flags}"

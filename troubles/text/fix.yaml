@@ -46,6 +46,8 @@ outcome:
   removed: removed; if the member is still running, it exits by itself
   added: added
   promoted: promoted
+  skippedWrites: '{member} stays a learner, because it has applied the Raft log but lacks writes that the leader has'
+  skippedWritesRemedy: stop the clients, save a snapshot of the leader, and restore it on all members with "bench fix restore FILE"
   notPromotable: '{member} is still a learner, because it is not connected to the leader or has not caught up'
   leads: '{leader} is the leader'
   alreadyLeads: '{leader} is already the leader'

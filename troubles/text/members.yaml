@@ -72,6 +72,7 @@ membership:
   start: 'Start the member{canRemove|, or remove it if it is not needed|}. The cluster does not know its name yet, so replace NAME with the name of the member.'
   or: 'or:'
   learner: '{member} is a learner: it does not vote, and rejects most requests'
+  skippedWrites: Do not promote the learner. It has applied the Raft log, but lacks writes that the leader has.
   promote: '{isReady|The learner has caught up: promote it|Promote the learner once it has caught up}. Until then, point clients at a voting member.'
   mixedVersions: 'members run different versions: {versions}'
   upgradeNote: before an upgrade to etcd 3.6, all members need 3.5.26 or a later 3.5

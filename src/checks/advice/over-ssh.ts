@@ -90,8 +90,8 @@ function restoreAdvice(
   const cause = causes.find(({ members }) => lost.some(({ name }) => members.includes(name))) ?? causes[0];
   if (cause === undefined || lost.length === 0 || lost.length < voters.length / 2) return null;
   const members = lost.filter(({ loss }) => loss === 'unknown').map(({ name }) => name);
-  const remedy =
-    lost.length - members.length < voters.length / 2 ? text.restoreUnlessStarts({ members }) : text.restore;
+  const empty = lost.filter(({ loss }) => loss === 'data').map(({ name }) => name);
+  const remedy = empty.length < voters.length / 2 ? text.restoreUnlessStarts({ members, empty }) : text.restore;
   return { id: cause.id, remedy, fix: undefined, commands: [fixLine(['restore'], ssh.command)] };
 }
 

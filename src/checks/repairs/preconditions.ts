@@ -218,7 +218,18 @@ export function isPromotable(evidence: ClusterEvidence, learner: MemberEvidence)
     return view?.heard === true && !view.snapshots?.inFlight;
   }
   const stillResponds = learner.later !== null || learner.savedState !== undefined;
-  return stillResponds && statusOf(leader) !== null && !isCatchingUp(evidence, learner);
+  const hasCaughtUp = stillResponds && statusOf(leader) !== null && !isCatchingUp(evidence, learner);
+  return hasCaughtUp && !hasSkippedWrites(evidence, learner);
+}
+
+/** It has applied the Raft log of the leader, but has not reached the revisions that the leader had before that. */
+export function hasSkippedWrites(evidence: ClusterEvidence, learner: MemberEvidence): boolean {
+  const { leader } = quorumStateOf(evidence);
+  if (!leader?.status.value || learner.later === null || isCatchingUp(evidence, learner)) return false;
+  const [own, theirs] = [scrapesOf(learner).slice(1).at(-1), scrapesOf(leader)[0]].map((scrape) =>
+    scrape?.sum('etcd_debugging_auth_revision'),
+  );
+  return learner.later.revision < leader.status.value.revision || (own ?? Infinity) < (theirs ?? 0);
 }
 
 /** 3.5.1 to 3.5.19 do not store a promotion in the database, from which 3.6 reads its members: etcd issue 19557. */

@@ -43,6 +43,7 @@ const invariants: readonly Invariant[] = [
   hasConfirmations,
   losesOnlyAgreedData,
   keepsRevision,
+  promotesOnlyEqualData,
 ];
 
 export function violationOf(subject: Subject): Refusal | null {
@@ -230,4 +231,17 @@ function keepsRevision({ plan, state, pending }: Subject): Refusal | null {
   }
   const ahead = plan.kind === 'restore' && pending.find(({ data }) => data !== null && data.revision > plan.revision);
   return ahead ? { reason: text.restore.ahead({ member: ahead }), remedy: text.planAgain } : null;
+}
+
+/**
+ * A learner gets no database if the leader still has its whole Raft log. Replaying that log can give another result: its WAL may have
+ * been deleted, or this version may reject a request that an earlier one accepted.
+ */
+function promotesOnlyEqualData({ step, plan }: Subject): Refusal | null {
+  const member = step.hosts[0]!;
+  const comparison = step.do === 'promote' ? member.quorum!.learners.get(step.memberId!)! : 'equal';
+  if (comparison === 'equal') return null;
+  const { oddLearner, oddLearnerRemedy, uncompared, uncomparedRemedy } = text.replace;
+  if (comparison === 'different') return { reason: oddLearner({ member }), remedy: oddLearnerRemedy(plan) };
+  return { reason: uncompared({ ...comparison, member }), remedy: uncomparedRemedy({ member }), awaits: 'election' };
 }

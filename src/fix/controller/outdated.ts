@@ -19,7 +19,7 @@ export function isOutdated(own: Copy, hosts: readonly HostState[]): boolean {
  * With `--initial-cluster-state=existing`, etcd without a WAL takes its old ID from the first peer that is up, and votes for it. An
  * unreadable database does not rule that out: a failed start of etcd 3.5 leaves one behind.
  */
-function mayStartEmpty({ isUnlinked, hasFiles, data }: HostState): boolean {
+export function mayStartEmpty({ isUnlinked, hasFiles, data }: HostState): boolean {
   return data === null || (!isUnlinked && (!hasFiles || data.log === null));
 }
 

@@ -5,7 +5,7 @@ import { lossOfFollower } from './copies.ts';
 import { mixedClusters, quorumFor, vacatedHosts } from './invariants.ts';
 import { describeLosses, type Losing, lossOnStop } from './losses.ts';
 import { labelBeside, mayJoinStranger } from './membership.ts';
-import { isOutdated } from './outdated.ts';
+import { isOutdated, mayStartEmpty } from './outdated.ts';
 import {
   type Discard,
   hasRun,
@@ -195,7 +195,9 @@ function noQuorum({ flags }: Invocation, state: State): Refusal {
     return { reason: text.replace.noQuorum, remedy: text.replace.unusedRemedy({ flags }), awaits: 'election' };
   const stopped = stoppedByRepair(state).filter((host) => mayRestart(host, state));
   const stale = state.hosts.filter((host) => isStartable(host) && isOutdated(host.data!, state.hosts));
-  const start = stale.length > 0 ? text.replace.staleRemedy({ stale, flags }) : text.replace.noQuorumRemedy({ flags });
+  const empty = state.hosts.filter(mayStartEmpty);
+  const start =
+    stale.length > 0 ? text.replace.staleRemedy({ stale, flags }) : text.replace.noQuorumRemedy({ empty, flags });
   const remedy = stopped.length > 0 ? text.replace.restartRemedy({ stopped, flags }) : start;
   return { reason: text.replace.noQuorum, remedy, awaits: 'election' };
 }

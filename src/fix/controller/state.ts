@@ -93,9 +93,13 @@ export interface Quorum {
   readonly serving: readonly string[];
   /** Those of them that may have other data than the rest, whether or not they are on the hosts. */
   readonly inconsistent: readonly string[];
+  /** By ID, how the serving learners compare with a voter. Only read for a replacement. */
+  readonly learners: ReadonlyMap<string, LearnerComparison>;
   /** Taken after the data of the hosts was read. Null if there is nothing to compare it with. */
   readonly data: Copy | null;
 }
+
+export type LearnerComparison = 'equal' | 'different' | { readonly error: string };
 
 export interface Outsider extends NamedMember {
   /** Null if it does not report that. */

@@ -1,8 +1,11 @@
 /** Which serving members may have other data than their cluster. Members count as equal only with proof. */
+import { Maintenance } from '../../api/methods.ts';
+import { messageOf } from '../../base/failure.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import { compareData } from '../../checks/view/data-comparison.ts';
+import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { lossOf } from '../controller/copies.ts';
-import type { Copy } from '../controller/state.ts';
+import type { Copy, LearnerComparison } from '../controller/state.ts';
 import type { Serving, ServingCluster } from './survey.ts';
 
 /** The IDs of a DataComparison. Both lists are empty if the hashes decide nothing. */
@@ -34,16 +37,38 @@ export async function inconsistentMembers(
   return found;
 }
 
+/** A learner computes no hash. Before etcd 3.5 it sends no snapshot either, which leaves only its revision. */
+export async function compareLearner(
+  learner: Serving,
+  voter: Serving,
+  read: (member: Serving) => Promise<Copy>,
+): Promise<LearnerComparison> {
+  const catchUp = async (): Promise<void> => {
+    if (!(await learner.server.follows(voter.server, learner.id))) throw new Error(text.replace.lagging);
+  };
+  try {
+    const { header } = await voter.server.call(Maintenance.Status, {});
+    await catchUp();
+    const own = await learner.server.call(Maintenance.Status, {});
+    if (own.header!.revision < header!.revision) return 'different';
+    if (own.version.startsWith('3.4.')) return 'equal';
+    const readCaughtUp = (member: Serving): Promise<Copy> => catchUp().then(() => read(member));
+    return (await continueEachOther([learner, voter], readCaughtUp)) ? 'equal' : 'different';
+  } catch (thrown) {
+    return { error: messageOf(thrown) };
+  }
+}
+
 /** The first member is read again at the end, so that each is both the earlier and the later side of a comparison. */
 async function continueEachOther(
-  voters: readonly Serving[],
+  members: readonly Serving[],
   read: (member: Serving) => Promise<Copy>,
 ): Promise<boolean> {
-  if (voters.length < 2) return true;
+  if (members.length < 2) return true;
   let earlier: Copy | null = null;
-  for (const voter of [...voters, voters[0]!]) {
-    await voter.server.ifServing(); // it has then applied all that the previous one had
-    const later = await read(voter);
+  for (const member of [...members, members[0]!]) {
+    await member.server.ifServing(); // a voter has then applied all that the previous one had
+    const later = await read(member);
     if (!later.isComplete || (earlier !== null && lossOf(earlier, later)?.isCertain)) return false;
     earlier = later;
   }

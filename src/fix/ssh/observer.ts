@@ -4,10 +4,10 @@ import { parseJournal } from '../../collect/repair-journal.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { needsWal } from '../controller/copies.ts';
 import { isUnsettled } from '../controller/retired.ts';
-import type { Copy, HostState, Member, Quorum, State } from '../controller/state.ts';
+import type { Copy, HostState, LearnerComparison, Member, Quorum, State } from '../controller/state.ts';
 import { asBeforeUnusedInstalls, type ObservedHost } from '../controller/unused.ts';
 import { refused } from '../procedure.ts';
-import { type HashVerdict, inconsistentMembers } from './consistency.ts';
+import { compareLearner, type HashVerdict, inconsistentMembers } from './consistency.ts';
 import { DataDirectory } from './data-directory.ts';
 import { Downloads } from './downloads.ts';
 import type { RepairHosts } from './hosts.ts';
@@ -38,6 +38,7 @@ export class Observer {
   readonly #options: ObserverOptions;
   readonly #downloads: Downloads;
   readonly #wals = new Map<string, Wal | null>();
+  readonly #learners = new Map<string, LearnerComparison>();
   #facts = new Map<string, Facts>();
   #clusters: readonly ServingCluster[] = [];
   /** The IDs of the members whose data must be read from themselves. */
@@ -78,6 +79,7 @@ export class Observer {
     const reads = installations.map(async (each) => [each.host, await hosts.read(each, factsOf(each))] as const);
     this.#facts = new Map(await Promise.all(reads));
     if (this.#downloads.isFirstObservation) await this.#compare();
+    for (const cluster of kind === 'replace' ? this.#clusters : []) await this.#compareLearners(cluster);
     const idle: ObservedHost[] = [];
     for (const each of installations) idle.push(await this.#hostState(each, renewed.includes(each.host)));
 
@@ -94,6 +96,7 @@ export class Observer {
         ...cluster,
         serving: cluster.servers.map(({ id }) => id),
         inconsistent: this.#inconsistent,
+        learners: new Map(this.#learners),
         data: data && { ...data, sourceRevision },
       });
     }
@@ -137,15 +140,26 @@ export class Observer {
     const serving = this.#clusters.flatMap(({ servers }) => servers.map(({ id }) => id));
     if (serving.every((id) => this.#compared.includes(id))) return;
     const [verdict, inconsistent] = [await this.#options.compareHashes(), [] as string[]];
-    for (const cluster of this.#clusters) {
-      const read = async (member: Serving): Promise<Copy> => {
-        const copy = await this.#servedBy(member, cluster, `compared ${this.#downloads.count}`);
-        await rm(copy.file);
-        return copy;
-      };
-      inconsistent.push(...(await inconsistentMembers(cluster, verdict, read)));
-    }
+    for (const cluster of this.#clusters)
+      inconsistent.push(...(await inconsistentMembers(cluster, verdict, (each) => this.#readAgain(each, cluster))));
     [this.#compared, this.#inconsistent] = [serving, inconsistent];
+  }
+
+  /** Once for each, unless that fails. */
+  async #compareLearners(cluster: ServingCluster): Promise<void> {
+    const { servers, members } = cluster;
+    const learners = servers.filter(({ id }) => members.some((each) => each.id === id && each.isLearner));
+    const voter = servers.find((each) => !learners.includes(each) && !this.#inconsistent.includes(each.id));
+    const read = (member: Serving): Promise<Copy> => this.#readAgain(member, cluster);
+    for (const learner of learners.filter(({ id }) => typeof this.#learners.get(id) !== 'string'))
+      this.#learners.set(learner.id, voter ? await compareLearner(learner, voter, read) : 'different');
+  }
+
+  /** Only for a comparison, so the file is deleted. */
+  async #readAgain(member: Serving, cluster: ServingCluster): Promise<Copy> {
+    const copy = await this.#servedBy(member, cluster, `compared ${this.#downloads.count}`);
+    await rm(copy.file, { force: true });
+    return copy;
   }
 
   /** Without what its quorum adds. */
@@ -219,8 +233,9 @@ export class Observer {
       this.#isOnDisk({ host }) &&
       version === ownVersion &&
       this.#options.installations.find((each) => each.host === host);
+    const learner = members.find((each) => each.id === id && each.isLearner);
     const copy = await this.#downloads.copy(`${clusterId} ${id}`, host ?? id, version, (file) =>
-      location ? readServerWithWal(server, location, file) : readServer(server, file),
+      location ? readServerWithWal(server, location, file) : readServer(server, file, learner?.id),
     );
     return { ...copy, clusterId, members, term: Infinity };
   }

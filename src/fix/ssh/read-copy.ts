@@ -125,8 +125,8 @@ async function readDownloaded(local: string, file: string): Promise<Copy> {
 }
 
 /** Of a member that runs. etcd sends its database as it is, also with records that it cannot decode. */
-export async function readServer(server: Server, file: string): Promise<Copy> {
-  await writeCopy(file, server.snapshot());
+export async function readServer(server: Server, file: string, learnerId?: string): Promise<Copy> {
+  await writeCopy(file, server.snapshot(learnerId));
   return readSnapshotFile(file).catch(async (thrown: unknown) => {
     if (systemCodeOf(thrown) !== null) throw thrown;
     const local = `${file}.d`;

@@ -1,4 +1,5 @@
 /** etcd on deleted files may crash at its next purge, within 30 s. So its data is saved before anything can refuse the repair. */
+import { makeDirectories } from '../../base/files.ts';
 import { groupBy } from '../../base/group-by.ts';
 import type { Site } from '../../collect/ssh/sites.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
@@ -25,12 +26,14 @@ interface Endangered {
   readonly revision: number;
 }
 
-/** Saves each member that runs on deleted files, unless half of its quorum has files. A minority may have other data. */
-export async function rescueDeletedData(options: RescueOptions): Promise<void> {
+/**
+ * Returns the hosts whose member runs on deleted files. Saves each, unless half of its quorum has files: a minority may have other data.
+ */
+export async function rescueDeletedData(options: RescueOptions): Promise<readonly string[]> {
   const { hosts, survey, directory, id, warn } = options;
   const findings = await Promise.all(hosts.sites.map((site) => isUnlinked(site, options)));
   const unlinked = hosts.sites.flatMap(({ name }, i) => (findings[i] ? name : []));
-  if (unlinked.length === 0) return;
+  if (unlinked.length === 0) return [];
   const clusters = await survey.clusters((await Promise.all(unlinked.map((host) => survey.membersOn(host)))).flat());
   const mayHaveFiles = ({ host }: Serving): boolean => host === null || !unlinked.includes(host);
   const endangered: Endangered[] = [];
@@ -47,12 +50,14 @@ export async function rescueDeletedData(options: RescueOptions): Promise<void> {
   const newestFirst = endangered.sort((a, b) => b.revision - a.revision);
   const groups = groupBy(newestFirst, ({ host, clusterId, revision }) => `${clusterId ?? host} ${revision}`);
   for (const group of groups.values()) {
+    makeDirectories(directory, 0o700);
     const path = await pathForRescue(options, id, group[0]!.host);
     await fromAny(group, ({ server }) => write(path, server.snapshot())).catch((thrown: unknown) =>
       rethrowAsNoSpace(directory, thrown),
     );
     warn(text.rescued({ hosts: group.map(({ host }) => host), path }));
   }
+  return unlinked;
 }
 
 async function isUnlinked({ name, etcds: [{ pid }] }: Site, { hosts, installations }: RescueOptions): Promise<boolean> {

@@ -76,7 +76,11 @@ export class Server {
     }
   }
 
-  snapshot(): AsyncGenerator<Uint8Array> {
-    return streamSnapshot(this.#calls.client(this.#place), this.#place.endpoint.url);
+  /** A learner accepts no login, but it does accept the token that `follows` got from a voter. */
+  async *snapshot(learnerId?: string): AsyncGenerator<Uint8Array> {
+    const client = learnerId
+      ? await this.#calls.clientWithoutLogin(learnerId, this.#place, readMsMax)
+      : this.#calls.client(this.#place);
+    yield* streamSnapshot(client, this.#place.endpoint.url);
   }
 }

@@ -98,6 +98,7 @@ it.each<[string, Change, boolean]>([
   ['died during the check', () => ({ later: null }), false],
   ['is partitioned', status({ leaderId: null }), false],
   ['is behind', status({ appliedIndex: 89_000 }), false],
+  ['has skipped writes', status({ revision: 1 }), false],
 ])('decides the promotion of a learner that %s', (_, change, expected) => {
   const evidence = changed(withThird('learner'), 'c', change);
   expect(isPromotable(evidence, evidence.members[2]!)).toBe(expected);

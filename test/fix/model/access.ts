@@ -150,6 +150,9 @@ export function observe(
     serving: model.followersOf(leader).map(({ disk }) => disk!.memberId),
     ...{ revision: leader.disk!.revision, alarm: leader.disk!.hasAlarm ? ('NOSPACE' as const) : null },
     ...{ inconsistent: [], data: servedBy(leader.disk!) },
+    learners: new Map(
+      leader.disk!.members.map(({ id }) => [id, leader.disk!.isUnreplayable ? 'different' : 'equal'] as const),
+    ),
   }));
   const hosts = ssh.map((host): ObservedHost => {
     const { name, disk, journal, moved, isUnlinked, isDiskFull, lastRestore } = host;

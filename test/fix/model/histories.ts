@@ -7,12 +7,12 @@ export interface Fault {
    * IDs. `force` restarts a member with `--force-new-cluster`. `revert` puts back the data
    * that it had when it was last killed. `downgrade` turns the journals into format 1. `unlink` deletes the files of a running
    * member, `rot` corrupts only its database, `fill` and `free` are about its disk, and `reuse` reinstalls its host for another cluster.
-   * `etcdutl` restores the backup by hand, under the first IDs.
+   * `etcdutl` restores the backup by hand, under the first IDs. After an `upgrade`, etcd rejects a write that is in its Raft log.
    */
   readonly do:
     | ('kill' | 'start' | 'wipe' | 'wipe-and-start' | 'corrupt' | 'foreign' | 'partition' | 'heal')
     | ('write' | 'update' | 'delete' | 'backup' | 'compact' | 'alarm' | 'bump' | 'force' | 'revert' | 'downgrade')
-    | ('unlink' | 'rot' | 'fill' | 'free' | 'remove' | 'reuse' | 'etcdutl');
+    | ('unlink' | 'rot' | 'fill' | 'free' | 'remove' | 'reuse' | 'etcdutl' | 'upgrade');
   readonly hosts: readonly number[];
 }
 
@@ -159,6 +159,8 @@ const openings = fc.constantFrom<History['events']>(
   ],
   // All data was lost after a replacement, which has left a copy that is newer than the backup.
   [on('backup'), on('write'), { ...plainly, do: 'replace', hosts: [1] }, on('corrupt', 0, 1, 2, 3, 4)],
+  // A learner gets other data than the voters.
+  [on('upgrade')],
   // One member is about to crash.
   [on('fill', 2)],
   // The same, once a replacement has stopped another.

@@ -31,6 +31,8 @@ export interface Disk {
   /** `disk` is its state before the last write, unless that has been compacted. */
   readonly past?: { readonly compactedRevision: number; readonly disk?: Disk };
   readonly hasAlarm?: boolean;
+  /** A new member that replays its log gets other data. */
+  readonly isUnreplayable?: boolean;
   readonly isCorrupt?: boolean;
   /** Only the database is corrupt. */
   readonly hasWal?: boolean;

@@ -128,6 +128,7 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
     assert(!ssh.every(({ isUnlinked }) => isUnlinked), 'a repair finished on deleted files');
   if (step.do === 'restart')
     assert(!touched.some(({ disk }) => cancelled.includes(disk)), 'a cancelled rollback was started');
+  if (step.do === 'promote') assert(!touched[0]!.disk?.isUnreplayable, 'a learner with other data was promoted');
   if (step.do === 'install') {
     const visible = intactDisks(touched).map(({ revision }) => revision);
     assert(touched[0]!.staged.at(-1)!.revision >= Math.max(...visible), 'the revision went backwards');

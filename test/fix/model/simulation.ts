@@ -75,6 +75,7 @@ export class Simulation {
       if (fault.do === 'delete') this.#givenUp.add(model.deleteNewest(leader) ?? 0);
       if (fault.do === 'compact') model.commit(leader, { past: { compactedRevision: leader.disk!.revision } });
       if (fault.do === 'alarm') model.commit(leader, { hasAlarm: true });
+      if (fault.do === 'upgrade') model.commit(leader, { isUnreplayable: true });
       if (fault.do === 'bump') model.commit(leader, { revision: leader.disk!.revision + 3e9 });
     }
     for (const host of model.ours) if (host.isDiskFull && fault.do === 'write') host.crash();

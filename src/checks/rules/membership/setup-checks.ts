@@ -10,7 +10,7 @@ import { mayReplace } from '../../advice/fix-commands.ts';
 import { allOf, check, type Problem } from '../../check.ts';
 import { memberVersions } from '../../newer-version.ts';
 import { describeDistribution } from '../../repairs/by-distribution.ts';
-import { isPromotable, mayHaveOnlyCopy } from '../../repairs/preconditions.ts';
+import { hasSkippedWrites, isPromotable, mayHaveOnlyCopy } from '../../repairs/preconditions.ts';
 import { printSteps } from '../../repairs/print-steps.ts';
 import { describeTolerance, stateWords, unstartedVoters, whoWords } from '../member-words.ts';
 import { asked, type ClusterCheck } from '../needs.ts';
@@ -85,7 +85,7 @@ function learnerProblem(member: MemberEvidence, evidence: ClusterEvidence): Prob
   return {
     trouble: 'learner-left',
     seen: text.membership.learner({ member }),
-    remedy: text.membership.promote({ isReady }),
+    remedy: hasSkippedWrites(evidence, member) ? text.membership.skippedWrites : text.membership.promote({ isReady }),
     commands: isReady ? printSteps(evidence, [{ do: 'promote', member }]) : [],
   };
 }
