@@ -33,6 +33,6 @@ describe.runIf(process.platform === 'linux')('a stopped manifest', () => {
   it('has only the last member list, and keeps its original', () => {
     const edited = run(...joinWith('a=x', '1'), ...joinWith('b=y', '1'), ...startControlPlane, 'cat manifests/*');
     expect(edited.match(/--initial.*/g)).toEqual(['--initial-cluster=b=y', '--initial-cluster-state=existing']);
-    expect(run('cat stopped/*')).toBe(manifestOf('old'));
+    expect(run('cat etcd-before-*.yaml')).toBe(manifestOf('old'));
   });
 });

@@ -142,7 +142,8 @@ export const isEditable = [
 
 /** Edits the stopped manifest as `kubeadm join` would write it, and keeps all other flags. */
 export function joinWith(initialCluster: string, id: string): readonly string[] {
-  const [manifest, original] = [`${stopped}/etcd.yaml`, `${stopped}/etcd-before-${id}.yaml`];
+  // Not in `stopped`, whose files people move back by hand. On the first node, the original would found an empty cluster.
+  const [manifest, original] = [`${stopped}/etcd.yaml`, `/etc/kubernetes/etcd-before-${id}.yaml`];
   const edits = [
     '/^ *- .?--initial-cluster(-state)?=/d',
     String.raw`s|^( *- )etcd$|&\n\1--initial-cluster=${initialCluster}\n\1--initial-cluster-state=existing|`,
