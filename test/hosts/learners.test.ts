@@ -1,0 +1,66 @@
+/** `bench fix --ssh` on Raft logs with requests that etcd has denied, or that a later version denies. */
+import { expect, it } from 'vitest';
+import { etcd35, etcd35Late, etcd37 } from '../tools/releases.ts';
+import { members, on, startBench, useLab } from './lab.ts';
+import { done, etcdctl, expectExit, fix, install, run, untilServing } from './systemd-cluster.ts';
+
+useLab({ systemd: true });
+
+const root = '--user root:secret';
+const addUsers = () => {
+  for (const words of ['user add root:secret', 'user add app:app', 'role add app', 'put key saved'])
+    etcdctl('h1', words);
+};
+
+it('does not promote a learner that rejects an old request, and restores instead', async () => {
+  await install(members, { binary: etcd35.etcd });
+  addUsers();
+  etcdctl('h1', 'role grant-permission app read z a'); // later versions reject a reversed range
+  run(members, 'kill');
+  for (const host of members)
+    on(host, `sed -i 's|${etcd35.etcd}|${etcd35Late.etcd}|' /etc/systemd/system/etcd.service; systemctl daemon-reload`);
+  run(members, 'start');
+  await untilServing();
+  etcdctl('h1', 'auth enable');
+
+  expect(await expectExit(1, fix(`replace h2 ${root} --yes`).ended)).toContain('h2 stays a learner, because replaying');
+  const withoutSsh = startBench(`fix replace h2 --endpoints 192.0.2.1:2379 ${root} --yes`);
+  expect(await expectExit(1, withoutSsh.ended)).toContain('lacks writes that the leader has');
+  expect(etcdctl('h1', `member list ${root}`)).toMatch(/ h2, .*true/);
+
+  etcdctl('h1', `snapshot save backup.db ${root}`);
+  await done(`restore backup.db ${root}`);
+  await done(`replace h2 ${root}`);
+  etcdctl('h2', `put key later ${root}`);
+  expect(etcdctl('h1', `get key ${root}`)).toContain('later');
+});
+
+it.for([etcd35, etcd37])('compares a learner of $version, which accepts no login', async ({ etcd }) => {
+  await install(members, { binary: etcd });
+  addUsers();
+  etcdctl('h1', 'auth enable');
+  await done(`replace h2 ${root}`);
+});
+
+it('tells how to go on if a learner of 3.5.1 rejects all tokens after a Raft snapshot', async () => {
+  await install(members, { binary: etcd35.etcd });
+  addUsers();
+  for (const words of ['auth enable', `snapshot save backup.db ${root}`]) etcdctl('h1', words);
+  await done(`restore backup.db ${root}`);
+  expect(await expectExit(1, fix(`replace h2 ${root} --yes`).ended)).toContain('restart etcd on h2');
+  on('h2', 'systemctl restart etcd');
+  await done(`replace h2 ${root}`);
+  expect(etcdctl('h2', `get key ${root}`)).toContain('saved');
+});
+
+it('keeps the TTL of a lease whose revocation was denied', async () => {
+  await install();
+  addUsers();
+  const lease = etcdctl('h1', 'lease grant 999999').split(' ')[1];
+  for (const words of [`put leased x --lease ${lease}`, 'auth enable']) etcdctl('h1', words);
+  expect(() => etcdctl('h1', `lease revoke ${lease} --user app:app`)).toThrow();
+  for (const key of 'ab') etcdctl('h1', `put ${key} x ${root}`);
+  run(['h2', 'h3'], 'kill', 'wipe');
+  await done(`restore ${root}`);
+  expect(etcdctl('h1', `lease timetolive ${lease} ${root}`)).toContain('TTL(999999s)');
+});
