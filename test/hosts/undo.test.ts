@@ -1,7 +1,7 @@
 /** `bench fix --ssh` after an interrupted repair, or one that the operator regrets. */
 import { beforeEach, expect, it, vi } from 'vitest';
 import { corrupt, heartbeats, installWithBackup, restoreByHand } from './by-hand.ts';
-import { members, on, startBench, useLab } from './lab.ts';
+import { change, members, on, startBench, useLab } from './lab.ts';
 import {
   confirmationIn,
   data,
@@ -40,7 +40,38 @@ it.for(['corrupt', 'wipe'] as const)('names newer data that a replacement has le
   expect(values()).toBe('newer');
 });
 
-it('names that data after an empty cluster has passed its revision, and has been repaired', async () => {
+it.for([
+  [data, `${data}.old`, `${data}.old/member`],
+  [`${data}/member`, `${data}/member bak`, `${data}/member bak`],
+])('names newer data that the user has moved from %s to %s', async ([from, to, member]) => {
+  etcdctl('h1', 'put key newer');
+  run(members, 'kill');
+  change('h1', `mv ${from} '${to}'`, `rm -r '${to}'`);
+  run(members, 'wipe');
+  expect(await refused('restore backup.db')).toContain(`${member} on h1 may have the last copy`);
+  on('h1', `rm -rf old salvaged.db; mkdir old; cp -r '${member}' old/member`);
+  await expectExit(0, startBench('fix salvage old --out salvaged.db --yes').ended);
+  await done('restore salvaged.db');
+  expect(values()).toBe('newer');
+});
+
+it('does not ask about an old copy that the user has kept', async () => {
+  change('h1', `systemctl stop etcd; cp -a ${data} ${data}.old; systemctl start etcd`, `rm -r ${data}.old`);
+  await untilServing();
+  etcdctl('h1', 'del key');
+  heartbeats('h1');
+  for (const words of [`compact ${revision()} --physical`, 'snapshot save backup.db']) etcdctl('h1', words);
+  run(members, 'kill', 'wipe');
+  await done('restore backup.db');
+});
+
+it('warns of an emptied member before it advises a start', async () => {
+  run(members, 'kill');
+  run(['h2'], 'wipe');
+  expect(await refused('replace h2', ['h2', 'h3'])).toContain('first stop etcd on h2');
+});
+
+it('names the data of a replacement after an empty cluster has passed its revision, and has been repaired', async () => {
   etcdctl('h1', 'put key newer');
   await done('replace h2');
   run(members, 'kill', 'wipe', 'start');

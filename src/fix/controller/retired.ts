@@ -1,10 +1,10 @@
-/** What a finished repair has moved aside becomes the newest copy if the members lose their data. */
+/** What a finished repair or the user has moved aside becomes the newest copy if the members lose their data. */
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { fingerprintOf, isSameCluster, lastWriteOf, lossOf, sharesHistory } from './copies.ts';
 import type { Losing } from './losses.ts';
 import { wordFor } from './moved-aside.ts';
 import type { Plan } from './plan.ts';
-import type { Copy, HostState, PastRestore, State } from './state.ts';
+import type { Copy, HostState, PastRestore, Retired, State } from './state.ts';
 
 /** A restore settles what it and earlier repairs have moved aside on its hosts, for as long as its data is intact. */
 export function isUnsettled(id: string, host: HostState, hosts: readonly HostState[]): boolean {
@@ -19,17 +19,20 @@ export function withRetired(plan: Plan, { hosts }: State): Plan {
   const losing = retiredBeside(source, hosts);
   if (losing.length === 0) return plan;
   const word = wordFor(losing, fingerprintOf(source));
-  const reason = text.retired({ ...losing[0]!, survivor: text.restore.survivor });
-  return { ...plan, risks: [{ word, reason, remedy: text.lossRemedy.retired({ word }) }, ...plan.risks] };
+  const reason = describeRetired(losing[0]!, text.restore.survivor);
+  const remedy = text.lossRemedy.retired({ word, isMember: losing[0]!.path !== undefined });
+  return { ...plan, risks: [{ word, reason, remedy }, ...plan.risks] };
+}
+
+export function describeRetired({ id, host, path }: Losing & Retired, survivor: string): string {
+  return text.retired({ place: path ?? text.beforeDirectory({ id }), host, survivor });
 }
 
 /** Those with writes that neither `survivor` nor any member has, the newest first. */
-export function retiredBeside(
-  survivor: Copy,
-  hosts: readonly HostState[],
-): readonly (Losing & { readonly id: string })[] {
+export function retiredBeside(survivor: Copy, hosts: readonly HostState[]): readonly (Losing & Retired)[] {
   const losing = hosts.flatMap((host) =>
-    host.retired.flatMap(({ id, data }) => {
+    host.retired.flatMap((retired) => {
+      const { id, data, path } = retired;
       // A restore that came first on this host knew nothing of that copy.
       const restores = hosts.flatMap(({ lastRestore }) =>
         lastRestore && (id <= lastRestore.id || lastRestore.id !== host.lastRestore?.id) ? lastRestore : [],
@@ -39,7 +42,9 @@ export function retiredBeside(
       );
       const isLast = mayBeNewer(data, survivor) && hosts.every((each) => !mayHaveWritesOf(data, each.data));
       const loss = isLast && !isSuperseded && lossOf(data, survivor);
-      return loss ? { ...host, id, data, ...loss } : [];
+      // People keep old copies for years, and after a compaction nothing proves that the cluster had their last writes.
+      const isOldBackup = path !== undefined && loss && !loss.isCertain && lastWriteOf(data) <= lastWriteOf(survivor);
+      return loss && !isOldBackup ? { ...host, ...retired, ...loss } : [];
     }),
   );
   return losing.sort((a, b) => lastWriteOf(b.data) - lastWriteOf(a.data));

@@ -5,7 +5,7 @@ import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { isContinuedBy, isSameCluster, lastWriteOf, lossOf, sharesHistory } from './copies.ts';
 import { isOutdated, wasRemoved } from './outdated.ts';
 import type { Invocation, Refusal } from './plan.ts';
-import { retiredBeside } from './retired.ts';
+import { describeRetired, retiredBeside } from './retired.ts';
 import {
   type Copy,
   hasLoopbackUrl,
@@ -100,7 +100,8 @@ function needlessBeside({ data }: Quorum, hosts: readonly HostState[]): Refusal 
     lastWriteOf(copy) > data!.revision || (copy.isComplete && !sharesHistory(copy, data!));
   const retired = data && retiredBeside(data, hosts).find((each) => isLost(each.data));
   if (!retired) return { reason: text.restore.hasQuorum, remedy: text.restore.hasQuorumRemedy };
-  return { reason: text.retired({ ...retired, survivor: text.replace.survivor }), remedy: text.restore.retiredRemedy };
+  const remedy = text.restore.retiredRemedy({ isMember: retired.path !== undefined });
+  return { reason: describeRetired(retired, text.replace.survivor), remedy };
 }
 
 function unknownLoss(hosts: readonly HostState[]): string {

@@ -46,8 +46,8 @@ export interface HostState extends NamedMember {
   readonly unusedId: string | null;
   /** What an unfinished repair has moved aside, if it has writes that `data` lacks, and `data` is not known to be its successor. */
   readonly displaced: readonly Copy[];
-  /** What finished repairs have moved aside. Only read for the plan of a restore or an undo, and if it `isUnsettled`. */
-  readonly retired: readonly { readonly id: string; readonly data: Copy }[];
+  /** Only read for the plan of a restore or an undo, and if it `isUnsettled`. */
+  readonly retired: readonly Retired[];
   /** What unfinished and abandoned restores have copied here from a host, not from a snapshot file. As of the first observation. */
   readonly staged: readonly { readonly directory: string; readonly origin: string; readonly data: Copy }[];
   /** The latest that put data here, even if that data has since been replaced or deleted. */
@@ -59,6 +59,15 @@ export interface HostState extends NamedMember {
   /** systemd has the temporary drop-in with which a member joins. */
   readonly hasDropIn: boolean;
   readonly journal: Journal | null;
+}
+
+/** Data that a finished repair or the user has taken out of service. */
+export interface Retired {
+  /** Of that repair, or else the time of its last write. */
+  readonly id: string;
+  readonly data: Copy;
+  /** Of its `member` directory, unless that is in `before-ID`. */
+  readonly path?: string;
 }
 
 export interface PastRestore {

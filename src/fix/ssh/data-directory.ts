@@ -1,7 +1,7 @@
 /** The copies in the data directory of one host, whose layout scripts.ts describes. */
 import { Failure } from '../../base/failure.ts';
 import { lossOf } from '../controller/copies.ts';
-import type { Copy, HostState } from '../controller/state.ts';
+import { type Copy, type HostState, lists, type Retired } from '../controller/state.ts';
 import { isUntouched, type ObservedHost } from '../controller/unused.ts';
 import type { Downloads } from './downloads.ts';
 import { readDatabase, readDirectory } from './read-copy.ts';
@@ -37,11 +37,16 @@ export class DataDirectory {
     return id === '' ? null : { id, data: await this.#movedAside(id), isUnfinished: this.#movedIds.includes(id) };
   }
 
-  async retired(isWanted: (id: string) => boolean): Promise<HostState['retired']> {
-    const copies = [];
+  /** `former` is the output of printFormerDirectories. */
+  async retired(isWanted: (id: string) => boolean, former: string): Promise<readonly Retired[]> {
+    const copies: Retired[] = [];
     for (const id of this.#facts.retiredIds.match(/\d+/g)?.filter(isWanted) ?? []) {
       const { key, host, read } = this.#before(id);
       copies.push({ id, data: await this.#downloads.forComparison(key, host, read) });
+    }
+    for (const [, id = '', path = ''] of former.matchAll(/^(\d+) (\/.*)$/gm)) {
+      const data = isWanted(id) && (await this.#readFormer(path));
+      if (data && lists(data.members, this.#installation)) copies.push({ id, data, path });
     }
     return copies;
   }
@@ -120,6 +125,12 @@ export class DataDirectory {
     const [{ key, host, read }, downloads] = [this.#before(id), this.#downloads];
     const known = isLatest && !this.#facts.created && !downloads.known(key) ? downloads.known(host) : undefined;
     return known ?? downloads.copy(key, host, id, read);
+  }
+
+  #readFormer(path: string): Promise<Copy> {
+    const { host } = this.#installation;
+    const location = { host, dataDirectory: path, walDirectory: 'wal' };
+    return this.#downloads.forComparison(`${host}:${path}`, host, (file) => readDirectory(location, file, 'snap'));
   }
 
   #before(id: string) {

@@ -100,7 +100,13 @@ export class RepairHosts {
         throw stuck(text.failed({ host, output: messageOf(thrown) }), text.resume);
       });
     const [, output = '', status] = /^(.*) (\d+)\n$/s.exec(String(printed)) ?? [];
-    return { isDone: status === '0', output: output.trim().replace(/^STOP: /m, '') };
+    return {
+      isDone: status === '0',
+      output: output
+        .trim()
+        .replace(/^STOP: /, '')
+        .replace(/\nSTOP: /, ':\n'),
+    };
   }
 
   #connection(host: string): Site['host'] {

@@ -14,7 +14,7 @@ import type { RepairHosts } from './hosts.ts';
 import { parseLastMembers } from './last-members.ts';
 import { readServer, readServerWithWal, readWal, type Wal } from './read-copy.ts';
 import { parseRestoreMark } from './restore-mark.ts';
-import { type Facts, factsOf, type Installation } from './scripts.ts';
+import { type Facts, factsOf, type Installation, printFormerDirectories } from './scripts.ts';
 import type { Serving, ServingCluster, Survey } from './survey.ts';
 
 export interface ObserverOptions {
@@ -125,8 +125,10 @@ export class Observer {
     if (kind === 'replace' || !this.#downloads.isFirstObservation) return hosts;
     const read: HostState[] = [];
     for (const [i, host] of hosts.entries()) {
-      const directory = new DataDirectory(installations[i]!, this.#facts.get(host.host)!, this.#downloads);
-      read.push({ ...host, retired: await directory.retired((id) => isUnsettled(id, host, hosts)) });
+      const installation = installations[i]!;
+      const directory = new DataDirectory(installation, this.#facts.get(host.host)!, this.#downloads);
+      const { former } = await this.#options.hosts.read(installation, { former: printFormerDirectories(installation) });
+      read.push({ ...host, retired: await directory.retired((id) => isUnsettled(id, host, hosts), former) });
     }
     return read;
   }

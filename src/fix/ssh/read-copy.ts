@@ -76,8 +76,8 @@ function hashOf(bytes: Uint8Array): number {
 type Location = Pick<Installation, 'host' | 'dataDirectory' | 'walDirectory'>;
 
 /** A salvage applies the WAL, and so finds the writes that the database lacks after a crash. */
-export async function readDirectory(location: Location, file: string): Promise<Copy> {
-  await downloadWal(location, `${file}.d`, 'member/snap');
+export async function readDirectory(location: Location, file: string, snap = 'member/snap'): Promise<Copy> {
+  await downloadWal(location, `${file}.d`, snap);
   return readDownloaded(`${file}.d`, file);
 }
 
@@ -177,7 +177,7 @@ function withHistory(salvaged: Copy, stored: Copy): Pick<Copy, 'history' | 'hist
   };
 }
 
-const dataFile = /\/(?:member\/snap\/(db|[\da-f-]+\.snap(?:\.db)?)|([\da-f-]+\.wal))$/;
+const dataFile = /\/(?:snap\/(db|[\da-f-]+\.snap(?:\.db)?)|([\da-f-]+\.wal))$/;
 
 /** `more` are relative to the data directory. The copy has the default layout, wherever the WAL is on the host. */
 async function downloadWal(location: Location, to: string, ...more: readonly string[]): Promise<void> {
