@@ -23,7 +23,7 @@ const empty: Copy = {
     unappliedDeletions: new Set<number>(),
     entries: new Map(),
     entriesAfter: Infinity,
-    auth: { changes: 0, hash: '' },
+    auth: { changes: 0, hash: '', passwordHash: '' },
     isComplete: true,
     directory: null,
   },
@@ -206,6 +206,9 @@ it.for([
   ['more changes, but another WAL', { changes: 6, hash: 'b' }, withWal('2a 3x 3y'), false],
   ['more changes, but another cluster ID', { changes: 6, hash: 'a' }, { ...empty, clusterId: 'b' }, false],
 ] as const)('compares users and roles with a survivor that has %s', ([, auth, survivor, isCertain]) => {
-  const loss = lossOf({ ...withWal('2a 2b'), auth: { changes: 4, hash: 'a' } }, { ...survivor, auth });
+  const loss = lossOf(
+    { ...withWal('2a 2b'), auth: { changes: 4, hash: 'a', passwordHash: '' } },
+    { ...survivor, auth: { ...auth, passwordHash: '' } },
+  );
   expect(loss).toEqual(isCertain === null ? null : { keys: 0, isCertain, isAuth: true });
 });

@@ -260,3 +260,12 @@ it('restarts the old quorum beside a member that had been restored by hand under
   await untilServing(['h1', 'h2']);
   expect(values(['h1', 'h2'])).toBe('newer');
 });
+
+it('asks before an undo discards a new password', async () => {
+  const changePassword = (to: string) => etcdctl('h1', `user passwd app --interactive=false <<<${to}`);
+  for (const words of ['user add app:first', 'snapshot save backup.db']) etcdctl('h1', words);
+  changePassword('second');
+  await done('restore backup.db');
+  changePassword('third');
+  expect(await refused('undo')).toContain('changes to users or roles');
+});

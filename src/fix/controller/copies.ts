@@ -28,10 +28,17 @@ export function lossOf(copy: Copy, survivor: Copy): Loss | null {
 
 /** Users and roles have no history. So a survivor with more changes counts as a successor only in the same cluster, and if the WALs agree. */
 function lossOfAuth(copy: Copy, survivor: Copy): Loss | null {
-  if (!hasOtherAuth(copy, survivor)) return null;
+  if (!hasOtherAuth(copy, survivor))
+    return hasOtherPasswords(copy, survivor) ? { keys: 0, isCertain: false, isAuth: true } : null;
   const isCertain = copy.auth.changes >= survivor.auth.changes;
   const isReplica = copy.clusterId !== null && copy.clusterId === survivor.clusterId;
   return isCertain || !isReplica || agreedWrites(copy, survivor) === null ? { keys: 0, isCertain, isAuth: true } : null;
+}
+
+/** Within one history, the same number of changes means the same passwords. */
+function hasOtherPasswords(copy: Copy, other: Copy): boolean {
+  const differ = copy.auth.changes > 0 && copy.auth.passwordHash !== other.auth.passwordHash;
+  return differ && (!isSameCluster(copy, other) || agreedWrites(copy, other) === null);
 }
 
 function hasOtherAuth({ auth }: Copy, other: Copy): boolean {

@@ -237,9 +237,9 @@ function keepsRevision({ plan, state, pending }: Subject): Refusal | null {
  * A learner gets no database if the leader still has its whole Raft log. Replaying that log can give another result: its WAL may have
  * been deleted, or this version may reject a request that an earlier one accepted.
  */
-function promotesOnlyEqualData({ step, plan }: Subject): Refusal | null {
-  const member = step.hosts[0]!;
-  const comparison = step.do === 'promote' ? member.quorum!.learners.get(step.memberId!)! : 'equal';
+function promotesOnlyEqualData({ step, plan, state }: Subject): Refusal | null {
+  if (plan.kind !== 'replace' || step.do !== 'promote') return null;
+  const [member, comparison] = [step.hosts[0]!, quorumFor(plan, state)!.learners.get(step.memberId!)!];
   if (comparison === 'equal') return null;
   const { oddLearner, oddLearnerRemedy, uncompared, uncomparedRemedy } = text.replace;
   if (comparison === 'different') return { reason: oddLearner({ member }), remedy: oddLearnerRemedy(plan) };

@@ -155,6 +155,8 @@ export interface AuthState {
   /** Grows with each change. 0 if there has been none, or if they are corrupt. */
   readonly changes: number;
   readonly hash: string;
+  /** Before 3.5, each member salted the passwords itself, and an upgrade keeps them. So this can differ within a cluster. */
+  readonly passwordHash: string;
 }
 
 export interface KeyState {

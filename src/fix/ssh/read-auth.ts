@@ -10,11 +10,17 @@ export function authIn(database: BoltFile): AuthState {
     if (key.toString() === 'authRevision' && value.length === 8) revision = Number(value.readBigUInt64BE());
     if (key.toString() === 'authEnabled') isEnabled = value[0] === 1;
   }
-  const digest = createHash('sha1');
+  const [digest, passwords] = [createHash('sha1'), createHash('sha1')];
   for (const { value } of database.records('authRoles')) digest.update(value);
-  // Before 3.5, each member salted the passwords itself, and an upgrade keeps them.
-  for (const { key, value } of database.records('authUsers'))
-    digest.update(key).update(User.decode(value).roles.join());
+  for (const { key, value } of database.records('authUsers')) {
+    const { roles, password } = User.decode(value);
+    digest.update(key).update(roles.join());
+    passwords.update(password);
+  }
   // "auth enable" is the only change that leaves the revision as it is.
-  return { changes: 2 * Math.max(revision - 1, 0) + Number(isEnabled), hash: digest.digest('hex') };
+  return {
+    changes: 2 * Math.max(revision - 1, 0) + Number(isEnabled),
+    hash: digest.digest('hex'),
+    passwordHash: passwords.digest('hex'),
+  };
 }

@@ -71,7 +71,7 @@ export function copyOf(disk: Disk): Copy {
       history: new Set([...puts, ...(earlier ? copyOf(earlier).history : [])]),
       entriesAfter: hasWal ? 0 : Infinity,
       unappliedDeletions: new Set<number>(),
-      auth: { changes: 0, hash: '' },
+      auth: { changes: 0, hash: '', passwordHash: '' },
       entries: new Map(log.flatMap(({ requestId }, i) => (requestId ? [[i + 1, requestId] as const] : []))),
     },
     historySpan: { after: disk.isCorrupt ? 1 : (disk.past?.compactedRevision ?? 0), upTo: Infinity },
