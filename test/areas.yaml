@@ -161,10 +161,10 @@ areas:
     tests:
       - hosts/diverged
       - hosts/deleted-files
-  ssh-learners:
+  ssh-rejected:
     etcd: [3.5.1, 3.5.36, 3.7.4]
     tests:
-      - hosts/learners
+      - hosts/rejected-requests
   ssh-unused:
     etcd: [3.7.4]
     tests:

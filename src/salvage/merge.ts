@@ -5,7 +5,8 @@
 import type { KeyValue } from '../api/gen/mvccpb/kv.ts';
 import { copyBytes } from '../base/bytes.ts';
 import { type Base, findHoles, joinSpans } from './checkpoints.ts';
-import { type Doubt, ensureLease, isAuthRequest, type Recovered, type Remains, tablesAt } from './recovered.ts';
+import { ensureLease } from './leases.ts';
+import { type Doubt, isAuthRequest, type Recovered, type Remains, tablesAt } from './recovered.ts';
 import { Flag, keyText } from './records.ts';
 import type { Anchor } from './replay.ts';
 import { ScratchState } from './scratch-state.ts';

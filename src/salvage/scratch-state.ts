@@ -3,7 +3,10 @@ import { copyBytes } from '../base/bytes.ts';
 import { metaKeys, RevisionKey } from '../bolt/etcd-tables.ts';
 import { revisionKey } from '../bolt/restored-database.ts';
 import type { ScanVisitor, Storage, WriteTransaction } from '../node/ports.ts';
+import { asRoot } from '../node/state/auth-info.ts';
 import { ArenaKeyIndex } from '../node/state/key-index/arena-key-index.ts';
+import { raftRequestBytes, RaftRequestReader, writeRaftRequest } from '../node/state/raft-request.ts';
+import { RequestField } from '../node/state/request-fields.ts';
 import { StateMachine } from '../node/state/state-machine.ts';
 import { EntryType } from '../wal/raftpb.ts';
 import { revisionIn, type Table } from './pages.ts';
@@ -31,7 +34,7 @@ export class ScratchState implements Storage {
   }
 
   apply(data: Uint8Array): void {
-    const entry = { index: this.#machine.appliedIndex + 1, term: 1, type: EntryType.normal, data: copyBytes(data) };
+    const entry = { index: this.#machine.appliedIndex + 1, term: 1, type: EntryType.normal, data: asEtcdApplies(data) };
     this.#machine.apply(entry, { error: null, revision: 0, response: null });
   }
 
@@ -66,4 +69,18 @@ export class ScratchState implements Storage {
   }
 
   async close(): Promise<void> {}
+}
+
+/** etcd checks no permission when it applies these. For example, it raises NOSPACE as the user whose write has exceeded the quota. */
+const uncheckedFields = [RequestField.alarm, RequestField.leaseGrant, RequestField.compaction];
+const reader = new RaftRequestReader();
+
+/** Returns a copy. */
+function asEtcdApplies(data: Uint8Array): Uint8Array {
+  const field = reader.read(data) && uncheckedFields.find((each) => each === reader.field);
+  if (!field) return copyBytes(data);
+  const [request, id] = [data.subarray(reader.start, reader.end), { low: 0, high: 0 }];
+  const entry = new Uint8Array(raftRequestBytes(field, request.length, id, asRoot));
+  writeRaftRequest(entry, field, request, id, asRoot);
+  return entry;
 }

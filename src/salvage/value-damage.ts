@@ -65,7 +65,9 @@ function isMalformed(value: Buffer): boolean {
   const start = value.toString('latin1', 0, 16);
   // The magic number, and the tag of the envelope's first field.
   if (start.startsWith('k8s\0\x0a')) return !isEnvelope(value.subarray(4));
-  return /^\{"(apiVersion|kind)":"/.test(start) && !isJson(value);
+  if (!/^\{"(apiVersion|kind)":"/.test(start) || isJson(value)) return false;
+  // Other clients store JSON Lines.
+  return !isJson(value.subarray(0, value.indexOf('\n') + 1));
 }
 
 /** Fields that are not listed may have any content. */

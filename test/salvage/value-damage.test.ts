@@ -19,7 +19,7 @@ const values = {
   sparse: noise(3_000).fill(0, 100, 2_000),
   'text and binary': noise(9_000).fill('a', 0, 3_000),
   'non-ASCII text': Buffer.from('a'.repeat(4_020) + '鍵'.repeat(2_000)),
-  'JSON lines': Buffer.from('{"a":1}\n{"a":2}\n'),
+  'JSON lines': Buffer.from('{"kind":"a"}\n{"kind":"b"}\n'),
 };
 
 /** `offset` counts from the start of the leaf. */

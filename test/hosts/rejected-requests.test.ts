@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { etcd35, etcd35Late, etcd37 } from '../tools/releases.ts';
 import { members, on, startBench, useLab } from './lab.ts';
-import { done, etcdctl, expectExit, fix, install, run, untilServing } from './systemd-cluster.ts';
+import { data, done, etcdctl, expectExit, fix, install, run, untilServing, values } from './systemd-cluster.ts';
 
 useLab({ systemd: true });
 
@@ -63,4 +63,28 @@ it('keeps the TTL of a lease whose revocation was denied', async () => {
   run(['h2', 'h3'], 'kill', 'wipe');
   await done(`restore ${root}`);
   expect(etcdctl('h1', `lease timetolive ${lease} ${root}`)).toContain('TTL(999999s)');
+});
+
+it('does not replay the puts that etcd rejected for lack of a lease', async () => {
+  await install();
+  for (const words of ['put key saved', 'put a x', 'put b x']) etcdctl('h1', words);
+  for (const words of ['put key rejected --lease 7', 'lease revoke 7']) expect(() => etcdctl('h1', words)).toThrow();
+  await done('replace h2');
+  run(['h2', 'h3'], 'kill', 'wipe');
+  await done('restore');
+  expect(values()).toBe('saved');
+});
+
+it('does not replay a put during an alarm that the write of a user has raised', async () => {
+  await install(['h2']);
+  on('h2', 'echo ETCD_QUOTA_BACKEND_BYTES=1000000 >>/etc/etcd.conf; systemctl restart etcd');
+  const users = ['user add root:secret', 'user add app:app', 'role add app', 'user grant-role app app'];
+  for (const words of [...users, 'role grant-permission app readwrite key', 'put key saved', 'auth enable'])
+    etcdctl('h2', words);
+  for (const value of ['< <(yes | head -c 1100000)', 'rejected'])
+    expect(() => etcdctl('h2', `put key ${value} --user app:app`)).toThrow();
+  run(members, 'kill');
+  on('h2', `truncate -s 0 ${data}/member/snap/db`);
+  await done(`restore ${root}`, ['h2']);
+  expect(etcdctl('h2', `get key ${root}`)).toContain('saved');
 });
