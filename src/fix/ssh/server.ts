@@ -2,6 +2,7 @@
 import type { DeepPartial } from '../../api/message.ts';
 import { Maintenance, type UnaryMethod } from '../../api/methods.ts';
 import { sleep } from '../../base/clock.ts';
+import { messageOf } from '../../base/failure.ts';
 import { targetFailure } from '../../client/control.ts';
 import type { User } from '../../client/token-source.ts';
 import { readOnce } from '../../collect/member-reads.ts';
@@ -31,6 +32,7 @@ export class Server {
     if (read.outcome === 'failed' && !read.why?.includes('corrupt cluster')) return null;
     await this.#calls.login([this.#place]);
     const answer = await this.#calls.identify(this.#place).catch((thrown: unknown) => {
+      if (messageOf(thrown).includes('permission denied')) throw failureOf(thrown);
       const failure = targetFailure(thrown);
       if (failure?.code === 'AUTH' && !this.#calls.hasUser) throw failure;
       return null;
