@@ -162,7 +162,7 @@ areas:
       - hosts/diverged
       - hosts/deleted-files
   ssh-rejected:
-    etcd: [3.5.1, 3.5.36, 3.7.4]
+    etcd: [3.5.1, 3.5.36, 3.6.4, 3.7.4]
     tests:
       - hosts/rejected-requests
   ssh-unused:

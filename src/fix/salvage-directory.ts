@@ -3,6 +3,7 @@ import { open, realpath } from 'node:fs/promises';
 import { dirname, join, resolve, sep } from 'node:path';
 import { systemCodeOf, systemReason } from '../base/failure.ts';
 import { isHeld } from '../collect/data-files.ts';
+import type { Anchor } from '../salvage/replay.ts';
 import { type Salvage, salvage } from '../salvage/salvage.ts';
 import { text } from '../troubles/text/salvage.gen.ts';
 import { demandKnownVersions, refused } from './procedure.ts';
@@ -12,6 +13,7 @@ export async function withSalvage<T>(
   directory: string,
   walDirectory: string | null,
   use: (result: Salvage) => Promise<T>,
+  intactAt?: Anchor,
 ): Promise<T> {
   const unreadable = (thrown: unknown): never => {
     if (systemCodeOf(thrown) === null) throw thrown;
@@ -27,6 +29,7 @@ export async function withSalvage<T>(
       file?.fd ?? Buffer.alloc(0),
       sizeBytes,
       walDirectory ?? join(directory, 'member/wal'),
+      intactAt,
     ).catch(unreadable);
     demandKnownVersions([result.storageVersion]);
     return await use(result);

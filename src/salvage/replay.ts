@@ -15,9 +15,9 @@ export interface Anchor {
 }
 
 /** Null if that is not possible. Without a base, it starts from an empty cluster. */
-export async function replayExactly(base: Base | null, remains: Remains): Promise<Recovered | null> {
+export async function replayExactly(base: Base | null, remains: Remains, known?: Anchor): Promise<Recovered | null> {
   const { wal, records, suspects } = remains;
-  const anchor = base === null ? { index: 0, revision: 1 } : findAnchor(base, remains);
+  const anchor = base === null ? { index: 0, revision: 1 } : (known ?? findAnchor(base, remains));
   const [appliedIndex, compacted] = [base?.index ?? 0, base?.compacted ?? 0];
   if (anchor === null || anchor.index < wal.firstIndex - 1 || wal.lastIndex < appliedIndex) return null;
   const end = records.from({ main: anchor.revision + 1, sub: 0 });

@@ -12,7 +12,7 @@ import { mergeByKey } from './merge.ts';
 import { Pages, type Table } from './pages.ts';
 import { keyText, Records } from './records.ts';
 import { authTables, type Doubt, type Recovered, type Remains } from './recovered.ts';
-import { replayExactly } from './replay.ts';
+import { type Anchor, replayExactly } from './replay.ts';
 import { verifyValues } from './values.ts';
 import { WalIndex } from './wal-index.ts';
 
@@ -38,8 +38,13 @@ export interface Salvage {
 /** The tree from before a compaction is soon overwritten, so older ones are not worth trying. */
 const compactionsMax = 2;
 
-/** `source` is member/snap/db, or an empty buffer if that is missing. */
-export async function salvage(source: BoltSource, sizeBytes: number, walDirectory: string): Promise<Salvage> {
+/** `source` is member/snap/db, or an empty buffer if that is missing. `intactAt` is its last commit, if a check has found it intact. */
+export async function salvage(
+  source: BoltSource,
+  sizeBytes: number,
+  walDirectory: string,
+  intactAt?: Anchor,
+): Promise<Salvage> {
   const pages = new Pages(source, sizeBytes);
   const records = new Records(pages.copies);
   const wal = await WalIndex.read(walDirectory);
@@ -57,6 +62,9 @@ export async function salvage(source: BoltSource, sizeBytes: number, walDirector
   for (const base of [...bases, null]) {
     if (base !== null || wal.isFromBootstrap) recovered ??= await replayExactly(base, remains);
   }
+  // A failed request at the end of the WAL looks like a write whose record is lost.
+  if (intactAt && newest?.index === intactAt.index && newest.gaps.length === 0)
+    recovered ??= await replayExactly(newest, remains, intactAt);
   recovered ??= await mergeByKey(newest, remains);
 
   const { kept, added, missing, revision, isAuthKnown } = recovered;

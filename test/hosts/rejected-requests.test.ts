@@ -1,8 +1,19 @@
 /** `bench fix --ssh` on Raft logs with requests that etcd has denied, or that a later version denies. */
 import { expect, it } from 'vitest';
-import { etcd35, etcd35Late, etcd37 } from '../tools/releases.ts';
+import { etcd35, etcd35Late, etcd36, etcd37 } from '../tools/releases.ts';
 import { members, on, startBench, useLab } from './lab.ts';
-import { data, done, etcdctl, expectExit, fix, install, run, untilServing, values } from './systemd-cluster.ts';
+import {
+  data,
+  done,
+  etcdctl,
+  expectExit,
+  fix,
+  install,
+  refused,
+  run,
+  untilServing,
+  values,
+} from './systemd-cluster.ts';
 
 useLab({ systemd: true });
 
@@ -87,4 +98,24 @@ it('does not replay a put during an alarm that the write of a user has raised', 
   on('h2', `truncate -s 0 ${data}/member/snap/db`);
   await done(`restore ${root}`, ['h2']);
   expect(etcdctl('h2', `get key ${root}`)).toContain('saved');
+});
+
+it('does not take an intact member for corrupt after a denied deletion', async () => {
+  await install(members, { binary: etcd35Late.etcd });
+  addUsers();
+  etcdctl('h1', 'snapshot save backup.db');
+  await done('restore backup.db');
+  for (const words of ['put a x', 'auth enable', `put b x ${root}`]) etcdctl('h1', words);
+  expect(() => etcdctl('h1', 'del key --user app:app')).toThrow();
+  etcdctl('h1', `role add other ${root}`);
+  run(['h2', 'h3'], 'kill', 'wipe');
+  await done(`restore ${root}`);
+  expect(etcdctl('h1', `get key ${root}`)).toContain('saved');
+});
+
+it('does not take a cluster for down because the user may not read its status', async () => {
+  await install(members, { binary: etcd36.etcd });
+  addUsers();
+  etcdctl('h1', 'auth enable');
+  expect(await refused('restore --from h1 --user app:app')).toContain('root');
 });
