@@ -119,3 +119,10 @@ it('does not take a cluster for down because the user may not read its status', 
   etcdctl('h1', 'auth enable');
   expect(await refused('restore --from h1 --user app:app')).toContain('root');
 });
+
+it('promotes a learner of 3.4, which sends no snapshot', async () => {
+  await install(members, { binary: on('laptop', 'cp /usr/bin/etcd .; realpath etcd') });
+  etcdctl('h1', 'put key saved');
+  await done('replace h2');
+  expect(values()).toBe('saved');
+});
