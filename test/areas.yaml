@@ -182,9 +182,10 @@ areas:
     tests:
       - hosts/replay-auth
   salvage:
-    etcd: [3.5.1, 3.6.4, 3.7.4]
+    etcd: [3.5.1, 3.5.36, 3.6.4, 3.7.4]
     tests:
       - peers/cli/salvage
+      - peers/cli/wal-replay
   ssh-run:
     etcd: [3.7.4]
     tests:

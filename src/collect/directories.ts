@@ -107,10 +107,10 @@ async function tried<T>(read: Promise<T>, ifAbsent: string): Promise<Seen<T>> {
   }
 }
 
-async function gatherDirectory(path: string): Promise<DirectoryEvidence> {
+export async function gatherDirectory(path: string, walFolder = join(path, 'member/wal')): Promise<DirectoryEvidence> {
   const isRunning = (await isHeld(path).catch(() => null)) === true;
   const noLog = 'member/wal is missing; if etcd uses --wal-dir, copy or link that directory to member/wal';
-  const [ownFile, walFolder] = [join(path, 'member/snap/db'), join(path, 'member/wal')];
+  const ownFile = join(path, 'member/snap/db');
   const own = await tried(readDatabase(ownFile), 'member/snap/db is missing');
   const version = own.value?.storageVersion;
   const skipsUnknownRecords = isNewerVersion(version);

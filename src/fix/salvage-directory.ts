@@ -3,17 +3,17 @@ import { open, realpath } from 'node:fs/promises';
 import { dirname, join, resolve, sep } from 'node:path';
 import { systemCodeOf, systemReason } from '../base/failure.ts';
 import { isHeld } from '../collect/data-files.ts';
-import type { Anchor } from '../salvage/replay.ts';
+import { type DirectoryEvidence, gatherDirectory } from '../collect/directories.ts';
 import { type Salvage, salvage } from '../salvage/salvage.ts';
 import { text } from '../troubles/text/salvage.gen.ts';
 import { demandKnownVersions, refused } from './procedure.ts';
 
-/** The database stays open during `use`. */
+/** The database stays open during `use`. `checked` saves a second check of the directory. */
 export async function withSalvage<T>(
   directory: string,
   walDirectory: string | null,
   use: (result: Salvage) => Promise<T>,
-  intactAt?: Anchor,
+  checked?: DirectoryEvidence,
 ): Promise<T> {
   const unreadable = (thrown: unknown): never => {
     if (systemCodeOf(thrown) === null) throw thrown;
@@ -25,12 +25,11 @@ export async function withSalvage<T>(
   try {
     if (file !== null && (await isHeld(directory))) throw refused(text.inUse({ directory }), text.inUseRemedy);
     const sizeBytes = (await file?.stat())?.size ?? 0;
-    const result = await salvage(
-      file?.fd ?? Buffer.alloc(0),
-      sizeBytes,
-      walDirectory ?? join(directory, 'member/wal'),
-      intactAt,
-    ).catch(unreadable);
+    const wal = walDirectory ?? join(directory, 'member/wal');
+    const { log, database } = checked ?? (await gatherDirectory(directory, wal).catch(unreadable));
+    const intact = log.value && database.value;
+    const intactAt = intact && { index: intact.appliedIndex, revision: intact.revision };
+    const result = await salvage(file?.fd ?? Buffer.alloc(0), sizeBytes, wal, intactAt).catch(unreadable);
     demandKnownVersions([result.storageVersion]);
     return await use(result);
   } finally {

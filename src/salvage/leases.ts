@@ -12,7 +12,7 @@ export function leasesAt(
   bucket: Table | null,
   base: Base | null,
   live: readonly number[],
-  { wal, ...database }: Database & { readonly wal: WalIndex },
+  { wal, intactAt, ...database }: Database & { readonly wal: WalIndex; readonly intactAt: Pick<Base, 'index'> | null },
 ): Table {
   const leases: Table = new Map([...(bucket ?? [])].filter(([key]) => key.length === 8));
   const attached = new Set(live.map((record) => database.records.keyValue(record).lease));
@@ -27,7 +27,9 @@ export function leasesAt(
     // A client also revokes a lease that has expired, often after a put with it has failed.
     else if (used?.has(ID) ?? true) ensureLease(leases, ID);
   }
-  for (const { ID, TTL } of requestsIn(0, index)) {
+  // An intact bucket has the results of the earlier requests.
+  const storedIndex = bucket && intactAt && base?.index === intactAt.index ? base.index : 0;
+  for (const { ID, TTL } of requestsIn(storedIndex, index)) {
     if (TTL === undefined) drop(ID);
     else ensureLease(leases, ID, TTL);
   }

@@ -7,10 +7,18 @@ import { isIntact, type Table } from './pages.ts';
 import { ScratchState, type Tables } from './scratch-state.ts';
 import type { WalIndex } from './wal-index.ts';
 
+/** The revision after a Raft entry. */
+export interface Anchor {
+  readonly index: number;
+  readonly revision: number;
+}
+
 export interface Remains extends Database {
   readonly wal: WalIndex;
   /** The records whose value may be corrupt. */
   readonly suspects: ReadonlySet<number>;
+  /** The last commit, if a check has found the database intact. */
+  readonly intactAt: Anchor | null;
 }
 
 /**

@@ -3,16 +3,10 @@ import { KeyValue } from '../api/gen/mvccpb/kv.ts';
 import { RequestField } from '../node/state/request-fields.ts';
 import { type Base, findHoles } from './checkpoints.ts';
 import { revisionIn } from './pages.ts';
-import { type Doubt, isAuthRequest, type Recovered, type Remains, tablesAt } from './recovered.ts';
+import { type Anchor, type Doubt, isAuthRequest, type Recovered, type Remains, tablesAt } from './recovered.ts';
 import { keyText } from './records.ts';
 import { ScratchState } from './scratch-state.ts';
 import { digestOf } from './wal-index.ts';
-
-/** The revision after a Raft entry. */
-export interface Anchor {
-  readonly index: number;
-  readonly revision: number;
-}
 
 /** Null if that is not possible. Without a base, it starts from an empty cluster. */
 export async function replayExactly(base: Base | null, remains: Remains, known?: Anchor): Promise<Recovered | null> {
@@ -28,9 +22,10 @@ export async function replayExactly(base: Base | null, remains: Remains, known?:
   }
   const { tables: before, isAuthKnown } = tablesAt(base, anchor.index, live, remains);
   if (!isAuthKnown) return null;
-  const state = new ScratchState(before, records, live, anchor.revision);
+  const state = new ScratchState(before, records, live, anchor.revision, compacted);
   await wal.replay((index, field, data) => {
-    if (index > (changesAccess(field) ? appliedIndex : anchor.index)) state.apply(data);
+    const isInCheckpoint = changesAccess(field) || field === RequestField.compaction;
+    if (index > (isInCheckpoint ? appliedIndex : anchor.index)) state.apply(data);
   });
   const { tables, revision } = state.finish();
   const written = new Map<string, KeyValue>();

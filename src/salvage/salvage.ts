@@ -11,8 +11,8 @@ import { baseOf, findCheckpoints, findCompacted, type Span } from './checkpoints
 import { mergeByKey } from './merge.ts';
 import { Pages, type Table } from './pages.ts';
 import { keyText, Records } from './records.ts';
-import { authTables, type Doubt, type Recovered, type Remains } from './recovered.ts';
-import { type Anchor, replayExactly } from './replay.ts';
+import { type Anchor, authTables, type Doubt, type Recovered, type Remains } from './recovered.ts';
+import { replayExactly } from './replay.ts';
 import { verifyValues } from './values.ts';
 import { WalIndex } from './wal-index.ts';
 
@@ -43,7 +43,7 @@ export async function salvage(
   source: BoltSource,
   sizeBytes: number,
   walDirectory: string,
-  intactAt?: Anchor,
+  intactAt: Anchor | null = null,
 ): Promise<Salvage> {
   const pages = new Pages(source, sizeBytes);
   const records = new Records(pages.copies);
@@ -54,17 +54,17 @@ export async function salvage(
     wal,
     isCompacted: findCompacted(pages, records),
     suspects: verifyValues(records, wal),
+    intactAt,
   };
   const generations = [...groupBy(findCheckpoints(pages), ({ compacted }) => compacted).values()];
   const bases = generations.slice(0, compactionsMax).map((checkpoints) => baseOf(checkpoints, remains));
   const [newest = null] = bases;
-  let recovered: Recovered | null = null;
-  for (const base of [...bases, null]) {
-    if (base !== null || wal.isFromBootstrap) recovered ??= await replayExactly(base, remains);
-  }
+  let recovered = newest && (await replayExactly(newest, remains));
   // A failed request at the end of the WAL looks like a write whose record is lost.
   if (intactAt && newest?.index === intactAt.index && newest.gaps.length === 0)
     recovered ??= await replayExactly(newest, remains, intactAt);
+  for (const base of bases.slice(1)) recovered ??= await replayExactly(base, remains);
+  if (wal.isFromBootstrap) recovered ??= await replayExactly(null, remains);
   recovered ??= await mergeByKey(newest, remains);
 
   const { kept, added, missing, revision, isAuthKnown } = recovered;

@@ -1,5 +1,5 @@
 /** The built-in server's state machine, on records that stay in the corrupt file. What it writes is kept in memory. */
-import { copyBytes } from '../base/bytes.ts';
+import { copyBytes, emptyBytes } from '../base/bytes.ts';
 import { metaKeys, RevisionKey } from '../bolt/etcd-tables.ts';
 import { revisionKey } from '../bolt/restored-database.ts';
 import type { ScanVisitor, Storage, WriteTransaction } from '../node/ports.ts';
@@ -20,16 +20,18 @@ export class ScratchState implements Storage {
   readonly #tables: Map<string, Table>;
   readonly #records: Records;
   readonly #live: readonly number[];
+  readonly #revision: number;
   readonly #machine: StateMachine;
 
   /** `live` are the records of the keys that exist at `revision`, in order. */
-  constructor(tables: Tables, records: Records, live: readonly number[], revision: number) {
+  constructor(tables: Tables, records: Records, live: readonly number[], revision: number, compacted = 0) {
     this.#tables = new Map([...tables].map(([name, table]) => [name, new Map(table)]));
     this.#tables
-      .set('meta', new Map([[keyText(metaKeys.finishedCompaction), revisionKey(revision)]]))
+      .set('meta', new Map([[keyText(metaKeys.finishedCompaction), revisionKey(compacted)]]))
       .set('key', new Map());
     this.#records = records;
     this.#live = live;
+    this.#revision = revision;
     this.#machine = new StateMachine(this, new ArenaKeyIndex(), { clock: { nowMs: () => 0, wallMs: () => 0 } });
   }
 
@@ -51,12 +53,16 @@ export class ScratchState implements Storage {
 
   /** The state machine scans only to load whole tables. */
   scan(table: string, _from: Uint8Array, _to: Uint8Array | null, visit: ScanVisitor): void {
+    if (table === 'key') return this.#scanKeys(visit);
+    for (const [key, value] of this.#tables.get(table) ?? []) visit(Buffer.from(key, 'latin1'), value);
+  }
+
+  #scanKeys(visit: ScanVisitor): void {
     const [records, name] = [this.#records, new RevisionKey()];
-    if (table !== 'key')
-      for (const [key, value] of this.#tables.get(table) ?? []) visit(Buffer.from(key, 'latin1'), value);
-    else
-      for (const record of this.#live)
-        visit(name.write(records.main(record), records.sub(record), false), records.bytes(record));
+    for (const record of this.#live)
+      visit(name.write(records.main(record), records.sub(record), false), records.bytes(record));
+    // The last write may have been a deletion. A tombstone without a key sets the revision.
+    visit(name.write(this.#revision, 0, true), emptyBytes);
   }
 
   /** The commit never calls back, so the state machine never reuses the buffers of the values. */

@@ -1,7 +1,7 @@
 /** Relates WAL entries to revisions. If the file has every revision that an entry can have written, the entry has nothing to add. */
+import { firstWhere } from '../base/first-where.ts';
 import { type Base, joinSpans, type Span } from './checkpoints.ts';
-import type { Remains } from './recovered.ts';
-import type { Anchor } from './replay.ts';
+import type { Anchor, Remains } from './recovered.ts';
 
 export class Timeline {
   readonly #anchors: Anchor[] = [];
@@ -41,15 +41,4 @@ export class Timeline {
   mayLack(from: number, to: number): boolean {
     return from <= to && this.#unknown[firstWhere(this.#unknown, ([, end]) => end >= from)]![0] <= to;
   }
-}
-
-/** A binary search. Returns the length if no item matches. */
-function firstWhere<T>(sorted: readonly T[], matches: (item: T) => boolean): number {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (matches(sorted[middle]!)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
 }

@@ -1,7 +1,8 @@
 /** bbolt has no checksums. A value is compared with the WAL, and with its other copies that show no damage. */
 import { KeyValue } from '../api/gen/mvccpb/kv.ts';
+import { firstWhere } from '../base/first-where.ts';
 import { Column, Flag, type Records } from './records.ts';
-import { digestOf, type WalIndex } from './wal-index.ts';
+import { digestOf, type WalIndex, type Write } from './wal-index.ts';
 
 /** After so many values in a row that the WAL lacks, the rest are taken to be older than the WAL. */
 const missesMax = 8;
@@ -11,25 +12,46 @@ export function verifyValues(records: Records, wal: WalIndex): ReadonlySet<numbe
   const { copies } = records;
   const suspects = new Set<number>();
   const lacks = (flag: number) => (copy: number) => (copies.get(copy, Column.flags) & flag) === 0;
-  const isLogged = (copy: number): boolean => wal.puts.has(digestOf(KeyValue.decode(copies.bytes(copy))));
-  const misses: number[] = [];
+  const entriesWith = (copy: number): readonly number[] | undefined =>
+    wal.puts.get(digestOf(KeyValue.decode(copies.bytes(copy))));
+  const mayKeepValue = (record: number): boolean =>
+    wal.writes.get(records.key(record))?.some(({ keepsValue }) => keepsValue) ?? false;
+  const misses: { readonly record: number; readonly indexMax: number }[] = [];
+  // Of the entry that wrote the current record.
+  let indexMax = Infinity;
   for (let record = records.count - 1; record >= 0; record--) {
+    if (record < records.count - 1 && records.main(record) < records.main(record + 1)) indexMax--;
     if (!records.isPut(record)) continue;
     const all = [...records.copiesOf(record)];
-    const logged = misses.length < missesMax ? all.find(isLogged) : undefined;
+    let indexes: readonly number[] | undefined;
+    const logged = misses.length < missesMax ? all.find((copy) => (indexes = entriesWith(copy))) : undefined;
     const plausible = all.filter(lacks(Flag.damaged));
     // The overflow pages of a free page may have been reused, so a copy without any takes precedence.
     const inOnePage = plausible.filter(lacks(Flag.overflows));
     const [first, ...others] = inOnePage.length > 0 ? inOnePage : plausible;
     records.chosen[record] = logged ?? first ?? all[0]!;
-    if (
-      logged === undefined &&
-      (first === undefined || others.some((copy) => !copies.bytes(copy).equals(copies.bytes(first))))
-    )
-      suspects.add(record);
-    // The WAL has an older write, so it should have had these too.
-    if (logged !== undefined) for (const missed of misses.splice(0)) suspects.add(missed);
-    else if (misses.length < missesMax) misses.push(record);
+    if (indexes === undefined) {
+      if (first === undefined || others.some((copy) => !copies.bytes(copy).equals(copies.bytes(first))))
+        suspects.add(record);
+      if (misses.length < missesMax && !mayKeepValue(record)) misses.push({ record, indexMax });
+      continue;
+    }
+    // The WAL should have had these too, unless a client has only repeated a put from before the WAL.
+    for (const miss of misses.splice(0)) {
+      const writes = wal.between(indexes[0]! - 1, miss.indexMax).flatMap((entry) => entry.writes);
+      if (writes.some(resembles(miss.record, records))) suspects.add(miss.record);
+    }
+    indexMax = indexes[firstWhere(indexes, (index) => index > indexMax) - 1] ?? indexMax;
   }
   return suspects;
+}
+
+/** Matches the puts that have the key or the value of the record. Damage to both, or to a length, would make it undecodable. */
+function resembles(record: number, records: Records): (write: Write) => boolean {
+  const [own, { value }] = [records.key(record), records.keyValue(record)];
+  return ({ key, digest, valueBytes }) =>
+    digest !== null &&
+    key.length === own.length &&
+    valueBytes === value.length &&
+    (key === own || digest === digestOf({ key: Buffer.from(key, 'latin1'), value }));
 }

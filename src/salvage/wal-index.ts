@@ -24,6 +24,7 @@ export interface Write {
   readonly digest: string | null;
   /** Of a put. */
   readonly lease: bigint;
+  readonly valueBytes: number;
   /** A put with `ignore_value`. */
   readonly keepsValue: boolean;
   /** Of a deletion, as in etcd's API. */
@@ -38,7 +39,6 @@ interface Entry {
   /** A `RequestField`, or 0 if the entry changes nothing that a snapshot needs. */
   readonly field: number;
   readonly writes: readonly Write[];
-  readonly changesAlarm?: boolean;
   readonly lease?: { readonly ID: bigint; readonly TTL?: number };
 }
 
@@ -113,8 +113,8 @@ export class WalIndex {
     }
   }
 
-  #add(index: number, { field, writes, lease, changesAlarm }: Entry): void {
-    if (changesAlarm) this.alarms.push(index);
+  #add(index: number, { field, writes, lease }: Entry): void {
+    if (field === RequestField.alarm) this.alarms.push(index);
     if (field === RequestField.leaseRevoke && lease!.ID !== 0n) append(this.revocations, lease!.ID, index);
     for (const write of writes) {
       if (write.digest !== null) append(this.puts, write.digest, index);
@@ -131,22 +131,28 @@ function append<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
 const reader = new RaftRequestReader();
 
 function summarize(index: number, data: Uint8Array, isWrite: boolean): Omit<Entry, 'ordinal'> {
-  if (!reader.read(data) || !(isWrite || reader.field === RequestField.alarm)) return { field: 0, writes: [] };
+  if (!reader.read(data)) return { field: 0, writes: [] };
   const [{ field }, request] = [reader, data.subarray(reader.start, reader.end)];
+  if (!isWrite) return { field: affectsWrites(field, request) ? field : 0, writes: [] };
   if (field === RequestField.leaseGrant) return { field, writes: [], lease: LeaseGrantRequest.decode(request) };
   if (field === RequestField.leaseRevoke) return { field, writes: [], lease: LeaseRevokeRequest.decode(request) };
-  if (field === RequestField.alarm)
-    return { field, writes: [], changesAlarm: AlarmRequest.decode(request).action !== AlarmRequest_AlarmAction.GET };
   const writes = operationsIn(data).map(({ request: each, expects }) => ({
     index,
     expects,
     key: keyText(each.key),
     digest: 'value' in each ? digestOf(each) : null,
     lease: 'value' in each ? each.lease : 0n,
+    valueBytes: 'value' in each ? each.value.length : 0,
     keepsValue: 'value' in each && each.ignore_value,
     rangeEnd: 'range_end' in each ? keyText(each.range_end) : '',
   }));
   return { field, writes };
+}
+
+/** A transaction fails during an alarm, or if it reads a compacted revision. */
+function affectsWrites(field: number, request: Uint8Array): boolean {
+  if (field === RequestField.alarm) return AlarmRequest.decode(request).action !== AlarmRequest_AlarmAction.GET;
+  return field === RequestField.compaction;
 }
 
 interface Operation extends Pick<Write, 'expects'> {

@@ -13,10 +13,9 @@ import { keptRevisions, liveRecords } from '../../bolt/live-keys.ts';
 import { firstIndexOf, lastOf, writesAfter } from '../../checks/directories/logs.ts';
 import { appliedIndexIn } from '../../collect/data-directory.ts';
 import { withOpenFile } from '../../collect/data-files.ts';
-import { gatherDirectories } from '../../collect/directories.ts';
+import { type DirectoryEvidence, gatherDirectories } from '../../collect/directories.ts';
 import { download } from '../../collect/ssh/transfer.ts';
 import { keyText } from '../../salvage/records.ts';
-import type { Anchor } from '../../salvage/replay.ts';
 import type { Salvage } from '../../salvage/salvage.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { CorruptLog, readWholeLog } from '../../wal/whole-log.ts';
@@ -95,8 +94,7 @@ export async function readServerWithWal(server: Server, location: Location, file
 async function readDownloaded(local: string, file: string): Promise<Copy> {
   const directory = (await gatherDirectories([local]))[0]!;
   const [log, database] = [directory.log.value, directory.database.value];
-  const intactAt = log && database ? { index: database.appliedIndex, revision: database.revision } : undefined;
-  const salvaged = await readSalvaged(local, file, intactAt);
+  const salvaged = await readSalvaged(local, file, directory);
   const stored = database && (await readSnapshotFile(join(local, 'member/snap/db')).catch(() => null));
   const copy = { ...salvaged, ...(stored && withHistory(salvaged, stored)) };
   const wal = log && (await entriesIn(local));
@@ -141,13 +139,13 @@ export async function readServer(server: Server, file: string, learnerId?: strin
   });
 }
 
-function readSalvaged(directory: string, file: string, intactAt?: Anchor): Promise<Copy> {
+function readSalvaged(directory: string, file: string, checked?: DirectoryEvidence): Promise<Copy> {
   const read = async (result: Salvage): Promise<Copy> => {
     await writeCopy(file, result.snapshot(false));
     const isGenuine = (key: Uint8Array): boolean => (result.doubts.get(keyText(key)) ?? 'outdated') === 'outdated';
     return { ...(await readSnapshotFile(file, isGenuine)), isComplete: isComplete(result) };
   };
-  return withSalvage(directory, null, read, intactAt);
+  return withSalvage(directory, null, read, checked);
 }
 
 export type Wal = Pick<Copy, 'entries' | 'entriesAfter'>;

@@ -11,7 +11,7 @@ import { KV, Lease } from '../../../src/api/methods.ts';
 import { createRandom } from '../../../src/base/random.ts';
 import { BoltFile } from '../../../src/bolt/bolt-file.ts';
 import type { Client } from '../../../src/client/client.ts';
-import { isComplete } from '../../../src/fix/salvage-directory.ts';
+import { isComplete, withSalvage } from '../../../src/fix/salvage-directory.ts';
 import { salvage } from '../../../src/salvage/salvage.ts';
 import { bench } from '../../tools/bench.ts';
 import { Cluster } from '../../tools/cluster.ts';
@@ -115,9 +115,11 @@ describe.each([etcd35, etcd36, etcd37])('etcd $version', (release) => {
   it.each(Object.keys(damages))('reports no wrong key as certain: %s', async (name) => {
     const shares: [all: number, byDefault: number][] = [];
     for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
-      const file = damages[name]!(versions, createRandom(seed));
-      const result = await salvage(file, file.length, path('member/wal'));
-      const snapshot = BoltFile.open(Buffer.concat(Array.from(result.snapshot(true), (chunk) => Buffer.from(chunk))))!;
+      writeFileSync(path('member/snap/db'), damages[name]!(versions, createRandom(seed)));
+      const { result, chunks } = await withSalvage(path(''), null, (found) =>
+        Promise.resolve({ result: found, chunks: Array.from(found.snapshot(true), (chunk) => Buffer.from(chunk)) }),
+      );
+      const snapshot = BoltFile.open(Buffer.concat(chunks))!;
       const keys = Array.from(snapshot.records('key'), (record) => KeyValue.decode(record.value)).map(
         ({ key, value }) => {
           const text = Buffer.from(key).toString();

@@ -1,0 +1,165 @@
+/** Replays random requests from the WAL of real etcd, including those that it has rejected, and compares the result with its database. */
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { Permission_Type } from '../../../src/api/gen/authpb/auth.ts';
+import { AlarmRequest_AlarmAction as Action, AlarmType } from '../../../src/api/gen/etcdserverpb/maintenance.ts';
+import { KeyValue } from '../../../src/api/gen/mvccpb/kv.ts';
+import { Auth, KV, Lease, Maintenance } from '../../../src/api/methods.ts';
+import { utf8 } from '../../../src/base/bytes.ts';
+import { createRandom, type Random } from '../../../src/base/random.ts';
+import { BoltFile } from '../../../src/bolt/bolt-file.ts';
+import { keptRevisions, liveRecords } from '../../../src/bolt/live-keys.ts';
+import { Client } from '../../../src/client/client.ts';
+import { defaultChannelSettings } from '../../../src/client/connect.ts';
+import { parseEndpoint } from '../../../src/client/endpoint.ts';
+import { withSalvage } from '../../../src/fix/salvage-directory.ts';
+import { authIn } from '../../../src/fix/ssh/read-auth.ts';
+import { Cluster } from '../../tools/cluster.ts';
+import { startEtcd } from '../../tools/etcd.ts';
+import { OperationSource } from '../../tools/kv-operations.ts';
+import { etcd35Late, etcd36, etcd37, type Release } from '../../tools/releases.ts';
+
+const seed = Number(process.env['SEED'] ?? 1);
+const rounds = Number(process.env['ROUNDS'] ?? 40);
+
+type Revisions = ReturnType<typeof keptRevisions>;
+
+/** As root, and as a user who may write only the keys below `c/`. */
+class Requests {
+  readonly #random: Random;
+  readonly #operations: OperationSource;
+  #alarm: AlarmType | null = null;
+  #count = 0;
+
+  constructor(random: Random) {
+    this.#random = random;
+    this.#operations = new OperationSource(random);
+  }
+
+  /** Many of them fail on purpose. */
+  async sendSome(url: string, revisions: Revisions): Promise<void> {
+    const options = { endpoints: [parseEndpoint(url)], channel: defaultChannelSettings, timeoutMs: 5_000 };
+    const connect = (name: string) => new Client({ ...options, attemptsMax: 2, user: { name, password: 'secret' } });
+    const [root, app] = [connect('root'), connect('app')];
+    for (let i = this.#random.below(16); i >= 0; i--) await this.#send(root, app, revisions).catch(() => null);
+    for (const client of [root, app]) client.close();
+  }
+
+  #send(root: Client, app: Client, { oldest, newest }: Revisions): Promise<unknown> {
+    const random = this.#random;
+    const [roll, ID] = [random.below(100), BigInt(1 + random.below(3))];
+    const put = { key: utf8(['a', 'b', 'c/1', 'c/2'][random.below(4)]!), value: utf8(`value ${this.#count++}`) };
+    const range = { key: utf8('c/'), range_end: utf8('c0') };
+    if (roll < (this.#alarm === null ? 3 : 15)) return this.#toggleAlarm(root);
+    if (roll < 20) return root.unary(KV.Put, { ...put, lease: ID });
+    if (roll < 28) return root.unary(Lease.LeaseGrant, { ID, TTL: 3_600 });
+    if (roll < 34) return root.unary(Lease.LeaseRevoke, { ID });
+    if (roll < 44) return app.unary(KV.Put, put);
+    if (roll < 48) return app.unary(KV.DeleteRange, { key: put.key });
+    if (roll < 51) return root.unary(Maintenance.Alarm, { action: Action.GET });
+    if (roll < 53) return root.unary(KV.Compact, { revision: newest - random.below(3), physical: true });
+    if (roll < 55) return root.unary(Auth.RoleRevokePermission, { role: 'app', ...range });
+    if (roll < 58)
+      return root.unary(Auth.RoleGrantPermission, { name: 'app', perm: { ...range, permType: Permission_Type.WRITE } });
+    if (roll < 59) return root.unary(Auth.UserChangePassword, { name: 'app', password: 'secret' });
+    const { method, request } = this.#operations.next({ current: newest, compacted: oldest });
+    return root.unary(method, request as never);
+  }
+
+  #toggleAlarm(root: Client): Promise<unknown> {
+    const action = this.#alarm === null ? Action.ACTIVATE : Action.DEACTIVATE;
+    const alarm = this.#alarm ?? [AlarmType.NOSPACE, AlarmType.CORRUPT][this.#random.below(2)]!;
+    this.#alarm = this.#alarm === null ? alarm : null;
+    return root.unary(Maintenance.Alarm, { action, alarm, memberID: 1n });
+  }
+}
+
+function contentOf(file: Buffer) {
+  const database = BoltFile.open(file)!;
+  const keys = Array.from(liveRecords(database), (record) => {
+    const { key, value, ...numbers } = KeyValue.decode(record);
+    return [Buffer.from(key).toString('latin1'), { ...numbers, value: Buffer.from(value).toString('latin1') }] as const;
+  });
+  const leases = Array.from(database.records('lease'), ({ key }) => key.toString('hex'));
+  return { revision: keptRevisions(database).newest, keys: Object.fromEntries(keys), leases, auth: authIn(database) };
+}
+
+async function start(release: Release) {
+  const cluster = new Cluster([await startEtcd({ binary: release.etcd, args: ['--bcrypt-cost=4'] })], release);
+  onTestFinished(() => cluster.close());
+  const { url, dataDir } = cluster.members[0]!;
+  const path = (name: string) => join(cluster.folder, name);
+  const etcdctl = (line: string) =>
+    execFileSync(release.etcdctl, [`--endpoints=${url}`, '--user=root:secret', ...line.split(' ')], { stdio: 'pipe' });
+  mkdirSync(path('member/snap'), { recursive: true });
+  symlinkSync(join(dataDir, 'member/wal'), path('member/wal'));
+  const save = (): Buffer => {
+    etcdctl(`snapshot save ${path('saved.db')}`);
+    return readFileSync(path('saved.db'));
+  };
+  /** Begins a new WAL, which cannot be replayed from an empty database. */
+  const restore = async (): Promise<void> => {
+    save();
+    await cluster.members[0]!.kill();
+    rmSync(dataDir, { recursive: true });
+    execFileSync(release.etcdutl, ['snapshot', 'restore', path('saved.db'), `--data-dir=${dataDir}`], {
+      stdio: 'pipe',
+    });
+    cluster.replace(await cluster.members[0]!.restart());
+  };
+  const replayFrom = (database: Buffer) => {
+    writeFileSync(path('member/snap/db'), database);
+    return withSalvage(cluster.folder, null, (result) => {
+      const content = contentOf(Buffer.concat(Array.from(result.snapshot(false), (chunk) => Buffer.from(chunk))));
+      return Promise.resolve({ ...result, content });
+    });
+  };
+  return { url, etcdctl, save, restore, replayFrom };
+}
+
+// Older versions have bugs that the replay does not imitate: see the limits in docs/salvage.md.
+describe.each([etcd35Late, etcd36, etcd37])('etcd $version', (release) => {
+  it.each([false, true])(
+    'recovers an intact directory exactly (authentication: %s)',
+    async (hasAuth) => {
+      const { url, etcdctl, save, restore, replayFrom } = await start(release);
+      const requests = new Requests(createRandom(seed + Number(hasAuth)));
+      for (const name of ['root', 'app'])
+        for (const line of [`user add ${name}:secret`, `role add ${name}`, `user grant-role ${name} ${name}`])
+          etcdctl(line);
+      if (hasAuth) etcdctl('auth enable');
+
+      for (let round = 1; round <= rounds; round++) {
+        if (round % 10 === 0) await restore();
+        const before = save();
+        await requests.sendSome(url, keptRevisions(BoltFile.open(before)!));
+        const after = save();
+        for (const [end, database] of Object.entries({ crash: before, shutdown: after })) {
+          const { content, doubts, missing } = await replayFrom(database);
+          expect(content, `${end} after round ${round}`).toEqual(contentOf(after));
+          // A failed put with the key and the size of an old record can make that record look corrupt.
+          expect(
+            [...doubts.values(), ...missing].filter((each) => each !== 'corrupt'),
+            `${end} after round ${round}`,
+          ).toEqual([]);
+        }
+      }
+      expect(contentOf(save()).revision).toBeGreaterThan(rounds);
+    },
+    300_000,
+  );
+});
+
+it('trusts the values from before the WAL although a client repeats an older put', async () => {
+  const { etcdctl, save, restore, replayFrom } = await start(etcd37);
+  for (const line of ['put status up', 'put a 1', 'put b 2']) etcdctl(line);
+  await restore();
+  for (const line of ['put status up', 'put c original', 'put d 4']) etcdctl(line);
+  expect([...(await replayFrom(save())).doubts]).toEqual([]);
+
+  etcdctl('compact 7');
+  const corrupt = Buffer.from(save().toString('latin1').replaceAll('original', 'origXnal'), 'latin1');
+  expect([...(await replayFrom(corrupt)).doubts]).toEqual([['c', 'corrupt']]);
+});
