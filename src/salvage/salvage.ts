@@ -75,6 +75,8 @@ export async function salvage(
     ...recovered.doubts,
   ]);
   const tables = finalTables(recovered, (name) => newest && pages.table(newest.root, name));
+  // With this index, a restore would take the snapshot to have the result of every earlier entry, and ask nothing.
+  if ([...doubts.values()].includes('deleted')) tables.get('meta')!.delete(keyText(metaKeys.consistentIndex));
   const version = tables.get('meta')!.get('storageVersion');
   const isEnabled = tables.get('auth')!.get('authEnabled')?.[0] === 1;
   return {
