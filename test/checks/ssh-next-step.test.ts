@@ -26,6 +26,13 @@ describe('a lost quorum', () => {
     expect(summaryOf(lost).commands).toEqual([restore]);
   });
 
+  it.for([
+    ['unknown-flag-cp1-cp2-cp3', true],
+    ['unknown-flag-cp2', false],
+  ] as const)('in %s, has the data directories compared before a member starts: %s', ([name, expected]) => {
+    expect(summaryOf(recorded(name)).notes.join().includes('bench fix restore --ssh cp1,cp2,cp3')).toBe(expected);
+  });
+
   it('leads to a restore if a crash loop has just restarted a member', () => {
     expect(summaryOf(withMember(lost, 'h2', { startedAt: lost.cluster!.checkedAt })).commands).toEqual([restore]);
   });

@@ -8,7 +8,7 @@ directory-majority:
   trouble: no-majority
   effect: no-writes
   why: etcd acknowledges a write once a quorum of members has it in their WALs, so the other members may lack that write.
-  remedy: If a quorum of members still have their data, start those members, and do nothing else. Otherwise run "bench fix restore" with all the directories.
+  remedy: If a quorum of members still have their data, stop the others, and start only those. Otherwise run "bench fix restore" with all the directories.
   remedies:
     outdated: 'Do not start these directories together: the older copies can elect a leader that drops the newer writes. Use the current data of these members, or run "bench fix restore" with all the directories.'
 

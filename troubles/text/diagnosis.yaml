@@ -135,6 +135,10 @@ silence:
   notRunning: '{member} is not running on {here}'
   start: Find out why etcd was stopped or exited, and start it.
 
+safeRestart: >-
+  While there is no quorum, keep etcd stopped on any member whose data was lost or rolled back: its vote can discard
+  writes.[ Before you start a member, check with "{command}", which asks before any change.]
+
 files:
   PASS: no problem found in these files
   WARNING: these files need attention

@@ -1,7 +1,7 @@
 # The sentences about data directories, for `bench check` and `bench fix restore`. src/troubles/template.ts describes the syntax.
 verdict:
   startOne: 'start {members} as it is: no restore is needed'
-  startAll: 'start {members} as they are, and do nothing else: no restore is needed'
+  startAll: 'start {members} as they are, while etcd is stopped on any other member: no restore is needed'
   best: '{member} has the best data: {reach}'
   bestDatabase: 'the database of {member} has the best data: revision {revision}'
   apart: cannot determine which directory has the correct data

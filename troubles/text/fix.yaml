@@ -8,7 +8,7 @@ rootOnly: 'this requires the root user of etcd: {error}'
 rootOnlyRemedy: use --user root
 withheldRemedy: 'list all members: --endpoints {urls}'
 noQuorum: '{alive} of {voters} members {alive|is|are} running{hasLeader||, and there is no leader}: nothing can be changed'
-noQuorumRemedy: start the members that are down; "bench check --endpoints ..." reports what is wrong with them
+noQuorumRemedy: stop any member whose data was lost or rolled back, and then start the others; "bench check --endpoints ..." reports what is wrong with them
 unconfirmed: 'bench cannot check this itself: {check}'
 unconfirmedRemedy: run this again with {flags}
 confirmFlag: --confirm {answer} if {condition}

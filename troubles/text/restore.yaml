@@ -26,12 +26,12 @@ directories:
   inUse: '{path} is in use by a running etcd'
   inUseRemedy: stop that etcd first, or save a snapshot of it
   startOne: 'Start {labels} as it is: it has {reach}. {caveat}.'
-  startQuorum: 'Start {labels} as they are, and do nothing else: they are {able} of {voters} members, which is a quorum. {caveat}.'
+  startQuorum: 'Start {labels} as they are, while etcd is stopped on any other member: they are {able} of {voters} members, which is a quorum. {caveat}.'
   noRestore: No restore is needed, and --force-new-cluster can drop writes.
   replaceCorrupt: Leave {labels} stopped. When the other members are running, replace {labels} with "bench fix replace".
   ifNoStart: 'If it does not start, or to create a new cluster, restore its database without the WAL: {command}'
   ifNoQuorum: 'If fewer than {quorum} members can run, for example because a host is lost, create a new cluster from the best directory: {command}'
-  preferQuorum: If {quorum} of the {voters} members can start with their data, start them, and do nothing else.
+  preferQuorum: If {quorum} of the {voters} members can start with their data, stop the others, and start only those.
   noWal: >-
     {path} has no member/wal. If etcd has a --wal-dir, do not follow the steps below, which lose the newest writes:
     copy the data directory, put the WAL in the copy as member/wal, and run this again on the copy.

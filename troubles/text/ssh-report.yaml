@@ -3,7 +3,7 @@ title: Hosts
 onHost: 'on {host}: {evidence}'
 runOn: 'Run as root on {hosts}:'
 restore: Delete nothing, and check that the data volumes are mounted. If the data remains unusable, rebuild the cluster from the newest data that is left. The plan says what would be lost.
-restoreUnlessStarts: Delete nothing.[ Stop etcd on {empty}, because a member without data can elect an outdated one.] Check the server {members|log|logs} of {members}, and try to start etcd there. If that fails, this command reads every data directory and shows a plan to rebuild the cluster. It refuses if a quorum can still start.
+restoreUnlessStarts: Delete nothing.[ Stop etcd on {empty}, whose data is unusable.] Run this command before you start etcd on {members}. It reads every data directory, and names the members that are safe to start, or shows a plan to rebuild the cluster.
 
 unfinished:
   found: 'a repair is unfinished on {hosts}: "{command}"'

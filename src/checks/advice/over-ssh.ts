@@ -129,7 +129,7 @@ function lossOf(
 }
 
 /** A member without a log still has the paths of its distribution. */
-function isOfVendor({ story, config }: Checked): boolean {
+export function isOfVendor({ story, config }: MemberArtifacts): boolean {
   const paths = (config?.configurations ?? []).flatMap((each) => [
     valueOf(each, 'data-dir'),
     valueOf(each, 'cert-file'),

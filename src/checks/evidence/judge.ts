@@ -3,6 +3,7 @@ import { type Artifact, backupIn, type Evidence, type EvidenceWith, has } from '
 import { found } from '../../collect/seen.ts';
 import { withNewerVersions } from '../advice/newer-version.ts';
 import { withHostNames } from '../advice/over-ssh.ts';
+import { withRestartWarning } from '../advice/safe-restart.ts';
 import { withUnfinishedRepair } from '../advice/unfinished-repair.ts';
 import type { Answer } from '../answer.ts';
 import { withAccessReport, withKubeReport } from '../assess/access-report.ts';
@@ -77,7 +78,7 @@ export function judgeEvidence(of: Evidence, profile: Profile = profiles.etcd): A
     if (part !== null) for (const artifact of each.covers) delete remaining[artifact];
     return part ?? [];
   });
-  const all = combine(parts);
+  const all = withRestartWarning(combine(parts), of);
   const reported = of.kube ? (of.ssh ? withAccessReport : withKubeReport)(all, of.kube) : all;
   return withNewerVersions(conclude(reported), versionsIn(of));
 }
