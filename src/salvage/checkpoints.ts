@@ -111,6 +111,16 @@ export function baseOf(checkpoints: readonly Checkpoint[], database: Database): 
   };
 }
 
+/** For a database that a check has found intact. A tree alone proves less: a compaction may have removed its first or last revisions. */
+export function intactBase(base: Base, database: Database): Base | null {
+  const { count, ofCopy } = database.records;
+  const { leaves, gaps } = walk(base.root, database);
+  if (leaves.length === 0 || gaps.length > 1) return base.gaps.length === 0 ? base : null;
+  const isKept = new Uint8Array(count);
+  for (const { first, last } of leaves) for (let copy = first; copy <= last; copy++) isKept[ofCopy[copy]!] = 1;
+  return { ...base, isKept, gaps: [] };
+}
+
 /** After a lost write, the top page can be any leaf or branch from before the compaction. Those cover only a part of the history. */
 function isCompactedTree(
   { extent: [from, to] }: Tree,

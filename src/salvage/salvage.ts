@@ -7,7 +7,7 @@ import { BoltImage } from '../bolt/bolt-image.ts';
 import { metaKeys, RevisionKey } from '../bolt/etcd-tables.ts';
 import type { BoltRecord } from '../bolt/format.ts';
 import { revisionKey } from '../bolt/restored-database.ts';
-import { baseOf, findCheckpoints, findCompacted, type Span } from './checkpoints.ts';
+import { baseOf, findCheckpoints, findCompacted, intactBase, type Span } from './checkpoints.ts';
 import { mergeByKey } from './merge.ts';
 import { Pages, type Table } from './pages.ts';
 import { keyText, Records } from './records.ts';
@@ -61,8 +61,8 @@ export async function salvage(
   const [newest = null] = bases;
   let recovered = newest && (await replayExactly(newest, remains));
   // A failed request at the end of the WAL looks like a write whose record is lost.
-  if (intactAt && newest?.index === intactAt.index && newest.gaps.length === 0)
-    recovered ??= await replayExactly(newest, remains, intactAt);
+  const intact = intactAt && newest?.index === intactAt.index && intactBase(newest, remains);
+  if (intact) recovered ??= await replayExactly(intact, remains, intactAt);
   for (const base of bases.slice(1)) recovered ??= await replayExactly(base, remains);
   if (wal.isFromBootstrap) recovered ??= await replayExactly(null, remains);
   recovered ??= await mergeByKey(newest, remains);

@@ -19,7 +19,7 @@ import { authIn } from '../../../src/fix/ssh/read-auth.ts';
 import { Cluster } from '../../tools/cluster.ts';
 import { startEtcd } from '../../tools/etcd.ts';
 import { OperationSource } from '../../tools/kv-operations.ts';
-import { etcd35Late, etcd36, etcd37, type Release } from '../../tools/releases.ts';
+import { etcd35, etcd35Late, etcd36, etcd37, type Release } from '../../tools/releases.ts';
 
 const seed = Number(process.env['SEED'] ?? 1);
 const rounds = Number(process.env['ROUNDS'] ?? 40);
@@ -162,4 +162,16 @@ it('trusts the values from before the WAL although a client repeats an older put
   etcdctl('compact 7');
   const corrupt = Buffer.from(save().toString('latin1').replaceAll('original', 'origXnal'), 'latin1');
   expect([...(await replayFrom(corrupt)).doubts]).toEqual([['c', 'corrupt']]);
+});
+
+it.for([etcd35, etcd37])('recovers a database of $version that was compacted at a deletion', async (release) => {
+  const { etcdctl, save, restore, replayFrom } = await start(release);
+  for (const line of ['put a 1', 'put b 2', 'put c 3']) etcdctl(line);
+  await restore();
+  for (const line of ['del a', 'del c', 'compact --physical 6']) etcdctl(line);
+  for (const line of ['alarm list', 'defrag', 'put d 4']) {
+    etcdctl(line);
+    const database = save();
+    expect(await replayFrom(database)).toMatchObject({ content: contentOf(database), doubts: new Map(), missing: [] });
+  }
 });
