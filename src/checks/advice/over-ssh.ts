@@ -74,9 +74,9 @@ function restoreAdvice(
   causes: readonly Cause[],
   checked: OverSsh,
 ): Pick<Finding, 'id' | 'remedy' | 'fix' | 'commands'> | null {
-  const { cluster, local, ssh } = checked;
-  const isComplete = ssh.gaps.length === 0 && uncheckedMembers(checked).length === 0;
-  if (!isComplete || isOfVendor(checked) || (cluster && hasMajority(cluster))) return null;
+  const { cluster, local } = checked;
+  const command = restoreCommand(checked);
+  if (command === null || (cluster && hasMajority(cluster))) return null;
   const reasons = causes.flatMap((cause) => cause.reasons ?? []);
   const voters = (local?.members ?? []).flatMap((member) => {
     const listed = cluster?.members.find(({ id }) => id === member.id);
@@ -92,7 +92,14 @@ function restoreAdvice(
   const members = lost.filter(({ loss }) => loss === 'unknown').map(({ name }) => name);
   const empty = lost.filter(({ loss }) => loss === 'data').map(({ name }) => name);
   const remedy = empty.length < voters.length / 2 ? text.restoreUnlessStarts({ members, empty }) : text.restore;
-  return { id: cause.id, remedy, fix: undefined, commands: [fixLine(['restore'], ssh.command)] };
+  return { id: cause.id, remedy, fix: undefined, commands: [command] };
+}
+
+/** Null unless `bench fix restore --ssh` can read the data of all members. */
+export function restoreCommand(checked: Checked): string | null {
+  const { ssh } = checked;
+  const isComplete = ssh?.gaps.length === 0 && uncheckedMembers(checked).length === 0;
+  return isComplete && !isOfVendor(checked) ? fixLine(['restore'], ssh.command) : null;
 }
 
 function dialedAtMs({ cluster, config }: Checked): number {
@@ -129,7 +136,7 @@ function lossOf(
 }
 
 /** A member without a log still has the paths of its distribution. */
-export function isOfVendor({ story, config }: MemberArtifacts): boolean {
+function isOfVendor({ story, config }: Checked): boolean {
   const paths = (config?.configurations ?? []).flatMap((each) => [
     valueOf(each, 'data-dir'),
     valueOf(each, 'cert-file'),

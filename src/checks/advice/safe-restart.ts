@@ -7,12 +7,11 @@ import { hasMajority, quorumStateOf } from '../../collect/member-state.ts';
 import { listOf } from '../../collect/settings.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import type { Assessment } from '../assessment.ts';
-import { fixLine } from './fix-commands.ts';
-import { isOfVendor } from './over-ssh.ts';
+import { restoreCommand } from './over-ssh.ts';
 
 export function withRestartWarning(answer: Assessment, of: Evidence): Assessment {
   if (!lacksQuorum(of)) return answer;
-  const command = of.ssh && !isOfVendor(of) ? fixLine(['restore'], of.ssh.command) : null;
+  const command = restoreCommand({ ...of, cluster: of.cluster ?? null });
   const isNextStep = answer.findings.some(({ commands }) => commands.some((line) => line === command));
   return { ...answer, notes: [...(answer.notes ?? []), text.safeRestart({ command: isNextStep ? null : command })] };
 }
