@@ -60,6 +60,7 @@ export async function checkRestore(
   const small = members.filter(({ quotaBytes }) => quotaBytes <= size);
   return [
     ...(small.length > 0 ? [text.restore.smallQuota({ hosts: small })] : []),
+    ...(hasUsers ? [text.restore.passwords] : []),
     text.restore.clients[members[0]!.service === null ? 'kubeadm' : keyMarks.length > 0 ? 'kubernetes' : 'other'],
   ];
 }
