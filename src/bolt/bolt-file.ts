@@ -112,6 +112,8 @@ export class BoltFile {
   #page(page: number): Buffer {
     const { pageBytes, source } = this.layout;
     const first = readAt(source, page * pageBytes, pageBytes);
+    // Read as a page, a part of a value can have 65,535 records of several megabytes each.
+    if (Number(first.readBigUInt64LE()) !== page) throw new RangeError(`page ${page} is corrupt`);
     const overflow = first.readUInt32LE(12);
     return overflow === 0 ? first : readAt(source, page * pageBytes, (overflow + 1) * pageBytes);
   }
