@@ -33,6 +33,7 @@ export class ScratchState implements Storage {
     this.#live = live;
     this.#revision = revision;
     this.#machine = new StateMachine(this, new ArenaKeyIndex(), { clock: { nowMs: () => 0, wallMs: () => 0 } });
+    this.#machine.auth.grantsLikeEtcd = true;
   }
 
   apply(data: Uint8Array): void {

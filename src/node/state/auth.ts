@@ -122,6 +122,8 @@ export class Auth implements AuthView {
   isEnabled = false;
   revision = 1;
   observer: AuthObserver | null = null;
+  /** For the replay of an etcd's WAL. There, a grant can only replace the first permission with its key. */
+  grantsLikeEtcd = false;
   readonly #writes: PendingWrites;
   readonly #users = new Map<string, User>();
   readonly #roles = new Map<string, Role>();
@@ -293,10 +295,7 @@ export class Auth implements AuthView {
     if (!isRange(perm)) return etcdErrors.INVALID_AUTH_MGMT;
     const role = this.#roles.get(name);
     if (role === undefined) return etcdErrors.ROLE_NOT_FOUND;
-    const others = role.keyPermission.filter((each) => !isSameRange(each, perm));
-    const keyPermission = [...others, perm].sort(
-      (a, b) => compareBytes(a.key, b.key) || compareBytes(a.range_end, b.range_end),
-    );
+    const keyPermission = (this.grantsLikeEtcd ? withEtcdGrant : withGrant)(role.keyPermission, perm);
     this.#putRole({ ...role, keyPermission });
     return null;
   }
@@ -344,6 +343,17 @@ type Range = Pick<Permission, 'key' | 'range_end'>;
 function isRange({ key, range_end: end }: Range): boolean {
   if (key.length === 0) return false;
   return end.length === 0 || (end.length === 1 && end[0] === 0) || compareBytes(key, end) < 0;
+}
+
+function withGrant(permissions: readonly Permission[], granted: Permission): Permission[] {
+  const others = permissions.filter((each) => !isSameRange(each, granted));
+  return [...others, granted].sort((a, b) => compareBytes(a.key, b.key) || compareBytes(a.range_end, b.range_end));
+}
+
+function withEtcdGrant(permissions: readonly Permission[], granted: Permission): Permission[] {
+  const first = permissions.findIndex(({ key }) => equalBytes(key, granted.key));
+  if (first !== -1 && isSameRange(permissions[first]!, granted)) return permissions.with(first, granted);
+  return [...permissions, granted].sort((a, b) => compareBytes(a.key, b.key));
 }
 
 function isSameRange(a: Range, b: Range): boolean {
