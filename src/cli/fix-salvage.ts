@@ -8,7 +8,7 @@ import { checkFolderOf } from '../bench/result/run-directory.ts';
 import { dataDirectoryAt } from '../collect/directories.ts';
 import { prefixOf, shownPrefix } from '../collect/prefix-tallies.ts';
 import { refused } from '../fix/procedure.ts';
-import { isComplete, isInDataDirectory, withSalvage } from '../fix/salvage-directory.ts';
+import { isInDataDirectory, withSalvage } from '../fix/salvage-directory.ts';
 import { writeAtomically } from '../fix/saved-copy.ts';
 import { tableLines } from '../report/answer-text.ts';
 import { resultTable } from '../report/answer-words.ts';
@@ -59,7 +59,7 @@ export async function fixSalvage(path: string, flags: TypedFlags, interrupts: In
       ? `${JSON.stringify(documentOf(result, out, includesDeleted))}\n`
       : reportOf(result, out, includesDeleted),
   );
-  return isComplete(result) ? ExitCode.pass : ExitCode.fail;
+  return result.isComplete ? ExitCode.pass : ExitCode.fail;
 }
 
 function documentOf(result: Salvage, snapshot: string, includesDeleted: boolean): object {
@@ -67,7 +67,7 @@ function documentOf(result: Salvage, snapshot: string, includesDeleted: boolean)
   return {
     formatVersion: 1,
     snapshot,
-    isComplete: isComplete(result),
+    isComplete: result.isComplete,
     revision,
     authentication,
     walDamage,
@@ -86,7 +86,7 @@ function reportOf(result: Salvage, out: string, includesDeleted: boolean): strin
   const byDoubt = groupBy([...doubts.values()], (doubt) => doubt);
   const count = keys.length - (includesDeleted ? 0 : (byDoubt.get('deleted')?.length ?? 0));
   const spans = missing.slice(0, spansMax).map(([from, to]) => (from === to ? String(from) : `${from}-${to}`));
-  const isWhole = isComplete(result);
+  const isWhole = result.isComplete;
   const isKubernetes = keys.some((key) => key.startsWith('/registry/'));
   return renderSummary(
     {
@@ -105,7 +105,7 @@ function reportOf(result: Salvage, out: string, includesDeleted: boolean): strin
         text.doubts[doubt === 'deleted' && !includesDeleted ? 'omitted' : doubt]({ count: length }),
       ),
       notes: [text.authentication[authentication], ...(result.isWalTorn ? [text.tornWal] : []), text.noChecksums],
-      advice: [text.next, ...(isKubernetes && !isWhole ? [text.owners] : [])],
+      advice: [text.next, ...(isWhole ? [] : [text.otherCopies]), ...(isKubernetes && !isWhole ? [text.owners] : [])],
       commands: [shellLine(['bench', 'fix', 'restore', out])],
       problems: [],
       names: [],

@@ -49,7 +49,3 @@ export async function isInDataDirectory(
   const parent = await resolved(dirname(path));
   return (await Promise.all(sources.map(resolved))).some((source) => parent.startsWith(source));
 }
-
-export function isComplete({ doubts, missing, authentication }: Salvage): boolean {
-  return doubts.size === 0 && missing.length === 0 && authentication !== 'unknown';
-}

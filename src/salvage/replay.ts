@@ -78,7 +78,7 @@ function findAnchor(base: Base, remains: Remains): Anchor | null {
     : null;
 }
 
-function hasSameAccess(anchor: Anchor, base: Base, { wal }: Remains): boolean {
+export function hasSameAccess(anchor: Anchor, base: Base, { wal }: Remains): boolean {
   return !wal.between(anchor.index, base.index).some(({ field }) => changesAccess(field));
 }
 

@@ -7,7 +7,8 @@ import { BoltImage } from '../bolt/bolt-image.ts';
 import { metaKeys, RevisionKey } from '../bolt/etcd-tables.ts';
 import type { BoltRecord } from '../bolt/format.ts';
 import { revisionKey } from '../bolt/restored-database.ts';
-import { baseOf, findCheckpoints, findCompacted, intactBase, type Span } from './checkpoints.ts';
+import { type Base, baseOf, findCheckpoints, findCompacted, intactBase, type Span } from './checkpoints.ts';
+import { isFromOtherLog } from './foreign-database.ts';
 import { mergeByKey } from './merge.ts';
 import { Pages, type Table } from './pages.ts';
 import { keyText, Records } from './records.ts';
@@ -19,6 +20,8 @@ import { WalIndex } from './wal-index.ts';
 export interface Salvage {
   /** In latin1, including those that may have been deleted. */
   readonly keys: readonly string[];
+  /** Nothing is known to be missing or uncertain. Otherwise the snapshot has the consistent index 0, which tells a restore so. */
+  readonly isComplete: boolean;
   /** All other keys are certain. */
   readonly doubts: ReadonlyMap<string, Doubt>;
   /** Keys that were last written at these revisions may be lost. */
@@ -59,28 +62,36 @@ export async function salvage(
   const generations = [...groupBy(findCheckpoints(pages), ({ compacted }) => compacted).values()];
   const bases = generations.slice(0, compactionsMax).map((checkpoints) => baseOf(checkpoints, remains));
   const [newest = null] = bases;
-  let recovered = newest && (await replayExactly(newest, remains));
-  // A failed request at the end of the WAL looks like a write whose record is lost.
-  const intact = intactAt && newest?.index === intactAt.index && intactBase(newest, remains);
-  if (intact) recovered ??= await replayExactly(intact, remains, intactAt);
-  for (const base of bases.slice(1)) recovered ??= await replayExactly(base, remains);
-  if (wal.isFromBootstrap) recovered ??= await replayExactly(null, remains);
-  recovered ??= await mergeByKey(newest, remains);
+  const intact = intactAt && newest?.index === intactAt.index ? intactBase(newest, remains) : null;
+  const isForeign = intact !== null && (await isFromOtherLog(intact, remains));
+  const recovered = isForeign
+    ? await mergeByKey({ ...intact, index: wal.firstIndex - 1 }, { ...remains, intactAt: null })
+    : await recover(bases, intact, remains);
 
   const { kept, added, missing, revision, isAuthKnown } = recovered;
   const keys = [...kept.map((record) => records.key(record)), ...added.map(({ key }) => keyText(key))];
-  const walDamage = wal.damage ?? (wal.lastIndex < (newest?.index ?? 0) ? 'the WAL is older than the database' : null);
+  const isWalOlder = wal.lastIndex < (newest?.index ?? 0);
+  const misfit = isForeign
+    ? 'the database is from another Raft log'
+    : isWalOlder
+      ? 'the WAL is older than the database'
+      : null;
+  const walDamage = wal.damage ?? misfit;
   const doubts = new Map([
     ...(walDamage === null ? [] : keys.map((key) => [key, 'outdated'] as const)),
     ...recovered.doubts,
   ]);
-  const tables = finalTables(recovered, (name) => newest && pages.table(newest.root, name));
-  // With this index, a restore would take the snapshot to have the result of every earlier entry, and ask nothing.
-  if ([...doubts.values()].includes('deleted')) tables.get('meta')!.delete(keyText(metaKeys.consistentIndex));
+  const isComplete = doubts.size === 0 && missing.length === 0 && isAuthKnown;
+  const tables = finalTables(
+    recovered,
+    isComplete ? newest?.index || 1 : 0,
+    (name) => newest && pages.table(newest.root, name),
+  );
   const version = tables.get('meta')!.get('storageVersion');
   const isEnabled = tables.get('auth')!.get('authEnabled')?.[0] === 1;
   return {
     keys,
+    isComplete,
     doubts,
     missing,
     walDamage,
@@ -97,9 +108,21 @@ export async function salvage(
   };
 }
 
+/** From the most exact method to the least. */
+async function recover(bases: readonly Base[], intact: Base | null, remains: Remains): Promise<Recovered> {
+  const [newest = null, ...older] = bases;
+  let recovered = newest && (await replayExactly(newest, remains));
+  // A failed request at the end of the WAL looks like a write whose record is lost.
+  if (intact) recovered ??= await replayExactly(intact, remains, remains.intactAt!);
+  for (const base of older) recovered ??= await replayExactly(base, remains);
+  if (remains.wal.isFromBootstrap) recovered ??= await replayExactly(null, remains);
+  return recovered ?? mergeByKey(newest, remains);
+}
+
 /** Alarms are dropped, and the history is marked as compacted. The members only tell a restore who they were. */
 function finalTables(
   { tables, revision, isAuthKnown }: Recovered,
+  appliedIndex: number,
   stored: (name: string) => Table | null,
 ): ReadonlyMap<string, Table> {
   const final = new Map<string, Table>([
@@ -110,6 +133,9 @@ function finalTables(
   for (const name of ['cluster', 'members', 'members_removed', 'meta']) final.set(name, new Map(stored(name)));
   for (const key of [metaKeys.scheduledCompaction, metaKeys.finishedCompaction])
     final.get('meta')!.set(keyText(key), revisionKey(revision));
+  const index = Buffer.alloc(8);
+  index.writeBigUInt64BE(BigInt(appliedIndex));
+  final.get('meta')!.set(keyText(metaKeys.consistentIndex), index);
   return final;
 }
 

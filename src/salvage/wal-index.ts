@@ -48,6 +48,8 @@ export class WalIndex {
   /** It begins with an empty database. A restored cluster's WAL also begins at 1, but with a Raft snapshot in the first term. */
   isFromBootstrap = false;
   isTorn = false;
+  /** Hexadecimal. Null if the WAL is corrupt. */
+  memberId: string | null = null;
   /** Why the WAL may lack its last entries; null if it is complete. */
   damage: string | null = null;
   /** The entries in which a put with this digest occurs. */
@@ -100,11 +102,12 @@ export class WalIndex {
   ): Promise<string | null> {
     let ordinal = 0;
     try {
-      const { snapshots, end } = await readWholeLog(this.#directory, {
+      const { snapshots, end, metadata } = await readWholeLog(this.#directory, {
         skipsCorruptSegments: true,
         onEntry: (...entry) => visit(ordinal++, ...entry),
       });
       this.isTorn = end.isTorn;
+      this.memberId = metadata.memberId.toString(16);
       this.isFromBootstrap = this.firstIndex === 1 && !snapshots.some(({ term }) => term === 1);
       return null;
     } catch (thrown) {

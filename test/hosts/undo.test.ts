@@ -55,20 +55,31 @@ it.for([
   expect(values()).toBe('newer');
 });
 
-it('asks before it restores a salvage that has left out doubtful keys', async () => {
-  for (let i = 0; i < 30; i++) etcdctl('h1', `put old${i} ${'x'.repeat(1_000)}`);
-  etcdctl('h1', 'snapshot save backup.db');
-  await done('restore backup.db');
-  for (const words of ['put key newer', 'snapshot save backup.db']) etcdctl('h1', words);
-  run(members, 'kill');
-  run(['h2', 'h3'], 'wipe');
-  const zeroBranchPages = String.raw`BEGIN { $/ = \4096 } $_ = "\0" x 4096 if substr($_, 8, 2) eq "\1\0"`;
-  on('h1', `perl -pi -e '${zeroBranchPages}' ${data}/member/snap/db; rm -rf old salvaged.db; cp -r ${data} old`);
-  for (const host of members) on(host, `rm -rf ${data}/before-*`);
-  expect(await expectExit(1, startBench('fix salvage old --out salvaged.db').ended)).toContain('--include-deleted');
-  await done(`restore salvaged.db ${confirmationIn(await refused('restore salvaged.db'))}`);
-  expect(values()).toBe('newer');
-});
+it.for([false, true])(
+  'asks before it restores an incomplete salvage (a lagging member is intact: %s)',
+  async (hasIntact) => {
+    for (let i = 0; i < 30; i++) etcdctl('h1', `put old${i} ${'x'.repeat(1_000)}`);
+    etcdctl('h1', 'snapshot save backup.db');
+    await done('restore backup.db');
+    run(['h2'], 'kill');
+    await untilServing(['h1', 'h3']);
+    for (const words of ['put late newer', 'snapshot save backup.db']) etcdctl('h1', words);
+    run(members, 'kill');
+    run(hasIntact ? ['h3'] : ['h2', 'h3'], 'wipe');
+    const zeroBranchPages = String.raw`BEGIN { $/ = \4096 } $_ = "\0" x 4096 if substr($_, 8, 2) eq "\1\0"`;
+    on('h1', `perl -pi -e '${zeroBranchPages}' ${data}/member/snap/db; rm -rf old salvaged.db; cp -r ${data} old`);
+    for (const host of members) on(host, `rm -rf ${data}/before-*`);
+    expect(await expectExit(1, startBench('fix salvage old --out salvaged.db').ended)).toContain('--include-deleted');
+    const refusal = await refused('restore salvaged.db');
+    if (hasIntact) {
+      expect(refusal).toMatch(/\(33 keys\).*--from h2/);
+      await done(`restore --from h2 ${confirmationIn(await refused('restore --from h2'))}`);
+      await expectExit(0, startBench('fix bring-back late --from salvaged.db --endpoints 192.0.2.1:2379 --yes').ended);
+      expect(values()).toBe('saved');
+    } else await done(`restore salvaged.db ${confirmationIn(refusal)}`);
+    expect(etcdctl('h1', 'get late')).toContain('newer');
+  },
+);
 
 it('does not ask about an old copy that the user has kept', async () => {
   change('h1', `systemctl stop etcd; cp -a ${data} ${data}.old; systemctl start etcd`, `rm -r ${data}.old`);

@@ -58,6 +58,8 @@ lossRemedy:
   diverged: to keep the writes of {member}, run "bench fix restore --from {member} {flags}"; to discard them, add --confirm {word}
   doubtful: unless the other members have lost or rolled back their data, add --confirm {word}; if they have, run "bench fix restore --from {member} {flags}"
   corrupt: the data of {member} is corrupt, but "bench fix salvage" may recover them from a copy; to discard them, add --confirm {word}
+  partial: the snapshot is an incomplete salvage; to keep them, run "bench fix restore --from {member} {flags}", and then add the keys that only the snapshot has with "bench fix bring-back"; to discard them, add --confirm {word}
+  bothPartial: the snapshot is an incomplete salvage; if no member has a better one, add --confirm {word}, and then add missing keys from other salvages or backups with "bench fix bring-back"
   repairable: 'to keep them, repair the cluster without a restore, as "bench check {flags}" advises; to discard them and all further writes, add --confirm {word}'
   follower: to keep them, save a snapshot of {member} and restore that file; to discard them, add --confirm {word}
   odd: check that the other members have your latest writes; if they do, add --confirm {word}

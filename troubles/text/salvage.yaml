@@ -33,5 +33,6 @@ authentication:
 tornWal: the last WAL record is incomplete, and was dropped; etcd acknowledges a write only after its record is synced
 noChecksums: etcd's database has no checksums, so a changed byte in a value can go unnoticed
 next: 'Keep the data directory. Restore the snapshot only if no healthy member and no better backup has the data.'
+otherCopies: Even an outdated or corrupt member may have the missing keys; with --ssh, the restore compares them.
 owners: Kubernetes deletes objects whose owner is lost, so review the objects before you start kube-controller-manager.
 listKeys: Add --json to list the uncertain keys.

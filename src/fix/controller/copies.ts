@@ -21,7 +21,7 @@ export interface Loss {
 
 /** What is lost if `survivor` takes the place of `copy`; null if nothing. */
 export function lossOf(copy: Copy, survivor: Copy): Loss | null {
-  const loss = lossOfKeys(copy, survivor);
+  const loss = lossToCorruption(copy, survivor) ?? lossOfKeys(copy, survivor);
   if (loss !== null) return loss;
   return hasNewerWal(copy, survivor) ? { keys: 0, isCertain: false } : lossOfAuth(copy, survivor);
 }
@@ -70,6 +70,16 @@ export function needsWal(copy: Copy, serving: Copy): boolean {
   if (copy.log === null || !copy.isComplete) return copy.log !== null;
   const isUnproven = [...copy.keys].some(([name, own]) => !serving.history.has(putOf(name, own)));
   return (isUnproven || hasOtherAuth(copy, serving)) && copy.clusterId === serving.clusterId;
+}
+
+/** A key that a corrupt copy or its salvage lacks was not necessarily deleted, and a value from its WAL may never have been stored. */
+function lossToCorruption(copy: Copy, survivor: Copy): Loss | null {
+  if (survivor.isComplete) return null;
+  const { length } = [...copy.keys].filter(([name, own]) => {
+    const theirs = survivor.keys.get(name);
+    return !theirs || (theirs.valueHash !== own.valueHash && !canBecome(own, theirs, own.modRevision));
+  });
+  return length === 0 ? null : { keys: length, isCertain: true };
 }
 
 function lossOfKeys(copy: Copy, survivor: Copy): Loss | null {

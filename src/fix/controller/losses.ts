@@ -29,6 +29,7 @@ export function describeLosses(
     (each) => each === worst || (each.keys === worst.keys && !lossOf(each.data, worst.data)),
   );
   const others = losing.filter((each) => !members.includes(each));
-  const unrelated = snapshot && worst.data.isComplete && !sharesHistory(worst.data, snapshot) ? survivor : null;
+  const unrelated =
+    snapshot?.isComplete && worst.data.isComplete && !sharesHistory(worst.data, snapshot) ? survivor : null;
   return { worst, reason: text.loss({ members, others, unrelated, keys: worst.keys || null, survivor }) };
 }

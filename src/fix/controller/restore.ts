@@ -129,7 +129,8 @@ function lossesOf(
 function isRollback({ isFile, isForeign, data }: Source, hosts: readonly HostState[]): boolean {
   const { quorum } = hosts[0]!;
   // Staged data shows an unfinished restore even if a repair of another etcd on that host has taken its journal.
-  if (!isFile || !quorum?.data?.keys.size || hosts.some(({ stagedId }) => stagedId !== null)) return false;
+  if (!isFile || !data.isComplete || !quorum?.data?.keys.size || hosts.some(({ stagedId }) => stagedId !== null))
+    return false;
   // Two clusters with the same addresses have the same IDs, so equal IDs excuse only an uncertain loss.
   const loss = lossOf(data, quorum.data);
   const isOwnPast =
@@ -153,7 +154,8 @@ function situationOf(loser: Losing, { isFile, data }: Source, hosts: readonly Ho
   const served = loser.quorum ?? hosts.find(hasWrites)?.quorum;
   if (isFile && served && isOnDisk(served, hosts) && !isHealthy(served, hosts)) return 'repairable';
   if (loser.quorum !== null) return 'serving';
-  if (!loser.data.isComplete) return 'corrupt';
+  if (!data.isComplete && intactQuorum(hosts) === null) return loser.data.isComplete ? 'partial' : 'bothPartial';
+  if (!loser.data.isComplete && data.isComplete) return 'corrupt';
   if (!isFile && !loser.isCertain) return 'doubtful';
   if (!isFile || hosts.some(({ quorum }) => quorum !== null)) return 'diverged';
   return intactQuorum(hosts) === null ? 'outage' : 'intact';

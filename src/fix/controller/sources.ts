@@ -37,9 +37,10 @@ export function fromSnapshot(data: Snapshot, { hosts }: State): Source {
     0,
   );
   const isPast = hosts.every((host) => !host.data?.isComplete || isContinuedBy(data, host.data));
-  const note = isPast
-    ? text.restore.sinceSnapshot({ revision: data.revision, current: current > data.revision ? current : null })
-    : text.restore.notInSnapshot;
+  const note =
+    isPast && data.isComplete
+      ? text.restore.sinceSnapshot({ revision: data.revision, current: current > data.revision ? current : null })
+      : text.restore.notInSnapshot;
   return { name: data.name, data, isFile: true, isForeign: isForeign(data, hosts), note };
 }
 

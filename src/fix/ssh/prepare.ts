@@ -38,7 +38,9 @@ export async function openSnapshot(path: string, directory: string): Promise<Sna
   await demandLocalSpace(directory, (await stat(name)).size);
   await copyFile(name, file, constants.COPYFILE_FICLONE);
   await restorableBackup(file);
-  return { ...(await readSnapshotFile(file)), name };
+  const copy = await readSnapshotFile(file);
+  // See Salvage.isComplete.
+  return { ...copy, name, isComplete: copy.index > 0 || copy.keys.size === 0 };
 }
 
 /** Returns further notes for the plan. */

@@ -23,7 +23,7 @@ import { putOf } from '../controller/copies.ts';
 import type { Copy, KeyState } from '../controller/state.ts';
 import { whileSpaceLasts } from '../local-space.ts';
 import { refused } from '../procedure.ts';
-import { isComplete, withSalvage } from '../salvage-directory.ts';
+import { withSalvage } from '../salvage-directory.ts';
 import { savedMembersIn } from '../saved-cluster.ts';
 import { writeCopy } from '../saved-copy.ts';
 import { authIn } from './read-auth.ts';
@@ -143,7 +143,7 @@ function readSalvaged(directory: string, file: string, checked?: DirectoryEviden
   const read = async (result: Salvage): Promise<Copy> => {
     await writeCopy(file, result.snapshot(false));
     const isGenuine = (key: Uint8Array): boolean => (result.doubts.get(keyText(key)) ?? 'outdated') === 'outdated';
-    return { ...(await readSnapshotFile(file, isGenuine)), isComplete: isComplete(result) };
+    return { ...(await readSnapshotFile(file, isGenuine)), isComplete: result.isComplete };
   };
   return withSalvage(directory, null, read, checked);
 }

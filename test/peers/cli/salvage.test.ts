@@ -11,7 +11,7 @@ import { KV, Lease } from '../../../src/api/methods.ts';
 import { createRandom } from '../../../src/base/random.ts';
 import { BoltFile } from '../../../src/bolt/bolt-file.ts';
 import type { Client } from '../../../src/client/client.ts';
-import { isComplete, withSalvage } from '../../../src/fix/salvage-directory.ts';
+import { withSalvage } from '../../../src/fix/salvage-directory.ts';
 import { salvage } from '../../../src/salvage/salvage.ts';
 import { bench } from '../../tools/bench.ts';
 import { Cluster } from '../../tools/cluster.ts';
@@ -128,7 +128,7 @@ describe.each([etcd35, etcd36, etcd37])('etcd $version', (release) => {
       );
       const right = keys.filter(({ isRight }) => isRight);
       expect.soft(keys.filter(({ isRight, doubt }) => !isRight && !doubt).slice(0, 3), `seed ${seed}`).toEqual([]);
-      if (isComplete(result)) expect.soft(right.length, `seed ${seed}`).toBe(truth.size);
+      if (result.isComplete) expect.soft(right.length, `seed ${seed}`).toBe(truth.size);
       shares.push([right.length / truth.size, right.filter(({ doubt }) => doubt !== 'deleted').length / truth.size]);
     }
     if (process.env['SHOW'])

@@ -3,7 +3,6 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { Permission_Type } from '../../../src/api/gen/authpb/auth.ts';
 import { AlarmRequest_AlarmAction as Action, AlarmType } from '../../../src/api/gen/etcdserverpb/maintenance.ts';
 import { KeyValue } from '../../../src/api/gen/mvccpb/kv.ts';
 import { Auth, KV, Lease, Maintenance } from '../../../src/api/methods.ts';
@@ -26,7 +25,7 @@ const rounds = Number(process.env['ROUNDS'] ?? 40);
 
 type Revisions = ReturnType<typeof keptRevisions>;
 
-/** As root, and as a user who may write only the keys below `c/`. */
+/** As root, and as a user whose permissions change. */
 class Requests {
   readonly #random: Random;
   readonly #operations: OperationSource;
@@ -51,7 +50,6 @@ class Requests {
     const random = this.#random;
     const [roll, ID] = [random.below(100), BigInt(1 + random.below(3))];
     const put = { key: utf8(['a', 'b', 'c/1', 'c/2'][random.below(4)]!), value: utf8(`value ${this.#count++}`) };
-    const range = { key: utf8('c/'), range_end: utf8('c0') };
     if (roll < (this.#alarm === null ? 3 : 15)) return this.#toggleAlarm(root);
     if (roll < 20) return root.unary(KV.Put, { ...put, lease: ID });
     if (roll < 28) return root.unary(Lease.LeaseGrant, { ID, TTL: 3_600 });
@@ -60,12 +58,27 @@ class Requests {
     if (roll < 48) return app.unary(KV.DeleteRange, { key: put.key });
     if (roll < 51) return root.unary(Maintenance.Alarm, { action: Action.GET });
     if (roll < 53) return root.unary(KV.Compact, { revision: newest - random.below(3), physical: true });
-    if (roll < 55) return root.unary(Auth.RoleRevokePermission, { role: 'app', ...range });
-    if (roll < 58)
-      return root.unary(Auth.RoleGrantPermission, { name: 'app', perm: { ...range, permType: Permission_Type.WRITE } });
-    if (roll < 59) return root.unary(Auth.UserChangePassword, { name: 'app', password: 'secret' });
+    if (roll < 68) return this.#changeAccess(root);
     const { method, request } = this.#operations.next({ current: newest, compacted: oldest });
     return root.unary(method, request as never);
+  }
+
+  #changeAccess(root: Client): Promise<unknown> {
+    const random = this.#random;
+    const [roll, name] = [random.below(20), ['app', 'app', 'other'][random.below(3)]!];
+    const range = { key: utf8('c/'), range_end: utf8(['', 'c/2', 'c0', '\0'][random.below(4)]!) };
+    if (roll < 9)
+      return root.unary(Auth.RoleGrantPermission, { name, perm: { ...range, permType: random.below(3) as 0 | 1 | 2 } });
+    if (roll < 12) return root.unary(Auth.RoleRevokePermission, { role: name, ...range });
+    if (roll < 14) return root.unary(Auth.UserGrantRole, { user: 'app', role: name });
+    return [
+      () => root.unary(Auth.UserRevokeRole, { name: 'app', role: 'other' }),
+      () => root.unary(Auth.RoleAdd, { name }),
+      () => root.unary(Auth.RoleDelete, { role: 'other' }),
+      () => root.unary(Auth.UserAdd, { name, password: 'secret' }),
+      () => root.unary(Auth.UserDelete, { name: 'other' }),
+      () => root.unary(Auth.UserChangePassword, { name, password: 'secret' }),
+    ][roll - 14]!();
   }
 
   #toggleAlarm(root: Client): Promise<unknown> {
@@ -100,11 +113,11 @@ async function start(release: Release) {
     return readFileSync(path('saved.db'));
   };
   /** Begins a new WAL, which cannot be replayed from an empty database. */
-  const restore = async (): Promise<void> => {
+  const restore = async (...flags: string[]): Promise<void> => {
     save();
     await cluster.members[0]!.kill();
     rmSync(dataDir, { recursive: true });
-    execFileSync(release.etcdutl, ['snapshot', 'restore', path('saved.db'), `--data-dir=${dataDir}`], {
+    execFileSync(release.etcdutl, ['snapshot', 'restore', path('saved.db'), `--data-dir=${dataDir}`, ...flags], {
       stdio: 'pipe',
     });
     cluster.replace(await cluster.members[0]!.restart());
@@ -136,7 +149,11 @@ describe.each([etcd35Late, etcd36, etcd37])('etcd $version', (release) => {
         const before = save();
         await requests.sendSome(url, keptRevisions(BoltFile.open(before)!));
         const after = save();
-        for (const [end, database] of Object.entries({ crash: before, shutdown: after })) {
+        for (const [end, database] of Object.entries({
+          crash: before,
+          shutdown: after,
+          ...(round < 10 && { 'lost database': Buffer.alloc(0) }),
+        })) {
           const { content, doubts, missing } = await replayFrom(database);
           expect(content, `${end} after round ${round}`).toEqual(contentOf(after));
           // A failed put with the key and the size of an old record can make that record look corrupt.
@@ -175,3 +192,17 @@ it.for([etcd35, etcd37])('recovers a database of $version that was compacted at 
     expect(await replayFrom(database)).toMatchObject({ content: contentOf(database), doubts: new Map(), missing: [] });
   }
 });
+
+it.for(['etcd-cluster', 'other-ids'])(
+  'skips no write after a backup was copied over the database (%s)',
+  async (token) => {
+    const { etcdctl, save, restore, replayFrom } = await start(etcd37);
+    await restore();
+    for (const line of ['user add root:secret', 'auth enable', 'put a 1', 'put b 2']) etcdctl(line);
+    const backup = save();
+    await restore(`--initial-cluster-token=${token}`);
+    for (let i = 0; i < 30; i++) etcdctl(`put key${i} ${i}`);
+    const { content, isComplete } = await replayFrom(backup);
+    expect([Object.keys(content.keys).length, isComplete]).toEqual([32, false]);
+  },
+);
