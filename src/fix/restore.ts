@@ -43,6 +43,7 @@ export async function restoreInstructions(
   const addChecksum = `(cat ${from} && openssl dgst -sha256 -binary ${from}) > ${to}`;
   return [
     text.snapshot.intact({ file, bytes, keys, revision: backup.revision ?? 0 }),
+    ...(saved.isIncompleteSalvage ? [text.snapshot.incomplete] : []),
     ...(hasHash ? [] : [text.snapshot.noChecksum]),
     ...(saved.hasUsers ? [text.snapshot.authentication] : []),
     ...(hasHash || !candidates.some(isVendor) ? [] : [text.snapshot.addChecksum, '', `   ${addChecksum}`]),

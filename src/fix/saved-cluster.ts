@@ -26,6 +26,8 @@ export interface SavedCluster {
   /** False if nobody knows whether the learners have been promoted. */
   readonly isVoteKnown: boolean;
   readonly hasUsers: boolean;
+  /** See Salvage.isComplete. */
+  readonly isIncompleteSalvage: boolean;
   /** Which Kubernetes has its data in there. */
   readonly keyMarks: readonly KeyMark[];
 }
@@ -71,6 +73,7 @@ function clusterIn(database: BoltFile): SavedCluster {
     missing: isCurrent ? voterIds.length - voters.length : 0,
     isVoteKnown: isCurrent || release !== '3.5' || learners.length === 0,
     hasUsers: valueIn(database, 'auth', 'authEnabled') === '\x01',
+    isIncompleteSalvage: valueIn(database, 'meta', 'consistent_index') === '\0'.repeat(8),
     keyMarks: keyMarksIn(database),
   };
 }

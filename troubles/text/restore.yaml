@@ -14,6 +14,9 @@ badMemberRemedy: 'list the name and peer URL of each member once: infra0=http://
 
 snapshot:
   intact: '{file} is intact: {bytes}[, {keys} {keys|key|keys}], up to revision {revision}. All later writes will be lost.'
+  incomplete: |-
+    It is an incomplete salvage, so earlier writes may be missing too. If another member has intact data, even outdated,
+    restore that instead, and then add the keys that only this file has with "bench fix bring-back".
   noChecksum: |-
     This file is a copy of a member's database and has no SHA-256 checksum, so corrupt values cannot be detected.
     It lacks the writes that only the WAL of that member has.

@@ -38,9 +38,8 @@ export async function openSnapshot(path: string, directory: string): Promise<Sna
   await demandLocalSpace(directory, (await stat(name)).size);
   await copyFile(name, file, constants.COPYFILE_FICLONE);
   await restorableBackup(file);
-  const copy = await readSnapshotFile(file);
-  // See Salvage.isComplete.
-  return { ...copy, name, isComplete: copy.index > 0 || copy.keys.size === 0 };
+  const { isIncompleteSalvage } = await savedCluster(file);
+  return { ...(await readSnapshotFile(file)), name, isComplete: !isIncompleteSalvage };
 }
 
 /** Returns further notes for the plan. */

@@ -97,7 +97,7 @@ function printed(look: Look): Readonly<Record<string, readonly string[]>> {
   };
   const saved = {
     ...{ release: '3.6', voters: whole.members, learners: [], keyMarks: look.keys ?? [] },
-    ...{ missing: 0, isVoteKnown: true, hasUsers: false },
+    ...{ missing: 0, isVoteKnown: true, isIncompleteSalvage: false, hasUsers: false },
   };
   const restore = (folder: string | null, members: readonly MemberEvidence[]): readonly string[] =>
     stepsByDistribution(

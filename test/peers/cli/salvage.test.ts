@@ -185,6 +185,10 @@ describe.each([etcd35, etcd36, etcd37])('etcd $version', (release) => {
     expect(await run(join(cluster.folder, 'link/db'), '--without-auth')).toMatchObject({ code: 2 });
     expect((await run(fromWal)).stderr).toContain('--without-auth');
     expect(await run(fromWal, '--without-auth')).toMatchObject({ code: 1 });
+    for (const file of [whole, fromWal]) {
+      const plan = await bench('fix', 'restore', file, '--initial-cluster=a=http://127.0.0.1:1');
+      expect(plan.stdout.includes('incomplete salvage')).toBe(file === fromWal);
+    }
 
     expect((await restore(fromWal)).size).toBeGreaterThan(truth.size / 5);
     await cluster.members[0]!.kill();
