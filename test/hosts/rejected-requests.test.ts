@@ -126,3 +126,10 @@ it('promotes a learner of 3.4, which sends no snapshot', async () => {
   await done('replace h2');
   expect(values()).toBe('saved');
 });
+
+it('says that a rollback disables authentication', async () => {
+  await install();
+  addUsers();
+  for (const words of ['snapshot save backup.db', 'auth enable']) etcdctl('h1', words);
+  expect(await expectExit(0, fix(`restore backup.db ${root}`).ended)).toContain('Authentication will be disabled');
+});

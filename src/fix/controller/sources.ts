@@ -1,5 +1,6 @@
 /** The data that a restore starts from: a snapshot file, or the best copy on the hosts. */
 import { maxOf } from '../../base/extremes.ts';
+import { sentences } from '../../base/figures.ts';
 import { choose } from '../../checks/directories/choice.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { isContinuedBy, isSameCluster, lastWriteOf, lossOf, sharesHistory } from './copies.ts';
@@ -41,7 +42,13 @@ export function fromSnapshot(data: Snapshot, { hosts }: State): Source {
     isPast && data.isComplete
       ? text.restore.sinceSnapshot({ revision: data.revision, current: current > data.revision ? current : null })
       : text.restore.notInSnapshot;
-  return { name: data.name, data, isFile: true, isForeign: isForeign(data, hosts), note };
+  const disablesAuth = !hasAuthEnabled(data) && hosts.some((host) => host.data && hasAuthEnabled(host.data));
+  const notes = sentences(note, disablesAuth && text.restore.disablesAuth);
+  return { name: data.name, data, isFile: true, isForeign: isForeign(data, hosts), note: notes };
+}
+
+function hasAuthEnabled({ auth }: Copy): boolean {
+  return auth.changes % 2 === 1;
 }
 
 /** A salvaged snapshot may list no members. Two clusters with the same addresses differ only in their keys. */

@@ -152,7 +152,7 @@ export interface Copy {
 
 /** Its users and roles. */
 export interface AuthState {
-  /** Grows with each change. 0 if there has been none, or if they are corrupt. */
+  /** Grows with each change, and is odd while authentication is enabled. 0 if there has been none, or if they are corrupt. */
   readonly changes: number;
   readonly hash: string;
   /** Before 3.5, each member salted the passwords itself, and an upgrade keeps them. So this can differ within a cluster. */
