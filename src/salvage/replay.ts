@@ -23,10 +23,13 @@ export async function replayExactly(base: Base | null, remains: Remains, known?:
   const { tables: before, isAuthKnown } = tablesAt(base, anchor.index, live, remains);
   if (!isAuthKnown) return null;
   const state = new ScratchState(before, records, live, anchor.revision, compacted);
+  let lastDoubtful = 0;
   await wal.replay((index, field, data) => {
     const isInCheckpoint = changesAccess(field) || field === RequestField.compaction;
-    if (index > (isInCheckpoint ? appliedIndex : anchor.index)) state.apply(data);
+    if (index > (isInCheckpoint ? appliedIndex : anchor.index) && !state.apply(data)) lastDoubtful = index;
   });
+  // The records confirm only what the database has applied.
+  if (lastDoubtful > appliedIndex) return null;
   const { tables, revision } = state.finish();
   const written = new Map<string, KeyValue>();
   let confirmed = 0;

@@ -1,16 +1,22 @@
 /** The built-in server's state machine, on records that stay in the corrupt file. What it writes is kept in memory. */
+import { createRequire } from 'node:module';
+import type * as Bcrypt from '@node-rs/bcrypt';
+import { etcdErrors } from '../api/errors.ts';
+import { AuthUserAddRequest, AuthUserChangePasswordRequest } from '../api/gen/etcdserverpb/auth.ts';
 import { copyBytes, emptyBytes } from '../base/bytes.ts';
 import { metaKeys, RevisionKey } from '../bolt/etcd-tables.ts';
 import { revisionKey } from '../bolt/restored-database.ts';
 import type { ScanVisitor, Storage, WriteTransaction } from '../node/ports.ts';
-import { asRoot } from '../node/state/auth-info.ts';
+import { asRoot, type AuthInfo } from '../node/state/auth-info.ts';
 import { ArenaKeyIndex } from '../node/state/key-index/arena-key-index.ts';
 import { raftRequestBytes, RaftRequestReader, writeRaftRequest } from '../node/state/raft-request.ts';
 import { RequestField } from '../node/state/request-fields.ts';
 import { StateMachine } from '../node/state/state-machine.ts';
+import type { Applied } from '../node/state/state.ts';
 import { EntryType } from '../wal/raftpb.ts';
 import { revisionIn, type Table } from './pages.ts';
 import { keyText, type Records } from './records.ts';
+import { operationsIn } from './wal-index.ts';
 
 export type Tables = ReadonlyMap<string, Table>;
 
@@ -36,9 +42,25 @@ export class ScratchState implements Storage {
     this.#machine.auth.grantsLikeEtcd = true;
   }
 
-  apply(data: Uint8Array): void {
+  /** Returns false if etcd may have decided otherwise. */
+  apply(data: Uint8Array): boolean {
     const entry = { index: this.#machine.appliedIndex + 1, term: 1, type: EntryType.normal, data: asEtcdApplies(data) };
-    this.#machine.apply(entry, { error: null, revision: 0, response: null });
+    const applied: Applied = { error: null, revision: 0, response: null };
+    this.#machine.apply(entry, applied);
+    return applied.error !== etcdErrors.PERMISSION_DENIED || !this.#mayWriteKeys(data);
+  }
+
+  /** Older patch versions require no more than that of some requests, such as a transaction with `prev_kv` or a shared lease. */
+  #mayWriteKeys(data: Uint8Array): boolean {
+    reader.read(data);
+    const [rights, operations] = [this.#machine.auth.rightsOf(reader.authInfo(data)), operationsIn(data)];
+    return (
+      operations.length > 0 &&
+      operations.every(
+        ({ request }) =>
+          rights.writeRefusal(request.key, 'range_end' in request ? request.range_end : emptyBytes) === null,
+      )
+    );
   }
 
   /** The table `key` has only the new records, in order. */
@@ -84,10 +106,33 @@ const reader = new RaftRequestReader();
 
 /** Returns a copy. */
 function asEtcdApplies(data: Uint8Array): Uint8Array {
-  const field = reader.read(data) && uncheckedFields.find((each) => each === reader.field);
-  if (!field) return copyBytes(data);
-  const [request, id] = [data.subarray(reader.start, reader.end), { low: 0, high: 0 }];
-  const entry = new Uint8Array(raftRequestBytes(field, request.length, id, asRoot));
-  writeRaftRequest(entry, field, request, id, asRoot);
+  if (!reader.read(data)) return copyBytes(data);
+  const [field, request] = [reader.field as RequestField, data.subarray(reader.start, reader.end)];
+  if (uncheckedFields.some((each) => each === field)) return entryOf(field, request, asRoot);
+  if (field === RequestField.authUserAdd) {
+    const hashed = withHash(AuthUserAddRequest.decode(request));
+    return entryOf(field, AuthUserAddRequest.encode(hashed).finish(), reader.authInfo(data));
+  }
+  if (field === RequestField.authUserChangePassword) {
+    const hashed = withHash(AuthUserChangePasswordRequest.decode(request));
+    return entryOf(field, AuthUserChangePasswordRequest.encode(hashed).finish(), reader.authInfo(data));
+  }
+  return copyBytes(data);
+}
+
+const defaultBcryptCost = 10;
+
+/** Before 3.5, the WAL has the password itself, and each member hashes it. */
+function withHash<T extends { readonly password: string; readonly hashedPassword: string }>(request: T): T {
+  if (request.password === '') return request;
+  // A native module, which no other salvage should depend on.
+  const { hashSync } = createRequire(import.meta.url)('@node-rs/bcrypt') as typeof Bcrypt;
+  return { ...request, hashedPassword: Buffer.from(hashSync(request.password, defaultBcryptCost)).toString('base64') };
+}
+
+function entryOf(field: RequestField, request: Uint8Array, by: AuthInfo): Uint8Array {
+  const id = { low: 0, high: 0 };
+  const entry = new Uint8Array(raftRequestBytes(field, request.length, id, by));
+  writeRaftRequest(entry, field, request, id, by);
   return entry;
 }

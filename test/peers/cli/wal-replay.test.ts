@@ -2,7 +2,9 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { compareSync } from '@node-rs/bcrypt';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { User } from '../../../src/api/gen/authpb/auth.ts';
 import { AlarmRequest_AlarmAction as Action, AlarmType } from '../../../src/api/gen/etcdserverpb/maintenance.ts';
 import { KeyValue } from '../../../src/api/gen/mvccpb/kv.ts';
 import { Auth, KV, Lease, Maintenance } from '../../../src/api/methods.ts';
@@ -18,7 +20,7 @@ import { authIn } from '../../../src/fix/ssh/read-auth.ts';
 import { Cluster } from '../../tools/cluster.ts';
 import { startEtcd } from '../../tools/etcd.ts';
 import { OperationSource } from '../../tools/kv-operations.ts';
-import { etcd35, etcd35Late, etcd36, etcd37, type Release } from '../../tools/releases.ts';
+import { etcd34, etcd35, etcd35Late, etcd36, etcd37, type Release } from '../../tools/releases.ts';
 
 const seed = Number(process.env['SEED'] ?? 1);
 const rounds = Number(process.env['ROUNDS'] ?? 40);
@@ -43,7 +45,7 @@ class Requests {
     const connect = (name: string) => new Client({ ...options, attemptsMax: 2, user: { name, password: 'secret' } });
     const [root, app] = [connect('root'), connect('app')];
     for (let i = this.#random.below(16); i >= 0; i--) await this.#send(root, app, revisions).catch(() => null);
-    for (const client of [root, app]) client.close();
+    for (const client of [root, app]) await client.close();
   }
 
   #send(root: Client, app: Client, { oldest, newest }: Revisions): Promise<unknown> {
@@ -125,8 +127,8 @@ async function start(release: Release) {
   const replayFrom = (database: Buffer) => {
     writeFileSync(path('member/snap/db'), database);
     return withSalvage(cluster.folder, null, (result) => {
-      const content = contentOf(Buffer.concat(Array.from(result.snapshot(false), (chunk) => Buffer.from(chunk))));
-      return Promise.resolve({ ...result, content });
+      const file = Buffer.concat(Array.from(result.snapshot(false), (chunk) => Buffer.from(chunk)));
+      return Promise.resolve({ ...result, file, content: contentOf(file) });
     });
   };
   return { url, etcdctl, save, restore, replayFrom };
@@ -206,3 +208,27 @@ it.for(['etcd-cluster', 'other-ids'])(
     expect([Object.keys(content.keys).length, isComplete]).toEqual([32, false]);
   },
 );
+
+it('keeps a transaction that 3.5.1 has accepted, although later versions deny it', async () => {
+  const { url, etcdctl, save, replayFrom } = await start(etcd35);
+  const grants = ['role add app', 'role grant-permission app write key', 'user grant-role app app'];
+  for (const line of ['user add root:secret', 'user add app:secret', ...grants, 'put a 1', 'auth enable'])
+    etcdctl(line);
+  const before = save();
+  execFileSync(etcd35.etcdctl, [`--endpoints=${url}`, '--user=app:secret', 'txn'], {
+    input: '\nput key late --prev-kv\n\n\n',
+  });
+  expect((await replayFrom(save())).isComplete).toBe(true);
+  for (const database of [before, Buffer.alloc(0)])
+    expect(await replayFrom(database)).toMatchObject({
+      isComplete: false,
+      content: { keys: { key: { value: 'late' } } },
+    });
+});
+
+it('hashes the passwords in a WAL of 3.4', async () => {
+  const { etcdctl, replayFrom } = await start(etcd34);
+  for (const line of ['user add root:secret', 'put a 1']) etcdctl(line);
+  const [user] = BoltFile.open((await replayFrom(Buffer.alloc(0))).file)!.records('authUsers');
+  expect(compareSync('secret', Buffer.from(User.decode(user!.value).password).toString())).toBe(true);
+});
