@@ -81,6 +81,15 @@ it.for([false, true])(
   },
 );
 
+it('names a corrupt directory that the user has moved aside, if only its WAL has newer writes', async () => {
+  await done('restore backup.db');
+  for (const words of ['put key restored', 'snapshot save backup.db', 'put late newer']) etcdctl('h1', words);
+  run(members, 'kill');
+  on('h1', `truncate -s 100 ${data}/member/snap/db; mv ${data}/member ${data}/member.bak`);
+  run(members, 'wipe');
+  expect(await refused('restore backup.db')).toContain('member.bak on h1 may have the last copy');
+});
+
 it('does not ask about an old copy that the user has kept', async () => {
   change('h1', `systemctl stop etcd; cp -a ${data} ${data}.old; systemctl start etcd`, `rm -r ${data}.old`);
   await untilServing();

@@ -43,7 +43,8 @@ export function retiredBeside(survivor: Copy, hosts: readonly HostState[]): read
       const isLast = mayBeNewer(data, survivor) && hosts.every((each) => !mayHaveWritesOf(data, each.data));
       const loss = isLast && !isSuperseded && lossOf(data, survivor);
       // People keep old copies for years, and after a compaction nothing proves that the cluster had their last writes.
-      const isOldBackup = path !== undefined && loss && !loss.isCertain && lastWriteOf(data) <= lastWriteOf(survivor);
+      const isOldBackup =
+        path !== undefined && data.isComplete && loss && !loss.isCertain && lastWriteOf(data) <= lastWriteOf(survivor);
       return loss && !isOldBackup ? { ...host, ...retired, ...loss } : [];
     }),
   );
