@@ -3,6 +3,7 @@ import { createRequire } from 'node:module';
 import type * as Bcrypt from '@node-rs/bcrypt';
 import { etcdErrors } from '../api/errors.ts';
 import { AuthUserAddRequest, AuthUserChangePasswordRequest } from '../api/gen/etcdserverpb/auth.ts';
+import { PutRequest, type RequestOp, TxnRequest } from '../api/gen/etcdserverpb/kv.ts';
 import { copyBytes, emptyBytes } from '../base/bytes.ts';
 import { metaKeys, RevisionKey } from '../bolt/etcd-tables.ts';
 import { revisionKey } from '../bolt/restored-database.ts';
@@ -16,7 +17,6 @@ import type { Applied } from '../node/state/state.ts';
 import { EntryType } from '../wal/raftpb.ts';
 import { revisionIn, type Table } from './pages.ts';
 import { keyText, type Records } from './records.ts';
-import { operationsIn } from './wal-index.ts';
 
 export type Tables = ReadonlyMap<string, Table>;
 
@@ -47,20 +47,24 @@ export class ScratchState implements Storage {
     const entry = { index: this.#machine.appliedIndex + 1, term: 1, type: EntryType.normal, data: asEtcdApplies(data) };
     const applied: Applied = { error: null, revision: 0, response: null };
     this.#machine.apply(entry, applied);
-    return applied.error !== etcdErrors.PERMISSION_DENIED || !this.#mayWriteKeys(data);
+    return applied.error !== etcdErrors.PERMISSION_DENIED || !this.#wasPermitted(data);
   }
 
-  /** Older patch versions require no more than that of some requests, such as a transaction with `prev_kv` or a shared lease. */
-  #mayWriteKeys(data: Uint8Array): boolean {
+  /** Older patch versions check neither the other keys of a lease, nor the `prev_kv` of a put in a transaction. */
+  #wasPermitted(data: Uint8Array): boolean {
     reader.read(data);
-    const [rights, operations] = [this.#machine.auth.rightsOf(reader.authInfo(data)), operationsIn(data)];
-    return (
-      operations.length > 0 &&
-      operations.every(
-        ({ request }) =>
-          rights.writeRefusal(request.key, 'range_end' in request ? request.range_end : emptyBytes) === null,
-      )
-    );
+    const [rights, request] = [
+      this.#machine.auth.rightsOf(reader.authInfo(data)),
+      data.subarray(reader.start, reader.end),
+    ];
+    if (reader.field === RequestField.put) {
+      const { key, prev_kv: prevKv } = PutRequest.decode(request);
+      return rights.putRefusal({ key, prevKv, leaseKeys: [] }) === null;
+    }
+    if (reader.field !== RequestField.txn) return false;
+    const { compare, success, failure } = TxnRequest.decode(request);
+    const plain = { compare, success: success.map(withoutPrevKv), failure: failure.map(withoutPrevKv) };
+    return rights.txnRefusal(plain, () => []) === null;
   }
 
   /** The table `key` has only the new records, in order. */
@@ -98,6 +102,12 @@ export class ScratchState implements Storage {
   }
 
   async close(): Promise<void> {}
+}
+
+function withoutPrevKv({ request }: RequestOp): RequestOp {
+  return {
+    request: request?.$case === 'request_put' ? { ...request, value: { ...request.value, prev_kv: false } } : request,
+  };
 }
 
 /** etcd checks no permission when it applies these. For example, it raises NOSPACE as the user whose write has exceeded the quota. */

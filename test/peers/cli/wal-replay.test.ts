@@ -215,6 +215,11 @@ it('keeps a transaction that 3.5.1 has accepted, although later versions deny it
   for (const line of ['user add root:secret', 'user add app:secret', ...grants, 'put a 1', 'auth enable'])
     etcdctl(line);
   const before = save();
+  const denied = { input: 'value("a") = "1"\n\nput key denied\n\n\n', stdio: 'pipe' } as const;
+  expect(() => execFileSync(etcd35.etcdctl, [`--endpoints=${url}`, '--user=app:secret', 'txn'], denied)).toThrow(
+    'permission denied',
+  );
+  expect(await replayFrom(before)).toMatchObject({ isComplete: true, keys: ['a'] });
   execFileSync(etcd35.etcdctl, [`--endpoints=${url}`, '--user=app:secret', 'txn'], {
     input: '\nput key late --prev-kv\n\n\n',
   });
