@@ -1,7 +1,9 @@
 /** Exact recovery: replays the WAL from a revision at which every key is known. All later records of the file must come out the same. */
 import { KeyValue } from '../api/gen/mvccpb/kv.ts';
+import { equalBytes } from '../base/bytes.ts';
 import { RequestField } from '../node/state/request-fields.ts';
 import { type Base, findHoles } from './checkpoints.ts';
+import { ensureLease } from './leases.ts';
 import { revisionIn } from './pages.ts';
 import { type Anchor, type Doubt, isAuthRequest, type Recovered, type Remains, tablesAt } from './recovered.ts';
 import { keyText } from './records.ts';
@@ -17,19 +19,47 @@ export async function replayExactly(base: Base | null, remains: Remains, known?:
   const end = records.from({ main: anchor.revision + 1, sub: 0 });
   const live: number[] = [];
   for (let record = 0; record < end; record++) {
-    const exists = records.main(record) > compacted || base?.isKept[record] === 1;
-    if (exists && records.isPut(record) && !records.isSuperseded(record, anchor.revision)) live.push(record);
+    const hasSurvived = records.main(record) > compacted || base?.isKept[record] === 1;
+    if (hasSurvived && records.isPut(record) && !records.isSuperseded(record, anchor.revision)) live.push(record);
   }
   const { tables: before, isAuthKnown } = tablesAt(base, anchor.index, live, remains);
   if (!isAuthKnown) return null;
-  const state = new ScratchState(before, records, live, anchor.revision, compacted);
-  let lastDoubtful = 0;
-  await wal.replay((index, field, data) => {
-    const isInCheckpoint = changesAccess(field) || field === RequestField.compaction;
-    if (index > (isInCheckpoint ? appliedIndex : anchor.index) && !state.apply(data)) lastDoubtful = index;
-  });
-  // The records confirm only what the database has applied.
-  if (lastDoubtful > appliedIndex) return null;
+  const replay = async (isLenient: boolean): Promise<Outcome> => {
+    const state = new ScratchState(before, records, live, anchor.revision, compacted);
+    let isVersionDependent = false;
+    await wal.replay((index, field, data) => {
+      const isInCheckpoint = changesAccess(field) || field === RequestField.compaction;
+      if (index <= (isInCheckpoint ? appliedIndex : anchor.index)) return;
+      const isCertain = state.apply(data);
+      // The records confirm what the database has applied.
+      if (isCertain || index <= appliedIndex) return;
+      isVersionDependent = true;
+      if (isLenient) state.applyAsRoot(data);
+    });
+    return { ...outcomeOf(state, remains), isVersionDependent };
+  };
+  const { tables, revision, written, confirmed, isVersionDependent } = await replay(false);
+  // Without a base, no stored value is a reason to prefer the denial.
+  if (confirmed < records.count - end || (isVersionDependent && base === null)) return null;
+  const kept = live.filter((record) => !written.has(records.key(record)));
+  const doubts = new Map(
+    kept.filter((record) => suspects.has(record)).map((record): [string, Doubt] => [records.key(record), 'corrupt']),
+  );
+  const added = [...written.values()].filter(exists).sort((a, b) => a.mod_revision - b.mod_revision);
+  const recovered = { kept, added, doubts, missing: [], revision, tables, isAuthKnown };
+  return isVersionDependent ? withAlternative(recovered, await replay(true), remains) : recovered;
+}
+
+interface Outcome extends Pick<Recovered, 'tables' | 'revision'> {
+  /** By key: its last record, which may be a tombstone. */
+  readonly written: ReadonlyMap<string, KeyValue>;
+  /** How many records of the file it has reproduced. */
+  readonly confirmed: number;
+  /** Only some versions of etcd deny one of the requests that the database has not applied. */
+  readonly isVersionDependent: boolean;
+}
+
+function outcomeOf(state: ScratchState, { records, suspects }: Remains): Omit<Outcome, 'isVersionDependent'> {
   const { tables, revision } = state.finish();
   const written = new Map<string, KeyValue>();
   let confirmed = 0;
@@ -38,15 +68,30 @@ export async function replayExactly(base: Base | null, remains: Remains, known?:
     if (record !== -1 && (suspects.has(record) || records.bytes(record).equals(bytes))) confirmed++;
     written.set(keyText(keyValue.key), keyValue);
   }
-  if (confirmed < records.count - end) return null;
-  const kept = live.filter((record) => !written.has(records.key(record)));
-  const doubts = new Map(
-    kept.filter((record) => suspects.has(record)).map((record): [string, Doubt] => [records.key(record), 'corrupt']),
-  );
-  const added = [...written.values()]
-    .filter(({ version }) => version > 0)
-    .sort((a, b) => a.mod_revision - b.mod_revision);
-  return { kept, added, doubts, missing: [], revision, tables, isAuthKnown };
+  return { tables, revision, written, confirmed };
+}
+
+/** Marks the keys for which another replay has another result, and adds those that only it has. No value is replaced. */
+function withAlternative(recovered: Recovered, other: Outcome, { records }: Remains): Recovered {
+  const [doubts, added] = [new Map(recovered.doubts), [...recovered.added]];
+  const kept = new Map(recovered.kept.map((record) => [records.key(record), record]));
+  const own = new Map(added.map((each) => [keyText(each.key), each]));
+  let revision = Math.max(recovered.revision, other.revision);
+  for (const key of own.keys()) if (!other.written.has(key)) doubts.set(key, 'outdated');
+  for (const [key, theirs] of other.written) {
+    const ours = kept.has(key) ? records.keyValue(kept.get(key)!) : own.get(key);
+    if (ours === undefined && exists(theirs)) {
+      added.push({ ...theirs, version: 1, create_revision: ++revision, mod_revision: revision });
+      ensureLease(recovered.tables.get('lease')!, theirs.lease);
+      doubts.set(key, 'unconfirmed');
+    } else if (ours && !(exists(theirs) && ours.lease === theirs.lease && equalBytes(ours.value, theirs.value)))
+      doubts.set(key, 'outdated');
+  }
+  return { ...recovered, added, doubts, revision };
+}
+
+function exists({ version }: KeyValue): boolean {
+  return version > 0;
 }
 
 /** Alarms and permissions decide whether later writes succeed. They are known only as of the checkpoint. */

@@ -3,12 +3,12 @@ import { createRequire } from 'node:module';
 import type * as Bcrypt from '@node-rs/bcrypt';
 import { etcdErrors } from '../api/errors.ts';
 import { AuthUserAddRequest, AuthUserChangePasswordRequest } from '../api/gen/etcdserverpb/auth.ts';
-import { PutRequest, type RequestOp, TxnRequest } from '../api/gen/etcdserverpb/kv.ts';
+import { type RequestOp, TxnRequest } from '../api/gen/etcdserverpb/kv.ts';
 import { copyBytes, emptyBytes } from '../base/bytes.ts';
 import { metaKeys, RevisionKey } from '../bolt/etcd-tables.ts';
 import { revisionKey } from '../bolt/restored-database.ts';
 import type { ScanVisitor, Storage, WriteTransaction } from '../node/ports.ts';
-import { asRoot, type AuthInfo } from '../node/state/auth-info.ts';
+import { asRoot, AuthInfo, rootUser } from '../node/state/auth-info.ts';
 import { ArenaKeyIndex } from '../node/state/key-index/arena-key-index.ts';
 import { raftRequestBytes, RaftRequestReader, writeRaftRequest } from '../node/state/raft-request.ts';
 import { RequestField } from '../node/state/request-fields.ts';
@@ -42,29 +42,30 @@ export class ScratchState implements Storage {
     this.#machine.auth.grantsLikeEtcd = true;
   }
 
-  /** Returns false if etcd may have decided otherwise. */
+  /** Returns false if it has denied a request that older versions of etcd permit. */
   apply(data: Uint8Array): boolean {
-    const entry = { index: this.#machine.appliedIndex + 1, term: 1, type: EntryType.normal, data: asEtcdApplies(data) };
-    const applied: Applied = { error: null, revision: 0, response: null };
-    this.#machine.apply(entry, applied);
-    return applied.error !== etcdErrors.PERMISSION_DENIED || !this.#wasPermitted(data);
+    return this.#apply(asEtcdApplies(data)) !== etcdErrors.PERMISSION_DENIED || !this.#passesOldChecks(data);
   }
 
-  /** Older patch versions check neither the other keys of a lease, nor the `prev_kv` of a put in a transaction. */
-  #wasPermitted(data: Uint8Array): boolean {
+  applyAsRoot(data: Uint8Array): void {
     reader.read(data);
-    const [rights, request] = [
-      this.#machine.auth.rightsOf(reader.authInfo(data)),
-      data.subarray(reader.start, reader.end),
-    ];
-    if (reader.field === RequestField.put) {
-      const { key, prev_kv: prevKv } = PutRequest.decode(request);
-      return rights.putRefusal({ key, prevKv, leaseKeys: [] }) === null;
-    }
+    const root = new AuthInfo(rootUser, this.#machine.auth.revision);
+    this.#apply(entryOf(reader.field as RequestField, data.subarray(reader.start, reader.end), root));
+  }
+
+  #apply(data: Uint8Array): Applied['error'] {
+    const applied: Applied = { error: null, revision: 0, response: null };
+    this.#machine.apply({ index: this.#machine.appliedIndex + 1, term: 1, type: EntryType.normal, data }, applied);
+    return applied.error;
+  }
+
+  /** Older patch versions check neither nested transactions, nor the lease and `prev_kv` of a put in a transaction. */
+  #passesOldChecks(data: Uint8Array): boolean {
+    reader.read(data);
     if (reader.field !== RequestField.txn) return false;
-    const { compare, success, failure } = TxnRequest.decode(request);
-    const plain = { compare, success: success.map(withoutPrevKv), failure: failure.map(withoutPrevKv) };
-    return rights.txnRefusal(plain, () => []) === null;
+    const { compare, success, failure } = TxnRequest.decode(data.subarray(reader.start, reader.end));
+    const checked = { compare, success: success.flatMap(checkedPartOf), failure: failure.flatMap(checkedPartOf) };
+    return this.#machine.auth.rightsOf(reader.authInfo(data)).txnRefusal(checked, () => []) === null;
   }
 
   /** The table `key` has only the new records, in order. */
@@ -104,10 +105,10 @@ export class ScratchState implements Storage {
   async close(): Promise<void> {}
 }
 
-function withoutPrevKv({ request }: RequestOp): RequestOp {
-  return {
-    request: request?.$case === 'request_put' ? { ...request, value: { ...request.value, prev_kv: false } } : request,
-  };
+function checkedPartOf({ request }: RequestOp): readonly RequestOp[] {
+  if (request?.$case === 'request_put')
+    return [{ request: { ...request, value: { ...request.value, prev_kv: false } } }];
+  return request?.$case === 'request_txn' ? [] : [{ request }];
 }
 
 /** etcd checks no permission when it applies these. For example, it raises NOSPACE as the user whose write has exceeded the quota. */

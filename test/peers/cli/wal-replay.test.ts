@@ -27,6 +27,11 @@ const rounds = Number(process.env['ROUNDS'] ?? 40);
 
 type Revisions = ReturnType<typeof keptRevisions>;
 
+function connect(url: string, name: string) {
+  const options = { endpoints: [parseEndpoint(url)], channel: defaultChannelSettings, timeoutMs: 5_000 };
+  return new Client({ ...options, attemptsMax: 2, user: { name, password: 'secret' } });
+}
+
 /** As root, and as a user whose permissions change. */
 class Requests {
   readonly #random: Random;
@@ -41,9 +46,7 @@ class Requests {
 
   /** Many of them fail on purpose. */
   async sendSome(url: string, revisions: Revisions): Promise<void> {
-    const options = { endpoints: [parseEndpoint(url)], channel: defaultChannelSettings, timeoutMs: 5_000 };
-    const connect = (name: string) => new Client({ ...options, attemptsMax: 2, user: { name, password: 'secret' } });
-    const [root, app] = [connect('root'), connect('app')];
+    const [root, app] = [connect(url, 'root'), connect(url, 'app')];
     for (let i = this.#random.below(16); i >= 0; i--) await this.#send(root, app, revisions).catch(() => null);
     for (const client of [root, app]) await client.close();
   }
@@ -229,6 +232,37 @@ it('keeps a transaction that 3.5.1 has accepted, although later versions deny it
       isComplete: false,
       content: { keys: { key: { value: 'late' } } },
     });
+});
+
+it.for([etcd34, etcd35, etcd37])('flags only the keys that depend on the checks of $version', async (release) => {
+  const { url, etcdctl, save, replayFrom } = await start(release);
+  const grants = ['role add app', 'role grant-permission app write mine', 'user grant-role app app'];
+  for (const line of ['user add root:secret', 'user add app:secret', ...grants, 'put mine old', 'put a 1'])
+    etcdctl(line);
+  const lease = BigInt(`0x${/lease (\w+)/.exec(String(etcdctl('lease grant 3600')))![1]}`);
+  for (const line of [`put leased 1 --lease=${lease.toString(16)}`, 'auth enable']) etcdctl(line);
+  const before = save();
+  const app = connect(url, 'app');
+  onTestFinished(() => app.close());
+  const put = (key: string) => ({ key: utf8(key), value: utf8('new'), lease });
+  await expect(app.unary(KV.Put, put('mine'))).rejects.toThrow('permission denied');
+  expect((await replayFrom(before)).isComplete).toBe(true);
+
+  const inTxn = (request: unknown) => ({ success: [{ request }] }) as never;
+  const putInTxn = (key: string) => inTxn({ $case: 'request_put', value: put(key) });
+  for (const txn of [putInTxn('mine'), inTxn({ $case: 'request_txn', value: putInTxn('theirs') })]) {
+    const isAccepted = await app.unary(KV.Txn, txn).then(Boolean, () => false);
+    expect(isAccepted).toBe(release !== etcd37);
+  }
+  etcdctl('put late 1');
+  const { content, doubts } = await replayFrom(before);
+  expect(Object.fromEntries(doubts)).toEqual({ mine: 'outdated', theirs: 'unconfirmed' });
+  expect(content.keys).toMatchObject({ mine: { value: 'old' }, theirs: { value: 'new' }, late: { value: '1' } });
+  expect(await replayFrom(Buffer.alloc(0))).toMatchObject({
+    isComplete: false,
+    content: { keys: { mine: { value: 'new' }, theirs: { value: 'new' } } },
+  });
+  expect(await replayFrom(save())).toMatchObject({ isComplete: true, content: contentOf(save()) });
 });
 
 it('hashes the passwords in a WAL of 3.4', async () => {
