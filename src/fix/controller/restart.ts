@@ -1,5 +1,5 @@
 /** Whether a member that a repair has stopped may be started as it is. */
-import { disagreeOn, fingerprintOf, lossOf } from './copies.ts';
+import { disagreeOn, fingerprintOf, type Loss, lossOf } from './copies.ts';
 import { reachableMembers } from './invariants.ts';
 import { isOutdated, wasRemoved } from './outdated.ts';
 import {
@@ -112,9 +112,16 @@ function mayStartBeside(host: HostState, own: Copy, other: HostState, hosts: rea
   return isListedThere ? own.members.length > 1 || lossOf(theirs, own) === null : !isStartable(other);
 }
 
-/** A compaction often leaves a doubt about the last keys of a member that was down. While it stays down, nothing overwrites them. */
+/**
+ * Either wins the election if the logs are equally long, as those of an empty member and of one that etcdutl has restored are. A compaction
+ * often leaves a doubt about the last keys of a member that was down. While it stays down, nothing overwrites them.
+ */
 function canReplicate(own: Copy, theirs: Copy, isOtherUp: boolean): boolean {
-  const [older, newer] = [own, theirs].sort((a, b) => a.term - b.term || a.index - b.index);
-  const loss = newer!.isComplete ? lossOf(older!, newer!) : null;
-  return own.clusterId === theirs.clusterId && (loss === null || (!loss.isCertain && older === theirs && !isOtherUp));
+  const lossUnder = (leader: Copy, follower: Copy): Loss | null =>
+    leader.isComplete && (leader.term - follower.term || leader.index - follower.index) >= 0
+      ? lossOf(follower, leader)
+      : null;
+  const loss = lossUnder(own, theirs);
+  const isKept = loss === null || (!loss.isCertain && !isOtherUp);
+  return own.clusterId === theirs.clusterId && isKept && lossUnder(theirs, own) === null;
 }
