@@ -17,12 +17,14 @@ type Event = Fault | Command;
 const cluster = { size: 3, restartsOnFailure: false };
 const exitCodes = { finished: 0, stuck: 1, refused: 2, interrupted: 130 };
 const commandsMax = 3;
-const modelOnly = 'foreign alarm bump force revert unlink rot fill free remove reuse etcdutl upgrade'.split(' ');
+const modelOnly =
+  'foreign alarm bump force revert unlink rot fill free remove reuse etcdutl upgrade restore-salvage'.split(' ');
 
 /** Faults fall between the commands, because a fault between two real steps would race with the observation. */
 function replayable(events: readonly Event[]) {
   const kept = events.flatMap((event): Event[] => {
-    if (!isCommand(event)) return modelOnly.includes(event.do) ? [] : [event];
+    if (modelOnly.includes(event.do)) return [];
+    if (!isCommand(event)) return [event];
     return [{ ...event, faults: [], end: event.end && { after: event.end.after || 1, by: 'ctrl-c' } }];
   });
   return kept.slice(0, kept.indexOf(kept.filter(isCommand)[commandsMax - 1]!) + 1);

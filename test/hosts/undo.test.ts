@@ -26,6 +26,20 @@ it('undoes a restore from the copies that agree, not from the one with a corrupt
   expect(values()).toBe('saved');
 });
 
+it('asks before it returns to a stale copy beside newer ones that are corrupt', async () => {
+  run(['h2'], 'kill');
+  await untilServing(['h1', 'h3']);
+  for (const words of ['put key newer', 'defrag']) etcdctl('h1', words);
+  run(members, 'kill');
+  for (const host of ['h1', 'h3']) on(host, `truncate -s 100 ${data}/member/wal/*.wal`);
+  await done(`restore backup.db ${confirmationIn(await refused('restore backup.db'))}`);
+  const [, directory, host] = /copy (before-\d+) in the data directory from (h\d)/.exec(await refused('undo'))!;
+  on(host!, `rm -rf old salvaged.db; cp -r ${data}/${directory} old`);
+  await expectExit(1, startBench('fix salvage old --out salvaged.db').ended);
+  await done(`restore salvaged.db ${confirmationIn(await refused('restore salvaged.db'))}`);
+  expect(values()).toBe('newer');
+});
+
 it.for(['corrupt', 'wipe'] as const)('names newer data that a replacement has left, after a %s', async (fault) => {
   etcdctl('h1', 'put key newer');
   await done('replace h2');

@@ -54,6 +54,7 @@ export const repairBugs = [
     ['a restore resumes on the agreement of another repair', 'journal?.details?.id === id ?', 'journal?.details ?'],
   ]),
   ...inFile('copies', [
+    ['a key that a salvage lacks counts as deleted', 'lossToCorruption(copy, survivor) ?? ', ''],
     ['a put that the history lacks counts as deleted', 'lost++', 'continue'],
     ['the WAL of a corrupt member is ignored', 'if (!log || copy.isComplete) return false;', 'return false;'],
     ['an agreement covers later writes in a WAL', 'content, ...logged,', 'content,'],
@@ -71,6 +72,7 @@ export const repairBugs = [
   ]),
   ...inFile('moved-aside', [
     ['a restore ignores the data behind one that may not have served', 'if (!survivor)', 'if (true)'],
+    ['an undo passes over newer data that is corrupt', 'copy && lossOf(copy', 'copy?.isComplete && lossOf(copy'],
   ]),
   ...inFile('retired', [
     ['a restore ignores the last copy, which a finished repair has left', 'if (!source)', 'if (true)'],

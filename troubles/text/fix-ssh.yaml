@@ -258,6 +258,7 @@ undo:
   nothingRemedy: a finished replacement cannot be undone, but its old data is in before-* in the data directory; run "bench check {flags}" if something is wrong
   diverged: 'in the data from before the restore, {reason}'
   divergedRemedy: to return to the data of {member} instead, run "bench fix undo --from {member} {flags}"; to discard them, add --confirm {word}
+  corruptRemedy: 'that data is corrupt; to keep what is left, copy [before-{id} in ]the data directory from {host}, run "bench fix salvage DIR --out FILE", and restore that file; to discard them, add --confirm {word}'
   hasServed: the restored data on {used} may have served since the plan was made
   noCopy: --from {from} is not a member with a complete copy of the data from before the restore
   noCopyRemedy: name another member, or omit --from

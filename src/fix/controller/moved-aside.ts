@@ -22,12 +22,13 @@ export function withDisplaced(plan: Plan, state: State): Plan {
   return { ...plan, risks: [{ word, reason, remedy: text.lossRemedy.displaced({ ...plan, word }) }, ...plan.risks] };
 }
 
-/** The copies that an undo can return to may have diverged. */
+/** The copies that an undo can return to may have diverged, and the newest may be corrupt. */
 export function risksOfChoice({ flags }: Invocation, source: Source, old: readonly HostState[]): readonly Risk[] {
-  const isAhead = (copy: Copy): boolean => lastWriteOf(copy) > lastWriteOf(source.data);
+  // The revision of a corrupt copy is only a lower bound.
+  const mayBeAhead = (copy: Copy): boolean => !copy.isComplete || lastWriteOf(copy) > lastWriteOf(source.data);
   const isLost = (copy: Copy | null): boolean => {
-    const loss = copy?.isComplete && lossOf(copy, source.data);
-    return !!loss && (isAhead(copy) || loss.isCertain);
+    const loss = copy && lossOf(copy, source.data);
+    return !!loss && (mayBeAhead(copy) || loss.isCertain);
   };
   const losing = old.flatMap((host) => {
     const data = [host.data, ...host.displaced].find(isLost);
@@ -36,9 +37,10 @@ export function risksOfChoice({ flags }: Invocation, source: Source, old: readon
   if (losing.length === 0) return [];
   const word = wordFor(losing, fingerprintOf(source.data));
   const { worst, reason } = describeLosses(losing, source.name);
-  return [
-    { word, reason: text.undo.diverged({ reason }), remedy: text.undo.divergedRemedy({ member: worst, flags, word }) },
-  ];
+  const remedy = worst.data.isComplete
+    ? text.undo.divergedRemedy({ member: worst, flags, word })
+    : text.undo.corruptRemedy({ ...worst, id: worst.kept?.data === worst.data ? worst.kept.id : null, word });
+  return [{ word, reason: text.undo.diverged({ reason }), remedy }];
 }
 
 export function wordFor(losing: readonly Losing[], survivor: string): string {

@@ -112,7 +112,7 @@ function needlessBeside({ data }: Quorum, hosts: readonly HostState[]): Refusal 
   return { reason: describeRetired(retired, text.replace.survivor), remedy };
 }
 
-function unknownLoss(hosts: readonly HostState[]): string {
+export function unknownLoss(hosts: readonly HostState[]): string {
   return text.restore.unknownLoss({ corrupt: hosts.filter(({ data }) => data?.isComplete === false) });
 }
 

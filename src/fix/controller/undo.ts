@@ -2,6 +2,7 @@
  * Abandons an unfinished repair, or returns to the data that a restore moved aside. That return is a restore too: to move the old
  * directories back would lower the revision.
  */
+import { sentences } from '../../base/figures.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { isSameCluster, isUnwritten, sharesHistory } from './copies.ts';
 import { mixedClusters } from './invariants.ts';
@@ -19,7 +20,7 @@ import {
 } from './plan.ts';
 import { mayRestart } from './restart.ts';
 import { planRestore, resumedRestore } from './restore.ts';
-import { bestOf, isUsable, latestOf } from './sources.ts';
+import { bestOf, isUsable, latestOf, unknownLoss } from './sources.ts';
 import {
   type Copy,
   type HostState,
@@ -76,7 +77,8 @@ export function planUndo(invocation: UndoRequest, state: State): Plan | Refusal 
   if (id === undefined || isCurrent) return { reason: text.undo.nothing, remedy: text.undo.nothingRemedy(invocation) };
   if (best === undefined) return { reason: text.undo.unusable({ id }), remedy: text.undo.unusableRemedy };
   const name = text.undo.source({ member: best, id });
-  const source = { name, data: best.data, isFile: false, isForeign: false, note: text.undo.note({ id }) };
+  const note = sentences(text.undo.note({ id }), !old.every(isUsable) && unknownLoss(old));
+  const source = { name, data: best.data, isFile: false, isForeign: false, note };
   const plan = planRestore(invocation, origin, source, state);
   return isRefusal(plan) ? plan : { ...plan, risks: [...risksOfChoice(invocation, source, old), ...plan.risks] };
 }

@@ -17,9 +17,11 @@ export interface Fault {
 }
 
 export interface Command {
-  /** `again` repeats the last command from the shell history, with its confirmations. */
-  readonly do: 'replace' | 'restore' | 'restore-from' | 'restore-backup' | 'restore-foreign' | 'undo' | 'again';
-  /** For `replace` and `restore-from`, and for `--ssh` if that is `some`. */
+  /** `again` repeats the last command from the shell history, with its confirmations. A salvage lacks the oldest key. */
+  readonly do:
+    | ('replace' | 'undo' | 'again')
+    | ('restore' | 'restore-from' | 'restore-backup' | 'restore-foreign' | 'restore-salvage');
+  /** For `replace`, `restore-from` and `restore-salvage`, and for `--ssh` if that is `some`. */
   readonly hosts: readonly number[];
   readonly ssh: 'all' | 'some' | 'with-stranger';
   /** Whether the operator adds the confirmations that the refusals name. */
@@ -60,6 +62,7 @@ const command = fc.record<Command>({
     undo: 3,
     'restore-from': 1,
     'restore-foreign': 1,
+    'restore-salvage': 1,
   }),
   hosts: some,
   ssh: weighted({ all: 8, some: 2, 'with-stranger': 1 }),
@@ -159,6 +162,8 @@ const openings = fc.constantFrom<History['events']>(
   ],
   // All data was lost after a replacement, which has left a copy that is newer than the backup.
   [on('backup'), on('write'), { ...plainly, do: 'replace', hosts: [1] }, on('corrupt', 0, 1, 2, 3, 4)],
+  // The members with the last write were corrupt when the backup was restored.
+  [on('kill', 1), on('write'), on('rot', 0, 2), { ...plainly, do: 'restore-backup', hosts: [0] }],
   // A learner gets other data than the voters.
   [on('upgrade')],
   // One member is about to crash.

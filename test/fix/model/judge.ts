@@ -123,6 +123,13 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
       intactDisks(ssh).length > 0 || newer.every(({ key }) => consent.keys.has(key)),
       'a restore ignored the last copy, which a finished repair had moved aside',
     );
+    const undoneId = ssh.flatMap(({ moved }) => moved.find(({ disk }) => disk === source)?.id ?? [])[0];
+    const siblings = ssh.flatMap(({ moved }) => moved.flatMap(({ id, disk }) => (id === undoneId ? disk : [])));
+    const isAhead = ({ lineage, writes, log, isCorrupt, hasWal }: Disk) =>
+      lineage === source.lineage &&
+      (!isCorrupt || hasWal) &&
+      writes.some(({ key, revision }) => revision > source.revision && log.some((entry) => entry.key === key));
+    assert(!plan.origin.startsWith('undo') || !siblings.some(isAhead), 'an undo passed over newer data');
   }
   if (step.do === 'finish' && plan.kind !== 'abandon')
     assert(!ssh.every(({ isUnlinked }) => isUnlinked), 'a repair finished on deleted files');

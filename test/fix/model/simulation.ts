@@ -114,7 +114,7 @@ export class Simulation {
 
     const isRollback =
       request.kind === 'restore' &&
-      request.snapshot !== null &&
+      !!request.snapshot?.isComplete &&
       ssh.every((host) => model.leaderOf(host) && !host.disk!.hasAlarm) &&
       ssh[0]!.disk!.members.every(({ name }) => model.leaderOf(model.get(name))) &&
       !ssh.some(({ isUnlinked }) => isUnlinked) &&
@@ -178,8 +178,8 @@ export class Simulation {
       confirmed,
     });
     const restore = { kind: 'restore', snapshot: null, from: null } as const;
-    const fromFile = (name: string, disk: Disk) => {
-      const snapshot = { ...fileOf(disk), name };
+    const fromFile = (name: string, disk: Disk, isComplete = true) => {
+      const snapshot = { ...fileOf(disk), name, isComplete };
       return { ...invocation('restore', name), ...restore, snapshot };
     };
     switch (command.do) {
@@ -191,6 +191,12 @@ export class Simulation {
         return fromFile('backup.db', this.#backup);
       case 'restore-foreign':
         return fromFile('foreign.db', this.model.stranger.disk!);
+      case 'restore-salvage': {
+        const { disk: own, isReused } = this.hostsOf(command)[0]!;
+        const disk = own?.owner === 'us' && !isReused ? own : this.#backup;
+        const remains = { writes: disk.writes.slice(1), past: { compactedRevision: disk.revision } };
+        return fromFile('salvaged.db', { ...disk, ...remains, isCorrupt: false }, false);
+      }
       case 'restore-from':
         return { ...invocation('restore --from', names[0]!), ...restore, from: names[0]! };
       case 'undo':
