@@ -257,6 +257,11 @@ export function lastWriteOf(copy: Copy): number {
   return isUnwritten(copy) ? Math.max(lastPutOf(copy), copy.sourceRevision ?? 0) : copy.revision;
 }
 
+/** For a cluster that is restored from `source`. An incomplete salvage may lack any write. */
+export function sourceRevisionOf(source: Copy): number {
+  return source.isComplete ? lastWriteOf(source) : 1;
+}
+
 function lastPutOf({ keys }: Copy): number {
   return [...keys.values()].reduce((last, { modRevision }) => Math.max(last, modRevision), 1);
 }

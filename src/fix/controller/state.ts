@@ -127,7 +127,7 @@ export interface Copy {
   readonly revision: number;
   /** Later revisions are from Raft entries that may never have been committed. */
   readonly committedRevision: number;
-  /** The last write of the data that it was restored from, if that is known. It may have been a deletion. */
+  /** The data that it was restored from had every write up to this revision, and no later one that is certain. 0 if that is unknown. */
   readonly sourceRevision?: number;
   /** Of its last Raft entry. The term is 0 without a WAL, and infinite for a serving cluster. */
   readonly term: number;

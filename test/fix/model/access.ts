@@ -1,7 +1,7 @@
 /** What src/fix/ssh does on real hosts, on the model: observe them, and take a step. */
 import type { DirectoryEvidence } from '../../../src/collect/directories.ts';
 import { found, unseen } from '../../../src/collect/seen.ts';
-import { lastWriteOf, needsWal, putOf } from '../../../src/fix/controller/copies.ts';
+import { needsWal, putOf, sourceRevisionOf } from '../../../src/fix/controller/copies.ts';
 import type { Plan, Refusal, Step } from '../../../src/fix/controller/plan.ts';
 import { isUnsettled } from '../../../src/fix/controller/retired.ts';
 import type { Copy, HostState, Member, State } from '../../../src/fix/controller/state.ts';
@@ -244,7 +244,7 @@ export function perform(model: Hosts, step: Step, plan: Plan): Refusal | null {
     if (step.do === 'stage' && plan.kind === 'restore') {
       const { writes, heartbeat } = diskOf(plan.source!);
       const past = { compactedRevision: plan.revision };
-      const mark = { ...plan, sourceRevision: lastWriteOf(plan.source!) };
+      const mark = { ...plan, sourceRevision: sourceRevisionOf(plan.source!) };
       const data = { writes, heartbeat, past, revision: plan.revision, mark };
       host.staged.push({ ...model.found(host.name, plan.hosts, plan.id, lineage), ...data });
     }
