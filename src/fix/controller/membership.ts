@@ -48,8 +48,8 @@ function hasLeft(host: HostState, hosts: readonly HostState[]): boolean {
 /** A sole member may have been restored alone, or started empty, so its configuration tells more than its data. */
 function peersOf(host: HostState): readonly NamedMember[] {
   const stored = host.hasFiles || host.isUnlinked ? membersOn(host) : [];
-  const unused = host.unusedId === null ? [] : (host.staged.at(-1)?.data.members ?? []);
-  const listed = [stored, host.initialCluster, unused].find(({ length }) => length > 1) ?? host.initialCluster;
+  const listed =
+    [stored, host.initialCluster, host.unusedMembers].find(({ length }) => length > 1) ?? host.initialCluster;
   return listed.filter((member) => !sharesUrl(member, host));
 }
 

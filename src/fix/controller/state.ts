@@ -44,6 +44,8 @@ export interface HostState extends NamedMember {
   readonly installedId: string | null;
   /** The restore whose data is in place, but has never served. It counts as staged, and `data` is what it has moved aside. */
   readonly unusedId: string | null;
+  /** The members of that restore. */
+  readonly unusedMembers: readonly NamedMember[];
   /** What an unfinished repair has moved aside, if it has writes that `data` lacks, and `data` is not known to be its successor. */
   readonly displaced: readonly Copy[];
   /** Only read for the plan of a restore or an undo, and if it `isUnsettled`. */

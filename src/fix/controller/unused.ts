@@ -5,7 +5,7 @@
 import { isUnwritten, lossOf } from './copies.ts';
 import type { Copy, HostState, Quorum } from './state.ts';
 
-export interface ObservedHost extends Omit<HostState, 'unusedId' | 'displaced' | 'retired'> {
+export interface ObservedHost extends Omit<HostState, 'unusedId' | 'unusedMembers' | 'displaced' | 'retired'> {
   /** All restores whose data waits here. */
   readonly stagedIds: readonly string[];
   /** Null unless a restore has put the data there, and that data `isUntouched`. */
@@ -33,8 +33,14 @@ export function asBeforeUnusedInstalls(
   return hosts.map(({ beforeInstall, moved, ...observed }) => {
     const isUnused = beforeInstall && hasOldData && isUnproven(observed.data) && !mayHaveServed(observed, hosts);
     const host = isUnused
-      ? { ...observed, ...beforeInstall, kept: null, unusedId: observed.installedId }
-      : { ...observed, unusedId: null };
+      ? {
+          ...observed,
+          ...beforeInstall,
+          kept: null,
+          unusedId: observed.installedId,
+          unusedMembers: observed.data!.members,
+        }
+      : { ...observed, unusedId: null, unusedMembers: [] };
     const { data, installedId } = host;
     const isLost = (old: Copy): boolean => data !== null && old.keys !== data.keys && lossOf(old, data) !== null;
     const unsettled = moved.filter(({ id }) => isUnproven(data) || id > (installedId ?? ''));
