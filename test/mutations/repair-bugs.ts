@@ -63,6 +63,7 @@ export const repairBugs = [
   ]),
   ...inFile('membership', [
     ['a reinstalled host counts as a member', 'hasLeft(host, hosts));', 'false);'],
+    ['unused data does not tie its host to a cluster', ', host.unusedMembers]', ']'],
     ['an empty host joins two clusters', 'peersOf(host).length > 0)].map', 'true)].map'],
   ]),
   ...inFile('undo', [['members are restarted beside one that is out of sight', 'unseen.length === 0 ||', 'true ||']]),
@@ -79,6 +80,9 @@ export const repairBugs = [
   ]),
   ...inFile('stranded', [
     ['older data than a rescued snapshot is restarted', 'return wasInService &&', 'return !isFile && wasInService &&'],
+  ]),
+  ...inFile('decide', [
+    ['a restart relies on a quorum that has crashed since the plan', "step.do === 'restart'", 'false'],
   ]),
   ...inFile('rescued', [
     [

@@ -4,12 +4,17 @@ import { isRefusal, type Plan, type Refusal, type Step } from './plan.ts';
 import { nextOfReplacement, unreplaced } from './replace.ts';
 import { nextOfRestore, unrestored } from './restore.ts';
 import type { HostState, State } from './state.ts';
+import { withStranded } from './stranded.ts';
 import { nextOfAbandonment } from './undo.ts';
 
 /** `done` has the steps of this run. */
 export function decide(plan: Plan, state: State, done: readonly Step[]): Step | Refusal {
-  const checked = (step: Step | Refusal, pending: readonly HostState[]): Step | Refusal =>
-    isRefusal(step) ? step : (violationOf({ step, plan, state, pending }) ?? step);
+  const checked = (step: Step | Refusal, pending: readonly HostState[]): Step | Refusal => {
+    if (isRefusal(step)) return step;
+    // The quorum that had the writes of a stranded copy may have crashed since the plan was made.
+    const current = step.do === 'restart' ? withStranded(plan, state) : plan;
+    return violationOf({ step, plan: current, state, pending }) ?? step;
+  };
   switch (plan.kind) {
     case 'replace':
       return checked(nextOfReplacement(plan, state, done), unreplaced(plan, state, done));

@@ -7,7 +7,6 @@ import { decide } from './decide.ts';
 import { hasRun, type Invocation, isRefusal, type Plan, type Refusal, type Step } from './plan.ts';
 import { isLeftBehind, mayRestart } from './restart.ts';
 import { type HostState, type State, wasUnlinked } from './state.ts';
-import { withStranded } from './stranded.ts';
 import { planAbandonment, stoppedByRepair } from './undo.ts';
 
 /** The hosts, or a model of them. */
@@ -78,11 +77,11 @@ export async function restartStopped(
   const hadServed = [...earlier, last?.step].some(
     (step) => step?.do === 'stop' && step.hosts.some(({ quorum, isUnlinked }) => quorum && !isUnlinked),
   );
-  const plan = withStranded(planAbandonment(invocation, state, false), hadServed ? { ...state, rescued: [] } : state);
+  const plan = planAbandonment(invocation, state, false);
   const wasUp = (host: HostState): boolean =>
     host.service !== 'stopped' && (!host.unusedId || hasRun(earlier, 'uninstall', host)) && mayRestart(host, state);
   const step = observed
-    ? decide(plan, state, done)
+    ? decide(plan, hadServed ? { ...state, rescued: [] } : state, done)
     : ({ do: 'restart', hosts: last!.step.hosts.filter(wasUp) } as const);
   return !isRefusal(step) && step.do === 'restart' && performOnEach(step, plan, state, world);
 }
