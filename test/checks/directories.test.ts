@@ -107,6 +107,8 @@ it.each([
   ['different clusters', directory('b', { clusterId: 'c2' })],
   ['diverged', directory('b', { ends: [85, 88], commit: 88, voters: 'b' })],
   ['diverged', directory('b', { first: 1, ends: [9], commit: 9, applied: 9, revision: 1e9 })],
+  ['diverged', directory('b', { lost: 'log', applied: 9, revision: 1e9 })],
+  ['diverged', directory('b', { lost: 'log', applied: 500, revision: 20 })],
 ])('no directory is chosen: %s', (words, other) => {
   const { first, why } = told(directory('a', { first: 50 }), other);
   expect(first).toMatch(/^INCONCLUSIVE/);

@@ -18,7 +18,11 @@ export type Way =
   /** No log is of use, or a database has more. */
   | { readonly is: 'database'; readonly best: Stored }
   /** Each has writes of its own: somebody has to decide. */
-  | { readonly is: 'apart'; readonly why: 'clusters' | 'histories'; readonly two: readonly [Logged, Logged] }
+  | {
+      readonly is: 'apart';
+      readonly why: 'clusters' | 'histories';
+      readonly two: readonly [DirectoryEvidence, DirectoryEvidence];
+    }
   | { readonly is: 'none' };
 
 export interface Choice {
@@ -52,11 +56,11 @@ export function choose(directories: readonly DirectoryEvidence[]): Choice {
   const outdated = isMajority(behind) ? behind : [];
   const known = { newest, voters: lists.at(-1)?.length ?? 0, able, outdated };
 
-  const apart = apartIn(logged);
+  const canRestart = isMajority(able) && outdated.length === 0;
+  const way = canRestart ? ({ is: 'start', best: able[0]! } as const) : wayWithout(directories, able[0]);
+  const apart = apartIn(logged) ?? (way.is === 'none' ? null : apartByDatabase(way.best, directories));
   if (apart !== null) return { ...known, way: apart, isProven: false };
-  if (isMajority(able) && outdated.length === 0)
-    return { ...known, way: { is: 'start', best: able[0]! }, isProven: true };
-  const way = wayWithout(directories, able[0]);
+  if (way.is === 'start') return { ...known, way, isProven: true };
   const witnesses = voting.filter(
     ({ log, database }) => (database.value?.appliedIndex ?? 0) <= lastOf(log.value).index,
   );
@@ -99,6 +103,22 @@ function isAhead({ database }: Logged, newest: Logged): boolean {
   if (database.value === null || !canStart(newest)) return false;
   const { revision, appliedIndex } = newest.database.value;
   return database.value.revision > revision + writesAfter(newest.log.value, appliedIndex);
+}
+
+/** Without a WAL on both sides, only the databases show a restore. It resets the Raft index, and usually changes the member IDs. */
+function apartByDatabase(best: Stored, directories: readonly DirectoryEvidence[]): Way | null {
+  const own = best.database.value;
+  for (const other of directories.filter(isStored).filter((each) => !isLogged(each) || !isLogged(best))) {
+    const { members, revision, appliedIndex } = other.database.value;
+    const sharesMember = members.some(({ id }) => own.members.some((member) => member.id === id));
+    if (!sharesMember && members.length > 0 && own.members.length > 0)
+      return { is: 'apart', why: 'clusters', two: [best, other] };
+    // An entry raises the revision by at most one.
+    const [revisions, entries] = [revision - own.revision, appliedIndex - own.appliedIndex];
+    if (revisions > Math.max(entries, 0) || (entries >= 0 && revisions < 0))
+      return { is: 'apart', why: 'histories', two: [best, other] };
+  }
+  return null;
 }
 
 function wayWithout(
