@@ -1,19 +1,26 @@
 /** `bench fix restore`: of a snapshot, or of the data directories that are left. */
 import { existsSync } from 'node:fs';
-import { ExitCode, usage } from '../base/failure.ts';
+import { maxOf } from '../base/extremes.ts';
+import { ExitCode, Failure, usage } from '../base/failure.ts';
 import type { Distribution } from '../checks/repairs/distribution.ts';
 import { isBareDirectory } from '../collect/backup.ts';
+import { statusOf } from '../collect/cluster-evidence.ts';
 import { writeCopy } from '../fix/forced-copy.ts';
 import { wayBack } from '../fix/restore-directories.ts';
 import { restoreInstructions } from '../fix/restore.ts';
 import { printable } from '../report/text.ts';
+import { text } from '../troubles/text/restore.gen.ts';
+import { clusterFrom } from './fix-cluster.ts';
 import { ask, isAgreed, print } from './fix-dialog.ts';
-import type { TypedFlags } from './flags.ts';
+import type { Typed, TypedFlags } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
+import { printLine } from './output.ts';
 
 /** Returns the exit code. */
-export async function fixRestore(paths: readonly string[], flags: TypedFlags, interrupts: Interrupts): Promise<number> {
+export async function fixRestore(paths: readonly string[], given: Typed, interrupts: Interrupts): Promise<number> {
+  const { flags } = given;
   const request = {
+    liveRevision: flags.has('endpoints') ? await liveRevision(given) : 0,
     members: flags.text('initial-cluster'),
     now: new Date(),
     choose: (candidates: readonly Distribution[]) => chooseDistribution(candidates, flags),
@@ -33,6 +40,18 @@ export async function fixRestore(paths: readonly string[], flags: TypedFlags, in
   }
   process.stdout.write(printable(words.length > 0 ? `\n${steps}` : steps));
   return ExitCode.pass;
+}
+
+/** A cluster that needs a restore often does not respond, so that is no error. */
+async function liveRevision(given: Typed): Promise<number> {
+  const look = async () => (await clusterFrom(given)).look();
+  const evidence = await look().catch((thrown: unknown) => {
+    if (thrown instanceof Failure) return null;
+    throw thrown;
+  });
+  const revisions = evidence?.members.flatMap((member) => statusOf(member)?.revision ?? []) ?? [];
+  if (revisions.length === 0) printLine(text.unseenRevision);
+  return maxOf(revisions, 0);
 }
 
 /** By the flag, by this host, or by asking. A script without any of these gets the steps of every candidate. */

@@ -15,7 +15,7 @@ export interface NewCluster {
   readonly hasHash: boolean;
   /** Clients are known to hold revisions that the restored data lacks. */
   readonly needsBump: boolean;
-  /** How far the highest revision in another data directory is ahead of the restored one. */
+  /** How far the running cluster is ahead of the restored revision; 0 if that is not known. */
   readonly revisionsBehind: number;
   /** With the old token, a forgotten member could find the new cluster and mix two histories. */
   readonly token: string;
@@ -28,11 +28,8 @@ export const revisionBump = 1_000_000_000;
  * before earlier restores has to make up for their bumps too.
  */
 export function bumpFlags({ revisionsBehind }: NewCluster): readonly string[] {
-  return [`--bump-revision=${revisionBump * (1 + missedBumps(revisionsBehind))}`, '--mark-compacted'];
-}
-
-export function missedBumps(revisionsBehind: number): number {
-  return Math.round(revisionsBehind / revisionBump);
+  const missedBumps = Math.round(revisionsBehind / revisionBump);
+  return [`--bump-revision=${revisionBump * (1 + missedBumps)}`, '--mark-compacted'];
 }
 
 /** etcd's own tools have the flags from 3.4.27 and 3.5.10 on, so for a snapshot only 3.6 is certain. */

@@ -29,7 +29,7 @@ import { whoHas } from '../checks/repairs/who-runs-it.ts';
 import { text } from '../troubles/text/restore.gen.ts';
 import { type ForcedCopy, planCopy } from './forced-copy.ts';
 import { demandKnownVersions, refused } from './procedure.ts';
-import { restoreInstructions, type RestoreRequest, timeOf, typedMembers } from './restore.ts';
+import { restoreInstructions, type RestoreRequest, revisionsBehind, timeOf, typedMembers } from './restore.ts';
 import { stepsByDistribution } from './restore-steps.ts';
 import { savedCluster } from './saved-cluster.ts';
 
@@ -73,11 +73,6 @@ function databaseOf({ path }: DirectoryEvidence): string {
   return join(path, 'member/snap/db');
 }
 
-/** The choice goes by Raft indexes, which a restore resets. Without a WAL, only its revision shows that a directory is newer. */
-function revisionsBehind({ directories }: Found, best: Stored): number {
-  return Math.max(...directories.map(({ database }) => database.value?.revision ?? 0)) - best.database.value.revision;
-}
-
 function asTheyAre({ directories, able, voters }: Found, best: Whole): WayBack {
   const { startOne, startQuorum, ifNoStart, ifNoQuorum, replaceCorrupt, noRestore } = text.directories;
   const corrupt = directories.filter((each) => faultOf(each) !== null);
@@ -115,7 +110,7 @@ async function fromDatabase(found: Found, best: Stored, request: Request): Promi
   return {
     words: [...missingWal, ...chosen, ...(hasDoubt ? caveatsOf(found) : [])],
     copy: null,
-    steps: await restoreInstructions({ ...request, path: databaseOf(best) }, revisionsBehind(found, best)),
+    steps: await restoreInstructions({ ...request, path: databaseOf(best) }),
   };
 }
 
@@ -145,7 +140,11 @@ async function fromLog(found: Found, best: Whole, request: Request): Promise<Way
   const time = timeOf(request.now);
   const folder = `etcd-${own.name.replace(/[^\w.-]/g, '-')}-${time}`;
   const cluster = {
-    ...{ snapshot: `${folder}.db`, hasHash: true, revisionsBehind: revisionsBehind(found, best) },
+    ...{
+      snapshot: `${folder}.db`,
+      hasHash: true,
+      revisionsBehind: revisionsBehind(best.database.value.revision, request),
+    },
     members: request.members === null ? [own] : typedMembers(request.members),
   };
   const steps = stepsByDistribution(

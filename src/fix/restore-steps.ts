@@ -18,7 +18,6 @@ import {
   bumpFlags,
   bumps,
   forcedSnapshotCommands,
-  missedBumps,
   type NewCluster,
   restoreCommand,
   restoreTool,
@@ -71,13 +70,12 @@ function ownSteps(restore: Restore, isKubeadm: boolean): readonly string[] {
   const isKubernetes = saved.keyMarks.length > 0;
   const cluster: NewCluster = {
     ...{ ...restore.cluster, version: saved.release, token: `restored-${time}` },
-    needsBump: isKubernetes || isFromDirectory,
+    needsBump: isKubernetes || isFromDirectory || restore.cluster.revisionsBehind > 0,
   };
   const stop: Step = isKubeadm
     ? [text.steps.stopKubeadm, ...failFast(stopControlPlane)]
     : [text.steps.stop({ isKubernetes })];
   return [
-    ...(missedBumps(cluster.revisionsBehind) > 0 ? [text.steps.newerDirectory(cluster), ''] : []),
     text.steps.members({ hosts: cluster.members.map(({ name, peerUrls }) => `${name} (${peerUrls.join(', ')})`) }),
     ...(saved.release === '3.5' ? [text.steps.staleUrls] : []),
     ...saved.learners.map(({ name, peerUrls }) => text.steps.learner({ learner: name || peerUrls.join() })),

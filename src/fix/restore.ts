@@ -23,13 +23,13 @@ export interface RestoreRequest {
   readonly choose?: (candidates: readonly Distribution[]) => Promise<readonly Distribution[]>;
   /** Names the new cluster. */
   readonly now: Date;
+  /** The highest that a running member reports. */
+  readonly liveRevision?: number;
 }
 
 /** Throws a Failure for a file that cannot be restored, and if it is not certain who the members are. */
-export async function restoreInstructions(
-  { path, members, now, choose }: RestoreRequest,
-  revisionsBehind = 0,
-): Promise<string> {
+export async function restoreInstructions(request: RestoreRequest): Promise<string> {
+  const { path, members, now, choose } = request;
   const backup = await restorableBackup(path);
   const { file, hasHash, bytes, keys } = backup;
   const saved = await savedCluster(file);
@@ -55,7 +55,7 @@ export async function restoreInstructions(
           snapshot: shellLine([basename(file)]),
           members: typed ?? knownMembers(file, saved),
           hasHash,
-          revisionsBehind,
+          revisionsBehind: revisionsBehind(backup.revision ?? 0, request),
         },
         ...{ saved, folder: null, isFromDirectory: !hasHash, time: timeOf(now) },
       }),
@@ -67,6 +67,10 @@ export async function restoreInstructions(
       }),
     ),
   ].join('\n');
+}
+
+export function revisionsBehind(revision: number, { liveRevision = 0 }: Pick<RestoreRequest, 'liveRevision'>): number {
+  return Math.max(liveRevision - revision, 0);
 }
 
 export async function restorableBackup(path: string): Promise<BackupEvidence> {

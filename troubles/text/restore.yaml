@@ -2,6 +2,7 @@
 unreadable: '{path} cannot be read: {reason}'
 unusable: '{file} cannot be restored: {reason}'
 useSnapshot: pass a file written by "etcdctl snapshot save"
+unseenRevision: 'warning: the revision at --endpoints could not be read, so these steps may restore a lower one'
 empty: it has no keys
 emptyRemedy: pass a snapshot of the cluster that has the data
 packed: it is compressed or archived
@@ -99,9 +100,6 @@ steps:
   unknownVersion: |-
     The snapshot does not record its etcd version. With etcd 3.4, use etcdctl instead of etcdutl. With "bench node", move the
     data directory away instead, and start each member with --restore SNAPSHOT.
-  newerDirectory: |-
-    Warning: another of these directories is {revisionsBehind} revisions ahead, so it probably dates from after an earlier restore.
-    The steps below lose its writes. To keep them, pass only that directory.
   optionalBump: |-
     If clients watch keys, add {flags} to each restore command, so that the revision does
     not go backwards. These flags exist in "bench ctl", and in etcd from 3.4.27 and 3.5.10 on.

@@ -198,7 +198,7 @@ if (kills > 0)
     );
   });
 
-it('a restore of an old directory stays above the revision of one from after an earlier restore', async () => {
+it('prefers no directory from before a restore, and stays above the revision of a running member', async () => {
   const site = await Site.start(etcd37, 1);
   try {
     const revision = async (): Promise<number> =>
@@ -214,10 +214,13 @@ it('a restore of an old directory stays above the revision of one from after an 
     await site.etcdctl('put newer x');
     const seen = await revision();
     const newer = await copy('newer');
-    for (const path of [old, newer]) rmSync(join(path, 'member/wal'), { recursive: true });
-    const printed = await restore(site, old, newer);
-    expect(printed).toContain('revisions ahead');
-    await site.follow(printed);
+    for (const path of [newer, old]) {
+      rmSync(join(path, 'member/wal'), { recursive: true });
+      const { stderr, code } = await start(['fix', 'restore', old, newer]).ended;
+      expect([code, stderr]).toEqual([2, expect.stringContaining('belong to different clusters')]);
+    }
+    await site.restart();
+    await site.follow(await restore(site, join(old, 'member/snap/db'), '--endpoints', site.first.url));
     expect(await revision()).toBeGreaterThan(seen);
   } finally {
     await site.close();
