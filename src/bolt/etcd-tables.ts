@@ -16,6 +16,12 @@ export const metaKeys = {
   raisedRevision: utf8('raisedRev'),
 } as const;
 
+/**
+ * Begins the key in `meta` with which an incomplete salvage marks its snapshot. etcd ignores the key and never deletes it, so every
+ * member and every backup of a cluster that comes from that snapshot has it.
+ */
+export const salvageMarkPrefix = 'quorumbenchSalvage/';
+
 const underscore = 0x5f;
 const tombstoneMark = 0x74;
 const plainBytes = 17;

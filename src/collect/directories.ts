@@ -171,7 +171,7 @@ function misfitOf(
     : null;
 }
 
-async function logEvidence(path: string, log: WholeLog): Promise<LogEvidence> {
+export async function logEvidence(path: string, log: WholeLog): Promise<LogEvidence> {
   const { metadata, hardState, terms, writes } = log;
   const membersAt = (index: number): Promise<readonly StoredMember[]> =>
     membersUpTo(path, log, index).catch(async () => (await storedMembers(path)) ?? []);

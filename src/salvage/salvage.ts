@@ -4,7 +4,7 @@ import { KeyValue } from '../api/gen/mvccpb/kv.ts';
 import { groupBy } from '../base/group-by.ts';
 import type { BoltSource } from '../bolt/bolt-file.ts';
 import { BoltImage } from '../bolt/bolt-image.ts';
-import { metaKeys, RevisionKey } from '../bolt/etcd-tables.ts';
+import { metaKeys, RevisionKey, salvageMarkPrefix } from '../bolt/etcd-tables.ts';
 import type { BoltRecord } from '../bolt/format.ts';
 import { revisionKey } from '../bolt/restored-database.ts';
 import { type Base, baseOf, findCheckpoints, findCompacted, intactBase, type Span } from './checkpoints.ts';
@@ -87,6 +87,7 @@ export async function salvage(
     isComplete ? newest?.index || 1 : 0,
     (name) => newest && pages.table(newest.root, name),
   );
+  if (!isComplete) tables.get('meta')!.set(`${salvageMarkPrefix}${revision}`, revisionKey(revision));
   const version = tables.get('meta')!.get('storageVersion');
   const isEnabled = tables.get('auth')!.get('authEnabled')?.[0] === 1;
   return {

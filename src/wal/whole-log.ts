@@ -52,6 +52,8 @@ export class CorruptLog extends Error {}
 interface ReadOptions {
   /** Goes on with the next segment. Damage in the last one still throws. */
   readonly skipsCorruptSegments?: boolean;
+  /** With `skipsCorruptSegments`: damage in the last segment ends the log, which may then lack committed entries. */
+  readonly endsAtDamage?: boolean;
   readonly skipsUnknownRecords?: boolean;
   /** `isWrite`: the entry counts in `writes`. `data` is valid only during the call. */
   readonly onEntry?: (index: number, data: Uint8Array, isWrite: boolean) => void;
@@ -65,19 +67,23 @@ export async function readWholeLog(folder: string, options: ReadOptions = {}): P
   const names = segmentsAmong(await readdir(folder)).map(segmentFileName);
   const log = new GrowingLog(options);
   let end: WholeLog['end'] | null = null;
+  let metadata: WalMetadata | null = null;
   for (const name of names) {
     await nextTurn(); // Ctrl-C is heard between segments
     if (options.skipsCorruptSegments) log.metadata = null; // so that any checksum may begin the segment
     try {
       end = readSegment(join(folder, name), log, name === names.at(-1));
     } catch (thrown) {
-      if (!options.skipsCorruptSegments || !(thrown instanceof CorruptLog) || name === names.at(-1)) throw thrown;
+      const isSkipped = name === names.at(-1) ? options.endsAtDamage : options.skipsCorruptSegments;
+      if (!isSkipped || !(thrown instanceof CorruptLog)) throw thrown;
+      end = { path: join(folder, name), position: 0, crc: 0, isTorn: false };
     }
+    metadata = log.metadata ?? metadata;
   }
-  const { metadata, hardState, terms, writes, changes, snapshots, lastIndex } = log;
+  const { hardState, terms, writes, changes, snapshots, lastIndex } = log;
   if (end === null || metadata === null) throw new CorruptLog('no etcd WAL was found');
   if (terms.length === 0) throw new CorruptLog('the WAL has no entries');
-  if (hardState.commit > lastIndex)
+  if (hardState.commit > lastIndex && !options.endsAtDamage)
     throw new CorruptLog(`the WAL ends at entry ${lastIndex}, but entries up to ${hardState.commit} were committed`);
   return { metadata, hardState, terms, writes, changes, snapshots, end };
 }

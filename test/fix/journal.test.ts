@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { formatJournal, parseJournal } from '../../src/collect/repair-journal.ts';
 import { formatLastMembers, parseLastMembers } from '../../src/fix/ssh/last-members.ts';
+import { readSnapshotFile } from '../../src/fix/ssh/read-copy.ts';
 import { formatRestoreMark, parseRestoreMark } from '../../src/fix/ssh/restore-mark.ts';
 
 const golden = (format: number | string, kind = 'journals') =>
@@ -18,6 +19,11 @@ it.for(['2', '2-supersedes'])('reads format %s, without the field that the data 
       .trim()
       .replace(/"supersedes":"\d+",/, ''),
   );
+});
+
+it('reads the mark of an incomplete salvage', async () => {
+  const { salvages } = await readSnapshotFile(new URL('../golden/incomplete-salvage.db', import.meta.url).pathname);
+  expect(salvages).toEqual(['quorumbenchSalvage/3']);
 });
 
 it('reads the mark of a restore, with two, four and five fields', () => {

@@ -95,24 +95,6 @@ it.for([false, true])(
   },
 );
 
-it('asks before it replaces a member that has keys which the restored salvage lacked', async () => {
-  for (let i = 0; i < 30; i++) etcdctl('h1', `put old${i} ${'x'.repeat(1_000)}`);
-  etcdctl('h1', 'snapshot save backup.db');
-  await done('restore backup.db');
-  for (const words of ['put late newer', 'defrag']) etcdctl('h1', words);
-  run(members, 'kill');
-  run(['h2'], 'wipe');
-  const zeroOneLeaf = String.raw`BEGIN { $/ = \4096 } $_ = "\0" x 4096 if /old11/`;
-  on('h1', `perl -pi -e '${zeroOneLeaf}' ${data}/member/snap/db; rm -rf old salvaged.db; cp -r ${data} old`);
-  await expectExit(1, startBench('fix salvage old --out salvaged.db').ended);
-  const [words, hosts] = ['restore salvaged.db --confirm data-loss', ['h1', 'h2']];
-  run(['h1'], 'wipe');
-  for (const host of hosts) on(host, `rm -rf ${data}/before-*`);
-  await done(words, hosts);
-  expect(etcdctl('h1', 'get old11')).toBe('');
-  expect(await refused('replace h3')).toContain('h3 has writes that the running cluster lacks');
-});
-
 it('names a corrupt directory that the user has moved aside, if only its WAL has newer writes', async () => {
   await done('restore backup.db');
   for (const words of ['put key restored', 'snapshot save backup.db', 'put late newer']) etcdctl('h1', words);

@@ -55,6 +55,11 @@ export const repairBugs = [
   ]),
   ...inFile('copies', [
     ['a key that a salvage lacks counts as deleted', 'lossToCorruption(copy, survivor) ?? ', ''],
+    [
+      'a restored salvage counts as complete',
+      ' && survivor.salvages.every((each) => copy.salvages.includes(each))',
+      '',
+    ],
     ['a put that the history lacks counts as deleted', 'lost++', 'continue'],
     ['the WAL of a corrupt member is ignored', 'if (!log || copy.isComplete) return false;', 'return false;'],
     ['an agreement covers later writes in a WAL', 'content, ...logged,', 'content,'],

@@ -72,10 +72,14 @@ export function needsWal(copy: Copy, serving: Copy): boolean {
   return (isUnproven || hasOtherAuth(copy, serving)) && copy.clusterId === serving.clusterId;
 }
 
-/** A key that a corrupt copy or its salvage lacks was not necessarily deleted, and a value from its WAL may never have been stored. */
+/**
+ * A key that a corrupt copy or its salvage lacks was not necessarily deleted, and a value from its WAL may never have been stored. That
+ * also holds for a cluster that was restored from the salvage, if `copy` is older.
+ */
 function lossToCorruption(copy: Copy, survivor: Copy): Loss | null {
-  if (survivor.isComplete) return null;
+  if (survivor.isComplete && survivor.salvages.every((each) => copy.salvages.includes(each))) return null;
   const { length } = [...copy.keys].filter(([name, own]) => {
+    if (survivor.isComplete && survivor.history.has(putOf(name, own))) return false;
     const theirs = survivor.keys.get(name);
     return !theirs || (theirs.valueHash !== own.valueHash && !canBecome(own, theirs, own.modRevision));
   });
@@ -255,11 +259,6 @@ export function isUnwritten({ revision }: Pick<Copy, 'revision'>): boolean {
 
 export function lastWriteOf(copy: Copy): number {
   return isUnwritten(copy) ? Math.max(lastPutOf(copy), copy.sourceRevision ?? 0) : copy.revision;
-}
-
-/** For a cluster that is restored from `source`. An incomplete salvage may lack any write. */
-export function sourceRevisionOf(source: Copy): number {
-  return source.isComplete ? lastWriteOf(source) : 1;
 }
 
 function lastPutOf({ keys }: Copy): number {

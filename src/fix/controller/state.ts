@@ -129,7 +129,7 @@ export interface Copy {
   readonly revision: number;
   /** Later revisions are from Raft entries that may never have been committed. */
   readonly committedRevision: number;
-  /** The data that it was restored from had every write up to this revision, and no later one that is certain. 0 if that is unknown. */
+  /** The last write of the data that it was restored from, if that is known. It may have been a deletion. */
   readonly sourceRevision?: number;
   /** Of its last Raft entry. The term is 0 without a WAL, and infinite for a serving cluster. */
   readonly term: number;
@@ -148,6 +148,8 @@ export interface Copy {
   readonly auth: AuthState;
   /** False if it is corrupt, and `keys` has only those that are left. */
   readonly isComplete: boolean;
+  /** The incomplete salvages that it comes from. It may lack any write from before them. */
+  readonly salvages: readonly string[];
   /** Null unless it is the directory from which etcd would start. */
   readonly directory: DirectoryEvidence | null;
 }

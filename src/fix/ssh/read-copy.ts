@@ -9,16 +9,17 @@ import { maxOf } from '../../base/extremes.ts';
 import { systemCodeOf } from '../../base/failure.ts';
 import { shellLine } from '../../base/shell-line.ts';
 import { BoltFile } from '../../bolt/bolt-file.ts';
+import { salvageMarkPrefix } from '../../bolt/etcd-tables.ts';
 import { keptRevisions, liveRecords } from '../../bolt/live-keys.ts';
 import { firstIndexOf, lastOf, writesAfter } from '../../checks/directories/logs.ts';
 import { appliedIndexIn } from '../../collect/data-directory.ts';
 import { withOpenFile } from '../../collect/data-files.ts';
-import { type DirectoryEvidence, gatherDirectories } from '../../collect/directories.ts';
+import { type DirectoryEvidence, gatherDirectories, logEvidence } from '../../collect/directories.ts';
 import { download } from '../../collect/ssh/transfer.ts';
 import { keyText } from '../../salvage/records.ts';
 import type { Salvage } from '../../salvage/salvage.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { CorruptLog, readWholeLog } from '../../wal/whole-log.ts';
+import { CorruptLog, readWholeLog, type WholeLog } from '../../wal/whole-log.ts';
 import { putOf } from '../controller/copies.ts';
 import type { Copy, KeyState } from '../controller/state.ts';
 import { whileSpaceLasts } from '../local-space.ts';
@@ -47,7 +48,9 @@ export function readSnapshotFile(file: string, isWanted?: (key: Uint8Array) => b
     }
     const { oldest: after, newest: revision } = keptRevisions(database);
     const history = new Set(putsIn(database));
+    const metaNames = Array.from(database.records('meta'), ({ key }) => key.toString());
     return {
+      salvages: metaNames.filter((name) => name.startsWith(salvageMarkPrefix)),
       ...{ file, keys, revision, committedRevision: revision, term: 0, index: appliedIndexIn(database) },
       ...{ history, historySpan: { after, upTo: Infinity }, unappliedDeletions: new Set<number>() },
       ...{ entries: new Map<number, number>(), entriesAfter: Infinity, auth: authIn(database) },
@@ -93,11 +96,13 @@ export async function readServerWithWal(server: Server, location: Location, file
 
 async function readDownloaded(local: string, file: string): Promise<Copy> {
   const directory = (await gatherDirectories([local]))[0]!;
-  const [log, database] = [directory.log.value, directory.database.value];
+  const database = directory.database.value;
   const salvaged = await readSalvaged(local, file, directory);
   const stored = database && (await readSnapshotFile(join(local, 'member/snap/db')).catch(() => null));
   const copy = { ...salvaged, ...(stored && withHistory(salvaged, stored)) };
-  const wal = log && (await entriesIn(local));
+  // Without a database, the records before the damage in a WAL are the only trace of the last writes.
+  const wal = directory.log.value || !database ? await walIn(local, !database) : null;
+  const log = wal && (directory.log.value ?? (await logEvidence(local, wal.log)));
   await rm(local, { recursive: true });
   // An incomplete salvage invents revisions for the writes that it finds only in the WAL.
   const puts = [...copy.keys.values()].map(({ modRevision }) => modRevision);
@@ -117,7 +122,7 @@ async function readDownloaded(local: string, file: string): Promise<Copy> {
     ...lastOf(log),
     clusterId: log.clusterId,
     log: { ...log, commitIndex },
-    ...wal,
+    ...wal!.writes,
     directory,
     members,
     revision,
@@ -153,21 +158,24 @@ export type Wal = Pick<Copy, 'entries' | 'entriesAfter'>;
 /** Of a member that runs. Null if its WAL was cut or purged during the download. */
 export async function readWal(location: Location, local: string): Promise<Wal | null> {
   await downloadWal(location, local);
-  const wal = await entriesIn(local).catch((thrown: unknown) => {
-    if (thrown instanceof CorruptLog) return null;
-    throw thrown;
-  });
+  const wal = await walIn(local, false);
   await rm(local, { recursive: true });
-  return wal;
+  return wal?.writes ?? null;
 }
 
-/** The first entry of a WAL may stand for a Raft snapshot. */
-async function entriesIn(local: string): Promise<Wal> {
+/** Null if it is missing or corrupt. The first entry of a WAL may stand for a Raft snapshot. */
+async function walIn(local: string, toleratesDamage: boolean): Promise<{ log: WholeLog; writes: Wal } | null> {
   const entries = new Map<number, number>();
   const onEntry = (index: number, data: Uint8Array, isWrite: boolean): void =>
     void (isWrite ? entries.set(index, hashOf(data)) : entries.delete(index));
-  const log = await readWholeLog(join(local, 'member/wal'), { onEntry, skipsUnknownRecords: true });
-  return { entries, entriesAfter: firstIndexOf(log) };
+  const tolerance = { skipsUnknownRecords: true, skipsCorruptSegments: toleratesDamage, endsAtDamage: toleratesDamage };
+  try {
+    const log = await readWholeLog(join(local, 'member/wal'), { onEntry, ...tolerance });
+    return { log, writes: { entries, entriesAfter: firstIndexOf(log) } };
+  } catch (thrown) {
+    if (thrown instanceof CorruptLog || systemCodeOf(thrown) === 'ENOENT') return null;
+    throw thrown;
+  }
 }
 
 /** A salvage keeps no history, but an intact database has it, up to the last entry that it has applied. */

@@ -19,7 +19,7 @@ import { etcdHasStopped } from '../../checks/repairs/host-commands.ts';
 import { clusterList } from '../../checks/repairs/initial-cluster.ts';
 import type { NamedMember } from '../../checks/repairs/repair.ts';
 import { formatJournal, type Journal, journalPath } from '../../collect/repair-journal.ts';
-import { sourceRevisionOf } from '../controller/copies.ts';
+import { lastWriteOf } from '../controller/copies.ts';
 import type { Plan, RestorePlan, Step } from '../controller/plan.ts';
 import { labelOf, type PastMembers, sharesUrl } from '../controller/state.ts';
 import { formatLastMembers } from './last-members.ts';
@@ -306,7 +306,7 @@ export function finishStaging(
     'umask 077',
     ...writes,
     'sync -f .',
-    `echo ${formatRestoreMark({ id, revision, omittedCount, sourceRevision: sourceRevisionOf(source!), origin })} >restored`,
+    `echo ${formatRestoreMark({ id, revision, omittedCount, sourceRevision: lastWriteOf(source!), origin })} >restored`,
     'sync -f .',
   ];
 }

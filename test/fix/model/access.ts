@@ -1,7 +1,7 @@
 /** What src/fix/ssh does on real hosts, on the model: observe them, and take a step. */
 import type { DirectoryEvidence } from '../../../src/collect/directories.ts';
 import { found, unseen } from '../../../src/collect/seen.ts';
-import { needsWal, putOf, sourceRevisionOf } from '../../../src/fix/controller/copies.ts';
+import { lastWriteOf, needsWal, putOf } from '../../../src/fix/controller/copies.ts';
 import type { Plan, Refusal, Step } from '../../../src/fix/controller/plan.ts';
 import { isUnsettled } from '../../../src/fix/controller/retired.ts';
 import type { Copy, HostState, Member, State } from '../../../src/fix/controller/state.ts';
@@ -66,6 +66,7 @@ export function copyOf(disk: Disk): Copy {
       directory,
     },
     sourceRevision: disk.mark?.sourceRevision ?? 0,
+    salvages: disk.salvages ?? [],
     ...{ term: log.at(-1)?.term ?? 0, index: log.length, isComplete: !disk.isCorrupt, log: directory.log.value },
     ...{
       history: new Set([...puts, ...(earlier ? copyOf(earlier).history : [])]),
@@ -242,10 +243,10 @@ export function perform(model: Hosts, step: Step, plan: Plan): Refusal | null {
     for (const each of step.do === 'finish' ? model.rescued : [])
       if (plan.settles?.includes(each.file)) each.isSettled = true;
     if (step.do === 'stage' && plan.kind === 'restore') {
-      const { writes, heartbeat } = diskOf(plan.source!);
+      const { writes, heartbeat, salvages } = diskOf(plan.source!);
       const past = { compactedRevision: plan.revision };
-      const mark = { ...plan, sourceRevision: sourceRevisionOf(plan.source!) };
-      const data = { writes, heartbeat, past, revision: plan.revision, mark };
+      const mark = { ...plan, sourceRevision: lastWriteOf(plan.source!) };
+      const data = { writes, heartbeat, salvages, past, revision: plan.revision, mark };
       host.staged.push({ ...model.found(host.name, plan.hosts, plan.id, lineage), ...data });
     }
   }

@@ -164,6 +164,8 @@ const openings = fc.constantFrom<History['events']>(
   [on('backup'), on('write'), { ...plainly, do: 'replace', hosts: [1] }, on('corrupt', 0, 1, 2, 3, 4)],
   // The members with the last write were corrupt when the backup was restored.
   [on('kill', 1), on('write'), on('rot', 0, 2), { ...plainly, do: 'restore-backup', hosts: [0] }],
+  // A salvage was restored without the member that has the key that it lacks.
+  [on('kill', 0, 1, 2), { ...plainly, do: 'restore-salvage', hosts: [0, 1], ssh: 'some' }],
   // A learner gets other data than the voters.
   [on('upgrade')],
   // One member is about to crash.

@@ -34,6 +34,8 @@ export interface Disk {
   /** A new member that replays its log gets other data. */
   readonly isUnreplayable?: boolean;
   readonly isCorrupt?: boolean;
+  /** See Copy. */
+  readonly salvages?: readonly string[] | undefined;
   /** Only the database is corrupt. */
   readonly hasWal?: boolean;
   readonly mark?: RestoreMark | undefined;
@@ -210,14 +212,14 @@ export class Hosts {
   }
 
   /** `etcdutl snapshot restore` with the default token. Members that were restored from the same data have the same log. */
-  restoreByHand(host: Host, { writes, heartbeat, revision, past, lineage, log }: Disk) {
+  restoreByHand(host: Host, { writes, heartbeat, revision, past, lineage, log, salvages }: Disk) {
     const founded = this.found(
       host.name,
       this.ours.map(({ name }) => name),
       'first',
       lineage + log.length / 1e4,
     );
-    host.disk = { ...founded, writes, heartbeat, revision, ...(past && { past }) };
+    host.disk = { ...founded, writes, heartbeat, revision, salvages, ...(past && { past }) };
   }
 
   /** `etcdctl member remove`. */

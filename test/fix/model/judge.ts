@@ -123,8 +123,7 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
       intactDisks(ssh).length > 0 || newer.every(({ key }) => consent.keys.has(key)),
       'a restore ignored the last copy, which a finished repair had moved aside',
     );
-    const restoreIds = ssh.flatMap(({ moved }) => moved.flatMap(({ id, isReplaced }) => (isReplaced ? [] : id)));
-    const undoneId = restoreIds.sort().at(-1);
+    const undoneId = ssh.flatMap(({ moved }) => moved.find(({ disk }) => disk === source)?.id ?? [])[0];
     const siblings = ssh.flatMap(({ moved }) => moved.flatMap(({ id, disk }) => (id === undoneId ? disk : [])));
     const isAhead = ({ lineage, writes, log, isCorrupt, hasWal }: Disk) =>
       lineage === source.lineage &&

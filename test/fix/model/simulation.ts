@@ -195,7 +195,8 @@ export class Simulation {
         const { disk: own, isReused } = this.hostsOf(command)[0]!;
         const disk = own?.owner === 'us' && !isReused ? own : this.#backup;
         const remains = { writes: disk.writes.slice(1), past: { compactedRevision: disk.revision } };
-        return fromFile('salvaged.db', { ...disk, ...remains, isCorrupt: false }, false);
+        const salvages = [...(disk.salvages ?? []), id];
+        return fromFile('salvaged.db', { ...disk, ...remains, salvages, isCorrupt: false }, false);
       }
       case 'restore-from':
         return { ...invocation('restore --from', names[0]!), ...restore, from: names[0]! };

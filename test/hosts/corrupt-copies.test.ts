@@ -1,0 +1,70 @@
+/** `bench fix --ssh` beside corrupt data, and after the restore of an incomplete salvage. */
+import { beforeEach, expect, it } from 'vitest';
+import { installWithBackup, restoreByHand } from './by-hand.ts';
+import { members, on, startBench, useLab } from './lab.ts';
+import { data, done, etcdctl, expectExit, refused, run, untilServing } from './systemd-cluster.ts';
+
+useLab({ systemd: true });
+beforeEach(installWithBackup);
+
+const pair = ['h1', 'h2'];
+
+/** The WALs then no longer reach the first writes. */
+async function restartFromBackup() {
+  etcdctl('h1', 'snapshot save backup.db');
+  restoreByHand(members);
+  run(members, 'start');
+  await untilServing();
+}
+
+/** Afterwards h3 has the only copy of the key old11, and backup.db is a salvage that lacks it. */
+async function salvageWithGap() {
+  for (let i = 0; i < 30; i++) etcdctl('h1', `put old${i} ${'x'.repeat(1_000)}`);
+  await restartFromBackup();
+  for (const words of ['put late newer', 'defrag']) etcdctl('h1', words);
+  run(members, 'kill');
+  const zeroOneLeaf = String.raw`BEGIN { $/ = \4096 } $_ = "\0" x 4096 if /old11/`;
+  on('h1', `perl -pi -e '${zeroOneLeaf}' ${data}/member/snap/db; rm -rf old backup.db; cp -r ${data} old`);
+  await expectExit(1, startBench('fix salvage old --out backup.db').ended);
+  run(pair, 'wipe');
+}
+
+it.for(['ssh', 'etcdutl'])('asks about the keys that a salvage lacked, after its restore by %s', async (tool) => {
+  await salvageWithGap();
+  if (tool === 'ssh') await done('restore backup.db --confirm data-loss', pair);
+  else restoreByHand(pair, '--initial-cluster-token=new --bump-revision=1000000000 --mark-compacted');
+  run(pair, 'start');
+  await untilServing(pair);
+  expect(etcdctl('h1', 'get old11')).toBe('');
+  for (const words of ['put key newer', 'defrag', 'snapshot save later.db']) etcdctl('h1', words);
+  expect(await refused('replace h3')).toContain('h3 has writes that the running cluster lacks');
+  run(pair, 'kill', 'wipe');
+  expect(await refused('restore later.db')).toContain('h3 has writes that later.db lacks');
+});
+
+it('replaces a later member of a salvaged cluster without a question', async () => {
+  await salvageWithGap();
+  run(['h3'], 'wipe');
+  await done('restore backup.db');
+  await done('replace h3');
+  for (const words of ['del old20', 'put key newer']) etcdctl('h1', words);
+  await untilServing();
+  run(['h3'], 'kill');
+  await untilServing(pair);
+  etcdctl('h1', 'del old21');
+  await done('replace h3');
+});
+
+it('goes by the readable part of a WAL if the database is lost', async () => {
+  await restartFromBackup();
+  for (const key of ['first', 'second', 'third', 'last']) etcdctl('h1', `put ${key} newer`);
+  const damage = `truncate -s 0 ${data}/member/snap/db; LC_ALL=C sed -i s/third/XXXXX/ ${data}/member/wal/*.wal`;
+  run(['h2'], 'kill');
+  on('h2', damage);
+  await done('replace h2');
+  run(members, 'kill');
+  run(['h2', 'h3'], 'wipe');
+  on('h2', `rm -r ${data}/before-*`);
+  on('h1', damage);
+  expect(await refused('restore backup.db')).toMatch(/h1 may have writes.*bench fix salvage/);
+});
