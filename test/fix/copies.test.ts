@@ -2,7 +2,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { lossOf, putOf, revisionAfterRestore } from '../../src/fix/controller/copies.ts';
-import type { Copy } from '../../src/fix/controller/state.ts';
+import { fromSnapshot } from '../../src/fix/controller/sources.ts';
+import type { Copy, State } from '../../src/fix/controller/state.ts';
 
 const member = (id: string) => ({ id, name: id, peerUrls: [id], clientUrls: [id], isLearner: false });
 const empty: Copy = {
@@ -25,6 +26,7 @@ const empty: Copy = {
     entriesAfter: Infinity,
     auth: { changes: 0, hash: '', passwordHash: '' },
     isComplete: true,
+    salvages: [],
     directory: null,
   },
 };
@@ -211,4 +213,14 @@ it.for([
     { ...survivor, auth: { ...auth, passwordHash: '' } },
   );
   expect(loss).toEqual(isCertain === null ? null : { keys: 0, isCertain, isAuth: true });
+});
+
+it.for([
+  { what: 'a cluster that has moved', ids: ['m1', 'm2', 'm3'], isForeign: false },
+  { what: 'a clone that was forced into a cluster of its own', ids: ['m1'], isForeign: true },
+])('a snapshot with other addresses is from $what', ({ ids, isForeign }) => {
+  const members = ids.map((id) => ({ ...member(id), peerUrls: [`other-${id}`] }));
+  const hosts = empty.members.map((each) => ({ ...each, initialCluster: [], quorum: null, data: empty }));
+  const snapshot = { ...empty, name: 'backup.db', clusterId: null, members };
+  expect(fromSnapshot(snapshot, { hosts } as unknown as State).isForeign).toBe(isForeign);
 });

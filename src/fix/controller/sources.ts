@@ -51,7 +51,10 @@ function hasAuthEnabled({ auth }: Copy): boolean {
   return auth.changes % 2 === 1;
 }
 
-/** A salvaged snapshot may list no members. Two clusters with the same addresses differ only in their keys. */
+/**
+ * A salvaged snapshot may list no members. Two clusters with the same addresses differ only in their keys. A cluster that has moved keeps
+ * all its IDs and names, whereas a clone with `--force-new-cluster` keeps one ID.
+ */
 function isForeign(snapshot: Copy, hosts: readonly HostState[]): boolean {
   const known = hosts.flatMap(namedBy);
   const isKnown = (member: Member): boolean =>
@@ -60,7 +63,12 @@ function isForeign(snapshot: Copy, hosts: readonly HostState[]): boolean {
         sharesUrl(each, member) && (each.name === member.name || (member.name === '' && !hasLoopbackUrl(member))),
     );
   if (snapshot.members.length === 0 || snapshot.members.some(isKnown)) return false;
-  return !hosts.some(({ data }) => data !== null && isSameCluster(data, snapshot));
+  const identityOf = ({ members }: Copy): string =>
+    members
+      .map(({ id, name }) => `${id} ${name}`)
+      .sort()
+      .join();
+  return !hosts.some(({ data }) => data !== null && identityOf(data) === identityOf(snapshot));
 }
 
 /** `--from`. */
