@@ -25,7 +25,7 @@ export function mayStartEmpty({ isUnlinked, hasFiles, data }: HostState): boolea
 
 /** Its old data could only ever serve with other outdated members. */
 export function wasRemoved(own: Copy, hosts: readonly HostState[]): boolean {
-  return laterThan(own, hosts).some(
+  return [own, ...laterThan(own, hosts)].some(
     ({ members }) => members.length > 0 && members.every(({ id }) => id !== own.log?.memberId),
   );
 }
