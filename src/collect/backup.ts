@@ -52,15 +52,18 @@ export async function isBareDirectory(path: string): Promise<boolean> {
   return newest === null || resolve(newest).startsWith(resolve(directory, 'member', 'snap'));
 }
 
-/** Some tools make a folder for each backup, so those in the folder are searched too. */
 async function newestIn(folder: string): Promise<string | null> {
+  for (const path of await filesByAge(folder)) if (await isSnapshot(path)) return path;
+  const database = join(folder, 'member', 'snap', 'db'); // of a data directory
+  return existsSync(database) ? database : null;
+}
+
+/** The newest first. Some tools make a folder for each backup, so those in the folder are searched too. */
+export async function filesByAge(folder: string): Promise<readonly string[]> {
   const entries = await entriesOf(folder);
   const deeper = entries.filter(({ stats }) => stats.isDirectory()).map(({ path }) => entriesOf(path).catch(() => []));
   const files = [...entries, ...(await Promise.all(deeper)).flat()].filter(({ stats }) => stats.isFile());
-  for (const { path } of files.sort((a, b) => b.stats.mtimeMs - a.stats.mtimeMs))
-    if (await isSnapshot(path)) return path;
-  const database = join(folder, 'member', 'snap', 'db'); // of a data directory
-  return existsSync(database) ? database : null;
+  return files.sort((a, b) => b.stats.mtimeMs - a.stats.mtimeMs).map(({ path }) => path);
 }
 
 async function entriesOf(folder: string): Promise<{ readonly path: string; readonly stats: Stats }[]> {

@@ -4,11 +4,14 @@
  */
 import { basename, resolve } from 'node:path';
 import { shellLine } from '../base/shell-line.ts';
+import { BoltFile } from '../bolt/bolt-file.ts';
+import { keptRevisions } from '../bolt/live-keys.ts';
 import { unpackCommands } from '../checks/backup/backup-checks.ts';
 import { type Distribution, isVendor } from '../checks/repairs/distribution.ts';
 import type { NamedMember } from '../checks/repairs/repair.ts';
 import { whoHas } from '../checks/repairs/who-runs-it.ts';
-import type { BackupEvidence } from '../collect/backup.ts';
+import { type BackupEvidence, filesByAge } from '../collect/backup.ts';
+import { withOpenFile } from '../collect/data-files.ts';
 import { text } from '../troubles/text/restore.gen.ts';
 import { demandKnownVersions, refused } from './procedure.ts';
 import { stepsByDistribution } from './restore-steps.ts';
@@ -82,7 +85,20 @@ export async function restorableBackup(path: string): Promise<BackupEvidence> {
   if (keys === 0) throw unusable(text.empty, text.emptyRemedy);
   if (backup.packing !== null)
     throw unusable(text.packed, text.packedRemedy({ unpack: unpackCommands(backup)[0] ?? text.unpack }));
+  if (file !== path) await demandHighestRevision(backup, path);
   return backup;
+}
+
+/** The newest file of a folder is chosen by its time, which a copy resets. After a restore, the revision alone would mislead too. */
+async function demandHighestRevision({ file, revision }: BackupEvidence, folder: string): Promise<void> {
+  const highest = { other: file, otherRevision: revision ?? 0 };
+  for (const other of (await filesByAge(folder)).filter((each) => !each.endsWith('.part'))) {
+    const read = withOpenFile(other, ({ fd }) => keptRevisions(BoltFile.open(fd)!).newest);
+    const otherRevision = await read.catch(() => 0); // no plain snapshot, or a corrupt one
+    if (otherRevision > highest.otherRevision) Object.assign(highest, { other, otherRevision });
+  }
+  if (highest.other !== file)
+    throw refused(text.notHighest({ ...highest, file, revision: revision ?? 0 }), text.notHighestRemedy);
 }
 
 /** For names of folders and clusters. */

@@ -2,6 +2,8 @@
 unreadable: '{path} cannot be read: {reason}'
 unusable: '{file} cannot be restored: {reason}'
 useSnapshot: pass a file written by "etcdctl snapshot save"
+notHighest: '{file} (revision {revision}) is the newest file, but {other} has revision {otherRevision}'
+notHighestRemedy: pass the file that you want to restore
 unseenRevision: 'warning: the revision at --endpoints could not be read, so these steps may restore a lower one'
 empty: it has no keys
 emptyRemedy: pass a snapshot of the cluster that has the data

@@ -111,6 +111,20 @@ it('a restore changes nothing while etcd runs, or after its first step has faile
   });
 });
 
+it('chooses no snapshot of a folder by a time that a copy has reset', async () => {
+  const site = await Site.start(etcd37, 1);
+  try {
+    const older = await site.save();
+    await site.etcdctl('snapshot save later.db');
+    expect(await restoring(site.folder)).toContain('later.db is intact');
+    await site.shell(`touch -d '1 minute' ${older}`);
+    const { code, stderr } = await start(['fix', 'restore', site.folder]).ended;
+    expect([code, stderr]).toEqual([2, expect.stringContaining('later.db has revision 8')]);
+  } finally {
+    await site.close();
+  }
+});
+
 describe.concurrent('after a lost quorum', () => {
   const revisionOf = async (site: Site, user: string): Promise<number> =>
     Number(/"revision":(\d+)/.exec(await site.etcdctl(`get x --write-out=json ${user}`))![1]);
