@@ -103,7 +103,7 @@ function isFull({ state, members }: Group): boolean {
   return state === 'unreached' && members.every(({ takesConnections }) => takesConnections === true);
 }
 
-/** Endpoints from the command line that belong to no member. They may have been removed by `--force-new-cluster` on the only one. */
+/** Endpoints from the command line that belong to no member. A restore or `--force-new-cluster` may have left them out. */
 function strangerProblems(evidence: ClusterEvidence): readonly Problem[] {
   const { members, strangers, command } = evidence;
   if (strangers.length === 0) return [];
