@@ -156,6 +156,11 @@ areas:
     etcd: [3.7.4]
     tests:
       - hosts/undo
+  ssh-corrupt:
+    etcd: [3.7.4]
+    tests:
+      - hosts/corrupt-copies
+      - hosts/without-ssh
   ssh-diverged:
     etcd: [3.7.4]
     tests:

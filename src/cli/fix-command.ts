@@ -6,9 +6,11 @@ import { memberVersions } from '../checks/newer-version.ts';
 import { confirmations } from '../checks/repairs/preconditions.ts';
 import { inspectForUpgrade } from '../collect/sources/upgrade.ts';
 import { lossWordPattern, otherClusterWord, v2Word } from '../fix/controller/plan.ts';
+import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import { defragProcedure } from '../fix/defragment.ts';
 import { demandAccess, demandKnownVersions } from '../fix/procedure.ts';
-import { replaceProcedure } from '../fix/replace.ts';
+import { findTargets, replaceProcedure } from '../fix/replace.ts';
+import { examineTargets } from '../fix/running-targets.ts';
 import { spaceProcedure } from '../fix/space.ts';
 import { upgradeProcedure } from '../fix/upgrade.ts';
 import { readTarget } from './check-options.ts';
@@ -92,7 +94,13 @@ export async function fixCommand(typed: Typed, interrupts: Interrupts): Promise<
         : procedure === 'defrag'
           ? defragProcedure(evidence)
           : replaceProcedure(evidence, subjects, peerUrlsIn(given.flags));
-  return offer(plan, evidence, { cluster, awayMsMax, confirmed }, given.flags, interrupts);
+  const settings = { cluster, awayMsMax, confirmed };
+  if (procedure !== 'replace') return offer(plan, evidence, settings, given.flags, interrupts);
+  const targets = findTargets(evidence, subjects, peerUrlsIn(given.flags));
+  const examine = (current: ClusterEvidence) => examineTargets(targets, current, cluster, confirmed);
+  const notes = [...(await examine(evidence)), ...plan.notes];
+  const recheck = async (): Promise<void> => void (await examine(await cluster.look()));
+  return offer({ ...plan, notes }, evidence, { ...settings, recheck }, given.flags, interrupts);
 }
 
 function waitIn(flags: TypedFlags): number {

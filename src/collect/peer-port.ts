@@ -108,6 +108,11 @@ export async function hashAtPeer(peer: Route, revision: number): Promise<Seen<Ha
   }
 }
 
+/** Null if it does not respond. */
+export async function revisionAtPeer(peer: Route): Promise<number | null> {
+  return (await askHash(peer, 0).catch(() => null))?.revision ?? null;
+}
+
 async function askHash(peer: Route, revision: number): Promise<HashEvidence> {
   const options = { body: JSON.stringify({ revision }), timeoutMs: hashTimeoutMs };
   const { body } = await probeHttp(peer, '/members/hashkv', options);

@@ -12,6 +12,7 @@ import { gatherCluster, type GatherOptions } from '../collect/gather-cluster.ts'
 import { withLocalLimits } from '../collect/host-facts.ts';
 import { localHost } from '../collect/host.ts';
 import { quorumStateOf } from '../collect/member-state.ts';
+import { peerListAt, revisionAtPeer } from '../collect/peer-port.ts';
 import { type Answer, type Place, ServerCalls } from '../collect/server-calls.ts';
 import { text } from '../troubles/text/fix.gen.ts';
 import { onlyRoot, stuck } from './procedure.ts';
@@ -21,6 +22,13 @@ const caughtUpMsMax = 120_000;
 const pollMs = 500;
 /** Between two chunks of a snapshot. */
 const silentMsMax = 120_000;
+
+interface Peer {
+  readonly isOfOtherCluster: boolean;
+  /** Of its member list. */
+  readonly size: number;
+  readonly revision: number | null;
+}
 
 export class FixedCluster {
   readonly #options: GatherOptions;
@@ -142,6 +150,19 @@ export class FixedCluster {
       .catch(again)
       .catch(() => null);
     return answer?.memberId === member.id ? answer.status.value : null;
+  }
+
+  /** The etcd that responds at one of these peer URLs, whichever cluster it is in; null if none does. `member` stands for this cluster. */
+  async peerAt(urls: readonly string[], member: MemberEvidence): Promise<Peer | null> {
+    const { tls, host } = this.#options;
+    for (const endpoint of urls.flatMap((url) => endpointOf(url) ?? [])) {
+      const list = await peerListAt({ endpoint, tls, host });
+      if (list === null) continue;
+      const own = await this.#calls.identify(this.#placeOf(member)).catch(() => null);
+      const isOfOtherCluster = own !== null && own.clusterId !== list.clusterId;
+      return { isOfOtherCluster, size: list.members.length, revision: await revisionAtPeer({ endpoint, tls, host }) };
+    }
+    return null;
   }
 
   /** As the checks do, a password goes only where the user said, or to another machine's address in the list of members. */

@@ -34,3 +34,11 @@ unreachable: '{member} is running but responds to no client from this host, so b
 unreachableRemedy: add a working client URL of that member to --endpoints. Alternatively, stop the member, copy {itsData}, and run this again
 diverged: the data of {members} differs from that of the majority
 divergedRemedy: replace {members} first
+
+foreign: the etcd at {peerUrls} is a member of another cluster
+foreignRemedy: check --endpoints and the peer URL; if both are right, copy the data directory there, and stop that etcd first
+separate: '{member} is running as a separate cluster, at revision {own}, and may have writes that this cluster lacks'
+ahead: '{member} has revision {own}, but the cluster only {revision}, so it has writes that the cluster lacks'
+ownWritesRemedy: to keep them, run "bench fix restore" on a snapshot or on the data directory of {member}; to discard them, add --confirm data-loss
+confirmed: 'Confirmed with --confirm data-loss: {reason}.'
+unseenData: The data of {unseen} could not be compared. If the other members were restored or rolled back without {unseen|it|them}, do not go on, but use --ssh, which compares the data directories.

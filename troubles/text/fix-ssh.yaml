@@ -189,7 +189,7 @@ restore:
   sinceSnapshot: All writes after revision {revision} are lost.[ The hosts have revision {current}.]
   notInSnapshot: All writes that the snapshot lacks are lost.
   noLoss: No acknowledged write{hasV2| of the v3 API|} is lost.
-  unknownLoss: Writes that only the other members had are lost. Their number is unknown[, and the data of {corrupt} is too corrupt to show it].
+  unknownLoss: Writes that only the other members had are lost. Their number is unknown[, and the data of {corrupt} is missing or too corrupt to show it].
   disablesAuth: Authentication will be disabled, as it is in the snapshot.
   passwords: The users and passwords are restored too. If yours is then rejected, run this again with the earlier password.
   smallQuota: The data may exceed the quota of etcd on {hosts}. If the cluster then rejects writes, raise --quota-backend-bytes there.

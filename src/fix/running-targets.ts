@@ -1,0 +1,37 @@
+/** Without ssh, only an etcd that still runs on the host of a member shows what a replacement would discard there. */
+import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
+import { quorumStateOf } from '../collect/member-state.ts';
+import { text } from '../troubles/text/fix-replace.gen.ts';
+import type { FixedCluster } from './fixed-cluster.ts';
+import { demandMajority, refused } from './procedure.ts';
+
+/** Throws a Failure for a host of another cluster, and for writes whose loss is not confirmed. Returns notes for the plan. */
+export async function examineTargets(
+  targets: readonly MemberEvidence[],
+  evidence: ClusterEvidence,
+  cluster: FixedCluster,
+  confirmed: readonly string[],
+): Promise<readonly string[]> {
+  demandMajority(evidence);
+  const leader = quorumStateOf(evidence).leader!;
+  const [notes, unseen] = [[] as string[], [] as MemberEvidence[]];
+  for (const member of targets) {
+    const listed = evidence.members.find(({ id }) => id === member.id);
+    const outsider = evidence.outsiders.find(({ listedAs }) => listedAs === member.id);
+    const peer = await cluster.peerAt(member.peerUrls, leader);
+    const isListedThere = listed?.peerUrls.some((url) => member.peerUrls.includes(url)) ?? false;
+    // A sole member in the place of a listed one has started on an empty disk.
+    if (peer?.isOfOtherCluster && (peer.size > 1 || !isListedThere))
+      throw refused(text.foreign(member), text.foreignRemedy);
+
+    const own = (outsider?.status ?? listed?.status.value)?.revision ?? peer?.revision ?? null;
+    // Read afterwards, so that a follower is not ahead merely because clients write.
+    const revision = (await cluster.status(leader))?.revision ?? Infinity;
+    if (own === null && listed?.clientUrls.length && !listed.isLearner) unseen.push(member);
+    if (own === null || own <= (outsider ? 1 : revision)) continue;
+    const reason = outsider ? text.separate({ member, own }) : text.ahead({ member, own, revision });
+    if (!confirmed.includes('data-loss')) throw refused(reason, text.ownWritesRemedy({ member }));
+    notes.push(text.confirmed({ reason }));
+  }
+  return unseen.length > 0 ? [text.unseenData({ unseen }), ...notes] : notes;
+}
