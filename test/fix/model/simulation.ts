@@ -276,7 +276,10 @@ async function recover(simulation: Simulation) {
   const { ours } = simulation.model;
   for (const kind of ['heal', 'free'] as const) simulation.inject({ do: kind, hosts: [...ours.keys()] });
   const isLost = ({ disk, isReused, isUnlinked }: Host) => disk?.owner === 'others' || isReused || isUnlinked;
-  for (const host of ours) host.founders = ours.map(({ name }) => name);
+  for (const host of ours) {
+    host.founders = ours.map(({ name }) => name);
+    host.moved = host.moved.filter(({ disk }) => disk.owner === 'us');
+  }
   simulation.inject({ do: 'wipe', hosts: [...ours.keys()].filter((i) => isLost(ours[i]!)) });
   const { end } = await simulation.run({
     do: 'restore-backup',
