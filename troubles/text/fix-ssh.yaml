@@ -49,7 +49,7 @@ pending:
   database: etcd on {host} runs on another database than the one in {dataDirectory}, from which it would restart
   revert: revert that change, and run this again
   apply: revert that change or restart etcd there, and run this again
-loss: '{members} {members|has|have} writes that {survivor} lacks[ ({keys} {keys|key|keys})][, as {others|does|do} {others}][, and no history in common with it, so {unrelated} may be from another cluster]'
+loss: '{members} {members|has|have} writes that {survivor} lacks[ ({isPartial|at least |}{keys} {keys|key|keys})][, as {others|does|do} {others}][, and no history in common with it, so {unrelated} may be from another cluster]'
 possibleLoss: '{members} may have writes that {survivor} lacks[ ({keys} {keys|key|keys} that clients may also have changed or deleted since)]'
 authLoss: '{members} {members|has|have} changes to users or roles that {survivor} may lack'
 lossRemedy:

@@ -69,7 +69,8 @@ export function lossOfFollower(copy: Copy, quorum: Copy): Loss {
 export function needsWal(copy: Copy, serving: Copy): boolean {
   if (copy.log === null || !copy.isComplete) return copy.log !== null;
   const isUnproven = [...copy.keys].some(([name, own]) => !serving.history.has(putOf(name, own)));
-  return (isUnproven || hasOtherAuth(copy, serving)) && copy.clusterId === serving.clusterId;
+  const isDoubtful = isUnproven || hasOtherAuth(copy, serving) || !isContinuedBy(copy, serving);
+  return isDoubtful && copy.clusterId === serving.clusterId;
 }
 
 /**
@@ -91,7 +92,8 @@ function lossOfKeys(copy: Copy, survivor: Copy): Loss | null {
   const keys = [...copy.keys].filter(
     ([name, own]) => survivor.keys.get(name)?.valueHash !== own.valueHash && !survivor.history.has(putOf(name, own)),
   ).length;
-  const hasDeletions = sharesPut(copy, survivor) || lastWriteOf(copy) > lastWriteOf(survivor);
+  const isRelated = sharesPut(copy, survivor) || sharesPut(survivor, copy) || agreedWrites(copy, survivor) === null;
+  const hasDeletions = isRelated || lastWriteOf(copy) > lastWriteOf(survivor);
   return keys > 0 || hasDeletions ? { keys, isCertain: true } : null;
 }
 

@@ -31,5 +31,15 @@ export function describeLosses(
   const others = losing.filter((each) => !members.includes(each));
   const unrelated =
     snapshot?.isComplete && worst.data.isComplete && !sharesHistory(worst.data, snapshot) ? survivor : null;
-  return { worst, reason: text.loss({ members, others, unrelated, keys: worst.keys || null, survivor }) };
+  return {
+    worst,
+    reason: text.loss({
+      members,
+      others,
+      unrelated,
+      keys: worst.keys || null,
+      isPartial: !worst.data.isComplete,
+      survivor,
+    }),
+  };
 }
