@@ -9,8 +9,9 @@ import { Failure, messageOf, systemReason } from '../base/failure.ts';
 import { formatBytes } from '../base/figures.ts';
 import { type Packing, packingOf } from '../base/packing.ts';
 import { BoltFile, type BoltSource } from '../bolt/bolt-file.ts';
+import { keptRevisions } from '../bolt/live-keys.ts';
 import { readSnapshot, type SnapshotContent, unknownContent } from '../bolt/snapshot.ts';
-import { withOpenFile } from './data-files.ts';
+import { isHeld, withOpenFile } from './data-files.ts';
 import { dataDirectoryAt } from './directories.ts';
 import { found, type Seen, unseen } from './seen.ts';
 import type { TriedRestore } from './tried-restore.ts';
@@ -52,10 +53,21 @@ export async function isBareDirectory(path: string): Promise<boolean> {
   return newest === null || resolve(newest).startsWith(resolve(directory, 'member', 'snap'));
 }
 
+/** On kubeadm, backups are often saved in the data directory. Once etcd is down, its own data counts instead, unless that is older. */
 async function newestIn(folder: string): Promise<string | null> {
-  for (const path of await filesByAge(folder)) if (await isSnapshot(path)) return path;
-  const database = join(folder, 'member', 'snap', 'db'); // of a data directory
+  const database = join(folder, 'member', 'snap', 'db');
+  for (const path of await filesByAge(folder)) {
+    if (!(await isSnapshot(path))) continue;
+    const isDown = existsSync(database) && (await isHeld(folder).catch(() => null)) === false;
+    const saved = isDown ? await revisionOf(path) : 0;
+    return saved > 0 && (await revisionOf(database)) >= saved ? database : path;
+  }
   return existsSync(database) ? database : null;
+}
+
+/** 0 unless it is an uncompressed database whose last revision can be read. */
+export function revisionOf(path: string): Promise<number> {
+  return withOpenFile(path, ({ fd }) => keptRevisions(BoltFile.open(fd)!).newest).catch(() => 0);
 }
 
 /** The newest first. Some tools make a folder for each backup, so those in the folder are searched too. */

@@ -2,16 +2,14 @@
  * Prints how to start a new cluster from a snapshot. It changes nothing itself, because the members must be stopped, and their files
  * are on other hosts.
  */
-import { basename, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { shellLine } from '../base/shell-line.ts';
-import { BoltFile } from '../bolt/bolt-file.ts';
-import { keptRevisions } from '../bolt/live-keys.ts';
 import { unpackCommands } from '../checks/backup/backup-checks.ts';
 import { type Distribution, isVendor } from '../checks/repairs/distribution.ts';
 import type { NamedMember } from '../checks/repairs/repair.ts';
 import { whoHas } from '../checks/repairs/who-runs-it.ts';
-import { type BackupEvidence, filesByAge } from '../collect/backup.ts';
-import { withOpenFile } from '../collect/data-files.ts';
+import { type BackupEvidence, filesByAge, isBareDirectory, revisionOf } from '../collect/backup.ts';
+import { dataDirectoryAt } from '../collect/directories.ts';
 import { text } from '../troubles/text/restore.gen.ts';
 import { demandKnownVersions, refused } from './procedure.ts';
 import { stepsByDistribution } from './restore-steps.ts';
@@ -91,10 +89,15 @@ export async function restorableBackup(path: string): Promise<BackupEvidence> {
 
 /** The newest file of a folder is chosen by its time, which a copy resets. After a restore, the revision alone would mislead too. */
 async function demandHighestRevision({ file, revision }: BackupEvidence, folder: string): Promise<void> {
+  // The database of a running or corrupt member may be newer too.
+  if (dataDirectoryAt(folder) !== null && !(await isBareDirectory(folder)))
+    throw refused(
+      text.snapshotInDirectory({ folder, file }),
+      text.snapshotInDirectoryRemedy({ member: join(folder, 'member') }),
+    );
   const highest = { other: file, otherRevision: revision ?? 0 };
   for (const other of (await filesByAge(folder)).filter((each) => !each.endsWith('.part'))) {
-    const read = withOpenFile(other, ({ fd }) => keptRevisions(BoltFile.open(fd)!).newest);
-    const otherRevision = await read.catch(() => 0); // no plain snapshot, or a corrupt one
+    const otherRevision = await revisionOf(other);
     if (otherRevision > highest.otherRevision) Object.assign(highest, { other, otherRevision });
   }
   if (highest.other !== file)

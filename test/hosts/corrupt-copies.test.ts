@@ -1,8 +1,8 @@
 /** `bench fix --ssh` beside corrupt data, and after the restore of an incomplete salvage. */
 import { beforeEach, expect, it } from 'vitest';
-import { installWithBackup, restoreByHand } from './by-hand.ts';
+import { heartbeats, installWithBackup, restoreByHand, saveImages } from './by-hand.ts';
 import { members, on, startBench, useLab } from './lab.ts';
-import { data, done, etcdctl, expectExit, refused, run, untilServing } from './systemd-cluster.ts';
+import { data, done, etcdctl, expectExit, refused, run, untilServing, values } from './systemd-cluster.ts';
 
 useLab({ systemd: true });
 beforeEach(installWithBackup);
@@ -67,4 +67,30 @@ it('goes by the readable part of a WAL if the database is lost', async () => {
   on('h2', `rm -r ${data}/before-*`);
   on('h1', damage);
   expect(await refused('restore backup.db')).toMatch(/h1 may have writes.*bench fix salvage/);
+});
+
+it('restores a copied directory with its WAL, and not the older snapshot in it', async () => {
+  await untilServing();
+  on('h1', `systemctl stop etcd; cp ${data}/member/snap/db /mnt/b/db; systemctl start etcd`);
+  await untilServing();
+  etcdctl('h1', 'put key newer');
+  run(members, 'kill');
+  // As after a crash, the database lacks the last write.
+  on('h1', `rm -rf old; cp -r ${data} old; cp /mnt/b/db old/member/snap/db; cp backup.db old`);
+  run(members, 'wipe');
+  expect(await expectExit(0, startBench('check --backup old').ended)).not.toContain('backup.db');
+  await done('restore old');
+  expect(values()).toBe('newer');
+  on('h1', 'truncate -s 100 old/member/snap/db');
+  expect(await refused('restore old')).toContain('also contains the snapshot');
+});
+
+it('asks about a member whose only own writes have deleted every key', async () => {
+  const revert = await saveImages();
+  etcdctl('h1', "del --prefix ''");
+  await untilServing();
+  on('h1', 'systemctl stop etcd');
+  await revert();
+  heartbeats('h2');
+  expect(await refused('replace h1')).toContain('h1 has writes that the running cluster lacks');
 });

@@ -4,6 +4,8 @@ unusable: '{file} cannot be restored: {reason}'
 useSnapshot: pass a file written by "etcdctl snapshot save"
 notHighest: '{file} (revision {revision}) is the newest file, but {other} has revision {otherRevision}'
 notHighestRemedy: pass the file that you want to restore
+snapshotInDirectory: '{folder} is a data directory, and also contains the snapshot {file}'
+snapshotInDirectoryRemedy: pass {member} for the data of the member, or the name of the snapshot
 unseenRevision: 'warning: the revision at --endpoints could not be read, so these steps may restore a lower one'
 empty: it has no keys
 emptyRemedy: pass a snapshot of the cluster that has the data

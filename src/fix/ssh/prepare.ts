@@ -1,11 +1,13 @@
 /** What a repair needs besides the observed state: its ID, its snapshot, and the checks that are made once, with the plan. */
-import { constants } from 'node:fs';
+import { constants, existsSync } from 'node:fs';
 import { copyFile, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { Failure } from '../../base/failure.ts';
+import { writesAfter } from '../../checks/directories/logs.ts';
 import { isVendor } from '../../checks/repairs/distribution.ts';
 import { isDisabled } from '../../checks/repairs/distributions/systemd.ts';
 import { whoHas } from '../../checks/repairs/who-runs-it.ts';
+import { type DirectoryEvidence, gatherDirectory } from '../../collect/directories.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { movedMembers, urlsOf } from '../controller/membership.ts';
 import type { Plan, RestorePlan } from '../controller/plan.ts';
@@ -15,7 +17,9 @@ import type { FixedCluster } from '../fixed-cluster.ts';
 import { demandLocalSpace } from '../local-space.ts';
 import { refused } from '../procedure.ts';
 import { restorableBackup, timeOf } from '../restore.ts';
+import { withSalvage } from '../salvage-directory.ts';
 import { savedCluster } from '../saved-cluster.ts';
+import { writeCopy } from '../saved-copy.ts';
 import { type HashVerdict, hashVerdictOf } from './consistency.ts';
 import type { RepairHosts } from './hosts.ts';
 import { type Installations, supportedAmong } from './installations.ts';
@@ -36,10 +40,21 @@ export async function nextRepairId(hosts: RepairHosts, found: Installations): Pr
 export async function openSnapshot(path: string, directory: string): Promise<Snapshot> {
   const [{ file: name }, file] = [await restorableBackup(path), join(directory, 'snapshot.db')];
   await demandLocalSpace(directory, (await stat(name)).size);
-  await copyFile(name, file, constants.COPYFILE_FICLONE);
+  const source = await directoryWithLaterWrites(name);
+  if (source === null) await copyFile(name, file, constants.COPYFILE_FICLONE);
+  else await withSalvage(source.path, null, (result) => writeCopy(file, result.snapshot(false)), source);
   await restorableBackup(file);
   const { isIncompleteSalvage } = await savedCluster(file);
-  return { ...(await readSnapshotFile(file)), name, isComplete: !isIncompleteSalvage };
+  return { ...(await readSnapshotFile(file)), name: source?.path ?? name, isComplete: !isIncompleteSalvage };
+}
+
+/** The data directory whose database this is, if its WAL may have writes that the database lacks. */
+async function directoryWithLaterWrites(file: string): Promise<DirectoryEvidence | null> {
+  const path = /^(.*)\/member\/snap\/db$/.exec(resolve(file))?.[1];
+  if (path === undefined || !existsSync(join(path, 'member/wal'))) return null;
+  const directory = await gatherDirectory(path);
+  const [log, database] = [directory.log.value, directory.database.value];
+  return log && database && writesAfter(log, database.appliedIndex) === 0 ? null : directory;
 }
 
 /** Returns further notes for the plan. */
