@@ -19,7 +19,7 @@ import { afterChange, demandAccess, demandKnownVersions, demandMajority, refused
 import { findBackup } from '../fix/saved-cluster.ts';
 import { printable, textTable } from '../report/text.ts';
 import { clusterFrom } from './fix-cluster.ts';
-import { isAgreed, print, showLines } from './fix-dialog.ts';
+import { isAgreed, print } from './fix-dialog.ts';
 import type { Typed, TypedFlags } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
 import { Progress } from './progress.ts';
@@ -105,7 +105,10 @@ function showPlan(
     ...(afterRestart.length === 0 ? [] : [{ words: restartWords, lines: [] }, putStep(afterRestart)]),
   ];
   if (steps.length > 0) process.stdout.write('\n');
-  for (const [i, { words, lines }] of steps.entries()) showLines(`${i + 1}. `, words, lines);
+  for (const [i, { words, lines }] of steps.entries()) {
+    print(`${i + 1}. `, words);
+    for (const line of lines) process.stdout.write(printable(`   ${line}\n`));
+  }
   showAway(away);
   if (left.length === 0) return;
   process.stdout.write('\n');
