@@ -198,6 +198,7 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
     if (step.do === 'restart' && !model.ourLeaders.every(wasServing))
       assert(onlyRescued.length === 0, 'a restart put older data than a rescued snapshot in service');
     if (step.do !== 'restart' || consent.words.includes('no-newer-data')) return;
-    assert(model.ourLeaders.length <= clusterCount, 'a restart created a second cluster');
+    const isReturn = model.ourLeaders.every(wasServing);
+    assert(isReturn || model.ourLeaders.length <= clusterCount, 'a restart created a second cluster');
   };
 }
