@@ -49,7 +49,10 @@ async function liveRevision(given: Typed): Promise<number> {
     if (thrown instanceof Failure) return null;
     throw thrown;
   });
-  const revisions = evidence?.members.flatMap((member) => statusOf(member)?.revision ?? []) ?? [];
+  const statuses = evidence
+    ? [...evidence.members.map(statusOf), ...evidence.outsiders.map(({ status }) => status)]
+    : [];
+  const revisions = statuses.flatMap((status) => status?.revision ?? []);
   if (revisions.length === 0) printLine(text.unseenRevision);
   return maxOf(revisions, 0);
 }

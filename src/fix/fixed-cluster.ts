@@ -3,6 +3,7 @@ import type { DeepPartial } from '../api/message.ts';
 import { Lease, Maintenance, type UnaryMethod } from '../api/methods.ts';
 import { nowMs, sleep } from '../base/clock.ts';
 import { ExitCode, Failure, messageOf } from '../base/failure.ts';
+import type { NamedMember } from '../checks/repairs/repair.ts';
 import { withUniqueNames } from '../checks/view/unique-names.ts';
 import type { Client } from '../client/client.ts';
 import { isLoginRequired, targetFailure } from '../client/control.ts';
@@ -25,8 +26,7 @@ const silentMsMax = 120_000;
 
 interface Peer {
   readonly isOfOtherCluster: boolean;
-  /** Of its member list. */
-  readonly size: number;
+  readonly members: readonly NamedMember[];
   readonly revision: number | null;
 }
 
@@ -160,7 +160,8 @@ export class FixedCluster {
       if (list === null) continue;
       const own = await this.#calls.identify(this.#placeOf(member)).catch(() => null);
       const isOfOtherCluster = own !== null && own.clusterId !== list.clusterId;
-      return { isOfOtherCluster, size: list.members.length, revision: await revisionAtPeer({ endpoint, tls, host }) };
+      const members = list.members.map(({ name, peerURLs }) => ({ name, peerUrls: peerURLs }));
+      return { isOfOtherCluster, members, revision: await revisionAtPeer({ endpoint, tls, host }) };
     }
     return null;
   }

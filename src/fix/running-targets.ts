@@ -2,6 +2,7 @@
 import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
 import { quorumStateOf } from '../collect/member-state.ts';
 import { text } from '../troubles/text/fix-replace.gen.ts';
+import { lists } from './controller/state.ts';
 import type { FixedCluster } from './fixed-cluster.ts';
 import { demandMajority, refused } from './procedure.ts';
 
@@ -21,15 +22,18 @@ export async function examineTargets(
     const peer = await cluster.peerAt(member.peerUrls, leader);
     const isListedThere = listed?.peerUrls.some((url) => member.peerUrls.includes(url)) ?? false;
     // A sole member in the place of a listed one has started on an empty disk.
-    if (peer?.isOfOtherCluster && (peer.size > 1 || !isListedThere))
-      throw refused(text.foreign(member), text.foreignRemedy);
+    const isForeign = peer?.isOfOtherCluster && (peer.members.length > 1 || !isListedThere);
+    // `--force-new-cluster` keeps the cluster ID, and the members that it has dropped may still have a quorum.
+    const hasOwnPeers = !isListedThere && peer?.members.some((each) => !lists([member, ...evidence.members], each));
+    if (isForeign || hasOwnPeers) throw refused(text.foreign(member), text.foreignRemedy);
 
     const own = (outsider?.status ?? listed?.status.value)?.revision ?? peer?.revision ?? null;
     // Read afterwards, so that a follower is not ahead merely because clients write.
     const revision = (await cluster.status(leader))?.revision ?? Infinity;
-    if (own === null && listed?.clientUrls.length && !listed.isLearner) unseen.push(member);
-    if (own === null || own <= (outsider ? 1 : revision)) continue;
-    const reason = outsider ? text.separate({ member, own }) : text.ahead({ member, own, revision });
+    if (own === null && listed === undefined) unseen.push(member);
+    const isSeparate = outsider !== undefined || (peer !== null && !isListedThere);
+    if (own === null || own <= (isSeparate ? 1 : revision)) continue;
+    const reason = isSeparate ? text.separate({ member, own }) : text.ahead({ member, own, revision });
     if (!confirmed.includes('data-loss')) throw refused(reason, text.ownWritesRemedy({ member }));
     notes.push(text.confirmed({ reason }));
   }

@@ -1,8 +1,9 @@
-/** `bench fix replace --endpoints`, which sees of a host only what still runs there. */
+/** Repairs with `--endpoints`, which see of a host only what still runs there. */
 import { beforeEach, expect, it, vi } from 'vitest';
-import { configure, heartbeats, installWithBackup, restoreByHand } from './by-hand.ts';
+import { etcd37 } from '../tools/releases.ts';
+import { configure, heartbeats, installWithBackup, restoreByHand, saveImages } from './by-hand.ts';
 import { members, on, startBench, useLab } from './lab.ts';
-import { etcdctl, expectExit, install, run, untilServing, url } from './systemd-cluster.ts';
+import { data, etcdctl, expectExit, install, run, untilServing, url } from './systemd-cluster.ts';
 
 useLab({ systemd: true });
 beforeEach(installWithBackup);
@@ -19,7 +20,7 @@ it('asks about a member that was forced into a cluster of its own, and has accep
   run(['h1', 'h3'], 'start');
   await untilServing();
   heartbeats('h1');
-  expect(await replace(2, 'h2 --yes', 'h1')).toContain('h2 is running as a separate cluster');
+  expect(await replace(2, 'h2 --yes', 'h1')).toContain('h2 is running outside this cluster');
   expect(await replace(0, 'h2 --confirm data-loss', 'h1')).toContain('Confirmed with --confirm data-loss');
 });
 
@@ -40,8 +41,38 @@ it('adds no member of another cluster', async () => {
   expect(etcdctl('h4', 'member list')).not.toContain(url('h2', 2380));
 });
 
-it('says that it cannot compare a member that is down', async () => {
-  run(['h2'], 'kill');
-  await untilServing(['h1', 'h3']);
-  expect(await replace(0, 'h2', 'h1')).toContain('The data of h2 could not be compared');
+it('takes no member from the quorum that a forced member has left', async () => {
+  run(['h2'], 'kill', 'partition');
+  configure('$a ETCD_FORCE_NEW_CLUSTER=true');
+  run(['h2'], 'start');
+  await untilServing();
+  heartbeats('h2');
+  expect(await replace(2, `h1=${url('h1', 2380)} --yes`, 'h2')).toContain('is a member of another cluster');
+});
+
+it('warns about a member that is down only if the others have restarted since', async () => {
+  const check = () => expectExit(1, startBench(`check --endpoints ${url('h2', 2379)}`).ended);
+  const revert = await saveImages();
+  etcdctl('h1', 'put key newer');
+  run(['h1'], 'kill');
+  await untilServing(['h2', 'h3']);
+  expect(await replace(0, 'h1', 'h2')).not.toContain('Check first');
+  expect(await check()).not.toContain('Copy the data directory');
+  await revert();
+  expect(await check()).toContain('Copy the data directory of h1 before you start etcd there');
+  expect(await replace(2, 'h1 --yes', 'h2')).toMatch(/only h1 may have the last writes.*--confirm no-newer-data/);
+  expect(etcdctl('h2', 'member list')).toContain('started, h1');
+});
+
+it('prints a revision bump that passes a member which was restored alone', async () => {
+  run(['h1'], 'kill');
+  const alone = `--name h1 --initial-cluster h1=${url('h1', 2380)} --initial-advertise-peer-urls ${url('h1', 2380)}`;
+  const bump = '--bump-revision 1000000000 --mark-compacted';
+  on('h1', `rm -r ${data}; ${etcd37.etcdutl} snapshot restore backup.db --data-dir ${data} ${alone} ${bump} 2>&1`);
+  on('h1', `chown -R guest ${data}`);
+  run(['h1'], 'start');
+  await untilServing();
+  const endpoints = members.map((host) => url(host, 2379)).join();
+  const printed = await expectExit(0, startBench(`fix restore backup.db --endpoints ${endpoints}`).ended);
+  expect(printed).toContain('--bump-revision=2000000000');
 });

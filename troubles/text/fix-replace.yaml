@@ -37,8 +37,8 @@ divergedRemedy: replace {members} first
 
 foreign: the etcd at {peerUrls} is a member of another cluster
 foreignRemedy: check --endpoints and the peer URL; if both are right, copy the data directory there, and stop that etcd first
-separate: '{member} is running as a separate cluster, at revision {own}, and may have writes that this cluster lacks'
+separate: '{member} is running outside this cluster, at revision {own}, and may have writes that this cluster lacks'
 ahead: '{member} has revision {own}, but the cluster only {revision}, so it has writes that the cluster lacks'
 ownWritesRemedy: to keep them, run "bench fix restore" on a snapshot or on the data directory of {member}; to discard them, add --confirm data-loss
 confirmed: 'Confirmed with --confirm data-loss: {reason}.'
-unseenData: The data of {unseen} could not be compared. If the other members were restored or rolled back without {unseen|it|them}, do not go on, but use --ssh, which compares the data directories.
+unseenData: If the cluster was restored without {unseen}, the old data there may have writes that the cluster lacks. Only --ssh compares the data directories.

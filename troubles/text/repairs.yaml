@@ -78,6 +78,9 @@ precondition:
       because defragmentation writes a copy of the
       database{isFragile|. If a defragmentation fails, restart that member at once, or this etcd version crashes|}
   belowQuota: the next put would raise NOSPACE again, because the database of {members} is still above its quota
+  laterWrites: >-
+    {peers} {peers|has|have} not been connected to {members} since {peers|it|they} started. If {peers|its|their} data was lost, restored or
+    rolled back, only {members} may have the last writes. To compare the data directories, use bench fix replace with --ssh
   onlyCopy: >-
     {members} may have the only copy of your data. The running members {isEmpty|have no keys|have never seen that member start}, which
     also happens when they lose their data and form a new cluster. Run bench check --backup DATA-DIR on {members}. If that

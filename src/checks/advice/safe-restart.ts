@@ -2,18 +2,30 @@
  * Without a quorum, nearly every remedy starts or reconnects a member. One that has lost its data still votes, also for a member that
  * lacks acknowledged writes. Once it runs, only a comparison of the data directories can tell it from the others.
  */
+import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { Evidence } from '../../collect/evidence.ts';
 import { hasMajority, quorumStateOf } from '../../collect/member-state.ts';
 import { listOf } from '../../collect/settings.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import type { Assessment } from '../assessment.ts';
+import { restartedPeers } from '../view/restarted-peers.ts';
 import { restoreCommand } from './over-ssh.ts';
 
 export function withRestartWarning(answer: Assessment, of: Evidence): Assessment {
-  if (!lacksQuorum(of)) return answer;
+  const warning = lacksQuorum(of) ? staleVoteWarning(answer, of) : of.cluster && overwriteWarning(of.cluster);
+  return warning ? { ...answer, notes: [...(answer.notes ?? []), warning] } : answer;
+}
+
+function staleVoteWarning({ findings }: Assessment, of: Evidence): string {
   const command = restoreCommand({ ...of, cluster: of.cluster ?? null });
-  const isNextStep = answer.findings.some(({ commands }) => commands.some((line) => line === command));
-  return { ...answer, notes: [...(answer.notes ?? []), text.safeRestart({ command: isNextStep ? null : command })] };
+  const isNextStep = findings.some(({ commands }) => commands.some((line) => line === command));
+  return text.safeRestart({ command: isNextStep ? null : command });
+}
+
+/** A leader replaces the data of a member that it takes for outdated. */
+function overwriteWarning(cluster: ClusterEvidence): string | null {
+  const members = cluster.members.filter((member) => restartedPeers(cluster, member).length > 0);
+  return members[0] ? text.copyBeforeStart({ members, peers: restartedPeers(cluster, members[0]) }) : null;
 }
 
 /** False with fewer than three voters, where every write needs them all. */

@@ -15,6 +15,7 @@ import {
   quotaShareOf,
   reclaimableShareMin,
 } from '../view/quota.ts';
+import { restartedPeers } from '../view/restarted-peers.ts';
 import { scrapesOf } from '../view/scrape-window.ts';
 import { on, quotedNames, sharePeerUrl } from './plain.ts';
 import type { QuorumChange } from './quorum-invariant.ts';
@@ -361,11 +362,15 @@ export function mayHaveOnlyCopy(evidence: ClusterEvidence, member: MemberEvidenc
 
 function notOnlyCopy({ evidence, members }: Subject): Unmet | null {
   const doubtful = members.filter((member) => mayHaveOnlyCopy(evidence, member));
-  if (doubtful.length === 0) return null;
-  const check = text.precondition.onlyCopy({
-    members: quotedNames(doubtful),
-    isEmpty: highestRevision(evidence) === 1,
-  });
+  const missed = members.filter((member) => restartedPeers(evidence, member).length > 0);
+  if (doubtful.length === 0 && missed.length === 0) return null;
+  const check =
+    doubtful.length > 0
+      ? text.precondition.onlyCopy({ members: quotedNames(doubtful), isEmpty: highestRevision(evidence) === 1 })
+      : text.precondition.laterWrites({
+          members: quotedNames(missed),
+          peers: quotedNames(restartedPeers(evidence, missed[0]!)),
+        });
   return { state: 'unknown', id: 'only-copy', check, confirmations: ['no-newer-data', 'data-loss'] };
 }
 
