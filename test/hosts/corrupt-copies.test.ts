@@ -81,6 +81,9 @@ it('restores a copied directory with its WAL, and not the older snapshot in it',
   expect(await expectExit(0, startBench('check --backup old').ended)).not.toContain('backup.db');
   await done('restore old');
   expect(values()).toBe('newer');
+  on('h1', 'rm -rf member.bak; cp -r old/member member.bak');
+  await done('restore member.bak');
+  expect(values()).toBe('newer');
   on('h1', 'truncate -s 100 old/member/snap/db');
   expect(await refused('restore old')).toContain('also contains the snapshot');
 });

@@ -1,7 +1,7 @@
 /** What a repair needs besides the observed state: its ID, its snapshot, and the checks that are made once, with the plan. */
 import { constants, existsSync } from 'node:fs';
-import { copyFile, stat } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { copyFile, stat, symlink } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
 import { Failure } from '../../base/failure.ts';
 import { writesAfter } from '../../checks/directories/logs.ts';
 import { isVendor } from '../../checks/repairs/distribution.ts';
@@ -40,19 +40,25 @@ export async function nextRepairId(hosts: RepairHosts, found: Installations): Pr
 export async function openSnapshot(path: string, directory: string): Promise<Snapshot> {
   const [{ file: name }, file] = [await restorableBackup(path), join(directory, 'snapshot.db')];
   await demandLocalSpace(directory, (await stat(name)).size);
-  const source = await directoryWithLaterWrites(name);
+  const source = await directoryWithLaterWrites(name, directory);
   if (source === null) await copyFile(name, file, constants.COPYFILE_FICLONE);
   else await withSalvage(source.path, null, (result) => writeCopy(file, result.snapshot(false)), source);
   await restorableBackup(file);
   const { isIncompleteSalvage } = await savedCluster(file);
-  return { ...(await readSnapshotFile(file)), name: source?.path ?? name, isComplete: !isIncompleteSalvage };
+  return {
+    ...(await readSnapshotFile(file)),
+    name: source ? dirname(dirname(name)) : name,
+    isComplete: !isIncompleteSalvage,
+  };
 }
 
-/** The data directory whose database this is, if its WAL may have writes that the database lacks. */
-async function directoryWithLaterWrites(file: string): Promise<DirectoryEvidence | null> {
-  const path = /^(.*)\/member\/snap\/db$/.exec(resolve(file))?.[1];
-  if (path === undefined || !existsSync(join(path, 'member/wal'))) return null;
-  const directory = await gatherDirectory(path);
+/** The member directory whose database this is, if its WAL may have later writes. A copy can have any name, so it is linked into `scratch`. */
+async function directoryWithLaterWrites(file: string, scratch: string): Promise<DirectoryEvidence | null> {
+  const member = /^(.*)\/snap\/db$/.exec(resolve(file))?.[1];
+  if (member === undefined || !existsSync(join(member, 'wal'))) return null;
+  await symlink(member, join(scratch, 'member'));
+  const directory = await gatherDirectory(scratch);
+  if (directory.isRunning) return null;
   const [log, database] = [directory.log.value, directory.database.value];
   return log && database && writesAfter(log, database.appliedIndex) === 0 ? null : directory;
 }
