@@ -5,6 +5,7 @@ import { differenceWords } from '../checks/rules/data/undecided-data.ts';
 import { whoWords } from '../checks/rules/member-words.ts';
 import { itsData } from '../checks/setting-words.ts';
 import { compareData } from '../checks/view/data-comparison.ts';
+import { restartedPeers } from '../checks/view/restarted-peers.ts';
 import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
 import { memberState, quorumStateOf } from '../collect/member-state.ts';
 import { text } from '../troubles/text/fix-replace.gen.ts';
@@ -23,8 +24,12 @@ function demandOthers(evidence: ClusterEvidence, members: readonly MemberEvidenc
   const down = awayBeside(evidence, members);
   const partitioned = down.filter((each) => alive.includes(each));
   if (partitioned.length > 0) throw refused(text.partitioned({ partitioned }), text.partitionedRemedy({ partitioned }));
+  const warning = down.some((each) => restartedPeers(evidence, each).length > 0) ? text.othersRestarted : null;
   if (down.length > 0)
-    throw refused(text.othersDown({ down: whoWords(down), count: down.length }), text.othersDownRemedy({ down }));
+    throw refused(
+      text.othersDown({ down: whoWords(down), count: down.length }),
+      text.othersDownRemedy({ down, warning }),
+    );
   const member = members.find((each) => alive.includes(each));
   // Learners among the targets become voters before a running member is removed.
   if (member === undefined || new Set([...voters, ...members]).size > 2) return;

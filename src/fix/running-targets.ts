@@ -1,4 +1,4 @@
-/** Without ssh, only an etcd that still runs on the host of a member shows what a replacement would discard there. */
+/** If the data directory of a member cannot be read, only an etcd that still runs there shows what a replacement would discard there. */
 import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
 import { quorumStateOf } from '../collect/member-state.ts';
 import { text } from '../troubles/text/fix-replace.gen.ts';
@@ -30,7 +30,7 @@ export async function examineTargets(
     const own = (outsider?.status ?? listed?.status.value)?.revision ?? peer?.revision ?? null;
     // Read afterwards, so that a follower is not ahead merely because clients write.
     const revision = (await cluster.status(leader))?.revision ?? Infinity;
-    if (own === null && listed === undefined) unseen.push(member);
+    if (own === null && (listed === undefined || listed.clientUrls.length > 0)) unseen.push(member);
     const isSeparate = outsider !== undefined || (peer !== null && !isListedThere);
     if (own === null || own <= (isSeparate ? 1 : revision)) continue;
     const reason = isSeparate ? text.separate({ member, own }) : text.ahead({ member, own, revision });

@@ -3,7 +3,7 @@ import { beforeEach, expect, it, vi } from 'vitest';
 import { etcd37 } from '../tools/releases.ts';
 import { configure, heartbeats, installWithBackup, restoreByHand, saveImages } from './by-hand.ts';
 import { members, on, startBench, useLab } from './lab.ts';
-import { data, etcdctl, expectExit, install, run, untilServing, url } from './systemd-cluster.ts';
+import { data, etcdctl, expectExit, install, refused, run, untilServing, url } from './systemd-cluster.ts';
 
 useLab({ systemd: true });
 beforeEach(installWithBackup);
@@ -41,6 +41,14 @@ it('adds no member of another cluster', async () => {
   expect(etcdctl('h4', 'member list')).not.toContain(url('h2', 2380));
 });
 
+it('applies the same rules to a host that --ssh leaves out', async () => {
+  await install(['h4']);
+  const words = `replace h4=${url('h4', 2380)}`;
+  expect(await refused(`${words} --confirm data-loss`)).toContain('is a member of another cluster');
+  run(['h4'], 'kill');
+  expect(await refused(words)).toMatch(/h4 may have writes.*--confirm data-loss/);
+});
+
 it('takes no member from the quorum that a forced member has left', async () => {
   run(['h2'], 'kill', 'partition');
   configure('$a ETCD_FORCE_NEW_CLUSTER=true');
@@ -57,9 +65,10 @@ it('warns about a member that is down only if the others have restarted since', 
   run(['h1'], 'kill');
   await untilServing(['h2', 'h3']);
   expect(await replace(0, 'h1', 'h2')).not.toContain('Check first');
-  expect(await check()).not.toContain('Copy the data directory');
+  expect(await check()).not.toContain('Compare the data first');
   await revert();
-  expect(await check()).toContain('Copy the data directory of h1 before you start etcd there');
+  expect(await check()).toContain('Compare the data first with "bench fix replace h1 --ssh HOSTS"');
+  expect(await replace(2, 'h3', 'h2')).toContain('a start can lose writes');
   expect(await replace(2, 'h1 --yes', 'h2')).toMatch(/only h1 may have the last writes.*--confirm no-newer-data/);
   expect(etcdctl('h2', 'member list')).toContain('started, h1');
 });

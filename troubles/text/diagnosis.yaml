@@ -138,9 +138,10 @@ silence:
 safeRestart: >-
   While there is no quorum, keep etcd stopped on any member whose data was lost or rolled back: its vote can discard
   writes.[ Before you start a member, check with "{command}", which asks before any change.]
-copyBeforeStart: >-
-  Copy the data directory of {members} before you start etcd there. {peers} {peers|has|have} not been connected to {members} since
-  {peers|it|they} started, so if {peers|its|their} data was lost or rolled back, a start overwrites the only copy of the last writes.
+compareBeforeStart: >-
+  {peers} {peers|has|have} not been connected to {members} since {peers|it|they} started. If {peers|its|their} data was lost or rolled
+  back, starting {members} can overwrite the only copy of the last writes, or crash the cluster. Compare the data first with
+  "bench fix replace {names} --ssh HOSTS", which asks before any change.
 
 files:
   PASS: no problem found in these files

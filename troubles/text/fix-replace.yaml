@@ -20,7 +20,7 @@ ambiguous: '{count} members are called {wanted}'
 ambiguousRemedy: give one of the IDs {ids}
 
 othersDown: '{down} {count|is|are} down, and etcd may reject a new member until all other voters are running'
-othersDownRemedy: 'start {down|it|them} first; if that is impossible, add {down} to this command, to replace all at once'
+othersDownRemedy: 'start {down|it|them} first; if that is impossible, add {down} to this command, to replace all at once[; {warning}]'
 partitioned: '{partitioned} {partitioned|is|are} running, but partitioned from the leader, and a replacement needs all other voters'
 partitionedRemedy: reconnect {partitioned} first; "bench check" reports what is wrong with the connection
 onlyMember: '{member} is the only member, so there is no other copy of its data'
@@ -31,14 +31,15 @@ onlyEndpoint: --endpoints lists only {member}, which is about to be removed
 onlyEndpointRemedy: list another member there[, such as {other}]
 undecidedRemedy: do not remove any member yet; "bench check --endpoints ..." shows how to find out whose data is correct
 unreachable: '{member} is running but responds to no client from this host, so bench cannot check whether it has keys that the others lack'
-unreachableRemedy: add a working client URL of that member to --endpoints. Alternatively, stop the member, copy {itsData}, and run this again
+unreachableRemedy: add a working client URL of that member to --endpoints, or use --ssh, which compares its data. Otherwise stop the member, copy {itsData}, and run this again
 diverged: the data of {members} differs from that of the majority
 divergedRemedy: replace {members} first
 
 foreign: the etcd at {peerUrls} is a member of another cluster
-foreignRemedy: check --endpoints and the peer URL; if both are right, copy the data directory there, and stop that etcd first
+foreignRemedy: check the cluster and the peer URL; if both are right, add that host to --ssh, which compares its data
 separate: '{member} is running outside this cluster, at revision {own}, and may have writes that this cluster lacks'
 ahead: '{member} has revision {own}, but the cluster only {revision}, so it has writes that the cluster lacks'
 ownWritesRemedy: to keep them, run "bench fix restore" on a snapshot or on the data directory of {member}; to discard them, add --confirm data-loss
 confirmed: 'Confirmed with --confirm data-loss: {reason}.'
-unseenData: If the cluster was restored without {unseen}, the old data there may have writes that the cluster lacks. Only --ssh compares the data directories.
+unseenData: If the other members were restored or rolled back without {unseen}, the data there may have writes that they lack. bench compares a data directory only if its host is in --ssh.
+othersRestarted: if the other members were rolled back meanwhile, a start can lose writes, so read the note of "bench check" first

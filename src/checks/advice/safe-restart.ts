@@ -2,6 +2,7 @@
  * Without a quorum, nearly every remedy starts or reconnects a member. One that has lost its data still votes, also for a member that
  * lacks acknowledged writes. Once it runs, only a comparison of the data directories can tell it from the others.
  */
+import { shellLine } from '../../base/shell-line.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { Evidence } from '../../collect/evidence.ts';
 import { hasMajority, quorumStateOf } from '../../collect/member-state.ts';
@@ -22,10 +23,12 @@ function staleVoteWarning({ findings }: Assessment, of: Evidence): string {
   return text.safeRestart({ command: isNextStep ? null : command });
 }
 
-/** A leader replaces the data of a member that it takes for outdated. */
+/** A leader replaces the data of a member that it takes for outdated, and panics beside one whose log is longer than its own. */
 function overwriteWarning(cluster: ClusterEvidence): string | null {
   const members = cluster.members.filter((member) => restartedPeers(cluster, member).length > 0);
-  return members[0] ? text.copyBeforeStart({ members, peers: restartedPeers(cluster, members[0]) }) : null;
+  if (members[0] === undefined) return null;
+  const names = shellLine(members.map(({ name }) => name));
+  return text.compareBeforeStart({ members, names, peers: restartedPeers(cluster, members[0]) });
 }
 
 /** False with fewer than three voters, where every write needs them all. */

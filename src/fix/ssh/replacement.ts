@@ -15,9 +15,11 @@ import { text as repairs } from '../../troubles/text/repairs.gen.ts';
 import type { Risk } from '../controller/plan.ts';
 import type { ReplaceRequest } from '../controller/replace.ts';
 import { lists, sharesUrl } from '../controller/state.ts';
+import type { FixedCluster } from '../fixed-cluster.ts';
 import { blocked, demandAccess, type Procedure, refused } from '../procedure.ts';
 import { demandStoppedMovers, findTargets, replaceProcedure, runningMovers } from '../replace.ts';
 import { demandReplaceable } from '../replaceable.ts';
+import { examineTargets } from '../running-targets.ts';
 import { type HashVerdict, hashVerdictOf } from './consistency.ts';
 import type { RepairHosts } from './hosts.ts';
 import { type Installations, type Obstacle, observableAmong, plainWord } from './installations.ts';
@@ -33,9 +35,13 @@ export interface Replacement extends Pick<ReplaceRequest, 'targets' | 'risks' | 
   check(): Promise<readonly string[]>;
 }
 
+interface Arguments extends Readonly<Record<'wanted' | 'peerUrls' | 'confirmed', readonly string[]>> {
+  readonly cluster: FixedCluster;
+}
+
 /** Without a quorum there are no targets, and the controller refuses. */
 export async function replacementOf(
-  { wanted, peerUrls, confirmed }: Readonly<Record<'wanted' | 'peerUrls' | 'confirmed', readonly string[]>>,
+  { wanted, peerUrls, confirmed, cluster }: Arguments,
   evidence: ClusterEvidence | null,
   hosts: RepairHosts,
   found: Installations,
@@ -68,6 +74,8 @@ export async function replacementOf(
   const unread = places.flatMap((place) => place.unread ?? []);
   const risks = unread.length > 0 ? [unreadRisk(unread, hosts.sites, found)] : [];
   const manual = async (): Promise<Procedure> => {
+    const unobserved = members.filter((member) => !lists(targets, member));
+    const notes = await examineTargets(unobserved, evidence, cluster, confirmed);
     const open = risks.find(({ word }) => !confirmed.includes(word));
     if (open) throw refused(open.reason, open.remedy);
     await demandSoundPeers(hosts, members);
@@ -76,7 +84,7 @@ export async function replacementOf(
     const procedure = replaceProcedure(evidence, words, peerUrls);
     return {
       ...procedure,
-      notes: [text.manual({ reason: reason! }), ...risks.map(text.confirmed), ...procedure.notes],
+      notes: [text.manual({ reason: reason! }), ...risks.map(text.confirmed), ...notes, ...procedure.notes],
     };
   };
   const { agreeing, odd } = compareData(evidence);
@@ -101,7 +109,7 @@ interface Place {
   readonly target: (Installation & Omit<ReplaceRequest['targets'][number], 'mayBeNew'>) | null;
   /** Why the user has to run the steps. */
   readonly obstacle: string | null;
-  /** Set if it is down, and its data cannot be read. */
+  /** Set if it does not serve in the cluster, and its data cannot be read. */
   readonly unread: MemberEvidence | null;
 }
 
@@ -129,10 +137,11 @@ function placeOf(
   if (host && listed && isOnlyEndpoint(evidence, listed))
     throw refused(text.replace.onlyHost({ member }), text.replace.onlyHostRemedy);
   const suspicion = listed && mayHaveOnlyCopy(evidence, listed) ? text.replace.suspicion({ member }) : null;
+  const isUnread = listed ? !formerHost && statusOf(listed) === null : site === undefined;
   return {
     target: host ? { ...host, formerId: member.id || null, suspicion } : null,
     obstacle: 'reason' in setup ? setup.reason : null,
-    unread: listed && !formerHost && statusOf(listed) === null ? listed : null,
+    unread: isUnread ? (listed ?? member) : null,
   };
 }
 
