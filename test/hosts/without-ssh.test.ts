@@ -35,6 +35,17 @@ it('does not remove a running member that is ahead of the restored ones', async 
   expect(await replace(2, 'h1 --yes', 'h2')).toMatch(/h1 has revision 1[1-8], but the cluster only 10/);
 });
 
+it('asks about a partitioned member only if its data has diverged', async () => {
+  const revert = await saveImages();
+  etcdctl('h1', 'put key newer');
+  run(['h1'], 'partition');
+  await untilServing(['h2', 'h3']);
+  heartbeats('h2');
+  await replace(0, 'h1', 'h2');
+  await revert();
+  expect(await replace(2, 'h1 --yes', 'h2')).toContain('h1 has other data at revision 11');
+});
+
 it('adds no member of another cluster', async () => {
   await install(['h4']);
   expect(await replace(2, `h2=${url('h2', 2380)} --yes`, 'h4')).toContain('is a member of another cluster');

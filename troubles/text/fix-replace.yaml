@@ -39,7 +39,8 @@ foreign: the etcd at {peerUrls} is a member of another cluster
 foreignRemedy: check the cluster and the peer URL; if both are right, add that host to --ssh, which compares its data
 separate: '{member} is running outside this cluster, at revision {own}, and may have writes that this cluster lacks'
 ahead: '{member} has revision {own}, but the cluster only {revision}, so it has writes that the cluster lacks'
-ownWritesRemedy: to keep them, run "bench fix restore" on a snapshot or on the data directory of {member}; to discard them, add --confirm data-loss
+ownHistory: '{member} has other data at revision {own} than the cluster had then, so it may have writes that the cluster lacks'
+ownWritesRemedy: save a snapshot of {member} or salvage its data directory, so that "bench fix bring-back" can recover missing keys; then add --confirm data-loss
 confirmed: 'Confirmed with --confirm data-loss: {reason}.'
 unseenData: If the other members were restored or rolled back without {unseen}, the data there may have writes that they lack. bench compares a data directory only if its host is in --ssh.
 othersRestarted: if the other members were rolled back meanwhile, a start can lose writes, so read the note of "bench check" first
