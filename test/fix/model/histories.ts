@@ -165,7 +165,11 @@ const openings = fc.constantFrom<History['events']>(
   // The members with the last write were corrupt when the backup was restored.
   [on('kill', 1), on('write'), on('rot', 0, 2), { ...plainly, do: 'restore-backup', hosts: [0] }],
   // A salvage was restored without the member that has the key that it lacks.
-  [on('kill', 0, 1, 2), { ...plainly, do: 'restore-salvage', hosts: [0, 1], ssh: 'some' }],
+  [
+    ...[on('backup'), on('kill', 0, 1, 2), on('wipe', 0, 1)],
+    { ...plainly, do: 'restore-salvage', hosts: [0, 1], ssh: 'some' },
+    { ...plainly, do: 'replace', hosts: [2], confirms: false },
+  ],
   // A learner gets other data than the voters.
   [on('upgrade')],
   // One member is about to crash.

@@ -198,7 +198,9 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
     if (step.do === 'restart' && !model.ourLeaders.every(wasServing))
       assert(onlyRescued.length === 0, 'a restart put older data than a rescued snapshot in service');
     if (step.do !== 'restart' || consent.words.includes('no-newer-data')) return;
-    const isReturn = model.ourLeaders.every(wasServing);
+    const isHidden = (leader: Host) => leader.isPartitioned && !ssh.includes(leader);
+    const isReturn =
+      touched.every(wasServing) && model.ourLeaders.every((each) => touched.includes(each) || isHidden(each));
     assert(isReturn || model.ourLeaders.length <= clusterCount, 'a restart created a second cluster');
   };
 }
