@@ -243,7 +243,9 @@ cluster('members of 3.6', etcd36, 3, (of) => {
       expect(commands.join('\n')).toMatch(/\n# at http\S+ and http\S+: start etcd without --force-new-cluster\n/);
       await Promise.all(['infra0', 'infra1'].map((name) => patient.restart(name)));
       expect(commands.at(-1)).toContain(`bench fix replace infra2 ${others.join(' ')}`);
-      const ended = await replace(patient, ['infra2', ...others]);
+      // It may have accepted writes while it was alone.
+      expect(await replace(patient, ['infra2', ...others])).toMatchObject({ code: 2 });
+      const ended = await replace(patient, ['infra2', ...others, '--confirm', 'no-newer-data']);
       expect(ended, ended.stderr).toMatchObject({ code: 0 });
       await patient.expectHealthy();
     },
