@@ -232,6 +232,23 @@ export const histories = fc.record<History>({
     .map((parts) => parts.flat()),
 });
 
+const complete: readonly History['events'][] = [
+  // An undo on two hosts, beside a third that was restored alone and has become unreachable.
+  [
+    interruptedRollback,
+    { ...plainly, do: 'restore-backup', hosts: [0], ssh: 'some' },
+    ...[on('write'), on('partition', 0)],
+    { ...plainly, do: 'undo', hosts: [1, 2], ssh: 'some', confirms: false },
+  ],
+  // Another member is partitioned just after a replacement has stopped its own.
+  ...[1, 2, 3].map((after): History['events'] => [
+    { ...plainly, do: 'replace', hosts: [1], faults: [{ after, fault: on('partition', 2) }] },
+  ]),
+];
+
+/** Every search begins with these, because 10,000 random histories may not have them. */
+export const examples = complete.map((events): [History] => [{ size: 3, restartsOnFailure: false, events }]);
+
 export function isCommand(event: Fault | Command): event is Command {
   return 'ssh' in event;
 }

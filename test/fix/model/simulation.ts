@@ -6,7 +6,7 @@ import { isRefusal, type Plan, type Refusal, type Risk, type Step } from '../../
 import { reconcile, restartStopped, type World } from '../../../src/fix/controller/reconcile.ts';
 import { planFor, type Request } from '../../../src/fix/controller/request.ts';
 import { diskOf, fileOf, observe, perform, rescue } from './access.ts';
-import { type Command, type Fault, histories, type History, isCommand } from './histories.ts';
+import { type Command, examples, type Fault, histories, type History, isCommand } from './histories.ts';
 import { type Disk, type Host, Hosts } from './hosts.ts';
 import { type Consent, haveDiverged, isFragile, judge, keysOn } from './judge.ts';
 
@@ -308,6 +308,11 @@ export async function search(options: Pick<fc.Parameters, 'seed' | 'numRuns' | '
       throw new Error([String(cause), ...simulation.trace].join('\n'), { cause });
     }
   };
-  await fc.assert(fc.asyncProperty(histories, play), { ...options, unbiased: true, includeErrorInReport: true });
+  await fc.assert(fc.asyncProperty(histories, play), {
+    ...options,
+    examples,
+    unbiased: true,
+    includeErrorInReport: true,
+  });
   return counts;
 }
