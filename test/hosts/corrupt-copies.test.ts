@@ -42,6 +42,18 @@ it.for(['ssh', 'etcdutl'])('asks about the keys that a salvage lacked, after its
   expect(await refused('restore later.db')).toContain('h3 has writes that later.db lacks');
 });
 
+it('names the members whose database is ahead of a quorum that has lost its WALs', async () => {
+  run(['h3'], 'kill');
+  await untilServing(pair);
+  for (let i = 0; i < 3; i++) heartbeats('h1');
+  for (const words of ['put late newer', 'defrag']) etcdctl('h1', words);
+  run(pair, 'kill');
+  for (const host of pair) on(host, `rm ${data}/member/wal/*`);
+  run(members, 'start');
+  await untilServing(['h3']);
+  expect(await refused('restore')).toMatch(/lack writes that h[12] has.*bench fix salvage/);
+});
+
 it('replaces a later member of a salvaged cluster without a question', async () => {
   await salvageWithGap();
   run(['h3'], 'wipe');

@@ -222,6 +222,7 @@ restore:
   allUnlinkedRemedy: stop its clients at once, run this again to save their last writes, and then restore the newest snapshot with the confirmation that it asks for
   quorumLacks: the running members have a quorum, but lack writes that {member} has
   quorumLacksRemedy: to return to that data, run "bench fix restore --from {member} {flags}"
+  corruptAheadRemedy: its data directory is not intact, so copy it here, run "bench fix salvage DIR --out FILE", and recover the missing keys from that file with "bench fix bring-back"
   displacedRemedy: an unfinished repair has moved that data aside; to return to it, run "bench fix undo {flags}", or after a replacement, salvage the last before-* there
   retiredRemedy: if that is your latest data, copy that directory here{isMember| as DIR/member|}, run "bench fix salvage DIR --out FILE", and restore that file
   quorumIsBack: the cluster has regained its quorum since the plan was made

@@ -92,6 +92,9 @@ export function fromNewest({ flags }: Invocation, { hosts }: State): Source | Re
     const keeper = hosts.find(({ displaced }) => displaced.length > 0);
     if (keeper)
       return { reason: text.restore.quorumLacks({ member: keeper }), remedy: text.restore.displacedRemedy({ flags }) };
+    const corrupt = ahead.find(({ data }) => !data!.isComplete);
+    if (member === undefined && corrupt)
+      return { reason: text.restore.quorumLacks({ member: corrupt }), remedy: text.restore.corruptAheadRemedy };
     if (member === undefined) return needlessBeside(quorum, hosts);
     return { reason: text.restore.quorumLacks({ member }), remedy: text.restore.quorumLacksRemedy({ member, flags }) };
   }
