@@ -5,9 +5,10 @@ import { ExitCode, Failure, usage } from '../base/failure.ts';
 import type { Distribution } from '../checks/repairs/distribution.ts';
 import { isBareDirectory } from '../collect/backup.ts';
 import { statusOf } from '../collect/cluster-evidence.ts';
+import { hasMajority } from '../collect/member-state.ts';
 import { writeCopy } from '../fix/forced-copy.ts';
 import { wayBack } from '../fix/restore-directories.ts';
-import { restoreInstructions } from '../fix/restore.ts';
+import { type LiveCluster, restoreInstructions } from '../fix/restore.ts';
 import { printable } from '../report/text.ts';
 import { text } from '../troubles/text/restore.gen.ts';
 import { clusterFrom } from './fix-cluster.ts';
@@ -19,8 +20,9 @@ import { printLine } from './output.ts';
 /** Returns the exit code. */
 export async function fixRestore(paths: readonly string[], given: Typed, interrupts: Interrupts): Promise<number> {
   const { flags } = given;
+  const live = flags.has('endpoints') ? await liveCluster(given) : null;
   const request = {
-    liveRevision: flags.has('endpoints') ? await liveRevision(given) : 0,
+    live,
     members: flags.text('initial-cluster'),
     now: new Date(),
     choose: (candidates: readonly Distribution[]) => chooseDistribution(candidates, flags),
@@ -29,6 +31,7 @@ export async function fixRestore(paths: readonly string[], given: Typed, interru
     paths.length > 1 || (await isBareDirectory(paths[0]!))
       ? await wayBack(paths, request)
       : { words: [], copy: null, steps: await restoreInstructions({ ...request, path: paths[0]! }) };
+  if (live?.hasQuorum) print('', text.hasQuorum(live));
   for (const paragraph of words) print('', paragraph);
   if (copy !== null) {
     if (!(await isAgreed(flags))) return ExitCode.pass;
@@ -43,7 +46,7 @@ export async function fixRestore(paths: readonly string[], given: Typed, interru
 }
 
 /** A cluster that needs a restore often does not respond, so that is no error. */
-async function liveRevision(given: Typed): Promise<number> {
+async function liveCluster(given: Typed): Promise<LiveCluster | null> {
   const look = async () => (await clusterFrom(given)).look();
   const evidence = await look().catch((thrown: unknown) => {
     if (thrown instanceof Failure) return null;
@@ -53,8 +56,10 @@ async function liveRevision(given: Typed): Promise<number> {
     ? [...evidence.members.map(statusOf), ...evidence.outsiders.map(({ status }) => status)]
     : [];
   const revisions = statuses.flatMap((status) => status?.revision ?? []);
-  if (revisions.length === 0) printLine(text.unseenRevision);
-  return maxOf(revisions, 0);
+  if (evidence !== null && revisions.length > 0)
+    return { revision: maxOf(revisions, 0), members: evidence.members, hasQuorum: hasMajority(evidence) };
+  printLine(text.unseenRevision);
+  return null;
 }
 
 /** By the flag, by this host, or by asking. A script without any of these gets the steps of every candidate. */

@@ -6,6 +6,7 @@ import { basename, join, resolve } from 'node:path';
 import { shellLine } from '../base/shell-line.ts';
 import { unpackCommands } from '../checks/backup/backup-checks.ts';
 import { type Distribution, isVendor } from '../checks/repairs/distribution.ts';
+import { sharePeerUrl } from '../checks/repairs/plain.ts';
 import type { NamedMember } from '../checks/repairs/repair.ts';
 import { whoHas } from '../checks/repairs/who-runs-it.ts';
 import { type BackupEvidence, filesByAge, isBareDirectory, revisionOf } from '../collect/backup.ts';
@@ -24,8 +25,15 @@ export interface RestoreRequest {
   readonly choose?: (candidates: readonly Distribution[]) => Promise<readonly Distribution[]>;
   /** Names the new cluster. */
   readonly now: Date;
-  /** The highest that a running member reports. */
-  readonly liveRevision?: number;
+  readonly live?: LiveCluster | null;
+}
+
+/** What responds at `--endpoints`. */
+export interface LiveCluster {
+  /** The highest that a member reports. */
+  readonly revision: number;
+  readonly members: readonly NamedMember[];
+  readonly hasQuorum: boolean;
 }
 
 /** Throws a Failure for a file that cannot be restored, and if it is not certain who the members are. */
@@ -44,6 +52,7 @@ export async function restoreInstructions(request: RestoreRequest): Promise<stri
   const addChecksum = `(cat ${from} && openssl dgst -sha256 -binary ${from}) > ${to}`;
   return [
     text.snapshot.intact({ file, bytes, keys, revision: backup.revision ?? 0 }),
+    ...(isForeign(saved, request) ? [text.snapshot.foreign(saved)] : []),
     ...(saved.isIncompleteSalvage ? [text.snapshot.incomplete] : []),
     ...(hasHash ? [] : [text.snapshot.noChecksum]),
     ...(saved.hasUsers ? [text.snapshot.authentication] : []),
@@ -70,8 +79,13 @@ export async function restoreInstructions(request: RestoreRequest): Promise<stri
   ].join('\n');
 }
 
-export function revisionsBehind(revision: number, { liveRevision = 0 }: Pick<RestoreRequest, 'liveRevision'>): number {
-  return Math.max(liveRevision - revision, 0);
+export function revisionsBehind(revision: number, { live }: Pick<RestoreRequest, 'live'>): number {
+  return Math.max((live?.revision ?? 0) - revision, 0);
+}
+
+/** A salvaged snapshot may list no members. */
+function isForeign({ voters }: SavedCluster, { live }: Pick<RestoreRequest, 'live'>): boolean {
+  return !!live && voters.length > 0 && !voters.some((voter) => live.members.some((each) => sharePeerUrl(voter, each)));
 }
 
 export async function restorableBackup(path: string): Promise<BackupEvidence> {

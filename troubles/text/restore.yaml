@@ -7,6 +7,9 @@ notHighestRemedy: pass the file that you want to restore
 snapshotInDirectory: '{folder} is a data directory, and also contains the snapshot {file}'
 snapshotInDirectoryRemedy: pass {member} for the data of the member, or the name of the snapshot
 unseenRevision: 'warning: the revision at --endpoints could not be read, so these steps may restore a lower one'
+hasQuorum: >-
+  The cluster at --endpoints has a quorum, at revision {revision}, and a restore discards its data. If that data is correct, use
+  "bench fix replace" for the failed members instead. Otherwise, save a snapshot of the cluster first.
 empty: it has no keys
 emptyRemedy: pass a snapshot of the cluster that has the data
 packed: it is compressed or archived
@@ -19,6 +22,7 @@ badMemberRemedy: 'list the name and peer URL of each member once: infra0=http://
 
 snapshot:
   intact: '{file} is intact: {bytes}[, {keys} {keys|key|keys}], up to revision {revision}. All later writes will be lost.'
+  foreign: 'It seems to be from another cluster: none of its members ({voters}) has a peer URL of the cluster at --endpoints.'
   incomplete: |-
     It is an incomplete salvage, so earlier writes may be missing too. If another member has intact data, even outdated,
     restore that instead, and then add the keys that only this file has with "bench fix bring-back".
