@@ -69,8 +69,17 @@ it('bench fix asks the others about a member that the user has named alone', () 
 });
 
 describe('the steps', () => {
-  it('ask the others, and name every member', () => {
+  const scraped = { metrics: found({ ...hearing.value!, peers: [] }) };
+
+  it('ask about a rollback if the metrics cannot rule it out', () => {
     const evidence = cluster({}, {}, away);
+    expect(printSteps(evidence, planReplacement(evidence, [evidence.members[2]!])).join('\n')).toMatch(
+      /without \/metrics.*\n.*Type no-newer-data.*\n.*member remove/,
+    );
+  });
+
+  it('ask the others, and name every member', () => {
+    const evidence = cluster(scraped, {}, away);
     const env =
       'env ETCDCTL_ENDPOINTS=https://infra1:2379,https://infra2:2379 ETCDCTL_CACERT=ca.crt ETCDCTL_USER=root etcdctl';
     expect(printSteps(evidence, planReplacement(evidence, [evidence.members[2]!]))).toEqual([
@@ -90,7 +99,7 @@ describe('the steps', () => {
   });
 
   it('stay one line each, whatever the name is', () => {
-    const evidence = cluster({}, {}, { ...away, name: 'c\nreboot; $(reboot)' });
+    const evidence = cluster(scraped, {}, { ...away, name: 'c\nreboot; $(reboot)' });
     const steps = printSteps(evidence, planReplacement(evidence, [evidence.members[2]!]));
     expect(steps[2]).toMatch(/^# on 'c\?reboot; \$\(reboot\)': after the member has been removed/);
     expect(steps[4]).not.toContain('\n');

@@ -84,6 +84,42 @@ it('warns about a member that is down only if the others have restarted since', 
   expect(etcdctl('h2', 'member list')).toContain('started, h1');
 });
 
+it('still asks after the member with the last writes was started beside the rolled-back ones', async () => {
+  const revert = await saveImages();
+  etcdctl('h1', 'put key newer');
+  run(['h1'], 'kill');
+  await revert();
+  run(['h1'], 'start');
+  const id = /^(\w+), started, h1,/m.exec(etcdctl('h2', 'member list'))![1];
+  const isConnected = (host: string) => `curl -fs ${url(host, 2379)}/metrics | grep 'active_peers.*${id}'`;
+  await vi.waitFor(() => on('laptop', ['h2', 'h3'].map(isConnected).join(' && ')), 30_000);
+  run(['h1'], 'kill');
+  expect(await replace(2, 'h1 --yes', 'h2')).toMatch(/only h1 may have the last writes.*--confirm no-newer-data/);
+});
+
+it('asks before it adds a member back to one that was forced into a cluster of its own', async () => {
+  run(['h2'], 'kill');
+  await untilServing(['h1', 'h3']);
+  etcdctl('h1', 'put key newer');
+  run(members, 'kill');
+  configure('$a ETCD_FORCE_NEW_CLUSTER=true');
+  run(['h2'], 'start');
+  await untilServing(['h2']);
+  const refusal = await replace(2, `h1=${url('h1', 2380)} --yes`, 'h2');
+  expect(refusal).toMatch(/only h1 may have the last writes.*--confirm no-newer-data/);
+  expect(etcdctl('h2', 'member list')).not.toContain(url('h1', 2380));
+});
+
+it('says that a cluster needs no restore, and that a snapshot is not its own', async () => {
+  const restore = (host: string) =>
+    expectExit(0, startBench(`fix restore backup.db --endpoints ${url(host, 2379)}`).ended);
+  const own = await restore('h1');
+  expect(own).toMatch(/^The cluster at --endpoints has a quorum, at revision 10,/);
+  expect(own).not.toContain('another cluster');
+  await install(['h4']);
+  expect(await restore('h4')).toContain('It seems to be from another cluster');
+});
+
 it('prints a revision bump that passes a member which was restored alone', async () => {
   run(['h1'], 'kill');
   const alone = `--name h1 --initial-cluster h1=${url('h1', 2380)} --initial-advertise-peer-urls ${url('h1', 2380)}`;

@@ -139,7 +139,7 @@ safeRestart: >-
   While there is no quorum, keep etcd stopped on any member whose data was lost or rolled back: its vote can discard
   writes.[ Before you start a member, check with "{command}", which asks before any change.]
 compareBeforeStart: >-
-  {peers} {peers|has|have} not been connected to {members} since {peers|it|they} started. If {peers|its|their} data was lost or rolled
+  {peers} restarted in the last 24 hours, or while {members} {members|was|were} down. If {peers|its|their} data was lost or rolled
   back, starting {members} can overwrite the only copy of the last writes, or crash the cluster. Compare the data first with
   "bench fix replace {names} --ssh HOSTS", which asks before any change.
 

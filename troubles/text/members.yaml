@@ -42,7 +42,7 @@ availability:
   steps:
     # test/incidents/incident.ts recognizes this condition by "only ... lost:".
     ifLost: 'only {members|if the data or the host of the member is lost|for members whose data or host is lost}:'
-    ifOthersNewer: 'only if the others were members, and one of them has the highest revision:'
+    ifOthersNewer: 'only if the others were members, and have writes that this member lacks:'
     stopForced: stop etcd, and do not start it with this data again, or the other members will crash
     startOthers: 'at {urls}: start etcd without --force-new-cluster'
     replaceForced: once the other members serve requests, replace {name}

@@ -79,7 +79,10 @@ precondition:
       database{isFragile|. If a defragmentation fails, restart that member at once, or this etcd version crashes|}
   belowQuota: the next put would raise NOSPACE again, because the database of {members} is still above its quota
   laterWrites: >-
-    {peers} {peers|has|have} not been connected to {members} since {peers|it|they} started. If {peers|its|their} data was lost, restored or
+    {peers} restarted in the last 24 hours, or while {members} {members|was|were} down. If {peers|its|their} data was lost, restored or
+    rolled back, only {members} may have the last writes. To compare the data directories, use bench fix replace with --ssh
+  unknownUptime: >-
+    without /metrics, bench cannot tell whether the other members have restarted. If their data was lost, restored or
     rolled back, only {members} may have the last writes. To compare the data directories, use bench fix replace with --ssh
   onlyCopy: >-
     {members} may have the only copy of your data. The running members {isEmpty|have no keys|have never seen that member start}, which

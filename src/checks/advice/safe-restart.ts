@@ -5,7 +5,7 @@
 import { shellLine } from '../../base/shell-line.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { Evidence } from '../../collect/evidence.ts';
-import { hasMajority, quorumStateOf } from '../../collect/member-state.ts';
+import { hasMajority, memberState, quorumStateOf } from '../../collect/member-state.ts';
 import { listOf } from '../../collect/settings.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import type { Assessment } from '../assessment.ts';
@@ -25,7 +25,10 @@ function staleVoteWarning({ findings }: Assessment, of: Evidence): string {
 
 /** A leader replaces the data of a member that it takes for outdated, and panics beside one whose log is longer than its own. */
 function overwriteWarning(cluster: ClusterEvidence): string | null {
-  const members = cluster.members.filter((member) => restartedPeers(cluster, member).length > 0);
+  const members = cluster.members.filter(
+    (member) =>
+      !member.isLearner && memberState(member, cluster) === 'down' && restartedPeers(cluster, member).length > 0,
+  );
   if (members[0] === undefined) return null;
   const names = shellLine(members.map(({ name }) => name));
   return text.compareBeforeStart({ members, names, peers: restartedPeers(cluster, members[0]) });

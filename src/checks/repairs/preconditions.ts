@@ -6,6 +6,7 @@ import { isAtLeast, isBetween } from '../../base/version.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { hasMajority, highestRevision, isOutOfReach, quorumStateOf } from '../../collect/member-state.ts';
 import { text } from '../../troubles/text/repairs.gen.ts';
+import { compareData } from '../view/data-comparison.ts';
 import { flagOf } from '../view/member-flags.ts';
 import {
   defragmentedBytesMax,
@@ -132,7 +133,8 @@ function stoppedBy(step: PrintedStep): readonly MemberEvidence[] | null {
 
 function discardedBy(step: PrintedStep): readonly MemberEvidence[] | null {
   if (step.do === 'by-hand') return step.discards ?? null;
-  return step.do === 'remove' ? [step.member] : null;
+  // The step that makes the copy has stopped the member, and its data could be compared only before that.
+  return step.do === 'remove' && !step.needsCopy ? [step.member] : null;
 }
 
 /** The member that is back in the cluster after this step. */
@@ -360,18 +362,29 @@ export function mayHaveOnlyCopy(evidence: ClusterEvidence, member: MemberEvidenc
   return (clientUrls.length === 0 && peerUrls.length > 0) || highestRevision(evidence) === 1;
 }
 
-function notOnlyCopy({ evidence, members }: Subject): Unmet | null {
+function notOnlyCopy({ evidence, members, steps }: Subject): Unmet | null {
   const doubtful = members.filter((member) => mayHaveOnlyCopy(evidence, member));
-  const missed = members.filter((member) => restartedPeers(evidence, member).length > 0);
-  if (doubtful.length === 0 && missed.length === 0) return null;
+  const unlisted = steps.flatMap((step) => discardedBy(step) ?? []).filter(({ id }) => id === '');
   const check =
     doubtful.length > 0
       ? text.precondition.onlyCopy({ members: quotedNames(doubtful), isEmpty: highestRevision(evidence) === 1 })
-      : text.precondition.laterWrites({
-          members: quotedNames(missed),
-          peers: quotedNames(restartedPeers(evidence, missed[0]!)),
-        });
-  return { state: 'unknown', id: 'only-copy', check, confirmations: ['no-newer-data', 'data-loss'] };
+      : rollbackCheck(evidence, [...members, ...unlisted]);
+  return check === null
+    ? null
+    : { state: 'unknown', id: 'only-copy', check, confirmations: ['no-newer-data', 'data-loss'] };
+}
+
+/** Null if each member has the data of the majority, or if the others cannot have been rolled back. */
+function rollbackCheck(evidence: ClusterEvidence, members: readonly MemberEvidence[]): string | null {
+  const { agreeing } = compareData(evidence);
+  const uncompared = members.filter((member) => !agreeing.includes(member));
+  const missed = uncompared.filter((member) => restartedPeers(evidence, member).length > 0);
+  const { laterWrites, unknownUptime } = text.precondition;
+  if (missed[0] !== undefined)
+    return laterWrites({ members: quotedNames(missed), peers: quotedNames(restartedPeers(evidence, missed[0])) });
+  const others = quorumStateOf(evidence).alive.filter((voter) => !members.includes(voter));
+  const isBlind = others.length > 0 && others.every((each) => each.metrics.value === null && !each.savedState);
+  return isBlind && uncompared.length > 0 ? unknownUptime({ members: quotedNames(uncompared) }) : null;
 }
 
 /** bench cannot see the host of a member that is down. */

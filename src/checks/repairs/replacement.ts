@@ -78,10 +78,12 @@ function ownReplacement(
   ];
   const partsOf = (member: MemberEvidence, back: readonly MemberEvidence[]): Replacement => {
     const { preserve, remove, rejoin } = replace(inOrderOf(evidence, [...staying, ...back]), member);
+    const joining = rejectsLoginsAfterJoin(evidence) ? rejoin.map(withRestart) : rejoin;
+    const beginsWithJoin = preserve.length === 0 && !isListed(evidence, member);
     return {
-      preserve: declaring({ stops: [member] }, preserve),
+      preserve: declaring({ stops: [member], discards: [member] }, preserve),
       remove,
-      rejoin: rejectsLoginsAfterJoin(evidence) ? rejoin.map(withRestart) : rejoin,
+      rejoin: beginsWithJoin ? declaring({ discards: [member] }, joining) : joining,
     };
   };
 

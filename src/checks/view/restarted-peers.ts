@@ -1,19 +1,39 @@
 /**
- * A member that is down can have the only copy of acknowledged writes, if the others that had them have lost or rolled back their data.
- * They must have restarted for that, and etcd exports no series for a peer that it has not been connected to since its start.
+ * A member has the only copy of acknowledged writes if the others that had them have lost or rolled back their data. Only its data
+ * directory could prove that. But the others must have restarted for it, and their metrics show a restart.
  */
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
 import { hasMajority, memberState, quorumStateOf } from '../../collect/member-state.ts';
-import { scrapesOf } from './scrape-window.ts';
+import { rateOf, scrapesOf } from './scrape-window.ts';
 
-/** The voters that have restarted since `member` went down; none if they are too few to have been a quorum with it. */
+/** Every cluster restarts eventually, and whoever has rolled one back repairs its last member within hours. */
+const recentSeconds = 24 * 3600;
+/** etcd collects the series of one scrape at different moments. */
+const scrapeSeconds = 0.1;
+const writeCounters = ['etcd_mvcc_put_total', 'etcd_mvcc_delete_total'];
+
+/** The voters that may have forgotten writes of `member`; none if they are too few to have been a quorum with it. */
 export function restartedPeers(evidence: ClusterEvidence, member: MemberEvidence): readonly MemberEvidence[] {
+  if (!hasMajority(evidence)) return [];
   const { alive, majority } = quorumStateOf(evidence);
-  if (member.isLearner || memberState(member, evidence) !== 'down' || !hasMajority(evidence)) return [];
-  const restarted = alive.filter((voter) => {
-    const known = scrapesOf(voter).at(-1)?.labelValues('etcd_network_active_peers', 'Remote') ?? [];
-    // A filtered scrape has no such series at all.
-    return known.length > 0 && !known.includes(member.id);
-  });
+  const isDown = memberState(member, evidence) === 'down';
+  const restarted = alive.filter(
+    (voter) => voter.id !== member.id && (hasRestartedRecently(voter) || (isDown && hasNeverReached(voter, member))),
+  );
   return restarted.length >= majority - 1 ? restarted : [];
+}
+
+/** A process that began without data has counted a write for each revision. */
+function hasRestartedRecently(voter: MemberEvidence): boolean {
+  const scrape = scrapesOf(voter).at(-1);
+  if (scrape === undefined || (voter.metrics.value?.uptimeSeconds ?? Infinity) > recentSeconds) return false;
+  let counted = 1;
+  for (const name of writeCounters) counted += (scrape.value(name) ?? Infinity) + scrapeSeconds * rateOf(voter, name);
+  return (scrape.value('etcd_debugging_mvcc_current_revision') ?? 0) > counted;
+}
+
+/** etcd exports no series for a peer that it has not been connected to since its start. A filtered scrape has no such series at all. */
+function hasNeverReached(voter: MemberEvidence, { id }: MemberEvidence): boolean {
+  const known = scrapesOf(voter).at(-1)?.labelValues('etcd_network_active_peers', 'Remote') ?? [];
+  return known.length > 0 && !known.includes(id);
 }
