@@ -69,14 +69,17 @@ it('takes no member from the quorum that a forced member has left', async () => 
   expect(await replace(2, `h1=${url('h1', 2380)} --yes`, 'h2')).toContain('is a member of another cluster');
 });
 
-it('warns about a member that is down only if the others have restarted since', async () => {
+it('warns about a member that is down only if the others have restarted', async () => {
   const check = () => expectExit(1, startBench(`check --endpoints ${url('h2', 2379)}`).ended);
-  const revert = await saveImages();
-  etcdctl('h1', 'put key newer');
   run(['h1'], 'kill');
   await untilServing(['h2', 'h3']);
   expect(await replace(0, 'h1', 'h2')).not.toContain('Check first');
   expect(await check()).not.toContain('Compare the data first');
+  run(['h1'], 'start');
+  await untilServing();
+  const revert = await saveImages();
+  etcdctl('h1', 'put key newer');
+  run(['h1'], 'kill');
   await revert();
   expect(await check()).toContain('Compare the data first with "bench fix replace h1 --ssh HOSTS"');
   expect(await replace(2, 'h3', 'h2')).toContain('a start can lose writes');
