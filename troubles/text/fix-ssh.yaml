@@ -65,7 +65,7 @@ lossRemedy:
   odd: check that the other members have your latest writes; if they do, add --confirm {word}
   serving: save a snapshot of {member} first; to discard them and all further writes, add --confirm {word}
   displaced: to return to that data, run "bench fix undo {flags}", or after a replacement, salvage the last before-* there; to discard it, add --confirm {word}
-  retired: if that is your latest data, copy that directory here{isMember| as DIR/member|}, run "bench fix salvage DIR --out FILE", and restore that file; otherwise add --confirm {word}
+  retired: if that is your latest data, copy that directory here{isMember| in etcd's layout (DIR/member/snap and DIR/member/wal)|}, run "bench fix salvage DIR --out FILE", and restore that file; otherwise add --confirm {word}
   stranded: to keep them, run "bench fix restore {source} {flags}"; to discard them, add --confirm {word}
   unlinked: to keep them, stop its clients, and restore a snapshot that bench has saved after that; to go on with this data, add --confirm {word}
   behind: '{member} also lacks writes that the snapshot has; if the snapshot is the data that you need, add --confirm {word}'
@@ -224,7 +224,7 @@ restore:
   quorumLacksRemedy: to return to that data, run "bench fix restore --from {member} {flags}"
   corruptAheadRemedy: its data directory is not intact, so copy it here, run "bench fix salvage DIR --out FILE", and recover the missing keys from that file with "bench fix bring-back"
   displacedRemedy: an unfinished repair has moved that data aside; to return to it, run "bench fix undo {flags}", or after a replacement, salvage the last before-* there
-  retiredRemedy: if that is your latest data, copy that directory here{isMember| as DIR/member|}, run "bench fix salvage DIR --out FILE", and restore that file
+  retiredRemedy: if that is your latest data, copy that directory here{isMember| in etcd's layout (DIR/member/snap and DIR/member/wal)|}, run "bench fix salvage DIR --out FILE", and restore that file
   quorumIsBack: the cluster has regained its quorum since the plan was made
   ahead: the revision of {member} has passed that of the new data
   astray: etcd on {astray} has started, but not as a member of the restored cluster

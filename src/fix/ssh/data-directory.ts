@@ -1,4 +1,5 @@
 /** The copies in the data directory of one host, whose layout scripts.ts describes. */
+import { posix } from 'node:path';
 import { Failure } from '../../base/failure.ts';
 import { lossOf } from '../controller/copies.ts';
 import { type Copy, type HostState, lists, type Retired } from '../controller/state.ts';
@@ -46,7 +47,7 @@ export class DataDirectory {
     }
     for (const [, id = '', path = ''] of former.matchAll(/^(\d+) (\/.*)$/gm)) {
       const data = isWanted(id) && (await this.#readFormer(path));
-      if (data && lists(data.members, this.#installation)) copies.push({ id, data, path });
+      if (data && lists(data.members, this.#installation)) copies.push({ id, data, path: path.replace(/\/snap$/, '') });
     }
     return copies;
   }
@@ -127,10 +128,11 @@ export class DataDirectory {
     return known ?? downloads.copy(key, host, id, read);
   }
 
+  /** `path` is a `snap` directory. If that is `snap.bak`, the WAL is in `wal.bak`. */
   #readFormer(path: string): Promise<Copy> {
-    const { host } = this.#installation;
-    const location = { host, dataDirectory: path, walDirectory: 'wal' };
-    return this.#downloads.forComparison(`${host}:${path}`, host, (file) => readDirectory(location, file, 'snap'));
+    const [{ host }, snap] = [this.#installation, posix.basename(path)];
+    const location = { host, dataDirectory: posix.dirname(path), walDirectory: snap.replace('snap', 'wal') };
+    return this.#downloads.forComparison(`${host}:${path}`, host, (file) => readDirectory(location, file, snap));
   }
 
   #before(id: string) {

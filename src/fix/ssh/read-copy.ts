@@ -187,7 +187,7 @@ function withHistory(salvaged: Copy, stored: Copy): Pick<Copy, 'history' | 'hist
   };
 }
 
-const dataFile = /\/(?:snap\/(db|[\da-f-]+\.snap(?:\.db)?)|([\da-f-]+\.wal))$/;
+const dataFile = /\/(?:snap[^/]*\/(db|[\da-f-]+\.snap(?:\.db)?)|([\da-f-]+\.wal))$/;
 
 /** `more` are relative to the data directory. The copy has the default layout, wherever the WAL is on the host. */
 async function downloadWal(location: Location, to: string, ...more: readonly string[]): Promise<void> {

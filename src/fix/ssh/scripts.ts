@@ -143,17 +143,24 @@ const anyId = '[0-9]'.repeat(14);
 export const printLastId = `{ ls "$DATA"; sed 's/^/restored-/; s/ .*//' "$DATA/last-restore"; } | sed -nE 's/^(before|restored|abandoned)-(${anyId})$/\\2/p' | sort | tail -n 1`;
 
 /** Each is downloaded before a restore. */
-const formerDirectoriesMax = 3;
+const formerDirectoriesMax = 20;
 
 /**
- * Prints "TIME PATH" for the newest unused `member` directories where people leave them: renamed, next to the data directory, or at the
- * default path after a change of the configuration. The time limit is for a neighbour on a dead mount.
+ * Prints "TIME PATH" for the newest unused `snap` directories where people leave them: renamed, in a renamed `member`, next to the data
+ * directory, or at the default path after a change of the configuration. The time limit is for a neighbour on a dead mount.
  */
 export function printFormerDirectories({ dataDirectory }: Installation): string {
-  const places = '"$1"/* "$1"/*/member "$(dirname "$1")"/* "$(dirname "$1")"/*/member /var/lib/etcd*/member';
-  const skipOwn = `case $d in */before-${anyId}/member | */restored-${anyId} | */abandoned-${anyId}) continue; esac`;
-  const isUnused = 'test -s "$d/snap/db" -a ! "$d" -ef "$1/member" && flock -sn 0 <"$d/snap/db"';
-  const print = 'echo "$(date -ur "$d/snap/db" +%Y%m%d%H%M%S) $(realpath "$d")"';
+  const parents = [
+    '"$1"/*',
+    '"$1"/*/member*',
+    '"$(dirname "$1")"/*',
+    '"$(dirname "$1")"/*/member*',
+    '/var/lib/etcd*/member*',
+  ];
+  const places = parents.map((parent) => `${parent}/snap*`).join(' ');
+  const skipOwn = `case $d in */before-${anyId}/member/snap | */restored-${anyId}/* | */abandoned-${anyId}/*) continue; esac`;
+  const isUnused = 'test -s "$d/db" -a ! "$d" -ef "$1/member/snap" && flock -sn 0 <"$d/db"';
+  const print = 'echo "$(date -ur "$d/db" +%Y%m%d%H%M%S) $(realpath "$(dirname "$d")")/${d##*/}"';
   const search = `for d in ${places}; do ${skipOwn}; ${isUnused} && ${print}; done`;
   return `(${shellLine(['sh', '-c', search, 'sh', dataDirectory])} &) | timeout 10 cat | sort -ru | head -n ${formerDirectoriesMax}`;
 }
