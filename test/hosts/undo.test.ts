@@ -69,6 +69,30 @@ it.for([
   expect(values()).toBe('newer');
 });
 
+it.for([
+  ['renamed snap and wal', 'mv member/snap{,.bak}; mv member/wal{,.bak}', 'member/snap.bak'],
+  [
+    'made further copies',
+    'mv member member.0; sleep 1; for i in 1 2 3 4; do mkdir -p member.$i/snap; cp $lab/backup.db member.$i/snap/db; done',
+    'member.0',
+  ],
+])('names newer data after the user has %s', async ([, script, place]) => {
+  etcdctl('h1', 'put key newer');
+  run(members, 'kill');
+  on('h1', `lab=$PWD; cd ${data}; ${script}`);
+  run(['h2', 'h3'], 'wipe');
+  expect(await refused('restore backup.db')).toContain(`${data}/${place} on h1 may have the last copy`);
+});
+
+it('gives up a rollback if a colleague starts the cluster that it has stopped', async () => {
+  const ended = fix('restore backup.db --yes').meanwhileAt(/^2\. stopped/m, () => {
+    run(members, 'start');
+    etcdctl('h1', '--dial-timeout 30s --command-timeout 30s put key newer');
+  });
+  expect(await expectExit(1, ended)).toContain('the cluster has regained its quorum');
+  expect(values()).toBe('newer');
+});
+
 it.for([false, true])(
   'asks before it restores an incomplete salvage (a lagging member is intact: %s)',
   async (hasIntact) => {

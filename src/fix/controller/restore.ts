@@ -227,6 +227,9 @@ export function nextOfRestore(plan: RestorePlan, state: State, done: readonly St
   // A member that got its initial data a second time would have forgotten its votes and the writes that it acknowledged.
   if (step?.do === 'stage' && (plan.source === null || done.length > 0))
     return { reason: text.restore.gone({ members: step.hosts }), remedy: text.planAgain };
+  // Whoever has started the cluster again counts on its new writes, which no agreement covers.
+  const isRestarted = unrestored(plan, state).some((host) => host.quorum !== null && hasRun(done, 'stop', host));
+  if (isRestarted) return { reason: text.restore.quorumIsBack, remedy: text.undoRemedy(plan) };
   if (step !== undefined) return step;
   // A configuration that bench does not see can make etcd start from another directory, or alone.
   const astray = state.hosts.filter(

@@ -240,6 +240,8 @@ const complete: readonly History['events'][] = [
     ...[on('write'), on('partition', 0)],
     { ...plainly, do: 'undo', hosts: [1, 2], ssh: 'some', confirms: false },
   ],
+  // A colleague starts the cluster that a rollback has stopped.
+  [{ ...interruptedRollback, end: null, faults: [{ after: 2, fault: on('start', 0, 1, 2) }] }],
   // Another member is partitioned just after a replacement has stopped its own.
   ...[1, 2, 3].map((after): History['events'] => [
     { ...plainly, do: 'replace', hosts: [1], faults: [{ after, fault: on('partition', 2) }] },

@@ -249,6 +249,11 @@ export class Simulation {
         // Its script fails on a host where somebody has started etcd again, and succeeds on the others.
         const busy = reached.filter(({ name }) => whole.do === 'uninstall' && model.get(name).isRunning);
         const step = { ...whole, hosts: reached.filter((host) => !busy.includes(host)) };
+        const isRestarted = ({ name }: { name: string }) =>
+          model.leaderOf(model.get(name)) &&
+          steps.some((each) => each.do === 'stop' && each.hosts.some((host) => host.name === name));
+        if (plan.kind === 'restore' && step.do === 'stop' && plan.stopsQuorum)
+          assert(!step.hosts.some(isRestarted), 'a cluster that served again was stopped a second time');
         const verify = judge(model, ssh, step, plan, consent);
         const rejection = perform(model, step, plan);
         model.settle();
