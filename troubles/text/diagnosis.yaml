@@ -138,10 +138,10 @@ silence:
 safeRestart: >-
   While there is no quorum, keep etcd stopped on any member whose data was lost or rolled back: its vote can discard
   writes.[ Before you start a member, check with "{command}", which asks before any change.]
-compareBeforeStart: >-
+mayOverwrite: >-
   {peers} restarted in the last 24 hours, or while {members} {members|was|were} down. If {peers|its|their} data was lost or rolled
-  back, starting {members} can overwrite the only copy of the last writes, or crash the cluster. Compare the data first with
-  "bench fix replace {names} --ssh HOSTS", which asks before any change.
+  back, starting {members} can overwrite the only copy of the last writes, or crash the cluster.
+compareBeforeStart: If the other members may have been rolled back, do not start {members} until "bench fix replace {names} --ssh HOSTS" has compared the data. It asks before any change.
 
 files:
   PASS: no problem found in these files

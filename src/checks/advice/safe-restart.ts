@@ -13,8 +13,12 @@ import { restartedPeers } from '../view/restarted-peers.ts';
 import { restoreCommand } from './over-ssh.ts';
 
 export function withRestartWarning(answer: Assessment, of: Evidence): Assessment {
-  const warning = lacksQuorum(of) ? staleVoteWarning(answer, of) : of.cluster && overwriteWarning(of.cluster);
-  return warning ? { ...answer, notes: [...(answer.notes ?? []), warning] } : answer;
+  if (lacksQuorum(of)) return withNote(answer, staleVoteWarning(answer, of));
+  return of.cluster ? withComparison(answer, of.cluster) : answer;
+}
+
+function withNote(answer: Assessment, note: string): Assessment {
+  return { ...answer, notes: [...(answer.notes ?? []), note] };
 }
 
 function staleVoteWarning({ findings }: Assessment, of: Evidence): string {
@@ -24,14 +28,22 @@ function staleVoteWarning({ findings }: Assessment, of: Evidence): string {
 }
 
 /** A leader replaces the data of a member that it takes for outdated, and panics beside one whose log is longer than its own. */
-function overwriteWarning(cluster: ClusterEvidence): string | null {
+function withComparison(answer: Assessment, cluster: ClusterEvidence): Assessment {
   const members = cluster.members.filter(
     (member) =>
       !member.isLearner && memberState(member, cluster) === 'down' && restartedPeers(cluster, member).length > 0,
   );
-  if (members[0] === undefined) return null;
-  const names = shellLine(members.map(({ name }) => name));
-  return text.compareBeforeStart({ members, names, peers: restartedPeers(cluster, members[0]) });
+  if (members[0] === undefined) return answer;
+  const names = members.map(({ name }) => name);
+  const comparison = text.compareBeforeStart({ members, names: shellLine(names) });
+  const preceded = <T extends { readonly remedy: string | null }>(each: T): T =>
+    each.remedy === null ? each : { ...each, remedy: `${comparison} ${each.remedy}` };
+  const causes = answer.causes.map((cause) =>
+    cause.members.some((name) => names.includes(name)) ? preceded(cause) : cause,
+  );
+  const findings = answer.findings.map((finding) => (finding.id === 'members' ? preceded(finding) : finding));
+  const warning = text.mayOverwrite({ members, peers: restartedPeers(cluster, members[0]) });
+  return withNote({ ...answer, causes, findings }, warning);
 }
 
 /** False with fewer than three voters, where every write needs them all. */
