@@ -525,7 +525,7 @@ const confirm = {
   name: 'confirm',
   value: 'WHAT,…',
   repeatable: true,
-  help: "Confirm a precondition that bench cannot check: disk-space (there is enough free disk space), copy (you have copied the member's data), no-newer-data (the member has no data that the cluster lacks), or data-loss (you accept losing that data). With --ssh, also other-cluster (the snapshot is from another cluster), v2-data (you need no v2 keys), or the word loss-ID that a refusal names. --yes confirms none of these.",
+  help: "Confirm a precondition that bench cannot check: disk-space (there is enough free disk space), copy (you have copied the member's data), no-newer-data (the member has no data that the cluster lacks), or data-loss (you accept losing that data). A restore also takes other-cluster (the snapshot is from another cluster). With --ssh, there are also v2-data (you need no v2 keys) and the word loss-ID that a refusal names. --yes confirms none of these.",
 };
 
 const overSsh = [

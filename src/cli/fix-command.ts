@@ -79,7 +79,7 @@ export async function fixCommand(typed: Typed, interrupts: Interrupts): Promise<
   }
   if (procedure === 'salvage')
     return (await import('./fix-salvage.ts')).fixSalvage(subjects[0]!, given.flags, interrupts);
-  if (procedure === 'restore') return fixRestore(subjects, given, interrupts);
+  if (procedure === 'restore') return fixRestore(subjects, given, confirmed, interrupts);
   if (procedure === 'bring-back')
     return bringBackCommand({ given, subject: subjects[0]!, waitMsMax: awayMsMax }, interrupts);
   const cluster = await clusterFrom(given);

@@ -1,14 +1,12 @@
 /** `bench fix restore`: of a snapshot, or of the data directories that are left. */
 import { existsSync } from 'node:fs';
-import { maxOf } from '../base/extremes.ts';
 import { ExitCode, Failure, usage } from '../base/failure.ts';
 import type { Distribution } from '../checks/repairs/distribution.ts';
 import { isBareDirectory } from '../collect/backup.ts';
-import { statusOf } from '../collect/cluster-evidence.ts';
-import { hasMajority } from '../collect/member-state.ts';
 import { writeCopy } from '../fix/forced-copy.ts';
+import { type LiveCluster, liveClusterOf } from '../fix/live-cluster.ts';
 import { wayBack } from '../fix/restore-directories.ts';
-import { type LiveCluster, restoreInstructions } from '../fix/restore.ts';
+import { restoreInstructions } from '../fix/restore.ts';
 import { printable } from '../report/text.ts';
 import { text } from '../troubles/text/restore.gen.ts';
 import { clusterFrom } from './fix-cluster.ts';
@@ -18,9 +16,14 @@ import type { Interrupts } from './interrupts.ts';
 import { printLine } from './output.ts';
 
 /** Returns the exit code. */
-export async function fixRestore(paths: readonly string[], given: Typed, interrupts: Interrupts): Promise<number> {
+export async function fixRestore(
+  paths: readonly string[],
+  given: Typed,
+  confirmed: readonly string[],
+  interrupts: Interrupts,
+): Promise<number> {
   const { flags } = given;
-  const live = flags.has('endpoints') ? await liveCluster(given) : null;
+  const live = flags.has('endpoints') ? await liveCluster(given, confirmed) : null;
   const request = {
     live,
     members: flags.text('initial-cluster'),
@@ -31,7 +34,7 @@ export async function fixRestore(paths: readonly string[], given: Typed, interru
     paths.length > 1 || (await isBareDirectory(paths[0]!))
       ? await wayBack(paths, request)
       : { words: [], copy: null, steps: await restoreInstructions({ ...request, path: paths[0]! }) };
-  if (live?.hasQuorum) print('', text.hasQuorum(live));
+  if (live?.hasQuorum) print('', text.live.hasQuorum(live));
   for (const paragraph of words) print('', paragraph);
   if (copy !== null) {
     if (!(await isAgreed(flags))) return ExitCode.pass;
@@ -46,20 +49,15 @@ export async function fixRestore(paths: readonly string[], given: Typed, interru
 }
 
 /** A cluster that needs a restore often does not respond, so that is no error. */
-async function liveCluster(given: Typed): Promise<LiveCluster | null> {
+async function liveCluster(given: Typed, confirmed: readonly string[]): Promise<LiveCluster | null> {
   const look = async () => (await clusterFrom(given)).look();
   const evidence = await look().catch((thrown: unknown) => {
     if (thrown instanceof Failure) return null;
     throw thrown;
   });
-  const statuses = evidence
-    ? [...evidence.members.map(statusOf), ...evidence.outsiders.map(({ status }) => status)]
-    : [];
-  const revisions = statuses.flatMap((status) => status?.revision ?? []);
-  if (evidence !== null && revisions.length > 0)
-    return { revision: maxOf(revisions, 0), members: evidence.members, hasQuorum: hasMajority(evidence) };
-  printLine(text.unseenRevision);
-  return null;
+  const live = evidence && liveClusterOf(evidence, confirmed);
+  if (live === null) printLine(text.unseenRevision);
+  return live;
 }
 
 /** By the flag, by this host, or by asking. A script without any of these gets the steps of every candidate. */

@@ -28,8 +28,9 @@ import { isVendor } from '../checks/repairs/distribution.ts';
 import { whoHas } from '../checks/repairs/who-runs-it.ts';
 import { text } from '../troubles/text/restore.gen.ts';
 import { type ForcedCopy, planCopy } from './forced-copy.ts';
+import { demandRestorable, revisionsBehind } from './live-cluster.ts';
 import { demandKnownVersions, refused } from './procedure.ts';
-import { restoreInstructions, type RestoreRequest, revisionsBehind, timeOf, typedMembers } from './restore.ts';
+import { restoreInstructions, type RestoreRequest, timeOf, typedMembers } from './restore.ts';
 import { stepsByDistribution } from './restore-steps.ts';
 import { savedCluster } from './saved-cluster.ts';
 
@@ -135,6 +136,10 @@ async function fromLog(found: Found, best: Whole, request: Request): Promise<Way
   if (own === undefined) return withoutLog(found, best, request);
   const voters = members.filter(({ isLearner }) => !isLearner);
   const learners = members.filter(({ isLearner }) => isLearner);
+  const [{ live }, { revision, appliedIndex }] = [request, best.database.value];
+  const inWal = writesAfter(best.log.value, appliedIndex);
+  const source = { path: best.path, revision: revision + inWal, voters, hasOwnList: request.members !== null };
+  if (live) demandRestorable(source, live);
   const possible = whoHas({ members, keys: stored.keyMarks, certificates: [] });
   const candidates = (await request.choose?.(possible)) ?? possible;
   const time = timeOf(request.now);
@@ -143,19 +148,24 @@ async function fromLog(found: Found, best: Whole, request: Request): Promise<Way
     ...{
       snapshot: `${folder}.db`,
       hasHash: true,
-      revisionsBehind: revisionsBehind(best.database.value.revision, request),
+      revisionsBehind: revisionsBehind(revision, live),
     },
     members: request.members === null ? [own] : typedMembers(request.members),
   };
   const steps = stepsByDistribution(
     candidates,
-    () => ({ cluster, saved: { ...stored, voters, learners }, folder, isFromDirectory: true, time }),
+    () => ({
+      cluster,
+      saved: { ...stored, voters: live?.voters ?? voters, learners },
+      folder,
+      isFromDirectory: true,
+      time,
+    }),
     () => ({ task: 'lostQuorum', affected: voters, member: own }),
   );
   const findings = [`${bestWords(directories, best)}.`, ...caveatsOf(found)];
   const uncommitted = writesAfter(best.log.value, commitIndex);
   if (candidates.every(isVendor)) {
-    const inWal = writesAfter(best.log.value, best.database.value.appliedIndex);
     return {
       words: [...findings, text.directories.vendorLoss({ inWal, uncommitted })],
       copy: null,

@@ -6,12 +6,12 @@ import { basename, join, resolve } from 'node:path';
 import { shellLine } from '../base/shell-line.ts';
 import { unpackCommands } from '../checks/backup/backup-checks.ts';
 import { type Distribution, isVendor } from '../checks/repairs/distribution.ts';
-import { sharePeerUrl } from '../checks/repairs/plain.ts';
 import type { NamedMember } from '../checks/repairs/repair.ts';
 import { whoHas } from '../checks/repairs/who-runs-it.ts';
 import { type BackupEvidence, filesByAge, isBareDirectory, revisionOf } from '../collect/backup.ts';
 import { dataDirectoryAt } from '../collect/directories.ts';
 import { text } from '../troubles/text/restore.gen.ts';
+import { demandRestorable, type LiveCluster, revisionsBehind } from './live-cluster.ts';
 import { demandKnownVersions, refused } from './procedure.ts';
 import { stepsByDistribution } from './restore-steps.ts';
 import { findBackup, type SavedCluster, savedCluster } from './saved-cluster.ts';
@@ -28,21 +28,15 @@ export interface RestoreRequest {
   readonly live?: LiveCluster | null;
 }
 
-/** What responds at `--endpoints`. */
-export interface LiveCluster {
-  /** The highest that a member reports. */
-  readonly revision: number;
-  readonly members: readonly NamedMember[];
-  readonly hasQuorum: boolean;
-}
-
 /** Throws a Failure for a file that cannot be restored, and if it is not certain who the members are. */
 export async function restoreInstructions(request: RestoreRequest): Promise<string> {
-  const { path, members, now, choose } = request;
+  const { path, members, now, choose, live } = request;
   const backup = await restorableBackup(path);
   const { file, hasHash, bytes, keys } = backup;
   const saved = await savedCluster(file);
   const typed = members === null ? null : typedMembers(members);
+  const revision = backup.revision ?? 0;
+  if (live) demandRestorable({ path: file, revision, voters: saved.voters, hasOwnList: typed !== null }, live);
   const listed = typed ?? saved.voters;
   const possible = whoHas({ members: listed, keys: saved.keyMarks, certificates: [] });
   const candidates = (await choose?.(possible)) ?? possible;
@@ -51,8 +45,8 @@ export async function restoreInstructions(request: RestoreRequest): Promise<stri
   const [from, to] = [file, withHash].map((path) => shellLine([path]));
   const addChecksum = `(cat ${from} && openssl dgst -sha256 -binary ${from}) > ${to}`;
   return [
-    text.snapshot.intact({ file, bytes, keys, revision: backup.revision ?? 0 }),
-    ...(isForeign(saved, request) ? [text.snapshot.foreign(saved)] : []),
+    text.snapshot.intact({ file, bytes, keys, revision }),
+    ...(hasHash && !live?.hasQuorum ? [text.snapshot.preferDirectory] : []),
     ...(saved.isIncompleteSalvage ? [text.snapshot.incomplete] : []),
     ...(hasHash ? [] : [text.snapshot.noChecksum]),
     ...(saved.hasUsers ? [text.snapshot.authentication] : []),
@@ -65,9 +59,10 @@ export async function restoreInstructions(request: RestoreRequest): Promise<stri
           snapshot: shellLine([basename(file)]),
           members: typed ?? knownMembers(file, saved),
           hasHash,
-          revisionsBehind: revisionsBehind(backup.revision ?? 0, request),
+          revisionsBehind: revisionsBehind(revision, live),
         },
-        ...{ saved, folder: null, isFromDirectory: !hasHash, time: timeOf(now) },
+        saved: { ...saved, voters: live?.voters ?? saved.voters },
+        ...{ folder: null, isFromDirectory: !hasHash, time: timeOf(now) },
       }),
       () => ({
         task: 'restore',
@@ -77,15 +72,6 @@ export async function restoreInstructions(request: RestoreRequest): Promise<stri
       }),
     ),
   ].join('\n');
-}
-
-export function revisionsBehind(revision: number, { live }: Pick<RestoreRequest, 'live'>): number {
-  return Math.max((live?.revision ?? 0) - revision, 0);
-}
-
-/** A salvaged snapshot may list no members. */
-function isForeign({ voters }: SavedCluster, { live }: Pick<RestoreRequest, 'live'>): boolean {
-  return !!live && voters.length > 0 && !voters.some((voter) => live.members.some((each) => sharePeerUrl(voter, each)));
 }
 
 export async function restorableBackup(path: string): Promise<BackupEvidence> {

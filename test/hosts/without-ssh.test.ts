@@ -74,14 +74,16 @@ it('warns about a member that is down only if the others have restarted', async 
   run(['h1'], 'kill');
   await untilServing(['h2', 'h3']);
   expect(await replace(0, 'h1', 'h2')).not.toContain('Check first');
-  expect(await check()).not.toContain('Compare the data first');
+  expect(await check()).not.toContain('rolled back');
   run(['h1'], 'start');
   await untilServing();
   const revert = await saveImages();
   etcdctl('h1', 'put key newer');
   run(['h1'], 'kill');
   await revert();
-  expect(await check()).toContain('Compare the data first with "bench fix replace h1 --ssh HOSTS"');
+  expect(await check()).toMatch(
+    /Next If the other members may have been rolled back, .* "bench fix replace h1 --ssh HOSTS"/,
+  );
   expect(await replace(2, 'h3', 'h2')).toContain('a start can lose writes');
   expect(await replace(2, 'h1 --yes', 'h2')).toMatch(/only h1 may have the last writes.*--confirm no-newer-data/);
   expect(etcdctl('h2', 'member list')).toContain('started, h1');
@@ -113,14 +115,36 @@ it('asks before it adds a member back to one that was forced into a cluster of i
   expect(etcdctl('h2', 'member list')).not.toContain(url('h1', 2380));
 });
 
-it('says that a cluster needs no restore, and that a snapshot is not its own', async () => {
-  const restore = (host: string) =>
-    expectExit(0, startBench(`fix restore backup.db --endpoints ${url(host, 2379)}`).ended);
-  const own = await restore('h1');
-  expect(own).toMatch(/^The cluster at --endpoints has a quorum, at revision 10,/);
-  expect(own).not.toContain('another cluster');
+const restore = (code: number, words: string, host = 'h1') =>
+  expectExit(code, startBench(`fix restore ${words} --endpoints ${url(host, 2379)}`).ended);
+
+it('prints the rollback of a healthy cluster, but asks about newer writes after a failure', async () => {
+  etcdctl('h1', 'put key newer');
+  expect(await restore(0, 'backup.db')).toMatch(/^The cluster at --endpoints has a quorum, at revision 11,/);
+  run(['h3'], 'kill');
+  await untilServing(['h1']);
+  expect(await restore(2, 'backup.db')).toContain('the cluster has a quorum, so follow "bench check"');
+  on('h3', `rm -rf stale; cp -r ${data} stale; chmod -R a+rX stale`);
+  heartbeats('h1');
+  run(['h2'], 'kill');
+  for (const source of ['backup.db', 'stale', 'stale --initial-cluster h3=http://192.0.2.3:2380'])
+    expect(await restore(2, `${source} --yes`)).toMatch(/h1 has revision 19, .* stop h1 and pass its data directory/);
+  expect(await restore(0, 'backup.db --confirm data-loss')).toContain('Only on h3');
+});
+
+it('prints no restore for the hosts of another cluster, or of an outdated member list', async () => {
   await install(['h4']);
-  expect(await restore('h4')).toContain('It seems to be from another cluster');
+  expect(await restore(2, 'backup.db', 'h4')).toContain('seems to be from another cluster');
+  const list = `--initial-cluster=h4=${url('h4', 2380)}`;
+  expect(await restore(2, 'backup.db --confirm other-cluster', 'h4')).toContain(list);
+  expect(await restore(0, `backup.db --confirm other-cluster ${list}`, 'h4')).not.toContain('h1');
+
+  const id = /^(\w+), started, h3,/m.exec(etcdctl('h1', 'member list'))![1];
+  await vi.waitFor(() => etcdctl('h1', `member remove ${id}`), 30_000);
+  await untilServing(['h1', 'h2']);
+  expect(await restore(2, 'backup.db')).toContain('lists other members than the cluster');
+  const alone = await restore(0, `backup.db --initial-cluster=h1=${url('h1', 2380)}`);
+  expect(alone).toContain(`bench fix replace h2=${url('h2', 2380)} --endpoints`);
 });
 
 it('prints a revision bump that passes a member which was restored alone', async () => {
@@ -132,6 +156,8 @@ it('prints a revision bump that passes a member which was restored alone', async
   run(['h1'], 'start');
   await untilServing();
   const endpoints = members.map((host) => url(host, 2379)).join();
-  const printed = await expectExit(0, startBench(`fix restore backup.db --endpoints ${endpoints}`).ended);
+  const list = members.map((host) => `${host}=${url(host, 2380)}`).join();
+  const words = `fix restore backup.db --initial-cluster ${list} --endpoints ${endpoints} --confirm data-loss`;
+  const printed = await expectExit(0, startBench(words).ended);
   expect(printed).toContain('--bump-revision=2000000000');
 });

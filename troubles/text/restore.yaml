@@ -7,9 +7,6 @@ notHighestRemedy: pass the file that you want to restore
 snapshotInDirectory: '{folder} is a data directory, and also contains the snapshot {file}'
 snapshotInDirectoryRemedy: pass {member} for the data of the member, or the name of the snapshot
 unseenRevision: 'warning: the revision at --endpoints could not be read, so these steps may restore a lower one'
-hasQuorum: >-
-  The cluster at --endpoints has a quorum, at revision {revision}, and a restore discards its data. If that data is correct, use
-  "bench fix replace" for the failed members instead. Otherwise, save a snapshot of the cluster first.
 empty: it has no keys
 emptyRemedy: pass a snapshot of the cluster that has the data
 packed: it is compressed or archived
@@ -20,9 +17,23 @@ unknownMembersRemedy: 'list all members of the new cluster, with the --name and 
 badMember: --initial-cluster has "{entry}"
 badMemberRemedy: 'list the name and peer URL of each member once: infra0=http://10.0.0.5:2380,infra1=http://10.0.0.6:2380'
 
+live:
+  hasQuorum: >-
+    The cluster at --endpoints has a quorum, at revision {revision}, and a restore discards its data. If that data is correct, use
+    "bench fix replace" for the failed members instead. Otherwise, save a snapshot of the cluster first.
+  foreign: '{path} seems to be from another cluster: none of its members ({voters}) has a peer URL of the cluster at --endpoints'
+  foreignRemedy: check the file; to migrate that data here, add --confirm other-cluster
+  newer: '{newest} has revision {revision}, but {path} only {own}, so a restore would discard writes'
+  repairRemedy: the cluster has a quorum, so follow "bench check", which loses no writes; to discard them, add --confirm data-loss
+  recoverRemedy: to keep them, stop {newest} and pass its data directory instead, or use --ssh; to discard them, add --confirm data-loss
+  otherMembers: '{path} lists other members than the cluster at --endpoints, so its steps would name the wrong hosts'
+  otherMembersRemedy: 'list the members of the new cluster; the present ones are {flag}'
+
 snapshot:
   intact: '{file} is intact: {bytes}[, {keys} {keys|key|keys}], up to revision {revision}. All later writes will be lost.'
-  foreign: 'It seems to be from another cluster: none of its members ({voters}) has a peer URL of the cluster at --endpoints.'
+  preferDirectory: |-
+    The data directory of a surviving member is usually newer. If there is one, pass that instead, or add --ssh, which
+    compares the snapshot with the data on the hosts.
   incomplete: |-
     It is an incomplete salvage, so earlier writes may be missing too. If another member has intact data, even outdated,
     restore that instead, and then add the keys that only this file has with "bench fix bring-back".
