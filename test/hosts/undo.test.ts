@@ -317,8 +317,15 @@ it('undoes the last restore although the one before it ran on a clock that was a
   await done('restore backup.db');
   for (const host of members) on(host, `mv ${data}/before-* ${data}/before-29990101000000`);
   etcdctl('h1', 'put key newer');
-  await done('restore backup.db');
+  await done(`restore backup.db ${confirmationIn(await refused('restore backup.db'))}`);
   await done('undo');
+  expect(values()).toBe('newer');
+});
+
+it('asks before it repeats a rollback that has finished', async () => {
+  await done('restore backup.db');
+  etcdctl('h1', 'put key newer');
+  expect(await refused('restore backup.db')).toContain('has already been restored from this data');
   expect(values()).toBe('newer');
 });
 

@@ -43,6 +43,7 @@ export const repairBugs = [
   ]),
   ...inFile('replace', [['a learner is promoted unseen', 'if (host.quorum !== quorum) return', 'if (false) return']]),
   ...inFile('restore', [
+    ['--yes repeats a rollback', '!isRepeated(source, hosts)', 'true'],
     ['a rollback stops a cluster that somebody has started again', 'if (isRestarted)', 'if (false)'],
     ['--yes covers a foreign snapshot', 'if (source.isForeign)', 'if (false)'],
     ['--yes covers a loss while a member is down', 'isHealthy(quorum, hosts) &&', ''],

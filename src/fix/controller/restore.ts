@@ -1,7 +1,15 @@
 /** A restore: copy the data of a new cluster to all hosts, stop them, put it in place, and start them. */
 import { maxOf } from '../../base/extremes.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { fingerprintOf, isContinuedBy, isSameCluster, lossOf, revisionAfterRestore, sharesHistory } from './copies.ts';
+import {
+  fingerprintOf,
+  isContinuedBy,
+  isSameCluster,
+  lastWriteOf,
+  lossOf,
+  revisionAfterRestore,
+  sharesHistory,
+} from './copies.ts';
 import { mixedClusters, reachableMembers } from './invariants.ts';
 import { describeLosses, type Losing, lossOnStop } from './losses.ts';
 import { labelBeside, omittedMembers } from './membership.ts';
@@ -100,7 +108,10 @@ function lossesOf(
   const quorums = [...new Set(hosts.flatMap(({ quorum }) => quorum ?? []))];
   const unfinished = hosts.flatMap(({ journal }) => (journal && journal.details?.restore !== null ? journal : []));
   const isCovered =
-    unfinished.length === 0 && !confirmed.some((word) => lossWordPattern.test(word)) && isRollback(source, hosts);
+    unfinished.length === 0 &&
+    !confirmed.some((word) => lossWordPattern.test(word)) &&
+    isRollback(source, hosts) &&
+    !isRepeated(source, hosts);
   const discards = new Map<string, Discard>();
   const losing = hosts.flatMap((host) => {
     const { data, generation } = host;
@@ -138,6 +149,11 @@ function isRollback({ isFile, isForeign, data }: Source, hosts: readonly HostSta
   return isHealthy(quorum, hosts) && (isForeign || isOwnPast);
 }
 
+/** The command may be from the shell history, or the user may have missed that an interrupted run had finished. */
+function isRepeated({ isFile, data }: Source, hosts: readonly HostState[]): boolean {
+  return isFile && hosts.some(({ lastRestore }) => lastRestore?.sourceRevision === lastWriteOf(data));
+}
+
 function isHealthy(quorum: Quorum, hosts: readonly HostState[]): boolean {
   const isComplete = quorum.members.every(({ id }) => quorum.serving.includes(id));
   const isIntact = (host: HostState): boolean => host.quorum === quorum && !host.mayDiffer && !host.isUnlinked;
@@ -145,7 +161,8 @@ function isHealthy(quorum: Quorum, hosts: readonly HostState[]): boolean {
 }
 
 /** Decides how the writes of `loser` can be kept. */
-function situationOf(loser: Losing, { isFile, data }: Source, hosts: readonly HostState[], isUnfinished: boolean) {
+function situationOf(loser: Losing, source: Source, hosts: readonly HostState[], isUnfinished: boolean) {
+  const { isFile, data } = source;
   if (loser.quorum !== null && !isOnDisk(loser.quorum, hosts)) return 'unlinked';
   // The revision that "etcdutl snapshot restore --bump-revision" adds looks like deletions.
   if (isFile && loser.keys === 0 && isUsable(loser) && lossOf(data, loser.data)?.isCertain) return 'behind';
@@ -153,7 +170,7 @@ function situationOf(loser: Losing, { isFile, data }: Source, hosts: readonly Ho
   const hasWrites = ({ quorum }: HostState) => quorum?.data && !lossOf(loser.data, quorum.data);
   const served = loser.quorum ?? hosts.find(hasWrites)?.quorum;
   if (isFile && served && isOnDisk(served, hosts) && !isHealthy(served, hosts)) return 'repairable';
-  if (loser.quorum !== null) return 'serving';
+  if (loser.quorum !== null) return isRepeated(source, hosts) ? 'repeated' : 'serving';
   if (!data.isComplete && intactQuorum(hosts) === null) return loser.data.isComplete ? 'partial' : 'bothPartial';
   if (!loser.data.isComplete && data.isComplete) return 'corrupt';
   if (!isFile && !loser.isCertain) return 'doubtful';

@@ -76,6 +76,8 @@ export interface PastRestore {
   readonly id: string;
   /** At which the restored cluster started. */
   readonly revision: number;
+  /** The last write of the data that was restored. */
+  readonly sourceRevision: number;
   /** How many members it, or else an earlier restore, left out. If any, the shell history may have its `--confirm data-loss`. */
   readonly omittedCount: number;
 }

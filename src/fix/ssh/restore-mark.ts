@@ -2,8 +2,6 @@
 import type { PastRestore } from '../controller/state.ts';
 
 export interface RestoreMark extends PastRestore {
-  /** The last write of the data that was restored. */
-  readonly sourceRevision: number;
   /** The first word of the origin in its journal, which a later repair overwrites. */
   readonly origin: string;
 }

@@ -118,6 +118,7 @@ export class Simulation {
       ssh.every((host) => model.leaderOf(host) && !host.disk!.hasAlarm) &&
       ssh[0]!.disk!.members.every(({ name }) => model.leaderOf(model.get(name))) &&
       !ssh.some(({ isUnlinked }) => isUnlinked) &&
+      !ssh.some(({ lastRestore }) => lastRestore?.sourceRevision === request.snapshot!.revision) &&
       !confirmed.some((word) => word.startsWith('loss-')) &&
       !ssh.some(({ journal }) => journal?.details?.restore);
     const lineages = [...(isRollback ? serving : []), ...confirmed.flatMap((word) => this.#servingAt.get(word) ?? [])];
