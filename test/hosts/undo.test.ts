@@ -1,6 +1,6 @@
 /** `bench fix --ssh` after an interrupted repair, or one that the operator regrets. */
 import { beforeEach, expect, it, vi } from 'vitest';
-import { corrupt, heartbeats, installWithBackup, restoreByHand } from './by-hand.ts';
+import { corrupt, heartbeats, installWithBackup, restoreByHand, saveImages } from './by-hand.ts';
 import { change, members, on, startBench, useLab } from './lab.ts';
 import {
   confirmationIn,
@@ -82,6 +82,15 @@ it.for([
   on('h1', `lab=$PWD; cd ${data}; ${script}`);
   run(['h2', 'h3'], 'wipe');
   expect(await refused('restore backup.db')).toContain(`${data}/${place} on h1 may have the last copy`);
+});
+
+it('names a newer copy next to the data directories before it advises a start', async () => {
+  await saveImages(members);
+  etcdctl('h1', 'put key newer');
+  run(members, 'kill');
+  change('h1', `cp -a ${data} ${data}-new`, `rm -r ${data}-new`);
+  for (const host of members) on(host, `rm -r ${data}; mv /mnt/b/image ${data}`);
+  expect(await refused('restore')).toMatch(/etcd-new\/member on h1 may have the last copy.*otherwise start etcd on h1/);
 });
 
 it('gives up a rollback if a colleague starts the cluster that it has stopped', async () => {

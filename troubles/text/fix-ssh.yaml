@@ -232,6 +232,8 @@ restore:
   astrayRemedy: stop it, check its --data-dir and remove any --force-new-cluster, and run the same command again
   gone: the new data has disappeared from {members}
   intact: the data of {intact} is intact, which is enough for a quorum
+  configured: the configured data directory
+  orStart: '{first}; otherwise start etcd on {intact}, whose data is enough for a quorum'
   intactRemedy: start or reconnect etcd there instead; "bench check {flags}" shows what prevents that
   copy: '{name} ({keys} {keys|key|keys} at revision {revision})'
   diverged: none of {copies} has all writes of the others

@@ -85,6 +85,8 @@ export function fromNewest({ flags }: Invocation, { hosts }: State): Source | Re
   const quorum = hosts.find((host) => host.quorum !== null)?.quorum;
   if (quorum) {
     if (!isOnDisk(quorum, hosts)) return { reason: text.restore.allUnlinked, remedy: text.restore.allUnlinkedRemedy };
+    const rival = hosts.find((host) => host.quorum !== null && host.quorum !== quorum);
+    if (rival) return { reason: text.replace.rival({ member: rival }), remedy: text.replace.rivalRemedy({ flags }) };
     const ahead = hosts.filter(
       (host) => !host.quorum && host.data && quorum.data && lossOf(host.data, quorum.data)?.isCertain,
     );
@@ -105,7 +107,7 @@ export function fromNewest({ flags }: Invocation, { hosts }: State): Source | Re
     return { reason: text.restore.diverged({ copies }), remedy: text.restore.divergedRemedy };
   }
   const intact = intactQuorum(hosts);
-  if (intact !== null) return { reason: text.restore.intact({ intact }), remedy: text.restore.intactRemedy({ flags }) };
+  if (intact !== null) return startAdvice(intact, best.data, hosts, flags);
   const { isProven, newest } = choose(hosts.flatMap(({ data }) => data?.directory ?? []));
   const hasAll = isProven && newest === best.data.directory && !mayBeOutdated(best.data, hosts);
   return sourceOf(
@@ -115,12 +117,24 @@ export function fromNewest({ flags }: Invocation, { hosts }: State): Source | Re
 }
 
 function needlessBeside({ data }: Quorum, hosts: readonly HostState[]): Refusal {
-  const isLost = (copy: Copy): boolean =>
-    lastWriteOf(copy) > data!.revision || (copy.isComplete && !sharesHistory(copy, data!));
-  const retired = data && retiredBeside(data, hosts).find((each) => isLost(each.data));
+  const retired = data && retiredAheadOf(data, hosts);
   if (!retired) return { reason: text.restore.hasQuorum, remedy: text.restore.hasQuorumRemedy };
   const remedy = text.restore.retiredRemedy({ isMember: retired.path !== undefined });
   return { reason: describeRetired(retired, text.replace.survivor), remedy };
+}
+
+/** The cluster may have last served from other directories, before somebody reverted its configuration. */
+function startAdvice(intact: readonly HostState[], data: Copy, hosts: readonly HostState[], flags: string): Refusal {
+  const retired = retiredAheadOf(data, hosts);
+  if (!retired) return { reason: text.restore.intact({ intact }), remedy: text.restore.intactRemedy({ flags }) };
+  const first = text.restore.retiredRemedy({ isMember: retired.path !== undefined });
+  return { reason: describeRetired(retired, text.restore.configured), remedy: text.restore.orStart({ first, intact }) };
+}
+
+function retiredAheadOf(data: Copy, hosts: readonly HostState[]) {
+  const isLost = (copy: Copy): boolean =>
+    lastWriteOf(copy) > data.revision || (copy.isComplete && !sharesHistory(copy, data));
+  return retiredBeside(data, hosts).find((each) => isLost(each.data));
 }
 
 export function unknownLoss(hosts: readonly HostState[]): string {
