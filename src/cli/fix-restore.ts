@@ -8,6 +8,7 @@ import { type LiveCluster, liveClusterOf } from '../fix/live-cluster.ts';
 import { wayBack } from '../fix/restore-directories.ts';
 import { restoreInstructions } from '../fix/restore.ts';
 import { printable } from '../report/text.ts';
+import { errorIn } from '../troubles/find-trouble.ts';
 import { text } from '../troubles/text/restore.gen.ts';
 import { clusterFrom } from './fix-cluster.ts';
 import { ask, isAgreed, print } from './fix-dialog.ts';
@@ -34,7 +35,7 @@ export async function fixRestore(
     paths.length > 1 || (await isBareDirectory(paths[0]!))
       ? await wayBack(paths, request)
       : { words: [], copy: null, steps: await restoreInstructions({ ...request, path: paths[0]! }) };
-  if (live?.hasQuorum) print('', text.live.hasQuorum(live));
+  if (live?.isHealthy) print('', text.live.healthy(live));
   for (const paragraph of words) print('', paragraph);
   if (copy !== null) {
     if (!(await isAgreed(flags))) return ExitCode.pass;
@@ -48,16 +49,15 @@ export async function fixRestore(
   return ExitCode.pass;
 }
 
-/** A cluster that needs a restore often does not respond, so that is no error. */
+/** Null if etcd is stopped there. A cluster that needs a restore often does not respond, so that is no error. */
 async function liveCluster(given: Typed, confirmed: readonly string[]): Promise<LiveCluster | null> {
-  const look = async () => (await clusterFrom(given)).look();
-  const evidence = await look().catch((thrown: unknown) => {
-    if (thrown instanceof Failure) return null;
-    throw thrown;
-  });
-  const live = evidence && liveClusterOf(evidence, confirmed);
-  if (live === null) printLine(text.unseenRevision);
-  return live;
+  try {
+    return liveClusterOf(await (await clusterFrom(given)).look(), confirmed);
+  } catch (thrown) {
+    if (!(thrown instanceof Failure)) throw thrown;
+    printLine(text.unseenRevision);
+    return errorIn(thrown.message)?.id === 'no-listener' ? null : liveClusterOf(null, confirmed);
+  }
 }
 
 /** By the flag, by this host, or by asking. A script without any of these gets the steps of every candidate. */

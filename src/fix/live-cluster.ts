@@ -1,9 +1,9 @@
 /** Compares the source of a printed restore with the cluster that still responds at `--endpoints`. */
 import { maxOf } from '../base/extremes.ts';
+import type { Failure } from '../base/failure.ts';
 import { shellLine } from '../base/shell-line.ts';
 import { clusterList } from '../checks/repairs/initial-cluster.ts';
 import { namedMember, sharePeerUrl } from '../checks/repairs/plain.ts';
-import type { NamedMember } from '../checks/repairs/repair.ts';
 import { type ClusterEvidence, statusOf } from '../collect/cluster-evidence.ts';
 import { hasMajority } from '../collect/member-state.ts';
 import { text } from '../troubles/text/restore.gen.ts';
@@ -12,32 +12,37 @@ import { refused } from './procedure.ts';
 import type { SavedCluster } from './saved-cluster.ts';
 
 export interface LiveCluster {
-  /** The highest revision that a member reports, and the name of that member. */
+  /** The highest revision that a member reports, and the name of that member. 0 if none does, as without a quorum for a login. */
   readonly revision: number;
   readonly newest: string;
-  readonly voters: SavedCluster['voters'];
+  /** Null if no member responds. */
+  readonly voters: SavedCluster['voters'] | null;
   readonly hasQuorum: boolean;
-  /** A restore of a healthy cluster is a deliberate rollback. */
+  /** All members serve, and no alarm is raised. */
   readonly isHealthy: boolean;
   /** The values of `--confirm`. */
   readonly confirmed: readonly string[];
 }
 
-/** Null if no member reports its revision. */
-export function liveClusterOf(evidence: ClusterEvidence, confirmed: readonly string[]): LiveCluster | null {
+/** `evidence` is null if etcd may be running, but does not respond. */
+export function liveClusterOf(evidence: ClusterEvidence | null, confirmed: readonly string[]): LiveCluster {
+  if (evidence === null)
+    return { revision: 0, newest: '', voters: null, hasQuorum: false, isHealthy: false, confirmed };
   const { members, outsiders, alarms } = evidence;
   const reports = [
     ...members.map((member) => ({ name: member.name, revision: statusOf(member)?.revision ?? 0 })),
     ...outsiders.map(({ endpoint, status }) => ({ name: endpoint, revision: status?.revision ?? 0 })),
   ];
-  const revision = maxOf(reports.map((each) => each.revision));
-  if (revision === 0) return null;
+  const revision = maxOf(
+    reports.map((each) => each.revision),
+    0,
+  );
+  const newest = reports.find((each) => each.revision === revision)?.name ?? '';
   const voters = members
     .filter(({ isLearner }) => !isLearner)
-    .map((member) => ({ ...namedMember(member), clientUrls: member.clientUrls }));
+    .map((member) => ({ ...namedMember(member), id: member.id, clientUrls: member.clientUrls }));
   const hasQuorum = hasMajority(evidence);
   const isHealthy = hasQuorum && members.every((member) => statusOf(member)?.leaderId) && !alarms.value?.length;
-  const newest = reports.find((each) => each.revision === revision)!.name;
   return { revision, newest, voters, hasQuorum, isHealthy, confirmed };
 }
 
@@ -45,24 +50,40 @@ interface Source {
   readonly path: string;
   readonly revision: number;
   /** Empty for a salvage that lists no members. */
-  readonly voters: readonly NamedMember[];
+  readonly voters: SavedCluster['voters'];
+  /** It is the data of a member, not a backup. */
+  readonly isDirectory: boolean;
   /** The user has listed the hosts of the new cluster. */
   readonly hasOwnList: boolean;
 }
 
-/** Throws a Failure for a loss that is not confirmed, and if the steps would name the wrong hosts. */
+/** Throws a Failure for a possible loss that is not confirmed, and if the steps would name the wrong hosts. */
 export function demandRestorable(source: Source, live: LiveCluster): void {
-  const { path, revision, voters, hasOwnList } = source;
-  const known = voters.filter((voter) => live.voters.some((each) => sharePeerUrl(voter, each)));
+  const { path, voters, hasOwnList } = source;
+  const known = voters.filter((voter) => live.voters?.some((each) => sharePeerUrl(voter, each)) ?? true);
   if (voters.length > 0 && known.length === 0 && !live.confirmed.includes(otherClusterWord))
     throw refused(text.live.foreign({ path, voters }), text.live.foreignRemedy);
-  if (live.revision > revision && !live.isHealthy && !live.confirmed.includes('data-loss')) {
-    const remedy = live.hasQuorum ? text.live.repairRemedy : text.live.recoverRemedy(live);
-    throw refused(text.live.newer({ path, own: revision, ...live }), remedy);
-  }
-  if (hasOwnList || (known.length === voters.length && known.length === live.voters.length)) return;
+  if (mayLoseWrites(source, live) && !live.confirmed.includes('data-loss')) throw refusalOfLoss(source, live);
+  if (hasOwnList || live.voters === null || (known.length === voters.length && known.length === live.voters.length))
+    return;
   const flag = shellLine([`--initial-cluster=${clusterList(live.voters)}`]);
   throw refused(text.live.otherMembers({ path }), text.live.otherMembersRemedy({ flag }));
+}
+
+/**
+ * False for the rollback of a healthy cluster to its own past, and for a data directory that no member is seen to be ahead of. Revisions
+ * can be compared only under the same IDs.
+ */
+function mayLoseWrites({ revision, voters, isDirectory }: Source, live: LiveCluster): boolean {
+  if (live.revision <= 1) return !live.isHealthy && !isDirectory;
+  if (!voters.some(({ id }) => live.voters!.some((each) => each.id === id))) return true;
+  return live.isHealthy ? revision > live.revision : !isDirectory || revision < live.revision;
+}
+
+function refusalOfLoss({ path, revision }: Source, live: LiveCluster): Failure {
+  const { newer, repairRemedy, recoverRemedy, unproven, unprovenRemedy } = text.live;
+  if (live.isHealthy || live.revision <= revision) return refused(unproven({ path }), unprovenRemedy);
+  return refused(newer({ path, own: revision, ...live }), live.hasQuorum ? repairRemedy : recoverRemedy(live));
 }
 
 export function revisionsBehind(revision: number, live: LiveCluster | null | undefined): number {

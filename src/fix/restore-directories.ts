@@ -138,7 +138,13 @@ async function fromLog(found: Found, best: Whole, request: Request): Promise<Way
   const learners = members.filter(({ isLearner }) => isLearner);
   const [{ live }, { revision, appliedIndex }] = [request, best.database.value];
   const inWal = writesAfter(best.log.value, appliedIndex);
-  const source = { path: best.path, revision: revision + inWal, voters, hasOwnList: request.members !== null };
+  const source = {
+    path: best.path,
+    revision: revision + inWal,
+    voters,
+    isDirectory: true,
+    hasOwnList: request.members !== null,
+  };
   if (live) demandRestorable(source, live);
   const possible = whoHas({ members, keys: stored.keyMarks, certificates: [] });
   const candidates = (await request.choose?.(possible)) ?? possible;

@@ -11,6 +11,7 @@ import {
   stopControlPlane,
 } from '../checks/repairs/distributions/kubeadm.ts';
 import { clusterList } from '../checks/repairs/initial-cluster.ts';
+import { sharePeerUrl } from '../checks/repairs/plain.ts';
 import type { NamedMember } from '../checks/repairs/repair.ts';
 import { vendorSteps, type VendorTask } from '../checks/repairs/vendor-steps.ts';
 import { text } from '../troubles/text/restore.gen.ts';
@@ -72,11 +73,14 @@ function ownSteps(restore: Restore, isKubeadm: boolean): readonly string[] {
     ...{ ...restore.cluster, version: saved.release, token: `restored-${time}` },
     needsBump: isKubernetes || isFromDirectory || restore.cluster.revisionsBehind > 0,
   };
+  const others = saved.voters.filter((voter) => !isAmong(cluster.members, voter));
+  const isElsewhere = others.length > 0 && others.length === saved.voters.length;
   const stop: Step = isKubeadm
     ? [text.steps.stopKubeadm, ...failFast(stopControlPlane)]
     : [text.steps.stop({ isKubernetes })];
   return [
     text.steps.members({ hosts: cluster.members.map(({ name, peerUrls }) => `${name} (${peerUrls.join(', ')})`) }),
+    ...(isElsewhere ? [text.steps.elsewhere] : []),
     ...(saved.release === '3.5' ? [text.steps.staleUrls] : []),
     ...saved.learners.map(({ name, peerUrls }) => text.steps.learner({ learner: name || peerUrls.join() })),
     '',
@@ -88,7 +92,7 @@ function ownSteps(restore: Restore, isKubeadm: boolean): readonly string[] {
       ...restoreSteps(cluster, isKubeadm),
       ...swapSteps(cluster, `before-${time}`, isKubeadm),
       ...startSteps(isKubeadm, isKubernetes),
-      ...rejoinSteps(cluster.members, saved),
+      ...(isElsewhere ? [] : rejoinSteps(others, saved)),
     ]),
     ...(cluster.version === null ? [text.steps.unknownVersion, ''] : []),
     ...(bumps(cluster) ? [] : [text.steps.optionalBump({ flags: bumpFlags(cluster).join(' ') }), '']),
@@ -133,13 +137,16 @@ function startSteps(isKubeadm: boolean, isKubernetes: boolean): readonly Step[] 
   ];
 }
 
-/** For former voters that the new cluster leaves out. */
-function rejoinSteps(members: readonly NamedMember[], { voters }: SavedCluster): readonly Step[] {
-  const isMember = (voter: NamedMember): boolean =>
-    members.some(({ name, peerUrls }) => name === voter.name || peerUrls.some((url) => voter.peerUrls.includes(url)));
-  const others = voters.filter((voter) => !isMember(voter)).map((voter) => ({ ...voter, name: voter.name || 'NAME' }));
+function isAmong(members: readonly NamedMember[], voter: NamedMember): boolean {
+  return members.some((member) => member.name === voter.name || sharePeerUrl(member, voter));
+}
+
+/** `others` are the former voters that the new cluster leaves out. */
+function rejoinSteps(others: readonly NamedMember[], { voters }: SavedCluster): readonly Step[] {
   if (others.length === 0) return [];
-  const endpoint = voters.find(isMember)?.clientUrls[0] ?? 'CLIENT-URL'; // 3.5.1 does not store it
-  const lists = others.map((other) => clusterList([other], other));
+  const endpoint = voters.find((voter) => !others.includes(voter))?.clientUrls[0] ?? 'CLIENT-URL'; // 3.5.1 does not store it
+  const lists = others
+    .map((other) => ({ ...other, name: other.name || 'NAME' }))
+    .map((other) => clusterList([other], other));
   return [[text.steps.rejoin, shellLine(['bench', 'fix', 'replace', ...lists, '--endpoints', endpoint])]];
 }

@@ -36,7 +36,11 @@ export async function restoreInstructions(request: RestoreRequest): Promise<stri
   const saved = await savedCluster(file);
   const typed = members === null ? null : typedMembers(members);
   const revision = backup.revision ?? 0;
-  if (live) demandRestorable({ path: file, revision, voters: saved.voters, hasOwnList: typed !== null }, live);
+  if (live)
+    demandRestorable(
+      { path: file, revision, voters: saved.voters, isDirectory: !hasHash, hasOwnList: typed !== null },
+      live,
+    );
   const listed = typed ?? saved.voters;
   const possible = whoHas({ members: listed, keys: saved.keyMarks, certificates: [] });
   const candidates = (await choose?.(possible)) ?? possible;
@@ -46,7 +50,7 @@ export async function restoreInstructions(request: RestoreRequest): Promise<stri
   const addChecksum = `(cat ${from} && openssl dgst -sha256 -binary ${from}) > ${to}`;
   return [
     text.snapshot.intact({ file, bytes, keys, revision }),
-    ...(hasHash && !live?.hasQuorum ? [text.snapshot.preferDirectory] : []),
+    ...(hasHash && !live?.isHealthy ? [text.snapshot.preferDirectory] : []),
     ...(saved.isIncompleteSalvage ? [text.snapshot.incomplete] : []),
     ...(hasHash ? [] : [text.snapshot.noChecksum]),
     ...(saved.hasUsers ? [text.snapshot.authentication] : []),

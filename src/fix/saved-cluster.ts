@@ -19,7 +19,7 @@ export interface SavedCluster {
   /** `3.5`: the release without its patch. Null if it is not in there, as in snapshots of `bench node`. */
   readonly release: string | null;
   /** With an empty name where it is not known. */
-  readonly voters: readonly (NamedMember & { readonly clientUrls: readonly string[] })[];
+  readonly voters: readonly (NamedMember & { readonly id: string; readonly clientUrls: readonly string[] })[];
   readonly learners: readonly NamedMember[];
   /** How many voters are not in the list at all. */
   readonly missing: number;

@@ -18,9 +18,9 @@ badMember: --initial-cluster has "{entry}"
 badMemberRemedy: 'list the name and peer URL of each member once: infra0=http://10.0.0.5:2380,infra1=http://10.0.0.6:2380'
 
 live:
-  hasQuorum: >-
-    The cluster at --endpoints has a quorum, at revision {revision}, and a restore discards its data. If that data is correct, use
-    "bench fix replace" for the failed members instead. Otherwise, save a snapshot of the cluster first.
+  healthy: The cluster at --endpoints is healthy, at revision {revision}, and a restore discards its data. Save a snapshot of it first.
+  unproven: the members may have writes that {path} lacks, and bench cannot compare them from here
+  unprovenRemedy: use --ssh, which compares the data, or stop the members and pass their data directories; to discard such writes, add --confirm data-loss
   foreign: '{path} seems to be from another cluster: none of its members ({voters}) has a peer URL of the cluster at --endpoints'
   foreignRemedy: check the file; to migrate that data here, add --confirm other-cluster
   newer: '{newest} has revision {revision}, but {path} only {own}, so a restore would discard writes'
@@ -84,6 +84,9 @@ steps:
   staleUrls: |-
     These URLs may be out of date, because etcd 3.5.1 to 3.5.19 does not store changes to peer URLs. If a host has a different
     --initial-advertise-peer-urls, run this again with --initial-cluster=NAME=URL,... for all members.
+  elsewhere: |-
+    None of these hosts was a member before. If the old cluster is to keep running, as when you clone it, stop etcd only on
+    these hosts, and make sure that no client uses both clusters.
   learner: '{learner} was a learner. Stop it too, and add it again later.'
   asRoot: Run the commands as root. Each block stops at its first failure; continue only if it succeeded.
   stopKubeadm: |-
