@@ -1,7 +1,8 @@
 /** `bench fix replace`: replaces members with empty ones, which receive the data from the others. */
 import { sentences } from '../base/figures.ts';
 import { clusterList } from '../checks/repairs/initial-cluster.ts';
-import { forgetsPromotion, mayHaveOnlyCopy } from '../checks/repairs/preconditions.ts';
+import { mayHaveOnlyCopy } from '../checks/repairs/only-copy.ts';
+import { forgetsPromotion } from '../checks/repairs/preconditions.ts';
 import { awaitsPromotion, planReplacement } from '../checks/repairs/replacement.ts';
 import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
 import { memberState } from '../collect/member-state.ts';
@@ -38,6 +39,7 @@ export function replaceProcedure(
     ),
     steps,
     notes: [
+      ...(evidence.members.length === 1 ? [text.removeForce({ members: evidence.members })] : []),
       text.faultTolerance,
       ...(forgetsPromotion(evidence, steps) ? [`${repairs.hint.forgetsPromotion}.`] : []),
       text.resume({ members: again }),

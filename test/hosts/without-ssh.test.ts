@@ -120,7 +120,7 @@ const restore = (code: number, words: string, host = 'h1') =>
 
 it('prints the rollback of a healthy cluster, but asks about newer writes after a failure', async () => {
   etcdctl('h1', 'put key newer');
-  expect(await restore(0, 'backup.db')).toMatch(/^The cluster at --endpoints has a quorum, at revision 11,/);
+  expect(await restore(0, 'backup.db')).toMatch(/^The cluster at --endpoints is healthy, at revision 11,/);
   run(['h3'], 'kill');
   await untilServing(['h1']);
   expect(await restore(2, 'backup.db')).toContain('the cluster has a quorum, so follow "bench check"');
@@ -136,6 +136,9 @@ it('prints no restore for the hosts of another cluster, or of an outdated member
   await install(['h4']);
   expect(await restore(2, 'backup.db', 'h4')).toContain('seems to be from another cluster');
   const list = `--initial-cluster=h4=${url('h4', 2380)}`;
+  const clone = await expectExit(0, startBench(`fix restore backup.db ${list}`).ended);
+  expect(clone).toContain('stop etcd only on these hosts');
+  expect(clone).not.toContain('bench fix replace');
   expect(await restore(2, 'backup.db --confirm other-cluster', 'h4')).toContain(list);
   expect(await restore(0, `backup.db --confirm other-cluster ${list}`, 'h4')).not.toContain('h1');
 
@@ -145,6 +148,33 @@ it('prints no restore for the hosts of another cluster, or of an outdated member
   expect(await restore(2, 'backup.db')).toContain('lists other members than the cluster');
   const alone = await restore(0, `backup.db --initial-cluster=h1=${url('h1', 2380)}`);
   expect(alone).toContain(`bench fix replace h2=${url('h2', 2380)} --endpoints`);
+});
+
+it('asks about a printed restore, and empties no member, beside a cluster that has formed anew', async () => {
+  run(members, 'kill');
+  run(['h2', 'h3'], 'wipe', 'start');
+  await untilServing(['h2', 'h3']);
+  expect(await restore(2, 'backup.db', 'h2')).toContain('the members may have writes that backup.db lacks');
+  const { stdout } = await startBench(`check --endpoints ${members.map((host) => url(host, 2379)).join()}`).ended;
+  expect(stdout.replace(/\s+/g, ' ')).toContain('Start h1 only if it has no data yet');
+  expect(stdout).not.toContain('empty data');
+});
+
+it('asks about a printed restore if a member runs, but accepts no login', async () => {
+  for (const words of ['user add root:secret', 'user grant-role root root', 'auth enable']) etcdctl('h1', words);
+  run(['h2', 'h3'], 'kill');
+  expect(await restore(2, 'backup.db --user root:secret')).toContain('--confirm data-loss');
+  run(['h1'], 'kill');
+  expect(await restore(0, 'backup.db --user root:secret')).toContain('a surviving member is usually newer');
+});
+
+it('adds no member beside one that runs with --force-new-cluster', async () => {
+  run(members, 'kill');
+  on('h1', "sed -i 's/--name h1/& --force-new-cluster/' /etc/systemd/system/etcd.service; systemctl daemon-reload");
+  run(['h1'], 'start');
+  await untilServing(['h1']);
+  const refusal = await replace(2, `h2=${url('h2', 2380)} --yes --confirm no-newer-data`, 'h1');
+  expect(refusal).toContain('h1 runs with --force-new-cluster');
 });
 
 it('prints a revision bump that passes a member which was restored alone', async () => {

@@ -2,6 +2,7 @@
 plan: '{members} will get a fresh copy of the data from the other members. Keys that exist only on {members|its disk|their disks} will be lost from the cluster.'
 planAdded: '{members} {members|has|have} already been added, but {members|has|have} not started.'
 planJoined: '{members} {members|is|are} already running as {members|a learner|learners}, and will only be promoted. To give a learner a fresh copy of the data, stop it first.'
+removeForce: If the configuration of {members} still has force-new-cluster or ETCD_FORCE_NEW_CLUSTER, remove that first. Otherwise, its next start drops the new members and their latest writes.
 faultTolerance: Until all members have caught up, the cluster has reduced fault tolerance.
 resume: 'To resume after an interrupt: bench fix replace {members} --endpoints ...'
 removed: the member has been removed

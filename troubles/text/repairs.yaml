@@ -4,7 +4,7 @@ whereToolWorks: where {tool} works
 
 # Tests obey these lines, by the words that test/tools/hand-lines.ts looks for.
 step:
-  moveData: after the member has been removed from the cluster, stop etcd and move away {itsData}. Keep the moved data
+  moveData: after the member has been removed from the cluster, stop etcd and move away {itsData}. Keep the moved data. Set --initial-cluster-state=existing now, or a reboot can create a second cluster
   join: start etcd with --initial-cluster-state=existing and {initialCluster}
   restartForLogins: once etcd logs that it is ready to serve, restart it. Until then, this version may reject every user
   startFirst: start etcd before anything else, or replace this member first
@@ -60,6 +60,9 @@ precondition:
   learnerLimit:
     reason: the member has to rejoin as a learner, and etcd would reject it while {members} {members|is a learner|are learners}
     remedy: promote or remove {members} first, with "etcdctl member promote" or "etcdctl member remove"
+  forced:
+    reason: '{members} {members|runs|run} with --force-new-cluster, and at the next start would drop all other members, together with their latest writes'
+    remedy: remove that flag from the configuration of {members}, and restart etcd there
   caughtUp:
     reason: '{behind} {behind|has|have} not caught up with the leader, and defragmenting a member while it applies a Raft snapshot can corrupt its data'
     remedy: wait until {behind} {behind|has|have} caught up, and then run this command again

@@ -4,9 +4,8 @@
  */
 import { isAtLeast, isBetween } from '../../base/version.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
-import { hasMajority, highestRevision, isOutOfReach, quorumStateOf } from '../../collect/member-state.ts';
+import { hasMajority, isOutOfReach, quorumStateOf } from '../../collect/member-state.ts';
 import { text } from '../../troubles/text/repairs.gen.ts';
-import { compareData } from '../view/data-comparison.ts';
 import { flagOf } from '../view/member-flags.ts';
 import {
   defragmentedBytesMax,
@@ -16,8 +15,8 @@ import {
   quotaShareOf,
   reclaimableShareMin,
 } from '../view/quota.ts';
-import { restartedPeers } from '../view/restarted-peers.ts';
 import { scrapesOf } from '../view/scrape-window.ts';
+import { onlyCopyCheck, rollbackCheck } from './only-copy.ts';
 import { on, quotedNames, sharePeerUrl } from './plain.ts';
 import type { QuorumChange } from './quorum-invariant.ts';
 import type { NamedMember, PrintedStep } from './repair.ts';
@@ -26,7 +25,7 @@ import { connectedVoters, isConnected, missedMembers } from './votes.ts';
 /** False, and the step would do harm: the repair stops. */
 export interface Blocker {
   readonly state: 'blocks';
-  readonly id: 'spare-voter' | 'successor' | 'learner-limit' | 'caught-up' | 'no-snapshot' | 'disk-space';
+  readonly id: 'spare-voter' | 'successor' | 'learner-limit' | 'forced' | 'caught-up' | 'no-snapshot' | 'disk-space';
   /** Neither has a capital letter or a final period. */
   readonly reason: string;
   readonly remedy: string;
@@ -79,7 +78,7 @@ const declarations: readonly {
 }[] = [
   { membersOf: defragmentedBy, requires: [reclaimableSpace, spareVoter, caughtUp, noSnapshot, diskSpace] },
   { membersOf: stoppedBy, requires: [quorumKept] },
-  { membersOf: (step) => (step.do === 'add' ? [] : stoppedBy(step)), requires: [learnerLimit] },
+  { membersOf: (step) => (step.do === 'add' ? [] : stoppedBy(step)), requires: [learnerLimit, notForced] },
   { membersOf: (step) => (step.do === 'move-leader' ? [step.to] : null), requires: [connectedSuccessor] },
   { membersOf: (step) => (step.do === 'disarm' && step.alarm === 'NOSPACE' ? [] : null), requires: [belowQuota] },
   { membersOf: discardedBy, requires: [notOnlyCopy] },
@@ -207,6 +206,16 @@ function learnerLimit({ evidence, steps }: Subject): Blocker | null {
   const limits = connectedVoters(evidence).map((voter) => Number(flagOf(voter, 'max-learners')) || 1);
   if (joining.length === 0 || others.length < Math.min(...limits)) return null;
   return blockedBy('learner-limit', text.precondition.learnerLimit, others);
+}
+
+/** At its next start, such a member drops the others, together with the writes that it has missed. Only a command line is visible. */
+function notForced({ evidence, steps }: Subject): Unmet | null {
+  if (!steps.some(joinedBy) && !steps.some((step) => step.do === 'add')) return null;
+  const leaving = steps.flatMap((step) => stoppedBy(step) ?? []);
+  const forced = connectedVoters(evidence).filter(
+    (voter) => flagOf(voter, 'force-new-cluster') === 'true' && !leaving.some(({ id }) => id === voter.id),
+  );
+  return blockedBy('forced', text.precondition.forced, forced);
 }
 
 /**
@@ -349,42 +358,11 @@ function belowQuota({ evidence, steps }: Subject): Unmet | null {
   return { state: 'pointless', id: 'below-quota', reason: text.precondition.belowQuota({ members: full }) };
 }
 
-/**
- * Members that lose their data and start with `--initial-cluster-state=new` form an empty cluster with the old ids. That cluster lists
- * the remaining member with its name but without client URLs, whereas a member from `member add` has no name before its first start.
- */
-export function mayHaveOnlyCopy(evidence: ClusterEvidence, member: MemberEvidence): boolean {
-  const { id, name, peerUrls, clientUrls, isLearner, status, savedState } = member;
-  const responds =
-    status.value !== null || evidence.outsiders.some((each) => each.listedAs === id && each.status !== null);
-  const isAdded = peerUrls.includes(name) || savedState === 'unstarted';
-  if (responds || isAdded || isLearner) return false;
-  return (clientUrls.length === 0 && peerUrls.length > 0) || highestRevision(evidence) === 1;
-}
-
 function notOnlyCopy({ evidence, members, steps }: Subject): Unmet | null {
-  const doubtful = members.filter((member) => mayHaveOnlyCopy(evidence, member));
   const unlisted = steps.flatMap((step) => discardedBy(step) ?? []).filter(({ id }) => id === '');
-  const check =
-    doubtful.length > 0
-      ? text.precondition.onlyCopy({ members: quotedNames(doubtful), isEmpty: highestRevision(evidence) === 1 })
-      : rollbackCheck(evidence, [...members, ...unlisted]);
-  return check === null
-    ? null
-    : { state: 'unknown', id: 'only-copy', check, confirmations: ['no-newer-data', 'data-loss'] };
-}
-
-/** Null if each member has the data of the majority, or if the others cannot have been rolled back. */
-function rollbackCheck(evidence: ClusterEvidence, members: readonly MemberEvidence[]): string | null {
-  const { agreeing } = compareData(evidence);
-  const uncompared = members.filter((member) => !agreeing.includes(member));
-  const missed = uncompared.filter((member) => restartedPeers(evidence, member).length > 0);
-  const { laterWrites, unknownUptime } = text.precondition;
-  if (missed[0] !== undefined)
-    return laterWrites({ members: quotedNames(missed), peers: quotedNames(restartedPeers(evidence, missed[0])) });
-  const others = quorumStateOf(evidence).alive.filter((voter) => !members.includes(voter));
-  const isBlind = others.length > 0 && others.every((each) => each.metrics.value === null && !each.savedState);
-  return isBlind && uncompared.length > 0 ? unknownUptime({ members: quotedNames(uncompared) }) : null;
+  const check = onlyCopyCheck(evidence, members) ?? rollbackCheck(evidence, [...members, ...unlisted]);
+  if (check === null) return null;
+  return { state: 'unknown', id: 'only-copy', check, confirmations: ['no-newer-data', 'data-loss'] };
 }
 
 /** bench cannot see the host of a member that is down. */

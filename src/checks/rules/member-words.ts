@@ -14,7 +14,7 @@ import {
 } from '../../collect/member-state.ts';
 import { text } from '../../troubles/text/members.gen.ts';
 import { text as quorum } from '../../troubles/text/quorum.gen.ts';
-import { mayHaveOnlyCopy } from '../repairs/preconditions.ts';
+import { mayHaveOnlyCopy } from '../repairs/only-copy.ts';
 import { vantageOf } from '../view/vantage.ts';
 import { hasExpiredServerCertificate } from './tls/certificate-checks.ts';
 

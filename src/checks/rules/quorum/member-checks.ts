@@ -22,7 +22,8 @@ import { text } from '../../../troubles/text/members.gen.ts';
 import { text as network } from '../../../troubles/text/network.gen.ts';
 import { guidedFix, mayReplace, type Repair, replacementOf, withFix } from '../../advice/fix-commands.ts';
 import { check, type Problem } from '../../check.ts';
-import { onMachine } from '../../repairs/plain.ts';
+import { addressOf, onMachine } from '../../repairs/plain.ts';
+import { mayHaveOnlyCopy } from '../../repairs/only-copy.ts';
 import { printSteps } from '../../repairs/print-steps.ts';
 import type { PrintedStep } from '../../repairs/repair.ts';
 import { planReplacement } from '../../repairs/replacement.ts';
@@ -40,7 +41,7 @@ export const membersRun: ClusterCheck = {
   ...clusterRules.members,
   judge: (evidence) => {
     const groups = troubledGroups(evidence);
-    const { strangers } = evidence;
+    const strangers = strangersIn(evidence);
     if (groups.length === 0 && strangers.length === 0) return { status: 'pass', evidence: describeHealthy(evidence) };
     // The certificates check has the remedy for a member with a bad certificate.
     const refused = new Set(refusedMembers(evidence).map(({ name }) => name));
@@ -103,9 +104,17 @@ function isFull({ state, members }: Group): boolean {
   return state === 'unreached' && members.every(({ takesConnections }) => takesConnections === true);
 }
 
+/** The list has no client URL for a member that has never joined, so its endpoint only seems to belong to none. */
+function strangersIn(evidence: ClusterEvidence): ClusterEvidence['strangers'] {
+  const absent = evidence.members.filter((each) => each.clientUrls.length === 0 && mayHaveOnlyCopy(evidence, each));
+  return evidence.strangers.filter(({ endpoint }) =>
+    absent.every((member) => addressOf(member) !== addressOf({ peerUrls: [endpoint] })),
+  );
+}
+
 /** Endpoints from the command line that belong to no member. A restore or `--force-new-cluster` may have left them out. */
 function strangerProblems(evidence: ClusterEvidence): readonly Problem[] {
-  const { members, strangers, command } = evidence;
+  const [{ members, command }, strangers] = [evidence, strangersIn(evidence)];
   if (strangers.length === 0) return [];
   const only = members.length === 1 ? members[0] : undefined;
   const urls = strangers.map(({ endpoint }) => endpoint);
