@@ -30,6 +30,9 @@ export function manualStep(line: string): ManualStep | null {
   return hosts === undefined ? null : { hosts: hosts.split(/, | and /) as NodeName[], text: text! };
 }
 
+/** bench asks this if the other members have restarted, as they do in a restore and in earlier tests. */
+const rollbackQuestion = 'Type no-newer-data';
+
 export class Operator {
   #joinCommand = '';
 
@@ -42,7 +45,8 @@ export class Operator {
       if (line.startsWith('#')) continue;
       block.push(line);
       if (line.endsWith(' &&')) continue;
-      await paste(node, block.join('\n'), `${answer}\n`);
+      const script = block.join('\n');
+      await paste(node, script, `${script.includes(rollbackQuestion) ? 'no-newer-data' : answer}\n`);
       block = [];
     }
   }
@@ -63,6 +67,11 @@ export class Operator {
       .split(/^(?=\d+\. )/m)
       .slice(1);
     fix.stdin.write('y\n');
+    let answered = 0;
+    const answering = setInterval(() => {
+      for (; answered < fix.output().split(rollbackQuestion).length - 1; answered++) fix.stdin.write('no-newer-data\n');
+    }, 200);
+    void fix.exited.finally(() => clearInterval(answering));
     for (const step of steps) {
       const [, host] = /^\d+\. By hand, on (\w+):\n/.exec(step) ?? [];
       const lines = step.split('\n').flatMap((line) => /^ {3}(\S.*)$/.exec(line)?.[1] ?? []);

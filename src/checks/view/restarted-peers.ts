@@ -11,6 +11,8 @@ const recentSeconds = 24 * 3600;
 /** etcd collects the series of one scrape at different moments. */
 const scrapeSeconds = 0.1;
 const writeCounters = ['etcd_mvcc_put_total', 'etcd_mvcc_delete_total'];
+/** Several writes of a transaction share one revision, and a delete that matches no key has none. */
+const overcounting = ['etcd_mvcc_txn_total', 'etcd_mvcc_delete_total'];
 
 /** The voters that may have forgotten writes of `member`; none if they are too few to have been a quorum with it. */
 export function restartedPeers(evidence: ClusterEvidence, member: MemberEvidence): readonly MemberEvidence[] {
@@ -23,13 +25,16 @@ export function restartedPeers(evidence: ClusterEvidence, member: MemberEvidence
   return restarted.length >= majority - 1 ? restarted : [];
 }
 
-/** A process that began without data has counted a write for each revision. */
 function hasRestartedRecently(voter: MemberEvidence): boolean {
   const scrape = scrapesOf(voter).at(-1);
   if (scrape === undefined || (voter.metrics.value?.uptimeSeconds ?? Infinity) > recentSeconds) return false;
+  // A process that began without data has counted a write for each revision.
   let counted = 1;
   for (const name of writeCounters) counted += (scrape.value(name) ?? Infinity) + scrapeSeconds * rateOf(voter, name);
-  return (scrape.value('etcd_debugging_mvcc_current_revision') ?? 0) > counted;
+  if ((scrape.value('etcd_debugging_mvcc_current_revision') ?? 0) > counted) return true;
+  // It has also seen a leader in each term from 2 on. A split vote skips a term too, so that is only the fallback.
+  const mayOvercount = overcounting.some((name) => (scrape.value(name) ?? 0) > 0);
+  return mayOvercount && (voter.metrics.value?.leaderChanges ?? Infinity) < (voter.status.value?.term ?? 0) - 1;
 }
 
 /** etcd exports no series for a peer that it has not been connected to since its start. A filtered scrape has no such series at all. */

@@ -283,7 +283,8 @@ cluster('members of 3.6', etcd36, 3, (of) => {
     });
     await patient.member('infra2').stop(true);
     const settings = `--listen-peer-urls=${newUrl} --initial-advertise-peer-urls=${newUrl}`;
-    const ended = await replace(patient, wanted.slice(1), undefined, settings);
+    // The tests before this one have restarted the other members.
+    const ended = await replace(patient, [...wanted.slice(1), '--confirm', 'no-newer-data'], undefined, settings);
     expect(ended, ended.stderr).toMatchObject({ code: 0 });
     await patient.expectHealthy();
   });
