@@ -70,14 +70,24 @@ export function demandRestorable(source: Source, live: LiveCluster): void {
   throw refused(text.live.otherMembers({ path }), text.live.otherMembersRemedy({ flag }));
 }
 
+/** Members that start on old data can outvote those that run, or form a second cluster beside them. */
+export function demandStartable(path: string, live: LiveCluster): void {
+  if (!isEmpty(live) && !live.confirmed.includes('data-loss'))
+    throw refused(text.live.running({ path }), text.live.runningRemedy);
+}
+
 /**
- * False for the rollback of a healthy cluster to its own past, and for a data directory that no member is seen to be ahead of. Revisions
- * can be compared only under the same IDs.
+ * False only for the rollback of a healthy cluster to its own past, and if the members have lost their data. A higher revision proves
+ * nothing: it may be from another history, or count entries that were never committed.
  */
 function mayLoseWrites({ revision, voters, isDirectory }: Source, live: LiveCluster): boolean {
-  if (live.revision <= 1) return !live.isHealthy && !isDirectory;
-  if (!voters.some(({ id }) => live.voters!.some((each) => each.id === id))) return true;
-  return live.isHealthy ? revision > live.revision : !isDirectory || revision < live.revision;
+  if (isEmpty(live)) return !live.isHealthy && !isDirectory;
+  const isOwn = voters.some(({ id }) => live.voters?.some((each) => each.id === id));
+  return !live.isHealthy || !isOwn || revision > live.revision;
+}
+
+function isEmpty({ revision }: LiveCluster): boolean {
+  return revision === 1;
 }
 
 function refusalOfLoss({ path, revision }: Source, live: LiveCluster): Failure {

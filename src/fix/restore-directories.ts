@@ -28,7 +28,7 @@ import { isVendor } from '../checks/repairs/distribution.ts';
 import { whoHas } from '../checks/repairs/who-runs-it.ts';
 import { text } from '../troubles/text/restore.gen.ts';
 import { type ForcedCopy, planCopy } from './forced-copy.ts';
-import { demandRestorable, revisionsBehind } from './live-cluster.ts';
+import { demandRestorable, demandStartable, revisionsBehind } from './live-cluster.ts';
 import { demandKnownVersions, refused } from './procedure.ts';
 import { restoreInstructions, type RestoreRequest, timeOf, typedMembers } from './restore.ts';
 import { stepsByDistribution } from './restore-steps.ts';
@@ -62,7 +62,10 @@ export async function wayBack(paths: readonly string[], request: Request): Promi
   }
   if (way.is === 'database') return fromDatabase(found, way.best, request);
   const running = directories.find(({ isRunning }) => isRunning);
-  if (way.is === 'start' && request.members === null && running === undefined) return asTheyAre(found, way.best);
+  if (way.is === 'start' && request.members === null && running === undefined) {
+    if (request.live) demandStartable(way.best.path, request.live);
+    return asTheyAre(found, way.best);
+  }
   const needsWal = lackOf(way.best, way.best, true) !== null || way.best.database.value.hasCorruptMeta === true;
   // If the WAL has no more than the database, a restore of that loses nothing, and needs no copy.
   if (!needsWal && (way.is === 'force' || directories.length === 1)) return fromDatabase(found, way.best, request);

@@ -94,6 +94,8 @@ it('still asks after the member with the last writes was started beside the roll
   etcdctl('h1', 'put key newer');
   run(['h1'], 'kill');
   await revert();
+  // The write counters then pass the revision.
+  for (let i = 0; i < 30; i++) etcdctl('h2', 'del missing');
   run(['h1'], 'start');
   const id = /^(\w+), started, h1,/m.exec(etcdctl('h2', 'member list'))![1];
   const isConnected = (host: string) => `curl -fs ${url(host, 2379)}/metrics | grep 'active_peers.*${id}'`;
@@ -158,6 +160,16 @@ it('asks about a printed restore, and empties no member, beside a cluster that h
   const { stdout } = await startBench(`check --endpoints ${members.map((host) => url(host, 2379)).join()}`).ended;
   expect(stdout.replace(/\s+/g, ' ')).toContain('Start h1 only if it has no data yet');
   expect(stdout).not.toContain('empty data');
+});
+
+it('advises no start or restore from data directories while another member runs', async () => {
+  run(['h2', 'h3'], 'kill');
+  for (const host of ['h2', 'h3'])
+    on(host, `rm -rf ${host}.copy; cp -r ${data} ${host}.copy; chmod -R a+rX ${host}.copy`);
+  expect(await restore(2, 'h2.copy h3.copy')).toContain('etcd still runs at --endpoints');
+  expect(await restore(2, 'h2.copy --yes')).toContain('--confirm data-loss');
+  run(['h1'], 'kill');
+  expect(await restore(0, 'h2.copy h3.copy')).toContain('No restore is needed');
 });
 
 it('asks about a printed restore if a member runs, but accepts no login', async () => {
