@@ -46,7 +46,8 @@ export class Operator {
       block.push(line);
       if (line.endsWith(' &&')) continue;
       const script = block.join('\n');
-      await paste(node, script, `${script.includes(rollbackQuestion) ? 'no-newer-data' : answer}\n`);
+      const routine = [...script.matchAll(/Type (yes|no-newer-data) /g)].map(([, word]) => word);
+      await paste(node, script, [...routine, answer, ''].join('\n'));
       block = [];
     }
   }

@@ -46,7 +46,7 @@ if (isFullRun)
     const guided = (await advice('cp1', 'members', /bench fix replace/)).find((line) => line.includes('bench fix'))!;
     const command = guided.slice(guided.indexOf('bench fix'));
 
-    const unattended = await on('cp1', `${command} --yes`);
+    const unattended = await on('cp1', `${command} --yes --confirm no-newer-data`);
     expect(unattended).toMatchObject({ code: 2, stderr: expect.stringContaining('--confirm copy') as string });
     expect(await etcdctl('cp1', ['member', 'list'])).toContain('cp3');
 
