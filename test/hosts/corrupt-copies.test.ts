@@ -54,6 +54,18 @@ it('names the members whose database is ahead of a quorum that has lost its WALs
   expect(await refused('restore')).toMatch(/lack writes that h[12] has.*bench fix salvage/);
 });
 
+it('does not stop a serving member that is ahead of peers which were restored by hand', async () => {
+  for (let i = 0; i < 3; i++) heartbeats('h1');
+  run(['h3'], 'partition');
+  restoreByHand(pair);
+  run(pair, 'start');
+  await untilServing(pair);
+  run(['h3'], 'heal');
+  await untilServing();
+  expect(await refused('replace h3')).toContain('h3 has writes that the running cluster lacks');
+  await untilServing();
+});
+
 it('replaces a later member of a salvaged cluster without a question', async () => {
   await salvageWithGap();
   run(['h3'], 'wipe');

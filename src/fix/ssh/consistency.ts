@@ -29,12 +29,23 @@ export async function inconsistentMembers(
   read: (member: Serving) => Promise<Copy>,
 ): Promise<readonly string[]> {
   const voters = servers.filter(({ id }) => members.some((member) => member.id === id && !member.isLearner));
-  const reference = voters.find(({ id }) => agreeing.includes(id));
+  const ahead = await aheadOfMajority(voters);
+  const reference = voters.find(({ id }) => agreeing.includes(id) && !ahead.includes(id));
   if (reference === undefined) return (await continueEachOther(voters, read)) ? [] : voters.map(({ id }) => id);
-  const found = [...odd];
-  for (const voter of voters.filter(({ id }) => !agreeing.includes(id) && !odd.includes(id)))
+  const found = [...new Set([...odd, ...ahead])];
+  for (const voter of voters.filter(({ id }) => !agreeing.includes(id) && !found.includes(id)))
     if (!(await continueEachOther([voter, reference], read))) found.push(voter.id);
   return found;
+}
+
+/** Hashes are compared at the lowest revision, so they miss the later writes of a member whose peers have been restored. */
+async function aheadOfMajority(voters: readonly Serving[]): Promise<readonly string[]> {
+  const earlier = await Promise.all(voters.map(({ server }) => server.revision()));
+  // After a linearizable read, a member has applied all that any other had before.
+  const answers = await Promise.all(voters.map(({ server }) => server.ifServing()));
+  const later = answers.map((answer) => answer?.status.value?.revision ?? Infinity);
+  const isAhead = (own: number): boolean => 2 * later.filter((revision) => revision < own).length > voters.length;
+  return voters.filter((_, i) => isAhead(earlier[i] ?? 0)).map(({ id }) => id);
 }
 
 /** A learner computes no hash. Before etcd 3.5 it sends no snapshot either, which leaves only its revision. */
