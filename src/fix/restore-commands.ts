@@ -3,7 +3,7 @@ import { orStop, shellLine } from '../base/shell-line.ts';
 import { isAtLeast, isBetween } from '../base/version.ts';
 import { etcdHasStopped, fitsInto, withoutClientSettings } from '../checks/repairs/host-commands.ts';
 import { clusterList } from '../checks/repairs/initial-cluster.ts';
-import type { NamedMember } from '../checks/repairs/repair.ts';
+import { type NamedMember, revisionBump } from '../checks/repairs/repair.ts';
 
 export interface NewCluster {
   /** The snapshot's path, as a shell word. */
@@ -20,8 +20,6 @@ export interface NewCluster {
   /** With the old token, a forgotten member could find the new cluster and mix two histories. */
   readonly token: string;
 }
-
-export const revisionBump = 1_000_000_000;
 
 /**
  * A watcher that resumes at a revision the cluster has not reached silently misses events. These flags make it list again. Data from

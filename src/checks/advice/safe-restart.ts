@@ -9,6 +9,7 @@ import { hasMajority, memberState, quorumStateOf } from '../../collect/member-st
 import { listOf } from '../../collect/settings.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import type { Assessment } from '../assessment.ts';
+import { compareData } from '../view/data-comparison.ts';
 import { restartedPeers } from '../view/restarted-peers.ts';
 import { restoreCommand } from './over-ssh.ts';
 
@@ -34,6 +35,9 @@ function withComparison(answer: Assessment, cluster: ClusterEvidence): Assessmen
       !member.isLearner && memberState(member, cluster) === 'down' && restartedPeers(cluster, member).length > 0,
   );
   if (members[0] === undefined) return answer;
+  const warning = text.mayOverwrite({ members, peers: restartedPeers(cluster, members[0]) });
+  // While the data of the running members differs, nothing may be replaced.
+  if (compareData(cluster).differing.length > 0) return withNote(answer, warning);
   const names = members.map(({ name }) => name);
   const comparison = text.compareBeforeStart({ members, names: shellLine(names) });
   const preceded = <T extends { readonly remedy: string | null }>(each: T): T =>
@@ -42,7 +46,6 @@ function withComparison(answer: Assessment, cluster: ClusterEvidence): Assessmen
     cause.members.some((name) => names.includes(name)) ? preceded(cause) : cause,
   );
   const findings = answer.findings.map((finding) => (finding.id === 'members' ? preceded(finding) : finding));
-  const warning = text.mayOverwrite({ members, peers: restartedPeers(cluster, members[0]) });
   return withNote({ ...answer, causes, findings }, warning);
 }
 

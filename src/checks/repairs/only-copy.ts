@@ -5,6 +5,7 @@ import { text } from '../../troubles/text/repairs.gen.ts';
 import { compareData } from '../view/data-comparison.ts';
 import { restartedPeers } from '../view/restarted-peers.ts';
 import { quotedNames } from './plain.ts';
+import { revisionBump } from './repair.ts';
 
 /**
  * Members that lose their data and start with `--initial-cluster-state=new` form an empty cluster with the old ids. That cluster lists
@@ -37,4 +38,12 @@ export function rollbackCheck(evidence: ClusterEvidence, members: readonly Membe
   const others = quorumStateOf(evidence).alive.filter((voter) => !members.includes(voter));
   const isBlind = others.length > 0 && others.every((each) => each.metrics.value === null && !each.savedState);
   return isBlind && uncompared.length > 0 ? unknownUptime({ members: quotedNames(uncompared) }) : null;
+}
+
+/**
+ * A restore with a revision bump has left out its missing members on purpose, and its printed steps end by adding them back. It begins
+ * in term 2, which a restart or a forced start raises.
+ */
+export function isFreshlyRestored(evidence: ClusterEvidence): boolean {
+  return highestRevision(evidence) >= revisionBump && quorumStateOf(evidence).leader?.status.value?.term === 2;
 }

@@ -16,7 +16,7 @@ import {
   reclaimableShareMin,
 } from '../view/quota.ts';
 import { scrapesOf } from '../view/scrape-window.ts';
-import { onlyCopyCheck, rollbackCheck } from './only-copy.ts';
+import { isFreshlyRestored, onlyCopyCheck, rollbackCheck } from './only-copy.ts';
 import { on, quotedNames, sharePeerUrl } from './plain.ts';
 import type { QuorumChange } from './quorum-invariant.ts';
 import type { NamedMember, PrintedStep } from './repair.ts';
@@ -359,7 +359,8 @@ function belowQuota({ evidence, steps }: Subject): Unmet | null {
 }
 
 function notOnlyCopy({ evidence, members, steps }: Subject): Unmet | null {
-  const unlisted = steps.flatMap((step) => discardedBy(step) ?? []).filter(({ id }) => id === '');
+  const discarded = isFreshlyRestored(evidence) ? [] : steps.flatMap((step) => discardedBy(step) ?? []);
+  const unlisted = discarded.filter(({ id }) => id === '');
   const check = onlyCopyCheck(evidence, members) ?? rollbackCheck(evidence, [...members, ...unlisted]);
   if (check === null) return null;
   return { state: 'unknown', id: 'only-copy', check, confirmations: ['no-newer-data', 'data-loss'] };

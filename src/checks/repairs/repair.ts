@@ -4,6 +4,9 @@
  */
 import type { MemberEvidence } from '../../collect/cluster-evidence.ts';
 
+/** What a restore adds to the revision. */
+export const revisionBump = 1_000_000_000;
+
 /** A member as `--initial-cluster` has it. */
 export interface NamedMember {
   /** Its `--name`. */

@@ -5,7 +5,7 @@
 import { maxOf } from '../../base/extremes.ts';
 import { sum } from '../../base/sum.ts';
 import { commonIndex, lastWriteUpTo } from '../../checks/directories/logs.ts';
-import { revisionBump } from '../restore-commands.ts';
+import { revisionBump } from '../../checks/repairs/repair.ts';
 import type { Copy, KeyState } from './state.ts';
 
 export interface Loss {

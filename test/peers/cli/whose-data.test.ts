@@ -220,7 +220,9 @@ it('prefers no directory from before a restore, and stays above the revision of 
       expect([code, stderr]).toEqual([2, expect.stringContaining('belong to different clusters')]);
     }
     await site.restart();
-    await site.follow(await restore(site, join(old, 'member/snap/db'), '--endpoints', site.first.url));
+    await site.follow(
+      await restore(site, join(old, 'member/snap/db'), '--endpoints', site.first.url, '--confirm', 'data-loss'),
+    );
     expect(await revision()).toBeGreaterThan(seen);
   } finally {
     await site.close();
