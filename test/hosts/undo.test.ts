@@ -331,10 +331,15 @@ it('undoes the last restore although the one before it ran on a clock that was a
   expect(values()).toBe('newer');
 });
 
-it('asks before it repeats a rollback that has finished', async () => {
+it('asks before it repeats a rollback that has finished, or was undone', async () => {
+  etcdctl('h1', 'put key undone');
   await done('restore backup.db');
   etcdctl('h1', 'put key newer');
-  expect(await refused('restore backup.db')).toContain('has already been restored from this data');
+  const confirmation = confirmationIn(await refused('undo'));
+  expect(await refused('restore backup.db')).toContain('this restore has already run');
+  await done(`undo ${confirmation}`);
+  etcdctl('h1', 'put key newer');
+  confirmationIn(await refused('restore backup.db'));
   expect(values()).toBe('newer');
 });
 

@@ -64,7 +64,7 @@ lossRemedy:
   follower: to keep them, save a snapshot of {member} and restore that file; to discard them, add --confirm {word}
   odd: check that the other members have your latest writes; if they do, add --confirm {word}
   serving: save a snapshot of {member} first; to discard them and all further writes, add --confirm {word}
-  repeated: the cluster has already been restored from this data, and is serving; to restore it again, and discard them and all further writes, add --confirm {word}
+  repeated: the cluster is serving, and this restore has already run, or an undo has followed the snapshot; to restore it anyway, and discard them and all further writes, add --confirm {word}
   displaced: to return to that data, run "bench fix undo {flags}", or after a replacement, salvage the last before-* there; to discard it, add --confirm {word}
   retired: if that is your latest data, copy that directory here{isMember| in etcd's layout (DIR/member/snap and DIR/member/wal)|}, run "bench fix salvage DIR --out FILE", and restore that file; otherwise add --confirm {word}
   stranded: to keep them, run "bench fix restore {source} {flags}"; to discard them, add --confirm {word}
@@ -191,6 +191,7 @@ restore:
   notInSnapshot: All writes that the snapshot lacks are lost.
   noLoss: No acknowledged write{hasV2| of the v3 API|} is lost.
   unknownLoss: Writes that only the other members had are lost. Their number is unknown[, and the data of {corrupt} is missing or too corrupt to show it].
+  mayBeUnmounted: No data was found on {empty}. If a volume is not mounted there, mount it first.
   disablesAuth: Authentication will be disabled, as it is in the snapshot.
   passwords: The users and passwords are restored too. If yours is then rejected, run this again with the earlier password.
   smallQuota: The data may exceed the quota of etcd on {hosts}. If the cluster then rejects writes, raise --quota-backend-bytes there.

@@ -35,6 +35,7 @@ import {
   lists,
   memberIdOn,
   membersOn,
+  type PastRestore,
   type Quorum,
   type State,
 } from './state.ts';
@@ -149,9 +150,12 @@ function isRollback({ isFile, isForeign, data }: Source, hosts: readonly HostSta
   return isHealthy(quorum, hosts) && (isForeign || isOwnPast);
 }
 
-/** The command may be from the shell history, or the user may have missed that an interrupted run had finished. */
+/** The command may be from the shell history, even after its undo, or the user may have missed that a run had finished. */
 function isRepeated({ isFile, data }: Source, hosts: readonly HostState[]): boolean {
-  return isFile && hosts.some(({ lastRestore }) => lastRestore?.sourceRevision === lastWriteOf(data));
+  const isUndone = ({ origin, revision }: PastRestore): boolean =>
+    origin.startsWith('undo') && data.revision < revision;
+  const restores = hosts.flatMap(({ lastRestore }) => lastRestore ?? []);
+  return isFile && restores.some((each) => each.sourceRevision === lastWriteOf(data) || isUndone(each));
 }
 
 function isHealthy(quorum: Quorum, hosts: readonly HostState[]): boolean {

@@ -138,7 +138,11 @@ function retiredAheadOf(data: Copy, hosts: readonly HostState[]) {
 }
 
 export function unknownLoss(hosts: readonly HostState[]): string {
-  return text.restore.unknownLoss({ corrupt: hosts.filter(({ data }) => data?.isComplete === false) });
+  const empty = hosts.filter(({ data }) => data === null);
+  return sentences(
+    text.restore.unknownLoss({ corrupt: hosts.filter(({ data }) => data?.isComplete === false) }),
+    empty.length > 0 && text.restore.mayBeUnmounted({ empty }),
+  );
 }
 
 /** The hosts that would form a quorum, without losing a write, if they were started; null if there are too few. */

@@ -78,6 +78,8 @@ export interface PastRestore {
   readonly revision: number;
   /** The last write of the data that was restored. */
   readonly sourceRevision: number;
+  /** The first word of the origin in its journal, which a later repair overwrites. */
+  readonly origin: string;
   /** How many members it, or else an earlier restore, left out. If any, the shell history may have its `--confirm data-loss`. */
   readonly omittedCount: number;
 }

@@ -2,17 +2,17 @@
 import { posix } from 'node:path';
 import { Failure } from '../../base/failure.ts';
 import { lossOf } from '../controller/copies.ts';
-import { type Copy, type HostState, lists, type Retired } from '../controller/state.ts';
+import { type Copy, type HostState, lists, type PastRestore, type Retired } from '../controller/state.ts';
 import { isUntouched, type ObservedHost } from '../controller/unused.ts';
 import type { Downloads } from './downloads.ts';
 import { readDatabase, readDirectory } from './read-copy.ts';
-import { isFromHosts, parseRestoreMark, parseRestoreMarks, type RestoreMark } from './restore-mark.ts';
+import { isFromHosts, parseRestoreMark, parseRestoreMarks } from './restore-mark.ts';
 import type { Facts, Installation } from './scripts.ts';
 
 type Staging = Pick<ObservedHost, 'stagedId' | 'stagedIds' | 'staged'>;
 
 export class DataDirectory {
-  readonly installed: RestoreMark | null;
+  readonly installed: PastRestore | null;
   readonly #installation: Installation;
   readonly #facts: Facts;
   readonly #downloads: Downloads;
@@ -92,7 +92,7 @@ export class DataDirectory {
   }
 
   /** What an unfinished repair has moved aside may have become the last copy. A learner that never caught up must not hide it. */
-  async #withMoved(inPlace: Copy | null, mark: RestoreMark | null, ids: readonly string[]): Promise<Copy | null> {
+  async #withMoved(inPlace: Copy | null, mark: PastRestore | null, ids: readonly string[]): Promise<Copy | null> {
     const { revision = 0, sourceRevision = 0 } = mark ?? {};
     // A corrupt database hides its revision, but clients have seen at least that of the last restore.
     let best: Copy | null = inPlace && { ...inPlace, revision: Math.max(inPlace.revision, revision), sourceRevision };
@@ -143,6 +143,6 @@ export class DataDirectory {
 }
 
 /** A restore supersedes what it and earlier repairs have moved aside. Its data may return from a file backup after a later repair. */
-function movedAfter(mark: RestoreMark | null, ids: readonly string[]): readonly string[] {
+function movedAfter(mark: PastRestore | null, ids: readonly string[]): readonly string[] {
   return ids.filter((id) => id > (mark?.id ?? ''));
 }

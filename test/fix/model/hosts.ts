@@ -4,8 +4,7 @@
  * test/hosts/replay.ts compares it with real etcd.
  */
 import type { Journal } from '../../../src/collect/repair-journal.ts';
-import type { Member } from '../../../src/fix/controller/state.ts';
-import type { RestoreMark } from '../../../src/fix/ssh/restore-mark.ts';
+import type { Member, PastRestore } from '../../../src/fix/controller/state.ts';
 
 export interface Write {
   readonly key: number;
@@ -38,7 +37,7 @@ export interface Disk {
   readonly salvages?: readonly string[] | undefined;
   /** Only the database is corrupt. */
   readonly hasWal?: boolean;
-  readonly mark?: RestoreMark | undefined;
+  readonly mark?: PastRestore | undefined;
 }
 
 export class Host {
@@ -58,8 +57,8 @@ export class Host {
   /** The newest is last. */
   staged: Disk[] = [];
   abandoned: Disk[] = [];
-  lastRestore: RestoreMark | null = null;
-  priorRestore: RestoreMark | null = null;
+  lastRestore: PastRestore | null = null;
+  priorRestore: PastRestore | null = null;
   /** Its data when it was last killed, as in a snapshot of a VM. */
   image: Disk | null = null;
   moved: { id: string; disk: Disk; isReplaced: boolean; isLatest: boolean }[] = [];
