@@ -73,7 +73,7 @@ export function demandRestorable(source: Source, live: LiveCluster): void {
 /** Members that start on old data can outvote those that run, or form a second cluster beside them. */
 export function demandStartable(path: string, live: LiveCluster): void {
   if (!isEmpty(live) && !live.confirmed.includes('data-loss'))
-    throw refused(text.live.running({ path }), text.live.runningRemedy);
+    throw refused(text.live.running({ path, responds: live.voters !== null }), text.live.runningRemedy);
 }
 
 /**

@@ -19,14 +19,14 @@ badMemberRemedy: 'list the name and peer URL of each member once: infra0=http://
 
 live:
   healthy: The cluster at --endpoints is healthy, at revision {revision}, and a restore discards its data. Save a snapshot of it first.
-  running: etcd still runs at --endpoints, and may have writes that {path} lacks
+  running: etcd {responds|still runs|may still run} at --endpoints, and may have writes that {path} lacks
   runningRemedy: if that cluster works, leave the other members stopped and replace them; otherwise stop it, and pass its data directories too; to discard such writes, add --confirm data-loss
   unproven: the members may have writes that {path} lacks, and bench cannot compare them from here
   unprovenRemedy: use --ssh, which compares the data, or stop the members and pass their data directories; to discard such writes, add --confirm data-loss
   foreign: '{path} seems to be from another cluster: none of its members ({voters}) has a peer URL of the cluster at --endpoints'
   foreignRemedy: check the file; to migrate that data here, add --confirm other-cluster
   newer: '{newest} has revision {revision}, but {path} only {own}, so a restore would discard writes'
-  repairRemedy: the cluster has a quorum, so follow "bench check", which loses no writes; to discard them, add --confirm data-loss
+  repairRemedy: the cluster has a quorum, so follow "bench check" instead; to discard these writes, add --confirm data-loss
   recoverRemedy: to keep them, stop {newest} and pass its data directory instead, or use --ssh; to discard them, add --confirm data-loss
   otherMembers: '{path} lists other members than the cluster at --endpoints, so its steps would name the wrong hosts'
   otherMembersRemedy: 'list the members of the new cluster; the present ones are {flag}'
