@@ -326,6 +326,8 @@ export interface ReadEvidence {
   readonly ms: number;
   /** The error; null without one. */
   readonly why: string | null;
+  /** Absent after an error, and in older bundles. */
+  readonly revision?: number;
 }
 
 /** What a member did for clients, as its metrics have it. */

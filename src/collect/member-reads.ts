@@ -61,8 +61,8 @@ export async function readOnce(member: ServerCaller, serializable: boolean, time
     why,
   });
   try {
-    await member.unary(KV.Range, { key, serializable, count_only: true, limit: 1 }, timeoutMs);
-    return end('answered', null);
+    const { header } = await member.unary(KV.Range, { key, serializable, count_only: true, limit: 1 }, timeoutMs);
+    return { ...end('answered', null), ...(header && { revision: header.revision }) };
   } catch (thrown) {
     if (!(thrown instanceof StatusError) || isCut(thrown)) throw thrown;
     return end(outcomeOf(thrown), thrown.message);

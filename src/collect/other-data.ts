@@ -7,7 +7,15 @@ export function hasEqualData(a: MemberEvidence, b: MemberEvidence): boolean {
 
 export function hasOtherData(a: MemberEvidence, b: MemberEvidence): boolean {
   if (areComparable(a, b) && a.hash.value?.hash !== b.hash.value?.hash) return true;
-  return lacksRevisions(a, b) || lacksRevisions(b, a) || isFarAhead(a, b) || isFarAhead(b, a);
+  return [lacksRevisions, readsBehind, isFarAhead].some((differs) => differs(a, b) || differs(b, a));
+}
+
+/**
+ * A linearizable read on `a` lacks revisions that `b` had reported before. Unlike a comparison of applied indexes, this also works
+ * if a restore has begun a new Raft log under the old IDs.
+ */
+export function readsBehind(a: MemberEvidence, b: MemberEvidence): boolean {
+  return (a.reads?.value?.linearizable?.revision ?? Infinity) < (b.status.value?.revision ?? 0);
 }
 
 function areComparable({ hash: { value: a } }: MemberEvidence, { hash: { value: b } }: MemberEvidence): boolean {

@@ -6,7 +6,7 @@
  * with `--initial-cluster-state=new`, and only the third has the data. So a member with writes that the majority lacks is never `odd`.
  */
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
-import { hasEqualData, hasOtherData } from '../../collect/other-data.ts';
+import { hasEqualData, hasOtherData, readsBehind } from '../../collect/other-data.ts';
 
 export interface DataComparison {
   /** The voters with equal data, if they are a majority of all voters and have every key; otherwise none. */
@@ -47,9 +47,11 @@ function hasNoOwnKeys(
   return isCompared && side !== undefined && side.own === 0 && (side.keys === 0 || shared > 0);
 }
 
-/** A higher revision without a higher applied index means extra writes. They may be deletions, which leave no key to find. */
-function isAhead({ status: { value: own } }: MemberEvidence, { status: { value: other } }: MemberEvidence): boolean {
-  return own !== null && other !== null && own.revision > other.revision && own.appliedIndex <= other.appliedIndex;
+/** A higher revision that no lag explains means extra writes. They may be deletions, which leave no key to find. */
+function isAhead(member: MemberEvidence, other: MemberEvidence): boolean {
+  const [own, theirs] = [member.status.value, other.status.value];
+  if (own === null || theirs === null) return false;
+  return readsBehind(other, member) || (own.revision > theirs.revision && own.appliedIndex <= theirs.appliedIndex);
 }
 
 /** Whether the alarm CORRUPT is raised. */
