@@ -4,12 +4,12 @@ import { ExitCode, Failure, usage } from '../base/failure.ts';
 import type { Distribution } from '../checks/repairs/distribution.ts';
 import { isBareDirectory } from '../collect/backup.ts';
 import { writeCopy } from '../fix/forced-copy.ts';
-import { type LiveCluster, liveClusterOf } from '../fix/live-cluster.ts';
+import { type LiveCluster, liveClusterOf, silentCluster } from '../fix/live-cluster.ts';
 import { wayBack } from '../fix/restore-directories.ts';
 import { restoreInstructions } from '../fix/restore.ts';
 import { printable } from '../report/text.ts';
-import { errorIn } from '../troubles/find-trouble.ts';
 import { text } from '../troubles/text/restore.gen.ts';
+import { readClusterAccess } from './connection-options.ts';
 import { clusterFrom } from './fix-cluster.ts';
 import { ask, isAgreed, print } from './fix-dialog.ts';
 import type { Typed, TypedFlags } from './flags.ts';
@@ -49,14 +49,14 @@ export async function fixRestore(
   return ExitCode.pass;
 }
 
-/** Null if etcd is stopped there. A cluster that needs a restore often does not respond, so that is no error. */
-async function liveCluster(given: Typed, confirmed: readonly string[]): Promise<LiveCluster | null> {
+/** A cluster that needs a restore often does not respond, so that is no error. */
+async function liveCluster(given: Typed, confirmed: readonly string[]): Promise<LiveCluster> {
   try {
     return liveClusterOf(await (await clusterFrom(given)).look(), confirmed);
   } catch (thrown) {
     if (!(thrown instanceof Failure)) throw thrown;
     printLine(text.unseenRevision);
-    return errorIn(thrown.message)?.id === 'no-listener' ? null : liveClusterOf(null, confirmed);
+    return silentCluster((await readClusterAccess(given.flags))!.endpoints, confirmed);
   }
 }
 

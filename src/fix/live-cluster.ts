@@ -4,8 +4,12 @@ import type { Failure } from '../base/failure.ts';
 import { shellLine } from '../base/shell-line.ts';
 import { clusterList } from '../checks/repairs/initial-cluster.ts';
 import { namedMember, sharePeerUrl } from '../checks/repairs/plain.ts';
-import { type ClusterEvidence, statusOf } from '../collect/cluster-evidence.ts';
+import type { Endpoint } from '../client/endpoint.ts';
+import { type ClusterEvidence, type MemberEvidence, statusOf } from '../collect/cluster-evidence.ts';
+import { localHost } from '../collect/host.ts';
 import { hasMajority } from '../collect/member-state.ts';
+import { endpointsOf } from '../collect/metrics-routes.ts';
+import { probeUrl } from '../collect/network/url-fault.ts';
 import { text } from '../troubles/text/restore.gen.ts';
 import { otherClusterWord } from './controller/plan.ts';
 import { refused } from './procedure.ts';
@@ -22,12 +26,15 @@ export interface LiveCluster {
   readonly isHealthy: boolean;
   /** The values of `--confirm`. */
   readonly confirmed: readonly string[];
+  /** `--endpoints`, if no member responds there. */
+  readonly silentEndpoints?: readonly Endpoint[];
 }
 
-/** `evidence` is null if etcd may be running, but does not respond. */
-export function liveClusterOf(evidence: ClusterEvidence | null, confirmed: readonly string[]): LiveCluster {
-  if (evidence === null)
-    return { revision: 0, newest: '', voters: null, hasQuorum: false, isHealthy: false, confirmed };
+export function silentCluster(silentEndpoints: readonly Endpoint[], confirmed: readonly string[]): LiveCluster {
+  return { revision: 0, newest: '', voters: null, hasQuorum: false, isHealthy: false, confirmed, silentEndpoints };
+}
+
+export function liveClusterOf(evidence: ClusterEvidence, confirmed: readonly string[]): LiveCluster {
   const { members, outsiders, alarms } = evidence;
   const reports = [
     ...members.map((member) => ({ name: member.name, revision: statusOf(member)?.revision ?? 0 })),
@@ -58,8 +65,9 @@ interface Source {
 }
 
 /** Throws a Failure for a possible loss that is not confirmed, and if the steps would name the wrong hosts. */
-export function demandRestorable(source: Source, live: LiveCluster): void {
+export async function demandRestorable(source: Source, live: LiveCluster): Promise<void> {
   const { path, voters, hasOwnList } = source;
+  if (await isStopped(voters, live)) return;
   const known = voters.filter((voter) => live.voters?.some((each) => sharePeerUrl(voter, each)) ?? true);
   if (voters.length > 0 && known.length === 0 && !live.confirmed.includes(otherClusterWord))
     throw refused(text.live.foreign({ path, voters }), text.live.foreignRemedy);
@@ -71,9 +79,24 @@ export function demandRestorable(source: Source, live: LiveCluster): void {
 }
 
 /** Members that start on old data can outvote those that run, or form a second cluster beside them. */
-export function demandStartable(path: string, live: LiveCluster): void {
-  if (!isEmpty(live) && !live.confirmed.includes('data-loss'))
-    throw refused(text.live.running({ path, responds: live.voters !== null }), text.live.runningRemedy);
+export async function demandStartable(path: string, members: readonly Advertised[], live: LiveCluster): Promise<void> {
+  if (isEmpty(live) || live.confirmed.includes('data-loss') || (await isStopped(members, live))) return;
+  throw refused(text.live.running({ path, responds: live.voters !== null }), text.live.runningRemedy);
+}
+
+type Advertised = Pick<MemberEvidence, 'clientUrls'>;
+
+/** Whether every member refuses connections. The addresses in a backup are tried only if the user has named one of them. */
+async function isStopped(members: readonly Advertised[], { silentEndpoints: given }: LiveCluster): Promise<boolean> {
+  if (given === undefined) return false;
+  const listed = endpointsOf(members.flatMap(({ clientUrls }) => clientUrls));
+  const isNamed = listed.some(({ url }) => given.some((each) => each.url === url));
+  const probes = await Promise.all(
+    [...given, ...(isNamed ? listed : [])].map((endpoint) => probeUrl({ endpoint, tls: null, host: localHost })),
+  );
+  return (
+    new Set(probes.map(({ url }) => url)).size >= members.length && probes.every(({ fault }) => fault === 'refused')
+  );
 }
 
 /**

@@ -4,6 +4,8 @@ import { isAtLeast, isBetween } from '../base/version.ts';
 import { etcdHasStopped, fitsInto, withoutClientSettings } from '../checks/repairs/host-commands.ts';
 import { clusterList } from '../checks/repairs/initial-cluster.ts';
 import { type NamedMember, revisionBump } from '../checks/repairs/repair.ts';
+import { isLocal } from '../collect/ask-servers.ts';
+import { endpointsOf } from '../collect/metrics-routes.ts';
 
 export interface NewCluster {
   /** The snapshot's path, as a shell word. */
@@ -53,6 +55,18 @@ export function restoreCommand(member: NamedMember, cluster: NewCluster): string
     ...(hasHash ? [] : ['--skip-hash-check']),
   ];
   return `${restoreTool(cluster)} snapshot restore ${snapshot} ${shellLine(flags)} && touch ${markerOf(cluster)}`;
+}
+
+/** Fails on the host of another member. Behind NAT a host does not have its own address, so that is not required. */
+export function isNoPeerOf(member: NamedMember, { members }: NewCluster): readonly string[] {
+  const patternsOf = ({ peerUrls }: NamedMember): readonly string[] =>
+    endpointsOf(peerUrls).flatMap((endpoint) => (isLocal(endpoint) ? [] : `*${shellLine([` ${endpoint.host} `])}*`));
+  const own = patternsOf(member);
+  const others = members.flatMap(patternsOf).filter((pattern) => !own.includes(pattern));
+  if (own.length === 0 || others.length === 0) return [];
+  const names = '" $(hostname -I) $(hostname -s) $(hostname -f) "';
+  const test = `case ${names} in ${own.join('|')}) ;; ${others.join('|')}) false; esac 2>/dev/null`;
+  return [orStop(test, `this is not the host of ${member.name}`)];
 }
 
 /** Proves that DIR is complete, and not left over from another attempt. */

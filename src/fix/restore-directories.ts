@@ -63,7 +63,7 @@ export async function wayBack(paths: readonly string[], request: Request): Promi
   if (way.is === 'database') return fromDatabase(found, way.best, request);
   const running = directories.find(({ isRunning }) => isRunning);
   if (way.is === 'start' && request.members === null && running === undefined) {
-    if (request.live) demandStartable(way.best.path, request.live);
+    if (request.live) await demandStartable(way.best.path, way.best.database.value.members, request.live);
     return asTheyAre(found, way.best);
   }
   const needsWal = lackOf(way.best, way.best, true) !== null || way.best.database.value.hasCorruptMeta === true;
@@ -148,7 +148,7 @@ async function fromLog(found: Found, best: Whole, request: Request): Promise<Way
     isDirectory: true,
     hasOwnList: request.members !== null,
   };
-  if (live) demandRestorable(source, live);
+  if (live) await demandRestorable(source, live);
   const possible = whoHas({ members, keys: stored.keyMarks, certificates: [] });
   const candidates = (await request.choose?.(possible)) ?? possible;
   const time = timeOf(request.now);

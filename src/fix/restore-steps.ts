@@ -19,6 +19,7 @@ import {
   bumpFlags,
   bumps,
   forcedSnapshotCommands,
+  isNoPeerOf,
   type NewCluster,
   restoreCommand,
   restoreTool,
@@ -114,7 +115,10 @@ function restoreSteps(cluster: NewCluster, isKubeadm: boolean): readonly Step[] 
     [text.steps.distribute({ alternative })],
     ...cluster.members.map((member): Step => [
       text.steps.restore({ member }),
-      ...failFast([...(isKubeadm ? [isNode(member.name)] : []), restoreCommand(member, cluster)]),
+      ...failFast([
+        ...(isKubeadm ? [isNode(member.name)] : isNoPeerOf(member, cluster)),
+        restoreCommand(member, cluster),
+      ]),
     ]),
   ];
 }

@@ -37,7 +37,7 @@ export async function restoreInstructions(request: RestoreRequest): Promise<stri
   const typed = members === null ? null : typedMembers(members);
   const revision = backup.revision ?? 0;
   if (live)
-    demandRestorable(
+    await demandRestorable(
       { path: file, revision, voters: saved.voters, isDirectory: !hasHash, hasOwnList: typed !== null },
       live,
     );

@@ -1,6 +1,8 @@
 /** Repairs with `--endpoints`, which see of a host only what still runs there. */
+import { dirname } from 'node:path';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { etcd37 } from '../tools/releases.ts';
+import { RestoreSteps } from '../tools/restore-steps.ts';
 import { configure, heartbeats, installWithBackup, restoreByHand, saveImages } from './by-hand.ts';
 import { members, on, startBench, useLab } from './lab.ts';
 import { data, etcdctl, expectExit, install, refused, run, untilServing, url } from './systemd-cluster.ts';
@@ -168,6 +170,8 @@ it('advises no start or restore from data directories while another member runs'
     on(host, `rm -rf ${host}.copy; cp -r ${data} ${host}.copy; chmod -R a+rX ${host}.copy`);
   expect(await restore(2, 'h2.copy h3.copy')).toContain('etcd still runs at --endpoints');
   expect(await restore(2, 'h2.copy --yes')).toContain('--confirm data-loss');
+  for (const source of ['h2.copy h3.copy', 'h2.copy --yes', 'backup.db'])
+    expect(await restore(2, source, 'h2')).toContain('--confirm data-loss');
   run(['h1'], 'kill');
   expect(await restore(0, 'h2.copy h3.copy')).toContain('No restore is needed');
 });
@@ -202,4 +206,12 @@ it('prints a revision bump that passes a member which was restored alone', async
   const words = `fix restore backup.db --initial-cluster ${list} --endpoints ${endpoints} --confirm data-loss`;
   const printed = await expectExit(0, startBench(words).ended);
   expect(printed).toContain('--bump-revision=2000000000');
+});
+
+it('stops the restore command of a member on the host of another', async () => {
+  const steps = new RestoreSteps((await startBench('fix restore backup.db').ended).stdout);
+  const paste = (host: string) =>
+    on(host, `PATH+=:${dirname(etcd37.etcdutl)}; { ${steps.restoreOf('h1')}; } 2>&1 || true; ls; rm -rf DIR`);
+  expect(paste('h2')).toMatch(/^STOP: this is not the host of h1(?!.*^DIR$)/ms);
+  for (const host of ['h1', 'laptop']) expect(paste(host)).toMatch(/^DIR$/m);
 });

@@ -19,7 +19,7 @@ badMemberRemedy: 'list the name and peer URL of each member once: infra0=http://
 
 live:
   healthy: The cluster at --endpoints is healthy, at revision {revision}, and a restore discards its data. Save a snapshot of it first.
-  running: etcd {responds|still runs|may still run} at --endpoints, and may have writes that {path} lacks
+  running: etcd {responds|still runs at --endpoints|may still run on another member}, and may have writes that {path} lacks
   runningRemedy: if that cluster works, leave the other members stopped and replace them; otherwise stop it, and pass its data directories too; to discard such writes, add --confirm data-loss
   unproven: the members may have writes that {path} lacks, and bench cannot compare them from here
   unprovenRemedy: use --ssh, which compares the data, or stop the members and pass their data directories; to discard such writes, add --confirm data-loss
