@@ -1,8 +1,18 @@
 /** `bench fix --ssh` beside corrupt data, and after the restore of an incomplete salvage. */
 import { beforeEach, expect, it } from 'vitest';
 import { heartbeats, installWithBackup, restoreByHand, saveImages } from './by-hand.ts';
-import { members, on, startBench, useLab } from './lab.ts';
-import { data, done, etcdctl, expectExit, refused, run, untilServing, values } from './systemd-cluster.ts';
+import { change, members, on, startBench, useLab } from './lab.ts';
+import {
+  confirmationIn,
+  data,
+  done,
+  etcdctl,
+  expectExit,
+  refused,
+  run,
+  untilServing,
+  values,
+} from './systemd-cluster.ts';
 
 useLab({ systemd: true });
 beforeEach(installWithBackup);
@@ -62,7 +72,8 @@ it('does not stop a serving member that is ahead of peers which were restored by
   await untilServing(pair);
   run(['h3'], 'heal');
   await untilServing();
-  expect(await refused('replace h3')).toContain('h3 has writes that the running cluster lacks');
+  expect(await expectExit(1, startBench('check --ssh h1,h2,h3').ended)).toContain('newer or only on h3');
+  expect(await refused('replace h3')).toContain('the members serve different data');
   await untilServing();
 });
 
@@ -120,4 +131,27 @@ it('asks about a member whose only own writes have deleted every key', async () 
   await revert();
   heartbeats('h2');
   expect(await refused('replace h1')).toContain('h1 has writes that the running cluster lacks');
+});
+
+it('asks before it restores a lagging member while the volumes of the others are not mounted', async () => {
+  run(['h3'], 'kill');
+  await untilServing(pair);
+  etcdctl('h1', 'put key newer');
+  run(pair, 'kill');
+  const unmount = 'mkdir /mnt/b/held; mount --bind /mnt/a /mnt/b/held; umount /mnt/a';
+  const mount = `systemctl stop etcd; rm -rf ${data}; mount --move /mnt/b/held /mnt/a; rmdir /mnt/b/held`;
+  for (const host of pair) change(host, unmount, mount);
+  const refusal = await refused('restore');
+  expect(refusal).toMatch(/h1 and h2 have no data.*not mounted/);
+  await done(`restore ${confirmationIn(refusal)}`);
+});
+
+it('asks about a renamed member directory before it adds that host to an empty cluster', async () => {
+  run(members, 'kill');
+  on('h3', `mv ${data}/member ${data}/member.bak`);
+  run(pair, 'wipe', 'start');
+  await untilServing(pair);
+  const refusal = await refused('replace h3');
+  expect(refusal).toContain('member.bak on h3 may have the last copy');
+  await done(`replace h3 ${confirmationIn(refusal)}`);
 });

@@ -9,17 +9,28 @@ import type { Copy, HostState, State } from './state.ts';
 
 /** The agreement to the repair that has displaced the data does not carry over to another repair. */
 export function withDisplaced(plan: Plan, state: State): Plan {
-  const survivor = plan.kind === 'replace' ? quorumFor(plan, state)!.data : plan.kind === 'restore' && plan.source;
-  if (!survivor) return plan;
+  const survivor = survivorOf(plan, state);
+  if (survivor === null) return plan;
   const losing = state.hosts.flatMap((host) => {
-    const data = host.displaced.find((each) => lossOf(each, survivor));
-    return data && plan.hosts.includes(host.host) ? { ...host, data, ...lossOf(data, survivor)! } : [];
+    const data = host.displaced.find((each) => lossOf(each, survivor.data));
+    return data && plan.hosts.includes(host.host) ? { ...host, data, ...lossOf(data, survivor.data)! } : [];
   });
   if (losing.length === 0) return plan;
-  // A serving cluster changes between the refusal and the confirmation.
-  const word = wordFor(losing, plan.kind === 'replace' ? plan.clusterId : fingerprintOf(survivor));
-  const reason = text.displaced(describeLosses(losing, text[plan.kind === 'replace' ? 'replace' : 'restore'].survivor));
+  const word = wordFor(losing, survivor.identity);
+  const reason = text.displaced(describeLosses(losing, survivor.name));
   return { ...plan, risks: [{ word, reason, remedy: text.lossRemedy.displaced({ ...plan, word }) }, ...plan.risks] };
+}
+
+/** The data that is in service after the plan. A serving cluster changes before the confirmation, so only its ID identifies it. */
+export function survivorOf(plan: Plan, state: State): { data: Copy; name: string; identity: string } | null {
+  if (plan.kind === 'abandon') return null;
+  const data = plan.kind === 'replace' ? quorumFor(plan, state)!.data : plan.source;
+  if (data === null) return null;
+  return {
+    data,
+    name: text[plan.kind].survivor,
+    identity: plan.kind === 'replace' ? plan.clusterId : fingerprintOf(data),
+  };
 }
 
 /** The copies that an undo can return to may have diverged, and the newest may be corrupt. */

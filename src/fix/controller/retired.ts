@@ -1,8 +1,8 @@
 /** What a finished repair or the user has moved aside becomes the newest copy if the members lose their data. */
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { fingerprintOf, isSameCluster, lastWriteOf, lossOf, sharesHistory } from './copies.ts';
+import { isSameCluster, lastWriteOf, lossOf, sharesHistory } from './copies.ts';
 import type { Losing } from './losses.ts';
-import { wordFor } from './moved-aside.ts';
+import { survivorOf, wordFor } from './moved-aside.ts';
 import type { Plan } from './plan.ts';
 import type { Copy, HostState, PastRestore, Retired, State } from './state.ts';
 
@@ -13,13 +13,16 @@ export function isUnsettled(id: string, host: HostState, hosts: readonly HostSta
 }
 
 /** The repair may have discarded that data on purpose, so only the user can tell whether it is the better source. */
-export function withRetired(plan: Plan, { hosts }: State): Plan {
-  const source = plan.kind === 'restore' && plan.source;
-  if (!source) return plan;
-  const losing = retiredBeside(source, hosts);
+export function withRetired(plan: Plan, state: State): Plan {
+  const survivor = survivorOf(plan, state);
+  if (survivor === null) return plan;
+  const losing =
+    plan.kind === 'replace'
+      ? retiredAheadOf(survivor.data, state.hosts).filter(({ path }) => path !== undefined)
+      : retiredBeside(survivor.data, state.hosts);
   if (losing.length === 0) return plan;
-  const word = wordFor(losing, fingerprintOf(source));
-  const reason = describeRetired(losing[0]!, text.restore.survivor);
+  const word = wordFor(losing, survivor.identity);
+  const reason = describeRetired(losing[0]!, survivor.name);
   const remedy = text.lossRemedy.retired({ word, isMember: losing[0]!.path !== undefined });
   return { ...plan, risks: [{ word, reason, remedy }, ...plan.risks] };
 }
@@ -28,8 +31,15 @@ export function describeRetired({ id, host, path }: Losing & Retired, survivor: 
   return text.retired({ place: path ?? text.beforeDirectory({ id }), host, survivor });
 }
 
+/** Those that `data` cannot have continued, whatever it has compacted. */
+export function retiredAheadOf(data: Copy, hosts: readonly HostState[]): readonly (Losing & Retired)[] {
+  const isLost = (copy: Copy): boolean =>
+    lastWriteOf(copy) > data.revision || (copy.isComplete && !sharesHistory(copy, data));
+  return retiredBeside(data, hosts).filter((each) => isLost(each.data));
+}
+
 /** Those with writes that neither `survivor` nor any member has, the newest first. */
-export function retiredBeside(survivor: Copy, hosts: readonly HostState[]): readonly (Losing & Retired)[] {
+function retiredBeside(survivor: Copy, hosts: readonly HostState[]): readonly (Losing & Retired)[] {
   const losing = hosts.flatMap((host) =>
     host.retired.flatMap((retired) => {
       const { id, data, path } = retired;

@@ -3,10 +3,10 @@ import { maxOf } from '../../base/extremes.ts';
 import { sentences } from '../../base/figures.ts';
 import { choose } from '../../checks/directories/choice.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { isContinuedBy, isSameCluster, lastWriteOf, lossOf, sharesHistory } from './copies.ts';
+import { isContinuedBy, isSameCluster, lossOf, sharesHistory } from './copies.ts';
 import { isOutdated, wasRemoved } from './outdated.ts';
 import type { Invocation, Refusal } from './plan.ts';
-import { describeRetired, retiredBeside } from './retired.ts';
+import { describeRetired, retiredAheadOf } from './retired.ts';
 import {
   type Copy,
   hasLoopbackUrl,
@@ -43,7 +43,7 @@ export function fromSnapshot(data: Snapshot, { hosts }: State): Source {
       ? text.restore.sinceSnapshot({ revision: data.revision, current: current > data.revision ? current : null })
       : text.restore.notInSnapshot;
   const disablesAuth = !hasAuthEnabled(data) && hosts.some((host) => host.data && hasAuthEnabled(host.data));
-  const notes = sentences(note, disablesAuth && text.restore.disablesAuth);
+  const notes = sentences(note, mountAdvice(hosts), disablesAuth && text.restore.disablesAuth);
   return { name: data.name, data, isFile: true, isForeign: isForeign(data, hosts), note: notes };
 }
 
@@ -117,7 +117,7 @@ export function fromNewest({ flags }: Invocation, { hosts }: State): Source | Re
 }
 
 function needlessBeside({ data }: Quorum, hosts: readonly HostState[]): Refusal {
-  const retired = data && retiredAheadOf(data, hosts);
+  const retired = data && retiredAheadOf(data, hosts)[0];
   if (!retired) return { reason: text.restore.hasQuorum, remedy: text.restore.hasQuorumRemedy };
   const remedy = text.restore.retiredRemedy({ isMember: retired.path !== undefined });
   return { reason: describeRetired(retired, text.replace.survivor), remedy };
@@ -125,24 +125,20 @@ function needlessBeside({ data }: Quorum, hosts: readonly HostState[]): Refusal 
 
 /** The cluster may have last served from other directories, before somebody reverted its configuration. */
 function startAdvice(intact: readonly HostState[], data: Copy, hosts: readonly HostState[], flags: string): Refusal {
-  const retired = retiredAheadOf(data, hosts);
+  const [retired] = retiredAheadOf(data, hosts);
   if (!retired) return { reason: text.restore.intact({ intact }), remedy: text.restore.intactRemedy({ flags }) };
   const first = text.restore.retiredRemedy({ isMember: retired.path !== undefined });
   return { reason: describeRetired(retired, text.restore.configured), remedy: text.restore.orStart({ first, intact }) };
 }
 
-function retiredAheadOf(data: Copy, hosts: readonly HostState[]) {
-  const isLost = (copy: Copy): boolean =>
-    lastWriteOf(copy) > data.revision || (copy.isComplete && !sharesHistory(copy, data));
-  return retiredBeside(data, hosts).find((each) => isLost(each.data));
+export function unknownLoss(hosts: readonly HostState[]): string {
+  const corrupt = hosts.filter(({ data }) => data?.isComplete === false);
+  return sentences(text.restore.unknownLoss({ corrupt }), mountAdvice(hosts));
 }
 
-export function unknownLoss(hosts: readonly HostState[]): string {
+function mountAdvice(hosts: readonly HostState[]): string | false {
   const empty = hosts.filter(({ data }) => data === null);
-  return sentences(
-    text.restore.unknownLoss({ corrupt: hosts.filter(({ data }) => data?.isComplete === false) }),
-    empty.length > 0 && text.restore.mayBeUnmounted({ empty }),
-  );
+  return empty.length > 0 && text.restore.mayBeUnmounted({ empty });
 }
 
 /** The hosts that would form a quorum, without losing a write, if they were started; null if there are too few. */

@@ -31,6 +31,8 @@ export interface HostState extends NamedMember {
   readonly mayDiffer: boolean;
   /** The data directory has a `member` directory. */
   readonly hasFiles: boolean;
+  /** In Unix time, when that directory was created. Without it, when its nearest ancestor last changed. Null if unknown. */
+  readonly sinceSeconds: number | null;
   /** Identifies that directory, which IDs do not. For a serving member, it also changes with a restart or an abandoned repair. */
   readonly generation: string;
   /** etcd still runs on a database or WAL that was deleted, so a stop destroys its data. */
@@ -48,7 +50,7 @@ export interface HostState extends NamedMember {
   readonly unusedMembers: readonly NamedMember[];
   /** What an unfinished repair has moved aside, if it has writes that `data` lacks, and `data` is not known to be its successor. */
   readonly displaced: readonly Copy[];
-  /** Only read for the plan of a restore or an undo, and if it `isUnsettled`. */
+  /** Only read for the plan, and if it `isUnsettled`. A replacement reads only what the user has renamed on a host that does not serve. */
   readonly retired: readonly Retired[];
   /** What unfinished and abandoned restores have copied here from a host, not from a snapshot file. As of the first observation. */
   readonly staged: readonly { readonly directory: string; readonly origin: string; readonly data: Copy }[];

@@ -38,13 +38,19 @@ export class DataDirectory {
     return id === '' ? null : { id, data: await this.#movedAside(id), isUnfinished: this.#movedIds.includes(id) };
   }
 
-  /** `former` is the output of printFormerDirectories. */
-  async retired(isWanted: (id: string) => boolean, former: string): Promise<readonly Retired[]> {
+  /** What finished repairs have moved aside. */
+  async retired(isWanted: (id: string) => boolean): Promise<readonly Retired[]> {
     const copies: Retired[] = [];
     for (const id of this.#facts.retiredIds.match(/\d+/g)?.filter(isWanted) ?? []) {
       const { key, host, read } = this.#before(id);
       copies.push({ id, data: await this.#downloads.forComparison(key, host, read) });
     }
+    return copies;
+  }
+
+  /** What the user has moved aside. `former` is the output of printFormerDirectories. */
+  async renamed(isWanted: (id: string) => boolean, former: string): Promise<readonly Retired[]> {
+    const copies: Retired[] = [];
     for (const [, id = '', path = ''] of former.matchAll(/^(\d+) (\/.*)$/gm)) {
       const data = isWanted(id) && (await this.#readFormer(path));
       if (data && lists(data.members, this.#installation)) copies.push({ id, data, path: path.replace(/\/snap$/, '') });

@@ -122,13 +122,16 @@ export class Observer {
 
   async #withRetired(hosts: readonly HostState[]): Promise<readonly HostState[]> {
     const { kind, installations } = this.#options;
-    if (kind === 'replace' || !this.#downloads.isFirstObservation) return hosts;
+    if (!this.#downloads.isFirstObservation) return hosts;
     const read: HostState[] = [];
     for (const [i, host] of hosts.entries()) {
       const installation = installations[i]!;
       const directory = new DataDirectory(installation, this.#facts.get(host.host)!, this.#downloads);
       const { former } = await this.#options.hosts.read(installation, { former: printFormerDirectories(installation) });
-      read.push({ ...host, retired: await directory.retired((id) => isUnsettled(id, host, hosts), former) });
+      const isWanted = (id: string): boolean => isUnsettled(id, host, hosts);
+      const retired = kind === 'replace' ? [] : await directory.retired(isWanted);
+      const renamed = kind === 'replace' && host.quorum ? [] : await directory.renamed(isWanted, former);
+      read.push({ ...host, retired: [...retired, ...renamed] });
     }
     return read;
   }
@@ -191,6 +194,7 @@ export class Observer {
       service: facts.isStopped ? (isUp ? 'stopping' : 'stopped') : isUp ? 'running' : 'failing',
       isUnlinked: isServing ? !facts.hasDatabaseAndWal : unlinkedRevision !== null,
       isDiskFull: facts.isDiskFull !== '',
+      sinceSeconds: Number(facts.since) || null,
       ...{ memberId: null, quorum: null, mayDiffer, hasDropIn: facts.hasDropIn !== '' },
       ...{ hasFiles: facts.created !== '', generation: facts.created + (isServing ? facts.touched : '') },
       ...{ data, ...staging, installedId: directory.installed?.id ?? null },

@@ -169,6 +169,7 @@ export function observe(
         isDiskFull,
         lastRestore,
         lastMembers: null,
+        sinceSeconds: null,
         mayDiffer: false,
         servesV2: false,
         generation: String(disk?.lineage),
