@@ -69,14 +69,14 @@ function namedFinding(finding: Finding, causes: readonly Cause[], checked: OverS
   return { ...finding, fix, commands: withHeadings(commands, placeOf) };
 }
 
-/** For the finding about the lost members, if the others are too few for a quorum. `bench fix restore` verifies that on their files. */
+/** For the finding about the lost members, while there is no quorum. `bench fix restore` decides by their files. */
 function restoreAdvice(
   causes: readonly Cause[],
   checked: OverSsh,
 ): Pick<Finding, 'id' | 'remedy' | 'fix' | 'commands'> | null {
   const { cluster, local } = checked;
   const command = restoreCommand(checked);
-  if (command === null || (cluster && hasMajority(cluster))) return null;
+  if (cluster && hasMajority(cluster)) return null;
   const reasons = causes.flatMap((cause) => cause.reasons ?? []);
   const voters = (local?.members ?? []).flatMap((member) => {
     const listed = cluster?.members.find(({ id }) => id === member.id);
@@ -84,15 +84,18 @@ function restoreAdvice(
     // In a crash loop, the member may have had no process when it was dialed, and a new one when its host was examined.
     const isDown = member.startedAt === null || Date.parse(member.startedAt) > dialedAtMs(checked) - startupMs;
     const problems = reasons.filter((reason) => reason.member === member.name).map(({ id }) => id);
-    return { name: member.name, loss: lossOf(member, problems, isDown && !listed?.status.value) };
+    const isReadable = checked.ssh.gaps.every(({ host }) => host !== member.host);
+    return { name: member.name, loss: lossOf(member, problems, isReadable && isDown && !listed?.status.value) };
   });
   const lost = voters.filter(({ loss }) => loss !== null);
   const cause = causes.find(({ members }) => lost.some(({ name }) => members.includes(name))) ?? causes[0];
-  if (cause === undefined || lost.length === 0 || lost.length < voters.length / 2) return null;
+  if (cause === undefined || lost.length === 0 || isOfVendor(checked)) return null;
   const members = lost.filter(({ loss }) => loss === 'unknown').map(({ name }) => name);
   const empty = lost.filter(({ loss }) => loss === 'data').map(({ name }) => name);
-  const remedy = empty.length < voters.length / 2 ? text.restoreUnlessStarts({ members, empty }) : text.restore;
-  return { id: cause.id, remedy, fix: undefined, commands: [command] };
+  const advise = (remedy: string) => ({ id: cause.id, remedy, fix: undefined, commands: command ? [command] : [] });
+  if (command !== null && lost.length >= voters.length / 2)
+    return advise(empty.length < voters.length / 2 ? text.restoreUnlessStarts({ members, empty }) : text.restore);
+  return empty.length === 0 ? null : advise(text.keepStopped({ empty, isComplete: command !== null }));
 }
 
 /** Null unless `bench fix restore --ssh` can read the data of all members. */
