@@ -27,6 +27,7 @@ export async function fixRestore(
   const live = flags.has('endpoints') ? await liveCluster(given, confirmed) : null;
   const request = {
     live,
+    acceptsLoss: confirmed.includes('data-loss'),
     members: flags.text('initial-cluster'),
     now: new Date(),
     choose: (candidates: readonly Distribution[]) => chooseDistribution(candidates, flags),

@@ -9,7 +9,7 @@ import { shellLine } from '../base/shell-line.ts';
 import { bytesOf } from '../collect/data-files.ts';
 import { type DirectoryEvidence, gatherDirectories } from '../collect/directories.ts';
 import { type Choice, choose, lackOf, nameIn, type Stored, type Whole } from '../checks/directories/choice.ts';
-import { writesAfter } from '../checks/directories/logs.ts';
+import { lastOf, writesAfter } from '../checks/directories/logs.ts';
 import {
   apartWords,
   bestWords,
@@ -32,7 +32,9 @@ import { demandRestorable, demandStartable, revisionsBehind } from './live-clust
 import { demandKnownVersions, refused } from './procedure.ts';
 import { restoreInstructions, type RestoreRequest, timeOf, typedMembers } from './restore.ts';
 import { stepsByDistribution } from './restore-steps.ts';
+import { withSalvage } from './salvage-directory.ts';
 import { savedCluster } from './saved-cluster.ts';
+import { walIn } from './ssh/read-copy.ts';
 
 export interface WayBack {
   /** What was found, and what is going to happen: a paragraph each. */
@@ -60,6 +62,7 @@ export async function wayBack(paths: readonly string[], request: Request): Promi
     const faults = directories.map((each) => text.unusable({ file: each.path, reason: faultOf(each)! }));
     throw refused(faults.join('. '), text.directories.corruptRemedy);
   }
+  if (!found.isProven && !request.acceptsLoss) await demandNewest(found, way.best);
   if (way.is === 'database') return fromDatabase(found, way.best, request);
   const running = directories.find(({ isRunning }) => isRunning);
   if (way.is === 'start' && request.members === null && running === undefined) {
@@ -71,6 +74,26 @@ export async function wayBack(paths: readonly string[], request: Request): Promi
   if (!needsWal && (way.is === 'force' || directories.length === 1)) return fromDatabase(found, way.best, request);
   if (running !== undefined) throw refused(text.directories.inUse(running), text.directories.inUseRemedy);
   return fromLog(found, way.best, request);
+}
+
+/** A directory from which etcd cannot start may still have the last writes, and a salvage often recovers them. */
+async function demandNewest({ directories, newest, way }: Found, best: Stored): Promise<void> {
+  const { revision, appliedIndex } = best.database.value;
+  const log = way.is === 'database' ? null : best.log.value;
+  const isAhead = async (directory: DirectoryEvidence): Promise<boolean> => {
+    if (directory.log.value) return directory === newest && lackOf(best, newest, log === null) !== null;
+    const readable = await walIn(directory.path, true);
+    if (readable && writesAfter(readable.log, log ? lastOf(log).index : appliedIndex) > 0) return true;
+    if (directory.database.value) return false;
+    const salvaged = await withSalvage(directory.path, null, (result) => Promise.resolve(result.revision), directory);
+    return salvaged > revision + (log ? writesAfter(log, appliedIndex) : 0);
+  };
+  for (const each of directories) {
+    if (faultOf(each) === null || each.isRunning || !(await isAhead(each))) continue;
+    const command = shellLine(['bench', 'fix', 'salvage', each.path, '--out', 'salvaged.db']);
+    const { corruptAhead, corruptAheadRemedy } = text.directories;
+    throw refused(corruptAhead({ label: labelOf(directories, each) }), corruptAheadRemedy({ command }));
+  }
 }
 
 function databaseOf({ path }: DirectoryEvidence): string {

@@ -26,6 +26,8 @@ export interface RestoreRequest {
   /** Names the new cluster. */
   readonly now: Date;
   readonly live?: LiveCluster | null;
+  /** `--confirm data-loss`. */
+  readonly acceptsLoss?: boolean;
 }
 
 /** Throws a Failure for a file that cannot be restored, and if it is not certain who the members are. */

@@ -48,6 +48,8 @@ snapshot:
 directories:
   divergedRemedy: keep all the directories, and pass only those that your clients used last
   corruptRemedy: do not start etcd on this data, keep a copy of it, and pass the directories of the other members or a file written by "etcdctl snapshot save"; if there are none, run "bench fix salvage DIR --out FILE"
+  corruptAhead: '{label} is not intact, but may have writes that this restore would lose'
+  corruptAheadRemedy: to keep them, run "{command}", and restore that file; to discard them, add --confirm data-loss
   inUse: '{path} is in use by a running etcd'
   inUseRemedy: stop that etcd first, or save a snapshot of it
   startOne: 'Start {labels} as it is: it has {reach}. {caveat}.'

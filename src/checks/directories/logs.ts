@@ -30,7 +30,7 @@ export function writesIn({ writes }: LogEvidence, { from, to }: Span): number {
   return sum(writes, (span) => Math.max(0, Math.min(span.to, to) - Math.max(span.from, from) + 1));
 }
 
-export function writesAfter(log: LogEvidence, index: number): number {
+export function writesAfter(log: Pick<LogEvidence, 'writes'>, index: number): number {
   return writesIn(log, { from: index + 1, to: Infinity });
 }
 

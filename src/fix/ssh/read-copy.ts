@@ -164,7 +164,7 @@ export async function readWal(location: Location, local: string): Promise<Wal | 
 }
 
 /** Null if it is missing or corrupt. The first entry of a WAL may stand for a Raft snapshot. */
-async function walIn(local: string, toleratesDamage: boolean): Promise<{ log: WholeLog; writes: Wal } | null> {
+export async function walIn(local: string, toleratesDamage: boolean): Promise<{ log: WholeLog; writes: Wal } | null> {
   const entries = new Map<number, number>();
   const onEntry = (index: number, data: Uint8Array, isWrite: boolean): void =>
     void (isWrite ? entries.set(index, hashOf(data)) : entries.delete(index));
