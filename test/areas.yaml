@@ -170,6 +170,10 @@ areas:
     etcd: [3.5.1, 3.5.36, 3.6.4, 3.7.4]
     tests:
       - hosts/rejected-requests
+  ssh-hidden-faults:
+    etcd: [3.7.4]
+    tests:
+      - hosts/hidden-faults
   ssh-unused:
     etcd: [3.7.4]
     tests:

@@ -13,7 +13,14 @@ import { afterChange, refused, stuck } from '../fix/procedure.ts';
 import { demandSupported, type Installations, observableAmong, supportedAmong } from '../fix/ssh/installations.ts';
 import { Observer } from '../fix/ssh/observer.ts';
 import { perform, scriptsOf, type Session } from '../fix/ssh/perform.ts';
-import { checkPeerUrls, checkRestore, checkUnits, compareHashes, demandDownloadSpace } from '../fix/ssh/prepare.ts';
+import {
+  checkPeerUrls,
+  checkRestore,
+  checkUnits,
+  compareHashes,
+  demandDownloadSpace,
+  demandPeerCertificates,
+} from '../fix/ssh/prepare.ts';
 import type { Replacement } from '../fix/ssh/replacement.ts';
 import { withData, writeJournal } from '../fix/ssh/scripts.ts';
 import { text } from '../troubles/text/fix-ssh.gen.ts';
@@ -131,7 +138,10 @@ async function checkPlan(
   state: State,
   { replacement, found, hosts, survey, directory }: Context,
 ): Promise<readonly string[]> {
-  if (plan.kind !== 'abandon') await demandDownloadSpace(plan, state, directory);
+  if (plan.kind !== 'abandon') {
+    await demandDownloadSpace(plan, state, directory);
+    await demandPeerCertificates(plan, state, hosts);
+  }
   const units = await checkUnits(plan, hosts, found);
   if (plan.kind !== 'restore') return [...((await replacement?.check()) ?? []), ...units];
   demandSupported(found);

@@ -73,7 +73,7 @@ it('does not stop a serving member that is ahead of peers which were restored by
   run(['h3'], 'heal');
   await untilServing();
   expect(await expectExit(1, startBench('check --ssh h1,h2,h3').ended)).toContain('newer or only on h3');
-  expect(await refused('replace h3')).toContain('the members serve different data');
+  for (const words of ['replace h3', 'restore']) expect(await refused(words)).toContain('members serve different data');
   await untilServing();
 });
 
@@ -138,8 +138,8 @@ it('asks before it restores a lagging member while the volumes of the others are
   await untilServing(pair);
   etcdctl('h1', 'put key newer');
   run(pair, 'kill');
-  const unmount = 'mkdir /mnt/b/held; mount --bind /mnt/a /mnt/b/held; umount /mnt/a';
-  const mount = `systemctl stop etcd; rm -rf ${data}; mount --move /mnt/b/held /mnt/a; rmdir /mnt/b/held`;
+  const unmount = 'mkdir /mnt/b/held; mount --bind /mnt/a /mnt/b/held; umount /mnt/a; mount -t tmpfs none /mnt/b/held';
+  const mount = `systemctl stop etcd; rm -rf ${data}; umount /mnt/b/held; mount --move /mnt/b/held /mnt/a; rmdir /mnt/b/held`;
   for (const host of pair) change(host, unmount, mount);
   const refusal = await refused('restore');
   expect(refusal).toMatch(/h1 and h2 have no data.*not mounted/);

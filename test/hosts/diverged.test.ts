@@ -168,7 +168,9 @@ it('counts the data that a cancelled rollback has moved aside, behind a file bac
   run(members, 'start');
   await untilServing();
   etcdctl('h1', 'put key newer');
-  await fix('restore backup.db --yes').killAt(/new data is in place/);
+  await fix(`restore backup.db --yes ${confirmationIn(await refused('restore backup.db'))}`).killAt(
+    /new data is in place/,
+  );
   for (const host of members) on(host, `rm -r ${data}/member; cp -a /mnt/b/image ${data}/member`);
   expect(await refused('restore backup.db')).toContain('--confirm loss-');
   await done('undo');

@@ -51,7 +51,10 @@ export async function install(hosts = members, { binary = etcd37.etcd, restart =
   for (const host of hosts) {
     const service = `Type=notify\nUser=guest\nRestart=${restart}\nTimeoutStartSec=0\nTimeoutStopSec=10\nStandardOutput=append:/var/log/etcd.log`;
     const unit = `[Unit]\nDefaultDependencies=no\n[Service]\n${service}\n${unitOf(host, hosts, binary)}`;
-    on(host, `rm -rf ${data} /var/lib/quorumbench-repair /var/log/etcd.log /etc/systemd/system/etcd*`);
+    on(
+      host,
+      `rm -rf ${data} /mnt/b/{image,copy} /var/lib/quorumbench-repair /var/log/etcd.log /etc/systemd/system/etcd*`,
+    );
     on(host, `echo '${unit}' >/etc/systemd/system/etcd.service`);
     await vi.waitFor(() => on(host, 'systemctl daemon-reload'), 10_000);
   }

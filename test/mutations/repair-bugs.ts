@@ -79,11 +79,11 @@ export const repairBugs = [
     ['data counts as unused although lost members may have served it', ' && !mayHaveServed(observed, hosts)', ''],
   ]),
   ...inFile('moved-aside', [
-    ['a restore ignores the data behind one that may not have served', 'if (!survivor)', 'if (true)'],
+    ['a restore ignores the data behind one that may not have served', 'if (survivor === null)', 'if (true)'],
     ['an undo passes over newer data that is corrupt', 'copy && lossOf(copy', 'copy?.isComplete && lossOf(copy'],
   ]),
   ...inFile('retired', [
-    ['a restore ignores the last copy, which a finished repair has left', 'if (!source)', 'if (true)'],
+    ['a restore ignores the last copy, which a finished repair has left', 'if (survivor === null)', 'if (true)'],
   ]),
   ...inFile('stranded', [
     ['older data than a rescued snapshot is restarted', 'return wasInService &&', 'return !isFile && wasInService &&'],

@@ -39,6 +39,10 @@ outdatedUrl: '{member} has the peer URL {listed} in the member list, but {config
 outdatedUrlRemedy: if {listed} is its address, correct its --initial-advertise-peer-urls; otherwise {member} has moved there, or its data is from another host
 misaddressed: 'etcd on {host} is configured with the peer URL {peerUrls}, which is not an address of that host[ as {resolvers} {resolvers|resolves|resolve} it]'
 misaddressedRemedy: 'name the host that has that address instead, or correct [the name resolution on {resolvers}, or ]the configuration'
+plainPeerUrl: etcd on {host} accepts peers only over https, but its --initial-advertise-peer-urls is {peerUrls}
+plainPeerUrlRemedy: correct that flag and --initial-cluster, and run this again
+expired: '{path} on {host} has expired, so the members could not reconnect after a restart'
+expiredRemedy: renew that certificate, and run this again
 exited: etcd on {host} has just exited
 severalEtcds: '{host} has several etcds, with the client ports {ports}'
 severalEtcdsRemedy: choose one with --etcd-port PORT
@@ -222,6 +226,8 @@ restore:
   v2Remedy: export those keys first, because no snapshot has them; if you do not need them, add --confirm v2-data
   hasQuorum: the cluster has a quorum, so it needs no restore
   hasQuorumRemedy: repair single members with "bench fix replace", or pass a snapshot to roll back
+  differing: the cluster has a quorum, but its members serve different data
+  differingRemedy: follow "bench check --hash {flags}", which compares them
   allUnlinked: the cluster has a quorum, but no data on disk
   allUnlinkedRemedy: stop its clients at once, run this again to save their last writes, and then restore the newest snapshot with the confirmation that it asks for
   quorumLacks: the running members have a quorum, but lack writes that {member} has
@@ -241,6 +247,9 @@ restore:
   copy: '{name} ({keys} {keys|key|keys} at revision {revision})'
   diverged: none of {copies} has all writes of the others
   divergedRemedy: choose the data to keep with --from MEMBER
+  place: '{path} on {host}'
+  former: no configured data directory has usable data, but there is data in {former}
+  formerRemedy: if it was moved or --data-dir was changed by mistake, revert that while etcd is stopped, and run this again; otherwise pass a backup
   noData: no member has data that can be recovered completely
   noDataRemedy: pass a backup, or copy a data directory or a before-* in it here, and run "bench fix salvage DIR --out FILE"
   from:

@@ -19,7 +19,7 @@ import { scrapesOf } from '../view/scrape-window.ts';
 import { isFreshlyRestored, onlyCopyCheck, rollbackCheck } from './only-copy.ts';
 import { on, quotedNames, sharePeerUrl } from './plain.ts';
 import type { QuorumChange } from './quorum-invariant.ts';
-import type { NamedMember, PrintedStep } from './repair.ts';
+import { type NamedMember, type PrintedStep, walSegmentBytes } from './repair.ts';
 import { connectedVoters, isConnected, missedMembers } from './votes.ts';
 
 /** False, and the step would do harm: the repair stops. */
@@ -78,6 +78,7 @@ const declarations: readonly {
 }[] = [
   { membersOf: defragmentedBy, requires: [reclaimableSpace, spareVoter, caughtUp, noSnapshot, diskSpace] },
   { membersOf: stoppedBy, requires: [quorumKept] },
+  { membersOf: discardedBy, requires: [spaceForWal] },
   { membersOf: (step) => (step.do === 'add' ? [] : stoppedBy(step)), requires: [learnerLimit, notForced] },
   { membersOf: (step) => (step.do === 'move-leader' ? [step.to] : null), requires: [connectedSuccessor] },
   { membersOf: (step) => (step.do === 'disarm' && step.alarm === 'NOSPACE' ? [] : null), requires: [belowQuota] },
@@ -183,6 +184,17 @@ function quorumKept({ evidence, steps }: Subject): Blocker | null {
     return (stoppedBy(step) ?? []).map(({ id }) => ({ do: step.do === 'remove' ? 'remove' : 'stop', id }));
   });
   return hasMajority(evidence) ? quorumBlocker(missedMembers(evidence, changes)) : null;
+}
+
+/** A member with a full disk serves until it needs its next WAL segment, and then crashes. */
+function spaceForWal({ evidence, members }: Subject): Unmet | null {
+  const voters = connectedVoters(evidence);
+  if (!members.some((member) => voters.includes(member)) || quorumStateOf(evidence).lossesLeft > 1) return null;
+  const doubtful = voters.filter((each) => !members.includes(each) && (each.diskFreeBytes ?? 0) < walSegmentBytes);
+  if (doubtful.length === 0) return null;
+  const check = text.precondition.spaceForWal({ where: on(...doubtful), neededBytes: walSegmentBytes });
+  const isFull = doubtful.some(({ diskFreeBytes }) => typeof diskFreeBytes === 'number');
+  return { state: 'unknown', id: 'disk-space', check, confirmations: isFull ? ['disk-space'] : [] };
 }
 
 function quorumBlocker(missed: readonly MemberEvidence[]): Blocker | null {

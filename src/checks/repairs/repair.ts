@@ -74,3 +74,5 @@ export interface HandStep {
     readonly formerId?: string;
   } | null;
 }
+
+export const walSegmentBytes = 64_000_000;

@@ -177,7 +177,7 @@ const certificateFlags = [
   ['peer-trusted-ca-file', null],
 ] as const;
 
-async function certificatesOf(
+export async function certificatesOf(
   { host, settings, pathOf }: LocalMember,
   withApiServer: boolean,
 ): Promise<readonly CertificateFile[]> {

@@ -17,6 +17,7 @@ import {
   isVoting,
   labelOf,
   lists,
+  mayVote,
   memberIdOn,
   membersOn,
   type Outsider,
@@ -133,7 +134,7 @@ function keepsWorkingQuorum({ step, plan, state, pending }: Subject): Refusal | 
   // A member whose files were deleted crashes at its next WAL purge, which etcd runs every 30 s.
   const unlinked = host.isUnlinked ? [] : state.hosts.filter((each) => each.isUnlinked && each.quorum === quorum);
   const isSound = host.quorum !== null && isVoting(host, host.quorum) && !host.isUnlinked && !host.isDiskFull;
-  const isNeeded = isSound || isVoting(host, quorum) || paused !== undefined;
+  const isNeeded = isSound || mayVote(host, quorum) || paused !== undefined;
   const full = state.hosts.filter((each) => isNeeded && each !== host && each.isDiskFull && each.quorum === quorum);
   // A member that was not examined may have either fault, and its host is not locked against another repair.
   const unseen = quorum.members.filter(

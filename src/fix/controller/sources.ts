@@ -97,11 +97,13 @@ export function fromNewest({ flags }: Invocation, { hosts }: State): Source | Re
     const corrupt = ahead.find(({ data }) => !data!.isComplete);
     if (member === undefined && corrupt)
       return { reason: text.restore.quorumLacks({ member: corrupt }), remedy: text.restore.corruptAheadRemedy };
+    if (member === undefined && hosts.some(({ mayDiffer }) => mayDiffer))
+      return { reason: text.restore.differing, remedy: text.restore.differingRemedy({ flags }) };
     if (member === undefined) return needlessBeside(quorum, hosts);
     return { reason: text.restore.quorumLacks({ member }), remedy: text.restore.quorumLacksRemedy({ member, flags }) };
   }
   const [best, usable] = [bestOf(hosts), hosts.filter(isUsable)];
-  if (usable.length === 0) return { reason: text.restore.noData, remedy: text.restore.noDataRemedy };
+  if (usable.length === 0) return withoutData(hosts);
   if (best === undefined) {
     const copies = usable.map(({ name, data }) => text.restore.copy({ ...data, name, keys: data.keys.size }));
     return { reason: text.restore.diverged({ copies }), remedy: text.restore.divergedRemedy };
@@ -114,6 +116,14 @@ export function fromNewest({ flags }: Invocation, { hosts }: State): Source | Re
     best,
     hasAll ? text.restore.noLoss({ hasV2: hosts.some(({ servesV2 }) => servesV2) }) : unknownLoss(hosts),
   );
+}
+
+function withoutData(hosts: readonly HostState[]): Refusal {
+  const former = hosts.flatMap(({ host, retired }) =>
+    retired.flatMap(({ path, data }) => (path && data.keys.size > 0 ? text.restore.place({ path, host }) : [])),
+  );
+  if (former.length === 0) return { reason: text.restore.noData, remedy: text.restore.noDataRemedy };
+  return { reason: text.restore.former({ former }), remedy: text.restore.formerRemedy };
 }
 
 function needlessBeside({ data }: Quorum, hosts: readonly HostState[]): Refusal {

@@ -221,6 +221,14 @@ export function isVoting(host: HostState, quorum: Quorum): boolean {
   return host.quorum === quorum && !entryOf(host, quorum)?.isLearner;
 }
 
+/** A member that rejects clients, as after its certificate has expired, can still vote. */
+export function mayVote(host: HostState, quorum: Quorum): boolean {
+  if (host.quorum !== null) return isVoting(host, quorum);
+  return (
+    host.service === 'running' && quorum.members.some(({ id, isLearner }) => !isLearner && id === memberIdOn(host))
+  );
+}
+
 export function isStartable(host: HostState): boolean {
   return !!host.data?.directory && canStart(host.data.directory) && !wasUnlinked(host);
 }

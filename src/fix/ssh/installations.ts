@@ -136,6 +136,14 @@ async function pendingChangeOn(
     const remedy = flag === 'initial-advertise-peer-urls' ? text.pending.apply : text.pending.revert;
     return { reason: text.pending.flag({ ...installation, flag }), remedy };
   }
+  // etcd has ignored that flag since its first start, so a migration to TLS works without it.
+  const uses = (scheme: string, name: string): boolean => listOf(next, name).some((url) => url.startsWith(scheme));
+  if (
+    uses('http:', 'initial-advertise-peer-urls') &&
+    uses('https:', 'listen-peer-urls') &&
+    !uses('http:', 'listen-peer-urls')
+  )
+    return { reason: text.plainPeerUrl(installation), remedy: text.plainPeerUrlRemedy };
   if (etcd.pid === null) return null;
   const { isDone } = await hosts.attempt(host, withData(installation, [hasNoOtherDatabase(etcd.pid)]));
   return isDone ? null : { reason: text.pending.database(installation), remedy: text.pending.revert };

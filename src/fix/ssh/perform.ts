@@ -33,7 +33,7 @@ export interface Session extends ObserverOptions {
 
 /** Resolves with what to print, or with a refusal if etcd rejects the step for now. */
 export async function perform(step: Step, plan: Plan, state: State, session: Session): Promise<string | Refusal> {
-  const stall = plan.kind === 'replace' ? await stallBeside(step, session.observer) : null;
+  const stall = plan.kind === 'replace' ? await stallBeside(step, state, session.observer) : null;
   if (stall !== null) return stall;
   const scripts = scriptsOf(step, plan, state, session);
   // After a failure, what was stopped is restarted. No script may still be running by then.

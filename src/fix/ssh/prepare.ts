@@ -6,8 +6,11 @@ import { Failure } from '../../base/failure.ts';
 import { writesAfter } from '../../checks/directories/logs.ts';
 import { isVendor } from '../../checks/repairs/distribution.ts';
 import { isDisabled } from '../../checks/repairs/distributions/systemd.ts';
+import { walSegmentBytes } from '../../checks/repairs/repair.ts';
 import { whoHas } from '../../checks/repairs/who-runs-it.ts';
 import { type DirectoryEvidence, gatherDirectory } from '../../collect/directories.ts';
+import { timeOn } from '../../collect/host.ts';
+import { certificatesOf } from '../../collect/local/gather-local.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { movedMembers, urlsOf } from '../controller/membership.ts';
 import type { Plan, RestorePlan } from '../controller/plan.ts';
@@ -24,8 +27,8 @@ import { type HashVerdict, hashVerdictOf } from './consistency.ts';
 import type { RepairHosts } from './hosts.ts';
 import { type Installations, supportedAmong } from './installations.ts';
 import { readSnapshotFile } from './read-copy.ts';
-import { type Installation, printLastId, walSegmentBytes } from './scripts.ts';
-import type { Survey } from './survey.ts';
+import { type Installation, printLastId } from './scripts.ts';
+import { peerUrlsOn, type Survey } from './survey.ts';
 
 /** etcd preallocates two WAL segments. */
 const walBytes = 2 * walSegmentBytes;
@@ -96,6 +99,17 @@ export async function checkPeerUrls({ hosts }: State, survey: Survey): Promise<r
       throw refused(text.outdatedUrl(urlsOf(moved)), text.outdatedUrlRemedy(urlsOf(moved)));
   }
   return movedMembers(hosts).map((moved) => text.restore.moved(urlsOf(moved)));
+}
+
+/** Open connections outlast an expired certificate, so a cluster can serve until the repair stops its members. */
+export async function demandPeerCertificates(plan: Plan, { hosts }: State, { sites }: RepairHosts): Promise<void> {
+  if (!hosts.some(({ host, service }) => service === 'running' && plan.hosts.includes(host)) || hosts.length === 1)
+    return;
+  for (const { name, host, etcds } of sites.filter((site) => peerUrlsOn(site).join().includes('https:'))) {
+    const files = await certificatesOf(etcds[0], false);
+    const expired = files.find(({ of, validTo }) => of.startsWith('--peer') && Date.parse(validTo) < timeOn(host));
+    if (expired) throw refused(text.expired({ ...expired, host: name }), text.expiredRemedy);
+  }
 }
 
 /** The unit is left as it is, because a cluster manager may start it instead. Returns notes for the plan. */

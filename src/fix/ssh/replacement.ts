@@ -5,11 +5,12 @@ import { isVendor } from '../../checks/repairs/distribution.ts';
 import { clusterList } from '../../checks/repairs/initial-cluster.ts';
 import { mayHaveOnlyCopy } from '../../checks/repairs/only-copy.ts';
 import { blockerOf, forgetsPromotion } from '../../checks/repairs/preconditions.ts';
+import { walSegmentBytes } from '../../checks/repairs/repair.ts';
 import { whoRuns } from '../../checks/repairs/who-runs-it.ts';
 import { compareData, isCorrupt } from '../../checks/view/data-comparison.ts';
 import { isOutOfSpace } from '../../checks/view/quota.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
-import { hasMajority } from '../../collect/member-state.ts';
+import { hasMajority, runs } from '../../collect/member-state.ts';
 import type { Site } from '../../collect/ssh/sites.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { text as repairs } from '../../troubles/text/repairs.gen.ts';
@@ -25,7 +26,7 @@ import { type HashVerdict, hashVerdictOf } from './consistency.ts';
 import type { RepairHosts } from './hosts.ts';
 import { type Installations, type Obstacle, observableAmong, plainWord } from './installations.ts';
 import { demandSpace } from './prepare.ts';
-import { hasFragileFiles, type Installation, walSegmentBytes } from './scripts.ts';
+import { hasFragileFiles, type Installation } from './scripts.ts';
 import { peerUrlsOn, type Survey } from './survey.ts';
 
 export interface Replacement extends Pick<ReplaceRequest, 'targets' | 'risks' | 'disarms'> {
@@ -79,7 +80,7 @@ export async function replacementOf(
     const notes = await examineTargets(unobserved, evidence, cluster, confirmed);
     const open = risks.find(({ word }) => !confirmed.includes(word));
     if (open) throw refused(open.reason, open.remedy);
-    await demandSoundPeers(hosts, members);
+    await demandSoundPeers(hosts, members, evidence);
     const joining = targets.filter((each) => lists(members, each));
     await demandCapacity(hosts, joining, evidence);
     const procedure = replaceProcedure(evidence, words, peerUrls);
@@ -177,7 +178,7 @@ async function demandStoppable(
   hosts: RepairHosts,
   survey: Survey,
 ): Promise<void> {
-  await demandSoundPeers(hosts, [member]);
+  await demandSoundPeers(hosts, [member], evidence);
   demandReplaceable(evidence, [member]);
   const peers = evidence.members.filter((each) => each !== member && !each.isLearner);
   const hostOf = (peer: MemberEvidence) => hosts.sites.find((site) => sharesUrl(peer, { peerUrls: peerUrlsOn(site) }));
@@ -191,8 +192,12 @@ async function demandStoppable(
 }
 
 /** The controller does not count on a voter that is about to crash, but it cannot observe every host that needs the manual steps. */
-async function demandSoundPeers(hosts: RepairHosts, targets: readonly MemberEvidence[]): Promise<void> {
-  if (targets.every((member) => statusOf(member) === null)) return;
+async function demandSoundPeers(
+  hosts: RepairHosts,
+  targets: readonly MemberEvidence[],
+  evidence: ClusterEvidence,
+): Promise<void> {
+  if (!targets.some((member) => runs(member, evidence))) return;
   const fragile: Site[] = [];
   for (const site of hosts.sites) {
     const [{ pid }, isTarget] = [site.etcds[0], lists(targets, { name: site.name, peerUrls: peerUrlsOn(site) })];

@@ -17,7 +17,7 @@ import * as kubeadm from '../../checks/repairs/distributions/kubeadm.ts';
 import * as systemd from '../../checks/repairs/distributions/systemd.ts';
 import { etcdHasStopped } from '../../checks/repairs/host-commands.ts';
 import { clusterList } from '../../checks/repairs/initial-cluster.ts';
-import type { NamedMember } from '../../checks/repairs/repair.ts';
+import { type NamedMember, walSegmentBytes } from '../../checks/repairs/repair.ts';
 import { formatJournal, type Journal, journalPath } from '../../collect/repair-journal.ts';
 import { lastWriteOf } from '../controller/copies.ts';
 import type { Plan, RestorePlan, Step } from '../controller/plan.ts';
@@ -97,8 +97,6 @@ function printStamp(host: Installation): string {
   return `stat -c '%n %i %s %y' ${dataFiles(host)} 2>/dev/null | sha256sum | cut -c-16`;
 }
 
-export const walSegmentBytes = 64_000_000;
-
 /** btrfs reports no inodes at all. After an I/O error, ext4 shows `emergency_ro` or `shutdown`, and still passes `test -w`. */
 function printIfUnwritable(path: string): string {
   const isFull = `stat -f -c '%a %S %c %d' ${path} | awk '$1 * $2 < ${walSegmentBytes} || $3 && !$4'`;
@@ -147,7 +145,7 @@ const formerDirectoriesMax = 20;
 
 /**
  * Prints "TIME PATH" for the newest unused `snap` directories where people leave them: renamed, in a renamed `member`, next to the data
- * directory, or at the default path after a change of the configuration. The time limit is for a neighbour on a dead mount.
+ * directory, or where --data-dir may have pointed before. The time limit is for a neighbour on a dead mount.
  */
 export function printFormerDirectories({ dataDirectory }: Installation): string {
   const parents = [
@@ -158,10 +156,16 @@ export function printFormerDirectories({ dataDirectory }: Installation): string 
     '/var/lib/etcd*/member*',
   ];
   const places = parents.map((parent) => `${parent}/snap*`).join(' ');
-  const skipOwn = `case $d in */before-${anyId}/member/snap | */restored-${anyId}/* | */abandoned-${anyId}/*) continue; esac`;
+  const skipOwn = `case $d in */before-${anyId}/member/snap | */restored-${anyId}/* | */abandoned-${anyId}/*) return; esac`;
   const isUnused = 'test -s "$d/db" -a ! "$d" -ef "$1/member/snap" && flock -sn 0 <"$d/db"';
   const print = 'echo "$(date -ur "$d/db" +%Y%m%d%H%M%S) $(realpath "$(dirname "$d")")/${d##*/}"';
-  const search = `for d in ${places}; do ${skipOwn}; ${isUnused} && ${print}; done`;
+  const roots =
+    '/var /var/lib /opt /srv /mnt /home /data* /etcd* $(findmnt -nlo TARGET -t ext3,ext4,xfs,btrfs,zfs | grep -vx /)';
+  const search = [
+    `try() { ${skipOwn}; ${isUnused} && ${print}; }`,
+    `for d in ${places}; do try "$1"; done`,
+    `for r in ${roots}; do for d in "$r"/member/snap "$r"/*/member/snap "$r"/*/*/member/snap; do try "$1"; done; done`,
+  ].join('; ');
   return `(${shellLine(['sh', '-c', search, 'sh', dataDirectory])} &) | timeout 10 cat | sort -ru | head -n ${formerDirectoriesMax}`;
 }
 

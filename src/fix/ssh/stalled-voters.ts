@@ -4,14 +4,14 @@
  */
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import type { Refusal, Step } from '../controller/plan.ts';
-import { isVoting, labelOf } from '../controller/state.ts';
+import { labelOf, mayVote, memberIdOn, type State } from '../controller/state.ts';
 import type { Observer } from './observer.ts';
 
 /** Null unless the step would leave the quorum to a stalled voter. */
-export async function stallBeside(step: Step, observer: Observer): Promise<Refusal | null> {
+export async function stallBeside(step: Step, { quorums }: State, observer: Observer): Promise<Refusal | null> {
   const member = step.hosts[0]!;
-  const stopsVoter = step.do === 'stop' && member.quorum !== null && isVoting(member, member.quorum);
-  const memberId = stopsVoter ? member.memberId : step.do === 'remove' && step.memberId;
+  const stopsVoter = step.do === 'stop' && quorums.some((quorum) => mayVote(member, quorum));
+  const memberId = stopsVoter ? memberIdOn(member) : step.do === 'remove' && step.memberId;
   if (!memberId) return null;
   const { members, servers } = observer.clusterWith(memberId)!;
   const voters = members.filter(({ isLearner }) => !isLearner);

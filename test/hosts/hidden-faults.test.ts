@@ -1,0 +1,87 @@
+/** Faults that show only after a start or a stop, and data that is not where the configuration says. */
+import { beforeEach, expect, it } from 'vitest';
+import { fillDisk, heartbeats, installWithBackup, lead } from './by-hand.ts';
+import { drop, members, on, startBench, useLab } from './lab.ts';
+import { data, etcdctl, expectExit, refused, run, untilServing, url } from './systemd-cluster.ts';
+
+useLab({ systemd: true });
+beforeEach(installWithBackup);
+
+const bench = (code: number, words: string) => expectExit(code, startBench(words).ended);
+
+function reconfigure(script: string) {
+  for (const host of members) {
+    const file = host === 'h1' ? '/etc/systemd/system/etcd.service' : '/etc/etcd.conf';
+    on(host, `sed -Ei '${script}' ${file}; systemctl daemon-reload`);
+  }
+}
+
+/** Afterwards all members are down, and h3 lacks the last writes. */
+async function crashWithLag() {
+  run(['h3'], 'kill');
+  await untilServing(['h1', 'h2']);
+  heartbeats('h1');
+  run(members, 'kill');
+}
+
+it.for(['member', 'member/wal'])('never advises starting a member without its %s directory', async (path) => {
+  await crashWithLag();
+  on('h2', `rm -r ${data}/${path}`);
+  for (const hosts of ['h2,h3', 'h1,h2,h3'])
+    expect(await bench(6, `check --ssh ${hosts}`)).toMatch(/Next .*stop etcd on h2\b/i);
+});
+
+it('finds the data on another volume after a change of --data-dir', async () => {
+  await crashWithLag();
+  reconfigure(`s|${data}|/mnt/b/copy|`);
+  expect(await refused('restore')).toContain(`there is data in ${data}/member on h1`);
+  expect(await refused('restore backup.db')).toMatch(/member on h[12] may have the last copy/);
+});
+
+it.for([
+  ['database', 'truncate -s 8192 newer/member/snap/db'],
+  ['database and WAL', 'truncate -s 8192 newer/member/snap/db; LC_ALL=C sed -i s/last/XXXX/ newer/member/wal/*.wal'],
+])('prints no restore of a lagging member beside a newer one with a corrupt %s', async ([, damage]) => {
+  await crashWithLag();
+  run(['h1', 'h2'], 'start');
+  await untilServing(['h1']);
+  for (const key of ['last', 'a', 'b']) etcdctl('h1', `put ${key} newer`);
+  run(members, 'kill');
+  on('h1', `rm -rf newer; cp -r ${data} newer; ${damage}`);
+  on('h3', `rm -rf stale; cp -r ${data} stale`);
+  expect(await bench(2, 'fix restore newer stale --yes')).toContain('bench fix salvage newer --out');
+  expect(await bench(0, 'fix restore newer stale --yes --confirm data-loss')).toContain('snapshot restore');
+});
+
+it('does not stop a voter that clients cannot reach, while the disk of another is full', async () => {
+  lead('h1');
+  fillDisk('h3');
+  expect(await bench(0, `fix replace h2 --endpoints ${url('h1', 2379)}`)).toContain('Check first: on h1 and h3, df');
+  drop('h2', 'tcp dport 2379');
+  expect(await refused('replace h2')).toContain('a data volume of h3 is full');
+});
+
+it('stops no member that could not reconnect over TLS', async () => {
+  const names = members.map((host) => `IP:192.0.2.${host.slice(1)}`).join();
+  const request = `-newkey rsa:2048 -nodes -subj /CN=peer -addext subjectAltName=${names}`;
+  on('laptop', `openssl req -x509 ${request} -keyout peer.key -out peer.crt 2>&1; chmod a+r peer.key`);
+  const files = { 'cert-file': 'peer.crt', 'key-file': 'peer.key', 'trusted-ca-file': 'ca.crt' };
+  for (const host of members) on(host, 'cp peer.* /mnt/b; cp peer.crt /mnt/b/ca.crt');
+  run(members, 'kill', 'wipe');
+  on('h3', 'echo peer-transport-security: >>/etc/etcd.conf');
+  for (const [flag, file] of Object.entries(files)) {
+    on('h1', `sed -i 's|--name h1|& --peer-${flag} /mnt/b/${file}|' /etc/systemd/system/etcd.service`);
+    on('h2', `echo ETCD_PEER_${flag.toUpperCase().replaceAll('-', '_')}=/mnt/b/${file} >>/etc/etcd.conf`);
+    on('h3', `echo '  ${flag}: /mnt/b/${file}' >>/etc/etcd.conf`);
+  }
+  reconfigure('/listen.peer/I s/http:/https:/');
+  expect(await refused('restore backup.db')).toContain('accepts peers only over https');
+
+  reconfigure('s|http(://[0-9.]+:2380)|https\\1|g');
+  run(members, 'start');
+  await untilServing();
+  for (const words of ['put key saved', 'snapshot save backup.db']) etcdctl('h1', words);
+  on('h2', 'openssl x509 -in peer.crt -signkey peer.key -days 0 -out /mnt/b/peer.crt 2>&1');
+  for (const words of ['restore backup.db', 'replace h2'])
+    expect(await refused(words)).toContain('/mnt/b/peer.crt on h2 has expired');
+});
