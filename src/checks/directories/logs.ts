@@ -26,7 +26,7 @@ export function commonIndex(a: LogEvidence, b: LogEvidence): number | null {
   return shared.at(-1) ?? null;
 }
 
-export function writesIn({ writes }: LogEvidence, { from, to }: Span): number {
+export function writesIn({ writes }: Pick<LogEvidence, 'writes'>, { from, to }: Span): number {
   return sum(writes, (span) => Math.max(0, Math.min(span.to, to) - Math.max(span.from, from) + 1));
 }
 
