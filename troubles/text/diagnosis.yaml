@@ -133,15 +133,19 @@ silence:
   whyOverSsh: None of the members on the checked hosts responds to clients.
   headline: 'no response from {endpoints}'
   notRunning: '{member} is not running on {here}'
-  start: Find out why etcd was stopped or exited, and start it.
+  start: Find out why etcd was stopped or exited, and start it if its data directory is intact.
 
 safeRestart: >-
   While there is no quorum, keep etcd stopped on any member whose data was lost or rolled back: its vote can discard
   writes.[ Before you start a member, check with "{command}", which asks before any change.]
+keepStopped: >-
+  Unless the cluster is new, stop etcd on {empty} and keep it stopped: no usable data was found there, and a start can discard writes or
+  create a second cluster.
+removeForce: First remove --force-new-cluster from the configuration of {forced}, because a start with it drops all other members.
 mayOverwrite: >-
   {peers} restarted in the last 24 hours, or while {members} {members|was|were} down. If {peers|its|their} data was lost or rolled
-  back, starting {members} can overwrite the only copy of the last writes, or crash the cluster.
-compareBeforeStart: If the other members may have been rolled back, do not start {members} until "bench fix replace {names} --ssh HOSTS" has compared the data. It asks before any change.
+  back, starting or reconnecting {members} can overwrite the only copy of the last writes, or crash the cluster.
+compareBeforeStart: If the other members may have been rolled back, do not start or reconnect {members} until "bench fix replace {names} --ssh HOSTS" has compared the data. It asks before any change.
 
 files:
   PASS: no problem found in these files

@@ -4,9 +4,6 @@ onHost: 'on {host}: {evidence}'
 runOn: 'Run as root on {hosts}:'
 restore: Delete nothing, and check that the data volumes are mounted. If the data remains unusable, rebuild the cluster from the newest data that is left. The plan says what would be lost.
 restoreUnlessStarts: Delete nothing.[ Stop etcd on {empty}, whose data is unusable.] Run this command before you start etcd on {members}. It reads every data directory, and names the members that are safe to start, or shows a plan to rebuild the cluster.
-keepStopped: >-
-  Delete nothing, and check that the data volumes are mounted. Unless the cluster is new, stop etcd on {empty} and keep it stopped: a member without its data can elect an outdated one.
-  {isComplete|This command names the members that are safe to start.|Bring back the members that have their data. If they are too few for a quorum, run "bench fix restore" with the remaining hosts in --ssh.}
 
 unfinished:
   found: 'a repair is unfinished on {hosts}: "{command}"'

@@ -69,14 +69,14 @@ function namedFinding(finding: Finding, causes: readonly Cause[], checked: OverS
   return { ...finding, fix, commands: withHeadings(commands, placeOf) };
 }
 
-/** For the finding about the lost members, while there is no quorum. `bench fix restore` decides by their files. */
+/** For the finding about the lost members, if the others are too few for a quorum. `bench fix restore` verifies that on their files. */
 function restoreAdvice(
   causes: readonly Cause[],
   checked: OverSsh,
 ): Pick<Finding, 'id' | 'remedy' | 'fix' | 'commands'> | null {
   const { cluster, local } = checked;
   const command = restoreCommand(checked);
-  if (cluster && hasMajority(cluster)) return null;
+  if (command === null || (cluster && hasMajority(cluster))) return null;
   const reasons = causes.flatMap((cause) => cause.reasons ?? []);
   const voters = (local?.members ?? []).flatMap((member) => {
     const listed = cluster?.members.find(({ id }) => id === member.id);
@@ -84,18 +84,15 @@ function restoreAdvice(
     // In a crash loop, the member may have had no process when it was dialed, and a new one when its host was examined.
     const isDown = member.startedAt === null || Date.parse(member.startedAt) > dialedAtMs(checked) - startupMs;
     const problems = reasons.filter((reason) => reason.member === member.name).map(({ id }) => id);
-    const isReadable = checked.ssh.gaps.every(({ host }) => host !== member.host);
-    return { name: member.name, loss: lossOf(member, problems, isReadable && isDown && !listed?.status.value) };
+    return { name: member.name, loss: lossOf(member, problems, isDown && !listed?.status.value) };
   });
   const lost = voters.filter(({ loss }) => loss !== null);
   const cause = causes.find(({ members }) => lost.some(({ name }) => members.includes(name))) ?? causes[0];
-  if (cause === undefined || lost.length === 0 || isOfVendor(checked)) return null;
+  if (cause === undefined || lost.length === 0 || lost.length < voters.length / 2) return null;
   const members = lost.filter(({ loss }) => loss === 'unknown').map(({ name }) => name);
   const empty = lost.filter(({ loss }) => loss === 'data').map(({ name }) => name);
-  const advise = (remedy: string) => ({ id: cause.id, remedy, fix: undefined, commands: command ? [command] : [] });
-  if (command !== null && lost.length >= voters.length / 2)
-    return advise(empty.length < voters.length / 2 ? text.restoreUnlessStarts({ members, empty }) : text.restore);
-  return empty.length === 0 ? null : advise(text.keepStopped({ empty, isComplete: command !== null }));
+  const remedy = empty.length < voters.length / 2 ? text.restoreUnlessStarts({ members, empty }) : text.restore;
+  return { id: cause.id, remedy, fix: undefined, commands: [command] };
 }
 
 /** Null unless `bench fix restore --ssh` can read the data of all members. */
@@ -114,6 +111,15 @@ const startupMs = 5_000;
 /** bbolt creates a database with four pages. */
 const databaseBytesMin = 4 * 4096;
 
+export function isDataProblem(id: string): boolean {
+  return Object.hasOwn(troubles, id) && isOfData(id as TroubleId);
+}
+
+/** False for a member that runs. */
+export function lacksDatabase({ exit }: LocalMemberEvidence): boolean {
+  return exit !== undefined && (exit.databaseBytes ?? 0) < databaseBytesMin;
+}
+
 /** These say that etcd exited, but not why. */
 const unexplained: ReadonlySet<string> = new Set<TroubleId>([
   'crash',
@@ -127,14 +133,10 @@ const unexplained: ReadonlySet<string> = new Set<TroubleId>([
 ]);
 
 /** Null if the member runs, was only stopped, or has a problem with a remedy of its own. */
-function lossOf(
-  { exit }: LocalMemberEvidence,
-  problems: readonly string[],
-  isDown: boolean,
-): 'data' | 'unknown' | null {
-  if (problems.some((id) => Object.hasOwn(troubles, id) && isOfData(id as TroubleId))) return 'data';
+function lossOf(member: LocalMemberEvidence, problems: readonly string[], isDown: boolean): 'data' | 'unknown' | null {
+  if (problems.some(isDataProblem)) return 'data';
   if (!isDown || problems.some((id) => id !== 'stopped-once' && !unexplained.has(id))) return null;
-  if (exit !== undefined && (exit.databaseBytes ?? 0) < databaseBytesMin) return 'data';
+  if (lacksDatabase(member)) return 'data';
   return problems.includes('stopped-once') ? null : 'unknown';
 }
 

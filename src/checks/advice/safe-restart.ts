@@ -1,19 +1,20 @@
 /**
- * Without a quorum, nearly every remedy starts or reconnects a member. One that has lost its data still votes, also for a member that
- * lacks acknowledged writes. Once it runs, only a comparison of the data directories can tell it from the others.
+ * Most remedies end by starting or reconnecting a member. Whatever the diagnosis, this adds the reasons why that can lose writes.
  */
 import { shellLine } from '../../base/shell-line.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { Evidence } from '../../collect/evidence.ts';
-import { hasMajority, memberState, quorumStateOf } from '../../collect/member-state.ts';
-import { listOf } from '../../collect/settings.ts';
+import { hasMajority, quorumStateOf } from '../../collect/member-state.ts';
+import { isOn, listOf } from '../../collect/settings.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import type { Assessment } from '../assessment.ts';
+import { awayBeside } from '../repairs/votes.ts';
 import { compareData } from '../view/data-comparison.ts';
 import { restartedPeers } from '../view/restarted-peers.ts';
-import { restoreCommand } from './over-ssh.ts';
+import { isDataProblem, lacksDatabase, restoreCommand } from './over-ssh.ts';
 
-export function withRestartWarning(answer: Assessment, of: Evidence): Assessment {
+export function withRestartWarning(assessment: Assessment, of: Evidence): Assessment {
+  const answer = withForcedMembers(withEmptyMembers(assessment, of), of);
   if (lacksQuorum(of)) return withNote(answer, staleVoteWarning(answer, of));
   return of.cluster ? withComparison(answer, of.cluster) : answer;
 }
@@ -22,17 +23,24 @@ function withNote(answer: Assessment, note: string): Assessment {
   return { ...answer, notes: [...(answer.notes ?? []), note] };
 }
 
-function staleVoteWarning({ findings }: Assessment, of: Evidence): string {
-  const command = restoreCommand({ ...of, cluster: of.cluster ?? null });
-  const isNextStep = findings.some(({ commands }) => commands.some((line) => line === command));
-  return text.safeRestart({ command: isNextStep ? null : command });
+/** Once a member without its data runs, only a comparison of the data directories can tell it from the others. */
+function staleVoteWarning(answer: Assessment, of: Evidence): string {
+  return text.safeRestart({ command: isRestoreNext(answer, of) ? null : restoreCommandOf(of) });
+}
+
+function restoreCommandOf(of: Evidence): string | null {
+  return restoreCommand({ ...of, cluster: of.cluster ?? null });
+}
+
+function isRestoreNext({ findings }: Assessment, of: Evidence): boolean {
+  const command = restoreCommandOf(of);
+  return findings.some(({ commands }) => commands.some((line) => line === command));
 }
 
 /** A leader replaces the data of a member that it takes for outdated, and panics beside one whose log is longer than its own. */
 function withComparison(answer: Assessment, cluster: ClusterEvidence): Assessment {
-  const members = cluster.members.filter(
-    (member) =>
-      !member.isLearner && memberState(member, cluster) === 'down' && restartedPeers(cluster, member).length > 0,
+  const members = awayBeside(cluster, []).filter(
+    (member) => member.clientUrls.length > 0 && restartedPeers(cluster, member).length > 0,
   );
   if (members[0] === undefined) return answer;
   const warning = text.mayOverwrite({ members, peers: restartedPeers(cluster, members[0]) });
@@ -40,13 +48,54 @@ function withComparison(answer: Assessment, cluster: ClusterEvidence): Assessmen
   if (compareData(cluster).differing.length > 0) return withNote(answer, warning);
   const names = members.map(({ name }) => name);
   const comparison = text.compareBeforeStart({ members, names: shellLine(names) });
-  const preceded = <T extends { readonly remedy: string | null }>(each: T): T =>
-    each.remedy === null ? each : { ...each, remedy: `${comparison} ${each.remedy}` };
-  const causes = answer.causes.map((cause) =>
-    cause.members.some((name) => names.includes(name)) ? preceded(cause) : cause,
+  return withNote(withCaution(answer, comparison, names), warning);
+}
+
+/** On an empty directory, a member founds a cluster of its own or votes for an outdated one, depending on its configuration. */
+function withEmptyMembers(answer: Assessment, of: Evidence): Assessment {
+  const { cluster, local, ssh } = of;
+  const isUrgent = lacksQuorum(of);
+  if (!(isUrgent || cluster) || isRestoreNext(answer, of)) return answer;
+  const reasons = answer.causes.flatMap((cause) => cause.reasons ?? []);
+  const empty = (local?.members ?? []).filter((member) => {
+    const listed = cluster?.members.find(({ id }) => id === member.id);
+    const isReadable = !ssh?.gaps.some(({ host }) => host === member.host);
+    // With a quorum, the remedy for a data problem is already a replacement.
+    if (reasons.some((reason) => reason.member === member.name && isDataProblem(reason.id))) return isUrgent;
+    return isReadable && lacksDatabase(member) && (!cluster || !!listed?.clientUrls.length);
+  });
+  if (empty.length === 0) return answer;
+  return withCaution(answer, text.keepStopped({ empty }), isUrgent ? null : empty.map(({ name }) => name));
+}
+
+/** A start with that flag drops all other members, even if they have a quorum. */
+function withForcedMembers(answer: Assessment, { cluster, local, config }: Evidence): Assessment {
+  const forced = (local?.members ?? []).filter((_, i) => {
+    const settings = config?.configurations[i];
+    return settings !== undefined && isOn(settings, 'force-new-cluster');
+  });
+  if (forced.length === 0 || cluster?.members.length === 1) return answer;
+  return withCaution(answer, text.removeForce({ forced }), null);
+}
+
+/** Puts `caution` before the remedies of the problems of these members; with null, of all failures. */
+function withCaution(answer: Assessment, caution: string, members: readonly string[] | null): Assessment {
+  const isFailure = (id: string): boolean => answer.findings.some((each) => each.id === id && each.status === 'fail');
+  const causes = answer.causes.filter((cause) =>
+    members ? cause.members.some((name) => members.includes(name)) : cause.explains.some(isFailure),
   );
-  const findings = answer.findings.map((finding) => (finding.id === 'members' ? preceded(finding) : finding));
-  return withNote({ ...answer, causes, findings }, warning);
+  const advising = answer.findings.filter(({ remedy }) => remedy !== null);
+  const findings = causes.flatMap(({ explains }) => {
+    const [first] = explains.flatMap((id) => advising.filter((each) => each.id === id));
+    return advising.find(({ id }) => id === first?.defersTo) ?? first ?? [];
+  });
+  const preceded = <T extends { readonly remedy: string | null }>(each: T): T =>
+    each.remedy === null ? each : { ...each, remedy: `${caution} ${each.remedy}` };
+  return {
+    ...answer,
+    causes: answer.causes.map((each) => (causes.includes(each) ? preceded(each) : each)),
+    findings: answer.findings.map((each) => (findings.includes(each) || each.id === 'members' ? preceded(each) : each)),
+  };
 }
 
 /** False with fewer than three voters, where every write needs them all. */
