@@ -9,7 +9,7 @@ import { shellLine } from '../base/shell-line.ts';
 import { bytesOf } from '../collect/data-files.ts';
 import { type DirectoryEvidence, gatherDirectories } from '../collect/directories.ts';
 import { type Choice, choose, lackOf, nameIn, type Stored, type Whole } from '../checks/directories/choice.ts';
-import { lastOf, writesAfter } from '../checks/directories/logs.ts';
+import { writesAfter } from '../checks/directories/logs.ts';
 import {
   apartWords,
   bestWords,
@@ -29,12 +29,11 @@ import { whoHas } from '../checks/repairs/who-runs-it.ts';
 import { text } from '../troubles/text/restore.gen.ts';
 import { type ForcedCopy, planCopy } from './forced-copy.ts';
 import { demandRestorable, demandStartable, revisionsBehind } from './live-cluster.ts';
+import { demandNewest } from './newer-data.ts';
 import { demandKnownVersions, refused } from './procedure.ts';
 import { restoreInstructions, type RestoreRequest, timeOf, typedMembers } from './restore.ts';
 import { stepsByDistribution } from './restore-steps.ts';
-import { withSalvage } from './salvage-directory.ts';
 import { savedCluster } from './saved-cluster.ts';
-import { walIn } from './ssh/read-copy.ts';
 
 export interface WayBack {
   /** What was found, and what is going to happen: a paragraph each. */
@@ -62,7 +61,7 @@ export async function wayBack(paths: readonly string[], request: Request): Promi
     const faults = directories.map((each) => text.unusable({ file: each.path, reason: faultOf(each)! }));
     throw refused(faults.join('. '), text.directories.corruptRemedy);
   }
-  if (!found.isProven && !request.acceptsLoss) await demandNewest(found, way.best);
+  if (!request.acceptsLoss) await demandNewest(directories, found, way.best);
   if (way.is === 'database') return fromDatabase(found, way.best, request);
   const running = directories.find(({ isRunning }) => isRunning);
   if (way.is === 'start' && request.members === null && running === undefined) {
@@ -74,26 +73,6 @@ export async function wayBack(paths: readonly string[], request: Request): Promi
   if (!needsWal && (way.is === 'force' || directories.length === 1)) return fromDatabase(found, way.best, request);
   if (running !== undefined) throw refused(text.directories.inUse(running), text.directories.inUseRemedy);
   return fromLog(found, way.best, request);
-}
-
-/** A directory from which etcd cannot start may still have the last writes, and a salvage often recovers them. */
-async function demandNewest({ directories, newest, way }: Found, best: Stored): Promise<void> {
-  const { revision, appliedIndex } = best.database.value;
-  const log = way.is === 'database' ? null : best.log.value;
-  const isAhead = async (directory: DirectoryEvidence): Promise<boolean> => {
-    if (directory.log.value) return directory === newest && lackOf(best, newest, log === null) !== null;
-    const readable = await walIn(directory.path, true);
-    if (readable && writesAfter(readable.log, log ? lastOf(log).index : appliedIndex) > 0) return true;
-    if (directory.database.value) return false;
-    const salvaged = await withSalvage(directory.path, null, (result) => Promise.resolve(result.revision), directory);
-    return salvaged > revision + (log ? writesAfter(log, appliedIndex) : 0);
-  };
-  for (const each of directories) {
-    if (faultOf(each) === null || each.isRunning || !(await isAhead(each))) continue;
-    const command = shellLine(['bench', 'fix', 'salvage', each.path, '--out', 'salvaged.db']);
-    const { corruptAhead, corruptAheadRemedy } = text.directories;
-    throw refused(corruptAhead({ label: labelOf(directories, each) }), corruptAheadRemedy({ command }));
-  }
 }
 
 function databaseOf({ path }: DirectoryEvidence): string {
@@ -127,15 +106,16 @@ function caveatsOf(found: Found): readonly string[] {
   return voters > 1 && outdated.length === 0 ? [proof, others] : [proof];
 }
 
+function missingWals(directories: readonly DirectoryEvidence[]): readonly string[] {
+  return directories.filter(({ path }) => !existsSync(join(path, 'member/wal'))).map(text.directories.noWal);
+}
+
 async function fromDatabase(found: Found, best: Stored, request: Request): Promise<WayBack> {
   const { directories, voters, newest } = found;
   const hasDoubt = voters > 1 || directories.length > 1 || (newest !== null && lackOf(best, newest, true) !== null);
-  const missingWal = directories
-    .filter(({ path }) => !existsSync(join(path, 'member/wal')))
-    .map(text.directories.noWal);
   const chosen = directories.length > 1 ? [text.directories.bestDatabase({ label: labelOf(directories, best) })] : [];
   return {
-    words: [...missingWal, ...chosen, ...(hasDoubt ? caveatsOf(found) : [])],
+    words: [...missingWals(directories), ...chosen, ...(hasDoubt ? caveatsOf(found) : [])],
     copy: null,
     steps: await restoreInstructions({ ...request, path: databaseOf(best) }),
   };
@@ -195,7 +175,7 @@ async function fromLog(found: Found, best: Whole, request: Request): Promise<Way
     }),
     () => ({ task: 'lostQuorum', affected: voters, member: own }),
   );
-  const findings = [`${bestWords(directories, best)}.`, ...caveatsOf(found)];
+  const findings = [...missingWals(directories), `${bestWords(directories, best)}.`, ...caveatsOf(found)];
   const uncommitted = writesAfter(best.log.value, commitIndex);
   if (candidates.every(isVendor)) {
     return {

@@ -1,6 +1,6 @@
 /** Faults that show only after a start or a stop, and data that is not where the configuration says. */
-import { beforeEach, expect, it } from 'vitest';
-import { fillDisk, heartbeats, installWithBackup, lead } from './by-hand.ts';
+import { beforeEach, expect, it, vi } from 'vitest';
+import { configure, fillDisk, heartbeats, installWithBackup, lead, saveImages } from './by-hand.ts';
 import { drop, members, on, startBench, useLab } from './lab.ts';
 import { data, etcdctl, expectExit, refused, run, untilServing, url } from './systemd-cluster.ts';
 
@@ -29,6 +29,52 @@ it.for(['member', 'member/wal'])('never advises starting a member without its %s
   on('h2', `rm -r ${data}/${path}`);
   for (const hosts of ['h2,h3', 'h1,h2,h3'])
     expect(await bench(6, `check --ssh ${hosts}`)).toMatch(/Next .*stop etcd on h2\b/i);
+});
+
+it('warns before a start beside a quorum, if the member would form a cluster of its own', async () => {
+  lead('h1');
+  on('h2', 'systemctl stop etcd');
+  const check = () => bench(1, 'check --ssh h1,h2,h3');
+  expect(await check()).toContain('Next Check the server log of h2');
+  configure('$a ETCD_FORCE_NEW_CLUSTER=true');
+  expect(await check()).toContain('Next First remove --force-new-cluster from the configuration of h2');
+  configure('/FORCE/d');
+  run(['h2'], 'wipe');
+  expect(await check()).toContain('Next Unless the cluster is new, stop etcd on h2');
+});
+
+it('warns before a member is reconnected to peers that were rolled back', async () => {
+  const revert = await saveImages();
+  etcdctl('h1', 'put key newer');
+  run(['h1'], 'partition');
+  await revert();
+  expect(await bench(1, 'check --ssh h1,h2,h3')).toMatch(/Next [^.]*do not start or reconnect h1/);
+});
+
+it('does not take an empty quorum for the newest data beside a corrupt directory', async () => {
+  for (const host of members) on(host, 'systemctl stop etcd');
+  on('h1', `rm -r ${data}/member/wal; dd if=/dev/zero of=${data}/member/snap/db bs=8k count=1 conv=notrunc 2>&1`);
+  run(['h2', 'h3'], 'wipe', 'start');
+  await untilServing(['h2', 'h3']);
+  run(members, 'kill');
+  for (const host of members) on(host, `rm -rf ${host}.copy; cp -r ${data} ${host}.copy`);
+  expect(await bench(2, 'fix restore h1.copy h2.copy h3.copy')).toContain('bench fix salvage h1.copy');
+});
+
+it('counts no member that has started on an emptied directory toward a quorum', async () => {
+  await crashWithLag();
+  run(['h1', 'h2'], 'start');
+  await untilServing(['h1']);
+  for (const host of members) on(host, 'systemctl stop etcd');
+  on('h1', `mv ${data}/member ${data}/member.bak`);
+  run(['h1'], 'start');
+  await vi.waitFor(() => on('laptop', `curl -fs ${url('h1', 2380)}/members | grep h3`), 30_000);
+  run(['h1'], 'kill');
+  for (const host of members) on(host, `rm -rf ${host}.copy; cp -r ${data} ${host}.copy`);
+  expect(await bench(2, 'fix restore h1.copy h3.copy')).toContain('member.bak/snap/db has a higher revision');
+  on('laptop', 'rm -r h1.copy/member.bak');
+  expect(await bench(0, 'fix restore h1.copy h3.copy')).toContain('Acknowledged writes may be missing');
+  expect(await bench(0, 'fix restore h1.copy h2.copy h3.copy')).toContain('Start h2 (h2.copy) and h3 (h3.copy) as');
 });
 
 it('finds the data on another volume after a change of --data-dir', async () => {

@@ -195,7 +195,7 @@ restore:
   notInSnapshot: All writes that the snapshot lacks are lost.
   noLoss: No acknowledged write{hasV2| of the v3 API|} is lost.
   unknownLoss: Writes that only the other members had are lost. Their number is unknown[, and the data of {corrupt} is missing or too corrupt to show it].
-  mayBeUnmounted: No data was found on {empty}. If a volume is not mounted there, mount it first.
+  mayBeUnmounted: No data was found on {empty}. If it was moved, or its volume is not mounted, correct that first.
   hidden: '{hidden} {hidden|has|have} no data, but no sign of a deletion either, so newer writes may be on a volume that is not mounted'
   hiddenRemedy: mount it, and run this again; if that data is lost, add --confirm {word}
   disablesAuth: Authentication will be disabled, as it is in the snapshot.

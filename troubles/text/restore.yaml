@@ -41,7 +41,7 @@ snapshot:
     restore that instead, and then add the keys that only this file has with "bench fix bring-back".
   noChecksum: |-
     This file is a copy of a member's database and has no SHA-256 checksum, so corrupt values cannot be detected.
-    It lacks the writes that only the WAL of that member has.
+    It lacks any writes that only the WAL of that member has.
   authentication: The snapshot has authentication enabled. Passwords and roles revert to their state in the snapshot.
   addChecksum: "A distribution's restore requires the checksum. Write a copy that has one:"
 
@@ -50,6 +50,8 @@ directories:
   corruptRemedy: do not start etcd on this data, keep a copy of it, and pass the directories of the other members or a file written by "etcdctl snapshot save"; if there are none, run "bench fix salvage DIR --out FILE"
   corruptAhead: '{label} is not intact, but may have writes that this restore would lose'
   corruptAheadRemedy: to keep them, run "{command}", and restore that file; to discard them, add --confirm data-loss
+  copyAhead: '{file} has a higher revision than the best data directory'
+  copyAheadRemedy: if that is your latest data, rename it back, or pass that snapshot; otherwise add --confirm data-loss
   inUse: '{path} is in use by a running etcd'
   inUseRemedy: stop that etcd first, or save a snapshot of it
   startOne: 'Start {labels} as it is: it has {reach}. {caveat}.'

@@ -33,7 +33,7 @@ export interface Choice {
   readonly voters: number;
   /** The voters that can start, each once, the newest first. */
   readonly able: readonly Whole[];
-  /** Those of them that lack what another one has committed, if they could elect a leader among them: they are older copies. */
+  /** The voters that lack what another one has committed, if they could elect a leader among them: they are older copies. */
   readonly outdated: readonly Whole[];
   /** The best one has every acknowledged write. */
   readonly isProven: boolean;
@@ -46,11 +46,16 @@ export function choose(directories: readonly DirectoryEvidence[]): Choice {
   const voting = logged.filter(({ log }) => lists.length > 0 && lists.every((ids) => ids.includes(log.value.memberId)));
   const isMajority = (some: readonly Logged[]): boolean =>
     lists.length > 0 && lists.every((ids) => 2 * ids.filter((id) => some.some(isOf(id))).length > ids.length);
-  const able = voting.filter(canStart).filter((each, i, all) => all.findIndex(isOf(each.log.value.memberId)) === i);
+  const startable = voting
+    .filter(canStart)
+    .filter((each, i, all) => all.findIndex(isOf(each.log.value.memberId)) === i);
+  // A member that has started on an emptied directory has its old ID, but not the writes that it had acknowledged.
+  const vouches = (directory: Logged): boolean => hasWrites(directory) || !directories.some(hasWrites);
+  const able = startable.filter(vouches);
   const committed = Math.max(
     ...directories.flatMap(({ log, database }) => [log.value?.commitIndex ?? 0, database.value?.appliedIndex ?? 0]),
   );
-  const behind = able.filter(
+  const behind = startable.filter(
     ({ log, database }) => Math.max(lastOf(log.value).index, database.value.appliedIndex) < committed,
   );
   const outdated = isMajority(behind) ? behind : [];
@@ -65,7 +70,11 @@ export function choose(directories: readonly DirectoryEvidence[]): Choice {
     ({ log, database }) => (database.value?.appliedIndex ?? 0) <= lastOf(log.value).index,
   );
   const hasAll = way.is !== 'none' && newest !== null && lackOf(way.best, newest, way.is === 'database') === null;
-  return { ...known, way, isProven: hasAll && isMajority(witnesses) && outdated.length === 0 };
+  return { ...known, way, isProven: hasAll && isMajority(witnesses.filter(vouches)) && outdated.length === 0 };
+}
+
+function hasWrites({ log, database }: DirectoryEvidence): boolean {
+  return (database.value?.revision ?? 0) > 1 || (log.value?.writes.length ?? 0) > 0;
 }
 
 function isLogged(directory: DirectoryEvidence): directory is Logged {
