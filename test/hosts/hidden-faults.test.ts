@@ -69,12 +69,24 @@ it('counts no member that has started on an emptied directory toward a quorum', 
   on('h1', `mv ${data}/member ${data}/member.bak`);
   run(['h1'], 'start');
   await vi.waitFor(() => on('laptop', `curl -fs ${url('h1', 2380)}/members | grep h3`), 30_000);
+  expect(await refused('replace h1', ['h1', 'h3'])).toContain('first stop etcd on h1');
   run(['h1'], 'kill');
   for (const host of members) on(host, `rm -rf ${host}.copy; cp -r ${data} ${host}.copy`);
   expect(await bench(2, 'fix restore h1.copy h3.copy')).toContain('member.bak/snap/db has a higher revision');
   on('laptop', 'rm -r h1.copy/member.bak');
   expect(await bench(0, 'fix restore h1.copy h3.copy')).toContain('Acknowledged writes may be missing');
-  expect(await bench(0, 'fix restore h1.copy h2.copy h3.copy')).toContain('Start h2 (h2.copy) and h3 (h3.copy) as');
+  expect(await bench(0, 'fix restore h1.copy h2.copy h3.copy')).toContain('h2 (h2.copy) has the best data');
+});
+
+it.for([
+  ['wal.bak', 'truncate -s 100 snap/db; mv wal wal.bak'],
+  ['db.bak', 'rm -r wal; mv snap/db snap/db.bak'],
+  ['member.bak', 'mkdir /mnt/b/copy; mv ../member /mnt/b/copy/member.bak'],
+])('asks about later writes in %s', async ([name, script]) => {
+  heartbeats('h1');
+  on('h1', `systemctl stop etcd; cd ${data}/member; ${script}`);
+  run(['h2', 'h3'], 'kill', 'wipe');
+  expect(await refused('restore backup.db')).toContain(`${name} on h1 may have the last copy`);
 });
 
 it('finds the data on another volume after a change of --data-dir', async () => {

@@ -65,7 +65,7 @@ lossRemedy:
   partial: the snapshot is an incomplete salvage; to keep them, run "bench fix restore --from {member} {flags}", and then add the keys that only the snapshot has with "bench fix bring-back"; to discard them, add --confirm {word}
   bothPartial: the snapshot is an incomplete salvage; if no member has a better one, add --confirm {word}, and then add missing keys from other salvages or backups with "bench fix bring-back"
   repairable: 'to keep them, repair the cluster without a restore, as "bench check {flags}" advises; to discard them and all further writes, add --confirm {word}'
-  follower: to keep them, save a snapshot of {member} and restore that file; to discard them, add --confirm {word}
+  follower: to keep them, stop the clients, save a snapshot of {member} and restore that file; to discard them, add --confirm {word}
   odd: check that the other members have your latest writes; if they do, add --confirm {word}
   serving: save a snapshot of {member} first; to discard them and all further writes, add --confirm {word}
   repeated: this restore has already run, or the snapshot is older than the last undo; to discard these writes and all further ones, add --confirm {word}
@@ -256,7 +256,7 @@ restore:
     unknown: --from {name} is not a member on these hosts
     unknownRemedy: name one of {hosts}
     serving: '{name} is serving, so its data may still change'
-    servingRemedy: save a snapshot of it and restore that file, or replace the other members with "bench fix replace"
+    servingRemedy: stop the clients, save a snapshot of it and restore that file, or replace the other members with "bench fix replace"
     unusable: '{name} has no data that can be recovered completely'
 
 undo:

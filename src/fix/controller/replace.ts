@@ -195,7 +195,8 @@ function noQuorum({ flags }: Invocation, state: State): Refusal {
     return { reason: text.replace.noQuorum, remedy: text.replace.unusedRemedy({ flags }), awaits: 'election' };
   const stopped = stoppedByRepair(state).filter((host) => mayRestart(host, state));
   const stale = state.hosts.filter((host) => isStartable(host) && isOutdated(host.data!, state.hosts));
-  const empty = state.hosts.filter(mayStartEmpty);
+  const hasKeys = state.hosts.some(({ data }) => data?.keys.size);
+  const empty = state.hosts.filter((host) => mayStartEmpty(host) || (hasKeys && host.data!.revision <= 1));
   const start =
     stale.length > 0 ? text.replace.staleRemedy({ stale, flags }) : text.replace.noQuorumRemedy({ empty, flags });
   const remedy = stopped.length > 0 ? text.replace.restartRemedy({ stopped, flags }) : start;

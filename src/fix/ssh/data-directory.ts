@@ -118,10 +118,7 @@ export class DataDirectory {
       const [key, directory] = [`staged ${id}`, `${prefix}-${id}`];
       if (!isFromHosts(origin) || !(downloads.isFirstObservation || downloads.known(key))) continue;
       const read = (file: string): Promise<Copy> => readDatabase(host, `${dataDirectory}/${directory}/snap/db`, file);
-      const copy = await downloads.copy(key, host, id, read).catch((thrown: unknown) => {
-        if (thrown instanceof Failure) throw thrown;
-        return null;
-      });
+      const copy = await downloads.copy(key, host, id, read).catch(nullIfCorrupt);
       if (copy) copies.push({ directory, origin, data: { ...copy, sourceRevision } });
     }
     return copies;
@@ -134,10 +131,15 @@ export class DataDirectory {
     return known ?? downloads.copy(key, host, id, read);
   }
 
-  /** `path` is a `snap` directory. If that is `snap.bak`, the WAL is in `wal.bak`. */
-  #readFormer(path: string): Promise<Copy> {
-    const [{ host }, snap] = [this.#installation, posix.basename(path)];
-    const location = { host, dataDirectory: posix.dirname(path), walDirectory: snap.replace('snap', 'wal') };
+  /** `path` is a database, a WAL or a `snap` directory. The WAL of `snap.bak` is `wal.bak`. */
+  #readFormer(path: string): Promise<Copy | null> {
+    const [{ host }, name] = [this.#installation, posix.basename(path)];
+    if (name.startsWith('db'))
+      return this.#downloads
+        .forComparison(`${host}:${path}`, host, (file) => readDatabase(host, path, file))
+        .catch(nullIfCorrupt);
+    const snap = name.startsWith('wal') ? 'snap' : name;
+    const location = { host, dataDirectory: posix.dirname(path), walDirectory: name.replace(/^snap/, 'wal') };
     return this.#downloads.forComparison(`${host}:${path}`, host, (file) => readDirectory(location, file, snap));
   }
 
@@ -146,6 +148,11 @@ export class DataDirectory {
     const moved = { host, dataDirectory: `${dataDirectory}/before-${id}`, walDirectory: '' };
     return { host, key: `${host}:${moved.dataDirectory}`, read: (file: string) => readDirectory(moved, file) };
   }
+}
+
+function nullIfCorrupt(thrown: unknown): null {
+  if (thrown instanceof Failure) throw thrown;
+  return null;
 }
 
 /** A restore supersedes what it and earlier repairs have moved aside. Its data may return from a file backup after a later repair. */
