@@ -1,5 +1,5 @@
 /** The shell commands of a restore. Each list is one `&&` chain that checks its preconditions, and none deletes old data. */
-import { orStop, shellLine } from '../base/shell-line.ts';
+import { orStop, prompt, shellLine } from '../base/shell-line.ts';
 import { isAtLeast, isBetween } from '../base/version.ts';
 import { etcdHasStopped, fitsInto, withoutClientSettings } from '../checks/repairs/host-commands.ts';
 import { clusterList } from '../checks/repairs/initial-cluster.ts';
@@ -10,6 +10,8 @@ import { endpointsOf } from '../collect/metrics-routes.ts';
 export interface NewCluster {
   /** The snapshot's path, as a shell word. */
   readonly snapshot: string;
+  /** Its SHA-256, unless it does not exist yet, or may still change. */
+  readonly checksum?: string;
   readonly members: readonly NamedMember[];
   /** `3.5`: no snapshot records the patch version. Null if it is unknown. */
   readonly version: string | null;
@@ -69,17 +71,32 @@ export function isNoPeerOf(member: NamedMember, { members }: NewCluster): readon
   return [orStop(test, `this is not the host of ${member.name}`)];
 }
 
+/** A backup job may have left another file of that name on the host. The members would then serve different data. */
+export function isSameSnapshot({ snapshot, checksum }: NewCluster): readonly string[] {
+  if (checksum === undefined) return [];
+  return [orStop(`sha256sum <${snapshot} | grep -q ^${checksum.slice(0, 16)}`, 'copy the snapshot here first')];
+}
+
+/** Asks if the member has written after `time`, a timestamp in UTC. The cluster may then have served again. */
+function isUnchangedSince(time: string): string {
+  const instant = time.replace(/(....)(..)(..)(..)(..)(..)/, '$1-$2-$3T$4:$5:$6.999Z');
+  const question =
+    'etcd has written here since these steps were printed. To keep those writes, press Enter and begin again with this directory. To discard them, type data-loss:';
+  return `{ test -z "$(find "$WAL/" -maxdepth 1 -name "*.wal" -newermt ${instant})" || { ${prompt(question, ['data-loss'])}; }; }`;
+}
+
 /** Proves that DIR is complete, and not left over from another attempt. */
 function markerOf({ token }: NewCluster): string {
   return `${token}.done`;
 }
 
 /** Moves DIR into place, and the old data into the subdirectory `kept`. An old WAL would replay its writes over the new data. */
-export function swapCommands(cluster: NewCluster, kept: string): readonly string[] {
+export function swapCommands(cluster: NewCluster, kept: string, stoppedSince: string | null): readonly string[] {
   const keepWal = `mkdir "$WAL/${kept}" && find "$WAL" -maxdepth 1 -name "*.wal" -exec mv -t "$WAL/${kept}" {} +`;
   return [
     `ls -d "$DATA/member" "$WAL" DIR/member ${markerOf(cluster)}`,
     etcdHasStopped(),
+    ...(stoppedSince === null ? [] : [isUnchangedSince(stoppedSince)]),
     fitsInto('DIR', '"$DATA"', 'enlarge the data volume'),
     `mkdir "$DATA/${kept}"`,
     `mv "$DATA/member" "$DATA/${kept}"`,
@@ -87,7 +104,8 @@ export function swapCommands(cluster: NewCluster, kept: string): readonly string
     'mkdir -p -m 700 "$DATA/member" "$WAL"',
     'mv DIR/member/snap "$DATA/member"',
     'mv DIR/member/wal/* "$WAL"',
-    'chown -R --reference="$DATA" "$DATA/member" "$WAL"',
+    // A mount point often belongs to root, and is writable for etcd only through its group.
+    `chown -R --reference="$DATA$(test ! -O "$DATA" || echo /${kept}/member)" "$DATA/member" "$WAL"`,
     'rmdir DIR/member/wal DIR/member DIR',
     `rm ${markerOf(cluster)}`,
   ];

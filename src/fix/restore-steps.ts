@@ -20,6 +20,7 @@ import {
   bumps,
   forcedSnapshotCommands,
   isNoPeerOf,
+  isSameSnapshot,
   type NewCluster,
   restoreCommand,
   restoreTool,
@@ -28,7 +29,7 @@ import {
 import type { SavedCluster } from './saved-cluster.ts';
 
 export interface Restore {
-  readonly cluster: Pick<NewCluster, 'snapshot' | 'members' | 'hasHash' | 'revisionsBehind'>;
+  readonly cluster: Pick<NewCluster, 'snapshot' | 'checksum' | 'members' | 'hasHash' | 'revisionsBehind'>;
   /** The cluster that wrote the data. */
   readonly saved: SavedCluster;
   /** The copy of a data directory from which a forced start makes the snapshot; null if the snapshot exists. */
@@ -91,7 +92,7 @@ function ownSteps(restore: Restore, isKubeadm: boolean): readonly string[] {
       stop,
       ...(folder === null ? [] : [forcedStep(folder, cluster, saved, isKubeadm)]),
       ...restoreSteps(cluster, isKubeadm),
-      ...swapSteps(cluster, `before-${time}`, isKubeadm),
+      ...swapSteps(cluster, restore, isKubeadm),
       ...startSteps(isKubeadm, isKubernetes),
       ...(isElsewhere ? [] : rejoinSteps(others, saved)),
     ]),
@@ -117,18 +118,20 @@ function restoreSteps(cluster: NewCluster, isKubeadm: boolean): readonly Step[] 
       text.steps.restore({ member }),
       ...failFast([
         ...(isKubeadm ? [isNode(member.name)] : isNoPeerOf(member, cluster)),
+        ...isSameSnapshot(cluster),
         restoreCommand(member, cluster),
       ]),
     ]),
   ];
 }
 
-function swapSteps(cluster: NewCluster, kept: string, isKubeadm: boolean): readonly Step[] {
+function swapSteps(cluster: NewCluster, { time, isFromDirectory }: Restore, isKubeadm: boolean): readonly Step[] {
+  const kept = `before-${time}`;
   const wal = 'WAL=$DATA/member/wal';
   return [
     isKubeadm ? [text.steps.setPathsKubeadm, findData, wal] : [text.steps.setPaths, 'DATA=/var/lib/etcd', wal],
     [text.steps.recreate, 'mkdir -p "$DATA/member" "$WAL"'],
-    [text.steps.swap({ kept }), ...failFast(swapCommands(cluster, kept))],
+    [text.steps.swap({ kept }), ...failFast(swapCommands(cluster, kept, isFromDirectory ? time : null))],
   ];
 }
 

@@ -15,6 +15,7 @@ import { demandRestorable, type LiveCluster, revisionsBehind } from './live-clus
 import { demandKnownVersions, refused } from './procedure.ts';
 import { stepsByDistribution } from './restore-steps.ts';
 import { findBackup, type SavedCluster, savedCluster } from './saved-cluster.ts';
+import { sha256Of } from './saved-copy.ts';
 
 export interface RestoreRequest {
   /** A snapshot, a folder with snapshots, or a data directory. */
@@ -49,6 +50,7 @@ export async function restoreInstructions(request: RestoreRequest): Promise<stri
   // Not next to the database: k3s moves that directory away before it reads the file.
   const withHash = resolve(hasHash ? file : `restore-${timeOf(now)}.db`);
   const [from, to] = [file, withHash].map((path) => shellLine([path]));
+  const checksum = hasHash && (await sha256Of(file));
   const addChecksum = `(cat ${from} && openssl dgst -sha256 -binary ${from}) > ${to}`;
   return [
     text.snapshot.intact({ file, bytes, keys, revision }),
@@ -63,6 +65,7 @@ export async function restoreInstructions(request: RestoreRequest): Promise<stri
       () => ({
         cluster: {
           snapshot: shellLine([basename(file)]),
+          ...(checksum && { checksum }),
           members: typed ?? knownMembers(file, saved),
           hasHash,
           revisionsBehind: revisionsBehind(revision, live),

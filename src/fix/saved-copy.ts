@@ -1,5 +1,6 @@
 /** Saves and verifies a snapshot of a member before it is replaced, because it may have the last copy of some keys. */
-import { constants } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { constants, createReadStream } from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { messageOf } from '../base/failure.ts';
@@ -60,4 +61,10 @@ export async function writeAtomically(
     await file.close();
     await rm(part, { force: true });
   }
+}
+
+export async function sha256Of(path: string): Promise<string> {
+  const hash = createHash('sha256');
+  for await (const chunk of createReadStream(path)) hash.update(chunk as Buffer);
+  return hash.digest('hex');
 }

@@ -1,5 +1,6 @@
 /** Repairs with `--endpoints`, which see of a host only what still runs there. */
 import { dirname } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { etcd37 } from '../tools/releases.ts';
 import { RestoreSteps } from '../tools/restore-steps.ts';
@@ -208,10 +209,34 @@ it('prints a revision bump that passes a member which was restored alone', async
   expect(printed).toContain('--bump-revision=2000000000');
 });
 
+const printedRestore = async (path: string) => new RestoreSteps((await startBench(`fix restore ${path}`).ended).stdout);
+const paste = (host: string, block: string) =>
+  on(host, `PATH+=:${dirname(etcd37.etcdutl)}; { ${block}; } 2>&1 || true`);
+
 it('stops the restore command of a member on the host of another', async () => {
-  const steps = new RestoreSteps((await startBench('fix restore backup.db').ended).stdout);
-  const paste = (host: string) =>
-    on(host, `PATH+=:${dirname(etcd37.etcdutl)}; { ${steps.restoreOf('h1')}; } 2>&1 || true; ls; rm -rf DIR`);
-  expect(paste('h2')).toMatch(/^STOP: this is not the host of h1(?!.*^DIR$)/ms);
-  for (const host of ['h1', 'laptop']) expect(paste(host)).toMatch(/^DIR$/m);
+  const block = `${(await printedRestore('backup.db')).restoreOf('h1')} && rm -r DIR && echo restored`;
+  expect(paste('h2', block)).toBe('STOP: this is not the host of h1');
+  for (const host of ['h1', 'laptop']) expect(paste(host, block)).toMatch(/^restored$/m);
+});
+
+it('stops the restore command if the host has another snapshot of that name', async () => {
+  const steps = await printedRestore('backup.db');
+  for (const words of ['put key newer', 'snapshot save backup.db']) etcdctl('h1', words);
+  expect(paste('h1', steps.restoreOf('h1'))).toBe('STOP: copy the snapshot here first');
+});
+
+it('asks before printed steps replace data that has served since, and keeps its owner', async () => {
+  on('h1', `systemctl stop etcd; cp ${data}/member/snap/db db; chown root ${data}; chmod 770 ${data}`);
+  const steps = await printedRestore('db');
+  run(['h1'], 'start');
+  await untilServing();
+  await setTimeout(1_000); // the timestamp of the steps has whole seconds
+  etcdctl('h1', 'put key newer');
+  run(members, 'kill');
+  paste('h1', steps.restoreOf('h1'));
+  const swap = (answer: string) =>
+    paste('h1', `DATA=${data} WAL=${data}/member/wal; echo ${answer} | { ${steps.swap}; }`);
+  expect(swap('')).toMatch(/etcd has written here since .*STOP/);
+  swap('data-loss');
+  expect(on('h1', `stat -c %U ${data}/{.,before-*}/member/snap/db`)).toBe('guest\nguest');
 });

@@ -70,7 +70,7 @@ precondition:
     reason: a snapshot (backup) is being streamed from {members}, and a defragmentation would block all requests there until the backup ends
     remedy: wait for the backup to finish, or cancel it ("etcdctl snapshot save", or a backup job). Until then etcd cannot reuse freed pages, and the file keeps growing
     check: '{where}, make sure that no snapshot save is running. Otherwise, defragmentation blocks the member until the snapshot is complete'
-  spaceForWal: '{where}, df -h DATA-DIR must show {neededBytes} available, because a crash there during the replacement would stop all writes'
+  spaceForWal: '{where}, df -h DATA-DIR must show {neededBytes} available, and DATA-DIR/member must exist, because a crash there during the replacement would stop all writes'
   diskSpace:
     reason: the disk of {member} has {freeBytes} free, and a defragmentation writes a copy of up to {neededBytes}
     remedy: >-

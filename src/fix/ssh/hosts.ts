@@ -1,6 +1,5 @@
 /** The hosts of a repair: locks them, and runs commands there. */
-import { createHash, randomUUID } from 'node:crypto';
-import { createReadStream } from 'node:fs';
+import { randomUUID } from 'node:crypto';
 import { dirname } from 'node:path/posix';
 import { messageOf, systemCodeOf } from '../../base/failure.ts';
 import { shellLine } from '../../base/shell-line.ts';
@@ -8,6 +7,7 @@ import type { Site } from '../../collect/ssh/sites.ts';
 import { upload } from '../../collect/ssh/transfer.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { refused, stuck } from '../procedure.ts';
+import { sha256Of } from '../saved-copy.ts';
 import { type Installation, withData } from './scripts.ts';
 
 const scriptMsMax = 600_000;
@@ -63,13 +63,9 @@ export class RepairHosts {
   }
 
   async upload(host: Installation, from: string, to: string): Promise<void> {
-    const checksum = createHash('sha256');
-    for await (const chunk of createReadStream(from)) checksum.update(chunk as Buffer);
+    const checksum = await sha256Of(from);
     await upload(host.host, from, to);
-    await this.run(host, [
-      `${shellLine(['sha256sum', to])} | grep -q ${checksum.digest('hex')}`,
-      shellLine(['sync', to]),
-    ]);
+    await this.run(host, [`${shellLine(['sha256sum', to])} | grep -q ${checksum}`, shellLine(['sync', to])]);
   }
 
   /** Of the nearest directory that exists. */

@@ -89,7 +89,7 @@ describe.concurrent('what is printed for a restore', () => {
         cpSync(copy, site.first.dataDir, { recursive: true }); // the tool for tests removes what does not start
         rmSync(copy, { recursive: true });
         const printed = await restoring(site.first.dataDir);
-        expect(printed).toContain('lacks the writes that only the WAL');
+        expect(printed).toContain('lacks any writes that only the WAL');
         await site.follow(printed);
         expect(await site.keys()).toEqual(saved);
       });
