@@ -57,6 +57,11 @@ describe('a lost quorum', () => {
     expect(findings.some(({ commands }) => commands.includes(restore))).toBe(expected);
   });
 
+  it('keeps a member without data stopped, but does not stop one that still runs', () => {
+    const evidence = withMember(lost, 'h2', { startedAt: '2020-01-01T00:00:00Z' });
+    expect(summaryOf(evidence).advice[0]).toContain('stop etcd on h3 and keep it stopped');
+  });
+
   it.for<[string, Evidence]>([
     ['a member runs behind a partition', withMember(lost, 'h2', { startedAt: '2020-01-01T00:00:00Z' })],
     ['a flag is misspelled', recorded('unknown-flag-cp1-cp2-cp3')],

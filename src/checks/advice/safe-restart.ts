@@ -1,6 +1,4 @@
-/**
- * Most remedies end by starting or reconnecting a member. Whatever the diagnosis, this adds the reasons why that can lose writes.
- */
+/** Most remedies end by starting or reconnecting a member. Whatever the diagnosis, this adds the reasons why that can lose writes. */
 import { shellLine } from '../../base/shell-line.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { Evidence } from '../../collect/evidence.ts';
@@ -57,7 +55,9 @@ function withEmptyMembers(answer: Assessment, of: Evidence): Assessment {
   const isUrgent = lacksQuorum(of);
   if (!(isUrgent || cluster) || isRestoreNext(answer, of)) return answer;
   const reasons = answer.causes.flatMap((cause) => cause.reasons ?? []);
-  const empty = (local?.members ?? []).filter((member) => {
+  // A member that runs on deleted files loses its data when it stops.
+  const stopped = (local?.members ?? []).filter(({ startedAt }) => startedAt === null);
+  const empty = stopped.filter((member) => {
     const listed = cluster?.members.find(({ id }) => id === member.id);
     const isReadable = !ssh?.gaps.some(({ host }) => host === member.host);
     // With a quorum, the remedy for a data problem is already a replacement.
