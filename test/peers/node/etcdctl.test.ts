@@ -85,7 +85,7 @@ function masked(text: string, url: string, file: string): string {
     .replace(/3\.4\.\d+|3\.7\.1/g, 'VERSION')
     .replace(/\d+(\.\d+)? [kM]?B/g, 'SIZE')
     .replace(/("dbSize(InUse)?":|"DBSize(InUse)?" : )\d+/g, '$1SIZE')
-    .replace(/\b(TTL"( :|:) )(49\d\d|5000)\b/gi, '$1TTL')
+    .replace(/("TTL" ?: ?)(49\d\d|5000)\b/gi, '$1TTL')
     .replace(/("raft(Applied)?Index":|"Raft(Applied)?Index" : )\d+/gi, '$1INDEX')
     .replace(/(, |\| +)(\d+)((?:,| \|) +)\d+((?:,| \|) +)\d+/g, '$1$2$3INDEX$4INDEX')
     .replace(/-+/g, '-')
