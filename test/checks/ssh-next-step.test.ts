@@ -30,7 +30,7 @@ describe('a lost quorum', () => {
     ['unknown-flag-cp1-cp2-cp3', true],
     ['unknown-flag-cp2', false],
   ] as const)('in %s, has the data directories compared before a member starts: %s', ([name, expected]) => {
-    expect(summaryOf(recorded(name)).notes.join().includes('bench fix restore --ssh cp1,cp2,cp3')).toBe(expected);
+    expect(summaryOf(recorded(name)).advice.join().includes('bench fix restore --ssh cp1,cp2,cp3')).toBe(expected);
   });
 
   it('leads to a restore if a crash loop has just restarted a member', () => {

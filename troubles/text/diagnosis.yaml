@@ -137,15 +137,17 @@ silence:
 
 safeRestart: >-
   While there is no quorum, keep etcd stopped on any member whose data was lost or rolled back: its vote can discard
-  writes.[ Before you start a member, check with "{command}", which asks before any change.]
+  writes.
+checkBeforeStart: Before you start or reconnect a member, compare the data with "{command}", which asks before any change.
 keepStopped: >-
   Unless the cluster is new, stop etcd on {empty} and keep it stopped: no usable data was found there, and a start can discard writes or
   create a second cluster.
+stopWaiting: If the data of {waiting} was lost, restored or rolled back, stop etcd there before you start another member.
 removeForce: First remove --force-new-cluster from the configuration of {forced}, because a start with it drops all other members.
 mayOverwrite: >-
   {peers} restarted in the last 24 hours, or while {members} {members|was|were} down. If {peers|its|their} data was lost or rolled
   back, starting or reconnecting {members} can overwrite the only copy of the last writes, or crash the cluster.
-compareBeforeStart: If the other members may have been rolled back, do not start or reconnect {members} until "bench fix replace {names} --ssh HOSTS" has compared the data. It asks before any change.
+compareBeforeStart: If the other members may have been rolled back, do not start or reconnect {members} until "{command}" has compared the data. It asks before any change.
 
 files:
   PASS: no problem found in these files

@@ -1,20 +1,21 @@
 /** Most remedies end by starting or reconnecting a member. Whatever the diagnosis, this adds the reasons why that can lose writes. */
-import { shellLine } from '../../base/shell-line.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { Evidence } from '../../collect/evidence.ts';
-import { hasMajority, quorumStateOf } from '../../collect/member-state.ts';
+import { hasMajority, memberState, quorumStateOf } from '../../collect/member-state.ts';
 import { isOn, listOf } from '../../collect/settings.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import type { Assessment } from '../assessment.ts';
 import { awayBeside } from '../repairs/votes.ts';
 import { compareData } from '../view/data-comparison.ts';
 import { restartedPeers } from '../view/restarted-peers.ts';
+import { fixLine } from './fix-commands.ts';
 import { isDataProblem, lacksDatabase, restoreCommand } from './over-ssh.ts';
 
 export function withRestartWarning(assessment: Assessment, of: Evidence): Assessment {
   const answer = withForcedMembers(withEmptyMembers(assessment, of), of);
-  if (lacksQuorum(of)) return withNote(answer, staleVoteWarning(answer, of));
-  return of.cluster ? withComparison(answer, of.cluster) : answer;
+  if (lacksQuorum(of))
+    return withNote(isRestoreNext(answer, of) ? answer : withStaleVotes(answer, of), text.safeRestart);
+  return of.cluster ? withComparison(answer, of.cluster, of) : answer;
 }
 
 function withNote(answer: Assessment, note: string): Assessment {
@@ -22,8 +23,11 @@ function withNote(answer: Assessment, note: string): Assessment {
 }
 
 /** Once a member without its data runs, only a comparison of the data directories can tell it from the others. */
-function staleVoteWarning(answer: Assessment, of: Evidence): string {
-  return text.safeRestart({ command: isRestoreNext(answer, of) ? null : restoreCommandOf(of) });
+function withStaleVotes(answer: Assessment, of: Evidence): Assessment {
+  const command = restoreCommandOf(of);
+  return command === null
+    ? withWaitingMembers(answer, of)
+    : withCaution(answer, text.checkBeforeStart({ command }), null);
 }
 
 function restoreCommandOf(of: Evidence): string | null {
@@ -36,7 +40,7 @@ function isRestoreNext({ findings }: Assessment, of: Evidence): boolean {
 }
 
 /** A leader replaces the data of a member that it takes for outdated, and panics beside one whose log is longer than its own. */
-function withComparison(answer: Assessment, cluster: ClusterEvidence): Assessment {
+function withComparison(answer: Assessment, cluster: ClusterEvidence, { ssh }: Evidence): Assessment {
   const members = awayBeside(cluster, []).filter(
     (member) => member.clientUrls.length > 0 && restartedPeers(cluster, member).length > 0,
   );
@@ -45,8 +49,9 @@ function withComparison(answer: Assessment, cluster: ClusterEvidence): Assessmen
   // While the data of the running members differs, nothing may be replaced.
   if (compareData(cluster).differing.length > 0) return withNote(answer, warning);
   const names = members.map(({ name }) => name);
-  const comparison = text.compareBeforeStart({ members, names: shellLine(names) });
-  return withNote(withCaution(answer, comparison, names), warning);
+  const command = fixLine(['replace', ...names], ssh?.command ?? ['--ssh', 'HOSTS']);
+  if (answer.findings.some(({ fix }) => fix?.command === command)) return withNote(answer, warning);
+  return withNote(withCaution(answer, text.compareBeforeStart({ members, command }), names), warning);
 }
 
 /** On an empty directory, a member founds a cluster of its own or votes for an outdated one, depending on its configuration. */
@@ -66,6 +71,17 @@ function withEmptyMembers(answer: Assessment, of: Evidence): Assessment {
   });
   if (empty.length === 0) return answer;
   return withCaution(answer, text.keepStopped({ empty }), isUrgent ? null : empty.map(({ name }) => name));
+}
+
+/** A member that has had no leader since its start may run on emptied or old data, and elects whichever member starts next. */
+function withWaitingMembers(answer: Assessment, { cluster, local }: Evidence): Assessment {
+  const running = (local?.members ?? []).filter(({ startedAt }) => startedAt !== null);
+  const waiting = cluster ? cluster.members.filter(({ metrics }) => metrics.value?.leaderChanges === 0) : running;
+  const isOneDown = cluster
+    ? cluster.members.some((member) => memberState(member, cluster) === 'down')
+    : running.length < (local?.members.length ?? 0);
+  if (waiting.length === 0 || !isOneDown) return answer;
+  return withCaution(answer, text.stopWaiting({ waiting }), null);
 }
 
 /** A start with that flag drops all other members, even if they have a quorum. */
