@@ -1,16 +1,18 @@
-/** The choice among data directories goes by what etcd could start from. Corrupt or renamed files in them may have later writes. */
-import { readdir } from 'node:fs/promises';
+/** The choice among data directories goes by Raft positions. It cannot see the writes in corrupt or renamed files, or of another history. */
+import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { maxOf } from '../base/extremes.ts';
 import { shellLine } from '../base/shell-line.ts';
 import { type Choice, lackOf, type Stored } from '../checks/directories/choice.ts';
 import { lastOf, writesAfter } from '../checks/directories/logs.ts';
-import { faultOf, labelOf } from '../checks/directories/words.ts';
+import { apartWords, faultOf, labelOf } from '../checks/directories/words.ts';
 import { revisionOf } from '../collect/backup.ts';
-import type { DirectoryEvidence } from '../collect/directories.ts';
+import { dataDirectoryAt, type DirectoryEvidence } from '../collect/directories.ts';
 import { text } from '../troubles/text/restore.gen.ts';
+import { lossOf } from './controller/copies.ts';
 import { refused } from './procedure.ts';
 import { withSalvage } from './salvage-directory.ts';
-import { walIn } from './ssh/read-copy.ts';
+import { readSnapshotFile, walIn } from './ssh/read-copy.ts';
 
 /** Throws a Failure if any of the directories may have writes that a start or a restore of `best` would lose. */
 export async function demandNewest(
@@ -36,6 +38,37 @@ export async function demandNewest(
     const command = shellLine(['bench', 'fix', 'salvage', each.path, '--out', 'salvaged.db']);
     throw refused(corruptAhead({ label: labelOf(directories, each) }), corruptAheadRemedy({ command }));
   }
+  await demandOneHistory(directories, best);
+}
+
+/** Of two databases of one history, the later one has every write of the earlier one. */
+async function demandOneHistory(directories: readonly DirectoryEvidence[], best: Stored): Promise<void> {
+  const others = directories.filter((each) => each !== best && each.database.value && !each.isRunning);
+  if (others.length === 0 || best.isRunning) return;
+  // A database can be intact as a tree, and still have a record that cannot be decoded.
+  const read = (directory: DirectoryEvidence) => readSnapshotFile(databaseOf(directory)).catch(() => null);
+  const chosen = await read(best);
+  for (const other of others) {
+    const copy = await read(other);
+    if (copy === null || chosen === null) continue;
+    const loss = copy.index <= chosen.index ? lossOf(copy, chosen) : lossOf(chosen, copy);
+    if (!loss?.isCertain) continue;
+    const reason = apartWords(directories, { is: 'apart', why: 'histories', two: [best, other] });
+    throw refused(reason, text.directories.divergedRemedy);
+  }
+}
+
+export function databaseOf({ path }: DirectoryEvidence): string {
+  return join(path, 'member/snap/db');
+}
+
+/** When these snapshots or data directories were last written or copied. Unlike the mtime, `cp -a` does not preserve the ctime. */
+export async function savedAt(paths: readonly string[], now: Date): Promise<Date> {
+  const files = [...paths];
+  for (const wal of paths.map((path) => join(dataDirectoryAt(path) ?? path, 'member/wal')))
+    for (const name of await readdir(wal).catch(() => [])) files.push(join(wal, name));
+  const times = await Promise.all(files.map(async (file) => (await stat(file).catch(() => null))?.ctimeMs ?? 0));
+  return new Date(Math.min(maxOf(times, 0), now.getTime()));
 }
 
 /** Such as `backup.db`, `member.bak/snap/db` and `member/snap/db.bak`. */

@@ -77,11 +77,11 @@ export function isSameSnapshot({ snapshot, checksum }: NewCluster): readonly str
   return [orStop(`sha256sum <${snapshot} | grep -q ^${checksum.slice(0, 16)}`, 'copy the snapshot here first')];
 }
 
-/** Asks if the member has written after `time`, a timestamp in UTC. The cluster may then have served again. */
-function isUnchangedSince(time: string): string {
-  const instant = time.replace(/(....)(..)(..)(..)(..)(..)/, '$1-$2-$3T$4:$5:$6.999Z');
+/** Asks if the member has written after `time`, which is rounded up to a whole second. */
+function isUnchangedSince(time: Date): string {
+  const instant = time.toISOString().replace(/\d+Z/, '999Z');
   const question =
-    'etcd has written here since these steps were printed. To keep those writes, press Enter and begin again with this directory. To discard them, type data-loss:';
+    'etcd has written here since the data to restore was saved. To keep those writes, press Enter, and pass this data directory to bench fix restore. To discard them, type data-loss:';
   return `{ test -z "$(find "$WAL/" -maxdepth 1 -name "*.wal" -newermt ${instant})" || { ${prompt(question, ['data-loss'])}; }; }`;
 }
 
@@ -91,12 +91,12 @@ function markerOf({ token }: NewCluster): string {
 }
 
 /** Moves DIR into place, and the old data into the subdirectory `kept`. An old WAL would replay its writes over the new data. */
-export function swapCommands(cluster: NewCluster, kept: string, stoppedSince: string | null): readonly string[] {
+export function swapCommands(cluster: NewCluster, kept: string, savedAt: Date): readonly string[] {
   const keepWal = `mkdir "$WAL/${kept}" && find "$WAL" -maxdepth 1 -name "*.wal" -exec mv -t "$WAL/${kept}" {} +`;
   return [
     `ls -d "$DATA/member" "$WAL" DIR/member ${markerOf(cluster)}`,
     etcdHasStopped(),
-    ...(stoppedSince === null ? [] : [isUnchangedSince(stoppedSince)]),
+    isUnchangedSince(savedAt),
     fitsInto('DIR', '"$DATA"', 'enlarge the data volume'),
     `mkdir "$DATA/${kept}"`,
     `mv "$DATA/member" "$DATA/${kept}"`,

@@ -29,7 +29,7 @@ import { whoHas } from '../checks/repairs/who-runs-it.ts';
 import { text } from '../troubles/text/restore.gen.ts';
 import { type ForcedCopy, planCopy } from './forced-copy.ts';
 import { demandRestorable, demandStartable, revisionsBehind } from './live-cluster.ts';
-import { demandNewest } from './newer-data.ts';
+import { databaseOf, demandNewest } from './newer-data.ts';
 import { demandKnownVersions, refused } from './procedure.ts';
 import { restoreInstructions, type RestoreRequest, timeOf, typedMembers } from './restore.ts';
 import { stepsByDistribution } from './restore-steps.ts';
@@ -73,10 +73,6 @@ export async function wayBack(paths: readonly string[], request: Request): Promi
   if (!needsWal && (way.is === 'force' || directories.length === 1)) return fromDatabase(found, way.best, request);
   if (running !== undefined) throw refused(text.directories.inUse(running), text.directories.inUseRemedy);
   return fromLog(found, way.best, request);
-}
-
-function databaseOf({ path }: DirectoryEvidence): string {
-  return join(path, 'member/snap/db');
 }
 
 function asTheyAre({ directories, able, voters }: Found, best: Whole): WayBack {
@@ -172,6 +168,7 @@ async function fromLog(found: Found, best: Whole, request: Request): Promise<Way
       folder,
       isFromDirectory: true,
       time,
+      savedAt: request.savedAt,
     }),
     () => ({ task: 'lostQuorum', affected: voters, member: own }),
   );

@@ -38,6 +38,7 @@ export interface Restore {
   readonly isFromDirectory: boolean;
   /** A timestamp, for names. */
   readonly time: string;
+  readonly savedAt: Date;
 }
 
 /** Sentences, and lines that are printed as they are. */
@@ -125,13 +126,13 @@ function restoreSteps(cluster: NewCluster, isKubeadm: boolean): readonly Step[] 
   ];
 }
 
-function swapSteps(cluster: NewCluster, { time, isFromDirectory }: Restore, isKubeadm: boolean): readonly Step[] {
+function swapSteps(cluster: NewCluster, { time, savedAt }: Restore, isKubeadm: boolean): readonly Step[] {
   const kept = `before-${time}`;
   const wal = 'WAL=$DATA/member/wal';
   return [
     isKubeadm ? [text.steps.setPathsKubeadm, findData, wal] : [text.steps.setPaths, 'DATA=/var/lib/etcd', wal],
     [text.steps.recreate, 'mkdir -p "$DATA/member" "$WAL"'],
-    [text.steps.swap({ kept }), ...failFast(swapCommands(cluster, kept, isFromDirectory ? time : null))],
+    [text.steps.swap({ kept }), ...failFast(swapCommands(cluster, kept, savedAt))],
   ];
 }
 

@@ -26,6 +26,8 @@ export interface RestoreRequest {
   readonly choose?: (candidates: readonly Distribution[]) => Promise<readonly Distribution[]>;
   /** Names the new cluster. */
   readonly now: Date;
+  /** The steps ask before they discard data that is newer than this. */
+  readonly savedAt: Date;
   readonly live?: LiveCluster | null;
   /** `--confirm data-loss`. */
   readonly acceptsLoss?: boolean;
@@ -33,7 +35,7 @@ export interface RestoreRequest {
 
 /** Throws a Failure for a file that cannot be restored, and if it is not certain who the members are. */
 export async function restoreInstructions(request: RestoreRequest): Promise<string> {
-  const { path, members, now, choose, live } = request;
+  const { path, members, now, savedAt, choose, live } = request;
   const backup = await restorableBackup(path);
   const { file, hasHash, bytes, keys } = backup;
   const saved = await savedCluster(file);
@@ -71,7 +73,7 @@ export async function restoreInstructions(request: RestoreRequest): Promise<stri
           revisionsBehind: revisionsBehind(revision, live),
         },
         saved: { ...saved, voters: live?.voters ?? saved.voters },
-        ...{ folder: null, isFromDirectory: !hasHash, time: timeOf(now) },
+        ...{ folder: null, isFromDirectory: !hasHash, time: timeOf(now), savedAt },
       }),
       () => ({
         task: 'restore',

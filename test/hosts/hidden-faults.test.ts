@@ -16,6 +16,10 @@ function reconfigure(script: string) {
   }
 }
 
+function stopAndCopy() {
+  for (const host of members) on(host, `systemctl stop etcd; rm -rf ${host}.copy; cp -r ${data} ${host}.copy`);
+}
+
 /** Afterwards all members are down, and h3 lacks the last writes. */
 async function crashWithLag() {
   run(['h3'], 'kill');
@@ -48,7 +52,9 @@ it('warns before a member is reconnected to peers that were rolled back', async 
   etcdctl('h1', 'put key newer');
   run(['h1'], 'partition');
   await revert();
-  expect(await bench(1, 'check --ssh h1,h2,h3')).toMatch(/Next [^.]*do not start or reconnect h1/);
+  expect(await bench(1, 'check --ssh h1,h2,h3')).toMatch(
+    /Next [^.]*do not start or reconnect h1 until "bench fix replace h1 --ssh h1,h2,h3"/,
+  );
 });
 
 it('does not take an empty quorum for the newest data beside a corrupt directory', async () => {
@@ -61,6 +67,29 @@ it('does not take an empty quorum for the newest data beside a corrupt directory
   expect(await bench(2, 'fix restore h1.copy h2.copy h3.copy')).toContain('bench fix salvage h1.copy');
 });
 
+it.for(['rm member/wal/*', 'truncate -s 100 member/snap/db'])(
+  'advises no start of a cluster that has formed anew, after "%s" on the last original member',
+  async (damage) => {
+    for (const host of members) on(host, 'systemctl stop etcd');
+    on('h1', `cd ${data}; ${damage}`);
+    run(['h2', 'h3'], 'wipe', 'start');
+    await untilServing(['h2', 'h3']);
+    for (const host of ['h2', 'h3']) heartbeats(host);
+    stopAndCopy();
+    expect(await bench(4, 'check --backup h1.copy --backup h2.copy --backup h3.copy')).toContain('have diverged');
+  },
+);
+
+it('compares the keys of a directory without a WAL with those of a quorum that was rolled back', async () => {
+  const revert = await saveImages();
+  etcdctl('h1', 'put key newer');
+  on('h1', `systemctl stop etcd; rm ${data}/member/wal/*`);
+  await revert();
+  for (let i = 0; i < 5; i++) etcdctl('h2', 'del missing');
+  stopAndCopy();
+  expect(await bench(2, 'fix restore h1.copy h2.copy h3.copy')).toContain('have diverged');
+});
+
 it('counts no member that has started on an emptied directory toward a quorum', async () => {
   await crashWithLag();
   run(['h1', 'h2'], 'start');
@@ -70,6 +99,7 @@ it('counts no member that has started on an emptied directory toward a quorum', 
   run(['h1'], 'start');
   await vi.waitFor(() => on('laptop', `curl -fs ${url('h1', 2380)}/members | grep h3`), 30_000);
   expect(await refused('replace h1', ['h1', 'h3'])).toContain('first stop etcd on h1');
+  expect(await bench(6, 'check --ssh h1,h3')).toMatch(/Next (On h3: )?If the data of h1 was lost/);
   run(['h1'], 'kill');
   for (const host of members) on(host, `rm -rf ${host}.copy; cp -r ${data} ${host}.copy`);
   expect(await bench(2, 'fix restore h1.copy h3.copy')).toContain('member.bak/snap/db has a higher revision');

@@ -225,18 +225,30 @@ it('stops the restore command if the host has another snapshot of that name', as
   expect(paste('h1', steps.restoreOf('h1'))).toBe('STOP: copy the snapshot here first');
 });
 
-it('asks before printed steps replace data that has served since, and keeps its owner', async () => {
-  on('h1', `systemctl stop etcd; cp ${data}/member/snap/db db; chown root ${data}; chmod 770 ${data}`);
+const swap = (steps: RestoreSteps, answer: string) =>
+  paste('h1', `DATA=${data} WAL=${data}/member/wal; ${steps.swapAnswering(answer)}`);
+
+it.for(['db', 'backup.db'])(
+  'asks before printed steps replace data that is newer than %s, and keeps its owner',
+  async (source) => {
+    on('h1', `systemctl stop etcd; cp ${data}/member/snap/db db; chown root ${data}; chmod 770 ${data}`);
+    run(['h1'], 'start');
+    await untilServing();
+    await setTimeout(1_000); // the timestamp of the steps has whole seconds
+    etcdctl('h1', 'put key newer');
+    run(members, 'kill');
+    const steps = await printedRestore(source);
+    paste('h1', steps.restoreOf('h1'));
+    expect(swap(steps, '')).toMatch(/etcd has written here since .*STOP/);
+    swap(steps, 'data-loss');
+    expect(on('h1', `stat -c %U ${data}/{.,before-*}/member/snap/db`)).toBe('guest\nguest');
+  },
+);
+
+it('does not ask if the host has not written since its data was copied', async () => {
+  on('h1', `systemctl stop etcd; cp -a ${data}/member/snap/db db; chmod a+r db`);
   const steps = await printedRestore('db');
-  run(['h1'], 'start');
-  await untilServing();
-  await setTimeout(1_000); // the timestamp of the steps has whole seconds
-  etcdctl('h1', 'put key newer');
-  run(members, 'kill');
   paste('h1', steps.restoreOf('h1'));
-  const swap = (answer: string) =>
-    paste('h1', `DATA=${data} WAL=${data}/member/wal; echo ${answer} | { ${steps.swap}; }`);
-  expect(swap('')).toMatch(/etcd has written here since .*STOP/);
-  swap('data-loss');
-  expect(on('h1', `stat -c %U ${data}/{.,before-*}/member/snap/db`)).toBe('guest\nguest');
+  swap(steps, '');
+  expect(on('h1', `ls ${data}`)).toMatch(/^before-/);
 });

@@ -32,6 +32,11 @@ export class RestoreSteps {
     return this.block(/^ls -d /);
   }
 
+  /** The block asks on a host that has written since the data was saved. */
+  swapAnswering(answer: string): string {
+    return `echo ${answer} | { ${this.swap}; }`;
+  }
+
   get rejoin(): string {
     return this.block(/^bench fix replace /);
   }

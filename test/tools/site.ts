@@ -66,7 +66,7 @@ export class Site extends Cluster<Etcd> {
       // A wrong path changes nothing.
       if (walDir !== null) await expect(this.shell(`${usual}${steps.swap}`)).rejects.toThrow('member/wal');
       const places = walDir === null ? usual : `${usual}WAL=${walDir}\n`;
-      await this.shell(`${places}${hasData ? '' : steps.recreate}\n${steps.swap}`);
+      await this.shell(`${places}${hasData ? '' : steps.recreate}\n${steps.swapAnswering('data-loss')}`);
     }
     await this.restart(steps.members);
     return steps.members;

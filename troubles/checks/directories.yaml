@@ -31,5 +31,5 @@ directory-whole:
   why: etcd does not start from this directory, or starts with data missing.
   remedy: Keep the directory unchanged. Its intact parts are still taken into account.
   remedies:
-    replace: Leave this member stopped, and keep its data. Once the others are running, rebuild it with "bench fix replace".
+    replace: Leave this member stopped, and keep its data. Before you start the others, check with this command that they have its writes. Then rebuild it with "bench fix replace".
     backup: Copy the directory first, because etcd can overwrite pages that still contain keys. If the other members have quorum, rebuild this one with "bench fix replace". Otherwise pass their directories, or else the newest snapshot, to "bench fix restore". If no healthy member has the data, "bench fix salvage DIR --out FILE" recovers the keys of this one.

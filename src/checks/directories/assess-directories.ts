@@ -26,7 +26,11 @@ const intact: Check<Subject> = {
     if (faults.length === 0) return { status: 'pass', evidence: text.integrity.pass };
     const { replace, backup } = rules['directory-whole'].remedies;
     if (way.is === 'none') return { status: 'fail', evidence: faults.join('. '), remedy: backup };
-    return { status: 'warn', evidence: faults.join('. '), ...(way.is === 'start' && { remedy: replace }) };
+    return {
+      status: 'warn',
+      evidence: faults.join('. '),
+      ...(way.is === 'start' && { remedy: replace, commands: [words.restoreLineOf(directories)] }),
+    };
   },
 };
 

@@ -63,7 +63,9 @@ export function choose(directories: readonly DirectoryEvidence[]): Choice {
 
   const canRestart = isMajority(able) && outdated.length === 0;
   const way = canRestart ? ({ is: 'start', best: able[0]! } as const) : wayWithout(directories, able[0]);
-  const apart = apartIn(logged) ?? (way.is === 'none' ? null : apartByDatabase(way.best, directories));
+  const apart =
+    apartIn(logged) ??
+    (way.is === 'none' ? null : (apartByDatabase(way.best, directories) ?? apartByMembers(way.best, directories)));
   if (apart !== null) return { ...known, way: apart, isProven: false };
   if (way.is === 'start') return { ...known, way, isProven: true };
   const witnesses = voting.filter(
@@ -128,6 +130,23 @@ function apartByDatabase(best: Stored, directories: readonly DirectoryEvidence[]
       return { is: 'apart', why: 'histories', two: [best, other] };
   }
   return null;
+}
+
+/**
+ * Members that form a new cluster on emptied directories reuse the old IDs and terms. But they list an absent member as one that has
+ * never started, which a later state of the original cluster cannot do. 3.5.1 lists all members that way.
+ */
+function apartByMembers(best: Stored, directories: readonly DirectoryEvidence[]): Way | null {
+  const { members, appliedIndex } = best.database.value;
+  const unstarted = members.flatMap(({ id, clientUrls }) => (clientUrls.length === 0 ? id : []));
+  if (unstarted.length === members.length) return null;
+  const sawStart = ({ log, database }: DirectoryEvidence): boolean =>
+    database.value
+      ? database.value.appliedIndex <= appliedIndex &&
+        database.value.members.some(({ id, clientUrls }) => clientUrls.length > 0 && unstarted.includes(id))
+      : log.value !== null && log.value.commitIndex <= appliedIndex && unstarted.includes(log.value.memberId);
+  const original = directories.filter(hasWrites).find(sawStart);
+  return original === undefined ? null : { is: 'apart', why: 'histories', two: [best, original] };
 }
 
 function wayWithout(
