@@ -149,6 +149,11 @@ it('does not stop a voter that clients cannot reach, while the disk of another i
   expect(await refused('replace h2')).toContain('a data volume of h3 is full');
 });
 
+it('does not stop a voter while another cannot create its next WAL segment', async () => {
+  on('h3', `chmod 755 ${data}/member/wal; chown root ${data}/member/wal`);
+  expect(await refused('replace h2')).toContain('a data volume of h3 is full or not writable');
+});
+
 it('stops no member that could not reconnect over TLS', async () => {
   const names = members.map((host) => `IP:192.0.2.${host.slice(1)}`).join();
   const request = `-newkey rsa:2048 -nodes -subj /CN=peer -addext subjectAltName=${names}`;

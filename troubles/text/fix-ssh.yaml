@@ -22,7 +22,7 @@ revertedRemedy: pause whatever manages etcd there, and run the same command agai
 disabled: etcd on {disabled} will not start after a reboot. Afterwards, run "systemctl enable {unit}" there.
 noSpace: '{dataDirectory} on {host} has {freeBytes} free, but the new data needs {neededBytes} next to the old'
 noSpaceRemedy: enlarge the volume, or remove unrelated files
-unwritableRemedy: free space there, or repair the file system
+unwritableRemedy: free space there, repair the file system, or give the data directory back to the etcd user
 smallQuota: the database ({databaseBytes}) exceeds the quota of etcd on {host} ({quotaBytes}), so the cluster would reject all writes
 smallQuotaRemedy: raise --quota-backend-bytes in the configuration there, and run this again
 unexamined: 'warning: {host} is left out: {reason}'
@@ -173,7 +173,7 @@ replace:
   unlinkedLearnerRemedy: stop etcd there, and run the same command again
   fragile: 'etcd on {fragile} has a full disk or deleted data files, so the quorum cannot count on {fragile|that member|those members}'
   fragileRemedy: repair that first
-  full: a data volume of {full} is full or read-only, so the quorum cannot count on {full|that member|those members}
+  full: a data volume of {full} is full or not writable, so the quorum cannot count on {full|that member|those members}
   tooFewRemedy: add members, or finish their replacement, until there are three voters
   wasAhead: '{member} had revision {own}, so its clients would see the revision fall to {revision}'
   wasAheadRemedy: to keep the revision, restore a snapshot of the other members on all hosts; otherwise restart its clients afterwards, and add --confirm {word}

@@ -37,7 +37,7 @@ export interface HostState extends NamedMember {
   readonly generation: string;
   /** etcd still runs on a database or WAL that was deleted, so a stop destroys its data. */
   readonly isUnlinked: boolean;
-  /** A volume of its data is read-only, or has no space for the next WAL segment. A write can then crash it. */
+  /** etcd may not write to its data, or has no space for the next WAL segment. A write can then crash it. */
   readonly isDiskFull: boolean;
   /** Null if it has none, or if this run has put it there. */
   readonly data: Copy | null;

@@ -103,6 +103,12 @@ function printIfUnwritable(path: string): string {
   return `${isFull}; findmnt -no OPTIONS -T ${path} | tail -n 1 | grep -E '(^|,)(ro|emergency_ro|shutdown)(,|$)'`;
 }
 
+/** After a `chown -R root`, etcd serves from its open files until its next WAL purge. An ACL shows in the bits of the group. */
+function printIfDenied(host: Installation): string {
+  const denied = `find -H "$DATA/member/snap" ${walOf(host)} -maxdepth 0 ! -uid $uid ! -perm /022`;
+  return `uid=$(stat -c %u /proc/${host.pid ?? 0}) && test $uid != 0 && ${denied}`;
+}
+
 const database = '"$DATA"/member/snap/db';
 const [openDatabase, openWal] = ['*/snap/db', '*.wal'];
 const deleted = (pattern: string): string => `${pattern} (deleted)`;
@@ -186,7 +192,7 @@ export function factsOf(host: Installation): Facts {
     since: `stat -c %W "$DATA/member" || { d=$DATA; until test -e "$d"; do d=$(dirname "$d"); done; stat -Lc %Y "$d"; }`,
     hasDatabaseAndWal: `${isOnDisk(host)} && echo yes`,
     strayDatabase: `for fd in $(${findOpen(pid ?? 0, '*/db', deleted('*/db'))}); do test $fd -ef "$DATA/member/snap/db" || echo $fd; done | head -n 1`,
-    isDiskFull: `for d in "$DATA" "$DATA/member/snap" ${walOf(host)}; do ${printIfUnwritable('"$d"')}; done`,
+    isDiskFull: `for d in "$DATA" "$DATA/member/snap" ${walOf(host)}; do ${printIfUnwritable('"$d"')}; done; ${printIfDenied(host)}`,
     // With a path, flock opens the file for creation, which blocks on a frozen file system.
     isLocked: `{ flock -n 0; test $? = 1; } <${database} && echo yes`,
     isStopped: `${service ? systemd.isStopped(service) : kubeadm.isStopped} >/dev/null && echo yes`,
