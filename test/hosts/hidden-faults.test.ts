@@ -47,15 +47,18 @@ it('warns before a start beside a quorum, if the member would form a cluster of 
   expect(await check()).toContain('Next Unless the cluster is new, stop etcd on h2');
 });
 
-it('warns before a member is reconnected to peers that were rolled back', async () => {
-  const revert = await saveImages();
-  etcdctl('h1', 'put key newer');
-  run(['h1'], 'partition');
-  await revert();
-  expect(await bench(1, 'check --ssh h1,h2,h3')).toMatch(
-    /Next [^.]*do not start or reconnect h1 until "bench fix replace h1 --ssh h1,h2,h3"/,
-  );
-});
+it.for(['partition', 'kill'] as const)(
+  'warns before a member returns from a %s to peers that were rolled back',
+  async (fault) => {
+    const revert = await saveImages();
+    etcdctl('h1', 'put key newer');
+    run(['h1'], fault);
+    await revert();
+    expect(await bench(1, 'check --ssh h1,h2,h3')).toMatch(
+      /Next [^.]*do not start or reconnect h1 until "bench fix replace h1 --ssh h1,h2,h3"/,
+    );
+  },
+);
 
 it('does not take an empty quorum for the newest data beside a corrupt directory', async () => {
   for (const host of members) on(host, 'systemctl stop etcd');

@@ -85,7 +85,7 @@ it('warns about a member that is down only if the others have restarted', async 
   run(['h1'], 'kill');
   await revert();
   expect(await check()).toMatch(
-    /Next If the other members may have been rolled back, .* "bench fix replace h1 --ssh HOSTS"/,
+    /Next Unless you know that the other members kept their data, .* "bench fix replace h1 --ssh HOSTS"/,
   );
   expect(await replace(2, 'h3', 'h2')).toContain('a start can lose writes');
   expect(await replace(2, 'h1 --yes', 'h2')).toMatch(/only h1 may have the last writes.*--confirm no-newer-data/);

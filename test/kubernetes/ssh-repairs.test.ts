@@ -49,7 +49,7 @@ function corrupt(node: NodeName, blocks = 'count=20000'): Promise<string> {
 }
 
 it.for([
-  { name: 'replaces the first member', broken: ['cp1'], command: /bench fix replace cp1 --ssh \S+/ },
+  { name: 'replaces the first member', broken: ['cp1'], command: /bench fix replace cp1 --ssh [\w,]+/ },
   { name: 'recovers a lost quorum', broken: ['cp2', 'cp3'], command: /bench fix restore --ssh \S+/ },
 ] as const)('$name', { timeout: timeoutMs }, async ({ broken, command }) => {
   const key = await createConfigMap('cp2', 'saved');

@@ -147,7 +147,8 @@ removeForce: First remove --force-new-cluster from the configuration of {forced}
 mayOverwrite: >-
   {peers} restarted in the last 24 hours, or while {members} {members|was|were} down. If {peers|its|their} data was lost or rolled
   back, starting or reconnecting {members} can overwrite the only copy of the last writes, or crash the cluster.
-compareBeforeStart: If the other members may have been rolled back, do not start or reconnect {members} until "{command}" has compared the data. It asks before any change.
+compareBeforeStart: Unless you know that the other members kept their data, do not start or reconnect {members} until "{command}" has compared the data. It asks before any change.
+copyBeforeStart: Copy the data directory of {members} before any start or reconnection.
 
 files:
   PASS: no problem found in these files

@@ -46,12 +46,12 @@ function withComparison(answer: Assessment, cluster: ClusterEvidence, { ssh }: E
   );
   if (members[0] === undefined) return answer;
   const warning = text.mayOverwrite({ members, peers: restartedPeers(cluster, members[0]) });
-  // While the data of the running members differs, nothing may be replaced.
-  if (compareData(cluster).differing.length > 0) return withNote(answer, warning);
   const names = members.map(({ name }) => name);
   const command = fixLine(['replace', ...names], ssh?.command ?? ['--ssh', 'HOSTS']);
-  if (answer.findings.some(({ fix }) => fix?.command === command)) return withNote(answer, warning);
-  return withNote(withCaution(answer, text.compareBeforeStart({ members, command }), names), warning);
+  // While the data of the running members differs, nothing may be replaced.
+  const isComparable = compareData(cluster).differing.length === 0;
+  const caution = isComparable ? text.compareBeforeStart({ members, command }) : text.copyBeforeStart({ members });
+  return withNote(withCaution(answer, caution, names), warning);
 }
 
 /** On an empty directory, a member founds a cluster of its own or votes for an outdated one, depending on its configuration. */
