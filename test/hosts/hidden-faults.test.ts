@@ -60,6 +60,17 @@ it.for(['partition', 'kill'] as const)(
   },
 );
 
+it('does not advise emptying the last member of a restored cluster', async () => {
+  await bench(0, 'fix restore backup.db --ssh h1,h2,h3 --yes');
+  run(members, 'kill');
+  for (const host of ['h2', 'h3']) on(host, `rm -r ${data}/member`);
+  run(members, 'start');
+  await untilServing(['h2', 'h3']);
+  etcdctl('h2', 'put key anew');
+  expect(await bench(1, 'check --ssh h1,h2,h3')).toContain('Do not empty that server');
+  expect(await refused('replace h1')).toContain('h1 has writes that the running cluster lacks');
+});
+
 it('does not take an empty quorum for the newest data beside a corrupt directory', async () => {
   for (const host of members) on(host, 'systemctl stop etcd');
   on('h1', `rm -r ${data}/member/wal; dd if=/dev/zero of=${data}/member/snap/db bs=8k count=1 conv=notrunc 2>&1`);

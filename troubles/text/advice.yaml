@@ -20,11 +20,12 @@ restoreQuorum: >-
 
 rejoin: >-
   To rejoin the member, first check that the other members have a quorum, and that they still store the cluster's data ("bench check --endpoints ...").
+  "bench fix replace" with --ssh compares the data, and runs these steps for you.
   (1) Stop the member, move away {itsData}, and keep what you moved. (2) Run "etcdctl member add --learner", after "member remove" if it is still listed.
   (3) Start the member with --initial-cluster-state=existing and the --initial-cluster value that step 2 printed.
   (4) Once it has caught up, run "etcdctl member promote".
 
-join: Stop the member, move away {itsData}, and keep what you moved. Then start the member with --initial-cluster-state=existing, and with all members in --initial-cluster.
+join: Only if the other members have all your data, stop the member, move away {itsData}, and keep what you moved. Then start the member with --initial-cluster-state=existing, and with all members in --initial-cluster.
 
 # A rolling update could restart a healthy pod while this one is down. A new voter would count toward the quorum before it runs.
 statefulSet:

@@ -18,9 +18,9 @@ const overcounting = ['etcd_mvcc_txn_total', 'etcd_mvcc_delete_total'];
 export function restartedPeers(evidence: ClusterEvidence, member: MemberEvidence): readonly MemberEvidence[] {
   if (!hasMajority(evidence)) return [];
   const { alive, majority } = quorumStateOf(evidence);
-  const isDown = memberState(member, evidence) === 'down';
+  const hasServed = member.clientUrls.length > 0 || memberState(member, evidence) === 'down';
   const restarted = alive.filter(
-    (voter) => voter.id !== member.id && (hasRestartedRecently(voter) || (isDown && hasNeverReached(voter, member))),
+    (voter) => voter.id !== member.id && (hasRestartedRecently(voter) || (hasServed && hasNeverReached(voter, member))),
   );
   return restarted.length >= majority - 1 ? restarted : [];
 }

@@ -56,7 +56,8 @@ function remedyFor(outsider: OutsiderEvidence, evidence: ClusterEvidence): strin
     return remedy.newer({ revision: status!.revision, clusterRevision: highestRevision(evidence) });
   if (ownWrites(outsider) > 0) return remedy.ownWrites({ writes: ownWrites(outsider), itsData });
   if (kind === 'same-ids') return remedy.sameIds({ itsData });
-  return remedy[describeDistribution(evidence) === null ? 'rejoin' : 'rejoinManaged']({ itsData });
+  if (describeDistribution(evidence) !== null) return remedy.rejoinManaged({ itsData });
+  return status?.revision === 1 ? remedy.rejoin({ itsData }) : remedy.uncompared;
 }
 
 function isNewer({ status }: OutsiderEvidence, evidence: ClusterEvidence): boolean {
