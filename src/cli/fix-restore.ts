@@ -5,7 +5,6 @@ import type { Distribution } from '../checks/repairs/distribution.ts';
 import { isBareDirectory } from '../collect/backup.ts';
 import { writeCopy } from '../fix/forced-copy.ts';
 import { type LiveCluster, liveClusterOf, silentCluster } from '../fix/live-cluster.ts';
-import { savedAt } from '../fix/newer-data.ts';
 import { wayBack } from '../fix/restore-directories.ts';
 import { restoreInstructions } from '../fix/restore.ts';
 import { printable } from '../report/text.ts';
@@ -26,13 +25,11 @@ export async function fixRestore(
 ): Promise<number> {
   const { flags } = given;
   const live = flags.has('endpoints') ? await liveCluster(given, confirmed) : null;
-  const now = new Date();
   const request = {
     live,
     acceptsLoss: confirmed.includes('data-loss'),
     members: flags.text('initial-cluster'),
-    now,
-    savedAt: await savedAt(paths, now),
+    now: new Date(),
     choose: (candidates: readonly Distribution[]) => chooseDistribution(candidates, flags),
   };
   const { words, copy, steps } =

@@ -36,7 +36,11 @@ export function bytesOf({ files }: { readonly files: readonly DataFile[] }): num
  * other containers too.
  */
 export function isHeld(directory: string): Promise<boolean | null> {
-  return withOpenFile(join(directory, 'member/snap/db'), async (file) => {
+  return isLocked(join(directory, 'member/snap/db'));
+}
+
+export function isLocked(database: string): Promise<boolean | null> {
+  return withOpenFile(database, async (file) => {
     const flock = spawn('flock', ['--shared', '--nonblock', '0'], { stdio: [file.fd, 'ignore', 'ignore'] });
     const [code] = (await once(flock, 'exit').catch(() => [null])) as [number | null];
     return code === 0 || code === 1 ? code === 1 : null;

@@ -1,17 +1,18 @@
 /** The choice among data directories goes by Raft positions. It cannot see the writes in corrupt or renamed files, or of another history. */
-import { readdir, stat } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { maxOf } from '../base/extremes.ts';
 import { shellLine } from '../base/shell-line.ts';
 import { type Choice, lackOf, type Stored } from '../checks/directories/choice.ts';
 import { lastOf, writesAfter } from '../checks/directories/logs.ts';
 import { apartWords, faultOf, labelOf } from '../checks/directories/words.ts';
 import { revisionOf } from '../collect/backup.ts';
-import { dataDirectoryAt, type DirectoryEvidence } from '../collect/directories.ts';
+import type { DirectoryEvidence } from '../collect/directories.ts';
 import { text } from '../troubles/text/restore.gen.ts';
 import { lossOf } from './controller/copies.ts';
 import { refused } from './procedure.ts';
 import { withSalvage } from './salvage-directory.ts';
+import { sha256Of } from './saved-copy.ts';
 import { readSnapshotFile, walIn } from './ssh/read-copy.ts';
 
 /** Throws a Failure if any of the directories may have writes that a start or a restore of `best` would lose. */
@@ -62,13 +63,17 @@ export function databaseOf({ path }: DirectoryEvidence): string {
   return join(path, 'member/snap/db');
 }
 
-/** When these snapshots or data directories were last written or copied. Unlike the mtime, `cp -a` does not preserve the ctime. */
-export async function savedAt(paths: readonly string[], now: Date): Promise<Date> {
-  const files = [...paths];
-  for (const wal of paths.map((path) => join(dataDirectoryAt(path) ?? path, 'member/wal')))
-    for (const name of await readdir(wal).catch(() => [])) files.push(join(wal, name));
-  const times = await Promise.all(files.map(async (file) => (await stat(file).catch(() => null))?.ctimeMs ?? 0));
-  return new Date(Math.min(maxOf(times, 0), now.getTime()));
+/** Leaves out the directories that are in use or have unreadable sectors, so that the printed steps ask about them. */
+export async function checksumsOf(directories: readonly DirectoryEvidence[]): Promise<readonly string[]> {
+  const stopped = directories.filter(({ isRunning }) => !isRunning);
+  return (await Promise.all(stopped.map((each) => checksumOf(each).catch(() => [])))).flat();
+}
+
+/** The SHA-256 of its database and WAL, as the printed steps compute it on a host. */
+async function checksumOf(directory: DirectoryEvidence): Promise<string> {
+  const wal = join(directory.path, 'member/wal');
+  const segments = (await readdir(wal).catch(() => [])).filter((name) => name.endsWith('.wal')).sort();
+  return sha256Of(...[databaseOf(directory), ...segments.map((name) => join(wal, name))].filter(existsSync));
 }
 
 /** Such as `backup.db`, `member.bak/snap/db` and `member/snap/db.bak`. */

@@ -6,6 +6,7 @@ import { clusterList } from '../checks/repairs/initial-cluster.ts';
 import { type NamedMember, revisionBump } from '../checks/repairs/repair.ts';
 import { isLocal } from '../collect/ask-servers.ts';
 import { endpointsOf } from '../collect/metrics-routes.ts';
+import { text } from '../troubles/text/restore.gen.ts';
 
 export interface NewCluster {
   /** The snapshot's path, as a shell word. */
@@ -77,12 +78,20 @@ export function isSameSnapshot({ snapshot, checksum }: NewCluster): readonly str
   return [orStop(`sha256sum <${snapshot} | grep -q ^${checksum.slice(0, 16)}`, 'copy the snapshot here first')];
 }
 
-/** Asks if the member has written after `time`, which is rounded up to a whole second. */
-function isUnchangedSince(time: Date): string {
-  const instant = time.toISOString().replace(/\d+Z/, '999Z');
-  const question =
-    'etcd has written here since the data to restore was saved. To keep those writes, press Enter, and pass this data directory to bench fix restore. To discard them, type data-loss:';
-  return `{ test -z "$(find "$WAL/" -maxdepth 1 -name "*.wal" -newermt ${instant})" || { ${prompt(question, ['data-loss'])}; }; }`;
+/**
+ * Asks before data goes out of service on the `omitted` members, and on a host whose files have none of the `compared` checksums. An
+ * empty directory is no exception, because its data may have been moved, or its volume may not be mounted.
+ */
+export function confirmLosses(compared: readonly string[], omitted: readonly NamedMember[]): readonly string[] {
+  const ask = (reason: string): string => prompt(text.steps.keepOrDiscard({ reason }), ['data-loss']);
+  // Two commands, because zsh skips one whose glob has no match.
+  const files = '{ cat "$DATA/member/snap/db"; cat "$WAL"/*.wal; } 2>/dev/null';
+  const isCompared = `${files} | sha256sum | grep -qE '^(${compared.map((each) => each.slice(0, 16)).join('|')})'`;
+  const aboutHost = ask(text.steps.uncompared);
+  return [
+    compared.length === 0 ? aboutHost : `{ ${isCompared} || { ${aboutHost}; }; }`,
+    ...(omitted.length === 0 ? [] : [ask(text.steps.omitted({ omitted }))]),
+  ];
 }
 
 /** Proves that DIR is complete, and not left over from another attempt. */
@@ -91,12 +100,12 @@ function markerOf({ token }: NewCluster): string {
 }
 
 /** Moves DIR into place, and the old data into the subdirectory `kept`. An old WAL would replay its writes over the new data. */
-export function swapCommands(cluster: NewCluster, kept: string, savedAt: Date): readonly string[] {
+export function swapCommands(cluster: NewCluster, kept: string, confirmations: readonly string[]): readonly string[] {
   const keepWal = `mkdir "$WAL/${kept}" && find "$WAL" -maxdepth 1 -name "*.wal" -exec mv -t "$WAL/${kept}" {} +`;
   return [
     `ls -d "$DATA/member" "$WAL" DIR/member ${markerOf(cluster)}`,
     etcdHasStopped(),
-    isUnchangedSince(savedAt),
+    ...confirmations,
     fitsInto('DIR', '"$DATA"', 'enlarge the data volume'),
     `mkdir "$DATA/${kept}"`,
     `mv "$DATA/member" "$DATA/${kept}"`,

@@ -29,7 +29,7 @@ import { whoHas } from '../checks/repairs/who-runs-it.ts';
 import { text } from '../troubles/text/restore.gen.ts';
 import { type ForcedCopy, planCopy } from './forced-copy.ts';
 import { demandRestorable, demandStartable, revisionsBehind } from './live-cluster.ts';
-import { databaseOf, demandNewest } from './newer-data.ts';
+import { checksumsOf, databaseOf, demandNewest } from './newer-data.ts';
 import { demandKnownVersions, refused } from './procedure.ts';
 import { restoreInstructions, type RestoreRequest, timeOf, typedMembers } from './restore.ts';
 import { stepsByDistribution } from './restore-steps.ts';
@@ -113,7 +113,7 @@ async function fromDatabase(found: Found, best: Stored, request: Request): Promi
   return {
     words: [...missingWals(directories), ...chosen, ...(hasDoubt ? caveatsOf(found) : [])],
     copy: null,
-    steps: await restoreInstructions({ ...request, path: databaseOf(best) }),
+    steps: await restoreInstructions({ ...request, path: databaseOf(best) }, await checksumsOf(directories)),
   };
 }
 
@@ -160,6 +160,7 @@ async function fromLog(found: Found, best: Whole, request: Request): Promise<Way
     },
     members: request.members === null ? [own] : typedMembers(request.members),
   };
+  const compared = await checksumsOf(directories);
   const steps = stepsByDistribution(
     candidates,
     () => ({
@@ -168,7 +169,7 @@ async function fromLog(found: Found, best: Whole, request: Request): Promise<Way
       folder,
       isFromDirectory: true,
       time,
-      savedAt: request.savedAt,
+      compared,
     }),
     () => ({ task: 'lostQuorum', affected: voters, member: own }),
   );

@@ -18,6 +18,7 @@ import { text } from '../troubles/text/restore.gen.ts';
 import {
   bumpFlags,
   bumps,
+  confirmLosses,
   forcedSnapshotCommands,
   isNoPeerOf,
   isSameSnapshot,
@@ -38,7 +39,8 @@ export interface Restore {
   readonly isFromDirectory: boolean;
   /** A timestamp, for names. */
   readonly time: string;
-  readonly savedAt: Date;
+  /** The checksums of the data directories that the source was chosen from. */
+  readonly compared: readonly string[];
 }
 
 /** Sentences, and lines that are printed as they are. */
@@ -93,7 +95,7 @@ function ownSteps(restore: Restore, isKubeadm: boolean): readonly string[] {
       stop,
       ...(folder === null ? [] : [forcedStep(folder, cluster, saved, isKubeadm)]),
       ...restoreSteps(cluster, isKubeadm),
-      ...swapSteps(cluster, restore, isKubeadm),
+      ...swapSteps(cluster, time, confirmLosses(restore.compared, isElsewhere ? [] : others), isKubeadm),
       ...startSteps(isKubeadm, isKubernetes),
       ...(isElsewhere ? [] : rejoinSteps(others, saved)),
     ]),
@@ -126,13 +128,19 @@ function restoreSteps(cluster: NewCluster, isKubeadm: boolean): readonly Step[] 
   ];
 }
 
-function swapSteps(cluster: NewCluster, { time, savedAt }: Restore, isKubeadm: boolean): readonly Step[] {
+function swapSteps(
+  cluster: NewCluster,
+  time: string,
+  confirmations: readonly string[],
+  isKubeadm: boolean,
+): readonly Step[] {
   const kept = `before-${time}`;
-  const wal = 'WAL=$DATA/member/wal';
+  // With a default for DATA, the steps would succeed in the wrong directory, and etcd would start empty.
+  const wal = 'WAL=${DATA:?}/member/wal';
   return [
-    isKubeadm ? [text.steps.setPathsKubeadm, findData, wal] : [text.steps.setPaths, 'DATA=/var/lib/etcd', wal],
-    [text.steps.recreate, 'mkdir -p "$DATA/member" "$WAL"'],
-    [text.steps.swap({ kept }), ...failFast(swapCommands(cluster, kept, savedAt))],
+    isKubeadm ? [text.steps.setPathsKubeadm, findData, wal] : [text.steps.setPaths, 'DATA=', wal],
+    [text.steps.recreate, 'mkdir -p "$DATA/member" "${WAL:?}"'],
+    [text.steps.swap({ kept }), ...failFast(swapCommands(cluster, kept, confirmations))],
   ];
 }
 

@@ -9,11 +9,12 @@ import { type Distribution, isVendor } from '../checks/repairs/distribution.ts';
 import type { NamedMember } from '../checks/repairs/repair.ts';
 import { whoHas } from '../checks/repairs/who-runs-it.ts';
 import { type BackupEvidence, filesByAge, isBareDirectory, revisionOf } from '../collect/backup.ts';
+import { isLocked } from '../collect/data-files.ts';
 import { dataDirectoryAt } from '../collect/directories.ts';
 import { text } from '../troubles/text/restore.gen.ts';
 import { demandRestorable, type LiveCluster, revisionsBehind } from './live-cluster.ts';
 import { demandKnownVersions, refused } from './procedure.ts';
-import { stepsByDistribution } from './restore-steps.ts';
+import { type Restore, stepsByDistribution } from './restore-steps.ts';
 import { findBackup, type SavedCluster, savedCluster } from './saved-cluster.ts';
 import { sha256Of } from './saved-copy.ts';
 
@@ -26,16 +27,17 @@ export interface RestoreRequest {
   readonly choose?: (candidates: readonly Distribution[]) => Promise<readonly Distribution[]>;
   /** Names the new cluster. */
   readonly now: Date;
-  /** The steps ask before they discard data that is newer than this. */
-  readonly savedAt: Date;
   readonly live?: LiveCluster | null;
   /** `--confirm data-loss`. */
   readonly acceptsLoss?: boolean;
 }
 
 /** Throws a Failure for a file that cannot be restored, and if it is not certain who the members are. */
-export async function restoreInstructions(request: RestoreRequest): Promise<string> {
-  const { path, members, now, savedAt, choose, live } = request;
+export async function restoreInstructions(
+  request: RestoreRequest,
+  compared: Restore['compared'] = [],
+): Promise<string> {
+  const { path, members, now, choose, live } = request;
   const backup = await restorableBackup(path);
   const { file, hasHash, bytes, keys } = backup;
   const saved = await savedCluster(file);
@@ -52,7 +54,8 @@ export async function restoreInstructions(request: RestoreRequest): Promise<stri
   // Not next to the database: k3s moves that directory away before it reads the file.
   const withHash = resolve(hasHash ? file : `restore-${timeOf(now)}.db`);
   const [from, to] = [file, withHash].map((path) => shellLine([path]));
-  const checksum = hasHash && (await sha256Of(file));
+  // A database changes until its member is stopped.
+  const checksum = (hasHash || !(await isLocked(file))) && (await sha256Of(file));
   const addChecksum = `(cat ${from} && openssl dgst -sha256 -binary ${from}) > ${to}`;
   return [
     text.snapshot.intact({ file, bytes, keys, revision }),
@@ -73,7 +76,7 @@ export async function restoreInstructions(request: RestoreRequest): Promise<stri
           revisionsBehind: revisionsBehind(revision, live),
         },
         saved: { ...saved, voters: live?.voters ?? saved.voters },
-        ...{ folder: null, isFromDirectory: !hasHash, time: timeOf(now), savedAt },
+        ...{ folder: null, isFromDirectory: !hasHash, time: timeOf(now), compared },
       }),
       () => ({
         task: 'restore',

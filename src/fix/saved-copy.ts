@@ -63,8 +63,8 @@ export async function writeAtomically(
   }
 }
 
-export async function sha256Of(path: string): Promise<string> {
+export async function sha256Of(...paths: readonly string[]): Promise<string> {
   const hash = createHash('sha256');
-  for await (const chunk of createReadStream(path)) hash.update(chunk as Buffer);
+  for (const path of paths) for await (const chunk of createReadStream(path)) hash.update(chunk as Buffer);
   return hash.digest('hex');
 }

@@ -91,7 +91,7 @@ it('an unknown WAL record is corruption only in a known version', async () => {
 
 it('no restore is printed for a newer version', async () => {
   await gather('4.0.0');
-  const request = { members: null, now: new Date(), savedAt: new Date() };
+  const request = { members: null, now: new Date() };
   await expect(wayBack([folder], request)).rejects.toThrow('etcd 4.0 is newer than 3.7');
   const path = join(folder, 'member/snap/db');
   await expect(restoreInstructions({ ...request, path })).rejects.toThrow('etcd 4.0 is newer than 3.7');

@@ -1,6 +1,5 @@
 /** Repairs with `--endpoints`, which see of a host only what still runs there. */
 import { dirname } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { etcd37 } from '../tools/releases.ts';
 import { RestoreSteps } from '../tools/restore-steps.ts';
@@ -228,27 +227,36 @@ it('stops the restore command if the host has another snapshot of that name', as
 const swap = (steps: RestoreSteps, answer: string) =>
   paste('h1', `DATA=${data} WAL=${data}/member/wal; ${steps.swapAnswering(answer)}`);
 
-it.for(['db', 'backup.db'])(
-  'asks before printed steps replace data that is newer than %s, and keeps its owner',
+const copyOf = (host: string) =>
+  on(host, `rm -rf ${host}.copy; cp -r ${data} ${host}.copy; cp ${data}/member/snap/db db`);
+
+it.for(['h2.copy', 'backup.db'])(
+  'asks before printed steps replace data that was not compared with %s',
   async (source) => {
-    on('h1', `systemctl stop etcd; cp ${data}/member/snap/db db; chown root ${data}; chmod 770 ${data}`);
-    run(['h1'], 'start');
-    await untilServing();
-    await setTimeout(1_000); // the timestamp of the steps has whole seconds
+    on('h2', 'systemctl stop etcd');
+    await untilServing(['h1', 'h3']);
     etcdctl('h1', 'put key newer');
     run(members, 'kill');
+    copyOf('h2');
+    on('h1', `touch backup.db; chown root ${data}; chmod 770 ${data}`);
     const steps = await printedRestore(source);
     paste('h1', steps.restoreOf('h1'));
-    expect(swap(steps, '')).toMatch(/etcd has written here since .*STOP/);
+    expect(swap(steps, '')).toMatch(/has not seen the current data of this host.*STOP/);
     swap(steps, 'data-loss');
     expect(on('h1', `stat -c %U ${data}/{.,before-*}/member/snap/db`)).toBe('guest\nguest');
   },
 );
 
-it('does not ask if the host has not written since its data was copied', async () => {
-  on('h1', `systemctl stop etcd; cp -a ${data}/member/snap/db db; chmod a+r db`);
-  const steps = await printedRestore('db');
-  paste('h1', steps.restoreOf('h1'));
+it('asks about a compared directory only if other members are left out, and verifies its database', async () => {
+  for (const host of members) on(host, 'systemctl stop etcd');
+  copyOf('h1');
+  const alone = await printedRestore(`h1.copy --initial-cluster h1=${url('h1', 2380)}`);
+  paste('h1', alone.restoreOf('h1'));
+  expect(swap(alone, '')).toMatch(/^The new cluster leaves out h[23] and h[23], .*STOP/m);
+  const steps = await printedRestore('h1.copy');
+  paste('h1', `rm -r DIR; ${steps.restoreOf('h1')}`);
   swap(steps, '');
   expect(on('h1', `ls ${data}`)).toMatch(/^before-/);
+  copyOf('h2');
+  expect(paste('h2', steps.restoreOf('h2'))).toBe('STOP: copy the snapshot here first');
 });

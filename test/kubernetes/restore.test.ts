@@ -28,7 +28,7 @@ async function follow(steps: RestoreSteps, directory: string, isForced: boolean)
   if (isForced) await onEach(members, () => steps.forcedSnapshot);
   // Nodes have no etcdutl, so this is the printed alternative.
   await onEach(members, (host) => steps.restoreOf(host).replace(/^etcdutl/m, 'bench ctl'));
-  await onEach(members, () => `${steps.places}\n${isForced ? steps.swap : steps.swapAnswering('data-loss')}`);
+  await onEach(members, () => `${steps.places}\n${steps.swapAnswering('data-loss')}`);
   await onEach(members, () => steps.block(/^\( for f in .*\$f\.old/));
   await onEach(nodes, () => steps.block(/^systemctl restart kubelet/));
 }

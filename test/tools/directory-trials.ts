@@ -134,12 +134,10 @@ async function writeAndKill(etcd: Etcd, random: Random, round: number): Promise<
 async function judge(path: string): Promise<Pick<Trial, 'check' | 'fix' | 'report'>> {
   const evidence = await examineBackup(path, false);
   const { meaning, facts, findings } = judgeEvidence({ backup: evidence, ...(await logBeside(path)) });
-  const { words } = await wayBack([path], { members: null, now: new Date(), savedAt: new Date() }).catch(
-    (thrown: unknown) => {
-      if (thrown instanceof Failure) return { words: [] };
-      throw thrown;
-    },
-  );
+  const { words } = await wayBack([path], { members: null, now: new Date() }).catch((thrown: unknown) => {
+    if (thrown instanceof Failure) return { words: [] };
+    throw thrown;
+  });
   return {
     check: meaning.startsWith('start '),
     fix: words.join().startsWith('Start '),

@@ -32,9 +32,9 @@ export class RestoreSteps {
     return this.block(/^ls -d /);
   }
 
-  /** The block asks on a host that has written since the data was saved. */
+  /** The block may ask about this host, and about the members that are left out. */
   swapAnswering(answer: string): string {
-    return `echo ${answer} | { ${this.swap}; }`;
+    return `printf '${answer}\\n${answer}\\n' | { ${this.swap}; }`;
   }
 
   get rejoin(): string {

@@ -62,7 +62,7 @@ export class Site extends Cluster<Etcd> {
       const { dataDir, walDir } = this.member(name);
       const hasData = existsSync(dataDir);
       await this.shell(steps.restoreOf(name));
-      const usual = `${steps.places.replace('/var/lib/etcd', dataDir)}\n`;
+      const usual = `${steps.places.replace('DATA=', `DATA=${dataDir}`)}\n`;
       // A wrong path changes nothing.
       if (walDir !== null) await expect(this.shell(`${usual}${steps.swap}`)).rejects.toThrow('member/wal');
       const places = walDir === null ? usual : `${usual}WAL=${walDir}\n`;

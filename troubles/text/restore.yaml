@@ -112,13 +112,18 @@ steps:
   insteadOfTool: If {tool} is missing, "bench ctl" accepts the same arguments.
   restore: 'Only on {member}, in the directory that contains the snapshot:'
   setPathsKubeadm: On each of these hosts, set DATA and WAL. Change WAL if etcd has a --wal-dir.
-  setPaths: On each of these hosts, set DATA to the --data-dir of etcd, and WAL to its --wal-dir if it has one.
+  setPaths: On each of these hosts, complete the first line with the --data-dir of etcd. Change WAL if etcd has a --wal-dir.
   recreate: Only on a host that has lost its data, create the directories, and make the etcd user their owner.
   swap: |-
     Move the new data into place. The old data is kept in $DATA/{kept}.
     If the first line reports a missing file, nothing has changed: correct DATA or WAL, or repeat the restore.
+  uncompared: bench has not seen the current data of this host, which may have newer writes.
+  omitted: The new cluster leaves out {omitted}, which may have newer writes.
+  keepOrDiscard: '{reason} To keep them, press Enter, and pass the data directories of all members to bench fix restore. To discard them, type data-loss:'
   startKubeadm: When all these hosts are ready, start the control plane on each.
-  start: When all these hosts are ready, start etcd on each, without --force-new-cluster.
+  start: |-
+    When all these hosts are ready, start etcd on each, without --force-new-cluster.
+    Before clients connect, check that every member has your keys.
   restartKubelets: Restart the kubelet on every node, and then your controllers and operators, because they may have cached newer data.
   restartKubernetes: Start the API servers. Then restart all controllers, schedulers and kubelets, because they may have cached newer data.
   restartClients: Restart all clients of etcd, because they may have cached newer data.

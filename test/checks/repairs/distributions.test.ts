@@ -108,7 +108,7 @@ function printed(look: Look): Readonly<Record<string, readonly string[]>> {
         folder,
         isFromDirectory: false,
         time: 'TIME',
-        savedAt: new Date(0),
+        compared: [],
       }),
       () => ({
         task: folder === null ? 'restore' : 'lostQuorum',

@@ -100,7 +100,7 @@ describe.concurrent('what is printed for a restore', () => {
 it('a restore changes nothing while etcd runs, or after its first step has failed', async () => {
   await withSite(await Site.start(etcd37, 1), async (site) => {
     const steps = new RestoreSteps(await restoring(await site.save()));
-    const swap = `${steps.places.replace('/var/lib/etcd', site.first.dataDir)}\n${steps.swap}`;
+    const swap = `${steps.places.replace('DATA=', `DATA=${site.first.dataDir}`)}\n${steps.swap}`;
     await expect(site.shell(swap)).rejects.toThrow('DIR/member');
     await site.shell(steps.restoreOf('infra0'));
     await expect(site.shell(swap)).rejects.toMatchObject({
