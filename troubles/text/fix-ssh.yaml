@@ -61,19 +61,19 @@ lossRemedy:
   outage: to keep them, run "bench fix restore {flags}" without a snapshot; to discard them, add --confirm {word}
   diverged: to keep the writes of {member}, run "bench fix restore --from {member} {flags}"; to discard them, add --confirm {word}
   doubtful: unless the other members have lost or rolled back their data, add --confirm {word}; if they have, run "bench fix restore --from {member} {flags}"
-  corrupt: the data of {member} is corrupt, but "bench fix salvage" may recover them from a copy; to discard them, add --confirm {word}
+  corrupt: the data of {member} is corrupt, but "bench fix salvage" may recover them from a copy, and "bench fix bring-back" can add them later; to discard them, add --confirm {word}
   partial: the snapshot is an incomplete salvage; to keep them, run "bench fix restore --from {member} {flags}", and then add the keys that only the snapshot has with "bench fix bring-back"; to discard them, add --confirm {word}
   bothPartial: the snapshot is an incomplete salvage; if no member has a better one, add --confirm {word}, and then add missing keys from other salvages or backups with "bench fix bring-back"
   repairable: 'to keep them, repair the cluster without a restore, as "bench check {flags}" advises; to discard them and all further writes, add --confirm {word}'
   follower: to keep them, stop the clients, save a snapshot of {member} and restore that file; to discard them, add --confirm {word}
   odd: check that the other members have your latest writes; if they do, add --confirm {word}
   serving: save a snapshot of {member} first; to discard them and all further writes, add --confirm {word}
-  repeated: this restore has already run, or the snapshot is older than the last undo; to discard these writes and all further ones, add --confirm {word}
+  repeated: this restore has already run, or the snapshot is older than the last recovery or undo; to discard these writes and all further ones, add --confirm {word}
   displaced: to return to that data, run "bench fix undo {flags}", or after a replacement, salvage the last before-* there; to discard it, add --confirm {word}
   retired: if that is your latest data, copy that directory here{isMember| in etcd's layout (DIR/member/snap and DIR/member/wal)|}, run "bench fix salvage DIR --out FILE", and restore that file; otherwise add --confirm {word}
   stranded: to keep them, run "bench fix restore {source} {flags}"; to discard them, add --confirm {word}
   unlinked: to keep them, stop its clients, and restore a snapshot that bench has saved after that; to go on with this data, add --confirm {word}
-  behind: '{member} also lacks writes that the snapshot has; if the snapshot is the data that you need, add --confirm {word}'
+  behind: '{member} also lacks writes that the snapshot has, so either choice can lose some; if the snapshot (revision {saved}) is the data that you need, and not that of {member} (revision {own}), add --confirm {word}'
   rescued: check that the cluster has had those writes; if it has, add --confirm {word}
   unfinished: to keep them, run "bench fix undo {flags}"; to discard them and all further writes, add --confirm {word}
 further: besides what you have confirmed, {reason}

@@ -148,7 +148,16 @@ function lossesOf(
   );
   const { worst, reason } = describeLosses(losing, source.name, source.isFile ? source.data : undefined);
   const remedy = text.lossRemedy[situationOf(worst, source, hosts, unfinished.length > 0)];
-  return { discards, risks: [{ word, reason, remedy: remedy({ flags, word, member: worst }) }] };
+  return {
+    discards,
+    risks: [
+      {
+        word,
+        reason,
+        remedy: remedy({ flags, word, member: worst, own: worst.data.revision, saved: source.data.revision }),
+      },
+    ],
+  };
 }
 
 /**
@@ -167,12 +176,12 @@ function isRollback({ isFile, isForeign, data }: Source, hosts: readonly HostSta
   return isHealthy(quorum, hosts) && (isForeign || isOwnPast);
 }
 
-/** The command may be from the shell history, even after its undo, or the user may have missed that a run had finished. */
+/** The command may be from the shell history, after an undo or a recovery from a member, or the user may have missed that a run had finished. */
 function isRepeated({ isFile, data }: Source, hosts: readonly HostState[]): boolean {
-  const isUndone = ({ origin, revision }: PastRestore): boolean =>
-    origin.startsWith('undo') && data.revision < revision;
+  const isSuperseded = ({ origin, revision }: PastRestore): boolean =>
+    !origin.startsWith('snapshot') && data.revision < revision;
   const restores = hosts.flatMap(({ lastRestore }) => lastRestore ?? []);
-  return isFile && restores.some((each) => each.sourceRevision === lastWriteOf(data) || isUndone(each));
+  return isFile && restores.some((each) => each.sourceRevision === lastWriteOf(data) || isSuperseded(each));
 }
 
 function isHealthy(quorum: Quorum, hosts: readonly HostState[]): boolean {
@@ -185,8 +194,11 @@ function isHealthy(quorum: Quorum, hosts: readonly HostState[]): boolean {
 function situationOf(loser: Losing, source: Source, hosts: readonly HostState[], isUnfinished: boolean) {
   const { isFile, data } = source;
   if (loser.quorum !== null && !isOnDisk(loser.quorum, hosts)) return 'unlinked';
+  // Advice to keep the data of the member would then lose the writes of the snapshot.
+  const isBehind = isFile && loser.data.isComplete && lossOf(data, loser.data)?.isCertain;
   // The revision that "etcdutl snapshot restore --bump-revision" adds looks like deletions.
-  if (isFile && loser.keys === 0 && isUsable(loser) && lossOf(data, loser.data)?.isCertain) return 'behind';
+  if (isBehind && loser.keys === 0 && isUsable(loser)) return 'behind';
+  if (isBehind && data.isComplete) return loser.quorum === null ? 'behind' : 'serving';
   if (isFile && isUnfinished && loser.quorum !== null) return 'unfinished';
   const hasWrites = ({ quorum }: HostState) => quorum?.data && !lossOf(loser.data, quorum.data);
   const served = loser.quorum ?? hosts.find(hasWrites)?.quorum;
