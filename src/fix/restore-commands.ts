@@ -1,7 +1,7 @@
 /** The shell commands of a restore. Each list is one `&&` chain that checks its preconditions, and none deletes old data. */
 import { orStop, prompt, shellLine } from '../base/shell-line.ts';
 import { isAtLeast, isBetween } from '../base/version.ts';
-import { etcdHasStopped, fitsInto, withoutClientSettings } from '../checks/repairs/host-commands.ts';
+import { areVolumesMounted, etcdHasStopped, fitsInto, withoutClientSettings } from '../checks/repairs/host-commands.ts';
 import { clusterList } from '../checks/repairs/initial-cluster.ts';
 import { type NamedMember, revisionBump } from '../checks/repairs/repair.ts';
 import { isLocal } from '../collect/ask-servers.ts';
@@ -99,23 +99,31 @@ function markerOf({ token }: NewCluster): string {
   return `${token}.done`;
 }
 
-/** Moves DIR into place, and the old data into the subdirectory `kept`. An old WAL would replay its writes over the new data. */
+/**
+ * Moves DIR into place, and the old data into the subdirectory `kept`. An old WAL would replay its writes over the new data. A link or
+ * mount point stays where it is, because the next boot would mount the old files over the new ones.
+ */
 export function swapCommands(cluster: NewCluster, kept: string, confirmations: readonly string[]): readonly string[] {
-  const keepWal = `mkdir "$WAL/${kept}" && find "$WAL" -maxdepth 1 -name "*.wal" -exec mv -t "$WAL/${kept}" {} +`;
+  const keepFiles = (directory: string, pattern: string): string =>
+    `mkdir -p "${directory}" && mkdir "${directory}/${kept}" && find "${directory}/" -maxdepth 1 ! -type d -name "${pattern}" -exec mv -t "${directory}/${kept}" {} +`;
+  const isPlain = `test -z "$(find "$DATA/member" -maxdepth 1 '(' -type l -o -exec mountpoint -q {} ';' ')' -print)"`;
+  const keepMember = `mkdir "$DATA/${kept}" && mv "$DATA/member" "$DATA/${kept}"`;
+  const directories = '"$DATA/member/" "$DATA/member/snap/" "$WAL/"';
   return [
     `ls -d "$DATA/member" "$WAL" DIR/member ${markerOf(cluster)}`,
     etcdHasStopped(),
+    areVolumesMounted('"$WAL"'),
     ...confirmations,
-    fitsInto('DIR', '"$DATA"', 'enlarge the data volume'),
-    `mkdir "$DATA/${kept}"`,
-    `mv "$DATA/member" "$DATA/${kept}"`,
-    `if [ -d "$WAL" ]; then ${keepWal}; fi`,
-    'mkdir -p -m 700 "$DATA/member" "$WAL"',
-    'mv DIR/member/snap "$DATA/member"',
-    'mv DIR/member/wal/* "$WAL"',
+    fitsInto('DIR', '"$DATA/member"', 'enlarge the data volume'),
     // A mount point often belongs to root, and is writable for etcd only through its group.
-    `chown -R --reference="$DATA$(test ! -O "$DATA" || echo /${kept}/member)" "$DATA/member" "$WAL"`,
-    'rmdir DIR/member/wal DIR/member DIR',
+    'owner=$(stat -Lc %u:%g "$DATA" "$DATA/member" "$WAL" | grep -vm1 ^0: || echo 0:0)',
+    `if ${isPlain}; then ${keepMember}; else ${keepFiles('$DATA/member/snap', '*')}; fi`,
+    `if [ -d "$WAL" ]; then ${keepFiles('$WAL', '*.wal')}; fi`,
+    `mkdir -p -m 700 ${directories}`,
+    'mv DIR/member/snap/* "$DATA/member/snap"',
+    'mv DIR/member/wal/* "$WAL"',
+    `chown -R "$owner" ${directories}`,
+    'rmdir DIR/member/* DIR/member DIR',
     `rm ${markerOf(cluster)}`,
   ];
 }

@@ -1,7 +1,7 @@
 /** Faults that show only after a start or a stop, and data that is not where the configuration says. */
 import { beforeEach, expect, it, vi } from 'vitest';
 import { configure, fillDisk, heartbeats, installWithBackup, lead, saveImages } from './by-hand.ts';
-import { drop, members, on, startBench, useLab } from './lab.ts';
+import { change, drop, members, on, startBench, useLab } from './lab.ts';
 import { data, etcdctl, expectExit, refused, run, untilServing, url } from './systemd-cluster.ts';
 
 useLab({ systemd: true });
@@ -69,6 +69,30 @@ it('does not advise emptying the last member of a restored cluster', async () =>
   etcdctl('h2', 'put key anew');
   expect(await bench(1, 'check --ssh h1,h2,h3')).toContain('Do not empty that server');
   expect(await refused('replace h1')).toContain('h1 has writes that the running cluster lacks');
+});
+
+it('does not advise restoring an outdated member instead of a newer snapshot', async () => {
+  etcdctl('h1', 'put job x');
+  on('h3', 'sleep 1; systemctl stop etcd');
+  await untilServing(['h1', 'h2']);
+  etcdctl('h1', 'del job');
+  heartbeats('h1');
+  for (const words of ['compact --physical 20', 'snapshot save backup.db']) etcdctl('h1', words);
+  run(['h1', 'h2'], 'kill', 'wipe');
+  expect(await refused('restore backup.db')).toMatch(/h3 also lacks writes .*revision 20.*revision 11/);
+});
+
+it('asks about a rollback to before a recovery', async () => {
+  etcdctl('h1', 'put key newer');
+  run(['h2', 'h3'], 'kill', 'wipe');
+  await bench(0, 'fix restore --ssh h1,h2,h3 --yes');
+  expect(await refused('restore backup.db')).toContain('older than the last recovery');
+});
+
+it('notices a volume that is not mounted inside the data directory', async () => {
+  await crashWithLag();
+  change('h1', `echo 'none ${data}/member xfs' >>/etc/fstab`, "sed -i '$d' /etc/fstab");
+  expect(await refused('restore')).toContain('is not mounted');
 });
 
 it('does not take an empty quorum for the newest data beside a corrupt directory', async () => {

@@ -4,7 +4,7 @@ import { beforeEach, expect, it, vi } from 'vitest';
 import { etcd37 } from '../tools/releases.ts';
 import { RestoreSteps } from '../tools/restore-steps.ts';
 import { configure, heartbeats, installWithBackup, restoreByHand, saveImages } from './by-hand.ts';
-import { members, on, startBench, useLab } from './lab.ts';
+import { change, members, on, startBench, useLab } from './lab.ts';
 import { data, etcdctl, expectExit, install, refused, run, untilServing, url } from './systemd-cluster.ts';
 
 useLab({ systemd: true });
@@ -259,4 +259,27 @@ it('asks about a compared directory only if other members are left out, and veri
   expect(on('h1', `ls ${data}`)).toMatch(/^before-/);
   copyOf('h2');
   expect(paste('h2', steps.restoreOf('h2'))).toBe('STOP: copy the snapshot here first');
+});
+
+it.for([
+  ['mount point', 'member'],
+  ['mount point', 'member/wal'],
+  ['link', 'member/snap'],
+  ['link', 'member/wal'],
+])('restores through a %s at %s, and keeps the old files', async ([kind, part]) => {
+  etcdctl('h1', 'put key newer');
+  run(members, 'kill');
+  const [path, volume] = [`${data}/${part}`, '/mnt/b/volume'];
+  const attach = kind === 'link' ? `ln -s ${volume} ${path}` : `mkdir ${path}; mount --bind ${volume} ${path}`;
+  change('h1', `mv ${path} ${volume}; ${attach}`, `umount -l ${path} 2>&1 || true; rm -r ${volume}`);
+  const checksumIn = (kept: string) => on('h1', `cd ${data}/member; cksum <snap/${kept}/db; cksum <wal/${kept}/*.wal`);
+  const old = checksumIn('.');
+  const steps = await printedRestore(`backup.db --initial-cluster h1=${url('h1', 2380)}`);
+  paste('h1', steps.restoreOf('h1'));
+  swap(steps, 'data-loss');
+  expect(checksumIn('before-*')).toBe(old);
+  on('h1', `test ${path} -ef ${volume}`);
+  run(['h1'], 'start');
+  await untilServing(['h1']);
+  expect(etcdctl('h1', 'get key --print-value-only')).toBe('saved');
 });

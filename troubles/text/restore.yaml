@@ -32,7 +32,7 @@ live:
   otherMembersRemedy: 'list the members of the new cluster; the present ones are {flag}'
 
 snapshot:
-  intact: '{file} is intact: {bytes}[, {keys} {keys|key|keys}], up to revision {revision}. All later writes will be lost.'
+  intact: '{file} is intact: {bytes}[, {keys} {keys|key|keys}], up to revision {revision}. Any later writes will be lost.'
   preferDirectory: |-
     The data directory of a surviving member is usually newer. If there is one, pass that instead, or add --ssh, which
     compares the snapshot with the data on the hosts.
@@ -115,7 +115,7 @@ steps:
   setPaths: On each of these hosts, complete the first line with the --data-dir of etcd. Change WAL if etcd has a --wal-dir.
   recreate: Only on a host that has lost its data, create the directories, and make the etcd user their owner.
   swap: |-
-    Move the new data into place. The old data is kept in $DATA/{kept}.
+    Move the new data into place. The old data is kept in $DATA/{kept}, or under that name on its own volume.
     If the first line reports a missing file, nothing has changed: correct DATA or WAL, or repeat the restore.
   uncompared: bench has not seen the current data of this host, which may have newer writes.
   omitted: The new cluster leaves out {omitted}, which may have newer writes.

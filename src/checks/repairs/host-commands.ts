@@ -10,6 +10,17 @@ export function etcdHasStopped(dataDirectory = '$DATA', waitSeconds = 0): string
   return orStop(`test ! -e ${database} || flock -w ${waitSeconds} ${database} true`, 'etcd is still running');
 }
 
+/** Without its volume, a directory only seems to be missing or empty. `wal` is a shell word. */
+export function areVolumesMounted(wal: string): string {
+  const mountPoints =
+    "{ findmnt --fstab -nlo TARGET; sed -n 's/^Where *= *//p' /etc/systemd/system/*.mount; :; } 2>/dev/null";
+  const check = 'case "$(readlink -m "$d")/" in "${m%/}"/*) mountpoint -q "$m" || exit; esac';
+  return orStop(
+    `${mountPoints} | (while read -r m; do for d in "$DATA/member/snap" ${wal}; do ${check}; done; done)`,
+    'a volume of the data is in /etc/fstab or a mount unit, but is not mounted',
+  );
+}
+
 /** Both arguments are shell words. The factor 2 keeps the copy from filling the disk. */
 export function fitsInto(source: string, target: string, remedy: string): string {
   const [size, free] = [`$(du -skL ${source} | cut -f1)`, `$(df -Pk ${target} | awk 'NR == 2 { print $4 }')`];

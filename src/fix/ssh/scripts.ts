@@ -15,7 +15,7 @@
 import { orStop, shellLine } from '../../base/shell-line.ts';
 import * as kubeadm from '../../checks/repairs/distributions/kubeadm.ts';
 import * as systemd from '../../checks/repairs/distributions/systemd.ts';
-import { etcdHasStopped } from '../../checks/repairs/host-commands.ts';
+import { areVolumesMounted, etcdHasStopped } from '../../checks/repairs/host-commands.ts';
 import { clusterList } from '../../checks/repairs/initial-cluster.ts';
 import { type NamedMember, walSegmentBytes } from '../../checks/repairs/repair.ts';
 import { formatJournal, type Journal, journalPath } from '../../collect/repair-journal.ts';
@@ -46,15 +46,9 @@ export function withData({ dataDirectory }: Installation, lines: readonly string
   return [`DATA=${shellLine([dataDirectory])}`, ...lines];
 }
 
-const printMountPoints =
-  "{ findmnt --fstab -nlo TARGET; sed -n 's/^Where *= *//p' /etc/systemd/system/*.mount; } 2>/dev/null";
-/** Without its volume, the directory only seems to be missing or empty. */
-const isMounted = `${printMountPoints} | while read -r m; do case "$(readlink -m "$DATA")/" in "\${m%/}"/*) mountpoint -q "$m" || exit; esac; done`;
-
 /** Fails if the host has a fault that the manual steps would not get around either. It changes nothing. */
-export function isReady({ service }: Installation): readonly string[] {
-  const unmounted = 'the volume of the data directory is in /etc/fstab or a mount unit, but is not mounted';
-  return [orStop(isMounted, unmounted), ...(service ? [] : [kubeadm.hasNoCopies])];
+export function isReady(host: Installation): readonly string[] {
+  return [areVolumesMounted(walOf(host)), ...(host.service ? [] : [kubeadm.hasNoCopies])];
 }
 
 /** Fails if the process runs on a database that was moved, and another one has taken its place. */
