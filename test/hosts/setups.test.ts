@@ -224,6 +224,9 @@ it('remembers the revision that it saw during a replacement', async () => {
   await untilServing();
   await done('replace h2');
   run(members, 'kill', 'wipe');
+  // In the old copy of h2, the bump looks like deletions. Without that copy, only `last-members` has the revision.
+  expect(await refused('restore backup.db')).toContain('on h2 may have the last copy');
+  on('h2', `rm -r ${data}/before-*`);
   await done('restore backup.db');
   expect(revision()).toBeGreaterThan(6e9);
 });
