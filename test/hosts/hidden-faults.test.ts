@@ -82,13 +82,6 @@ it('does not advise restoring an outdated member instead of a newer snapshot', a
   expect(await refused('restore backup.db')).toMatch(/h3 also lacks writes .*revision 20.*revision 11/);
 });
 
-it('asks about a rollback to before a recovery', async () => {
-  etcdctl('h1', 'put key newer');
-  run(['h2', 'h3'], 'kill', 'wipe');
-  await bench(0, 'fix restore --ssh h1,h2,h3 --yes');
-  expect(await refused('restore backup.db')).toContain('older than the last recovery');
-});
-
 it('notices a volume that is not mounted inside the data directory', async () => {
   await crashWithLag();
   change('h1', `echo 'none ${data}/member xfs' >>/etc/fstab`, "sed -i '$d' /etc/fstab");

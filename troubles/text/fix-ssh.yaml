@@ -68,7 +68,7 @@ lossRemedy:
   follower: to keep them, stop the clients, save a snapshot of {member} and restore that file; to discard them, add --confirm {word}
   odd: check that the other members have your latest writes; if they do, add --confirm {word}
   serving: save a snapshot of {member} first; to discard them and all further writes, add --confirm {word}
-  repeated: this restore has already run, or the snapshot is older than the last recovery or undo; to discard these writes and all further ones, add --confirm {word}
+  repeated: this restore has already run, or the snapshot is older than the last undo; to discard these writes and all further ones, add --confirm {word}
   displaced: to return to that data, run "bench fix undo {flags}", or after a replacement, salvage the last before-* there; to discard it, add --confirm {word}
   retired: if that is your latest data, copy that directory here{isMember| in etcd's layout (DIR/member/snap and DIR/member/wal)|}, run "bench fix salvage DIR --out FILE", and restore that file; otherwise add --confirm {word}
   stranded: to keep them, run "bench fix restore {source} {flags}"; to discard them, add --confirm {word}

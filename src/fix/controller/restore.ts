@@ -176,12 +176,12 @@ function isRollback({ isFile, isForeign, data }: Source, hosts: readonly HostSta
   return isHealthy(quorum, hosts) && (isForeign || isOwnPast);
 }
 
-/** The command may be from the shell history, after an undo or a recovery from a member, or the user may have missed that a run had finished. */
+/** The command may be from the shell history, even after its undo, or the user may have missed that a run had finished. */
 function isRepeated({ isFile, data }: Source, hosts: readonly HostState[]): boolean {
-  const isSuperseded = ({ origin, revision }: PastRestore): boolean =>
-    !origin.startsWith('snapshot') && data.revision < revision;
+  const isUndone = ({ origin, revision }: PastRestore): boolean =>
+    origin.startsWith('undo') && data.revision < revision;
   const restores = hosts.flatMap(({ lastRestore }) => lastRestore ?? []);
-  return isFile && restores.some((each) => each.sourceRevision === lastWriteOf(data) || isSuperseded(each));
+  return isFile && restores.some((each) => each.sourceRevision === lastWriteOf(data) || isUndone(each));
 }
 
 function isHealthy(quorum: Quorum, hosts: readonly HostState[]): boolean {
