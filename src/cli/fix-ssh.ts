@@ -8,6 +8,7 @@ import { makeDirectories } from '../base/files.ts';
 import { shellLine } from '../base/shell-line.ts';
 import { connectionWords } from '../checks/advice/fix-commands.ts';
 import { memberVersions } from '../checks/newer-version.ts';
+import { stoppedBy } from '../checks/repairs/preconditions.ts';
 import { describeGap, type HostGap } from '../collect/member-artifacts.ts';
 import type { ClientRoute } from '../collect/sources/cluster.ts';
 import { hostNamesIn, routeOverSsh, withSites } from '../collect/sources/ssh.ts';
@@ -63,23 +64,8 @@ export function fixOverSsh(typed: Typed, options: Options, interrupts: Interrupt
       await hosts.lock();
       const route = await routeOverSsh(sites, access, given);
       const settings = { ...options, cluster: new FixedCluster(route), hosts };
-      if (kind !== 'space' && kind !== 'defrag')
-        return fixOnHosts(typed, settings, { gaps, route, command: access.command }, interrupts);
-      const { unlinked } = await examineHosts(hosts, route);
-      if (unlinked.length > 0) {
-        const remedy = text.defragmentsUnlinkedRemedy({ flags: shellLine(connectionWords(access.command)) });
-        throw refused(text.defragmentsUnlinked({ unlinked }), remedy);
-      }
-      const evidence = await settings.cluster.look();
-      demandKnownVersions(memberVersions(evidence));
-      demandAccess(evidence);
-      return offer(
-        (kind === 'space' ? spaceProcedure : defragProcedure)(evidence),
-        evidence,
-        settings,
-        flags,
-        interrupts,
-      );
+      const fix = kind === 'space' || kind === 'defrag' ? fixThroughApi : fixOnHosts;
+      return fix(typed, settings, { gaps, route, command: access.command }, interrupts);
     },
   );
 }
@@ -89,6 +75,29 @@ interface Connection {
   readonly route: ClientRoute;
   /** Repeats the connection flags. */
   readonly command: readonly string[];
+}
+
+/** `space` and `defrag`. */
+async function fixThroughApi(
+  { flags, positional: [kind] }: Typed,
+  settings: Settings & { readonly hosts: RepairHosts },
+  { route, command }: Connection,
+  interrupts: Interrupts,
+): Promise<number> {
+  const { found, unlinked } = await examineHosts(settings.hosts, route);
+  if (unlinked.length > 0) {
+    const remedy = text.defragmentsUnlinkedRemedy({ flags: shellLine(connectionWords(command)) });
+    throw refused(text.defragmentsUnlinked({ unlinked }), remedy);
+  }
+  const evidence = await settings.cluster.look();
+  demandKnownVersions(memberVersions(evidence));
+  demandAccess(evidence);
+  // Even without a plan, the advice for a full quota is a restart with a larger one.
+  const pending = [...found.values()].flatMap((each) => ('reason' in each && each.isPending ? each : []));
+  for (const obstacle of pending) printLine(text.pending.warning(obstacle));
+  const plan = (kind === 'space' ? spaceProcedure : defragProcedure)(evidence);
+  if (pending[0] && plan.steps.some(stoppedBy)) throw refused(text.pending.restart, pending[0].remedy!);
+  return offer(plan, evidence, settings, flags, interrupts);
 }
 
 /** `replace`, `restore` and `undo`. */

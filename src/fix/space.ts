@@ -1,6 +1,6 @@
 /** Frees space in a database at or near its quota. If the last hour of history does not fit, that is compacted too. */
 import { defragmented } from '../checks/repairs/defragmentation.ts';
-import { spareVoter } from '../checks/repairs/preconditions.ts';
+import { spareVoter, stoppedBy } from '../checks/repairs/preconditions.ts';
 import { planSpace, restOfHistory } from '../checks/repairs/space.ts';
 import { liveDataRemedy } from '../checks/rules/space/space-remedies.ts';
 import { isOutOfSpace, quotaShareOf, quotaShareWarn } from '../checks/view/quota.ts';
@@ -28,6 +28,7 @@ export function spaceProcedure(evidence: ClusterEvidence): Procedure {
     notes: [
       ...(steps.some((step) => step.do === 'compact') ? [text.space.compaction] : []),
       ...(keepsHistory && defragmented(steps).length > 0 ? [text.space.lastHour] : []),
+      ...(steps.some(stoppedBy) ? [text.beforeRestart] : []),
       ...defragmentNotes(evidence, steps),
     ],
     next: (after) => nextProcedure(after, keepsHistory),

@@ -1,6 +1,7 @@
 /** `bench fix upgrade`: a rolling upgrade. The operator replaces the binaries; bench says when, and monitors the cluster. */
 import type { Finding } from '../checks/check.ts';
 import { isKubernetes } from '../checks/repairs/distribution.ts';
+import { forcedBlocker } from '../checks/repairs/preconditions.ts';
 import { membersLeft, planUpgrade, wayOf } from '../checks/repairs/upgrade.ts';
 import { whoRuns } from '../checks/repairs/who-runs-it.ts';
 import { lowestMinor, minorOf, versionOf } from '../collect/upgrade-route.ts';
@@ -10,7 +11,8 @@ import { assessUpgrade } from '../checks/upgrade/assess-upgrade.ts';
 import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import { quorumStateOf } from '../collect/member-state.ts';
 import { text } from '../troubles/text/fix-upgrade.gen.ts';
-import { demandMajority, type Procedure, refused } from './procedure.ts';
+import { text as fixText } from '../troubles/text/fix.gen.ts';
+import { blocked, demandMajority, type Procedure, refused } from './procedure.ts';
 
 /** The configuration changes together with the binary, so it does not block the upgrade. */
 const changedOnTheWay = 'upgrade-settings';
@@ -33,6 +35,8 @@ export function upgradeProcedure(subject: UpgradeSubject): Procedure {
   const note = unreachable.length === 0 ? null : text.note.unreachable({ members: unreachable, to });
   if (left.length === 0)
     return { words: text.nothing({ allReachable: note === null, to, note }), steps: [], notes: [] };
+  const forced = evidence.members.length > 1 && forcedBlocker(left);
+  if (forced) throw blocked(forced);
   const unread = unreadNames(subject);
   const versions = [...new Set(left.flatMap((member) => versionOf(member) ?? []))];
   return {
@@ -45,6 +49,7 @@ export function upgradeProcedure(subject: UpgradeSubject): Procedure {
       ...(note === null ? [] : [note]),
       ...(quorumStateOf(evidence).voters.length <= 2 ? [text.note.noFaultTolerance] : []),
       ...(lowestMinor(evidence) < minorOf(to) ? [text.note.rollback] : []),
+      fixText.beforeRestart,
       text.note.wait,
     ],
   };

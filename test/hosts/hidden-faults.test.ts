@@ -82,6 +82,23 @@ it('does not advise restoring an outdated member instead of a newer snapshot', a
   expect(await refused('restore backup.db')).toMatch(/h3 also lacks writes .*revision 20.*revision 11/);
 });
 
+it('advises no restart for a larger quota after a change of --data-dir', async () => {
+  on('laptop', 'printf %0500000d 0 >value');
+  for (const key of 'abcdefgh') etcdctl('h1', `put ${key} <value`);
+  configure('$a ETCD_QUOTA_BACKEND_BYTES=4500000');
+  on('h2', 'systemctl restart etcd');
+  await untilServing();
+  expect(await bench(0, 'fix space --ssh h1,h2,h3')).toContain('start etcd again');
+  configure(`s|${data}|/mnt/b/etcd|`);
+  expect(await refused('space')).toMatch(/--data-dir has changed .*needs a restart/);
+});
+
+it('points to hidden data before it restores a cluster that has started empty', async () => {
+  run(members, 'kill', 'wipe', 'start');
+  await untilServing();
+  expect(await bench(0, 'fix restore backup.db --ssh h1,h2,h3')).toContain('No data was found on h1, h2 and h3');
+});
+
 it('notices a volume that is not mounted inside the data directory', async () => {
   await crashWithLag();
   change('h1', `echo 'none ${data}/member xfs' >>/etc/fstab`, "sed -i '$d' /etc/fstab");

@@ -193,6 +193,15 @@ it('adds no member beside one that runs with --force-new-cluster', async () => {
   expect(refusal).toContain('h1 runs with --force-new-cluster');
 });
 
+it('advises no upgrade of a member that still has --force-new-cluster', async () => {
+  run(members, 'kill', 'wipe');
+  on('h1', "sed -i 's/--name h1/& --force-new-cluster/' /etc/systemd/system/etcd.service; systemctl daemon-reload");
+  run(members, 'start');
+  await untilServing();
+  const upgrade = startBench(`fix upgrade --to 3.7.5 --endpoints ${url('h1', 2379)}`);
+  expect(await expectExit(2, upgrade.ended)).toContain('h1 runs with --force-new-cluster');
+});
+
 it('prints a revision bump that passes a member which was restored alone', async () => {
   run(['h1'], 'kill');
   const alone = `--name h1 --initial-cluster h1=${url('h1', 2380)} --initial-advertise-peer-urls ${url('h1', 2380)}`;

@@ -51,6 +51,8 @@ pending:
   forcedRemedy: remove that flag (also see "systemctl show-environment"), and run this again
   flag: --{flag} has changed in the configuration of etcd on {host} since it started
   database: etcd on {host} runs on another database than the one in {dataDirectory}, from which it would restart
+  warning: 'warning: {reason}; correct that before any restart'
+  restart: this repair needs a restart, which is not safe with that configuration
   revert: revert that change, and run this again
   apply: revert that change or restart etcd there, and run this again
 loss: '{members} {members|has|have} writes that {survivor} lacks[ ({isPartial|at least |}{keys} {keys|key|keys})][, as {others|does|do} {others}][, and no history in common with it, so {unrelated} may be from another cluster]'
@@ -195,7 +197,7 @@ restore:
   notInSnapshot: All writes that the snapshot lacks are lost.
   noLoss: No acknowledged write{hasV2| of the v3 API|} is lost.
   unknownLoss: Writes that only the other members had are lost. Their number is unknown[, and the data of {corrupt} is missing or too corrupt to show it].
-  mayBeUnmounted: No data was found on {empty}. If it was moved, or its volume is not mounted, correct that first.
+  mayBeUnmounted: No data was found on {empty}. If it was moved, or a missing or new mount hides it, correct that first.
   hidden: '{hidden} {hidden|has|have} no data, but no sign of a deletion either, so newer writes may be on a volume that is not mounted'
   hiddenRemedy: mount it, and run this again; if that data is lost, add --confirm {word}
   disablesAuth: Authentication will be disabled, as it is in the snapshot.

@@ -1,5 +1,6 @@
 # What `bench fix` says about its plans and steps. An error is printed as "why; remedy".
 runAgain: run this again
+beforeRestart: Before a restart, check that the configuration has no --force-new-cluster, and that --data-dir has not changed.
 noLocalSpace: '{directory} has too little space for a copy of the data[, because {reserveBytes} must stay free]'
 noLocalSpaceRemedy: set XDG_STATE_HOME to a directory with more free space
 runAgainLater: run this again later

@@ -39,7 +39,7 @@ reclaim:
   compactAndDefragment: Compact the history ({kept}), and defragment
   sameQuota: Restart {members} with the other members' quota of {quotaBytes}
   noQuota: Restart {members} without a quota, like the other members
-  liveData: find the keys that fill the database ("bench check --contents"), delete those that you do not need, and run "bench fix space". If you need all of them, restart one member at a time with a larger --quota-backend-bytes (up to 8 GiB), and run "bench fix space" to disarm the alarm
+  liveData: find the keys that fill the database ("bench check --contents"), delete those that you do not need, and run "bench fix space". If you need all of them, restart one member at a time with a larger --quota-backend-bytes (up to 8 GiB) and without --force-new-cluster, and run "bench fix space" to disarm the alarm
   deleteFirst: Live data uses {share} of the quota, so delete some keys first. {advice} Then reclaim the space. If you need all keys, restart one member at a time with a larger --quota-backend-bytes (up to 8 GiB) instead.
   # Comments among commands.
   seeContents: 'to check first whether live keys fill the quota: {command}'

@@ -126,7 +126,7 @@ export function defragmentedBy(step: PrintedStep): readonly MemberEvidence[] | n
   return step.do === 'defragment' ? [step.member] : null;
 }
 
-function stoppedBy(step: PrintedStep): readonly MemberEvidence[] | null {
+export function stoppedBy(step: PrintedStep): readonly MemberEvidence[] | null {
   if (step.do === 'by-hand') return step.stops ?? null;
   return step.do === 'remove' ? [step.member] : null;
 }
@@ -220,13 +220,17 @@ function learnerLimit({ evidence, steps }: Subject): Blocker | null {
   return blockedBy('learner-limit', text.precondition.learnerLimit, others);
 }
 
+function notForced({ evidence, members, steps }: Subject): Unmet | null {
+  const grows = steps.some((step) => step.do === 'add' || joinedBy(step));
+  if (!grows && evidence.members.length === 1) return null;
+  const leaving = steps.flatMap((step) => (step.do === 'remove' ? step.member : (discardedBy(step) ?? [])));
+  const affected = grows ? connectedVoters(evidence) : members;
+  return forcedBlocker(affected.filter((each) => !leaving.some(({ id }) => id === each.id)));
+}
+
 /** At its next start, such a member drops the others, together with the writes that it has missed. Only a command line is visible. */
-function notForced({ evidence, steps }: Subject): Unmet | null {
-  if (!steps.some(joinedBy) && !steps.some((step) => step.do === 'add')) return null;
-  const leaving = steps.flatMap((step) => stoppedBy(step) ?? []);
-  const forced = connectedVoters(evidence).filter(
-    (voter) => flagOf(voter, 'force-new-cluster') === 'true' && !leaving.some(({ id }) => id === voter.id),
-  );
+export function forcedBlocker(members: readonly MemberEvidence[]): Blocker | null {
+  const forced = members.filter((each) => flagOf(each, 'force-new-cluster') === 'true');
   return blockedBy('forced', text.precondition.forced, forced);
 }
 

@@ -147,7 +147,7 @@ export function unknownLoss(hosts: readonly HostState[]): string {
 }
 
 function mountAdvice(hosts: readonly HostState[]): string | false {
-  const empty = hosts.filter(({ data }) => data === null);
+  const empty = hosts.filter(({ data }) => data === null || (data.isComplete && data.revision <= 1));
   return empty.length > 0 && text.restore.mayBeUnmounted({ empty });
 }
 

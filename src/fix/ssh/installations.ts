@@ -34,6 +34,8 @@ export interface Obstacle {
   readonly reason: string;
   /** Set for a fault to correct, as opposed to a setup that needs the manual steps. */
   readonly remedy?: string;
+  /** etcd would not restart as it runs now. */
+  readonly isPending?: true;
   /** Its next start would drop any member that has joined. */
   readonly isForced?: true;
   /** Set if its data can be read all the same. */
@@ -102,9 +104,8 @@ async function installationOn(
   };
   const ready = await hosts.attempt(host, withData(installation, isReady(installation)));
   if (!ready.isDone) return { reason: text.unsupported.precondition({ host, ...ready }), remedy: text.faultRemedy };
-  return (
-    (await pendingChangeOn(hosts, etcd, next, installation)) ?? (await misfitOn(hosts, installation)) ?? installation
-  );
+  const pending = await pendingChangeOn(hosts, etcd, next, installation);
+  return pending ? { ...pending, isPending: true } : ((await misfitOn(hosts, installation)) ?? installation);
 }
 
 /** Null if the scripts of the steps fit this host. */

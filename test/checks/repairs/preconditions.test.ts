@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import type { BackendEvidence, MemberEvidence } from '../../../src/collect/cluster-evidence.ts';
 import { found, unseen } from '../../../src/collect/seen.ts';
+import { restartOf } from '../../../src/checks/repairs/plain.ts';
 import { blockerOf, unmetPreconditions } from '../../../src/checks/repairs/preconditions.ts';
 import { printSteps } from '../../../src/checks/repairs/print-steps.ts';
 import type { RepairStep } from '../../../src/checks/repairs/repair.ts';
@@ -96,4 +97,10 @@ it.each<[string, Partial<MemberEvidence>, boolean]>([
   const steps: RepairStep[] = [{ do: 'defragment', member: evidence.members[1]! }];
   expect(blockerOf(evidence, steps)?.id).toBe(isBlocked ? 'caught-up' : undefined);
   expect(printSteps(evidence, steps).length === 0).toBe(isBlocked);
+});
+
+it('blocks the restart of a member with --force-new-cluster, but not that of its peers', () => {
+  const evidence = withMember(0, () => ({ flags: { 'force-new-cluster': 'true' } }));
+  const blockers = evidence.members.map((member) => blockerOf(evidence, [restartOf(member, 'restart')])?.id);
+  expect(blockers).toEqual(['forced', undefined, undefined]);
 });
