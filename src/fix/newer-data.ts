@@ -15,12 +15,12 @@ import { withSalvage } from './salvage-directory.ts';
 import { sha256Of } from './saved-copy.ts';
 import { readSnapshotFile, walIn } from './ssh/read-copy.ts';
 
-/** Throws a Failure if any of the directories may have writes that a start or a restore of `best` would lose. */
+/** Throws a Failure if any of the directories may have writes that a start or a restore of `best` would lose. Returns those that it has compared. */
 export async function demandNewest(
   directories: readonly DirectoryEvidence[],
   { newest, way, isProven }: Choice,
   best: Stored,
-): Promise<void> {
+): Promise<readonly DirectoryEvidence[]> {
   const [database, log] = [best.database.value, way.is === 'database' ? null : best.log.value];
   const index = log ? lastOf(log).index : database.appliedIndex;
   const revision = database.revision + (log ? writesAfter(log, database.appliedIndex) : 0);
@@ -39,24 +39,31 @@ export async function demandNewest(
     const command = shellLine(['bench', 'fix', 'salvage', each.path, '--out', 'salvaged.db']);
     throw refused(corruptAhead({ label: labelOf(directories, each) }), corruptAheadRemedy({ command }));
   }
-  await demandOneHistory(directories, best);
+  const unread = await demandOneHistory(directories, best);
+  return directories.filter((each) => !unread.includes(each));
 }
 
-/** Of two databases of one history, the later one has every write of the earlier one. */
-async function demandOneHistory(directories: readonly DirectoryEvidence[], best: Stored): Promise<void> {
+/** Of two databases of one history, the later one has every write of the earlier one. Returns those that it cannot compare. */
+async function demandOneHistory(
+  directories: readonly DirectoryEvidence[],
+  best: Stored,
+): Promise<readonly DirectoryEvidence[]> {
   const others = directories.filter((each) => each !== best && each.database.value && !each.isRunning);
-  if (others.length === 0 || best.isRunning) return;
+  if (others.length === 0 || best.isRunning) return others;
   // A database can be intact as a tree, and still have a record that cannot be decoded.
   const read = (directory: DirectoryEvidence) => readSnapshotFile(databaseOf(directory)).catch(() => null);
   const chosen = await read(best);
+  if (chosen === null) return others;
+  const unread: DirectoryEvidence[] = [];
   for (const other of others) {
     const copy = await read(other);
-    if (copy === null || chosen === null) continue;
-    const loss = copy.index <= chosen.index ? lossOf(copy, chosen) : lossOf(chosen, copy);
+    if (copy === null) unread.push(other);
+    const loss = copy && (copy.index <= chosen.index ? lossOf(copy, chosen) : lossOf(chosen, copy));
     if (!loss?.isCertain) continue;
     const reason = apartWords(directories, { is: 'apart', why: 'histories', two: [best, other] });
     throw refused(reason, text.directories.divergedRemedy);
   }
+  return unread;
 }
 
 export function databaseOf({ path }: DirectoryEvidence): string {

@@ -48,20 +48,23 @@ type Request = Omit<RestoreRequest, 'path'>;
 
 interface Found extends Choice {
   readonly directories: readonly DirectoryEvidence[];
+  /** The printed steps ask before they replace any other data. */
+  readonly compared: readonly DirectoryEvidence[];
 }
 
 /** Throws a Failure if none can be chosen. */
 export async function wayBack(paths: readonly string[], request: Request): Promise<WayBack> {
   const directories = await gatherDirectories(paths);
   demandKnownVersions(directories.map(({ database }) => database.value?.storageVersion));
-  const found = { directories, ...choose(directories) };
-  const { way } = found;
+  const choice = choose(directories);
+  const { way } = choice;
   if (way.is === 'apart') throw refused(apartWords(directories, way), text.directories.divergedRemedy);
   if (way.is === 'none') {
     const faults = directories.map((each) => text.unusable({ file: each.path, reason: faultOf(each)! }));
     throw refused(faults.join('. '), text.directories.corruptRemedy);
   }
-  if (!request.acceptsLoss) await demandNewest(directories, found, way.best);
+  const compared = request.acceptsLoss ? directories : await demandNewest(directories, choice, way.best);
+  const found = { ...choice, directories, compared };
   if (way.is === 'database') return fromDatabase(found, way.best, request);
   const running = directories.find(({ isRunning }) => isRunning);
   if (way.is === 'start' && request.members === null && running === undefined) {
@@ -113,7 +116,7 @@ async function fromDatabase(found: Found, best: Stored, request: Request): Promi
   return {
     words: [...missingWals(directories), ...chosen, ...(hasDoubt ? caveatsOf(found) : [])],
     copy: null,
-    steps: await restoreInstructions({ ...request, path: databaseOf(best) }, await checksumsOf(directories)),
+    steps: await restoreInstructions({ ...request, path: databaseOf(best) }, await checksumsOf(found.compared)),
   };
 }
 
@@ -160,7 +163,7 @@ async function fromLog(found: Found, best: Whole, request: Request): Promise<Way
     },
     members: request.members === null ? [own] : typedMembers(request.members),
   };
-  const compared = await checksumsOf(directories);
+  const compared = await checksumsOf(found.compared);
   const steps = stepsByDistribution(
     candidates,
     () => ({
