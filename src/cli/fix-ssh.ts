@@ -16,7 +16,7 @@ import type { Request } from '../fix/controller/request.ts';
 import { lists } from '../fix/controller/state.ts';
 import { defragProcedure } from '../fix/defragment.ts';
 import { FixedCluster } from '../fix/fixed-cluster.ts';
-import { demandAccess, demandKnownVersions, refused } from '../fix/procedure.ts';
+import { demandAccess, demandKnownVersions, type Procedure, refused } from '../fix/procedure.ts';
 import { spaceProcedure } from '../fix/space.ts';
 import { RepairHosts } from '../fix/ssh/hosts.ts';
 import {
@@ -24,6 +24,8 @@ import {
   demandSupported,
   findInstallations,
   observableAmong,
+  type Obstacle,
+  pendingAmong,
   supportedAmong,
 } from '../fix/ssh/installations.ts';
 import { nextRepairId, openSnapshot } from '../fix/ssh/prepare.ts';
@@ -84,20 +86,26 @@ async function fixThroughApi(
   { route, command }: Connection,
   interrupts: Interrupts,
 ): Promise<number> {
-  const { found, unlinked } = await examineHosts(settings.hosts, route);
-  if (unlinked.length > 0) {
+  const findPending = async (): Promise<readonly Obstacle[]> => {
+    const { found, unlinked } = await examineHosts(settings.hosts, route);
+    if (unlinked.length === 0) return pendingAmong(found);
     const remedy = text.defragmentsUnlinkedRemedy({ flags: shellLine(connectionWords(command)) });
     throw refused(text.defragmentsUnlinked({ unlinked }), remedy);
-  }
+  };
+  const pending = await findPending();
   const evidence = await settings.cluster.look();
   demandKnownVersions(memberVersions(evidence));
   demandAccess(evidence);
   // Even without a plan, the advice for a full quota is a restart with a larger one.
-  const pending = [...found.values()].flatMap((each) => ('reason' in each && each.isPending ? each : []));
   for (const obstacle of pending) printLine(text.pending.warning(obstacle));
   const plan = (kind === 'space' ? spaceProcedure : defragProcedure)(evidence);
-  if (pending[0] && plan.steps.some(stoppedBy)) throw refused(text.pending.restart, pending[0].remedy!);
-  return offer(plan, evidence, settings, flags, interrupts);
+  demandRestartable(plan, pending);
+  const recheck = async (next: Procedure): Promise<void> => demandRestartable(next, await findPending());
+  return offer(plan, evidence, { ...settings, recheck }, flags, interrupts);
+}
+
+function demandRestartable({ steps }: Procedure, [pending]: readonly Obstacle[]): void {
+  if (pending && steps.some(stoppedBy)) throw refused(text.pending.restart, pending.remedy!);
 }
 
 /** `replace`, `restore` and `undo`. */
@@ -151,7 +159,11 @@ async function fixOnHosts(
 /** Also saves the data of members that run on deleted files. */
 async function examineHosts(hosts: RepairHosts, route: ClientRoute) {
   const [found, survey] = [await findInstallations(hosts), new Survey(hosts.sites, route)];
-  const [id, installations] = [await nextRepairId(hosts, found), observableAmong(found, 'replace')];
+  const id = await nextRepairId(hosts, found);
+  const installations = [
+    ...observableAmong(found, 'replace'),
+    ...pendingAmong(found).map((each) => each.untilRestart!),
+  ];
   const rescue = { hosts, installations, survey, directory: stateDirectory(), id, warn: printLine };
   return { found, rescue, unlinked: await rescueDeletedData(rescue) };
 }

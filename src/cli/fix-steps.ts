@@ -40,8 +40,8 @@ export function show({ words, steps, notes }: Procedure, evidence: ClusterEviden
 export interface Settings extends Pick<StepContext, 'cluster' | 'hosts' | 'awayMsMax'> {
   /** The values of `--confirm`. */
   readonly confirmed: readonly string[];
-  /** Throws a Failure if the plan has become unsafe while the prompt was open. */
-  readonly recheck?: (() => Promise<void>) | undefined;
+  /** Throws a Failure if the plan has become unsafe while the prompt was open, or if a follow-up plan is unsafe. */
+  readonly recheck?: ((plan: Procedure) => Promise<void>) | undefined;
 }
 
 /** Shows the plan, and runs it if the user agrees. Returns the exit code. */
@@ -54,7 +54,7 @@ export async function offer(
 ): Promise<number> {
   show(plan, evidence);
   if (plan.steps.length === 0 || !(await isAgreed(flags))) return ExitCode.pass;
-  if (!flags.has('yes')) await settings.recheck?.();
+  if (!flags.has('yes')) await settings.recheck?.(plan);
   interrupts.watch();
   return carryOutAll(plan, evidence, settings, interrupts).finally(() => interrupts.release());
 }
@@ -102,6 +102,7 @@ async function carryOutAll(
   const rest = next?.(after) ?? null;
   if (rest === null) return conclude(after, cluster, false, interrupts.stop);
   try {
+    await settings.recheck?.(rest);
     show(rest, after);
     return await carryOutAll(rest, after, settings, interrupts);
   } catch (thrown) {
@@ -132,7 +133,8 @@ export async function conclude(
   const { leader } = quorumStateOf(evidence);
   const error = await cluster.testWrite(leader?.status.value ? leader : answering(evidence)[0]!);
   const failures = [...(error === null ? [] : [text.testWriteFailed({ error })]), ...failuresIn(evidence)];
-  const isDone = isOnHosts ? failures.length === 0 : error === null;
+  const isSplit = evidence.outsiders.some(({ kind }) => kind === 'own-list');
+  const isDone = isOnHosts ? failures.length === 0 : error === null && !isSplit;
   for (const failure of failures) print('', text.remains({ failure }));
   print('', isDone ? text.done : text.notDone);
   return isDone ? ExitCode.pass : ExitCode.fail;

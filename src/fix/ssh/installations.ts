@@ -34,8 +34,8 @@ export interface Obstacle {
   readonly reason: string;
   /** Set for a fault to correct, as opposed to a setup that needs the manual steps. */
   readonly remedy?: string;
-  /** etcd would not restart as it runs now. */
-  readonly isPending?: true;
+  /** Set if etcd would not restart as it runs now. */
+  readonly untilRestart?: Installation;
   /** Its next start would drop any member that has joined. */
   readonly isForced?: true;
   /** Set if its data can be read all the same. */
@@ -105,7 +105,7 @@ async function installationOn(
   const ready = await hosts.attempt(host, withData(installation, isReady(installation)));
   if (!ready.isDone) return { reason: text.unsupported.precondition({ host, ...ready }), remedy: text.faultRemedy };
   const pending = await pendingChangeOn(hosts, etcd, next, installation);
-  return pending ? { ...pending, isPending: true } : ((await misfitOn(hosts, installation)) ?? installation);
+  return pending ? { ...pending, untilRestart: installation } : ((await misfitOn(hosts, installation)) ?? installation);
 }
 
 /** Null if the scripts of the steps fit this host. */
@@ -174,6 +174,10 @@ export function demandOneEtcd(sites: readonly Site[], goesByName: boolean): void
     const ports = members.map(({ settings }) => clientPortsOf(settings)[0]!);
     throw refused(text.severalEtcds({ host, ports }), text.severalEtcdsRemedy);
   }
+}
+
+export function pendingAmong(found: Installations): readonly Obstacle[] {
+  return [...found.values()].flatMap((each) => ('reason' in each && each.untilRestart ? each : []));
 }
 
 export function demandSupported(found: Installations): void {
