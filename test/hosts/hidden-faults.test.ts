@@ -99,6 +99,41 @@ it('points to hidden data before it restores a cluster that has started empty', 
   expect(await bench(0, 'fix restore backup.db --ssh h1,h2,h3')).toContain('No data was found on h1, h2 and h3');
 });
 
+it.for([data, '/mnt/a'])('asks about the data beneath a new mount at %s, and leaves that mount alone', async (path) => {
+  run(members, 'kill');
+  run(['h2', 'h3'], 'wipe');
+  change(
+    'h1',
+    `mount -t tmpfs none ${path}; mount --make-rshared /mnt`,
+    `umount -l ${path}; mount --make-rprivate /mnt`,
+  );
+  run(members, 'start');
+  await untilServing();
+  const refusal = await refused('restore backup.db');
+  expect(refusal).toContain(`the mount at ${path} on h1 hides a database`);
+  expect(on('h1', `stat -f -c %T ${data}`)).toContain('tmpfs');
+  await bench(0, `fix restore backup.db --ssh h1,h2,h3 --yes ${/--confirm loss-\w+/.exec(refusal)![0]}`);
+});
+
+it('asks about a volume that was mounted by hand, after etcd has started without it', async () => {
+  run(members, 'kill');
+  // All labs see this device, so it gets a mount point that no other test uses.
+  const path = '/mnt/b/by-hand';
+  const device = on('h1', 'truncate -s 400M volume; mkfs.ext4 -q volume; losetup -f --show volume').trim();
+  change(
+    'h1',
+    `mkdir -m 777 ${path}; mount ${device} ${path}; cp -a ${data}/. ${path}; umount ${path}`,
+    `losetup -d ${device}`,
+  );
+  run(members, 'wipe');
+  await bench(0, 'fix restore backup.db --ssh h1,h2,h3');
+  for (const host of members) change(host, `mkdir -p -m 777 ${path}`, `rm -r ${path}`);
+  reconfigure(`s|${data}|${path}|`);
+  run(members, 'start');
+  await untilServing();
+  expect(await refused('restore backup.db')).toContain(`${device} on h1 is not mounted`);
+});
+
 it('notices a volume that is not mounted inside the data directory', async () => {
   await crashWithLag();
   change('h1', `echo 'none ${data}/member xfs' >>/etc/fstab`, "sed -i '$d' /etc/fstab");

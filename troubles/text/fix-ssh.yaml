@@ -199,7 +199,9 @@ restore:
   unknownLoss: Writes that only the other members had are lost. Their number is unknown[, and the data of {corrupt} is missing or too corrupt to show it].
   mayBeUnmounted: No data was found on {empty}. If it was moved, or a missing or new mount hides it, correct that first.
   hidden: '{hidden} {hidden|has|have} no data, but no sign of a deletion either, so newer writes may be on a volume that is not mounted'
-  hiddenRemedy: mount it, and run this again; if that data is lost, add --confirm {word}
+  covered: the mount at {path} on {name} hides a database that may have newer writes
+  unmounted: '{volumes} on {name} {volumes|is|are} not mounted, and may have newer writes'
+  hiddenRemedy: if that is your latest data, stop etcd there, correct the mounts, and run this again; otherwise add --confirm {word}
   disablesAuth: Authentication will be disabled, as it is in the snapshot.
   passwords: The users and passwords are restored too. If yours is then rejected, run this again with the earlier password.
   smallQuota: The data may exceed the quota of etcd on {hosts}. If the cluster then rejects writes, raise --quota-backend-bytes there.

@@ -10,6 +10,7 @@ import {
   revisionAfterRestore,
   sharesHistory,
 } from './copies.ts';
+import { risksOfHiddenData } from './hidden-data.ts';
 import { mixedClusters, reachableMembers } from './invariants.ts';
 import { describeLosses, type Losing, lossOnStop } from './losses.ts';
 import { labelBeside, omittedMembers } from './membership.ts';
@@ -64,7 +65,7 @@ export function planRestore(
   const { log, members } = source.data;
   if (log !== null && members.every(({ id }) => id !== log.memberId))
     risks.unshift({ word, reason: text.restore.removed({ source }), remedy: text.restore.removedRemedy({ word }) });
-  risks.push(...risksOfHiddenData(source, hosts));
+  risks.push(...risksOfHiddenData(source.data, hosts));
   const v2 = hosts.filter(({ servesV2 }) => servesV2);
   if (v2.length > 0) risks.unshift({ word: v2Word, reason: text.restore.v2({ v2 }), remedy: text.restore.v2Remedy });
   if (source.isForeign)
@@ -99,22 +100,6 @@ export function planRestore(
     summary: text.restore.plan({ hosts, source, keys: source.data.keys.size, revision: source.data.revision }),
     notes: [source.note, ...(omitted.length > 0 ? [keepStopped({ labels })] : [])],
   };
-}
-
-/**
- * A deletion or a new disk changes the directory that had the data. If that is older than the data of a peer, it is rather the mount
- * point of a volume that is not mounted, and that /etc/fstab does not list.
- */
-function risksOfHiddenData(source: Source, hosts: readonly HostState[]): readonly Risk[] {
-  const isHidden = (host: HostState, peer: HostState): boolean =>
-    peer.hasFiles &&
-    isUsable(peer) &&
-    lists(membersOn(peer), host) &&
-    (host.sinceSeconds ?? Infinity) < (peer.sinceSeconds ?? 0);
-  const hidden = hosts.filter((host) => host.data === null && hosts.some((peer) => isHidden(host, peer)));
-  if (hidden.length === 0) return [];
-  const word = lossWord([], [fingerprintOf(source.data), hidden.map(({ name }) => name).sort()]);
-  return [{ word, reason: text.restore.hidden({ hidden }), remedy: text.restore.hiddenRemedy({ word }) }];
 }
 
 /** A command that names a loss is only for that loss, and so is no rollback. */

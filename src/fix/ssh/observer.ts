@@ -9,12 +9,13 @@ import { asBeforeUnusedInstalls, type ObservedHost } from '../controller/unused.
 import { refused } from '../procedure.ts';
 import { compareLearner, type HashVerdict, inconsistentMembers } from './consistency.ts';
 import { DataDirectory } from './data-directory.ts';
+import { printCoveringMounts, printFormerDirectories, printUnmountedVolumes } from './data-search.ts';
 import { Downloads } from './downloads.ts';
 import type { RepairHosts } from './hosts.ts';
 import { parseLastMembers } from './last-members.ts';
 import { readServer, readServerWithWal, readWal, type Wal } from './read-copy.ts';
 import { parseRestoreMark } from './restore-mark.ts';
-import { type Facts, factsOf, type Installation, printFormerDirectories } from './scripts.ts';
+import { type Facts, factsOf, type Installation } from './scripts.ts';
 import type { Serving, ServingCluster, Survey } from './survey.ts';
 
 export interface ObserverOptions {
@@ -127,11 +128,16 @@ export class Observer {
     for (const [i, host] of hosts.entries()) {
       const installation = installations[i]!;
       const directory = new DataDirectory(installation, this.#facts.get(host.host)!, this.#downloads);
-      const { former } = await this.#options.hosts.read(installation, { former: printFormerDirectories(installation) });
+      const { former, mounts, volumes } = await this.#options.hosts.read(installation, {
+        former: printFormerDirectories(installation),
+        mounts: kind === 'replace' ? ':' : printCoveringMounts(installation),
+        volumes: kind === 'replace' ? ':' : printUnmountedVolumes(installation),
+      });
+      const hidden = { mounts: mounts.match(/.+/g) ?? [], volumes: volumes.match(/.+/g) ?? [] };
       const isWanted = (id: string): boolean => isUnsettled(id, host, hosts);
       const retired = kind === 'replace' ? [] : await directory.retired(isWanted);
       const renamed = kind === 'replace' && host.quorum ? [] : await directory.renamed(isWanted, former);
-      read.push({ ...host, retired: [...retired, ...renamed] });
+      read.push({ ...host, hidden, retired: [...retired, ...renamed] });
     }
     return read;
   }

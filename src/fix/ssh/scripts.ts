@@ -135,42 +135,10 @@ function isOnDisk(host: Installation): string {
   return `ls ${dataFiles(host)} >/dev/null && { ! ${isRunning} || { ${hasOpen(pid, database)} && ${hasWal}; }; }`;
 }
 
-const anyId = '[0-9]'.repeat(14);
+export const anyId = '[0-9]'.repeat(14);
 
 /** Of the last repair that has left a directory or `last-restore` here. */
 export const printLastId = `{ ls "$DATA"; sed 's/^/restored-/; s/ .*//' "$DATA/last-restore"; } | sed -nE 's/^(before|restored|abandoned)-(${anyId})$/\\2/p' | sort | tail -n 1`;
-
-/** Each is downloaded before a restore. */
-const formerDirectoriesMax = 20;
-
-/**
- * Prints "TIME PATH" for the newest unused `snap` directories where people leave them: renamed, in a renamed `member`, next to the data
- * directory, or where --data-dir may have pointed before. The same for a database or WAL that was renamed in place.
- * The time limit is for a neighbour on a dead mount.
- */
-export function printFormerDirectories({ dataDirectory }: Installation): string {
-  const parents = [
-    '"$1"/*',
-    '"$1"/*/member*',
-    '"$(dirname "$1")"/*',
-    '"$(dirname "$1")"/*/member*',
-    '/var/lib/etcd*/member*',
-  ];
-  const places = parents.map((parent) => `${parent}/snap*`).join(' ');
-  const skipOwn = `case $d in */before-${anyId}/member/snap | */restored-${anyId}/* | */abandoned-${anyId}/*) return; esac`;
-  const isUnused = 'test -s "$d/db" -a ! "$d" -ef "$1/member/snap" && flock -sn 0 <"$d/db"';
-  const print = 'echo "$(date -ur "$d/db" +%Y%m%d%H%M%S) $(realpath "$(dirname "$d")")/${d##*/}"';
-  const printFile = 'echo "$(date -ur "$f" +%Y%m%d%H%M%S) $f"';
-  const roots =
-    '/var /var/lib /opt /srv /mnt /home /data* /etcd* $(findmnt -nlo TARGET -t ext3,ext4,xfs,btrfs,zfs | grep -vx /)';
-  const search = [
-    `try() { ${skipOwn}; ${isUnused} && ${print}; }`,
-    `for f in "$1"/member/wal?* "$1"/member/snap/db?*; do case \${f##*/} in *.tmp*) ;; *) test -s "$f" && ${printFile}; esac; done`,
-    `for d in ${places}; do try "$1"; done`,
-    `for r in ${roots}; do for d in "$r"/member*/snap "$r"/*/member*/snap "$r"/*/*/member*/snap; do try "$1"; done; done`,
-  ].join('; ');
-  return `(${shellLine(['sh', '-c', search, 'sh', dataDirectory])} &) | timeout 10 cat | sort -ru | head -n ${formerDirectoriesMax}`;
-}
 
 /** Commands that each print one fact about the host, or nothing. They change nothing. */
 export function factsOf(host: Installation): Facts {

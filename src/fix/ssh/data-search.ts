@@ -1,0 +1,66 @@
+/** Commands that search a host for data that is not where etcd looks for it. They change nothing. */
+import { shellLine } from '../../base/shell-line.ts';
+import { anyId, type Installation } from './scripts.ts';
+
+/** Each is downloaded before a restore. */
+const formerDirectoriesMax = 20;
+
+/**
+ * Prints "TIME PATH" for the newest unused `snap` directories where people leave them: renamed, in a renamed `member`, next to the data
+ * directory, or where --data-dir may have pointed before. The same for a database or WAL that was renamed in place.
+ */
+export function printFormerDirectories({ dataDirectory }: Installation): string {
+  const parents = [
+    '"$1"/*',
+    '"$1"/*/member*',
+    '"$(dirname "$1")"/*',
+    '"$(dirname "$1")"/*/member*',
+    '/var/lib/etcd*/member*',
+  ];
+  const places = parents.map((parent) => `${parent}/snap*`).join(' ');
+  const skipOwn = `case $d in */before-${anyId}/member/snap | */restored-${anyId}/* | */abandoned-${anyId}/*) return; esac`;
+  const isUnused = 'test -s "$d/db" -a ! "$d" -ef "$1/member/snap" && flock -sn 0 <"$d/db"';
+  const print = 'echo "$(date -ur "$d/db" +%Y%m%d%H%M%S) $(realpath "$(dirname "$d")")/${d##*/}"';
+  const printFile = 'echo "$(date -ur "$f" +%Y%m%d%H%M%S) $f"';
+  const roots =
+    '/var /var/lib /opt /srv /mnt /home /data* /etcd* $(findmnt -nlo TARGET -t ext3,ext4,xfs,btrfs,zfs | grep -vx /)';
+  const search = [
+    `try() { ${skipOwn}; ${isUnused} && ${print}; }`,
+    `for f in "$1"/member/wal?* "$1"/member/snap/db?*; do case \${f##*/} in *.tmp*) ;; *) test -s "$f" && ${printFile}; esac; done`,
+    `for d in ${places}; do try "$1"; done`,
+    `for r in ${roots}; do for d in "$r"/member*/snap "$r"/*/member*/snap "$r"/*/*/member*/snap; do try "$1"; done; done`,
+  ];
+  return `${withTimeLimit(search, dataDirectory)} | sort -ru | head -n ${formerDirectoriesMax}`;
+}
+
+/** Prints the mount points that cover another database at the path of this one. It unmounts only in a mount namespace of its own. */
+export function printCoveringMounts({ dataDirectory }: Installation): string {
+  const printInode = 'stat -c %d:%i "$db"';
+  const findMount = 'm=$db; until mountpoint -q "$m" || test "$m" = /; do m=$(dirname "$m"); done';
+  const check = `test -s "$db" && test "$(${printInode})" != "$visible" && echo "$m"`;
+  const search = [
+    'db=$(readlink -m "$1/member/snap/db")',
+    `visible=$(${printInode})`,
+    `while ${findMount}; test "$m" != / && umount -inl "$m"; do ${check}; done`,
+  ];
+  return withTimeLimit(search, dataDirectory, ['unshare', '--mount', '--propagation', 'private']);
+}
+
+/** Prints the block devices that are not in use, and may have been mounted at the data. ext4 records its last mount point, but XFS does not. */
+export function printUnmountedVolumes({ dataDirectory }: Installation): string {
+  const isUnused = '! ls -d /sys/fs/*/$name /sys/class/block/$name/holders/* | grep -q .';
+  const lastMountPoint = "$(dumpe2fs -h /dev/$name | sed -n 's/^Last mounted on: *//p')";
+  const wasAtData = `m=${lastMountPoint}; test -n "$m" -a "\${db#"$m"/}" != "$db"`;
+  const mayHaveData = `case $(blkid -p -o value -s TYPE /dev/$name) in xfs) ;; ext?) ${wasAtData} ;; *) false; esac`;
+  const search = [
+    'PATH=$PATH:/usr/sbin:/sbin',
+    'db=$(readlink -m "$1/member/snap/db")',
+    `for name in $(ls /sys/class/block); do ${isUnused} && ${mayHaveData} && echo /dev/$name; done`,
+  ];
+  return withTimeLimit(search, dataDirectory);
+}
+
+/** `$1` is the data directory. No signal ends a read from a dead disk or mount, so the limit is on the reader of the output. */
+function withTimeLimit(lines: readonly string[], dataDirectory: string, wrapper: readonly string[] = []): string {
+  return `(${shellLine([...wrapper, 'sh', '-c', lines.join('; '), 'sh', dataDirectory])} &) | timeout 10 cat`;
+}
