@@ -87,7 +87,9 @@ export async function gatherDirectories(paths: readonly string[]): Promise<reado
     if (path === null)
       throw refused(
         existsSync(given) ? 'is not a data directory: it has no member/snap' : 'does not exist',
-        'pass the --data-dir of each member, or a single snapshot',
+        existsSync(join(given, 'member/wal'))
+          ? 'its WAL may have the newest writes: create an empty member/snap there, and run this again'
+          : 'pass the --data-dir of each member, or a single snapshot',
       );
   }
   return directories;

@@ -195,11 +195,40 @@ it.for([
   ['wal.bak', 'truncate -s 100 snap/db; mv wal wal.bak'],
   ['db.bak', 'rm -r wal; mv snap/db snap/db.bak'],
   ['member.bak', 'mkdir /mnt/b/copy; mv ../member /mnt/b/copy/member.bak'],
+  ['etcd-old', 'mkdir /mnt/b/copy; mv ../member /mnt/b/copy/etcd-old'],
 ])('asks about later writes in %s', async ([name, script]) => {
   heartbeats('h1');
   on('h1', `systemctl stop etcd; cd ${data}/member; ${script}`);
   run(['h2', 'h3'], 'kill', 'wipe');
   expect(await refused('restore backup.db')).toContain(`${name} on h1 may have the last copy`);
+});
+
+it('asks about later writes in the home directory of root', async () => {
+  heartbeats('h1');
+  change('h1', `mount -t tmpfs none /root; systemctl stop etcd; mv ${data} /root/old`, 'umount /root');
+  run(members, 'kill', 'wipe');
+  expect(await refused('restore backup.db')).toContain('/root/old/member on h1 may have the last copy');
+});
+
+it('leads to the newest data if only its WAL is missing', async () => {
+  run(['h3'], 'kill');
+  await untilServing(['h1', 'h2']);
+  etcdctl('h1', 'put key newer');
+  for (const host of ['h1', 'h2']) on(host, `sleep 1; systemctl stop etcd; rm -r ${data}/member/wal`);
+  expect(await refused('restore')).toContain('h1 has an intact database, but no usable WAL');
+  stopAndCopy();
+  await startBench('fix salvage h1.copy --out no-wal.db').ended;
+  await bench(0, 'fix restore no-wal.db --ssh h1,h2,h3 --yes');
+  expect(etcdctl('h3', 'get key')).toContain('newer');
+});
+
+it('does not dismiss a directory that has only a WAL', async () => {
+  await crashWithLag();
+  on('h1', `rm -r ${data}/member/snap`);
+  stopAndCopy();
+  expect(await bench(2, 'fix restore h1.copy h3.copy')).toContain('create an empty member/snap');
+  on('laptop', 'mkdir h1.copy/member/snap');
+  expect(await bench(2, 'fix restore h1.copy h3.copy')).toContain('bench fix salvage h1.copy');
 });
 
 it('finds the data on another volume after a change of --data-dir', async () => {

@@ -318,3 +318,12 @@ it('does not advise stopping an unrelated etcd that has got the address of a los
   run(['h2'], 'wipe');
   expect(await refused('restore', ['h1', 'h2'])).toContain('--confirm data-loss');
 });
+
+it('finds the running members that only the server log of a first member names', async () => {
+  await install(['h1']);
+  for (const words of ['put key alone', 'snapshot save alone.db']) etcdctl('h1', words);
+  await install();
+  run(['h1'], 'kill', 'wipe');
+  on('h1', "sed -i 's|,h2=\\S*||' /etc/systemd/system/etcd.service; systemctl daemon-reload");
+  expect(await refused('restore alone.db', ['h1'])).toContain('would create a second cluster');
+});

@@ -64,6 +64,7 @@ lossRemedy:
   diverged: to keep the writes of {member}, run "bench fix restore --from {member} {flags}"; to discard them, add --confirm {word}
   doubtful: unless the other members have lost or rolled back their data, add --confirm {word}; if they have, run "bench fix restore --from {member} {flags}"
   corrupt: the data of {member} is corrupt, but "bench fix salvage" may recover them from a copy, and "bench fix bring-back" can add them later; to discard them, add --confirm {word}
+  noWal: '{member} has an intact database, but no usable WAL; to keep them, copy its data directory here, run "bench fix salvage DIR --out FILE", and restore that file; to discard them, add --confirm {word}'
   partial: the snapshot is an incomplete salvage; to keep them, run "bench fix restore --from {member} {flags}", and then add the keys that only the snapshot has with "bench fix bring-back"; to discard them, add --confirm {word}
   bothPartial: the snapshot is an incomplete salvage; if no member has a better one, add --confirm {word}, and then add missing keys from other salvages or backups with "bench fix bring-back"
   repairable: 'to keep them, repair the cluster without a restore, as "bench check {flags}" advises; to discard them and all further writes, add --confirm {word}'
@@ -223,7 +224,7 @@ restore:
   formerAddress: '{name} at {peerUrls}'
   omittedRemedy: add {labels|that host|those hosts} to --ssh; if {labels|it is|they are} shut down for good, add --confirm {word}
   reachable: '{members} {members|is|are} running but not on these hosts, so a restore would create a second cluster'
-  reachableRemedy: 'add {members|that host|those hosts} to --ssh, or stop and disable etcd there[; if that etcd is unrelated, remove it from --initial-cluster on {configured} instead][; if it has left this cluster, delete last-members in the data directory on {recorded}]'
+  reachableRemedy: 'add {members|that host|those hosts} to --ssh, so that the data can be compared; only if you do not need that data, stop and disable etcd there[; if that etcd is unrelated, remove it from --initial-cluster on {configured} instead][; if it has left this cluster, delete last-members in the data directory on {recorded}]'
   foreign: '{source} is not a snapshot of the cluster on these hosts[ (its members: {saved})]'
   foreignRemedy: check the file; to replace the data of this cluster with it, add --confirm other-cluster
   v2: 'etcd on {v2} serves the v2 API, whose keys a restore drops'

@@ -190,10 +190,14 @@ function situationOf(loser: Losing, source: Source, hosts: readonly HostState[],
   if (isFile && served && isOnDisk(served, hosts) && !isHealthy(served, hosts)) return 'repairable';
   if (loser.quorum !== null) return isRepeated(source, hosts) ? 'repeated' : 'serving';
   if (!data.isComplete && intactQuorum(hosts) === null) return loser.data.isComplete ? 'partial' : 'bothPartial';
-  if (!loser.data.isComplete && data.isComplete) return 'corrupt';
+  if (!loser.data.isComplete && data.isComplete) return isNewerDatabase(loser.data, data) ? 'noWal' : 'corrupt';
   if (!isFile && !loser.isCertain) return 'doubtful';
   if (!isFile || hosts.some(({ quorum }) => quorum !== null)) return 'diverged';
   return intactQuorum(hosts) === null ? 'outage' : 'intact';
+}
+
+function isNewerDatabase(copy: Copy, source: Copy): boolean {
+  return copy.log === null && !!copy.directory?.database.value && lossOf(source, copy) === null;
 }
 
 /** The interrupted restore, if every host has its data and nothing that the user agreed to has changed. Otherwise null. */

@@ -76,6 +76,8 @@ export function fromMember(name: string, { hosts }: State): Source | Refusal {
   const host = hosts.find((each) => each.name === name || each.host === name);
   const { from } = text.restore;
   if (host === undefined) return { reason: from.unknown({ name }), remedy: from.unknownRemedy({ hosts }) };
+  if (host.quorum && !isOnDisk(host.quorum, hosts))
+    return { reason: text.restore.allUnlinked, remedy: text.restore.allUnlinkedRemedy };
   if (host.quorum !== null) return { reason: from.serving({ name }), remedy: from.servingRemedy };
   if (!isUsable(host)) return { reason: from.unusable({ name }), remedy: text.restore.noDataRemedy };
   return sourceOf(host, unknownLoss(hosts));

@@ -1,22 +1,18 @@
 /** Commands that search a host for data that is not where etcd looks for it. They change nothing. */
 import { shellLine } from '../../base/shell-line.ts';
+import type { LogPlace } from '../../collect/member-log.ts';
 import { anyId, type Installation } from './scripts.ts';
 
 /** Each is downloaded before a restore. */
 const formerDirectoriesMax = 20;
+const loggedPeersMax = 50;
 
 /**
  * Prints "TIME PATH" for the newest unused `snap` directories where people leave them: renamed, in a renamed `member`, next to the data
  * directory, or where --data-dir may have pointed before. The same for a database or WAL that was renamed in place.
  */
-export function printFormerDirectories({ dataDirectory }: Installation): string {
-  const parents = [
-    '"$1"/*',
-    '"$1"/*/member*',
-    '"$(dirname "$1")"/*',
-    '"$(dirname "$1")"/*/member*',
-    '/var/lib/etcd*/member*',
-  ];
+export function printFormerDirectories({ dataDirectory, peerUrls }: Installation): string {
+  const parents = ['"$1"/*', '"$1"/*/*', '"$(dirname "$1")"/*', '"$(dirname "$1")"/*/*', '/var/lib/etcd*/member*'];
   const places = parents.map((parent) => `${parent}/snap*`).join(' ');
   const skipOwn = `case $d in */before-${anyId}/member/snap | */restored-${anyId}/* | */abandoned-${anyId}/*) return; esac`;
   const isUnused = 'test -s "$d/db" -a ! "$d" -ef "$1/member/snap" && flock -sn 0 <"$d/db"';
@@ -24,11 +20,14 @@ export function printFormerDirectories({ dataDirectory }: Installation): string 
   const printFile = 'echo "$(date -ur "$f" +%Y%m%d%H%M%S) $f"';
   const roots =
     '/var /var/lib /opt /srv /mnt /home /data* /etcd* $(findmnt -nlo TARGET -t ext3,ext4,xfs,btrfs,zfs | grep -vx /)';
+  const listsThisMember = `${shellLine(['grep', '-qF', peerUrls[0]!])} "$d/db"`;
   const search = [
     `try() { ${skipOwn}; ${isUnused} && ${print}; }`,
     `for f in "$1"/member/wal?* "$1"/member/snap/db?*; do case \${f##*/} in *.tmp*) ;; *) test -s "$f" && ${printFile}; esac; done`,
     `for d in ${places}; do try "$1"; done`,
-    `for r in ${roots}; do for d in "$r"/member*/snap "$r"/*/member*/snap "$r"/*/*/member*/snap; do try "$1"; done; done`,
+    `for r in ${roots}; do for d in "$r"/*/snap "$r"/*/*/snap "$r"/*/*/*/snap; do try "$1"; done; done`,
+    // The directories of test clusters must not crowd out the others.
+    `for r in "" /root /tmp; do for d in "$r"/*/snap "$r"/*/*/snap; do ${listsThisMember} && try "$1"; done; done`,
   ];
   return `${withTimeLimit(search, dataDirectory)} | sort -ru | head -n ${formerDirectoriesMax}`;
 }
@@ -58,6 +57,13 @@ export function printUnmountedVolumes({ dataDirectory }: Installation): string {
     `for name in $(ls /sys/class/block); do ${isUnused} && ${mayHaveData} && echo /dev/$name; done`,
   ];
   return withTimeLimit(search, dataDirectory);
+}
+
+/** Prints the peer URLs that a server log in JSON names. */
+export function printLoggedPeers({ dataDirectory }: Installation, place: LogPlace): string {
+  const read = 'files' in place ? ['cat', ...place.files] : ['journalctl', '-r', '-o', 'cat', ...place.journal];
+  const search = `${shellLine(['timeout', '8', ...read])} | grep -aoE 'peer-urls":[[]"https?://[^"]+' | cut -d'"' -f3 | sort -u`;
+  return `${withTimeLimit([search], dataDirectory)} | head -n ${loggedPeersMax}`;
 }
 
 /** `$1` is the data directory. No signal ends a read from a dead disk or mount, so the limit is on the reader of the output. */

@@ -1,5 +1,6 @@
 /** Builds the State of the controller from real hosts. It only reads. */
 import { rm } from 'node:fs/promises';
+import type { NamedMember } from '../../checks/repairs/repair.ts';
 import { parseJournal } from '../../collect/repair-journal.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { needsWal } from '../controller/copies.ts';
@@ -13,6 +14,7 @@ import { printCoveringMounts, printFormerDirectories, printUnmountedVolumes } fr
 import { Downloads } from './downloads.ts';
 import type { RepairHosts } from './hosts.ts';
 import { parseLastMembers } from './last-members.ts';
+import { loggedMembers } from './logged-members.ts';
 import { readServer, readServerWithWal, readWal, type Wal } from './read-copy.ts';
 import { parseRestoreMark } from './restore-mark.ts';
 import { type Facts, factsOf, type Installation } from './scripts.ts';
@@ -46,6 +48,7 @@ export class Observer {
   #inconsistent: readonly string[] = [];
   /** The IDs of the members that were serving at the last comparison. */
   #compared: readonly string[] = [];
+  #logged: readonly NamedMember[] | undefined;
 
   constructor(options: ObserverOptions) {
     this.#options = options;
@@ -118,7 +121,9 @@ export class Observer {
       ...(host.journal?.details?.restore?.omitted ?? []),
     ]);
     const known = [...stored(), ...this.#options.members, ...named];
-    return { hosts: states, quorums, rescued, outsiders: kind === 'replace' ? [] : await survey.outsiders(known) };
+    if (kind === 'replace') return { hosts: states, quorums, rescued, outsiders: [] };
+    this.#logged ??= await loggedMembers(this.#options, known);
+    return { hosts: states, quorums, rescued, outsiders: await survey.outsiders([...known, ...this.#logged]) };
   }
 
   async #withRetired(hosts: readonly HostState[]): Promise<readonly HostState[]> {
