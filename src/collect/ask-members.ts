@@ -229,9 +229,21 @@ async function hashesOf(
         return tooLarge ? unseen('not queried') : hashWithoutLogin(member, revision, around);
       if (hashedBytesMax === 0) return unseen('hashes are not compared in a repeated check', 'not-wanted');
       if (tooLarge) return unseen('hashing makes each member read its entire database; pass --hash to allow it');
-      return hashOf(member, revision, around);
+      return known.length === 1 && hashedBytesMax < Infinity
+        ? onlyPermission(member, around)
+        : hashOf(member, revision, around);
     }),
   );
+}
+
+/** Hashing crashes etcd if any page is corrupt. etcd rejects a future revision after it has checked the user, and before it reads. */
+async function onlyPermission({ ids, places }: Known, { calls }: Around): Promise<Missing> {
+  const request = { revision: Number.MAX_SAFE_INTEGER };
+  const error = await calls
+    .onMember(ids, places, (caller) => caller.unary(Maintenance.HashKV, request))
+    .then(() => null, failed);
+  const isPermitted = error === null || error.missing.includes('future revision');
+  return isPermitted ? unseen('a single member has no peer to compare a hash with', 'not-wanted') : error;
 }
 
 async function hashOf(member: Known, revision: number, around: Around): Promise<Seen<HashEvidence>> {
