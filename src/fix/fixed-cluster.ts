@@ -197,7 +197,7 @@ export async function* streamSnapshot(client: Client, member: string): AsyncGene
 /** Turns the error of a call into a Failure, whose message includes etcd's. */
 export function failureOf(thrown: unknown): unknown {
   const error = messageOf(thrown);
-  if (error.endsWith('permission denied')) return onlyRoot(error);
+  if (/(etcdserver|auth): permission denied$/.test(error)) return onlyRoot(error);
   if (error.startsWith('etcdserver: ') && targetFailure(thrown)?.code !== 'AUTH')
     return stuck(text.cluster.rejected({ error }), text.runAgainLater);
   return targetFailure(thrown) ?? thrown;
