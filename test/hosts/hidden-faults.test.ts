@@ -2,7 +2,7 @@
 import { beforeEach, expect, it, vi } from 'vitest';
 import { configure, fillDisk, heartbeats, installWithBackup, lead, saveImages } from './by-hand.ts';
 import { change, drop, members, on, startBench, useLab } from './lab.ts';
-import { data, etcdctl, expectExit, refused, run, untilServing, url } from './systemd-cluster.ts';
+import { data, etcdctl, expectExit, install, refused, run, untilServing, url } from './systemd-cluster.ts';
 
 useLab({ systemd: true });
 beforeEach(installWithBackup);
@@ -196,6 +196,9 @@ it.for([
   ['db.bak', 'rm -r wal; mv snap/db snap/db.bak'],
   ['member.bak', 'mkdir /mnt/b/copy; mv ../member /mnt/b/copy/member.bak'],
   ['etcd-old', 'mkdir /mnt/b/copy; mv ../member /mnt/b/copy/etcd-old'],
+  ['emptied', 'truncate -s 0 snap/db; mv ../member ../emptied'],
+  ['only-wal', 'rm -r snap; mv ../member ../only-wal'],
+  ['db.old', 'rm -r wal; mv snap/db snap/db.old; mv ../member ../member.bak'],
 ])('asks about later writes in %s', async ([name, script]) => {
   heartbeats('h1');
   on('h1', `systemctl stop etcd; cd ${data}/member; ${script}`);
@@ -208,6 +211,30 @@ it('asks about later writes in the home directory of root', async () => {
   change('h1', `mount -t tmpfs none /root; systemctl stop etcd; mv ${data} /root/old`, 'umount /root');
   run(members, 'kill', 'wipe');
   expect(await refused('restore backup.db')).toContain('/root/old/member on h1 may have the last copy');
+});
+
+it.for(['put key newer', 'del key'])(
+  'asks about a last "%s" whose commit only a lost database recorded',
+  async (words) => {
+    const revert = await saveImages();
+    etcdctl('h1', words);
+    run(['h1'], 'kill');
+    on('h1', `truncate -s 100 ${data}/member/snap/db`);
+    await revert();
+    heartbeats('h2');
+    expect(await refused('replace h1')).toMatch(/h1 (has|may have) .*--confirm loss-/);
+  },
+);
+
+it('does not crash a single member that has a corrupt page', async () => {
+  await install(['h1']);
+  for (let i = 0; i < 20; i++) etcdctl('h1', `put key${i} ${(i === 0 ? 'cold' : 'warm').repeat(100)}`);
+  const database = `${data}/member/snap/db`;
+  const zero = `dd if=/dev/zero of=${database} bs=4k count=1 seek=$((at / 4096)) conv=notrunc status=none`;
+  on('h1', `sleep 1; for at in $(grep -abo coldcold ${database} | cut -d: -f1); do ${zero}; done`);
+  await bench(0, `check --endpoints ${url('h1', 2379)}`);
+  expect(etcdctl('h1', 'get key19')).toContain('warm');
+  expect(() => etcdctl('h1', 'endpoint hashkv')).toThrow();
 });
 
 it('leads to the newest data if only its WAL is missing', async () => {

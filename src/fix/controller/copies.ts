@@ -23,7 +23,16 @@ export interface Loss {
 export function lossOf(copy: Copy, survivor: Copy): Loss | null {
   const loss = lossToCorruption(copy, survivor) ?? lossOfKeys(copy, survivor);
   if (loss !== null) return loss;
-  return hasNewerWal(copy, survivor) ? { keys: 0, isCertain: false } : lossOfAuth(copy, survivor);
+  return hasNewerWal(copy, survivor)
+    ? { keys: 0, isCertain: false }
+    : (lossOfAuth(copy, survivor) ?? lossIfCommitted(copy, survivor));
+}
+
+function lossIfCommitted(copy: Copy, survivor: Copy): Loss | null {
+  if (!copy.isCommitUnknown) return null;
+  const log = { ...copy.log!, commitIndex: copy.index };
+  const loss = lossOf({ ...copy, log, committedRevision: copy.revision, isCommitUnknown: false }, survivor);
+  return loss && { ...loss, isCertain: false };
 }
 
 /** Users and roles have no history. So a survivor with more changes counts as a successor only in the same cluster, and if the WALs agree. */
@@ -67,7 +76,7 @@ export function lossOfFollower(copy: Copy, quorum: Copy): Loss {
 
 /** Only the WAL of a serving cluster shows that it has the writes in the WAL of a corrupt copy, or those that it has compacted. */
 export function needsWal(copy: Copy, serving: Copy): boolean {
-  if (copy.log === null || !copy.isComplete) return copy.log !== null;
+  if (copy.log === null || !copy.isComplete || copy.isCommitUnknown) return copy.log !== null;
   const isUnproven = [...copy.keys].some(([name, own]) => !serving.history.has(putOf(name, own)));
   const isDoubtful = isUnproven || hasOtherAuth(copy, serving) || !isContinuedBy(copy, serving);
   return isDoubtful && copy.clusterId === serving.clusterId;

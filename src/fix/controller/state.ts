@@ -137,6 +137,8 @@ export interface Copy {
   readonly revision: number;
   /** Later revisions are from Raft entries that may never have been committed. */
   readonly committedRevision: number;
+  /** etcd syncs a new commit index only with the next entry. Without a database, even an old last write then looks uncommitted. */
+  readonly isCommitUnknown?: boolean;
   /** The last write of the data that it was restored from, if that is known. It may have been a deletion. */
   readonly sourceRevision?: number;
   /** Of its last Raft entry. The term is 0 without a WAL, and infinite for a serving cluster. */

@@ -53,7 +53,10 @@ export class DataDirectory {
     const copies: Retired[] = [];
     for (const [, id = '', path = ''] of former.matchAll(/^(\d+) (\/.*)$/gm)) {
       const data = isWanted(id) && (await this.#readFormer(path));
-      if (data && lists(data.members, this.#installation)) copies.push({ id, data, path: path.replace(/\/snap$/, '') });
+      // A WAL that etcd has purged lists no members.
+      const isInside = path.startsWith(posix.join(this.#installation.dataDirectory, '/'));
+      if (data && (data.members.length === 0 ? isInside : lists(data.members, this.#installation)))
+        copies.push({ id, data, path: path.replace(/\/(snap|wal)$/, '') });
     }
     return copies;
   }

@@ -7,27 +7,37 @@ import { anyId, type Installation } from './scripts.ts';
 const formerDirectoriesMax = 20;
 const loggedPeersMax = 50;
 
+const roots = [
+  '/var /var/lib /var/tmp /var/backup* /backup* /opt /srv /mnt /media /home /root /data* /etcd*',
+  '$(findmnt -nlo TARGET -t ext3,ext4,xfs,btrfs,zfs | grep -vx /)',
+].join(' ');
+
 /**
- * Prints "TIME PATH" for the newest unused `snap` directories where people leave them: renamed, in a renamed `member`, next to the data
- * directory, or where --data-dir may have pointed before. The same for a database or WAL that was renamed in place.
+ * Prints "TIME PATH" for the newest unused data where people leave it: in or next to the data directory, among their backups, or where
+ * --data-dir may have pointed before. PATH is a `snap` directory, a renamed database, or a WAL without a database.
  */
-export function printFormerDirectories({ dataDirectory, peerUrls }: Installation): string {
-  const parents = ['"$1"/*', '"$1"/*/*', '"$(dirname "$1")"/*', '"$(dirname "$1")"/*/*', '/var/lib/etcd*/member*'];
-  const places = parents.map((parent) => `${parent}/snap*`).join(' ');
-  const skipOwn = `case $d in */before-${anyId}/member/snap | */restored-${anyId}/* | */abandoned-${anyId}/*) return; esac`;
-  const isUnused = 'test -s "$d/db" -a ! "$d" -ef "$1/member/snap" && flock -sn 0 <"$d/db"';
-  const print = 'echo "$(date -ur "$d/db" +%Y%m%d%H%M%S) $(realpath "$(dirname "$d")")/${d##*/}"';
-  const printFile = 'echo "$(date -ur "$f" +%Y%m%d%H%M%S) $f"';
-  const roots =
-    '/var /var/lib /opt /srv /mnt /home /data* /etcd* $(findmnt -nlo TARGET -t ext3,ext4,xfs,btrfs,zfs | grep -vx /)';
-  const listsThisMember = `${shellLine(['grep', '-qF', peerUrls[0]!])} "$d/db"`;
+export function printFormerDirectories({ dataDirectory, walDirectory, peerUrls }: Installation): string {
+  const nearby = '"$1"/*/ "$1"/*/*/ "$(dirname "$1")"/*/ "$(dirname "$1")"/*/*/';
+  const skipOwn = `case $m in */before-${anyId}/member/ | */restored-${anyId}/ | */abandoned-${anyId}/) return; esac`;
+  const isUnusedSnap = 'test -s "$d/db" -a ! "$d" -ef "$1/member/snap" && flock -sn 0 <"$d/db"';
+  const liveWal = walDirectory ? shellLine([walDirectory]) : '"$1/member/wal"';
+  const isLoneWal = `test -d "$d" -a ! "$d" -ef ${liveWal} -a ! -s "$m/snap\${d##*/wal}/db" && ls "$d"/*.wal >/dev/null`;
+  const print = (dated: string): string =>
+    `echo "$(date -ur ${dated} +%Y%m%d%H%M%S) $(realpath "$(dirname "$d")")/\${d##*/}"`;
+  const examine = [
+    skipOwn,
+    `for d in "$m"snap*; do ${isUnusedSnap} && ${print('"$d/db"')}; done`,
+    `for d in "$m"snap*/db?*; do case \${d##*/} in *.tmp*) ;; *) test -f "$d" -a -s "$d" && ${print('"$d"')}; esac; done`,
+    `for d in "$m"wal*; do ${isLoneWal} && ${print('"$(ls "$d"/*.wal | tail -n 1)"')}; done`,
+  ];
+  const hasParts = 'test -d "$m/snap" -o -d "$m/wal"';
+  const namesThisMember = `{ head -c 64K "$m"snap/*.snap "$m"wal/*.wal; cat "$m"snap/db*; } | ${shellLine(['grep', '-qF', peerUrls[0]!])}`;
   const search = [
-    `try() { ${skipOwn}; ${isUnused} && ${print}; }`,
-    `for f in "$1"/member/wal?* "$1"/member/snap/db?*; do case \${f##*/} in *.tmp*) ;; *) test -s "$f" && ${printFile}; esac; done`,
-    `for d in ${places}; do try "$1"; done`,
-    `for r in ${roots}; do for d in "$r"/*/snap "$r"/*/*/snap "$r"/*/*/*/snap; do try "$1"; done; done`,
+    `examine() { ${examine.join('; ')}; }`,
+    `for m in ${nearby}; do examine "$1"; done`,
+    `for r in ${roots}; do for m in "$r"/*/ "$r"/*/*/ "$r"/*/*/*/; do ${hasParts} && examine "$1"; done; done`,
     // The directories of test clusters must not crowd out the others.
-    `for r in "" /root /tmp; do for d in "$r"/*/snap "$r"/*/*/snap; do ${listsThisMember} && try "$1"; done; done`,
+    `for m in /*/ /*/*/ /tmp/*/member*/; do ${hasParts} && ${namesThisMember} && examine "$1"; done`,
   ];
   return `${withTimeLimit(search, dataDirectory)} | sort -ru | head -n ${formerDirectoriesMax}`;
 }

@@ -127,6 +127,7 @@ async function readDownloaded(local: string, file: string): Promise<Copy> {
     members,
     revision,
     committedRevision,
+    isCommitUnknown: !database?.appliedIndex && writesAfter(log, commitIndex) > 0,
   };
 }
 
