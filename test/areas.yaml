@@ -156,6 +156,10 @@ areas:
     etcd: [3.7.4]
     tests:
       - hosts/undo
+  ssh-old-copies:
+    etcd: [3.7.4]
+    tests:
+      - hosts/old-copies
   ssh-corrupt:
     etcd: [3.7.4]
     tests:

@@ -1,0 +1,141 @@
+/** `bench fix --ssh` when an old or staged copy may have become the newest data. */
+import { beforeEach, expect, it } from 'vitest';
+import { heartbeats, installWithBackup, restoreByHand, saveImages } from './by-hand.ts';
+import { change, members, on, startBench, useLab } from './lab.ts';
+import {
+  confirmationIn,
+  data,
+  done,
+  etcdctl,
+  expectExit,
+  fix,
+  refused,
+  revision,
+  run,
+  untilServing,
+  values,
+} from './systemd-cluster.ts';
+
+useLab({ systemd: true });
+beforeEach(installWithBackup);
+
+it.for(['corrupt', 'wipe'] as const)('names newer data that a replacement has left, after a %s', async (fault) => {
+  etcdctl('h1', 'put key newer');
+  await done('replace h2');
+  run(members, 'kill', fault, 'start');
+  if (fault === 'wipe') await untilServing();
+  expect(await refused('restore')).toContain('before-');
+  expect(await refused('restore backup.db')).toMatch(/before-\d+ in the data directory on h2 may have the last copy/);
+  on('laptop', 'rm -rf old salvaged.db');
+  on('h2', `cp -r ${data}/before-* old`);
+  await expectExit(0, startBench('fix salvage old --out salvaged.db --yes').ended);
+  await done('restore salvaged.db');
+  expect(values()).toBe('newer');
+});
+
+it.for([
+  [data, `${data}.old`, `${data}.old/member`],
+  [`${data}/member`, `${data}/member bak`, `${data}/member bak`],
+])('names newer data that the user has moved from %s to %s', async ([from, to, member]) => {
+  etcdctl('h1', 'put key newer');
+  run(members, 'kill');
+  change('h1', `mv ${from} '${to}'`, `rm -r '${to}'`);
+  run(members, 'wipe');
+  expect(await refused('restore backup.db')).toContain(`${member} on h1 may have the last copy`);
+  on('h1', `rm -rf old salvaged.db; mkdir old; cp -r '${member}' old/member`);
+  await expectExit(0, startBench('fix salvage old --out salvaged.db --yes').ended);
+  await done('restore salvaged.db');
+  expect(values()).toBe('newer');
+});
+
+it.for([
+  ['renamed snap and wal', 'mv member/snap{,.bak}; mv member/wal{,.bak}', 'member/snap.bak'],
+  [
+    'made further copies',
+    'mv member member.0; sleep 1; for i in 1 2 3 4; do mkdir -p member.$i/snap; cp $lab/backup.db member.$i/snap/db; done',
+    'member.0',
+  ],
+])('names newer data after the user has %s', async ([, script, place]) => {
+  etcdctl('h1', 'put key newer');
+  run(members, 'kill');
+  on('h1', `lab=$PWD; cd ${data}; ${script}`);
+  run(['h2', 'h3'], 'wipe');
+  expect(await refused('restore backup.db')).toContain(`${data}/${place} on h1 may have the last copy`);
+});
+
+it('names a newer copy next to the data directories before it advises a start', async () => {
+  await saveImages(members);
+  etcdctl('h1', 'put key newer');
+  run(members, 'kill');
+  change('h1', `cp -a ${data} ${data}-new`, `rm -r ${data}-new`);
+  for (const host of members) on(host, `rm -r ${data}; mv /mnt/b/image ${data}`);
+  expect(await refused('restore')).toMatch(/etcd-new\/member on h1 may have the last copy.*otherwise start etcd on h1/);
+});
+
+it('names a corrupt directory that the user has moved aside, if only its WAL has newer writes', async () => {
+  await done('restore backup.db');
+  for (const words of ['put key restored', 'snapshot save backup.db', 'put late newer']) etcdctl('h1', words);
+  run(members, 'kill');
+  on('h1', `truncate -s 100 ${data}/member/snap/db; mv ${data}/member ${data}/member.bak`);
+  run(members, 'wipe');
+  expect(await refused('restore backup.db')).toContain('member.bak on h1 may have the last copy');
+});
+
+it('does not ask about an old copy that the user has kept', async () => {
+  change('h1', `systemctl stop etcd; cp -a ${data} ${data}.old; systemctl start etcd`, `rm -r ${data}.old`);
+  await untilServing();
+  etcdctl('h1', 'del key');
+  heartbeats('h1');
+  for (const words of [`compact ${revision()} --physical`, 'snapshot save backup.db']) etcdctl('h1', words);
+  run(members, 'kill', 'wipe');
+  await done('restore backup.db');
+});
+
+it('names the data of a replacement after an empty cluster has passed its revision, and has been repaired', async () => {
+  etcdctl('h1', 'put key newer');
+  await done('replace h2');
+  run(members, 'kill', 'wipe', 'start');
+  await untilServing();
+  for (let i = 0; i < 3; i++) heartbeats('h1');
+  await done('replace h2');
+  const directory = on('h2', `ls ${data} | grep -m 1 before`);
+  expect(await refused('restore backup.db')).toContain(`${directory} in the data directory on h2`);
+});
+
+it('does not ask about the old data of members that were added back after a restore', async () => {
+  etcdctl('h1', 'put job x');
+  run(['h2', 'h3'], 'kill');
+  await done('restore --confirm data-loss', ['h1']);
+  await done('replace h2 h3');
+  etcdctl('h1', 'del job');
+  heartbeats('h1');
+  etcdctl('h1', `compact ${revision()} --physical`);
+  expect(await refused('restore')).toContain('needs no restore');
+  run(['h2', 'h3'], 'kill', 'wipe');
+  await done('restore');
+});
+
+it.for(['undo', 'restore backup.db'])('finds the last copy that a restore has staged, even after %s', async (words) => {
+  run(['h3'], 'kill');
+  await untilServing(['h1']);
+  etcdctl('h1', 'put key newer');
+  run(['h2'], 'kill', 'wipe');
+  await expectExit(130, fix('restore --from h1 --yes').ctrlCAt(/copied the new data/));
+  if (words === 'undo') await done(words);
+  else await expectExit(130, fix(`${words} --yes ${confirmationIn(await refused(words))}`).ctrlCAt(/copied the new/));
+  run(['h1'], 'kill', 'wipe');
+  await done('restore');
+  expect(values()).toBe('newer');
+});
+
+it('offers the staged copy beside an old backup that was restored by hand with a higher revision', async () => {
+  etcdctl('h1', 'put other newer');
+  run(['h2', 'h3'], 'kill', 'wipe');
+  await expectExit(130, fix('restore --yes').ctrlCAt(/copied the new data/));
+  run(['h1'], 'kill', 'wipe');
+  on('h1', `rm ${data}/restored-*/snap/db`);
+  restoreByHand(['h2'], '--bump-revision 1000000000 --mark-compacted');
+  const words = /restore --from restored-\d+/.exec(await refused('restore'))![0];
+  await done(`${words} ${confirmationIn(await refused(words))}`);
+  expect(etcdctl('h1', 'get other --print-value-only')).toBe('newer');
+});
