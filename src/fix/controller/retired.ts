@@ -35,7 +35,12 @@ export function describeRetired({ id, host, path }: Losing & Retired, survivor: 
 export function retiredAheadOf(data: Copy, hosts: readonly HostState[]): readonly (Losing & Retired)[] {
   const isLost = (copy: Copy): boolean =>
     lastWriteOf(copy) > data.revision || (copy.isComplete && !sharesHistory(copy, data));
-  return retiredBeside(data, hosts).filter((each) => isLost(each.data));
+  return retiredBeside(data, hosts).filter((each) => isLost(each.data) || isLeftBehind(each, data));
+}
+
+/** No repair has asked about what the user has moved, and a cluster that was recovered by hand from older data soon passes its revision. */
+function isLeftBehind({ path, data }: Retired, survivor: Copy): boolean {
+  return path !== undefined && data.isComplete && lossOf(data, survivor)?.isCertain === true;
 }
 
 /** Those with writes that neither `survivor` nor any member has, the newest first. */
@@ -50,7 +55,9 @@ function retiredBeside(survivor: Copy, hosts: readonly HostState[]): readonly (L
       const isSuperseded = [survivor, ...hosts.map((each) => each.data)].some((later) =>
         isRestoredSince(data, later, restores),
       );
-      const isLast = mayBeNewer(data, survivor) && hosts.every((each) => !mayHaveWritesOf(data, each.data));
+      const isLast =
+        (mayBeNewer(data, survivor) || isLeftBehind(retired, survivor)) &&
+        hosts.every((each) => !mayHaveWritesOf(data, each.data));
       const loss = isLast && !isSuperseded && lossOf(data, survivor);
       // People keep old copies for years, and after a compaction nothing proves that the cluster had their last writes.
       const isOldBackup =
