@@ -86,6 +86,7 @@ export async function fixCommand(typed: Typed, interrupts: Interrupts): Promise<
   const evidence = await (procedure === 'replace' ? cluster.hashingAll() : cluster).look();
   demandKnownVersions(memberVersions(evidence));
   demandAccess(evidence);
+  cluster.demandIntactPages(evidence);
   const plan =
     to !== null
       ? upgradeProcedure(await inspectForUpgrade(to, evidence, { cluster, local: given.local }, new Progress()))

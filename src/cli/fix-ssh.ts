@@ -28,7 +28,7 @@ import {
   pendingAmong,
   supportedAmong,
 } from '../fix/ssh/installations.ts';
-import { nextRepairId, openSnapshot } from '../fix/ssh/prepare.ts';
+import { demandWritable, nextRepairId, openSnapshot } from '../fix/ssh/prepare.ts';
 import { replacementOf } from '../fix/ssh/replacement.ts';
 import { rescueDeletedData } from '../fix/ssh/rescue.ts';
 import { readRescued } from '../fix/ssh/rescued-files.ts';
@@ -87,7 +87,8 @@ async function fixThroughApi(
   interrupts: Interrupts,
 ): Promise<number> {
   const findPending = async (): Promise<readonly Obstacle[]> => {
-    const { found, unlinked } = await examineHosts(settings.hosts, route);
+    const { found, unlinked, rescue } = await examineHosts(settings.hosts, route);
+    await demandWritable(settings.hosts, rescue.installations);
     if (unlinked.length === 0) return pendingAmong(found);
     const remedy = text.defragmentsUnlinkedRemedy({ flags: shellLine(connectionWords(command)) });
     throw refused(text.defragmentsUnlinked({ unlinked }), remedy);
@@ -96,6 +97,7 @@ async function fixThroughApi(
   const evidence = await settings.cluster.look();
   demandKnownVersions(memberVersions(evidence));
   demandAccess(evidence);
+  settings.cluster.demandIntactPages(evidence);
   // Even without a plan, the advice for a full quota is a restart with a larger one.
   for (const obstacle of pending) printLine(text.pending.warning(obstacle));
   const plan = (kind === 'space' ? spaceProcedure : defragProcedure)(evidence);
@@ -125,7 +127,10 @@ async function fixOnHosts(
   if (kind === 'restore' && gaps.length > 0) throw refusalOf(gaps[0]!);
 
   const evidence = kind === 'replace' ? await settings.cluster.hashingAll().lookIfReachable() : null;
-  if (evidence !== null) demandKnownVersions(memberVersions(evidence));
+  if (evidence !== null) {
+    demandKnownVersions(memberVersions(evidence));
+    settings.cluster.demandIntactPages(evidence);
+  }
   const replacement =
     kind === 'replace' ? await replacementOf({ ...settings, wanted: subjects }, evidence, hosts, found, survey) : null;
   if (kind === 'restore' || (kind === 'undo' && supportedAmong(found).length === 0)) demandSupported(found);

@@ -229,9 +229,7 @@ async function hashesOf(
         return tooLarge ? unseen('not queried') : hashWithoutLogin(member, revision, around);
       if (hashedBytesMax === 0) return unseen('hashes are not compared in a repeated check', 'not-wanted');
       if (tooLarge) return unseen('hashing makes each member read its entire database; pass --hash to allow it');
-      return known.length === 1 && hashedBytesMax < Infinity
-        ? onlyPermission(member, around)
-        : hashOf(member, revision, around);
+      return known.length === 1 ? onlyPermission(member, around) : hashOf(member, revision, around);
     }),
   );
 }

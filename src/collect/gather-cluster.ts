@@ -56,6 +56,8 @@ export interface GatherOptions extends InspectionOptions {
   readonly command: readonly string[];
   /** Compares the hashes of the members' data, whatever its size. Each member reads its whole database for that. */
   readonly hashAll?: boolean;
+  /** Asked before these voters are hashed. `voterCount` includes those that do not respond. */
+  readonly mayHash?: (voters: readonly Answer[], voterCount: number, calls: ServerCalls) => Promise<boolean>;
   /** A Prometheus that scrapes the members. */
   readonly prometheus?: Prometheus | null;
   /** The path of a snapshot, or of a folder with snapshots. */
@@ -90,7 +92,7 @@ export async function gatherCluster(options: GatherOptions): Promise<ClusterEvid
   // Read first, so that the backup cannot be ahead of members that write on.
   const backup = options.backup ? await gatherBackup(options.backup) : null;
   const urls = new Set(cluster.members.flatMap(urlsOf));
-  const hashedBytesMax = options.hashAll ? Infinity : repeated === undefined ? hashBytesMax : 0;
+  const hashedBytesMax = await hashLimitOf(options, known, asked.answers, calls);
   const withResources = await watchMembers(known, { host, isRepeated: repeated !== undefined });
   const probing = options.probesNetwork === true ? gatherNetwork(known, around) : undefined;
   const [{ members: answered, alarms: firstAlarms }, more] = await Promise.all([
@@ -258,4 +260,20 @@ async function downgradeIn35(member: ServerCaller): Promise<Seen<{ readonly to: 
       ? found({ to: '3.4' })
       : unseen(thrown.message);
   }
+}
+
+/** The size of the largest database to hash. */
+async function hashLimitOf(
+  { hashAll, repeated, mayHash }: GatherOptions,
+  known: readonly Known[],
+  answers: readonly Answer[],
+  calls: ServerCalls,
+): Promise<number> {
+  const limit = hashAll ? Infinity : repeated === undefined ? hashBytesMax : 0;
+  const voters = known.filter(({ listed }) => !listed.isLearner);
+  const responding = voters.flatMap(
+    ({ ids }) => answers.find((each) => each.memberId === ids.memberId && each.clusterId === ids.clusterId) ?? [],
+  );
+  const isHashed = known.length > 1 && responding.every(({ status }) => (status.value?.dbSizeInUseBytes ?? 0) <= limit);
+  return isHashed && mayHash && !(await mayHash(responding, voters.length, calls)) ? 0 : limit;
 }

@@ -16,7 +16,8 @@ import { quorumStateOf } from '../collect/member-state.ts';
 import { peerListAt, revisionAtPeer } from '../collect/peer-port.ts';
 import { type Answer, type Place, ServerCalls } from '../collect/server-calls.ts';
 import { text } from '../troubles/text/fix.gen.ts';
-import { onlyRoot, stuck } from './procedure.ts';
+import { PageCheck } from './page-check.ts';
+import { onlyRoot, refused, stuck } from './procedure.ts';
 
 /** After a defragmentation, a member has to apply the Raft entries that it missed. */
 const caughtUpMsMax = 120_000;
@@ -33,9 +34,15 @@ interface Peer {
 export class FixedCluster {
   readonly #options: GatherOptions;
   readonly #calls: ServerCalls;
+  readonly #pages: PageCheck;
 
-  constructor(options: GatherOptions) {
-    this.#options = options;
+  constructor(options: GatherOptions, pages = new PageCheck()) {
+    const mayHash: GatherOptions['mayHash'] = (voters, count, calls) =>
+      pages.mayHash(voters, count, async ({ memberId, place }) =>
+        streamSnapshot(await calls.clientOf(memberId, [place]), memberId),
+      );
+    this.#options = { ...options, mayHash };
+    this.#pages = pages;
     this.#calls = new ServerCalls(options.user, options.logsInAtEach);
   }
 
@@ -46,18 +53,21 @@ export class FixedCluster {
     const more = places.filter(
       ({ endpoint, isTrusted }) => isTrusted && !endpoints.some(({ url }) => url === endpoint.url),
     );
-    return new FixedCluster({ ...this.#options, endpoints: [...endpoints, ...more.map(({ endpoint }) => endpoint)] });
+    return new FixedCluster(
+      { ...this.#options, endpoints: [...endpoints, ...more.map(({ endpoint }) => endpoint)] },
+      this.#pages,
+    );
   }
 
   /** Keeps all endpoints if none would remain, as with one URL that all members advertise. */
   without(urls: readonly string[]): FixedCluster {
     const endpoints = this.#options.endpoints.filter(({ url }) => !urls.includes(url));
-    return endpoints.length === 0 ? this : new FixedCluster({ ...this.#options, endpoints });
+    return endpoints.length === 0 ? this : new FixedCluster({ ...this.#options, endpoints }, this.#pages);
   }
 
   /** Also compares the hashes of large databases, which a check skips to spare the members. */
   hashingAll(): FixedCluster {
-    return new FixedCluster({ ...this.#options, hashAll: true });
+    return new FixedCluster({ ...this.#options, hashAll: true }, this.#pages);
   }
 
   /** Takes two or three seconds. */
@@ -77,6 +87,13 @@ export class FixedCluster {
         return null;
       throw thrown;
     }
+  }
+
+  /** Throws a Failure if a voter that the quorum needs was found to have a corrupt page. */
+  demandIntactPages({ members }: ClusterEvidence): void {
+    const corrupt = members.filter(({ id }) => this.#pages.isCorrupt(id));
+    if (corrupt.length > 0)
+      throw refused(text.cluster.corruptPage({ corrupt }), text.cluster.corruptPageRemedy({ corrupt }));
   }
 
   /** Null if it succeeds, and else the error. A lease needs a quorum and free space like a put, but adds no revision. */

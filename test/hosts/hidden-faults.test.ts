@@ -20,6 +20,14 @@ function stopAndCopy() {
   for (const host of members) on(host, `systemctl stop etcd; rm -rf ${host}.copy; cp -r ${data} ${host}.copy`);
 }
 
+/** On h1, which keeps serving. */
+function corruptUnreadPage() {
+  for (let i = 0; i < 20; i++) etcdctl('h1', `put key${i} ${(i === 0 ? 'cold' : 'warm').repeat(100)}`);
+  const database = `${data}/member/snap/db`;
+  const zero = `dd if=/dev/zero of=${database} bs=4k count=1 seek=$((at / 4096)) conv=notrunc status=none`;
+  on('h1', `sleep 1; for at in $(grep -abo coldcold ${database} | cut -d: -f1); do ${zero}; done`);
+}
+
 /** Afterwards all members are down, and h3 lacks the last writes. */
 async function crashWithLag() {
   run(['h3'], 'kill');
@@ -228,13 +236,30 @@ it.for(['put key newer', 'del key'])(
 
 it('does not crash a single member that has a corrupt page', async () => {
   await install(['h1']);
-  for (let i = 0; i < 20; i++) etcdctl('h1', `put key${i} ${(i === 0 ? 'cold' : 'warm').repeat(100)}`);
-  const database = `${data}/member/snap/db`;
-  const zero = `dd if=/dev/zero of=${database} bs=4k count=1 seek=$((at / 4096)) conv=notrunc status=none`;
-  on('h1', `sleep 1; for at in $(grep -abo coldcold ${database} | cut -d: -f1); do ${zero}; done`);
+  corruptUnreadPage();
   await bench(0, `check --endpoints ${url('h1', 2379)}`);
   expect(etcdctl('h1', 'get key19')).toContain('warm');
   expect(() => etcdctl('h1', 'endpoint hashkv')).toThrow();
+});
+
+it('does not crash a voter with a corrupt page while the quorum needs it', async () => {
+  lead('h2');
+  run(['h3'], 'kill', 'wipe');
+  corruptUnreadPage();
+  for (const words of ['replace h3 --ssh h1,h2,h3', `defrag --endpoints ${url('h2', 2379)}`])
+    expect(await bench(2, `fix ${words}`)).toContain('the database of h1 has a corrupt page');
+  for (const words of ['put last x', 'snapshot save intact.db']) etcdctl('h2', words);
+  await bench(0, 'fix restore intact.db --ssh h1,h2,h3 --yes');
+  expect(etcdctl('h1', 'get key0')).toContain('cold');
+});
+
+it('asks about a renamed directory after peers that were rolled back have passed its revision', async () => {
+  const revert = await saveImages();
+  etcdctl('h1', 'put key newer');
+  on('h1', `systemctl stop etcd; mv ${data}/member ${data}/member.bak`);
+  await revert();
+  heartbeats('h2');
+  expect(await refused('replace h1')).toContain('member.bak on h1 may have the last copy');
 });
 
 it('leads to the newest data if only its WAL is missing', async () => {
@@ -291,6 +316,7 @@ it('does not stop a voter that clients cannot reach, while the disk of another i
 it('does not stop a voter while another cannot create its next WAL segment', async () => {
   on('h3', `chmod 755 ${data}/member/wal; chown root ${data}/member/wal`);
   expect(await refused('replace h2')).toContain('a data volume of h3 is full or not writable');
+  expect(await refused('defrag')).toContain(`etcd on h3 cannot write to ${data}/member/wal`);
 });
 
 it('stops no member that could not reconnect over TLS', async () => {

@@ -22,6 +22,8 @@ revertedRemedy: pause whatever manages etcd there, and run the same command agai
 disabled: etcd on {disabled} will not start after a reboot. Afterwards, run "systemctl enable {unit}" there.
 noSpace: '{dataDirectory} on {host} has {freeBytes} free, but the new data needs {neededBytes} next to the old'
 noSpaceRemedy: enlarge the volume, or remove unrelated files
+denied: etcd on {host} cannot write to {paths}
+deniedRemedy: give the data directory back to the etcd user, and run this again
 unwritableRemedy: free space there, repair the file system, or give the data directory back to the etcd user
 smallQuota: the database ({databaseBytes}) exceeds the quota of etcd on {host} ({quotaBytes}), so the cluster would reject all writes
 smallQuotaRemedy: raise --quota-backend-bytes in the configuration there, and run this again
@@ -197,7 +199,7 @@ restore:
   sinceSnapshot: All writes after revision {revision} are lost.[ The hosts have revision {current}.]
   notInSnapshot: All writes that the snapshot lacks are lost.
   noLoss: No acknowledged write{hasV2| of the v3 API|} is lost.
-  unknownLoss: Writes that only the other members had are lost. Their number is unknown[, and the data of {corrupt} is missing or too corrupt to show it].
+  unknownLoss: Any writes that only other members had are lost. Their number is unknown[, and the data of {corrupt} is missing or too corrupt to show it].
   mayBeUnmounted: No data was found on {empty}. If it was moved, or a missing or new mount hides it, correct that first.
   hidden: '{hidden} {hidden|has|have} no data, but no sign of a deletion either, so newer writes may be on a volume that is not mounted'
   covered: the mount at {path} on {name} hides a database that may have newer writes

@@ -17,6 +17,8 @@ confirmFlags: '{first}, or with {second}'
 
 cluster:
   rejected: 'etcd rejected the request: {error}'
+  corruptPage: the database of {corrupt} has a corrupt page that can crash etcd at any read, and the quorum cannot spare a member
+  corruptPageRemedy: bring back any absent member whose data is intact, and then replace {corrupt}; otherwise stop the clients, save a snapshot of an intact member, and restore it
   noLeader: the cluster has no leader
   noLeaderRemedy: wait for the election, and run this again
   noClientUrl: '{member} has no client URL'
@@ -80,7 +82,7 @@ defrag:
   blocksMember: A member blocks its requests while it is defragmented. Clients that time out fail over to another member.
   failed: 'defragmenting {member} failed: {error}'
   failedRemedy: >-
-    defragment no other member. On {member}, check the free disk space, delete any member/snap/db.tmp.*
+    defragment no other member. On {member}, check the free disk space and the owner of member/snap, delete any member/snap/db.tmp.*
     file{isFragile|, restart etcd there (this version crashes at its next read or write)|}, and run this again
 
 space:

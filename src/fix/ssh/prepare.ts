@@ -27,7 +27,7 @@ import { type HashVerdict, hashVerdictOf } from './consistency.ts';
 import type { RepairHosts } from './hosts.ts';
 import { type Installations, supportedAmong } from './installations.ts';
 import { readSnapshotFile } from './read-copy.ts';
-import { type Installation, printLastId } from './scripts.ts';
+import { type Installation, printIfDenied, printLastId } from './scripts.ts';
 import { peerUrlsOn, type Survey } from './survey.ts';
 
 /** etcd preallocates two WAL segments. */
@@ -149,5 +149,13 @@ export async function demandSpace(
   for (const member of members) {
     const facts = { ...member, freeBytes: await hosts.freeBytes(member), neededBytes: databaseBytes + walBytes };
     if (facts.freeBytes < facts.neededBytes) throw refused(text.noSpace(facts), text.noSpaceRemedy);
+  }
+}
+
+/** Older versions crash after a defragmentation that could not create its file. */
+export async function demandWritable(hosts: RepairHosts, installations: readonly Installation[]): Promise<void> {
+  for (const each of installations) {
+    const { paths } = await hosts.read(each, { paths: printIfDenied(each) });
+    if (paths !== '') throw refused(text.denied({ ...each, paths: paths.split('\n') }), text.deniedRemedy);
   }
 }

@@ -98,7 +98,7 @@ function printIfUnwritable(path: string): string {
 }
 
 /** After a `chown -R root`, etcd serves from its open files until its next WAL purge. An ACL shows in the bits of the group. */
-function printIfDenied(host: Installation): string {
+export function printIfDenied(host: Installation): string {
   const denied = `find -H "$DATA/member/snap" ${walOf(host)} -maxdepth 0 ! -uid $uid ! -perm /022`;
   return `uid=$(stat -c %u /proc/${host.pid ?? 0}) && test $uid != 0 && ${denied}`;
 }
