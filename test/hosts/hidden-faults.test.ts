@@ -214,11 +214,11 @@ it.for([
   expect(await refused('restore backup.db')).toContain(`${name} on h1 may have the last copy`);
 });
 
-it('asks about later writes in the home directory of root', async () => {
+it('asks about later writes in a folder of backups', async () => {
   heartbeats('h1');
-  change('h1', `mount -t tmpfs none /root; systemctl stop etcd; mv ${data} /root/old`, 'umount /root');
+  change('h1', `mkdir /var/tmp/backup; systemctl stop etcd; mv ${data} /var/tmp/backup/old`, 'rm -r /var/tmp/backup');
   run(members, 'kill', 'wipe');
-  expect(await refused('restore backup.db')).toContain('/root/old/member on h1 may have the last copy');
+  expect(await refused('restore backup.db')).toContain('/var/tmp/backup/old/member on h1 may have the last copy');
 });
 
 it.for(['put key newer', 'del key'])(
