@@ -207,6 +207,9 @@ it.for([
   ['emptied', 'truncate -s 0 snap/db; mv ../member ../emptied'],
   ['only-wal', 'rm -r snap; mv ../member ../only-wal'],
   ['db.old', 'rm -r wal; mv snap/db snap/db.old; mv ../member ../member.bak'],
+  ['db.copy', 'cp snap/db ../db.copy; rm -r ../member'],
+  ['.member', 'mv ../member ../.member'],
+  ['snap.bak', 'mkdir /mnt/b/copy; mv snap /mnt/b/copy/snap.bak; mv wal /mnt/b/copy/wal.bak'],
 ])('asks about later writes in %s', async ([name, script]) => {
   heartbeats('h1');
   on('h1', `systemctl stop etcd; cd ${data}/member; ${script}`);

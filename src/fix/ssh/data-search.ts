@@ -7,6 +7,8 @@ import { anyId, type Installation } from './scripts.ts';
 const formerDirectoriesMax = 20;
 const loggedPeersMax = 50;
 
+const hasBoltMagic = 'od -An -tx4 -j16 -N4 "$d" | grep -q ed0cdaed';
+
 const roots = [
   '/var /var/lib /var/tmp /var/backup* /backup* /opt /srv /mnt /media /home /root /data* /etcd*',
   '$(findmnt -nlo TARGET -t ext3,ext4,xfs,btrfs,zfs | grep -vx /)',
@@ -17,7 +19,7 @@ const roots = [
  * --data-dir may have pointed before. PATH is a `snap` directory, a renamed database, or a WAL without a database.
  */
 export function printFormerDirectories({ dataDirectory, walDirectory, peerUrls }: Installation): string {
-  const nearby = '"$1"/*/ "$1"/*/*/ "$(dirname "$1")"/*/ "$(dirname "$1")"/*/*/';
+  const nearby = '"$1"/*/ "$1"/.[!.]*/ "$1"/*/*/ "$(dirname "$1")"/*/ "$(dirname "$1")"/*/*/';
   const skipOwn = `case $m in */before-${anyId}/member/ | */restored-${anyId}/ | */abandoned-${anyId}/) return; esac`;
   const isUnusedSnap = 'test -s "$d/db" -a ! "$d" -ef "$1/member/snap" && flock -sn 0 <"$d/db"';
   const liveWal = walDirectory ? shellLine([walDirectory]) : '"$1/member/wal"';
@@ -30,14 +32,18 @@ export function printFormerDirectories({ dataDirectory, walDirectory, peerUrls }
     `for d in "$m"snap*/db?*; do case \${d##*/} in *.tmp*) ;; *) test -f "$d" -a -s "$d" && ${print('"$d"')}; esac; done`,
     `for d in "$m"wal*; do ${isLoneWal} && ${print('"$(ls "$d"/*.wal | tail -n 1)"')}; done`,
   ];
-  const hasParts = 'test -d "$m/snap" -o -d "$m/wal"';
-  const namesThisMember = `{ head -c 64K "$m"snap/*.snap "$m"wal/*.wal; cat "$m"snap/db*; } | ${shellLine(['grep', '-qF', peerUrls[0]!])}`;
+  const hasParts = 'hasDirectory "$m"snap* "$m"wal*';
+  const hasPeerUrl = shellLine(['grep', '-qF', peerUrls[0]!]);
+  const isLooseDatabase = `test -f "$d" && ${hasBoltMagic} && ${hasPeerUrl} "$d"`;
+  const namesThisMember = `{ head -c 64K "$m"snap/*.snap "$m"wal/*.wal; cat "$m"snap/db*; } | ${hasPeerUrl}`;
   const search = [
+    'hasDirectory() { for d; do test -d "$d" && return; done; }',
     `examine() { ${examine.join('; ')}; }`,
     `for m in ${nearby}; do examine "$1"; done`,
     `for r in ${roots}; do for m in "$r"/*/ "$r"/*/*/ "$r"/*/*/*/; do ${hasParts} && examine "$1"; done; done`,
     // The directories of test clusters must not crowd out the others.
     `for m in /*/ /*/*/ /tmp/*/member*/; do ${hasParts} && ${namesThisMember} && examine "$1"; done`,
+    `for r in "$1" "$(dirname "$1")" ${roots}; do for d in "$r"/db* "$r"/*/db*; do ${isLooseDatabase} && ${print('"$d"')}; done; done`,
   ];
   return `${withTimeLimit(search, dataDirectory)} | sort -ru | head -n ${formerDirectoriesMax}`;
 }
