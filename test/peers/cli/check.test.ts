@@ -86,7 +86,8 @@ describe('three members of etcd', () => {
   it('have a full quota, and none after the commands that are printed', async () => {
     const put = `etcdctl --endpoints=${members[0]!.url} put key`;
     expect(() => {
-      for (let i = 0; i < 12; i++) shell(put, megabyte);
+      // With values that are large for the quota, the free pages of one member can double its file, which is another cause.
+      for (let i = 0; i < 100; i++) shell(put, megabyte.slice(0, 100_000));
     }).toThrow('database space exceeded');
     const { troubles, causes } = await checked('--endpoints', members[0]!.url);
     expect(troubles).toMatchObject({ alarms: { status: 'fail' } });
