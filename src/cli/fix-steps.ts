@@ -4,7 +4,7 @@ import { formatDurationMs } from '../base/duration.ts';
 import { ExitCode } from '../base/failure.ts';
 import { formatCount } from '../base/figures.ts';
 import { describeDistribution } from '../checks/repairs/by-distribution.ts';
-import { confirmationQuestion, type Unknown, unmetPreconditions } from '../checks/repairs/preconditions.ts';
+import { confirmationQuestion, stoppedBy, type Unknown, unmetPreconditions } from '../checks/repairs/preconditions.ts';
 import { answering } from '../checks/repairs/print-steps.ts';
 import type { RepairStep } from '../checks/repairs/repair.ts';
 import { assessCluster } from '../checks/assess/cluster.ts';
@@ -55,6 +55,10 @@ export async function offer(
   show(plan, evidence);
   if (plan.steps.length === 0 || !(await isAgreed(flags))) return ExitCode.pass;
   if (!flags.has('yes')) await settings.recheck?.(plan);
+  if (plan.steps.some((step) => step.do === 'compact' || step.do === 'defragment' || stoppedBy(step))) {
+    const progress = new Progress();
+    await settings.cluster.checkPages(evidence, (message) => progress.status(message)).finally(() => progress.clear());
+  }
   interrupts.watch();
   return carryOutAll(plan, evidence, settings, interrupts).finally(() => interrupts.release());
 }

@@ -3,52 +3,40 @@
  * once more if the leader is not clear, or has heard nothing of somebody.
  */
 import type { Member } from '../api/gen/etcdserverpb/cluster.ts';
-import { Maintenance } from '../api/methods.ts';
-import { sleep } from '../base/clock.ts';
 import type { TlsSettings } from '../client/channel.ts';
 import { targetFailure } from '../client/control.ts';
 import { type Endpoint, parseEndpoint } from '../client/endpoint.ts';
 import { clusterRules } from '../troubles/rules.gen.ts';
 import { askForAlarms } from './alarms.ts';
 import { type Asked, endpointOf, urlsOf } from './ask-servers.ts';
-import { type ChosenCluster, kindAtPeerUrl, type Server } from './chosen-cluster.ts';
+import type { ChosenCluster, Server } from './chosen-cluster.ts';
 import {
   type AlarmEvidence,
   bulkBytes,
   bulkBytesMin,
   cpuShare,
   cpuShareMax,
-  type HashEvidence,
   type MemberEvidence,
   type StatusEvidence,
 } from './cluster-evidence.ts';
 import type { Host } from './host.ts';
 import { flagsAt } from './member-flags.ts';
+import { hashesOf, type HashOptions, spareVoters } from './member-hashes.ts';
 import { certificateAt, isHanging } from './member-probe.ts';
 import { readsAt } from './member-reads.ts';
 import type { Scrape, Witness } from './member-witnesses.ts';
 import { backlogOf, digestOf, hears, isConnected, workSince } from './metrics-digest.ts';
 import type { MetricsFinder } from './metrics-finder.ts';
-import { clockAt, hashAtPeer, peerListAt, speaksTls } from './peer-port.ts';
+import { clockAt, speaksTls } from './peer-port.ts';
 import { samplingPause } from './sampling-pause.ts';
 import { found, type Missing, type Seen, unseen } from './seen.ts';
-import {
-  failed,
-  passwordWithheld,
-  type Place,
-  type ServerCaller,
-  type ServerCalls,
-  type ServerIds,
-} from './server-calls.ts';
+import { failed, passwordWithheld, type Place, type ServerCalls, type ServerIds } from './server-calls.ts';
 import { serviceOf, snapshotsTo } from './service-counts.ts';
 
 /** The pause between the two looks at each member. */
 const pauseMs = 1_000;
 /** An election takes about a second, and a leader with long heartbeat intervals hears the others less often. */
 const morePauseMs = 2_000;
-/** A member reads this much in about a second. */
-export const hashBytesMax = 100 * 1024 * 1024;
-const hashTimeoutMs = 30_000;
 
 /** A member of the list, and where it has answered. */
 export interface Known extends Witness {
@@ -78,9 +66,7 @@ export interface Surveyed extends Around {
   readonly members: readonly MemberEvidence[];
 }
 
-interface AskOptions {
-  /** Larger databases are not hashed. */
-  readonly hashedBytesMax: number;
+interface AskOptions extends HashOptions {
   /** Asks for the alarms between two looks, so that each member has something to sync. */
   readonly writesLog: boolean;
 }
@@ -92,7 +78,7 @@ export interface AskedMembers {
 
 export async function askMembers(
   known: readonly Known[],
-  { hashedBytesMax, writesLog }: AskOptions,
+  { writesLog, ...hashOptions }: AskOptions,
   around: Around,
 ): Promise<AskedMembers> {
   const probing = Promise.all(known.map((member) => probe(member, around)));
@@ -104,13 +90,15 @@ export async function askMembers(
   };
   const alarms = await pause(pauseMs);
   const second = await lookAt(known, around);
-  const hashing = hashesOf(known, second, hashedBytesMax, around);
+  const hash = () => hashesOf(known, second, hashOptions, around);
+  // Without a spare voter, snapshots come first. Between two scrapes, they would look like large reads by a client.
+  const hashing = spareVoters(known, second) > 0 ? hash() : null;
   let last = second;
   if (isUnclear(known, second)) {
     await pause(morePauseMs);
     last = await lookAt(known, around);
   }
-  const [probes, hashes, reads] = await Promise.all([probing, hashing, reading]);
+  const [probes, hashes, reads] = await Promise.all([probing, hashing ?? hash(), reading]);
   // The checks take the leader's two statuses for its writes in a second. If it does not answer, the newest are better.
   const leader = known.findIndex(({ id }) => id === leaderIdIn(second));
   const laters = (second[leader]?.status ?? null) === null ? last : second;
@@ -209,90 +197,8 @@ function withTunnelDoubt(why: Missing, { takesConnections, clockAheadMs }: Probe
     : why;
 }
 
-/**
- * The hashes, all at the newest revision that a majority has. At that of a member that has lost writes, the others could not
- * be compared, because they have compacted it.
- */
-async function hashesOf(
-  known: readonly Known[],
-  looks: readonly Look[],
-  hashedBytesMax: number,
-  around: Around,
-): Promise<readonly Seen<HashEvidence>[]> {
-  const seen = looks.flatMap(({ status }) => status ?? []);
-  const revisions = seen.map((status) => status.revision).sort((a, b) => b - a);
-  const revision = revisions[Math.min(Math.floor(known.length / 2), revisions.length - 1)] ?? 0;
-  const tooLarge = seen.some(({ dbSizeInUseBytes }) => dbSizeInUseBytes > hashedBytesMax);
-  return Promise.all(
-    known.map(async (member, i) => {
-      if (looks[i]!.status === null)
-        return tooLarge ? unseen('not queried') : hashWithoutLogin(member, revision, around);
-      if (hashedBytesMax === 0) return unseen('hashes are not compared in a repeated check', 'not-wanted');
-      if (tooLarge) return unseen('hashing makes each member read its entire database; pass --hash to allow it');
-      return known.length === 1 ? onlyPermission(member, around) : hashOf(member, revision, around);
-    }),
-  );
-}
-
-/** Hashing crashes etcd if any page is corrupt. etcd rejects a future revision after it has checked the user, and before it reads. */
-async function onlyPermission({ ids, places }: Known, { calls }: Around): Promise<Missing> {
-  const request = { revision: Number.MAX_SAFE_INTEGER };
-  const error = await calls
-    .onMember(ids, places, (caller) => caller.unary(Maintenance.HashKV, request))
-    .then(() => null, failed);
-  const isPermitted = error === null || error.missing.includes('future revision');
-  return isPermitted ? unseen('a single member has no peer to compare a hash with', 'not-wanted') : error;
-}
-
-async function hashOf(member: Known, revision: number, around: Around): Promise<Seen<HashEvidence>> {
-  try {
-    const response = await around.calls.onMember(member.ids, member.places, async (caller, status) => {
-      if ((status?.revision ?? 0) < revision) await untilRevision(caller, revision);
-      // For the revision of a compaction, etcd returns a cached hash or an error. On an idle cluster, that is the current one.
-      const current = status?.revision === revision && (await caller.unary(Maintenance.HashKV, {}, hashTimeoutMs));
-      if (current && current.header?.revision === revision) return current;
-      return caller.unary(Maintenance.HashKV, { revision }, hashTimeoutMs);
-    });
-    return found({ revision, compactRevision: response.compact_revision, hash: response.hash });
-  } catch (thrown) {
-    const isWithheld = member.places.every(({ isTrusted }) => !isTrusted) && targetFailure(thrown)?.code === 'AUTH';
-    if (isWithheld) return passwordWithheld;
-    // Members that lost their data have other users, or none, and know no token of the others.
-    const isStranger = failed(thrown).missing.endsWith('invalid auth token');
-    return isStranger ? hashWithoutLogin(member, revision, around) : failed(thrown);
-  }
-}
-
-const catchUp = { pollMs: 250, pollsMax: 10 };
-
-/**
- * A member that has skipped writes stays behind by that many revisions. While clients write, only its hash shows that, so it gets
- * time to reach the revision of the others. A larger gap shows in the revisions themselves (other-data.ts).
- */
-async function untilRevision(member: ServerCaller, revision: number): Promise<void> {
-  for (let polls = 0; polls < catchUp.pollsMax; polls++) {
-    await sleep(catchUp.pollMs);
-    if (((await member.unary(Maintenance.Status, {})).header?.revision ?? 0) >= revision) return;
-  }
-}
-
-/**
- * From the peer port, also of a member that answers no client. It may hold other data than the rest, as when two others lost theirs
- * and made a new cluster.
- */
-async function hashWithoutLogin({ listed }: Known, revision: number, around: Around): Promise<Seen<HashEvidence>> {
-  const { cluster, tls, host } = around;
-  const url = listed.peerURLs[0] ?? '';
-  const endpoint = endpointOf(url);
-  if (endpoint === null) return unseen('the member has no peer URL');
-  const list = await peerListAt({ endpoint, tls, host });
-  if (list === null) return unseen('the member does not respond');
-  if (kindAtPeerUrl(list, url, cluster) !== null) return unseen('a member of another cluster responds');
-  return hashAtPeer({ endpoint, tls, host }, revision);
-}
-
 /** What a member says at one moment. */
-interface Look {
+export interface Look {
   readonly status: StatusEvidence | null;
   readonly page: Seen<Scrape>;
 }

@@ -16,7 +16,7 @@ import type { Endpoint } from '../client/endpoint.ts';
 import type { User } from '../client/token-source.ts';
 import { StatusError } from '../wire/status.ts';
 import { alarmsIn, askForAlarms } from './alarms.ts';
-import { type Around, askMembers, hashBytesMax, type Known, type Surveyed } from './ask-members.ts';
+import { type Around, askMembers, type Known, type Surveyed } from './ask-members.ts';
 import { askServers, endpointOf, urlsOf } from './ask-servers.ts';
 import { gatherBackup } from './backup.ts';
 import { chooseCluster, type ChosenCluster, kindAtPeerUrl, outsiderOf, type Server } from './chosen-cluster.ts';
@@ -32,10 +32,12 @@ import { type KeyMark, keyMarksAt } from './distribution-marks.ts';
 import { type FollowUpOptions, inspect, type InspectionOptions, withFollowUps } from './follow-ups.ts';
 import { type Host, localHost, timeOn } from './host.ts';
 import { gatherKeySets } from './key-sets.ts';
+import { hashBytesMax } from './member-hashes.ts';
 import { type Scrape, witnessOf } from './member-witnesses.ts';
 import { MetricsFinder } from './metrics-finder.ts';
 import { endpointsOf } from './metrics-routes.ts';
 import { gatherNetwork } from './network/gather-network.ts';
+import { PageCheck } from './page-check.ts';
 import { peerListAt } from './peer-port.ts';
 import type { Prometheus } from './prometheus/client.ts';
 import { watchMembers } from './resources/watch-resources.ts';
@@ -56,8 +58,8 @@ export interface GatherOptions extends InspectionOptions {
   readonly command: readonly string[];
   /** Compares the hashes of the members' data, whatever its size. Each member reads its whole database for that. */
   readonly hashAll?: boolean;
-  /** Asked before these voters are hashed. `voterCount` includes those that do not respond. */
-  readonly mayHash?: (voters: readonly Answer[], voterCount: number, calls: ServerCalls) => Promise<boolean>;
+  /** Keeps its results from one call to the next. */
+  readonly pages?: PageCheck;
   /** A Prometheus that scrapes the members. */
   readonly prometheus?: Prometheus | null;
   /** The path of a snapshot, or of a folder with snapshots. */
@@ -75,7 +77,7 @@ export interface GatherOptions extends InspectionOptions {
 export async function gatherCluster(options: GatherOptions): Promise<ClusterEvidence> {
   const { endpoints, tls, user, ownCertificates = [], command, repeated, host = localHost } = options;
   const calls = repeated ?? new ServerCalls(user, options.logsInAtEach);
-  const { metrics = new MetricsFinder(), prometheus } = options;
+  const { metrics = new MetricsFinder(), pages = new PageCheck(), prometheus } = options;
   const asked = await askServers(endpoints, tls, calls, host);
   if (asked.answers.length === 0) {
     // While one tunnel has failed, the cluster is not known to be silent.
@@ -92,11 +94,11 @@ export async function gatherCluster(options: GatherOptions): Promise<ClusterEvid
   // Read first, so that the backup cannot be ahead of members that write on.
   const backup = options.backup ? await gatherBackup(options.backup) : null;
   const urls = new Set(cluster.members.flatMap(urlsOf));
-  const hashedBytesMax = await hashLimitOf(options, known, asked.answers, calls);
+  const hashedBytesMax = options.hashAll ? Infinity : repeated === undefined ? hashBytesMax : 0;
   const withResources = await watchMembers(known, { host, isRepeated: repeated !== undefined });
   const probing = options.probesNetwork === true ? gatherNetwork(known, around) : undefined;
   const [{ members: answered, alarms: firstAlarms }, more] = await Promise.all([
-    askMembers(known, { hashedBytesMax, writesLog: repeated === undefined }, around),
+    askMembers(known, { hashedBytesMax, pages, writesLog: repeated === undefined }, around),
     Promise.all(known.map((member) => outsiderInPlaceOf(member, around))),
   ]);
   const members = await withResources(answered);
@@ -260,20 +262,4 @@ async function downgradeIn35(member: ServerCaller): Promise<Seen<{ readonly to: 
       ? found({ to: '3.4' })
       : unseen(thrown.message);
   }
-}
-
-/** The size of the largest database to hash. */
-async function hashLimitOf(
-  { hashAll, repeated, mayHash }: GatherOptions,
-  known: readonly Known[],
-  answers: readonly Answer[],
-  calls: ServerCalls,
-): Promise<number> {
-  const limit = hashAll ? Infinity : repeated === undefined ? hashBytesMax : 0;
-  const voters = known.filter(({ listed }) => !listed.isLearner);
-  const responding = voters.flatMap(
-    ({ ids }) => answers.find((each) => each.memberId === ids.memberId && each.clusterId === ids.clusterId) ?? [],
-  );
-  const isHashed = known.length > 1 && responding.every(({ status }) => (status.value?.dbSizeInUseBytes ?? 0) <= limit);
-  return isHashed && mayHash && !(await mayHash(responding, voters.length, calls)) ? 0 : limit;
 }

@@ -3,10 +3,17 @@ import { formatList } from '../base/figures.ts';
 
 /**
  * For code that depends on why evidence is missing. `password-withheld`: see `withheld` in server-calls.ts. `not-wanted`: by design,
- * as with `--every`. `tunnel`: our own tunnel has failed, or may have.
+ * as with `--every`. `tunnel`: our own tunnel has failed, or may have. The last two say why a hash was not risked.
  */
 export type MissingCode =
-  'password-withheld' | 'permission-denied' | 'not-wanted' | 'timeout' | 'connection-refused' | 'tunnel';
+  | 'password-withheld'
+  | 'permission-denied'
+  | 'not-wanted'
+  | 'timeout'
+  | 'connection-refused'
+  | 'tunnel'
+  | 'corrupt-page'
+  | 'no-spare-voter';
 
 export interface Missing {
   readonly value: null;

@@ -4,6 +4,7 @@ import { Lease, Maintenance, type UnaryMethod } from '../api/methods.ts';
 import { nowMs, sleep } from '../base/clock.ts';
 import { ExitCode, Failure, messageOf } from '../base/failure.ts';
 import type { NamedMember } from '../checks/repairs/repair.ts';
+import { connectedVoters } from '../checks/repairs/votes.ts';
 import { withUniqueNames } from '../checks/view/unique-names.ts';
 import type { Client } from '../client/client.ts';
 import { isLoginRequired, targetFailure } from '../client/control.ts';
@@ -13,11 +14,12 @@ import { gatherCluster, type GatherOptions } from '../collect/gather-cluster.ts'
 import { withLocalLimits } from '../collect/host-facts.ts';
 import { localHost } from '../collect/host.ts';
 import { quorumStateOf } from '../collect/member-state.ts';
+import { PageCheck } from '../collect/page-check.ts';
 import { peerListAt, revisionAtPeer } from '../collect/peer-port.ts';
 import { type Answer, type Place, ServerCalls } from '../collect/server-calls.ts';
 import { text } from '../troubles/text/fix.gen.ts';
-import { PageCheck } from './page-check.ts';
 import { onlyRoot, refused, stuck } from './procedure.ts';
+import { pageStateOf } from './saved-copy.ts';
 
 /** After a defragmentation, a member has to apply the Raft entries that it missed. */
 const caughtUpMsMax = 120_000;
@@ -36,12 +38,9 @@ export class FixedCluster {
   readonly #calls: ServerCalls;
   readonly #pages: PageCheck;
 
-  constructor(options: GatherOptions, pages = new PageCheck()) {
-    const mayHash: GatherOptions['mayHash'] = (voters, count, calls) =>
-      pages.mayHash(voters, count, async ({ memberId, place }) =>
-        streamSnapshot(await calls.clientOf(memberId, [place]), memberId),
-      );
-    this.#options = { ...options, mayHash };
+  constructor(options: GatherOptions) {
+    const { pages = new PageCheck((client) => pageStateOf(streamSnapshot(client, 'a voter'))) } = options;
+    this.#options = { ...options, pages };
     this.#pages = pages;
     this.#calls = new ServerCalls(options.user, options.logsInAtEach);
   }
@@ -53,21 +52,18 @@ export class FixedCluster {
     const more = places.filter(
       ({ endpoint, isTrusted }) => isTrusted && !endpoints.some(({ url }) => url === endpoint.url),
     );
-    return new FixedCluster(
-      { ...this.#options, endpoints: [...endpoints, ...more.map(({ endpoint }) => endpoint)] },
-      this.#pages,
-    );
+    return new FixedCluster({ ...this.#options, endpoints: [...endpoints, ...more.map(({ endpoint }) => endpoint)] });
   }
 
   /** Keeps all endpoints if none would remain, as with one URL that all members advertise. */
   without(urls: readonly string[]): FixedCluster {
     const endpoints = this.#options.endpoints.filter(({ url }) => !urls.includes(url));
-    return endpoints.length === 0 ? this : new FixedCluster({ ...this.#options, endpoints }, this.#pages);
+    return endpoints.length === 0 ? this : new FixedCluster({ ...this.#options, endpoints });
   }
 
   /** Also compares the hashes of large databases, which a check skips to spare the members. */
   hashingAll(): FixedCluster {
-    return new FixedCluster({ ...this.#options, hashAll: true }, this.#pages);
+    return new FixedCluster({ ...this.#options, hashAll: true });
   }
 
   /** Takes two or three seconds. */
@@ -92,8 +88,18 @@ export class FixedCluster {
   /** Throws a Failure if a voter that the quorum needs was found to have a corrupt page. */
   demandIntactPages({ members }: ClusterEvidence): void {
     const corrupt = members.filter(({ id }) => this.#pages.isCorrupt(id));
-    if (corrupt.length > 0)
-      throw refused(text.cluster.corruptPage({ corrupt }), text.cluster.corruptPageRemedy({ corrupt }));
+    if (corrupt.length === 0) return;
+    const remedy = members.length === 1 ? text.cluster.corruptSoleRemedy : text.cluster.corruptPageRemedy({ corrupt });
+    throw refused(text.cluster.corruptPage({ corrupt }), remedy);
+  }
+
+  /** The same, after a check of those that `look` has not hashed because they are large or alone. */
+  async checkPages(evidence: ClusterEvidence, onProgress: (message: string) => void): Promise<void> {
+    for (const member of quorumStateOf(evidence).lossesLeft > 0 ? [] : connectedVoters(evidence)) {
+      onProgress(text.cluster.checkingPages({ member }));
+      await this.#pages.check(member.id, member.later?.dbSizeBytes ?? 0, () => this.clientOf(member));
+    }
+    this.demandIntactPages(evidence);
   }
 
   /** Null if it succeeds, and else the error. A lease needs a quorum and free space like a put, but adds no revision. */

@@ -1,12 +1,14 @@
 /** Saves and verifies a snapshot of a member before it is replaced, because it may have the last copy of some keys. */
 import { createHash } from 'node:crypto';
-import { constants, createReadStream } from 'node:fs';
-import { open, rename, rm } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { constants, createReadStream, rmSync } from 'node:fs';
+import { mkdtemp, open, rename, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
 import { messageOf } from '../base/failure.ts';
 import { syncPath } from '../base/files.ts';
 import { gatherBackup } from '../collect/backup.ts';
 import type { MemberEvidence } from '../collect/cluster-evidence.ts';
+import type { PageState } from '../collect/page-check.ts';
 import { snapshotFile } from '../checks/repairs/print-steps.ts';
 import { text } from '../troubles/text/fix.gen.ts';
 import { whileSpaceLasts } from './local-space.ts';
@@ -29,6 +31,21 @@ export async function saveCopy(
   if (saved === null || !saved.hasHash || (saved.damage !== null && !isOfMember))
     throw stuck(text.save.unusable({ path, reason: saved?.damage ?? text.save.noHash }), text.runAgain);
   return text.save.saved({ path, member, bytes: saved.bytes, revision: saved.revision ?? 0, damage: saved.damage });
+}
+
+/** Through a temporary file, for a snapshot that is too large for memory. */
+export async function pageStateOf(snapshot: AsyncIterable<Uint8Array>): Promise<PageState> {
+  const directory = await mkdtemp(join(tmpdir(), 'quorumbench-pages-'));
+  const remove = (): void => rmSync(directory, { recursive: true, force: true });
+  process.once('exit', remove);
+  try {
+    const path = join(directory, 'snapshot.db');
+    await writeCopy(path, snapshot);
+    return (await gatherBackup(path)).value?.hasDamagedPages ? 'corrupt' : 'intact';
+  } finally {
+    process.off('exit', remove);
+    remove();
+  }
 }
 
 /** For data of a cluster that may be serving from the same disk. */

@@ -42,6 +42,7 @@ unchecked:
     remedy: 'The alarm list could not be read ({why}). {isTimeout|Repeat the check when the cluster responds faster|If authentication is enabled, pass --user root}.'
   hashes:
     area: data consistency
+    risky: 'The hashes of the members were not compared ({why}).'
     remedy: 'The hashes of the members were not compared ({why}). To compare them, pass --hash if the database is large, and --user root if authentication is enabled.'
 
 causes:

@@ -19,6 +19,8 @@ cluster:
   rejected: 'etcd rejected the request: {error}'
   corruptPage: the database of {corrupt} has a corrupt page that can crash etcd at any read, and the quorum cannot spare a member
   corruptPageRemedy: bring back any absent member whose data is intact, and then replace {corrupt}; otherwise stop the clients, save a snapshot of an intact member, and restore it
+  corruptSoleRemedy: do not restart it; stop the clients, copy its data directory, and run "bench fix salvage DIR --out FILE"
+  checkingPages: checking a snapshot of {member} for corrupt pages
   noLeader: the cluster has no leader
   noLeaderRemedy: wait for the election, and run this again
   noClientUrl: '{member} has no client URL'

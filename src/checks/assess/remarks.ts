@@ -129,11 +129,15 @@ export function uncheckedAreas(
     areas.push({ area: text.unchecked.alarms.area, remedy });
   }
   const voters = started.filter(({ isLearner }) => !isLearner);
-  const why = voters.find(
+  const skipped = voters.find(
     ({ hash, status }) => hash.missing !== null && hash.code !== 'not-wanted' && status.missing === null,
-  )?.hash.missing;
+  )?.hash;
+  const why = skipped?.missing;
   if (voters.length > 1 && why && findings.some(({ id, status }) => id === 'corruption' && status !== 'fail'))
-    areas.push({ area: hashes.area, remedy: hashes.remedy({ why }) });
+    areas.push({
+      area: hashes.area,
+      remedy: (skipped.code === 'no-spare-voter' ? hashes.risky : hashes.remedy)({ why }),
+    });
   for (const kind of ['process', 'files', 'cgroup'] as const) {
     const affected = { members: members.filter(({ unread }) => unread?.map(unreadKind).includes(kind)) };
     const { area, remedy } = resourceText.unread[kind];

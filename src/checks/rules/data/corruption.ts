@@ -21,6 +21,14 @@ export const corruption: ClusterCheck = check({
   ...clusterRules.corruption,
   needs: comparedHashes,
   judge: ({ agreeing, odd, differing, revision }, evidence) => {
+    const corrupt = withCorruptPage(evidence);
+    if (corrupt.length > 0)
+      return {
+        status: 'fail',
+        members: corrupt,
+        evidence: text.page.found({ corrupt }),
+        remedy: text.page.remedy({ corrupt }),
+      };
     if (odd.length > 0) return { status: 'fail', members: odd, ...replaceAdvice(evidence, odd, agreeing[0]!) };
     if (differing.length > 0) return { status: 'fail', members: differing, ...undecidedAdvice(evidence) };
     return { status: 'pass', evidence: text.passed({ revision }) };
@@ -30,13 +38,18 @@ export const corruption: ClusterCheck = check({
 /** The hashes, unless the data is known to differ without them. */
 function comparedHashes(evidence: ClusterEvidence): Seen<DataComparison & { readonly revision: number }> {
   const comparison = compareData(evidence);
-  if (comparison.differing.length > 0) return found({ ...comparison, revision: 0 });
+  if (comparison.differing.length > 0 || withCorruptPage(evidence).length > 0)
+    return found({ ...comparison, revision: 0 });
   const seen = compared({ members: evidence.members.filter(({ isLearner }) => !isLearner) }, ({ hash }) => hash);
   if (seen.value === null) return seen;
   const [, first] = seen.value[0]!;
   return seen.value.every(([, { compactRevision }]) => compactRevision === first.compactRevision)
     ? { ...seen, value: { ...comparison, revision: first.revision } }
     : unseen(text.compacted);
+}
+
+function withCorruptPage({ members }: ClusterEvidence): readonly MemberEvidence[] {
+  return members.filter(({ hash }) => hash.code === 'corrupt-page');
 }
 
 /** Members are replaced one at a time, so the advice is for the first of `odd`. */

@@ -1,0 +1,132 @@
+/** The hashes of the members' data. */
+import { Maintenance } from '../api/methods.ts';
+import { sleep } from '../base/clock.ts';
+import type { Client } from '../client/client.ts';
+import { targetFailure } from '../client/control.ts';
+import type { Around, Known, Look } from './ask-members.ts';
+import { endpointOf } from './ask-servers.ts';
+import { kindAtPeerUrl } from './chosen-cluster.ts';
+import type { HashEvidence } from './cluster-evidence.ts';
+import type { PageCheck } from './page-check.ts';
+import { hashAtPeer, peerListAt } from './peer-port.ts';
+import { found, type Missing, type Seen, unseen } from './seen.ts';
+import { failed, passwordWithheld, type ServerCaller } from './server-calls.ts';
+
+/** A member reads this much in about a second. */
+export const hashBytesMax = 100 * 1024 * 1024;
+const hashTimeoutMs = 30_000;
+const connectTimeoutMs = 3_000;
+
+export interface HashOptions {
+  /** Larger databases are not hashed. */
+  readonly hashedBytesMax: number;
+  readonly pages: PageCheck;
+}
+
+/** Negative without a quorum. */
+export function spareVoters(known: readonly Known[], looks: readonly Look[]): number {
+  const voters = looks.filter((_, i) => !known[i]!.listed.isLearner);
+  return voters.filter(({ status }) => status?.leaderId).length - Math.floor(voters.length / 2) - 1;
+}
+
+/**
+ * The hashes, all at the newest revision that a majority has. At that of a member that has lost writes, the others could not
+ * be compared, because they have compacted it.
+ */
+export async function hashesOf(
+  known: readonly Known[],
+  looks: readonly Look[],
+  { hashedBytesMax, pages }: HashOptions,
+  around: Around,
+): Promise<readonly Seen<HashEvidence>[]> {
+  const seen = looks.flatMap(({ status }) => status ?? []);
+  const revisions = seen.map((status) => status.revision).sort((a, b) => b - a);
+  const revision = revisions[Math.min(Math.floor(known.length / 2), revisions.length - 1)] ?? 0;
+  const tooLarge = seen.some(({ dbSizeInUseBytes }) => dbSizeInUseBytes > hashedBytesMax);
+  const isFragile = spareVoters(known, looks) <= 0;
+  return Promise.all(
+    known.map(async (member, i) => {
+      const { status } = looks[i]!;
+      if (status === null) return tooLarge ? unseen('not queried') : hashWithoutLogin(member, revision, around);
+      if (hashedBytesMax === 0) return unseen('hashes are not compared in a repeated check', 'not-wanted');
+      if (known.length === 1) return (await denialOf(member, around)) ?? singleMember;
+      if (tooLarge) return isFragile ? noSpareVoter : needsFlag;
+      const isGuarded = isFragile && !member.listed.isLearner && (await denialOf(member, around)) === null;
+      const state = isGuarded && (await pages.check(member.id, status.dbSizeBytes, () => connect(member, around)));
+      if (state === 'corrupt')
+        return unseen(`the database of ${member.name} has a corrupt page, so hashing would crash it`, 'corrupt-page');
+      if (state === 'unknown' && hashedBytesMax !== Infinity) return noSpareVoter;
+      const hash = await hashOf(member, revision, around);
+      if (hash.value !== null) pages.markIntact(member.id);
+      return hash;
+    }),
+  );
+}
+
+const singleMember = unseen('a single member has no peer to compare a hash with', 'not-wanted');
+const needsFlag = unseen('hashing makes each member read its entire database; pass --hash to allow it');
+const noSpareVoter = unseen(
+  'hashing crashes a member that has a corrupt page, and the quorum cannot spare one',
+  'no-spare-voter',
+);
+
+/** A login needs a quorum, so it is the second choice. */
+function connect({ id, places }: Known, { calls }: Around): Promise<Client> {
+  return calls.clientWithoutLogin(id, places[0]!, connectTimeoutMs).catch(() => calls.clientOf(id, places));
+}
+
+/** Null if this user may hash. etcd rejects a future revision after it has checked the user, and before it reads. */
+async function denialOf({ ids, places }: Known, { calls }: Around): Promise<Missing | null> {
+  const request = { revision: Number.MAX_SAFE_INTEGER };
+  const error = await calls
+    .onMember(ids, places, (caller) => caller.unary(Maintenance.HashKV, request))
+    .then(() => null, failed);
+  return error?.missing.includes('future revision') ? null : error;
+}
+
+async function hashOf(member: Known, revision: number, around: Around): Promise<Seen<HashEvidence>> {
+  try {
+    const response = await around.calls.onMember(member.ids, member.places, async (caller, status) => {
+      if ((status?.revision ?? 0) < revision) await untilRevision(caller, revision);
+      // For the revision of a compaction, etcd returns a cached hash or an error. On an idle cluster, that is the current one.
+      const current = status?.revision === revision && (await caller.unary(Maintenance.HashKV, {}, hashTimeoutMs));
+      if (current && current.header?.revision === revision) return current;
+      return caller.unary(Maintenance.HashKV, { revision }, hashTimeoutMs);
+    });
+    return found({ revision, compactRevision: response.compact_revision, hash: response.hash });
+  } catch (thrown) {
+    const isWithheld = member.places.every(({ isTrusted }) => !isTrusted) && targetFailure(thrown)?.code === 'AUTH';
+    if (isWithheld) return passwordWithheld;
+    // Members that lost their data have other users, or none, and know no token of the others.
+    const isStranger = failed(thrown).missing.endsWith('invalid auth token');
+    return isStranger ? hashWithoutLogin(member, revision, around) : failed(thrown);
+  }
+}
+
+const catchUp = { pollMs: 250, pollsMax: 10 };
+
+/**
+ * A member that has skipped writes stays behind by that many revisions. While clients write, only its hash shows that, so it gets
+ * time to reach the revision of the others. A larger gap shows in the revisions themselves (other-data.ts).
+ */
+async function untilRevision(member: ServerCaller, revision: number): Promise<void> {
+  for (let polls = 0; polls < catchUp.pollsMax; polls++) {
+    await sleep(catchUp.pollMs);
+    if (((await member.unary(Maintenance.Status, {})).header?.revision ?? 0) >= revision) return;
+  }
+}
+
+/**
+ * From the peer port, also of a member that answers no client. It may hold other data than the rest, as when two others lost theirs
+ * and made a new cluster.
+ */
+async function hashWithoutLogin({ listed }: Known, revision: number, around: Around): Promise<Seen<HashEvidence>> {
+  const { cluster, tls, host } = around;
+  const url = listed.peerURLs[0] ?? '';
+  const endpoint = endpointOf(url);
+  if (endpoint === null) return unseen('the member has no peer URL');
+  const list = await peerListAt({ endpoint, tls, host });
+  if (list === null) return unseen('the member does not respond');
+  if (kindAtPeerUrl(list, url, cluster) !== null) return unseen('a member of another cluster responds');
+  return hashAtPeer({ endpoint, tls, host }, revision);
+}

@@ -1,0 +1,54 @@
+/** A hash, a compaction or a defragmentation crashes etcd on a corrupt page, but a snapshot does not. So a snapshot shows whether they are safe. */
+import { Maintenance } from '../api/methods.ts';
+import { readSnapshot } from '../bolt/snapshot.ts';
+import type { Client } from '../client/client.ts';
+
+export type PageState = 'intact' | 'corrupt' | 'unknown';
+/** Closes the client. */
+type SnapshotReader = (client: Client) => Promise<PageState>;
+
+const inMemoryBytesMax = 128 * 2 ** 20;
+const timeoutMs = 30_000;
+
+/** Checks each member once. */
+export class PageCheck {
+  readonly #states = new Map<string, PageState>();
+  readonly #readLarge: SnapshotReader | undefined;
+
+  constructor(readLarge?: SnapshotReader) {
+    this.#readLarge = readLarge;
+  }
+
+  isCorrupt(memberId: string): boolean {
+    return this.#states.get(memberId) === 'corrupt';
+  }
+
+  /** For a member that has survived a hash. */
+  markIntact(memberId: string): void {
+    this.#states.set(memberId, 'intact');
+  }
+
+  async check(memberId: string, databaseBytes: number, connect: () => Promise<Client>): Promise<PageState> {
+    const read = databaseBytes < inMemoryBytesMax ? readInMemory : this.#readLarge;
+    if (read && !this.#states.has(memberId)) {
+      const reading = connect().then(read);
+      this.#states.set(memberId, await reading.catch(() => 'unknown' as const));
+    }
+    return this.#states.get(memberId) ?? 'unknown';
+  }
+}
+
+async function readInMemory(client: Client): Promise<PageState> {
+  try {
+    const content = Buffer.allocUnsafeSlow(inMemoryBytesMax); // the system gives memory only as it is filled
+    let bytes = 0;
+    for await (const { blob } of await client.serverStream(Maintenance.Snapshot, {}, { timeoutMs })) {
+      if (bytes + blob.length > content.length) return 'unknown';
+      content.set(blob, bytes);
+      bytes += blob.length;
+    }
+    return (await readSnapshot(content.subarray(0, bytes), bytes)).hasDamagedPages ? 'corrupt' : 'intact';
+  } finally {
+    void client.close(); // a server that hangs does not answer a close
+  }
+}
