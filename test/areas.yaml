@@ -160,6 +160,10 @@ areas:
     etcd: [3.7.4]
     tests:
       - hosts/old-copies
+  ssh-stray-copies:
+    etcd: [3.7.4]
+    tests:
+      - hosts/stray-copies
   ssh-corrupt:
     etcd: [3.7.4]
     tests:

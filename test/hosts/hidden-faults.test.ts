@@ -1,8 +1,9 @@
 /** Faults that show only after a start or a stop, and data that is not where the configuration says. */
 import { beforeEach, expect, it, vi } from 'vitest';
+import { etcd37 } from '../tools/releases.ts';
 import { configure, fillDisk, heartbeats, installWithBackup, lead, saveImages } from './by-hand.ts';
 import { change, drop, members, on, startBench, useLab } from './lab.ts';
-import { data, etcdctl, expectExit, install, refused, run, untilServing, url } from './systemd-cluster.ts';
+import { data, etcdctl, expectExit, install, refused, revision, run, untilServing, url } from './systemd-cluster.ts';
 
 useLab({ systemd: true });
 beforeEach(installWithBackup);
@@ -18,6 +19,12 @@ function reconfigure(script: string) {
 
 function stopAndCopy() {
   for (const host of members) on(host, `systemctl stop etcd; rm -rf ${host}.copy; cp -r ${data} ${host}.copy`);
+}
+
+function fragment(megabytes: number) {
+  const put = `head -c 1M /dev/zero | ${etcd37.etcdctl} --endpoints ${url('h1', 2379)} put large`;
+  on('laptop', `for i in $(seq ${megabytes}); do ${put}; done`);
+  etcdctl('h1', `compact --physical ${revision()}`);
 }
 
 /** On h1, which keeps serving. */
@@ -199,31 +206,6 @@ it('counts no member that has started on an emptied directory toward a quorum', 
   expect(await bench(0, 'fix restore h1.copy h2.copy h3.copy')).toContain('h2 (h2.copy) has the best data');
 });
 
-it.for([
-  ['wal.bak', 'truncate -s 100 snap/db; mv wal wal.bak'],
-  ['db.bak', 'rm -r wal; mv snap/db snap/db.bak'],
-  ['member.bak', 'mkdir /mnt/b/copy; mv ../member /mnt/b/copy/member.bak'],
-  ['etcd-old', 'mkdir /mnt/b/copy; mv ../member /mnt/b/copy/etcd-old'],
-  ['emptied', 'truncate -s 0 snap/db; mv ../member ../emptied'],
-  ['only-wal', 'rm -r snap; mv ../member ../only-wal'],
-  ['db.old', 'rm -r wal; mv snap/db snap/db.old; mv ../member ../member.bak'],
-  ['db.copy', 'cp snap/db ../db.copy; rm -r ../member'],
-  ['.member', 'mv ../member ../.member'],
-  ['snap.bak', 'mkdir /mnt/b/copy; mv snap /mnt/b/copy/snap.bak; mv wal /mnt/b/copy/wal.bak'],
-])('asks about later writes in %s', async ([name, script]) => {
-  heartbeats('h1');
-  on('h1', `systemctl stop etcd; cd ${data}/member; ${script}`);
-  run(['h2', 'h3'], 'kill', 'wipe');
-  expect(await refused('restore backup.db')).toContain(`${name} on h1 may have the last copy`);
-});
-
-it('asks about later writes in a folder of backups', async () => {
-  heartbeats('h1');
-  change('h1', `mkdir /var/tmp/backup; systemctl stop etcd; mv ${data} /var/tmp/backup/old`, 'rm -r /var/tmp/backup');
-  run(members, 'kill', 'wipe');
-  expect(await refused('restore backup.db')).toContain('/var/tmp/backup/old/member on h1 may have the last copy');
-});
-
 it.for(['put key newer', 'del key'])(
   'asks about a last "%s" whose commit only a lost database recorded',
   async (words) => {
@@ -237,10 +219,12 @@ it.for(['put key newer', 'del key'])(
   },
 );
 
-it('does not crash a single member that has a corrupt page', async () => {
+it.for([20, 140])('does not crash a single member of %i MiB that has a corrupt page', async (megabytes) => {
   await install(['h1']);
+  fragment(megabytes);
   corruptUnreadPage();
-  await bench(0, `check --endpoints ${url('h1', 2379)}`);
+  expect(await bench(2, 'fix defrag --ssh h1 --yes')).toMatch(/has a corrupt page.*bench fix salvage/);
+  await startBench(`check --endpoints ${url('h1', 2379)}`).ended;
   expect(etcdctl('h1', 'get key19')).toContain('warm');
   expect(() => etcdctl('h1', 'endpoint hashkv')).toThrow();
 });
@@ -249,6 +233,7 @@ it('does not crash a voter with a corrupt page while the quorum needs it', async
   lead('h2');
   run(['h3'], 'kill', 'wipe');
   corruptUnreadPage();
+  expect(await bench(1, 'check --ssh h1,h2,h3')).toContain('the database of h1 has a corrupt page');
   for (const words of ['replace h3 --ssh h1,h2,h3', `defrag --endpoints ${url('h2', 2379)}`])
     expect(await bench(2, `fix ${words}`)).toContain('the database of h1 has a corrupt page');
   for (const words of ['put last x', 'snapshot save intact.db']) etcdctl('h2', words);

@@ -2,7 +2,6 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished } from 'vitest';
 import type { RunResult } from '../../src/bench/result/result.ts';
@@ -17,7 +16,8 @@ let lab = '';
 export function useLab({ systemd = false } = {}) {
   let stop = async () => {};
   beforeAll(async () => {
-    lab = mkdtempSync(join(tmpdir(), 'hosts-'));
+    // All hosts see this directory. Anywhere else, a restore would take the files of the laptop for copies on the hosts.
+    lab = mkdtempSync('/tmp/hosts-');
     stop = await startUntilStopped(['up', lab, ...(systemd ? ['systemd'] : [])]);
   });
   afterAll(() => stop());

@@ -75,7 +75,7 @@ lossRemedy:
   serving: save a snapshot of {member} first; to discard them and all further writes, add --confirm {word}
   repeated: this restore has already run, or the snapshot is older than the last undo; to discard these writes and all further ones, add --confirm {word}
   displaced: to return to that data, run "bench fix undo {flags}", or after a replacement, salvage the last before-* there; to discard it, add --confirm {word}
-  retired: if that is your latest data, copy that directory here{isMember| in etcd's layout (DIR/member/snap and DIR/member/wal)|}, run "bench fix salvage DIR --out FILE", and restore that file; otherwise add --confirm {word}
+  retired: '{first}; otherwise add --confirm {word}'
   stranded: to keep them, run "bench fix restore {source} {flags}"; to discard them, add --confirm {word}
   unlinked: to keep them, stop its clients, and restore a snapshot that bench has saved after that; to go on with this data, add --confirm {word}
   behind: '{member} also lacks writes that the snapshot has, so either choice can lose some; if the snapshot (revision {saved}) is the data that you need, and not that of {member} (revision {own}), add --confirm {word}'
@@ -241,7 +241,8 @@ restore:
   quorumLacksRemedy: to return to that data, run "bench fix restore --from {member} {flags}"
   corruptAheadRemedy: its data directory is not intact, so copy it here, run "bench fix salvage DIR --out FILE", and recover the missing keys from that file with "bench fix bring-back"
   displacedRemedy: an unfinished repair has moved that data aside; to return to it, run "bench fix undo {flags}", or after a replacement, salvage the last before-* there
-  retiredRemedy: if that is your latest data, copy that directory here{isMember| in etcd's layout (DIR/member/snap and DIR/member/wal)|}, run "bench fix salvage DIR --out FILE", and restore that file
+  snapshotRemedy: if that is your latest data, copy that snapshot here, and restore it
+  retiredRemedy: if that is your latest data, copy {isMember|its files|that directory} here{isMember| in etcd's layout (DIR/member/snap and DIR/member/wal)|}, run "bench fix salvage DIR --out FILE", and restore that file
   quorumIsBack: the cluster has regained its quorum since the plan was made
   ahead: the revision of {member} has passed that of the new data
   astray: etcd on {astray} has started, but not as a member of the restored cluster

@@ -23,12 +23,16 @@ export function withRetired(plan: Plan, state: State): Plan {
   if (losing.length === 0) return plan;
   const word = wordFor(losing, survivor.identity);
   const reason = describeRetired(losing[0]!, survivor.name);
-  const remedy = text.lossRemedy.retired({ word, isMember: losing[0]!.path !== undefined });
+  const remedy = text.lossRemedy.retired({ word, first: retiredRemedy(losing[0]!) });
   return { ...plan, risks: [{ word, reason, remedy }, ...plan.risks] };
 }
 
 export function describeRetired({ id, host, path }: Losing & Retired, survivor: string): string {
   return text.retired({ place: path ?? text.beforeDirectory({ id }), host, survivor });
+}
+
+export function retiredRemedy({ path, isSnapshot }: Retired): string {
+  return isSnapshot ? text.restore.snapshotRemedy : text.restore.retiredRemedy({ isMember: path !== undefined });
 }
 
 /** Those that `data` cannot have continued, whatever it has compacted. */

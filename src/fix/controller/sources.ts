@@ -6,7 +6,7 @@ import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { isContinuedBy, isSameCluster, lossOf, sharesHistory } from './copies.ts';
 import { isOutdated, wasRemoved } from './outdated.ts';
 import type { Invocation, Refusal } from './plan.ts';
-import { describeRetired, retiredAheadOf } from './retired.ts';
+import { describeRetired, retiredAheadOf, retiredRemedy } from './retired.ts';
 import {
   type Copy,
   hasLoopbackUrl,
@@ -131,7 +131,7 @@ function withoutData(hosts: readonly HostState[]): Refusal {
 function needlessBeside({ data }: Quorum, hosts: readonly HostState[]): Refusal {
   const retired = data && retiredAheadOf(data, hosts)[0];
   if (!retired) return { reason: text.restore.hasQuorum, remedy: text.restore.hasQuorumRemedy };
-  const remedy = text.restore.retiredRemedy({ isMember: retired.path !== undefined });
+  const remedy = retiredRemedy(retired);
   return { reason: describeRetired(retired, text.replace.survivor), remedy };
 }
 
@@ -139,7 +139,7 @@ function needlessBeside({ data }: Quorum, hosts: readonly HostState[]): Refusal 
 function startAdvice(intact: readonly HostState[], data: Copy, hosts: readonly HostState[], flags: string): Refusal {
   const [retired] = retiredAheadOf(data, hosts);
   if (!retired) return { reason: text.restore.intact({ intact }), remedy: text.restore.intactRemedy({ flags }) };
-  const first = text.restore.retiredRemedy({ isMember: retired.path !== undefined });
+  const first = retiredRemedy(retired);
   return { reason: describeRetired(retired, text.restore.configured), remedy: text.restore.orStart({ first, intact }) };
 }
 

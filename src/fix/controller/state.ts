@@ -72,8 +72,9 @@ export interface Retired {
   /** Of that repair, or else the time of its last write. */
   readonly id: string;
   readonly data: Copy;
-  /** Of its `member` directory, unless that is in `before-ID`. */
+  /** Of its file or `member` directory, unless that is in `before-ID`. */
   readonly path?: string;
+  readonly isSnapshot?: boolean;
 }
 
 export interface PastRestore {

@@ -8,6 +8,7 @@ import type { Downloads } from './downloads.ts';
 import { readDatabase, readDirectory } from './read-copy.ts';
 import { isFromHosts, parseRestoreMark, parseRestoreMarks } from './restore-mark.ts';
 import type { Facts, Installation } from './scripts.ts';
+import { readStrayCopy, type StrayCopy } from './stray-copies.ts';
 
 type Staging = Pick<ObservedHost, 'stagedId' | 'stagedIds' | 'staged'>;
 
@@ -48,15 +49,17 @@ export class DataDirectory {
     return copies;
   }
 
-  /** What the user has moved aside. `former` is the output of printFormerDirectories. */
-  async renamed(isWanted: (id: string) => boolean, former: string): Promise<readonly Retired[]> {
-    const copies: Retired[] = [];
-    for (const [, id = '', path = ''] of former.matchAll(/^(\d+) (\/.*)$/gm)) {
-      const data = isWanted(id) && (await this.#readFormer(path));
+  /** What the user has moved aside. */
+  async renamed(strays: readonly StrayCopy[]): Promise<readonly Retired[]> {
+    const [{ host }, copies] = [this.#installation, [] as Retired[]];
+    for (const stray of strays) {
+      const { id, kind, path } = stray;
+      const read = (file: string): Promise<Copy> => readStrayCopy(host, stray, file);
+      const data = await this.#downloads.forComparison(`${host}:${path}`, host, read).catch(nullIfCorrupt);
       // A WAL that etcd has purged lists no members.
       const isInside = path.startsWith(posix.join(this.#installation.dataDirectory, '/'));
       if (data && (data.members.length === 0 ? isInside : lists(data.members, this.#installation)))
-        copies.push({ id, data, path: path.replace(/\/(snap|wal)$/, '') });
+        copies.push({ id, data, path: path.replace(/\/(snap|wal)$/, ''), isSnapshot: kind === 'snapshot' });
     }
     return copies;
   }
@@ -134,18 +137,6 @@ export class DataDirectory {
     return known ?? downloads.copy(key, host, id, read);
   }
 
-  /** `path` is a database, a WAL or a `snap` directory. The WAL of `snap.bak` is `wal.bak`. */
-  #readFormer(path: string): Promise<Copy | null> {
-    const [{ host }, name] = [this.#installation, posix.basename(path)];
-    if (name.startsWith('db'))
-      return this.#downloads
-        .forComparison(`${host}:${path}`, host, (file) => readDatabase(host, path, file))
-        .catch(nullIfCorrupt);
-    const snap = name.startsWith('wal') ? 'snap' : name;
-    const location = { host, dataDirectory: posix.dirname(path), walDirectory: name.replace(/^snap/, 'wal') };
-    return this.#downloads.forComparison(`${host}:${path}`, host, (file) => readDirectory(location, file, snap));
-  }
-
   #before(id: string) {
     const { host, dataDirectory } = this.#installation;
     const moved = { host, dataDirectory: `${dataDirectory}/before-${id}`, walDirectory: '' };
@@ -154,7 +145,7 @@ export class DataDirectory {
 }
 
 function nullIfCorrupt(thrown: unknown): null {
-  if (thrown instanceof Failure) throw thrown;
+  if (thrown instanceof Failure && !thrown.code.startsWith('ARCHIVE')) throw thrown;
   return null;
 }
 

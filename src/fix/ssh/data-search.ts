@@ -1,52 +1,9 @@
 /** Commands that search a host for data that is not where etcd looks for it. They change nothing. */
 import { shellLine } from '../../base/shell-line.ts';
 import type { LogPlace } from '../../collect/member-log.ts';
-import { anyId, type Installation } from './scripts.ts';
+import type { Installation } from './scripts.ts';
 
-/** Each is downloaded before a restore. */
-const formerDirectoriesMax = 20;
 const loggedPeersMax = 50;
-
-const hasBoltMagic = 'od -An -tx4 -j16 -N4 "$d" | grep -q ed0cdaed';
-
-const roots = [
-  '/var /var/lib /var/tmp /var/backup* /backup* /opt /srv /mnt /media /home /root /data* /etcd*',
-  '$(findmnt -nlo TARGET -t ext3,ext4,xfs,btrfs,zfs | grep -vx /)',
-].join(' ');
-
-/**
- * Prints "TIME PATH" for the newest unused data where people leave it: in or next to the data directory, among their backups, or where
- * --data-dir may have pointed before. PATH is a `snap` directory, a renamed database, or a WAL without a database.
- */
-export function printFormerDirectories({ dataDirectory, walDirectory, peerUrls }: Installation): string {
-  const nearby = '"$1"/*/ "$1"/.[!.]*/ "$1"/*/*/ "$(dirname "$1")"/*/ "$(dirname "$1")"/*/*/';
-  const skipOwn = `case $m in */before-${anyId}/member/ | */restored-${anyId}/ | */abandoned-${anyId}/) return; esac`;
-  const isUnusedSnap = 'test -s "$d/db" -a ! "$d" -ef "$1/member/snap" && flock -sn 0 <"$d/db"';
-  const liveWal = walDirectory ? shellLine([walDirectory]) : '"$1/member/wal"';
-  const isLoneWal = `test -d "$d" -a ! "$d" -ef ${liveWal} -a ! -s "$m/snap\${d##*/wal}/db" && ls "$d"/*.wal >/dev/null`;
-  const print = (dated: string): string =>
-    `echo "$(date -ur ${dated} +%Y%m%d%H%M%S) $(realpath "$(dirname "$d")")/\${d##*/}"`;
-  const examine = [
-    skipOwn,
-    `for d in "$m"snap*; do ${isUnusedSnap} && ${print('"$d/db"')}; done`,
-    `for d in "$m"snap*/db?*; do case \${d##*/} in *.tmp*) ;; *) test -f "$d" -a -s "$d" && ${print('"$d"')}; esac; done`,
-    `for d in "$m"wal*; do ${isLoneWal} && ${print('"$(ls "$d"/*.wal | tail -n 1)"')}; done`,
-  ];
-  const hasParts = 'hasDirectory "$m"snap* "$m"wal*';
-  const hasPeerUrl = shellLine(['grep', '-qF', peerUrls[0]!]);
-  const isLooseDatabase = `test -f "$d" && ${hasBoltMagic} && ${hasPeerUrl} "$d"`;
-  const namesThisMember = `{ head -c 64K "$m"snap/*.snap "$m"wal/*.wal; cat "$m"snap/db*; } | ${hasPeerUrl}`;
-  const search = [
-    'hasDirectory() { for d; do test -d "$d" && return; done; }',
-    `examine() { ${examine.join('; ')}; }`,
-    `for m in ${nearby}; do examine "$1"; done`,
-    `for r in ${roots}; do for m in "$r"/*/ "$r"/*/*/ "$r"/*/*/*/; do ${hasParts} && examine "$1"; done; done`,
-    // The directories of test clusters must not crowd out the others.
-    `for m in /*/ /*/*/ /tmp/*/member*/; do ${hasParts} && ${namesThisMember} && examine "$1"; done`,
-    `for r in "$1" "$(dirname "$1")" ${roots}; do for d in "$r"/db* "$r"/*/db*; do ${isLooseDatabase} && ${print('"$d"')}; done; done`,
-  ];
-  return `${withTimeLimit(search, dataDirectory)} | sort -ru | head -n ${formerDirectoriesMax}`;
-}
 
 /** Prints the mount points that cover another database at the path of this one. It unmounts only in a mount namespace of its own. */
 export function printCoveringMounts({ dataDirectory }: Installation): string {

@@ -10,7 +10,7 @@ import { asBeforeUnusedInstalls, type ObservedHost } from '../controller/unused.
 import { refused } from '../procedure.ts';
 import { compareLearner, type HashVerdict, inconsistentMembers } from './consistency.ts';
 import { DataDirectory } from './data-directory.ts';
-import { printCoveringMounts, printFormerDirectories, printUnmountedVolumes } from './data-search.ts';
+import { printCoveringMounts, printUnmountedVolumes } from './data-search.ts';
 import { Downloads } from './downloads.ts';
 import type { RepairHosts } from './hosts.ts';
 import { parseLastMembers } from './last-members.ts';
@@ -18,6 +18,7 @@ import { loggedMembers } from './logged-members.ts';
 import { readServer, readServerWithWal, readWal, type Wal } from './read-copy.ts';
 import { parseRestoreMark } from './restore-mark.ts';
 import { type Facts, factsOf, type Installation } from './scripts.ts';
+import { parseStrayCopies, printStrayCopies } from './stray-copies.ts';
 import type { Serving, ServingCluster, Survey } from './survey.ts';
 
 export interface ObserverOptions {
@@ -34,6 +35,8 @@ export interface ObserverOptions {
   readonly rescued: readonly Copy[];
 }
 
+type Search = Readonly<Record<'strays' | 'mounts' | 'volumes', string>>;
+
 /** The data of an inconsistent member is read once. */
 const ownVersion = 'own';
 
@@ -42,6 +45,7 @@ export class Observer {
   readonly #downloads: Downloads;
   readonly #wals = new Map<string, Wal | null>();
   readonly #learners = new Map<string, LearnerComparison>();
+  readonly #searches = new Map<string, Search>();
   #facts = new Map<string, Facts>();
   #clusters: readonly ServingCluster[] = [];
   /** The IDs of the members whose data must be read from themselves. */
@@ -129,22 +133,31 @@ export class Observer {
   async #withRetired(hosts: readonly HostState[]): Promise<readonly HostState[]> {
     const { kind, installations } = this.#options;
     if (!this.#downloads.isFirstObservation) return hosts;
+    const searches = await Promise.all(hosts.map((host, i) => this.#search(installations[i]!, host)));
     const read: HostState[] = [];
     for (const [i, host] of hosts.entries()) {
-      const installation = installations[i]!;
-      const directory = new DataDirectory(installation, this.#facts.get(host.host)!, this.#downloads);
-      const { former, mounts, volumes } = await this.#options.hosts.read(installation, {
-        former: printFormerDirectories(installation),
-        mounts: kind === 'replace' ? ':' : printCoveringMounts(installation),
-        volumes: kind === 'replace' ? ':' : printUnmountedVolumes(installation),
-      });
+      const directory = new DataDirectory(installations[i]!, this.#facts.get(host.host)!, this.#downloads);
+      const { strays, mounts, volumes } = searches[i]!;
       const hidden = { mounts: mounts.match(/.+/g) ?? [], volumes: volumes.match(/.+/g) ?? [] };
       const isWanted = (id: string): boolean => isUnsettled(id, host, hosts);
       const retired = kind === 'replace' ? [] : await directory.retired(isWanted);
-      const renamed = kind === 'replace' && host.quorum ? [] : await directory.renamed(isWanted, former);
+      const renamed = await directory.renamed(parseStrayCopies(strays).filter(({ id }) => isWanted(id)));
       read.push({ ...host, hidden, retired: [...retired, ...renamed] });
     }
     return read;
+  }
+
+  /** Once for each host. */
+  async #search(installation: Installation, { host, quorum }: HostState): Promise<Search> {
+    const isReplace = this.#options.kind === 'replace';
+    if (isReplace && quorum) return { strays: '', mounts: '', volumes: '' };
+    const commands = {
+      strays: printStrayCopies(installation),
+      mounts: isReplace ? ':' : printCoveringMounts(installation),
+      volumes: isReplace ? ':' : printUnmountedVolumes(installation),
+    };
+    if (!this.#searches.has(host)) this.#searches.set(host, await this.#options.hosts.read(installation, commands));
+    return this.#searches.get(host)!;
   }
 
   /** False if it is on none of the hosts. */

@@ -1,10 +1,9 @@
 /** Reads the keys of a snapshot, or of a data directory on a host. Nothing is installed there, so the files are downloaded. */
 import { hash } from 'node:crypto';
-import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { mkdir, rename, rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { KeyValue } from '../../api/gen/mvccpb/kv.ts';
-import { entriesOf } from '../../archive/entries.ts';
-import type { Unreadable } from '../../archive/entry.ts';
 import { maxOf } from '../../base/extremes.ts';
 import { systemCodeOf } from '../../base/failure.ts';
 import { shellLine } from '../../base/shell-line.ts';
@@ -18,15 +17,13 @@ import { type DirectoryEvidence, gatherDirectories, logEvidence } from '../../co
 import { download } from '../../collect/ssh/transfer.ts';
 import { keyText } from '../../salvage/records.ts';
 import type { Salvage } from '../../salvage/salvage.ts';
-import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { CorruptLog, readWholeLog, type WholeLog } from '../../wal/whole-log.ts';
 import { putOf } from '../controller/copies.ts';
 import type { Copy, KeyState } from '../controller/state.ts';
-import { whileSpaceLasts } from '../local-space.ts';
-import { refused } from '../procedure.ts';
 import { withSalvage } from '../salvage-directory.ts';
 import { savedMembersIn } from '../saved-cluster.ts';
 import { writeCopy } from '../saved-copy.ts';
+import { downloadArchive, downloadFiles } from './download-files.ts';
 import { authIn } from './read-auth.ts';
 import type { Installation } from './scripts.ts';
 import type { Server } from './server.ts';
@@ -80,9 +77,30 @@ function hashOf(bytes: Uint8Array): number {
 type Location = Pick<Installation, 'host' | 'dataDirectory' | 'walDirectory'>;
 
 /** A salvage applies the WAL, and so finds the writes that the database lacks after a crash. */
-export async function readDirectory(location: Location, file: string, snap = 'member/snap'): Promise<Copy> {
-  await downloadWal(location, `${file}.d`, snap);
+export function readDirectory(location: Location, file: string): Promise<Copy> {
+  return readFiles(location.host, location.dataDirectory, `member/snap/* ${walFiles(location)}`, file);
+}
+
+/** The same for files in any layout. See downloadFiles. */
+export async function readFiles(host: string, directory: string, words: string, file: string): Promise<Copy> {
+  await downloadFiles(host, directory, words, `${file}.d`);
   return readDownloaded(`${file}.d`, file);
+}
+
+export async function readArchive(host: string, path: string, file: string): Promise<Copy> {
+  const local = `${file}.d`;
+  await downloadArchive(host, path, local);
+  if (existsSync(join(local, 'member/wal'))) return readDownloaded(local, file);
+  await rename(join(local, 'member/snap/db'), file);
+  return readSnapshotFile(file);
+}
+
+function walFiles({ walDirectory }: Location): string {
+  return `${shellLine([walDirectory || 'member/wal'])}/*.wal`;
+}
+
+function downloadWal(location: Location, to: string): Promise<void> {
+  return downloadFiles(location.host, location.dataDirectory, walFiles(location), to);
 }
 
 /** Of a member that runs, and may have other data than its cluster. Its WAL shows its own writes, and which of its values are corrupt. */
@@ -186,29 +204,4 @@ function withHistory(salvaged: Copy, stored: Copy): Pick<Copy, 'history' | 'hist
     historySpan: { ...stored.historySpan, upTo: stored.revision },
     unappliedDeletions: new Set([...stored.keys.keys()].filter((name) => !salvaged.keys.has(name))),
   };
-}
-
-const dataFile = /\/(?:snap[^/]*\/(db|[\da-f-]+\.snap(?:\.db)?)|([\da-f-]+\.wal))$/;
-
-/** `more` are relative to the data directory. The copy has the default layout, wherever the WAL is on the host. */
-async function downloadWal(location: Location, to: string, ...more: readonly string[]): Promise<void> {
-  const { host, dataDirectory, walDirectory } = location;
-  const archive = `${to}.tar.gz`;
-  await mkdir(join(to, 'member/snap'), { recursive: true });
-  // tar exits with 1 if a file has changed meanwhile, as a WAL does with an election. Unreadable sectors become zeros.
-  const parts = shellLine([...more, walDirectory || 'member/wal']);
-  const tar = `tar -I 'gzip -1' --exclude='*.tmp' --ignore-failed-read -chf - ${parts}`;
-  const command = `${shellLine(['cd', dataDirectory])} && { ${tar} || test $? = 1; }`;
-  await writeFile(archive, whileSpaceLasts(to, download(host, command)));
-  const onUnreadable = ({ why }: Unreadable): never => {
-    throw refused(text.failed({ host, output: why }), text.resume);
-  };
-  for await (const entry of entriesOf(archive, { wants: () => true, onUnreadable, onBytes() {} })) {
-    const [, snap, wal] = dataFile.exec(entry.path) ?? [];
-    const path = snap ? join(to, 'member/snap', snap) : wal && join(to, 'member/wal', wal);
-    if (!path) continue;
-    await mkdir(dirname(path), { recursive: true });
-    await writeFile(path, whileSpaceLasts(to, entry.read()));
-  }
-  await rm(archive);
 }

@@ -1,0 +1,60 @@
+/** Downloads the files of a member. The copy has the default layout, wherever they are on the host. */
+import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { entriesOf } from '../../archive/entries.ts';
+import type { Unreadable } from '../../archive/entry.ts';
+import { shellLine } from '../../base/shell-line.ts';
+import { download } from '../../collect/ssh/transfer.ts';
+import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { whileSpaceLasts } from '../local-space.ts';
+import { refused } from '../procedure.ts';
+
+const dataFile = /\/(?:(db|[\da-f-]+\.snap(?:\.db)?)|([\da-f-]+\.wal))$/;
+
+/** `words` are for the shell, and relative to `directory`. */
+export function downloadFiles(host: string, directory: string, words: string, to: string): Promise<void> {
+  // tar exits with 1 if a file has changed meanwhile, as a WAL does with an election. Unreadable sectors become zeros.
+  // A subdirectory of `snap` or `wal` has files that the user has moved aside.
+  const tar = `tar -I 'gzip -1' --exclude='*.tmp' --no-recursion --ignore-failed-read -chf - -- ${words}`;
+  const command = `${shellLine(['cd', directory])} && { ${tar} || test $? = 1; }`;
+  return unpack(download(host, command), to, placeOf, ({ why }) => {
+    throw refused(text.failed({ host, output: why }), text.resume);
+  });
+}
+
+/** An archive that the user has made, of a data directory or a snapshot. Of several data directories, it takes the first. */
+export function downloadArchive(host: string, path: string, to: string): Promise<void> {
+  let first: string | undefined;
+  const place = (name: string): string | null => {
+    const found = placeOf(name) ?? (first === undefined && /\.(db|archive)$/.test(name) ? 'snap/db' : null);
+    if (found === null || /\/(before|restored|abandoned)-\d+\//.test(name)) return null;
+    first ??= dirname(dirname(name));
+    return dirname(dirname(name)) === first ? found : null;
+  };
+  return unpack(download(host, shellLine(['cat', path])), to, place, () => {});
+}
+
+/** Relative to `member`. */
+function placeOf(path: string): string | null {
+  const [, snap, wal] = dataFile.exec(path) ?? [];
+  return snap ? `snap/${snap}` : wal ? `wal/${wal}` : null;
+}
+
+async function unpack(
+  chunks: AsyncIterable<Uint8Array>,
+  to: string,
+  place: (path: string) => string | null,
+  onUnreadable: (unreadable: Unreadable) => void,
+): Promise<void> {
+  const archive = `${to}.archive`;
+  await mkdir(join(to, 'member/snap'), { recursive: true });
+  await writeFile(archive, whileSpaceLasts(to, chunks));
+  for await (const entry of entriesOf(archive, { wants: () => true, onUnreadable, onBytes() {} })) {
+    const relative = place(entry.path);
+    if (relative === null) continue;
+    const path = join(to, 'member', relative);
+    await mkdir(dirname(path), { recursive: true });
+    await writeFile(path, whileSpaceLasts(to, entry.read()));
+  }
+  await rm(archive);
+}
