@@ -75,6 +75,13 @@ export interface GatherOptions extends InspectionOptions {
 }
 
 export async function gatherCluster(options: GatherOptions): Promise<ClusterEvidence> {
+  const evidence = await gatherOnce(options);
+  // A hash crashes a member that has a corrupt page, after it has reported its status.
+  const isOutdated = evidence.members.some(({ hash }) => hash.code === 'disconnected');
+  return isOutdated ? gatherOnce(options) : evidence;
+}
+
+async function gatherOnce(options: GatherOptions): Promise<ClusterEvidence> {
   const { endpoints, tls, user, ownCertificates = [], command, repeated, host = localHost } = options;
   const calls = repeated ?? new ServerCalls(user, options.logsInAtEach);
   const { metrics = new MetricsFinder(), pages = new PageCheck(), prometheus } = options;

@@ -6,11 +6,11 @@ import { targetFailure } from '../client/control.ts';
 import type { Around, Known, Look } from './ask-members.ts';
 import { endpointOf } from './ask-servers.ts';
 import { kindAtPeerUrl } from './chosen-cluster.ts';
-import type { HashEvidence } from './cluster-evidence.ts';
+import type { HashEvidence, StatusEvidence } from './cluster-evidence.ts';
 import type { PageCheck } from './page-check.ts';
 import { hashAtPeer, peerListAt } from './peer-port.ts';
 import { found, type Missing, type Seen, unseen } from './seen.ts';
-import { failed, passwordWithheld, type ServerCaller } from './server-calls.ts';
+import { failed, isCut, passwordWithheld, type ServerCaller, whyOf } from './server-calls.ts';
 
 /** A member reads this much in about a second. */
 export const hashBytesMax = 100 * 1024 * 1024;
@@ -43,24 +43,29 @@ export async function hashesOf(
   const revisions = seen.map((status) => status.revision).sort((a, b) => b - a);
   const revision = revisions[Math.min(Math.floor(known.length / 2), revisions.length - 1)] ?? 0;
   const tooLarge = seen.some(({ dbSizeInUseBytes }) => dbSizeInUseBytes > hashedBytesMax);
-  const isFragile = spareVoters(known, looks) <= 0;
-  return Promise.all(
-    known.map(async (member, i) => {
-      const { status } = looks[i]!;
-      if (status === null) return tooLarge ? unseen('not queried') : hashWithoutLogin(member, revision, around);
-      if (hashedBytesMax === 0) return unseen('hashes are not compared in a repeated check', 'not-wanted');
-      if (known.length === 1) return (await denialOf(member, around)) ?? singleMember;
-      if (tooLarge) return isFragile ? noSpareVoter : needsFlag;
-      const isGuarded = isFragile && !member.listed.isLearner && (await denialOf(member, around)) === null;
-      const state = isGuarded && (await pages.check(member.id, status.dbSizeBytes, () => connect(member, around)));
-      if (state === 'corrupt')
-        return unseen(`the database of ${member.name} has a corrupt page, so hashing would crash it`, 'corrupt-page');
-      if (state === 'unknown' && hashedBytesMax !== Infinity) return noSpareVoter;
-      const hash = await hashOf(member, revision, around);
-      if (hash.value !== null) pages.markIntact(member.id);
-      return hash;
-    }),
-  );
+  let spare = spareVoters(known, looks);
+  const hashAt = async (member: Known, status: StatusEvidence | null): Promise<Seen<HashEvidence>> => {
+    if (status === null) return tooLarge ? unseen('not queried') : hashWithoutLogin(member, revision, around);
+    if (hashedBytesMax === 0) return unseen('hashes are not compared in a repeated check', 'not-wanted');
+    if (known.length === 1) return (await denialOf(member, around)) ?? singleMember;
+    if (tooLarge) return spare > 0 ? needsFlag : noSpareVoter;
+    const isGuarded = spare <= 0 && !member.listed.isLearner && (await denialOf(member, around)) === null;
+    const state = isGuarded && (await pages.check(member.id, status.dbSizeBytes, () => connect(member, around)));
+    if (state === 'corrupt')
+      return unseen(`the database of ${member.name} has a corrupt page, so hashing would crash it`, 'corrupt-page');
+    if (state === 'unknown' && hashedBytesMax !== Infinity) return noSpareVoter;
+    const hash = await hashOf(member, revision, around);
+    if (hash.value !== null) pages.markIntact(member.id);
+    else if (!hash.missing.includes('etcdserver: ')) spare--;
+    return hash;
+  };
+  // One at a time, so that the rest are verified first if a crash takes the last spare voter.
+  const hashes: Promise<Seen<HashEvidence>>[] = [];
+  for (const [i, member] of known.entries()) {
+    hashes.push(hashAt(member, looks[i]!.status));
+    if (spare > 0 && looks[i]!.status !== null && pages.stateOf(member.id) !== 'intact') await hashes[i];
+  }
+  return Promise.all(hashes);
 }
 
 const singleMember = unseen('a single member has no peer to compare a hash with', 'not-wanted');
@@ -95,6 +100,7 @@ async function hashOf(member: Known, revision: number, around: Around): Promise<
     });
     return found({ revision, compactRevision: response.compact_revision, hash: response.hash });
   } catch (thrown) {
+    if (isCut(thrown) && failed(thrown).code !== 'tunnel') return unseen(whyOf(thrown), 'disconnected');
     const isWithheld = member.places.every(({ isTrusted }) => !isTrusted) && targetFailure(thrown)?.code === 'AUTH';
     if (isWithheld) return passwordWithheld;
     // Members that lost their data have other users, or none, and know no token of the others.

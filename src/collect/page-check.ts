@@ -19,8 +19,8 @@ export class PageCheck {
     this.#readLarge = readLarge;
   }
 
-  isCorrupt(memberId: string): boolean {
-    return this.#states.get(memberId) === 'corrupt';
+  stateOf(memberId: string): PageState {
+    return this.#states.get(memberId) ?? 'unknown';
   }
 
   /** For a member that has survived a hash. */
@@ -34,7 +34,7 @@ export class PageCheck {
       const reading = connect().then(read);
       this.#states.set(memberId, await reading.catch(() => 'unknown' as const));
     }
-    return this.#states.get(memberId) ?? 'unknown';
+    return this.stateOf(memberId);
   }
 }
 

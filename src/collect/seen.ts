@@ -11,6 +11,7 @@ export type MissingCode =
   | 'not-wanted'
   | 'timeout'
   | 'connection-refused'
+  | 'disconnected'
   | 'tunnel'
   | 'corrupt-page'
   | 'no-spare-voter';

@@ -87,7 +87,7 @@ export class FixedCluster {
 
   /** Throws a Failure if a voter that the quorum needs was found to have a corrupt page. */
   demandIntactPages({ members }: ClusterEvidence): void {
-    const corrupt = members.filter(({ id }) => this.#pages.isCorrupt(id));
+    const corrupt = members.filter(({ id }) => this.#pages.stateOf(id) === 'corrupt');
     if (corrupt.length === 0) return;
     const remedy = members.length === 1 ? text.cluster.corruptSoleRemedy : text.cluster.corruptPageRemedy({ corrupt });
     throw refused(text.cluster.corruptPage({ corrupt }), remedy);

@@ -27,12 +27,13 @@ function fragment(megabytes: number) {
   etcdctl('h1', `compact --physical ${revision()}`);
 }
 
-/** On h1, which keeps serving. */
-function corruptUnreadPage() {
+/** They keep serving. */
+function corruptUnreadPage(hosts = ['h1']) {
   for (let i = 0; i < 20; i++) etcdctl('h1', `put key${i} ${(i === 0 ? 'cold' : 'warm').repeat(100)}`);
   const database = `${data}/member/snap/db`;
   const zero = `dd if=/dev/zero of=${database} bs=4k count=1 seek=$((at / 4096)) conv=notrunc status=none`;
-  on('h1', `sleep 1; for at in $(grep -abo coldcold ${database} | cut -d: -f1); do ${zero}; done`);
+  for (const host of hosts)
+    on(host, `sleep 1; for at in $(grep -abo coldcold ${database} | cut -d: -f1); do ${zero}; done`);
 }
 
 /** Afterwards all members are down, and h3 lacks the last writes. */
@@ -227,6 +228,15 @@ it.for([20, 140])('does not crash a single member of %i MiB that has a corrupt p
   await startBench(`check --endpoints ${url('h1', 2379)}`).ended;
   expect(etcdctl('h1', 'get key19')).toContain('warm');
   expect(() => etcdctl('h1', 'endpoint hashkv')).toThrow();
+});
+
+it('crashes no second voter with a corrupt page, and reports both', async () => {
+  lead('h1');
+  corruptUnreadPage(['h2', 'h3']);
+  const report = await bench(1, 'check --ssh h1,h2,h3');
+  expect(report).toContain('the database of h3 has a corrupt page');
+  expect(report).toContain('h2 down');
+  expect(etcdctl('h1', 'put last x')).toBe('OK');
 });
 
 it('does not crash a voter with a corrupt page while the quorum needs it', async () => {
