@@ -23,6 +23,8 @@ it.for([
   ['flat', 'mkdir /mnt/b/copy{,/flat}; mv wal/* snap/* /mnt/b/copy/flat'],
   ['just in case', 'mkdir /mnt/b/copy; cp snap/db "/mnt/b/copy/just in case"; rm -r ../member'],
   ['old.tgz', 'mkdir /mnt/b/copy; cd ..; tar -czf /mnt/b/copy/old.tgz member; rm -r member'],
+  ['both.tar', 'cp ~-/backup.db ..; cd ..; tar -cf both.tar backup.db member; rm -r member'],
+  ['crowded', 'cd ..; mv member crowded; sleep 1; truncate -s 16K $(seq 2000)'],
   ['db.gz', 'gzip <snap/db >../db.gz; rm -r ../member'],
 ])('asks about later writes in %s', async ([name, script]) => {
   heartbeats('h1');

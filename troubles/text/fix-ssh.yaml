@@ -241,6 +241,7 @@ restore:
   quorumLacksRemedy: to return to that data, run "bench fix restore --from {member} {flags}"
   corruptAheadRemedy: its data directory is not intact, so copy it here, run "bench fix salvage DIR --out FILE", and recover the missing keys from that file with "bench fix bring-back"
   displacedRemedy: an unfinished repair has moved that data aside; to return to it, run "bench fix undo {flags}", or after a replacement, salvage the last before-* there
+  searchCut: The search for other copies of the data timed out on {cut}.
   snapshotRemedy: if that is your latest data, copy that snapshot here, and restore it
   retiredRemedy: if that is your latest data, copy {isMember|its files|that directory} here{isMember| in etcd's layout (DIR/member/snap and DIR/member/wal)|}, run "bench fix salvage DIR --out FILE", and restore that file
   quorumIsBack: the cluster has regained its quorum since the plan was made

@@ -22,6 +22,11 @@ export function risksOfHiddenData(source: Copy, hosts: readonly HostState[]): re
   return reasons.map((reason) => ({ word, reason, remedy: text.restore.hiddenRemedy({ word }) }));
 }
 
+export function notesOnHiddenData(hosts: readonly HostState[]): readonly string[] {
+  const cut = hosts.filter(({ hidden }) => hidden?.isSearchCut);
+  return cut.length > 0 ? [text.restore.searchCut({ cut })] : [];
+}
+
 /**
  * A deletion or a new disk changes the directory that had the data. If that is older than the data of a peer, it is rather the mount
  * point of a volume that is not mounted, and that /etc/fstab does not list.

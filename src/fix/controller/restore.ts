@@ -10,7 +10,7 @@ import {
   revisionAfterRestore,
   sharesHistory,
 } from './copies.ts';
-import { risksOfHiddenData } from './hidden-data.ts';
+import { notesOnHiddenData, risksOfHiddenData } from './hidden-data.ts';
 import { mixedClusters, reachableMembers } from './invariants.ts';
 import { describeLosses, type Losing, lossOnStop } from './losses.ts';
 import { labelBeside, omittedMembers } from './membership.ts';
@@ -98,7 +98,7 @@ export function planRestore(
       ),
     stopsQuorum: hosts.some(({ quorum }) => quorum !== null),
     summary: text.restore.plan({ hosts, source, keys: source.data.keys.size, revision: source.data.revision }),
-    notes: [source.note, ...(omitted.length > 0 ? [keepStopped({ labels })] : [])],
+    notes: [source.note, ...notesOnHiddenData(hosts), ...(omitted.length > 0 ? [keepStopped({ labels })] : [])],
   };
 }
 

@@ -53,7 +53,11 @@ export interface HostState extends NamedMember {
   /** Only read for the plan, and if it `isUnsettled`. A replacement reads only what the user has renamed on a host that does not serve. */
   readonly retired: readonly Retired[];
   /** The mount points that cover a database, and the unmounted block devices that may have one. Only read for the plan of a restore. */
-  readonly hidden?: { readonly mounts: readonly string[]; readonly volumes: readonly string[] };
+  readonly hidden?: {
+    readonly mounts: readonly string[];
+    readonly volumes: readonly string[];
+    readonly isSearchCut: boolean;
+  };
   /** What unfinished and abandoned restores have copied here from a host, not from a snapshot file. As of the first observation. */
   readonly staged: readonly { readonly directory: string; readonly origin: string; readonly data: Copy }[];
   /** The latest that put data here, even if that data has since been replaced or deleted. */

@@ -1,11 +1,10 @@
 /** The copies in the data directory of one host, whose layout scripts.ts describes. */
 import { posix } from 'node:path';
-import { Failure } from '../../base/failure.ts';
 import { lossOf } from '../controller/copies.ts';
 import { type Copy, type HostState, lists, type PastRestore, type Retired } from '../controller/state.ts';
 import { isUntouched, type ObservedHost } from '../controller/unused.ts';
 import type { Downloads } from './downloads.ts';
-import { readDatabase, readDirectory } from './read-copy.ts';
+import { nullIfCorrupt, readDatabase, readDirectory } from './read-copy.ts';
 import { isFromHosts, parseRestoreMark, parseRestoreMarks } from './restore-mark.ts';
 import type { Facts, Installation } from './scripts.ts';
 import { readStrayCopy, type StrayCopy } from './stray-copies.ts';
@@ -59,7 +58,12 @@ export class DataDirectory {
       // A WAL that etcd has purged lists no members.
       const isInside = path.startsWith(posix.join(this.#installation.dataDirectory, '/'));
       if (data && (data.members.length === 0 ? isInside : lists(data.members, this.#installation)))
-        copies.push({ id, data, path: path.replace(/\/(snap|wal)$/, ''), isSnapshot: kind === 'snapshot' });
+        copies.push({
+          id,
+          data,
+          path: path.replace(/\/(snap|wal)$/, ''),
+          isSnapshot: kind === 'snapshot' || (kind === 'archive' && data.directory === null),
+        });
     }
     return copies;
   }
@@ -142,11 +146,6 @@ export class DataDirectory {
     const moved = { host, dataDirectory: `${dataDirectory}/before-${id}`, walDirectory: '' };
     return { host, key: `${host}:${moved.dataDirectory}`, read: (file: string) => readDirectory(moved, file) };
   }
-}
-
-function nullIfCorrupt(thrown: unknown): null {
-  if (thrown instanceof Failure && !thrown.code.startsWith('ARCHIVE')) throw thrown;
-  return null;
 }
 
 /** A restore supersedes what it and earlier repairs have moved aside. Its data may return from a file backup after a later repair. */

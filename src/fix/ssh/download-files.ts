@@ -22,22 +22,24 @@ export function downloadFiles(host: string, directory: string, words: string, to
   });
 }
 
-/** An archive that the user has made, of a data directory or a snapshot. Of several data directories, it takes the first. */
-export function downloadArchive(host: string, path: string, to: string): Promise<void> {
-  let first: string | undefined;
+/** An archive that the user has made. Returns a directory in `to` for each data directory, database or snapshot in it. */
+export async function downloadArchive(host: string, path: string, to: string): Promise<readonly string[]> {
+  const directories = new Map<string, string>();
   const place = (name: string): string | null => {
-    const found = placeOf(name) ?? (first === undefined && /\.(db|archive)$/.test(name) ? 'snap/db' : null);
-    if (found === null || /\/(before|restored|abandoned)-\d+\//.test(name)) return null;
-    first ??= dirname(dirname(name));
-    return dirname(dirname(name)) === first ? found : null;
+    const usual = placeOf(name);
+    if (usual === null && !/\/db[^/]*$|\.(db|archive)$/.test(name)) return null;
+    // `snap.bak` and `wal.bak` belong together.
+    const copy = usual === null ? name : dirname(name).replace(/\/wal([^/]*)$/, '/snap$1');
+    if (!directories.has(copy)) directories.set(copy, String(directories.size));
+    return join(directories.get(copy)!, usual ?? 'member/snap/db');
   };
-  return unpack(download(host, shellLine(['cat', path])), to, place, () => {});
+  await unpack(download(host, shellLine(['cat', path])), to, place, () => {});
+  return Array.from(directories.values(), (name) => join(to, name));
 }
 
-/** Relative to `member`. */
 function placeOf(path: string): string | null {
   const [, snap, wal] = dataFile.exec(path) ?? [];
-  return snap ? `snap/${snap}` : wal ? `wal/${wal}` : null;
+  return snap ? `member/snap/${snap}` : wal ? `member/wal/${wal}` : null;
 }
 
 async function unpack(
@@ -52,7 +54,7 @@ async function unpack(
   for await (const entry of entriesOf(archive, { wants: () => true, onUnreadable, onBytes() {} })) {
     const relative = place(entry.path);
     if (relative === null) continue;
-    const path = join(to, 'member', relative);
+    const path = join(to, relative);
     await mkdir(dirname(path), { recursive: true });
     await writeFile(path, whileSpaceLasts(to, entry.read()));
   }

@@ -18,7 +18,7 @@ import { loggedMembers } from './logged-members.ts';
 import { readServer, readServerWithWal, readWal, type Wal } from './read-copy.ts';
 import { parseRestoreMark } from './restore-mark.ts';
 import { type Facts, factsOf, type Installation } from './scripts.ts';
-import { parseStrayCopies, printStrayCopies } from './stray-copies.ts';
+import { isSearchCut, parseStrayCopies, printStrayCopies } from './stray-copies.ts';
 import type { Serving, ServingCluster, Survey } from './survey.ts';
 
 export interface ObserverOptions {
@@ -138,7 +138,11 @@ export class Observer {
     for (const [i, host] of hosts.entries()) {
       const directory = new DataDirectory(installations[i]!, this.#facts.get(host.host)!, this.#downloads);
       const { strays, mounts, volumes } = searches[i]!;
-      const hidden = { mounts: mounts.match(/.+/g) ?? [], volumes: volumes.match(/.+/g) ?? [] };
+      const hidden = {
+        mounts: mounts.match(/.+/g) ?? [],
+        volumes: volumes.match(/.+/g) ?? [],
+        isSearchCut: isSearchCut(strays),
+      };
       const isWanted = (id: string): boolean => isUnsettled(id, host, hosts);
       const retired = kind === 'replace' ? [] : await directory.retired(isWanted);
       const renamed = await directory.renamed(parseStrayCopies(strays).filter(({ id }) => isWanted(id)));

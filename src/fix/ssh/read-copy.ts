@@ -5,7 +5,7 @@ import { mkdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { KeyValue } from '../../api/gen/mvccpb/kv.ts';
 import { maxOf } from '../../base/extremes.ts';
-import { systemCodeOf } from '../../base/failure.ts';
+import { Failure, systemCodeOf } from '../../base/failure.ts';
 import { shellLine } from '../../base/shell-line.ts';
 import { BoltFile } from '../../bolt/bolt-file.ts';
 import { salvageMarkPrefix } from '../../bolt/etcd-tables.ts';
@@ -18,7 +18,7 @@ import { download } from '../../collect/ssh/transfer.ts';
 import { keyText } from '../../salvage/records.ts';
 import type { Salvage } from '../../salvage/salvage.ts';
 import { CorruptLog, readWholeLog, type WholeLog } from '../../wal/whole-log.ts';
-import { putOf } from '../controller/copies.ts';
+import { lastWriteOf, putOf } from '../controller/copies.ts';
 import type { Copy, KeyState } from '../controller/state.ts';
 import { withSalvage } from '../salvage-directory.ts';
 import { savedMembersIn } from '../saved-cluster.ts';
@@ -87,12 +87,27 @@ export async function readFiles(host: string, directory: string, words: string, 
   return readDownloaded(`${file}.d`, file);
 }
 
+/** The copy with the highest revision. Throws an Error if there is none. */
 export async function readArchive(host: string, path: string, file: string): Promise<Copy> {
-  const local = `${file}.d`;
-  await downloadArchive(host, path, local);
-  if (existsSync(join(local, 'member/wal'))) return readDownloaded(local, file);
-  await rename(join(local, 'member/snap/db'), file);
-  return readSnapshotFile(file);
+  const copies: Copy[] = [];
+  for (const local of await downloadArchive(host, path, `${file}.d`)) {
+    await mkdir(join(local, 'member/snap'), { recursive: true });
+    const reading = existsSync(join(local, 'member/wal'))
+      ? readDownloaded(local, `${local}.db`)
+      : readSnapshotFile(join(local, 'member/snap/db'));
+    const copy = await reading.catch(nullIfCorrupt);
+    if (copy) copies.push(copy);
+  }
+  const [newest] = copies.sort((a, b) => lastWriteOf(b) - lastWriteOf(a));
+  if (newest) await rename(newest.file, file);
+  await rm(`${file}.d`, { recursive: true });
+  if (!newest) throw new Error(`${path} has no readable data`);
+  return { ...newest, file };
+}
+
+export function nullIfCorrupt(thrown: unknown): null {
+  if (thrown instanceof Failure && !thrown.code.startsWith('ARCHIVE')) throw thrown;
+  return null;
 }
 
 function walFiles({ walDirectory }: Location): string {

@@ -18,8 +18,8 @@ const countsMax: Readonly<Record<StrayCopy['kind'], number>> = {
   snap: 20,
   wal: 5,
   database: 5,
-  snapshot: 2,
-  archive: 2,
+  snapshot: 3,
+  archive: 3,
 };
 /** Relative to the newest of its kind. kubeadm leaves a copy at every upgrade. */
 const ageMsMax = 7 * 24 * 3_600_000;
@@ -40,16 +40,26 @@ const isSkipped = [
   ...ownNames.map((name) => `-path "$data/${name}"`),
 ].join(' -o ');
 
+const dataNames = String.raw`/(db|[0-9a-f-]+\.wal)$`;
+const archiveNames = String.raw`\.(tar|tar\.gz|tgz|zip)$|(db|etcd|member|snap|backup)[^/]*\.(gz|tar\.xz)$`;
+
 /**
- * Prints "TIME SIZE PATH" for the files that may have data: a database consists of pages, to which a snapshot adds a SHA-256. The roots
- * are walked in parallel, so that a large or dead one hides no other. Most directories in /tmp belong to test clusters.
+ * Prints "SECONDS SIZE PATH" for the files that may have data. A database has bbolt's magic number and consists of pages, to which a
+ * snapshot adds a SHA-256. The roots are walked in parallel, so that a large or dead one hides no other. Most directories in /tmp belong
+ * to test clusters.
  */
 const listCandidates = String.raw`
+magic=$(printf '\355\332\014\355')
+paths() { printf '%s\n' "$files" | "$@" | cut -d' ' -f2-; }
 walk() {
   depth=$1; shift
-  TZ=UTC timeout ${secondsMax - 1} find "$@" -xdev -maxdepth $depth \( ${isSkipped} \) -prune \
-    -o -type f -size +0 -size -17G -printf '%TY%Tm%Td%TH%TM%.2TS %s %p\n' |
-    awk '$2 >= 16384 && $2 % 4096 == 0 || $2 % 4096 == 32 || /(\/db|\.(wal|tar|tar\.gz|tgz|zip)|(db|etcd|snap|backup)[^\/]*\.gz)$/ { print; fflush() }'
+  files=$(timeout ${secondsMax} find "$@" -xdev -maxdepth $depth \( ${isSkipped} \) -prune -o -type f -size +0 -size -17G -printf '%s %p\n')
+  test $? != 124 || echo cut >&3
+  {
+    paths grep -aE '${dataNames}|${archiveNames}'
+    paths awk '$1 >= 16384 && ($1 % 4096 == 0 || $1 % 4096 == 32)' | xargs -rd '\n' head -vc 20 |
+      grep -aB 1 "$magic$" | sed -n 's/^==> \(.*\) <==$/\1/p'
+  } | xargs -rd '\n' stdbuf -oL stat -c '%Y %s %n'
 }
 list() {
   walk 6 "$data" &
@@ -61,53 +71,54 @@ list() {
     while read -r root; do walk 6 "$root" & done
 }`;
 
-/** Prints "TIME KIND PATH" if the file `$f` is part of an unused copy of this member's cluster. An archive that takes long to unpack counts. */
+/** Prints "SECONDS KIND PATH" if the file `$f` is part of an unused copy of this member's cluster. An archive that takes long to unpack counts. */
 const classify = String.raw`
-has_magic() { test "$(od -An -tx4 -j16 -N4)" = ' ed0cdaed'; }
 names_data() { grep -aqE 'member[^/]*/(snap|wal)|snap/db|-[0-9a-f]{16}\.(wal|snap)|(etcd|snap|backup)[^/]*\.db'; }
 is_ours() { case $f in "$data"/*) ;; *) grep -qsF "$peer" "$@"; esac; }
 may_be_ours() { { timeout 2 "$@"; test $? != 124 || echo "$peer"; } | grep -qF "$peer"; }
 classify() {
   d=${'$'}{f%/*}
   case $f in
-    "$snap"/db | "$snap"/*.snap.db | "$snap"/*tmp* | "$wal"/*.wal | *.tmp | *.part) ;;
+    '' | "$snap"/db | "$snap"/*.snap.db | "$snap"/*tmp* | "$wal"/*.wal | *.tmp | *.part) ;;
     *.wal) test -s "$(echo "$d" | sed -E 's|/wal([^/]*)$|/snap\1|')/db" || { is_ours "$f" && echo "$time wal $d"; } ;;
     *.zip) tail -c 64K "$f" | names_data && echo "$time archive $f" ;;
-    *.tar | *.tar.gz | *.tgz) timeout 1 stdbuf -oL tar -tf "$f" | names_data && may_be_ours tar -xOf "$f" && echo "$time archive $f" ;;
-    *.gz) gzip -dc "$f" | has_magic && may_be_ours gzip -dc "$f" && echo "$time archive $f" ;;
+    *.tar | *.tar.?z | *.tgz) timeout 1 stdbuf -oL tar -tf "$f" | names_data && may_be_ours tar -xOf "$f" && echo "$time archive $f" ;;
+    *.gz) gzip -dc "$f" | head -c 20 | grep -aq "$magic$" && may_be_ours gzip -dc "$f" && echo "$time archive $f" ;;
     */db) flock -sn 0 <"$f" && is_ours "$f" "$d"/*.snap "$d"/../wal*/*.wal && echo "$time snap $d" ;;
-    *) has_magic <"$f" && flock -sn 0 <"$f" && is_ours "$f" &&
+    *) flock -sn 0 <"$f" && is_ours "$f" &&
       if test $((size % 512)) = 32; then echo "$time snapshot $f"; else echo "$time database $f"; fi
   esac
 }`;
 
-const candidatesMax = 300;
-
-/** No signal ends a read from a dead disk or mount, so the limits are on the readers of the output. */
+/** Archives are slow, and so come last. No signal ends a read from a dead disk or mount, so the limits are on the readers of the output. */
 const search = String.raw`${listCandidates}${classify}
+export LC_ALL=C; exec 3>&1
 data=$(readlink -m "$1") snap=$(readlink -m "$1/member/snap") wal=$(readlink -m "$2") peer=$3
-list | timeout ${secondsMax} cat | sort -ru | head -n ${candidatesMax} |
+found=$(list | { timeout ${1.5 * secondsMax} cat || echo cut >&3; } | sort -ru)
+for option in -vaE -aE; do printf '%s\n' "$found" | grep $option '${archiveNames}'; done |
   while read -r time size f; do classify </dev/null; done`;
 
 export function printStrayCopies({ dataDirectory, walDirectory, peerUrls }: Installation): string {
   const words = [dataDirectory, walDirectory || `${dataDirectory}/member/wal`, peerUrls[0]!];
-  return `(${shellLine(['sh', '-c', search, 'sh', ...words])} &) | timeout ${2 * secondsMax} cat`;
+  return `(${shellLine(['sh', '-c', search, 'sh', ...words])} &) | timeout ${3 * secondsMax} cat || echo cut`;
+}
+
+/** Whether a time limit has ended the search. */
+export function isSearchCut(output: string): boolean {
+  return /^cut$/m.test(output);
 }
 
 /** The newest of each kind. */
 export function parseStrayCopies(output: string): readonly StrayCopy[] {
-  const copies: StrayCopy[] = [];
-  for (const [, id = '', word, path = ''] of output.matchAll(/^(\d+) (\w+) (\/.*)$/gm)) {
-    const kind = word as StrayCopy['kind'];
+  const copies: (StrayCopy & { readonly ms: number })[] = [];
+  for (const [, seconds, word, path = ''] of output.matchAll(/^(\d+) (\w+) (\/.*)$/gm)) {
+    const [kind, ms] = [word as StrayCopy['kind'], Number(seconds) * 1000];
     const newer = copies.filter((each) => each.kind === kind);
-    const isRecent = newer.length < countsMax[kind] && dayOf(newer[0]?.id ?? id) - dayOf(id) <= ageMsMax;
-    if (isRecent && newer.every((each) => each.path !== path)) copies.push({ id, kind, path });
+    const isRecent = newer.length < countsMax[kind] && (newer[0]?.ms ?? ms) - ms <= ageMsMax;
+    const id = new Date(ms).toISOString().replace(/\..*|\D/g, '');
+    if (isRecent && newer.every((each) => each.path !== path)) copies.push({ id, kind, path, ms });
   }
   return copies;
-}
-
-function dayOf(id: string): number {
-  return Date.parse(id.replace(/(....)(..)(..).*/, '$1-$2-$3'));
 }
 
 export function readStrayCopy(host: string, { kind, path }: StrayCopy, file: string): Promise<Copy> {
