@@ -1,8 +1,8 @@
 /** `bench fix restore --ssh` when the user has left newer data somewhere on a host. */
 import { beforeEach, expect, it } from 'vitest';
-import { heartbeats, installWithBackup } from './by-hand.ts';
+import { heartbeats, installWithBackup, restoreByHand } from './by-hand.ts';
 import { change, members, on, useLab } from './lab.ts';
-import { data, done, etcdctl, refused, run, values } from './systemd-cluster.ts';
+import { data, done, etcdctl, refused, run, untilServing, values } from './systemd-cluster.ts';
 
 useLab({ systemd: true });
 beforeEach(installWithBackup);
@@ -25,6 +25,8 @@ it.for([
   ['old.tgz', 'mkdir /mnt/b/copy; cd ..; tar -czf /mnt/b/copy/old.tgz member; rm -r member'],
   ['both.tar', 'cp ~-/backup.db ..; cd ..; tar -cf both.tar backup.db member; rm -r member'],
   ['crowded', 'cd ..; mv member crowded; sleep 1; truncate -s 16K $(seq 2000)'],
+  ['db.xz', 'xz <snap/db >../db.xz; rm -r ../member'],
+  ['any.tgz', 'mv snap/db 0102; tar -czf ../any.tgz 0102; rm -r ../member'],
   ['db.gz', 'gzip <snap/db >../db.gz; rm -r ../member'],
 ])('asks about later writes in %s', async ([name, script]) => {
   heartbeats('h1');
@@ -46,6 +48,19 @@ it('leads to a newer snapshot on a host, and does not ask about older or unreada
   on('h1', `mkdir /mnt/b/copy; cp newer.db /mnt/b/copy/hourly; ${older}`);
   run(members, 'kill', 'wipe');
   expect(await refused('restore backup.db')).toMatch(/copy\/hourly on h1 may have the last copy.*copy that snapshot/);
-  await done('restore newer.db');
+  on('h1', 'cp backup.db /mnt/b/copy/etcd.db.gpg');
+  expect(await done('restore newer.db')).toContain('etcd.db.gpg on h1 could not be examined');
   expect(values()).toBe('newer');
+});
+
+it('names every copy that a confirmation covers, the latest first', async () => {
+  heartbeats('h1');
+  on('h1', `systemctl stop etcd; mkdir /mnt/b/copy; mv ${data}/member /mnt/b/copy/unwanted`);
+  restoreByHand(members);
+  run(members, 'start');
+  await untilServing();
+  etcdctl('h2', 'put key newer');
+  on('h2', `systemctl stop etcd; mv ${data}/member ${data}/member.bak`);
+  run(members, 'kill', 'wipe');
+  expect(await refused('restore backup.db')).toMatch(/member.bak on h2 may have .* and so may \S+unwanted on h1/);
 });

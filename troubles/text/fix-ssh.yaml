@@ -85,7 +85,9 @@ further: besides what you have confirmed, {reason}
 confirmed: 'Confirmed with --confirm {word}: {reason}.'
 displaced: 'in the data that an unfinished repair has moved aside, {reason}'
 beforeDirectory: before-{id} in the data directory
-retired: '{place} on {host} may have the last copy of writes that {survivor} lacks'
+retired: '{place} on {host} may have the last copy of writes that {survivor} lacks ({age})[, and so may {others}]'
+otherRetired: '{place} on {host} ({age})'
+retiredAge: 'from {time} UTC[, revision {revision}]'
 stranded: '{sources} may have writes that no member has any more'
 keptStaged: The data in restored-{stagedId}, from an unfinished restore, stays on disk as abandoned-{stagedId}.
 changed: the data has changed since the plan was made, and writes on {members} could be lost
@@ -241,9 +243,10 @@ restore:
   quorumLacksRemedy: to return to that data, run "bench fix restore --from {member} {flags}"
   corruptAheadRemedy: its data directory is not intact, so copy it here, run "bench fix salvage DIR --out FILE", and recover the missing keys from that file with "bench fix bring-back"
   displacedRemedy: an unfinished repair has moved that data aside; to return to it, run "bench fix undo {flags}", or after a replacement, salvage the last before-* there
+  unread: '{paths} on {name} could not be examined. If that is newer data, unpack it there first.'
   searchCut: The search for other copies of the data timed out on {cut}.
-  snapshotRemedy: if that is your latest data, copy that snapshot here, and restore it
-  retiredRemedy: if that is your latest data, copy {isMember|its files|that directory} here{isMember| in etcd's layout (DIR/member/snap and DIR/member/wal)|}, run "bench fix salvage DIR --out FILE", and restore that file
+  snapshotRemedy: if {isOne|that|one of them} is your latest data, copy that snapshot here, and restore it
+  retiredRemedy: if {isOne|that|one of them} is your latest data, copy {isMember|its files|that directory} here{isMember| in etcd's layout (DIR/member/snap and DIR/member/wal)|}, run "bench fix salvage DIR --out FILE", and restore that file
   quorumIsBack: the cluster has regained its quorum since the plan was made
   ahead: the revision of {member} has passed that of the new data
   astray: etcd on {astray} has started, but not as a member of the restored cluster

@@ -24,7 +24,10 @@ export function risksOfHiddenData(source: Copy, hosts: readonly HostState[]): re
 
 export function notesOnHiddenData(hosts: readonly HostState[]): readonly string[] {
   const cut = hosts.filter(({ hidden }) => hidden?.isSearchCut);
-  return cut.length > 0 ? [text.restore.searchCut({ cut })] : [];
+  const unread = hosts.flatMap(({ name, hidden }) =>
+    hidden?.archives.length ? text.restore.unread({ name, paths: hidden.archives }) : [],
+  );
+  return cut.length > 0 ? [...unread, text.restore.searchCut({ cut })] : unread;
 }
 
 /**

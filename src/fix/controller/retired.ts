@@ -22,17 +22,24 @@ export function withRetired(plan: Plan, state: State): Plan {
       : retiredBeside(survivor.data, state.hosts);
   if (losing.length === 0) return plan;
   const word = wordFor(losing, survivor.identity);
-  const reason = describeRetired(losing[0]!, survivor.name);
-  const remedy = text.lossRemedy.retired({ word, first: retiredRemedy(losing[0]!) });
+  const reason = describeRetired(losing, survivor.name);
+  const remedy = text.lossRemedy.retired({ word, first: retiredRemedy(losing) });
   return { ...plan, risks: [{ word, reason, remedy }, ...plan.risks] };
 }
 
-export function describeRetired({ id, host, path }: Losing & Retired, survivor: string): string {
-  return text.retired({ place: path ?? text.beforeDirectory({ id }), host, survivor });
+/** Names all of them, because one confirmation covers them all. */
+export function describeRetired(copies: readonly (Losing & Retired)[], survivor: string): string {
+  const [first, ...others] = copies.map(({ id, host, path, data }) => {
+    const time = id.replace(/^(....)(..)(..)(..)(..)(..)$/, '$1-$2-$3 $4:$5:$6');
+    const age = text.retiredAge({ time, revision: data.isComplete ? data.revision : null });
+    return { place: path ?? text.beforeDirectory({ id }), host, age };
+  });
+  return text.retired({ ...first!, survivor, others: others.map(text.otherRetired) });
 }
 
-export function retiredRemedy({ path, isSnapshot }: Retired): string {
-  return isSnapshot ? text.restore.snapshotRemedy : text.restore.retiredRemedy({ isMember: path !== undefined });
+export function retiredRemedy(copies: readonly Retired[]): string {
+  if (copies.every(({ isSnapshot }) => isSnapshot)) return text.restore.snapshotRemedy({ isOne: copies.length === 1 });
+  return text.restore.retiredRemedy({ isOne: copies.length === 1, isMember: copies.some(({ path }) => path) });
 }
 
 /** Those that `data` cannot have continued, whatever it has compacted. */
@@ -69,7 +76,11 @@ function retiredBeside(survivor: Copy, hosts: readonly HostState[]): readonly (L
       return loss && !isOldBackup ? { ...host, ...retired, ...loss } : [];
     }),
   );
-  return losing.sort((a, b) => lastWriteOf(b.data) - lastWriteOf(a.data));
+  // Revisions do not order the copies from before and after a rollback, and times do not order those of a lagging member.
+  const behind = losing.filter(({ data }) =>
+    losing.some((each) => !lossOf(data, each.data) && lossOf(each.data, data)),
+  );
+  return losing.sort((a, b) => Number(behind.includes(a)) - Number(behind.includes(b)) || b.id.localeCompare(a.id));
 }
 
 /** Whether a restore lies between the two. It has asked about that copy, or the replacement that added its host back has. */

@@ -129,16 +129,17 @@ function withoutData(hosts: readonly HostState[]): Refusal {
 }
 
 function needlessBeside({ data }: Quorum, hosts: readonly HostState[]): Refusal {
-  const retired = data && retiredAheadOf(data, hosts)[0];
-  if (!retired) return { reason: text.restore.hasQuorum, remedy: text.restore.hasQuorumRemedy };
+  const retired = data ? retiredAheadOf(data, hosts) : [];
+  if (retired.length === 0) return { reason: text.restore.hasQuorum, remedy: text.restore.hasQuorumRemedy };
   const remedy = retiredRemedy(retired);
   return { reason: describeRetired(retired, text.replace.survivor), remedy };
 }
 
 /** The cluster may have last served from other directories, before somebody reverted its configuration. */
 function startAdvice(intact: readonly HostState[], data: Copy, hosts: readonly HostState[], flags: string): Refusal {
-  const [retired] = retiredAheadOf(data, hosts);
-  if (!retired) return { reason: text.restore.intact({ intact }), remedy: text.restore.intactRemedy({ flags }) };
+  const retired = retiredAheadOf(data, hosts);
+  if (retired.length === 0)
+    return { reason: text.restore.intact({ intact }), remedy: text.restore.intactRemedy({ flags }) };
   const first = retiredRemedy(retired);
   return { reason: describeRetired(retired, text.restore.configured), remedy: text.restore.orStart({ first, intact }) };
 }

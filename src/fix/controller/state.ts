@@ -52,10 +52,13 @@ export interface HostState extends NamedMember {
   readonly displaced: readonly Copy[];
   /** Only read for the plan, and if it `isUnsettled`. A replacement reads only what the user has renamed on a host that does not serve. */
   readonly retired: readonly Retired[];
-  /** The mount points that cover a database, and the unmounted block devices that may have one. Only read for the plan of a restore. */
+  /** Where there may be data that cannot be compared. Only read for the plan of a restore. */
   readonly hidden?: {
+    /** The mount points that cover a database. */
     readonly mounts: readonly string[];
+    /** Block devices that are not mounted. */
     readonly volumes: readonly string[];
+    readonly archives: readonly string[];
     readonly isSearchCut: boolean;
   };
   /** What unfinished and abandoned restores have copied here from a host, not from a snapshot file. As of the first observation. */

@@ -55,9 +55,9 @@ export class DataDirectory {
       const { id, kind, path } = stray;
       const read = (file: string): Promise<Copy> => readStrayCopy(host, stray, file);
       const data = await this.#downloads.forComparison(`${host}:${path}`, host, read).catch(nullIfCorrupt);
-      // A WAL that etcd has purged lists no members.
+      // A WAL that etcd has purged lists no members, and the peer URL may have changed since.
       const isInside = path.startsWith(posix.join(this.#installation.dataDirectory, '/'));
-      if (data && (data.members.length === 0 ? isInside : lists(data.members, this.#installation)))
+      if (data && ((isInside && kind !== 'snapshot') || lists(data.members, this.#installation)))
         copies.push({
           id,
           data,

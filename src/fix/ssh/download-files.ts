@@ -2,7 +2,7 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { entriesOf } from '../../archive/entries.ts';
-import type { Unreadable } from '../../archive/entry.ts';
+import type { Entry, Unreadable } from '../../archive/entry.ts';
 import { shellLine } from '../../base/shell-line.ts';
 import { download } from '../../collect/ssh/transfer.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
@@ -17,17 +17,24 @@ export function downloadFiles(host: string, directory: string, words: string, to
   // A subdirectory of `snap` or `wal` has files that the user has moved aside.
   const tar = `tar -I 'gzip -1' --exclude='*.tmp' --no-recursion --ignore-failed-read -chf - -- ${words}`;
   const command = `${shellLine(['cd', directory])} && { ${tar} || test $? = 1; }`;
-  return unpack(download(host, command), to, placeOf, ({ why }) => {
-    throw refused(text.failed({ host, output: why }), text.resume);
-  });
+  return unpack(
+    download(host, command),
+    to,
+    ({ path }) => placeOf(path),
+    ({ why }) => {
+      throw refused(text.failed({ host, output: why }), text.resume);
+    },
+  );
 }
 
 /** An archive that the user has made. Returns a directory in `to` for each data directory, database or snapshot in it. */
 export async function downloadArchive(host: string, path: string, to: string): Promise<readonly string[]> {
   const directories = new Map<string, string>();
-  const place = (name: string): string | null => {
+  const place = ({ path: name, sizeBytes }: Entry): string | null => {
     const usual = placeOf(name);
-    if (usual === null && !/\/db[^/]*$|\.(db|archive)$/.test(name)) return null;
+    // A database consists of pages, to which a snapshot adds a SHA-256. The size of a compressed file is unknown.
+    const mayBeDatabase = [0, 32].includes((sizeBytes ?? 0) % 4096) && !/\.tmp$|\.log\b[^/]*$/.test(name);
+    if (usual === null && !mayBeDatabase) return null;
     // `snap.bak` and `wal.bak` belong together.
     const copy = usual === null ? name : dirname(name).replace(/\/wal([^/]*)$/, '/snap$1');
     if (!directories.has(copy)) directories.set(copy, String(directories.size));
@@ -45,14 +52,14 @@ function placeOf(path: string): string | null {
 async function unpack(
   chunks: AsyncIterable<Uint8Array>,
   to: string,
-  place: (path: string) => string | null,
+  place: (entry: Entry) => string | null,
   onUnreadable: (unreadable: Unreadable) => void,
 ): Promise<void> {
   const archive = `${to}.archive`;
   await mkdir(join(to, 'member/snap'), { recursive: true });
   await writeFile(archive, whileSpaceLasts(to, chunks));
   for await (const entry of entriesOf(archive, { wants: () => true, onUnreadable, onBytes() {} })) {
-    const relative = place(entry.path);
+    const relative = place(entry);
     if (relative === null) continue;
     const path = join(to, relative);
     await mkdir(dirname(path), { recursive: true });

@@ -18,7 +18,7 @@ import { loggedMembers } from './logged-members.ts';
 import { readServer, readServerWithWal, readWal, type Wal } from './read-copy.ts';
 import { parseRestoreMark } from './restore-mark.ts';
 import { type Facts, factsOf, type Installation } from './scripts.ts';
-import { isSearchCut, parseStrayCopies, printStrayCopies } from './stray-copies.ts';
+import { gapsOfSearch, parseStrayCopies, printStrayCopies } from './stray-copies.ts';
 import type { Serving, ServingCluster, Survey } from './survey.ts';
 
 export interface ObserverOptions {
@@ -141,7 +141,7 @@ export class Observer {
       const hidden = {
         mounts: mounts.match(/.+/g) ?? [],
         volumes: volumes.match(/.+/g) ?? [],
-        isSearchCut: isSearchCut(strays),
+        ...gapsOfSearch(strays),
       };
       const isWanted = (id: string): boolean => isUnsettled(id, host, hosts);
       const retired = kind === 'replace' ? [] : await directory.retired(isWanted);

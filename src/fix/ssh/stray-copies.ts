@@ -41,7 +41,8 @@ const isSkipped = [
 ].join(' -o ');
 
 const dataNames = String.raw`/(db|[0-9a-f-]+\.wal)$`;
-const archiveNames = String.raw`\.(tar|tar\.gz|tgz|zip)$|(db|etcd|member|snap|backup)[^/]*\.(gz|tar\.xz)$`;
+const backupName = '(db|data|etcd|member|snap|backup)[^/]*';
+const archiveNames = String.raw`\.(tar|tar\.gz|tgz|zip)$|${backupName}\.(gz|t?xz|zst|bz2|lz4|7z|gpg|age|enc)$`;
 
 /**
  * Prints "SECONDS SIZE PATH" for the files that may have data. A database has bbolt's magic number and consists of pages, to which a
@@ -71,19 +72,28 @@ list() {
     while read -r root; do walk 6 "$root" & done
 }`;
 
-/** Prints "SECONDS KIND PATH" if the file `$f` is part of an unused copy of this member's cluster. An archive that takes long to unpack counts. */
+/**
+ * Prints "SECONDS KIND PATH" if the file `$f` is part of an unused copy of this member's cluster. Databases, WALs and Raft snapshots all
+ * list the members in JSON.
+ */
 const classify = String.raw`
-names_data() { grep -aqE 'member[^/]*/(snap|wal)|snap/db|-[0-9a-f]{16}\.(wal|snap)|(etcd|snap|backup)[^/]*\.db'; }
 is_ours() { case $f in "$data"/*) ;; *) grep -qsF "$peer" "$@"; esac; }
-may_be_ours() { { timeout 2 "$@"; test $? != 124 || echo "$peer"; } | grep -qF "$peer"; }
+unread() { printf '%s\n' "$f" | grep -qE 'etcd|member|snap' && echo "unread $f"; }
+examine() {
+  case $({ timeout 5 "$@" <"$f"; test $? != 124 || echo "slow $$"; } | grep -aoF -m 1 -e "\"peerURLs\":[\"$peer" -e "slow $$") in
+    *peerURLs*) echo "$time archive $f" ;;
+    slow*) echo "unread $f"
+  esac
+}
 classify() {
   d=${'$'}{f%/*}
   case $f in
     '' | "$snap"/db | "$snap"/*.snap.db | "$snap"/*tmp* | "$wal"/*.wal | *.tmp | *.part) ;;
     *.wal) test -s "$(echo "$d" | sed -E 's|/wal([^/]*)$|/snap\1|')/db" || { is_ours "$f" && echo "$time wal $d"; } ;;
-    *.zip) tail -c 64K "$f" | names_data && echo "$time archive $f" ;;
-    *.tar | *.tar.?z | *.tgz) timeout 1 stdbuf -oL tar -tf "$f" | names_data && may_be_ours tar -xOf "$f" && echo "$time archive $f" ;;
-    *.gz) gzip -dc "$f" | head -c 20 | grep -aq "$magic$" && may_be_ours gzip -dc "$f" && echo "$time archive $f" ;;
+    *.zip) tail -c 64K "$f" | grep -aqE 'snap/db|-[0-9a-f]{16}\.wal|etcd-snapshot|(etcd|snap|backup)[^/]*\.db' && echo "$time archive $f" ;;
+    *.tar | *.gz | *.tgz) examine gzip -dcf ;;
+    *.xz | *.txz) examine xz -dc ;;
+    *.zst | *.bz2 | *.lz4 | *.7z | *.gpg | *.age | *.enc) unread ;;
     */db) flock -sn 0 <"$f" && is_ours "$f" "$d"/*.snap "$d"/../wal*/*.wal && echo "$time snap $d" ;;
     *) flock -sn 0 <"$f" && is_ours "$f" &&
       if test $((size % 512)) = 32; then echo "$time snapshot $f"; else echo "$time database $f"; fi
@@ -103,9 +113,10 @@ export function printStrayCopies({ dataDirectory, walDirectory, peerUrls }: Inst
   return `(${shellLine(['sh', '-c', search, 'sh', ...words])} &) | timeout ${3 * secondsMax} cat || echo cut`;
 }
 
-/** Whether a time limit has ended the search. */
-export function isSearchCut(output: string): boolean {
-  return /^cut$/m.test(output);
+/** The newest archives that could not be examined, and whether a time limit has ended the search. */
+export function gapsOfSearch(output: string): { readonly archives: readonly string[]; readonly isSearchCut: boolean } {
+  const archives = output.match(/(?<=^unread ).*/gm) ?? [];
+  return { archives: archives.slice(0, countsMax.archive), isSearchCut: /^cut$/m.test(output) };
 }
 
 /** The newest of each kind. */
