@@ -2,7 +2,7 @@
 import { beforeEach, expect, it } from 'vitest';
 import { heartbeats, installWithBackup, restoreByHand } from './by-hand.ts';
 import { change, members, on, useLab } from './lab.ts';
-import { data, done, etcdctl, refused, run, untilServing, values } from './systemd-cluster.ts';
+import { data, done, etcdctl, refused, revision, run, untilServing, values } from './systemd-cluster.ts';
 
 useLab({ systemd: true });
 beforeEach(installWithBackup);
@@ -63,4 +63,41 @@ it('names every copy that a confirmation covers, the latest first', async () => 
   on('h2', `systemctl stop etcd; mv ${data}/member ${data}/member.bak`);
   run(members, 'kill', 'wipe');
   expect(await refused('restore backup.db')).toMatch(/member.bak on h2 may have .* and so may \S+unwanted on h1/);
+});
+
+it('finds the last good snapshot behind those of an emptied cluster', async () => {
+  for (const words of [`put key ${'newer'.repeat(4000)}`, 'snapshot save good.db']) etcdctl('h1', words);
+  on('h1', 'mkdir /mnt/b/copy; cp good.db /mnt/b/copy');
+  run(members, 'kill', 'wipe', 'start');
+  await untilServing();
+  etcdctl('h1', 'snapshot save empty.db');
+  on('h1', 'for hour in 1 2 3 4; do cp empty.db /mnt/b/copy/$hour.db; done');
+  expect(await refused('restore backup.db')).toContain('good.db on h1 may have the last copy');
+});
+
+it.for(['put late x', 'put key newer'])(
+  'asks about a renamed "%s" on a host that a restore has omitted',
+  async (words) => {
+    run(['h1'], 'kill');
+    await untilServing(['h2']);
+    etcdctl('h2', words);
+    on('h2', `systemctl stop etcd; mv ${data}/member ${data}/member.old`);
+    run(['h3'], 'kill', 'wipe');
+    await done('restore --confirm data-loss', ['h1']);
+    for (const each of ['put key a', 'put key b']) etcdctl('h1', each);
+    etcdctl('h1', `compact --physical ${revision()}`);
+    expect(await refused('replace h2 h3')).toContain('member.old on h2 may have the last copy');
+  },
+);
+
+it('asks about the renamed data of a cluster that has formed after a restore', async () => {
+  await done('restore backup.db');
+  run(members, 'kill');
+  for (const host of ['h2', 'h3']) on(host, `rm -r ${data}`);
+  run(['h2', 'h3'], 'start');
+  await untilServing(['h2']);
+  etcdctl('h2', 'put late x');
+  on('h2', `systemctl stop etcd; mv ${data}/member ${data}/member.old`);
+  run(['h3'], 'kill', 'wipe');
+  expect(await refused('restore')).toContain('member.old on h2 may have the last copy');
 });

@@ -46,34 +46,47 @@ export function retiredRemedy(copies: readonly Retired[]): string {
 export function retiredAheadOf(data: Copy, hosts: readonly HostState[]): readonly (Losing & Retired)[] {
   const isLost = (copy: Copy): boolean =>
     lastWriteOf(copy) > data.revision || (copy.isComplete && !sharesHistory(copy, data));
-  return retiredBeside(data, hosts).filter((each) => isLost(each.data) || isLeftBehind(each, data));
+  return retiredBeside(data, hosts).filter((each) => isLost(each.data) || isLeftBehind(each, data, hosts));
 }
 
 /** No repair has asked about what the user has moved, and a cluster that was recovered by hand from older data soon passes its revision. */
-function isLeftBehind({ path, data }: Retired, survivor: Copy): boolean {
-  return path !== undefined && data.isComplete && lossOf(data, survivor)?.isCertain === true;
+function isLeftBehind({ path, data }: Retired, survivor: Copy, hosts: readonly HostState[]): boolean {
+  if (path === undefined) return false;
+  return isPassedOver(data, hosts) || (data.isComplete && lossOf(data, survivor)?.isCertain === true);
+}
+
+/** Whether it is ahead of what a restore started from, and behind only because that restore raised the revision. */
+function isPassedOver(copy: Copy, hosts: readonly HostState[]): boolean {
+  const restores = hosts.flatMap(({ lastRestore }) => lastRestore ?? []);
+  return restores.some(
+    ({ sourceRevision, revision }) => sourceRevision < lastWriteOf(copy) && copy.revision < revision,
+  );
+}
+
+/** A restore knows nothing of later copies, nor of the hosts that it omits. But the replacement that adds one back asks about its data. */
+function restoresThatSaw({ id, path }: Retired, host: HostState, hosts: readonly HostState[]): readonly PastRestore[] {
+  return (path === undefined ? hosts : [host]).flatMap(({ lastRestore }) =>
+    lastRestore && (id <= lastRestore.id || lastRestore.id !== host.lastRestore?.id) ? lastRestore : [],
+  );
 }
 
 /** Those with writes that neither `survivor` nor any member has, the newest first. */
 function retiredBeside(survivor: Copy, hosts: readonly HostState[]): readonly (Losing & Retired)[] {
   const losing = hosts.flatMap((host) =>
     host.retired.flatMap((retired) => {
-      const { id, data, path } = retired;
-      // A restore that came first on this host knew nothing of that copy.
-      const restores = hosts.flatMap(({ lastRestore }) =>
-        lastRestore && (id <= lastRestore.id || lastRestore.id !== host.lastRestore?.id) ? lastRestore : [],
-      );
+      const { data, path } = retired;
+      const restores = restoresThatSaw(retired, host, hosts);
       const isSuperseded = [survivor, ...hosts.map((each) => each.data)].some((later) =>
         isRestoredSince(data, later, restores),
       );
       const isLast =
-        (mayBeNewer(data, survivor) || isLeftBehind(retired, survivor)) &&
+        (mayBeNewer(data, survivor) || isLeftBehind(retired, survivor, hosts)) &&
         hosts.every((each) => !mayHaveWritesOf(data, each.data));
       const loss = isLast && !isSuperseded && lossOf(data, survivor);
       // People keep old copies for years, and after a compaction nothing proves that the cluster had their last writes.
       const isOldBackup =
         path !== undefined && data.isComplete && loss && !loss.isCertain && lastWriteOf(data) <= lastWriteOf(survivor);
-      return loss && !isOldBackup ? { ...host, ...retired, ...loss } : [];
+      return loss && (!isOldBackup || isPassedOver(data, hosts)) ? { ...host, ...retired, ...loss } : [];
     }),
   );
   // Revisions do not order the copies from before and after a rollback, and times do not order those of a lagging member.
@@ -83,7 +96,7 @@ function retiredBeside(survivor: Copy, hosts: readonly HostState[]): readonly (L
   return losing.sort((a, b) => Number(behind.includes(a)) - Number(behind.includes(b)) || b.id.localeCompare(a.id));
 }
 
-/** Whether a restore lies between the two. It has asked about that copy, or the replacement that added its host back has. */
+/** Whether a restore lies between the two. */
 function isRestoredSince(copy: Copy, later: Copy | null, restores: readonly PastRestore[]): boolean {
   if (!later?.isComplete) return false;
   return restores.some(

@@ -73,7 +73,7 @@ list() {
 }`;
 
 /**
- * Prints "SECONDS KIND PATH" if the file `$f` is part of an unused copy of this member's cluster. Databases, WALs and Raft snapshots all
+ * Prints "SECONDS SIZE KIND PATH" if the file `$f` is part of an unused copy of this member's cluster. Databases, WALs and Raft snapshots all
  * list the members in JSON.
  */
 const classify = String.raw`
@@ -81,7 +81,7 @@ is_ours() { case $f in "$data"/*) ;; *) grep -qsF "$peer" "$@"; esac; }
 unread() { printf '%s\n' "$f" | grep -qE 'etcd|member|snap' && echo "unread $f"; }
 examine() {
   case $({ timeout 5 "$@" <"$f"; test $? != 124 || echo "slow $$"; } | grep -aoF -m 1 -e "\"peerURLs\":[\"$peer" -e "slow $$") in
-    *peerURLs*) echo "$time archive $f" ;;
+    *peerURLs*) echo "$time $size archive $f" ;;
     slow*) echo "unread $f"
   esac
 }
@@ -89,14 +89,14 @@ classify() {
   d=${'$'}{f%/*}
   case $f in
     '' | "$snap"/db | "$snap"/*.snap.db | "$snap"/*tmp* | "$wal"/*.wal | *.tmp | *.part) ;;
-    *.wal) test -s "$(echo "$d" | sed -E 's|/wal([^/]*)$|/snap\1|')/db" || { is_ours "$f" && echo "$time wal $d"; } ;;
-    *.zip) tail -c 64K "$f" | grep -aqE 'snap/db|-[0-9a-f]{16}\.wal|etcd-snapshot|(etcd|snap|backup)[^/]*\.db' && echo "$time archive $f" ;;
+    *.wal) test -s "$(echo "$d" | sed -E 's|/wal([^/]*)$|/snap\1|')/db" || { is_ours "$f" && echo "$time $size wal $d"; } ;;
+    *.zip) tail -c 64K "$f" | grep -aqE 'snap/db|-[0-9a-f]{16}\.wal|etcd-snapshot|(etcd|snap|backup)[^/]*\.db' && echo "$time $size archive $f" ;;
     *.tar | *.gz | *.tgz) examine gzip -dcf ;;
     *.xz | *.txz) examine xz -dc ;;
     *.zst | *.bz2 | *.lz4 | *.7z | *.gpg | *.age | *.enc) unread ;;
-    */db) flock -sn 0 <"$f" && is_ours "$f" "$d"/*.snap "$d"/../wal*/*.wal && echo "$time snap $d" ;;
+    */db) flock -sn 0 <"$f" && is_ours "$f" "$d"/*.snap "$d"/../wal*/*.wal && echo "$time $size snap $d" ;;
     *) flock -sn 0 <"$f" && is_ours "$f" &&
-      if test $((size % 512)) = 32; then echo "$time snapshot $f"; else echo "$time database $f"; fi
+      if test $((size % 512)) = 32; then echo "$time $size snapshot $f"; else echo "$time $size database $f"; fi
   esac
 }`;
 
@@ -121,13 +121,15 @@ export function gapsOfSearch(output: string): { readonly archives: readonly stri
 
 /** The newest of each kind. */
 export function parseStrayCopies(output: string): readonly StrayCopy[] {
-  const copies: (StrayCopy & { readonly ms: number })[] = [];
-  for (const [, seconds, word, path = ''] of output.matchAll(/^(\d+) (\w+) (\/.*)$/gm)) {
-    const [kind, ms] = [word as StrayCopy['kind'], Number(seconds) * 1000];
+  const copies: (StrayCopy & { readonly ms: number; readonly bytes: number })[] = [];
+  for (const [, seconds, size, word, path = ''] of output.matchAll(/^(\d+) (\d+) (\w+) (\/.*)$/gm)) {
+    const [kind, ms, bytes] = [word as StrayCopy['kind'], Number(seconds) * 1000, Number(size)];
     const newer = copies.filter((each) => each.kind === kind);
-    const isRecent = newer.length < countsMax[kind] && (newer[0]?.ms ?? ms) - ms <= ageMsMax;
+    // Scheduled backups go on after a cluster has lost its data. The last good one is larger than those.
+    const countMax = countsMax[kind] * (newer.every((each) => each.bytes < bytes) ? 2 : 1);
+    const isRecent = newer.length < countMax && (newer[0]?.ms ?? ms) - ms <= ageMsMax;
     const id = new Date(ms).toISOString().replace(/\..*|\D/g, '');
-    if (isRecent && newer.every((each) => each.path !== path)) copies.push({ id, kind, path, ms });
+    if (isRecent && newer.every((each) => each.path !== path)) copies.push({ id, kind, path, ms, bytes });
   }
   return copies;
 }
