@@ -83,6 +83,7 @@ it('names a corrupt directory that the user has moved aside, if only its WAL has
 
 it('does not ask about an old copy that the user has kept', async () => {
   change('h1', `systemctl stop etcd; cp -a ${data} ${data}.old; systemctl start etcd`, `rm -r ${data}.old`);
+  on('h1', `find ${data}.old -exec touch -d 'last month' {} +`);
   await untilServing();
   etcdctl('h1', 'del key');
   heartbeats('h1');

@@ -1,6 +1,6 @@
 /** `bench fix restore --ssh` when the user has left newer data somewhere on a host. */
 import { beforeEach, expect, it } from 'vitest';
-import { heartbeats, installWithBackup, restoreByHand } from './by-hand.ts';
+import { heartbeats, installWithBackup, restoreByHand, saveImages } from './by-hand.ts';
 import { change, members, on, useLab } from './lab.ts';
 import { data, done, etcdctl, refused, revision, run, untilServing, values } from './systemd-cluster.ts';
 
@@ -101,3 +101,25 @@ it('asks about the renamed data of a cluster that has formed after a restore', a
   run(['h3'], 'kill', 'wipe');
   expect(await refused('restore')).toContain('member.old on h2 may have the last copy');
 });
+
+it.for([':', 'truncate -s 100 member.bak/snap/db'])('replaces a member after a rename and "%s"', async (script) => {
+  on('h1', `systemctl stop etcd; cd ${data}; mv member member.bak; ${script}`);
+  await untilServing(['h2']);
+  heartbeats('h2');
+  for (const words of ['del key', 'put late x']) etcdctl('h2', words);
+  etcdctl('h2', `compact --physical ${revision('h2')}`);
+  await done('replace h1');
+});
+
+it.for([':', 'truncate -s 100 member.bak/snap/db'])(
+  'asks after a rename and "%s", if the peers were rolled back',
+  async (script) => {
+    const revert = await saveImages();
+    for (const words of ['put late x', 'put key newer']) etcdctl('h1', words);
+    on('h1', `systemctl stop etcd; cd ${data}; mv member member.bak; ${script}`);
+    await revert();
+    for (const words of ['put key a', 'put key b']) etcdctl('h2', words);
+    etcdctl('h2', `compact --physical ${revision('h2')}`);
+    expect(await refused('replace h1')).toContain('member.bak on h1 may have the last copy');
+  },
+);

@@ -1,6 +1,6 @@
 /** What a finished repair or the user has moved aside becomes the newest copy if the members lose their data. */
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { isSameCluster, lastWriteOf, lossOf, sharesHistory } from './copies.ts';
+import { isSameCluster, lastWriteOf, type Loss, lossOf, sharesHistory } from './copies.ts';
 import type { Losing } from './losses.ts';
 import { survivorOf, wordFor } from './moved-aside.ts';
 import type { Plan } from './plan.ts';
@@ -42,17 +42,16 @@ export function retiredRemedy(copies: readonly Retired[]): string {
   return text.restore.retiredRemedy({ isOne: copies.length === 1, isMember: copies.some(({ path }) => path) });
 }
 
-/** Those that `data` cannot have continued, whatever it has compacted. */
+/** Leaves out the old copies that `data` may have continued before a compaction. */
 export function retiredAheadOf(data: Copy, hosts: readonly HostState[]): readonly (Losing & Retired)[] {
   const isLost = (copy: Copy): boolean =>
     lastWriteOf(copy) > data.revision || (copy.isComplete && !sharesHistory(copy, data));
-  return retiredBeside(data, hosts).filter((each) => isLost(each.data) || isLeftBehind(each, data, hosts));
+  return retiredBeside(data, hosts).filter((each) => isLost(each.data) || each.isCurrent || isLeftBehind(each, hosts));
 }
 
 /** No repair has asked about what the user has moved, and a cluster that was recovered by hand from older data soon passes its revision. */
-function isLeftBehind({ path, data }: Retired, survivor: Copy, hosts: readonly HostState[]): boolean {
-  if (path === undefined) return false;
-  return isPassedOver(data, hosts) || (data.isComplete && lossOf(data, survivor)?.isCertain === true);
+function isLeftBehind({ path, data, isCertain }: Retired & Loss, hosts: readonly HostState[]): boolean {
+  return path !== undefined && (isPassedOver(data, hosts) || (data.isComplete && isCertain));
 }
 
 /** Whether it is ahead of what a restore started from, and behind only because that restore raised the revision. */
@@ -74,19 +73,12 @@ function restoresThatSaw({ id, path }: Retired, host: HostState, hosts: readonly
 function retiredBeside(survivor: Copy, hosts: readonly HostState[]): readonly (Losing & Retired)[] {
   const losing = hosts.flatMap((host) =>
     host.retired.flatMap((retired) => {
-      const { data, path } = retired;
       const restores = restoresThatSaw(retired, host, hosts);
       const isSuperseded = [survivor, ...hosts.map((each) => each.data)].some((later) =>
-        isRestoredSince(data, later, restores),
+        isRestoredSince(retired.data, later, restores),
       );
-      const isLast =
-        (mayBeNewer(data, survivor) || isLeftBehind(retired, survivor, hosts)) &&
-        hosts.every((each) => !mayHaveWritesOf(data, each.data));
-      const loss = isLast && !isSuperseded && lossOf(data, survivor);
-      // People keep old copies for years, and after a compaction nothing proves that the cluster had their last writes.
-      const isOldBackup =
-        path !== undefined && data.isComplete && loss && !loss.isCertain && lastWriteOf(data) <= lastWriteOf(survivor);
-      return loss && (!isOldBackup || isPassedOver(data, hosts)) ? { ...host, ...retired, ...loss } : [];
+      const loss = !isSuperseded && lossOf(retired.data, survivor);
+      return loss && mayBeLastCopy({ ...retired, ...loss }, survivor, hosts) ? { ...host, ...retired, ...loss } : [];
     }),
   );
   // Revisions do not order the copies from before and after a rollback, and times do not order those of a lagging member.
@@ -94,6 +86,15 @@ function retiredBeside(survivor: Copy, hosts: readonly HostState[]): readonly (L
     losing.some((each) => !lossOf(data, each.data) && lossOf(each.data, data)),
   );
   return losing.sort((a, b) => Number(behind.includes(a)) - Number(behind.includes(b)) || b.id.localeCompare(a.id));
+}
+
+function mayBeLastCopy(retired: Retired & Loss, survivor: Copy, hosts: readonly HostState[]): boolean {
+  const { data, path, isCertain, isCurrent } = retired;
+  if (isCurrent) return hosts.every((each) => !each.data?.isComplete || lossOf(data, each.data) !== null);
+  if (hosts.some((each) => mayHaveWritesOf(data, each.data))) return false;
+  // People keep old copies for years, and after a compaction nothing proves that the cluster had their last writes.
+  const isOldBackup = path !== undefined && data.isComplete && !isCertain && lastWriteOf(data) <= lastWriteOf(survivor);
+  return isLeftBehind(retired, hosts) || (mayBeNewer(data, survivor) && !isOldBackup);
 }
 
 /** Whether a restore lies between the two. */

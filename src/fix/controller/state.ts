@@ -82,6 +82,8 @@ export interface Retired {
   /** Of its file or `member` directory, unless that is in `before-ID`. */
   readonly path?: string;
   readonly isSnapshot?: boolean;
+  /** It is recent, and nothing has taken its place. So it gets no more benefit of the doubt than data in place would. */
+  readonly isCurrent?: boolean;
 }
 
 export interface PastRestore {

@@ -48,11 +48,11 @@ export class DataDirectory {
     return copies;
   }
 
-  /** What the user has moved aside. */
-  async renamed(strays: readonly StrayCopy[]): Promise<readonly Retired[]> {
+  /** What the user has moved aside. `isEmptied` if the data directory has no keys. */
+  async renamed(strays: readonly StrayCopy[], isEmptied: boolean): Promise<readonly Retired[]> {
     const [{ host }, copies] = [this.#installation, [] as Retired[]];
     for (const stray of strays) {
-      const { id, kind, path } = stray;
+      const { id, kind, path, isRecent } = stray;
       const read = (file: string): Promise<Copy> => readStrayCopy(host, stray, file);
       const data = await this.#downloads.forComparison(`${host}:${path}`, host, read).catch(nullIfCorrupt);
       // A WAL that etcd has purged lists no members, and the peer URL may have changed since.
@@ -62,6 +62,7 @@ export class DataDirectory {
           id,
           data,
           path: path.replace(/\/(snap|wal)$/, ''),
+          isCurrent: isEmptied && isRecent && data.directory !== null,
           isSnapshot: kind === 'snapshot' || (kind === 'archive' && data.directory === null),
         });
     }

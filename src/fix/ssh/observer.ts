@@ -46,6 +46,8 @@ export class Observer {
   readonly #wals = new Map<string, Wal | null>();
   readonly #learners = new Map<string, LearnerComparison>();
   readonly #searches = new Map<string, Search>();
+  /** Found after the quorums were read, so the second pass compares them with a WAL. */
+  readonly #renamed = new Set<Copy>();
   #facts = new Map<string, Facts>();
   #clusters: readonly ServingCluster[] = [];
   /** The IDs of the members whose data must be read from themselves. */
@@ -145,7 +147,11 @@ export class Observer {
       };
       const isWanted = (id: string): boolean => isUnsettled(id, host, hosts);
       const retired = kind === 'replace' ? [] : await directory.retired(isWanted);
-      const renamed = await directory.renamed(parseStrayCopies(strays).filter(({ id }) => isWanted(id)));
+      const renamed = await directory.renamed(
+        parseStrayCopies(strays).filter(({ id }) => isWanted(id)),
+        !host.data?.keys.size,
+      );
+      for (const { data, isCurrent } of renamed) if (isCurrent) this.#renamed.add(data);
       read.push({ ...host, hidden, retired: [...retired, ...renamed] });
     }
     return read;
@@ -250,6 +256,7 @@ export class Observer {
       const { data } = host.beforeInstall ?? host;
       return data && (host.mayDiffer || needsWal(data, snapshot)) ? data.file : [];
     });
+    for (const data of this.#renamed) if (needsWal(data, snapshot)) doubtful.push(data.file);
     const server = servers.find((each) => this.#isOnDisk(each) && !this.#inconsistent.includes(each.id));
     const source = installations.find(({ host }) => host === server?.host);
     if (source === undefined || doubtful.length === 0) return null;

@@ -11,6 +11,7 @@ export interface StrayCopy {
   /** `snap` and `wal` are directories. */
   readonly kind: 'snap' | 'wal' | 'database' | 'snapshot' | 'archive';
   readonly path: string;
+  readonly isRecent: boolean;
 }
 
 /** Each is downloaded. Scheduled backups leave many snapshots and archives, of which only the newest can matter. */
@@ -21,7 +22,7 @@ const countsMax: Readonly<Record<StrayCopy['kind'], number>> = {
   snapshot: 3,
   archive: 3,
 };
-/** Relative to the newest of its kind. kubeadm leaves a copy at every upgrade. */
+/** An older copy is rather a backup, such as kubeadm leaves at every upgrade. */
 const ageMsMax = 7 * 24 * 3_600_000;
 const secondsMax = 10;
 
@@ -127,9 +128,10 @@ export function parseStrayCopies(output: string): readonly StrayCopy[] {
     const newer = copies.filter((each) => each.kind === kind);
     // Scheduled backups go on after a cluster has lost its data. The last good one is larger than those.
     const countMax = countsMax[kind] * (newer.every((each) => each.bytes < bytes) ? 2 : 1);
-    const isRecent = newer.length < countMax && (newer[0]?.ms ?? ms) - ms <= ageMsMax;
+    const isWanted = newer.length < countMax && (newer[0]?.ms ?? ms) - ms <= ageMsMax;
     const id = new Date(ms).toISOString().replace(/\..*|\D/g, '');
-    if (isRecent && newer.every((each) => each.path !== path)) copies.push({ id, kind, path, ms, bytes });
+    if (isWanted && newer.every((each) => each.path !== path))
+      copies.push({ id, kind, path, ms, bytes, isRecent: Date.now() - ms <= ageMsMax });
   }
   return copies;
 }
