@@ -1,7 +1,7 @@
 /** The choice among data directories goes by Raft positions. It cannot see the writes in corrupt or renamed files, or of another history. */
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { shellLine } from '../base/shell-line.ts';
 import { type Choice, lackOf, type Stored } from '../checks/directories/choice.ts';
 import { lastOf, writesAfter } from '../checks/directories/logs.ts';
@@ -31,10 +31,9 @@ export async function demandNewest(
     if (corrupt.database.value) return false;
     return withSalvage(corrupt.path, null, (result) => Promise.resolve(result.revision > revision), corrupt);
   };
-  const { corruptAhead, corruptAheadRemedy, copyAhead, copyAheadRemedy } = text.directories;
+  const { corruptAhead, corruptAheadRemedy } = text.directories;
   for (const each of directories.filter(({ isRunning }) => !isRunning)) {
-    for (const file of await otherDatabasesIn(each.path))
-      if ((await revisionOf(file)) > revision) throw refused(copyAhead({ file }), copyAheadRemedy);
+    await demandNoNewerCopy(each.path, revision, index);
     if (faultOf(each) === null || !(await isAhead(each))) continue;
     const command = shellLine(['bench', 'fix', 'salvage', each.path, '--out', 'salvaged.db']);
     throw refused(corruptAhead({ label: labelOf(directories, each) }), corruptAheadRemedy({ command }));
@@ -88,7 +87,26 @@ const databaseName = /^[^/]+\.db$|\/db[^/]*$/;
 /** etcd's own files, and the data that an unfinished restore has staged with a bumped revision. */
 const ownName = /^member\/snap\/db($|\.tmp)|^(restored|abandoned)-\d+\//;
 
-async function otherDatabasesIn(directory: string): Promise<readonly string[]> {
-  const names = await readdir(directory, { recursive: true }).catch(() => []);
-  return names.filter((name) => databaseName.test(name) && !ownName.test(name)).map((name) => join(directory, name));
+/** Such as those in `member.bak/wal`, and those that end in `.wal.bak`. */
+const renamedSegment = /^(?!member\/wal\/[^/]+\.wal(\.broken)?$).*[\da-f]{16}\.wal[^/]*$/;
+
+/** Throws a Failure if a file that the user has moved aside in `directory` has later writes, or cannot show that it has none. */
+async function demandNoNewerCopy(directory: string, revision: number, index: number): Promise<void> {
+  const { copyAhead, copyAheadRemedy, copyUnread, copyUnreadRemedy } = text.directories;
+  const all = await readdir(directory, { recursive: true }).catch(() => []);
+  const names = all.filter((name) => !ownName.test(name));
+  const doubtful: string[] = [];
+  for (const name of names.filter((each) => databaseName.test(each))) {
+    const file = join(directory, name);
+    const own = await revisionOf(file);
+    if (own > revision) throw refused(copyAhead({ file }), copyAheadRemedy);
+    if (own === 0 && !name.endsWith('.db')) doubtful.push(name);
+  }
+  for (const name of names.filter((each) => renamedSegment.test(each))) {
+    const wal = name.endsWith('.wal') && (await walIn(directory, true, dirname(name)));
+    if (!wal || writesAfter(wal.log, index) > 0) doubtful.push(name);
+  }
+  // A repair has asked about the corrupt data that it has moved aside.
+  const name = doubtful.find((each) => !/^before-\d+\//.test(each));
+  if (name !== undefined) throw refused(copyUnread({ file: join(directory, name) }), copyUnreadRemedy);
 }

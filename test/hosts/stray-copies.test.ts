@@ -1,8 +1,8 @@
-/** `bench fix restore --ssh` when the user has left newer data somewhere on a host. */
+/** Repairs when the user has left newer data somewhere on a host. */
 import { beforeEach, expect, it } from 'vitest';
 import { heartbeats, installWithBackup, restoreByHand, saveImages } from './by-hand.ts';
-import { change, members, on, useLab } from './lab.ts';
-import { data, done, etcdctl, refused, revision, run, untilServing, values } from './systemd-cluster.ts';
+import { change, members, on, startBench, useLab } from './lab.ts';
+import { data, done, etcdctl, expectExit, refused, revision, run, untilServing, values } from './systemd-cluster.ts';
 
 useLab({ systemd: true });
 beforeEach(installWithBackup);
@@ -27,6 +27,8 @@ it.for([
   ['crowded', 'cd ..; mv member crowded; sleep 1; truncate -s 16K $(seq 2000)'],
   ['db.xz', 'xz <snap/db >../db.xz; rm -r ../member'],
   ['any.tgz', 'mv snap/db 0102; tar -czf ../any.tgz 0102; rm -r ../member'],
+  ['db.corrupt', 'rm -r wal; dd if=/dev/zero of=snap/db bs=4k count=2 conv=notrunc status=none; mv snap/db{,.corrupt}'],
+  ['etcd/member', 'truncate -s 100 snap/db; for f in wal/*.wal; do mv $f $f.bak; done'],
   ['db.gz', 'gzip <snap/db >../db.gz; rm -r ../member'],
 ])('asks about later writes in %s', async ([name, script]) => {
   heartbeats('h1');
@@ -121,5 +123,18 @@ it.for([':', 'truncate -s 100 member.bak/snap/db'])(
     for (const words of ['put key a', 'put key b']) etcdctl('h2', words);
     etcdctl('h2', `compact --physical ${revision('h2')}`);
     expect(await refused('replace h1')).toContain('member.bak on h1 may have the last copy');
+  },
+);
+
+it.for(['mv member member.bak; mkdir -p member/snap', 'mv member/wal{,.bak}'])(
+  'prints no restore from a lagging member after "%s"',
+  async (script) => {
+    run(['h1'], 'kill');
+    await untilServing(['h2']);
+    heartbeats('h2');
+    run(members, 'kill');
+    on('h2', `cd ${data}; truncate -s 100 member/snap/db; ${script}`);
+    for (const host of ['h1', 'h2']) on(host, `rm -rf ${host}.copy; cp -r ${data} ${host}.copy`);
+    expect(await expectExit(2, startBench('fix restore h1.copy h2.copy').ended)).toMatch(/\.bak\S+ was moved aside/);
   },
 );

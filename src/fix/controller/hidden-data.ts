@@ -36,5 +36,6 @@ export function notesOnHiddenData(hosts: readonly HostState[]): readonly string[
  */
 function predatesDataOf(host: HostState, peer: HostState): boolean {
   const isOlder = (host.sinceSeconds ?? Infinity) < (peer.sinceSeconds ?? 0);
-  return isOlder && peer.hasFiles && isUsable(peer) && lists(membersOn(peer), host);
+  // After a restore has staged its data, the directory has that time instead.
+  return isOlder && host.stagedId === null && peer.hasFiles && isUsable(peer) && lists(membersOn(peer), host);
 }

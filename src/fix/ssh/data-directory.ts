@@ -55,15 +55,18 @@ export class DataDirectory {
       const { id, kind, path, isRecent } = stray;
       const read = (file: string): Promise<Copy> => readStrayCopy(host, stray, file);
       const data = await this.#downloads.forComparison(`${host}:${path}`, host, read).catch(nullIfCorrupt);
-      // A WAL that etcd has purged lists no members, and the peer URL may have changed since.
+      // A purged WAL or a corrupt database may list no members, and the peer URL may have changed since.
       const isInside = path.startsWith(posix.join(this.#installation.dataDirectory, '/'));
-      if (data && ((isInside && kind !== 'snapshot') || lists(data.members, this.#installation)))
+      if (
+        data &&
+        (data.members.length === 0 || (isInside && kind !== 'snapshot') || lists(data.members, this.#installation))
+      )
         copies.push({
           id,
           data,
           path: path.replace(/\/(snap|wal)$/, ''),
           isCurrent: isEmptied && isRecent && data.directory !== null,
-          isSnapshot: kind === 'snapshot' || (kind === 'archive' && data.directory === null),
+          isSnapshot: data.isComplete && data.directory === null && kind !== 'database',
         });
     }
     return copies;

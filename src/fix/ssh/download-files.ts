@@ -9,7 +9,7 @@ import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { whileSpaceLasts } from '../local-space.ts';
 import { refused } from '../procedure.ts';
 
-const dataFile = /\/(?:(db|[\da-f-]+\.snap(?:\.db)?)|([\da-f-]+\.wal))$/;
+const dataFile = /\/(?:(db|[\da-f-]+\.snap(?:\.db)?)|([\da-f-]+\.wal)(?:[._~-][^/]*)?)$/;
 
 /** `words` are for the shell, and relative to `directory`. */
 export function downloadFiles(host: string, directory: string, words: string, to: string): Promise<void> {
@@ -35,8 +35,11 @@ export async function downloadArchive(host: string, path: string, to: string): P
     // A database consists of pages, to which a snapshot adds a SHA-256. The size of a compressed file is unknown.
     const mayBeDatabase = [0, 32].includes((sizeBytes ?? 0) % 4096) && !/\.tmp$|\.log\b[^/]*$/.test(name);
     if (usual === null && !mayBeDatabase) return null;
-    // `snap.bak` and `wal.bak` belong together.
-    const copy = usual === null ? name : dirname(name).replace(/\/wal([^/]*)$/, '/snap$1');
+    // `snap.bak` and `wal.bak` belong together, but renamed segments do not belong to the others.
+    const copy =
+      usual === null
+        ? name
+        : dirname(name).replace(/\/wal([^/]*)$/, '/snap$1') + (/\.wal([^/]*)$/.exec(name)?.[1] ?? '');
     if (!directories.has(copy)) directories.set(copy, String(directories.size));
     return join(directories.get(copy)!, usual ?? 'member/snap/db');
   };

@@ -92,9 +92,10 @@ export async function readArchive(host: string, path: string, file: string): Pro
   const copies: Copy[] = [];
   for (const local of await downloadArchive(host, path, `${file}.d`)) {
     await mkdir(join(local, 'member/snap'), { recursive: true });
+    const database = join(local, 'member/snap/db');
     const reading = existsSync(join(local, 'member/wal'))
       ? readDownloaded(local, `${local}.db`)
-      : readSnapshotFile(join(local, 'member/snap/db'));
+      : readSnapshotFile(database).catch((thrown: unknown) => salvageInstead(database, thrown));
     const copy = await reading.catch(nullIfCorrupt);
     if (copy) copies.push(copy);
   }
@@ -167,15 +168,18 @@ async function readDownloaded(local: string, file: string): Promise<Copy> {
 /** Of a member that runs. etcd sends its database as it is, also with records that it cannot decode. */
 export async function readServer(server: Server, file: string, learnerId?: string): Promise<Copy> {
   await writeCopy(file, server.snapshot(learnerId));
-  return readSnapshotFile(file).catch(async (thrown: unknown) => {
-    if (systemCodeOf(thrown) !== null) throw thrown;
-    const local = `${file}.d`;
-    await mkdir(join(local, 'member/snap'), { recursive: true });
-    await rename(file, join(local, 'member/snap/db'));
-    const salvaged = await readSalvaged(local, file);
-    await rm(local, { recursive: true });
-    return { ...salvaged, isComplete: false };
-  });
+  return readSnapshotFile(file).catch((thrown: unknown) => salvageInstead(file, thrown));
+}
+
+/** For a database that could not be read. Rethrows any error other than corruption. */
+export async function salvageInstead(file: string, thrown: unknown): Promise<Copy> {
+  if (thrown instanceof Failure || systemCodeOf(thrown) !== null) throw thrown;
+  const local = `${file}.d`;
+  await mkdir(join(local, 'member/snap'), { recursive: true });
+  await rename(file, join(local, 'member/snap/db'));
+  const salvaged = await readSalvaged(local, file);
+  await rm(local, { recursive: true });
+  return { ...salvaged, isComplete: false };
 }
 
 function readSalvaged(directory: string, file: string, checked?: DirectoryEvidence): Promise<Copy> {
@@ -198,13 +202,17 @@ export async function readWal(location: Location, local: string): Promise<Wal | 
 }
 
 /** Null if it is missing or corrupt. The first entry of a WAL may stand for a Raft snapshot. */
-export async function walIn(local: string, toleratesDamage: boolean): Promise<{ log: WholeLog; writes: Wal } | null> {
+export async function walIn(
+  local: string,
+  toleratesDamage: boolean,
+  wal = 'member/wal',
+): Promise<{ log: WholeLog; writes: Wal } | null> {
   const entries = new Map<number, number>();
   const onEntry = (index: number, data: Uint8Array, isWrite: boolean): void =>
     void (isWrite ? entries.set(index, hashOf(data)) : entries.delete(index));
   const tolerance = { skipsUnknownRecords: true, skipsCorruptSegments: toleratesDamage, endsAtDamage: toleratesDamage };
   try {
-    const log = await readWholeLog(join(local, 'member/wal'), { onEntry, ...tolerance });
+    const log = await readWholeLog(join(local, wal), { onEntry, ...tolerance });
     return { log, writes: { entries, entriesAfter: firstIndexOf(log) } };
   } catch (thrown) {
     if (thrown instanceof CorruptLog || systemCodeOf(thrown) === 'ENOENT') return null;

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { shellLine } from '../../base/shell-line.ts';
 import type { Copy } from '../controller/state.ts';
-import { readArchive, readDatabase, readFiles } from './read-copy.ts';
+import { readArchive, readDatabase, readFiles, salvageInstead } from './read-copy.ts';
 import { anyId, type Installation } from './scripts.ts';
 
 export interface StrayCopy {
@@ -41,7 +41,7 @@ const isSkipped = [
   ...ownNames.map((name) => `-path "$data/${name}"`),
 ].join(' -o ');
 
-const dataNames = String.raw`/(db|[0-9a-f-]+\.wal)$`;
+const dataNames = String.raw`/(db|[0-9a-f-]+\.wal)([._~-][^/]*)?$`;
 const backupName = '(db|data|etcd|member|snap|backup)[^/]*';
 const archiveNames = String.raw`\.(tar|tar\.gz|tgz|zip)$|${backupName}\.(gz|t?xz|zst|bz2|lz4|7z|gpg|age|enc)$`;
 
@@ -89,12 +89,13 @@ examine() {
 classify() {
   d=${'$'}{f%/*}
   case $f in
-    '' | "$snap"/db | "$snap"/*.snap.db | "$snap"/*tmp* | "$wal"/*.wal | *.tmp | *.part) ;;
+    '' | "$snap"/db | "$snap"/*.snap.db | "$snap"/*tmp* | "$wal"/*.wal | *.tmp | *.part | *.wal.broken) ;;
     *.wal) test -s "$(echo "$d" | sed -E 's|/wal([^/]*)$|/snap\1|')/db" || { is_ours "$f" && echo "$time $size wal $d"; } ;;
     *.zip) tail -c 64K "$f" | grep -aqE 'snap/db|-[0-9a-f]{16}\.wal|etcd-snapshot|(etcd|snap|backup)[^/]*\.db' && echo "$time $size archive $f" ;;
     *.tar | *.gz | *.tgz) examine gzip -dcf ;;
     *.xz | *.txz) examine xz -dc ;;
     *.zst | *.bz2 | *.lz4 | *.7z | *.gpg | *.age | *.enc) unread ;;
+    *[0-9a-f].wal[._~-]*) is_ours "$f" && echo "$time $size wal $d" ;;
     */db) flock -sn 0 <"$f" && is_ours "$f" "$d"/*.snap "$d"/../wal*/*.wal && echo "$time $size snap $d" ;;
     *) flock -sn 0 <"$f" && is_ours "$f" &&
       if test $((size % 512)) = 32; then echo "$time $size snapshot $f"; else echo "$time $size database $f"; fi
@@ -138,9 +139,11 @@ export function parseStrayCopies(output: string): readonly StrayCopy[] {
 
 export function readStrayCopy(host: string, { kind, path }: StrayCopy, file: string): Promise<Copy> {
   if (kind === 'archive') return readArchive(host, path, file);
-  if (kind === 'database' || kind === 'snapshot') return readDatabase(host, path, file);
+  if (kind === 'database' || kind === 'snapshot')
+    return readDatabase(host, path, file).catch((thrown: unknown) => salvageInstead(file, thrown));
+  if (kind === 'wal') return readFiles(host, path, '*.wal*', file);
   const [parent, name] = [posix.dirname(path), posix.basename(path)];
   // The WAL of `snap.bak` is `wal.bak`.
-  const wal = kind === 'snap' && name.startsWith('snap') ? posix.join(parent, name.replace('snap', 'wal')) : path;
+  const wal = name.startsWith('snap') ? posix.join(parent, name.replace('snap', 'wal')) : path;
   return readFiles(host, path, `db *.snap *.snap.db ${shellLine([wal])}/*.wal`, file);
 }
