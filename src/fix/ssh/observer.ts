@@ -18,7 +18,8 @@ import { loggedMembers } from './logged-members.ts';
 import { readServer, readServerWithWal, readWal, type Wal } from './read-copy.ts';
 import { parseRestoreMark } from './restore-mark.ts';
 import { type Facts, factsOf, type Installation } from './scripts.ts';
-import { gapsOfSearch, parseStrayCopies, printStrayCopies } from './stray-copies.ts';
+import { gapsOfSearch, parseStrayCopies } from './stray-copies.ts';
+import { printStrayCopies } from './stray-search.ts';
 import type { Serving, ServingCluster, Survey } from './survey.ts';
 
 export interface ObserverOptions {
