@@ -32,11 +32,19 @@ export async function demandNewest(
     return withSalvage(corrupt.path, null, (result) => Promise.resolve(result.revision > revision), corrupt);
   };
   const { corruptAhead, corruptAheadRemedy } = text.directories;
+  const ahead: DirectoryEvidence[] = [];
   for (const each of directories.filter(({ isRunning }) => !isRunning)) {
     await demandNoNewerCopy(each.path, revision, index);
-    if (faultOf(each) === null || !(await isAhead(each))) continue;
-    const command = shellLine(['bench', 'fix', 'salvage', each.path, '--out', 'salvaged.db']);
-    throw refused(corruptAhead({ label: labelOf(directories, each) }), corruptAheadRemedy({ command }));
+    if (faultOf(each) !== null && (await isAhead(each))) ahead.push(each);
+  }
+  if (ahead.length > 0) {
+    const first = ahead.find(({ log }) => log.value) ?? ahead[0]!;
+    const command = shellLine(['bench', 'fix', 'salvage', first.path, '--out', 'salvaged.db']);
+    const others = ahead.filter((each) => each !== first).map((each) => labelOf(directories, each));
+    throw refused(
+      corruptAhead({ label: labelOf(directories, first), others }),
+      corruptAheadRemedy({ command, others }),
+    );
   }
   const unread = await demandOneHistory(directories, best);
   return directories.filter((each) => !unread.includes(each));

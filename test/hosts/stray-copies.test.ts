@@ -29,6 +29,7 @@ it.for([
   ['any.tgz', 'mv snap/db 0102; tar -czf ../any.tgz 0102; rm -r ../member'],
   ['db.corrupt', 'rm -r wal; dd if=/dev/zero of=snap/db bs=4k count=2 conv=notrunc status=none; mv snap/db{,.corrupt}'],
   ['etcd/member', 'truncate -s 100 snap/db; for f in wal/*.wal; do mv $f $f.bak; done'],
+  ['before-20200101000000', 'mv ../member ../before-20200101000000'],
   ['db.gz', 'gzip <snap/db >../db.gz; rm -r ../member'],
 ])('asks about later writes in %s', async ([name, script]) => {
   heartbeats('h1');
@@ -138,3 +139,27 @@ it.for(['mv member member.bak; mkdir -p member/snap', 'mv member/wal{,.bak}'])(
     expect(await expectExit(2, startBench('fix restore h1.copy h2.copy').ended)).toMatch(/\.bak\S+ was moved aside/);
   },
 );
+
+it('does not advise starting members that were rolled back, beside newer data that was renamed', async () => {
+  await saveImages();
+  heartbeats('h1');
+  run(members, 'kill');
+  for (const host of ['h2', 'h3']) on(host, `rm -r ${data}; mv /mnt/b/image ${data}`);
+  on('h1', `mv ${data}/member ${data}/member.bak`);
+  expect(await refused('replace h1')).toMatch(/h2 and h3.*bench fix restore/);
+});
+
+it('names every corrupt directory that is ahead, and prefers the one with an intact WAL', async () => {
+  run(['h1'], 'kill');
+  await untilServing(['h2']);
+  heartbeats('h2');
+  on(
+    'h2',
+    `sleep 1; systemctl stop etcd; rm ${data}/member/wal/*; dd if=/dev/zero of=${data}/member/snap/db bs=4k count=2 conv=notrunc status=none`,
+  );
+  run(members, 'kill');
+  on('h3', `truncate -s 100 ${data}/member/snap/db`);
+  for (const host of members) on(host, `rm -rf ${host}.copy; cp -r ${data} ${host}.copy`);
+  const refusal = await expectExit(2, startBench('fix restore h1.copy h2.copy h3.copy').ended);
+  expect(refusal).toMatch(/and so may .*h2.*bench fix salvage h3.copy/);
+});

@@ -48,8 +48,8 @@ snapshot:
 directories:
   divergedRemedy: keep all the directories, and pass only those that your clients used last
   corruptRemedy: do not start etcd on this data, keep a copy of it, and pass the directories of the other members or a file written by "etcdctl snapshot save"; if there are none, run "bench fix salvage DIR --out FILE"
-  corruptAhead: '{label} is not intact, but may have writes that this restore would lose'
-  corruptAheadRemedy: to keep them, run "{command}", and restore that file; to discard them, add --confirm data-loss
+  corruptAhead: '{label} is not intact, but may have writes that this restore would lose[, and so may {others}]'
+  corruptAheadRemedy: to keep them, run "{command}", and restore that file[ unless a salvage of {others} has more]; to discard them, add --confirm data-loss
   copyUnread: '{file} was moved aside, and may have writes that the best data directory lacks'
   copyUnreadRemedy: if that is your latest data, copy its files to etcd's layout (DIR/member/snap/db and DIR/member/wal/*.wal), and run "bench fix salvage DIR --out FILE"; otherwise add --confirm data-loss
   copyAhead: '{file} has a higher revision than the best data directory'

@@ -19,7 +19,9 @@ import {
   type Step,
 } from './plan.ts';
 import { mayRestart } from './restart.ts';
+import { retiredAheadOf } from './retired.ts';
 import {
+  type Copy,
   entryOf,
   hasDoubtfulRestore,
   type HostState,
@@ -194,7 +196,9 @@ function noQuorum({ flags }: Invocation, state: State): Refusal {
   if (state.hosts.some((host) => host.unusedId !== null || hasDoubtfulRestore(host)))
     return { reason: text.replace.noQuorum, remedy: text.replace.unusedRemedy({ flags }), awaits: 'election' };
   const stopped = stoppedByRepair(state).filter((host) => mayRestart(host, state));
-  const stale = state.hosts.filter((host) => isStartable(host) && isOutdated(host.data!, state.hosts));
+  const isStale = (data: Copy): boolean =>
+    isOutdated(data, state.hosts) || retiredAheadOf(data, state.hosts).length > 0;
+  const stale = state.hosts.filter((host) => isStartable(host) && isStale(host.data!));
   const hasKeys = state.hosts.some(({ data }) => data?.keys.size);
   const empty = state.hosts.filter((host) => mayStartEmpty(host) || (hasKeys && host.data!.revision <= 1));
   const start =

@@ -13,7 +13,7 @@ const skippedNames = [
   'io.containerd.*',
   `repair-${'?'.repeat(16)}`, // our own downloads, if bench runs on this host
 ];
-const ownNames = ['before', 'restored', 'abandoned'].map((prefix) => `${prefix}-${anyId}`);
+const ownNames = [`before-${anyId}/member`, `restored-${anyId}`, `abandoned-${anyId}`];
 const isSkipped = [
   ...skippedNames.map((name) => `-name '${name}'`),
   ...ownNames.map((name) => `-path "$data/${name}"`),
