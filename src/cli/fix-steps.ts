@@ -54,11 +54,11 @@ export async function offer(
 ): Promise<number> {
   show(plan, evidence);
   if (plan.steps.length === 0 || !(await isAgreed(flags))) return ExitCode.pass;
-  if (!flags.has('yes')) await settings.recheck?.(plan);
   if (plan.steps.some((step) => step.do === 'compact' || step.do === 'defragment' || stoppedBy(step))) {
     const progress = new Progress();
     await settings.cluster.checkPages(evidence, (message) => progress.status(message)).finally(() => progress.clear());
   }
+  if (!flags.has('yes')) await settings.recheck?.(plan);
   interrupts.watch();
   return carryOutAll(plan, evidence, settings, interrupts).finally(() => interrupts.release());
 }
