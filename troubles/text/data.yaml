@@ -2,11 +2,11 @@
 passed: equal at revision {revision}
 compacted: a compaction ran during the comparison; try again
 
-# One side is provably right.
 page:
   found: the database of {corrupt} has a corrupt page that can crash etcd at any read
   remedy: Do not restart {corrupt}. Bring back any absent member whose data is intact, and then replace {corrupt}. Otherwise stop the clients, save a snapshot of an intact member, and restore it.
 
+# One side is provably right.
 odd:
   hash: the data of {odd} differs from the other members' at revision {revision}
   revision: "the data of {odd} differs from the other members': after the same Raft entries it is at revision {revision}, not {expected}"
