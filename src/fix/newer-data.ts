@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import type { Failure } from '../base/failure.ts';
 import { shellLine } from '../base/shell-line.ts';
 import { type Choice, lackOf, type Stored } from '../checks/directories/choice.ts';
 import { lastOf, writesAfter } from '../checks/directories/logs.ts';
@@ -31,22 +32,23 @@ export async function demandNewest(
     if (corrupt.database.value) return false;
     return withSalvage(corrupt.path, null, (result) => Promise.resolve(result.revision > revision), corrupt);
   };
-  const { corruptAhead, corruptAheadRemedy } = text.directories;
+  // One confirmation skips all of this. So the refusal that does not offer it comes first, and the others name every copy.
+  const unread = await demandOneHistory(directories, best);
   const ahead: DirectoryEvidence[] = [];
+  const renamed: RenamedCopy[] = [];
   for (const each of directories.filter(({ isRunning }) => !isRunning)) {
-    await demandNoNewerCopy(each.path, revision, index);
+    renamed.push(...(await newerCopiesIn(each.path, revision, index)));
     if (faultOf(each) !== null && (await isAhead(each))) ahead.push(each);
   }
+  const label = (each: DirectoryEvidence): string => labelOf(directories, each);
+  if (renamed.length > 0) throw refusalForRenamed(renamed, ahead.map(label));
   if (ahead.length > 0) {
+    const { corruptAhead, corruptAheadRemedy } = text.directories;
     const first = ahead.find(({ log }) => log.value) ?? ahead[0]!;
     const command = shellLine(['bench', 'fix', 'salvage', first.path, '--out', 'salvaged.db']);
-    const others = ahead.filter((each) => each !== first).map((each) => labelOf(directories, each));
-    throw refused(
-      corruptAhead({ label: labelOf(directories, first), others }),
-      corruptAheadRemedy({ command, others }),
-    );
+    const others = ahead.filter((each) => each !== first).map(label);
+    throw refused(corruptAhead({ label: label(first), others }), corruptAheadRemedy({ command, others }));
   }
-  const unread = await demandOneHistory(directories, best);
   return directories.filter((each) => !unread.includes(each));
 }
 
@@ -98,23 +100,38 @@ const ownName = /^member\/snap\/db($|\.tmp)|^(restored|abandoned)-\d+\//;
 /** Such as those in `member.bak/wal`, and those that end in `.wal.bak`. */
 const renamedSegment = /^(?!member\/wal\/[^/]+\.wal(\.broken)?$).*[\da-f]{16}\.wal[^/]*$/;
 
-/** Throws a Failure if a file that the user has moved aside in `directory` has later writes, or cannot show that it has none. */
-async function demandNoNewerCopy(directory: string, revision: number, index: number): Promise<void> {
-  const { copyAhead, copyAheadRemedy, copyUnread, copyUnreadRemedy } = text.directories;
+interface RenamedCopy {
+  readonly file: string;
+  /** 0 if it is unknown. */
+  readonly revision: number;
+}
+
+/** What the user has moved aside in `directory`, if that has later writes or cannot show that it has none. */
+async function newerCopiesIn(directory: string, revision: number, index: number): Promise<readonly RenamedCopy[]> {
   const all = await readdir(directory, { recursive: true }).catch(() => []);
   const names = all.filter((name) => !ownName.test(name));
-  const doubtful: string[] = [];
+  // A repair has asked about the corrupt data that it has moved aside.
+  const isUsers = (name: string): boolean => !/^before-\d+\//.test(name);
+  const copies: RenamedCopy[] = [];
   for (const name of names.filter((each) => databaseName.test(each))) {
     const file = join(directory, name);
     const own = await revisionOf(file);
-    if (own > revision) throw refused(copyAhead({ file }), copyAheadRemedy);
-    if (own === 0 && !name.endsWith('.db')) doubtful.push(name);
+    if (own > revision || (own === 0 && !name.endsWith('.db') && isUsers(name))) copies.push({ file, revision: own });
   }
-  for (const name of names.filter((each) => renamedSegment.test(each))) {
+  const segments = names.filter((name) => renamedSegment.test(name) && isUsers(name));
+  const onePerWal = new Map(segments.map((name) => [name.replace(/[\da-f-]+\.wal/, ''), name]));
+  for (const name of onePerWal.values()) {
     const wal = name.endsWith('.wal') && (await walIn(directory, true, dirname(name)));
-    if (!wal || writesAfter(wal.log, index) > 0) doubtful.push(name);
+    if (!wal || writesAfter(wal.log, index) > 0) copies.push({ file: join(directory, name), revision: 0 });
   }
-  // A repair has asked about the corrupt data that it has moved aside.
-  const name = doubtful.find((each) => !/^before-\d+\//.test(each));
-  if (name !== undefined) throw refused(copyUnread({ file: join(directory, name) }), copyUnreadRemedy);
+  return copies;
+}
+
+function refusalForRenamed(copies: readonly RenamedCopy[], corrupt: readonly string[]): Failure {
+  const { copyAhead, copyAheadRemedy, copyUnread, copyUnreadRemedy } = text.directories;
+  const [first, ...rest] = copies.toSorted((a, b) => b.revision - a.revision);
+  const facts = { file: first!.file, others: [...rest.map(({ file }) => file), ...corrupt] };
+  return first!.revision > 0
+    ? refused(copyAhead(facts), copyAheadRemedy)
+    : refused(copyUnread(facts), copyUnreadRemedy);
 }

@@ -201,8 +201,11 @@ it('counts no member that has started on an emptied directory toward a quorum', 
   expect(await bench(6, 'check --ssh h1,h3')).toMatch(/Next (On h3: )?If the data of h1 was lost/);
   run(['h1'], 'kill');
   for (const host of members) on(host, `rm -rf ${host}.copy; cp -r ${data} ${host}.copy`);
-  expect(await bench(2, 'fix restore h1.copy h3.copy')).toContain('member.bak/snap/db has a higher revision');
-  on('laptop', 'rm -r h1.copy/member.bak');
+  on('laptop', 'cp h2.copy/member/snap/db h3.copy/second.db');
+  expect(await bench(2, 'fix restore h1.copy h3.copy')).toMatch(
+    /member.bak\/snap\/db has a higher revision.*second.db/,
+  );
+  on('laptop', 'rm -r h1.copy/member.bak h3.copy/second.db');
   expect(await bench(0, 'fix restore h1.copy h3.copy')).toContain('Acknowledged writes may be missing');
   expect(await bench(0, 'fix restore h1.copy h2.copy h3.copy')).toContain('h2 (h2.copy) has the best data');
 });

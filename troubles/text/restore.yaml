@@ -50,9 +50,9 @@ directories:
   corruptRemedy: do not start etcd on this data, keep a copy of it, and pass the directories of the other members or a file written by "etcdctl snapshot save"; if there are none, run "bench fix salvage DIR --out FILE"
   corruptAhead: '{label} is not intact, but may have writes that this restore would lose[, and so may {others}]'
   corruptAheadRemedy: to keep them, run "{command}", and restore that file[ unless a salvage of {others} has more]; to discard them, add --confirm data-loss
-  copyUnread: '{file} was moved aside, and may have writes that the best data directory lacks'
+  copyUnread: '{file} was moved aside, and may have writes that the best data directory lacks[, and so may {others}]'
   copyUnreadRemedy: if that is your latest data, copy its files to etcd's layout (DIR/member/snap/db and DIR/member/wal/*.wal), and run "bench fix salvage DIR --out FILE"; otherwise add --confirm data-loss
-  copyAhead: '{file} has a higher revision than the best data directory'
+  copyAhead: '{file} has a higher revision than the best data directory[, and {others} may have later writes too]'
   copyAheadRemedy: if that is your latest data, rename it back, or pass that snapshot; otherwise add --confirm data-loss
   inUse: '{path} is in use by a running etcd'
   inUseRemedy: stop that etcd first, or save a snapshot of it
