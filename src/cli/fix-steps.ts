@@ -40,7 +40,7 @@ export function show({ words, steps, notes }: Procedure, evidence: ClusterEviden
 export interface Settings extends Pick<StepContext, 'cluster' | 'hosts' | 'awayMsMax'> {
   /** The values of `--confirm`. */
   readonly confirmed: readonly string[];
-  /** Throws a Failure if the plan has become unsafe while the prompt was open, or if a follow-up plan is unsafe. */
+  /** Throws a Failure if the plan has become unsafe during the prompt or the snapshot check, or if a follow-up plan is unsafe. */
   readonly recheck?: ((plan: Procedure) => Promise<void>) | undefined;
 }
 
@@ -58,7 +58,7 @@ export async function offer(
     const progress = new Progress();
     await settings.cluster.checkPages(evidence, (message) => progress.status(message)).finally(() => progress.clear());
   }
-  if (!flags.has('yes')) await settings.recheck?.(plan);
+  await settings.recheck?.(plan);
   interrupts.watch();
   return carryOutAll(plan, evidence, settings, interrupts).finally(() => interrupts.release());
 }
