@@ -56,6 +56,24 @@ it('leads to a newer snapshot on a host, and does not ask about older or unreada
   expect(values()).toBe('newer');
 });
 
+it('compares every copy in an archive, and not only the one with the highest revision', async () => {
+  heartbeats('h1');
+  on('h1', `systemctl stop etcd; mkdir /mnt/b/copy; cp ${data}/member/snap/db /mnt/b/copy/first.db`);
+  restoreByHand(members);
+  run(members, 'start');
+  await untilServing();
+  for (const words of ['put key newer', 'snapshot save second.db']) etcdctl('h1', words);
+  on('h1', 'cp second.db /mnt/b/copy; cd /mnt/b/copy; tar -cf all.tar --remove-files *.db');
+  run(members, 'kill', 'wipe');
+  expect(await refused('restore backup.db')).toMatch(/all.tar on h1 may have .* and so may \S+all.tar on h1/);
+});
+
+it('mentions an archive that cannot be unpacked', async () => {
+  on('h1', 'mkdir /mnt/b/copy; tar -c backup.db | tail -c +300 >/mnt/b/copy/headless.tar');
+  run(members, 'kill', 'wipe');
+  expect(await done('restore backup.db')).toContain('headless.tar on h1 could not be examined');
+});
+
 it('names every copy that a confirmation covers, the latest first', async () => {
   heartbeats('h1');
   on('h1', `systemctl stop etcd; mkdir /mnt/b/copy; mv ${data}/member /mnt/b/copy/unwanted`);

@@ -7,7 +7,7 @@ import type { Downloads } from './downloads.ts';
 import { nullIfCorrupt, readDatabase, readDirectory } from './read-copy.ts';
 import { isFromHosts, parseRestoreMark, parseRestoreMarks } from './restore-mark.ts';
 import type { Facts, Installation } from './scripts.ts';
-import { readStrayCopy, type StrayCopy } from './stray-copies.ts';
+import { readStrayCopies, type StrayCopy } from './stray-copies.ts';
 
 type Staging = Pick<ObservedHost, 'stagedId' | 'stagedIds' | 'staged'>;
 
@@ -43,24 +43,25 @@ export class DataDirectory {
     const copies: Retired[] = [];
     for (const id of this.#facts.retiredIds.match(/\d+/g)?.filter(isWanted) ?? []) {
       const { key, host, read } = this.#before(id);
-      copies.push({ id, data: await this.#downloads.forComparison(key, host, read) });
+      const [data] = await this.#downloads.forComparison(key, host, async (file) => [await read(file)]);
+      copies.push({ id, data: data! });
     }
     return copies;
   }
 
-  /** What the user has moved aside. `isEmptied` if the data directory has no keys. */
-  async renamed(strays: readonly StrayCopy[], isEmptied: boolean): Promise<readonly Retired[]> {
-    const [{ host }, copies] = [this.#installation, [] as Retired[]];
+  /** What the user has moved aside, and the archives that cannot be read in full. `isEmptied` if the data directory has no keys. */
+  async renamed(strays: readonly StrayCopy[], isEmptied: boolean): Promise<{ copies: Retired[]; unread: string[] }> {
+    const [{ host }, copies, unread] = [this.#installation, [] as Retired[], [] as string[]];
     for (const stray of strays) {
       const { id, kind, path, isRecent } = stray;
-      const read = (file: string): Promise<Copy> => readStrayCopy(host, stray, file);
-      const data = await this.#downloads.forComparison(`${host}:${path}`, host, read).catch(nullIfCorrupt);
+      const read = (file: string) => readStrayCopies(host, stray, file);
+      const all = (await this.#downloads.forComparison(`${host}:${path}`, host, read).catch(nullIfCorrupt)) ?? [];
+      if (kind === 'archive' && (all.length === 0 || all.includes(null))) unread.push(path);
       // A purged WAL or a corrupt database may list no members, and the peer URL may have changed since.
       const isInside = path.startsWith(posix.join(this.#installation.dataDirectory, '/'));
-      if (
-        data &&
-        (data.members.length === 0 || (isInside && kind !== 'snapshot') || lists(data.members, this.#installation))
-      )
+      const isOurs = ({ members }: Copy): boolean =>
+        members.length === 0 || (isInside && kind !== 'snapshot') || lists(members, this.#installation);
+      for (const data of all.filter((each) => each !== null).filter(isOurs))
         copies.push({
           id,
           data,
@@ -69,7 +70,7 @@ export class DataDirectory {
           isSnapshot: data.isComplete && data.directory === null && kind !== 'database',
         });
     }
-    return copies;
+    return { copies, unread };
   }
 
   async staging(readsAbandoned: boolean): Promise<Staging> {

@@ -28,7 +28,11 @@ export function downloadFiles(host: string, directory: string, words: string, to
 }
 
 /** An archive that the user has made. Returns a directory in `to` for each data directory, database or snapshot in it. */
-export async function downloadArchive(host: string, path: string, to: string): Promise<readonly string[]> {
+export async function downloadArchive(
+  host: string,
+  path: string,
+  to: string,
+): Promise<{ directories: readonly string[]; isComplete: boolean }> {
   const directories = new Map<string, string>();
   const place = ({ path: name, sizeBytes }: Entry): string | null => {
     const usual = placeOf(name);
@@ -43,8 +47,9 @@ export async function downloadArchive(host: string, path: string, to: string): P
     if (!directories.has(copy)) directories.set(copy, String(directories.size));
     return join(directories.get(copy)!, usual ?? 'member/snap/db');
   };
-  await unpack(download(host, shellLine(['cat', path])), to, place, () => {});
-  return Array.from(directories.values(), (name) => join(to, name));
+  let isComplete = true;
+  await unpack(download(host, shellLine(['cat', path])), to, place, () => (isComplete = false));
+  return { directories: Array.from(directories.values(), (name) => join(to, name)), isComplete };
 }
 
 function placeOf(path: string): string | null {

@@ -5,11 +5,13 @@ import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import type { Copy } from '../controller/state.ts';
 import { rethrowAsNoSpace } from '../local-space.ts';
 
+type Copies = readonly (Copy | null)[];
+
 export class Downloads {
   readonly #directory: string;
   readonly #onProgress: (message: string) => void;
   readonly #copies = new Map<string, { readonly version: string; readonly copy: Copy }>();
-  readonly #compared = new Map<string, Copy>();
+  readonly #compared = new Map<string, Copies>();
   count = 0;
   /** A plan can restore any copy of the first observation, so those files are kept. */
   isFirstObservation = true;
@@ -44,16 +46,15 @@ export class Downloads {
   }
 
   /** For old data that no plan restores. Its file is deleted, and `all` leaves it out, because its members may be long gone. */
-  async forComparison(key: string, host: string, read: (file: string) => Promise<Copy>): Promise<Copy> {
-    const known = this.known(key) ?? this.#compared.get(key);
-    if (known) return known;
-    const copy = await this.#download(host, read);
-    await rm(copy.file);
-    this.#compared.set(key, copy);
-    return copy;
+  async forComparison(key: string, host: string, read: (file: string) => Promise<Copies>): Promise<Copies> {
+    const known = this.known(key);
+    if (known) return [known];
+    const readAndDelete = (file: string): Promise<Copies> => read(file).finally(() => rm(file, { force: true }));
+    if (!this.#compared.has(key)) this.#compared.set(key, await this.#download(host, readAndDelete));
+    return this.#compared.get(key)!;
   }
 
-  #download(host: string, read: (file: string) => Promise<Copy>): Promise<Copy> {
+  #download<T>(host: string, read: (file: string) => Promise<T>): Promise<T> {
     return read(this.begin(host)).catch((thrown: unknown) => rethrowAsNoSpace(this.#directory, thrown));
   }
 }

@@ -141,18 +141,20 @@ export class Observer {
     for (const [i, host] of hosts.entries()) {
       const directory = new DataDirectory(installations[i]!, this.#facts.get(host.host)!, this.#downloads);
       const { strays, mounts, volumes } = searches[i]!;
-      const hidden = {
-        mounts: mounts.match(/.+/g) ?? [],
-        volumes: volumes.match(/.+/g) ?? [],
-        ...gapsOfSearch(strays),
-      };
       const isWanted = (id: string): boolean => isUnsettled(id, host, hosts);
       const retired = kind === 'replace' ? [] : await directory.retired(isWanted);
-      const renamed = await directory.renamed(
+      const { copies: renamed, unread } = await directory.renamed(
         parseStrayCopies(strays).filter(({ id }) => isWanted(id)),
         !host.data?.keys.size,
       );
       for (const { data, isCurrent } of renamed) if (isCurrent) this.#renamed.add(data);
+      const { archives, isSearchCut } = gapsOfSearch(strays);
+      const hidden = {
+        mounts: mounts.match(/.+/g) ?? [],
+        volumes: volumes.match(/.+/g) ?? [],
+        archives: [...unread, ...archives],
+        isSearchCut,
+      };
       read.push({ ...host, hidden, retired: [...retired, ...renamed] });
     }
     return read;

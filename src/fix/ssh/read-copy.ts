@@ -18,7 +18,7 @@ import { download } from '../../collect/ssh/transfer.ts';
 import { keyText } from '../../salvage/records.ts';
 import type { Salvage } from '../../salvage/salvage.ts';
 import { CorruptLog, readWholeLog, type WholeLog } from '../../wal/whole-log.ts';
-import { lastWriteOf, putOf } from '../controller/copies.ts';
+import { putOf } from '../controller/copies.ts';
 import type { Copy, KeyState } from '../controller/state.ts';
 import { withSalvage } from '../salvage-directory.ts';
 import { savedMembersIn } from '../saved-cluster.ts';
@@ -87,10 +87,11 @@ export async function readFiles(host: string, directory: string, words: string, 
   return readDownloaded(`${file}.d`, file);
 }
 
-/** The copy with the highest revision. Throws an Error if there is none. */
-export async function readArchive(host: string, path: string, file: string): Promise<Copy> {
-  const copies: Copy[] = [];
-  for (const local of await downloadArchive(host, path, `${file}.d`)) {
+/** Null stands for a part that cannot be unpacked. The files of the copies are deleted. */
+export async function readArchive(host: string, path: string, file: string): Promise<readonly (Copy | null)[]> {
+  const { directories, isComplete } = await downloadArchive(host, path, `${file}.d`);
+  const copies: (Copy | null)[] = isComplete ? [] : [null];
+  for (const local of directories) {
     await mkdir(join(local, 'member/snap'), { recursive: true });
     const database = join(local, 'member/snap/db');
     const reading = existsSync(join(local, 'member/wal'))
@@ -99,11 +100,8 @@ export async function readArchive(host: string, path: string, file: string): Pro
     const copy = await reading.catch(nullIfCorrupt);
     if (copy) copies.push(copy);
   }
-  const [newest] = copies.sort((a, b) => lastWriteOf(b) - lastWriteOf(a));
-  if (newest) await rename(newest.file, file);
   await rm(`${file}.d`, { recursive: true });
-  if (!newest) throw new Error(`${path} has no readable data`);
-  return { ...newest, file };
+  return copies;
 }
 
 export function nullIfCorrupt(thrown: unknown): null {

@@ -46,8 +46,12 @@ export function parseStrayCopies(output: string): readonly StrayCopy[] {
   return copies;
 }
 
-export function readStrayCopy(host: string, { kind, path }: StrayCopy, file: string): Promise<Copy> {
-  if (kind === 'archive') return readArchive(host, path, file);
+/** An archive can have several copies. Null stands for one that cannot be read. */
+export async function readStrayCopies(host: string, stray: StrayCopy, file: string): Promise<readonly (Copy | null)[]> {
+  return stray.kind === 'archive' ? readArchive(host, stray.path, file) : [await readUnpacked(host, stray, file)];
+}
+
+function readUnpacked(host: string, { kind, path }: StrayCopy, file: string): Promise<Copy> {
   if (kind === 'database' || kind === 'snapshot')
     return readDatabase(host, path, file).catch((thrown: unknown) => salvageInstead(file, thrown));
   if (kind === 'wal') return readFiles(host, path, '*.wal*', file);
