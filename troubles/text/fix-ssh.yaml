@@ -165,7 +165,8 @@ replace:
   foreignRemedy: check the name of the host; to move it to this cluster, first remove it from the other one, empty its data directory, and correct its --initial-cluster
   noQuorum: the cluster has no quorum, so no member can be replaced
   unseenQuorum: the hosts of --ssh did not report a quorum
-  noQuorumRemedy: '[first stop etcd on {empty}, because a member without data can elect an outdated one; then ]start or reconnect only the members that still have their data; if those are too few, run "bench fix restore {flags}"'
+  emptyFirst: '[first stop etcd on {empty}, because a member without data can elect an outdated one; then ]{next}'
+  noQuorumRemedy: 'start or reconnect only the members that still have their data; if those are too few, run "bench fix restore {flags}"'
   staleRemedy: 'keep etcd stopped on {stale}, whose outdated data could win an election, and run "bench fix restore {flags}"'
   unusedRemedy: a start would complete the unfinished restore, so resume it, or run "bench fix undo {flags}"
   restartRemedy: restart {stopped} with "bench fix undo {flags}"

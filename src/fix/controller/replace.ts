@@ -201,9 +201,9 @@ function noQuorum({ flags }: Invocation, state: State): Refusal {
   const stale = state.hosts.filter((host) => isStartable(host) && isStale(host.data!));
   const hasKeys = state.hosts.some(({ data }) => data?.keys.size);
   const empty = state.hosts.filter((host) => mayStartEmpty(host) || (hasKeys && host.data!.revision <= 1));
-  const start =
-    stale.length > 0 ? text.replace.staleRemedy({ stale, flags }) : text.replace.noQuorumRemedy({ empty, flags });
-  const remedy = stopped.length > 0 ? text.replace.restartRemedy({ stopped, flags }) : start;
+  const { emptyFirst, noQuorumRemedy, restartRemedy, staleRemedy } = text.replace;
+  const next = stale.length > 0 ? staleRemedy({ stale, flags }) : noQuorumRemedy({ flags });
+  const remedy = stopped.length > 0 ? restartRemedy({ stopped, flags }) : emptyFirst({ empty, next });
   return { reason: text.replace.noQuorum, remedy, awaits: 'election' };
 }
 
