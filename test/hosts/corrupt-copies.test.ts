@@ -106,18 +106,18 @@ it('goes by the readable part of a WAL if the database is lost', async () => {
 
 it('restores a copied directory with its WAL, and not the older snapshot in it', async () => {
   await untilServing();
-  on('h1', `systemctl stop etcd; cp ${data}/member/snap/db /mnt/b/db; systemctl start etcd`);
+  on('h1', `systemctl stop etcd; cp ${data}/member/snap/db /mnt/b/copy; systemctl start etcd`);
   await untilServing();
   etcdctl('h1', 'put key newer');
   run(members, 'kill');
   // As after a crash, the database lacks the last write.
-  on('h1', `rm -rf old; cp -r ${data} old; cp /mnt/b/db old/member/snap/db; cp backup.db old`);
+  on('h1', `rm -rf old; cp -r ${data} old; cp /mnt/b/copy old/member/snap/db; cp backup.db old`);
   run(members, 'wipe');
   expect(await expectExit(0, startBench('check --backup old').ended)).not.toContain('backup.db');
   await done('restore old');
   expect(values()).toBe('newer');
-  on('h1', 'rm -rf member.bak; cp -r old/member member.bak');
-  await done('restore member.bak');
+  on('h1', 'mkdir copied; cp -r old/member copied/member.bak');
+  await done('restore copied/member.bak');
   expect(values()).toBe('newer');
   on('h1', 'truncate -s 100 old/member/snap/db');
   expect(await refused('restore old')).toContain('also contains the snapshot');

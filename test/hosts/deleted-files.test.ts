@@ -99,9 +99,9 @@ it('does not count on members whose files were restored by hand while they serve
 });
 
 it('replaces two members whose files were replaced with older ones while they serve', async () => {
-  for (const host of ['h2', 'h3']) on(host, `tar -C ${data} -Scf /mnt/b/old.tar member || true`);
+  for (const host of ['h2', 'h3']) on(host, `tar -C ${data} -Scf /mnt/b/copy.tar member || true`);
   heartbeats('h1');
-  for (const host of ['h2', 'h3']) on(host, `tar -C ${data} -xf /mnt/b/old.tar`);
+  for (const host of ['h2', 'h3']) on(host, `tar -C ${data} -xf /mnt/b/copy.tar`);
   await done('replace h2 h3');
   expect(values()).toBe('saved');
 });
@@ -146,7 +146,10 @@ it('asks about a rescued snapshot before it resumes a rollback', async () => {
 });
 
 it('tells apart two clusters that have the default peer URL', async () => {
+  // The hosts see this checkout, whose databases have that URL too.
+  const golden = new URL('../golden', import.meta.url).pathname;
   for (const host of ['h1', 'h4']) {
+    change(host, `mount -t tmpfs none ${golden}`, `umount ${golden}`);
     await install([host]);
     run([host], 'kill', 'wipe');
     on(host, "sed -i 's|//[0-9.]*:2380|//localhost:2380|' /etc/systemd/system/etcd.service; systemctl daemon-reload");

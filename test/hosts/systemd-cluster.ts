@@ -53,7 +53,7 @@ export async function install(hosts = members, { binary = etcd37.etcd, restart =
     const unit = `[Unit]\nDefaultDependencies=no\n[Service]\n${service}\n${unitOf(host, hosts, binary)}`;
     on(
       host,
-      `rm -rf ${data} /mnt/b/{image,copy} /var/lib/quorumbench-repair /var/log/etcd.log /etc/systemd/system/etcd*`,
+      `rm -rf ${data} /mnt/b/{image,copy*,etcd} /var/lib/quorumbench-repair /var/log/etcd.log /etc/systemd/system/etcd*`,
     );
     on(host, `echo '${unit}' >/etc/systemd/system/etcd.service`);
     await vi.waitFor(() => on(host, 'systemctl daemon-reload'), 10_000);
