@@ -23,17 +23,36 @@ const addUsers = () => {
     etcdctl('h1', words);
 };
 
-it('does not promote a learner that rejects an old request, and restores instead', async () => {
+/** Later versions reject a reversed range. A member that has crashed replays the grant, and so loses it. */
+async function upgradeAfterReversedGrant({ crashesH1 = false } = {}) {
+  const editUnit = (host: string, script: string) =>
+    on(host, `sed -i '${script}' /etc/systemd/system/etcd.service; systemctl daemon-reload`);
   await install(members, { binary: etcd35.etcd });
   addUsers();
-  etcdctl('h1', 'role grant-permission app read z a'); // later versions reject a reversed range
-  run(members, 'kill');
-  for (const host of members)
-    on(host, `sed -i 's|${etcd35.etcd}|${etcd35Late.etcd}|' /etc/systemd/system/etcd.service; systemctl daemon-reload`);
+  editUnit('h1', 's|--name h1|& --backend-batch-interval 1h|');
+  on('h1', 'systemctl restart etcd');
+  etcdctl('h1', 'role grant-permission app read z a');
+  await untilServing();
+  if (crashesH1) run(['h1'], 'kill');
+  for (const host of members) {
+    on(host, 'systemctl stop etcd');
+    editUnit(host, `s|${etcd35.etcd}|${etcd35Late.etcd}|; s| --backend-batch-interval 1h||`);
+  }
   run(members, 'start');
   await untilServing();
   etcdctl('h1', 'auth enable');
+}
 
+it('keeps a member that has a grant which another one has lost', async () => {
+  await upgradeAfterReversedGrant({ crashesH1: true });
+  expect(members.filter((host) => etcdctl(host, `role get app ${root}`).includes('[z, a)'))).toEqual(['h2', 'h3']);
+  expect(await expectExit(1, fix(`replace h2 ${root} --yes`).ended)).toContain('writes on h2 could be lost');
+  expect(etcdctl('h1', `member list ${root}`)).toMatch(/ h2, .*false/);
+  expect(await refused(`replace h2 ${root}`)).toContain('h2 has changes to users or roles');
+});
+
+it('does not promote a learner that rejects an old request, and restores instead', async () => {
+  await upgradeAfterReversedGrant();
   expect(await expectExit(1, fix(`replace h2 ${root} --yes`).ended)).toContain('h2 stays a learner, because replaying');
   const withoutSsh = startBench(`fix replace h2 --endpoints 192.0.2.1:2379 ${root} --yes`);
   expect(await expectExit(1, withoutSsh.ended)).toContain('lacks writes that the leader has');
