@@ -56,6 +56,21 @@ export class Failure extends Error {
   }
 }
 
+/** Independent failures, so that the user can fix all of them before the next attempt. The first one sets the exit code. */
+export class FailureList extends Failure {
+  readonly failures: readonly Failure[];
+
+  constructor(failures: readonly Failure[]) {
+    const { code, exitCode } = failures[0]!;
+    super(code, `${failures.length} problems prevent the run:`, { exitCode });
+    this.failures = failures;
+  }
+}
+
+export function throwIfAny(failures: readonly Failure[]): void {
+  if (failures.length > 0) throw failures.length === 1 ? failures[0]! : new FailureList(failures);
+}
+
 export function usage(message: string, remedy: string): Failure {
   return new Failure('USAGE', message, { remedy });
 }
