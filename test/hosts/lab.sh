@@ -4,7 +4,7 @@
 #   lab.sh up DIR [systemd]        start, print "ready", and remove everything when stdin closes
 #   lab.sh on DIR HOST COMMAND...  run COMMAND as root on h1 to h4 (192.0.2.1 to 4), or on laptop
 #
-# Each host has its own processes, cgroups, /var/tmp and two loop devices, /mnt/a and /mnt/b. It has neither Node.js nor etcd.
+# Each host has its own boot ID, processes, cgroups, /var/tmp and two loop devices, /mnt/a and /mnt/b. It has neither Node.js nor etcd.
 set -euo pipefail
 self=$(realpath "$0")
 action=$1 lab=$2
@@ -21,6 +21,7 @@ init() {
   [ "$1" != laptop ] || { touch "$lab/$1.ready" && while :; do sleep 3600; done; }
   for group in $(cgroups "$1"); do mkdir -p "$group" && echo 0 >"$group/cgroup.procs"; done
   for path in /mnt /run /var/tmp; do mount -t tmpfs tmpfs $path; done
+  cat /proc/sys/kernel/random/uuid >/run/boot_id && mount --bind /run/boot_id /proc/sys/kernel/random/boot_id
   for disk in a b; do
     truncate --size=4G "$lab/$1.$disk" && mkfs.ext4 -qF -E lazy_journal_init=1 "$lab/$1.$disk"
     mkdir /mnt/$disk && mount -o loop,noinit_itable "$lab/$1.$disk" /mnt/$disk
@@ -42,7 +43,7 @@ boot_systemd() {
   for path in /var/lib /var/log /etc/systemd /lib/systemd/system{,-generators}; do mount -t tmpfs -o mode=755 tmpfs $path; done
   mkdir /etc/systemd/system && echo '[Unit]' >/etc/systemd/system/default.target
   rm -f /etc/default/etcd
-  mount --bind -o ro /proc/sys /proc/sys
+  mount --rbind -o ro /proc/sys /proc/sys
   [ ! -e /dev/console ] || mount --bind /dev/null /dev/console
   mount -t cgroup2 none /sys/fs/cgroup
   mkdir "/sys/fs/cgroup/${lab##*/}-$1" && echo 0 >"/sys/fs/cgroup/${lab##*/}-$1/cgroup.procs"
