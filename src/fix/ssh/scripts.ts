@@ -151,7 +151,8 @@ export function factsOf(host: Installation): Facts {
     modified: 'stat -c %y "$DATA/member"', // changes at every start of etcd
     touched: 'stat -c %y "$DATA"', // also changes when a restore stages its data
     created: `stat -c '%i %w' "$DATA/member"`,
-    since: `stat -c %W "$DATA/member" || { d=$DATA; until test -e "$d"; do d=$(dirname "$d"); done; stat -Lc %Y "$d"; }`,
+    // Even an incomplete staged copy has overwritten the time of the directory.
+    since: `stat -c %W "$DATA/member" || ls -d "$DATA"/restored-* >/dev/null || { d=$DATA; until test -e "$d"; do d=$(dirname "$d"); done; stat -Lc %Y "$d"; }`,
     hasDatabaseAndWal: `${isOnDisk(host)} && echo yes`,
     strayDatabase: `for fd in $(${findOpen(pid ?? 0, '*/db', deleted('*/db'))}); do test $fd -ef "$DATA/member/snap/db" || echo $fd; done | head -n 1`,
     isDiskFull: `for d in "$DATA" "$DATA/member/snap" ${walOf(host)}; do ${printIfUnwritable('"$d"')}; done; ${printIfDenied(host)}`,
