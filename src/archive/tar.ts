@@ -10,7 +10,7 @@ const fileTypes = new Set(['File', 'OldFile', 'ContiguousFile']);
 const blockBytes = 512;
 
 /** `files` maps names to contents. */
-export function writeTar(files: ReadonlyMap<string, string>, mtime: Date): Buffer {
+export function writeTar(files: ReadonlyMap<string, string | Buffer>, mtime: Date): Buffer {
   const blocks = [...files].flatMap(([path, text]) => {
     const [header, content] = [Buffer.alloc(blockBytes), Buffer.from(text)];
     new Header({ path, mtime, type: 'File', mode: 0o644, uid: 0, gid: 0, size: content.length }).encode(header);

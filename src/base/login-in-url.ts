@@ -4,3 +4,8 @@
 export function withoutLogin(url: string): string {
   return url.replace(/^(\s*[a-z][a-z0-9+.-]*:\/\/)?.*@/is, '$1…@');
 }
+
+/** False if the password has an unencoded `/`, `?` or `#`: parts of the login would be parsed as the host and the path. */
+export function isHttpUrl(text: string): boolean {
+  return /^https?:\/\/[^/?#]+([/?#][^@]*)?$/i.test(text) && URL.canParse(text);
+}
