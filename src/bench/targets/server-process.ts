@@ -59,7 +59,13 @@ function dieWithParent(): Promise<readonly string[]> {
   );
 }
 
-/** Removes ETCD_* variables. etcd also reads its flags from them, so the user's shell would change the measurement. */
-export function cleanEnvironment(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
-  return Object.fromEntries(Object.entries(environment).filter(([name]) => !/^ETCD(CTL)?_/i.test(name)));
+/**
+ * Removes the variables with which the user's shell would change the measurement: etcd reads its flags from ETCD_*, and sends
+ * peer traffic through HTTP_PROXY and HTTPS_PROXY (client/pkg/transport/transport.go).
+ */
+export function cleanEnvironment(environment: NodeJS.ProcessEnv, architecture = process.arch): NodeJS.ProcessEnv {
+  const kept = Object.entries(environment).filter(([name]) => !/^(ETCD(CTL)?_|HTTPS?_PROXY$)/i.test(name));
+  // On other architectures, etcd 3.4 needs this variable even for --version (etcdmain/etcd.go).
+  if (architecture !== 'x64' && architecture !== 'ppc64') kept.push(['ETCD_UNSUPPORTED_ARCH', architecture]);
+  return Object.fromEntries(kept);
 }

@@ -170,7 +170,16 @@ describe('a member', () => {
 
   it('sees none of our ETCD variables', () => {
     const given = { PATH: '/bin', ETCD_NAME: 'x', ETCDCTL_API: '3', etcd_name: 'y', MY_ETCD: 'z' };
-    expect(cleanEnvironment(given)).toEqual({ PATH: '/bin', MY_ETCD: 'z' });
+    expect(cleanEnvironment(given, 'x64')).toEqual({ PATH: '/bin', MY_ETCD: 'z' });
+  });
+
+  it('does not reach its peers through a proxy', () => {
+    const given = { HTTPS_PROXY: 'a', https_proxy: 'b', HTTP_PROXY: 'c', http_proxy: 'd' };
+    expect(cleanEnvironment(given, 'x64')).toEqual({});
+  });
+
+  it('gets the variable that etcd 3.4 needs on arm64', () => {
+    expect(cleanEnvironment({}, 'arm64')).toEqual({ ETCD_UNSUPPORTED_ARCH: 'arm64' });
   });
 });
 
