@@ -1,7 +1,9 @@
 /** What a run can do on a host. Relative paths are in the workspace, which deploy-agent.ts creates and deletes. */
+import { execFile } from 'node:child_process';
 import { appendFile, mkdir, rm } from 'node:fs/promises';
 import { availableParallelism, networkInterfaces, totalmem } from 'node:os';
 import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
 import { testDisk } from '../../collect/disk-test.ts';
 import { localHost } from '../../collect/host.ts';
 import { localEtcds } from '../../collect/local-etcds.ts';
@@ -14,6 +16,7 @@ import { refuseFullDisks } from '../targets/disk-guard.ts';
 import { describeDisk } from '../targets/disks.ts';
 import { thisHost } from '../targets/member-host.ts';
 import { startNeighbour } from '../targets/neighbour.ts';
+import { cleanEnvironment } from '../targets/server-process.ts';
 import { servesReads } from '../targets/serves-reads.ts';
 import { monitorHost } from './host-monitor.ts';
 import { answerProbes, probeLink } from './link-probe.ts';
@@ -40,9 +43,9 @@ async function facts() {
 }
 
 /** The first line that the command prints; null if it fails. */
-function versionOf(command: readonly string[]): Promise<string | null> {
-  return localHost.run(command, 20_000).then(
-    (output) => String(output).split('\n')[0]!,
+function versionOf([program, ...args]: readonly string[]): Promise<string | null> {
+  return promisify(execFile)(program!, args, { env: cleanEnvironment(process.env), timeout: 20_000 }).then(
+    ({ stdout }) => stdout.split('\n')[0]!,
     () => null,
   );
 }
