@@ -68,7 +68,7 @@ export const runFlags: readonly Flag[] = [
       name: 'target',
       value: 'NAME',
       repeatable: true,
-      help: 'Server to start and benchmark: "embedded" (the built-in server, default), "etcd" (found in PATH), or "etcd@/path/to/etcd". Use "etcd:3" for a three-member cluster. Repeat the flag to compare targets.',
+      help: 'Server to start and benchmark: "embedded" (the built-in server, default), "etcd" (found in PATH), "etcd@3.6.4" (downloaded), or "etcd@/path/to/etcd". Use "etcd:3" for a three-member cluster. Repeat the flag to compare targets.',
     },
     {
       ...endpoints,
@@ -88,13 +88,21 @@ export const runFlags: readonly Flag[] = [
       value: 'HOSTS',
       help: 'Start one temporary member on each of these comma-separated hosts, through your ssh. Nothing needs to be installed there.',
     },
-    { name: 'dir', value: 'DIR', help: 'With --ssh: a directory on the disk to test. Default: /var/tmp.' },
+    {
+      name: 'dir',
+      value: 'DIR',
+      help: 'With --ssh: the directory that etcd will use, whose disk is tested. It need not exist. Default: /var/tmp.',
+    },
     {
       name: 'addresses',
       value: 'IP,…',
       help: 'With --ssh: the address of each member. Default: the address at which ssh reaches its host.',
     },
-    { name: 'load-from', value: 'HOST', help: 'With --ssh: send the load from this ssh host. Default: from here.' },
+    {
+      name: 'load-from',
+      value: 'HOST',
+      help: 'With --ssh: send the load from this ssh host. Default: from here, or from a member if the network from here cannot carry it.',
+    },
     {
       name: 'kube',
       value: null,
@@ -131,7 +139,7 @@ export const runFlags: readonly Flag[] = [
     {
       name: 'node',
       value: 'PATH',
-      help: 'The Node.js binary to upload to hosts that have none. Default: the one that runs bench.',
+      help: 'The Node.js binary to upload to hosts that have none, or a version to download. Default: the one that runs bench, if it runs there.',
     },
     {
       name: 'yes',

@@ -4,7 +4,7 @@ import { usage } from '../base/failure.ts';
 import { formatCount } from '../base/figures.ts';
 import { type PodPlan, volumePath } from '../bench/remote/pod-manifest.ts';
 import type { SshHosts } from '../bench/remote/ssh-shells.ts';
-import type { Testbed } from '../bench/remote/survey.ts';
+import type { Testbed } from '../bench/remote/testbed.ts';
 import { parseDiskFlag } from '../bench/targets/disks.ts';
 import { membersMax } from '../bench/targets/started-cluster.ts';
 import { serverOf } from '../bench/targets/targets.ts';
@@ -20,8 +20,8 @@ export type PlacementOptions = Pick<Testbed, 'disks' | 'ports'> & {
   readonly size: number;
   /** The values of `--target`, each with its number of members. */
   readonly targets: readonly string[];
-  /** The Node.js binary to upload. */
-  readonly node: string;
+  /** The path or version of the Node.js to upload. */
+  readonly node: string | null;
   readonly isConfirmed: boolean;
 } & (({ readonly kind: 'ssh' } & SshHosts) | ({ readonly kind: 'kubernetes' } & KubeOptions));
 
@@ -36,7 +36,7 @@ export function readPlacement(flags: TypedFlags): PlacementOptions {
   if (Object.values(ports).some((port) => etcdPorts.includes(port)))
     throw usage(`--port ${clientPort} would occupy one of etcd's usual ports`, 'choose another one');
   for (const field of ['name', 'directory'] as const) refuseDuplicates(where.disks.map((disk) => disk[field]));
-  return { ...where, ports, node: flags.text('node') ?? process.execPath, isConfirmed: flags.has('yes') };
+  return { ...where, ports, node: flags.text('node'), isConfirmed: flags.has('yes') };
 }
 
 function readSsh(flags: TypedFlags) {
@@ -60,7 +60,10 @@ function readSsh(flags: TypedFlags) {
     : [{ name: '', directory: flags.text('dir') ?? '/var/tmp' }];
   const relative = disks.find(({ directory }) => !/^\/\P{Cc}*$/u.test(directory));
   if (relative !== undefined)
-    throw usage(`"${relative.directory}" is not an absolute path`, 'name a directory on the hosts, such as /var/lib');
+    throw usage(
+      `"${relative.directory}" is not an absolute path`,
+      'name a directory on the hosts, such as /var/lib/etcd',
+    );
   return { kind: 'ssh', size, targets, disks, destinations, addresses, loadFrom: flags.text('load-from') } as const;
 }
 

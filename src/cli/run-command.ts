@@ -27,7 +27,10 @@ export async function runCommand(typed: Typed, interrupts: Interrupts, pool: Thr
     const run = await open(plan, pool, ends, interrupts.stop);
     if (plan.placement === null) return await measureAndTell(run, interrupts);
     const { openPlacement } = await import('./run-placement.ts');
-    const remote = await openPlacement(plan.placement, { signal: interrupts.stop, defer: (end) => ends.push(end) });
+    const remote = await openPlacement(plan.placement, plan, {
+      signal: interrupts.stop,
+      defer: (end) => ends.push(end),
+    });
     remote.lost.addEventListener('abort', () => interrupts.note(connectionLost));
     // Whatever else went wrong follows from a lost host.
     return await measureAndTell({ ...run, ...plan.placeOn(remote), remote }, interrupts).finally(() =>

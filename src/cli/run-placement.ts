@@ -1,25 +1,32 @@
-/** Sets up the hosts of `bench run --ssh` or `--kube`: shells, agents, the survey, and the server's binary. */
+/** Sets up the hosts of `bench run --ssh` or `--kube`: shells, the preflight, agents, the survey, and the server's binary. */
 import { randomBytes } from 'node:crypto';
-import { isIP } from 'node:net';
 import { orAborted } from '../base/clock.ts';
 import { Failure } from '../base/failure.ts';
 import { formatList } from '../base/figures.ts';
-import { deployAgent, type RemoteHost } from '../bench/remote/deploy-agent.ts';
-import { type Binary, packPayload, readBinary } from '../bench/remote/payload.ts';
+import { smallestBytes } from '../bench/plan/planned-bytes.ts';
+import { versionIn } from '../bench/releases/release.ts';
+import { installServers } from '../bench/remote/install-server.ts';
+import { localNetwork, pathNeeds } from '../bench/remote/load-path.ts';
+import { Obstacles } from '../bench/remote/obstacles.ts';
 import { podManifest, type PodPlan } from '../bench/remote/pod-manifest.ts';
 import { openPodShells } from '../bench/remote/pod-shells.ts';
+import { type Needs, type Preflight, runPreflight } from '../bench/remote/preflight.ts';
 import { runExperimentOn } from '../bench/remote/remote-experiment.ts';
 import { RemotePlacement } from '../bench/remote/remote-placement.ts';
 import type { Setup } from '../bench/remote/shell.ts';
 import { openSshShells } from '../bench/remote/ssh-shells.ts';
-import { surveyTestbed, type Testbed } from '../bench/remote/survey.ts';
+import { surveyHosts } from '../bench/remote/survey-hosts.ts';
+import { surveyNetwork } from '../bench/remote/survey-network.ts';
+import { deployTestbed } from '../bench/remote/testbed.ts';
 import { findLocalServer } from '../bench/targets/server-kind.ts';
 import { serverOf } from '../bench/targets/targets.ts';
+import { setupWarnings } from '../checks/compare/host-setup.ts';
 import { interrupted } from './interrupts.ts';
 import { isConfirmed } from './neighbours.ts';
 import type { PlacementOptions } from './placement-options.ts';
 import { Progress } from './progress.ts';
 import type { RemoteRun } from './run-load.ts';
+import type { RunPlan } from './run-plan.ts';
 
 export function manifestFor(options: PlacementOptions & { readonly kind: 'kubernetes' }): string {
   return podManifest(podPlanOf(options));
@@ -27,6 +34,7 @@ export function manifestFor(options: PlacementOptions & { readonly kind: 'kubern
 
 export async function openPlacement(
   options: PlacementOptions,
+  plan: RunPlan,
   { signal, defer }: Pick<Setup, 'signal' | 'defer'>,
 ): Promise<RemoteRun> {
   const progress = new Progress();
@@ -42,30 +50,38 @@ export async function openPlacement(
         throw new Failure('NOT_CONFIRMED', statement, { remedy: 'add --yes to go ahead' });
     },
   };
-  const remote = await orAborted(setUp(options, setup), signal).finally(() => progress.clear());
+  const remote = await orAborted(setUp(options, plan, setup), signal).finally(() => progress.clear());
   if (remote === null) throw interrupted();
   return remote;
 }
 
-async function setUp(options: PlacementOptions, setup: Setup): Promise<RemoteRun> {
-  const servers = options.targets.map((target) => serverOf(target).server);
-  for (const server of servers) if (server.path !== null) await findLocalServer(server);
-  const testbed = await deployTestbed(
-    options,
-    servers.some(({ kind }) => kind === 'embedded'),
-    setup,
-  );
-  const { members, generator } = testbed;
-  const hosts = generator === null ? members : [...members, generator];
-  requireAddresses(members);
-  if (options.kind === 'ssh') await confirmSharing(hosts, setup);
-  const survey = await surveyTestbed(testbed, setup);
-  const placement = await RemotePlacement.open(testbed, survey);
-  setup.onProgress('installing the server');
-  for (const server of servers) await placement.findServer(server);
+async function setUp(options: PlacementOptions, plan: RunPlan, setup: Setup): Promise<RemoteRun> {
+  const needs = needsOf(options, plan);
+  const preflight = await checkHosts(options, needs, setup);
+  const deployed = await deployTestbed(preflight, options, setup);
+  // Only an agent recognizes the etcd inside k3s and its relatives.
+  if (options.kind === 'ssh' && preflight.hosts.every(({ etcdPid }) => etcdPid === null)) {
+    const found = deployed.hosts.map(async ({ name, agent }) => ({ name, etcdPid: await agent.runningEtcd() }));
+    await confirmSharing(await Promise.all(found), setup);
+  }
+  setup.onProgress('measuring the network');
+  const { generator, links, pathLimit } = await surveyNetwork(deployed, needs.path);
+  const testbed = { ...deployed, generator };
+  setup.onProgress('measuring the disks');
+  const hosts = await surveyHosts(testbed, setup.signal);
+  const survey = {
+    kind: options.kind,
+    generator: generator?.name ?? null,
+    ...(pathLimit && { pathLimit }),
+    hosts,
+    links,
+  };
+  for (const warning of setupWarnings(survey)) setup.warn(warning);
+  const servers = await installServers(preflight.servers, testbed, setup);
   return {
-    ...{ placement, survey },
-    lost: AbortSignal.any(hosts.map(({ closed }) => closed)),
+    survey,
+    placement: await RemotePlacement.open(testbed, survey, servers),
+    lost: AbortSignal.any(testbed.hosts.map(({ closed }) => closed)),
     generator: generator && {
       environment: await generator.agent.environment(),
       runExperiment: (...args) => runExperimentOn(generator, ...args),
@@ -73,44 +89,43 @@ async function setUp(options: PlacementOptions, setup: Setup): Promise<RemoteRun
   };
 }
 
-async function deployTestbed(options: PlacementOptions, hasBuiltIn: boolean, setup: Setup): Promise<Testbed> {
-  const { kind, disks, ports } = options;
-  const shells = await (kind === 'ssh' ? openSshShells(options) : openPodShells(podPlanOf(options), options, setup));
-  setup.onProgress('uploading bench to the hosts');
-  const directoryName = `quorumbench-${randomBytes(6).toString('hex')}`;
-  const payload = await packPayload({ withDependencies: hasBuiltIn });
-  const fullPayload = hasBuiltIn || shells.generator === null ? payload : await packPayload({ withDependencies: true });
-  let binary: Promise<Binary> | undefined;
-  const node = (): Promise<Binary> => (binary ??= readBinary(options.node));
-  const parents = disks.map(({ directory }) => directory);
-  // The generator may share a host with a member.
-  const ofGenerator = { directoryName: `${directoryName}-load`, parents: [], payload: fullPayload, node };
-  const [generator, ...members] = await Promise.all([
-    shells.generator && deployAgent(shells.generator, ofGenerator, setup),
-    ...shells.members.map((shell) => deployAgent(shell, { directoryName, parents, payload, node }, setup)),
-  ]);
-  return { kind, members, generator, disks, directoryName, ports };
+function needsOf({ kind, disks, ports, node, targets }: PlacementOptions, { experiment, parameter }: RunPlan): Needs {
+  const { workload, variants, goal } = experiment;
+  const workloads = variants.length > 0 ? variants.map((variant) => variant.workload) : [workload];
+  const isSearch = goal !== null || parameter !== undefined;
+  return {
+    ...{ kind, ports, node },
+    servers: targets.map((target) => serverOf(target).server),
+    directories: disks.map(({ directory }) => directory),
+    // One of several disks may hold only the WAL.
+    dataBytes: isSearch || disks.length > 1 ? 0 : Math.max(...workloads.map(smallestBytes)),
+    path: isSearch ? localNetwork : pathNeeds(workloads),
+  };
+}
+
+/** Throws a Failure that lists every obstacle. */
+async function checkHosts(options: PlacementOptions, needs: Needs, setup: Setup): Promise<Preflight> {
+  // A mistyped path needs no login and no pod.
+  for (const server of needs.servers)
+    if (server.path !== null && versionIn(server.path) === null) await findLocalServer(server);
+  const obstacles = new Obstacles();
+  const shells = await (options.kind === 'ssh'
+    ? openSshShells(options, obstacles)
+    : openPodShells(podPlanOf(options), options, setup));
+  const preflight = await runPreflight(shells, needs, obstacles, setup);
+  if (options.kind === 'ssh') await obstacles.attempt(confirmSharing(preflight.hosts, setup));
+  obstacles.throwIfAny();
+  return preflight;
 }
 
 function podPlanOf(options: PlacementOptions & { readonly kind: 'kubernetes' }): PodPlan {
   return { ...options, members: options.size, name: `quorumbench-${randomBytes(4).toString('hex')}` };
 }
 
-/** Behind a ProxyCommand or a port-forward, sshd sees no address, or the same one on every host. */
-function requireAddresses(members: readonly RemoteHost[]): void {
-  const unknown = members.find(
-    ({ address }, i) => isIP(address) === 0 || members.findIndex((each) => each.address === address) < i,
-  );
-  if (unknown === undefined) return;
-  throw new Failure('ADDRESS', `ssh does not show a distinct address for ${unknown.name}`, {
-    remedy: 'pass --addresses with an address of each host, in the order of --ssh',
-  });
-}
-
-async function confirmSharing(hosts: readonly RemoteHost[], { confirm }: Setup): Promise<void> {
-  const found = hosts.map(async ({ name, agent }) =>
-    (await agent.runningEtcds()).slice(0, 1).map((pid) => `${name} (pid ${pid})`),
-  );
-  const busy = [...new Set((await Promise.all(found)).flat())];
+async function confirmSharing(
+  hosts: readonly { name: string; etcdPid: number | null }[],
+  { confirm }: Setup,
+): Promise<void> {
+  const busy = hosts.flatMap(({ name, etcdPid }) => (etcdPid === null ? [] : `${name} (pid ${etcdPid})`));
   if (busy.length > 0) await confirm(`etcd is already running on ${formatList(busy)}, and this run may slow it down`);
 }

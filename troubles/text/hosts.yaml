@@ -14,6 +14,17 @@ clock: 'the clock of {ahead} is {offsetMs} ahead of that of {behind}: check thei
 oneMachine: '{hosts} share one machine, so they compete for its resources'
 generator: the load generator
 neverLed: '{hosts} did not lead a round, and a quorum can hide a slow follower'
+testedDisk: '{directory} is on {devices}'
+device: '{device} ({fileSystem}[, {hosts}])'
+missingDirectory: '{directory} does not exist on {hosts}, so the run used the disk of {ancestor}'
+untestedDisk: 'on {hosts}, another disk ({device}) is mounted at {directory}: if etcd will use it, test that directory instead'
+loadFromMember: 'the load came from {host}[, because {why}]. The load generator competed with that member[, and used {used} of its {cores} cores]: to avoid that, name another host in --load-from'
+slowGenerator: 'the network may limit this load, because {why}{isSsh|: name a closer host in --load-from|}'
+path:
+  thisHost: this host
+  none: '{from} cannot reach the members'
+  delayed: 'a round trip from {from} to the members takes {roundTripMs}'
+  narrow: 'the link from {from} to the members carries only {megabits} Mbit/s'
 title: 'Hosts[, with the load from {generator}]'
 column:
   host: host

@@ -51,6 +51,7 @@ hostCpu:
 serverCpu:
   cause: '{member} used {cores} cores, and can run on only {cpus} {cpus|CPU|CPUs}'
   remedy: Give the server more CPUs. If its host has more, check its CPU affinity and GOMAXPROCS.
+  loadFrom: The load generator shares those CPUs. Send the load from another host, with `--load-from HOST`.
 singleThread:
   cause: one thread of {member} was running {busyShare} of the time, although other CPUs had idle time
   remedy: Use a CPU with faster cores, or lower the rate. More cores will not help.
@@ -80,6 +81,7 @@ lowOffer:
 slowNetwork:
   cause: 'the network between bench and {member} is slow: even the fastest probe request took {mostMs} {when}'
   remedy: Measure the round-trip time to the server with `ping`, and check the proxies and load balancers in between.
+  loadFrom: Send the load from a host near the members, with `--load-from HOST`.
 slowMember:
   cause: '{endpoint} took {ms} per response on average, while the other members took at most {othersMs}'
   remedy: Compare the disk latency and CPU usage of {endpoint} with the other members.

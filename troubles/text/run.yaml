@@ -47,6 +47,7 @@ cpu:
   server: server
   generator: generator
   rest: everything else
+  loadFromRemedy: Send the load from a host with idle cores and no member, with `--load-from HOST`.
   sharedHostRemedy: Run bench on a different host than the server, or use a host with more cores.
   remedy: Run bench on a host with more cores.
   otherProcesses: '[in round {round} ]{usage}[, and {more}]'

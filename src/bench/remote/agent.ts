@@ -1,15 +1,17 @@
-/** What a run can do on a host. Relative paths are in the workspace, which deploy-agent.ts creates and deletes. */
+/** What a run can do on a host. Relative paths are in the workspace, which host-script.ts creates and deletes. */
 import { execFile } from 'node:child_process';
-import { appendFile, mkdir, rm } from 'node:fs/promises';
+import { appendFile, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { availableParallelism, networkInterfaces, totalmem } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { gunzipSync } from 'node:zlib';
 import { testDisk } from '../../collect/disk-test.ts';
 import { localHost } from '../../collect/host.ts';
 import { localEtcds } from '../../collect/local-etcds.ts';
 import { cpuQuotaOf } from '../../metrics/cpu-quota.ts';
 import { environment } from '../../metrics/fingerprint.ts';
 import { createHostSampler } from '../../metrics/host-sampler.ts';
+import { type Mount, parseMounts } from '../../metrics/proc-texts.ts';
 import type { runExperiment } from '../experiment/experiment.ts';
 import type { DiskSurvey } from '../result/placement.ts';
 import { refuseFullDisks } from '../targets/disk-guard.ts';
@@ -19,17 +21,17 @@ import { startNeighbour } from '../targets/neighbour.ts';
 import { cleanEnvironment } from '../targets/server-process.ts';
 import { servesReads } from '../targets/serves-reads.ts';
 import { monitorHost } from './host-monitor.ts';
-import { answerProbes, probeLink } from './link-probe.ts';
+import { answerProbes, probeBandwidth, probeLink } from './link-probe.ts';
 import { spawnInAgent } from './remote-server.ts';
 
 export type Agent = typeof agent;
 
 export const agent = {
-  ...{ facts, environment, versionOf, append },
-  ...{ describeDisk, measureDisk, answerProbes, probeLink },
+  ...{ facts, environment, firstLineOf, append, decompress },
+  ...{ describeDisk, mounts, measureDisk, answerProbes, probeLink, probeBandwidth },
   ...{ refuseFullDisks, spawn: spawnInAgent, servesReads, monitorHost, startNeighbour },
   remove: (directory: string): Promise<void> => thisHost.remove(directory),
-  runningEtcds: async (): Promise<number[]> => (await localEtcds(localHost)).map(({ pid }) => pid),
+  runningEtcd: async (): Promise<number | null> => (await localEtcds(localHost))[0]?.pid ?? null,
   runExperiment: generateLoad,
 };
 
@@ -43,7 +45,7 @@ async function facts() {
 }
 
 /** The first line that the command prints; null if it fails. */
-function versionOf([program, ...args]: readonly string[]): Promise<string | null> {
+function firstLineOf([program, ...args]: readonly string[]): Promise<string | null> {
   return promisify(execFile)(program!, args, { env: cleanEnvironment(process.env), timeout: 20_000 }).then(
     ({ stdout }) => stdout.split('\n')[0]!,
     () => null,
@@ -52,7 +54,16 @@ function versionOf([program, ...args]: readonly string[]): Promise<string | null
 
 async function append(path: string, content: string | Buffer, mode: number): Promise<void> {
   await mkdir(dirname(path), { recursive: true });
-  await appendFile(path, content, { mode, flush: true }); // not during the load
+  await appendFile(path, content, { mode });
+}
+
+/** In place. It syncs the file, or the kernel would write it back during the load. */
+async function decompress(path: string): Promise<void> {
+  await writeFile(path, gunzipSync(await readFile(path)), { flush: true });
+}
+
+async function mounts(): Promise<readonly Mount[]> {
+  return parseMounts(await localHost.read('/proc/self/mountinfo'));
 }
 
 /** The best of three seconds, so that one stall does not single out a host. The load shows the stalls. */

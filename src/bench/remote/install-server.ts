@@ -1,61 +1,72 @@
-/** Makes the server of a `--target` available on all hosts, under the same command. */
+/** Uploads through the agents. The server of a `--target` becomes available on all hosts, under the same command. */
 import { randomUUID } from 'node:crypto';
 import { ExitCode, Failure } from '../../base/failure.ts';
-import { formatList } from '../../base/figures.ts';
-import { findProgram } from '../targets/child-server.ts';
-import { embeddedKind, etcdAt, etcdKind, type ServerChoice, type ServerKind } from '../targets/server-kind.ts';
+import { embeddedKind, etcdAt, type ServerKind } from '../targets/server-kind.ts';
+import { builtInObstacle, etcdRemedy, type Uploads } from './binaries.ts';
 import type { RemoteHost } from './deploy-agent.ts';
-import { chunksOf, readBinary, requireArchitecture } from './payload.ts';
+import { Obstacles } from './obstacles.ts';
+import { chunksOf, packDependencies, unpackScript } from './payload.ts';
+import type { Preflight } from './preflight.ts';
+import type { Setup } from './shell.ts';
+import type { Testbed } from './testbed.ts';
+import { UploadMeter } from './upload-meter.ts';
 
-const remedy = 'upload an etcd binary for these hosts with --target etcd@/path/to/etcd';
-const exitCode = ExitCode.unreachable;
-
-/** Without a path, etcd is that of the hosts if all have one, and otherwise that of this host. */
-export async function installServer(
-  { kind, path, flag }: ServerChoice,
-  hosts: readonly RemoteHost[],
-): Promise<ServerKind> {
-  if (kind === 'embedded') return builtInServer(hosts);
-  if (path !== null) return upload((await etcdKind(path, flag)).program, hosts);
-  const { versions, failed } = await tryOnAll(['etcd', '--version'], hosts);
-  if (failed !== null) {
-    const local = await findProgram('etcd');
-    if (local !== null) return upload(local, hosts);
-    throw new Failure('ETCD_MISSING', `${flag}: etcd was not found in PATH on ${failed}, or on this host`, {
-      remedy,
-      exitCode,
-    });
-  }
-  if (new Set(versions).size === 1) return etcdAt('etcd');
-  const each = hosts.map(({ name }, i) => `${versions[i]!.split(' ').at(-1)} on ${name}`);
-  throw new Failure('ETCD_VERSIONS', `the hosts have different versions of etcd: ${formatList(each)}`, { remedy });
+export async function installServers(
+  servers: Preflight['servers'],
+  { hosts, members, generator }: Testbed,
+  setup: Setup,
+): Promise<ReadonlyMap<string, ServerKind>> {
+  const hasBuiltIn = [...servers.values()].includes(null);
+  await installDependencies(
+    hosts.filter((host) => hasBuiltIn || host === generator),
+    setup,
+  );
+  const kinds = new Map<string, ServerKind>();
+  for (const [flag, uploads] of servers)
+    kinds.set(flag, await (uploads === null ? builtInServer(members) : installEtcd(uploads, members, setup)));
+  return kinds;
 }
 
-async function upload(path: string, hosts: readonly RemoteHost[]): Promise<ServerKind> {
-  const binary = await readBinary(path);
-  for (const host of hosts) requireArchitecture(binary, host, remedy);
-  const program = `${randomUUID()}/etcd`;
-  for (const chunk of chunksOf(binary.bytes))
-    await Promise.all(hosts.map(({ agent }) => agent.append(program, chunk, 0o700)));
-  const { failed } = await tryOnAll([program, '--version'], hosts);
-  if (failed === null) return etcdAt(program);
-  throw new Failure('ETCD_MISSING', `${path} does not run on ${failed}`, {
-    remedy: "use a statically linked etcd, such as that of etcd's releases",
-    exitCode,
+async function installEtcd(uploads: Uploads, hosts: readonly RemoteHost[], setup: Setup): Promise<ServerKind> {
+  if (uploads.size === 0) return etcdAt('etcd');
+  const [program, meter] = [`${randomUUID()}/etcd`, new UploadMeter('etcd', setup)];
+  await onAll(hosts, async ({ inspected, agent }) => {
+    const binary = uploads.get(inspected)!;
+    await meter.upload(chunksOf(await binary.compressed()), (chunk) => agent.append(program, chunk, 0o700));
+    await agent.decompress(program);
+    if ((await agent.firstLineOf([program, '--version'])) !== null) return;
+    throw new Failure('ETCD_MISSING', `${binary.path} does not run there`, {
+      remedy: etcdRemedy,
+      exitCode: ExitCode.unreachable,
+    });
+  });
+  return etcdAt(program);
+}
+
+/** The agent alone needs no dependencies. The load generator and the built-in server do. */
+async function installDependencies(hosts: readonly RemoteHost[], setup: Setup): Promise<void> {
+  if (hosts.length === 0) return;
+  const meter = new UploadMeter('the dependencies of bench', setup);
+  const chunks = chunksOf(await packDependencies());
+  await onAll(hosts, async ({ agent }) => {
+    await meter.upload(chunks, (chunk) => agent.append('payload', chunk, 0o600));
+    if ((await agent.firstLineOf(['./node', '-e', unpackScript])) !== null) return;
+    throw new Failure('HOST_SETUP', 'cannot unpack the dependencies of bench', {
+      remedy: 'check the free space in /var/tmp',
+    });
   });
 }
 
 async function builtInServer(hosts: readonly RemoteHost[]): Promise<ServerKind> {
-  const { failed } = await tryOnAll(['./node', '-p', 'require("lmdb").version'], hosts);
-  if (failed === null) return { ...embeddedKind(), program: './node', firstArguments: ['dist/cli/main.js', 'node'] };
-  const needs = 'it needs glibc 2.34, and the same system and architecture as this host';
-  throw new Failure('TARGET', `the built-in server does not run on ${failed}: ${needs}`, {
-    remedy: 'use --target etcd',
+  await onAll(hosts, async ({ agent }) => {
+    if ((await agent.firstLineOf(['./node', '-p', 'require("lmdb").version'])) === null) throw builtInObstacle;
   });
+  return { ...embeddedKind(), program: './node', firstArguments: ['dist/cli/main.js', 'node'] };
 }
 
-async function tryOnAll(command: readonly string[], hosts: readonly RemoteHost[]) {
-  const versions = await Promise.all(hosts.map(({ agent }) => agent.versionOf(command)));
-  const names = hosts.flatMap(({ name }, i) => (versions[i] === null ? name : []));
-  return { versions, failed: names.length === 0 ? null : formatList(names) };
+async function onAll(hosts: readonly RemoteHost[], step: (host: RemoteHost) => Promise<void>): Promise<void> {
+  const obstacles = new Obstacles();
+  await Promise.all(hosts.map((host) => obstacles.attempt(step(host), host.name)));
+  for (const { closed } of hosts) closed.throwIfAborted();
+  obstacles.throwIfAny();
 }

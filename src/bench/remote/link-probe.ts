@@ -7,12 +7,16 @@ import { connect, createServer, type Socket } from 'node:net';
 import { nowMs } from '../../base/clock.ts';
 import { messageOf, systemCodeOf } from '../../base/failure.ts';
 import type { Transfer } from '../../collect/network/network-evidence.ts';
-import { type Connect, measureTransfer } from '../../collect/network/transfer.ts';
+import { type Connect, measureTransfer, type Send } from '../../collect/network/transfer.ts';
 
 /** Long enough for two retransmissions of the SYN. */
-const connectMsMax = 4_000;
+export const connectMsMax = 4_000;
 const smallRequests = 30;
 const connectionsMax = 64;
+const bulkBytes = { min: 32 * 1_024, max: 16 * 2 ** 20 };
+/** A transfer of this length outlasts the burst allowance of a traffic shaper. */
+const bulkMs = 250;
+const bulkMsMax = 3_000;
 
 /** Returns a function that stops listening, or the system's error code. */
 export async function answerProbes(host: string, port: number): Promise<(() => Promise<void>) | string> {
@@ -35,28 +39,57 @@ export async function answerProbes(host: string, port: number): Promise<(() => P
 /** Returns the system's error code if the port does not respond. */
 export async function probeLink(host: string, port: number): Promise<(Transfer & { clockAheadMs: number }) | string> {
   let fastest = { ms: Infinity, clockAheadMs: 0 };
-  const send = async (socket: Socket, bytes: number, timeoutMs: number): Promise<boolean> => {
-    const startMs = nowMs();
-    socket.write('\n'.padStart(bytes));
-    const response = await once(socket, 'data', { signal: AbortSignal.timeout(timeoutMs) }).then(String, () => '');
-    if (!/^\d+\n$/.test(response)) return false;
-    const ms = nowMs() - startMs;
-    if (ms < fastest.ms) fastest = { ms, clockAheadMs: Math.round(Number(response) - Date.now() + ms / 2) };
-    return true;
-  };
-  const withSocket: Connect = async (use) => {
-    const socket = connect({ host, port, noDelay: true }).on('error', () => {});
-    try {
-      await once(socket, 'connect', { signal: AbortSignal.timeout(connectMsMax) });
-      return await use((bytes, timeoutMs) => send(socket, bytes, timeoutMs));
-    } finally {
-      socket.destroy();
-    }
-  };
+  const withSocket = connector(host, port, (ms, clockMs) => {
+    if (ms < fastest.ms) fastest = { ms, clockAheadMs: Math.round(clockMs - Date.now() + ms / 2) };
+  });
   return measureTransfer(withSocket, smallRequests).then(
     (transfer) => (transfer === null ? 'ETIMEDOUT' : { ...transfer, clockAheadMs: fastest.clockAheadMs }),
     codeOf,
   );
+}
+
+/** Bytes per second, from requests that double in size. It stops as soon as the link has shown the `wanted` rate. */
+export function probeBandwidth(host: string, port: number, wanted: number): Promise<number> {
+  const enoughBytes = Math.min(bulkBytes.max, (wanted * bulkMs) / 1e3);
+  const probe = async (send: Send): Promise<number> => {
+    const rates: number[] = [];
+    // The best of three, because a pause of either process may delay one.
+    for (let bytes = bulkBytes.min; rates.length < 3 && Math.max(...rates) < wanted;) {
+      const startMs = nowMs();
+      const hasArrived = await send(bytes, bulkMsMax);
+      const ms = nowMs() - startMs;
+      if (!hasArrived) break;
+      if (ms < bulkMs && bytes < enoughBytes) bytes *= 2;
+      else rates.push((1e3 * bytes) / ms);
+    }
+    return Math.max(0, ...rates);
+  };
+  return connector(host, port)(probe).catch(() => 0);
+}
+
+/** For a port on which nothing listens yet. Sends no data. */
+export function mayReach(host: string, port: number): Promise<boolean> {
+  return connector(host, port)(async () => true).catch((thrown: unknown) => codeOf(thrown) === 'ECONNREFUSED');
+}
+
+function connector(host: string, port: number, onResponse?: (ms: number, clockMs: number) => void): Connect {
+  return async (use) => {
+    const socket = connect({ host, port, noDelay: true }).on('error', () => {});
+    const send: Send = async (bytes, timeoutMs) => {
+      const startMs = nowMs();
+      socket.write('\n'.padStart(bytes));
+      const response = await once(socket, 'data', { signal: AbortSignal.timeout(timeoutMs) }).then(String, () => '');
+      if (!/^\d+\n$/.test(response)) return false;
+      onResponse?.(nowMs() - startMs, Number(response));
+      return true;
+    };
+    try {
+      await once(socket, 'connect', { signal: AbortSignal.timeout(connectMsMax) });
+      return await use(send);
+    } finally {
+      socket.destroy();
+    }
+  };
 }
 
 function codeOf(thrown: unknown): string {

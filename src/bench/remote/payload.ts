@@ -21,27 +21,27 @@ export interface Binary {
   readonly bytes: Buffer;
   /** Null if it is not a Linux executable. */
   readonly architecture: string | null;
+  /** With gzip, once for all hosts. */
+  compressed(): Promise<Buffer>;
 }
 
 export async function readBinary(path: string): Promise<Binary> {
   const bytes = await readWhole(path, binaryBytesMax).catch((thrown: unknown) => {
     throw new Failure('UPLOAD', `cannot read ${path}: ${systemReason(thrown)}`);
   });
-  if (bytes.length < 20 || bytes.toString('latin1', 0, 4) !== '\x7fELF') return { path, bytes, architecture: null };
-  const machine = bytes[5] === 1 ? bytes.readUInt16LE(18) : bytes.readUInt16BE(18);
-  return { path, bytes, architecture: architectures[machine] ?? 'another architecture' };
+  let compressed: Promise<Buffer> | undefined;
+  return { path, bytes, architecture: architectureOf(bytes), compressed: () => (compressed ??= compress(bytes)) };
 }
 
-export function requireArchitecture(
-  binary: Binary,
-  host: Record<'name' | 'architecture', string>,
-  remedy: string,
-): void {
-  if (binary.architecture === host.architecture) return;
-  const what = binary.architecture === null ? 'is not a Linux binary' : `is built for ${binary.architecture}`;
-  throw new Failure('ARCHITECTURE', `${host.name} runs Linux on ${host.architecture}, but ${binary.path} ${what}`, {
-    remedy,
-  });
+function architectureOf(bytes: Buffer): string | null {
+  if (bytes.length < 20 || bytes.toString('latin1', 0, 4) !== '\x7fELF') return null;
+  return architectures[bytes[5] === 1 ? bytes.readUInt16LE(18) : bytes.readUInt16BE(18)] ?? 'another architecture';
+}
+
+/** Concatenated gzip streams are a valid one, so the chunks are compressed in parallel. */
+async function compress(bytes: Buffer): Promise<Buffer> {
+  const options = { level: 1, chunkSize: chunkBytes };
+  return Buffer.concat(await Promise.all(chunksOf(bytes).map((chunk) => promisify(gzip)(chunk, options))));
 }
 
 export function chunksOf(bytes: Buffer): readonly Buffer[] {
@@ -54,18 +54,27 @@ export const unpackScript = `
   for (const [name, content] of JSON.parse(zlib.gunzipSync(fs.readFileSync("payload")))) {
     fs.mkdirSync(path.dirname(name), { recursive: true });
     fs.writeFileSync(name, content, "base64");
-  }`;
+  }
+  fs.rmSync("payload");`;
 
-/** The agent alone needs no dependencies. The load generator and the built-in server do. */
-export async function packPayload({ withDependencies }: { readonly withDependencies: boolean }): Promise<Buffer> {
-  const root = fileURLToPath(packageFile(''));
-  const directories = new Map([['dist', join(root, 'dist')]]);
-  if (withDependencies) await addDependencies(root, '', directories);
+const root = fileURLToPath(packageFile(''));
+
+export function packAgent(): Promise<Buffer> {
+  return pack(new Map([['dist', join(root, 'dist')]]));
+}
+
+export async function packDependencies(): Promise<Buffer> {
+  const directories = new Map<string, string>();
+  await addDependencies(root, '', directories);
+  return pack(directories);
+}
+
+async function pack(directories: ReadonlyMap<string, string>): Promise<Buffer> {
   const files = [['package.json', await readFile(join(root, 'package.json'), 'base64')]];
   for (const [to, from] of directories) {
     for (const name of await codeIn(from)) files.push([join(to, name), await readFile(join(from, name), 'base64')]);
   }
-  return promisify(gzip)(JSON.stringify(files), { level: 1 });
+  return compress(Buffer.from(JSON.stringify(files)));
 }
 
 async function codeIn(directory: string): Promise<readonly string[]> {

@@ -14,17 +14,20 @@ import type { MemberPlace } from '../targets/member-arguments.ts';
 import type { StartedCluster } from '../targets/started-cluster.ts';
 import type { Disk } from '../workload/workload.ts';
 import type { RemoteHost } from './deploy-agent.ts';
-import { installServer } from './install-server.ts';
+import { fullDiskRemedy } from './directory-obstacles.ts';
 import { spawnThrough } from './remote-server.ts';
-import type { Testbed } from './survey.ts';
+import type { Testbed } from './testbed.ts';
+
+/** By the flag of each target. */
+type Servers = ReadonlyMap<string, ServerKind>;
 
 export class RemotePlacement implements Placement {
   readonly #testbed: Testbed;
   readonly #survey: PlacementSurvey;
   readonly #tls: ClusterTls;
-  readonly #servers = new Map<string, ServerKind>();
+  readonly #servers: Servers;
 
-  static async open(testbed: Testbed, survey: PlacementSurvey): Promise<RemotePlacement> {
+  static async open(testbed: Testbed, survey: PlacementSurvey, servers: Servers): Promise<RemotePlacement> {
     const agents = testbed.members.map(({ agent }) => agent);
     // etcd compares a peer's certificate with its source address, which may be that of any interface.
     const facts = await Promise.all(agents.map((agent) => agent.facts()));
@@ -32,19 +35,18 @@ export class RemotePlacement implements Placement {
     const tls = await throwawayTls(addresses, (path, pem) =>
       Promise.all(agents.map((agent) => agent.append(path, pem, 0o600))),
     );
-    return new RemotePlacement(testbed, survey, tls);
+    return new RemotePlacement(testbed, survey, servers, tls);
   }
 
-  private constructor(testbed: Testbed, survey: PlacementSurvey, tls: ClusterTls) {
+  private constructor(testbed: Testbed, survey: PlacementSurvey, servers: Servers, tls: ClusterTls) {
+    this.#servers = servers;
     this.#testbed = testbed;
     this.#survey = survey;
     this.#tls = tls;
   }
 
-  async findServer(server: ServerChoice): Promise<ServerKind> {
-    const kind = this.#servers.get(server.flag) ?? (await installServer(server, this.#testbed.members));
-    this.#servers.set(server.flag, kind);
-    return kind;
+  async findServer({ flag }: ServerChoice): Promise<ServerKind> {
+    return this.#servers.get(flag)!;
   }
 
   async prepare(request: ClusterRequest): Promise<ClusterSite> {
@@ -55,14 +57,14 @@ export class RemotePlacement implements Placement {
 
   async #placeOn(host: RemoteHost, member: number, request: ClusterRequest): Promise<MemberPlace> {
     const { name, agent } = host;
-    const { kind, disks, directoryName, ports } = this.#testbed;
+    const { kind, disks, ports } = this.#testbed;
     const { memberDisks, data, wal, neighbour } = request.variant ?? {};
-    const ownDirectory = ({ directory }: Pick<Disk, 'directory'>): string => `${directory}/${directoryName}`;
+    const ownDirectory = ({ directory }: Pick<Disk, 'directory'>): string =>
+      host.inspected.disks.find((disk) => disk.directory === directory)!.own;
     const directory = ownDirectory(memberDisks?.[member] ?? data ?? disks[0]!);
     await agent.refuseFullDisks([directory], request.dataBytes, remoteReserve).catch((thrown: unknown) => {
       if (!(thrown instanceof Failure) || thrown.code !== 'DISK_FULL') throw thrown;
-      const remedy = kind === 'ssh' ? 'free up space, or choose a directory on another disk' : 'raise --volume-size';
-      throw new Failure(thrown.code, `on ${name}, ${thrown.message}`, { remedy });
+      throw new Failure(thrown.code, `on ${name}, ${thrown.message}`, { remedy: fullDiskRemedy(kind) });
     });
     if (neighbour) {
       const running = await agent.startNeighbour(neighbour, directory);

@@ -1,4 +1,4 @@
-/** All that ssh and Kubernetes provide to a run: a POSIX shell on each host. deploy-agent.ts does the rest. */
+/** All that ssh and Kubernetes provide to a run: a POSIX shell on each host. preflight.ts and deploy-agent.ts do the rest. */
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 
 export interface Shell {
@@ -6,15 +6,19 @@ export interface Shell {
   readonly name: string;
   /** Where other hosts reach it; null for the address at which ssh did. */
   readonly address: string | null;
+  /** As the user passes it to ssh. */
+  readonly destination?: string;
   /** ssh or kubectl. Its stdin and stdout are those of the shell. */
   readonly process: ChildProcessWithoutNullStreams;
 }
 
 export interface Shells {
   readonly members: readonly Shell[];
-  /** Null if the load comes from this process. */
+  /** It may be a member. Null if the survey chooses. */
   readonly generator: Shell | null;
 }
+
+export type Ports = Record<'clientPort' | 'peerPort', number>;
 
 /** What the set-up of a run needs from the command. */
 export interface Setup {

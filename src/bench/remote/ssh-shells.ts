@@ -1,5 +1,6 @@
 /** Opens the shells of `bench run --ssh`. */
 import { inTurn, logIn } from '../../collect/ssh/login.ts';
+import type { Obstacles } from './obstacles.ts';
 import { numberDuplicates, type Shell, type Shells } from './shell.ts';
 
 export interface SshHosts {
@@ -9,18 +10,25 @@ export interface SshHosts {
   readonly loadFrom: string | null;
 }
 
-export async function openSshShells({ destinations, addresses, loadFrom }: SshHosts): Promise<Shells> {
+/** A failed login becomes an obstacle, so that the preflight still checks the other hosts. */
+export async function openSshShells(
+  { destinations, addresses, loadFrom }: SshHosts,
+  obstacles: Obstacles,
+): Promise<Shells> {
   const names = numberDuplicates(destinations.map(hostnameOf));
-  const [generator, ...members] = await Promise.all([
-    loadFrom === null ? null : open(loadFrom, hostnameOf(loadFrom), null),
-    ...destinations.map((destination, i) => open(destination, names[i]!, addresses[i] ?? null)),
-  ]);
-  return { members, generator };
+  const logins = [...new Set([...destinations, ...(loadFrom === null ? [] : [loadFrom])])].map((destination, i) =>
+    obstacles.attempt(open(destination, names[i] ?? hostnameOf(destination), addresses[i] ?? null)),
+  );
+  const shells = await Promise.all(logins);
+  return {
+    members: shells.slice(0, destinations.length).filter((shell) => shell !== null),
+    generator: shells.find((shell) => shell?.destination === loadFrom) ?? null,
+  };
 }
 
 async function open(destination: string, name: string, address: string | null): Promise<Shell> {
   const { ssh } = await inTurn(() => logIn(destination, null, { sudo: false, survivesCtrlC: true }));
-  return { name, address, process: ssh };
+  return { name, address, destination, process: ssh };
 }
 
 function hostnameOf(destination: string): string {

@@ -7,6 +7,8 @@ const diskSurvey = z.object({
   /** That of `--disk` or `--storage-class`; '' for the only directory. */
   name: text,
   directory: text,
+  /** Where the data was, if `directory` does not exist. */
+  ancestor: text.optional(),
   device: text,
   fileSystem: text,
   options: text,
@@ -26,6 +28,8 @@ const hostSurvey = z.object({
   /** Hosts with the same number share a kernel. The load generator's is 0. */
   machine: number,
   disks: z.array(diskSurvey).readonly(),
+  /** Another disk, which may be the one for etcd. */
+  untested: z.object({ directory: text, device: text }).optional(),
 });
 export type HostSurvey = z.output<typeof hostSurvey>;
 
@@ -42,10 +46,20 @@ const linkSurvey = z.object({
 });
 export type LinkSurvey = z.output<typeof linkSurvey>;
 
+/** Why the path from a host cannot carry the load. Without a measurement, there was no path. */
+const pathLimit = z.object({
+  /** Null for the host on which the command ran. A member has then sent the load instead. */
+  from: text.nullable(),
+  roundTripMs: number.optional(),
+  bytesPerSec: number.optional(),
+});
+export type PathLimit = z.output<typeof pathLimit>;
+
 export const placementSurvey = z.object({
   kind: z.enum(['ssh', 'kubernetes']),
   /** The load generator's host; null for the one on which the command ran. */
   generator: text.nullable(),
+  pathLimit: pathLimit.optional(),
   /** In the order of the endpoints. */
   hosts: z.array(hostSurvey).readonly(),
   links: z.array(linkSurvey).readonly(),

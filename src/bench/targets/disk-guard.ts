@@ -18,7 +18,7 @@ const localReserve: Reserve = { minBytes: 0, maxBytes: 128 * 1024 ** 2 };
 export const remoteReserve: Reserve = { minBytes: 256 * 1024 ** 2, maxBytes: 2 * 1024 ** 3 };
 
 /** What a server writes at least, for this size of keys and values: its log, and its database. */
-function neededBytes(dataBytes: number): number {
+export function neededBytes(dataBytes: number): number {
   return Math.max(logFileBytes, Math.min(dataBytes, logBytesMax)) + dataBytes;
 }
 

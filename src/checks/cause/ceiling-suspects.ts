@@ -132,7 +132,7 @@ function hostCpu(context: CauseContext, { phase, span, members, host }: Ceiling)
 /** The CPUs of a remote member, or those to which a local one is pinned. */
 function serverCpu(
   { environment, target }: CauseContext,
-  { name, process, samples, perSec }: MemberUsage,
+  { name, endpoint, process, samples, perSec }: MemberUsage,
 ): Bottleneck | null {
   const cores = perSec('cpuSecondsTotal');
   const hasOwnCpus = process !== undefined && (!target.sharesHost || process.cpus < environment.cpuCount);
@@ -140,7 +140,9 @@ function serverCpu(
   const utilization = hasOwnCpus ? process.cpusBusyShare : cores / cpus;
   if (utilization < saturated) return null;
   const words = text.serverCpu.cause({ member: name, cores, cpus });
-  return { id: 'server-cpu', utilization, words, remedy: text.serverCpu.remedy };
+  const { placement, endpoints } = target;
+  const sendsLoad = placement?.kind === 'ssh' && placement.hosts[endpoints.indexOf(endpoint)]?.machine === 0;
+  return { id: 'server-cpu', utilization, words, remedy: text.serverCpu[sendsLoad ? 'loadFrom' : 'remedy'] };
 }
 
 function singleThread({ name: member, process }: MemberUsage): Bottleneck | null {

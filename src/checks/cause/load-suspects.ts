@@ -57,14 +57,15 @@ export function lowOffer({ summary: { offeredPerSec, achievedPerSec } }: CauseCo
  * probes, and a busy server only some. Probes do not wait for the disk or for Raft.
  */
 export function slowNetwork(context: CauseContext): readonly Suspect[] {
-  const { kind, endpoints } = context.target;
-  if (kind !== 'endpoints') return []; // bench started the server on this host
+  const { kind, endpoints, placement } = context.target;
+  // Otherwise the server is on this host, or the load comes from a host near it.
+  if (kind !== 'endpoints' && placement?.generator !== null && !placement?.pathLimit?.from) return [];
   const slowPath = (probes: readonly Shortage[], member: string | null): readonly Suspect[] =>
     shortage(context, probes, {
       id: 'network',
       member,
       words: (seen) => text.slowNetwork.cause({ ...seen, member: member ?? text.server }),
-      remedy: text.slowNetwork.remedy,
+      remedy: placement?.kind === 'ssh' && member === null ? text.slowNetwork.loadFrom : text.slowNetwork.remedy,
     });
   const probes = endpoints.map((endpoint) =>
     probeTimes(context, endpoint).filter(({ waitMs }) => waitMs >= fastNetworkMs),

@@ -7,6 +7,7 @@ import type { LinkSurvey, PlacementSurvey } from '../../bench/result/placement.t
 import type { RunResult } from '../../bench/result/result.ts';
 import { text } from '../../troubles/text/hosts.gen.ts';
 import { type HostFigures, hostFigures } from './host-figures.ts';
+import { generatorMember, setupNotes, setupWarnings } from './host-setup.ts';
 
 export interface HostComparison extends Pick<PlacementSurvey, 'generator'> {
   readonly hosts: readonly HostFigures[];
@@ -49,11 +50,13 @@ export function compareHosts({ targets, rounds, workload, tookTurns }: RunResult
   ];
   const neverLed = isPlain ? hosts.filter(({ asLeader }) => asLeader === null) : [];
   const notes = [
+    ...setupNotes(survey, rounds),
     ...(differences.length === 0 && hosts.length > 1 ? [text.alike] : []),
     ...(neverLed.length > 0 && rounds.length < hosts.length ? [text.neverLed({ hosts: neverLed })] : []),
     ...sharedMachines(survey),
   ];
-  return { generator: survey.generator, hosts, weak, warnings: [...differences, ...clockOffset(links)], notes };
+  const warnings = [...setupWarnings(survey), ...differences, ...clockOffset(links)];
+  return { generator: survey.generator, hosts, weak, warnings, notes };
 }
 
 /** A shortage of CPU comes first, because it also lengthens fsyncs and large requests. */
@@ -69,12 +72,13 @@ function weaknessOf(host: HostFigures, all: readonly HostFigures[], links: reado
 }
 
 function cpuShortage(
-  { cores, throttledShare, cpusBusyShare }: HostFigures,
+  { cores, machine, throttledShare, cpusBusyShare }: HostFigures,
   all: readonly HostFigures[],
 ): string | null {
   if (throttledShare === null || cpusBusyShare === null) return null;
   if (throttledShare >= throttledShareMin && all.some((other) => other.cores > cores))
     return text.weakness.throttled({ cores, throttledShare });
+  if (machine === 0) return null; // the load generator keeps it busy
   const [other, otherShare] = lowest(all, (each) => each.cpusBusyShare);
   const isBusier = cpusBusyShare >= busyShares.high && otherShare <= busyShares.low;
   return isBusier && other?.asLeader ? text.weakness.busy({ busyShare: cpusBusyShare, other, otherShare }) : null;
@@ -130,8 +134,9 @@ function clockOffset(links: readonly LinkSurvey[]): readonly string[] {
   return [text.clock({ ahead: link.to, behind: link.from!, offsetMs: link.clockAheadMs })];
 }
 
-function sharedMachines({ hosts }: PlacementSurvey): readonly string[] {
-  const machines = groupBy([...hosts, { name: text.generator, machine: 0 }], ({ machine }) => machine);
+function sharedMachines(survey: PlacementSurvey): readonly string[] {
+  const generator = generatorMember(survey) ? [] : [{ name: text.generator, machine: 0 }];
+  const machines = groupBy([...survey.hosts, ...generator], ({ machine }) => machine);
   return [...machines.values()].filter(({ length }) => length > 1).map((same) => text.oneMachine({ hosts: same }));
 }
 

@@ -95,6 +95,7 @@ export function describeCpuUsage({ rounds, target, environment }: RunEvidence, b
 }
 
 export function cpuRemedy({ rounds, target, environment }: RunEvidence): string {
+  if (target.placement?.kind === 'ssh') return text.cpu.loadFromRemedy;
   const { server, generator, rest } = peakCpuUsage(rounds, target.sharesHost, environment.cpuCount);
   if (rest !== null && rest > (server ?? 0) + (generator ?? 0)) return runRules['other-programs'].remedy;
   return target.sharesHost ? text.cpu.sharedHostRemedy : text.cpu.remedy;

@@ -1,0 +1,94 @@
+/** What a shell alone can find out about a host, before anything is uploaded. */
+import { randomBytes } from 'node:crypto';
+import { Failure } from '../../base/failure.ts';
+import { directoriesScript, type Layout } from './host-script.ts';
+import type { Facts, ShellSession } from './shell-session.ts';
+
+export interface InspectedHost {
+  readonly name: string;
+  readonly session: ShellSession;
+  readonly layout: Layout;
+  /** Where other hosts reach it. Behind a ProxyCommand, this may not be an IP address. */
+  readonly address: string;
+  /** Empty if unknown. */
+  readonly ipv4Addresses: readonly string[];
+  /** That of `uname -m`. */
+  readonly architecture: string;
+  /** 28 for glibc 2.28; null for another C library. */
+  readonly glibcMinor: number | null;
+  /** The shared libraries of `ldconfig -p`. Empty if unknown. */
+  readonly libraries: readonly string[];
+  readonly hasNode: boolean;
+  readonly hasGzip: boolean;
+  /** Of the etcd in PATH. */
+  readonly etcdVersion: string | null;
+  /** Of a running etcd. */
+  readonly etcdPid: number | null;
+  /** For binaries and logs; null if no directory is suitable. */
+  readonly workspace: string | null;
+  readonly disks: readonly HostDisk[];
+}
+
+export interface HostDisk {
+  /** As the user typed it. */
+  readonly directory: string;
+  /** Without symbolic links. */
+  readonly real: string;
+  /** `real`, or its nearest ancestor that exists. */
+  readonly parent: string;
+  /** The user cannot enter `parent`. */
+  readonly isPrivate: boolean;
+  /** Why the run cannot create its directory in `parent`. The fields below are then unknown. */
+  readonly error: string | null;
+  /** The path at which the user reaches the run's directory. */
+  readonly own: string;
+  readonly freeBytes: number;
+  readonly deviceId: string;
+}
+
+const factsScript = `
+  has_node=$(node -p 'const [major, minor] = process.versions.node.split(".").map(Number);
+    major > 20 || (major === 20 && minor >= 19) ? "yes" : ""')
+  echo node $has_node
+  echo system $(uname -s)
+  echo architecture $(uname -m)
+  echo connection $SSH_CONNECTION
+  echo addresses $(PATH=$PATH:/sbin ip -o -4 address | sed -n 's/.* inet \\([0-9.]*\\).*/\\1/p')
+  echo libc $(getconf GNU_LIBC_VERSION)
+  echo libraries $(PATH=$PATH:/sbin ldconfig -p | sed -n 's/ (.* => .*//p')
+  echo gzip $(command -v gzip)
+  echo etcd $(ETCD_UNSUPPORTED_ARCH=arm64 etcd --version | sed -n 's/^etcd Version://p')
+  echo running $(grep -lx etcd /proc/[0-9]*/comm | cut -d / -f 3 | head -n 1)`;
+
+export async function inspectHost(session: ShellSession, directories: readonly string[]): Promise<InspectedHost> {
+  const { name, address } = session.shell;
+  const facts = await session.run(`{ ${factsScript}; } 2>/dev/null`);
+  if (facts['system'] !== 'Linux') throw new Failure('HOST_SETUP', `${name} is not a Linux host`);
+  const layout = { name: `quorumbench-${randomBytes(6).toString('hex')}`, directories };
+  const trial = await session.run(`(${directoriesScript(layout)})`);
+  const words = (key: string): readonly string[] => facts[key]?.match(/\S+/g) ?? [];
+  return {
+    ...{ name, session, layout },
+    address: address ?? words('connection')[2] ?? '',
+    ipv4Addresses: words('addresses'),
+    architecture: facts['architecture'] ?? '',
+    glibcMinor: Number(facts['libc']?.split('.')[1]) || null,
+    libraries: words('libraries'),
+    hasNode: facts['node'] === 'yes',
+    hasGzip: Boolean(facts['gzip']),
+    etcdVersion: facts['etcd'] || null,
+    etcdPid: Number(facts['running']) || null,
+    workspace: trial['workspace'] || null,
+    disks: directories.map((directory, i) => diskOf(directory, i, trial)),
+  };
+}
+
+function diskOf(directory: string, index: number, facts: Facts): HostDisk {
+  const fact = (key: string): string => facts[key + index] ?? '';
+  return {
+    ...{ directory, real: fact('real'), parent: fact('parent'), own: fact('own'), deviceId: fact('device') },
+    isPrivate: fact('private') === 'yes',
+    error: fact('error').toLowerCase() || null,
+    freeBytes: Number(fact('free')) * 1_024,
+  };
+}

@@ -1,0 +1,71 @@
+/**
+ * Finds blocked ports before anything can listen on them: a host refuses a connection to an open port at once. A firewall that
+ * imitates this, or a host without bash, is left to the survey.
+ */
+import { ExitCode, Failure } from '../../base/failure.ts';
+import { formatList } from '../../base/figures.ts';
+import { quote } from '../../collect/ssh/remote-shell.ts';
+import { firewallRemedy, firewallScript } from './firewall.ts';
+import type { InspectedHost } from './inspect-host.ts';
+import { connectMsMax } from './link-probe.ts';
+import type { Obstacles } from './obstacles.ts';
+import type { Ports } from './shell.ts';
+
+type Target = Pick<InspectedHost, 'name' | 'address'>;
+
+/** `isReachable` says whether this host reaches the client ports. */
+export async function checkPorts(
+  members: readonly InspectedHost[],
+  { generator, ports, isReachable }: { generator: InspectedHost | null; ports: Ports; isReachable: Promise<boolean> },
+  obstacles: Obstacles,
+): Promise<void> {
+  const sources = [...new Set([...members, ...(generator ? [generator] : [])])];
+  const knocks = (await Promise.all(sources.map((from) => knockOnAll(from, members, ports)))).flat();
+  for (const to of members) {
+    const own = knocks.filter((knock) => knock.to === to);
+    for (const { from, port, result } of own)
+      if (from === to && result === 'open') obstacles.add(portInUse(port), to.name);
+    const failed = own.filter(({ result }) => /no response|no route|unreachable/.test(result));
+    // If this host cannot send the load, any member may have to.
+    const clients = generator ? [generator] : failed.length === 0 || (await isReachable) ? [] : members;
+    const blocked = failed.filter(({ from, port }) =>
+      port === ports.clientPort ? clients.includes(from) : from !== to && members.includes(from),
+    );
+    if (blocked.length === 0) continue;
+    const { port, result } = blocked.find((each) => each.port === ports.peerPort) ?? blocked[0]!;
+    const names = blocked.flatMap((each) => (each.port === port ? each.from.name : []));
+    obstacles.add(
+      portBlocked(
+        names,
+        { ...to, port },
+        result,
+        firewallRemedy(to, (await to.session.run(`echo firewall "$(${firewallScript})"`))['firewall'], ports),
+      ),
+    );
+  }
+}
+
+async function knockOnAll(from: InspectedHost, members: readonly InspectedHost[], ports: Ports) {
+  const targets = members.flatMap((to) => Object.values(ports).map((port) => ({ from, to, port })));
+  const results = await from.session.run(`
+    knock() {
+      error=$(LC_ALL=C timeout ${connectMsMax / 1e3} bash -c ': <"/dev/tcp/$0/$1"' "$2" $3 2>&1)
+      case $? in 0) echo $1 open ;; 124) echo $1 no response ;; 1) echo $1 "\${error##*: }" ;; esac
+    }
+    ${targets.map(({ to, port }, i) => `knock ${i} ${quote(to.address)} ${port} &`).join(' ')} wait`);
+  return targets.map((target, i) => ({ ...target, result: results[i]?.toLowerCase() ?? '' }));
+}
+
+export function portInUse(port: number): Failure {
+  return new Failure('PORT_TAKEN', `port ${port} is in use`, { remedy: 'choose another one with --port' });
+}
+
+export function portBlocked(
+  from: readonly string[],
+  to: Target & { port: number },
+  why: string,
+  remedy: string,
+): Failure {
+  const message = `${formatList(from)} cannot reach ${to.name} at ${to.address} port ${to.port} (${why})`;
+  return new Failure('PORT_BLOCKED', message, { remedy, exitCode: ExitCode.unreachable });
+}

@@ -1,0 +1,99 @@
+/** Finds every obstacle that can be known before the first upload, on all hosts at once. */
+import { isIP, isIPv4 } from 'node:net';
+import { Failure } from '../../base/failure.ts';
+import { versionIn } from '../releases/release.ts';
+import type { PlacementSurvey } from '../result/placement.ts';
+import type { ServerChoice } from '../targets/server-kind.ts';
+import { Binaries, type Uploads } from './binaries.ts';
+import { directoryObstacles } from './directory-obstacles.ts';
+import { type InspectedHost, inspectHost } from './inspect-host.ts';
+import { mayReach } from './link-probe.ts';
+import type { PathNeeds } from './load-path.ts';
+import type { Obstacles } from './obstacles.ts';
+import { checkPorts } from './ports.ts';
+import { ShellSession } from './shell-session.ts';
+import type { Ports, Setup, Shell, Shells } from './shell.ts';
+
+export interface Needs {
+  readonly kind: PlacementSurvey['kind'];
+  readonly directories: readonly string[];
+  /** The keys and values that each directory must hold at least. */
+  readonly dataBytes: number;
+  readonly path: PathNeeds;
+  readonly ports: Ports;
+  readonly servers: readonly ServerChoice[];
+  /** The value of --node. */
+  readonly node: string | null;
+}
+
+/** Complete only if there was no obstacle. */
+export interface Preflight {
+  readonly hosts: readonly InspectedHost[];
+  readonly members: readonly InspectedHost[];
+  /** It may be a member. */
+  readonly generator: InspectedHost | null;
+  readonly node: Uploads;
+  /** By the flag of each target; null for the built-in server. */
+  readonly servers: ReadonlyMap<string, Uploads | null>;
+  /** Whether this host may reach the members. A timeout passes during the uploads. */
+  readonly isReachable: Promise<boolean>;
+}
+
+export const addressesRemedy = 'pass --addresses with an address of each host, in the order of --ssh';
+
+export async function runPreflight(
+  shells: Shells,
+  needs: Needs,
+  obstacles: Obstacles,
+  setup: Setup,
+): Promise<Preflight> {
+  const { kind, ports } = needs;
+  setup.onProgress('checking the hosts');
+  const hosts = await inspectAll(shells, needs, obstacles, setup);
+  const members = hosts.filter(({ session }) => shells.members.includes(session.shell));
+  const generator = hosts.find(({ session }) => session.shell === shells.generator) ?? null;
+  for (const host of hosts)
+    for (const failure of directoryObstacles(host, kind, needs.dataBytes)) obstacles.add(failure, host.name);
+
+  const addressed = members.filter((host) => hasOwnAddress(host, members, obstacles));
+  const knocks = generator === null ? addressed.map(({ address }) => mayReach(address, ports.clientPort)) : [];
+  const isReachable = Promise.all(knocks).then((all) => all.every(Boolean));
+  if (kind === 'ssh') await checkPorts(addressed, { generator, ports, isReachable }, obstacles);
+
+  const [binaries, servers] = [new Binaries(setup, obstacles), new Map<string, Uploads | null>()];
+  for (const server of needs.servers)
+    servers.set(server.flag, await obstacles.attempt(binaries.server(server, members)));
+  const mayDownload = needs.servers.some(({ path }) => path !== null && versionIn(path) !== null);
+  return { hosts, members, generator, servers, isReachable, node: await binaries.node(needs.node, hosts, mayDownload) };
+}
+
+async function inspectAll(
+  { members, generator }: Shells,
+  { kind, directories }: Needs,
+  obstacles: Obstacles,
+  { defer, warn }: Setup,
+): Promise<readonly InspectedHost[]> {
+  const sessions = [...new Set<Shell>([...members, ...(generator ? [generator] : [])])].map(
+    (shell) => new ShellSession(shell),
+  );
+  defer(async () => {
+    const warnings = await Promise.all(sessions.map((session) => session.close()));
+    // The files of a pod are deleted with it.
+    for (const warning of warnings) if (warning !== null && kind === 'ssh') warn(warning);
+  });
+  const inspections = sessions.map((session) =>
+    obstacles.attempt(inspectHost(session, members.includes(session.shell) ? directories : [])),
+  );
+  return (await Promise.all(inspections)).filter((host) => host !== null);
+}
+
+/** Behind a ProxyCommand or a port-forward, sshd sees no address, or the same one on every host. */
+function hasOwnAddress(host: InspectedHost, members: readonly InspectedHost[], obstacles: Obstacles): boolean {
+  const { name, address, ipv4Addresses } = host;
+  const isDistinct = isIP(address) !== 0 && !members.some((other) => other !== host && other.address === address);
+  const isKnown = isIPv4(address) && !address.startsWith('127.') && ipv4Addresses.length > 0;
+  if (isDistinct && (!isKnown || ipv4Addresses.includes(address))) return true;
+  const message = isDistinct ? `no interface has the address ${address}` : 'ssh does not show a distinct address';
+  obstacles.add(new Failure('ADDRESS', message, { remedy: addressesRemedy }), name);
+  return false;
+}

@@ -1,0 +1,95 @@
+/** Measures every disk before the load. */
+import { posix } from 'node:path';
+import { Failure } from '../../base/failure.ts';
+import { isAbove, type Mount } from '../../metrics/proc-texts.ts';
+import type { DiskSurvey, HostSurvey } from '../result/placement.ts';
+import { agent as localAgent } from './agent.ts';
+import type { RemoteHost } from './deploy-agent.ts';
+import type { Testbed } from './testbed.ts';
+
+export async function surveyHosts(testbed: Testbed, signal: AbortSignal): Promise<readonly HostSurvey[]> {
+  const { members, generator } = testbed;
+  const agents = [generator?.agent ?? localAgent, ...members.map(({ agent }) => agent)];
+  const facts = await Promise.all(agents.map((agent) => agent.facts()));
+  const hosts = members.map(async (host, i) => {
+    const { cores, memoryBytes, bootId } = facts[i + 1]!;
+    const machine = bootId === '' ? i + 1 : facts.findIndex((each) => each.bootId === bootId);
+    const disks = await surveyDisks(host, testbed, signal);
+    const untested = untestedMount(await host.agent.mounts(), host, disks);
+    return {
+      name: host.name,
+      address: host.address,
+      cores,
+      memoryBytes,
+      machine,
+      disks,
+      ...(untested && { untested }),
+    };
+  });
+  return recheckSlowDisks(await Promise.all(hosts), testbed, signal);
+}
+
+/** Disks that are commonly mounted for other purposes. */
+const otherMounts = /^\/(boot|home|tmp)\b|\/(docker|containerd|containers|kubelet|snapd?|log)(\/|$)/;
+
+/** A disk that the user may have meant: one that is named after etcd, or else one that is mounted below a directory of the run. */
+function untestedMount(
+  mounts: readonly Mount[],
+  { inspected }: RemoteHost,
+  tested: readonly DiskSurvey[],
+): HostSurvey['untested'] {
+  const disks = mounts.filter(
+    ({ point, source, fileSystem, options }) =>
+      (source.startsWith('/dev/') || fileSystem === 'zfs') &&
+      options.startsWith('rw') &&
+      !otherMounts.test(point) &&
+      tested.every(({ device }) => device !== source),
+  );
+  const mount =
+    disks.find(({ point }) => posix.basename(point).includes('etcd')) ??
+    disks.find(({ point }) => inspected.disks.some(({ real }) => isAbove(real, point)));
+  return mount && { directory: mount.point, device: mount.source };
+}
+
+/** Hosts may share storage or CPUs. A disk that lost the simultaneous test gets a second one alone, and keeps its better result. */
+async function recheckSlowDisks(
+  hosts: readonly HostSurvey[],
+  testbed: Testbed,
+  signal: AbortSignal,
+): Promise<readonly HostSurvey[]> {
+  const rechecked: HostSurvey[] = [];
+  for (const [member, host] of hosts.entries()) {
+    const isSlow = host.disks.some(({ fsyncMeanMs }, i) =>
+      hosts.some(({ disks }) => fsyncMeanMs > 2 * disks[i]!.fsyncMeanMs + 1),
+    );
+    const again = isSlow ? await surveyDisks(testbed.members[member]!, testbed, signal) : host.disks;
+    rechecked.push({
+      ...host,
+      disks: host.disks.map((disk, i) => (again[i]!.fsyncMeanMs < disk.fsyncMeanMs ? again[i]! : disk)),
+    });
+  }
+  return rechecked;
+}
+
+async function surveyDisks(host: RemoteHost, testbed: Testbed, signal: AbortSignal): Promise<readonly DiskSurvey[]> {
+  const byDevice = new Map<string, string>();
+  const surveys: DiskSurvey[] = [];
+  for (const [i, { name, directory }] of testbed.disks.entries()) {
+    const { own, real, parent } = host.inspected.disks[i]!;
+    const { wholeDevice, ...disk } = await host.agent.describeDisk(own);
+    // Two StorageClasses may well provision from one device, with different limits.
+    if (byDevice.has(wholeDevice) && testbed.kind === 'ssh') {
+      const message = `on ${host.name}, the disks ${byDevice.get(wholeDevice)} and ${name} are the same device: ${disk.device}`;
+      throw new Failure('DISK', message, { remedy: 'check that both are mounted there' });
+    }
+    byDevice.set(wholeDevice, name);
+    surveys.push({
+      name,
+      directory,
+      ...(parent !== real && { ancestor: parent }),
+      ...disk,
+      ...(await host.agent.measureDisk(own, signal)),
+    });
+  }
+  return surveys;
+}

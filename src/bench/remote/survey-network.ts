@@ -1,0 +1,121 @@
+/** Measures every link before the load, and chooses the host that sends the load. */
+import { ExitCode, Failure } from '../../base/failure.ts';
+import type { LinkSurvey, PathLimit } from '../result/placement.ts';
+import { agent as localAgent } from './agent.ts';
+import type { RemoteHost } from './deploy-agent.ts';
+import { firewallRemedy, firewallScript } from './firewall.ts';
+import type { PathNeeds } from './load-path.ts';
+import { Obstacles } from './obstacles.ts';
+import { portBlocked, portInUse } from './ports.ts';
+import { addressesRemedy } from './preflight.ts';
+import type { Testbed } from './testbed.ts';
+
+export interface NetworkSurvey {
+  readonly links: readonly LinkSurvey[];
+  /** Null for this process. */
+  readonly generator: RemoteHost | null;
+  readonly pathLimit: PathLimit | null;
+}
+
+type Source = Pick<RemoteHost, 'name' | 'agent'>;
+
+const thisHost: Source = { name: 'this host', agent: localAgent };
+
+/** Throws a Failure for whatever would keep the cluster from working. */
+export async function surveyNetwork(testbed: Testbed, needs: PathNeeds): Promise<NetworkSurvey> {
+  const { members, ports } = testbed;
+  const obstacles = new Obstacles();
+  const listeners = await Promise.all(
+    members.flatMap((host) => Object.values(ports).map((port) => obstacles.attempt(listen(host, port), host.name))),
+  );
+  obstacles.throwIfAny();
+  const peerLinks: LinkSurvey[] = [];
+  // In each step, every host sends one probe and answers one.
+  for (let step = 1; step < members.length; step++) {
+    const probes = members.map((from, i) =>
+      obstacles.attempt(surveyLink(from, members[(i + step) % members.length]!, ports.peerPort, testbed)),
+    );
+    peerLinks.push(...(await Promise.all(probes)).filter((link) => link !== null));
+    obstacles.throwIfAny();
+  }
+  // No host is closer to all members than they are to each other.
+  const roundTripMs = needs.roundTripMs + Math.max(0, ...peerLinks.map((link) => link.roundTripMs));
+  const load = await placeLoad(testbed, { ...needs, roundTripMs });
+  await Promise.all(listeners.map((close) => close!()));
+  return { ...load, links: [...peerLinks, ...load.links.map((link) => ({ ...link, from: null }))] };
+}
+
+/** A generator that the user has chosen stays, even behind a slow path. This host hands over to the member with the most cores. */
+async function placeLoad(testbed: Testbed, needs: PathNeeds): Promise<NetworkSurvey> {
+  const { generator, members } = testbed;
+  if (generator !== null) {
+    const links = await clientLinks(generator, testbed);
+    const limit = await limitOf(generator, links, testbed, needs);
+    return { generator, links, pathLimit: limit && { ...limit, from: generator.name } };
+  }
+  const links = (await testbed.isReachable) ? await new Obstacles().attempt(clientLinks(thisHost, testbed)) : null;
+  const limit = links === null ? {} : await limitOf(thisHost, links, testbed, needs);
+  if (limit === null) return { generator, links: links!, pathLimit: null };
+  const cores = await Promise.all(members.map(async ({ agent }) => (await agent.facts()).cores));
+  const member = members[cores.indexOf(Math.max(...cores))]!;
+  return { generator: member, links: await clientLinks(member, testbed), pathLimit: { ...limit, from: null } };
+}
+
+async function clientLinks(from: Source, testbed: Testbed): Promise<readonly LinkSurvey[]> {
+  const [obstacles, links] = [new Obstacles(), [] as (LinkSurvey | null)[]];
+  for (const to of testbed.members)
+    links.push(await obstacles.attempt(surveyLink(from, to, testbed.ports.clientPort, testbed)));
+  obstacles.throwIfAny();
+  return links.filter((link) => link !== null);
+}
+
+/** Judges the best path, because a single slow one is the fault of that member. Null if it carries the load. */
+async function limitOf(
+  { agent }: Source,
+  links: readonly LinkSurvey[],
+  { members, ports }: Testbed,
+  needs: PathNeeds,
+): Promise<Omit<PathLimit, 'from'> | null> {
+  const roundTripMs = Math.min(...links.map((link) => link.roundTripMs));
+  if (roundTripMs > needs.roundTripMs) return { roundTripMs };
+  let bytesPerSec = 0;
+  for (const { address } of members) {
+    bytesPerSec = Math.max(bytesPerSec, await agent.probeBandwidth(address, ports.clientPort, needs.bytesPerSec));
+    if (bytesPerSec >= needs.bytesPerSec) return null;
+  }
+  return { bytesPerSec };
+}
+
+async function listen({ address, agent }: RemoteHost, port: number): Promise<() => Promise<void>> {
+  const listener = await agent.answerProbes(address, port);
+  if (typeof listener !== 'string') return listener;
+  if (listener === 'EADDRINUSE') throw portInUse(port);
+  throw new Failure('ADDRESS', `cannot listen on ${address} (${listener})`, { remedy: addressesRemedy });
+}
+
+const reasons: Readonly<Record<string, string>> = {
+  ETIMEDOUT: 'no response',
+  ECONNREFUSED: 'connection refused',
+  EHOSTUNREACH: 'no route to host',
+  ENETUNREACH: 'network is unreachable',
+};
+
+async function surveyLink(from: Source, to: RemoteHost, port: number, { kind, ports }: Testbed): Promise<LinkSurvey> {
+  const probe = await from.agent.probeLink(to.address, port);
+  if (typeof probe === 'string') {
+    const remedy =
+      kind === 'ssh'
+        ? firewallRemedy(to.inspected, await to.agent.firstLineOf(['sh', '-c', firewallScript]), ports)
+        : `allow TCP ports ${ports.clientPort} and ${ports.peerPort} between the pods in your NetworkPolicies`;
+    throw portBlocked([from.name], { ...to, port }, reasons[probe] ?? probe, remedy);
+  }
+  const { small, large, sizeLimit, clockAheadMs } = probe;
+  if (sizeLimit !== null) {
+    const message = `requests of ${sizeLimit.lostBytes} bytes from ${from.name} to ${to.name} are lost, while those of ${sizeLimit.deliveredBytes} bytes arrive`;
+    throw new Failure('PATH_MTU', message, {
+      remedy: 'check the MTU of both hosts and of the path between them',
+      exitCode: ExitCode.unreachable,
+    });
+  }
+  return { from: from.name, to: to.name, roundTripMs: small.fastestMs, large, clockAheadMs };
+}

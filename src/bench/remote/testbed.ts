@@ -1,0 +1,35 @@
+/** The hosts of a run, with their agents. */
+import type { PlacementSurvey } from '../result/placement.ts';
+import type { Disk } from '../workload/workload.ts';
+import { deployAgent, type RemoteHost } from './deploy-agent.ts';
+import { packAgent } from './payload.ts';
+import type { Preflight } from './preflight.ts';
+import type { Ports, Setup } from './shell.ts';
+import { UploadMeter } from './upload-meter.ts';
+
+export interface Testbed extends Pick<Preflight, 'isReachable'> {
+  readonly kind: PlacementSurvey['kind'];
+  /** The members, and the generator. */
+  readonly hosts: readonly RemoteHost[];
+  readonly members: readonly RemoteHost[];
+  /** Null if the survey chooses. */
+  readonly generator: RemoteHost | null;
+  /** The same on every host. */
+  readonly disks: readonly Pick<Disk, 'name' | 'directory'>[];
+  readonly ports: Ports;
+}
+
+export async function deployTestbed(
+  { hosts: inspected, members, generator, node, isReachable }: Preflight,
+  { kind, disks, ports }: Pick<Testbed, 'kind' | 'disks' | 'ports'>,
+  setup: Setup,
+): Promise<Testbed> {
+  const meter = new UploadMeter(node.size === 0 ? 'bench' : 'bench and Node.js', setup);
+  const payload = await packAgent();
+  const hosts = await Promise.all(inspected.map((host) => deployAgent(host, { node: node.get(host), payload }, meter)));
+  return {
+    ...{ kind, disks, ports, isReachable, hosts },
+    members: hosts.filter((host) => members.includes(host.inspected)),
+    generator: hosts.find((host) => host.inspected === generator) ?? null,
+  };
+}

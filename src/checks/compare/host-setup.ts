@@ -1,0 +1,60 @@
+/** Says which disks a remote run has tested, and where its load came from. */
+import { groupBy } from '../../base/group-by.ts';
+import { largestKnown } from '../../bench/measure/statistics.ts';
+import type { HostSurvey, PathLimit, PlacementSurvey } from '../../bench/result/placement.ts';
+import type { RoundResult } from '../../bench/result/result.ts';
+import { measuredPhases } from '../../bench/result/run-summary.ts';
+import { text } from '../../troubles/text/hosts.gen.ts';
+
+/** Why the run may not measure what the user meant. These are known before the load. */
+export function setupWarnings({ kind, hosts, pathLimit }: PlacementSurvey): readonly string[] {
+  return [
+    ...groupHosts(hosts, ({ untested }) => untested).map(text.untestedDisk),
+    ...(pathLimit?.from ? [text.slowGenerator({ why: describeLimit(pathLimit), isSsh: kind === 'ssh' })] : []),
+  ];
+}
+
+export function setupNotes(survey: PlacementSurvey, rounds: readonly RoundResult[]): readonly string[] {
+  const { kind, hosts } = survey;
+  if (kind !== 'ssh') return [];
+  const disks = hosts[0]!.disks.flatMap(({ directory }, i) => {
+    const devices = groupHosts(hosts, ({ disks }) => ({ device: disks[i]!.device, fileSystem: disks[i]!.fileSystem }));
+    const missing = groupHosts(hosts, ({ disks }) =>
+      disks[i]!.ancestor ? { ancestor: disks[i]!.ancestor } : undefined,
+    );
+    return [
+      ...missing.map((each) => text.missingDirectory({ ...each, directory })),
+      text.testedDisk({
+        directory,
+        devices: devices.map((each) => text.device({ ...each, hosts: devices.length > 1 ? each.hosts : null })),
+      }),
+    ];
+  });
+  return [...disks, ...costOfGenerator(survey, rounds)];
+}
+
+/** The member whose host also sent the load, when bench or the user chose one. */
+export function generatorMember({ kind, hosts, generator }: PlacementSurvey): HostSurvey | undefined {
+  return hosts.find(({ name }) => kind === 'ssh' && name === generator);
+}
+
+function costOfGenerator(survey: PlacementSurvey, rounds: readonly RoundResult[]): readonly string[] {
+  const host = generatorMember(survey);
+  if (host === undefined) return [];
+  const used = largestKnown(rounds.flatMap(measuredPhases).map(({ generator }) => generator.cpuCores));
+  const why = survey.pathLimit?.from === null ? describeLimit(survey.pathLimit) : null;
+  return [text.loadFromMember({ host, why, used: used?.toFixed(2), cores: host.cores })];
+}
+
+function describeLimit({ from: name, roundTripMs, bytesPerSec }: PathLimit): string {
+  const from = name ?? text.path.thisHost;
+  if (roundTripMs !== undefined) return text.path.delayed({ from, roundTripMs });
+  if (bytesPerSec === undefined) return text.path.none({ from });
+  return text.path.narrow({ from, megabits: Number(((8 * bytesPerSec) / 1e6).toPrecision(2)) });
+}
+
+/** Each distinct value, with the hosts that have it. */
+function groupHosts<T extends object>(all: readonly HostSurvey[], valueOf: (host: HostSurvey) => T | undefined) {
+  const groups = groupBy(all.filter(valueOf), (host) => JSON.stringify(valueOf(host)));
+  return [...groups.values()].map((hosts) => ({ ...valueOf(hosts[0]!)!, hosts }));
+}
