@@ -127,6 +127,11 @@ areas:
       - peers/cli/slow-disk
       - peers/cli/starved
       - peers/cli/terminal
+  ssh-first-attempt:
+    etcd: [3.6.4, 3.7.4]
+    tests:
+      - hosts/first-attempt
+      - hosts/placement
   ssh-experiments:
     etcd: [3.7.4]
     tests:

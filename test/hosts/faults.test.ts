@@ -32,7 +32,7 @@ it.each<{ fault: string; resource: string; inject: (host: string) => unknown }>(
 
 it.each([
   { match: 'tcp dport 23791', line: 'h. cannot reach HOST at .* port 23791 \\(no response\\)' },
-  { match: 'tcp dport 23790', line: 'this host cannot reach HOST at .* port 23790 .*--load-from' },
+  { match: 'tcp dport 23790', line: 'h. cannot reach HOST at .* port 23790' },
   { match: 'tcp dport 23791 meta length gt 1400', line: 'from h. to HOST are lost.*MTU' },
 ])('names both hosts in one line if a host drops $match', async ({ match, line }) => {
   const host = anyHost();

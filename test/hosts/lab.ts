@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, onTestFinished } from 'vitest';
 import type { RunResult } from '../../src/bench/result/result.ts';
 import type { VerdictDocument } from '../../src/checks/verdicts/verdict-document.ts';
 import { main, start } from '../tools/bench.ts';
+import { mirrorVariables } from '../tools/mirror.ts';
 import { etcd37 } from '../tools/releases.ts';
 
 export const members = ['h1', 'h2', 'h3'];
@@ -41,19 +42,26 @@ export function on(host: string, command: string) {
   return execFileSync(script, ['on', lab, host, 'bash', '-ec', command], { encoding: 'utf8' }).trim();
 }
 
-export function startRun(args: string) {
-  return startBench(`run ${args}`);
+/** The laptop downloads from `mirror`, into `cache`. */
+export const inLab = (name: string) => join(lab, name);
+
+type Laptop = { node?: string; env?: NodeJS.ProcessEnv };
+
+export function startRun(args: string, laptop?: Laptop) {
+  return startBench(`run ${args}`, laptop);
 }
 
 /** Starts `bench` on the laptop, in a process group of its own. Only the laptop has etcd. */
-export function startBench(args: string) {
+export function startBench(args: string, { node = process.execPath, env: more }: Laptop = {}) {
   const program = [script, 'on', lab, 'laptop', 'setsid', 'sh', '-c', 'echo $$ >bench; exec "$@"', 'sh'];
   const env = {
     ...process.env,
     XDG_STATE_HOME: join(lab, 'state'),
     PATH: `${dirname(etcd37.etcd)}:${process.env['PATH']}`,
+    ...mirrorVariables(inLab('mirror'), inLab('cache')),
+    ...more,
   };
-  const { child, ended } = start([process.execPath, main, ...args.split(' ')], { program, env });
+  const { child, ended } = start([node, main, ...args.split(' ')], { program, env });
   let [stdout, stderr] = ['', ''];
   child.stdout!.on('data', (chunk) => (stdout += chunk));
   child.stderr!.on('data', (chunk) => (stderr += chunk));
@@ -98,8 +106,8 @@ const childOf = (pid: number) => Number(execFileSync('pgrep', ['-oP', String(pid
 type Files = { 'result.json': RunResult; 'verdict.json': VerdictDocument };
 
 /** Runs to the end, and checks that nothing is left. `text` is stdout without line breaks. */
-export async function run(args: string) {
-  const ended = await startRun(args).ended;
+export async function run(args: string, laptop?: Laptop) {
+  const ended = await startRun(args, laptop).ended;
   expect(leftovers(), ended.stderr).toEqual([]);
   if (process.env['SHOW']) console.log(args, `\n${ended.stdout || ended.stderr}`);
   const read = <Name extends keyof Files>(name: Name) => {
@@ -141,8 +149,15 @@ export function drop(host: string, match: string) {
   change(host, `nft '${table}'`, 'nft delete table inet test');
 }
 
-export async function delayToPeers(host: string, ms: number) {
-  const peers = members.filter((each) => each !== host).map((each) => `192.0.2.${each.slice(1)}`);
+export function delayToPeers(host: string, ms: number) {
+  return delay(
+    host,
+    ms,
+    members.filter((each) => each !== host).map((each) => `192.0.2.${each.slice(1)}`),
+  );
+}
+
+export async function delay(host: string, ms: number, peers: readonly string[]) {
   const source = readFileSync(join(import.meta.dirname, 'delay.py'), 'utf8');
   onTestFinished(await startUntilStopped(['on', lab, host, '/usr/bin/python3', '-c', source, String(ms), ...peers]));
 }

@@ -43,6 +43,7 @@ it('leaves nothing after a cut connection, and does not blame etcd', async () =>
   await untilClean();
   const { code, stdout, stderr } = await ended;
   expect(stderr).toMatch(/the connection to h2 was lost.*\n$/);
+  expect(stderr).toMatch(/h2 did not confirm its cleanup: .*\/mnt\/a\/quorumbench-/);
   expect(stdout + stderr).not.toMatch(/full|exited|down/);
   expect(code).toBe(6);
 });
@@ -73,17 +74,17 @@ it('asks before it uses a host that runs etcd, and leaves that etcd alone', asyn
 it('stops before it fills a disk', async () => {
   change('h1', 'mkdir /mnt/small; mount -t tmpfs -o size=480m tmpfs /mnt/small', 'umount /mnt/small');
   const hosts = '--ssh h1 --target etcd --dir /mnt/small --rounds 1';
-  expect((await run(`xl ${hosts}`)).stderr).toMatch(/on h1, the disk of .* free, but the server needs/);
+  expect((await run(`xl ${hosts}`)).stderr).toMatch(/h1: the disk of .* free, but the server needs/);
   const { text } = await run(`put-max ${hosts} --duration 100s --clients 4 --connections 2 --set values.size=4KiB`);
   expect(text).toMatch(/the disk was almost full.*only \d{3}[.\d]* MiB free/);
 });
 
 it.each([
   ['s --ssh h1 --dir /usr', 'h1: cannot create a directory in /usr'],
-  ["s --ssh h1 --dir /mnt/a/$(id)';", "h1: /mnt/a/$(id)'; is not a directory"],
+  ["s --ssh h1 --dir /etc/hosts/$(id)';", 'h1: cannot create a directory in /etc/hosts (not a directory)'],
   ['s --ssh h1 --node /etc/hostname', 'but /etc/hostname is not a Linux binary'],
   ['s --ssh h1 --node /bin/false', 'h1: Node.js does not run'],
-  ['s --ssh h1 --addresses 192.0.2.2', 'h1 cannot listen on 192.0.2.2'],
+  ['s --ssh h1 --addresses 192.0.2.2', 'h1: no interface has the address 192.0.2.2'],
 ])('refuses %s in one line', async (args, line) => {
   const { code, stderr } = await run(`${args} --target etcd`);
   expect(stderr.trim().split('\n')).toEqual([expect.stringContaining(line)]);

@@ -1,0 +1,100 @@
+/** The README's command, from a laptop without etcd whose Node.js does not run on the hosts, through a jump host. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { machine } from 'node:os';
+import { beforeAll, expect, it } from 'vitest';
+import { defaultNodeVersion } from '../../src/bench/releases/release.ts';
+import { publish } from '../tools/mirror.ts';
+import { etcd36 } from '../tools/releases.ts';
+import { change, drop, inLab, members, on, run, useLab } from './lab.ts';
+
+useLab();
+
+const readme = /^bench run (xl --ssh .*)/m.exec(readFileSync('README.md', 'utf8'))![1]!;
+const light = `${readme} --rate 100 --duration 1s --rounds 1`;
+const attempt = (args = light) =>
+  run(args, { node: inLab('node'), env: { PATH: '/usr/sbin:/usr/bin', LD_LIBRARY_PATH: inLab('lib') } });
+const receivedBytes = () => Number(on('h1', "awk '/eth0/ { print $2 }' /proc/net/dev"));
+
+beforeAll(() => {
+  const platform = { system: 'Linux', architecture: machine() };
+  publish(inLab('mirror'), { program: 'etcd', version: '3.6.4', ...platform }, etcd36.etcd);
+  publish(inLab('mirror'), { program: 'node', version: defaultNodeVersion, ...platform }, process.execPath);
+  // Like Debian's build, this Node.js needs a library that the hosts lack.
+  const node = readFileSync(process.execPath);
+  node.write('libxx', node.indexOf('libdl.so.2'));
+  writeFileSync(inLab('node'), node, { mode: 0o755 });
+  on(
+    'laptop',
+    `mkdir lib; cp /lib/*/libdl.so.2 lib/libxx.so.2
+     mount --bind /dev/null /usr/bin/etcd
+     sed -i 's/^User guest/User ops/' config; printf 'Host h1 h2 h3\nProxyJump h4\n' >>config`,
+  );
+  for (const host of members) {
+    on(
+      host,
+      `ip route add blackhole 192.0.2.100
+       mount -t tmpfs -o mode=755 tmpfs /var/lib; mkdir /var/lib/etcd; mount --bind /mnt/b /var/lib/etcd; chmod 700 /var/lib/etcd`,
+    );
+  }
+});
+
+it('downloads nothing unasked, and lists every obstacle before it uploads', async () => {
+  drop('h2', 'tcp dport 23791');
+  const before = receivedBytes();
+  const { code, stderr } = await attempt('s --ssh guest@h1,guest@h2,nobody@h3 --target etcd --dir /var/lib/etcd');
+  expect(
+    stderr
+      .trim()
+      .split('\n')
+      .map((line) => line.split(';')[0]),
+  ).toEqual([
+    'bench: 5 problems prevent the run:',
+    expect.stringContaining('etcd was not found in PATH on h1 and h2, or on this host'),
+    expect.stringContaining('nobody@h3'),
+    expect.stringContaining('h1 cannot reach h2 at 192.0.2.2 port 23791'),
+    expect.stringContaining('h1 and h2: cannot create a directory in /var/lib/etcd'),
+    expect.stringContaining('your Node.js does not run on h1 and h2'),
+  ]);
+  expect(code).toBe(6);
+  expect(receivedBytes() - before).toBeLessThan(100_000);
+  expect(existsSync(inLab('cache/quorumbench'))).toBe(false);
+});
+
+it('gives a result at the first attempt, and leaves the data directory as it was', async () => {
+  const before = receivedBytes();
+  const { text, stderr } = await attempt();
+  expect(text, stderr).toContain('etcd 3.6.4');
+  expect(text).toContain(`/var/lib/etcd is on ${on('h1', 'findmnt -no SOURCE /mnt/b')} (ext4, h1)`);
+  expect(text).toMatch(/load came from h1, because this host cannot reach the members.* used [\d.]+ of its \d+ cores/);
+  expect(on('h1', 'stat -c %U:%a /var/lib/etcd; ls -A /var/lib/etcd; grep quorumbench /proc/mounts || :')).toBe(
+    'root:700',
+  );
+  expect(receivedBytes() - before, 'uploads are compressed').toBeLessThan(readFileSync(process.execPath).length);
+});
+
+it('gives a result at the third attempt, with unknown host keys and firewalls', async () => {
+  change('laptop', 'mv known_hosts saved', 'mv saved known_hosts');
+  drop('h1', 'tcp dport 1024-30000');
+  // The default of RHEL before firewalld, which rejects in the same way.
+  change(
+    'h2',
+    'iptables -A INPUT -p tcp --syn ! --dport 22 -j REJECT --reject-with icmp-host-prohibited',
+    'iptables -F',
+  );
+  on('laptop', "printf '#!/bin/sh\necho yes' >agree; chmod +x agree");
+  for (const [login] of (await attempt()).stderr.matchAll(/(?<=run ")ssh \w+/g))
+    on('laptop', `SSH_ASKPASS=./agree SSH_ASKPASS_REQUIRE=force ${login} 2>&1`);
+  for (const [command] of (await attempt()).stderr.matchAll(/ssh -t .*/g)) on('laptop', `${command} 2>&1`);
+  const { text, stderr } = await attempt();
+  expect(text, stderr).toContain('on h1, h2 and h3');
+});
+
+it('tells a user without sudo how to test a private directory', async () => {
+  const args = light.replace('h1,h2,h3', 'guest@h1');
+  const [create, undo] = (await attempt(args)).stderr.match(/(?<=")sudo [^"]+/g)!;
+  on('h1', `USER=guest; ${create}`);
+  expect((await attempt(args.replace('/var/lib/etcd', '$&/bench'))).text).toContain(
+    '/var/lib/etcd/bench is on /dev/loop',
+  );
+  expect(on('h1', `${undo}; stat -c %a /var/lib/etcd; ls -A /var/lib/etcd`)).toBe('700');
+});
