@@ -68,7 +68,7 @@ export const runFlags: readonly Flag[] = [
       name: 'target',
       value: 'NAME',
       repeatable: true,
-      help: 'Server to start and benchmark: "embedded" (the built-in server, default), "etcd" (found in PATH), or "etcd@/path/to/etcd". Use "etcd:3" for a three-member cluster. Repeat the flag to compare targets.',
+      help: 'Server to start and benchmark: "embedded" (the built-in server, default), "etcd" (found in PATH), "etcd@3.6.4" (downloaded), or "etcd@/path/to/etcd". Use "etcd:3" for a three-member cluster. Repeat the flag to compare targets.',
     },
     {
       ...endpoints,
@@ -207,7 +207,7 @@ export const runFlags: readonly Flag[] = [
       name: 'to',
       value: 'PATH',
       repeatable: true,
-      help: 'etcd binary to upgrade each member to while the workload runs. Repeat the flag to upgrade through several versions.',
+      help: 'etcd binary to upgrade each member to while the workload runs, or a version to download, such as 3.7.4. Repeat the flag to upgrade through several versions.',
     },
     {
       name: 'data',
@@ -644,7 +644,7 @@ export const clusterFlags = group('Cluster', [
     name: 'etcd',
     value: 'PATH',
     valueOptional: true,
-    help: 'Run etcd instead of the built-in server. Without a value, uses the etcd in PATH.',
+    help: 'Run etcd instead of the built-in server. Without a value, uses the etcd in PATH. A version, such as 3.6.4, is downloaded.',
   },
   { name: 'from', value: 'FILE', help: 'Start with the data in this snapshot, as saved by "etcdctl snapshot save".' },
   { name: 'tls', value: null, help: 'Generate a CA and certificates, and require client certificates.' },
