@@ -19,6 +19,7 @@ import { embeddedKind, etcdKind } from '../bench/targets/server-kind.ts';
 import { type ClusterPlan, StartedCluster } from '../bench/targets/started-cluster.ts';
 import { faultSentence } from '../checks/cause/fault-suspects.ts';
 import { type ClusterShape, portsOf, saveShape, serverNames, settleShape, typedShape } from './cluster-options.ts';
+import { downloadEtcd } from './download-etcd.ts';
 import type { Typed } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
 import { printLine } from './output.ts';
@@ -31,11 +32,14 @@ export async function clusterCommand({ flags, positional }: Typed, interrupts: I
   }
   const kept = flags.text('dir');
   const shape = await settleShape(typedShape(flags), kept);
-  const path = flags.text('etcd') ?? '';
+  // Like a server it continues after the end of the script that started it. Under npx the end of the parent counts as a
+  // signal, because npx passes none on.
+  const watched = { parents: process.env['npm_command'] !== undefined };
+  const path = flags.text('etcd') || null;
+  interrupts.watch(watched);
+  await downloadEtcd(path, interrupts.stop).finally(() => interrupts.release());
   const kind =
-    shape.server === 'embedded'
-      ? embeddedKind()
-      : await etcdKind(path === '' ? null : path, path === '' ? '--etcd' : `--etcd=${path}`);
+    shape.server === 'embedded' ? embeddedKind() : await etcdKind(path, path === null ? '--etcd' : `--etcd=${path}`);
   const from = flags.text('from');
   if (from !== null) {
     await checkBackup(from);
@@ -45,9 +49,7 @@ export async function clusterCommand({ flags, positional }: Typed, interrupts: I
       });
   }
   await refuseTakenPorts(shape, kept);
-  // Like a server it continues after the end of the script that started it. Under npx the end of the parent counts as a
-  // signal, because npx passes none on.
-  interrupts.watch({ parents: process.env['npm_command'] !== undefined });
+  interrupts.watch(watched);
   try {
     await serve(
       { shape, kind, flags: positional, kept, backup: from === null ? undefined : resolve(from) },

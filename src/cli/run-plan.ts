@@ -1,4 +1,4 @@
-/** What `bench run` is asked to do: flags and workload become a question and its targets. Nothing is started or written here. */
+/** What `bench run` is asked to do: flags and workload become a question and its targets. Nothing is started here. */
 import { Failure } from '../base/failure.ts';
 import { targetFailure } from '../client/control.ts';
 import { openControl } from '../bench/guards/control-clients.ts';
@@ -12,6 +12,7 @@ import { parseExperiment, readWorkloadText } from '../bench/workload/workload-fi
 import { type Disk, type Experiment, networkOf } from '../bench/workload/workload.ts';
 import type { Endpoint } from '../client/endpoint.ts';
 import { readUser, withNamedCluster } from './connection-options.ts';
+import { downloadTargets } from './download-etcd.ts';
 import type { Typed } from './flags.ts';
 import { tellWaiting } from './output.ts';
 import { fitToPlacement, type PlacementOptions, readPlacement } from './placement-options.ts';
@@ -149,6 +150,7 @@ export async function checkPlan(
   for (const load of [workload, ...targets.flatMap(({ variant }) => variant?.workload ?? [])])
     checkGuards({ workload: load, parent: options.prefix, maxBytes: options.maxBytes, disposable });
   if (placement !== null) return;
+  await downloadTargets(options.targets, options.upgrade?.to ?? [], signal);
   for (const target of targets) await target.check();
   if (targets.length === 1) return;
   try {

@@ -9,6 +9,7 @@ import type { Target } from '../bench/targets/target.ts';
 import { upgradeTargets } from '../bench/targets/upgrade-targets.ts';
 import { isUpgrade, withUpgrade } from '../bench/workload/upgrade-event.ts';
 import { type EventAction, type Experiment, networkOf } from '../bench/workload/workload.ts';
+import { downloadTargets } from './download-etcd.ts';
 import type { Typed, TypedFlags } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
 import type { RunOptions } from './run-options.ts';
@@ -36,7 +37,7 @@ export function checkUpgradeFlags(flags: TypedFlags): void {
     throw usage(`--${other === 'metrics-listen' ? 'data' : 'to'} cannot be used with --${other}`, `remove --${other}`);
 }
 
-const addTo = 'add --to /path/to/the/new/etcd';
+const addTo = 'add --to /path/to/the/new/etcd or --to VERSION';
 
 /** The experiment with an upgrade in its load, and its targets. Throws a Failure. */
 export async function plannedUpgrade(
@@ -76,11 +77,13 @@ export function leavesNetwork(flags: TypedFlags): boolean {
 }
 
 /** Runs the same command in a network namespace, and returns its exit code. */
-export async function runInOwnNetwork({ words: typed }: Typed, interrupts: Interrupts): Promise<number> {
+export async function runInOwnNetwork({ words: typed, flags }: Typed, interrupts: Interrupts): Promise<number> {
   const { words, env } = await isolation();
   const [program, ...first] = words;
   interrupts.watch();
   try {
+    // No mirror is reachable from the namespace.
+    await downloadTargets(flags.all('target'), flags.all('to'), interrupts.stop);
     const child = spawn(program!, [...first, process.execPath, process.argv[1]!, ...typed], { env, stdio: 'inherit' });
     for (const signal of [interrupts.stop, interrupts.abandon]) {
       signal.addEventListener('abort', () => child.kill(interrupts.reason === 'SIGINT' ? 'SIGINT' : 'SIGTERM'));

@@ -14,8 +14,8 @@ events: [{ at: 1s, do: stop, member: each, with: new, endsLoad: true }]
 `;
 
 export interface RehearsalPlan {
-  readonly from: Programs;
-  readonly to: Programs;
+  readonly from: Pick<Programs, 'etcd'>;
+  readonly to: Pick<Programs, 'etcd'>;
   /** Data directories by the names of their members. */
   readonly data?: Readonly<Record<string, string>>;
   readonly out: string;

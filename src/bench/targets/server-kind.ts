@@ -1,8 +1,11 @@
 /** The kinds of server that bench starts: a real etcd, and its own node. Both take etcd's flags. */
-import { basename } from 'node:path';
+import { existsSync } from 'node:fs';
+import { basename, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ExitCode, Failure } from '../../base/failure.ts';
 import { builtFile } from '../../base/files.ts';
+import { cachedPath } from '../releases/fetch-release.ts';
+import { etcdForThisHost, versionIn } from '../releases/release.ts';
 import { findProgram } from './child-server.ts';
 
 export interface ServerKind {
@@ -22,7 +25,7 @@ export interface ServerKind {
 /** The server of a `--target`. */
 export interface ServerChoice {
   readonly kind: 'etcd' | 'embedded';
-  /** Of an etcd binary on this host; null to look in PATH. */
+  /** As typed: the path of an etcd binary on this host, or a version (see `versionIn`). Null to look in PATH. */
   readonly path: string | null;
   /** For messages: `--target etcd:3`. */
   readonly flag: string;
@@ -37,18 +40,27 @@ export function etcdAt(program: string): ServerKind {
   return { title: 'etcd', program, firstArguments: [], shownProgram, endsWithStdin: false, takesBackups: false };
 }
 
-/** `path` is the program; null to look in PATH. `flag` is for messages. Throws a Failure ETCD_MISSING. */
+/** `path` is as in ServerChoice; a version must already be in the cache. `flag` is for messages. Throws a Failure ETCD_MISSING. */
 export async function etcdKind(path: string | null, flag: string): Promise<ServerKind> {
-  const program = await findProgram(path ?? 'etcd');
-  if (program !== null) return etcdAt(program);
-  const [why, remedy] =
-    path === null
-      ? [
-          'etcd was not found in PATH',
-          'install etcd (Debian: etcd-server), or pass the path of an etcd binary (see --help)',
-        ]
-      : ['no such executable file', 'pass the path of an etcd binary'];
+  const version = versionIn(path ?? '');
+  const cached = version === null ? null : cachedPath(etcdForThisHost(version));
+  const program = (await findProgram(cached ?? path ?? 'etcd')) ?? (path && (await findProgram(resolve(path))));
+  if (program) return etcdAt(program);
+  const [why, remedy] = describeMissing(path, cached);
   throw new Failure('ETCD_MISSING', `${flag}: ${why}`, { exitCode: ExitCode.unreachable, remedy });
+}
+
+function describeMissing(path: string | null, cached: string | null): readonly [why: string, remedy: string] {
+  if (path === null)
+    return [
+      'etcd was not found in PATH',
+      'install etcd (Debian: etcd-server), or pass a version to download or the path of an etcd binary (see --help)',
+    ];
+  if (cached !== null)
+    return [`cannot execute ${cached}`, 'set XDG_CACHE_HOME to a directory on a file system without noexec'];
+  if (/^(latest|stable|v?\d+(\.[\dx*]+)*(-\d+)?)$/.test(path) && !existsSync(path))
+    return [`"${path}" is neither a file nor an exact version`, 'to download etcd, pass a version such as 3.6.4'];
+  return ['no such executable file', 'pass the path of an etcd binary'];
 }
 
 /** `bench node` in its own process, so that it is measured over a socket like etcd. */

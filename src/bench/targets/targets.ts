@@ -112,7 +112,7 @@ function targetOf(text: string, named: Pick<Target, 'name' | 'variant'>, choice:
   });
 }
 
-/** `etcd`, `etcd@PATH`, `etcd:3`, `etcd:3@PATH`, `embedded`, `embedded:3`. Throws a Failure TARGET. */
+/** `etcd`, `etcd@PATH`, `etcd:3`, `etcd:3@PATH`, `embedded`, `embedded:3`. PATH may be a version. Throws a Failure TARGET. */
 export function serverOf(text: string): Pick<StartedTargetSpec, 'server' | 'members'> {
   const [, kind, count = '1', path = null] = /^(embedded|etcd)(?::(\d+))?(?:@(.+))?$/s.exec(text) ?? [];
   const members = Number(count);
@@ -126,6 +126,14 @@ export function serverOf(text: string): Pick<StartedTargetSpec, 'server' | 'memb
     throw new Failure('TARGET', `--target "${text}": a cluster must have 3, 5, 7 or ${membersMax} members`);
   }
   return { members, server: { kind: kind === 'embedded' ? kind : 'etcd', path, flag: `--target ${text}` } };
+}
+
+/** The value of `--to`: `embedded`, or a path or a version with an optional `etcd@`. */
+export function serverOfStep(text: string): StartedTargetSpec['server'] {
+  const flag = `--to ${text}`;
+  return text === 'embedded'
+    ? { kind: text, path: null, flag }
+    : { kind: 'etcd', path: text.replace(/^etcd@/, ''), flag };
 }
 
 /** `etcd`, and `etcd#2` for the second one. */

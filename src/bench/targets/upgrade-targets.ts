@@ -7,13 +7,13 @@ import { isAtLeast } from '../../base/version.ts';
 import { CopiedTarget } from './copied-target.ts';
 import type { Copies } from './copies.ts';
 import type { OwnNetwork } from './own-network.ts';
-import { embeddedKind, etcdKind, findLocalServer, type ServerKind } from './server-kind.ts';
+import { findLocalServer, type ServerKind } from './server-kind.ts';
 import { cleanEnvironment } from './server-process.ts';
 import type { Release, RunningTarget, StartContext, Target, Upgrade } from './target.ts';
-import { chooseTargets, serverOf } from './targets.ts';
+import { chooseTargets, serverOf, serverOfStep } from './targets.ts';
 
 interface UpgradeChoice extends Pick<Upgrade, 'forcesSnapshots'> {
-  /** As typed: the path of an etcd, or `embedded`. */
+  /** As typed: the path or version of an etcd, or `embedded`. */
   readonly to: readonly string[];
   /** Null for an empty cluster. */
   readonly copies: Copies | null;
@@ -37,7 +37,7 @@ export function upgradeTargets(typed: readonly string[], choice: UpgradeChoice, 
   const [kind, open] = [server.kind, () => findLocalServer(server)];
   if (texts.length > 1 || kind !== 'etcd' || (members !== 1 && members !== copies.copies.length))
     throw new Failure('TARGET', '--data needs exactly one --target: the etcd version that wrote the data', {
-      remedy: 'use --target etcd@/path/to/etcd',
+      remedy: 'use --target etcd@VERSION or etcd@/path/to/etcd',
     });
   return [new UpgradeTarget(new CopiedTarget({ ...copies, name, network, random, open }), open, choice)];
 }
@@ -78,9 +78,8 @@ class UpgradeTarget implements Target {
 
   async #findReleases(): Promise<readonly Release[]> {
     const releases = [await releaseOf(await this.#open(), `--target ${this.name}`)];
-    for (const text of this.#choice.to) {
-      const flag = `--to ${text}`;
-      const kind = text === 'embedded' ? embeddedKind() : await etcdKind(text.replace(/^etcd@/, ''), flag);
+    for (const server of this.#choice.to.map(serverOfStep)) {
+      const [kind, { flag }] = [await findLocalServer(server), server];
       const [before, release] = [releases.at(-1)!, await releaseOf(kind, flag)];
       if (!isAtLeast(release.minorVersion, before.minorVersion)) {
         throw new Failure('UPGRADE', `${flag} is ${release.name}, which is older than ${before.name}`, {
