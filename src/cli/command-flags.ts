@@ -215,7 +215,7 @@ export const runFlags: readonly Flag[] = [
       name: 'to',
       value: 'PATH',
       repeatable: true,
-      help: 'etcd binary to upgrade each member to while the workload runs. Repeat the flag to upgrade through several versions.',
+      help: 'etcd binary to upgrade each member to while the workload runs, or a version to download, such as 3.7.4. Repeat the flag to upgrade through several versions.',
     },
     {
       name: 'data',
@@ -652,7 +652,7 @@ export const clusterFlags = group('Cluster', [
     name: 'etcd',
     value: 'PATH',
     valueOptional: true,
-    help: 'Run etcd instead of the built-in server. Without a value, uses the etcd in PATH.',
+    help: 'Run etcd instead of the built-in server. Without a value, uses the etcd in PATH. A version, such as 3.6.4, is downloaded.',
   },
   { name: 'from', value: 'FILE', help: 'Start with the data in this snapshot, as saved by "etcdctl snapshot save".' },
   { name: 'tls', value: null, help: 'Generate a CA and certificates, and require client certificates.' },
