@@ -31,6 +31,7 @@ it('lets nobody in without a certificate, and reports and cleans up after Ctrl-C
 
 it('leaves nothing after kill -9, not even a paused member or a directory that sudo created', async () => {
   for (const host of members) on(host, 'mkdir /mnt/b/root');
+  on('h2', 'chmod 700 /mnt/b/root');
   const { kill } = await loading('s --ssh ops@h1,ops@h2,ops@h3 --target etcd --dir /mnt/b/root');
   on('h2', 'kill -STOP $(pgrep -u ops -x etcd)');
   kill();

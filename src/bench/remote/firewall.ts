@@ -14,8 +14,9 @@ export const firewallScript = `
 /** `firewall` is the output of `firewallScript`. */
 export function firewallRemedy({ session }: InspectedHost, firewall: string | null | undefined, ports: Ports): string {
   const commands = openCommands(firewall ?? '', ports).map((command) => `sudo ${command}`);
-  if (commands.length > 0) return `open the ports with: ssh -t ${session.shell.destination} '${commands.join(' && ')}'`;
-  return `allow TCP ports ${ports.clientPort} and ${ports.peerPort} in its firewall or security group, or use --port or --addresses`;
+  if (commands.length > 0)
+    return `open the ports in any security group, and on the host with: ssh -t ${session.shell.destination} '${commands.join(' && ')}'`;
+  return `allow TCP ports ${ports.clientPort} and ${ports.peerPort} in its firewall or security group, or choose other ports with --port, or another network with --addresses`;
 }
 
 function openCommands(firewall: string, { clientPort, peerPort }: Ports): readonly string[] {

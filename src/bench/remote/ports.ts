@@ -33,15 +33,10 @@ export async function checkPorts(
     );
     if (blocked.length === 0) continue;
     const { port, result } = blocked.find((each) => each.port === ports.peerPort) ?? blocked[0]!;
+    // Without a route, the packet never got to a firewall.
+    const facts = result.includes('unreachable') ? {} : await to.session.run(`echo firewall "$(${firewallScript})"`);
     const names = blocked.flatMap((each) => (each.port === port ? each.from.name : []));
-    obstacles.add(
-      portBlocked(
-        names,
-        { ...to, port },
-        result,
-        firewallRemedy(to, (await to.session.run(`echo firewall "$(${firewallScript})"`))['firewall'], ports),
-      ),
-    );
+    obstacles.add(portBlocked(names, { ...to, port }, result, firewallRemedy(to, facts['firewall'], ports)));
   }
 }
 

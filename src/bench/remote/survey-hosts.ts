@@ -74,6 +74,7 @@ async function recheckSlowDisks(
 async function surveyDisks(host: RemoteHost, testbed: Testbed, signal: AbortSignal): Promise<readonly DiskSurvey[]> {
   const byDevice = new Map<string, string>();
   const surveys: DiskSurvey[] = [];
+  const root = await host.agent.describeDisk('/');
   for (const [i, { name, directory }] of testbed.disks.entries()) {
     const { own, real, parent } = host.inspected.disks[i]!;
     const { wholeDevice, ...disk } = await host.agent.describeDisk(own);
@@ -87,6 +88,7 @@ async function surveyDisks(host: RemoteHost, testbed: Testbed, signal: AbortSign
       name,
       directory,
       ...(parent !== real && { ancestor: parent }),
+      isRoot: disk.device === root.device,
       ...disk,
       ...(await host.agent.measureDisk(own, signal)),
     });

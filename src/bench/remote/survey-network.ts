@@ -38,9 +38,7 @@ export async function surveyNetwork(testbed: Testbed, needs: PathNeeds): Promise
     peerLinks.push(...(await Promise.all(probes)).filter((link) => link !== null));
     obstacles.throwIfAny();
   }
-  // No host is closer to all members than they are to each other.
-  const roundTripMs = needs.roundTripMs + Math.max(0, ...peerLinks.map((link) => link.roundTripMs));
-  const load = await placeLoad(testbed, { ...needs, roundTripMs });
+  const load = await placeLoad(testbed, needs);
   await Promise.all(listeners.map((close) => close!()));
   return { ...load, links: [...peerLinks, ...load.links.map((link) => ({ ...link, from: null }))] };
 }

@@ -9,6 +9,8 @@ const diskSurvey = z.object({
   directory: text,
   /** Where the data was, if `directory` does not exist. */
   ancestor: text.optional(),
+  /** Whether the root file system is on the same device. */
+  isRoot: z.boolean().optional(),
   device: text,
   fileSystem: text,
   options: text,

@@ -17,20 +17,20 @@ export function setupWarnings({ kind, hosts, pathLimit }: PlacementSurvey): read
 export function setupNotes(survey: PlacementSurvey, rounds: readonly RoundResult[]): readonly string[] {
   const { kind, hosts } = survey;
   if (kind !== 'ssh') return [];
-  const disks = hosts[0]!.disks.flatMap(({ directory }, i) => {
-    const devices = groupHosts(hosts, ({ disks }) => ({ device: disks[i]!.device, fileSystem: disks[i]!.fileSystem }));
-    const missing = groupHosts(hosts, ({ disks }) =>
-      disks[i]!.ancestor ? { ancestor: disks[i]!.ancestor } : undefined,
-    );
-    return [
-      ...missing.map((each) => text.missingDirectory({ ...each, directory })),
-      text.testedDisk({
-        directory,
-        devices: devices.map((each) => text.device({ ...each, hosts: devices.length > 1 ? each.hosts : null })),
-      }),
-    ];
+  return [...hosts[0]!.disks.map((_, i) => describeDisk(hosts, i)), ...costOfGenerator(survey, rounds)];
+}
+
+function describeDisk(hosts: readonly HostSurvey[], index: number): string {
+  const { directory } = hosts[0]!.disks[index]!;
+  const missing = hosts.filter(({ disks }) => disks[index]!.ancestor !== undefined);
+  const groups = groupHosts(hosts, ({ disks }) => {
+    const { device, fileSystem, isRoot = false } = disks[index]!;
+    return { device, fileSystem, isRoot };
   });
-  return [...disks, ...costOfGenerator(survey, rounds)];
+  const devices = groups.map((each) => text.device({ ...each, hosts: groups.length > 1 ? each.hosts : null }));
+  return missing.length > 0
+    ? text.missingDirectory({ directory, missing, devices })
+    : text.testedDisk({ directory, devices });
 }
 
 /** The member whose host also sent the load, when bench or the user chose one. */
