@@ -1,5 +1,5 @@
 /** The CPU throttling and memory use of etcd's containers, from the cAdvisor metrics of their kubelets. */
-import { kubernetesQuantity } from '../../config/text/quantities.ts';
+import { kubernetesQuantity } from '../../base/quantity.ts';
 import { Failure } from '../../base/failure.ts';
 import { type Exposition, parseExposition } from '../../metrics/exposition.ts';
 import { listAt, serverSpecOf, textAt } from '../../outputs/kubernetes/objects.ts';

@@ -1,7 +1,7 @@
 /** The values of Bitnami's etcd chart, by themselves or under `etcd` in a chart that includes it, such as Milvus or APISIX. */
+import { kubernetesQuantity } from '../../base/quantity.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Start } from '../launch.ts';
-import { kubernetesQuantity } from '../text/quantities.ts';
 import { merged } from '../text/words.ts';
 import type { YamlPart } from '../text/yaml-part.ts';
 import { limitsIn } from './pod-deployment.ts';

@@ -1,8 +1,9 @@
 /** The probes, mounts, limits and Services of a container in a Kubernetes pod. */
+import { kubernetesQuantity } from '../../base/quantity.ts';
 import type { Deployment, ForwardedPort, Limits, MountPoint, Probe, ProbeTarget } from '../deployment.ts';
 import { hasBlank, type Variable } from '../launch.ts';
 import { needsQuorum, probeCommand } from '../text/probe-command.ts';
-import { kubernetesQuantity, limitOf } from '../text/quantities.ts';
+import { limitOf } from '../text/quantities.ts';
 import type { YamlPart } from '../text/yaml-part.ts';
 
 export interface PodContainer {
