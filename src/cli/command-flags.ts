@@ -51,6 +51,8 @@ const connectionFlags = [...group(connection, [endpoints]), ...accessFlags];
 
 /** The name in deploy/Dockerfile. */
 export const defaultImage = 'quorumbench';
+/** With its registry, because CRI-O may reject a short name. */
+export const defaultNodeImage = 'docker.io/library/node:24-slim';
 export const defaultEtcdImage = 'registry.k8s.io/etcd:3.6.4-0';
 
 const kubeconfigFlags = [
@@ -125,6 +127,18 @@ export const runFlags: readonly Flag[] = [
       name: 'node-selector',
       value: 'LABEL=VALUE',
       help: 'With --kube: run the members on these nodes, even if they are tainted.',
+    },
+    {
+      name: 'resources',
+      value: 'LIST',
+      repeatable: true,
+      help: 'With --kube: CPU and memory of each member, such as requests.cpu=2,limits.memory=4Gi. Default: derived from the workload.',
+    },
+    {
+      name: 'load-resources',
+      value: 'LIST',
+      repeatable: true,
+      help: 'With --kube: like --resources, for the load generator.',
     },
     {
       name: 'etcd-image',
@@ -248,7 +262,12 @@ export const runFlags: readonly Flag[] = [
     {
       name: 'image',
       value: 'NAME',
-      help: `With --manifest or --kube: container image of the pods. Default: ${defaultImage}.`,
+      help: `With --manifest or --kube: container image of the pods. Default: ${defaultNodeImage} with --kube, otherwise ${defaultImage}.`,
+    },
+    {
+      name: 'run-as-user',
+      value: 'ID',
+      help: "With --manifest or --kube: user and group ID of the pods. Default: 65532; --kube finds the namespace's ID on OpenShift.",
     },
     {
       name: 'secret',

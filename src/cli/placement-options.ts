@@ -2,7 +2,6 @@
 import { isIP } from 'node:net';
 import { usage } from '../base/failure.ts';
 import { formatCount } from '../base/figures.ts';
-import { type PodPlan, volumePath } from '../bench/remote/pod-manifest.ts';
 import type { SshHosts } from '../bench/remote/ssh-shells.ts';
 import type { Testbed } from '../bench/remote/testbed.ts';
 import { parseDiskFlag } from '../bench/targets/disks.ts';
@@ -10,9 +9,8 @@ import { membersMax } from '../bench/targets/started-cluster.ts';
 import { serverOf } from '../bench/targets/targets.ts';
 import { isUpgrade } from '../bench/workload/upgrade-event.ts';
 import { type Experiment, networkOf, type Workload } from '../bench/workload/workload.ts';
-import type { KubectlOptions } from '../collect/kube/kubectl.ts';
-import { defaultEtcdImage, defaultImage } from './command-flags.ts';
 import type { TypedFlags } from './flags.ts';
+import { type KubeOptions, readKube } from './kube-options.ts';
 import { wholeNumber } from './run-options.ts';
 
 export type PlacementOptions = Pick<Testbed, 'disks' | 'ports'> & {
@@ -23,14 +21,12 @@ export type PlacementOptions = Pick<Testbed, 'disks' | 'ports'> & {
   /** The path or version of the Node.js to upload. */
   readonly node: string | null;
   readonly isConfirmed: boolean;
-} & (({ readonly kind: 'ssh' } & SshHosts) | ({ readonly kind: 'kubernetes' } & KubeOptions));
-
-type KubeOptions = KubectlOptions & Omit<PodPlan, 'name' | 'members'>;
+} & (({ readonly kind: 'ssh' } & SshHosts) | KubeOptions);
 
 const etcdPorts = [2379, 2380, 2381];
 
 export function readPlacement(flags: TypedFlags): PlacementOptions {
-  const where = flags.has('ssh') ? readSsh(flags) : readKube(flags);
+  const where = flags.has('ssh') ? readSsh(flags) : readKube(flags, targetsWith(3, flags));
   const clientPort = wholeNumber('--port', flags.text('port') ?? '23790', { min: 1_024, max: 65_534 });
   const ports = { clientPort, peerPort: clientPort + 1 };
   if (Object.values(ports).some((port) => etcdPorts.includes(port)))
@@ -71,31 +67,6 @@ function isHostAddress(address: string): boolean {
   return isIP(address) !== 0 && !/^[0.:]+$/.test(address);
 }
 
-function readKube(flags: TypedFlags) {
-  const targets = targetsWith(3, flags);
-  const servers = targets.map(serverOf);
-  const storageClasses = flags.has('storage-class')
-    ? matching(flags, 'storage-class', /^[a-z\d][a-z\d.-]*$/, 'gp3')
-    : [''];
-  const [selector] = matching(flags, 'node-selector', /^([\w./-]+=[\w.-]*(,(?!$)|$))+$/, 'pool=etcd');
-  const needsImage = servers.some(({ server }) => server.kind === 'etcd' && server.path === null);
-  return {
-    kind: 'kubernetes',
-    size: Math.max(...servers.map(({ members }) => members)),
-    ...{ targets, storageClasses },
-    disks: storageClasses.map((name, i) => ({ name, directory: volumePath(i) })),
-    ...{ context: flags.text('context'), kubeconfig: flags.text('kubeconfig') },
-    namespace: matching(flags, 'namespace', /^[a-z\d][a-z\d-]*$/, 'bench')[0] ?? null,
-    volumeSize: matching(flags, 'volume-size', /^[1-9]\d*[MGT]i?$/, '100Gi')[0] ?? '10Gi',
-    nodeSelector:
-      selector === undefined
-        ? null
-        : Object.fromEntries(selector.split(',').map((label) => label.split('=') as [string, string])),
-    image: flags.text('image') ?? defaultImage,
-    etcdImage: needsImage ? (flags.text('etcd-image') ?? defaultEtcdImage) : null,
-  } as const;
-}
-
 /** `etcd@PATH` becomes `etcd:3@PATH`. */
 function targetsWith(members: number, flags: TypedFlags): readonly string[] {
   const targets = flags.has('target') ? flags.all('target') : ['embedded'];
@@ -130,12 +101,6 @@ function localFeatureOf(workload: Workload): string | null {
 
 function listOf(flags: TypedFlags, name: string): readonly string[] {
   return flags.text(name)?.match(/[^,\s]+/g) ?? [];
-}
-
-function matching(flags: TypedFlags, name: string, pattern: RegExp, example: string): readonly string[] {
-  const invalid = flags.all(name).find((text) => !pattern.test(text));
-  if (invalid !== undefined) throw usage(`--${name} "${invalid}" is not valid`, `use a value such as ${example}`);
-  return flags.all(name);
 }
 
 function refuseDuplicates(values: readonly string[]): void {

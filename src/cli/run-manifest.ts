@@ -15,6 +15,7 @@ import type { Endpoint } from '../client/endpoint.ts';
 import { defaultImage } from './command-flags.ts';
 import { withNamedCluster } from './connection-options.ts';
 import type { Typed, TypedFlags } from './flags.ts';
+import { readUserId } from './kube-options.ts';
 import { printLine, tellWaiting } from './output.ts';
 import { readRunOptions, wholeNumber } from './run-options.ts';
 
@@ -36,7 +37,7 @@ const refused: Readonly<Record<string, string>> = {
 
 /** Flags that the manifest has in another form. All others go to the pods as they are. */
 const translated: ReadonlySet<string> = new Set([
-  ...['manifest', 'parts', 'run-id', 'image', 'secret', 'endpoints', 'discovery-srv'],
+  ...['manifest', 'parts', 'run-id', 'image', 'run-as-user', 'secret', 'endpoints', 'discovery-srv'],
   ...['cacert', 'cert', 'key', 'user', 'password-file'],
 ]);
 
@@ -87,6 +88,7 @@ export async function partsJob({ positional, flags }: Typed): Promise<PartsJob> 
       ...flags.names.filter((name) => !translated.has(name)).flatMap((name) => asTyped(name, flags)),
     ],
     image: flags.text('image') ?? defaultImage,
+    userId: readUserId(flags),
     secret: {
       name: flags.text('secret') ?? defaultSecret,
       flags: [...files, ...(user === null ? [] : ['password-file' as const])],

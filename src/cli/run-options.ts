@@ -138,6 +138,8 @@ const placementFlags = {
     'volume-size',
     'node-selector',
     'etcd-image',
+    'resources',
+    'load-resources',
     'port',
     'node',
     'yes',
@@ -155,7 +157,7 @@ const localOnly = [
   'secret',
 ];
 const conflicts = {
-  ssh: [...localOnly, 'kube', 'manifest', 'image'],
+  ssh: [...localOnly, 'kube', 'manifest', 'image', 'run-as-user'],
   kube: [...localOnly, 'disk', 'metrics-listen'],
   'load-from': ['metrics-listen'],
 };

@@ -44,7 +44,7 @@ it.each([
 it('prints Jobs that expire, without using kubectl', async () => {
   const { stdout } = await bench(...'run m --kube --kubeconfig /nowhere -n bench --manifest'.split(' '));
   const job = { metadata: { namespace: 'bench' }, spec: { activeDeadlineSeconds: 90, ttlSecondsAfterFinished: 0 } };
-  expect(parseAllDocuments(stdout).map((document) => document.toJS() as unknown)).toMatchObject([job, job]);
+  expect(parseAllDocuments(stdout).map((document) => document.toJS() as unknown)).toMatchObject([job, job, job, job]);
 });
 
 it('splits the kubernetes workload into parts, whose pods leave out its compaction', async () => {

@@ -30,6 +30,12 @@ describe('bench run --manifest', () => {
     expect(manifestOf(job)).not.toContain('hunter');
   });
 
+  it('runs our own image, as the chosen user', async () => {
+    const manifest = manifestOf(await jobFor({ endpoints, 'run-as-user': '1000630000' }));
+    expect(manifest).toMatch(/runAsUser: 1000630000[^]*fsGroup: 1000630000[^]*image: quorumbench\n/);
+    expect(manifest).not.toContain('--run-as-user');
+  });
+
   it('gives the pods more time for a longer load', async () => {
     const [short, long] = [await jobFor({ endpoints }), await jobFor({ endpoints, duration: '1h' })];
     expect(long.minutesMax - short.minutesMax).toBe(59);

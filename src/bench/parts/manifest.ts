@@ -16,6 +16,7 @@ export interface PartsJob {
   /** All other flags of the load: `--rate=500`. */
   readonly flags: readonly string[];
   readonly image: string;
+  readonly userId?: number | undefined;
   readonly secret: { readonly name: string; readonly flags: readonly SecretFlag[] };
   /** The Job ends after this time in any case. */
   readonly minutesMax: number;
@@ -77,9 +78,9 @@ function podSpec(job: PartsJob, file: string) {
         ]),
   ];
   return {
-    ...restrictedPod,
+    ...restrictedPod(job.userId),
     terminationGracePeriodSeconds: terminationSec,
-    topologySpreadConstraints: spreadOver(name),
+    topologySpreadConstraints: spreadOver({ 'job-name': name }),
     affinity: generatorAffinity,
     containers: [
       {
@@ -107,20 +108,22 @@ const noEtcd = {
 export const generatorAffinity = {
   nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference: noEtcd }] },
 };
-export const generatorResources = { requests: { cpu: '1', memory: '512Mi' }, limits: { memory: '2Gi' } };
+const generatorResources = { requests: { cpu: '1', memory: '512Mi' }, limits: { memory: '2Gi' } };
 
 /** Together, these satisfy the restricted Pod Security Standard. */
-export const restrictedPod = {
-  restartPolicy: 'Never',
-  automountServiceAccountToken: false,
-  securityContext: {
-    runAsNonRoot: true,
-    runAsUser: 65532,
-    runAsGroup: 65532,
-    fsGroup: 65532, // so that it can use its volumes
-    seccompProfile: { type: 'RuntimeDefault' },
-  },
-};
+export function restrictedPod(userId = 65532, groupId = userId): object {
+  return {
+    restartPolicy: 'Never',
+    automountServiceAccountToken: false,
+    securityContext: {
+      runAsNonRoot: true,
+      runAsUser: userId,
+      runAsGroup: groupId,
+      fsGroup: groupId, // so that it can use its volumes
+      seccompProfile: { type: 'RuntimeDefault' },
+    },
+  };
+}
 export const restrictedContainer = {
   imagePullPolicy: 'IfNotPresent',
   securityContext: {
@@ -130,13 +133,13 @@ export const restrictedContainer = {
   },
 };
 
-/** Spreads the pods of a Job over nodes and zones. */
-export function spreadOver(name: string): readonly object[] {
+/** Spreads the pods with these labels over nodes and zones. */
+export function spreadOver(matchLabels: Readonly<Record<string, string>>): readonly object[] {
   return ['kubernetes.io/hostname', 'topology.kubernetes.io/zone'].map((topologyKey) => ({
     maxSkew: 1,
     topologyKey,
     whenUnsatisfiable: 'ScheduleAnyway',
-    labelSelector: { matchLabels: { 'job-name': name } },
+    labelSelector: { matchLabels },
   }));
 }
 

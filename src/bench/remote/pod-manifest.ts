@@ -1,22 +1,23 @@
 /**
- * The Jobs of `bench run --kube`: one with a pod for each member, and one for the load generator. The pods idle until bench
- * starts its agent in them. The volume claims belong to the pods, so Kubernetes deletes everything together with the Jobs.
+ * The Jobs of `bench run --kube`: one for each member, and one for the load generator. Their pods idle until bench starts its
+ * agent in them. The volume claims belong to the pods, so Kubernetes deletes everything together with the Jobs.
  */
+import { generatorAffinity, restrictedContainer, restrictedPod, spreadOver, yamlOf } from '../parts/manifest.ts';
+import type { KubeObject } from './pod-namespace.ts';
 import {
-  generatorAffinity,
-  generatorResources,
-  restrictedContainer,
-  restrictedPod,
-  spreadOver,
-  yamlOf,
-} from '../parts/manifest.ts';
+  type ChosenResources,
+  fitResources,
+  type PodResources,
+  type ResourceRules,
+  type Resources,
+  resourcesField,
+  type Role,
+} from './pod-resources.ts';
 
-export interface PodPlan {
-  /** The prefix of the Jobs' names. */
-  readonly name: string;
+/** What the user chooses. */
+export interface PodOptions {
   /** Null for that of the context. */
   readonly namespace: string | null;
-  readonly members: number;
   /** Each member gets one volume of each class, so that all classes are tested on the same nodes. '' is the default class. */
   readonly storageClasses: readonly string[];
   readonly volumeSize: string;
@@ -24,105 +25,157 @@ export interface PodPlan {
   readonly image: string;
   /** Null if no target uses its etcd. */
   readonly etcdImage: string | null;
+  readonly resources: ChosenResources;
+  readonly userId: number | undefined;
+}
+
+/** The optional fields come from the cluster (pod-preflight.ts). */
+export interface PodPlan extends PodOptions {
+  /** The prefix of the Jobs' names. */
+  readonly name: string;
+  readonly members: number;
+  readonly estimate: PodResources;
+  readonly rules?: ResourceRules;
+  readonly groupId?: number | undefined;
+  /** The keys of the NoSchedule taints that members with a node selector tolerate. Default: all. */
+  readonly taints?: readonly string[] | undefined;
+}
+
+type Template = Readonly<Record<'metadata' | 'spec', object>>;
+
+interface Job extends KubeObject {
+  readonly apiVersion: string;
+  readonly spec: { readonly template: Template; readonly [field: string]: unknown };
 }
 
 /** Unless bench extends their deadline, the Jobs end after this long. */
 export const leaseSeconds = 90;
 
-export function jobNames({ name }: PodPlan): Record<'members' | 'generator', string> {
-  return { members: `${name}-members`, generator: `${name}-load` };
-}
+/** Every object of a run has this label, with the name of the plan. */
+export const runLabel = 'app.kubernetes.io/instance';
+
+/** Istio's sidecar connects from 127.0.0.6, which etcd does not find in the peer's certificate. Any proxy adds latency. */
+const outsideMesh = {
+  labels: { 'sidecar.istio.io/inject': 'false', 'istio.io/dataplane-mode': 'none' },
+  annotations: { 'linkerd.io/inject': 'disabled' },
+};
+const noEviction = { 'karpenter.sh/do-not-disrupt': 'true', 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'false' };
 
 export function volumePath(index: number): string {
   return `/volumes/${index + 1}`;
 }
 
 export function podManifest(plan: PodPlan): string {
-  const { members, generator } = jobNames(plan);
-  const jobs = [jobOf(plan, members, plan.members, memberPod(plan)), jobOf(plan, generator, 1, generatorPod(plan))];
-  return jobs.map(yamlOf).join('---\n');
+  return jobsOf(plan).map(yamlOf).join('---\n');
 }
 
-function jobOf(plan: PodPlan, name: string, pods: number, podSpec: object): object {
-  const labels = { 'app.kubernetes.io/name': 'quorumbench', 'app.kubernetes.io/instance': plan.name };
+export function jobsOf(plan: PodPlan): readonly Job[] {
+  const members = Array.from({ length: plan.members }, (_, i) => jobOf(plan, 'member', i + 1));
+  return [...members, jobOf(plan, 'generator')];
+}
+
+export function jobOf(plan: PodPlan, role: Role, member = 1): Job {
+  const labels = labelsOf(plan, role);
+  const name = `${plan.name}-${role === 'member' ? `member-${member}` : 'load'}`;
+  const template = {
+    metadata: {
+      labels: { ...labels, ...outsideMesh.labels },
+      annotations: { ...outsideMesh.annotations, ...noEviction },
+    },
+    spec: {
+      ...restrictedPod(plan.userId, plan.groupId),
+      terminationGracePeriodSeconds: 1,
+      ...(role === 'member' ? memberPod(plan, member) : generatorPod(plan)),
+    },
+  };
   return {
     apiVersion: 'batch/v1',
     kind: 'Job',
     metadata: { name, ...(plan.namespace !== null && { namespace: plan.namespace }), labels },
+    spec: { backoffLimit: 0, activeDeadlineSeconds: leaseSeconds, ttlSecondsAfterFinished: 0, template },
+  };
+}
+
+export function claimOf(plan: PodPlan, storageClassName: string): Template {
+  return {
+    metadata: { labels: labelsOf(plan, 'member') },
     spec: {
-      ...{ completionMode: 'Indexed', completions: pods, parallelism: pods, backoffLimit: 0 },
-      ...{ activeDeadlineSeconds: leaseSeconds, ttlSecondsAfterFinished: 0 },
-      template: { metadata: { labels }, spec: { ...restrictedPod, terminationGracePeriodSeconds: 1, ...podSpec } },
+      accessModes: ['ReadWriteOnce'],
+      ...(storageClassName !== '' && { storageClassName }),
+      resources: { requests: { storage: plan.volumeSize } },
     },
   };
 }
 
-const workspace = { volume: { name: 'tmp', emptyDir: {} }, mount: { name: 'tmp', mountPath: '/tmp' } };
-
-function benchContainer({ image }: PodPlan, resources: object, mounts: readonly object[] = []): object {
-  const command = ['sleep', String(2 ** 31 - 1)];
-  return {
-    name: 'bench',
-    image,
-    command,
-    ...restrictedContainer,
-    resources,
-    volumeMounts: [workspace.mount, ...mounts],
-  };
+/** Those of each container of a pod. The first container does the work. */
+export function resourcesOf(plan: PodPlan, role: Role): readonly [Resources, ...Resources[]] {
+  const { estimate, resources, etcdImage, rules = { counted: [], ranges: [] } } = plan;
+  const main = fitResources(estimate[role], resources[role], rules);
+  return role === 'member' && etcdImage !== null ? [main, fitResources(estimate.etcd, {}, rules)] : [main];
 }
 
-function memberPod(plan: PodPlan): object {
-  const { storageClasses, volumeSize: storage, nodeSelector, etcdImage } = plan;
-  const volumes = storageClasses.map((storageClassName, i) => {
-    const spec = {
-      accessModes: ['ReadWriteOnce'],
-      ...(storageClassName !== '' && { storageClassName }),
-      resources: { requests: { storage } },
-    };
-    return { name: `data-${i + 1}`, ephemeral: { volumeClaimTemplate: { spec } } };
-  });
+function labelsOf({ name }: PodPlan, role: Role): Record<string, string> {
+  return { 'app.kubernetes.io/name': 'quorumbench', [runLabel]: name, 'app.kubernetes.io/component': role };
+}
+
+const workspace = { volume: { name: 'tmp', emptyDir: {} }, mount: { name: 'tmp', mountPath: '/tmp' } };
+
+function containersOf(plan: PodPlan, role: Role, mounts: readonly object[] = []): readonly object[] {
+  const sleep = ['sleep', String(2 ** 31 - 1)];
+  // etcd's images have no shell and no `cp`. An idle gateway keeps the binary at /proc/PID/exe, for `shellCommand`.
+  const gateway = ['etcd', 'gateway', 'start', '--listen-addr=127.0.0.1:0', '--endpoints=127.0.0.1:1'];
+  const containers = [
+    { name: 'bench', image: plan.image, command: sleep, volumeMounts: [workspace.mount, ...mounts] },
+    { name: 'etcd', image: plan.etcdImage, command: gateway },
+  ];
+  return resourcesOf(plan, role).map((resources, i) => ({
+    ...containers[i],
+    ...restrictedContainer,
+    resources: resourcesField(resources),
+  }));
+}
+
+/**
+ * Starts a shell in the `bench` container, with etcd and the Node.js of deploy/Dockerfile in PATH. Unlike a copy, the link also
+ * works if /tmp inherits noexec from the node.
+ */
+export const shellCommand = [
+  'sh',
+  '-c',
+  `mkdir /tmp/bin; for process in /proc/[0-9]*; do [ "$(cat $process/comm)" != etcd ] || ln -s $process/exe /tmp/bin/etcd; done
+   PATH=/tmp/bin:$PATH:/opt/quorumbench exec sh`,
+];
+
+function memberPod(plan: PodPlan, member: number): object {
+  const { storageClasses, nodeSelector, taints = [undefined] } = plan;
+  // With Immediate binding, CSI provisioners choose the zone from the last two words of a claim's name, as for a StatefulSet.
+  // So the volumes of a member share a zone, and the next member gets the next zone. This is why each member has its own Job.
+  const volumes = storageClasses.map((name, i) => ({
+    name: `data-${i + 1}-member-${member}`,
+    ephemeral: { volumeClaimTemplate: claimOf(plan, name) },
+  }));
   const mounts = volumes.map(({ name }, i) => ({ name, mountPath: volumePath(i) }));
-  const bench = benchContainer(plan, { requests: { cpu: '250m', memory: '512Mi' } }, mounts);
+  const tolerations = taints.map((key) => ({ key, operator: 'Exists', effect: 'NoSchedule' }));
   return {
-    ...(nodeSelector && { nodeSelector, tolerations: [{ operator: 'Exists', effect: 'NoSchedule' }] }),
-    topologySpreadConstraints: spreadOver(jobNames(plan).members),
+    ...(nodeSelector && { nodeSelector, tolerations }),
+    topologySpreadConstraints: spreadOver(labelsOf(plan, 'member')),
     affinity: awayFromMembers(plan),
     shareProcessNamespace: true,
-    containers: etcdImage === null ? [bench] : [bench, etcdContainer(etcdImage)],
+    containers: containersOf(plan, 'member', mounts),
     volumes: [workspace.volume, ...volumes],
   };
 }
 
-/** etcd's images have no shell and no `cp`. An idle gateway keeps the binary at /proc/PID/exe, for `shellCommand` to copy. */
-function etcdContainer(image: string): object {
-  const command = ['etcd', 'gateway', 'start', '--listen-addr=127.0.0.1:0', '--endpoints=127.0.0.1:1'];
-  return {
-    name: 'etcd',
-    image,
-    command,
-    ...restrictedContainer,
-    resources: { requests: { cpu: '1m', memory: '32Mi' } },
-  };
-}
-
-/** Starts a shell in the `bench` container, with etcd and the Node.js of deploy/Dockerfile in PATH. */
-export const shellCommand = [
-  'sh',
-  '-c',
-  `mkdir /tmp/bin; for process in /proc/[0-9]*; do [ "$(cat $process/comm)" != etcd ] || cp $process/exe /tmp/bin/etcd; done
-   PATH=/tmp/bin:$PATH:/opt/quorumbench exec sh`,
-];
-
 function generatorPod(plan: PodPlan): object {
   return {
     affinity: { ...generatorAffinity, ...awayFromMembers(plan) },
-    containers: [benchContainer(plan, generatorResources)],
+    containers: containersOf(plan, 'generator'),
     volumes: [workspace.volume],
   };
 }
 
 function awayFromMembers(plan: PodPlan): object {
-  const labelSelector = { matchLabels: { 'job-name': jobNames(plan).members } };
+  const labelSelector = { matchLabels: labelsOf(plan, 'member') };
   const podAffinityTerm = { topologyKey: 'kubernetes.io/hostname', labelSelector };
   return { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm }] } };
 }

@@ -1,4 +1,6 @@
 /** Says why the pods of a run are not running yet. */
+import { admissionRemedy } from './pod-admission.ts';
+
 export interface Pod {
   readonly metadata: { readonly name: string };
   readonly spec: { readonly nodeName?: string };
@@ -25,13 +27,18 @@ export interface KubeEvent {
 export interface Obstacle {
   readonly message: string;
   readonly remedy: string;
-  /** How long after the creation of the Jobs it may still go away. */
+  /** How long after it was first seen it may still go away. */
   readonly patienceMs: number;
+  /** For the progress line. */
+  readonly status?: string;
 }
 
 /** A cloud takes minutes to add a node or to attach a volume. */
 const provisioningMs = 300_000;
 const schedulingMs = 45_000;
+/** The kubelet retries a pull after 10, 20 and 40 s. */
+const pullMs = 90_000;
+const finalPullError = /InvalidImageName|NeverPull|not found|manifest unknown|access denied/;
 
 export function isRunning({ status }: Pod): boolean {
   return status.podIP !== undefined && status.containerStatuses?.every(({ state }) => state.running) === true;
@@ -42,27 +49,39 @@ export function obstacleOf(pods: readonly Pod[], events: readonly KubeEvent[]): 
   const waiting = pods.filter((pod) => !isRunning(pod));
   const rejection = events.find(({ reason }) => reason === 'FailedCreate');
   if (rejection !== undefined) {
-    const remedy = "check the namespace's quotas and admission policies; --manifest prints the pods";
+    const remedy = admissionRemedy(rejection.message);
     return { message: `Kubernetes rejected a pod: ${rejection.message}`, remedy, patienceMs: 10_000 };
   }
   const [specific] = [
-    ...waiting.flatMap(containerObstacles),
+    ...waiting.flatMap((pod) => containerObstacles(pod, events)),
     ...waiting.flatMap((pod) => schedulingObstacle(pod, events) ?? []),
-  ];
+  ].sort((a, b) => a.patienceMs - b.patienceMs);
   const warning = events.findLast(({ type, reason }) => type === 'Warning' && reason !== 'FailedScheduling');
   const message = `the pods have not started${warning === undefined ? '' : `: ${warning.message}`}`;
   return specific ?? { message, remedy: "see the namespace's events", patienceMs: provisioningMs };
 }
 
-function containerObstacles({ spec, status }: Pod): readonly Obstacle[] {
+function containerObstacles({ metadata, spec, status }: Pod, events: readonly KubeEvent[]): readonly Obstacle[] {
   return (status.containerStatuses ?? []).flatMap(({ name, image, state }) => {
     const { reason = '', message = reason } = state.waiting ?? state.terminated ?? {};
     const remedy =
       name === 'etcd'
         ? 'pass an image of etcd with --etcd-image'
         : 'pass an image with a shell and Node.js 20.19 or newer with --image';
-    if (reason.includes('Image'))
-      return { message: `node ${spec.nodeName} cannot pull the image ${image}`, remedy, patienceMs: 0 };
+    if (/Image|RegistryUnavailable/.test(reason)) {
+      // During the back-off, only the event may have the registry's response.
+      const prefix = `Failed to pull image "${image}": `;
+      const event = events.findLast(
+        (each) => each.involvedObject.name === metadata.name && each.message.startsWith(prefix),
+      );
+      const why = event?.message.slice(prefix.length) ?? message;
+      return {
+        message: `node ${spec.nodeName} cannot pull the image ${image}: ${why}`,
+        remedy: `${remedy}, from a registry that the nodes can use`,
+        patienceMs: finalPullError.test(`${reason} ${why}`) ? 0 : pullMs,
+        status: `retrying the pull of ${image}`,
+      };
+    }
     const hasFailed = state.terminated !== undefined || reason.endsWith('Error');
     return hasFailed ? { message: `the image ${image} does not start: ${message}`, remedy, patienceMs: 0 } : [];
   });
@@ -77,12 +96,16 @@ function schedulingObstacle({ metadata, spec, status }: Pod, events: readonly Ku
     ['TriggeredScaleUp', 'Nominated', 'Provisioning'].includes(reason),
   );
   const patienceMs = isProvisioning ? provisioningMs : schedulingMs;
-  if (scheduler !== undefined && !/volume/i.test(scheduler)) {
-    const remedy = 'free up nodes, or choose those of the members with --node-selector';
-    return { message: `pod ${metadata.name} cannot be scheduled: ${scheduler}`, remedy, patienceMs };
+  if (scheduler !== undefined && !/unbound|ephemeral volume|persistentvolumeclaim|volumes to bind/i.test(scheduler)) {
+    const message = `pod ${metadata.name} cannot be scheduled: ${scheduler}`;
+    return { message, remedy: schedulingRemedy(scheduler), patienceMs };
   }
+  const provisioned = events
+    .filter(({ reason }) => reason === 'ProvisioningSucceeded')
+    .map((each) => each.involvedObject.name);
   const ofClaims = events.filter(
-    ({ involvedObject: { name }, reason }) => name?.startsWith(`${metadata.name}-`) && !reason.startsWith('WaitFor'),
+    ({ involvedObject: { name }, reason }) =>
+      name?.startsWith(`${metadata.name}-`) && !reason.startsWith('WaitFor') && !provisioned.includes(name),
   );
   const why = (ofClaims.findLast(({ type }) => type === 'Warning') ?? ofClaims.at(-1))?.message ?? scheduler;
   if (why === undefined) return null;
@@ -91,4 +114,12 @@ function schedulingObstacle({ metadata, spec, status }: Pod, events: readonly Ku
     remedy: 'check --storage-class and --volume-size',
     patienceMs: /^storageclass.* not found$/.test(why) ? 0 : patienceMs,
   };
+}
+
+function schedulingRemedy(scheduler: string): string {
+  if (scheduler.includes('Insufficient'))
+    return 'free up nodes, or lower the requests with --resources and --load-resources';
+  return /volume node affinity|PersistentVolume's node affinity|volume zone/.test(scheduler)
+    ? 'use StorageClasses with volumeBindingMode: WaitForFirstConsumer, which create the volumes in the zone of the pod'
+    : 'free up nodes, or choose those of the members with --node-selector';
 }

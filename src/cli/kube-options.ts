@@ -1,0 +1,79 @@
+/** Reads the flags of `bench run --kube`. Connects to nothing. */
+import { randomBytes } from 'node:crypto';
+import { usage } from '../base/failure.ts';
+import { kubernetesQuantity } from '../base/quantity.ts';
+import { type PodOptions, type PodPlan, volumePath } from '../bench/remote/pod-manifest.ts';
+import { estimateResources, resourceNames, type Resources } from '../bench/remote/pod-resources.ts';
+import { serverOf } from '../bench/targets/targets.ts';
+import type { KubectlOptions } from '../collect/kube/kubectl.ts';
+import { defaultEtcdImage, defaultNodeImage } from './command-flags.ts';
+import type { TypedFlags } from './flags.ts';
+import { wholeNumber } from './run-options.ts';
+import type { RunPlan } from './run-plan.ts';
+
+export interface KubeOptions extends KubectlOptions, PodOptions {
+  readonly kind: 'kubernetes';
+  readonly size: number;
+  readonly targets: readonly string[];
+  readonly disks: readonly Record<'name' | 'directory', string>[];
+}
+
+/** Each of `targets` has its number of members. */
+export function readKube(flags: TypedFlags, targets: readonly string[]): KubeOptions {
+  const servers = targets.map(serverOf);
+  const storageClasses = flags.has('storage-class')
+    ? matching(flags, 'storage-class', /^[a-z\d][a-z\d.-]*$/, 'gp3')
+    : [''];
+  const [selector] = matching(flags, 'node-selector', /^([\w./-]+=[\w.-]*(,(?!$)|$))+$/, 'pool=etcd');
+  const needsImage = servers.some(({ server }) => server.kind === 'etcd' && server.path === null);
+  return {
+    kind: 'kubernetes',
+    size: Math.max(...servers.map(({ members }) => members)),
+    ...{ targets, storageClasses },
+    disks: storageClasses.map((name, i) => ({ name, directory: volumePath(i) })),
+    ...{ context: flags.text('context'), kubeconfig: flags.text('kubeconfig') },
+    namespace: matching(flags, 'namespace', /^[a-z\d][a-z\d-]*$/, 'bench')[0] ?? null,
+    volumeSize: matching(flags, 'volume-size', /^[1-9]\d*[MGT]i?$/, '100Gi')[0] ?? '10Gi',
+    nodeSelector:
+      selector === undefined
+        ? null
+        : Object.fromEntries(selector.split(',').map((label) => label.split('=') as [string, string])),
+    image: flags.text('image') ?? defaultNodeImage,
+    etcdImage: needsImage ? (flags.text('etcd-image') ?? defaultEtcdImage) : null,
+    resources: { member: readResources(flags, 'resources'), generator: readResources(flags, 'load-resources') },
+    userId: readUserId(flags),
+  };
+}
+
+export function podPlanOf(kube: KubeOptions, { experiment, options }: RunPlan): PodPlan {
+  const estimate = estimateResources(experiment, experiment.goal !== null || options.search !== null);
+  return { ...kube, estimate, members: kube.size, name: `quorumbench-${randomBytes(4).toString('hex')}` };
+}
+
+export function readUserId(flags: TypedFlags): number | undefined {
+  const text = flags.text('run-as-user');
+  return text === null ? undefined : wholeNumber('--run-as-user', text, { min: 1, max: 2 ** 31 - 1 });
+}
+
+function readResources(flags: TypedFlags, flag: string): Partial<Resources> {
+  const resources: Partial<Resources> = {};
+  for (const entry of flags.all(flag).flatMap((text) => text.split(','))) {
+    // Memory needs a unit: to Kubernetes, 512m is half a byte.
+    const isValid = /^(requests|limits)\.(cpu=[\d.]{1,9}m?|memory=[\d.]{1,9}[MG]i?)$/.test(entry);
+    const [name, text = ''] = entry.split('=') as [keyof Resources, string?];
+    resources[name] = kubernetesQuantity(text);
+    if (!isValid || !(resources[name] >= 0.001))
+      throw usage(`--${flag} "${entry}" is not valid`, 'use a value such as requests.cpu=2,limits.memory=4Gi');
+  }
+  const above = resourceNames.find(
+    (name) => (resources[`requests.${name}`] ?? 0) > (resources[`limits.${name}`] ?? Infinity),
+  );
+  if (above !== undefined) throw usage(`in --${flag}, requests.${above} exceeds limits.${above}`, 'raise the limit');
+  return resources;
+}
+
+function matching(flags: TypedFlags, name: string, pattern: RegExp, example: string): readonly string[] {
+  const invalid = flags.all(name).find((text) => !pattern.test(text));
+  if (invalid !== undefined) throw usage(`--${name} "${invalid}" is not valid`, `use a value such as ${example}`);
+  return flags.all(name);
+}
