@@ -16,7 +16,7 @@ import { ask } from './run-questions.ts';
 export async function runCommand(typed: Typed, interrupts: Interrupts, pool: ThreadPool): Promise<number> {
   const plan = await planRun(typed);
   if (plan.placement?.kind === 'kubernetes' && typed.flags.has('manifest')) {
-    process.stdout.write((await import('./run-placement.ts')).manifestFor(plan.placement));
+    process.stdout.write((await import('./run-placement.ts')).manifestFor(plan.placement, plan));
     return 0;
   }
   // Until here a signal just ends the process. There is nothing to clean up, and reading a file may block.

@@ -1,5 +1,4 @@
 /** Sets up the hosts of `bench run --ssh` or `--kube`: shells, the preflight, agents, the survey, and the server's binary. */
-import { randomBytes } from 'node:crypto';
 import { orAborted } from '../base/clock.ts';
 import { Failure } from '../base/failure.ts';
 import { formatList } from '../base/figures.ts';
@@ -8,7 +7,7 @@ import { versionIn } from '../bench/releases/release.ts';
 import { installServers } from '../bench/remote/install-server.ts';
 import { localNetwork, pathNeeds } from '../bench/remote/load-path.ts';
 import { Obstacles } from '../bench/remote/obstacles.ts';
-import { podManifest, type PodPlan } from '../bench/remote/pod-manifest.ts';
+import { podManifest } from '../bench/remote/pod-manifest.ts';
 import { openPodShells } from '../bench/remote/pod-shells.ts';
 import { type Needs, type Preflight, runPreflight } from '../bench/remote/preflight.ts';
 import { runExperimentOn } from '../bench/remote/remote-experiment.ts';
@@ -22,14 +21,15 @@ import { findLocalServer } from '../bench/targets/server-kind.ts';
 import { serverOf } from '../bench/targets/targets.ts';
 import { setupWarnings } from '../checks/compare/host-setup.ts';
 import { interrupted } from './interrupts.ts';
+import { type KubeOptions, podPlanOf } from './kube-options.ts';
 import { isConfirmed } from './neighbours.ts';
 import type { PlacementOptions } from './placement-options.ts';
 import { Progress } from './progress.ts';
 import type { RemoteRun } from './run-load.ts';
 import type { RunPlan } from './run-plan.ts';
 
-export function manifestFor(options: PlacementOptions & { readonly kind: 'kubernetes' }): string {
-  return podManifest(podPlanOf(options));
+export function manifestFor(options: KubeOptions, plan: RunPlan): string {
+  return podManifest(podPlanOf(options, plan));
 }
 
 export async function openPlacement(
@@ -57,7 +57,7 @@ export async function openPlacement(
 
 async function setUp(options: PlacementOptions, plan: RunPlan, setup: Setup): Promise<RemoteRun> {
   const needs = needsOf(options, plan);
-  const preflight = await checkHosts(options, needs, setup);
+  const preflight = await checkHosts(options, plan, needs, setup);
   const deployed = await deployTestbed(preflight, options, setup);
   // Only an agent recognizes the etcd inside k3s and its relatives.
   if (options.kind === 'ssh' && preflight.hosts.every(({ etcdPid }) => etcdPid === null)) {
@@ -104,22 +104,18 @@ function needsOf({ kind, disks, ports, node, targets }: PlacementOptions, { expe
 }
 
 /** Throws a Failure that lists every obstacle. */
-async function checkHosts(options: PlacementOptions, needs: Needs, setup: Setup): Promise<Preflight> {
+async function checkHosts(options: PlacementOptions, plan: RunPlan, needs: Needs, setup: Setup): Promise<Preflight> {
   // A mistyped path needs no login and no pod.
   for (const server of needs.servers)
     if (server.path !== null && versionIn(server.path) === null) await findLocalServer(server);
   const obstacles = new Obstacles();
   const shells = await (options.kind === 'ssh'
     ? openSshShells(options, obstacles)
-    : openPodShells(podPlanOf(options), options, setup));
+    : openPodShells(podPlanOf(options, plan), options, setup));
   const preflight = await runPreflight(shells, needs, obstacles, setup);
   if (options.kind === 'ssh') await obstacles.attempt(confirmSharing(preflight.hosts, setup));
   obstacles.throwIfAny();
   return preflight;
-}
-
-function podPlanOf(options: PlacementOptions & { readonly kind: 'kubernetes' }): PodPlan {
-  return { ...options, members: options.size, name: `quorumbench-${randomBytes(4).toString('hex')}` };
 }
 
 async function confirmSharing(
