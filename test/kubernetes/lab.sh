@@ -3,7 +3,7 @@
 #
 #   lab.sh up                   start cp1..cp3 (192.0.2.11..13) and the load balancer api.lab:6443 (192.0.2.1)
 #   lab.sh on NODE COMMAND...   run COMMAND as root on that node, or on `laptop`, which reaches only api.lab and sshd
-#   lab.sh add_bench_image      import the image quorumbench, with only busybox and Node.js
+#   lab.sh add_node_image NAME  import an image with only busybox and Node.js
 #   lab.sh logs                 print the state and the latest logs of all nodes
 #   lab.sh down                 kill all processes of the lab, and remove its cgroups and files
 #   lab.sh supervise            up, then print "ready" or "failed", then down as soon as stdin closes
@@ -333,10 +333,10 @@ start_node() {
   } | nsenter -t "$(pid_of "cp$number")" -n ip -batch -
 }
 
-add_bench_image() {
+add_node_image() {
   local node
-  applets=$(busybox --list | grep -vx busybox) build_image docker.io/library/quorumbench:latest '["sh"]' $(command -v busybox node)
-  for node in cp1 cp2 cp3; do (on $node ctr -n k8s.io images import "$lab/images/quorumbench:latest.tar" >/dev/null); done
+  applets=$(busybox --list | grep -vx busybox) build_image "$1" '["sh"]' $(command -v busybox node)
+  for node in cp1 cp2 cp3; do (on $node ctr -n k8s.io images import "$lab/images/${1##*/}.tar" >/dev/null); done
 }
 
 import_images() {
@@ -447,7 +447,7 @@ supervise() {
 
 [[ $KUBERNETES_LAB =~ ^[A-Za-z0-9_-]+$ ]] || fail 'KUBERNETES_LAB must be a name of letters, digits, "-" and "_"'
 case ${1:-} in
-  up | on | add_bench_image | logs | down | supervise) "$@" ;;
+  up | on | add_node_image | logs | down | supervise) "$@" ;;
   _init_hub | _init_laptop | _init_node) "${1#_}" "${@:2}" ;;
   *) sed -n '2,13s/^# \?//p' "$self" && exit 2 ;;
 esac

@@ -1,75 +1,106 @@
-/** `bench run --kube` from the laptop, which cannot reach pods, in a namespace that enforces the restricted standard. */
+/** `bench run --kube` from the laptop, which cannot reach pods, in a namespace that is restricted as on OpenShift. */
 import { execFileSync } from 'node:child_process';
-import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { readFileSync } from 'node:fs';
+import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
+import { defaultNodeImage } from '../../src/cli/command-flags.ts';
 import { eventually, kubectl, labScript, mustRun, nodes, on, start } from './lab.ts';
+import {
+  apply,
+  failingRegistry,
+  loginAs,
+  onNodes,
+  provisioner,
+  restrictedNamespace,
+  startProvisioner,
+  storageClass,
+  userId,
+  volumeOf,
+} from './run-cluster.ts';
 
-const classes = ['fast', 'slow'];
+const [staticClasses, cloudClasses] = [
+  ['fast', 'slow'],
+  ['gp3', 'io2'],
+];
+const disks = [...staticClasses, ...cloudClasses].join(' ');
 const taint = 'node-role.kubernetes.io/control-plane:NoSchedule';
 const command = 'bench run s --kube -n bench --target etcd:3 --volume-size 1Gi --node-selector kubernetes.io/os=linux';
-const apply = (items: object[]) =>
-  kubectl('cp1', ['apply', '-f', '-'], { input: JSON.stringify({ apiVersion: 'v1', kind: 'List', items }) });
-const onNodes = (script: string) => Promise.all(nodes.map((node) => mustRun(node, script)));
+const readmeCommand = 'bench run m --kube -n bench --storage-class gp3 --storage-class io2 --target etcd:3';
+let asEditor: string;
 
 beforeAll(async () => {
-  execFileSync(labScript, ['add_bench_image']);
+  execFileSync(labScript, ['add_node_image', defaultNodeImage]);
   await kubectl('cp1', ['taint', 'node', 'cp1', `${taint}-`]); // for the load generator
-  await onNodes(`for class in ${classes.join(' ')}; do
-    truncate --size=1G /var/tmp/$class; mkfs.ext4 -qF /var/tmp/$class; mkdir /mnt/$class; mount -o loop /var/tmp/$class /mnt/$class
+  await onNodes(`for class in ${disks}; do
+    truncate --size=2G /var/tmp/$class; mkfs.ext4 -qF /var/tmp/$class; mkdir /mnt/$class; mount -o loop /var/tmp/$class /mnt/$class
   done`);
-  const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
   const local = { provisioner: 'kubernetes.io/no-provisioner', volumeBindingMode: 'WaitForFirstConsumer' };
   await apply([
-    { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'bench', labels } },
-    ...classes.map((name) => ({ apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', metadata: { name }, ...local })),
+    ...restrictedNamespace('bench'),
+    ...staticClasses.map((name) => storageClass(name, local)),
+    ...cloudClasses.map((name) => storageClass(name, { provisioner })),
   ]);
+  asEditor = await loginAs('edit');
 });
 
-/** The lab has no provisioner, so each test gets new volumes. */
+/** A static volume can be claimed only once. */
 beforeEach(async () => {
-  await kubectl('cp1', ['delete', 'persistentvolumes', '--selector=test=run']);
-  await apply(nodes.flatMap((node) => classes.map((name) => volumeOf(node, name))));
+  await mustRun('cp1', 'kubectl delete pv -l test=run; kubectl -n bench delete quota,limitrange --all');
+  await apply(nodes.flatMap((node) => staticClasses.map((name) => volumeOf(node, name))));
 });
 
 afterAll(async () => {
   await mustRun(
     'cp1',
-    `kubectl delete namespace bench; kubectl delete pv -l test=run; kubectl delete sc ${classes.join(' ')}; kubectl taint node cp1 ${taint}`,
+    `kubectl delete namespace,pv,sc,validatingadmissionpolicy,validatingadmissionpolicybinding -l test=run; kubectl taint node cp1 ${taint}`,
   );
-  await onNodes(`for class in ${classes.join(' ')}; do umount /mnt/$class; rm -r /{mnt,var/tmp}/$class; done`);
+  await onNodes(`for class in ${disks}; do umount /mnt/$class; rm -r /{mnt,var/tmp}/$class; done`);
 });
 
-function volumeOf(node: string, storageClassName: string) {
-  const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: [node] }];
-  return {
-    apiVersion: 'v1',
-    kind: 'PersistentVolume',
-    metadata: { name: `${storageClassName}-${node}`, labels: { test: 'run' } },
-    spec: {
-      ...{ storageClassName, accessModes: ['ReadWriteOnce'], capacity: { storage: '1Gi' } },
-      local: { path: `/mnt/${storageClassName}` },
-      nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
-    },
-  };
+async function duringTest(script: string, undo: string): Promise<void> {
+  await mustRun('cp1', script);
+  onTestFinished(async () => void (await mustRun('cp1', undo)));
 }
 
 async function leftovers() {
   const objects = await kubectl('cp1', ['get', '-n', 'bench', 'jobs,pods,pvc', '-o', 'name']);
-  return [objects, ...(await onNodes('find /mnt -name "quorumbench*" -prune; pgrep -lu 65532 || true'))].join('');
+  return [objects, ...(await onNodes(`find /mnt -name "quorumbench*" -prune; pgrep -lu ${userId} || true`))].join('');
 }
 
 const untilClean = (timeout = 15_000) => expect.poll(leftovers, { timeout, interval: 3_000 }).toBe('');
+
+it("runs the README's command with only the edit role, under a ResourceQuota", async () => {
+  expect(readFileSync(new URL('../../README.md', import.meta.url), 'utf8')).toContain(readmeCommand);
+  await duringTest(`kubectl taint node cp2 cp3 ${taint}-`, `kubectl taint node cp2 cp3 ${taint}`);
+  const hard = 'pods=4,requests.cpu=4,requests.memory=4Gi,limits.cpu=8,limits.memory=8Gi,requests.storage=60Gi';
+  await kubectl('cp1', ['-n', 'bench', 'create', 'quota', 'team', `--hard=${hard}`]);
+  startProvisioner();
+  const run = start('laptop', `${asEditor} ${readmeCommand} --rate 100 --duration 4s`, {
+    terminal: true,
+    timeoutMs: 400_000,
+  });
+  await run.waitFor(/limits\.cpu=[^]*y\/N/);
+  run.stdin.write('y\n');
+  const { code, stdout } = await run.exited;
+  if (process.env['SHOW']) console.log(code, stdout.slice(-4500));
+  for (const row of [/^[* ] gp3 /m, /^[* ] io2 /m, /^cp1 .*\ncp2 .*\ncp3 /m]) expect(stdout).toMatch(row);
+  // The verdict depends on the CPU that the control plane leaves.
+  expect([0, 1, 3, 4]).toContain(code);
+  expect(await leftovers()).toBe('');
+  const [check] = /kubectl get pv --ignore-not-found( pvc-\S+){6}/.exec(stdout)!;
+  await expect.poll(() => mustRun('laptop', check), { timeout: 30_000, interval: 3_000 }).toBe('');
+});
 
 it('finds that the throttled StorageClass loses', async () => {
   const run = start('laptop', `${command} --storage-class slow --storage-class fast --duration 4s`, {
     terminal: true,
     timeoutMs: 400_000,
   });
-  await run.waitFor(/in context \S+, namespace bench, this run creates 2 Jobs with 4 pods and 6 volume claims[^]*y\/N/);
+  await run.waitFor(/in context \S+, namespace bench, this run creates 3 member Jobs .* and 6 volume claims[^]*y\/N/);
   expect(await leftovers()).toBe('');
   run.stdin.write('y\n');
-  await eventually(() => onNodes('pgrep -u 65532 -x etcd'));
+  await eventually(() => onNodes(`pgrep -u ${userId} -x etcd`));
   // In cgroup v1, a limit applies only to the processes directly in its cgroup.
-  await onNodes(`for pid in $(pgrep -u 65532 -x sleep); do
+  await onNodes(`for pid in $(pgrep -u ${userId} -x sleep); do
     echo $(findmnt -no MAJ:MIN /mnt/slow) 20 >/sys/fs/cgroup/blkio$(sed -n 's/.*:blkio://p' /proc/$pid/cgroup)/blkio.throttle.write_iops_device
   done`);
   const { stdout } = await run.exited;
@@ -80,11 +111,46 @@ it('finds that the throttled StorageClass loses', async () => {
   await untilClean();
 });
 
-it('reports and cleans up after Ctrl-C', async () => {
+it('reports and cleans up after Ctrl-C, on nodes whose emptyDirs are noexec', async () => {
+  await onNodes('mount -o remount,bind,noexec /var/lib');
+  onTestFinished(async () => void (await onNodes('mount -o remount,bind,exec /var/lib')));
   const run = start('laptop', `${command} --storage-class fast --yes`, { terminal: true });
-  await run.waitFor(/ load /);
+  await run.waitFor(/warm-up[^]* load /);
+  expect(await mustRun('cp2', `findmnt --task $(pgrep -u ${userId} -x sleep) /tmp -o VFS-OPTIONS`)).toContain('noexec');
   run.stdin.write('\x03');
-  expect(await run.exited).toMatchObject({ code: 130, stdout: expect.stringContaining('INTERRUPTED') as unknown });
+  const { code, stdout } = await run.exited;
+  expect(stdout).toMatch(
+    /INTERRUPTED[^]*left 3 PersistentVolumes with reclaimPolicy: Retain.*delete pv( fast-cp\d){3}/,
+  );
+  expect(code).toBe(130);
+  await untilClean();
+});
+
+it('outlasts a rate limit of the registry, and reports a claim that is not deleted', async () => {
+  const image = await failingRegistry(429);
+  const run = start('laptop', `${command} --storage-class fast --image ${image} --yes`, {
+    terminal: true,
+    timeoutMs: 400_000,
+  });
+  await run.waitFor(/retrying the pull/);
+  await onNodes(`ctr -n k8s.io images tag --force ${defaultNodeImage} ${image}`);
+  onTestFinished(async () => void (await onNodes(`ctr -n k8s.io images remove ${image}`)));
+  await run.waitFor(/warm-up/);
+  const [claim] = (await kubectl('cp1', ['-n', 'bench', 'get', 'pvc', '-o=name'])).split('\n');
+  const finalize = (list: string) =>
+    `kubectl -n bench patch ${claim} --type=merge -p '{"metadata":{"finalizers":${list}}}'`;
+  await duringTest(finalize('["example.com/backup"]'), finalize('null'));
+  run.stdin.write('\x03');
+  expect((await run.exited).stdout).toContain(`warning: Kubernetes has not deleted ${claim} within 60 s`);
+});
+
+it('keeps the members off a cordoned node', async () => {
+  await duringTest('kubectl cordon cp3', 'kubectl uncordon cp3');
+  const run = start('laptop', `${command} --storage-class fast --yes`, { terminal: true });
+  await run.waitFor(/3 of 4 pods are running/);
+  expect(await kubectl('cp1', ['-n', 'bench', 'get', 'pods', '-o=jsonpath={..nodeName}'])).not.toContain('cp3');
+  run.stdin.write('\x03');
+  await run.exited;
   await untilClean();
 });
 
@@ -101,23 +167,78 @@ it.each([
 
 it.each([
   ['--storage-class fast', 2, /this run creates .*add --yes/],
-  ['--storage-class gp3 --yes', 6, /a volume claim of pod \S+ is pending: storageclass.*"gp3" not found/],
-  ['--storage-class fast --image missing --yes', 6, /node cp\d cannot pull the image \S*missing.*--image/],
-])('ends with one line for %s', async (flags, code, line) => {
-  const ended = await on('laptop', `${command} ${flags}`);
+  ['--storage-class gp2 --yes', 6, /a volume claim of pod \S+ is pending: storageclass.*"gp2" not found/],
+  ['--storage-class fast --image $missing --yes', 6, /node cp\d cannot pull the image \S+ .*not found.*--image/],
+])('ends with one line for %s, with only the edit role', async (flags, code, line) => {
+  const ended = await on('laptop', `missing=${await failingRegistry(404)}; ${asEditor} ${command} ${flags}`);
   expect(ended.stderr.trim().split('\n').at(-1)).toMatch(line);
   expect(ended.code).toBe(code);
   await untilClean();
 });
 
-it('names the missing rights before it creates anything', async () => {
-  const { code, stderr } = await on(
-    'laptop',
-    `kubectl -n bench create rolebinding viewer --clusterrole=view --serviceaccount=bench:default
-     token=$(kubectl -n bench create token default); kubectl config view --raw >/tmp/viewer; export KUBECONFIG=/tmp/viewer
-     kubectl config set-credentials viewer --token=$token; kubectl config set-context --current --user=viewer
-     ${command} --yes`,
-  );
-  expect(stderr).toMatch(/^.*permission to create jobs, patch jobs, delete jobs and create pods\/exec.*\n$/);
+/** Without --yes, nothing is created. Returns the command at the end of each line. */
+async function expectObstacles(line: string, obstacles: readonly RegExp[]): Promise<string[]> {
+  const { code, stderr } = await on('laptop', line);
+  if (process.env['SHOW']) console.log(stderr);
+  const lines = stderr
+    .trim()
+    .split('\n')
+    .slice(obstacles.length > 1 ? 1 : 0);
+  expect(lines).toEqual(obstacles.map((pattern) => expect.stringMatching(pattern) as unknown));
   expect(code).toBe(6);
+  return lines.map((each) => /kubectl .*/.exec(each)?.[0] ?? '');
+}
+
+const expectNoObstacle = async (line: string) => expect((await on('laptop', line)).stderr).toContain('add --yes');
+
+it('lists all obstacles at once, with commands that remove them', async () => {
+  await duringTest(
+    'kubectl -n bench create quota team --hard=pods=2,limits.cpu=1,requests.storage=1Gi',
+    'kubectl label node cp2 pool-',
+  );
+  const line = 'bench run s --kube -n bench --target etcd:3 --node-selector pool=etcd';
+  const [, quota, , label] = await expectObstacles(`${line} --storage-class gp2 --run-as-user 65532`, [
+    /StorageClass gp2 does not exist.*\(fast, gp3, io2, slow\)/,
+    /ResourceQuota team in pods \(4 needed, 2 free\), limits.cpu .* and requests.storage \(30Gi needed, 1Gi free\)/,
+    /would reject a Pod: .*must be in the ranges.*--run-as-user/,
+    /no node matches --node-selector pool=etcd/,
+  ]);
+  await mustRun('laptop', `${quota}; ${label!.replace('NODE', 'cp2')}`);
+  await expectNoObstacle(`${line} --storage-class gp3`);
+});
+
+it('lists what a bare cluster lacks', async () => {
+  await duringTest('kubectl cordon cp1', 'kubectl uncordon cp1');
+  await expectObstacles('bench run xl --kube -n nowhere --resources requests.cpu=999 --load-resources requests.cpu=1', [
+    /namespace nowhere does not exist.*kubectl create namespace nowhere$/,
+    /no default StorageClass/,
+    /every node for the members is cordoned or tainted/,
+    /no node is large enough for the members/,
+    /every node for the load generator .*kubectl uncordon cp1$/,
+  ]);
+});
+
+it('fits the pods to a LimitRange, and reports flags that exceed it', async () => {
+  const limits = [
+    { type: 'Container', min: { cpu: '100m' }, max: { cpu: '1' }, default: { cpu: '200m', memory: '128Mi' } },
+    { type: 'PersistentVolumeClaim', max: { storage: '10Gi' } },
+  ];
+  await apply([
+    { apiVersion: 'v1', kind: 'LimitRange', metadata: { name: 'team', namespace: 'bench' }, spec: { limits } },
+  ]);
+  await expectNoObstacle(readmeCommand);
+  await expectObstacles(`${readmeCommand} --storage-class fast --resources limits.cpu=2 --volume-size 20Gi`, [
+    /StorageClass fast has no provisioner, and 0 available volumes of at least 20Gi/,
+    /maximum cpu usage per Container is 1.*--resources/,
+    /maximum storage usage .*--volume-size/,
+  ]);
+});
+
+it('names the missing permissions, and the command that grants them', async () => {
+  const line = `${await loginAs('view')} ${command}`;
+  const [grant] = await expectObstacles(line, [
+    /permission to create jobs, patch jobs, delete jobs and create pods\/exec/,
+  ]);
+  await mustRun('laptop', grant!);
+  await expectNoObstacle(line);
 });
