@@ -132,7 +132,7 @@ it('outlasts a rate limit of the registry, and reports a claim that is not delet
     terminal: true,
     timeoutMs: 400_000,
   });
-  await run.waitFor(/retrying the pull/);
+  await run.waitFor(/cannot pull .*429 Too Many Requests.*retrying/);
   await onNodes(`ctr -n k8s.io images tag --force ${defaultNodeImage} ${image}`);
   onTestFinished(async () => void (await onNodes(`ctr -n k8s.io images remove ${image}`)));
   await run.waitFor(/warm-up/);
@@ -147,8 +147,9 @@ it('outlasts a rate limit of the registry, and reports a claim that is not delet
 it('keeps the members off a cordoned node', async () => {
   await duringTest('kubectl cordon cp3', 'kubectl uncordon cp3');
   const run = start('laptop', `${command} --storage-class fast --yes`, { terminal: true });
-  await run.waitFor(/3 of 4 pods are running/);
-  expect(await kubectl('cp1', ['-n', 'bench', 'get', 'pods', '-o=jsonpath={..nodeName}'])).not.toContain('cp3');
+  // Only cp3 has a volume for the third member.
+  const placed = () => kubectl('cp1', ['-n', 'bench', 'get', 'pods', '-o=jsonpath={..nodeName} {..message}']);
+  await expect.poll(placed, { timeout: 60_000, interval: 3_000 }).toMatch(/^(cp[12] ){3}0\/3 .*were unschedulable/);
   run.stdin.write('\x03');
   await run.exited;
   await untilClean();

@@ -50,7 +50,7 @@ async function reportVolumes(names: readonly string[], namespace: Namespace, war
   if (left === undefined) {
     const check = namespace.command('get', 'pv', '--ignore-not-found', ...names);
     return warn(
-      `you cannot read PersistentVolumes, which remain if their class has reclaimPolicy: Retain; an administrator can check: ${check}`,
+      `cannot read the run's PersistentVolumes, which remain if their class has reclaimPolicy: Retain; an administrator can check: ${check}`,
     );
   }
   const report = (volumes: readonly Volume[], what: string, verb: string): void => {

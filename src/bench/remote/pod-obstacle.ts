@@ -29,8 +29,8 @@ export interface Obstacle {
   readonly remedy: string;
   /** How long after it was first seen it may still go away. */
   readonly patienceMs: number;
-  /** For the progress line. */
-  readonly status?: string;
+  /** An error that is worth a warning in the meantime, unlike the usual wait for a node or a volume. */
+  readonly isRetried?: boolean;
 }
 
 /** A cloud takes minutes to add a node or to attach a volume. */
@@ -47,7 +47,11 @@ export function isRunning({ status }: Pod): boolean {
 /** `events` are those of the run's objects. */
 export function obstacleOf(pods: readonly Pod[], events: readonly KubeEvent[]): Obstacle {
   const waiting = pods.filter((pod) => !isRunning(pod));
-  const rejection = events.find(({ reason }) => reason === 'FailedCreate');
+  // The event outlives a rejection that the Job has retried successfully, such as a conflict while updating a quota.
+  const hasPod = (job = ''): boolean => pods.some(({ metadata }) => metadata.name.startsWith(`${job}-`));
+  const rejection = events.find(
+    ({ reason, involvedObject }) => reason === 'FailedCreate' && !hasPod(involvedObject.name),
+  );
   if (rejection !== undefined) {
     const remedy = admissionRemedy(rejection.message);
     return { message: `Kubernetes rejected a pod: ${rejection.message}`, remedy, patienceMs: 10_000 };
@@ -79,7 +83,7 @@ function containerObstacles({ metadata, spec, status }: Pod, events: readonly Ku
         message: `node ${spec.nodeName} cannot pull the image ${image}: ${why}`,
         remedy: `${remedy}, from a registry that the nodes can use`,
         patienceMs: finalPullError.test(`${reason} ${why}`) ? 0 : pullMs,
-        status: `retrying the pull of ${image}`,
+        isRetried: true,
       };
     }
     const hasFailed = state.terminated !== undefined || reason.endsWith('Error');

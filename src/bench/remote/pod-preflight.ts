@@ -61,7 +61,7 @@ export async function podPreflight(asked: PodPlan, namespace: Namespace, { warn 
     ...(mayGetNodes ? [] : noNode),
   ]);
   if (nodes === null && plan.nodeSelector !== null)
-    warn('you cannot list nodes, so the members tolerate every NoSchedule taint, and may start on a cordoned node');
+    warn('cannot list the nodes, so the members tolerate every NoSchedule taint, and may start on a cordoned node');
   return { plan, retaining: used.flatMap((each) => (each?.reclaimPolicy === 'Retain' ? each.metadata.name : [])) };
 }
 

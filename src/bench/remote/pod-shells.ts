@@ -73,7 +73,7 @@ async function createJobs(plan: PodPlan, namespace: Namespace, setup: Setup): Pr
 async function untilRunning(
   plan: PodPlan,
   namespace: Namespace,
-  { onProgress, signal }: Setup,
+  { onProgress, warn, signal }: Setup,
 ): Promise<readonly Pod[]> {
   const wanted = plan.members + 1;
   // By remedy, because the message of one obstacle changes with every retry.
@@ -85,10 +85,12 @@ async function untilRunning(
     const events = (await namespace.list<KubeEvent>('events')).filter(({ involvedObject }) =>
       involvedObject.name?.startsWith(plan.name),
     );
-    const { message, remedy, patienceMs, status = '' } = obstacleOf(pods, events);
-    if (!firstSeenMs.has(remedy)) firstSeenMs.set(remedy, nowMs());
+    const { message, remedy, patienceMs, isRetried } = obstacleOf(pods, events);
+    const isNew = !firstSeenMs.has(remedy);
+    if (isNew) firstSeenMs.set(remedy, nowMs());
     if (nowMs() - firstSeenMs.get(remedy)! >= patienceMs) throw kubeFailure('KUBE_PODS', message, remedy);
-    onProgress(`${running} of ${wanted} pods are running${status && `; ${status}`}`);
+    if (isNew && isRetried) warn(`${message}; retrying for ${patienceMs / 1e3} s`);
+    onProgress(`${running} of ${wanted} pods are running`);
   }
   throw interrupted();
 }

@@ -1,0 +1,38 @@
+/** States that the kubeadm lab does not produce. */
+import { expect, it } from 'vitest';
+import { type KubeEvent, obstacleOf, type Pod } from '../../../src/bench/remote/pod-obstacle.ts';
+
+const event = (name: string, reason: string, message: string): KubeEvent => ({
+  involvedObject: { name },
+  type: 'Normal',
+  reason,
+  message,
+});
+const unscheduled = (message: string): Pod => ({
+  metadata: { name: 'job-x' },
+  spec: {},
+  status: { conditions: [{ type: 'PodScheduled', message }] },
+});
+const provisioned = event('job-x-data-1', 'ProvisioningSucceeded', 'Successfully provisioned volume');
+
+it.each(['had volume node affinity conflict', "didn't match PersistentVolume's node affinity"])(
+  'blames the binding mode if nodes %s',
+  (why) => {
+    const { message, remedy } = obstacleOf([unscheduled(`0/3 nodes are available: 3 node(s) ${why}`)], [provisioned]);
+    expect(message).toContain(why);
+    expect(remedy).toContain('WaitForFirstConsumer');
+  },
+);
+
+it('quotes the claim that is still pending', () => {
+  const events = [event('job-x-data-2', 'ExternalProvisioning', 'Waiting for a volume'), provisioned];
+  expect(obstacleOf([unscheduled('pod has unbound immediate PersistentVolumeClaims')], events).message).toContain(
+    'Waiting for a volume',
+  );
+});
+
+it('ignores a rejection once the Job has its pod', () => {
+  const events = [event('job', 'FailedCreate', 'Operation cannot be fulfilled on resourcequotas')];
+  expect(obstacleOf([], events).message).toContain('rejected a pod');
+  expect(obstacleOf([unscheduled('3 Insufficient cpu')], events).message).toContain('Insufficient cpu');
+});
