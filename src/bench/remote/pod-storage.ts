@@ -52,7 +52,7 @@ export async function storageObstacles(
     return kubeFailure(
       'KUBE_STORAGE',
       `StorageClass ${name} has no provisioner, and ${formatCount(available.length, 'available volume')} of at least ${volumeSize} for ${formatCount(members, 'member')}`,
-      `lower --volume-size, or add PersistentVolumes to those of: ${namespace.command('get', 'pv')}`,
+      `lower --volume-size, or add PersistentVolumes; list the existing ones: ${namespace.command('get', 'pv')}`,
     );
   });
 }
