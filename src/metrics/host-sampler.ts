@@ -5,6 +5,7 @@
  * A sample never fails. Values that cannot be read are null, and so are all rates of the first sample.
  */
 import { readFile, realpath } from 'node:fs/promises';
+import { deviceOfMount } from './block-devices.ts';
 import {
   type CpuTimes,
   type DiskTimes,
@@ -44,7 +45,7 @@ export interface HostSampler {
 /** All counters at one moment. */
 export interface HostReading {
   readonly cpu: CpuTimes | null;
-  readonly disk: DiskTimes | null;
+  readonly disk: Omit<DiskTimes, 'name' | 'readBytes'> | null;
   readonly memoryAvailableBytes: number | null;
   readonly cpuPressureUs: number | null;
   readonly ioPressureUs: number | null;
@@ -133,12 +134,11 @@ function readHost(device: string | null): HostReading {
   };
 }
 
-/** `major:minor` of a directory's device, or the name of the device if the file system hides the number (btrfs). */
+/** `major:minor` of a directory's device. */
 async function deviceUnder(directory: string): Promise<string | null> {
   try {
     const mount = mountOf(await realpath(directory), await readFile('/proc/self/mountinfo', 'utf8'));
-    if (mount === null || !mount.deviceId.startsWith('0:')) return mount?.deviceId ?? null;
-    return mount.source.startsWith('/dev/') ? (await realpath(mount.source)).slice('/dev/'.length) : null;
+    return mount && (await deviceOfMount(mount));
   } catch {
     return null;
   }

@@ -2,6 +2,7 @@
  * Parses files of Linux's /proc. Returns null if a text is not as proc(5) describes it. Counters begin with the start
  * of the machine or process; host-sampler.ts makes rates of them.
  */
+import { sum } from '../base/sum.ts';
 
 /** CPU times are in hundredths of a second (USER_HZ) on all systems that Node supports. */
 export const ticksPerSec = 100;
@@ -47,22 +48,40 @@ export function parseSwap(meminfo: string): number | null {
 
 /** The counters of a block device since it was attached. */
 export interface DiskTimes {
+  readonly name: string;
+  readonly readBytes: number;
   readonly writes: number;
   readonly writtenBytes: number;
   /** The milliseconds in which it had at least one request. */
   readonly busyMs: number;
 }
 
-/** Reads the line of a device from /proc/diskstats. `device` is `major:minor` or a name. */
+/**
+ * Reads the counters of the device `major:minor` from /proc/diskstats. Before Linux commit d4d957b53d91, those of an NVMe
+ * multipath device (nvme0n1) and its partitions stay zero, and only its paths (nvme0c0n1, nvme0c1n1) count.
+ */
 export function parseDiskTimes(diskstats: string, device: string): DiskTimes | null {
-  for (const line of diskstats.split('\n')) {
-    const fields = line.trim().split(/\s+/);
-    if (`${fields[0]}:${fields[1]}` !== device && fields[2] !== device) continue;
-    const [writes, sectors, busyMs] = [7, 9, 12].map((i) => Number(fields[i] ?? NaN));
-    if ([writes, sectors, busyMs].some(Number.isNaN)) return null;
-    return { writes: writes!, writtenBytes: sectors! * sectorBytes, busyMs: busyMs! };
-  }
-  return null;
+  const rows = diskstats.split('\n').map((line) => line.trim().split(/\s+/));
+  const own = rows.find(([major, minor]) => `${major}:${minor}` === device);
+  if (own?.[2] === undefined) return null;
+  const name = own[2];
+  const namespace = name.replace(/p\d+$/, '');
+  const paths = rows.filter(
+    (row) =>
+      /^(nvme\d+)c\d+(n\d+)$/
+        .exec(row[2] ?? '')
+        ?.slice(1)
+        .join('') === namespace,
+  );
+  const counted = paths.length > 0 && own[3] === '0' && own[7] === '0' ? paths : [own];
+  const total = (column: number): number => sum(counted, (row) => Number(row[column]));
+  const times = {
+    readBytes: total(5) * sectorBytes,
+    writes: total(7),
+    writtenBytes: total(9) * sectorBytes,
+    busyMs: total(12),
+  };
+  return Object.values(times).some(Number.isNaN) ? null : { name, ...times };
 }
 
 /**

@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { type Host, localHost } from '../../src/collect/host.ts';
 import { cgroupsOf, ownerOf } from '../../src/collect/resources/cgroups.ts';
 import { meterCpu, scheduling } from '../../src/collect/resources/cpu.ts';
-import { deviceId, meterDisk } from '../../src/collect/resources/disk-time.ts';
+import { meterDisk } from '../../src/collect/resources/disk-time.ts';
 import { processesOf, processOf } from '../../src/collect/resources/member-process.ts';
 import { meterMemory, oomKillsIn } from '../../src/collect/resources/memory.ts';
 import type { Meter, Target } from '../../src/collect/resources/meter.ts';
@@ -15,6 +15,7 @@ import { exitOf } from '../../src/collect/resources/oom-kills.ts';
 import { meterPressure } from '../../src/collect/resources/pressure.ts';
 import { findConsumers } from '../../src/collect/resources/space-consumers.ts';
 import { meterThreads } from '../../src/collect/resources/threads.ts';
+import { deviceId } from '../../src/metrics/block-devices.ts';
 import { parseMounts } from '../../src/metrics/proc-texts.ts';
 
 type Files = Record<string, string>;

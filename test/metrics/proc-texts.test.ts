@@ -53,14 +53,24 @@ describe('/proc/stat', () => {
 
 describe('/proc/diskstats', () => {
   it.each([
-    { device: '254:0', expected: { writes: 37173, writtenBytes: 4199664 * 512, busyMs: 16076 } },
-    { device: 'vda', expected: { writes: 37173, writtenBytes: 4199664 * 512, busyMs: 16076 } },
-    { device: 'vda1', expected: { writes: 5, writtenBytes: 3584, busyMs: 10 } },
+    { device: '254:0', expected: { name: 'vda', writes: 37173, writtenBytes: 4199664 * 512, busyMs: 16076 } },
+    { device: '254:1', expected: { name: 'vda1', writes: 5, writtenBytes: 3584, busyMs: 10 } },
     { device: '254:2', expected: null },
     { device: '54:0', expected: null },
-  ])('$device', ({ device, expected }) => expect(parseDiskTimes(diskstats, device)).toEqual(expected));
+  ])('$device', ({ device, expected }) => expect([parseDiskTimes(diskstats, device)]).toMatchObject([expected]));
 
-  it('a short line says nothing', () => expect(parseDiskTimes('254 0 vda 1 2 3', 'vda')).toBeNull());
+  it.each([
+    { name: 'nvme1n1', own: 0, writes: 30 },
+    { name: 'nvme1n1p2', own: 0, writes: 30 },
+    { name: 'nvme1n1p2', own: 7, writes: 7 },
+    { name: 'nvme2n1', own: 0, writes: 0 },
+  ])('with NVMe multipath, $name with $own writes of its own has $writes', ({ name, own, writes }) => {
+    const devices = Object.entries({ [name]: own, nvme1c0n1: 10, nvme1c1n1: 20, nvme1c1n11: 40, nvme11c2n1: 80 });
+    const lines = devices.map(([each, count], minor) => `259 ${minor} ${each} 0 0 0 0 ${count} 0 0 0 0 0 0`);
+    expect(parseDiskTimes(lines.join('\n'), '259:0')).toMatchObject({ name, writes });
+  });
+
+  it('a short line says nothing', () => expect(parseDiskTimes('254 0 vda 1 2 3', '254:0')).toBeNull());
 });
 
 it('/proc/meminfo', () => {

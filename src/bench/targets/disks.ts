@@ -2,9 +2,10 @@
  * `--disk NAME=DIR`: folders on different disks, for the data and the WAL of variants. All problems are reported before
  * anything starts.
  */
-import { readFile, readlink, realpath, rmdir, mkdtemp, stat } from 'node:fs/promises';
+import { readFile, realpath, rmdir, mkdtemp, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { Failure, systemReason } from '../../base/failure.ts';
+import { wholeDeviceOf } from '../../metrics/block-devices.ts';
 import { mountOf } from '../../metrics/proc-texts.ts';
 import type { Disk } from '../workload/workload.ts';
 
@@ -18,7 +19,7 @@ export async function readDisks(texts: readonly string[]): Promise<readonly Disk
     if (twin !== undefined) {
       throw failure(
         text,
-        `it is on the same device as ${twin.name}: ${disk.device}`,
+        `it is on the same device as ${twin.name}: ${disk.device}${twin.device === disk.device ? '' : ` shares a disk with ${twin.device}`}`,
         'choose a directory on another disk, or pass only one --disk',
       );
     }
@@ -39,13 +40,13 @@ export function parseDiskFlag(text: string): Pick<Disk, 'name' | 'directory'> {
   throw failure(text, 'expected NAME=DIR', 'for example, use --disk a=/var/lib/etcd');
 }
 
-/** `wholeDevice` is the same for all partitions of a disk. */
+/** `wholeDevice` is the same for all partitions and logical volumes of a disk. */
 export async function describeDisk(
   directory: string,
 ): Promise<Omit<Disk, 'name' | 'directory'> & { readonly wholeDevice: string }> {
   const mount = mountOf(await realpath(directory), await readFile('/proc/self/mountinfo', 'utf8').catch(() => ''));
-  const { source: device = 'unknown device', fileSystem = 'unknown', options = '', deviceId } = mount ?? {};
-  const wholeDevice = await wholeDeviceOf(deviceId ?? `dev ${(await stat(directory)).dev}`);
+  const { source: device = 'unknown device', fileSystem = 'unknown', options = '' } = mount ?? {};
+  const wholeDevice = mount === null ? `dev ${(await stat(directory)).dev}` : await wholeDeviceOf(mount);
   return { device, fileSystem, options, wholeDevice };
 }
 
@@ -64,16 +65,6 @@ async function readDisk(text: string): Promise<Disk & { readonly wholeDevice: st
 /** Tries to create a folder, because permissions do not tell: root may write to /proc too. */
 async function proveWritable(directory: string): Promise<void> {
   await rmdir(await mkdtemp(join(directory, 'quorumbench-')));
-}
-
-/** The disk of a partition: `8:1` is in /sys/devices/…/sda/sda1. Other devices stay as they are. */
-async function wholeDeviceOf(deviceId: string): Promise<string> {
-  const path = await readlink(`/sys/dev/block/${deviceId}`).catch(() => deviceId);
-  const isPartition = await stat(`/sys/dev/block/${deviceId}/partition`).then(
-    () => true,
-    () => false,
-  );
-  return isPartition ? path.replace(/\/[^/]+$/, '') : path;
 }
 
 function failure(text: string, why: string, remedy?: string): Failure {

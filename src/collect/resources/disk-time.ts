@@ -1,5 +1,7 @@
 /** The load on the block device with etcd's WAL, who causes it, and the I/O limits of etcd's cgroups. */
 import { sum } from '../../base/sum.ts';
+import { deviceId, storageOf } from '../../metrics/block-devices.ts';
+import { parseDiskTimes } from '../../metrics/proc-texts.ts';
 import type { Host } from '../host.ts';
 import { type Cgroup, fileOf } from './cgroups.ts';
 import { highest, type Meter, share, type Target } from './meter.ts';
@@ -12,10 +14,10 @@ export async function meterDisk(target: Target, wal: string | null): Promise<Met
   const { host, pid } = target;
   const file = wal === null ? null : await host.files.stat(wal).catch(() => null);
   if (file === null) return async () => null;
-  const disk = await diskOf(host, deviceId(file.dev));
+  const { whole, disks } = await storageOf(deviceId(file.dev), host);
   const sample = async () => {
     const [diskstats, own] = await Promise.all([host.read('/proc/diskstats'), ioBytesOf(host, pid)]);
-    return { device: parseDevice(diskstats, disk), own };
+    return { device: parseDiskTimes(diskstats, whole), own };
   };
   const [before, throttle] = await Promise.all([sample(), meterThrottle(target)]);
   return async (window) => {
@@ -25,35 +27,19 @@ export async function meterDisk(target: Target, wal: string | null): Promise<Met
     return {
       device: device.name,
       busyShare: share(device.busyMs - before.device.busyMs, seconds * 1e3),
-      bytesPerSec: (device.bytes - before.device.bytes) / seconds,
+      bytesPerSec:
+        (device.readBytes + device.writtenBytes - before.device.readBytes - before.device.writtenBytes) / seconds,
       ownBytesPerSec: Math.max(0, own - before.own) / seconds,
       throttle: await throttle(window),
-      neighbours: await neighbours('disk', { where: (other) => mayUse(host, other.pid, disk) }),
+      neighbours: await neighbours('disk', { where: (other) => mayUse(host, other.pid, disks) }),
     };
   };
-}
-
-/** `major:minor` of a dev_t (makedev(3)). */
-export function deviceId(dev: number): string {
-  return `${(dev >>> 8) & 0xfff}:${(dev & 0xff) | ((dev >>> 12) & 0xfff00)}`;
-}
-
-/** The whole disk of a partition, because all its partitions share one queue. */
-async function diskOf(host: Host, id: string): Promise<string> {
-  const isPartition = (await host.read(`/sys/dev/block/${id}/partition`)) !== '';
-  return (isPartition && (await host.read(`/sys/dev/block/${id}/../dev`)).trim()) || id;
-}
-
-function parseDevice(diskstats: string, id: string): { name: string; bytes: number; busyMs: number } | null {
-  const rows = diskstats.split('\n').map((line) => line.trim().split(/\s+/));
-  const row = rows.find(([major, minor]) => `${major}:${minor}` === id);
-  return row ? { name: row[2]!, bytes: 512 * (Number(row[5]) + Number(row[9])), busyMs: Number(row[12]) } : null;
 }
 
 const descriptorsMax = 64;
 
 /** False if all the files that the process has open are on other disks. A shell whose children write has none open. */
-async function mayUse(host: Host, pid: number, disk: string): Promise<boolean> {
+async function mayUse(host: Host, pid: number, disks: readonly string[]): Promise<boolean> {
   const names = await host.files.list(`/proc/${pid}/fd`).catch(() => []);
   // Standard streams and a shell's script say nothing about where a process works.
   const opened = names.filter((name) => !['0', '2', '255'].includes(name)).slice(0, descriptorsMax);
@@ -67,8 +53,8 @@ async function mayUse(host: Host, pid: number, disk: string): Promise<boolean> {
     return file?.isFile() && file.size > 2 ** 20 ? [id] : [];
   });
   const ids = new Set((await Promise.all(devices)).flat());
-  const disks = await Promise.all([...ids].map((id) => diskOf(host, id)));
-  return disks.length === 0 || disks.includes(disk);
+  const used = await Promise.all([...ids].map((id) => storageOf(id, host)));
+  return used.length === 0 || used.flatMap((each) => each.disks).some((disk) => disks.includes(disk));
 }
 
 /** For each key of io.max: its file in version 1, and the counters of its use in both versions. */
