@@ -23,6 +23,13 @@ it('assumes no batching with a single client', () => {
   expect(recommended.writeIops).toBeGreaterThan(members[0]!.used.writeIops!.sustained);
 });
 
+it('recommends no IOPS if the counters of the device stay zero', () => {
+  const zeroed = JSON.parse(JSON.stringify(result), (key, value: unknown) =>
+    key.startsWith('diskWrite') ? 0 : value,
+  ) as RunResult;
+  expect(judgeRun(zeroed).requirements!.recommended).toMatchObject({ writeIops: null, diskBytesPerSec: null });
+});
+
 it('recommends nothing after a failure, or for the built-in server', () => {
   expect(judgeRun(read('cpu-bound-xl')).requirements).toBeUndefined();
   const targets = result.targets.map((target) => ({ ...target, kind: 'embedded' as const }));

@@ -31,8 +31,12 @@ type Point = readonly [atMs: number, value: number | null];
 export function memberUsage(round: RoundResult, member: ServerSeries): MemberUsage {
   const samples = whileMeasured(member.samples, round);
   const hostSamples = whileMeasured((member.host ?? round.host).samples, round);
-  const ofHost = (field: keyof HostSample): Level | null =>
-    levelOf(hostSamples.map((sample) => [sample.atMs, sample[field] ?? null]));
+  // Some drivers count nothing, and neither does a device whose queue/iostats is 0.
+  const isCounted = hostSamples.some(
+    ({ diskWritesPerSec, diskWriteBytesPerSec }) => diskWritesPerSec || diskWriteBytesPerSec,
+  );
+  const ofDisk = (field: keyof HostSample): Level | null =>
+    isCounted ? levelOf(hostSamples.map((sample) => [sample.atMs, sample[field] ?? null])) : null;
   const size = (field: 'rssBytes' | 'dbSizeBytes'): Level | null =>
     levelOf(
       samples.map((sample) => [sample.atMs, sample[field]]),
@@ -48,12 +52,12 @@ export function memberUsage(round: RoundResult, member: ServerSeries): MemberUsa
   return {
     cores: rate('cpuSecondsTotal'),
     memoryBytes: size('rssBytes'),
-    writeIops: share(ofHost('diskWritesPerSec')),
-    diskBytesPerSec: share(ofHost('diskWriteBytesPerSec')),
+    writeIops: share(ofDisk('diskWritesPerSec')),
+    diskBytesPerSec: share(ofDisk('diskWriteBytesPerSec')),
     networkBytesPerSec: rate('networkBytesTotal'),
     databaseBytes: size('dbSizeBytes'),
     walFsyncsPerSec: rate('walFsyncsTotal'),
-    diskBusyShare: ofHost('diskBusyFraction'),
+    diskBusyShare: ofDisk('diskBusyFraction'),
   };
 }
 

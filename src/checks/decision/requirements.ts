@@ -35,7 +35,8 @@ export function requirementsOf(evidence: RunEvidence): Requirements | null {
   // Any member can become the leader.
   const busiest = (field: keyof MemberUsage): Level | null => highest(usages.map((usage) => usage[field]));
   const [cores, memory, database] = [busiest('cores'), busiest('memoryBytes'), busiest('databaseBytes')];
-  if (cores === null || memory === null || database === null) return null;
+  // Under qemu-user, etcd reports no CPU time and no memory.
+  if (!cores?.peak || !memory?.peak || database === null) return null;
   const [iops, disk, network] = [busiest('writeIops'), busiest('diskBytesPerSec'), busiest('networkBytesPerSec')];
   const neededIops = iops && afterBatching(iops, busiest('walFsyncsPerSec')?.sustained ?? 0, evidence);
   const quotaBytes = quotaOf(target.serverCommand ?? []);
@@ -52,7 +53,7 @@ export function requirementsOf(evidence: RunEvidence): Requirements | null {
       cores: withMargin(cores),
       // The resident size has only those pages of the database that were read. A snapshot reads all of them.
       memoryBytes: roundUp((1 + margin) * (memory.peak + database.peak), 2 ** 27),
-      writeIops: neededIops && withMargin(neededIops),
+      writeIops: neededIops && Math.max(1, withMargin(neededIops)),
       diskBytesPerSec: disk && withMargin(disk),
       networkBytesPerSec: network && withMargin(network),
       databaseBytes: Math.max(defaultQuotaBytes, roundUp(2 * database.peak, 2 ** 30)),
