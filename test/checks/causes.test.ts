@@ -115,6 +115,25 @@ describe('the cause', () => {
   });
 
   it.each([
+    { fsyncs: 600, isRestart: false },
+    { fsyncs: 5, isRestart: true },
+  ])(
+    'of a silence with a new start time is a restart if 500 fsyncs become $fsyncs: $isRestart',
+    ({ fsyncs, isRestart }) => {
+      const endpoint = 'http://b:2379';
+      const { causes } = judged({
+        failures: [{ message: 'keepalive ping failed', count: 2, seconds: [{ second: 10, count: 2 }] }],
+        phase: { connections: [{ endpoint, kind: 'silent', words: '', connections: 2, fromMs: 10_100, toMs: 10_900 }] },
+        member: (second, url) =>
+          url === endpoint && second >= 10
+            ? { startedAtSeconds: 1_009, walFsyncsTotal: fsyncs }
+            : { startedAtSeconds: 1_000, walFsyncsTotal: 500 },
+      });
+      expect(causes.some(({ id }) => id === 'member-restarted')).toBe(isRestart);
+    },
+  );
+
+  it.each([
     { what: 'the next scrape finds a new process', newFromSecond: 10, cause: 'member-restarted' },
     { what: 'the old process answers one more scrape', newFromSecond: 11, cause: 'member-restarted' },
     { what: 'the process is replaced much later', newFromSecond: 18, cause: 'member-cut' },

@@ -111,7 +111,7 @@ function outageOf(signs: readonly Sign[], round: RoundResult, endpoint: string):
   }
   // etcd closes its client connections first when it shuts down, so the old process can still answer the next scrape.
   const later = [after, ...samples.filter(({ atMs }) => atMs > after.atMs && atMs <= toMs + signGapMs)];
-  const restarted = before && later.find(({ startedAtSeconds }) => startedAtSeconds !== before.startedAtSeconds);
+  const restarted = before && later.find((sample) => isNewProcess(before, sample, silent));
   if (restarted !== undefined) return { ...seen, toMs: restarted.atMs, kind: 'restarted' };
   if (!silent) return { ...seen, kind: 'cut' };
   // A short outage may have no failed scrape. The host samples of bench show whether a scrape was due in this time.
@@ -120,6 +120,15 @@ function outageOf(signs: readonly Sign[], round: RoundResult, endpoint: string):
   const isMissed = (!noneDue && !waitedForDisk(round, seen)) || skippedScrape(samples, round.host.samples, seen);
   if (isMissed || signs.some((sign) => sign.of === 'scrape')) return { ...seen, kind: 'silent' };
   return signs.some(({ kind }) => kind === 'lost') ? { ...seen, kind: 'cut' } : null;
+}
+
+/**
+ * The start time alone does not prove a restart. It also changes when the host's clock is stepped, and qemu-user reports
+ * that of whichever thread reads /proc/self/stat. A restart closes connections, or at least resets the counters.
+ */
+function isNewProcess(before: ServerSample, after: ServerSample, wasSilent: boolean): boolean {
+  const keptCounting = (after.walFsyncsTotal ?? -Infinity) >= (before.walFsyncsTotal ?? Infinity);
+  return after.startedAtSeconds !== before.startedAtSeconds && !(wasSilent && keptCounting);
 }
 
 /** The member was silent if its connections were lost only after a while, because bench itself closes them then. */
