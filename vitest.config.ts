@@ -74,7 +74,7 @@ export default defineConfig({
           name: 'unit',
           include: ['test/**/*.test.ts'],
           exclude: [
-            ...['e2e', 'accuracy', 'peers', 'causes', 'hosts', 'kubernetes', 'mutations'].flatMap(folder),
+            ...['e2e', 'accuracy', 'peers', 'causes', 'hosts', 'vm', 'kubernetes', 'mutations'].flatMap(folder),
             'test/fuzz/fuzz.test.ts',
             ...integration,
             ...machine,
@@ -124,6 +124,17 @@ export default defineConfig({
       },
       // `bench run --ssh`, on hosts in namespaces.
       { test: { name: 'hosts', include: folder('hosts'), fileParallelism: false, ...common, testTimeout: 600_000 } },
+      // The same lab with an emulated host. The first start of a lab builds the images.
+      {
+        test: {
+          name: 'vm',
+          include: folder('vm'),
+          fileParallelism: false,
+          ...common,
+          testTimeout: 600_000,
+          hookTimeout: 1_800_000,
+        },
+      },
       // A real three-node kubeadm cluster, shared by all files.
       {
         test: {

@@ -212,6 +212,10 @@ areas:
     etcd: [3.7.4]
     tests:
       - hosts
+  vm:
+    etcd: [3.7.4]
+    tests:
+      - vm
   space:
     etcd: [3.5.1, 3.5.36, 3.6.4, 3.6.17, 3.7.4]
     tests:

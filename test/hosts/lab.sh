@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # Four ssh hosts and a laptop in namespaces of this machine, with no route out. Needs root and cgroup v1.
 #
-#   lab.sh up DIR [systemd]        start, print "ready", and remove everything when stdin closes
+#   lab.sh up DIR [FEATURE...]     start, print "ready", and remove everything when stdin closes
 #   lab.sh on DIR HOST COMMAND...  run COMMAND as root on h1 to h4 (192.0.2.1 to 4), or on laptop
 #
 # Each host has its own boot ID, processes, cgroups, /var/tmp and two loop devices, /mnt/a and /mnt/b. It has neither Node.js nor etcd.
+# The feature `systemd` makes it PID 1 of each host. `vm` or `arm64` makes h3 an emulated host: see test/vm/hosts.sh.
 set -euo pipefail
 self=$(realpath "$0")
 action=$1 lab=$2
@@ -12,7 +13,14 @@ shift 2
 hosts=(h1 h2 h3 h4)
 cgroups() { echo /sys/fs/cgroup/{cpu,cpuacct,blkio}/"${lab##*/}-$1"; }
 
-on() { nsenter -t "$(<"$lab/$1.pid")" -n -m -p -u --wdns="$lab" env PATH="$lab/bin:$PATH" "${@:2}"; }
+is() { [ "$1" = h3 ] && [ -e "$lab/$2" ]; }
+emulate() { source "${self%/*}/../vm/hosts.sh" && "$@"; }
+
+on() {
+  local command=("${@:2}")
+  ! is "$1" vm || set -- laptop ssh -S "$1.ssh" "root@$1" "${command[*]@Q}"
+  nsenter -t "$(<"$lab/$1.pid")" -n -m -p -u --wdns="$lab" env PATH="$lab/bin:$PATH" "${@:2}"
+}
 
 # PID 1 of a host.
 init() {
@@ -32,7 +40,8 @@ init() {
   echo 'ops ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ops
   echo "127.0.0.1 localhost $1" >/etc/hosts
   for path in /usr/{,local/}bin/{node,etcd}; do [ ! -f "$path" ] || mount --bind /dev/null "$path"; done
-  /usr/sbin/sshd -f /dev/null -h "$lab/host" -o "AuthorizedKeysFile=$lab/user.pub" -o StrictModes=no
+  local sshd=(/usr/sbin/sshd -f /dev/null -h "$lab/host" -o "AuthorizedKeysFile=$lab/user.pub" -o StrictModes=no)
+  if is "$1" arm64; then emulate as_arm64 "${sshd[@]}"; else "${sshd[@]}"; fi
   [ ! -e "$lab/systemd" ] || boot_systemd "$1"
   touch "$lab/$1.ready"
   while :; do sleep 3600; done
@@ -63,14 +72,14 @@ down() {
   set +e
   cat "$lab"/*.pid | xargs kill -KILL
   wait
-  for host in "${hosts[@]}"; do cgroups "$host" | xargs rmdir; done
+  for host in "${hosts[@]}"; do is "$host" vm || cgroups "$host" | xargs rmdir; done
   [ ! -e "$lab/systemd" ] || unshare -m sh -c 'mount -t cgroup2 none /mnt && find /mnt/"$0"-* -depth -type d -delete' "${lab##*/}"
   rm -r "$lab"
 }
 
 up() {
   trap down EXIT
-  [ "${1:-}" != systemd ] || touch "$lab/systemd"
+  for feature; do touch "$lab/$feature"; done
   chmod 755 "$lab" && mkdir "$lab/bin"
   for key in host user; do ssh-keygen -qt ed25519 -N '' -f "$lab/$key"; done
   echo "* $(<"$lab/host.pub")" >"$lab/known_hosts"
@@ -79,8 +88,12 @@ up() {
   start laptop
   on laptop sh -ec 'ip link add switch address 02:00:00:00:00:01 up type bridge; ip address add 192.0.2.100/24 dev switch'
   for host in "${hosts[@]}"; do
-    start "$host"
     printf 'Host %s\nHostName 192.0.2.%s\n' "$host" "${host#h}" >>"$lab/config"
+    if is "$host" vm; then
+      emulate start_vm "$host"
+      continue
+    fi
+    start "$host"
     ip link add "$host" netns "$(<"$lab/laptop.pid")" type veth peer name eth0 netns "$(<"$lab/$host.pid")"
     on laptop ip link set "$host" master switch up
     on "$host" sh -ec "ip address add 192.0.2.${host#h}/24 dev eth0; ip link set eth0 up"

@@ -14,12 +14,12 @@ export const members = ['h1', 'h2', 'h3'];
 const script = join(import.meta.dirname, 'lab.sh');
 let lab = '';
 
-export function useLab({ systemd = false } = {}) {
+export function useLab({ systemd = false, h3 }: { systemd?: boolean; h3?: 'vm' | 'arm64' } = {}) {
   let stop = async () => {};
   beforeAll(async () => {
     // All hosts see this directory. Anywhere else, a restore would take the files of the laptop for copies on the hosts.
     lab = mkdtempSync('/tmp/hosts-');
-    stop = await startUntilStopped(['up', lab, ...(systemd ? ['systemd'] : [])]);
+    stop = await startUntilStopped(['up', lab, ...(systemd ? ['systemd'] : []), ...(h3 ? [h3] : [])]);
   });
   afterAll(() => stop());
 }
@@ -117,9 +117,10 @@ export async function run(args: string, laptop?: Laptop) {
   return { ...ended, text: ended.stdout.replace(/\s+/g, ' '), read };
 }
 
-/** The files and processes of the lab's users. sshd keeps its own process until TCP notices a cut connection. */
+/** The files and processes of the lab's users. sshd keeps its own process until TCP notices a cut connection, and logind its user manager for 10 s. */
 export function leftovers() {
-  const list = 'find /var/tmp /mnt -name "quorumbench*" -prune; ps -o comm= -u guest,ops | grep -v sshd || true';
+  const list =
+    'find /var/tmp /mnt -name "quorumbench*" -prune; ps -o comm= -u guest,ops | grep -Ev "sshd|systemd|sd-pam" || true';
   return [...members, 'h4'].flatMap((host) => (on(host, list).match(/.+/g) ?? []).map((each) => `${host}: ${each}`));
 }
 

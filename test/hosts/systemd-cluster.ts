@@ -22,10 +22,10 @@ export function run(hosts: readonly string[], ...names: (keyof typeof scripts)[]
   for (const name of names) for (const host of hosts) on(host, scripts[name]);
 }
 
-function unitOf(host: string, hosts: readonly string[], binary: string) {
+function unitOf(host: string, hosts: readonly string[], binary: string, directory: string) {
   const settings = Object.entries({
     name: host,
-    'data-dir': data,
+    'data-dir': directory,
     'listen-client-urls': `${url(host, 2379)},http://127.0.0.1:2379`,
     'advertise-client-urls': url(host, 2379),
     'listen-peer-urls': url(host, 2380),
@@ -44,13 +44,17 @@ function unitOf(host: string, hosts: readonly string[], binary: string) {
 }
 
 /** Replaces whatever these hosts have with a new, empty cluster. */
-export async function install(hosts = members, { binary = etcd37.etcd, restart = 'on-failure' } = {}) {
+export async function install(
+  hosts = members,
+  { binary = etcd37.etcd, restart = 'on-failure', directory = data } = {},
+) {
   on('laptop', "sed -i 's/^User guest/User ops/' config");
   if (hosts.includes('h1')) on('laptop', 'rm -f state/quorumbench/rescued-*');
   run(hosts, 'kill', 'heal');
   for (const host of hosts) {
-    const service = `Type=notify\nUser=guest\nRestart=${restart}\nTimeoutStartSec=0\nTimeoutStopSec=10\nStandardOutput=append:/var/log/etcd.log`;
-    const unit = `[Unit]\nDefaultDependencies=no\n[Service]\n${service}\n${unitOf(host, hosts, binary)}`;
+    const output = on(host, 'test -S /run/systemd/journal/stdout && echo journal || echo append:/var/log/etcd.log');
+    const service = `Type=notify\nUser=guest\nRestart=${restart}\nTimeoutStartSec=0\nTimeoutStopSec=10\nStandardOutput=${output}`;
+    const unit = `[Unit]\nDefaultDependencies=no\n[Service]\n${service}\n${unitOf(host, hosts, binary, directory)}`;
     on(
       host,
       `rm -rf ${data} /mnt/b/{image,copy*,etcd} /var/lib/quorumbench-repair /var/log/etcd.log /etc/systemd/system/etcd*`,
@@ -63,7 +67,7 @@ export async function install(hosts = members, { binary = etcd37.etcd, restart =
 }
 
 export async function untilServing(hosts = members) {
-  for (const host of hosts) await vi.waitFor(() => etcdctl(host, 'get key'), 30_000);
+  for (const host of hosts) await vi.waitFor(() => etcdctl(host, 'get key'), 90_000);
 }
 
 /** Returns the output without its line breaks. */
