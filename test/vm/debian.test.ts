@@ -33,7 +33,7 @@ function limit(unit: string, limits: string) {
 
 describe('bench run', () => {
   it('measures a logical volume that the user cannot read, and finds the limits of the login session', async () => {
-    limit(`user-${on('h3', 'id -u ops')}.slice`, 'CPUQuota=150% MemoryMax=1G');
+    limit(`user-${on('h3', 'id -u ops')}.slice`, 'CPUQuota=95% MemoryMax=1G');
     const { text, read } = await run(`${light} --ssh h1,h2,h3 --dir ${directory}`);
     expect(text).toMatch(/^PASS/);
     const { targets, rounds } = read('result.json');
@@ -41,7 +41,7 @@ describe('bench run', () => {
       { device: '/dev/mapper/data-etcd', fileSystem: 'xfs' },
     ]);
     expect(rounds[0]!.server.series[2]!.process).toMatchObject([
-      { cpuLimit: { cores: 1.5 }, memoryLimit: { bytes: 2 ** 30 } },
+      { cpuLimit: { cores: 0.95 }, memoryLimit: { bytes: 2 ** 30 } },
     ]);
     expect(read('verdict.json').requirements!.members[2]!.used.writeIops!.sustained).toBeGreaterThan(2);
     expect(on('h3', `ls -A ${directory}`)).toBe('');

@@ -3,12 +3,14 @@ images=$("${BASH_SOURCE[0]%/*}/install.sh")
 
 # qemu runs among the laptop's processes, so it exits with the lab.
 start_vm() {
+  # On a busy machine, the kernel's tests of its timers fail, and the boot can hang.
+  local options='root=/dev/vda rw console=ttyS0 quiet mitigations=off no_timer_check noapictimer tsc=reliable'
   declare -f configure_vm >"$lab/configure"
   echo "configure_vm $1 '$(<"$lab/host")' '$(<"$lab/user.pub")'" >>"$lab/configure"
   truncate --size=8G "$lab"/{lvm,nvme}.img
   on laptop sh -ec "ip tuntap add $1 mode tap; ip link set $1 master switch up"
-  on laptop env TMPDIR="$lab" qemu-system-x86_64 -daemonize -nodefaults -display none -serial file:console -m 2G -smp 2 \
-    -kernel "$images/vm/vmlinuz" -initrd "$images/vm/initrd.img" -append 'root=/dev/vda rw console=ttyS0 quiet mitigations=off' \
+  on laptop env TMPDIR="$lab" qemu-system-x86_64 -daemonize -nodefaults -display none -serial file:console -m 2G \
+    -kernel "$images/vm/vmlinuz" -initrd "$images/vm/initrd.img" -append "$options" \
     -drive "file=$images/vm/root.img,snapshot=on,if=virtio,format=raw" \
     -drive file=configure,if=virtio,format=raw \
     -drive file=lvm.img,if=virtio,format=raw,cache=unsafe \

@@ -28,11 +28,17 @@ vm() {
 # Debian 13, for Node.js 20.19 and etcd 3.5. Both are moved out of the system, so that `bench` has to upload them.
 arm64() {
   bootstrap --variant=extract --architectures=arm64 \
-    --include=dash,coreutils,findutils,grep,sed,mawk,gzip,tar,util-linux,openssh-server,nodejs,etcd-server trixie
+    --include=libc-bin,dash,coreutils,findutils,grep,sed,mawk,gzip,tar,util-linux,openssh-server,nodejs,etcd-server trixie
   mv root/usr/bin/{node,etcd} root/usr . && ln -s mawk usr/bin/awk
   # Installing this package would register its interpreters for the whole machine.
   apt-get download -qq -o APT::Sandbox::User=root qemu-user-static && dpkg -x qemu-user-static*.deb root
   cp root/usr/bin/qemu-aarch64-static root/usr/lib/binfmt.d/qemu-aarch64.conf . && rm -r root ./*.deb
+}
+
+# The same version of etcd, for the other members.
+amd64() {
+  bootstrap --variant=extract --include=etcd-server trixie
+  mv root/usr/bin/etcd . && rm -r root
 }
 
 [ "$(id -u)" = 0 ] || fail "run as root, to write to $prefix"
@@ -41,7 +47,7 @@ exec {lock}>"$prefix.lock" && flock "$lock" # another checkout may be installing
 if ! hash mmdebstrap qemu-system-x86_64 2>/dev/null; then
   apt-get update -qq && apt-get install -qq --no-install-recommends "${tools[@]}"
 fi >&2
-for system in vm arm64; do
+for system in vm arm64 amd64; do
   [ ! -d "$prefix/$system" ] || continue
   echo "Installing $prefix/$system"
   rm -rf "$prefix/partial" && mkdir "$prefix/partial" && cd "$prefix/partial"
