@@ -95,5 +95,5 @@ generatorStalled:
   remedy: Repeat the run. If the stall recurs, run bench on a host with idle cores.
 steal: other virtual machines took up to {stolenShare} of the CPU {when} (steal)
 otherProcesses: other processes used up to {cores} of {cpuCount} cores {when}, and no core was idle
-cpuSaturated: "the CPUs of {sharesHost|this host|the load generator's host} were saturated {when}[ ({usage})]"
+cpuSaturated: "the CPUs of {isLocal|this host|the load generator's host} were saturated {when}[ ({usage})]"
 slowDisk: '[{writers}, and ]{what} p99[ of {member}] rose to {p99Ms} {when} (etcd recommends under {limitMs})'

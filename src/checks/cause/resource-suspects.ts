@@ -49,6 +49,7 @@ export function stolenCpu(context: CauseContext): readonly Suspect[] {
 export function fullHost(context: CauseContext, waitMs = fullHostWaitMs): readonly Suspect[] {
   const busy = context.summary.generator.hostCpuFraction ?? 0;
   const usage = busy < cpuFractionFull ? null : describeCpuUsage(context, busy);
+  const isLocal = context.target.sharesHost && !context.target.placement?.generator;
   const stalls = generatorStalls(context);
   // While bench was stalled, the server may have been stalled too.
   const waits = saturatedTimes(context).map((span) => {
@@ -57,7 +58,7 @@ export function fullHost(context: CauseContext, waitMs = fullHostWaitMs): readon
   });
   return shortage(context, waits, {
     id: 'host-cpu',
-    words: ({ when }) => text.cpuSaturated({ sharesHost: context.target.sharesHost, when, usage }),
+    words: ({ when }) => text.cpuSaturated({ isLocal, when, usage }),
     remedy: cpuRemedy(context),
   });
 }
