@@ -1,6 +1,6 @@
 /** The run tests the disk that the user meant, and sends the load from a host that can carry it. */
 import { expect, it } from 'vitest';
-import { change, delay, members, on, run, startRun, useLab } from './lab.ts';
+import { change, delay, drop, members, on, run, startRun, useLab } from './lab.ts';
 
 useLab();
 
@@ -46,6 +46,13 @@ it('sends the load from a member if the uplink is narrow', async () => {
   change('laptop', shape, 'tc qdisc del dev switch root');
   expect((await run(`${fewClients} --ssh h1`)).text).toMatch(
     /^PASS .*load came from h1, .* carries only [23][.\d]* Mbit/,
+  );
+});
+
+it('sends the load from a member if the uplink loses packets', async () => {
+  for (const host of members) drop(host, 'ip saddr 192.0.2.100 tcp dport 23790 numgen inc mod 100 0');
+  expect((await run(`s --ssh h1,h2,h3 --dir /mnt/a ${short}`)).text).toMatch(
+    /^PASS .*load came from h1, .*packet loss/,
   );
 });
 

@@ -24,6 +24,7 @@ path:
   thisHost: this host
   none: '{from} cannot reach the members'
   delayed: 'a round trip from {from} to the members takes {roundTripMs}'
+  lossy: '{stalledShare} of the probes from {from} to the members stalled, which suggests packet loss'
   narrow: 'the link from {from} to the members carries only {megabits} Mbit/s'
 title: 'Hosts[, with the load from {generator}]'
 column:

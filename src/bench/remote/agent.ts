@@ -21,14 +21,14 @@ import { startNeighbour } from '../targets/neighbour.ts';
 import { cleanEnvironment } from '../targets/server-process.ts';
 import { servesReads } from '../targets/serves-reads.ts';
 import { monitorHost } from './host-monitor.ts';
-import { answerProbes, probeBandwidth, probeLink } from './link-probe.ts';
+import { answerProbes, probeBandwidth, probeLink, probeStalls } from './link-probe.ts';
 import { spawnInAgent } from './remote-server.ts';
 
 export type Agent = typeof agent;
 
 export const agent = {
   ...{ facts, environment, firstLineOf, append, decompress },
-  ...{ describeDisk, mounts, measureDisk, answerProbes, probeLink, probeBandwidth },
+  ...{ describeDisk, mounts, measureDisk, answerProbes, probeLink, probeBandwidth, probeStalls },
   ...{ refuseFullDisks, spawn: spawnInAgent, servesReads, monitorHost, startNeighbour },
   remove: (directory: string): Promise<void> => thisHost.remove(directory),
   runningEtcd: async (): Promise<number | null> => (await localEtcds(localHost))[0]?.pid ?? null,

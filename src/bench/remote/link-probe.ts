@@ -17,6 +17,10 @@ const bulkBytes = { min: 32 * 1_024, max: 16 * 2 ** 20 };
 /** A transfer of this length outlasts the burst allowance of a traffic shaper. */
 const bulkMs = 250;
 const bulkMsMax = 3_000;
+/** Enough for 1,000 requests in a second, on a path of 30 ms. */
+const stallProbe = { connections: 32, requests: 1_000, ms: 1_000 };
+/** Linux retransmits a lone packet after 200 ms at the earliest. */
+const stallMs = 190;
 
 /** Returns a function that stops listening, or the system's error code. */
 export async function answerProbes(host: string, port: number): Promise<(() => Promise<void>) | string> {
@@ -65,6 +69,22 @@ export function probeBandwidth(host: string, port: number, wanted: number): Prom
     return Math.max(0, ...rates);
   };
   return connector(host, port)(probe).catch(() => 0);
+}
+
+/** The share of small requests that took as long as a retransmission. */
+export async function probeStalls(host: string, port: number): Promise<number> {
+  const times: number[] = [];
+  const endMs = nowMs() + stallProbe.ms;
+  const probe = async (send: Send): Promise<void> => {
+    for (let isOpen = true; isOpen && times.length < stallProbe.requests && nowMs() < endMs;) {
+      const startMs = nowMs();
+      isOpen = await send(0, stallProbe.ms);
+      times.push(nowMs() - startMs);
+    }
+  };
+  await Promise.allSettled(Array.from({ length: stallProbe.connections }, () => connector(host, port)(probe)));
+  const limitMs = Math.min(...times) + stallMs;
+  return times.length === 0 ? 1 : times.filter((ms) => ms > limitMs).length / times.length;
 }
 
 /** For a port on which nothing listens yet. Sends no data. */

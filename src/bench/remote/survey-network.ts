@@ -76,6 +76,13 @@ async function limitOf(
 ): Promise<Omit<PathLimit, 'from'> | null> {
   const roundTripMs = Math.min(...links.map((link) => link.roundTripMs));
   if (roundTripMs > needs.roundTripMs) return { roundTripMs };
+  let stalledShare = 1;
+  // Three probes also for a single member, because a pause of either process looks like packet loss.
+  for (let i = 0; i < Math.max(3, members.length) && stalledShare > 0; i++) {
+    const { address } = members[i % members.length]!;
+    stalledShare = Math.min(stalledShare, await agent.probeStalls(address, ports.clientPort));
+  }
+  if (stalledShare > 0) return { stalledShare };
   let bytesPerSec = 0;
   for (const { address } of members) {
     bytesPerSec = Math.max(bytesPerSec, await agent.probeBandwidth(address, ports.clientPort, needs.bytesPerSec));

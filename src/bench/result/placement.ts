@@ -53,6 +53,8 @@ const pathLimit = z.object({
   /** Null for the host on which the command ran. A member has then sent the load instead. */
   from: text.nullable(),
   roundTripMs: number.optional(),
+  /** Of small requests, which took as long as a retransmission. */
+  stalledShare: number.optional(),
   bytesPerSec: number.optional(),
 });
 export type PathLimit = z.output<typeof pathLimit>;

@@ -46,9 +46,10 @@ function costOfGenerator(survey: PlacementSurvey, rounds: readonly RoundResult[]
   return [text.loadFromMember({ host, why, used: used?.toFixed(2), cores: host.cores })];
 }
 
-function describeLimit({ from: name, roundTripMs, bytesPerSec }: PathLimit): string {
+function describeLimit({ from: name, roundTripMs, stalledShare, bytesPerSec }: PathLimit): string {
   const from = name ?? text.path.thisHost;
   if (roundTripMs !== undefined) return text.path.delayed({ from, roundTripMs });
+  if (stalledShare !== undefined) return text.path.lossy({ from, stalledShare });
   if (bytesPerSec === undefined) return text.path.none({ from });
   return text.path.narrow({ from, megabits: Number(((8 * bytesPerSec) / 1e6).toPrecision(2)) });
 }
