@@ -92,9 +92,22 @@ it('gives a result at the third attempt, with unknown host keys and firewalls', 
 it('tells a user without sudo how to test a private directory', async () => {
   const args = light.replace('h1,h2,h3', 'guest@h1');
   const [create, undo] = (await attempt(args)).stderr.match(/(?<=")sudo [^"]+/g)!;
-  on('h1', `USER=guest; ${create}`);
+  on('h1', create);
   expect((await attempt(args.replace('/var/lib/etcd', '$&/bench'))).text).toContain(
     '/var/lib/etcd/bench is on /dev/loop',
   );
   expect(on('h1', `${undo}; stat -c %a /var/lib/etcd; ls -A /var/lib/etcd`)).toBe('700');
+});
+
+it('opens the firewall for the ports that it suggests', async () => {
+  change('h1', '/usr/sbin/sshd -f /dev/null -h $PWD/host -p 23790 -o PidFile=/run/busy', 'kill $(</run/busy)');
+  drop('h2', 'tcp dport 1024-30000');
+  const { stderr } = await attempt();
+  on('laptop', `${/ssh -t .*/.exec(stderr)![0]} 2>&1`);
+  expect((await attempt(`${light} ${/--port \d+/.exec(stderr)![0]}`)).text).toContain('on h1, h2 and h3');
+});
+
+it('recognizes one host under two names', async () => {
+  const { stderr } = await attempt(light.replace('h1,h2,h3', 'h1,h4,192.0.2.4'));
+  expect(stderr).toContain('192.0.2.4 and h4: these are the same host');
 });

@@ -55,7 +55,7 @@ describe('bench run', () => {
 
   it('does not compare two logical volumes of one disk', async () => {
     const { code, stderr } = await run(`disk-placement --target etcd --ssh h3 --disk a=${directory} --disk b=/mnt/a`);
-    expect(stderr).toMatch(/a and b are .*same device/);
+    expect(stderr).toContain(`${directory} and /mnt/a are volumes on the same device`);
     expect(code).toBe(2);
   });
 });

@@ -11,7 +11,7 @@ import type { HostDisk, InspectedHost } from './inspect-host.ts';
 type Kind = PlacementSurvey['kind'];
 
 export function* directoryObstacles(
-  { disks, workspace }: InspectedHost,
+  { disks, workspace, user }: InspectedHost,
   kind: Kind,
   dataBytes: number,
 ): Iterable<Failure> {
@@ -19,7 +19,7 @@ export function* directoryObstacles(
   for (const disk of disks) {
     const { directory, error, freeBytes, deviceId } = disk;
     const first = disks.find((other) => other.deviceId === deviceId)!;
-    if (error !== null) yield unwritable(disk, kind);
+    if (error !== null) yield unwritable(disk, user, kind);
     else if (freeBytes < bytesMin) {
       const message = `the disk of ${directory} has ${formatBytes(freeBytes)} free, but the server needs at least ${formatBytes(bytesMin)}`;
       yield new Failure('DISK_FULL', message, { remedy: fullDiskRemedy(kind) });
@@ -39,14 +39,20 @@ export function fullDiskRemedy(kind: Kind): string {
   return kind === 'ssh' ? 'free up space, or choose a directory on another disk' : 'raise --volume-size';
 }
 
-function unwritable({ parent, isPrivate, error }: HostDisk, kind: Kind): Failure {
+function unwritable(disk: HostDisk, user: string, kind: Kind): Failure {
+  const { isPrivate, error } = disk;
+  // One flag names the directory of all hosts, also if it is a link on some.
+  const parent = disk.parent === disk.real ? disk.directory : disk.parent;
   const message = `cannot create a directory in ${parent} (${error})`;
   if (kind !== 'ssh') return new Failure('HOST_SETUP', message, { remedy: 'use a StorageClass that supports fsGroup' });
   if (error !== 'permission denied') return new Failure('HOST_SETUP', message, { remedy: 'choose another directory' });
   const own = shellLine([posix.join(parent, 'bench')]);
   const chmod = (mode: string): string => (isPrivate ? ` && sudo chmod ${mode} ${shellLine([parent])}` : '');
-  const [create, undo] = [`sudo install -d -o $USER ${own}${chmod('o+x')}`, `sudo rmdir ${own}${chmod('o-x')}`];
+  const [create, undo] = [
+    `sudo install -d -o ${shellLine([user])} ${own}${chmod('o+x')}`,
+    `sudo rmdir ${own}${chmod('o-x')}`,
+  ];
   return new Failure('HOST_SETUP', message, {
-    remedy: `log in as a user with passwordless sudo, or run "${create}" there and name that directory instead (to undo: "${undo}")`,
+    remedy: `log in as a user with passwordless sudo, or have an administrator run "${create}" there, and test ${own} instead (to undo: "${undo}")`,
   });
 }

@@ -8,6 +8,9 @@ export interface InspectedHost {
   readonly name: string;
   readonly session: ShellSession;
   readonly layout: Layout;
+  readonly user: string;
+  /** Equal for two logins to one network namespace. Empty if unknown. */
+  readonly identity: string;
   /** Where other hosts reach it. Behind a ProxyCommand, this may not be an IP address. */
   readonly address: string;
   /** Empty if unknown. */
@@ -50,6 +53,8 @@ const factsScript = `
   has_node=$(node -p 'const [major, minor] = process.versions.node.split(".").map(Number);
     major > 20 || (major === 20 && minor >= 19) ? "yes" : ""')
   echo node $has_node
+  echo user $(id -un || id -u)
+  echo identity $(cat /proc/sys/kernel/random/boot_id && readlink /proc/self/ns/net)
   echo system $(uname -s)
   echo architecture $(uname -m)
   echo connection $SSH_CONNECTION
@@ -69,6 +74,8 @@ export async function inspectHost(session: ShellSession, directories: readonly s
   const words = (key: string): readonly string[] => facts[key]?.match(/\S+/g) ?? [];
   return {
     ...{ name, session, layout },
+    user: facts['user'] ?? '',
+    identity: facts['identity'] ?? '',
     address: address ?? words('connection')[2] ?? '',
     ipv4Addresses: words('addresses'),
     architecture: facts['architecture'] ?? '',

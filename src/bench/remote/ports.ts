@@ -13,19 +13,22 @@ import type { Ports } from './shell.ts';
 
 type Target = Pick<InspectedHost, 'name' | 'address'>;
 
+const spareClientPort = 23_890;
+
 /** `isReachable` says whether this host reaches the client ports. */
 export async function checkPorts(
   members: readonly InspectedHost[],
-  { generator, ports, isReachable }: { generator: InspectedHost | null; ports: Ports; isReachable: Promise<boolean> },
+  {
+    generator,
+    ports: wanted,
+    isReachable,
+  }: { generator: InspectedHost | null; ports: Ports; isReachable: Promise<boolean> },
   obstacles: Obstacles,
 ): Promise<void> {
   const sources = [...new Set([...members, ...(generator ? [generator] : [])])];
-  const knocks = (await Promise.all(sources.map((from) => knockOnAll(from, members, ports)))).flat();
+  const { ports, knocks } = await findFreePorts(sources, members, wanted, obstacles);
   for (const to of members) {
-    const own = knocks.filter((knock) => knock.to === to);
-    for (const { from, port, result } of own)
-      if (from === to && result === 'open') obstacles.add(portInUse(port), to.name);
-    const failed = own.filter(({ result }) => /no response|no route|unreachable/.test(result));
+    const failed = knocks.filter((knock) => knock.to === to && /no response|no route|unreachable/.test(knock.result));
     // If this host cannot send the load, any member may have to.
     const clients = generator ? [generator] : failed.length === 0 || (await isReachable) ? [] : members;
     const blocked = failed.filter(({ from, port }) =>
@@ -40,6 +43,26 @@ export async function checkPorts(
   }
 }
 
+/** If the wanted ports are in use, the next attempt uses others, so those are the ones to open in a firewall. */
+async function findFreePorts(
+  sources: readonly InspectedHost[],
+  members: readonly InspectedHost[],
+  wanted: Ports,
+  obstacles: Obstacles,
+) {
+  const tryPair = async (clientPort: number) => {
+    const ports = { clientPort, peerPort: clientPort + 1 };
+    const knocks = (await Promise.all(sources.map((from) => knockOnAll(from, members, ports)))).flat();
+    return { ports, knocks, taken: knocks.filter(({ from, to, result }) => from === to && result === 'open') };
+  };
+  const first = await tryPair(wanted.clientPort);
+  if (first.taken.length === 0) return first;
+  const spare = await tryPair(spareClientPort);
+  const isFree = spare.taken.length === 0;
+  for (const { to, port } of first.taken) obstacles.add(portInUse(port, isFree ? spareClientPort : undefined), to.name);
+  return isFree ? spare : first;
+}
+
 async function knockOnAll(from: InspectedHost, members: readonly InspectedHost[], ports: Ports) {
   const targets = members.flatMap((to) => Object.values(ports).map((port) => ({ from, to, port })));
   const results = await from.session.run(`
@@ -51,8 +74,9 @@ async function knockOnAll(from: InspectedHost, members: readonly InspectedHost[]
   return targets.map((target, i) => ({ ...target, result: results[i]?.toLowerCase() ?? '' }));
 }
 
-export function portInUse(port: number): Failure {
-  return new Failure('PORT_TAKEN', `port ${port} is in use`, { remedy: 'choose another one with --port' });
+export function portInUse(port: number, free?: number): Failure {
+  const remedy = free === undefined ? 'choose another one with --port' : `pass --port ${free}`;
+  return new Failure('PORT_TAKEN', `port ${port} is in use`, { remedy });
 }
 
 export function portBlocked(

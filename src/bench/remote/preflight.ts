@@ -89,8 +89,16 @@ async function inspectAll(
 
 /** Behind a ProxyCommand or a port-forward, sshd sees no address, or the same one on every host. */
 function hasOwnAddress(host: InspectedHost, members: readonly InspectedHost[], obstacles: Obstacles): boolean {
-  const { name, address, ipv4Addresses } = host;
-  const isDistinct = isIP(address) !== 0 && !members.some((other) => other !== host && other.address === address);
+  const { name, address, identity, ipv4Addresses } = host;
+  const twins = members.filter((other) => other !== host && other.address === address);
+  if (identity !== '' && twins.some((other) => other.identity === identity)) {
+    obstacles.add(
+      new Failure('ADDRESS', `these are the same host (${address})`, { remedy: 'name each host once in --ssh' }),
+      name,
+    );
+    return false;
+  }
+  const isDistinct = isIP(address) !== 0 && twins.length === 0;
   const isKnown = isIPv4(address) && !address.startsWith('127.') && ipv4Addresses.length > 0;
   if (isDistinct && (!isKnown || ipv4Addresses.includes(address))) return true;
   const message = isDistinct ? `no interface has the address ${address}` : 'ssh does not show a distinct address';

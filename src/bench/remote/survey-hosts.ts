@@ -80,10 +80,10 @@ async function surveyDisks(host: RemoteHost, testbed: Testbed, signal: AbortSign
     const { wholeDevice, ...disk } = await host.agent.describeDisk(own);
     // Two StorageClasses may well provision from one device, with different limits.
     if (byDevice.has(wholeDevice) && testbed.kind === 'ssh') {
-      const message = `on ${host.name}, the disks ${byDevice.get(wholeDevice)} and ${name} are the same device: ${disk.device}`;
-      throw new Failure('DISK', message, { remedy: 'check that both are mounted there' });
+      const message = `on ${host.name}, ${byDevice.get(wholeDevice)} and ${directory} are volumes on the same device`;
+      throw new Failure('DISK', message, { remedy: 'choose directories on different disks' });
     }
-    byDevice.set(wholeDevice, name);
+    byDevice.set(wholeDevice, directory);
     surveys.push({
       name,
       directory,
