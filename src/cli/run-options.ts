@@ -77,7 +77,10 @@ export async function readRunOptions(positional: readonly string[], flags: Typed
   const [workloadFile, ...more] = positional;
   assert(workloadFile !== undefined, 'without a workload the command lists them');
   if (more.length > 0) {
-    throw usage(`unexpected argument "${more[0]}": bench run takes one workload`, 'see bench run --help');
+    const remedy = flags.has('ssh')
+      ? 'separate the hosts of --ssh with commas, without spaces'
+      : 'see bench run --help';
+    throw usage(`unexpected argument "${more[0]}": bench run takes one workload`, remedy);
   }
   const maxBytes = flags.text('max-bytes');
   const rounds = flags.text('rounds');

@@ -102,8 +102,12 @@ async function removeAbandoned(cache: string): Promise<void> {
 async function publishedChecksum({ release, mirror, signal }: Download): Promise<string> {
   const { archive, checksums } = filesOf(release);
   const list = await text(mirror.read(checksums, checksumsBytesMax, { signal }));
-  for (const [, digest, file] of list.matchAll(/^([\da-f]{64}) [ *](\S+)/gim))
-    if (basename(file!) === archive) return digest!.toLowerCase();
+  const entries = [...list.matchAll(/^([\da-f]{64}) [ *](\S+)/gim)];
+  if (entries.length === 0) {
+    const why = `${mirror.describe(checksums)} is not a list of checksums`;
+    throw downloadFailure(release, why, 'check whether it is a login or error page of the mirror or a proxy');
+  }
+  for (const [, digest, file] of entries) if (basename(file!) === archive) return digest!.toLowerCase();
   throw downloadFailure(
     release,
     `${mirror.describe(checksums)} has no checksum for ${archive}`,

@@ -1,5 +1,5 @@
 /** Reads the files of a release from the official site, or from the URL or directory that a variable names. */
-import { createReadStream, existsSync } from 'node:fs';
+import { createReadStream, existsSync, statSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { unescape } from 'node:querystring';
@@ -50,8 +50,11 @@ export class Mirror {
 
   #locate(file: string): URL | string {
     const [base, version] = [this.#base, `v${this.#release.version}`];
-    if (base instanceof URL)
-      return Object.assign(new URL(base), { pathname: `${base.pathname.replace(/\/+$/, '')}/${version}/${file}` });
+    if (base instanceof URL) {
+      const path = base.pathname.replace(/\/+$/, '');
+      const directory = path.endsWith(`/${version}`) ? path : `${path}/${version}`;
+      return Object.assign(new URL(base), { pathname: `${directory}/${file}` });
+    }
     const hasArchive = (directory: string): boolean => existsSync(join(directory, filesOf(this.#release).archive));
     return hasArchive(base) && !hasArchive(join(base, version)) ? join(base, file) : join(base, version, file);
   }
@@ -60,7 +63,8 @@ export class Mirror {
     const { archive, checksums } = filesOf(this.#release);
     const files = `${archive} and ${checksums}`;
     const official = `${sources[this.#release.program].official}/v${this.#release.version}/`;
-    if (typeof this.#base === 'string') return `copy ${files} from ${official} to ${this.describe('')}`;
+    if (typeof this.#base === 'string')
+      return `check the version number, or copy ${files} from ${official} to ${this.describe('')}`;
     if (code === 'HTTP_404') return `check the version number, or set ${this.variable} to a mirror that has it`;
     if (code === 'HTTP_401')
       return `set ${this.variable} to a URL with valid credentials: https://USER:PASSWORD@HOST/PATH`;
@@ -74,7 +78,7 @@ export class Mirror {
 function parseBase(text: string, variable: string): URL | string {
   if (isHttpUrl(text)) return new URL(text);
   const directory = text.startsWith('file:///') ? unescape(new URL(text).pathname) : text;
-  if (existsSync(directory)) return directory;
+  if (existsSync(directory) && statSync(directory).isDirectory()) return directory;
   throw usage(
     `${variable} is neither a valid HTTP URL nor an existing directory: ${withoutLogin(text).replace(/\?.*/s, '')}`,
     text.includes('@')

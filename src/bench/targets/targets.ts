@@ -118,7 +118,8 @@ export function serverOf(text: string): Pick<StartedTargetSpec, 'server' | 'memb
   const members = Number(count);
   if (kind === undefined || (kind === 'embedded' && path !== null)) {
     throw new Failure('TARGET', `--target "${text}" is unknown`, {
-      remedy: 'use embedded, etcd or etcd@/path/to/etcd; for a cluster, use embedded:3, etcd:3 or etcd:3@/path/to/etcd',
+      remedy:
+        'use embedded, etcd, etcd@3.6.4 or etcd@/path/to/etcd; for a cluster, add its size, as in etcd:3 or etcd:3@3.6.4',
     });
   }
   // A cluster with an even number of members survives no more failures than one with a member less.

@@ -179,7 +179,12 @@ function failure(code: string, message: string, remedy: string): Failure {
 }
 
 function unreachable(code: string, message: string, destination: string): Failure {
-  return failure(code, message, `check that "ssh ${destination}" works`);
+  const hasBarePort = /^[^:]+:\d+$/.test(destination);
+  return failure(
+    code,
+    message,
+    hasBarePort ? `to name a port, use ssh://${destination}` : `check that "ssh ${destination}" works`,
+  );
 }
 
 function dropped(destination: string, errors: string): Failure {

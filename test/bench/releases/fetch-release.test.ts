@@ -116,6 +116,7 @@ describe('a directory as the mirror', () => {
     ['contains a path with "../"', () => publishArchive(mirror, etcd, tarGz({ [`${top}/etcd`]: 'a', '../b': 'b' }))],
     [`does not contain ${top}/etcd`, () => publishArchive(mirror, etcd, tarGz({ [`${top}/etcdctl`]: 'a' }))],
     ['cannot write to', () => writeFileSync(dirname(cache), '')],
+    ['a directory with the release files', () => vi.stubEnv('BENCH_ETCD_MIRROR', publishArchive(mirror, etcd, intact))],
     ['nor an existing directory', () => rmSync(mirror, { recursive: true })],
   ])('fails with "%s"', async (message, prepare) => {
     prepare();
@@ -168,6 +169,12 @@ describe('a URL as the mirror', () => {
     expect(requests.map(({ url }) => url)).toEqual(['/v3.6.4/SHA256SUMS', `/v3.6.4/${top}.tar.gz`]);
   });
 
+  it("accepts the URL of the version's directory", async () => {
+    vi.stubEnv('BENCH_ETCD_MIRROR', `http://${(await serve()).address}/v${etcd.version}/`);
+    await get();
+    expect(readdirSync(cache)).toEqual([top]);
+  });
+
   it('completes independent downloads while another one is cancelled', async () => {
     await serve();
     const signals = [AbortSignal.abort(), never, new AbortController().signal];
@@ -178,6 +185,7 @@ describe('a URL as the mirror', () => {
 
   it.each<[string, RequestListener]>([
     ['HTTP 404 Not Found; check the version number', (_, response) => response.writeHead(404).end()],
+    ['is not a list of checksums', (_, response) => response.end('<html>Sign in</html>')],
     ['valid credentials', (_, response) => response.writeHead(401).end()],
     ['more than 10 redirects', (_, response) => response.writeHead(302, { location: '/' }).end()],
     ['the file is larger than', (_, response) => response.end(Buffer.alloc(2 ** 21))],
