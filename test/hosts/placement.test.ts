@@ -24,6 +24,13 @@ it('accepts a directory that does not exist, and does not create it', async () =
   expect(read('result.json').targets[0]).toMatchObject({ sharesHost: false, placement: { generator: null } });
 });
 
+it('names the host on which the directory is in memory', async () => {
+  change('h2', 'mount -t tmpfs tmpfs /mnt/a', 'umount /mnt/a');
+  const { text } = await run(`s --ssh h1,h2,h3 --dir /mnt/a ${short}`);
+  expect(text).toContain('The data of h2 was on tmpfs');
+  expect(text).not.toContain('No host stands out');
+});
+
 it('reports a directory that it could not delete', async () => {
   const { untilLoading, ctrlC, ended } = startRun('s --ssh h1 --target etcd --dir /mnt/a');
   await untilLoading();

@@ -27,6 +27,7 @@ server:
   diskLatency: '{what} p99 was typically {medianMs}, and at worst {maxMs}[, but {volatile} is not a disk]'
   storageUnknown: 'unknown: bench did not start this server'
   volatileStorage: the data was on {storage}, so this run does not measure a disk
+  partlyVolatile: the data of {hosts} was on tmpfs, so the result does not apply to a cluster on disks
   volatileRemedy: Repeat the run with --out (or --dir, for --ssh) on the file system that the cluster will use.
   networkStorage: the data was on {storage}, a network file system
 

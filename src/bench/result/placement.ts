@@ -70,6 +70,12 @@ export const placementSurvey = z.object({
 });
 export type PlacementSurvey = z.output<typeof placementSurvey>;
 
+/** The hosts whose data was on tmpfs, if another host used a disk. */
+export function hostsWithoutDisk(survey: PlacementSurvey | undefined): readonly HostSurvey[] {
+  const hosts = survey?.hosts.filter(({ disks }) => disks.some(({ fileSystem }) => fileSystem === 'tmpfs')) ?? [];
+  return hosts.length === survey?.hosts.length ? [] : hosts;
+}
+
 /** How far the clock of a member is ahead of the load generator's. */
 export function clockAheadMs({ hosts, links }: PlacementSurvey, member: number): number {
   return links.find(({ from, to }) => from === null && to === hosts[member]?.name)?.clockAheadMs ?? 0;

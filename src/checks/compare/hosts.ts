@@ -3,7 +3,7 @@
  * cluster's results under each leader are shown but not judged, because one round each cannot tell a difference from noise.
  */
 import { groupBy } from '../../base/group-by.ts';
-import type { LinkSurvey, PlacementSurvey } from '../../bench/result/placement.ts';
+import { hostsWithoutDisk, type LinkSurvey, type PlacementSurvey } from '../../bench/result/placement.ts';
 import type { RunResult } from '../../bench/result/result.ts';
 import { text } from '../../troubles/text/hosts.gen.ts';
 import { type HostFigures, hostFigures } from './host-figures.ts';
@@ -51,7 +51,7 @@ export function compareHosts({ targets, rounds, workload, tookTurns }: RunResult
   const neverLed = isPlain ? hosts.filter(({ asLeader }) => asLeader === null) : [];
   const notes = [
     ...setupNotes(survey, rounds),
-    ...(differences.length === 0 && hosts.length > 1 ? [text.alike] : []),
+    ...(differences.length === 0 && hosts.length > 1 && hostsWithoutDisk(survey).length === 0 ? [text.alike] : []),
     ...(neverLed.length > 0 && rounds.length < hosts.length ? [text.neverLed({ hosts: neverLed })] : []),
     ...sharedMachines(survey),
   ];

@@ -2,6 +2,7 @@
  * The sentences for a verdict: what it means for the target, how reliable it is, and what
  * `etcdctl check perf` would have printed.
  */
+import { hostsWithoutDisk } from '../../bench/result/placement.ts';
 import type { TargetSummary } from '../../bench/result/run-summary.ts';
 import type { Phase, SizeSpec, Workload } from '../../bench/workload/workload.ts';
 import type { Finding } from '../check.ts';
@@ -34,10 +35,10 @@ function serverOf({ target, summary }: TargetEvidence): { readonly server: strin
 
 /** The disk of the data, the hosts that sent the load, and whether the server was on one of them. */
 export function whereOf({ target, rounds }: TargetEvidence): readonly string[] {
-  const storage = storageWords(target);
+  const storage = hostsWithoutDisk(target.placement).length > 0 ? null : storageWords(target);
   return [
     ...(storage === null ? [] : [text.server.storage({ storage })]),
-    ...(volatileStorage(target) === null ? [] : [text.server.volatileStorage]),
+    ...(storage === null || volatileStorage(target) === null ? [] : [text.server.volatileStorage]),
     ...machineWords(rounds, target.sharesHost),
   ];
 }

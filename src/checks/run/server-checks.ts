@@ -1,4 +1,5 @@
 /** Checks of the cluster during the load: members, leader and disks. */
+import { hostsWithoutDisk } from '../../bench/result/placement.ts';
 import type { TargetInfo } from '../../bench/result/result.ts';
 import { found, foundExcept, known, type Seen, unseen } from '../../collect/seen.ts';
 import { runRules } from '../../troubles/rules.gen.ts';
@@ -83,8 +84,12 @@ export const storage: RunCheck = check({
   ...runRules.storage,
   needs: ({ target }) => known(storageWords(target), text.server.storageUnknown),
   judge: (storage, { target }) => {
-    if (volatileStorage(target) !== null)
-      return { status: 'skip', evidence: text.server.volatileStorage({ storage }), remedy: text.server.volatileRemedy };
+    if (volatileStorage(target) !== null) {
+      const hosts = hostsWithoutDisk(target.placement);
+      const evidence =
+        hosts.length > 0 ? text.server.partlyVolatile({ hosts }) : text.server.volatileStorage({ storage });
+      return { status: 'skip', evidence, remedy: text.server.volatileRemedy };
+    }
     const isNetwork = networkFileSystems.has(target.storage!.fileSystem);
     return warnIf(isNetwork, isNetwork ? text.server.networkStorage({ storage }) : storage);
   },
