@@ -1,8 +1,8 @@
 /** Attributes OOM kills to a member. The kernel log covers every etcd on the host, also those in other containers. */
 import { dirname, join } from 'node:path';
 import { oomReportsIn } from '../../logs/oom-reports.ts';
+import { parseStartTicks, ticksPerSec } from '../../metrics/proc-texts.ts';
 import { type Host, timeOn } from '../host.ts';
-import { startOf } from '../local-etcds.ts';
 import { oomKillsIn } from './memory.ts';
 import { printable, type Target } from './meter.ts';
 import { type ExitEvidence, type OomKill, type OomKills, recentKillSeconds } from './resource-evidence.ts';
@@ -25,7 +25,9 @@ function summaryOf(kills: readonly LoggedKill[]): OomKills | null {
 
 /** The kills of the predecessors of a running process, if the last one led to its start. */
 export async function killsBeforeStart({ host, pid, cgroups }: Target): Promise<OomKills | null> {
-  const uptimeSeconds = (timeOn(host) - ((await startOf(pid, host)) ?? 0)) / 1e3;
+  // Not by the wall clock: that of a remote host is known only to a few seconds, and systemd restarts etcd within 100 ms.
+  const [uptime, stat] = await Promise.all([host.read('/proc/uptime'), host.read(`/proc/${pid}/stat`)]);
+  const uptimeSeconds = Number.parseFloat(uptime) - (parseStartTicks(stat) ?? -Infinity) / ticksPerSec;
   const path = cgroups('memory')[0]?.path;
   if (uptimeSeconds > recentKillSeconds || path === undefined) return null;
   const { kills, slackSeconds } = await readKernelLog(host, (await host.read(`/proc/${pid}/comm`)).startsWith('k3s'));
@@ -125,7 +127,8 @@ interface KernelLog {
   readonly slackSeconds: number;
 }
 
-const timeoutMs = 1_000;
+/** A host that is short of memory is slow, and the other reads of the check run at the same time. */
+const timeoutMs = 10_000;
 const killsMax = 100;
 const driftMax = 1e-4;
 const readers = [['dmesg'], ['journalctl', '--dmesg', '--quiet', '--output=short-monotonic', '--lines=20000']];
