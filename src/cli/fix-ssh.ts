@@ -63,11 +63,12 @@ export function fixOverSsh(typed: Typed, options: Options, interrupts: Interrupt
     async (sites, gaps, given) => {
       for (const gap of kind === 'restore' ? [] : gaps) printLine(`warning: ${describeGap(gap)}`);
       const hosts = new RepairHosts(sites);
-      await hosts.lock();
-      const route = await routeOverSsh(sites, access, given);
-      const settings = { ...options, cluster: new FixedCluster(route), hosts };
-      const fix = kind === 'space' || kind === 'defrag' ? fixThroughApi : fixOnHosts;
-      return fix(typed, settings, { gaps, route, command: access.command }, interrupts);
+      return hosts.whileLocked(async () => {
+        const route = await routeOverSsh(sites, access, given);
+        const settings = { ...options, cluster: new FixedCluster(route), hosts };
+        const fix = kind === 'space' || kind === 'defrag' ? fixThroughApi : fixOnHosts;
+        return fix(typed, settings, { gaps, route, command: access.command }, interrupts);
+      });
     },
   );
 }

@@ -50,4 +50,5 @@ it('rolls back to a snapshot', async () => {
   await expectDone(fix('restore first.db --yes'));
   expect(etcdctl('h2', 'get key --print-value-only')).toBe('first');
   expect(on('laptop', 'ls state/quorumbench')).toBe('');
+  expect(on('h1', 'ls /run')).not.toContain('quorumbench');
 });

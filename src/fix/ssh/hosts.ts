@@ -6,15 +6,13 @@ import { shellLine } from '../../base/shell-line.ts';
 import type { Site } from '../../collect/ssh/sites.ts';
 import { upload } from '../../collect/ssh/transfer.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { refused, stuck } from '../procedure.ts';
+import { stuck } from '../procedure.ts';
 import { sha256Of } from '../saved-copy.ts';
+import { lockHost } from './locks.ts';
 import { type Installation, withData } from './scripts.ts';
 
 const scriptMsMax = 600_000;
 const outputBytesMax = 2 ** 20;
-/** A host releases the lock when the connection closes, or when it has heard nothing for this long. */
-const lockSeconds = 300;
-const renewalMs = 20_000;
 
 export class RepairHosts {
   readonly sites: readonly Site[];
@@ -23,25 +21,15 @@ export class RepairHosts {
     this.sites = sites;
   }
 
-  /** In a fixed order, so that one of two repairs gets all locks. */
-  async lock(): Promise<void> {
-    for (const host of this.sites.map(({ name }) => name).sort()) {
-      const { shell } = this.#connection(host);
-      const hold = `echo locked; while [ -n "$(timeout ${lockSeconds} head -c 1 <&4)" ]; do :; done`;
-      await new Promise<void>((resolve, reject) => {
-        let output = '';
-        const job = shell.interact(shellLine(['flock', '-w', '3', '/run/quorumbench-fix.lock', 'sh', '-c', hold]), {
-          onData: (chunk) => void ((output += String(chunk)).startsWith('locked') && resolve()),
-          onEnd: () => {
-            clearInterval(renewal);
-            if (output.startsWith('locked')) shell.abandon(stuck(text.lockLost({ host }), text.resume));
-            else if (output === '')
-              reject(refused(text.locked({ host }), text.lockedRemedy({ ms: lockSeconds * 1e3 })));
-            else reject(refused(text.failed({ host, output: output.trim() }), text.needsRoot));
-          },
-        });
-        const renewal = setInterval(() => void job.write(Buffer.from('.')).catch(() => {}), renewalMs).unref();
-      });
+  /** Locks in a fixed order, so that one of two repairs gets all locks. */
+  async whileLocked<T>(repair: () => Promise<T>): Promise<T> {
+    const releases = [];
+    try {
+      for (const host of this.sites.map(({ name }) => name).sort())
+        releases.push(await lockHost(host, this.#connection(host).shell));
+      return await repair();
+    } finally {
+      await Promise.allSettled(releases.map((release) => release()));
     }
   }
 

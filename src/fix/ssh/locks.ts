@@ -1,0 +1,42 @@
+/** Keeps two repairs from working on one host. */
+import { orAborted } from '../../base/clock.ts';
+import { shellLine } from '../../base/shell-line.ts';
+import type { RemoteShell } from '../../collect/ssh/remote-shell.ts';
+import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { refused, stuck } from '../procedure.ts';
+
+/** A host releases the lock when the connection closes, or when it has heard nothing for this long. */
+const lockSeconds = 300;
+const renewalMs = 20_000;
+const releaseMsMax = 5_000;
+
+/** A dot renews the lock, and a newline releases it. Only the holder deletes the file, so a waiter may have locked a deleted one. */
+const holdScript = `
+  file=/run/quorumbench-fix.lock
+  acquire() { exec 9>>$file; flock -w 3 9 || exit; [ /proc/self/fd/9 -ef $file ]; }
+  acquire || acquire || exit
+  echo locked
+  while [ -n "$(timeout ${lockSeconds} head -c 1 <&4)" ]; do :; done
+  rm $file`;
+
+/** Returns a function that releases the lock. If the lock is lost before that, the shell is closed. */
+export async function lockHost(host: string, shell: RemoteShell): Promise<() => Promise<unknown>> {
+  let output = '';
+  let onUnlocked = (): void => shell.abandon(stuck(text.lockLost({ host }), text.resume));
+  return new Promise((resolve, reject) => {
+    const job = shell.interact(shellLine(['sh', '-c', holdScript]), {
+      onData: (chunk) => void ((output += String(chunk)).startsWith('locked') && resolve(release)),
+      onEnd: () => {
+        clearInterval(renewal);
+        if (output.startsWith('locked')) onUnlocked();
+        else if (output === '') reject(refused(text.locked({ host }), text.lockedRemedy({ ms: lockSeconds * 1e3 })));
+        else reject(refused(text.failed({ host, output: output.trim() }), text.needsRoot));
+      },
+    });
+    const renewal = setInterval(() => void job.write(Buffer.from('.')).catch(() => {}), renewalMs).unref();
+    const release = (): Promise<unknown> => {
+      const unlocked = new Promise<void>((done) => (onUnlocked = done));
+      return orAborted(Promise.all([job.write(Buffer.from('\n')), unlocked]), AbortSignal.timeout(releaseMsMax));
+    };
+  });
+}
