@@ -28,7 +28,7 @@ it('names the host on which the directory is in memory', async () => {
   change('h2', 'mount -t tmpfs tmpfs /mnt/a', 'umount /mnt/a');
   const { text } = await run(`s --ssh h1,h2,h3 --dir /mnt/a ${short}`);
   expect(text).toContain('The data of h2 was on tmpfs');
-  expect(text).not.toContain('No host stands out');
+  expect(text).not.toMatch(/No host stands out|another disk/);
 });
 
 it('reports a directory that it could not delete', async () => {

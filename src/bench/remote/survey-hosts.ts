@@ -39,10 +39,11 @@ function untestedMount(
   tested: readonly DiskSurvey[],
 ): HostSurvey['untested'] {
   const disks = mounts.filter(
-    ({ point, source, fileSystem, options }) =>
+    ({ point, source, fileSystem, options }, i) =>
       (source.startsWith('/dev/') || fileSystem === 'zfs') &&
       options.startsWith('rw') &&
       !otherMounts.test(point) &&
+      mounts.findLastIndex((other) => other.point === point) === i && // a later mount would hide it
       tested.every(({ device }) => device !== source),
   );
   const mount =
