@@ -121,7 +121,7 @@ function wrongArchitecture(program: Release['program'], { path, architecture }: 
 
 type Requirements = Pick<InspectedHost, 'glibcMinor' | 'libraries'>;
 
-/** From BUILDING.md in nodejs/node. */
+/** From "Supported platforms" in nodejs/node. */
 const officialNode: Requirements = { glibcMinor: 28, libraries: ['libstdc++.so.6'] };
 /** The names of an ELF file's libraries and symbol versions are near its start. */
 const dynamicBytesMax = 16 * 2 ** 20;
