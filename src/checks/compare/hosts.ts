@@ -49,9 +49,11 @@ export function compareHosts({ targets, rounds, workload, tookTurns }: RunResult
     ...(weak.some(({ resource }) => resource === 'network') ? [] : slowLink(links)),
   ];
   const neverLed = isPlain ? hosts.filter(({ asLeader }) => asLeader === null) : [];
+  const isComparable =
+    hosts.length > 1 && hostsWithoutDisk(survey).length === 0 && hosts.some(({ usedCores }) => usedCores !== null);
   const notes = [
     ...setupNotes(survey, rounds),
-    ...(differences.length === 0 && hosts.length > 1 && hostsWithoutDisk(survey).length === 0 ? [text.alike] : []),
+    ...(differences.length === 0 && isComparable ? [text.alike] : []),
     ...(neverLed.length > 0 && rounds.length < hosts.length ? [text.neverLed({ hosts: neverLed })] : []),
     ...sharedMachines(survey),
   ];
