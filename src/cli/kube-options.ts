@@ -1,7 +1,10 @@
 /** Reads the flags of `bench run --kube`. Connects to nothing. */
 import { randomBytes } from 'node:crypto';
 import { usage } from '../base/failure.ts';
+import { formatBytes } from '../base/figures.ts';
 import { kubernetesQuantity } from '../base/quantity.ts';
+import { versionIn } from '../bench/releases/release.ts';
+import { diskBytesMin } from '../bench/remote/directory-obstacles.ts';
 import { type PodOptions, type PodPlan, volumePath } from '../bench/remote/pod-manifest.ts';
 import { estimateResources, resourceNames, type Resources } from '../bench/remote/pod-resources.ts';
 import { serverOf } from '../bench/targets/targets.ts';
@@ -14,6 +17,7 @@ import type { RunPlan } from './run-plan.ts';
 export interface KubeOptions extends KubectlOptions, PodOptions {
   readonly kind: 'kubernetes';
   readonly size: number;
+  readonly ignoresEtcdImage: boolean;
   readonly targets: readonly string[];
   readonly disks: readonly Record<'name' | 'directory', string>[];
 }
@@ -38,8 +42,10 @@ export function readKube(flags: TypedFlags, targets: readonly string[]): KubeOpt
       selector === undefined
         ? null
         : Object.fromEntries(selector.split(',').map((label) => label.split('=') as [string, string])),
-    image: flags.text('image') ?? defaultNodeImage,
-    etcdImage: needsImage ? (flags.text('etcd-image') ?? defaultEtcdImage) : null,
+    image: readImage(flags, 'image', defaultNodeImage),
+    etcdImage: needsImage ? readImage(flags, 'etcd-image', defaultEtcdImage) : null,
+    ignoresEtcdImage: flags.has('etcd-image') && !needsImage,
+    etcdVersions: servers.flatMap(({ server }) => versionIn(server.path ?? '') ?? []),
     resources: { member: readResources(flags, 'resources'), generator: readResources(flags, 'load-resources') },
     userId: readUserId(flags),
   };
@@ -50,10 +56,25 @@ export function podPlanOf(kube: KubeOptions, { experiment, options }: RunPlan): 
   return { ...kube, estimate, members: kube.size, name: `quorumbench-${randomBytes(4).toString('hex')}` };
 }
 
+export function* kubeWarnings({ ignoresEtcdImage, volumeSize }: KubeOptions, dataBytes: number): Iterable<string> {
+  if (ignoresEtcdImage) yield '--etcd-image has no effect without --target etcd';
+  // Not an error, because a local volume may be larger than its claim.
+  if (kubernetesQuantity(volumeSize) < diskBytesMin(dataBytes))
+    yield `--volume-size is ${volumeSize}, but the server needs at least ${formatBytes(diskBytesMin(dataBytes))}`;
+}
+
 export function readUserId(flags: TypedFlags): number | undefined {
   const text = flags.text('run-as-user');
   return text === null ? undefined : wholeNumber('--run-as-user', text, { min: 1, max: 2 ** 31 - 1 });
 }
+
+/** A bare version is a valid name of an image, but never the intended one. */
+function readImage(flags: TypedFlags, name: string, usual: string): string {
+  return matching(flags, name, /^(?!v?[\d.-]+$)/, usual)[0] ?? usual;
+}
+
+/** For the agent's Node.js, and a small etcd or the load generator. */
+const memoryLimitMiBMin = 256;
 
 function readResources(flags: TypedFlags, flag: string): Partial<Resources> {
   const resources: Partial<Resources> = {};
@@ -65,6 +86,8 @@ function readResources(flags: TypedFlags, flag: string): Partial<Resources> {
     if (!isValid || !(resources[name] >= 0.001))
       throw usage(`--${flag} "${entry}" is not valid`, 'use a value such as requests.cpu=2,limits.memory=4Gi');
   }
+  if ((resources['limits.memory'] ?? Infinity) < memoryLimitMiBMin * 2 ** 20)
+    throw usage(`in --${flag}, limits.memory is too low for the pod to run`, `use at least ${memoryLimitMiBMin}Mi`);
   const above = resourceNames.find(
     (name) => (resources[`requests.${name}`] ?? 0) > (resources[`limits.${name}`] ?? Infinity),
   );

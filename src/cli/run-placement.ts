@@ -21,7 +21,7 @@ import { findLocalServer } from '../bench/targets/server-kind.ts';
 import { serverOf } from '../bench/targets/targets.ts';
 import { setupWarnings } from '../checks/compare/host-setup.ts';
 import { interrupted } from './interrupts.ts';
-import { type KubeOptions, podPlanOf } from './kube-options.ts';
+import { type KubeOptions, kubeWarnings, podPlanOf } from './kube-options.ts';
 import { isConfirmed } from './neighbours.ts';
 import type { PlacementOptions } from './placement-options.ts';
 import { Progress } from './progress.ts';
@@ -108,6 +108,7 @@ async function checkHosts(options: PlacementOptions, plan: RunPlan, needs: Needs
   // A mistyped path needs no login and no pod.
   for (const server of needs.servers)
     if (server.path !== null && versionIn(server.path) === null) await findLocalServer(server);
+  if (options.kind === 'kubernetes') for (const line of kubeWarnings(options, needs.dataBytes)) setup.warn(line);
   const obstacles = new Obstacles();
   const shells = await (options.kind === 'ssh'
     ? openSshShells(options, obstacles)

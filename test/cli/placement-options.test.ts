@@ -25,6 +25,8 @@ it.each([
   ['s --ssh a --kube', '--kube cannot be used with --ssh'],
   ['s --dir /data', '--dir needs --ssh'],
   ['s --kube --volume-size 10GB', 'is not valid'],
+  ['s --kube --target etcd --etcd-image 3.6.4', 'is not valid'],
+  ['s --kube --resources limits.memory=32Mi', 'too low'],
   ['partition --ssh a,b,c', 'simulates a network'],
   ['timeouts --kube --set network.rtt=2ms', 'simulates a network'],
   ['upgrade --ssh a,b,c', 'rehearses an upgrade'],

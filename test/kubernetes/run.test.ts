@@ -1,6 +1,7 @@
 /** `bench run --kube` from the laptop, which cannot reach pods, in a namespace that is restricted as on OpenShift. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { defaultNodeImage } from '../../src/cli/command-flags.ts';
 import { eventually, kubectl, labScript, mustRun, nodes, on, start } from './lab.ts';
@@ -195,7 +196,7 @@ const expectNoObstacle = async (line: string) => expect((await on('laptop', line
 it('lists all obstacles at once, with commands that remove them', async () => {
   await duringTest(
     'kubectl -n bench create quota team --hard=pods=2,limits.cpu=1,requests.storage=1Gi',
-    'kubectl label node cp2 pool-',
+    'kubectl label node --all pool-',
   );
   const line = 'bench run s --kube -n bench --target etcd:3 --node-selector pool=etcd';
   const [, quota, , label] = await expectObstacles(`${line} --storage-class gp2 --run-as-user 65532`, [
@@ -205,6 +206,9 @@ it('lists all obstacles at once, with commands that remove them', async () => {
     /no node matches --node-selector pool=etcd/,
   ]);
   await mustRun('laptop', `${quota}; ${label!.replace('NODE', 'cp2')}`);
+  const crowded = `${line} --storage-class gp3 --resources requests.cpu=${availableParallelism() / 2}`;
+  expect((await on('laptop', crowded)).stderr).toContain('the members would not fit on 1 eligible node');
+  await mustRun('laptop', label!.replace('NODE', 'cp1 cp3'));
   await expectNoObstacle(`${line} --storage-class gp3`);
 });
 
@@ -214,12 +218,27 @@ it('lists what a bare cluster lacks', async () => {
     /namespace nowhere does not exist.*kubectl create namespace nowhere$/,
     /no default StorageClass/,
     /every node for the members is cordoned or tainted/,
-    /no node is large enough for the members/,
+    /the members would not fit on 3 eligible nodes/,
     /every node for the load generator .*kubectl uncordon cp1$/,
   ]);
 });
 
+it('removes the taint from a node for each member', async () => {
+  await duringTest(`kubectl taint node cp1 ${taint}`, `kubectl taint --overwrite node cp2 cp3 ${taint}`);
+  const [untaint] = await expectObstacles(readmeCommand, [/for the members/, /for the load generator/]);
+  await mustRun('laptop', untaint!);
+  await expectNoObstacle(readmeCommand);
+});
+
+it('reports a failed download and suspect flags before any Job', async () => {
+  const flags = '--storage-class fast --etcd-image etcd:3.5 --volume-size 50Mi --node-selector kubernetes.io/os=linux';
+  const mirror = 'export {BENCH_ETCD_MIRROR,XDG_CACHE_HOME}=$(mktemp -d)';
+  const { stderr } = await on('laptop', `${mirror}; bench run s --kube -n bench --target etcd@3.6.4 ${flags}`);
+  expect(stderr).toMatch(/--etcd-image has no effect.*\n.*--volume-size is 50Mi.*\n.*cannot download etcd 3.6.4/);
+});
+
 it('fits the pods to a LimitRange, and reports flags that exceed it', async () => {
+  await duringTest(`kubectl taint node cp2 cp3 ${taint}-`, `kubectl taint node cp2 cp3 ${taint}`);
   const limits = [
     { type: 'Container', min: { cpu: '100m' }, max: { cpu: '1' }, default: { cpu: '200m', memory: '128Mi' } },
     { type: 'PersistentVolumeClaim', max: { storage: '10Gi' } },
@@ -229,14 +248,15 @@ it('fits the pods to a LimitRange, and reports flags that exceed it', async () =
   ]);
   await expectNoObstacle(readmeCommand);
   await expectObstacles(`${readmeCommand} --storage-class fast --resources limits.cpu=2 --volume-size 20Gi`, [
-    /StorageClass fast has no provisioner, and 0 available volumes of at least 20Gi/,
+    /StorageClass fast has no provisioner, and 0 available volumes of at least 20Gi.*--volume-size 10Gi$/,
     /maximum cpu usage per Container is 1.*--resources/,
     /maximum storage usage .*--volume-size/,
   ]);
 });
 
 it('names the missing permissions, and the command that grants them', async () => {
-  const line = `${await loginAs('view')} ${command}`;
+  await loginAs('view');
+  const line = `${command} --kubeconfig /tmp/view`;
   const [grant] = await expectObstacles(line, [
     /permission to create jobs, patch jobs, delete jobs and create pods\/exec/,
   ]);

@@ -50,8 +50,10 @@ function agentScript(files: Readonly<Record<string, Buffer>>): string {
     ${receipts.join('; ')}
     [ ! -e node.gz ] || gzip -d node.gz || exit
     if [ -e node ]; then chmod +x node; else ln -s "$(command -v node)" node; fi
-    error=$(./node -e ${quote(unpackScript)} 2>&1 </dev/null) ||
+    error=$(./node -e ${quote(unpackScript)} 2>&1 </dev/null) || {
+      [ $? != 137 ] || fail "Node.js was killed, probably by the OOM killer; free up memory, or raise the memory limit"
       fail "Node.js does not run ($(echo "\${error:-no error message}" | head -n 1)); ${nodeRemedy}"
+    }
     sync node # or the kernel would write it back during the first round
     echo ready
     ./node dist/bench/remote/agent-main.js

@@ -15,7 +15,7 @@ export function* directoryObstacles(
   kind: Kind,
   dataBytes: number,
 ): Iterable<Failure> {
-  const bytesMin = neededBytes(dataBytes) + remoteReserve.minBytes;
+  const bytesMin = diskBytesMin(dataBytes);
   for (const disk of disks) {
     const { directory, error, freeBytes, deviceId } = disk;
     const first = disks.find((other) => other.deviceId === deviceId)!;
@@ -33,6 +33,10 @@ export function* directoryObstacles(
   yield new Failure('HOST_SETUP', `no directory both has ${workspaceMiBMin} MiB free and allows executables`, {
     remedy: 'free up space in /var/tmp or /tmp, or mount one of them without noexec',
   });
+}
+
+export function diskBytesMin(dataBytes: number): number {
+  return neededBytes(dataBytes) + remoteReserve.minBytes;
 }
 
 export function fullDiskRemedy(kind: Kind): string {

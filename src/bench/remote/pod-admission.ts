@@ -4,12 +4,12 @@ import type { Failure } from '../../base/failure.ts';
 import { KubectlError } from '../../collect/kube/kubectl.ts';
 import { claimOf, jobOf, type PodPlan } from './pod-manifest.ts';
 import { kubeFailure, type Namespace } from './pod-namespace.ts';
-import type { Toleration } from './pod-nodes.ts';
+import type { AdmittedPod, Toleration } from './pod-nodes.ts';
 import type { Role } from './pod-resources.ts';
 
 export interface Admission {
   readonly rejections: readonly Failure[];
-  readonly pods: readonly { readonly role: Role; readonly tolerations: readonly Toleration[] }[];
+  readonly pods: readonly AdmittedPod[];
 }
 
 export async function tryAdmission(plan: PodPlan, namespace: Namespace): Promise<Admission> {

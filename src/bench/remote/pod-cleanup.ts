@@ -48,7 +48,7 @@ async function reportVolumes(names: readonly string[], namespace: Namespace, war
     volumes.every((each) => isRetained(each) || each.status.phase === 'Failed'),
   );
   if (left === undefined) {
-    const check = namespace.command('get', 'pv', '--ignore-not-found', ...names);
+    const check = namespace.adminCommand('get', 'pv', '--ignore-not-found', ...names);
     return warn(
       `cannot read the run's PersistentVolumes, which remain if their class has reclaimPolicy: Retain; an administrator can check: ${check}`,
     );

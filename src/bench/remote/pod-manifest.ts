@@ -25,6 +25,8 @@ export interface PodOptions {
   readonly image: string;
   /** Null if no target uses its etcd. */
   readonly etcdImage: string | null;
+  /** Those that targets name, which bench downloads. */
+  readonly etcdVersions: readonly string[];
   readonly resources: ChosenResources;
   readonly userId: number | undefined;
 }

@@ -58,6 +58,11 @@ export class Namespace {
   command(...args: readonly string[]): string {
     return shellLine([...this.#kubectl.words, ...args]);
   }
+
+  /** Without the user's kubeconfig and context, whose permissions do not suffice. */
+  adminCommand(...args: readonly string[]): string {
+    return shellLine([this.#kubectl.words[0]!, ...args]);
+  }
 }
 
 /** What a message needs of the namespace. */

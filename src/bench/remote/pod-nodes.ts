@@ -1,10 +1,18 @@
-/** Checks that some node can run each pod. What other pods have reserved is left to the scheduler. */
+/** Checks that the nodes can run the pods. What other pods have reserved is left to the scheduler. */
 import type { Failure } from '../../base/failure.ts';
+import { formatCount } from '../../base/figures.ts';
 import { kubernetesQuantity } from '../../base/quantity.ts';
 import { sum } from '../../base/sum.ts';
 import { type PodPlan, resourcesOf } from './pod-manifest.ts';
 import { type Commands, kubeFailure, type KubeObject } from './pod-namespace.ts';
-import { formatQuantity, type Quantities, resourceFlags, resourceNames, type Role } from './pod-resources.ts';
+import {
+  formatQuantity,
+  type Quantities,
+  resourceFlags,
+  resourceNames,
+  type Role,
+  roleNames,
+} from './pod-resources.ts';
 
 type Taint = Readonly<Record<'key' | 'effect', string>>;
 export type Toleration = Partial<Taint>;
@@ -20,8 +28,8 @@ const outOfService = /^(node\.(cloudprovider\.)?kubernetes\.io\/|karpenter\.sh\/
 /** The taints that dedicate the selected nodes; undefined if no such node is known. */
 export function dedicatingTaints({ nodeSelector }: PodPlan, nodes: readonly KubeNode[]): readonly string[] | undefined {
   const selected = select(nodes, nodeSelector);
-  const keys = selected.flatMap(({ spec }) => spec.taints ?? []).map(({ key }) => key);
-  return selected.length === 0 ? undefined : [...new Set(keys)].filter((key) => !outOfService.test(key));
+  const keys = selected.flatMap(({ spec }) => spec.taints?.filter(isDedicating) ?? []).map(({ key }) => key);
+  return selected.length === 0 ? undefined : [...new Set(keys)];
 }
 
 /** An autoscaler needs provider IDs. It may add a node unlike any that exists. */
@@ -30,13 +38,28 @@ export function mayAutoscale(nodes: readonly KubeNode[]): boolean {
 }
 
 /** `tolerations` are those after admission, which may add some. */
+export interface AdmittedPod {
+  readonly role: Role;
+  readonly tolerations: readonly Toleration[];
+}
+
+export function usableNodes(
+  plan: PodPlan,
+  { role, tolerations }: AdmittedPod,
+  nodes: readonly KubeNode[],
+): readonly KubeNode[] {
+  const selected = select(nodes, role === 'member' ? plan.nodeSelector : null);
+  return selected.filter((node) => blockingTaint(node, tolerations) === undefined);
+}
+
 export function nodeObstacles(
   plan: PodPlan,
-  { role, tolerations }: { readonly role: Role; readonly tolerations: readonly Toleration[] },
+  pod: AdmittedPod,
   nodes: readonly KubeNode[],
   namespace: Commands,
 ): readonly Failure[] {
-  const [who, selector] = role === 'member' ? ['the members', plan.nodeSelector] : ['the load generator', null];
+  const { role, tolerations } = pod;
+  const [count, selector] = role === 'member' ? [plan.members, plan.nodeSelector] : [1, null];
   const obstacle = (message: string, remedy: string): Failure[] => [kubeFailure('KUBE_NODES', message, remedy)];
   const selected = select(nodes, selector);
   if (selected.length === 0) {
@@ -45,29 +68,39 @@ export function nodeObstacles(
     const command = namespace.command('label', 'node', 'NODE', ...labels);
     return obstacle(`no node matches --node-selector ${labels.join()}`, `correct it, or label the nodes: ${command}`);
   }
-  const usable = selected.filter((node) => blockingTaint(node, tolerations) === undefined);
+  const usable = usableNodes(plan, pod, nodes);
+  const candidates = usable.length > 0 ? usable : selected;
   const tooSmall = resourceNames.flatMap((name) => {
     const needed = sum(resourcesOf(plan, role), (each) => each[`requests.${name}`]);
-    const sizes = (usable.length > 0 ? usable : selected).map(({ status }) => status.allocatable?.[name] ?? '0');
-    const largest = Math.max(...sizes.map(kubernetesQuantity));
-    if (!(needed > largest)) return [];
+    const sizes = candidates.map(({ status }) => kubernetesQuantity(status.allocatable?.[name] ?? '0'));
+    if (!(sum(sizes, (size) => Math.floor(size / needed)) < count)) return [];
     // Half, because system pods have reserved a part of every node.
-    const half = formatQuantity(name, name === 'cpu' ? largest / 2 : Math.floor(largest / 2 ** 21) * 2 ** 20);
+    const share = Math.min(...sizes) / 2 / Math.ceil(count / sizes.length);
+    const lower = formatQuantity(name, name === 'cpu' ? share : Math.floor(share / 2 ** 20) * 2 ** 20);
     return obstacle(
-      `no node is large enough for ${who}: a pod requests ${name}=${formatQuantity(name, needed)}`,
-      `add larger nodes, or pass ${resourceFlags[role]} requests.${name}=${half}`,
+      `${roleNames[role]} would not fit on ${formatCount(sizes.length, 'eligible node')}: a pod requests ${name}=${formatQuantity(name, needed)}`,
+      `use more or larger nodes, or pass ${resourceFlags[role]} requests.${name}=${lower}`,
     );
   });
   if (usable.length > 0) return tooSmall;
-  const remedy = openNode(selected[0]!, blockingTaint(selected[0]!, tolerations)!, namespace);
-  const choose = role === 'member' && selector === null ? 'choose tainted nodes with --node-selector, or ' : '';
-  return [...obstacle(`every node for ${who} is cordoned or tainted`, choose + remedy), ...tooSmall];
+  const taint = blockingTaint(selected[0]!, tolerations)!;
+  const alike = selected.filter((node) => blockingTaint(node, tolerations)!.key === taint.key);
+  const isSelectable = selected.some(({ spec }) => spec.taints!.every(isDedicating));
+  const choose =
+    role === 'member' && selector === null && isSelectable ? 'choose tainted nodes with --node-selector, or ' : '';
+  const remedy = choose + openNodes(alike.slice(0, count), taint, namespace);
+  return [...obstacle(`every node for ${roleNames[role]} is cordoned or tainted`, remedy), ...tooSmall];
 }
 
-function openNode({ metadata: { name }, spec }: KubeNode, { key, effect }: Taint, namespace: Commands): string {
-  if (spec.unschedulable) return `uncordon one: ${namespace.command('uncordon', name)}`;
-  if (outOfService.test(key)) return `find out why ${name} has ${key}: ${namespace.command('describe', 'node', name)}`;
-  return `remove a taint: ${namespace.command('taint', 'node', name, `${key}:${effect}-`)}`;
+function isDedicating({ key, effect }: Taint): boolean {
+  return effect !== 'NoExecute' && !outOfService.test(key);
+}
+
+function openNodes(nodes: readonly KubeNode[], { key, effect }: Taint, namespace: Commands): string {
+  const names = nodes.map(({ metadata }) => metadata.name);
+  if (nodes[0]!.spec.unschedulable) return `uncordon: ${namespace.command('uncordon', ...names)}`;
+  if (outOfService.test(key)) return `find the reason for ${key}: ${namespace.command('describe', 'node', ...names)}`;
+  return `remove a taint: ${namespace.command('taint', 'node', ...names, `${key}:${effect}-`)}`;
 }
 
 function blockingTaint({ spec }: KubeNode, tolerations: readonly Toleration[]): Taint | undefined {

@@ -1,14 +1,15 @@
 /**
  * Fits the pods of `bench run --kube` to their namespace, and lists every obstacle that can be known before a Job exists.
- * It changes nothing. What the user may not read is skipped, and pod-obstacle.ts reports it later.
+ * It changes nothing in the cluster. What the user may not read is skipped, and pod-obstacle.ts reports it later.
  */
-import { type Failure, throwIfAny } from '../../base/failure.ts';
-import { formatList } from '../../base/figures.ts';
+import { Failure, throwIfAny } from '../../base/failure.ts';
+import { formatCount, formatList } from '../../base/figures.ts';
 import { KubectlError } from '../../collect/kube/kubectl.ts';
+import { fetchRelease } from '../releases/fetch-release.ts';
 import { tryAdmission } from './pod-admission.ts';
 import type { PodPlan } from './pod-manifest.ts';
 import { kubeFailure, type KubeObject, type Namespace } from './pod-namespace.ts';
-import { dedicatingTaints, type KubeNode, mayAutoscale, nodeObstacles } from './pod-nodes.ts';
+import { dedicatingTaints, type KubeNode, mayAutoscale, nodeObstacles, usableNodes } from './pod-nodes.ts';
 import { coversRun, type Quota, quotaObstacles } from './pod-quota.ts';
 import type { LimitRangeItem } from './pod-resources.ts';
 import { findClass, type StorageClass, storageObstacles } from './pod-storage.ts';
@@ -22,7 +23,8 @@ export interface Preflight {
   readonly retaining: readonly string[];
 }
 
-export async function podPreflight(asked: PodPlan, namespace: Namespace, { warn }: Setup): Promise<Preflight> {
+export async function podPreflight(asked: PodPlan, namespace: Namespace, setup: Setup): Promise<Preflight> {
+  const { warn } = setup;
   const [forbidden, own, allQuotas, ranges, classes, nodes] = await Promise.all([
     permissionObstacles(namespace),
     namespace.tryList('namespace', namespace.name),
@@ -50,6 +52,7 @@ export async function podPreflight(asked: PodPlan, namespace: Namespace, { warn 
   const overQuota = quotaObstacles(withClassNames, quotas, namespace);
   const { rejections, pods } = await tryAdmission(plan, namespace);
   const noNode = nodes === null ? [] : pods.flatMap((pod) => nodeObstacles(plan, pod, nodes, namespace));
+  const memberNodes = usableNodes(plan, pods[0]!, nodes ?? []);
   const mayGetNodes = mayAutoscale(nodes ?? []);
   if (mayGetNodes) for (const { line } of noNode) warn(`unless an autoscaler adds nodes, ${line}`);
   throwIfAny([
@@ -59,10 +62,33 @@ export async function podPreflight(asked: PodPlan, namespace: Namespace, { warn 
     ...overQuota,
     ...rejections.filter(({ message }) => overQuota.length === 0 || !message.includes('exceeded quota')),
     ...(mayGetNodes ? [] : noNode),
+    ...(await downloadObstacles(plan, memberNodes, setup)),
   ]);
+  if (memberNodes.length > 0 && memberNodes.length < plan.members)
+    warn(`${plan.members} members may have to share ${formatCount(memberNodes.length, 'eligible node')}`);
   if (nodes === null && plan.nodeSelector !== null)
     warn('cannot list the nodes, so the members tolerate every NoSchedule taint, and may start on a cordoned node');
   return { plan, retaining: used.flatMap((each) => (each?.reclaimPolicy === 'Retain' ? each.metadata.name : [])) };
+}
+
+const machines: Readonly<Record<string, string>> = { amd64: 'x86_64', arm64: 'aarch64' };
+
+/** Fills the cache, if it is already certain which architecture the members get. */
+async function downloadObstacles(
+  { etcdVersions }: PodPlan,
+  nodes: readonly KubeNode[],
+  setup: Setup,
+): Promise<readonly Failure[]> {
+  const [label, ...others] = new Set(nodes.map(({ metadata }) => metadata.labels?.['kubernetes.io/arch']));
+  if (label === undefined || others.length > 0) return [];
+  try {
+    for (const version of etcdVersions)
+      await fetchRelease({ program: 'etcd', version, system: 'Linux', architecture: machines[label] ?? label }, setup);
+    return [];
+  } catch (thrown) {
+    if (thrown instanceof Failure && thrown.code === 'DOWNLOAD') return [thrown];
+    throw thrown;
+  }
 }
 
 /** OpenShift's restricted-v2 admits only IDs from the namespace's ranges, such as `1000630000/10000`. */
@@ -71,7 +97,7 @@ function firstOpenShiftId(namespace: KubeObject | undefined, range: string): num
 }
 
 function missingNamespace(namespace: Namespace): Failure {
-  const remedy = `create it: ${namespace.command('create', 'namespace', namespace.name)}`;
+  const remedy = `correct -n, or create it: ${namespace.command('create', 'namespace', namespace.name)}`;
   return kubeFailure('KUBE_NAMESPACE', `namespace ${namespace.name} does not exist`, remedy);
 }
 
@@ -92,6 +118,6 @@ async function permissionObstacles(namespace: Namespace): Promise<readonly Failu
     .catch(() => 'USER');
   const grant = ['create', 'rolebinding', 'quorumbench-edit', '--clusterrole=edit', `--user=${user}`];
   const message = `in namespace ${namespace.name}, you lack the permission to ${formatList(missing)}`;
-  const remedy = `choose another namespace with -n, or ask an administrator to run: ${namespace.command('-n', namespace.name, ...grant)}`;
+  const remedy = `choose another namespace with -n, or ask an administrator to run: ${namespace.adminCommand('-n', namespace.name, ...grant)}`;
   return [kubeFailure('KUBE_FORBIDDEN', message, remedy)];
 }

@@ -39,11 +39,12 @@ export function quotaObstacles(plan: PodPlan, quotas: readonly Quota[], namespac
       ...(exceeded.some(({ name }) => /(cpu|memory)$/.test(name)) ? ['--resources', '--load-resources'] : []),
       ...(exceeded.some(({ name }) => name.endsWith('storage')) ? ['--volume-size'] : []),
     ];
+    const canLower = exceeded.every(({ name }) => /(cpu|memory|storage)$/.test(name));
     const raise = `raise the quota: ${namespace.command('-n', namespace.name, 'patch', 'quota', metadata.name, '-p', patch)}`;
     return kubeFailure(
       'KUBE_QUOTA',
       `the run exceeds ResourceQuota ${metadata.name} in ${formatList(exceeded.map(({ text }) => text))}`,
-      flags.length === 0 ? raise : `lower ${formatList(flags)}, or ${raise}`,
+      canLower ? `lower ${formatList(flags)}, or ${raise}` : raise,
     );
   });
 }

@@ -15,6 +15,7 @@ export type Role = 'member' | 'generator';
 export type PodResources = Readonly<Record<Role | 'etcd', Resources>>;
 export type ChosenResources = Readonly<Record<Role, Partial<Resources>>>;
 
+export const roleNames = { member: 'the members', generator: 'the load generator' } as const;
 export const resourceFlags = { member: '--resources', generator: '--load-resources' } as const;
 
 export interface LimitRangeItem extends Partial<

@@ -4,6 +4,7 @@ import { formatCount } from '../../base/figures.ts';
 import { kubernetesQuantity } from '../../base/quantity.ts';
 import type { PodPlan } from './pod-manifest.ts';
 import { kubeFailure, type KubeObject, type Namespace } from './pod-namespace.ts';
+import { formatQuantity } from './pod-resources.ts';
 
 export interface StorageClass extends KubeObject {
   readonly provisioner: string;
@@ -40,25 +41,29 @@ export async function storageObstacles(
   // A claim binds to an existing volume even if no StorageClass has that name.
   const volumes = await namespace.tryList<Volume>('persistentvolumes');
   return unprovisioned.flatMap((name) => {
-    const available = volumes?.filter(
-      ({ spec, status }) =>
-        status.phase === 'Available' &&
-        (spec.storageClassName ?? '') === name &&
-        kubernetesQuantity(spec.capacity.storage) >= kubernetesQuantity(volumeSize),
-    );
-    if (available !== undefined && available.length >= members) return [];
+    const ofClass = volumes?.filter(({ spec }) => (spec.storageClassName ?? '') === name) ?? [];
+    const sizes = ofClass
+      .flatMap(({ spec, status }) => (status.phase === 'Available' ? kubernetesQuantity(spec.capacity.storage) : []))
+      .sort((a, b) => b - a);
+    const available = sizes.filter((bytes) => bytes >= kubernetesQuantity(volumeSize)).length;
+    if (available >= members) return [];
     if (findClass(name, classes) === undefined) return missingClass(name, classes, namespace);
-    if (available === undefined) return [];
+    if (volumes === null) return [];
+    const released = ofClass.filter(({ status }) => status.phase === 'Released').length;
+    const note = released === 0 ? '' : ` (${formatCount(released, 'Released volume')} cannot be claimed again)`;
+    const fitting = sizes[members - 1];
     return kubeFailure(
       'KUBE_STORAGE',
-      `StorageClass ${name} has no provisioner, and ${formatCount(available.length, 'available volume')} of at least ${volumeSize} for ${formatCount(members, 'member')}`,
-      `lower --volume-size, or add PersistentVolumes; list the existing ones: ${namespace.command('get', 'pv')}`,
+      `StorageClass ${name} has no provisioner, and ${formatCount(available, 'available volume')} of at least ${volumeSize} for ${formatCount(members, 'member')}${note}`,
+      fitting === undefined
+        ? `add PersistentVolumes; list the existing ones: ${namespace.command('get', 'pv')}`
+        : `pass --volume-size ${formatQuantity('storage', fitting - (fitting % 2 ** 20))}`,
     );
   });
 }
 
 function missingClass(name: string, classes: readonly StorageClass[], namespace: Namespace): Failure {
-  const create = `create it as in docs/storage-classes.md: ${namespace.command('create', '-f', 'FILE')}`;
+  const create = `create ${name === '' ? 'one for --storage-class' : 'it'} as in docs/storage-classes.md: ${namespace.command('create', '-f', 'FILE')}`;
   const names = classes.map(({ metadata }) => metadata.name).join(', ');
   return kubeFailure(
     'KUBE_STORAGE',
