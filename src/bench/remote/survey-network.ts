@@ -67,7 +67,7 @@ async function clientLinks(from: Source, testbed: Testbed): Promise<readonly Lin
   return links.filter((link) => link !== null);
 }
 
-/** Judges the best path, because a single slow one is the fault of that member. Null if it carries the load. */
+/** Judges the best path, because a single slow one is the fault of that member. Null if that path sustains the load. */
 async function limitOf(
   { agent }: Source,
   links: readonly LinkSurvey[],
