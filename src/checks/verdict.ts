@@ -1,4 +1,5 @@
 /** The verdict of a run. `verdict.json` has it with facts joined to sentences: verdict-document.ts. */
+import type { Control } from '../bench/result/controls.ts';
 import type { MemberUsage, Resource } from '../bench/result/member-usage.ts';
 import type { RatioInterval } from '../bench/measure/statistics.ts';
 import type { Answer, Cause, Table } from './answer.ts';
@@ -18,6 +19,14 @@ export function hasHeld(verdict: VerdictWord): boolean {
 /** The cause of most of the requests that failed, were late or are missing. Its words follow "because". */
 export interface RunCause extends Cause {
   readonly remedy: string;
+  /** How it is known. With `unknown` it is only a symptom, and no reason to buy or move anything. */
+  readonly basis: 'control' | 'measured' | 'unknown';
+  /** What the control runs have shown. */
+  readonly proof: readonly string[];
+  /** In a few words, for the first line. */
+  readonly headline: string;
+  /** Empty unless it singles out some of the hosts. */
+  readonly hosts: readonly string[];
   /** Since the start of the round; null for the whole time. */
   readonly fromMs: number | null;
   readonly toMs: number | null;
@@ -34,7 +43,8 @@ export function lastingCause(
   { words, remedy }: Pick<RunCause, 'words' | 'remedy'>,
 ): RunCause {
   const members = member === null ? [] : [member];
-  return { id, members, words, remedy, confidence: 'confirmed', explains: [], fromMs: null, toMs: null, shares: [] };
+  const known = { confidence: 'confirmed', basis: 'measured', proof: [], headline: words, hosts: [] } as const;
+  return { ...known, id, members, words, remedy, explains: [], fromMs: null, toMs: null, shares: [] };
 }
 
 /** The answer for one target. Its facts are what was found and why. */
@@ -139,6 +149,8 @@ export interface Sizing {
   readonly range: string;
   /** What the value of the workload is in requests and keys. */
   readonly unit: string | null;
+  /** Of the lowest load that failed. */
+  readonly cause?: Pick<RunCause, 'id' | 'basis' | 'headline' | 'hosts' | 'words' | 'proof'>;
   readonly limit: string | null;
   readonly help: string | null;
   /** The lowest first. */
@@ -213,10 +225,18 @@ export interface RunVerdict extends Answer {
   readonly dots: Dots | null;
   /** Only with `--ssh` or `--kube`. */
   readonly placement?: HostComparison;
+  /** The baseline comes first. */
+  readonly controls?: readonly ControlSummary[];
   /** Only if etcd passed. */
   readonly requirements?: Requirements;
   /** Only of a gate that has a pair. */
   readonly narrowing: Narrowing | null;
+}
+
+export interface ControlSummary
+  extends Control, Readonly<Record<'offeredPerSec' | 'achievedPerSec' | 'p99Ms' | 'maxMs', number | null>> {
+  readonly name: string;
+  readonly passes: boolean;
 }
 
 /** How the pairs of a gate have narrowed its answer. */

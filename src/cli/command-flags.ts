@@ -208,6 +208,11 @@ export const runFlags: readonly Flag[] = [
       help: 'Run the workload N times for each target or configuration being compared. If N is above 1, the report shows confidence intervals.',
     },
     {
+      name: 'no-controls',
+      value: null,
+      help: 'Skip the control runs that confirm the bottleneck after a failed load or a search. They take up to two minutes.',
+    },
+    {
       name: 'search',
       value: 'PARAMETER',
       help: 'Raise a workload parameter to find the highest value at which the server keeps up. For example, "--search nodes" finds the largest number of Kubernetes nodes.',

@@ -83,7 +83,11 @@ async function measureAndTell(run: Run, interrupts: Interrupts): Promise<number>
   if (run.part !== undefined)
     return (await import('./run-part.ts')).finishPart(run, run.part, outcome, interrupts.reason);
   const { finishRun } = await import('./run-finish.ts'); // only now, because it takes long
-  const exitCode = await finishRun({ ...run, ...found }, outcome, interrupts.reason);
+  const { runControls } = await import('./run-controls.ts');
+  const finished = { ...run, ...found };
+  const exitCode = await finishRun(finished, outcome, interrupts.reason, (result) =>
+    runControls(finished, result, events, interrupts).finally(() => terminal.clear()),
+  );
   if (outcome.failure !== null) printLine(outcome.failure.cause.line);
   return exitCode;
 }

@@ -5,7 +5,7 @@ import { shellLine } from '../base/shell-line.ts';
 import type { ExperimentOutcome } from '../bench/experiment/experiment.ts';
 import { ratiosOf } from '../bench/result/ratios.ts';
 import { writeResult } from '../bench/result/result-file.ts';
-import { formatVersion, type RunFailure, type RunResult } from '../bench/result/result.ts';
+import { type Controls, formatVersion, type RunFailure, type RunResult } from '../bench/result/result.ts';
 import { makeRunDirectory } from '../bench/result/run-directory.ts';
 import { curvesOf, summarizeRun } from '../bench/result/run-summary.ts';
 import { decidingLoad } from '../checks/decision/bad-moment.ts';
@@ -25,9 +25,17 @@ import { overridesAsGiven } from './run-options.ts';
 const fingerprintMs = 3_000;
 
 /** Writes result.json first, and then shows what follows from it, even if it could not be written. Returns the exit code. */
-export async function finishRun(run: Run, outcome: ExperimentOutcome, interrupted: string | null): Promise<number> {
-  const result = await resultOf(run, outcome, interrupted);
-  await saved('result.json', writeResult(run.directory, result));
+export async function finishRun(
+  run: Run,
+  outcome: ExperimentOutcome,
+  interrupted: string | null,
+  runControls?: (result: RunResult) => Promise<Controls | null>,
+): Promise<number> {
+  const measured = await resultOf(run, outcome, interrupted);
+  const isSaved = await saved('result.json', writeResult(run.directory, measured));
+  const controls = isSaved && (await runControls?.(measured));
+  const result = controls ? { ...measured, controls } : measured;
+  if (controls) await saved('result.json', writeResult(run.directory, result));
   return judgeAndRender(result, run.directory, run.options);
 }
 
@@ -55,6 +63,7 @@ export async function resultOf(run: Run, outcome: ExperimentOutcome, interrupted
     ),
     ...(pairs !== undefined && { pairs, worseMax: run.options.gate?.worseMax, ratios: [] }), // its pairs have the one ratio
     ...(run.search === undefined ? {} : { search: run.search }),
+    ...(run.limitLoad && { limitLoad: run.limitLoad }),
     ...(run.stalls && { stalls: run.stalls }),
     interrupted,
   };

@@ -10,7 +10,8 @@ import type { RunMeters } from '../bench/load/live-meters.ts';
 import type { ThreadPool } from '../bench/load/load-threads.ts';
 import type { ClusterStalls } from '../bench/result/cluster-stalls.ts';
 import type { PlacementSurvey } from '../bench/result/placement.ts';
-import type { Environment, RateSearch } from '../bench/result/result.ts';
+import type { IdleProbes } from '../bench/result/controls.ts';
+import type { Environment, RateSearch, RunResult } from '../bench/result/result.ts';
 import type { Placement } from '../bench/targets/placement.ts';
 import type { Log, Target } from '../bench/targets/target.ts';
 import type { Experiment, Workload } from '../bench/workload/workload.ts';
@@ -41,6 +42,9 @@ export interface Run {
   readonly workload: Workload;
   /** How the rate was found, if the experiment has a goal. */
   readonly search?: RateSearch | undefined;
+  readonly limitLoad?: RunResult['limitLoad'];
+  /** The searched workload at another value. Throws a Failure if it does not accept that value. */
+  readonly loadAt?: (value: number) => Workload;
   /** What `--search` looks for. */
   readonly parameter?: SearchedParameter | undefined;
   /** From `--stalls-from`. */
@@ -72,6 +76,9 @@ export interface RemoteRun {
   readonly lost: AbortSignal;
   /** Null if this process sends the load. */
   readonly generator: { readonly environment: Environment; readonly runExperiment: typeof runExperiment } | null;
+  /** Sends a load from the host of this member. */
+  runBeside(member: number): typeof runExperiment;
+  probeIdle(bytesPerSec: number, signal: AbortSignal): Promise<IdleProbes>;
 }
 
 /** The CPUs of the load generator's host. */

@@ -23,6 +23,7 @@ export interface RunOptions extends Outputs {
   readonly maxBytes: number | null;
   /** Null for the number of the workload, or one. */
   readonly rounds: number | null;
+  readonly runsControls: boolean;
   readonly overrides: OverrideTexts;
   readonly out: string;
   /** What reports call this run. */
@@ -94,6 +95,7 @@ export async function readRunOptions(positional: readonly string[], flags: Typed
     prefix: flags.text('prefix'),
     maxBytes: maxBytes === null ? null : byteSize('--max-bytes', maxBytes),
     rounds: rounds === null ? null : wholeNumber('--rounds', rounds, { min: 1, max: 1000 }),
+    runsControls: !flags.has('no-controls'),
     overrides: readOverrides(flags),
     out: flags.text('out') ?? 'results',
     name: runName(flags.text('name')),

@@ -4,6 +4,7 @@ import { Failure } from '../base/failure.ts';
 import { formatList } from '../base/figures.ts';
 import { smallestBytes } from '../bench/plan/planned-bytes.ts';
 import { versionIn } from '../bench/releases/release.ts';
+import { probeIdle } from '../bench/remote/idle-probes.ts';
 import { installServers } from '../bench/remote/install-server.ts';
 import { localNetwork, pathNeeds } from '../bench/remote/load-path.ts';
 import { Obstacles } from '../bench/remote/obstacles.ts';
@@ -82,6 +83,8 @@ async function setUp(options: PlacementOptions, plan: RunPlan, setup: Setup): Pr
     survey,
     placement: await RemotePlacement.open(testbed, survey, servers),
     lost: AbortSignal.any(testbed.hosts.map(({ closed }) => closed)),
+    runBeside: (member) => runExperimentOn.bind(null, testbed.members[member]!),
+    probeIdle: (...args) => probeIdle(testbed, ...args),
     generator: generator && {
       environment: await generator.agent.environment(),
       runExperiment: (...args) => runExperimentOn(generator, ...args),

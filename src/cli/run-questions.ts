@@ -8,7 +8,9 @@ import { tellLeftovers } from './run-notices.ts';
 import type { Send } from './run-search.ts';
 
 /** A search also has the load that it has found. */
-export type Measured = { readonly outcome: ExperimentOutcome } & Partial<Pick<Run, 'workload' | 'search'>>;
+export type Measured = { readonly outcome: ExperimentOutcome } & Partial<
+  Pick<Run, 'workload' | 'search' | 'limitLoad' | 'loadAt'>
+>;
 
 export async function ask(run: Run, watchers: Watchers): Promise<Measured> {
   const { parameter, experiment } = run;

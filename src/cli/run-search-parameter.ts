@@ -19,6 +19,7 @@ import { isExcused } from '../checks/cause/excuse.ts';
 import { generatorStops } from '../checks/cause/hindrances.ts';
 import { badMoment, hinderedWords } from '../checks/decision/bad-moment.ts';
 import { brokenLimits, errorFractionMax } from '../checks/run/thresholds.ts';
+import { FailedLoads } from './failed-loads.ts';
 import { generatorCpus, type Run } from './run-load.ts';
 import { type RateFound, searchOn, type Send, withinBytes } from './run-search.ts';
 
@@ -76,6 +77,7 @@ export async function searchParameter(
   for (const line of describeAssumptions(name, assumed)) log.info(line);
   const isFloor = (at: number): boolean =>
     ifValid(() => isBarelyLighter(parameter.at(at), parameter.at(nearest(parameter, at / 2)))) ?? false;
+  const failed = new FailedLoads();
   const { search, ...found } = await searchHighest({
     ...searchOn(run, log, (at) => valueWords(parameter, at!)),
     first: value,
@@ -87,7 +89,10 @@ export async function searchParameter(
     measure: withinBytes(run, send),
     judge: (outcome, at) => judge(outcome, { value: at!, workload: run.workload }, generatorCpus(run)),
     refusal: (thrown) => (thrown instanceof Failure && thrown.code !== 'INTERRUPTED' ? messageOf(thrown) : null),
-    onProbe: (probe) => log.info(probeWords(parameter, probe)),
+    onProbe: (probe, outcome, load) => {
+      failed.add(probe, outcome, withDefaultLimits(load));
+      log.info(probeWords(parameter, probe));
+    },
   });
   const goal = {
     p99Ms: thresholds.maxP99Ms ?? thresholds.maxLatencyMs ?? requestTimeoutMs,
@@ -101,6 +106,8 @@ export async function searchParameter(
   const notTheLimit = hitFloor ? { driver: driverAt(parameter, last.value!) } : undefined;
   return {
     ...found,
+    limitLoad: failed.atLimit({ ...search, goal }),
+    loadAt: (at) => withDefaultLimits(parameter.at(nearest(parameter, at))),
     search: { ...search, goal, assumed, notTheLimit, parameter: { name, value, ...(unit !== null && { unit }) } },
   };
 }
@@ -142,6 +149,11 @@ function nearest({ at }: SearchedParameter, wanted: number): number {
   return ifValid(() => at(value)) === null ? Math.round(value) : value;
 }
 
+function withDefaultLimits(workload: Workload): Workload {
+  const defaults = { maxErrorFraction: errorFractionMax, minRateFraction: achievedShareMin };
+  return { ...workload, thresholds: { ...defaults, ...workload.thresholds } };
+}
+
 interface Tried {
   readonly value: number;
   readonly workload: Workload;
@@ -156,11 +168,7 @@ function judge(outcome: ExperimentOutcome, { value, workload }: Tried, cpuCount:
   if (outcome.failure !== null || round === undefined || summary === undefined) return null;
   const { earlyEnd } = round;
   if (earlyEnd !== null && !endsByTarget.has(earlyEnd.reason)) return null;
-  const thresholds = {
-    maxErrorFraction: errorFractionMax,
-    minRateFraction: achievedShareMin,
-    ...workload.thresholds,
-  };
+  const { thresholds } = withDefaultLimits(workload);
   const broken = brokenLimits(thresholds, summary);
   const load = { rounds: outcome.rounds, summary, workload: { ...workload, thresholds } };
   const stops = generatorStops(load);

@@ -5,7 +5,7 @@ import { formatDurationMs } from '../base/duration.ts';
 import { Failure, messageOf } from '../base/failure.ts';
 import { apartFrom, formatPerSecond, formatShare } from '../base/figures.ts';
 import { sum } from '../base/sum.ts';
-import { probesMax, type Searched, searchRate } from '../bench/experiment/capacity.ts';
+import { loadAt, probesMax, type Searched, searchRate, twoDigits } from '../bench/experiment/capacity.ts';
 import type { ExperimentOutcome } from '../bench/experiment/experiment.ts';
 import { type SearchSpec, wholeLoadsMax } from '../bench/experiment/search.ts';
 import { plannedBytes } from '../bench/plan/planned-bytes.ts';
@@ -13,25 +13,38 @@ import { slowedByOthers } from '../bench/result/other-users.ts';
 import type { Probe } from '../bench/result/result.ts';
 import type { Log } from '../bench/targets/target.ts';
 import type { Goal, Workload } from '../bench/workload/workload.ts';
+import { FailedLoads } from './failed-loads.ts';
 import { generatorCpus, type Run } from './run-load.ts';
 
 /** Sends one load, and says which one is the first. */
 export type Send = (run: Run, isFirst: boolean) => Promise<ExperimentOutcome>;
-export type RateFound = Searched<ExperimentOutcome>;
+export type RateFound = Searched<ExperimentOutcome> & Pick<Run, 'limitLoad' | 'loadAt'>;
+
+/** A control run at a lower rate would have too few requests for a p99. */
+const controlPerSecMin = 40;
 
 export async function search(run: Run, goal: Goal, log: Log, send: Send): Promise<RateFound> {
   log.info(
     `testing up to ${probesMax} rates in trials of ${formatDurationMs(goal.probeMs)}; full runs then decide the result`,
   );
-  return searchRate({
+  const failed = new FailedLoads();
+  const found = await searchRate({
     ...searchOn(run, log, (rate) => (rate === null ? 'an unthrottled load' : formatPerSecond(rate))),
     workload: run.workload,
     goal,
     measure: withinBytes(run, send),
     roundsOf: ({ rounds, failure }) =>
       failure === null && rounds.length > 0 && rounds.every(({ earlyEnd }) => earlyEnd === null) ? rounds : null,
-    onProbe: (probe) => log.info(probeWords(probe, goal)),
+    onProbe: (probe, ...load) => {
+      failed.add(probe, ...load);
+      log.info(probeWords(probe, goal));
+    },
   });
+  return {
+    ...found,
+    limitLoad: failed.atLimit(found.search),
+    loadAt: (rate) => loadAt(run.workload, goal, twoDigits(Math.max(controlPerSecMin, rate)), null),
+  };
 }
 
 type OnTarget = 'climbs' | 'disturbedBy' | 'refusal' | 'usedUp' | 'nowMs' | 'onNext';

@@ -1,11 +1,12 @@
 /**
- * Samples the host's CPU, memory and disk, as shares and rates since the last sample. On Linux it reads /proc, in less
+ * Samples the host's CPU, memory, disk and network, as shares and rates since the last sample. On Linux it reads /proc, in less
  * than a millisecond. On other systems it uses systeminformation, which starts processes, and so it samples rarely.
  *
  * A sample never fails. Values that cannot be read are null, and so are all rates of the first sample.
  */
 import { readFile, realpath } from 'node:fs/promises';
 import { deviceOfMount } from './block-devices.ts';
+import { type NetworkCounters, networkRates, type NetworkRates, readNetwork } from './network-counters.ts';
 import {
   type CpuTimes,
   type DiskTimes,
@@ -17,7 +18,7 @@ import {
 } from './proc-texts.ts';
 import { readProc } from './program-meter.ts';
 
-export interface HostSample {
+export interface HostSample extends Partial<NetworkRates> {
   readonly atMs: number;
   /** Shares of the time of all cores since the last sample, from 0 to 1. */
   readonly cpuFraction: number | null;
@@ -49,6 +50,7 @@ export interface HostReading {
   readonly memoryAvailableBytes: number | null;
   readonly cpuPressureUs: number | null;
   readonly ioPressureUs: number | null;
+  readonly network?: NetworkCounters;
 }
 
 /** Samples the device of `directory`; null for no disk. */
@@ -96,6 +98,10 @@ export function sampleBetween(
     diskWriteBytesPerSec: rate(before?.disk?.writtenBytes, after.disk?.writtenBytes, elapsedMs / 1e3),
     diskWritesPerSec: rate(before?.disk?.writes, after.disk?.writes, elapsedMs / 1e3),
     diskBusyFraction: share(before?.disk?.busyMs, after.disk?.busyMs, elapsedMs),
+    ...(before?.network &&
+      after.network &&
+      elapsedMs > 0 &&
+      networkRates(before.network, after.network, elapsedMs / 1e3)),
   };
 }
 
@@ -130,6 +136,7 @@ function readHost(device: string | null): HostReading {
     memoryAvailableBytes: parseMemoryAvailable(readProc('/proc/meminfo')),
     cpuPressureUs: parsePressureUs(readProc('/proc/pressure/cpu')),
     ioPressureUs: parsePressureUs(readProc('/proc/pressure/io')),
+    network: readNetwork(),
     disk: device === null ? null : parseDiskTimes(readProc('/proc/diskstats'), device),
   };
 }

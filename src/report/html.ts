@@ -7,6 +7,7 @@ import { formatDurationMs } from '../base/duration.ts';
 import type { Answer } from '../checks/answer.ts';
 import { text } from '../troubles/text/verdict.gen.ts';
 import { verdictSection } from './answer-html.ts';
+import { controlTables } from './control-table.ts';
 import { hostsSection } from './host-table.ts';
 import { html, type Markup, type MarkupValue, trusted } from './markup.ts';
 import { answerTable, openPart, part } from './page-parts.ts';
@@ -104,7 +105,8 @@ export function renderHtml(input: ReportInput): string {
       ${masthead(input)}
       <main>
         ${sizing === null ? verdictSection(overviewOf(answer)) : sizingSection(sizing, input)}
-        ${hasLoad && picture(input)} ${tables.map((each) => answerTable(each, 'tight wraps'))} ${hostsSection(input)}
+        ${hasLoad && picture(input)}
+        ${[...tables, ...controlTables(answer)].map((each) => answerTable(each, 'tight wraps'))} ${hostsSection(input)}
         ${answer.requirements !== undefined && requirementsSection(answer.requirements)}
         ${hasAdvice && nextSteps(input)} ${open} ${!hasAdvice && nextSteps(input)} ${hasLoad && contextLine(input)}
         ${collapsed} ${result.pairs === undefined && findingsSection(input)} ${environmentSection(input)}

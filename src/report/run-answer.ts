@@ -7,6 +7,7 @@ import type { Recommendation, TargetVerdict } from '../checks/verdict.ts';
 import { text as timeoutsText } from '../troubles/text/timeouts.gen.ts';
 import { text } from '../troubles/text/variants.gen.ts';
 import { resultTable } from './answer-words.ts';
+import { controlTables } from './control-table.ts';
 import { hostTables } from './host-table.ts';
 import type { ReportInput } from './report-input.ts';
 import { requirementsBlocks } from './requirements.ts';
@@ -46,7 +47,13 @@ export function wholeAnswerOf(input: ReportInput): Answer {
     facts: [...answer.facts, ...(placement ? [...placement.warnings, ...placement.notes] : [])],
     causes: causes.map((cause) => ({ ...cause, words: '' })), // the facts have told them
     notes: [...answer.notes, ...(load === null ? [] : [`with ${load}`]), ...setupNotes(targets)],
-    blocks: [...answer.blocks, ...blocks, ...hostTables(answer), ...requirementsBlocks(answer)],
+    blocks: [
+      ...answer.blocks,
+      ...blocks,
+      ...controlTables(answer),
+      ...hostTables(answer),
+      ...requirementsBlocks(answer),
+    ],
   };
 }
 

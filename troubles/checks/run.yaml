@@ -40,7 +40,7 @@ cpu-steal:
   limits:
     stealFractionMax: machine.cpu-steal.stealFractionMax
   why: The server and the load generator stall while other virtual machines use the physical CPU.
-  remedy: Use a host with dedicated CPUs, or repeat the run at a quieter time.
+  remedy: Repeat the run at a quieter time.
 
 host-cpu:
   title: The host had CPU to spare
@@ -50,10 +50,10 @@ host-cpu:
   why: Without an idle core, requests and responses wait for the CPU, and the latency includes that wait.
 
 other-programs:
-  title: No other process put a heavy load on this host
+  title: No other process put a heavy load on a host
   threshold: other processes must use under a quarter of the cores, and write under 10 MiB per second to disk
   why: Other processes compete with the server for CPU and disk, so the results differ from those on an idle host.
-  remedy: Stop other processes on this host, and repeat the run.
+  remedy: Stop the other processes, and repeat the run.
 
 schedule-slip:
   title: Requests were sent on schedule

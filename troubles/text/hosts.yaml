@@ -4,8 +4,9 @@ alike: no host stands out in CPU, disk or network
 weakness:
   throttled: 'its CPU limit of {cores} {cores|core|cores} throttled the member in {throttledShare} of the scheduler periods'
   cores: 'it has {cores} CPU {cores|core|cores}, and {other} has {otherCores}'
-  busy: 'its CPUs were {busyShare} busy, and those of {other} {otherShare}'
-  disk: 'an fsync on its idle disk[ {disk}] takes {ownMs}, and {otherMs} on {other}'
+  disk: 'before the load, an fsync on its disk[ {disk}] took {ownMs}, and {otherMs} on {other}'
+  stalls: 'writes to its disk stalled for up to {longestWriteMs}'
+  loss: 'it retransmitted {resentShare} of its TCP segments'
   loadedDisk: 'under load, a WAL fsync on its disk took {ownMs}, and {otherMs} on {other}'
   roundTrip: 'a network round trip to its peers takes at least {ownMs}, and {otherMs} between {others}'
   bandwidth: 'its network links need at least {ownMs} for a large request, and {otherMs} between {others}'

@@ -26,7 +26,7 @@ election: the leader changed {when}
 defragmentation: '{member} was defragmented {when}, which blocked its requests for {tookMs}'
 compaction:
   cause: "{isOwn|the workload's own|a} compaction blocked writes for {blockedMs} {when}[, with {faults} major page faults]"
-  remedy: The duration of a compaction grows with the data written since the last one. Compact more often, lower the write rate, or use a faster disk and CPU.
+  remedy: The duration of a compaction grows with the data written since the last one. Compact more often, or lower the write rate.
 snapshot:
   cause: '{member} streamed a snapshot for {tookMs} {when}'
   remedy: Take backups from a follower, at a quiet time. If a member received the snapshot, find out why that member fell behind.
@@ -52,16 +52,21 @@ serverCpu:
   cause: '{member} used {cores} cores, and can run on only {cpus} {cpus|CPU|CPUs}'
   remedy: Give the server more CPUs. If its host has more, check its CPU affinity and GOMAXPROCS.
   loadFrom: The load generator shares those CPUs. Send the load from another host, with `--load-from HOST`.
+sharedCpus:
+  headline: the CPUs are busy with other work
+  cause: 'the CPUs of {member} were {busyShare} busy, but it used only {cores} of {cpus} cores'
+  remedy: Find out what else runs on those CPUs, such as other pods, containers or members.
 singleThread:
+  applyLoop: '{member} spent {busyShare} of the time applying entries, which uses one core at a time'
   cause: one thread of {member} was running {busyShare} of the time, although other CPUs had idle time
   remedy: Use a CPU with faster cores, or lower the rate. More cores will not help.
 busyDisk:
   cause: '{member} spent {busyShare} of the time in {what}s[, which took {meanMs} on average][; the disk completed {writes} writes/s and {writtenBytes}/s]'
   remedy: Check the IOPS and bandwidth limits of the volume, or use a faster disk.
-ruleOutThrottling: "First rule out CPU throttling, which looks the same from here: run bench check --endpoints local on the member's host during the load. {remedy}"
 peerLatency:
   cause: a round trip between the members takes {roundTripMs}, and the mean response took {meanMs}
   remedy: 'Every write and linearizable read waits for a quorum. {isSimulated|Lower network.rtt|Place the members closer together}[, or send more than {clients} requests at a time].'
+  verify: etcd measures this round trip itself, so a busy member also prolongs it. Compare it with `ping` between the members.
 
 networkStall:
   cause: all traffic between the members was blocked for {mostMs} {when}
@@ -74,7 +79,7 @@ shortTimeout:
 fewClients: '{clients} {clients|client|clients} can send at most {maxPerSec} when a response takes {meanMs}'
 overload:
   cause: 'the server{isNetworkKnown||, or the network to it,} is saturated at {achievedPerSec}, and {clients|the|all} {clients} {clients|client was|clients were} waiting for responses'
-  remedy: Lower the rate, or give the server more CPU and a faster disk.
+  remedy: Lower the rate. This run does not show that other hardware would help.
 lowOffer:
   cause: the workload sends only {offeredPerSec}
   remedy: Raise the workload's rate, or lower its minRate.
@@ -88,12 +93,13 @@ slowMember:
 slowWatchers:
   watchers: '{member} could not send watch events fast enough: {count} watchers were behind {when}'
   events: '{member} could not send watch events fast enough: {count} {count|event was|events were} pending {when}'
-  remedy: Give the server more CPU, or reduce the number of clients that watch the same keys. For example, run one watcher per host, and let it forward the events to the other clients.
+  remedy: Reduce the number of clients that watch the same keys. For example, run one watcher per host, and let it forward the events to the other clients.
 
 generatorStalled:
   cause: the load generator stalled for {totalMs}[ {when}]
   remedy: Repeat the run. If the stall recurs, run bench on a host with idle cores.
 steal: other virtual machines took up to {stolenShare} of the CPU {when} (steal)
 otherProcesses: other processes used up to {cores} of {cpuCount} cores {when}, and no core was idle
+generatorCpus: the load generator's CPUs are the bottleneck
 cpuSaturated: "the CPUs of {isLocal|this host|the load generator's host} were saturated {when}[ ({usage})]"
 slowDisk: '[{writers}, and ]{what} p99[ of {member}] rose to {p99Ms} {when} (etcd recommends under {limitMs})'

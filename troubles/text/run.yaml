@@ -51,6 +51,8 @@ cpu:
   loadFromRemedy: Send the load from a host with idle cores and no member, with `--load-from HOST`.
   sharedHostRemedy: Run bench on a different host than the server, or use a host with more cores.
   remedy: Run bench on a host with more cores.
+  generatorHost: the load generator's host
+  onHost: '[on {host}, ]{usage}'
   otherProcesses: '[in round {round} ]{usage}[, and {more}]'
 
 requests:

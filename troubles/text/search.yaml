@@ -48,30 +48,13 @@ fullRun:
   metrics: '{latency}[, {errorShare} failed], {achievedPerSec} served'
   noResponse: no response
   disturbed: '{metrics}[, while {contention}]'
-limit: 'the load fails at {value}[ ({broken})]; the bottleneck is {bottleneck}'
+limit: 'the load fails at {value}[ ({broken})][: {why}]'
+limitedBy: '{advice}[{hasPassed|; above that,|:} {problem}]'
 repeatWhenIdle: for a more reliable result, repeat the search on an otherwise idle host
-usage:
-  cpu: 'CPU {cpuShare} busy'
-  fsync: 'WAL fsync p99 {fsyncMs}'
-  commit: 'backend commit p99 {commitMs}'
-  roundTrip: 'round trip {roundTripMs}'
-bottleneck:
-  generator: 'the load generator, which sent requests late: the server may sustain more'
-  cpu: 'the CPU: {cpuShare} busy'
-  disk: 'the disk[: {metrics}]'
-  compaction: 'compaction, which stalled writes during {runShare} of the run'
-  network: 'the peer network: round trip {roundTripMs}'
-  singleCore: the single core that the built-in server uses
-  unknown: 'unknown: none of the measured resources was saturated[ ({metrics})]'
+usage: 'cause unknown[, CPU {cpuShare} busy][, WAL fsync p99 {walFsyncP99Ms}][, backend commit p99 {backendCommitP99Ms}]'
+generator: the load generator sent requests late, so the server may sustain more
 help:
   generator: send the load from a separate host, with --endpoints
-  generatorCpu: 'the saturated CPU is on the host that runs bench: send the load from a larger host'
-  cpu: 'add cores, or give each member its own host: in this run, the members and bench share one host'
-  memberCpu: give the members more cores, or raise their CPU limit
-  disk: give each member a dedicated disk with lower fsync latency
-  compaction: 'lower the write rate, or use a faster disk and CPU: the duration of a compaction grows with the data written since the last one'
-  network: reduce the network latency between the members
-  singleCore: use a faster core, or --target etcd, which uses several cores
   unknown: 'the cause was not found: run the failing load at a fixed rate, without a search, and see in its HTML report when requests are slow'
   notTried: 'the server may sustain more: to find out, resolve what prevented the test of higher loads'
   unfinished: 'the search stopped before it found a limit: resolve the reported problem before you search again'

@@ -19,36 +19,35 @@ load:
   INTERRUPTED: this run was interrupted
   CLEANUP FAILED: 'keys written by this run may remain in {tested}'
 ceiling: '{server} sustains only {achieved} of {offered} {arePuts|puts|requests}/s[ on {hosts}][: {problem}]'
-generatorCpus: the load generator's CPUs are the bottleneck
 # By the id of the cause.
 problems:
   host-cpu: the CPUs are the bottleneck
-  server-cpu: its CPUs are the bottleneck
-  cpu-quota: its CPU limit is the bottleneck
-  single-thread: one thread is the bottleneck
-  disk-iops: its IOPS limit is the bottleneck
-  disk-bandwidth: its disk bandwidth limit is the bottleneck
-  wal-fsync-latency: WAL fsyncs are slow
-  backend-commit-latency: backend commits are slow
+  server-cpu: its CPUs are the bottleneck[ on {hosts}]
+  cpu-quota: its CPU limit is the bottleneck[ on {hosts}]
+  single-thread: one thread is the bottleneck[ on {hosts}]
+  disk-iops: its IOPS limit is the bottleneck[ on {hosts}]
+  disk-bandwidth: its disk bandwidth limit is the bottleneck[ on {hosts}]
+  wal-fsync-latency: WAL fsyncs are slow[ on {hosts}]
+  backend-commit-latency: backend commits are slow[ on {hosts}]
   other-writers: other processes keep the disk busy
-  page-faults: it waits for page faults
-  network: the network is slow
+  page-faults: it waits for page faults[ on {hosts}]
+  network: the network is slow[ ({hosts})]
   peer-latency: the round trip between the members is too long
   network-stall: the simulated network stalled
   clients: the workload has too few clients
   overload: it is saturated, but the bottleneck was not found
   short-timeout: the request timeout is too short
   compaction: a compaction stalled requests
-  defragmentation: a defragmentation blocked requests
+  defragmentation: a defragmentation blocked requests[ ({hosts})]
   snapshot: requests stalled during a snapshot
   slow-watchers: watch events fell behind
   quorum-lost: it lost quorum
   leader-changes: the leader changed
-  member-down: a member went down
-  member-restarted: a member restarted
-  member-silent: a member stopped responding
-  member-cut: client connections were closed
-  member-slow: one member is slow
+  member-down: a member went down[ ({hosts})]
+  member-restarted: a member restarted[ ({hosts})]
+  member-silent: a member stopped responding[ ({hosts})]
+  member-cut: client connections were closed[ ({hosts})]
+  member-slow: one member is slow[ ({hosts})]
 drill:
   PASS: '{tested} survives this drill{isClose|, with little headroom|}'
   FAIL: '{tested} fails this drill[: {problem}]'
@@ -146,7 +145,7 @@ remedy:
   allCopies: Pass --data once for each member of the cluster.
   writeLimit: 'Raise --max-bytes, or write smaller values, so that the load can finish.'
   missingRounds: Find out from the output of the run why rounds are missing.
-  idleHost: Repeat the run on an otherwise idle host with dedicated CPUs.
+  idleHost: Repeat the run on an otherwise idle host.
   longer: Use a longer --duration.
   drill:
     defragmentation: A member serves no requests during a defragmentation. Move its clients to the other members first, and defragment one member at a time.

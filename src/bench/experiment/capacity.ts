@@ -66,7 +66,7 @@ function judged(rounds: readonly RoundResult[], ratePerSec: number | null, goal:
 }
 
 /** The workload at this rate; null: in a closed loop. `durationMs` null: with its own duration. */
-function loadAt(workload: Workload, goal: Goal, ratePerSec: number | null, durationMs: number | null): Workload {
+export function loadAt(workload: Workload, goal: Goal, ratePerSec: number | null, durationMs: number | null): Workload {
   const arrival =
     ratePerSec === null
       ? ({ model: 'closed' } as const)

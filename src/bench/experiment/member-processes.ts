@@ -98,6 +98,7 @@ async function meterProcess(pid: number): Promise<ProcessMeter> {
       busiestThreadCores: share(maxOf(threadNs) / 1e9, window.seconds),
       cpus: cpu.cpus,
       cpusBusyShare: cpu.busyShare + cpu.stealShare,
+      ...(cpu.waitingThreads !== null && { runQueue: { threads: cpu.waitingThreads, delayMs: cpu.delayMs } }),
       cpuLimit: quota && {
         file: quota.file,
         cores: quota.cores,

@@ -74,7 +74,7 @@ export interface SearchSpec<Outcome> {
   readonly usedUp: (outcome: Outcome) => string | null;
   readonly nowMs: () => number;
   readonly onNext: (next: NextLoad) => void;
-  readonly onProbe: (probe: Probe) => void;
+  readonly onProbe: (probe: Probe, outcome: Outcome, workload: Workload) => void;
 }
 
 export interface NextLoad {
@@ -289,7 +289,7 @@ class Sender<Outcome> {
     const othersTook = spec.disturbedBy(outcome);
     const probe = { ...judged.probe, ...kind, ...(othersTook !== null && { othersTook }) };
     this.probes.push(probe);
-    spec.onProbe(probe);
+    spec.onProbe(probe, outcome, workload);
     return { outcome, workload, judged: { ...judged, probe } };
   }
 }

@@ -19,7 +19,8 @@ const intervalMs = 1_000;
 const samplesMax = 36_000;
 
 /** Must match every metric that `serverSample` reads. Parsing the rest would take CPU time from the server. */
-export const sampledLines = /^(?:etcd_disk_(?:wal_fsync|backend_commit)|(?:etcd|process|go_sched)(?!\w*_bucket))_.*/gm;
+export const sampledLines =
+  /^(?:etcd_disk_(?:wal_fsync|backend_commit)|grpc_server_started|(?:etcd|process|go_sched)(?!\w*_bucket))_.*/gm;
 
 export class ServerScraper {
   readonly #members: readonly MemberSeries[];
@@ -128,6 +129,8 @@ const backendCommit = 'etcd_disk_backend_commit_duration_seconds';
  * since the scrape `before`.
  */
 export function serverSample(atMs: number, now: Exposition, before: Exposition | null): ServerSample {
+  const started = (...methods: string[]): number | null =>
+    totalKnown(methods.map((method) => now.sum('grpc_server_started_total', { grpc_method: method })));
   return {
     atMs,
     walFsyncP99Ms: before === null ? null : p99Ms(now.histogram(walFsync), before.histogram(walFsync)),
@@ -146,6 +149,12 @@ export function serverSample(atMs: number, now: Exposition, before: Exposition |
     walFsyncSecondsTotal: now.value(`${walFsync}_sum`),
     backendCommitSecondsTotal: now.value(`${backendCommit}_sum`),
     networkBytesTotal: totalKnown(traffic.map((each) => now.sum(`etcd_network_${each}_bytes_total`))),
+    readsTotal: started('Range'),
+    writesTotal: started('Put', 'Txn', 'DeleteRange', 'LeaseGrant', 'LeaseRevoke'),
+    loginsTotal: started('Authenticate'),
+    requestBytesTotal: now.value('etcd_network_client_grpc_received_bytes_total'),
+    responseBytesTotal: now.value('etcd_network_client_grpc_sent_bytes_total'),
+    applySecondsTotal: now.sum('etcd_server_apply_duration_seconds_sum'),
     cpusMax: now.value('go_sched_gomaxprocs_threads'),
     dbSizeBytes: now.value('etcd_mvcc_db_total_size_in_bytes'),
     rssBytes: now.value('process_resident_memory_bytes'),

@@ -21,6 +21,7 @@ import { startNeighbour } from '../targets/neighbour.ts';
 import { cleanEnvironment } from '../targets/server-process.ts';
 import { servesReads } from '../targets/serves-reads.ts';
 import { monitorHost } from './host-monitor.ts';
+import { memoryDirectory, probeActivity, probeCore } from './host-probe.ts';
 import { answerProbes, probeBandwidth, probeLink, probeStalls } from './link-probe.ts';
 import { spawnInAgent } from './remote-server.ts';
 
@@ -30,6 +31,7 @@ export const agent = {
   ...{ facts, environment, firstLineOf, append, decompress },
   ...{ describeDisk, mounts, measureDisk, answerProbes, probeLink, probeBandwidth, probeStalls },
   ...{ refuseFullDisks, spawn: spawnInAgent, servesReads, monitorHost, startNeighbour },
+  ...{ probeCore, probeActivity, memoryDirectory },
   remove: (directory: string): Promise<void> => thisHost.remove(directory),
   runningEtcd: async (): Promise<number | null> => (await localEtcds(localHost))[0]?.pid ?? null,
   runExperiment: generateLoad,

@@ -1,7 +1,8 @@
 /** Samples a member and its host from inside the agent, with the meters that a local run uses. */
 import { nowMs, toUnixMs } from '../../base/clock.ts';
 import { createHostSampler } from '../../metrics/host-sampler.ts';
-import { ProgramMeter, readPaging } from '../../metrics/program-meter.ts';
+import { parseStatFields } from '../../metrics/proc-texts.ts';
+import { ProgramMeter, readPaging, readProc } from '../../metrics/program-meter.ts';
 import { ProcessMeters } from '../experiment/member-processes.ts';
 import type { HostSample } from '../result/result.ts';
 import { DiskGuard, remoteReserve } from '../targets/disk-guard.ts';
@@ -21,6 +22,7 @@ export async function monitorHost(
   const disks = await DiskGuard.open([...directories, '.'], remoteReserve); // the server log is in the workspace
   const meters = new ProcessMeters([{ pid, isDirect: true }]);
   const otherPrograms = new ProgramMeter(nowMs(), process.pid);
+  const pauses = meterPauses(pid);
   const samples: HostSample[] = [];
   const paging: HostRecording['paging'][number][] = [];
   const sample = async (): Promise<void> => {
@@ -28,7 +30,7 @@ export async function monitorHost(
     otherPrograms.look();
     if (samples.length >= samplesMax) return;
     paging.push({ atMs: nowMs(), ...readPaging(pid) });
-    samples.push(await sampler.sample(nowMs()));
+    samples.push({ ...(await sampler.sample(nowMs())), pausedMs: pauses.take() });
   };
   await sample();
   const timer = setInterval(() => void sample(), sampler.intervalMs);
@@ -38,6 +40,7 @@ export async function monitorHost(
     phaseEnd: () => meters.end(),
     finish: async (zeroUnixMs) => {
       clearInterval(timer);
+      pauses.stop();
       const zeroMs = zeroUnixMs + clockAheadMs - toUnixMs(0);
       const sinceZero = <T extends { readonly atMs: number }>(all: readonly T[]): T[] =>
         all.map((each) => ({ ...each, atMs: Math.round(each.atMs - zeroMs) })).filter(({ atMs }) => atMs >= 0);
@@ -49,4 +52,28 @@ export async function monitorHost(
       };
     },
   };
+}
+
+/** Not a round number, so that it does not keep step with a periodic pause. */
+const pollMs = 93;
+/** A busy host delays a timer by less. */
+const hostPauseMsMin = 250;
+
+/** A paused VM also pauses the agent, whose timer then fires late. */
+function meterPauses(pid: number): { take(): number; stop(): void } {
+  let [lastMs, pausedMs] = [nowMs(), 0];
+  const poll = (): void => {
+    const elapsedMs = nowMs() - lastMs;
+    lastMs += elapsedMs;
+    if (/t/i.test(parseStatFields(readProc(`/proc/${pid}/stat`)).state)) pausedMs += elapsedMs;
+    else if (elapsedMs - pollMs >= hostPauseMsMin) pausedMs += elapsedMs - pollMs;
+  };
+  const timer = setInterval(poll, pollMs);
+  const take = (): number => {
+    poll();
+    const taken = Math.round(pausedMs);
+    pausedMs = 0;
+    return taken;
+  };
+  return { take, stop: () => clearInterval(timer) };
 }

@@ -28,6 +28,7 @@ export function directoriesScript({ name, directories }: Layout): string {
     directories.map((directory, i) => `${line(i, directory)};`).join(' ');
   return `
     name=${quote(name)} workspace= by_root=
+    export QUORUMBENCH_MEMORY="/dev/shm/$name"
     root() { sudo -n "$@" </dev/null; }
     nearest() { parent=$real; until $1 test -e "$parent" || [ "$parent" = / ]; do parent=$(dirname "$parent"); done; }
     locate() {
@@ -63,6 +64,7 @@ export function directoriesScript({ name, directories }: Layout): string {
     clean_up() {
       trap '' HUP INT TERM PIPE; cd /
       delete "$workspace" || left "$workspace"
+      delete "$QUORUMBENCH_MEMORY" || left "$QUORUMBENCH_MEMORY"
       each_disk remove
       echo ${cleanupDone}
     }

@@ -8,6 +8,8 @@ import { nowMs } from '../../base/clock.ts';
 import { messageOf, systemCodeOf } from '../../base/failure.ts';
 import type { Transfer } from '../../collect/network/network-evidence.ts';
 import { type Connect, measureTransfer, type Send } from '../../collect/network/transfer.ts';
+import { median } from '../measure/statistics.ts';
+import type { LinkProbe } from '../result/controls.ts';
 
 /** Long enough for two retransmissions of the SYN. */
 export const connectMsMax = 4_000;
@@ -71,8 +73,11 @@ export function probeBandwidth(host: string, port: number, wanted: number): Prom
   return connector(host, port)(probe).catch(() => 0);
 }
 
-/** The share of small requests that took as long as a retransmission. */
-export async function probeStalls(host: string, port: number): Promise<number> {
+/** Sends many small requests, to detect packet loss. */
+export async function probeStalls(
+  host: string,
+  port: number,
+): Promise<Pick<LinkProbe, 'roundTripMs' | 'stalledShare'>> {
   const times: number[] = [];
   const endMs = nowMs() + stallProbe.ms;
   const probe = async (send: Send): Promise<void> => {
@@ -84,7 +89,8 @@ export async function probeStalls(host: string, port: number): Promise<number> {
   };
   await Promise.allSettled(Array.from({ length: stallProbe.connections }, () => connector(host, port)(probe)));
   const limitMs = Math.min(...times) + stallMs;
-  return times.length === 0 ? 1 : times.filter((ms) => ms > limitMs).length / times.length;
+  const stalledShare = times.length === 0 ? 1 : times.filter((ms) => ms > limitMs).length / times.length;
+  return { stalledShare, roundTripMs: median(times) ?? 0 };
 }
 
 /** For a port on which nothing listens yet. Sends no data. */

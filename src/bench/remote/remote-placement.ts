@@ -50,12 +50,12 @@ export class RemotePlacement implements Placement {
   }
 
   async prepare(request: ClusterRequest): Promise<ClusterSite> {
-    const hosts = this.#testbed.members.slice(0, request.members);
-    const places = await Promise.all(hosts.map((host, i) => this.#placeOn(host, i, request)));
+    const places = await Promise.all(hostIndexes(request).map((i) => this.#placeOn(i, request)));
     return { places, tls: this.#tls, locate: async (cluster) => this.#locate(cluster, request) };
   }
 
-  async #placeOn(host: RemoteHost, member: number, request: ClusterRequest): Promise<MemberPlace> {
+  async #placeOn(member: number, request: ClusterRequest): Promise<MemberPlace> {
+    const host = this.#testbed.members[member]!;
     const { name, agent } = host;
     const { kind, disks, ports } = this.#testbed;
     const { memberDisks, data, wal, neighbour } = request.variant ?? {};
@@ -75,18 +75,21 @@ export class RemotePlacement implements Placement {
       dataDirectory: `${directory}/data`,
       walDirectory: wal ? `${ownDirectory(wal)}/wal` : undefined,
       logPath: join(request.directory, `${request.label}-${name}.log`),
+      ...(request.layout?.withoutDisk.includes(member) && (await withoutDisk(host, request))),
     };
   }
 
-  #locate({ members, places }: StartedCluster, { variant }: ClusterRequest): ClusterLocation {
-    const survey = { ...this.#survey, hosts: this.#survey.hosts.slice(0, places.length) };
+  #locate({ members, places }: StartedCluster, request: ClusterRequest): ClusterLocation {
+    const [{ variant, layout }, indexes] = [request, hostIndexes(request)];
+    const survey = { ...this.#survey, hosts: indexes.map((i) => this.#survey.hosts[i]!) };
+    const firstLeader = layout ? indexes.indexOf(layout.leader) : likelyWeakest(survey);
     const disks = survey.hosts.map(
       (host) => host.disks.find(({ name }) => name === variant?.data?.name) ?? host.disks[0]!,
     );
     // The report must say so if any member had no disk.
     const { directory, fileSystem, device } = disks.find((disk) => disk.fileSystem === 'tmpfs') ?? disks[0]!;
     const monitor = ({ dataDirectory, walDirectory = dataDirectory }: MemberPlace, i: number) =>
-      this.#testbed.members[i]!.agent.monitorHost(
+      this.#testbed.members[indexes[i]!]!.agent.monitorHost(
         members[i]!.pid!,
         [walDirectory, dataDirectory],
         clockAheadMs(survey, i),
@@ -100,9 +103,22 @@ export class RemotePlacement implements Placement {
       storage: variant?.memberDisks ? null : { directory, fileSystem, device },
       sharesHost: survey.hosts.every(({ machine }) => machine === 0),
       ...{ pids: [], directories: [], network: null },
-      remote: { survey, firstLeader: likelyWeakest(survey), monitor: () => Promise.all(places.map(monitor)) },
+      remote: { survey, firstLeader, monitor: () => Promise.all(places.map(monitor)) },
     };
   }
+}
+
+function hostIndexes({ layout, members }: ClusterRequest): readonly number[] {
+  return layout?.members ?? Array.from({ length: members }, (_, i) => i);
+}
+
+/** Memory is the better control: without fsync, a frozen file system still blocks writes. */
+async function withoutDisk({ agent }: RemoteHost, { layout, defer }: ClusterRequest): Promise<Partial<MemberPlace>> {
+  const bytes = layout?.dataBytesMax ?? null;
+  const directory = bytes === null ? null : await agent.memoryDirectory(bytes);
+  if (directory === null) return { skipsFsync: true };
+  defer(() => agent.remove(directory).catch(() => {}));
+  return { dataDirectory: `${directory}/data` };
 }
 
 function memberHostOf({ address, agent }: RemoteHost): MemberHost {

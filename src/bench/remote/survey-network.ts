@@ -80,7 +80,7 @@ async function limitOf(
   // Three probes also for a single member, because a pause of either process looks like packet loss.
   for (let i = 0; i < Math.max(3, members.length) && stalledShare > 0; i++) {
     const { address } = members[i % members.length]!;
-    stalledShare = Math.min(stalledShare, await agent.probeStalls(address, ports.clientPort));
+    stalledShare = Math.min(stalledShare, (await agent.probeStalls(address, ports.clientPort)).stalledShare);
   }
   if (stalledShare > 0) return { stalledShare };
   let bytesPerSec = 0;
@@ -91,7 +91,7 @@ async function limitOf(
   return { bytesPerSec };
 }
 
-async function listen({ address, agent }: RemoteHost, port: number): Promise<() => Promise<void>> {
+export async function listen({ address, agent }: RemoteHost, port: number): Promise<() => Promise<void>> {
   const listener = await agent.answerProbes(address, port);
   if (typeof listener !== 'string') return listener;
   if (listener === 'EADDRINUSE') throw portInUse(port);

@@ -13,6 +13,8 @@ export const processUsage = z.object({
   /** How many CPUs the process may run on, and how busy they were, including steal. */
   cpus: number,
   cpusBusyShare: number,
+  /** The mean number of its threads in a run queue, and the mean wait there. */
+  runQueue: z.object({ threads: number, delayMs: number }).optional(),
   /** `throttledShare` is of the scheduler periods in which the cgroup ran. */
   cpuLimit: z.object({ file, cores: number, throttledShare: number }).nullable(),
   /** The most utilized I/O limit. `max` and `used` are per second. */

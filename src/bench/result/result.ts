@@ -13,6 +13,7 @@ import type { TimeBucket, Timeline } from '../measure/timeline.ts';
 import { operationKinds } from '../plan/operations/operations.ts';
 import { clusterActions, memberActions, type Goal, type Variant, type Workload } from '../workload/workload.ts';
 import { clusterStalls } from './cluster-stalls.ts';
+import { control, idleProbes } from './controls.ts';
 import { placementSurvey } from './placement.ts';
 import { processUsage } from './process-usage.ts';
 import { upgradeResult } from './upgrade-result.ts';
@@ -338,6 +339,17 @@ const serverSample = z.object({
   ...each(numberOrNull.optional(), 'majorFaultsTotal', 'readBytesTotal'),
   /** To and from clients and peers, without protocol overhead. */
   networkBytesTotal: numberOrNull.optional(),
+  /** The requests of all clients, and the bytes from and to them. */
+  ...each(
+    numberOrNull.optional(),
+    'readsTotal',
+    'writesTotal',
+    'loginsTotal',
+    'requestBytesTotal',
+    'responseBytesTotal',
+  ),
+  /** The time in which the apply loop was busy, which etcd reports since 3.5. */
+  applySecondsTotal: numberOrNull.optional(),
   /** GOMAXPROCS, which etcd reports since 3.6. */
   cpusMax: numberOrNull.optional(),
   ...each(numberOrNull, 'dbSizeBytes', 'rssBytes', 'cpuSecondsTotal'),
@@ -375,6 +387,10 @@ const hostSample = z.object({
    */
   otherCores: number.optional(),
   fullFraction: number.optional(),
+  /** Of the busiest interface, and of all TCP connections. Spurious retransmissions do not count. */
+  ...each(number.optional(), 'sentBytesPerSec', 'receivedBytesPerSec', 'segmentsPerSec', 'retransmitsPerSec'),
+  /** For how long a remote member was stopped by a signal, or its whole host did not run. */
+  pausedMs: number.optional(),
 });
 export type HostSample = Frozen<typeof hostSample>;
 
@@ -711,6 +727,17 @@ export type PairSide = Frozen<typeof pairSide>;
 const pair = z.object({ before: pairSide, after: pairSide, tookMs: number });
 export type Pair = Frozen<typeof pair>;
 
+/** A load that explains the verdict, and has no part in it. */
+const extraLoad = z.object({ workload, target: targetInfo, rounds: z.array(roundResult) });
+export type ExtraLoad = Frozen<typeof extraLoad>;
+
+const controls = z.object({
+  /** The first one is the baseline. */
+  runs: z.array(extraLoad.extend({ control })),
+  probes: idleProbes.optional(),
+});
+export type Controls = Frozen<typeof controls>;
+
 export const runResult = z.object({
   formatVersion: number,
   /** From `--name`. Defaults to the name of the run's directory. */
@@ -736,6 +763,10 @@ export const runResult = z.object({
   ratios: z.array(ratio),
   /** How the rate was found, if the workload has a goal. `rounds` has the rounds that confirmed it. */
   search: rateSearch.optional(),
+  /** The load at which the search found its limit. */
+  limitLoad: extraLoad.extend({ value: number }).optional(),
+  /** The experiments after a failed load, or after a search. */
+  controls: controls.optional(),
   /** When `bench report` compares saved searches: each search, and its final workload. */
   searches: z.array(z.object({ target: text, search: rateSearch, workload })).optional(),
   /** False for saved runs that `bench report` compares. */

@@ -45,6 +45,8 @@ export function sideBySide(runs: readonly SavedRun[], worseMax: number | null = 
     tookTurns: false,
     worseMax: worseMax ?? undefined,
     pairs: undefined,
+    limitLoad: undefined,
+    controls: undefined,
   };
 }
 

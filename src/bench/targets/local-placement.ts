@@ -71,7 +71,9 @@ function placesIn(context: ClusterRequest, ports: readonly number[]): readonly M
     const [clientPort = 0, peerPort = 0, peerListenPort] = ports.slice(i * count, (i + 1) * count);
     const path = join(directory, names.length === 1 ? label : `${label}-${clientPort}`);
     const place = { name, dataDirectory: `${path}.data`, logPath: `${path}.log`, clientPort, peerPort, peerListenPort };
-    return { ...place, ...(variant === null ? {} : directoriesOn(variant, i, clientPort)) };
+    // Not in memory, where nothing would delete the data if bench were killed.
+    const skipsFsync = context.layout?.withoutDisk.includes(i);
+    return { ...place, skipsFsync, ...(variant === null ? {} : directoriesOn(variant, i, clientPort)) };
   });
 }
 

@@ -16,6 +16,8 @@ export interface MemberPlace {
   readonly dataDirectory: string;
   /** Default: the WAL is in the data directory. */
   readonly walDirectory?: string | undefined;
+  /** Only for a control run. */
+  readonly skipsFsync?: boolean | undefined;
   readonly logPath: string;
   readonly clientPort: number;
   /** The port that the other members dial. */
@@ -33,6 +35,7 @@ export function memberArguments(
     host,
     dataDirectory,
     walDirectory,
+    skipsFsync,
     clientPort,
     peerPort,
     peerListenPort = peerPort,
@@ -57,6 +60,7 @@ export function memberArguments(
     `--initial-advertise-peer-urls=${peerUrls?.advertised.join() ?? url(peerPort)}`,
     `--initial-cluster=${founders.join()}`,
     `--quota-backend-bytes=${quotaBytes}`,
+    ...(skipsFsync ? ['--unsafe-no-fsync'] : []),
   ];
 }
 

@@ -13,7 +13,17 @@ export interface Placement {
   prepare(request: ClusterRequest): Promise<ClusterSite>;
 }
 
+/** The cluster of a control run. All numbers are indexes into the members of the run that failed. */
+export interface ControlLayout {
+  readonly members: readonly number[];
+  readonly leader: number;
+  readonly withoutDisk: readonly number[];
+  /** The most that the load can write; null if unknown. */
+  readonly dataBytesMax: number | null;
+}
+
 export interface ClusterRequest extends StartContext {
+  readonly layout?: ControlLayout | undefined;
   readonly members: number;
   readonly variant: Variant | null;
   /** Registers a cleanup, which runs after the cluster has stopped or failed to start. */

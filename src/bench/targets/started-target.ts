@@ -3,7 +3,7 @@ import { Failure } from '../../base/failure.ts';
 import { connectionLost } from '../../base/rpc.ts';
 import { clockAheadMs } from '../result/placement.ts';
 import { readLeadership } from './member-logs.ts';
-import type { ClusterSite, Placement } from './placement.ts';
+import type { ClusterSite, ControlLayout, Placement } from './placement.ts';
 import { serverFaults } from './server-faults.ts';
 import type { ServerChoice, ServerKind } from './server-kind.ts';
 import { flagArguments } from './member-arguments.ts';
@@ -17,6 +17,7 @@ export interface StartedTargetSpec extends Pick<Target, 'name' | 'variant'> {
   readonly members: number;
   readonly server: ServerChoice;
   readonly placement: Placement;
+  readonly layout?: ControlLayout;
 }
 
 export class StartedTarget implements Target {
@@ -30,6 +31,10 @@ export class StartedTarget implements Target {
     this.kind = spec.server.kind;
     this.variant = spec.variant;
     this.#spec = spec;
+  }
+
+  forControl(name: string, layout: ControlLayout): Target {
+    return new StartedTarget({ ...this.#spec, name, layout, members: layout.members.length });
   }
 
   async check(): Promise<void> {
@@ -66,6 +71,7 @@ export class StartedTarget implements Target {
         ...context,
         members,
         variant,
+        layout: this.#spec.layout,
         defer: (cleanup) => cleanups.push(cleanup),
       });
       const plan = { ...site, kind, disposable: true, flags, onMemberEnd };

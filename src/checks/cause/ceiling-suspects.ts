@@ -11,17 +11,15 @@ import { overlaps, whenWords } from '../run/span.ts';
 import { type Ceiling, ceilingsOf, type MemberUsage } from './ceiling.ts';
 import { fullHostWaitMs } from './hindrances.ts';
 import { describePaging, memoryRemedy, pagingMs, typicalPagingFactor } from './memory-suspects.ts';
-import { diskRemedy, syncsPerWrite } from './resource-suspects.ts';
-import { type CauseContext, isLate, type Suspect } from './suspect.ts';
+import { fsyncMsMin, syncsPerWrite } from './resource-suspects.ts';
+import { type CauseContext, isLate, saturated, type Suspect } from './suspect.ts';
 
-interface Bottleneck extends Pick<Suspect, 'id' | 'words' | 'remedy'> {
+interface Bottleneck extends Pick<Suspect, 'id' | 'words' | 'remedy' | 'headline' | 'affected' | 'test' | 'isSymptom'> {
   readonly member?: string;
   /** 1 is saturated. */
   readonly utilization: number;
 }
 
-/** Writes alternate between the CPU and the disk, so neither reaches 100 %. */
-const saturated = 0.85;
 /** A cgroup limit applies to periods of 100 ms, so it delays bursts long before the mean reaches it. */
 const limiting = 0.6;
 /** The network can be the bottleneck if it takes this share of the response time. */
@@ -61,9 +59,9 @@ export function saturatedResources(context: CauseContext): readonly Suspect[] {
 function suspects(context: CauseContext, find: (ceiling: Ceiling) => readonly Bottleneck[]): readonly Suspect[] {
   const found = ceilingsOf(context).flatMap((ceiling) => find(ceiling).map((each) => ({ ...each, ...ceiling.span })));
   return [...groupBy(found, ({ id }) => id)].map(([id, spans]) => {
-    const { member = null, words, remedy } = spans[0]!;
+    const affected = [...new Set(spans.flatMap((each) => each.affected ?? []))];
     const explains: Suspect['explains'] = (trouble) => isLate(trouble) && overlaps(trouble, spans);
-    return { id, member, words, remedy, spans, explains, isCeiling: true };
+    return { member: null, ...spans[0]!, id, affected, spans, explains, isCeiling: true };
   });
 }
 
@@ -73,7 +71,10 @@ function amongMembers({ members }: Ceiling, find: (member: MemberUsage) => Bottl
     const bottleneck = find(member);
     return bottleneck === null ? [] : { ...bottleneck, member: member.endpoint, matters: member.isOnRequestPath };
   });
-  return found.filter(({ matters }) => matters || found.length >= members.length / 2).sort(mostUtilizedFirst);
+  const affected = found.map(({ member }) => member);
+  return found
+    .flatMap((each) => (each.matters || found.length >= members.length / 2 ? { ...each, affected } : []))
+    .sort(mostUtilizedFirst);
 }
 
 function mostUtilizedFirst(a: Bottleneck, b: Bottleneck): number {
@@ -142,22 +143,29 @@ function serverCpu(
   const words = text.serverCpu.cause({ member: name, cores, cpus });
   const { placement, endpoints } = target;
   const sendsLoad = placement?.kind === 'ssh' && placement.hosts[endpoints.indexOf(endpoint)]?.machine === 0;
+  if (!sendsLoad && cores < cpus / 2) {
+    const shared = text.sharedCpus.cause({ member: name, cores, cpus, busyShare: utilization });
+    return { ...text.sharedCpus, id: 'server-cpu', utilization, words: shared, isSymptom: true };
+  }
   return { id: 'server-cpu', utilization, words, remedy: text.serverCpu[sendsLoad ? 'loadFrom' : 'remedy'] };
 }
 
-function singleThread({ name: member, process }: MemberUsage): Bottleneck | null {
-  if (process === undefined || process.busiestThreadCores < saturated || process.cpusBusyShare >= saturated)
-    return null;
-  const words = text.singleThread.cause({ member, busyShare: process.busiestThreadCores });
-  return { id: 'single-thread', utilization: process.busiestThreadCores, words, remedy: text.singleThread.remedy };
+/** Go moves etcd's apply loop between threads, so no single thread looks busy. A backend commit also blocks that loop. */
+function singleThread({ name: member, process, perSec }: MemberUsage): Bottleneck | null {
+  if ((process?.cpusBusyShare ?? 0) >= saturated) return null;
+  const { cause, applyLoop, remedy } = text.singleThread;
+  const found = (busyShare: number, describe: typeof cause): Bottleneck => {
+    return { id: 'single-thread', utilization: busyShare, words: describe({ member, busyShare }), remedy };
+  };
+  if (process && process.busiestThreadCores >= saturated) return found(process.busiestThreadCores, cause);
+  const applyShare = Math.min(1, perSec('applySecondsTotal'));
+  const isComputing = perSec('cpuSecondsTotal') >= saturated && perSec('backendCommitSecondsTotal') < applyShare / 2;
+  return applyShare >= limiting && isComputing ? found(applyShare, applyLoop) : null;
 }
 
 function fsyncMs({ perSec }: MemberUsage): number {
   return (perSec('walFsyncSecondsTotal') * 1e3) / (perSec('walFsyncsTotal') || Infinity);
 }
-
-/** With faster fsyncs, the better remedy is to batch more writes into each. */
-const fsyncMsMin = 5;
 
 /**
  * A disk whose limit is not visible, such as a cloud volume. Group commit keeps any WAL busy, so its fsyncs must also account
@@ -184,7 +192,7 @@ function disk(context: CauseContext, { meanMs }: Ceiling, member: MemberUsage): 
     id: rule.id,
     utilization: busyShare,
     words: text.busyDisk.cause({ ...values, ...device }),
-    remedy: diskRemedy(context, member.endpoint, text.busyDisk.remedy),
+    remedy: text.busyDisk.remedy,
   };
 }
 
@@ -192,10 +200,8 @@ function disk(context: CauseContext, { meanMs }: Ceiling, member: MemberUsage): 
 const roundTrips = { write: 1.5, read: 3 };
 
 /** On one host, a measured round trip shows only how busy the members were. Elsewhere the fastest is closest to the network's. */
-function peerLatency(
-  { workload, target, queued }: CauseContext,
-  { members, meanMs, phase }: Ceiling,
-): readonly Bottleneck[] {
+function peerLatency(context: CauseContext, { members, meanMs, phase }: Ceiling): readonly Bottleneck[] {
+  const { workload, target, queued } = context;
   const measured = known(members.flatMap(({ samples }) => samples.map((each) => each.peerRoundTripMs)));
   const isSimulated = workload.network !== undefined;
   const leader = members.findIndex(({ samples }) => samples.at(-1)?.isLeader);
@@ -206,8 +212,13 @@ function peerLatency(
   const trips = sum(phase.operations, ({ op, completed }) => completed * roundTrips[op === 'range' ? 'read' : 'write']);
   const utilization = (roundTripMs * trips) / phase.completed / meanMs;
   if (members.length < 2 || !(utilization >= networkShareMin) || roundTripMs > meanMs) return [];
+  const found = { id: 'peer-latency', utilization, words: text.peerLatency.cause({ roundTripMs, meanMs }) };
+  if (!isSimulated && surveyedMs === undefined)
+    return members.some((each) => serverCpu(context, each))
+      ? []
+      : [{ ...found, remedy: text.peerLatency.verify, isSymptom: true }];
   const remedy = text.peerLatency.remedy({ isSimulated, clients: queued ? workload.clients : null });
-  return [{ id: 'peer-latency', utilization, words: text.peerLatency.cause({ roundTripMs, meanMs }), remedy }];
+  return [{ ...found, remedy, test: { kind: 'alone' } }];
 }
 
 /** The share of the response time that requests spend on the network. */

@@ -2,29 +2,30 @@
  * Finds out why requests failed or were late. Each suspect becomes an observation with the share of these requests that it explains, and
  * the diagnosis engine picks the cause. Without a cause, the result says what was ruled out.
  */
-import { formatDurationMs } from '../../base/duration.ts';
 import { maxOf, minOf } from '../../base/extremes.ts';
-import { formatShare } from '../../base/figures.ts';
 import { groupBy } from '../../base/group-by.ts';
-import { largestKnown } from '../../bench/measure/statistics.ts';
-import { cpuFractionFull, stealFractionMax } from '../../bench/result/other-users.ts';
-import { increments } from '../../bench/result/server-summary.ts';
 import type { TroubleId } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import { diagnose as findRoots, explainedShareMin } from '../diagnosis/diagnose.ts';
 import type { Abnormal } from '../diagnosis/observation.ts';
 import type { RunEvidence } from '../run/run-check.ts';
-import { diskFigures } from '../run/server-checks.ts';
-import { joined, overlaps, secondMs, type Span, whenWords, withSpans } from '../run/span.ts';
+import { joined, secondMs, type Span } from '../run/span.ts';
 import type { Breach } from '../run/thresholds.ts';
 import { lastingCause, type RunCause } from '../verdict.ts';
 import { reachedLimits, saturatedResources } from './ceiling-suspects.ts';
+import { ceilingsOf } from './ceiling.ts';
+import { otherClients } from './client-suspects.ts';
+import { effectsOf } from './control-effects.ts';
+import { confirmedDisk, diskCauses, refineDisk } from './disk-suspects.ts';
 import { heldUpBy } from './excuse.ts';
+import { explanation } from './explanation.ts';
 import { faultSuspects } from './fault-suspects.ts';
 import { generatorStops } from './hindrances.ts';
+import { contendedCpus, pausedHosts, throttledBursts, weakHost } from './host-suspects.ts';
+import { hostUsage, worstRound } from '../run/host-usage.ts';
+import { confirmedPath, linkSuspects } from './link-suspects.ts';
 import {
   fewClients,
-  isWayKnown,
   lowOffer,
   overload,
   shortTimeout,
@@ -35,10 +36,11 @@ import {
 import { maintenanceSuspects, snapshots } from './maintenance-suspects.ts';
 import { memberSuspects, networkStalls } from './member-suspects.ts';
 import { pageFaults } from './memory-suspects.ts';
+import { isConfirmed, isRefuted, proofOf } from './proof.ts';
 import { refusalSuspects } from './refusals.ts';
 import { fullHost, slowDisk, slowLocalWal, standstill, stolenCpu } from './resource-suspects.ts';
-import type { CauseContext, Suspect } from './suspect.ts';
-import { clientsWereBusy, countOf, lateSeconds, troubleOf } from './trouble.ts';
+import { type CauseContext, isLate, type Suspect, typicalWaitMs } from './suspect.ts';
+import { clientsWereBusy, countOf, lateSeconds, type Trouble, troubleOf } from './trouble.ts';
 
 export interface Diagnosis {
   /** None, one, or one for failed requests and one for late ones. */
@@ -62,7 +64,7 @@ const suspectsOf: readonly ((context: CauseContext) => readonly Suspect[])[] = [
   pageFaults,
   (context) => (context.summary.model === 'closed' ? [] : fewClients(context)),
   slowLocalWal,
-  fullHost,
+  (context) => (context.target.sharesHost || wasGeneratorBusy(context) ? fullHost(context) : []),
   slowDisk,
   slowMember,
   fewClients,
@@ -70,6 +72,11 @@ const suspectsOf: readonly ((context: CauseContext) => readonly Suspect[])[] = [
   slowWatchers,
   lowOffer,
 ];
+
+/** Busy CPUs on another host than the members' matter only if they delayed the load generator. */
+function wasGeneratorBusy(context: CauseContext): boolean {
+  return (context.summary.generator.eventLoopLagMsMax ?? Infinity) >= typicalWaitMs(context) / 2;
+}
 
 /**
  * For events that came late while the requests were quick. One put is an event for each watcher, so on a full machine they
@@ -85,23 +92,75 @@ const eventSuspectsOf: typeof suspectsOf = [
   slowWatchers,
 ];
 
-/** Explains why the server does not keep these thresholds. Requests that the generator itself held up say nothing about that. */
+/** From the hosts' own measurements and from control runs. A shortage of CPU comes first, because it distorts the others. */
+const measuredSuspectsOf: typeof suspectsOf = [
+  contendedCpus,
+  pausedHosts,
+  confirmedDisk,
+  otherClients,
+  linkSuspects,
+  confirmedPath,
+];
+
+/** What any overload produces. Other causes, such as a full disk or an exhausted cgroup limit, need no further proof. */
+const needProof: readonly string[] = [
+  ...diskCauses,
+  ...['host-cpu', 'server-cpu', 'single-thread', 'network', 'peer-latency', 'clients', 'overload', 'slow-watchers'],
+  ...['member-slow', 'member-silent', 'member-cut', 'leader-changes', 'quorum-lost'],
+];
+
+/** Explains why the server does not keep these thresholds. */
 export function diagnose(evidence: RunEvidence, breaches: readonly Breach[]): Diagnosis {
+  const { context, causes } = investigate(evidence, breaches);
+  return { causes, why: explanation(context, causes) };
+}
+
+interface Investigation {
+  readonly context: CauseContext;
+  readonly causes: readonly RunCause[];
+  /** The suspects that are worth a control run, the likeliest first. Null if the cause needs no proof. */
+  readonly hypotheses: readonly Suspect[] | null;
+}
+
+export function investigate(evidence: RunEvidence, breaches: readonly Breach[]): Investigation {
   const all = troubleOf(evidence, breaches);
+  // Requests that the generator itself held up say nothing about the server.
   const wasHeldUp = heldUpBy(evidence, generatorStops(evidence));
   const others = all.filter((each) => !wasHeldUp(each));
-  const trouble = others.length > 0 ? others : all;
-  const context = { ...evidence, trouble, queued: clientsWereBusy(evidence, trouble) };
+  const context = contextOf(evidence, others.length > 0 ? others : all);
   const finders = breaches.every(({ id }) => id.startsWith('event-')) ? eventSuspectsOf : suspectsOf;
-  const suspects = finders.flatMap((find) => find(context));
-  const causes = causesOf(context, suspects);
-  return { causes, why: explanation(context, causes) };
+  const suspects = finders.flatMap((find) => find(context)).map((each) => refineDisk(each, context));
+  const plain = causesOf(context, suspects);
+  const hasExited = suspects.some(({ id }) => problems[id] === 'member-down');
+  if (hasExited || !context.trouble.some(isLate) || plain.some(({ id }) => !needProof.includes(id)))
+    return { context, causes: plain, hypotheses: null };
+
+  const left = suspects.filter((each) => !isRefuted(each, context));
+  const inferred = causesOf(context, left);
+  const leading = left.filter(({ words }) => words === inferred[0]?.words);
+  const measured = measuredSuspectsOf.flatMap((find) => find(context));
+  const hypotheses = [...measured, ...leading];
+  const isVague = (inferred[0]?.basis ?? 'unknown') === 'unknown';
+  const [best] = [
+    ...[...measured, ...left].filter((each) => isConfirmed(each, context) && (isVague || hypotheses.includes(each))),
+    ...measured.filter((each) => !isRefuted(each, context)),
+    ...(leading[0]?.test ? [] : throttledBursts(context)),
+    ...measured,
+    ...(isVague ? weakHost(context).filter((each) => !isRefuted(each, context)) : []),
+  ];
+  const causes = best ? causesOf(context, [{ isCeiling: ceilingsOf(context).length > 0, ...best }]) : [];
+  return { context, causes: causes.length > 0 ? causes : inferred, hypotheses };
+}
+
+function contextOf(evidence: RunEvidence, trouble: readonly Trouble[]): CauseContext {
+  const worst = worstRound(evidence);
+  const queued = clientsWereBusy(evidence, trouble);
+  return { ...evidence, trouble, queued, worst, members: hostUsage(worst), effects: effectsOf(evidence) };
 }
 
 /** The events of a drill explain its stalls, but not a shortfall that began before them. */
 export function diagnoseDrill(evidence: RunEvidence, breaches: readonly Breach[]): Diagnosis {
-  const trouble = troubleOf(evidence, breaches);
-  const context = { ...evidence, trouble, queued: clientsWereBusy(evidence, trouble) };
+  const context = contextOf(evidence, troubleOf(evidence, breaches));
   const precedesEvents = ({ round, fromMs }: Span): boolean => {
     const [first] = evidence.rounds.find((each) => each.round === round)?.drill?.events ?? [];
     return fromMs + 2 * secondMs < (first?.fromMs ?? 0);
@@ -114,7 +173,7 @@ export function diagnoseDrill(evidence: RunEvidence, breaches: readonly Breach[]
 
 /** Explains why bench itself was late. */
 export function diagnoseGenerator(evidence: RunEvidence): Diagnosis {
-  const context = { ...evidence, trouble: lateSeconds(evidence.rounds), queued: false };
+  const context = { ...contextOf(evidence, lateSeconds(evidence.rounds)), queued: false };
   // On a full host a generator that needs most of a core may get none.
   const causes = causesOf(context, [...standstill(context), ...stolenCpu(context), ...fullHost(context, 1_000)]);
   const cause = causes[0]?.words ?? text.run.generatorLimit;
@@ -177,65 +236,9 @@ function causesOf(context: CauseContext, suspects: readonly Suspect[]): readonly
       ...joined(suspect.spans).map(({ fromMs, toMs }) => ({ fromMs, toMs }))[0],
       shares: shares.filter(({ share }) => share > explainedShareMin),
       confidence,
+      ...proofOf(suspect, confidence, context),
       isCeiling: suspect.isCeiling === true,
     });
   }
   return causes;
-}
-
-function explanation(context: CauseContext, causes: readonly RunCause[]): readonly string[] {
-  const found = causes.flatMap(({ words: cause, shares, confidence }, i) => {
-    const parts = shares.map(({ kind, share }) =>
-      share > 0.995 ? text.run.all[kind] : text.run.some[kind]({ share }),
-    );
-    const claim =
-      confidence === 'confirmed' ? text.run.because({ isFirst: i === 0, cause }) : text.run.symptom({ symptom: cause });
-    return [claim, text.run.explains({ parts })];
-  });
-  if (causes.some(({ confidence }) => confidence === 'confirmed')) return found;
-  const kinds = [...new Set(context.trouble.map(({ kind }) => kind))];
-  const when = kinds.length === 0 ? null : whenWords(context.trouble, context.rounds);
-  return [
-    ...(causes.length === 0 ? [text.run.unknown({ kinds, when })] : found),
-    text.run.ruledOut({ figures: ruledOut(context).join(', ') }),
-    ...(isWayKnown(context) ? [] : [text.run.checkNetwork]),
-  ];
-}
-
-/** A longer round trip between hosts means another region. */
-const sameRegionMsMax = 50;
-
-/** What was ruled out, with the values while requests waited: `no leader change`, `WAL fsync p99 2 ms`. */
-function ruledOut({ rounds, trouble, target }: CauseContext): readonly string[] {
-  // The interval of the first sample has no known start.
-  const whileWaiting = <T extends { readonly atMs: number }>(round: number, samples: readonly T[]): T[] =>
-    withSpans(round, samples).flatMap(([sample, span], i) => (i > 0 && overlaps(span, trouble) ? [sample] : []));
-  const members = rounds.flatMap(({ round, server }) => server.series.map(({ samples }) => ({ round, samples })));
-  const scrapes = members.flatMap(({ round, samples }) => whileWaiting(round, samples));
-  const ofHost = rounds.flatMap(({ round, host }) => whileWaiting(round, host.samples));
-  const sameLeader = members.every(({ samples }) => increments(samples, 'leaderChangesTotal').length === 0);
-  const probed = target.sharesHost ? [] : scrapes;
-  return [
-    ...(sameLeader && members.some(({ samples }) => samples.length > 0) ? [text.run.sameLeader] : []),
-    ...diskFigures.flatMap(({ rule, what, field }) =>
-      describePeak(scrapes, field, { what: `${what} p99`, limit: rule.limits.ms, format: formatDurationMs }),
-    ),
-    ...describePeak(probed, 'smallCallMs', {
-      what: text.run.smallCall,
-      limit: sameRegionMsMax,
-      format: formatDurationMs,
-    }),
-    ...describePeak(ofHost, 'cpuFraction', { what: text.run.cpuUse, limit: cpuFractionFull, format: formatShare }),
-    ...describePeak(ofHost, 'stealFraction', { what: 'steal', limit: stealFractionMax, format: formatShare }),
-  ];
-}
-
-/** Empty if the largest value is unknown, or above its limit, which rules nothing out. */
-function describePeak<Field extends string>(
-  samples: readonly Partial<Record<NoInfer<Field>, number | null | undefined>>[],
-  field: Field,
-  { what, limit, format }: { what: string; limit: number; format: (value: number) => string },
-): readonly string[] {
-  const peak = largestKnown(samples.map((sample) => sample[field] ?? null));
-  return peak === null || peak > limit ? [] : [`${what} ${format(Math.max(0, peak))}`];
 }

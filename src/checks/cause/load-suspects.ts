@@ -7,6 +7,7 @@ import { runRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/run-causes.gen.ts';
 import { clientLimit } from '../run/request-checks.ts';
 import { phasesOf, samplesOf, whenWords, withSpans } from '../run/span.ts';
+import { helped, isSame } from './control-effects.ts';
 import { type CauseContext, isLate, type Shortage, shortage, type Suspect, waitedDuring } from './suspect.ts';
 import { isTimeout, type Trouble } from './trouble.ts';
 
@@ -29,16 +30,19 @@ const promptReplyMs = 20;
 
 /** Too few clients for a fast server. In a closed loop the clients always limit the rate, so there this comes last. */
 export function fewClients(context: CauseContext): readonly Suspect[] {
-  if (!context.queued || (context.summary.service.summary.mean ?? Infinity) > promptReplyMs) return [];
+  const test = { kind: 'more-clients' } as const;
+  const isPrompt = (context.summary.service.summary.mean ?? Infinity) <= promptReplyMs;
+  if (!context.queued || !(isPrompt || context.effects.some((each) => isSame(each.control, test) && helped(each))))
+    return [];
   const words = text.fewClients(clientLimit(context));
-  return [{ ...clientQueue, id: 'clients', words, remedy: runRules.clients.remedy }];
+  return [{ ...clientQueue, id: 'clients', words, remedy: runRules.clients.remedy, test }];
 }
 
 export function overload(context: CauseContext): readonly Suspect[] {
   if (!context.queued) return [];
   const [achievedPerSec, { clients }] = [context.summary.achievedPerSec ?? 0, context.workload];
   const words = text.overload.cause({ achievedPerSec, clients, isNetworkKnown: isWayKnown(context) });
-  return [{ ...clientQueue, id: 'overload', words, remedy: text.overload.remedy }];
+  return [{ ...clientQueue, id: 'overload', words, remedy: text.overload.remedy, isSymptom: true }];
 }
 
 function waitsForClient(trouble: Trouble): boolean {
@@ -71,7 +75,8 @@ export function slowNetwork(context: CauseContext): readonly Suspect[] {
     probeTimes(context, endpoint).filter(({ waitMs }) => waitMs >= fastNetworkMs),
   );
   const slow = endpoints.flatMap((endpoint, i) => slowPath(probes[i]!, endpoint));
-  return slow.length < endpoints.length ? slow : slowPath(probes.flat(), null);
+  if (slow.length < endpoints.length) return slow;
+  return slowPath(probes.flat(), null).map((suspect) => ({ ...suspect, test: { kind: 'beside' } }));
 }
 
 /** False without probe requests: a server may speak only gRPC, and results of older versions have none. */

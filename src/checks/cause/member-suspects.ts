@@ -35,6 +35,7 @@ function unavailableMember(context: CauseContext, outage: Outage): Suspect {
     id: `member-${kind}`,
     member: endpoint,
     spans: [outage],
+    isSymptom: kind === 'silent' || undefined,
     explains: (trouble) => concerns(trouble, outage) && blockedDuring(trouble, [withTimeouts(context, outage)]),
     words: describeOutage(outage, context.rounds, role(outage)),
     remedy: remedy({ member: isAlone ? text.server : endpoint }),

@@ -60,7 +60,9 @@ export function fullHost(context: CauseContext, waitMs = fullHostWaitMs): readon
     id: 'host-cpu',
     words: ({ when }) => text.cpuSaturated({ isLocal, when, usage }),
     remedy: cpuRemedy(context),
-  });
+  }).map((suspect) =>
+    context.target.sharesHost ? suspect : { ...suspect, headline: text.generatorCpus, test: { kind: 'beside' } },
+  );
 }
 
 function saturatedTimes(context: CauseContext): readonly Span[] {
@@ -78,6 +80,8 @@ function measuredSamples<T extends { readonly atMs: number }>(round: RoundResult
 
 /** A write waits for the current fsync and then for its own, and the same again on a follower. */
 export const syncsPerWrite = 4;
+/** With faster fsyncs, the better remedy is to batch more writes into each. */
+export const fsyncMsMin = 5;
 
 /** `minMs`: shorter fsyncs and commits are ignored, even if they are above etcd's recommendation. */
 export function slowDisk(context: CauseContext, minMs = 0): readonly Suspect[] {
@@ -97,6 +101,9 @@ function slowWrites(context: CauseContext, endpoint: string, figure: DiskFigure,
   const { rule, what, field } = figure;
   const { rounds, target } = context;
   const limitMs = rule.limits.ms;
+  // In a backlog every request waits, so the slowest fsync of each second proves nothing if the mean is short.
+  const meanMs = context.members[target.endpoints.indexOf(endpoint)]?.fsyncMs ?? 0;
+  const floorMs = context.queued && meanMs > 0 && meanMs < fsyncMsMin ? fullHostWaitMs : minMs;
   // On a saturated host an fsync also waits for a core.
   const saturated = target.sharesHost ? saturatedTimes(context) : [];
   const slow = rounds.flatMap((round) => {
@@ -104,7 +111,7 @@ function slowWrites(context: CauseContext, endpoint: string, figure: DiskFigure,
     return measuredSamples(round, samplesOf(round, endpoint)).flatMap(([sample, since]) => {
       ms = sample[field] ?? ms; // no new value: the last fsync may still be in progress
       const span = { ...since, fromMs: since.fromMs - ms / 2, waitMs: syncsPerWrite * ms }; // it is counted when it ends
-      return ms <= limitMs || ms < (overlaps(span, saturated) ? fullHostWaitMs : minMs) ? [] : span;
+      return ms <= limitMs || ms < (overlaps(span, saturated) ? fullHostWaitMs : floorMs) ? [] : span;
     });
   });
   const member = target.endpoints.length === 1 ? null : endpoint;
@@ -114,14 +121,6 @@ function slowWrites(context: CauseContext, endpoint: string, figure: DiskFigure,
     member: endpoint,
     led: mayHaveLed(context, endpoint),
     words: ({ mostMs, when }) => text.slowDisk({ writers, what, member, p99Ms: mostMs / syncsPerWrite, when, limitMs }),
-    remedy: writers === null ? diskRemedy(context, endpoint, rule.remedy) : machineRules['other-writers'].remedy,
+    remedy: writers === null ? rule.remedy : machineRules['other-writers'].remedy,
   });
-}
-
-/** A throttled process is also paused during its fsyncs, so metrics alone cannot tell a CPU limit from a slow disk. */
-export function diskRemedy({ target, rounds }: CauseContext, endpoint: string, remedy: string): string {
-  const isVisible = rounds.some(({ server }) =>
-    server.series.some((each) => each.endpoint === endpoint && each.process),
-  );
-  return target.kind !== 'endpoints' || isVisible ? remedy : text.ruleOutThrottling({ remedy });
 }

@@ -1,9 +1,13 @@
 /** A possible cause of failed or late requests, and which of them it explains. */
 import { median } from '../../bench/measure/statistics.ts';
 import { sum } from '../../base/sum.ts';
+import type { Control } from '../../bench/result/controls.ts';
+import type { RoundResult } from '../../bench/result/result.ts';
 import { text } from '../../troubles/text/run-causes.gen.ts';
 import type { RunEvidence } from '../run/run-check.ts';
-import { overlaps, phasesOf, samplesOf, sharedMs, slotOf, type Span, whenWords } from '../run/span.ts';
+import { overlaps, phasesOf, samplesOf, secondMs, sharedMs, slotOf, type Span, whenWords } from '../run/span.ts';
+import type { Effect } from './control-effects.ts';
+import { hostName, type HostUsage } from '../run/host-usage.ts';
 import { type Trouble, isTimeout } from './trouble.ts';
 
 export interface Suspect {
@@ -20,6 +24,14 @@ export interface Suspect {
   /** Follows "because". */
   readonly words: string;
   readonly remedy: string;
+  /** For the first line. Default: by its id. */
+  readonly headline?: string | undefined;
+  /** The endpoints of all members that have the problem. Default: `member`. */
+  readonly affected?: readonly string[] | undefined;
+  /** The control run that takes it away. */
+  readonly test?: Control | undefined;
+  /** Other causes look the same, so its remedy must not advise buying or moving anything. */
+  readonly isSymptom?: boolean | undefined;
 }
 
 /** The evidence, and the trouble to explain. */
@@ -27,6 +39,10 @@ export interface CauseContext extends RunEvidence {
   readonly trouble: readonly Trouble[];
   /** All clients were busy while requests were late, so requests queued for a client and their latency kept growing. */
   readonly queued: boolean;
+  /** The round with the highest p99, and its members. */
+  readonly worst: RoundResult;
+  readonly members: readonly HostUsage[];
+  readonly effects: readonly Effect[];
 }
 
 /** An event in a sample of once a second may have happened this much earlier or later. */
@@ -54,6 +70,35 @@ export function memberName({ target }: CauseContext, endpoint: string): string {
   return target.endpoints.length === 1 ? text.server : text.roles.member({ endpoint });
 }
 
+/** The names of these members, unless that singles out no host. */
+export function hostsOf({ target }: CauseContext, members: readonly Pick<HostUsage, 'index'>[]): readonly string[] {
+  const areLocal = target.kind !== 'endpoints' && target.placement === undefined;
+  return areLocal || members.length >= target.endpoints.length
+    ? []
+    : members.map(({ index }) => hostName(target, index));
+}
+
+type Sentence<Values> = string | ((values: Values) => string);
+
+/** A condition of these members that lasted for the whole load. */
+export function lasting<Values>(
+  { target }: CauseContext,
+  id: string,
+  members: readonly HostUsage[],
+  wording: NoInfer<Record<'cause' | 'remedy', Sentence<Values>> & { headline?: Sentence<Values> }>,
+  values: Values,
+): Suspect {
+  const render = (sentence: Sentence<Values>): string => (typeof sentence === 'string' ? sentence : sentence(values));
+  const affected = members.map(({ index }) => target.endpoints[index]!);
+  return {
+    ...{ id, affected, member: null, spans: [], explains: isLate },
+    ...(members.length === 1 && { member: affected[0]!, test: { kind: 'without', member: members[0]!.index } }),
+    headline: wording.headline && render(wording.headline),
+    words: render(wording.cause),
+    remedy: render(wording.remedy),
+  };
+}
+
 /** A time in which a resource was short, and how long a request may have waited for it. */
 export interface Shortage extends Span {
   readonly waitMs: number;
@@ -79,7 +124,7 @@ export function shortage(
   shortages: readonly Shortage[],
   { id, remedy, words, member = null, led = member === null, ofGenerator = false }: About,
 ): readonly Suspect[] {
-  const neededMs = (median(context.trouble.filter(isLate).map((trouble) => waitOf(context, trouble))) ?? 0) / 2;
+  const neededMs = typicalWaitMs(context) / 2;
   const spans = shortages.filter(({ waitMs }) => waitMs > 0 && waitMs >= neededMs);
   if (spans.length === 0 || wasHarmless(context, spans)) return [];
   const mostMs = Math.max(...spans.map(({ waitMs }) => waitMs));
@@ -97,8 +142,30 @@ export function isLate(trouble: Trouble): boolean {
 }
 
 /** The wait to explain. If requests wait for a client, it is the service time. */
-function waitOf({ queued, summary }: CauseContext, { waitedMs }: Trouble): number {
-  return queued ? Math.min(waitedMs, summary.service.summary.mean ?? 0) : waitedMs;
+export function typicalWaitMs({ trouble, queued, summary }: CauseContext): number {
+  const maxMs = queued ? (summary.service.summary.mean ?? 0) : Infinity;
+  return median(trouble.filter(isLate).map(({ waitedMs }) => Math.min(waitedMs, maxMs))) ?? 0;
+}
+
+/** A constant condition does not explain trouble in a smaller share of the seconds. */
+const recurringShare = 0.25;
+
+export function isRecurring({ worst, trouble }: CauseContext): boolean {
+  const seconds = phasesOf([worst]).flatMap((phase) =>
+    Array.from({ length: Math.ceil(phase.scheduledMs / secondMs) }, (_, i) => slotOf(phase, i)),
+  );
+  return seconds.filter((second) => overlaps(second, trouble)).length >= recurringShare * seconds.length;
+}
+
+/** Writes alternate between the CPU and the disk, so neither reaches 100 %. */
+export const saturated = 0.85;
+
+export function isCpuShort({ members, controls }: CauseContext): boolean {
+  const isStarved = controls?.probes?.hosts.some(({ coreShare }) => coreShare < 0.5) ?? false;
+  return (
+    isStarved ||
+    members.some(({ process }) => (process?.cpusBusyShare ?? 0) >= saturated || process?.cpuLimit?.throttledShare)
+  );
 }
 
 const stepMs = 500;

@@ -5,19 +5,30 @@ import { carriedOf } from '../../bench/result/carried.ts';
 import type { Probe, RateSearch } from '../../bench/result/result.ts';
 import type { Workload } from '../../bench/workload/workload.ts';
 import { text } from '../../troubles/text/search.gen.ts';
+import type { Diagnosis } from '../cause/diagnosis.ts';
 import { closeThresholds, judgeThresholds } from '../run/thresholds.ts';
 import type { Recommendation, Sizing } from '../verdict.ts';
 import { describeAssumptions, type Parameter, valueWords } from './parameter.ts';
 import { formatP99, sizingOf } from './sizing.ts';
 import { formatCell, type Side } from './subject.ts';
 
-export function capacityAdvice(search: RateSearch, workload: Workload, side: Side): Recommendation {
+export function capacityAdvice(
+  search: RateSearch,
+  workload: Workload,
+  side: Side,
+  diagnosis: Diagnosis | null,
+): Recommendation {
   const { parameter } = search;
   const nameOf = parameter === undefined ? formatPerSecond : (value: number) => valueWords(parameter, value);
-  const isOnLoopback = side.info.kind !== 'endpoints' && workload.network === undefined;
-  const sizing = sizingOf(search, { ...side, isOnLoopback, nameOf });
+  const sizing = sizingOf(search, { ...side, diagnosis, nameOf });
   const searched = { ...side, search, sizing };
-  return parameter === undefined ? rateAdvice(searched, workload) : parameterAdvice(searched, parameter);
+  const found = parameter === undefined ? rateAdvice(searched, workload) : parameterAdvice(searched, parameter);
+  const advice = text.limitedBy({
+    advice: found.advice,
+    hasPassed: sizing.carried !== null,
+    problem: sizing.cause?.headline,
+  });
+  return { ...found, advice };
 }
 
 type Searched = Side & { readonly search: RateSearch; readonly sizing: Sizing };
@@ -36,7 +47,9 @@ function rateAdvice({ search, sizing, summary, judged }: Searched, { thresholds 
   const maximum = unthrottled === undefined ? null : text.rate.maximum(unthrottled);
   return {
     advice: hasResult ? text.rate[verdict === 'PASS' ? 'sustains' : 'noneFound'](values) : sizing.headline,
-    details: [warning, sizing.limit, sizing.range, sizing.help, maximum].filter((words) => words !== null),
+    details: [warning, sizing.limit, ...(sizing.cause?.proof ?? []), sizing.range, sizing.help, maximum].filter(
+      (words) => words !== null,
+    ),
     title: text.table.rates,
     ...probeTable(search, text.table.meetsGoal, ({ ratePerSec, p99Ms, holds }) => [
       ratePerSec === null ? text.table.unthrottled : formatPerSecond(ratePerSec),
@@ -60,7 +73,9 @@ function parameterAdvice({ search, sizing, summary, judged }: Searched, paramete
   return {
     advice: hasResult ? text.parameter[verdict === 'PASS' ? 'sustains' : 'noneFound'](values) : sizing.headline,
     notes: describeAssumptions(parameter.name, search.assumed),
-    details: [caveat, headroom, sizing.limit, sizing.range, sizing.help].filter((words) => words !== null),
+    details: [caveat, headroom, sizing.limit, ...(sizing.cause?.proof ?? []), sizing.range, sizing.help].filter(
+      (words) => words !== null,
+    ),
     title: text.table.values,
     of: parameter.name,
     ...probeTable(search, 'thresholds', ({ value = 0, p99Ms, broken = text.table.met }) => [

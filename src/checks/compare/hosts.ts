@@ -1,11 +1,17 @@
 /**
- * Compares the hosts of a run. A host is weak only if one of its resources is several times worse than the best host's. The
- * cluster's results under each leader are shown but not judged, because one round each cannot tell a difference from noise.
+ * Compares the hosts of a run. The diagnosis names the host that failed a load. Any other host is weak if one of its resources, or
+ * its round as the leader, is several times worse than the best host's.
  */
 import { groupBy } from '../../base/group-by.ts';
 import { hostsWithoutDisk, type LinkSurvey, type PlacementSurvey } from '../../bench/result/placement.ts';
-import type { RunResult } from '../../bench/result/result.ts';
+import type { RoundResult, RunResult } from '../../bench/result/result.ts';
 import { text } from '../../troubles/text/hosts.gen.ts';
+import { stallMsMin } from '../cause/disk-suspects.ts';
+import { contentionOf, describeLeader } from '../cause/host-suspects.ts';
+import { type HostUsage, hostUsage, leaderOf, outlierFactor, outliers, weakLeaderRound } from '../run/host-usage.ts';
+import { lossShareMin, retransmitShare } from '../cause/link-suspects.ts';
+import { type Resource, resourceOf } from '../cause/proof.ts';
+import type { RunCause } from '../verdict.ts';
 import { type HostFigures, hostFigures } from './host-figures.ts';
 import { generatorMember, setupNotes, setupWarnings } from './host-setup.ts';
 
@@ -17,20 +23,22 @@ export interface HostComparison extends Pick<PlacementSurvey, 'generator'> {
 }
 
 interface Weakness {
-  readonly resource: 'cpu' | 'disk' | 'network';
+  readonly resource: Resource | 'unknown';
   readonly why: string;
 }
 
-/** A time is clearly worse if it is this many times the other, and longer by enough to matter to a put. */
-const factor = 3;
+/** A smaller difference does not matter to a put. */
 const gapsMs = { idleFsync: 2, loadedFsync: 10, roundTrip: 1, largeRequest: 50 };
 const throttledShareMin = 0.25;
-const busyShares = { high: 0.85, low: 0.5 };
 /** etcd warns above this. */
 const clockOffsetMsMax = 1_000;
 
 /** Null for local members, and for saved runs, which may have used different hosts. */
-export function compareHosts({ targets, rounds, workload, tookTurns }: RunResult): HostComparison | null {
+export function compareHosts(
+  { targets, rounds, workload, tookTurns }: RunResult,
+  hasPassed: boolean,
+  cause?: Pick<RunCause, 'id' | 'hosts' | 'words'>,
+): HostComparison | null {
   const [survey] = targets.flatMap(({ placement }) => placement ?? []).sort((a, b) => b.hosts.length - a.hosts.length);
   if (survey === undefined || tookTurns === false) return null;
   // A paused member seems to have a slow disk.
@@ -40,12 +48,16 @@ export function compareHosts({ targets, rounds, workload, tookTurns }: RunResult
     isPlain ? host : { ...host, walFsyncMs: null, asLeader: null },
   );
   const links = survey.links.filter(({ from }) => from !== null);
-  const weak = hosts.flatMap((host) => {
-    const weakness = weaknessOf(host, hosts, links);
+  const weak = hosts.flatMap((host, i) => {
+    const weakness = cause?.hosts.includes(host.name)
+      ? { resource: resourceOf(cause.id) ?? ('unknown' as const), why: cause.words }
+      : weaknessOf(host, hosts, links, isPlain ? underLoad(i, rounds, hasPassed || cause !== undefined) : {});
     return weakness === null ? [] : { ...weakness, host: host.name };
   });
   const differences = [
-    ...weak.map((each) => text.weakest({ ...each, isOnly: weak.length === 1 })),
+    ...weak
+      .filter(({ host }) => !cause?.hosts.includes(host))
+      .map((each) => text.weakest({ ...each, isOnly: weak.length === 1 })),
     ...(weak.some(({ resource }) => resource === 'network') ? [] : slowLink(links)),
   ];
   const neverLed = isPlain ? hosts.filter(({ asLeader }) => asLeader === null) : [];
@@ -53,7 +65,7 @@ export function compareHosts({ targets, rounds, workload, tookTurns }: RunResult
     hosts.length > 1 && hostsWithoutDisk(survey).length === 0 && hosts.some(({ usedCores }) => usedCores !== null);
   const notes = [
     ...setupNotes(survey, rounds),
-    ...(differences.length === 0 && isComparable ? [text.alike] : []),
+    ...(hasPassed && weak.length + differences.length === 0 && isComparable ? [text.alike] : []),
     ...(neverLed.length > 0 && rounds.length < hosts.length ? [text.neverLed({ hosts: neverLed })] : []),
     ...sharedMachines(survey),
   ];
@@ -62,28 +74,51 @@ export function compareHosts({ targets, rounds, workload, tookTurns }: RunResult
 }
 
 /** A shortage of CPU comes first, because it also lengthens fsyncs and large requests. */
-function weaknessOf(host: HostFigures, all: readonly HostFigures[], links: readonly LinkSurvey[]): Weakness | null {
+function weaknessOf(
+  host: HostFigures,
+  all: readonly HostFigures[],
+  links: readonly LinkSurvey[],
+  loaded: UnderLoad,
+): Weakness | null {
   const candidates = [
-    ['cpu', cpuShortage(host, all) ?? (host.cores < 1 ? fewCores(host, all) : null)],
-    ['disk', slowDisk(host, all)],
-    ['network', slowLinks(host, links)],
+    ['cpu', throttling(host, all) ?? loaded.cpu ?? (host.cores < 1 ? fewCores(host, all) : null)],
+    ['disk', slowDisk(host, all) ?? loaded.disk],
+    ['network', slowLinks(host, links) ?? loaded.network],
     ['cpu', fewCores(host, all)],
+    ['unknown', loaded.unknown],
   ] as const;
-  for (const [resource, why] of candidates) if (why !== null) return { resource, why };
+  for (const [resource, why] of candidates) if (why) return { resource, why };
   return null;
 }
 
-function cpuShortage(
-  { cores, machine, throttledShare, cpusBusyShare }: HostFigures,
-  all: readonly HostFigures[],
-): string | null {
-  if (throttledShare === null || cpusBusyShare === null) return null;
-  if (throttledShare >= throttledShareMin && all.some((other) => other.cores > cores))
-    return text.weakness.throttled({ cores, throttledShare });
-  if (machine === 0) return null; // the load generator keeps it busy
-  const [other, otherShare] = lowest(all, (each) => each.cpusBusyShare);
-  const isBusier = cpusBusyShare >= busyShares.high && otherShare <= busyShares.low;
-  return isBusier && other?.asLeader ? text.weakness.busy({ busyShare: cpusBusyShare, other, otherShare }) : null;
+type UnderLoad = Partial<Record<Weakness['resource'], string | undefined>>;
+
+/** What the measurements of the diagnosis show of one member in most rounds. One slow round may be chance, so it counts last. */
+function underLoad(index: number, rounds: RunResult['rounds'], isExplained: boolean): UnderLoad {
+  const mostly = (find: (members: readonly HostUsage[], round: RoundResult) => string | false | undefined) => {
+    const found = rounds.flatMap((round) => (round.server.series[index] && find(hostUsage(round), round)) || []);
+    return found.length > rounds.length / 2 ? found[0] : undefined;
+  };
+  const isOnly = (found: readonly HostUsage[]): boolean => found.length === 1 && found[0]!.index === index;
+  const led = isExplained ? undefined : weakLeaderRound(rounds);
+  return {
+    cpu: mostly((all) => isOnly(all.filter((each) => contentionOf(each))) && contentionOf(all[index]!)?.why),
+    disk: mostly(
+      (all) => isOnly(outliers(all, (each) => each.longestWriteMs, stallMsMin)) && text.weakness.stalls(all[index]!),
+    ),
+    network: mostly((all, round) => {
+      const shareOf = ({ host }: HostUsage): number => retransmitShare(host, round);
+      return (
+        isOnly(outliers(all, shareOf, 2 * lossShareMin)) && text.weakness.loss({ resentShare: shareOf(all[index]!) })
+      );
+    }),
+    unknown: led && leaderOf(led) === index ? describeLeader(led, rounds) : undefined,
+  };
+}
+
+function throttling({ cores, throttledShare }: HostFigures, all: readonly HostFigures[]): string | null {
+  if (throttledShare === null || throttledShare < throttledShareMin) return null;
+  return all.some((other) => other.cores > cores) ? text.weakness.throttled({ cores, throttledShare }) : null;
 }
 
 function fewCores({ cores }: HostFigures, all: readonly HostFigures[]): string | null {
@@ -143,7 +178,7 @@ function sharedMachines(survey: PlacementSurvey): readonly string[] {
 }
 
 function isWorse(ownMs: number, otherMs: number, kind: keyof typeof gapsMs): boolean {
-  return ownMs >= factor * otherMs && ownMs - otherMs >= gapsMs[kind];
+  return ownMs >= outlierFactor * otherMs && ownMs - otherMs >= gapsMs[kind];
 }
 
 /** The item with the lowest known value, and that value. */

@@ -2,16 +2,16 @@
 import { formatDurationMs } from '../../base/duration.ts';
 import { apartFrom } from '../../base/figures.ts';
 import { type Carried, carriedOf, valueOf } from '../../bench/result/carried.ts';
-import { quorumRoundTripMs } from '../../bench/result/placement.ts';
-import type { BusyParts, Probe, RateSearch } from '../../bench/result/result.ts';
+import type { Probe, RateSearch } from '../../bench/result/result.ts';
 import { text } from '../../troubles/text/search.gen.ts';
+import type { Diagnosis } from '../cause/diagnosis.ts';
 import type { Sizing } from '../verdict.ts';
 import type { Side } from './subject.ts';
 
 /** The load that decides. */
 interface Seen extends Side {
-  /** No real or simulated network lies between the members, so a long round trip only shows that they were busy. */
-  readonly isOnLoopback: boolean;
+  /** Of the load at the limit. Results of older versions do not have that load. */
+  readonly diagnosis: Diagnosis | null;
   /** `2,300 nodes`, `6,200/s` */
   readonly nameOf: (value: number) => string;
 }
@@ -93,54 +93,31 @@ function describeRun(search: RateSearch, probe: Probe): string {
 }
 
 /** The bottleneck at the lowest value that failed. */
-function limitOf(search: RateSearch, carried: Carried, seen: Seen): Pick<Sizing, 'limit' | 'help'> {
+function limitOf(search: RateSearch, carried: Carried, seen: Seen): Pick<Sizing, 'cause' | 'limit' | 'help'> {
   const { tooMuch } = carried;
   if ((search.atLeastBecause ?? search.endedBy) !== undefined) return { limit: null, help: text.repeatWhenIdle };
-  if (tooMuch?.busy === undefined || search.notTried !== undefined)
+  if (tooMuch === null || search.notTried !== undefined)
     return { limit: null, help: helpWithoutBottleneck(search, carried, seen) };
-  const [bottleneck, help] = tooMuch.wasOnlyLate
-    ? [text.bottleneck.generator, text.help.generator]
-    : bottleneckOf(tooMuch.busy, search.goal.p99Ms, seen);
-  return { limit: text.limit({ value: seen.nameOf(valueOf(tooMuch)), broken: tooMuch.broken, bottleneck }), help };
+  const at = { value: seen.nameOf(valueOf(tooMuch)), broken: tooMuch.broken };
+  if (tooMuch.wasOnlyLate) return { limit: text.limit({ ...at, why: text.generator }), help: text.help.generator };
+  const [cause] = seen.diagnosis?.causes ?? [];
+  if (cause === undefined) {
+    const why =
+      seen.diagnosis?.why.join('; ') ??
+      (tooMuch.busy && text.usage({ ...tooMuch.busy, cpuShare: tooMuch.busy.cpuFraction }));
+    return { limit: text.limit({ ...at, why }), help: text.help.unknown };
+  }
+  const { id, basis, headline, hosts, words, proof, remedy } = cause;
+  return {
+    cause: { id, basis, headline, hosts, words, proof },
+    limit: text.limit({ ...at, why: words }),
+    help: remedy,
+  };
 }
 
 /** Null if the search passed and no load failed. */
-function helpWithoutBottleneck({ notTried }: RateSearch, { failed, tooMuch }: Carried, seen: Seen): string | null {
+function helpWithoutBottleneck({ notTried }: RateSearch, { failed }: Carried, seen: Seen): string | null {
   if (notTried !== undefined) return text.help.notTried;
-  if (tooMuch !== null) return text.help.unknown;
   if (failed !== null) return text.repeatWhenIdle;
   return seen.judged.verdict === 'PASS' ? null : text.help.unfinished;
-}
-
-/** A resource is saturated from this utilization on. */
-const fullFraction = 0.9;
-/** A wait that is a larger share of the goal decides whether the goal is met. */
-const shareOfGoal = 0.2;
-/** A stall during more of the run than this decides its p99. */
-const tailShare = 0.01;
-
-function bottleneckOf(busy: BusyParts, goalMs: number, { info, isOnLoopback }: Seen): [limit: string, help: string] {
-  const { kind, placement } = info;
-  const { cpuFraction: cpuShare, walFsyncP99Ms: fsyncMs, backendCommitP99Ms: commitMs } = busy;
-  const { diskBusyFraction, memberCpuCores, compactionFraction } = busy;
-  const roundTripMs = placement ? quorumRoundTripMs(placement) : isOnLoopback ? null : busy.peerRoundTripMs;
-  const { bottleneck, help, usage } = text;
-  if (busy.memberCpuFraction && busy.memberCpuFraction >= fullFraction)
-    return [bottleneck.cpu({ cpuShare: busy.memberCpuFraction }), help.memberCpu];
-  if (cpuShare !== null && cpuShare >= fullFraction)
-    return [bottleneck.cpu({ cpuShare }), kind === 'endpoints' || placement ? help.generatorCpu : help.cpu];
-  const fsync = fsyncMs === null ? [] : [usage.fsync({ fsyncMs })];
-  if (Math.max(fsyncMs ?? 0, commitMs ?? 0) >= shareOfGoal * goalMs || (diskBusyFraction ?? 0) >= fullFraction) {
-    const commit = commitMs === null ? [] : [usage.commit({ commitMs })];
-    return [bottleneck.disk({ metrics: [...fsync, ...commit].join(', ') }), help.disk];
-  }
-  const runShare = compactionFraction ?? 0;
-  if (runShare > tailShare) return [bottleneck.compaction({ runShare }), help.compaction];
-  if (roundTripMs !== null && roundTripMs >= shareOfGoal * goalMs)
-    return [bottleneck.network({ roundTripMs }), help.network];
-  // bench node runs in one thread.
-  if (kind === 'embedded' && (memberCpuCores ?? 0) >= fullFraction) return [bottleneck.singleCore, help.singleCore];
-  const cpu = cpuShare === null ? [] : [usage.cpu({ cpuShare })];
-  const trip = roundTripMs === null ? [] : [usage.roundTrip({ roundTripMs })];
-  return [bottleneck.unknown({ metrics: [...cpu, ...fsync, ...trip].join(', ') }), help.unknown];
 }

@@ -117,7 +117,9 @@ export function dropAdviceForTransientCauses([first, second]: readonly TargetVer
   const steady = new Set(second.causes.map(({ id }) => id));
   const remedy =
     second.verdict === 'FAIL' ? text.repeat.otherCause({ cause: second.causes[0]?.words }) : text.repeat.transientCause;
-  const causes = first!.causes.map((cause) => (steady.has(cause.id) ? cause : { ...cause, remedy }));
+  const causes = first!.causes.map((cause) =>
+    steady.has(cause.id) || cause.basis === 'control' ? cause : { ...cause, remedy },
+  );
   if (second.verdict !== 'PASS') return { ...first!, causes };
   return {
     ...first!,

@@ -57,7 +57,7 @@ function blameGenerator(evidence: RunEvidence, stops?: readonly Hindrance[]): Bl
 }
 
 function blameUnderContention(failed: readonly Broken[], evidence: RunEvidence, stops: readonly Hindrance[]): Blame {
-  const diagnosis = diagnose(evidence, failed);
+  const diagnosis = diagnose({ ...evidence, controls: undefined }, failed);
   const others = areShortages(diagnosis.causes, evidence.target) ? neighbours(evidence) : [];
   const blamed =
     others.length === 0 ? failed : failed.filter((one) => !isExcused(one, evidence, [...stops, ...others]));
@@ -74,9 +74,13 @@ function blameUnderContention(failed: readonly Broken[], evidence: RunEvidence, 
   }
   if (throughout !== null) {
     const why = diagnosis.causes.length > 0 ? diagnosis.why : [text.during({ condition: throughout })];
-    return { ...undecided, causes: diagnosis.causes, why };
+    return { ...undecided, causes: diagnosis.causes.map((each) => ({ ...each, remedy: text.remedy.idleHost })), why };
   }
-  return { verdict: 'FAIL', blamed, ...(blamed.length === failed.length ? diagnosis : diagnose(evidence, blamed)) };
+  return {
+    verdict: 'FAIL',
+    blamed,
+    ...(blamed.length === failed.length && !evidence.controls ? diagnosis : diagnose(evidence, blamed)),
+  };
 }
 
 export function explainedBy(cause: RunCause): Diagnosis {

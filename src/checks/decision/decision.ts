@@ -84,7 +84,7 @@ function summarize({ verdict, found, why, causes }: Decision, evidence: TargetEv
       : about === 'metrics' || thresholds.some(({ finding, holds }) => finding.id === about && holds !== null);
   const isExplained =
     causes.length > 0 && why.length > 0 && causes.every(({ confidence }) => confidence === 'confirmed');
-  const reasons = isExplained ? causes.map(({ words }) => words) : why;
+  const reasons = isExplained ? [...causes.map(({ words }) => words), ...causes[0]!.proof] : why;
   const facts = found.filter((fact) => !isInTable(fact)).map(({ words }) => words);
   if (hasHeld(verdict) && workload.events.length === 0) return [...facts, ...describeHeadroom(evidence)];
   return verdict === 'FAIL' ? [...reasons, ...facts] : [...facts, ...reasons];

@@ -55,7 +55,7 @@ export function meaningOf(
   const values = { ...serverOf(evidence), tested: testedWords(evidence), workload: workload.name, isClose };
   if (verdict === 'PASS' && !hasRecovered(evidence)) return text.notRecovered(values);
   if (workload.events.length > 0 && (verdict === 'PASS' || verdict === 'FAIL' || verdict === 'INCONCLUSIVE'))
-    return text.drill[verdict]({ ...values, problem: problemOf(causes, evidence) ?? drillProblem(evidence) });
+    return text.drill[verdict]({ ...values, problem: causes[0]?.headline ?? drillProblem(evidence) });
   if (verdict === 'FAIL') return failureHeadline(causes, evidence);
   if (verdict === 'PASS' && summary.errors > 0) return text.passedWithErrors(values);
   const roundMs = summary.measuredMs / summary.rounds;
@@ -65,7 +65,7 @@ export function meaningOf(
 
 function failureHeadline(causes: readonly RunCause[], evidence: TargetEvidence): string {
   const { workload, thresholds, summary } = evidence;
-  const values = { ...serverOf(evidence), workload: workload.name, problem: problemOf(causes, evidence) };
+  const values = { ...serverOf(evidence), workload: workload.name, problem: causes[0]?.headline };
   const [achieved, offered] = [Math.round(summary.achievedPerSec ?? 0), Math.round(summary.offeredPerSec ?? 0)];
   // The mean of a ramp, or of several phases, is not a rate that the server sustains.
   const isSteady = summary.phases.length === 0 && workload.phases.every((phase) => phase.warmUp || hasFixedRate(phase));
@@ -77,14 +77,6 @@ function failureHeadline(causes: readonly RunCause[], evidence: TargetEvidence):
 
 function hasFixedRate({ arrival }: Phase): boolean {
   return arrival.model === 'open' && arrival.fromPerSec === arrival.toPerSec;
-}
-
-const problems: Readonly<Record<string, string>> = text.problems;
-
-/** The cause in a few words. Rejections and errors of the host are short enough as they are. */
-function problemOf([cause]: readonly RunCause[], { target }: TargetEvidence): string | null {
-  if (cause?.id === 'host-cpu' && !target.sharesHost) return text.generatorCpus;
-  return cause === undefined ? null : (problems[cause.id] ?? cause.words);
 }
 
 /** A shorter load says little about what a server sustains. */

@@ -6,6 +6,7 @@ import { known } from '../../collect/seen.ts';
 import { runRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/run.gen.ts';
 import { check, warnIf } from '../check.ts';
+import { meanOf, worstHost } from './host-usage.ts';
 import { lateParts } from './parts-check.ts';
 import type { RunCheck, RunEvidence } from './run-check.ts';
 
@@ -104,5 +105,8 @@ export function cpuRemedy({ rounds, target, environment }: RunEvidence): string 
 export const cpuSteal: RunCheck = check({
   ...runRules['cpu-steal'],
   needs: ({ summary }) => known(summary.generator.stealFraction, text.cpu.stealUnknown),
-  judge: (stolen) => warnIf(stolen > stealFractionMax, stolenWords(stolen)),
+  judge: (ofGenerator, evidence) => {
+    const { host, value } = worstHost(evidence, ofGenerator, (series, round) => meanOf(series, round, 'stealFraction'));
+    return warnIf(value > stealFractionMax, text.cpu.onHost({ host, usage: stolenWords(value) }));
+  },
 });

@@ -28,14 +28,30 @@ export const otherPrograms: RunCheck = check({
   needs: (evidence) => known(worstRound(evidence), text.notMeasured),
   judge: (worst, evidence) => {
     const { environment, rounds } = evidence;
-    const cpu = cpuTakenWords(worst.others, environment.cpuCount);
+    const host = evidence.target.sharesHost ? null : text.cpu.generatorHost;
+    const cpu = text.cpu.onHost({ host, usage: cpuTakenWords(worst.others, environment.cpuCount) });
     const disk = hasNeighbour(evidence) ? null : diskWriters(evidence);
     const [usage, more] = takeCpu(worst.others, environment.cpuCount) ? [cpu, disk] : [disk, null];
+    const [remote] = busyMemberHosts(evidence);
+    if (remote !== undefined) return { status: 'warn', evidence: remote };
     if (usage === null) return { status: 'pass', evidence: cpu };
     const round = rounds.length === 1 ? null : worst.round.round + 1;
     return { status: 'warn', evidence: text.cpu.otherProcesses({ round, usage, more }) };
   },
 });
+
+function busyMemberHosts({ rounds, target }: RunEvidence): readonly string[] {
+  const hosts = target.sharesHost ? [] : (target.placement?.hosts ?? []);
+  return hosts.flatMap(({ name, cores, machine }, i) =>
+    rounds.flatMap(({ server }) => {
+      const { others, programs = [] } = server.series[i]?.host ?? {};
+      const users = { cpuCores: others?.cpuCores ?? 0, writtenBytesPerSec: null, programs };
+      return machine !== 0 && takeCpu(users, cores)
+        ? text.cpu.onHost({ host: name, usage: cpuTakenWords(users, cores) })
+        : [];
+    }),
+  );
+}
 
 /** Whether bench itself started a process that writes to the disk. */
 function hasNeighbour({ target, workload }: RunEvidence): boolean {

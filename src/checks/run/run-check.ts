@@ -1,5 +1,5 @@
 /** The evidence for the checks of a run, for one target. They never fail a run; only the workload's thresholds do. */
-import type { Environment, RoundResult, TargetInfo } from '../../bench/result/result.ts';
+import type { Controls, Environment, RoundResult, TargetInfo } from '../../bench/result/result.ts';
 import type { TargetSummary } from '../../bench/result/run-summary.ts';
 import type { Workload } from '../../bench/workload/workload.ts';
 import type { Check } from '../check.ts';
@@ -10,6 +10,8 @@ export interface RunEvidence {
   readonly workload: Workload;
   readonly environment: Environment;
   readonly rounds: readonly RoundResult[];
+  /** They explain a verdict, and must never change it. */
+  readonly controls?: Controls | undefined;
 }
 
 export type RunCheck = Check<RunEvidence>;

@@ -6,12 +6,16 @@
  * planned requests were never sent. All other checks, such as disk and steal, explain the verdict but do not change it.
  */
 import { ExitCode } from '../../base/failure.ts';
+import { carriedOf } from '../../bench/result/carried.ts';
 import type { RunResult, TargetInfo } from '../../bench/result/result.ts';
 import { summarizeRun, type TargetSummary } from '../../bench/result/run-summary.ts';
 import { asSeenBy, oneLoad } from '../../bench/result/side-by-side.ts';
 import { hadNoLoad } from '../../bench/result/upgrade-summary.ts';
 import { text } from '../../troubles/text/comparison.gen.ts';
-import { judgeAll } from '../check.ts';
+import { breachesOf, failedBaseline, summarizeControls, summarized } from '../cause/control-effects.ts';
+import { diagnose } from '../cause/diagnosis.ts';
+import { resourceOf } from '../cause/proof.ts';
+import { type Finding, judgeAll } from '../check.ts';
 import { capacityAdvice } from '../compare/capacity.ts';
 import { gateAnswer, narrowingOf } from '../compare/gate.ts';
 import { compareHosts } from '../compare/hosts.ts';
@@ -45,6 +49,7 @@ import { stageTable } from '../decision/upgrade-answer.ts';
 import { checksFor, upgradeChecks } from '../run/index.ts';
 import { spoiltByOthers } from '../run/other-programs.ts';
 import { loadOfParts } from '../run/parts-check.ts';
+import type { RunEvidence } from '../run/run-check.ts';
 import { judgeThresholds } from '../run/thresholds.ts';
 import {
   type Dots,
@@ -104,10 +109,15 @@ export function judgeRun(result: RunResult, summaries: readonly TargetSummary[] 
   const [deciding, seen] = isDifference ? [] : [targets[decisive], evidence[decisive]];
   const advice = remedy ?? (deciding && remedyOfFailure(deciding, seen!, recommendation)) ?? null;
   const next = rerun ? rerunCommand(result, rerun) : deciding && nextCommand(word, seen!, deciding.causes);
-  const placement = compareHosts(result);
+  const placement = compareHosts(
+    result,
+    hasHeld(word),
+    recommendation?.sizing?.cause ?? (word === 'FAIL' ? deciding?.causes[0] : undefined),
+  );
   const requirements = word === 'PASS' && subject !== null ? requirementsOf(evidence[subject]!) : null;
   return {
     ...(placement && { placement }),
+    ...(result.controls && { controls: summarizeControls(result.controls) }),
     ...(requirements && { requirements }),
     ...runHeadline(result, { verdict: word, meaning, comparison, recommendation, targets, subject }),
     subject,
@@ -137,6 +147,23 @@ export function decidingPart(result: RunResult): RunResult {
   return wasRepeated(result) ? oneLoad(result, decidingLoad(result, judgeRun(result))!) : result;
 }
 
+/** The load that control runs can explain: one that the server failed, or the one at the limit of a search. */
+export function failedLoad(result: RunResult): RunEvidence | null {
+  if (result.interrupted !== null || result.failure !== null) return null;
+  if (result.search !== undefined) return carriedOf(result.search).isLeast ? null : loadAtLimit(result);
+  const summaries = summarizeRun(result);
+  if (summaries.every((summary) => breachesOf({ ...result, summary }).length === 0)) return null;
+  const { verdict, subject } = judgeRun(result, summaries);
+  return verdict === 'FAIL' && subject !== null
+    ? gatherEvidence(result, result.targets[subject]!, summaries[subject]!)
+    : null;
+}
+
+/** The baseline of the controls is a little heavier, so its bottleneck is easier to see. */
+function loadAtLimit({ limitLoad, controls, environment }: RunResult): RunEvidence | null {
+  return limitLoad ? { ...(failedBaseline({ controls }) ?? summarized(limitLoad)), environment, controls } : null;
+}
+
 function pictureOf(result: RunResult, sides: readonly Side[]): Dots | null {
   const [first, second] = sides;
   if (first === undefined || second === undefined) return null;
@@ -147,7 +174,10 @@ function pictureOf(result: RunResult, sides: readonly Side[]): Dots | null {
 function recommendationOf(result: RunResult, sides: readonly Side[]): Recommendation | null {
   if (result.tookTurns === false) return compareSavedRuns(result, sides);
   if (result.pairs !== undefined) return gateAnswer(result, sides);
-  if (result.search !== undefined) return capacityAdvice(result.search, result.workload, sides[0]!);
+  if (result.search !== undefined) {
+    const limit = loadAtLimit(result);
+    return capacityAdvice(result.search, result.workload, sides[0]!, limit && diagnose(limit, breachesOf(limit)));
+  }
   const summaries = sides.map(({ summary }) => summary);
   const recommendation = recommend(result, summaries);
   // What other virtual machines take costs all variants the same, because they take turns.
@@ -171,7 +201,8 @@ function doubtUnderContention(
 function gatherEvidence(result: RunResult, target: TargetInfo, summary: TargetSummary): TargetEvidence {
   const rounds = result.rounds.filter((round) => round.target === target.name);
   const workload = loadOfParts(target.variant?.workload ?? result.workload, rounds);
-  const seen = { target, summary, rounds, workload, environment: result.environment };
+  const controls = result.search === undefined ? result.controls : undefined;
+  const seen = { target, summary, rounds, workload, environment: result.environment, controls };
   if (hadNoLoad(rounds)) return { ...seen, result, thresholds: [], checked: judgeAll(upgradeChecks, seen) };
   const thresholds = judgeThresholds(workload.thresholds, summary);
   // The checks take a load for one that never rests, and look for what made it slow. A gate asks only for the difference.
@@ -200,13 +231,17 @@ function judgeTarget(evidence: TargetEvidence): TargetVerdict {
     where: whereOf(evidence),
     notes: [...notesOf(verdict, evidence), ...notes],
     thresholds: evidence.thresholds.map(({ finding }) => finding),
-    // After a PASS a slowdown needs no remedy.
-    findings: evidence.checked.map((each) =>
-      verdict === 'PASS' && isSlowdown(each) ? { ...each, remedy: null } : each,
-    ),
+    findings: evidence.checked.map((each) => (deservesRemedy(each, decided) ? each : { ...each, remedy: null })),
     oldTool: oldToolLines(evidence.workload, evidence.summary),
     ...(stages && { rehearsal: { stages, hadLoad: !hadNoLoad(evidence.rounds) } }),
   };
+}
+
+/** Overload makes every disk look slow and every CPU busy, so only the cause advises on hardware. */
+function deservesRemedy(finding: Finding, { verdict, causes }: Pick<TargetVerdict, 'verdict' | 'causes'>): boolean {
+  if (verdict === 'PASS') return !isSlowdown(finding);
+  const isHardware = finding.status === 'warn' && (resourceOf(finding.id) === 'disk' || finding.id === 'host-cpu');
+  return !isHardware || verdict === 'MEASURED' || causes.some(({ remedy }) => remedy === finding.remedy);
 }
 
 /** An interrupted run has no other verdict. */

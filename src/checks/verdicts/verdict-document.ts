@@ -13,7 +13,7 @@ import { text } from '../../troubles/text/verdict.gen.ts';
 
 export interface VerdictDocument extends Pick<
   RunVerdict,
-  'verdict' | 'meaning' | 'exitCode' | 'remedy' | 'next' | 'placement' | 'requirements'
+  'verdict' | 'meaning' | 'exitCode' | 'remedy' | 'next' | 'placement' | 'requirements' | 'controls'
 > {
   readonly formatVersion: number;
   /** The reason for the verdict, with figures. */
@@ -34,7 +34,7 @@ export interface TargetDocument extends Pick<TargetVerdict, Kept> {
   readonly findings: readonly (Finding & { readonly figure?: Figure })[];
 }
 
-interface CauseDocument extends Omit<RunCause, 'members' | 'shares' | 'explains'> {
+interface CauseDocument extends Omit<RunCause, 'members' | 'shares' | 'explains' | 'headline'> {
   readonly member: string | null;
   readonly explains: RunCause['shares'];
 }
@@ -50,6 +50,7 @@ export function verdictDocument(run: RunVerdict): VerdictDocument {
     ...(remedy !== undefined && { remedy }),
     targets: run.targets.map(documentOfTarget),
     ...(run.placement && { placement: run.placement }),
+    ...(run.controls && { controls: run.controls }),
     ...(run.requirements && { requirements: run.requirements }),
     next,
   };
@@ -63,8 +64,20 @@ function documentOfTarget(judged: TargetVerdict): TargetDocument {
     cause: causeOf(judged),
     parts: { what: found.join('; '), why: sentence(why, '; '), where: sentence(where, ', ') },
     causes: causes.map(
-      ({ id, members: [member = null], fromMs, toMs, shares: explains, words, remedy, confidence }) => {
-        return { id, member, fromMs, toMs, explains, words, remedy, confidence };
+      ({
+        id,
+        members: [member = null],
+        fromMs,
+        toMs,
+        shares: explains,
+        words,
+        remedy,
+        confidence,
+        basis,
+        proof,
+        hosts,
+      }) => {
+        return { id, member, fromMs, toMs, explains, words, remedy, confidence, basis, proof, hosts };
       },
     ),
     findings: [...thresholds.map(withDelay), ...findings],

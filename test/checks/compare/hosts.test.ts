@@ -19,7 +19,7 @@ function withLinks(pairs: RegExp, change: Partial<LinkSurvey>) {
 }
 
 const warningsOf = (placement: typeof survey) =>
-  compareHosts({ ...result, targets: [{ ...result.targets[0]!, placement }] })!.warnings.join('; ');
+  compareHosts({ ...result, targets: [{ ...result.targets[0]!, placement }] }, true)!.warnings.join('; ');
 
 it.each([
   ['all links of a host', /h2/, { roundTripMs: 5 }, /^h2 is the weakest host: a network round trip[^;]*$/],

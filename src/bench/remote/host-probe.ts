@@ -1,0 +1,52 @@
+/** What the agent can find out about its host without root, while no member is running. */
+import { mkdir, statfs } from 'node:fs/promises';
+import { nowMs, sleep } from '../../base/clock.ts';
+import { createHostSampler } from '../../metrics/host-sampler.ts';
+import { parseMemoryAvailable } from '../../metrics/proc-texts.ts';
+import { readProc } from '../../metrics/program-meter.ts';
+import type { HostProbe } from '../result/controls.ts';
+import { neededBytes, remoteReserve } from '../targets/disk-guard.ts';
+
+/** Several periods of a CPU limit. */
+const spinMs = 400;
+const activityMs = 2_000;
+
+/** The share of a core that a busy thread gets, which also shows a limit that cannot be read. The best of up to three. */
+export async function probeCore(): Promise<number> {
+  let best = 0;
+  for (let i = 0; i < 3 && best < 0.7; i++) {
+    const [startMs, before] = [nowMs(), process.cpuUsage()];
+    while (nowMs() < startMs + spinMs);
+    const { user, system } = process.cpuUsage(before);
+    best = Math.max(best, (user + system) / 1e3 / (nowMs() - startMs));
+  }
+  return Math.min(1, best);
+}
+
+export async function probeActivity(directory: string): Promise<Omit<HostProbe, 'coreShare'>> {
+  const sampler = await createHostSampler(directory);
+  await sampler.sample(nowMs());
+  await sleep(activityMs);
+  const { diskBusyFraction, sentBytesPerSec = 0, receivedBytesPerSec = 0 } = await sampler.sample(nowMs());
+  return { diskBusyShare: diskBusyFraction, networkBytesPerSec: Math.max(sentBytesPerSec, receivedBytesPerSec) };
+}
+
+/** statfs(2) */
+const tmpfsMagic = 0x01021994;
+/** The host may serve others, and a member needs memory besides its files. */
+const memoryShareMax = 0.25;
+
+/** Creates the directory that host-script.ts names and deletes. Null unless a member with that much data fits easily. */
+export async function memoryDirectory(dataBytes: number): Promise<string | null> {
+  const directory = process.env['QUORUMBENCH_MEMORY'];
+  const room = await statfs('/dev/shm').catch(() => null);
+  if (directory === undefined || room?.type !== tmpfsMagic) return null;
+  const available = Math.min(parseMemoryAvailable(readProc('/proc/meminfo')) ?? 0, process.availableMemory());
+  const bytes = neededBytes(2 * dataBytes) + remoteReserve.minBytes;
+  if (bytes > Math.min(memoryShareMax * available, (room.bavail * room.bsize) / 2)) return null;
+  // It fails if another user has taken the name.
+  return mkdir(directory, 0o700).then(
+    () => directory,
+    () => null,
+  );
+}

@@ -1,0 +1,44 @@
+/** Measures the hosts and their links after a load has failed. It takes too long for the survey that precedes every run. */
+import type { IdleProbes, LinkProbe } from '../result/controls.ts';
+import { agent as localAgent } from './agent.ts';
+import { listen } from './survey-network.ts';
+import type { Testbed } from './testbed.ts';
+
+/** No member may be running. A link is tested up to `bytesPerSec`. */
+export async function probeIdle(testbed: Testbed, bytesPerSec: number, signal: AbortSignal): Promise<IdleProbes> {
+  const { members } = testbed;
+  const links = await probeLinks(testbed, bytesPerSec, signal);
+  const coreShares: number[] = [];
+  // One at a time, because hosts may be guests of one machine.
+  for (const { agent } of members) coreShares.push(await agent.probeCore());
+  // Last, so that the disks have finished deleting the members' data.
+  const activity = await Promise.all(
+    members.map(({ agent, inspected }) => agent.probeActivity(inspected.disks[0]!.own)),
+  );
+  return { links, hosts: activity.map((each, i) => ({ ...each, coreShare: coreShares[i]! })) };
+}
+
+async function probeLinks(
+  { members, generator, ports }: Testbed,
+  wanted: number,
+  signal: AbortSignal,
+): Promise<readonly LinkProbe[]> {
+  const probe = async (from: number | null, to: number): Promise<LinkProbe> => {
+    signal.throwIfAborted();
+    const agent = (from === null ? generator : members[from])?.agent ?? localAgent;
+    const [host, port] = [members[to]!, from === null ? ports.clientPort : ports.peerPort];
+    const close = await listen(host, port);
+    try {
+      const small = await agent.probeStalls(host.address, port);
+      return { from, to, ...small, bytesPerSec: await agent.probeBandwidth(host.address, port, wanted) };
+    } finally {
+      await close();
+    }
+  };
+  const links: LinkProbe[] = [];
+  // Both directions of a ring show which host is at fault, and take the same time for any number of members.
+  for (const step of members.length > 1 ? [1, members.length - 1] : [])
+    links.push(...(await Promise.all(members.map((_, i) => probe(i, (i + step) % members.length)))));
+  if (generator !== null && members.includes(generator)) return links;
+  return [...links, ...(await Promise.all(members.map((_, i) => probe(null, i))))];
+}

@@ -1,0 +1,63 @@
+/** Suspects the other clients of a live cluster: the requests that its members counted, less our own. */
+import { sum } from '../../base/sum.ts';
+import { measuredPhases } from '../../bench/result/run-summary.ts';
+import { text } from '../../troubles/text/controls.gen.ts';
+import { hostName, type HostUsage, offeredBytesPerSec, ratio } from '../run/host-usage.ts';
+import { type CauseContext, hostsOf, isRecurring, lasting, type Suspect } from './suspect.ts';
+
+/** bcrypt, at etcd's default cost. */
+const loginCpuSeconds = 0.06;
+/** Every live cluster has other clients. They are suspects only if they keep a member this busy. */
+const coresMin = 0.35;
+const bytesPerSecMin = 2 * 2 ** 20;
+
+export function otherClients(context: CauseContext): readonly Suspect[] {
+  const { target, worst, members } = context;
+  if (target.kind !== 'endpoints' || worst.parts !== undefined || !isRecurring(context)) return [];
+  const coresOf = ({ perSec }: HostUsage): number => perSec('cpuSecondsTotal');
+  const found = members
+    .filter((member) => coresOf(member) >= coresMin || sum(members, coresOf) >= 2 * coresMin)
+    .sort((a, b) => coresOf(b) - coresOf(a))
+    .flatMap((member) => {
+      const traffic = foreignTraffic(context, member);
+      return traffic === null ? [] : { member, ...traffic };
+    });
+  if (found.length === 0) return [];
+  const [{ member, kind, traffic }, affected] = [found[0]!, found.map((each) => each.member)];
+  const values = {
+    hosts: hostsOf(context, affected),
+    host: hostName(target, member.index),
+    cores: coresOf(member),
+    traffic,
+  };
+  return [lasting(context, 'other-clients', affected, { ...text.clients[kind], cause: text.clients.cause }, values)];
+}
+
+function foreignTraffic({ worst, workload }: CauseContext, { perSec, index }: HostUsage) {
+  const requests = (traffic: string) => ({ kind: 'requests', traffic }) as const;
+  const logins = perSec('loginsTotal');
+  if (logins * loginCpuSeconds >= perSec('cpuSecondsTotal') / 4)
+    return { kind: 'logins', traffic: text.clients.loggedIn({ logins }) } as const;
+  const receivedBytes = perSec('requestBytesTotal') - offeredBytesPerSec(worst);
+  if (receivedBytes >= Math.max(bytesPerSecMin, offeredBytesPerSec(worst)))
+    return requests(text.clients.wrote({ receivedBytes }));
+  // Other operations have responses of unknown size, and some take several requests.
+  const phases = measuredPhases(worst);
+  const arePuts = !workload.watchers && phases.every(({ operations }) => operations.every(({ op }) => op === 'put'));
+  const sent = sum(phases, ({ members }) => sum(members[index]?.sent ?? [], Number));
+  const own = ratio(
+    1e3 * sent,
+    sum(phases, ({ elapsedMs }) => elapsedMs),
+  );
+  const [reads, sentBytes] = [perSec('readsTotal'), perSec('responseBytesTotal')];
+  if (arePuts && sentBytes >= bytesPerSecMin) return requests(text.clients.read({ sentBytes }));
+  const others = reads + perSec('writesTotal') - own;
+  // Reads that scan many keys can be few, and return little.
+  const scans = arePuts && reads >= 1 && perSec('cpuSecondsTotal') >= coresMin + own * putCpuSecondsMax;
+  return scans || others >= Math.max(100, 3 * own)
+    ? requests(text.clients.sent({ others: Math.max(others, reads - own, scans ? reads : 0), own }))
+    : null;
+}
+
+/** Per put of this member's clients, which includes its share of replication. */
+const putCpuSecondsMax = 0.005;

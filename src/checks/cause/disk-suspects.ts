@@ -1,0 +1,93 @@
+/** Whose disk delays requests, and why: it is slow, it stalls, or other processes use it. Only the first needs a faster disk. */
+import { maxOf } from '../../base/extremes.ts';
+import { sum } from '../../base/sum.ts';
+import { text } from '../../troubles/text/controls.gen.ts';
+import { diskWriters } from '../run/other-programs.ts';
+import { helped } from './control-effects.ts';
+import { type HostUsage, offeredBytesPerSec, outliers } from '../run/host-usage.ts';
+import { type CauseContext, hostsOf, isCpuShort, lasting, type Suspect, typicalWaitMs } from './suspect.ts';
+
+export const diskCauses: readonly string[] = ['wal-fsync-latency', 'backend-commit-latency', 'other-writers'];
+
+/** Longer than any wait for a CPU. */
+export const stallMsMin = 250;
+/** Mean fsync times. A faster one leaves little to buy, and a shortage of CPU does not explain a slower one. */
+const fsyncMs = { fast: 2, slow: 20 };
+
+/** Empty if all disks are alike. */
+export function slowDisks({ members }: Pick<CauseContext, 'members'>): readonly HostUsage[] {
+  const slow = outliers(members, (each) => each.fsyncMs, 10);
+  return slow.length > 0 ? slow : outliers(members, (each) => each.longestWriteMs, stallMsMin);
+}
+
+/** A control without the disk also saves CPU time, or may miss a rare stall, so the members' own timings must agree. */
+export function confirmedDisk(context: CauseContext): readonly Suspect[] {
+  const test = context.effects.find((each) => each.control.kind === 'no-disk' && helped(each))?.control;
+  if (test === undefined) return [];
+  const slow = slowDisks(context);
+  const members =
+    test.member !== undefined ? [context.members[test.member]!] : slow.length > 1 ? slow : context.members;
+  const [meanMsMin, longestMsMin] = isCpuShort(context)
+    ? [fsyncMs.slow, 2 * stallMsMin]
+    : [fsyncMs.fast, typicalWaitMs(context) / 4];
+  const agrees = members.some((each) => each.fsyncMs >= meanMsMin || each.longestWriteMs >= longestMsMin);
+  return agrees ? [{ ...diskFault(context, members), test }] : [];
+}
+
+/** Adds the host and the reason to a suspect that rests on latencies alone. */
+export function refineDisk(suspect: Suspect, context: CauseContext): Suspect {
+  if (!diskCauses.includes(suspect.id) || suspect.id === 'other-writers') return suspect;
+  const slow = slowDisks(context);
+  const members = slow.length > 0 ? slow : context.members;
+  const { id, headline, words, remedy, affected } = diskFault(context, members);
+  if (id === 'other-writers') return { ...suspect, id, headline, words, remedy, affected };
+  // A throttled or paused process is also paused during its fsyncs.
+  if (context.target.kind === 'endpoints' && members.every(({ process }) => process === undefined))
+    return { ...suspect, affected, remedy: text.disk.ruleOutThrottling };
+  if (members.every(isStalling)) return { ...suspect, headline, remedy, affected };
+  const isUnproven = isCpuShort(context) && members.every((each) => each.fsyncMs < fsyncMs.slow);
+  return { ...suspect, affected, ...(isUnproven && { isSymptom: true, remedy: text.disk.ruleOutCpu }) };
+}
+
+function diskFault(context: CauseContext, members: readonly HostUsage[]): Suspect {
+  const others = context.members.filter((each) => !members.includes(each));
+  const worst = (all: readonly HostUsage[], field: 'fsyncMs' | 'longestWriteMs') =>
+    maxOf(
+      all.map((each) => each[field]),
+      0,
+    );
+  const values = {
+    hosts: hostsOf(context, members),
+    meanMs: worst(members, 'fsyncMs'),
+    longestMs: worst(members, 'longestWriteMs'),
+    othersMs: worst(others, 'fsyncMs') || null,
+    activity: diskWriters(context) ?? members.flatMap((each) => foreignIo(context, each) ?? [])[0] ?? '',
+  };
+  const kind = values.activity !== '' ? 'shared' : members.every(isStalling) ? 'stalls' : 'slow';
+  return lasting(context, kind === 'shared' ? 'other-writers' : 'wal-fsync-latency', members, text.disk[kind], values);
+}
+
+/** Most writes were fast. */
+function isStalling({ longestWriteMs, usualWriteMs, fsyncMs: meanMs }: HostUsage): boolean {
+  return (
+    longestWriteMs >= stallMsMin &&
+    (longestWriteMs >= 8 * usualWriteMs || (meanMs > 0 && longestWriteMs >= 50 * meanMs))
+  );
+}
+
+/** Upper bounds of what a member writes for each byte of a request, and for each fsync (on btrfs). */
+const amplification = { bytes: 8, fsyncBytes: 256 * 1_024 };
+const foreignBytesMin = 2 ** 20;
+
+/** Only root sees what the processes of other users write, so this starts from the device's counters. */
+function foreignIo({ worst, controls, target }: CauseContext, { index, host, mean, perSec }: HostUsage): string | null {
+  const total = mean('diskWriteBytesPerSec');
+  const own = amplification.bytes * offeredBytesPerSec(worst) + amplification.fsyncBytes * perSec('walFsyncsTotal');
+  const hosts = target.placement?.hosts ?? [];
+  const sharers = sum(hosts, ({ machine }) => Number(machine === hosts[index]!.machine));
+  const names = host?.programs.filter(({ writtenBytesPerSec }) => (writtenBytesPerSec ?? 0) > total / 4);
+  const busyShare = controls?.probes?.hosts[index]?.diskBusyShare ?? 0;
+  if (total >= 1.5 * sharers * own + foreignBytesMin)
+    return text.disk.written({ totalBytes: total, loadBytes: offeredBytesPerSec(worst), names });
+  return busyShare >= 0.5 ? text.disk.busyWhileIdle({ busyShare, names }) : null;
+}

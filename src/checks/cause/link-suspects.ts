@@ -1,0 +1,138 @@
+/** Suspects that were measured on the network: packet loss, long round trips, and too little bandwidth. */
+import type { LinkProbe } from '../../bench/result/controls.ts';
+import type { HostSeries, RoundResult } from '../../bench/result/result.ts';
+import { text } from '../../troubles/text/controls.gen.ts';
+import { helped } from './control-effects.ts';
+import { weakMember } from './host-suspects.ts';
+import { hostName, type HostUsage, meanOf, neededBytesPerSec, offeredBytesPerSec, ratio } from '../run/host-usage.ts';
+import { type CauseContext, lasting, type Suspect, typicalWaitMs } from './suspect.ts';
+
+/** Of TCP segments, and of probes. A data centre loses far fewer. */
+export const lossShareMin = 0.005;
+/** A write that a follower forwards takes three round trips, and may first wait for the previous batch. */
+const roundTripsMax = 6;
+/** The probes themselves queue for a few milliseconds. */
+const roundTripMsMin = 15;
+/** A link that is fuller than this queues bursts. */
+const utilizationMax = 0.7;
+
+/** Loss and delay also lower the measured bandwidth, so that comes last. */
+export function linkSuspects(context: CauseContext): readonly Suspect[] {
+  return [otherTraffic, packetLoss, longRoundTrip, narrowLink, retransmissions].flatMap((find) => find(context));
+}
+
+/** The links whose score is at least 1 and near the worst, the worst first. */
+function worstLinks({ controls }: CauseContext, score: (link: LinkProbe) => number): readonly LinkProbe[] {
+  const links = (controls?.probes?.links ?? []).toSorted((a, b) => score(b) - score(a));
+  return links.filter((link) => score(link) >= Math.max(1, score(links[0]!) / 5));
+}
+
+/** What is common to these links: the load generator, one host, a pair of hosts, or nothing. */
+function locate(context: CauseContext, links: readonly LinkProbe[]) {
+  const members = context.members.filter(({ index }) => links.every(({ from, to }) => from === index || to === index));
+  const isPath = links.every(({ from }) => from === null) && (members.length === 0 || context.members.length === 1);
+  return { members: isPath ? [] : members, isPath };
+}
+
+type Wording<Values> = Record<'headline' | 'cause' | 'remedy', (values: Values & { link: string }) => string>;
+
+function onLink<Values>(
+  context: CauseContext,
+  id: string,
+  { members, isPath }: { readonly members: readonly HostUsage[]; readonly isPath: boolean },
+  wording: Wording<NoInfer<Values>>,
+  values: Values,
+): readonly Suspect[] {
+  const hosts = members.map(({ index }) => hostName(context.target, index));
+  const link = hosts.length > 0 ? text.link.of({ hosts }) : isPath ? text.link.path : text.link.peers;
+  const suspect = lasting(context, id, members, wording, { ...values, link });
+  if (!isPath)
+    return [{ ...suspect, test: members[0] ? { kind: 'without', member: members[0].index } : { kind: 'alone' } }];
+  const remedy = context.target.placement?.kind === 'ssh' ? text.path.remedy : suspect.remedy;
+  return [{ ...suspect, remedy, test: { kind: 'beside' } }];
+}
+
+export function retransmitShare(host: HostSeries | undefined, round: RoundResult): number {
+  return host ? ratio(meanOf(host, round, 'retransmitsPerSec'), meanOf(host, round, 'segmentsPerSec')) : 0;
+}
+
+/** A pause of either end also stalls probes, but it causes no retransmissions. */
+function packetLoss(context: CauseContext): readonly Suspect[] {
+  const { members, worst } = context;
+  const links = worstLinks(context, ({ stalledShare }) => stalledShare / lossShareMin);
+  const resentShare = Math.max(...[worst, ...members].map(({ host }) => retransmitShare(host, worst)));
+  if (links.length === 0 || resentShare < lossShareMin / 2) return [];
+  return onLink(context, 'packet-loss', locate(context, links), text.loss, { ...links[0]!, resentShare });
+}
+
+/** Without probes, or if they missed an intermittent fault. Both ends of a bad link retransmit. */
+function retransmissions(context: CauseContext): readonly Suspect[] {
+  const { members, worst, target } = context;
+  const [ofGenerator = 0, ...shares] = [worst, ...members].map(({ host }) => retransmitShare(host, worst));
+  const resentShare = Math.max(ofGenerator, ...shares);
+  if (resentShare < 2 * lossShareMin || (target.sharesHost && !target.placement)) return [];
+  const lossy = members.filter(({ index }) => shares[index]! >= resentShare / 2);
+  const weak = weakMember(context);
+  const at = weak !== undefined ? [members[weak]!] : lossy.length === 1 ? lossy : [];
+  return onLink(context, 'packet-loss', { members: at, isPath: at.length + lossy.length === 0 }, text.loss, {
+    resentShare,
+  });
+}
+
+function delayedLinks(context: CauseContext): readonly LinkProbe[] {
+  const minMs = Math.max(roundTripMsMin, typicalWaitMs(context) / roundTripsMax);
+  return worstLinks(context, ({ roundTripMs }) => roundTripMs / minMs);
+}
+
+function longRoundTrip(context: CauseContext): readonly Suspect[] {
+  // A narrow link also queues the probes. The survey has the fastest round trip, which shows the distance alone.
+  const fastestMs = ({ from, to }: LinkProbe): number => {
+    const [source, destination] = [from, to].map((end) => (end === null ? null : hostName(context.target, end)));
+    return (
+      context.target.placement?.links.find((link) => link.from === source && link.to === destination)?.roundTripMs ?? 0
+    );
+  };
+  const links = delayedLinks(context).filter(
+    (link) => fastestMs(link) >= link.roundTripMs / 20 || !narrowLinks(context).includes(link),
+  );
+  if (links.length === 0) return [];
+  const place = locate(context, links);
+  return onLink(context, place.isPath ? 'network' : 'peer-latency', place, text.delay, links[0]!);
+}
+
+function needOf({ worst, members }: CauseContext, { from }: LinkProbe): number {
+  return from === null ? offeredBytesPerSec(worst) / members.length : neededBytesPerSec(worst);
+}
+
+function narrowLinks(context: CauseContext): readonly LinkProbe[] {
+  return worstLinks(context, (link) => needOf(context, link) / utilizationMax / Math.max(1e4, link.bytesPerSec));
+}
+
+function narrowLink(context: CauseContext): readonly Suspect[] {
+  const links = narrowLinks(context);
+  if (links.length === 0) return [];
+  const values = { carried: megabits(links[0]!.bytesPerSec), needed: megabits(needOf(context, links[0]!)) };
+  return onLink(context, 'network-bandwidth', locate(context, links), text.narrow, values);
+}
+
+function otherTraffic(context: CauseContext): readonly Suspect[] {
+  const links = [...narrowLinks(context), ...delayedLinks(context)];
+  if (links.length === 0) return [];
+  const trafficOf = ({ index }: HostUsage): number => context.controls!.probes!.hosts[index]!.networkBytesPerSec;
+  const members = locate(context, links).members.filter(
+    (each) => trafficOf(each) > Math.max(1e5, links[0]!.bytesPerSec),
+  );
+  if (members.length === 0) return [];
+  const values = { taken: megabits(trafficOf(members[0]!)), left: megabits(links[0]!.bytesPerSec) };
+  return onLink(context, 'other-traffic', { members, isPath: false }, text.traffic, values);
+}
+
+export function megabits(bytesPerSec: number): number {
+  return Number((bytesPerSec / 125e3).toPrecision(2));
+}
+
+/** The load generator or its path, if only a control points to them. */
+export function confirmedPath(context: CauseContext): readonly Suspect[] {
+  const test = context.effects.find((each) => each.control.kind === 'beside' && helped(each))?.control;
+  return test === undefined ? [] : [{ ...lasting(context, 'network', [], text.path, {}), test }];
+}

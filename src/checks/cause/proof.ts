@@ -1,0 +1,75 @@
+/** How a cause is known: from a control run, from a direct measurement, or not at all. */
+import { text } from '../../troubles/text/controls.gen.ts';
+import { text as verdictText } from '../../troubles/text/verdict.gen.ts';
+import type { Confidence } from '../diagnosis/diagnose.ts';
+import type { RunCause } from '../verdict.ts';
+import { type Effect, failedBaseline, helped, isSame, noDisk } from './control-effects.ts';
+import { diskCauses } from './disk-suspects.ts';
+import { type CauseContext, hostsOf, isCpuShort, type Suspect } from './suspect.ts';
+
+export type Resource = 'cpu' | 'disk' | 'network' | 'memory';
+
+const causesByResource: Readonly<Record<Resource, readonly string[]>> = {
+  cpu: ['host-cpu', 'server-cpu', 'single-thread', 'cpu-quota', 'cpu-steal', 'other-programs'],
+  disk: [...diskCauses, 'disk-iops', 'disk-bandwidth'],
+  network: ['network', 'peer-latency', 'packet-loss', 'network-bandwidth', 'other-traffic'],
+  memory: ['page-faults'],
+};
+
+/** For the id of a cause or of a check. */
+export function resourceOf(id: string): Resource | undefined {
+  return (Object.keys(causesByResource) as Resource[]).find((resource) => causesByResource[resource].includes(id));
+}
+
+function effectOn({ id, test }: Suspect, { effects }: CauseContext): Effect | undefined {
+  const control = test ?? (diskCauses.includes(id) ? noDisk : undefined);
+  return control && effects.find((each) => isSame(each.control, control));
+}
+
+export function isConfirmed(suspect: Suspect, context: CauseContext): boolean {
+  const effect = suspect.test && effectOn(suspect, context);
+  if (!effect || !helped(effect)) return false;
+  // One member alone also saves the CPU time of replication.
+  return effect.control.kind !== 'alone' || !isCpuShort(context);
+}
+
+export function isRefuted(suspect: Suspect, context: CauseContext): boolean {
+  return effectOn(suspect, context)?.outcome === 'fails';
+}
+
+export function proofOf(suspect: Suspect, confidence: Confidence, context: CauseContext): Partial<RunCause> {
+  const { id, member, affected = member === null ? [] : [member] } = suspect;
+  const { endpoints } = context.target;
+  const hosts = hostsOf(
+    context,
+    affected.map((each) => ({ index: endpoints.indexOf(each) })).filter(({ index }) => index >= 0),
+  );
+  const named = { hosts, headline: suspect.headline ?? headlineOf(suspect, hosts) };
+  const isSymptom = suspect.isSymptom ?? (confidence !== 'confirmed' && suspect.headline === undefined);
+  if (isConfirmed(suspect, context)) {
+    const { words, outcome } = effectOn(suspect, context)!;
+    const remedy = outcome === 'passes' ? suspect.remedy : text.notEnough(suspect);
+    return { ...named, remedy, proof: [words], basis: isSymptom ? 'unknown' : 'control', confidence: 'confirmed' };
+  }
+  const proof = describeControls(context);
+  if (isSymptom) return { ...named, proof, basis: 'unknown' };
+  if (isRefuted(suspect, context)) return { ...named, proof, basis: 'unknown', remedy: text.unconfirmed };
+  const isUntested = proof.length === 0 && resourceOf(id) !== undefined;
+  return { ...named, proof: isUntested ? [text.measured] : proof, confidence: 'confirmed' };
+}
+
+const headlines: Readonly<Record<string, string | ((values: { hosts: readonly string[] }) => string)>> =
+  verdictText.problems;
+
+/** Rejections and errors of the host are short enough as they are. */
+function headlineOf({ id, words }: Suspect, hosts: readonly string[]): string {
+  const headline = headlines[id] ?? words;
+  return typeof headline === 'string' ? headline : headline({ hosts });
+}
+
+/** The control without any disk makes the one without a single disk redundant. */
+export function describeControls(context: CauseContext): readonly string[] {
+  const { controls, effects } = context;
+  if (controls?.runs.length && failedBaseline(context) === null) return [text.notReproduced];
+  return [...new Map(effects.map(({ control, words }) => [control.kind, words])).values()];
+}

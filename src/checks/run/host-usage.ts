@@ -1,0 +1,133 @@
+/** What each member and its host did in one round, and which member differs from the others. */
+import { maxOf } from '../../base/extremes.ts';
+import { sum } from '../../base/sum.ts';
+import { known, medianKnown } from '../../bench/measure/statistics.ts';
+import type { ProcessUsage } from '../../bench/result/process-usage.ts';
+import type { HostSample, HostSeries, RoundResult, TargetInfo } from '../../bench/result/result.ts';
+import { latencyOf, measuredPhases } from '../../bench/result/run-summary.ts';
+import { type Counter, counterSteps, whileMeasured } from '../../bench/result/server-summary.ts';
+import { text } from '../../troubles/text/run.gen.ts';
+import type { RunEvidence } from './run-check.ts';
+
+/** Means over the measured phases. Unknown values are 0. */
+export interface HostUsage {
+  readonly index: number;
+  readonly process: ProcessUsage | undefined;
+  /** Only for a remote member. */
+  readonly host: HostSeries | undefined;
+  readonly perSec: (counter: Counter) => number;
+  readonly mean: (field: keyof HostSample) => number;
+  readonly fsyncMs: number;
+  /** The slowest fsync or commit of a typical second, and of the worst one. */
+  readonly usualWriteMs: number;
+  readonly longestWriteMs: number;
+  readonly responseMs: number;
+}
+
+export function hostUsage(round: RoundResult): readonly HostUsage[] {
+  return round.server.series.map(({ endpoint, host, process, ...series }, index) => {
+    const samples = whileMeasured(series.samples, round);
+    const times = new Set(samples.map(({ atMs }) => atMs));
+    const perSec = (counter: Counter): number => {
+      const steps = counterSteps(series.samples, counter).filter(({ toMs }) => times.has(toMs));
+      return ratio(
+        1e3 * sum(steps, ({ by }) => by),
+        sum(steps, ({ fromMs, toMs }) => toMs - fromMs),
+      );
+    };
+    const writesMs = samples.map((each) => Math.max(each.walFsyncP99Ms ?? 0, each.backendCommitP99Ms ?? 0) || null);
+    const loads = measuredPhases(round).flatMap(({ members }) => members.filter((each) => each.endpoint === endpoint));
+    const total = (field: 'waitedMs' | 'completed' | 'failed'): number =>
+      sum(loads, (load) => sum(load[field], Number));
+    return {
+      ...{ index, host, perSec, process: process?.at(-1) },
+      mean: (field) => (host ? meanOf(host, round, field) : 0),
+      fsyncMs: ratio(1e3 * perSec('walFsyncSecondsTotal'), perSec('walFsyncsTotal')),
+      usualWriteMs: medianKnown(writesMs) ?? 0,
+      longestWriteMs: maxOf(known(writesMs), 0),
+      responseMs: ratio(total('waitedMs'), total('completed') + total('failed')),
+    };
+  });
+}
+
+export function meanOf({ samples }: HostSeries, round: RoundResult, field: keyof HostSample): number {
+  const values = known(whileMeasured(samples, round).map((sample) => sample[field] ?? null));
+  return ratio(sum(values, Number), values.length);
+}
+
+export function ratio(part: number, whole: number): number {
+  return whole > 0 ? part / whole : 0;
+}
+
+export function p99Of(round: RoundResult): number {
+  return latencyOf([round]).p99 ?? Infinity;
+}
+
+export function worstRound({ rounds }: Pick<RunEvidence, 'rounds'>): RoundResult {
+  return rounds.reduce((worst, round) => (p99Of(round) > p99Of(worst) ? round : worst));
+}
+
+/** At the start of the round. */
+export function leaderOf({ server }: RoundResult): number {
+  return Math.max(
+    0,
+    server.series.findIndex(({ samples }) => samples[0]?.isLeader),
+  );
+}
+
+/** The size of the requests that the workload offered. */
+export function offeredBytesPerSec(round: RoundResult): number {
+  const rates = measuredPhases(round).map(({ requestBytes, sent, planned, scheduledMs }) =>
+    ratio(1e3 * planned * ratio(requestBytes, sent), scheduledMs),
+  );
+  return maxOf(rates, 0);
+}
+
+/** On the leader's link, which sends each write to every follower. Responses and watch events can be more. */
+export function neededBytesPerSec(round: RoundResult): number {
+  const members = hostUsage(round);
+  const responses = maxOf(
+    members.map(({ perSec }) => perSec('responseBytesTotal')),
+    0,
+  );
+  return offeredBytesPerSec(round) * Math.max(1, members.length - 1) + responses;
+}
+
+/** A value stands out if it is this many times another. */
+export const outlierFactor = 3;
+
+/** The items that are far above the lowest one, also by `gap`, and not far below the highest. */
+export function outliers<T>(items: readonly T[], valueOf: (item: T) => number, gap: number): readonly T[] {
+  const values = items.map(valueOf);
+  const lowest = Math.min(...values);
+  const min = Math.max(outlierFactor * lowest, lowest + gap, Math.max(...values) / outlierFactor);
+  return items.filter((_, i) => values[i]! >= min);
+}
+
+/** The round that was far slower than all others, each of which had another leader. */
+export function weakLeaderRound(rounds: readonly RoundResult[]): RoundResult | undefined {
+  const slow = outliers(rounds, p99Of, 100);
+  const [first] = slow;
+  const isOwn = (round: RoundResult): boolean => leaderOf(round) === leaderOf(first!);
+  return first && rounds.every((round) => slow.includes(round) === isOwn(round)) ? first : undefined;
+}
+
+/** `h2` for a remote member, or else the endpoint. */
+export function hostName({ placement, endpoints }: TargetInfo, index: number): string {
+  return placement?.hosts[index]?.name ?? endpoints[index] ?? '';
+}
+
+/** The host with the highest value, among remote members and the load generator. Its name is null if there is only one. */
+export function worstHost(
+  { rounds, target }: RunEvidence,
+  ofGenerator: number,
+  valueOf: (host: HostSeries, round: RoundResult) => number,
+) {
+  const members = rounds.flatMap((round) =>
+    round.server.series.flatMap(({ host }, i) =>
+      host ? { host: hostName(target, i), value: valueOf(host, round) } : [],
+    ),
+  );
+  const generator = { host: target.sharesHost ? null : text.cpu.generatorHost, value: ofGenerator };
+  return [generator, ...members].reduce((worst, each) => (each.value > worst.value ? each : worst));
+}

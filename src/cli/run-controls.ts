@@ -1,0 +1,105 @@
+/** Runs the experiments that the diagnosis asks for (checks/cause/control-plan.ts), on new clusters and within a time limit. */
+import { nowMs, orAborted } from '../base/clock.ts';
+import { Failure, messageOf } from '../base/failure.ts';
+import { type ExperimentEvents, runExperiment, type Signals } from '../bench/experiment/experiment.ts';
+import { plannedBytes } from '../bench/plan/planned-bytes.ts';
+import { clientsFactor, type Control } from '../bench/result/controls.ts';
+import type { Controls, ExtraLoad, RunResult } from '../bench/result/result.ts';
+import { StartedTarget } from '../bench/targets/started-target.ts';
+import { shortened } from '../bench/workload/shortened.ts';
+import type { Workload } from '../bench/workload/workload.ts';
+import { describeControl } from '../checks/cause/control-effects.ts';
+import { nextControl } from '../checks/cause/control-plan.ts';
+import { leaderOf, neededBytesPerSec, worstRound } from '../checks/run/host-usage.ts';
+import type { RunEvidence } from '../checks/run/run-check.ts';
+import { failedLoad } from '../checks/verdicts/run-verdict.ts';
+import { quietLog } from './output.ts';
+import { type Run, specOf } from './run-load.ts';
+
+/** Two minutes, less the time to drain a load and stop its members. */
+const budgetMs = 95_000;
+const loadMs = 10_000;
+/** Just above the limit of a search, chance decides whether a load passes. */
+const aboveLimit = 1.3;
+/** Generous for the key prefix of a run. */
+const prefixBytes = 128;
+
+/** Null if there was nothing to test. An error or an interrupt ends only the controls. */
+export async function runControls(
+  run: Run,
+  result: RunResult,
+  events: ExperimentEvents,
+  interrupts: Signals,
+): Promise<Controls | null> {
+  const [target, ...others] = run.targets;
+  if (!run.options.runsControls) return null;
+  if (!(target instanceof StartedTarget) || others.length > 0 || target.variant !== null) return null;
+  const failed = failedLoad(result);
+  let control = failed && nextControl(failed);
+  if (failed === null || control === null) return null;
+  events.log.info('confirming the bottleneck with control runs, for up to 2 minutes (--no-controls skips them)');
+  const [endMs, timeUp] = [nowMs() + budgetMs, new AbortController()];
+  const timer = setTimeout(() => timeUp.abort(), budgetMs);
+  const stop = AbortSignal.any([interrupts.stop, timeUp.signal]);
+  let controls: Controls = { runs: [] };
+  try {
+    const workload = briefly(run.limitLoad ? run.loadAt!(aboveLimit * run.limitLoad.value) : failed.workload);
+    const setup = { run, target, failed, workload, events, signals: { stop, abandon: interrupts.abandon } };
+    const wanted = 3 * neededBytesPerSec(worstRound(failed));
+    const probes = run.remote && (await orAborted(run.remote.probeIdle(wanted, stop), stop));
+    if (probes) controls = { ...controls, probes };
+    while (control !== null && !stop.aborted && nowMs() + loadMs < endMs) {
+      const load = await runControl(control, setup);
+      if (load === null) break;
+      controls = { ...controls, runs: [...controls.runs, { ...load, control }] };
+      control = nextControl(failedLoad({ ...result, controls })!);
+    }
+  } catch (thrown) {
+    if (!(thrown instanceof Failure) && !stop.aborted) throw thrown;
+    if (!stop.aborted) events.log.warn(`the control runs stopped early: ${messageOf(thrown)}`);
+  } finally {
+    clearTimeout(timer);
+  }
+  return controls;
+}
+
+/** A phase that ends after a number of requests also gets a time limit. */
+function briefly(workload: Workload): Workload {
+  const phases = workload.phases.map((phase) => ({ ...phase, durationMs: phase.durationMs ?? loadMs }));
+  return shortened({ ...workload, phases }, loadMs);
+}
+
+interface Setup {
+  readonly run: Run;
+  readonly target: StartedTarget;
+  readonly failed: RunEvidence;
+  readonly workload: Workload;
+  readonly events: ExperimentEvents;
+  readonly signals: Signals;
+}
+
+/** Null if the load did not run to its end. */
+async function runControl(control: Control, setup: Setup): Promise<ExtraLoad | null> {
+  const [{ kind, member }, { run, failed, events }] = [control, setup];
+  const workload = {
+    ...setup.workload,
+    ...(kind === 'alone' && { network: undefined }),
+    ...(kind === 'more-clients' && { clients: clientsFactor * setup.workload.clients }),
+  };
+  const [all, led] = [[...failed.target.endpoints.keys()], leaderOf(worstRound(failed))];
+  const members = kind === 'alone' ? [led] : all.filter((i) => kind !== 'without' || i !== member);
+  const target = setup.target.forControl(`control-${kind}${member === undefined ? '' : `-${member + 1}`}`, {
+    members,
+    leader: members.includes(led) ? led : members[0]!,
+    withoutDisk: kind === 'no-disk' ? all.filter((i) => i === (member ?? i)) : [],
+    dataBytesMax: plannedBytes(workload, prefixBytes),
+  });
+  const title = `control: ${describeControl(control, failed.target)}`;
+  const send = kind === 'beside' ? run.remote!.runBeside(led) : (run.remote?.generator?.runExperiment ?? runExperiment);
+  const { targets, rounds, failure } = await send(
+    specOf({ ...run, workload, targets: [target], rounds: 1 }, undefined),
+    { ...events, log: quietLog, onProgress: (_, load) => events.onProgress(title, load) },
+    setup.signals,
+  );
+  return failure === null && rounds[0]?.earlyEnd === null ? { workload, target: targets[0]!, rounds } : null;
+}
