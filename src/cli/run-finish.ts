@@ -9,6 +9,7 @@ import { type Controls, formatVersion, type RunFailure, type RunResult } from '.
 import { makeRunDirectory } from '../bench/result/run-directory.ts';
 import { curvesOf, summarizeRun } from '../bench/result/run-summary.ts';
 import { decidingLoad } from '../checks/decision/bad-moment.ts';
+import { failedRound } from '../checks/decision/failed-round.ts';
 import { outagesOf } from '../checks/run/outages.ts';
 import { jsonSummary } from '../checks/verdicts/json-summary.ts';
 import { judgeRun } from '../checks/verdicts/run-verdict.ts';
@@ -95,7 +96,7 @@ export async function judgeAndRender(
     result,
     verdict,
     summaries,
-    curves: summaries.map((summary) => curvesOf(result, summary)),
+    curves: summaries.map((summary) => curvesOf(result, summary, failedRound(result, summary.target))),
     outages: result.rounds.map(outagesOf),
   };
   const document = verdictDocument(verdict);

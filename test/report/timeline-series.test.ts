@@ -14,6 +14,7 @@ it('an error that comes after the measured time is drawn where it came', () => {
   const curves = {
     target: '',
     shownRound: 0,
+    isWorstRound: false,
     achievedPerSec: [],
     leaderChangesMs: [],
     members: [],

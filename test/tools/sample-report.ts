@@ -1,6 +1,7 @@
 /** The renderers' input, made from a result as the command does it. */
 import { curvesOf, summarizeRun } from '../../src/bench/result/run-summary.ts';
 import type { RunResult } from '../../src/bench/result/result.ts';
+import { failedRound } from '../../src/checks/decision/failed-round.ts';
 import { outagesOf } from '../../src/checks/run/outages.ts';
 import { judgeRun } from '../../src/checks/verdicts/run-verdict.ts';
 import { type VerdictDocument, verdictDocument } from '../../src/checks/verdicts/verdict-document.ts';
@@ -15,7 +16,7 @@ export function reportOf(result: RunResult): ReportInput {
     result,
     verdict,
     summaries,
-    curves: summaries.map((summary) => curvesOf(result, summary)),
+    curves: summaries.map((summary) => curvesOf(result, summary, failedRound(result, summary.target))),
     outages: result.rounds.map(outagesOf),
   };
 }

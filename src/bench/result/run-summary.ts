@@ -81,10 +81,10 @@ export interface OperationSummary extends Pick<TargetSummary, 'achievedPerSec' |
 /** The curves of a target for the report, which does not decode histograms itself. */
 export interface TargetCurves {
   readonly target: string;
-  /**
-   * The round for the timeline, as an index into `result.rounds`: the one nearest to the rate of all; -1 if there is none.
-   */
+  /** The round for the timeline, as an index into `result.rounds`; -1 if there is none. */
   readonly shownRound: number;
+  /** Whether that round is the worst one that failed, rather than a typical one. */
+  readonly isWorstRound: boolean;
   /** The rate of each round of the target; null if it measured nothing. */
   readonly achievedPerSec: readonly (number | null)[];
   /** The changes of the leader in that round, since its start. */
@@ -116,9 +116,13 @@ export function summarizeRun(result: Measured): readonly TargetSummary[] {
   });
 }
 
+export function summarizeRound(round: RoundResult): TargetSummary {
+  return { ...summarizeTarget(round.target, [round]), label: round.target, roundsAsked: 1 };
+}
+
 /** `summary` is the summary of one of the result's targets. */
-export function curvesOf(result: RunResult, summary: TargetSummary): TargetCurves {
-  const shownRound = usualRound(result, summary);
+export function curvesOf(result: RunResult, summary: TargetSummary, failed?: RoundResult): TargetCurves {
+  const shownRound = failed ? result.rounds.indexOf(failed) : usualRound(result, summary);
   const round = result.rounds[shownRound];
   const series = round?.server.series ?? [];
   // Older results have only the counter of leader changes.
@@ -126,6 +130,7 @@ export function curvesOf(result: RunResult, summary: TargetSummary): TargetCurve
   return {
     target: summary.target,
     shownRound,
+    isWorstRound: failed !== undefined,
     achievedPerSec: roundsOf(result, summary.target).map((round) => achievedPerSec(measuredPhases(round))),
     leaderChangesMs: [...new Set(series.flatMap(namesLeader ? newLeaders : countedChanges))].sort((a, b) => a - b),
     members: round === undefined ? [] : summarizeMembers(round),

@@ -35,6 +35,8 @@ export type StripId =
   | 'commit'
   | 'database'
   | 'cpu'
+  | 'generator-cpu'
+  | 'steal'
   | 'member-cpu'
   | 'disk'
   | 'iops'
@@ -48,6 +50,7 @@ export interface StripInput {
   /** Of the latency. */
   readonly limits: readonly Limit[];
   readonly cpuCount: number;
+  readonly sharesHost: boolean;
 }
 
 const limitNames = [

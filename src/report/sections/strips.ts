@@ -1,7 +1,7 @@
 /** The charts of a timeline, from the client's view down to the host. A chart without data is left out. */
 import { maxOf } from '../../base/extremes.ts';
 import { formatNumber, formatShare } from '../../base/figures.ts';
-import type { HostSample, HostSeries, RoundResult } from '../../bench/result/result.ts';
+import type { HostSample, RoundResult } from '../../bench/result/result.ts';
 import { bytesAxis, countLabel, latencyLabel, linearAxis, logAxis } from '../charts/axes.ts';
 import { type Line, type Point, targetColor, withRoomForName } from '../charts/line.ts';
 import { lineChart, type LineChart } from '../charts/time-chart.ts';
@@ -36,10 +36,13 @@ export function stripsOf(input: StripInput): readonly Strip[] {
     databaseStrip(round),
     leaderStrip(round),
     proposalsStrip(round),
-    memberCpuStrip(round),
+    memberCpuStrip(input),
+    memberHostStrip(round, 'cpuFraction', { id: 'cpu', title: "CPU usage of the members' hosts" }),
+    memberHostStrip(round, 'ioWaitFraction', { title: "I/O wait of the members' hosts" }),
+    memberHostStrip(round, 'stealFraction', { id: 'steal', title: "CPU steal of the members' hosts" }),
     cpuStrip(input),
-    diskStrip(round),
-    iopsStrip(round),
+    diskStrip(input),
+    iopsStrip(input),
     memoryStrip(round),
     faultStrip(round),
   ];
@@ -219,9 +222,9 @@ function proposalsStrip(round: RoundResult): Strip | null {
   );
 }
 
-/** A single server is a line in the chart of its host. */
-function memberCpuStrip(round: RoundResult): Strip | null {
-  if (round.server.series.length < 2) return null;
+/** A single local server is a line in the chart of its host. */
+function memberCpuStrip({ round, sharesHost }: StripInput): Strip | null {
+  if (round.server.series.length < 2 && sharesHost && !isRemote(round)) return null;
   const lines = memberLines(round, counterPoints(round, 'cpuSecondsTotal'));
   if (lines.length === 0) return null;
   const max = maxOf(valuesIn(lines), 0.1);
@@ -231,15 +234,28 @@ function memberCpuStrip(round: RoundResult): Strip | null {
   );
 }
 
-function cpuStrip({ round, cpuCount }: StripInput): Strip | null {
-  const single = round.server.series.length < 2 && !isRemote(round);
-  const hostLine = (name: string, field: 'cpuFraction' | 'ioWaitFraction' | 'stealFraction', color: string): Line => {
+/** In percent, because the hosts may differ in size. */
+function memberHostStrip(round: RoundResult, field: CpuField, heading: Pick<Strip, 'id' | 'title'>): Strip | null {
+  const lines = memberHostLines(round, ({ [field]: share }) => (share === null ? null : 100 * share));
+  if (maxOf(valuesIn(lines), 0) === 0) return null;
+  return lineStrip(
+    { ...heading, unit: 'percent of all cores', format: 'number' },
+    { lines, yAxis: linearAxis({ max: 100, format: formatNumber }) },
+  );
+}
+
+type CpuField = 'cpuFraction' | 'ioWaitFraction' | 'stealFraction';
+
+function cpuStrip({ round, cpuCount, sharesHost }: StripInput): Strip | null {
+  const isElsewhere = isRemote(round) || !sharesHost;
+  const single = round.server.series.length < 2 && !isElsewhere;
+  const hostLine = (name: string, field: CpuField, color: string): Line => {
     const points = hostPoints(round.host, ({ [field]: share }) => (share === null ? null : share * cpuCount));
     return { name, points, color, width: 1.25 };
   };
   const server = single ? counterPoints(round, 'cpuSecondsTotal') : [];
   const lines: readonly Line[] = [
-    { ...hostLine(isRemote(round) ? 'load host' : 'host', 'cpuFraction', '--c5'), width: 1.5 },
+    { ...hostLine('host', 'cpuFraction', '--c5'), width: 1.5 },
     ...server.map((points) => ({ name: 'server', points, color: '--c1', width: 2 })),
     hostLine('I/O wait', 'ioWaitFraction', '--c3'),
     hostLine('steal', 'stealFraction', '--c2'),
@@ -249,8 +265,8 @@ function cpuStrip({ round, cpuCount }: StripInput): Strip | null {
   const max = maxOf(valuesIn(known), cpuCount);
   return lineStrip(
     {
-      id: 'cpu',
-      title: single ? 'CPU' : 'Host CPU',
+      id: isRemote(round) ? 'generator-cpu' : 'cpu',
+      title: isElsewhere ? "CPU usage of the load generator's host" : single ? 'CPU' : 'Host CPU',
       unit: `cores in use, out of ${formatNumber(cpuCount)}`,
       format: 'number',
     },
@@ -258,23 +274,27 @@ function cpuStrip({ round, cpuCount }: StripInput): Strip | null {
   );
 }
 
-function isRemote({ server }: RoundResult): boolean {
+export function isRemote({ server }: RoundResult): boolean {
   return server.series.some(({ host }) => host !== undefined);
 }
 
 /** A line for the disk of each remote member, or one for that of this host. */
-function diskLines(round: RoundResult, field: keyof HostSample, filled = false): readonly Line[] {
-  const pointsOf = (host: HostSeries): readonly Point[] => hostPoints(host, (sample) => sample[field] ?? null);
-  if (!isRemote(round)) return [{ name: 'writes', points: pointsOf(round.host), color: '--c2', filled }];
-  return memberLines(
-    round,
-    round.server.series.map(({ host }) => (host ? pointsOf(host) : [])),
-  );
+function diskLines({ round, sharesHost }: StripInput, field: keyof HostSample, filled = false): readonly Line[] {
+  const of = (sample: HostSample): number | null => sample[field] ?? null;
+  if (isRemote(round)) return memberHostLines(round, of);
+  return [
+    { name: sharesHost ? 'writes' : 'load generator', points: hostPoints(round.host, of), color: '--c2', filled },
+  ];
 }
 
-function diskStrip(round: RoundResult): Strip | null {
-  const lines = diskLines(round, 'diskWriteBytesPerSec', true);
-  const busy = valuesIn(diskLines(round, 'diskBusyFraction'));
+function memberHostLines(round: RoundResult, of: (sample: HostSample) => number | null): readonly Line[] {
+  const points = round.server.series.map(({ host }) => (host ? hostPoints(host, of) : []));
+  return memberLines(round, points);
+}
+
+function diskStrip(input: StripInput): Strip | null {
+  const lines = diskLines(input, 'diskWriteBytesPerSec', true);
+  const busy = valuesIn(diskLines(input, 'diskBusyFraction'));
   if (valuesIn(lines).length === 0) return null;
   const note = busy.length === 0 ? '' : `; peak device utilization ${formatShare(maxOf(busy))}`;
   return lineStrip(
@@ -283,10 +303,10 @@ function diskStrip(round: RoundResult): Strip | null {
   );
 }
 
-function iopsStrip(round: RoundResult): Strip | null {
+function iopsStrip(input: StripInput): Strip | null {
   return rateStrip(
     { id: 'iops', title: 'Disk write IOPS', unit: 'of the whole device' },
-    diskLines(round, 'diskWritesPerSec'),
+    diskLines(input, 'diskWritesPerSec'),
   );
 }
 

@@ -1,6 +1,6 @@
 /**
  * Charts of one round on a shared time axis. The key charts are visible when the page opens, and the others are
- * collapsed. Of several rounds, the one whose throughput is closest to the mean is shown.
+ * collapsed. Of several rounds, the worst one that failed is shown, or else a typical one.
  */
 import { formatBytes, formatList, formatNumber, roundNonZero } from '../../base/figures.ts';
 import type { RoundResult } from '../../bench/result/result.ts';
@@ -14,7 +14,7 @@ import type { ReportInput } from '../report-input.ts';
 import { hasPreload, serverPoints, timeFrame, type TimeFrame, valuesOf } from '../timeline-series.ts';
 import { duration, memberNames, shortLabels, targetName, unknown } from '../words.ts';
 import { latencyLimits, type Strip, type StripId } from './strip.ts';
-import { overlaidStrips, stripsOf } from './strips.ts';
+import { isRemote, overlaidStrips, stripsOf } from './strips.ts';
 
 /** `key` is visible when the page opens, and `more` is collapsed. */
 export function timelineSections(input: ReportInput): { readonly key: Markup | null; readonly more: Markup | null } {
@@ -60,6 +60,7 @@ interface Timeline {
   readonly label: string;
   readonly round: RoundResult;
   readonly roundCount: number;
+  readonly isWorstRound: boolean;
   readonly frame: TimeFrame;
   readonly strips: readonly Strip[];
   readonly members: readonly MemberSummary[];
@@ -67,7 +68,7 @@ interface Timeline {
 
 /** Null if no round of the target got past its preload. */
 function timelineOf({ result, summaries, curves, outages }: ReportInput, index: number): Timeline | null {
-  const { shownRound, members, errors } = curves[index]!;
+  const { shownRound, isWorstRound, members, errors } = curves[index]!;
   const round = result.rounds[shownRound];
   if (round === undefined || round.phases.length === 0) return null;
   const strips = stripsOf({
@@ -76,16 +77,17 @@ function timelineOf({ result, summaries, curves, outages }: ReportInput, index: 
     outages: outages[shownRound] ?? [],
     limits: latencyLimits(result.workload.thresholds),
     cpuCount: result.environment.cpuCount,
+    sharesHost: result.targets[index]!.sharesHost,
   });
   const { label, rounds: roundCount } = summaries[index]!;
   const frame = timeFrame(round, curves[index]!, hasPreload(result.workload));
-  return { index, label: targetName(label), round, roundCount, frame, strips, members };
+  return { index, label: targetName(label), round, roundCount, isWorstRound, frame, strips, members };
 }
 
 const stripsByCause: Readonly<Record<string, readonly StripId[]>> = {
-  'host-cpu': ['cpu'],
-  'cpu-steal': ['cpu'],
-  'other-programs': ['cpu'],
+  'host-cpu': ['cpu', 'generator-cpu'],
+  'cpu-steal': ['steal', 'cpu', 'generator-cpu'],
+  'other-programs': ['cpu', 'generator-cpu'],
   'cpu-quota': ['member-cpu', 'cpu'],
   'server-cpu': ['member-cpu', 'cpu'],
   'single-thread': ['member-cpu', 'cpu'],
@@ -143,12 +145,8 @@ function legend(timelines: readonly Timeline[]): Markup {
     timelines.some(({ frame }) => frame[marks].length > 0);
   const isOverlaid = timelines.length > 1;
   const isStable = !has('leaderChanges') && timelines.every((each) => hasStableLeader(each.round));
-  const { round, roundCount } = timelines[0]!;
-  const shown = isOverlaid
-    ? 'For each target, the charts show the round'
-    : `The charts show round ${round.round + 1} of ${roundCount},`;
   const sentences = [
-    timelines.some((each) => each.roundCount > 1) && `${shown} whose throughput is closest to the mean.`,
+    ...describeRounds(timelines),
     has('warmUps') && 'Gray areas are excluded from the results.',
     has('events') && 'Dashed lines mark drill events and maintenance.',
     has('leaderChanges') && `${isOverlaid ? "Vertical lines in a target's color" : 'Red lines'} mark leader changes.`,
@@ -156,6 +154,26 @@ function legend(timelines: readonly Timeline[]): Markup {
     has('stalls') && !isOverlaid && 'Yellow areas mark periods when all traffic between the members was blocked.',
   ];
   return html`<p class="lead">${sentences.filter((each) => each !== false).join(' ')}</p>`;
+}
+
+function describeRounds(timelines: readonly Timeline[]): readonly string[] {
+  if (timelines.length === 1) return timelines.flatMap((each) => describeRound(each, 'The charts show'));
+  const named = timelines.filter(({ isWorstRound, round }) => isWorstRound || isRemote(round));
+  const hasOthers = timelines.some((each) => each.roundCount > 1 && !named.includes(each));
+  const others = named.length > 0 ? 'each other target' : 'each target';
+  return [
+    ...named.flatMap((each) => describeRound(each, `For ${each.label}, the charts show`)),
+    ...(hasOthers ? [`For ${others}, the charts show the round ${typical}.`] : []),
+  ];
+}
+
+const typical = 'whose throughput is closest to the mean';
+
+function describeRound({ round, roundCount, isWorstRound, members }: Timeline, start: string): readonly string[] {
+  if (roundCount < 2) return [];
+  const leaders = memberNames(members.map(({ endpoint }) => endpoint)).filter((_, i) => members[i]!.led);
+  const led = isRemote(round) && leaders.length > 0 ? ` (led by ${formatList(leaders)})` : '';
+  return [`${start} round ${round.round + 1} of ${roundCount}${led}, ${isWorstRound ? 'the worst round' : typical}.`];
 }
 
 /** Names the key series that have no data, so that a missing chart or mark is not mistaken for a healthy one. */

@@ -1,0 +1,38 @@
+import { expect, it } from 'vitest';
+import { renderHtml } from '../../src/report/html.ts';
+import { type Changes, healthy, run } from '../checks/run-cases.ts';
+import { reportOf } from '../tools/sample-report.ts';
+import { p99 } from '../tools/simulated-runs.ts';
+
+function pageOf(...changes: readonly Changes[]): string {
+  const rounds = changes.map((each, round) => ({ ...run(each).rounds[0]!, round }));
+  const thresholds = { maxP99Ms: 100, minRatePerSec: 90 };
+  return renderHtml(reportOf(run({ thresholds, run: { rounds, roundsAsked: rounds.length } })));
+}
+
+it.each<Changes & { what: string }>([
+  { what: 'latency', phase: p99(900) },
+  { what: 'rate', phase: { completed: 1_000 } },
+  { what: 'errors', phase: { errors: { Unavailable: 600 } } },
+  { what: 'crash', round: { earlyEnd: { reason: 'server-ended', words: 'etcd exited' } } },
+])('charts the round that is worst because of its $what', (worst) => {
+  expect(pageOf({}, { phase: p99(110) }, worst)).toContain('round 3 of 3, the worst round.');
+});
+
+it('charts a typical round if all pass', () => {
+  expect(pageOf({}, { phase: p99(50) })).toContain('round 1 of 2, whose throughput is closest to the mean.');
+});
+
+it('names the leader of remote members, and charts their hosts', () => {
+  const { server, host } = healthy.rounds[0]!;
+  const series = ['h1', 'h2'].map((name) => ({
+    ...server.series[0]!,
+    endpoint: `http://${name}:2379`,
+    samples: server.series[0]!.samples.map((sample) => ({ ...sample, isLeader: name === 'h2' })),
+    host,
+  }));
+  const page = pageOf({}, { phase: p99(900), round: { server: { ...server, series } } });
+  expect(page).toContain('round 2 of 2 (led by h2)');
+  expect(page).toMatch(/CPU usage of the members\S+ hosts over time, percent of all cores: h1, h2/);
+  expect(page).toContain('CPU usage of the load generator');
+});
