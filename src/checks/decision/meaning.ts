@@ -11,6 +11,7 @@ import type { TargetEvidence } from './decision.ts';
 import { drillProblem } from './drill-answer.ts';
 import { estimateForEtcd, etcdTargetFor } from './etcd-estimate.ts';
 import { upgradeMeaning, upgradeNotes } from './upgrade-answer.ts';
+import { workloadName } from './workload-name.ts';
 import { drillsOf } from '../run/drill-checks.ts';
 import { machineWords } from '../run/parts-check.ts';
 import { storageWords, volatileStorage } from '../run/server-checks.ts';
@@ -52,7 +53,12 @@ export function meaningOf(
   if (ofUpgrade !== null) return ofUpgrade;
   const { workload, thresholds, summary } = evidence;
   const isClose = closeThresholds(thresholds, summary).length > 0;
-  const values = { ...serverOf(evidence), tested: testedWords(evidence), workload: workload.name, isClose };
+  const values = {
+    ...serverOf(evidence),
+    tested: testedWords(evidence),
+    workload: workloadName(workload, evidence.result.overrides),
+    isClose,
+  };
   if (verdict === 'PASS' && !hasRecovered(evidence)) return text.notRecovered(values);
   if (workload.events.length > 0 && (verdict === 'PASS' || verdict === 'FAIL' || verdict === 'INCONCLUSIVE'))
     return text.drill[verdict]({ ...values, problem: causes[0]?.headline ?? drillProblem(evidence) });
@@ -65,7 +71,11 @@ export function meaningOf(
 
 function failureHeadline(causes: readonly RunCause[], evidence: TargetEvidence): string {
   const { workload, thresholds, summary } = evidence;
-  const values = { ...serverOf(evidence), workload: workload.name, problem: causes[0]?.headline };
+  const values = {
+    ...serverOf(evidence),
+    workload: workloadName(workload, evidence.result.overrides),
+    problem: causes[0]?.headline,
+  };
   const [achieved, offered] = [Math.round(summary.achievedPerSec ?? 0), Math.round(summary.offeredPerSec ?? 0)];
   // The mean of a ramp, or of several phases, is not a rate that the server sustains.
   const isSteady = summary.phases.length === 0 && workload.phases.every((phase) => phase.warmUp || hasFixedRate(phase));
