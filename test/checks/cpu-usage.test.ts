@@ -1,6 +1,8 @@
 /** Who used the host's CPU in a run that saturates the host for 8 s, and then kills a member under a light load. */
 import { expect, it } from 'vitest';
 import type { RunResult, ServerSeries } from '../../src/bench/result/result.ts';
+import { summarizeRun } from '../../src/bench/result/run-summary.ts';
+import { describeCpuUsage } from '../../src/checks/run/generator-checks.ts';
 import { documentOf } from '../tools/sample-report.ts';
 import { run } from './run-cases.ts';
 
@@ -46,7 +48,7 @@ it.each([
   {
     what: 'a host with a member that serves no metrics',
     series: [member(0.5), member(0.5), { ...member(0.5), samples: [] }],
-    usage: 'generator 0.4 cores',
+    usage: 'generator 0.4 cores, everything else 1.58 cores',
     remedy: 'Run bench on a different host',
   },
 ])('on $what: $usage', ({ series, usage, remedy }) => {
@@ -55,4 +57,29 @@ it.each([
     evidence: `99 % of 2 CPUs busy: ${usage}`,
     remedy: expect.stringContaining(remedy) as string,
   });
+});
+
+function onMachines(...machines: readonly number[]) {
+  const hosts = machines.map((machine) => ({ name: 'h', address: '', cores: 2, memoryBytes: 0, machine, disks: [] }));
+  return { placement: { kind: 'ssh', generator: null, hosts, links: [] } } as const;
+}
+
+it.each([
+  [{}, { java: 0.3 }, 'server 1 core, generator 0.4 cores, java 0.3 cores, everything else 0.28 cores'],
+  [{}, { java: 0.9 }, 'server 1 core, generator 0.4 cores, java 0.58 cores'],
+  [{ kind: 'endpoints' }, { etcd: 0.9 }, 'generator 0.4 cores, etcd 0.9 cores, everything else 0.68 cores'],
+  [{ kind: 'endpoints', sharesHost: false }, {}, 'generator 0.4 cores, everything else 1.58 cores'],
+  [onMachines(0, 0), { etcd: 1 }, 'generator 0.4 cores, etcd 1 core, everything else 0.58 cores'],
+  [onMachines(0, 1), {}, 'generator 0.4 cores, everything else 1.58 cores'],
+] as const)('the parts add up to the total (%#)', (changes, others, usage) => {
+  const result = busyThenLight([member(0.5), member(0.5)]);
+  const programs = Object.entries<number>(others).map(([name, cpuCores]) => ({ name, cpuCores }));
+  const rounds = result.rounds.map((round) => ({ ...round, host: { ...round.host, programs } }));
+  const evidence = {
+    ...result,
+    rounds,
+    target: { ...result.targets[0]!, ...changes },
+    summary: summarizeRun(result)[0]!,
+  };
+  expect(describeCpuUsage(evidence, 0.99)).toBe(`99 % of 2 CPUs busy: ${usage}`);
 });

@@ -83,16 +83,26 @@ export const hostCpu: RunCheck = check({
 });
 
 export function describeCpuUsage({ rounds, target, environment }: RunEvidence, busyShare: number): string {
-  const { server, generator, rest, programs } = peakCpuUsage(rounds, target.sharesHost, environment.cpuCount);
+  const { server, generator, programs } = peakCpuUsage(rounds, target.sharesHost, environment.cpuCount);
   const processes = programs.filter(({ cpuCores }) => cpuCores >= 0.1);
-  // A server that bench did not start is listed among the other processes.
-  const isListed = processes.length > 0 && target.kind === 'endpoints';
-  const users = [
-    { name: text.cpu.server, cpuCores: isListed ? null : server },
-    { name: text.cpu.generator, cpuCores: generator },
-    ...(processes.length > 0 ? processes : [{ name: text.cpu.rest, cpuCores: rest }]),
-  ].flatMap(({ name, cpuCores }) => (cpuCores === null ? [] : text.cpu.user({ name, cores: +cpuCores.toFixed(2) })));
-  return text.cpu.usage({ busyShare, cpus: environment.cpuCount, users: users.join(', ') });
+  // Unless the servers are children of bench, those on this host are listed among the other processes.
+  const isListed = processes.length > 0 && (target.kind === 'endpoints' || target.placement !== undefined);
+  const isSpread = target.placement?.hosts.some(({ machine }) => machine !== 0) === true;
+  // The parts are sampled over different periods, so each is capped at what remains of the total.
+  let leftCores = busyShare * environment.cpuCount;
+  const allot = (name: string, wanted: number | null): readonly string[] => {
+    const cores = +Math.min(wanted ?? 0, leftCores).toFixed(2);
+    leftCores -= cores;
+    return cores > 0 ? [text.cpu.user({ name, cores })] : [];
+  };
+  const ofGenerator = allot(text.cpu.generator, generator);
+  const named = [
+    ...allot(text.cpu.server, isListed || isSpread ? null : server),
+    ...ofGenerator,
+    ...processes.flatMap(({ name, cpuCores }) => allot(name, cpuCores)),
+  ];
+  const users = named.length === 0 ? null : [...named, ...allot(text.cpu.rest, leftCores)].join(', ');
+  return text.cpu.usage({ busyShare, cpus: environment.cpuCount, users });
 }
 
 export function cpuRemedy({ rounds, target, environment }: RunEvidence): string {
