@@ -2,6 +2,7 @@
 import { formatDurationMs } from '../base/duration.ts';
 import { groupBy } from '../base/group-by.ts';
 import { sum } from '../base/sum.ts';
+import type { Maintenance } from '../bench/result/maintenance.ts';
 import type {
   EventResult,
   HostSample,
@@ -72,13 +73,24 @@ function eventMarks(events: readonly EventResult[], maintenance: TargetCurves['m
     const took = started[i] === undefined ? '' : ` in ${formatDurationMs(started[i].tookMs)}`;
     return eventMark({ ...event, words: event.words + took }, i);
   });
-  const others = maintenance
-    .filter((each) => !started.includes(each))
-    .map(({ kind, fromMs, toMs, tookMs }) => {
-      const took = formatDurationMs(tookMs);
-      return { ...dashed, atSec: (fromMs + toMs - tookMs) / 2e3, names: [`${kind}, ${took}`, took, ''] };
-    });
-  return [...ofDrill, ...others].sort((a, b) => a.atSec - b.atSec);
+  const others = maintenance.filter((each) => !started.includes(each)).map(maintenanceMark);
+  // Marks get labels in this order, so the longest operations have one.
+  return [...ofDrill, ...(others.length > maintenanceMarksMax ? [] : others)];
+}
+
+/** More lines would hide the charts. The maintenance chart has every operation. */
+const maintenanceMarksMax = 50;
+
+export const maintenanceColors = { compaction: '--c5', snapshot: '--c3', defragmentation: '--c2' } as const;
+
+function maintenanceMark(operation: Maintenance): TimeMark {
+  const { kind, tookMs } = operation;
+  const names = [`${kind}, ${formatDurationMs(tookMs)}`, kind, ''];
+  return { ...dashed, color: `var(${maintenanceColors[kind]})`, atSec: startSec(operation), names };
+}
+
+export function startSec({ fromMs, toMs, tookMs }: Maintenance): number {
+  return (fromMs + toMs - tookMs) / 2e3;
 }
 
 const dashed = { color: 'var(--ink)', dash: true, above: true };

@@ -41,13 +41,12 @@ export function maintenanceOf({ server }: RoundResult): readonly Maintenance[] {
 
 /** Clients hardly notice anything shorter. */
 const notableMs = 100;
-const notableMax = 50;
 
 /** For reports, the longest first. All members compact at once, and the slowest one represents them. */
-export function notableMaintenance(round: RoundResult): readonly Maintenance[] {
+export function notableMaintenance(round: RoundResult, tookMsMin = notableMs): readonly Maintenance[] {
   const kept: Maintenance[] = [];
   for (const each of maintenanceOf(round)) {
-    if (each.tookMs < notableMs || kept.length === notableMax) break;
+    if (each.tookMs < tookMsMin) break;
     const overlapping = kept.filter((other) => overlap(other, each));
     if (each.kind !== 'compaction' || overlapping.every(({ kind }) => kind !== each.kind)) kept.push(each);
   }

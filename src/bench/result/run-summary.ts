@@ -134,7 +134,7 @@ export function curvesOf(result: RunResult, summary: TargetSummary, failed?: Rou
     achievedPerSec: roundsOf(result, summary.target).map((round) => achievedPerSec(measuredPhases(round))),
     leaderChangesMs: [...new Set(series.flatMap(namesLeader ? newLeaders : countedChanges))].sort((a, b) => a - b),
     members: round === undefined ? [] : summarizeMembers(round),
-    maintenance: round === undefined ? [] : notableMaintenance(round),
+    maintenance: round === undefined ? [] : notableMaintenance(round, result.workload.maintenance ? 0 : undefined),
     errors: round?.phases.map(errorsByBucket) ?? [],
     failedByEvent: round === undefined ? [] : failedByEvent(round, result.workload.requestTimeoutMs),
     hungByEvent: round === undefined ? [] : hungByEvent(round),

@@ -15,10 +15,13 @@ export interface Line {
   readonly dash?: boolean;
   /** Shades what is below. */
   readonly filled?: boolean;
+  /** The points are separate events, and are not connected. */
+  readonly dots?: boolean;
 }
 
 /** A single point is drawn as a dot. */
 export function lineSeries(line: Line): EChartsCoreOption {
+  if (line.dots === true) return dotSeries(thinned(line.points), { color: line.color, size: 7 });
   const color = `var(${line.color})`;
   const single = line.points.filter(([, y]) => y !== null).length === 1;
   return {

@@ -26,6 +26,7 @@ export interface Strip {
 
 export type StripId =
   | 'latency'
+  | 'maintenance'
   | 'events'
   | 'throughput'
   | 'failures'
@@ -47,6 +48,7 @@ export interface StripInput {
   readonly round: RoundResult;
   readonly outages: readonly Outage[];
   readonly errors: TargetCurves['errors'];
+  readonly maintenance: TargetCurves['maintenance'];
   /** Of the latency. */
   readonly limits: readonly Limit[];
   readonly cpuCount: number;

@@ -1,6 +1,7 @@
 /** The charts of a timeline, from the client's view down to the host. A chart without data is left out. */
 import { maxOf } from '../../base/extremes.ts';
 import { formatNumber, formatShare } from '../../base/figures.ts';
+import { groupBy } from '../../base/group-by.ts';
 import type { HostSample, RoundResult } from '../../bench/result/result.ts';
 import { bytesAxis, countLabel, latencyLabel, linearAxis, logAxis } from '../charts/axes.ts';
 import { type Line, type Point, targetColor, withRoomForName } from '../charts/line.ts';
@@ -12,11 +13,13 @@ import {
   hasValues,
   hostPoints,
   leadSpans,
+  maintenanceColors,
   peaks,
   percentilePoints,
   positive,
   ratePoints,
   serverPoints,
+  startSec,
   valuesOf,
 } from '../timeline-series.ts';
 import { memberNames } from '../words.ts';
@@ -27,6 +30,7 @@ export function stripsOf(input: StripInput): readonly Strip[] {
   const { round } = input;
   const strips = [
     latencyStrip(input),
+    maintenanceStrip(input),
     eventStrip(round),
     throughputStrip(round),
     failureStrip(input),
@@ -154,6 +158,25 @@ function latencyStrip({ round, limits }: StripInput): Strip {
       limits,
       height: 190,
     },
+  );
+}
+
+/** Identifies every operation, including those whose marks are too close together for a label. */
+function maintenanceStrip({ maintenance }: StripInput): Strip | null {
+  if (maintenance.length < 2) return null;
+  const inOrder = maintenance.toSorted((a, b) => a.fromMs - b.fromMs);
+  const lines = [...groupBy(inOrder, ({ kind }) => kind)].map(([name, operations]): Line => {
+    const points = operations.map((each): Point => [startSec(each), each.tookMs]);
+    return { name, points, color: maintenanceColors[name], dots: true };
+  });
+  return lineStrip(
+    {
+      id: 'maintenance',
+      title: 'Maintenance',
+      unit: 'duration of each operation on the server, log scale',
+      format: 'ms',
+    },
+    { lines, yAxis: logAxis(valuesIn(lines), latencyLabel) },
   );
 }
 

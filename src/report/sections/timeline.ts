@@ -68,19 +68,20 @@ interface Timeline {
 
 /** Null if no round of the target got past its preload. */
 function timelineOf({ result, summaries, curves, outages }: ReportInput, index: number): Timeline | null {
-  const { shownRound, isWorstRound, members, errors } = curves[index]!;
+  const { shownRound, isWorstRound, members, errors, maintenance } = curves[index]!;
   const round = result.rounds[shownRound];
   if (round === undefined || round.phases.length === 0) return null;
+  const frame = timeFrame(round, curves[index]!, hasPreload(result.workload));
   const strips = stripsOf({
     round,
     errors,
+    maintenance: maintenance.filter(({ fromMs }) => fromMs < frame.endSec * 1e3),
     outages: outages[shownRound] ?? [],
     limits: latencyLimits(result.workload.thresholds),
     cpuCount: result.environment.cpuCount,
     sharesHost: result.targets[index]!.sharesHost,
   });
   const { label, rounds: roundCount } = summaries[index]!;
-  const frame = timeFrame(round, curves[index]!, hasPreload(result.workload));
   return { index, label: targetName(label), round, roundCount, isWorstRound, frame, strips, members };
 }
 
@@ -116,7 +117,7 @@ function keyStripIds({ result, verdict, curves, outages }: ReportInput, { strips
     causes.some((id) => memberCauses.includes(id));
   // The chart of the members shows the leader too.
   const leader = isAboutMembers && strips.some(({ id }) => id === 'members') ? 'members' : 'leader';
-  return ['latency', 'events', 'throughput', 'failures', 'fsync', 'database', leader];
+  return ['latency', 'maintenance', 'events', 'throughput', 'failures', 'fsync', 'database', leader];
 }
 
 /** A line for each target. A leader change is marked in the color of its target. */
