@@ -196,13 +196,36 @@ function fittingLines(table: Table): readonly string[] {
   const lines = textTable(titles, rows);
   if (first === undefined || lines.every((line) => line.length <= widthMax)) return lines;
   const names = rows.map(([name = '']) => name);
+  const [title, ...values] = table.chosen === undefined ? [] : settingColumns(names);
+  if (title !== undefined)
+    return fittingLines({
+      ...table,
+      columns: columns.with(0, title),
+      rows: rows.map((row, i) => row.with(0, values[i]!)),
+    });
   const short = names.map((name) => (name.length <= nameLengthMax ? name : `${name.slice(0, nameLengthMax - 1)}…`));
   const stayDistinct = new Set(short).size === new Set(names).size;
-  if (stayDistinct && names.some((name) => name.length > nameLengthMax))
+  // Every part of a variant's name is a setting that the reader needs.
+  const areVariants = table.chosen !== undefined || names.some((name) => name.includes('='));
+  if (!areVariants && stayDistinct && names.some((name) => name.length > nameLengthMax))
     return fittingLines({ ...table, rows: rows.map((row, i) => row.with(0, short[i]!)) });
   const at = columns.indexOf(first);
   const without = (cells: readonly string[]): readonly string[] => (at === -1 ? cells : cells.toSpliced(at, 1));
   return fittingLines({ ...table, minor, columns: without(columns), rows: rows.map(without) });
+}
+
+/** Names such as `* clients=32, reads=8` as a header and rows of values. Empty unless all have the same settings. */
+function settingColumns(names: readonly string[]): readonly string[] {
+  const setting = /[^\s=]+=/g;
+  const [keys, ...others] = names.map((name) => name.match(setting)?.map((key) => key.slice(0, -1)));
+  const rows = names.map((name) => name.split(', ').map((part) => part.replace(setting, '')));
+  if (!keys || others.some((each) => each?.join() !== keys.join()) || rows.some((row) => row.length !== keys.length))
+    return [];
+  const titles = keys.with(0, ' '.repeat(names[0]!.search(setting)) + keys[0]);
+  return textTable(
+    titles.map((title) => ({ title, align: 'left' })),
+    rows,
+  );
 }
 
 function timelineLines({ rows, otherLines }: Timeline, { isShown, all, width }: BlockOptions): readonly string[] {

@@ -291,7 +291,7 @@ const cases: Readonly<Record<string, Case>> = {
   'upgrade: 40 % more latency in a sample of five seconds': {
     result: () => upgrade(20_000, 14),
     headline: 'PASS the upgrade from 3.5.21 to 3.6.4 works on an empty cluster',
-    says: ['this short test shows no clear change in performance'],
+    says: ['this test is too short to show whether performance changes'],
   },
 };
 

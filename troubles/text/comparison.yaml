@@ -112,7 +112,7 @@ saved:
   same: '{result}, a difference of at most 10 %'
   moreErrors: '{result}, but {errorShare} of its requests failed'
   sameRange: 'the true ratio is {spread}, over {rounds} rounds each'
-  uncertain: '{result}, {ratio}, which is not conclusive'
+  uncertain: '{result}[, {ratio}], which is not conclusive'
   separated: '{separated}, but that is not conclusive: {doubt}'
   acceptable: 'this workload gives no reason to reject {name}'
   # Why a comparison is not conclusive.

@@ -57,7 +57,7 @@ upgrade:
     throughput: 'throughput {beforePerSec} before, {afterPerSec} after'
     latency: 'median latency {beforeMs} before, {afterMs} after'
     busyHost: 'the host was too busy to show whether the upgrade changes performance: {metrics}'
-    same: 'this short test shows no clear change in performance: {metrics}'
+    same: 'this test is too short to show whether performance changes: {metrics}'
     changed: 'the cluster is {isSlower|slower|faster} after the upgrade: {metrics}'
   rollback:
     always: 'rollback to {version} works, both while one member still runs that version and after all members are upgraded'

@@ -1,7 +1,8 @@
 # The result of several loads on one or two targets. src/troubles/template.ts describes the syntax.
 measured: 'Throughput ranges from {lowPerSec} to {highPerSec} over {loads} {loads|load|loads}'
 compared: '{candidate} is faster than {baseline} under {faster} of {loads} {loads|load|loads}, and slower under {slower}[; {unclear} could not be decided]'
-noDifference: 'No difference was found between {baseline} and {candidate}[, but {unclear} of {loads} loads need more --rounds]'
+small: '{baseline} and {candidate} differ by at most 10 % under {loads} {loads|load|loads}'
+unclear: 'Not sure yet whether {baseline} and {candidate} differ: {unclear} of {loads} {loads|load|loads} {unclear|needs|need} more --rounds'
 worst: 'the largest loss is under {load}: {result}'
 chance: each load has its own 95 % interval, so 1 in 20 may differ by chance
 load: load

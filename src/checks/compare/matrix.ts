@@ -49,19 +49,19 @@ function onTwoTargets(pairs: readonly (readonly [VariantFigures, VariantFigures]
   });
   const count = (wanted: string): number => loads.filter(({ effect }) => effect === wanted).length;
   const [worst] = loads.filter(({ effect }) => effect === 'lower').sort((a, b) => a.ratio.value - b.ratio.value);
-  const counts = {
-    loads: loads.length,
-    faster: count('higher'),
-    slower: count('lower'),
-    unclear: count('unclear') || null,
-  };
+  const [faster, slower] = [count('higher'), count('lower')];
+  const unclear = pairs.length - faster - slower - count('small');
+  const values = { baseline, candidate, loads: pairs.length, faster, slower, unclear };
   const cells = loads.map(({ before, ratio, effect }) => ({
     settings: before.variant.set,
     value: ratio.value,
     isUncertain: effect === 'unclear',
   }));
   return {
-    advice: text[counts.faster + counts.slower > 0 ? 'compared' : 'noDifference']({ baseline, candidate, ...counts }),
+    advice:
+      faster + slower > 0
+        ? text.compared({ ...values, unclear: unclear || null })
+        : text[unclear > 0 ? 'unclear' : 'small'](values),
     details: worst
       ? [text.worst({ load: loadOf(worst.before), result: describeRatio(worst.after, worst.before, null) })]
       : [],

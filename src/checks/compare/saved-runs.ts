@@ -175,7 +175,7 @@ function differenceOf(comparison: Comparison, doubted: readonly Side[]): Answer 
       remedy: remedyFor(before, after, outcome),
     };
   }
-  const headline = text.saved.uncertain({ result, ratio });
+  const headline = text.saved.uncertain({ result, ratio: ratio === text.ratio.same ? null : ratio });
   const why = separated === null ? doubt.words : text.saved.separated({ separated, doubt: doubt.words });
   return { headline, outcome: 'unclear', better: null, details: [why, ...changes], remedy: doubt.remedy };
 }

@@ -55,7 +55,10 @@ function conflictNote(part: PhaseSummary | OperationSummary): Markup | null {
   return html`<span class="below">${formatCount(part.conflicts, 'conflict')}, retried</span>`;
 }
 
-/** A list for one target, and a table with a column for each of several. */
+/** More targets get a row each, because their columns would not fit the page. */
+const targetColumnsMax = 6;
+
+/** A list for one target, and a table for several. */
 function figuresOf(
   summaries: readonly TargetSummary[],
   of: (summary: TargetSummary) => readonly KeyFigure[],
@@ -64,6 +67,11 @@ function figuresOf(
   if (summaries.length === 1) return figureList(of(summaries[0]!), kind);
   const all = summaries.map(of);
   const labels = [...new Set(all.flat().map(({ label }) => label))];
+  if (summaries.length > targetColumnsMax) {
+    const cellsOf = (i: number) => labels.map((label) => figureCell(all[i]!.find((each) => each.label === label)));
+    const rows = summaries.map(({ label }, i) => [targetName(label), ...cellsOf(i)]);
+    return table(['target', ...labels.map((label) => num(label))], rows, 'tight side-by-side');
+  }
   const rows = labels.map((label) => [
     label,
     ...all.map((figures) => figureCell(figures.find((each) => each.label === label))),

@@ -36,7 +36,7 @@ const matrix = `{clients: 1, connections: 1, phases: [{name: load, arrival: {mod
 
 it('compares two builds in a heatmap, with the same server flags', async () => {
   const { text, page, targets } = await run(matrix, older, newer, '--set=flags.snapshot-count=5000');
-  expect(text).toContain('between etcd 3.6.4 and etcd 3.7.4, but 4 of 4 loads need more --rounds');
+  expect(text).toContain('Not sure yet whether etcd 3.6.4 and etcd 3.7.4 differ: 4 of 4 loads need more --rounds');
   expect(page.match(/× \?/g)).toHaveLength(4);
   for (const { serverCommand } of targets) expect(serverCommand).toContain('--snapshot-count=5000');
 });
