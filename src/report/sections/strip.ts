@@ -5,10 +5,12 @@ import type { RoundResult } from '../../bench/result/result.ts';
 import type { TargetCurves } from '../../bench/result/run-summary.ts';
 import type { Thresholds } from '../../bench/workload/workload.ts';
 import type { Outage } from '../../checks/run/outages.ts';
-import { latencyLabel } from '../charts/axes.ts';
-import type { Limit, Line, Point } from '../charts/line.ts';
-import type { TimePlace } from '../charts/time-chart.ts';
+import { countLabel, latencyLabel, linearAxis } from '../charts/axes.ts';
+import { type Limit, type Line, type Point, targetColor } from '../charts/line.ts';
+import { lineChart, type LineChart, type TimePlace } from '../charts/time-chart.ts';
 import type { Markup } from '../markup.ts';
+import { hasValues, valuesOf } from '../timeline-series.ts';
+import { memberNames } from '../words.ts';
 
 /** One chart of the timeline, with its heading. */
 export interface Strip {
@@ -89,4 +91,29 @@ export function rateScale(values: readonly number[]): { readonly max: number; re
 export function whereNotZero(points: readonly Point[]): readonly Point[] {
   const counts = (i: number): boolean => (points[i]?.[1] ?? 0) > 0;
   return points.map(([at, value], i): Point => [at, counts(i - 1) || counts(i) || counts(i + 1) ? value : null]);
+}
+
+export type StripHeading = Pick<Strip, 'id' | 'title' | 'unit' | 'format'>;
+
+export function lineStrip(words: StripHeading, lineChartSpec: LineChart): Strip {
+  return { ...words, lines: lineChartSpec.lines, draw: (place) => lineChart(place, lineChartSpec) };
+}
+
+/** Null if all values are 0. */
+export function rateStrip(heading: Omit<StripHeading, 'format'>, lines: readonly Line[]): Strip | null {
+  const max = maxOf(valuesIn(lines), 0);
+  if (max === 0) return null;
+  const yAxis = linearAxis({ max: max * 1.02, format: countLabel });
+  return lineStrip({ ...heading, format: 'rate' }, { lines, yAxis, height: 100 });
+}
+
+export function memberLines({ server }: RoundResult, points: readonly (readonly Point[])[]): readonly Line[] {
+  const names = memberNames(server.series.map(({ endpoint }) => endpoint));
+  return points
+    .map((each, i): Line => ({ name: names[i]!, points: each, color: targetColor(i), width: 1.5 }))
+    .filter((line) => hasValues(line.points));
+}
+
+export function valuesIn(lines: readonly Line[]): readonly number[] {
+  return lines.flatMap(({ points }) => valuesOf(points));
 }

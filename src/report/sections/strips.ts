@@ -1,17 +1,15 @@
 /** The charts of a timeline, from the client's view down to the host. A chart without data is left out. */
 import { maxOf } from '../../base/extremes.ts';
-import { formatNumber, formatShare } from '../../base/figures.ts';
 import { groupBy } from '../../base/group-by.ts';
-import type { HostSample, RoundResult } from '../../bench/result/result.ts';
+import type { RoundResult } from '../../bench/result/result.ts';
 import { bytesAxis, countLabel, latencyLabel, linearAxis, logAxis } from '../charts/axes.ts';
-import { type Line, type Point, targetColor, withRoomForName } from '../charts/line.ts';
-import { lineChart, type LineChart } from '../charts/time-chart.ts';
+import { type Line, type Point, withRoomForName } from '../charts/line.ts';
+import { lineChart } from '../charts/time-chart.ts';
 import {
   bucketPoints,
   counterPoints,
   eventPoints,
   hasValues,
-  hostPoints,
   leadSpans,
   maintenanceColors,
   peaks,
@@ -22,9 +20,19 @@ import {
   startSec,
   valuesOf,
 } from '../timeline-series.ts';
-import { memberNames } from '../words.ts';
+import { hostStrips } from './host-strips.ts';
 import { membersStrip } from './members-strip.ts';
-import { rateScale, type Strip, type StripInput, whereNotZero } from './strip.ts';
+import {
+  lineStrip,
+  memberLines,
+  rateScale,
+  rateStrip,
+  type Strip,
+  type StripHeading,
+  type StripInput,
+  valuesIn,
+  whereNotZero,
+} from './strip.ts';
 
 export function stripsOf(input: StripInput): readonly Strip[] {
   const { round } = input;
@@ -40,13 +48,7 @@ export function stripsOf(input: StripInput): readonly Strip[] {
     databaseStrip(round),
     leaderStrip(round),
     proposalsStrip(round),
-    memberCpuStrip(input),
-    memberHostStrip(round, 'cpuFraction', { id: 'cpu', title: "CPU usage of the members' hosts" }),
-    memberHostStrip(round, 'ioWaitFraction', { title: "I/O wait of the members' hosts" }),
-    memberHostStrip(round, 'stealFraction', { id: 'steal', title: "CPU steal of the members' hosts" }),
-    cpuStrip(input),
-    diskStrip(input),
-    iopsStrip(input),
+    ...hostStrips(input),
     memoryStrip(round),
     faultStrip(round),
   ];
@@ -89,12 +91,6 @@ export function overlaidStrips(targets: readonly Overlaid[]): readonly Strip[] {
   return strips.filter((strip) => strip !== null);
 }
 
-type StripHeading = Pick<Strip, 'id' | 'title' | 'unit' | 'format'>;
-
-function lineStrip(words: StripHeading, lineChartSpec: LineChart): Strip {
-  return { ...words, lines: lineChartSpec.lines, draw: (place) => lineChart(place, lineChartSpec) };
-}
-
 function throughputStrip(round: RoundResult): Strip {
   const offered = ratePoints(round, (bucket) => bucket.offered, 'scheduledMs');
   const completed = ratePoints(round, (bucket) => bucket.completed, 'elapsedMs');
@@ -122,14 +118,6 @@ function failureStrip({ round, errors }: StripInput): Strip | null {
     ? { title: 'Unserved requests', unit: 'per second; unsent requests count when they were due' }
     : { title: 'Failed requests', unit: 'per second' };
   return rateStrip({ id: 'failures', ...heading }, lines);
-}
-
-/** Null if all values are 0. */
-function rateStrip(heading: Omit<StripHeading, 'format'>, lines: readonly Line[]): Strip | null {
-  const max = maxOf(valuesIn(lines), 0);
-  if (max === 0) return null;
-  const yAxis = linearAxis({ max: max * 1.02, format: countLabel });
-  return lineStrip({ ...heading, format: 'rate' }, { lines, yAxis, height: 100 });
 }
 
 function latencyStrip({ round, limits }: StripInput): Strip {
@@ -245,94 +233,6 @@ function proposalsStrip(round: RoundResult): Strip | null {
   );
 }
 
-/** A single local server is a line in the chart of its host. */
-function memberCpuStrip({ round, sharesHost }: StripInput): Strip | null {
-  if (round.server.series.length < 2 && sharesHost && !isRemote(round)) return null;
-  const lines = memberLines(round, counterPoints(round, 'cpuSecondsTotal'));
-  if (lines.length === 0) return null;
-  const max = maxOf(valuesIn(lines), 0.1);
-  return lineStrip(
-    { id: 'member-cpu', title: 'CPU usage by member', unit: 'cores in use', format: 'number' },
-    { lines, yAxis: linearAxis({ max, format: formatNumber }) },
-  );
-}
-
-/** In percent, because the hosts may differ in size. */
-function memberHostStrip(round: RoundResult, field: CpuField, heading: Pick<Strip, 'id' | 'title'>): Strip | null {
-  const lines = memberHostLines(round, ({ [field]: share }) => (share === null ? null : 100 * share));
-  if (maxOf(valuesIn(lines), 0) === 0) return null;
-  return lineStrip(
-    { ...heading, unit: 'percent of all cores', format: 'number' },
-    { lines, yAxis: linearAxis({ max: 100, format: formatNumber }) },
-  );
-}
-
-type CpuField = 'cpuFraction' | 'ioWaitFraction' | 'stealFraction';
-
-function cpuStrip({ round, cpuCount, sharesHost }: StripInput): Strip | null {
-  const isElsewhere = isRemote(round) || !sharesHost;
-  const single = round.server.series.length < 2 && !isElsewhere;
-  const hostLine = (name: string, field: CpuField, color: string): Line => {
-    const points = hostPoints(round.host, ({ [field]: share }) => (share === null ? null : share * cpuCount));
-    return { name, points, color, width: 1.25 };
-  };
-  const server = single ? counterPoints(round, 'cpuSecondsTotal') : [];
-  const lines: readonly Line[] = [
-    { ...hostLine('host', 'cpuFraction', '--c5'), width: 1.5 },
-    ...server.map((points) => ({ name: 'server', points, color: '--c1', width: 2 })),
-    hostLine('I/O wait', 'ioWaitFraction', '--c3'),
-    hostLine('steal', 'stealFraction', '--c2'),
-  ];
-  const known = lines.filter((line) => hasValues(line.points));
-  if (known.length === 0) return null;
-  const max = maxOf(valuesIn(known), cpuCount);
-  return lineStrip(
-    {
-      id: isRemote(round) ? 'generator-cpu' : 'cpu',
-      title: isElsewhere ? "CPU usage of the load generator's host" : single ? 'CPU' : 'Host CPU',
-      unit: `cores in use, out of ${formatNumber(cpuCount)}`,
-      format: 'number',
-    },
-    { lines: known, yAxis: linearAxis({ max, format: formatNumber }), height: 150 },
-  );
-}
-
-export function isRemote({ server }: RoundResult): boolean {
-  return server.series.some(({ host }) => host !== undefined);
-}
-
-/** A line for the disk of each remote member, or one for that of this host. */
-function diskLines({ round, sharesHost }: StripInput, field: keyof HostSample, filled = false): readonly Line[] {
-  const of = (sample: HostSample): number | null => sample[field] ?? null;
-  if (isRemote(round)) return memberHostLines(round, of);
-  return [
-    { name: sharesHost ? 'writes' : 'load generator', points: hostPoints(round.host, of), color: '--c2', filled },
-  ];
-}
-
-function memberHostLines(round: RoundResult, of: (sample: HostSample) => number | null): readonly Line[] {
-  const points = round.server.series.map(({ host }) => (host ? hostPoints(host, of) : []));
-  return memberLines(round, points);
-}
-
-function diskStrip(input: StripInput): Strip | null {
-  const lines = diskLines(input, 'diskWriteBytesPerSec', true);
-  const busy = valuesIn(diskLines(input, 'diskBusyFraction'));
-  if (valuesIn(lines).length === 0) return null;
-  const note = busy.length === 0 ? '' : `; peak device utilization ${formatShare(maxOf(busy))}`;
-  return lineStrip(
-    { id: 'disk', title: 'Disk writes', unit: `bytes per second${note}`, format: 'bytes' },
-    { lines, yAxis: bytesAxis(maxOf(valuesIn(lines), 1)) },
-  );
-}
-
-function iopsStrip(input: StripInput): Strip | null {
-  return rateStrip(
-    { id: 'iops', title: 'Disk write IOPS', unit: 'of the whole device' },
-    diskLines(input, 'diskWritesPerSec'),
-  );
-}
-
 function faultStrip(round: RoundResult): Strip | null {
   const lines = memberLines(round, counterPoints(round, 'majorFaultsTotal'));
   return rateStrip({ id: 'faults', title: 'Major page faults', unit: 'per second; each waits for a disk read' }, lines);
@@ -391,19 +291,8 @@ function perMember(
   return points.map((each) => ({ name, points: each, color })).filter((line) => hasValues(line.points));
 }
 
-function memberLines({ server }: RoundResult, points: readonly (readonly Point[])[]): readonly Line[] {
-  const names = memberNames(server.series.map(({ endpoint }) => endpoint));
-  return points
-    .map((each, i): Line => ({ name: names[i]!, points: each, color: targetColor(i), width: 1.5 }))
-    .filter((line) => hasValues(line.points));
-}
-
 /** The member that reached the highest value. */
 function largest(members: readonly (readonly Point[])[]): readonly Point[] {
   const peak = (points: readonly Point[]): number => maxOf(valuesOf(points), 0);
   return members.reduce((most, points) => (peak(points) > peak(most) ? points : most), []);
-}
-
-function valuesIn(lines: readonly Line[]): readonly number[] {
-  return lines.flatMap(({ points }) => valuesOf(points));
 }

@@ -13,8 +13,9 @@ import { num, openPart, part, table } from '../page-parts.ts';
 import type { ReportInput } from '../report-input.ts';
 import { hasPreload, serverPoints, timeFrame, type TimeFrame, valuesOf } from '../timeline-series.ts';
 import { duration, memberNames, shortLabels, targetName, unknown } from '../words.ts';
+import { isRemote } from './host-strips.ts';
 import { latencyLimits, type Strip, type StripId } from './strip.ts';
-import { isRemote, overlaidStrips, stripsOf } from './strips.ts';
+import { overlaidStrips, stripsOf } from './strips.ts';
 
 /** `key` is visible when the page opens, and `more` is collapsed. */
 export function timelineSections(input: ReportInput): { readonly key: Markup | null; readonly more: Markup | null } {
