@@ -78,7 +78,7 @@ interface Setup {
   readonly signals: Signals;
 }
 
-/** Null if the load did not run to its end. */
+/** Null if it was interrupted, or the time ran out. */
 async function runControl(control: Control, setup: Setup): Promise<ExtraLoad | null> {
   const [{ kind, member }, { run, failed, events }] = [control, setup];
   const workload = {
@@ -101,5 +101,6 @@ async function runControl(control: Control, setup: Setup): Promise<ExtraLoad | n
     { ...events, log: quietLog, onProgress: (_, load) => events.onProgress(title, load) },
     setup.signals,
   );
-  return failure === null && rounds[0]?.earlyEnd === null ? { workload, target: targets[0]!, rounds } : null;
+  if (failure !== null) throw failure.cause;
+  return setup.signals.stop.aborted ? null : { workload, target: targets[0]!, rounds };
 }

@@ -3,6 +3,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { parseResult } from '../../src/bench/result/result-file.ts';
+import { oneLoad } from '../../src/bench/result/side-by-side.ts';
+import { judgeRun } from '../../src/checks/verdicts/run-verdict.ts';
 import { renderRun } from '../../src/report/run-text.ts';
 import { reportOf } from '../tools/sample-report.ts';
 
@@ -16,6 +18,16 @@ it.each(records)('$name fits on a screen, and keeps a cause whose relief helped'
   const report = reportOf(parseResult(JSON.stringify(result), name));
   expect(renderRun(report, { width: 100, all: false }).trimEnd().split('\n').length).toBeLessThanOrEqual(22);
   if (helped) expect(report.verdict.targets[0]!.causes[0]?.id).toBe(cause);
+});
+
+it.each(records.filter(({ helped }) => helped))('$name has the same cause at the limit of a search', (record) => {
+  const result = parseResult(JSON.stringify(record.result), record.name);
+  const { workload, targets, rounds } = oneLoad(result, 0);
+  const failed = { ratePerSec: 1_500, achievedPerSec: 0, p99Ms: null, errorFraction: 0, holds: false };
+  const search = { goal: { p99Ms: 250, errorFraction: 0, probeMs: 0 }, probes: [failed] };
+  const limitLoad = { value: 1_500, workload, target: targets[0]!, rounds };
+  const { recommendation } = judgeRun({ ...result, targets, rounds, search, limitLoad });
+  expect(recommendation?.sizing?.cause?.id).toBe(record.cause);
 });
 
 it('does not advise a faster disk for a CPU-throttled member on another host, before throttling is ruled out', () => {

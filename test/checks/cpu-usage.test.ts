@@ -43,7 +43,7 @@ it.each([
     what: 'a host that is shared with invisible processes',
     series: [member(0.1), member(0.1), member(0.1, 18)],
     usage: 'server 0.3 cores, generator 0.4 cores, everything else 1.28 cores',
-    remedy: 'Stop other processes',
+    remedy: 'Stop the other processes',
   },
   {
     what: 'a host with a member that serves no metrics',

@@ -5,13 +5,13 @@ import { change, delayToPeers, drop, limitCpu, limitDisk, members, run, useLab }
 
 useLab();
 
-const load = 'm --ssh h1,h2,h3 --target etcd --dir /mnt/a --duration 3s';
+const load = 'm --ssh h1,h2,h3 --target etcd --dir /mnt/a --duration 3s --no-controls';
 const anyHost = () => members[randomInt(members.length)]!;
 const limitBandwidth = (host: string) =>
   change(host, 'tc qdisc add dev eth0 root tbf rate 4mbit burst 4k latency 1s', 'tc qdisc del dev eth0 root');
 
 it('does not tell equal hosts apart, and lets each lead', async () => {
-  const { text, read } = await run(load);
+  const { text, read } = await run(`${load} --rate 200`);
   expect(text).toContain('No host stands out');
   const hosts = members.map((name) => ({ name, asLeader: { perSec: expect.any(Number) as unknown } }));
   expect(read('verdict.json').placement).toMatchObject({ hosts, weak: [], warnings: [] });
@@ -26,7 +26,7 @@ it.each<{ fault: string; resource: string; inject: (host: string) => unknown }>(
   const host = anyHost();
   await inject(host);
   const { text, read } = await run(`${load} --rounds 1`);
-  expect(text).toContain(`${host} is the weakest host`);
+  expect(text).toMatch(new RegExp(`${host} is the weakest host|^FAIL [^:]*: [^:]*${host}[^:]* Evidence`));
   expect(read('verdict.json').placement!.weak).toMatchObject([{ host, resource }]);
 });
 

@@ -120,7 +120,7 @@ export async function run(args: string, laptop?: Laptop) {
 /** The files and processes of the lab's users. sshd keeps its own process until TCP notices a cut connection, and logind its user manager for 10 s. */
 export function leftovers() {
   const list =
-    'find /var/tmp /mnt -name "quorumbench*" -prune; ps -o comm= -u guest,ops | grep -Ev "sshd|systemd|sd-pam" || true';
+    'find /var/tmp /mnt /dev/shm -name "quorumbench*" -prune; ps -o comm= -u guest,ops | grep -Ev "sshd|systemd|sd-pam" || true';
   return [...members, 'h4'].flatMap((host) => (on(host, list).match(/.+/g) ?? []).map((each) => `${host}: ${each}`));
 }
 

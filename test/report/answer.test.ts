@@ -45,7 +45,7 @@ it('advises to change nothing but the other programs when they took much of the 
   const rounds = result.rounds.map((round) => ({ ...round, host: { ...round.host, programs, others } }));
   const noThresholds = { ...result, rounds, workload: { ...result.workload, thresholds: {} } };
   const [, next = ''] = renderHtml(reportOf(noThresholds)).split('<h2>What to do next</h2>');
-  expect(/<p>([^<]+)<\/p>/.exec(next)?.[1]).toBe('Stop other processes on this host, and repeat the run.');
+  expect(/<p>([^<]+)<\/p>/.exec(next)?.[1]).toBe('Stop the other processes, and repeat the run.');
 });
 
 it('labels the automatic retry of a load', () => {

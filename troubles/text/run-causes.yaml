@@ -66,7 +66,9 @@ busyDisk:
 peerLatency:
   cause: a round trip between the members takes {roundTripMs}, and the mean response took {meanMs}
   remedy: 'Every write and linearizable read waits for a quorum. {isSimulated|Lower network.rtt|Place the members closer together}[, or send more than {clients} requests at a time].'
-  verify: etcd measures this round trip itself, so a busy member also prolongs it. Compare it with `ping` between the members.
+  reported:
+    headline: the members respond slowly to each other, because of the network or their load
+    remedy: etcd measures this round trip itself, so a busy member also prolongs it. Compare it with `ping` between the members.
 
 networkStall:
   cause: all traffic between the members was blocked for {mostMs} {when}

@@ -22,7 +22,7 @@ import { cleanEnvironment } from '../targets/server-process.ts';
 import { servesReads } from '../targets/serves-reads.ts';
 import { monitorHost } from './host-monitor.ts';
 import { memoryDirectory, probeActivity, probeCore } from './host-probe.ts';
-import { answerProbes, probeBandwidth, probeLink, probeStalls } from './link-probe.ts';
+import { answerProbes, probeBandwidth, probeLink, probeRoundTrip, probeStalls } from './link-probe.ts';
 import { spawnInAgent } from './remote-server.ts';
 
 export type Agent = typeof agent;
@@ -31,7 +31,7 @@ export const agent = {
   ...{ facts, environment, firstLineOf, append, decompress },
   ...{ describeDisk, mounts, measureDisk, answerProbes, probeLink, probeBandwidth, probeStalls },
   ...{ refuseFullDisks, spawn: spawnInAgent, servesReads, monitorHost, startNeighbour },
-  ...{ probeCore, probeActivity, memoryDirectory },
+  ...{ probeRoundTrip, probeCore, probeActivity, memoryDirectory },
   remove: (directory: string): Promise<void> => thisHost.remove(directory),
   runningEtcd: async (): Promise<number | null> => (await localEtcds(localHost))[0]?.pid ?? null,
   runExperiment: generateLoad,

@@ -29,8 +29,15 @@ async function probeLinks(
     const [host, port] = [members[to]!, from === null ? ports.clientPort : ports.peerPort];
     const close = await listen(host, port);
     try {
-      const small = await agent.probeStalls(host.address, port);
-      return { from, to, ...small, bytesPerSec: await agent.probeBandwidth(host.address, port, wanted) };
+      const roundTripMs = await agent.probeRoundTrip(host.address, port);
+      const stalledShare = await agent.probeStalls(host.address, port);
+      return {
+        from,
+        to,
+        roundTripMs,
+        stalledShare,
+        bytesPerSec: await agent.probeBandwidth(host.address, port, wanted),
+      };
     } finally {
       await close();
     }

@@ -9,7 +9,6 @@ import { messageOf, systemCodeOf } from '../../base/failure.ts';
 import type { Transfer } from '../../collect/network/network-evidence.ts';
 import { type Connect, measureTransfer, type Send } from '../../collect/network/transfer.ts';
 import { median } from '../measure/statistics.ts';
-import type { LinkProbe } from '../result/controls.ts';
 
 /** Long enough for two retransmissions of the SYN. */
 export const connectMsMax = 4_000;
@@ -73,11 +72,19 @@ export function probeBandwidth(host: string, port: number, wanted: number): Prom
   return connector(host, port)(probe).catch(() => 0);
 }
 
-/** Sends many small requests, to detect packet loss. */
-export async function probeStalls(
-  host: string,
-  port: number,
-): Promise<Pick<LinkProbe, 'roundTripMs' | 'stalledShare'>> {
+/** The median, which unlike the fastest includes jitter and queues. 0 if the port does not respond. */
+export function probeRoundTrip(host: string, port: number): Promise<number> {
+  const times: number[] = [];
+  const endMs = nowMs() + stallProbe.ms;
+  const probe = async (send: Send): Promise<number> => {
+    while ((await send(0, bulkMsMax)) && times.length < smallRequests && nowMs() < endMs);
+    return median(times) ?? 0;
+  };
+  return connector(host, port, (ms) => times.push(ms))(probe).catch(() => 0);
+}
+
+/** The share of small requests that took as long as a retransmission. */
+export async function probeStalls(host: string, port: number): Promise<number> {
   const times: number[] = [];
   const endMs = nowMs() + stallProbe.ms;
   const probe = async (send: Send): Promise<void> => {
@@ -89,8 +96,7 @@ export async function probeStalls(
   };
   await Promise.allSettled(Array.from({ length: stallProbe.connections }, () => connector(host, port)(probe)));
   const limitMs = Math.min(...times) + stallMs;
-  const stalledShare = times.length === 0 ? 1 : times.filter((ms) => ms > limitMs).length / times.length;
-  return { stalledShare, roundTripMs: median(times) ?? 0 };
+  return times.length === 0 ? 1 : times.filter((ms) => ms > limitMs).length / times.length;
 }
 
 /** For a port on which nothing listens yet. Sends no data. */

@@ -80,7 +80,7 @@ async function limitOf(
   // Three probes also for a single member, because a pause of either process looks like packet loss.
   for (let i = 0; i < Math.max(3, members.length) && stalledShare > 0; i++) {
     const { address } = members[i % members.length]!;
-    stalledShare = Math.min(stalledShare, (await agent.probeStalls(address, ports.clientPort)).stalledShare);
+    stalledShare = Math.min(stalledShare, await agent.probeStalls(address, ports.clientPort));
   }
   if (stalledShare > 0) return { stalledShare };
   let bytesPerSec = 0;

@@ -12,7 +12,7 @@ import { type Ceiling, ceilingsOf, type MemberUsage } from './ceiling.ts';
 import { fullHostWaitMs } from './hindrances.ts';
 import { describePaging, memoryRemedy, pagingMs, typicalPagingFactor } from './memory-suspects.ts';
 import { fsyncMsMin, syncsPerWrite } from './resource-suspects.ts';
-import { type CauseContext, isLate, saturated, type Suspect } from './suspect.ts';
+import { type CauseContext, isLate, saturated, type Suspect, typicalWaitMs } from './suspect.ts';
 
 interface Bottleneck extends Pick<Suspect, 'id' | 'words' | 'remedy' | 'headline' | 'affected' | 'test' | 'isSymptom'> {
   readonly member?: string;
@@ -119,6 +119,8 @@ function hostCpu(context: CauseContext, { phase, span, members, host }: Ceiling)
   const utilization = busyShare + (host('stealFraction') ?? 0);
   const ownCores = sum(members, ({ perSec }) => perSec('cpuSecondsTotal')) + (phase.generator.cpuCores ?? 0);
   if (!target.sharesHost || utilization < saturated || ownCores < limiting * environment.cpuCount) return [];
+  // Busy CPUs slow down all requests. They do not stall a few.
+  if (typicalWaitMs(context) > Math.max(fullHostWaitMs, 8 * (phase.latency.summary.p50 ?? 0))) return [];
   const usage = describeCpuUsage(context, summary.generator.hostCpuFraction ?? busyShare);
   const when = whenWords([span], context.rounds);
   const diskShare = target.placement ? null : target.storage && host('diskBusyFraction');
@@ -216,7 +218,7 @@ function peerLatency(context: CauseContext, { members, meanMs, phase }: Ceiling)
   if (!isSimulated && surveyedMs === undefined)
     return members.some((each) => serverCpu(context, each))
       ? []
-      : [{ ...found, remedy: text.peerLatency.verify, isSymptom: true }];
+      : [{ ...found, ...text.peerLatency.reported, isSymptom: true }];
   const remedy = text.peerLatency.remedy({ isSimulated, clients: queued ? workload.clients : null });
   return [{ ...found, remedy, test: { kind: 'alone' } }];
 }

@@ -32,8 +32,8 @@ export function failedBaseline({ controls }: Pick<RunEvidence, 'controls'>): Sum
   return baseline && isValid(baseline) && breachesOf(baseline).length > 0 ? baseline : null;
 }
 
-function isValid({ summary }: Summarized): boolean {
-  return !fellBehind(summary) && !ranLate(summary);
+function isValid({ summary, rounds }: Summarized): boolean {
+  return rounds.every(({ earlyEnd }) => earlyEnd === null) && !fellBehind(summary) && !ranLate(summary);
 }
 
 export function effectsOf(evidence: RunEvidence): readonly Effect[] {
@@ -42,9 +42,10 @@ export function effectsOf(evidence: RunEvidence): readonly Effect[] {
   return evidence.controls!.runs.slice(1).map(({ control, ...load }) => {
     const after = summarized(load);
     const { gain, min, figures } = changeOf(baseline, after);
-    const [passes, isReliable] = [breachesOf(after).length === 0, isValid(after) && !keptDisk(control, after)];
+    const passes = breachesOf(after).length === 0;
     const isClear = gain >= (passes ? min.passes : min.improves);
-    const outcome = isClear ? (passes ? 'passes' : 'improves') : passes || !isReliable ? 'unclear' : 'fails';
+    const isUnclear = !isValid(after) || (!isClear && (passes || keptDisk(control, after)));
+    const outcome = isUnclear ? 'unclear' : passes ? 'passes' : isClear ? 'improves' : 'fails';
     const values = { change: describeControl(control, evidence.target), figures, isDisk: isSame(control, noDisk) };
     return { control, outcome, words: text.outcome[outcome](values) };
   });

@@ -138,7 +138,10 @@ export function investigate(evidence: RunEvidence, breaches: readonly Breach[]):
   const left = suspects.filter((each) => !isRefuted(each, context));
   const inferred = causesOf(context, left);
   const leading = left.filter(({ words }) => words === inferred[0]?.words);
-  const measured = measuredSuspectsOf.flatMap((find) => find(context));
+  // A fault of one host is likelier to matter than a condition that all hosts share.
+  const measured = measuredSuspectsOf
+    .flatMap((find) => find(context))
+    .sort((a, b) => Number(a.member === null) - Number(b.member === null));
   const hypotheses = [...measured, ...leading];
   const isVague = (inferred[0]?.basis ?? 'unknown') === 'unknown';
   const [best] = [

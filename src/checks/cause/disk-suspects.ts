@@ -43,7 +43,7 @@ export function refineDisk(suspect: Suspect, context: CauseContext): Suspect {
   if (id === 'other-writers') return { ...suspect, id, headline, words, remedy, affected };
   // A throttled or paused process is also paused during its fsyncs.
   if (context.target.kind === 'endpoints' && members.every(({ process }) => process === undefined))
-    return { ...suspect, affected, remedy: text.disk.ruleOutThrottling };
+    return { ...suspect, affected, isSymptom: true, remedy: text.disk.ruleOutThrottling };
   if (members.every(isStalling)) return { ...suspect, headline, remedy, affected };
   const isUnproven = isCpuShort(context) && members.every((each) => each.fsyncMs < fsyncMs.slow);
   return { ...suspect, affected, ...(isUnproven && { isSymptom: true, remedy: text.disk.ruleOutCpu }) };

@@ -12,6 +12,7 @@ import {
   isLate,
   isRecurring,
   lasting,
+  saturated,
   type Suspect,
   typicalWaitMs,
   waitedDuring,
@@ -20,8 +21,8 @@ import { countOf } from './trouble.ts';
 
 /** Less steal lengthens requests by a few milliseconds. */
 const stealShareMin = 0.2;
-/** A member that is merely busy waits for a CPU less often, and more briefly. */
-const runQueueMin = { threads: 0.3, delayMs: 1 };
+/** How many of a member's threads wait for a CPU, on average. */
+const queuedThreadsMin = 0.5;
 const otherCoresMin = 0.15;
 /** A busy thread gets half of a core that it shares with one other. */
 const coreShareMax = 0.4;
@@ -38,7 +39,8 @@ export function contentionOf({ mean, host, process, perSec }: HostUsage, coreSha
   if (stolenShare >= stealShareMin) return { id: 'cpu-steal', why: text.cpu.stolen({ stolenShare }) };
   const { threads = 0, delayMs = 0 } = process?.runQueue ?? {};
   const cores = host?.others?.cpuCores ?? 0;
-  const isQueued = threads >= runQueueMin.threads && delayMs >= runQueueMin.delayMs;
+  const isQueued =
+    threads >= Math.max(queuedThreadsMin, 2 * perSec('cpuSecondsTotal')) && process!.cpusBusyShare >= saturated;
   if (cores >= Math.max(otherCoresMin, perSec('cpuSecondsTotal')) && (isQueued || coreShare < coreShareMax)) {
     const names = host!.programs.filter(({ cpuCores }) => cpuCores >= cores / 5);
     return { id: 'other-programs', why: text.cpu.taken({ cores, names, delayMs: delayMs || null }) };

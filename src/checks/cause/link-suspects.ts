@@ -11,8 +11,8 @@ import { type CauseContext, lasting, type Suspect, typicalWaitMs } from './suspe
 export const lossShareMin = 0.005;
 /** A write that a follower forwards takes three round trips, and may first wait for the previous batch. */
 const roundTripsMax = 6;
-/** The probes themselves queue for a few milliseconds. */
-const roundTripMsMin = 15;
+/** A busy host delays a probe by less. */
+const roundTripMsMin = 5;
 /** A link that is fuller than this queues bursts. */
 const utilizationMax = 0.7;
 
@@ -85,16 +85,7 @@ function delayedLinks(context: CauseContext): readonly LinkProbe[] {
 }
 
 function longRoundTrip(context: CauseContext): readonly Suspect[] {
-  // A narrow link also queues the probes. The survey has the fastest round trip, which shows the distance alone.
-  const fastestMs = ({ from, to }: LinkProbe): number => {
-    const [source, destination] = [from, to].map((end) => (end === null ? null : hostName(context.target, end)));
-    return (
-      context.target.placement?.links.find((link) => link.from === source && link.to === destination)?.roundTripMs ?? 0
-    );
-  };
-  const links = delayedLinks(context).filter(
-    (link) => fastestMs(link) >= link.roundTripMs / 20 || !narrowLinks(context).includes(link),
-  );
+  const links = delayedLinks(context);
   if (links.length === 0) return [];
   const place = locate(context, links);
   return onLink(context, place.isPath ? 'network' : 'peer-latency', place, text.delay, links[0]!);
@@ -127,7 +118,7 @@ function otherTraffic(context: CauseContext): readonly Suspect[] {
   return onLink(context, 'other-traffic', { members, isPath: false }, text.traffic, values);
 }
 
-export function megabits(bytesPerSec: number): number {
+function megabits(bytesPerSec: number): number {
   return Number((bytesPerSec / 125e3).toPrecision(2));
 }
 

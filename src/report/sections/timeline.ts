@@ -92,6 +92,7 @@ const stripsByCause: Readonly<Record<string, readonly StripId[]>> = {
   'other-programs': ['cpu', 'generator-cpu'],
   'cpu-quota': ['member-cpu', 'cpu'],
   'server-cpu': ['member-cpu', 'cpu'],
+  'other-clients': ['member-cpu'],
   'single-thread': ['member-cpu', 'cpu'],
   'disk-iops': ['iops'],
   'disk-bandwidth': ['disk'],

@@ -23,25 +23,11 @@ function searched(search: Partial<RunResult['search']> & { readonly probes: read
   return run({ thresholds: { maxP99Ms: 50 }, run: { search: { goal, ...search } } });
 }
 
-it.each([
-  { busy: { cpuFraction: 0.97 }, limit: 'the CPU: 97 % busy' },
-  { busy: { walFsyncP99Ms: 38 }, limit: 'the disk: WAL fsync p99 38 ms, backend commit p99 3 ms' },
-  { busy: { compactionFraction: 0.08 }, limit: 'compaction, which stalled writes during 8 % of the run' },
-  {
-    busy: { peerRoundTripMs: 30 }, // on loopback
-    limit: 'unknown: none of the measured resources was saturated (CPU 40 % busy, WAL fsync p99 2 ms)',
-  },
-])('the next higher rate is limited by $limit', ({ busy, limit }) => {
-  const probes = [probe(4_000, false, { cpuFraction: 1 }), probe(1_000, true), probe(2_000, false, busy)];
-  const { recommendation } = documentOf(searched({ probes }));
-  expect(recommendation?.details[0]).toBe(`the load fails at 2,000/s; the bottleneck is ${limit}`);
-});
-
-it('names the network between the members of a live cluster', () => {
-  const probes = [probe(1_000, true), probe(2_000, false, { peerRoundTripMs: 30 })];
-  const result = searched({ probes });
-  const { recommendation } = documentOf({ ...result, targets: [{ ...result.targets[0]!, kind: 'endpoints' }] });
-  expect(recommendation?.details[0]).toContain('the bottleneck is the peer network: round trip 30 ms');
+it('shows the measurements of an older search, without a cause', () => {
+  const probes = [probe(4_000, false), probe(1_000, true), probe(2_000, false, { walFsyncP99Ms: 38 })];
+  expect(documentOf(searched({ probes })).recommendation?.details[0]).toBe(
+    'the load fails at 2,000/s: cause unknown, CPU 40 % busy, WAL fsync p99 38 ms, backend commit p99 3 ms',
+  );
 });
 
 it('gives no rate when other programs decided it, and says who', () => {
@@ -59,7 +45,7 @@ it('calls a rate that held beside other programs a lower limit, and says who the
   const { recommendation } = documentOf(searched({ probes, atLeastBecause }));
   expect(recommendation?.advice).toContain(' sustains at least ');
   expect(recommendation?.details.join()).toContain(`a short trial failed at 900/s while ${atLeastBecause}`);
-  expect(recommendation?.details.join()).not.toContain('the bottleneck is');
+  expect(recommendation?.details.join()).not.toContain('the load fails at');
 });
 
 it('has no answer for a saved search in which only a try held', () => {
@@ -98,7 +84,7 @@ it('warns of other programs although the machine was not full', () => {
 it('does not call a rate too much that held when it was tried once more', () => {
   const tries = [probe(1_000, false), { ...probe(1_000, true), again: true as const }, probe(2_000, false)];
   const { recommendation } = documentOf(searched({ probes: tries }));
-  expect(recommendation?.details[0]).toMatch(/^the load fails at 2,000\/s; the bottleneck/);
+  expect(recommendation?.details[0]).toMatch(/^the load fails at 2,000\/s:/);
   expect(recommendation?.rows.map(({ name }) => name)).toEqual(['1,000/s', '1,000/s, repeated', '2,000/s']);
 });
 

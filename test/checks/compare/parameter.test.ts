@@ -36,7 +36,7 @@ it.each([
     found: 2.4,
     says: [
       'sustains 2.4 times this load',
-      'fails at 4 times this load (p99 300 ms, limit 100 ms); the bottleneck is the CPU: 97 % busy',
+      'fails at 4 times this load (p99 300 ms, limit 100 ms): cause unknown, CPU 97 % busy',
     ],
   },
 ])('says how much $parameter.name is carried, and what limits more', ({ parameter, probes, found, says }) => {
