@@ -67,6 +67,10 @@ areas:
     etcd: [3.7.4]
     tests:
       - bottlenecks/matrix
+  controls:
+    etcd: [3.7.4]
+    tests:
+      - hosts/controls
   requirements:
     etcd: [3.7.4]
     tests:

@@ -95,7 +95,11 @@ async function runControl(control: Control, setup: Setup): Promise<ExtraLoad | n
     dataBytesMax: plannedBytes(workload, prefixBytes),
   });
   const title = `control: ${describeControl(control, failed.target)}`;
-  const send = kind === 'beside' ? run.remote!.runBeside(led) : (run.remote?.generator?.runExperiment ?? runExperiment);
+  const send =
+    kind === 'beside'
+      ? await orAborted(run.remote!.runBeside(led), setup.signals.stop)
+      : (run.remote?.generator?.runExperiment ?? runExperiment);
+  if (send === null) return null;
   const { targets, rounds, failure } = await send(
     specOf({ ...run, workload, targets: [target], rounds: 1 }, undefined),
     { ...events, log: quietLog, onProgress: (_, load) => events.onProgress(title, load) },

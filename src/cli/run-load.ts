@@ -76,8 +76,8 @@ export interface RemoteRun {
   readonly lost: AbortSignal;
   /** Null if this process sends the load. */
   readonly generator: { readonly environment: Environment; readonly runExperiment: typeof runExperiment } | null;
-  /** Sends a load from the host of this member. */
-  runBeside(member: number): typeof runExperiment;
+  /** Prepares the host of this member to send a load. */
+  runBeside(member: number): Promise<typeof runExperiment>;
   probeIdle(bytesPerSec: number, signal: AbortSignal): Promise<IdleProbes>;
 }
 

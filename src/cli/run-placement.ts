@@ -5,7 +5,7 @@ import { formatList } from '../base/figures.ts';
 import { smallestBytes } from '../bench/plan/planned-bytes.ts';
 import { versionIn } from '../bench/releases/release.ts';
 import { probeIdle } from '../bench/remote/idle-probes.ts';
-import { installServers } from '../bench/remote/install-server.ts';
+import { installDependencies, installServers } from '../bench/remote/install-server.ts';
 import { localNetwork, pathNeeds } from '../bench/remote/load-path.ts';
 import { Obstacles } from '../bench/remote/obstacles.ts';
 import { podManifest } from '../bench/remote/pod-manifest.ts';
@@ -83,7 +83,11 @@ async function setUp(options: PlacementOptions, plan: RunPlan, setup: Setup): Pr
     survey,
     placement: await RemotePlacement.open(testbed, survey, servers),
     lost: AbortSignal.any(testbed.hosts.map(({ closed }) => closed)),
-    runBeside: (member) => runExperimentOn.bind(null, testbed.members[member]!),
+    runBeside: async (member) => {
+      const host = testbed.members[member]!;
+      await installDependencies([host], setup);
+      return runExperimentOn.bind(null, host);
+    },
     probeIdle: (...args) => probeIdle(testbed, ...args),
     generator: generator && {
       environment: await generator.agent.environment(),

@@ -6,8 +6,8 @@ useLab();
 const hosts = '--ssh h1,h2,h3 --target etcd';
 
 it('does not tell equal hosts apart under xl', async () => {
-  const { text } = await run(`xl ${hosts} --dir /mnt/a --duration 4s`);
-  expect(text).toContain('No host stands out');
+  const { read } = await run(`xl ${hosts} --dir /mnt/a --duration 4s`);
+  expect(read('verdict.json').placement).toMatchObject({ weak: [], warnings: [] });
 });
 
 it('compares timeouts by the logs of the members', async () => {

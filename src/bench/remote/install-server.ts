@@ -44,7 +44,7 @@ async function installEtcd(uploads: Uploads, hosts: readonly RemoteHost[], setup
 }
 
 /** The agent alone needs no dependencies. The load generator and the built-in server do. */
-async function installDependencies(hosts: readonly RemoteHost[], setup: Setup): Promise<void> {
+export async function installDependencies(hosts: readonly RemoteHost[], setup: Setup): Promise<void> {
   if (hosts.length === 0) return;
   const meter = new UploadMeter('the dependencies of bench', setup);
   const chunks = chunksOf(await packDependencies());

@@ -6,9 +6,9 @@ import type { RoundResult } from '../../bench/result/result.ts';
 import { text } from '../../troubles/text/run-causes.gen.ts';
 import type { RunEvidence } from '../run/run-check.ts';
 import { overlaps, phasesOf, samplesOf, secondMs, sharedMs, slotOf, type Span, whenWords } from '../run/span.ts';
-import type { Effect } from './control-effects.ts';
+import { breachesOf, type Effect } from './control-effects.ts';
 import { hostName, type HostUsage } from '../run/host-usage.ts';
-import { type Trouble, isTimeout } from './trouble.ts';
+import { type Trouble, isTimeout, troubleOf } from './trouble.ts';
 
 export interface Suspect {
   /** A noun in kebab-case. The same as the id of the check that warns of it, if there is one. */
@@ -150,7 +150,9 @@ export function typicalWaitMs({ trouble, queued, summary }: CauseContext): numbe
 /** A constant condition does not explain trouble in a smaller share of the seconds. */
 const recurringShare = 0.25;
 
-export function isRecurring({ worst, trouble }: CauseContext): boolean {
+export function isRecurring(context: CauseContext): boolean {
+  // Including the seconds in which the load generator was also late.
+  const [{ worst }, trouble] = [context, troubleOf(context, breachesOf(context))];
   const seconds = phasesOf([worst]).flatMap((phase) =>
     Array.from({ length: Math.ceil(phase.scheduledMs / secondMs) }, (_, i) => slotOf(phase, i)),
   );
