@@ -150,7 +150,9 @@ export interface Sizing {
   /** What the value of the workload is in requests and keys. */
   readonly unit: string | null;
   /** Of the lowest load that failed. */
-  readonly cause?: Pick<RunCause, 'id' | 'basis' | 'headline' | 'hosts' | 'words' | 'proof'>;
+  readonly cause?: Pick<RunCause, 'id' | 'basis' | 'headline' | 'hosts' | 'words'>;
+  /** How the cause is known, or what was ruled out. */
+  readonly proof?: readonly string[];
   readonly limit: string | null;
   readonly help: string | null;
   /** The lowest first. */

@@ -20,7 +20,7 @@ import { type Run, specOf } from './run-load.ts';
 const budgetMs = 95_000;
 const loadMs = 10_000;
 /** Just above the limit of a search, chance decides whether a load passes. */
-const aboveLimit = 1.3;
+const aboveLimit = 1.5;
 /** Generous for the key prefix of a run. */
 const prefixBytes = 128;
 

@@ -35,21 +35,23 @@ function summaryOf(input: ReportInput): Summary {
   const [cause] = run.recommendation === null ? shown.flatMap(({ causes }) => causes) : [];
   const notes = run.notes.filter((note) => note !== text.reliablePass); // it refers to warnings that only --all shows
   const parameters = result.search === undefined ? parameterWords(result) : null;
+  const help = run.remedy === undefined ? run.recommendation?.sizing?.help : null;
+  const hasBusyHost = run.placement?.weak.some(({ resource }) => resource === 'cpu');
   return {
     word: run.word ?? run.verdict,
     headline: run.meaning,
-    evidence: evidenceOf(input),
+    evidence: evidenceOf(input).filter((fact) => fact !== help),
     ...(run.requirements && { sizing: describeRequirements(run.requirements) }),
     notes: [
       ...notes,
       ...(run.placement?.notes ?? []),
       ...(parameters === null ? [] : [`the workload ran with ${parameters}`]),
     ],
-    advice: [run.remedy ?? cause?.remedy ?? []].flat(),
+    advice: [run.remedy ?? help ?? cause?.remedy ?? []].flat(),
     commands: run.next === null ? [] : [run.next],
     problems: [
       ...(run.placement?.warnings ?? []).map((evidence) => ({ status: 'warn' as const, evidence })),
-      ...problemsOf(shown, run.facts),
+      ...problemsOf(shown, run.facts).filter(({ id }) => id !== 'other-programs' || !hasBusyHost),
     ],
     details: [...tablesOf(input), ...hostTables(run).slice(0, 1)].flatMap((table) => tableLines(table, false)),
     names: run.names,
@@ -82,16 +84,19 @@ const accountedFor = [
 const effects = ['wal-fsync-latency', 'backend-commit-latency'];
 
 /** One line for each check, with the evidence of the first target that it concerns. */
-function problemsOf(targets: readonly TargetVerdict[], facts: readonly string[]): Summary['problems'] {
+function problemsOf(
+  targets: readonly TargetVerdict[],
+  facts: readonly string[],
+): readonly Pick<Finding, 'id' | 'status' | 'evidence'>[] {
   const isStated = ({ evidence }: Finding): boolean => facts.some((fact) => fact.includes(evidence));
   const problems = targets.flatMap((target) =>
     target.findings.filter((each) => isIndependent(each, target)).map((each) => ({ ...each, label: target.label })),
   );
   const unstated = [...groupBy(problems, ({ id }) => id).values()].filter((same) => !same.some(isStated));
   return unstated.map(([first, ...others]) => {
-    const { status, evidence, label } = first!;
+    const { id, status, evidence, label } = first!;
     const who = others.length === 0 ? label : `${label}, and ${others.length} more`;
-    return { status, evidence: targets.length === 1 ? evidence : `${evidence} (${who})` };
+    return { id, status, evidence: targets.length === 1 ? evidence : `${evidence} (${who})` };
   });
 }
 

@@ -45,7 +45,7 @@ export function sizingSection(sizing: Sizing, { result, verdict }: ReportInput):
   const told = (words: string): string => prose(sentence(words, verdict.names));
   const reasons = verdict.verdict === 'PASS' ? [] : (verdict.targets[0]?.facts ?? []);
   const facts: readonly (readonly [title: string, ...lines: (string | null | undefined)[]])[] = [
-    ['Bottleneck', sizing.cause?.headline, sizing.limit, ...(sizing.cause?.proof ?? [])],
+    ['Bottleneck', sizing.cause?.headline, sizing.limit, ...(sizing.proof ?? [])],
     ['Recommendation', sizing.help],
     // The description of a rate search states the default goal, which --set may have changed.
     search.parameter === undefined

@@ -69,14 +69,11 @@ const faults: { name: string; inject: () => unknown; says: string; args?: string
     name: 'cpu-neighbour',
     inject: () => {
       change('h1', 'taskset -p 1 $(</run/sshd.pid)', 'taskset -p ffff $(</run/sshd.pid)');
-      repeat(
-        'h1',
-        'pgrep -u guest etcd && timeout --foreground 3 taskset 1 nice -n -20 sha1sum /dev/zero || sleep 0.5',
-      );
+      repeat('h1', 'pgrep -u guest etcd && timeout --foreground 3 taskset 1 chrt -f 1 sha1sum /dev/zero || sleep 0.5');
     },
     says: 'other processes take the CPUs of h1',
   },
-  { name: 'search-disk', inject: () => slowDisk('h1', 2e6, 'bps'), says: 'the disk of h1', args: search },
+  { name: 'search-disk', inject: () => slowDisk('h1', 5e5, 'bps'), says: 'the disk of h1', args: search },
   {
     name: 'search-cpu',
     inject: () => limitCpu('h2', 0.2),

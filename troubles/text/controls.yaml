@@ -22,6 +22,7 @@ measures:
   latency-stddev: stddev
   event-latency-p99: watch event p99
 measured: measured directly, not confirmed by a control run
+savesCpu: '{words}, but that change also saves CPU time'
 notReproduced: a short repeat of the load did not reproduce the failure, so no control run could test the cause
 notEnough: '{remedy} That alone will not be enough: run again afterwards, to find the next limit.'
 unconfirmed: The control run did not confirm this as the only cause. Investigate it, and run again before you buy or move anything.

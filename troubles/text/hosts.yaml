@@ -6,10 +6,12 @@ weakness:
   cores: 'it has {cores} CPU {cores|core|cores}, and {other} has {otherCores}'
   disk: 'before the load, an fsync on its disk[ {disk}] took {ownMs}, and {otherMs} on {other}'
   stalls: 'writes to its disk stalled for up to {longestWriteMs}'
-  loss: 'it retransmitted {resentShare} of its TCP segments'
   loadedDisk: 'under load, a WAL fsync on its disk took {ownMs}, and {otherMs} on {other}'
   roundTrip: 'a network round trip to its peers takes at least {ownMs}, and {otherMs} between {others}'
   bandwidth: 'its network links need at least {ownMs} for a large request, and {otherMs} between {others}'
+loss:
+  warning: 'the network loses packets: TCP retransmitted {shares}'
+  share: '{share} of the segments of {host}'
 slowLink: 'a network round trip between {hosts} takes {ownMs}, and {otherMs} between {others}'
 clock: 'the clock of {ahead} is {offsetMs} ahead of that of {behind}: check their time synchronization'
 oneMachine: '{hosts} share one machine, so they compete for its resources'

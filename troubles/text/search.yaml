@@ -48,7 +48,7 @@ fullRun:
   metrics: '{latency}[, {errorShare} failed], {achievedPerSec} served'
   noResponse: no response
   disturbed: '{metrics}[, while {contention}]'
-limit: 'the load fails at {value}[ ({broken})][: {why}]'
+limit: 'the load fails at {value}[ ({broken})][; in a short run at {abovePerSec}][: {why}]'
 limitedBy: '{advice}[{hasPassed|; above that,|:} {problem}]'
 repeatWhenIdle: for a more reliable result, repeat the search on an otherwise idle host
 usage: 'cause unknown[, CPU {cpuShare} busy][, WAL fsync p99 {walFsyncP99Ms}][, backend commit p99 {backendCommitP99Ms}]'

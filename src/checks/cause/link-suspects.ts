@@ -65,18 +65,15 @@ function packetLoss(context: CauseContext): readonly Suspect[] {
   return onLink(context, 'packet-loss', locate(context, links), text.loss, { ...links[0]!, resentShare });
 }
 
-/** Without probes, or if they missed an intermittent fault. Both ends of a bad link retransmit. */
+/** Without probes, or if they missed an intermittent fault. The host that retransmits need not be the one that drops. */
 function retransmissions(context: CauseContext): readonly Suspect[] {
   const { members, worst, target } = context;
   const [ofGenerator = 0, ...shares] = [worst, ...members].map(({ host }) => retransmitShare(host, worst));
   const resentShare = Math.max(ofGenerator, ...shares);
   if (resentShare < 2 * lossShareMin || (target.sharesHost && !target.placement)) return [];
-  const lossy = members.filter(({ index }) => shares[index]! >= resentShare / 2);
-  const weak = weakMember(context);
-  const at = weak !== undefined ? [members[weak]!] : lossy.length === 1 ? lossy : [];
-  return onLink(context, 'packet-loss', { members: at, isPath: at.length + lossy.length === 0 }, text.loss, {
-    resentShare,
-  });
+  const weak = members.filter(({ index }) => index === weakMember(context));
+  const isPath = weak.length === 0 && shares.every((share) => share < resentShare / 2);
+  return onLink(context, 'packet-loss', { members: weak, isPath }, text.loss, { resentShare });
 }
 
 function delayedLinks(context: CauseContext): readonly LinkProbe[] {

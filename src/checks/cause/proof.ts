@@ -71,5 +71,7 @@ function headlineOf({ id, words }: Suspect, hosts: readonly string[]): string {
 export function describeControls(context: CauseContext): readonly string[] {
   const { controls, effects } = context;
   if (controls?.runs.length && failedBaseline(context) === null) return [text.notReproduced];
-  return [...new Map(effects.map(({ control, words }) => [control.kind, words])).values()];
+  const savesCpu = (each: Effect): boolean => helped(each) && ['no-disk', 'alone'].includes(each.control.kind);
+  const latest = new Map(effects.map((each) => [each.control.kind, each]));
+  return [...latest.values()].map((each) => (savesCpu(each) ? text.savesCpu(each) : each.words));
 }

@@ -5,18 +5,17 @@ import { carriedOf } from '../../bench/result/carried.ts';
 import type { Probe, RateSearch } from '../../bench/result/result.ts';
 import type { Workload } from '../../bench/workload/workload.ts';
 import { text } from '../../troubles/text/search.gen.ts';
-import type { Diagnosis } from '../cause/diagnosis.ts';
 import { closeThresholds, judgeThresholds } from '../run/thresholds.ts';
 import type { Recommendation, Sizing } from '../verdict.ts';
 import { describeAssumptions, type Parameter, valueWords } from './parameter.ts';
-import { formatP99, sizingOf } from './sizing.ts';
+import { formatP99, type LimitDiagnosis, sizingOf } from './sizing.ts';
 import { formatCell, type Side } from './subject.ts';
 
 export function capacityAdvice(
   search: RateSearch,
   workload: Workload,
   side: Side,
-  diagnosis: Diagnosis | null,
+  diagnosis: LimitDiagnosis | null,
 ): Recommendation {
   const { parameter } = search;
   const nameOf = parameter === undefined ? formatPerSecond : (value: number) => valueWords(parameter, value);
@@ -47,7 +46,7 @@ function rateAdvice({ search, sizing, summary, judged }: Searched, { thresholds 
   const maximum = unthrottled === undefined ? null : text.rate.maximum(unthrottled);
   return {
     advice: hasResult ? text.rate[verdict === 'PASS' ? 'sustains' : 'noneFound'](values) : sizing.headline,
-    details: [warning, sizing.limit, ...(sizing.cause?.proof ?? []), sizing.range, sizing.help, maximum].filter(
+    details: [warning, sizing.limit, ...(sizing.proof ?? []), sizing.range, sizing.help, maximum].filter(
       (words) => words !== null,
     ),
     title: text.table.rates,
@@ -73,7 +72,7 @@ function parameterAdvice({ search, sizing, summary, judged }: Searched, paramete
   return {
     advice: hasResult ? text.parameter[verdict === 'PASS' ? 'sustains' : 'noneFound'](values) : sizing.headline,
     notes: describeAssumptions(parameter.name, search.assumed),
-    details: [caveat, headroom, sizing.limit, ...(sizing.cause?.proof ?? []), sizing.range, sizing.help].filter(
+    details: [caveat, headroom, sizing.limit, ...(sizing.proof ?? []), sizing.range, sizing.help].filter(
       (words) => words !== null,
     ),
     title: text.table.values,

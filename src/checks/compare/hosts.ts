@@ -3,6 +3,7 @@
  * its round as the leader, is several times worse than the best host's.
  */
 import { groupBy } from '../../base/group-by.ts';
+import { median } from '../../bench/measure/statistics.ts';
 import { hostsWithoutDisk, type LinkSurvey, type PlacementSurvey } from '../../bench/result/placement.ts';
 import type { RoundResult, RunResult } from '../../bench/result/result.ts';
 import { text } from '../../troubles/text/hosts.gen.ts';
@@ -59,6 +60,7 @@ export function compareHosts(
       .filter(({ host }) => !cause?.hosts.includes(host))
       .map((each) => text.weakest({ ...each, isOnly: weak.length === 1 })),
     ...(weak.some(({ resource }) => resource === 'network') ? [] : slowLink(links)),
+    ...(isPlain && resourceOf(cause?.id ?? '') !== 'network' ? packetLoss(hosts, rounds) : []),
   ];
   const neverLed = isPlain ? hosts.filter(({ asLeader }) => asLeader === null) : [];
   const isComparable =
@@ -83,7 +85,7 @@ function weaknessOf(
   const candidates = [
     ['cpu', throttling(host, all) ?? loaded.cpu ?? (host.cores < 1 ? fewCores(host, all) : null)],
     ['disk', slowDisk(host, all) ?? loaded.disk],
-    ['network', slowLinks(host, links) ?? loaded.network],
+    ['network', slowLinks(host, links)],
     ['cpu', fewCores(host, all)],
     ['unknown', loaded.unknown],
   ] as const;
@@ -95,8 +97,8 @@ type UnderLoad = Partial<Record<Weakness['resource'], string | undefined>>;
 
 /** What the measurements of the diagnosis show of one member in most rounds. One slow round may be chance, so it counts last. */
 function underLoad(index: number, rounds: RunResult['rounds'], isExplained: boolean): UnderLoad {
-  const mostly = (find: (members: readonly HostUsage[], round: RoundResult) => string | false | undefined) => {
-    const found = rounds.flatMap((round) => (round.server.series[index] && find(hostUsage(round), round)) || []);
+  const mostly = (find: (members: readonly HostUsage[]) => string | false | undefined) => {
+    const found = rounds.flatMap((round) => (round.server.series[index] && find(hostUsage(round))) || []);
     return found.length > rounds.length / 2 ? found[0] : undefined;
   };
   const isOnly = (found: readonly HostUsage[]): boolean => found.length === 1 && found[0]!.index === index;
@@ -106,12 +108,6 @@ function underLoad(index: number, rounds: RunResult['rounds'], isExplained: bool
     disk: mostly(
       (all) => isOnly(outliers(all, (each) => each.longestWriteMs, stallMsMin)) && text.weakness.stalls(all[index]!),
     ),
-    network: mostly((all, round) => {
-      const shareOf = ({ host }: HostUsage): number => retransmitShare(host, round);
-      return (
-        isOnly(outliers(all, shareOf, 2 * lossShareMin)) && text.weakness.loss({ resentShare: shareOf(all[index]!) })
-      );
-    }),
     unknown: led && leaderOf(led) === index ? describeLeader(led, rounds) : undefined,
   };
 }
@@ -163,6 +159,16 @@ function slowLink(links: readonly LinkSurvey[]): readonly string[] {
   return [
     text.slowLink({ hosts: endsOf(worst), ownMs: worst.roundTripMs, others: endsOf(best), otherMs: best.roundTripMs }),
   ];
+}
+
+/** It calls no host weak, because a host also retransmits what its peer has dropped. */
+function packetLoss(hosts: readonly HostFigures[], rounds: readonly RoundResult[]): readonly string[] {
+  const shareOf = (i: number) => median(rounds.map((round) => retransmitShare(round.server.series[i]?.host, round)));
+  const lossy = hosts
+    .map((host, i) => ({ host, share: shareOf(i) ?? 0 }))
+    .filter(({ share }) => share >= 2 * lossShareMin);
+  const shares = lossy.sort((a, b) => b.share - a.share).map(text.loss.share);
+  return shares.length === 0 ? [] : [text.loss.warning({ shares })];
 }
 
 function clockOffset(links: readonly LinkSurvey[]): readonly string[] {

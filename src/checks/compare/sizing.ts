@@ -8,10 +8,15 @@ import type { Diagnosis } from '../cause/diagnosis.ts';
 import type { Sizing } from '../verdict.ts';
 import type { Side } from './subject.ts';
 
+export interface LimitDiagnosis extends Diagnosis {
+  /** Of the load that was diagnosed, which may be above the limit. */
+  readonly offeredPerSec: number | null;
+}
+
 /** The load that decides. */
 interface Seen extends Side {
-  /** Of the load at the limit. Results of older versions do not have that load. */
-  readonly diagnosis: Diagnosis | null;
+  /** Null for results of older versions, which do not have the load at the limit. */
+  readonly diagnosis: LimitDiagnosis | null;
   /** `2,300 nodes`, `6,200/s` */
   readonly nameOf: (value: number) => string;
 }
@@ -93,26 +98,21 @@ function describeRun(search: RateSearch, probe: Probe): string {
 }
 
 /** The bottleneck at the lowest value that failed. */
-function limitOf(search: RateSearch, carried: Carried, seen: Seen): Pick<Sizing, 'cause' | 'limit' | 'help'> {
+function limitOf(search: RateSearch, carried: Carried, seen: Seen): Pick<Sizing, 'cause' | 'proof' | 'limit' | 'help'> {
   const { tooMuch } = carried;
   if ((search.atLeastBecause ?? search.endedBy) !== undefined) return { limit: null, help: text.repeatWhenIdle };
   if (tooMuch === null || search.notTried !== undefined)
     return { limit: null, help: helpWithoutBottleneck(search, carried, seen) };
   const at = { value: seen.nameOf(valueOf(tooMuch)), broken: tooMuch.broken };
   if (tooMuch.wasOnlyLate) return { limit: text.limit({ ...at, why: text.generator }), help: text.help.generator };
-  const [cause] = seen.diagnosis?.causes ?? [];
-  if (cause === undefined) {
-    const why =
-      seen.diagnosis?.why.join('; ') ??
-      (tooMuch.busy && text.usage({ ...tooMuch.busy, cpuShare: tooMuch.busy.cpuFraction }));
-    return { limit: text.limit({ ...at, why }), help: text.help.unknown };
-  }
+  const { busy, ratePerSec } = tooMuch;
+  const { causes: [cause] = [], why = [], offeredPerSec = null } = seen.diagnosis ?? {};
+  const isAbove = offeredPerSec !== null && offeredPerSec > 1.02 * (ratePerSec ?? Infinity);
+  const reason = cause?.words ?? why[0] ?? (busy && text.usage({ ...busy, cpuShare: busy.cpuFraction }));
+  const limit = text.limit({ ...at, abovePerSec: isAbove ? offeredPerSec : null, why: reason });
+  if (cause === undefined) return { limit, proof: why.slice(1), help: text.help.unknown };
   const { id, basis, headline, hosts, words, proof, remedy } = cause;
-  return {
-    cause: { id, basis, headline, hosts, words, proof },
-    limit: text.limit({ ...at, why: words }),
-    help: remedy,
-  };
+  return { cause: { id, basis, headline, hosts, words }, limit, proof, help: remedy };
 }
 
 /** Null if the search passed and no load failed. */

@@ -176,7 +176,8 @@ function recommendationOf(result: RunResult, sides: readonly Side[]): Recommenda
   if (result.pairs !== undefined) return gateAnswer(result, sides);
   if (result.search !== undefined) {
     const limit = loadAtLimit(result);
-    return capacityAdvice(result.search, result.workload, sides[0]!, limit && diagnose(limit, breachesOf(limit)));
+    const diagnosis = limit && { ...diagnose(limit, breachesOf(limit)), offeredPerSec: limit.summary.offeredPerSec };
+    return capacityAdvice(result.search, result.workload, sides[0]!, diagnosis);
   }
   const summaries = sides.map(({ summary }) => summary);
   const recommendation = recommend(result, summaries);
