@@ -1,0 +1,87 @@
+/** Replays the results that test/hosts/controls.test.ts saved. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import { describe, expect, it } from 'vitest';
+import { parseResult } from '../../src/bench/result/result-file.ts';
+import type { RunResult } from '../../src/bench/result/result.ts';
+import { nextControl } from '../../src/checks/cause/control-plan.ts';
+import { failedLoad, judgeRun } from '../../src/checks/verdicts/run-verdict.ts';
+import { renderHtml } from '../../src/report/html.ts';
+import { reportOf } from '../tools/sample-report.ts';
+
+const folder = new URL('../golden/controls/', import.meta.url);
+
+function recorded(name: string) {
+  const json = gunzipSync(readFileSync(new URL(`${name}.json.gz`, folder))).toString();
+  const { says, result } = JSON.parse(json) as { says: string; result: object };
+  return { says, result: parseResult(JSON.stringify(result), name) };
+}
+
+const causeOf = (result: RunResult) => judgeRun(result).targets[0]!.causes[0];
+
+/** `order` has the recorded run whose measurements each run gets. */
+function withRuns(result: RunResult, order: readonly number[]): RunResult {
+  const { runs, probes } = result.controls!;
+  return {
+    ...result,
+    controls: { probes, runs: order.map((from, i) => ({ ...runs[from]!, control: runs[i]!.control })) },
+  };
+}
+
+describe.each(readdirSync(folder).map((file) => file.replace('.json.gz', '')))('%s', (name) => {
+  const { says, result } = recorded(name);
+
+  it('is named in the first line, and no other host is called weak', () => {
+    const { meaning, placement } = judgeRun(result);
+    expect(meaning).toContain(says);
+    expect(placement!.weak.map(({ host }) => host)).toEqual(says.match(/h\d/g) ?? []);
+  });
+
+  it('needs no further control', () => expect(nextControl(failedLoad(result)!)).toBeNull());
+
+  it('has the same verdict without its controls', () => {
+    expect(judgeRun({ ...result, controls: undefined }).exitCode).toBe(judgeRun(result).exitCode);
+  });
+});
+
+it.each([
+  ['slow-disk', { kind: 'no-disk', member: 1 }],
+  ['slow-disks', { kind: 'no-disk' }],
+  ['loss', { kind: 'without', member: 0 }],
+])('tests %s first with %j', (name, control) => {
+  expect(nextControl(failedLoad(withRuns(recorded(name).result, [0]))!)).toEqual(control);
+});
+
+it('advises no disk if the load is as slow without one', () => {
+  const { result } = recorded('slow-disks');
+  expect(causeOf(result)?.basis).toBe('control');
+  const page = renderHtml(reportOf(withRuns(result, [0, 0])));
+  expect(page).toContain('so a faster disk would not be enough');
+  expect(page).not.toMatch(/use a faster disk|SSD/);
+});
+
+it('advises no bandwidth if the load is as slow without that host', () => {
+  const cause = causeOf(withRuns(recorded('narrow-link').result, [0, 0]));
+  expect(cause?.basis).toBe('unknown');
+  expect(cause?.remedy).not.toContain('bandwidth');
+});
+
+it('confirms nothing if the baseline passes', () => {
+  const result = withRuns(recorded('freeze').result, [1]);
+  expect(causeOf(result)).toMatchObject({ basis: 'measured', proof: [expect.stringContaining('did not reproduce')] });
+  expect(nextControl(failedLoad(result)!)).toBeNull();
+});
+
+it("reads steal from the member's host", () => {
+  const { result } = recorded('cpu-limit');
+  const rounds = result.rounds.map((round) => {
+    const series = round.server.series.map((each, i) => {
+      const samples = each.host!.samples.map((sample) => ({ ...sample, stealFraction: i === 2 ? 0.4 : 0 }));
+      return { ...each, host: { ...each.host!, samples } };
+    });
+    return { ...round, server: { ...round.server, series } };
+  });
+  const { causes, findings } = judgeRun({ ...result, rounds }).targets[0]!;
+  expect(causes).toMatchObject([{ id: 'cpu-steal', hosts: ['h3'] }]);
+  expect(findings.find(({ id }) => id === 'cpu-steal')?.evidence).toMatch(/^on h3, .* 40 %/);
+});
