@@ -1,6 +1,6 @@
 /** Runs the experiments that the diagnosis asks for (checks/cause/control-plan.ts), on new clusters and within a time limit. */
 import { nowMs, orAborted } from '../base/clock.ts';
-import { Failure, messageOf } from '../base/failure.ts';
+import { messageOf } from '../base/failure.ts';
 import { type ExperimentEvents, runExperiment, type Signals } from '../bench/experiment/experiment.ts';
 import { plannedBytes } from '../bench/plan/planned-bytes.ts';
 import { clientsFactor, type Control } from '../bench/result/controls.ts';
@@ -55,7 +55,6 @@ export async function runControls(
       control = nextControl(failedLoad({ ...result, controls })!);
     }
   } catch (thrown) {
-    if (!(thrown instanceof Failure) && !stop.aborted) throw thrown;
     if (!stop.aborted) events.log.warn(`the control runs stopped early: ${messageOf(thrown)}`);
   } finally {
     clearTimeout(timer);
@@ -83,6 +82,7 @@ async function runControl(control: Control, setup: Setup): Promise<ExtraLoad | n
   const [{ kind, member }, { run, failed, events }] = [control, setup];
   const workload = {
     ...setup.workload,
+    ...(kind === 'default-flags' && { flags: undefined }),
     ...(kind === 'alone' && { network: undefined }),
     ...(kind === 'more-clients' && { clients: clientsFactor * setup.workload.clients }),
   };

@@ -36,7 +36,10 @@ function summaryOf(input: ReportInput): Summary {
   const notes = run.notes.filter((note) => note !== text.reliablePass); // it refers to warnings that only --all shows
   const parameters = result.search === undefined ? parameterWords(result) : null;
   const help = run.remedy === undefined ? run.recommendation?.sizing?.help : null;
-  const hasBusyHost = run.placement?.weak.some(({ resource }) => resource === 'cpu');
+  const explained = [
+    ...(run.placement?.weak.some(({ resource }) => resource === 'cpu') ? ['other-programs'] : []),
+    ...(run.recommendation?.sizing?.cause ? effects : []),
+  ];
   return {
     word: run.word ?? run.verdict,
     headline: run.meaning,
@@ -51,7 +54,7 @@ function summaryOf(input: ReportInput): Summary {
     commands: run.next === null ? [] : [run.next],
     problems: [
       ...(run.placement?.warnings ?? []).map((evidence) => ({ status: 'warn' as const, evidence })),
-      ...problemsOf(shown, run.facts).filter(({ id }) => id !== 'other-programs' || !hasBusyHost),
+      ...problemsOf(shown, run.facts).filter(({ id }) => !explained.includes(id)),
     ],
     details: [...tablesOf(input), ...hostTables(run).slice(0, 1)].flatMap((table) => tableLines(table, false)),
     names: run.names,
@@ -103,6 +106,7 @@ function problemsOf(
 function isIndependent({ id, status, remedy }: Finding, { causes }: TargetVerdict): boolean {
   if (status === 'pass' || accountedFor.includes(id)) return false;
   if (status === 'skip') return remedy !== null;
+  if (id === 'members' && causes[0]?.basis === 'control') return false;
   return !causes.some((cause) => cause.id === id || effects.includes(id));
 }
 

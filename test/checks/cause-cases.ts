@@ -205,6 +205,47 @@ export const lateCases: readonly { what: string; scene: Scene; cause: string | n
     cause: 'network',
   },
   {
+    what: 'a congested path, on which all connections are closed',
+    scene: {
+      late: [0, 20],
+      replyMs: 900,
+      waitMs: 5_000,
+      member: () => ({ smallCallMs: 800 }),
+      phase: {
+        connections: [3, 9, 15].flatMap((second) =>
+          urls.map((endpoint) => ({
+            endpoint,
+            kind: 'lost',
+            fromMs: second * 1e3,
+            toMs: second * 1e3 + 500,
+            connections: 1,
+            words: '',
+          })),
+        ),
+      },
+    },
+    cause: 'network',
+  },
+  {
+    what: 'a member whose requests all time out',
+    scene: {
+      late: [0, 20],
+      phase: {
+        members: urls.map((endpoint) => {
+          const each = (ofB: number, others: number) => Array<number>(seconds).fill(endpoint === b ? ofB : others);
+          return {
+            endpoint,
+            sent: each(3, 50),
+            completed: each(0, 50),
+            failed: each(3, 0),
+            waitedMs: each(15_000, 100),
+          };
+        }),
+      },
+    },
+    cause: 'member-slow',
+  },
+  {
     what: 'a busy server, which reads its sockets late',
     scene: { late: [0, 20], replyMs: 900, member: () => ({ proposalsPending: 0, smallCallMs: 60 }) },
     cause: 'overload',

@@ -70,3 +70,36 @@ it.each([
 ])('advises etcd %s with the memory limit %j to use %s', (version, memoryLimit, flag) => {
   expect(/--\S*mlock/.exec(causeOf(compaction(49_539), { memoryLimit }, version)!.remedy)?.[0]).toBe(flag);
 });
+
+it('names the apply loop, which keeps no single thread busy', () => {
+  const member = (second: number) => ({ applySecondsTotal: 0.8 * second, cpuSecondsTotal: 1.2 * second });
+  expect(causeOf({ late: always, member }, { busiestThreadCores: 0.36 })?.id).toBe('single-thread');
+});
+
+it('does not blame a backlog on fsyncs whose mean is short', () => {
+  const member = (second: number) => ({
+    walFsyncP99Ms: 120,
+    walFsyncSecondsTotal: 0.2 * second,
+    walFsyncsTotal: 100 * second,
+  });
+  expect(causeOf({ late: always, replyMs: 600, member })).toMatchObject({ id: 'overload', basis: 'unknown' });
+});
+
+it.each([
+  [0.32, /^Find out what else runs/],
+  [0.95, /^Give the server more CPUs/],
+])('advises on a busy CPU, of which the member uses %d', (cores, remedy) => {
+  const member = (second: number) => ({ cpuSecondsTotal: cores * second });
+  expect(causeOf({ late: always, member }, { cpus: 1, cpusBusyShare: 0.99 })?.remedy).toMatch(remedy);
+});
+
+it.each([{ loginsTotal: 8 }, { responseBytesTotal: 50e6 }, { writesTotal: 3_000 }])(
+  'blames other clients with %j per second for a ceiling, but not for a stall or on an idle member',
+  (rates) => {
+    const at = (cpuSecondsTotal: number) => (second: number) =>
+      Object.fromEntries(Object.entries({ ...rates, cpuSecondsTotal }).map(([name, rate]) => [name, rate * second]));
+    expect(causeOf({ late: always, member: at(0.8) })?.id).toBe('other-clients');
+    expect(causeOf({ late, member: at(0.8) })).toBeUndefined();
+    expect(causeOf({ late: always, member: at(0.1) })).toBeUndefined();
+  },
+);

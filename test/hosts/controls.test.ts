@@ -73,6 +73,12 @@ const faults: { name: string; inject: () => unknown; says: string; args?: string
     },
     says: 'other processes take the CPUs of h1',
   },
+  {
+    name: 'flag',
+    inject: () => members.map((host) => slowDisk(host, 400)),
+    says: 'the flag --backend-batch-limit=1 slows it down',
+    args: `${load} --rounds 1 --set flags.backend-batch-limit=1`,
+  },
   { name: 'search-disk', inject: () => slowDisk('h1', 5e5, 'bps'), says: 'the disk of h1', args: search },
   {
     name: 'search-cpu',

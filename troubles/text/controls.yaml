@@ -6,6 +6,7 @@ change:
   alone: with one member alone
   beside: with the load from the leader's host
   more-clients: with {factor} times the clients
+  default-flags: with the default flags
 outcome:
   passes: 'control run: {change}, the load passes ({figures})'
   improves: 'control run: {change}, the load does much better, but still fails ({figures})'
@@ -37,8 +38,8 @@ table:
 disk:
   slow:
     headline: the disk[ of {hosts}] is too slow
-    cause: a WAL fsync[ on {hosts}] took {meanMs} on average[, against {othersMs} on the other hosts]
-    remedy: Check the IOPS and bandwidth limits of the volume[ of {hosts}], or use a faster disk.
+    cause: a WAL fsync[ on {hosts}] took {meanMs} on average[ in round {round}][, against {othersMs} elsewhere][; the disk completed {writes} writes/s and {writtenBytes}/s]
+    remedy: Check whether the volume[ of {hosts}] is at its IOPS or its bandwidth limit, and raise that one. Otherwise use a faster disk.
   stalls:
     headline: the disk[ of {hosts}] stalls
     cause: most writes to the disk[ of {hosts}] were fast, but some took up to {longestMs}
@@ -92,7 +93,7 @@ delay:
 narrow:
   headline: '{link} has too little bandwidth'
   cause: '{link} carries {carried} Mbit/s, and this load needs up to {needed} Mbit/s'
-  remedy: Check {link} for a low speed (`ethtool`) or a rate limit (`tc qdisc`), or give it more bandwidth.
+  remedy: Check {link} for a low speed (`ethtool`) or a rate limit (`tc qdisc`, the switch, the instance type), or give it more bandwidth.
 traffic:
   headline: other traffic fills {link}
   cause: '{link} carried {taken} Mbit/s while no member was running, which left {left} Mbit/s for a probe'
@@ -108,6 +109,7 @@ clients:
   wrote: sent it {receivedBytes}/s
   read: received {sentBytes}/s from it
   sent: sent it {others} requests per second (this load sent {own})
+  scanned: sent it {reads} range requests per second
   logins:
     headline: the logins of other clients take the CPU[ of {hosts}]
     remedy: Each login hashes a password. Make those clients reuse their tokens, or use client certificates.

@@ -82,15 +82,19 @@ fewClients: '{clients} {clients|client|clients} can send at most {maxPerSec} whe
 overload:
   cause: 'the server{isNetworkKnown||, or the network to it,} is saturated at {achievedPerSec}, and {clients|the|all} {clients} {clients|client was|clients were} waiting for responses'
   remedy: Lower the rate. This run does not show that other hardware would help.
+serverFlags:
+  headline: '{flags|the flag|one of the flags} {flags} slows it down'
+  cause: the workload starts the members with {flags}
+  remedy: '{flags|Remove that flag|Remove those flags one at a time}, and run again.'
 lowOffer:
   cause: the workload sends only {offeredPerSec}
   remedy: Raise the workload's rate, or lower its minRate.
 slowNetwork:
   cause: 'the network between bench and {member} is slow: even the fastest probe request took {mostMs} {when}'
-  remedy: Measure the round-trip time to the server with `ping`, and check the proxies and load balancers in between.
+  remedy: Measure the round-trip time to the server with `ping`. If it is long only during the load, a link is full. Otherwise check the route, proxies and load balancers.
   loadFrom: Send the load from a host near the members, with `--load-from HOST`.
 slowMember:
-  cause: '{endpoint} took {ms} per response on average, while the other members took at most {othersMs}'
+  cause: '{endpoint} took {ms} per request on average, while the other members took at most {othersMs}'
   remedy: Compare the disk latency and CPU usage of {endpoint} with the other members.
 slowWatchers:
   watchers: '{member} could not send watch events fast enough: {count} watchers were behind {when}'

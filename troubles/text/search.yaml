@@ -50,6 +50,7 @@ fullRun:
   disturbed: '{metrics}[, while {contention}]'
 limit: 'the load fails at {value}[ ({broken})][; in a short run at {abovePerSec}][: {why}]'
 limitedBy: '{advice}[{hasPassed|; above that,|:} {problem}]'
+disturbed: '{advice}[; {contention}]'
 repeatWhenIdle: for a more reliable result, repeat the search on an otherwise idle host
 usage: 'cause unknown[, CPU {cpuShare} busy][, WAL fsync p99 {walFsyncP99Ms}][, backend commit p99 {backendCommitP99Ms}]'
 generator: the load generator sent requests late, so the server may sustain more
@@ -57,4 +58,5 @@ help:
   generator: send the load from a separate host, with --endpoints
   unknown: 'the cause was not found: run the failing load at a fixed rate, without a search, and see in its HTML report when requests are slow'
   notTried: 'the server may sustain more: to find out, resolve what prevented the test of higher loads'
+  inconclusive: 'this search is no basis for a purchase: run the load that you need at a fixed rate'
   unfinished: 'the search stopped before it found a limit: resolve the reported problem before you search again'

@@ -9,7 +9,7 @@ export const control = z.object({
    * `no-disk`: the data is in memory, or else fsync is off. `without`: a cluster of the other members. `alone`: only the
    * leader. `beside`: the leader's host sends the load.
    */
-  kind: z.enum(['baseline', 'no-disk', 'without', 'alone', 'beside', 'more-clients']),
+  kind: z.enum(['baseline', 'no-disk', 'without', 'alone', 'beside', 'more-clients', 'default-flags']),
   /** For `without`, and for `no-disk` unless it applies to all members. */
   member: number.optional(),
 });

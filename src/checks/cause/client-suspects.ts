@@ -54,9 +54,8 @@ function foreignTraffic({ worst, workload }: CauseContext, { perSec, index }: Ho
   const others = reads + perSec('writesTotal') - own;
   // Reads that scan many keys can be few, and return little.
   const scans = arePuts && reads >= 1 && perSec('cpuSecondsTotal') >= coresMin + own * putCpuSecondsMax;
-  return scans || others >= Math.max(100, 3 * own)
-    ? requests(text.clients.sent({ others: Math.max(others, reads - own, scans ? reads : 0), own }))
-    : null;
+  if (others >= Math.max(100, 3 * own)) return requests(text.clients.sent({ others, own }));
+  return scans ? requests(text.clients.scanned({ reads })) : null;
 }
 
 /** Per put of this member's clients, which includes its share of replication. */

@@ -1,6 +1,6 @@
 /**
  * Finds out why requests failed or were late. Each suspect becomes an observation with the share of these requests that it explains, and
- * the diagnosis engine picks the cause. Without a cause, the result says what was ruled out.
+ * the diagnosis engine picks the cause. If overload alone could have produced that cause, measurements and control runs decide.
  */
 import { maxOf, minOf } from '../../base/extremes.ts';
 import { groupBy } from '../../base/group-by.ts';
@@ -25,6 +25,7 @@ import { contendedCpus, pausedHosts, throttledBursts, weakHost } from './host-su
 import { hostUsage, worstRound } from '../run/host-usage.ts';
 import { confirmedPath, linkSuspects } from './link-suspects.ts';
 import {
+  confirmedFlags,
   fewClients,
   lowOffer,
   overload,
@@ -95,6 +96,7 @@ const eventSuspectsOf: typeof suspectsOf = [
 /** From the hosts' own measurements and from control runs. A shortage of CPU comes first, because it distorts the others. */
 const measuredSuspectsOf: typeof suspectsOf = [
   contendedCpus,
+  confirmedFlags,
   pausedHosts,
   confirmedDisk,
   otherClients,
@@ -134,7 +136,14 @@ export function investigate(evidence: RunEvidence, breaches: readonly Breach[]):
   const hasExited = suspects.some(({ id }) => problems[id] === 'member-down');
   if (hasExited || !context.trouble.some(isLate) || plain.some(({ id }) => !needProof.includes(id)))
     return { context, causes: plain, hypotheses: null };
+  return weigh(context, suspects);
+}
 
+/**
+ * A suspect that a control confirmed outranks one that was measured on a host, which outranks `suspects`, the inferences from
+ * latencies. A control that did not help eliminates an inference, but only demotes a measurement: there may be two faults.
+ */
+function weigh(context: CauseContext, suspects: readonly Suspect[]): Investigation {
   const left = suspects.filter((each) => !isRefuted(each, context));
   const inferred = causesOf(context, left);
   const leading = left.filter(({ words }) => words === inferred[0]?.words);

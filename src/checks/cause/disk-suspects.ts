@@ -60,6 +60,9 @@ function diskFault(context: CauseContext, members: readonly HostUsage[]): Suspec
     hosts: hostsOf(context, members),
     meanMs: worst(members, 'fsyncMs'),
     longestMs: worst(members, 'longestWriteMs'),
+    round: context.rounds.length > 1 ? context.worst.round + 1 : null,
+    writes: members[0]?.mean('diskWritesPerSec') || null,
+    writtenBytes: members[0]?.mean('diskWriteBytesPerSec'),
     othersMs: worst(others, 'fsyncMs') || null,
     activity: diskWriters(context) ?? members.flatMap((each) => foreignIo(context, each) ?? [])[0] ?? '',
   };

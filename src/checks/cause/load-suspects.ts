@@ -8,7 +8,7 @@ import { text } from '../../troubles/text/run-causes.gen.ts';
 import { clientLimit } from '../run/request-checks.ts';
 import { phasesOf, samplesOf, whenWords, withSpans } from '../run/span.ts';
 import { helped, isSame } from './control-effects.ts';
-import { type CauseContext, isLate, type Shortage, shortage, type Suspect, waitedDuring } from './suspect.ts';
+import { type CauseContext, isLate, lasting, type Shortage, shortage, type Suspect, waitedDuring } from './suspect.ts';
 import { isTimeout, type Trouble } from './trouble.ts';
 
 const always = { member: null, spans: [] };
@@ -47,6 +47,14 @@ export function overload(context: CauseContext): readonly Suspect[] {
 
 function waitsForClient(trouble: Trouble): boolean {
   return trouble.kind !== 'failed' || (trouble.endpoint === null && isTimeout(trouble));
+}
+
+export const defaultFlags = { kind: 'default-flags' } as const;
+
+export function confirmedFlags(context: CauseContext): readonly Suspect[] {
+  if (!context.effects.some((each) => isSame(each.control, defaultFlags) && helped(each))) return [];
+  const flags = Object.entries(context.workload.flags ?? {}).map(([name, value]) => `--${name}=${value}`);
+  return [{ ...lasting(context, 'server-flags', [], text.serverFlags, { flags }), test: defaultFlags }];
 }
 
 /** The server achieved the offered rate, which is below the threshold. */
@@ -114,8 +122,8 @@ export function slowMember({ rounds, target }: CauseContext): readonly Suspect[]
 }
 
 function meanReplyMs(loads: PhaseResult['members']): number {
-  const completed = sum(loads, (load) => sum(load.completed, Number));
-  return completed === 0 ? 0 : sum(loads, (load) => sum(load.waitedMs, Number)) / completed;
+  const finished = sum(loads, (load) => sum(load.completed, Number) + sum(load.failed, Number));
+  return finished === 0 ? 0 : sum(loads, (load) => sum(load.waitedMs, Number)) / finished;
 }
 
 /** etcd syncs slow watchers every 100 ms, so a few are behind now and then. */

@@ -4,7 +4,8 @@ import { increments } from '../../bench/result/server-summary.ts';
 import { runRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/run-causes.gen.ts';
 import { describeOutage, type Outage, unexplainedOutages } from '../run/outages.ts';
-import { sharedMs, type Span, whenWords } from '../run/span.ts';
+import { overlaps, sharedMs, type Span, whenWords } from '../run/span.ts';
+import { slowNetwork } from './load-suspects.ts';
 import { isRefusal } from './refusals.ts';
 import { type CauseContext, concerns, shortage, type Suspect, waitedDuring } from './suspect.ts';
 import type { Trouble } from './trouble.ts';
@@ -13,9 +14,16 @@ import type { Trouble } from './trouble.ts';
 const serverTimeoutMs = 7_000;
 
 export function memberSuspects(context: CauseContext): readonly Suspect[] {
-  const outages = context.rounds.flatMap(unexplainedOutages);
+  // On a congested path, keep-alives time out and close connections.
+  const congested = slowNetwork(context).flatMap(({ spans }) => spans);
+  const outages = context.rounds
+    .flatMap(unexplainedOutages)
+    .filter((each) => each.kind !== 'cut' || !overlaps({ ...each, toMs: each.toMs + 1 }, congested));
   return [
-    ...lostQuorum(context, outages),
+    ...lostQuorum(
+      context,
+      outages.filter(({ kind }) => kind !== 'cut'),
+    ),
     ...outages.map((outage) => unavailableMember(context, outage)),
     ...elections(context),
   ];
@@ -56,7 +64,7 @@ function withTimeouts({ workload }: CauseContext, span: Span): Span {
   return { ...span, toMs: span.toMs + Math.min(serverTimeoutMs, workload.requestTimeoutMs) };
 }
 
-/** So many members were down at the same time that the others had no quorum. */
+/** So many members were down at the same time that the others had no quorum. One that only lost its clients still votes. */
 function lostQuorum(context: CauseContext, outages: readonly Outage[]): readonly Suspect[] {
   const size = context.target.endpoints.length;
   if (size < 3) return [];
@@ -73,7 +81,9 @@ function lostQuorum(context: CauseContext, outages: readonly Outage[]): readonly
       spans: [span],
       explains: (trouble: Trouble) => blockedDuring(trouble, [withTimeouts(context, span)]),
       words: text.quorumLost.cause({ members, count: members.length, size, when: whenWords([span], context.rounds) }),
-      remedy: text.quorumLost.remedy({ members }),
+      remedy: together.some(({ kind }) => kind !== 'silent')
+        ? text.quorumLost.remedy({ members })
+        : text.outageRemedies.silent({ member: members }),
     };
   });
 }

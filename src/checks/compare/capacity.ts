@@ -27,7 +27,7 @@ export function capacityAdvice(
     hasPassed: sizing.carried !== null,
     problem: sizing.cause?.headline,
   });
-  return { ...found, advice };
+  return { ...found, advice: text.disturbed({ advice, contention: search.atLeastBecause ?? search.endedBy }) };
 }
 
 type Searched = Side & { readonly search: RateSearch; readonly sizing: Sizing };

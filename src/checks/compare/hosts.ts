@@ -67,7 +67,7 @@ export function compareHosts(
     hosts.length > 1 && hostsWithoutDisk(survey).length === 0 && hosts.some(({ usedCores }) => usedCores !== null);
   const notes = [
     ...setupNotes(survey, rounds),
-    ...(hasPassed && weak.length + differences.length === 0 && isComparable ? [text.alike] : []),
+    ...(hasPassed && !cause && weak.length + differences.length === 0 && isComparable ? [text.alike] : []),
     ...(neverLed.length > 0 && rounds.length < hosts.length ? [text.neverLed({ hosts: neverLed })] : []),
     ...sharedMachines(survey),
   ];

@@ -112,7 +112,8 @@ function limitOf(search: RateSearch, carried: Carried, seen: Seen): Pick<Sizing,
   const limit = text.limit({ ...at, abovePerSec: isAbove ? offeredPerSec : null, why: reason });
   if (cause === undefined) return { limit, proof: why.slice(1), help: text.help.unknown };
   const { id, basis, headline, hosts, words, proof, remedy } = cause;
-  return { cause: { id, basis, headline, hosts, words }, limit, proof, help: remedy };
+  const help = ['PASS', 'FAIL'].includes(seen.judged.verdict) ? remedy : text.help.inconclusive;
+  return { cause: { id, basis, headline, hosts, words }, limit, proof, help };
 }
 
 /** Null if the search passed and no load failed. */

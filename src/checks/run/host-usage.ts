@@ -67,12 +67,10 @@ export function worstRound({ rounds }: Pick<RunEvidence, 'rounds'>): RoundResult
   return rounds.reduce((worst, round) => (p99Of(round) > p99Of(worst) ? round : worst));
 }
 
-/** At the start of the round. */
+/** At the start of the round. An overloaded leader may have answered no scrape. */
 export function leaderOf({ server }: RoundResult): number {
-  return Math.max(
-    0,
-    server.series.findIndex(({ samples }) => samples[0]?.isLeader),
-  );
+  const leads = server.series.map(({ samples }) => samples[0]?.isLeader);
+  return Math.max(0, leads.indexOf(leads.includes(true) ? true : undefined));
 }
 
 /** The size of the requests that the workload offered. */
@@ -122,7 +120,7 @@ export function worstHost(
   { rounds, target }: RunEvidence,
   ofGenerator: number,
   valueOf: (host: HostSeries, round: RoundResult) => number,
-) {
+): { readonly host: string | null; readonly value: number } {
   const members = rounds.flatMap((round) =>
     round.server.series.flatMap(({ host }, i) =>
       host ? { host: hostName(target, i), value: valueOf(host, round) } : [],

@@ -11,7 +11,10 @@ import { decidingLoad } from '../decision/bad-moment.ts';
 import type { TargetDocument, VerdictDocument } from './verdict-document.ts';
 import type { Recommendation } from '../verdict.ts';
 
-export interface JsonSummary extends Pick<VerdictDocument, 'verdict' | 'cause' | 'placement' | 'requirements'> {
+export interface JsonSummary extends Pick<
+  VerdictDocument,
+  'verdict' | 'cause' | 'placement' | 'requirements' | 'controls'
+> {
   /** `variant` is the recommended one, or the better one of saved runs. */
   readonly recommendation?: Pick<
     Recommendation,
@@ -32,6 +35,8 @@ export interface JsonSummary extends Pick<VerdictDocument, 'verdict' | 'cause' |
 }
 
 export type JsonTarget = ReturnType<typeof jsonTarget> & {
+  /** Only after a failure. */
+  readonly causes?: TargetDocument['causes'];
   /** Only with `--to`. `answers` has the status of each check by its id, and `causes` the way out. */
   readonly upgrade?: UpgradeSummary &
     Pick<TargetDocument, 'causes'> & { readonly answers: Readonly<Record<string, string>> };
@@ -49,7 +54,11 @@ export function jsonSummary(
     const rounds = result.rounds.filter(({ target }) => target === summary.target);
     const upgrade = upgradeSummary(rounds, result.workload.requestTimeoutMs);
     const answers = Object.fromEntries(findings.map(({ id, status }) => [id, status]));
-    return { ...jsonTarget(summary, verdict), ...(upgrade && { upgrade: { ...upgrade, answers, causes } }) };
+    return {
+      ...jsonTarget(summary, verdict),
+      ...(causes.length > 0 && { causes }),
+      ...(upgrade && { upgrade: { ...upgrade, answers, causes } }),
+    };
   });
   const deciding = decidingLoad(result, document);
   // Scripts expect one entry for one target.
@@ -62,6 +71,7 @@ export function jsonSummary(
     roundsAsked: result.roundsAsked,
     ...(document.placement && { placement: document.placement }),
     ...(document.requirements && { requirements: document.requirements }),
+    ...(document.controls && { controls: document.controls }),
     ratio: result.ratios,
     directory,
   };
