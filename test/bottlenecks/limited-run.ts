@@ -45,13 +45,13 @@ async function openTarget({ server, members, limits: { rtt } }: Scenario, dataDi
   return { flag: `--endpoints=${proxy.url}`, member, proxy };
 }
 
-/** Returns the first attempt: bench may repeat a load, with new servers that have no limits. */
+/** Returns the first attempt: a repeat, like a control run, would start new servers that have no limits. */
 export async function runLimited(scenario: Scenario, disk: string) {
   const device = execFileSync('findmnt', ['--noheadings', '--output=MAJ:MIN', disk], { encoding: 'utf8' }).trim();
   const directory = mkdtempSync(join(disk, 'run-'));
   const out = join(directory, 'results');
   const { flag, member, proxy } = await openTarget(scenario, join(directory, 'data'));
-  const bench = start(['run', '-', flag, '--max-bytes=500MB', `--out=${out}`], {
+  const bench = start(['run', '-', flag, '--no-controls', '--max-bytes=500MB', `--out=${out}`], {
     input: JSON.stringify(workloadOf(scenario)),
   });
   const cgroups = new Map<number, Cgroup>();
