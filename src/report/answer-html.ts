@@ -130,7 +130,8 @@ const boldMin = 28;
 /** Of a long sentence only the first part is bold. If it has none that is short enough, all of it is smaller. */
 export function headline(text: string): Markup {
   if (text.length <= boldMax) return html`<h1>${flowingText(text)}</h1>`;
-  const end = [/[.:;] /g, /, | (?=\()/g]
+  // Not at a comma in a list of hosts.
+  const end = [/[.:;] /g, /, (?!\S+(?:,| and) )| (?=\()/g]
     .map((mark) => [...text.matchAll(mark)].map(({ 0: found, index }) => index + found.length))
     .map((ends) => ends.findLast((at) => at >= boldMin && at <= boldMax && !/\([^)]*$/.test(text.slice(0, at))))
     .find((at) => at !== undefined);

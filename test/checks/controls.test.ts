@@ -85,3 +85,7 @@ it("reads steal from the member's host", () => {
   expect(causes).toMatchObject([{ id: 'cpu-steal', hosts: ['h3'] }]);
   expect(findings.find(({ id }) => id === 'cpu-steal')?.evidence).toMatch(/^on h3, .* 40 %/);
 });
+
+it('does not split the list of hosts in the heading of the page', () => {
+  expect(renderHtml(reportOf(recorded('loss').result))).not.toMatch(/class="rest">h\d/);
+});
