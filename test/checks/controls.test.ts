@@ -72,6 +72,29 @@ it('confirms nothing if the baseline passes', () => {
   expect(nextControl(failedLoad(result)!)).toBeNull();
 });
 
+it('advises a repeat before a purchase if the baseline passes', () => {
+  expect(causeOf(withRuns(recorded('slow-disks').result, [1]))?.remedy).toMatch(/^Run again before you buy/);
+});
+
+it('advises no cores while a member is at its memory limit', () => {
+  const { result } = recorded('cpu-limit');
+  const busy = (memoryLimit: object | null) => {
+    const edit = (key: string, value: unknown) =>
+      key === 'process'
+        ? (value as object[]).map((each) => ({
+            ...each,
+            cpuLimit: null,
+            busiestThreadCores: 1,
+            cpusBusyShare: 0.5,
+            memoryLimit,
+          }))
+        : value;
+    return causeOf(parseResult(JSON.stringify({ ...result, controls: undefined }, edit), 'edited'));
+  };
+  expect(busy(null)?.id).toBe('single-thread');
+  expect(busy({ file: 'memory.max', bytes: 1e7, hits: 500 })?.remedy).toContain('Raise the limit in memory.max');
+});
+
 it("reads steal from the member's host", () => {
   const { result } = recorded('cpu-limit');
   const rounds = result.rounds.map((round) => {

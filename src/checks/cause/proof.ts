@@ -9,8 +9,9 @@ import { type CauseContext, hostsOf, isCpuShort, type Suspect } from './suspect.
 
 export type Resource = 'cpu' | 'disk' | 'network' | 'memory';
 
+const ownCpuCauses = ['host-cpu', 'server-cpu', 'single-thread'];
 const causesByResource: Readonly<Record<Resource, readonly string[]>> = {
-  cpu: ['host-cpu', 'server-cpu', 'single-thread', 'cpu-quota', 'cpu-steal', 'other-programs'],
+  cpu: [...ownCpuCauses, 'cpu-quota', 'cpu-steal', 'other-programs'],
   disk: [...diskCauses, 'disk-iops', 'disk-bandwidth'],
   network: ['network', 'peer-latency', 'packet-loss', 'network-bandwidth', 'other-traffic'],
   memory: ['page-faults'],
@@ -55,7 +56,19 @@ export function proofOf(suspect: Suspect, confidence: Confidence, context: Cause
   if (isSymptom) return { ...named, proof, basis: 'unknown' };
   if (isRefuted(suspect, context)) return { ...named, proof, basis: 'unknown', remedy: text.unconfirmed };
   const isUntested = proof.length === 0 && resourceOf(id) !== undefined;
-  return { ...named, proof: isUntested ? [text.measured] : proof, confidence: 'confirmed' };
+  const remedy = cautiousRemedy(suspect, context);
+  return { ...named, remedy, proof: isUntested ? [text.measured] : proof, confidence: 'confirmed' };
+}
+
+/** A measurement is no reason to buy hardware if the failure did not recur, or if page reclaim may have used up the CPUs. */
+function cautiousRemedy({ id, remedy }: Suspect, context: CauseContext): string {
+  const limit = context.members.map(({ process }) => process?.memoryLimit).find((each) => each?.hits);
+  if (limit && ownCpuCauses.includes(id)) return text.ruleOutReclaim(limit);
+  return wasNotReproduced(context) ? text.repeatFirst({ remedy }) : remedy;
+}
+
+function wasNotReproduced(context: CauseContext): boolean {
+  return Boolean(context.controls?.runs.length) && failedBaseline(context) === null;
 }
 
 const headlines: Readonly<Record<string, string | ((values: { hosts: readonly string[] }) => string)>> =
@@ -69,9 +82,8 @@ function headlineOf({ id, words }: Suspect, hosts: readonly string[]): string {
 
 /** The control without any disk makes the one without a single disk redundant. */
 export function describeControls(context: CauseContext): readonly string[] {
-  const { controls, effects } = context;
-  if (controls?.runs.length && failedBaseline(context) === null) return [text.notReproduced];
+  if (wasNotReproduced(context)) return [text.notReproduced];
   const savesCpu = (each: Effect): boolean => helped(each) && ['no-disk', 'alone'].includes(each.control.kind);
-  const latest = new Map(effects.map((each) => [each.control.kind, each]));
+  const latest = new Map(context.effects.map((each) => [each.control.kind, each]));
   return [...latest.values()].map((each) => (savesCpu(each) ? text.savesCpu(each) : each.words));
 }
