@@ -5,6 +5,7 @@ import { known, medianKnown } from '../../bench/measure/statistics.ts';
 import { quorumRoundTripMs } from '../../bench/result/placement.ts';
 import { text } from '../../troubles/text/run-causes.gen.ts';
 import { cpuRemedy, describeCpuUsage } from '../run/generator-checks.ts';
+import { fsyncMs } from '../run/host-usage.ts';
 import { diskWriters } from '../run/other-programs.ts';
 import { diskFigures, volatileStorage } from '../run/server-checks.ts';
 import { overlaps, whenWords } from '../run/span.ts';
@@ -163,10 +164,6 @@ function singleThread({ name: member, process, perSec }: MemberUsage): Bottlenec
   const applyShare = Math.min(1, perSec('applySecondsTotal'));
   const isComputing = perSec('cpuSecondsTotal') >= saturated && perSec('backendCommitSecondsTotal') < applyShare / 2;
   return applyShare >= limiting && isComputing ? found(applyShare, applyLoop) : null;
-}
-
-function fsyncMs({ perSec }: MemberUsage): number {
-  return (perSec('walFsyncSecondsTotal') * 1e3) / (perSec('walFsyncsTotal') || Infinity);
 }
 
 /**

@@ -8,9 +8,11 @@ import type { TroubleId } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import { diagnose as findRoots, explainedShareMin } from '../diagnosis/diagnose.ts';
 import type { Abnormal } from '../diagnosis/observation.ts';
+import { hostUsage } from '../run/host-usage.ts';
 import type { RunEvidence } from '../run/run-check.ts';
 import { joined, secondMs, type Span } from '../run/span.ts';
 import type { Breach } from '../run/thresholds.ts';
+import { worstRound } from '../run/worst-round.ts';
 import { lastingCause, type RunCause } from '../verdict.ts';
 import { reachedLimits, saturatedResources } from './ceiling-suspects.ts';
 import { ceilingsOf } from './ceiling.ts';
@@ -22,7 +24,6 @@ import { explanation } from './explanation.ts';
 import { faultSuspects } from './fault-suspects.ts';
 import { generatorStops } from './hindrances.ts';
 import { contendedCpus, pausedHosts, throttledBursts, weakHost } from './host-suspects.ts';
-import { hostUsage, worstRound } from '../run/host-usage.ts';
 import { confirmedPath, linkSuspects } from './link-suspects.ts';
 import {
   confirmedFlags,

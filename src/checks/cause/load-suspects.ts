@@ -1,12 +1,11 @@
 /** Suspects in the load itself and in the network to the members. */
 import { maxOf } from '../../base/extremes.ts';
-import { sum } from '../../base/sum.ts';
-import type { PhaseResult } from '../../bench/result/result.ts';
 import { fastNetworkMs } from '../../bench/result/server-summary.ts';
 import { runRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/run-causes.gen.ts';
+import { meanResponseMs } from '../run/host-usage.ts';
 import { clientLimit } from '../run/request-checks.ts';
-import { phasesOf, samplesOf, whenWords, withSpans } from '../run/span.ts';
+import { samplesOf, whenWords, withSpans } from '../run/span.ts';
 import { helped, isSame } from './control-effects.ts';
 import { type CauseContext, isLate, lasting, type Shortage, shortage, type Suspect, waitedDuring } from './suspect.ts';
 import { isTimeout, type Trouble } from './trouble.ts';
@@ -110,20 +109,14 @@ function probeTimes({ rounds }: CauseContext, endpoint: string): readonly Shorta
 }
 
 export function slowMember({ rounds, target }: CauseContext): readonly Suspect[] {
-  const loads = phasesOf(rounds).flatMap(({ members }) => members);
   const [slowest, next] = target.endpoints
-    .map((endpoint) => ({ endpoint, ms: meanReplyMs(loads.filter((load) => load.endpoint === endpoint)) }))
+    .map((endpoint) => ({ endpoint, ms: meanResponseMs(rounds, endpoint) }))
     .sort((a, b) => b.ms - a.ms);
   if (slowest === undefined || next === undefined || next.ms === 0 || slowest.ms < 3 * next.ms) return [];
   const member = slowest.endpoint;
   const explains = (trouble: Trouble): boolean => isLate(trouble) && trouble.endpoint === member;
   const words = text.slowMember.cause({ ...slowest, othersMs: next.ms });
   return [{ id: 'member-slow', member, spans: [], explains, words, remedy: text.slowMember.remedy(slowest) }];
-}
-
-function meanReplyMs(loads: PhaseResult['members']): number {
-  const finished = sum(loads, (load) => sum(load.completed, Number) + sum(load.failed, Number));
-  return finished === 0 ? 0 : sum(loads, (load) => sum(load.waitedMs, Number)) / finished;
 }
 
 /** etcd syncs slow watchers every 100 ms, so a few are behind now and then. */

@@ -39,7 +39,7 @@ export interface CauseContext extends RunEvidence {
   readonly trouble: readonly Trouble[];
   /** All clients were busy while requests were late, so requests queued for a client and their latency kept growing. */
   readonly queued: boolean;
-  /** The round with the highest p99, and its members. */
+  /** The worst round, and its members. */
   readonly worst: RoundResult;
   readonly members: readonly HostUsage[];
   readonly effects: readonly Effect[];

@@ -2,9 +2,10 @@
 import { sum } from '../../base/sum.ts';
 import { largestKnown, medianKnown } from '../../bench/measure/statistics.ts';
 import type { HostSurvey, LinkSurvey, PlacementSurvey } from '../../bench/result/placement.ts';
-import type { RoundResult, ServerSeries } from '../../bench/result/result.ts';
+import type { RoundResult } from '../../bench/result/result.ts';
 import { measuredPhases } from '../../bench/result/run-summary.ts';
-import { type Counter, counterSteps, summarizeMembers, whileMeasured } from '../../bench/result/server-summary.ts';
+import { summarizeMembers } from '../../bench/result/server-summary.ts';
+import { hostUsage } from '../run/host-usage.ts';
 
 /** Unknown values are null. */
 export interface HostFigures extends HostSurvey {
@@ -35,17 +36,10 @@ export function hostFigures({ hosts, links }: PlacementSurvey, all: readonly Rou
       usedCores: largestKnown(rounds.map((round) => summarizeMembers(round)[i]!.cpuCores)),
       throttledShare: largestKnown(usages.map(({ cpuLimit }) => cpuLimit?.throttledShare ?? 0)),
       cpusBusyShare: usages.length === 0 ? null : Math.min(...usages.map((usage) => usage.cpusBusyShare)),
-      walFsyncMs: medianKnown(rounds.map((round) => meanFsyncMs(round.server.series[i]!, round))),
+      walFsyncMs: medianKnown(rounds.map((round) => hostUsage(round)[i]!.fsyncMs || null)),
       asLeader: led.length === 0 ? null : resultsOf(led),
     };
   });
-}
-
-function meanFsyncMs({ samples }: ServerSeries, round: RoundResult): number | null {
-  const increase = (counter: Counter): number =>
-    sum(counterSteps(whileMeasured(samples, round), counter), ({ by }) => by);
-  const fsyncs = increase('walFsyncsTotal');
-  return fsyncs === 0 ? null : (increase('walFsyncSecondsTotal') * 1e3) / fsyncs;
 }
 
 /** The p99 is that of the worst phase. */

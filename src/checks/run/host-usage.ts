@@ -36,18 +36,27 @@ export function hostUsage(round: RoundResult): readonly HostUsage[] {
       );
     };
     const writesMs = samples.map((each) => Math.max(each.walFsyncP99Ms ?? 0, each.backendCommitP99Ms ?? 0) || null);
-    const loads = measuredPhases(round).flatMap(({ members }) => members.filter((each) => each.endpoint === endpoint));
-    const total = (field: 'waitedMs' | 'completed' | 'failed'): number =>
-      sum(loads, (load) => sum(load[field], Number));
     return {
       ...{ index, host, perSec, process: process?.at(-1) },
       mean: (field) => (host ? meanOf(host, round, field) : 0),
-      fsyncMs: ratio(1e3 * perSec('walFsyncSecondsTotal'), perSec('walFsyncsTotal')),
+      fsyncMs: fsyncMs({ perSec }),
       usualWriteMs: medianKnown(writesMs) ?? 0,
       longestWriteMs: maxOf(known(writesMs), 0),
-      responseMs: ratio(total('waitedMs'), total('completed') + total('failed')),
+      responseMs: meanResponseMs([round], endpoint),
     };
   });
+}
+
+export function fsyncMs({ perSec }: Pick<HostUsage, 'perSec'>): number {
+  return ratio(1e3 * perSec('walFsyncSecondsTotal'), perSec('walFsyncsTotal'));
+}
+
+export function meanResponseMs(rounds: readonly RoundResult[], endpoint: string): number {
+  const loads = rounds
+    .flatMap(measuredPhases)
+    .flatMap(({ members }) => members.filter((each) => each.endpoint === endpoint));
+  const total = (field: 'waitedMs' | 'completed' | 'failed'): number => sum(loads, (load) => sum(load[field], Number));
+  return ratio(total('waitedMs'), total('completed') + total('failed'));
 }
 
 export function meanOf({ samples }: HostSeries, round: RoundResult, field: keyof HostSample): number {
@@ -61,10 +70,6 @@ export function ratio(part: number, whole: number): number {
 
 export function p99Of(round: RoundResult): number {
   return latencyOf([round]).p99 ?? Infinity;
-}
-
-export function worstRound({ rounds }: Pick<RunEvidence, 'rounds'>): RoundResult {
-  return rounds.reduce((worst, round) => (p99Of(round) > p99Of(worst) ? round : worst));
 }
 
 /** At the start of the round. An overloaded leader may have answered no scrape. */
