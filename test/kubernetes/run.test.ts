@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { defaultNodeImage } from '../../src/cli/command-flags.ts';
 import { eventually, kubectl, labScript, mustRun, nodes, on, start } from './lab.ts';
@@ -89,6 +90,17 @@ it("runs the README's command with only the edit role, under a ResourceQuota", a
   expect(await leftovers()).toBe('');
   const [check] = /kubectl get pv --ignore-not-found( pvc-\S+){6}/.exec(stdout)!;
   await expect.poll(() => mustRun('laptop', check), { timeout: 30_000, interval: 3_000 }).toBe('');
+});
+
+it('confirms a volume that freezes with a control run', async () => {
+  const run = start('laptop', `${command} --storage-class slow --duration 8s --rounds 1 --yes`, { timeoutMs: 400_000 });
+  await eventually(() => onNodes(`pgrep -u ${userId} -x etcd`));
+  while (!(await Promise.race([run.exited, sleep(2_000)])))
+    await mustRun('cp2', 'fsfreeze -f /mnt/slow; sleep 1.5; fsfreeze -u /mnt/slow');
+  const { stdout } = await run.exited;
+  if (process.env['SHOW']) console.log(stdout);
+  expect(stdout.replace(/\s+/g, ' ')).toMatch(/^FAIL .*the disk of cp2 .*Control run: /);
+  await untilClean();
 });
 
 it('finds that the throttled StorageClass loses', async () => {
