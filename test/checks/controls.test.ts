@@ -66,6 +66,20 @@ it('advises no bandwidth if the load is as slow without that host', () => {
   expect(cause?.remedy).not.toContain('bandwidth');
 });
 
+it.each([
+  [{ bytesPerSec: 0 }, 'Check the MTU'],
+  [{ bytesPerSec: 0, roundTripMs: 0 }, 'firewalls'],
+  [{ roundTripMs: 6 }, 'tcp_rmem'],
+])('advises no bandwidth for a slow link with %j', (change, advice) => {
+  const { result } = recorded('narrow-link');
+  const { runs, probes } = result.controls!;
+  const slowest = Math.min(...probes!.links.map((link) => link.bytesPerSec));
+  const links = probes!.links.map((link) => (link.bytesPerSec < 2 * slowest ? { ...link, ...change } : link));
+  const { remedy } = causeOf({ ...result, controls: { runs, probes: { ...probes!, links } } })!;
+  expect(remedy).toContain(advice);
+  expect(remedy).not.toContain('bandwidth');
+});
+
 it('confirms nothing if the baseline passes', () => {
   const result = withRuns(recorded('freeze').result, [1]);
   expect(causeOf(result)).toMatchObject({ basis: 'measured', proof: [expect.stringContaining('did not reproduce')] });

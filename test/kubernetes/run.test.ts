@@ -92,7 +92,7 @@ it("runs the README's command with only the edit role, under a ResourceQuota", a
   await expect.poll(() => mustRun('laptop', check), { timeout: 30_000, interval: 3_000 }).toBe('');
 });
 
-it('confirms a volume that freezes with a control run', async () => {
+it('names a volume that freezes, and runs controls in the pods', async () => {
   const run = start('laptop', `${command} --storage-class slow --duration 8s --rounds 1 --yes`, { timeoutMs: 400_000 });
   await eventually(() => onNodes(`pgrep -u ${userId} -x etcd`));
   while (!(await Promise.race([run.exited, sleep(2_000)])))

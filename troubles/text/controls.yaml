@@ -95,7 +95,19 @@ delay:
 narrow:
   headline: '{link} has too little bandwidth'
   cause: '{link} carries {carried} Mbit/s, and this load needs up to {needed} Mbit/s'
-  remedy: Check {link} for a low speed (`ethtool`) or a rate limit (`tc qdisc`, the switch, the instance type), or give it more bandwidth.
+  remedy: Check {link} for a low speed (`ethtool`) or a rate limit (`tc qdisc`, the switch, the instance type). Add bandwidth only if `iperf3 -P 8` is as slow.
+longPath:
+  headline: TCP throughput on {link} is too low
+  cause: 'one connection on {link} carries {carried} Mbit/s at a round trip of {roundTripMs}, and this load needs up to {needed} Mbit/s'
+  remedy: Test {link} with `iperf3 -P 8`. If that is much faster, raise net.ipv4.tcp_rmem and tcp_wmem. If not, look for a rate limit.
+blackHole:
+  headline: '{link} does not deliver large messages'
+  cause: small probes crossed {link}, but a large one timed out
+  remedy: Check the MTU along {link} with `tracepath`, and look for a rate limit.
+unreachable:
+  headline: '{link} is down'
+  cause: no probe crossed {link} after the load
+  remedy: Check the state of {link}, its routes and its firewalls.
 traffic:
   headline: other traffic fills {link}
   cause: '{link} carried {taken} Mbit/s while no member was running, which left {left} Mbit/s for a probe'

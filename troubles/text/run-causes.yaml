@@ -16,12 +16,16 @@ rejected:
 outageRemedies:
   down: Find the reason at the end of the log of {member}, then start it again.
   restarted: Check the logs of {member} and of its supervisor (systemd, kubelet) to find out why the member restarted.
-  silent: Check whether the process of {member} stalled (a paused VM, a hung disk) or its network was partitioned.
+  silent: Check whether the process of {member} stalled (a paused VM, a hung disk) or its network was partitioned or saturated.
   cut: Check the proxies, load balancers and firewalls between bench and {member}.
   startedByBench: Find the reason at the end of the log of {member}, which is in the same directory as this report.
 quorumLost:
   cause: 'the cluster lost quorum: {count} of {size} members were unavailable {when} ({members})'
   remedy: Start {members} again. A cluster accepts writes only while more than half of its members are running.
+leaderless:
+  headline: a member lost contact with the leader
+  words: a member had no leader {when}
+  remedy: Check the network between the members, and run "bench check --log" on the logs of all members.
 election: the leader changed {when}
 defragmentation: '{member} was defragmented {when}, which blocked its requests for {tookMs}'
 compaction:

@@ -42,8 +42,11 @@ export function refineDisk(suspect: Suspect, context: CauseContext): Suspect {
   const { id, headline, words, remedy, affected } = diskFault(context, members);
   if (id === 'other-writers') return { ...suspect, id, headline, words, remedy, affected };
   // A throttled or paused process is also paused during its fsyncs.
-  if (context.target.kind === 'endpoints' && members.every(({ process }) => process === undefined))
-    return { ...suspect, affected, isSymptom: true, remedy: text.disk.ruleOutThrottling };
+  if (context.target.kind === 'endpoints' && members.every(({ process }) => process === undefined)) {
+    // The headline must not name another member than the evidence does.
+    const named = affected?.includes(suspect.member ?? '') ? affected : [];
+    return { ...suspect, affected: named, isSymptom: true, remedy: text.disk.ruleOutThrottling };
+  }
   if (members.every(isStalling)) return { ...suspect, headline, remedy, affected };
   const isUnproven = isCpuShort(context) && members.every((each) => each.fsyncMs < fsyncMs.slow);
   return { ...suspect, affected, ...(isUnproven && { isSymptom: true, remedy: text.disk.ruleOutCpu }) };

@@ -99,8 +99,18 @@ function narrowLinks(context: CauseContext): readonly LinkProbe[] {
 function narrowLink(context: CauseContext): readonly Suspect[] {
   const links = narrowLinks(context);
   if (links.length === 0) return [];
-  const values = { carried: megabits(links[0]!.bytesPerSec), needed: megabits(needOf(context, links[0]!)) };
-  return onLink(context, 'network-bandwidth', locate(context, links), text.narrow, values);
+  const [{ bytesPerSec, roundTripMs }, place] = [links[0]!, locate(context, links)];
+  if (bytesPerSec === 0)
+    return onLink(context, 'packet-loss', place, roundTripMs > 0 ? text.blackHole : text.unreachable, {});
+  const values = { roundTripMs, carried: megabits(bytesPerSec), needed: megabits(needOf(context, links[0]!)) };
+  // The probe, like a Raft stream, is one connection. On a long path, its window may be the limit instead of the link.
+  return onLink(
+    context,
+    'network-bandwidth',
+    place,
+    roundTripMs < roundTripMsMin ? text.narrow : text.longPath,
+    values,
+  );
 }
 
 function otherTraffic(context: CauseContext): readonly Suspect[] {

@@ -96,8 +96,12 @@ function elections({ rounds }: CauseContext): readonly Suspect[] {
   );
   if (spans.length === 0) return [];
   const { id, remedy } = runRules['leader-changes'];
-  const words = text.election({ when: whenWords(spans, rounds) });
-  return [{ id, member: null, spans, explains: (trouble) => blockedDuring(trouble, spans), words, remedy }];
+  const when = whenWords(spans, rounds);
+  const series = rounds.flatMap(({ server }) => server.series);
+  const wording = series.some(({ samples }) => increments(samples, 'leaderChangesTotal').length > 0)
+    ? { words: text.election({ when }), remedy }
+    : { ...text.leaderless, words: text.leaderless.words({ when }), isSymptom: true };
+  return [{ id, member: null, spans, explains: (trouble) => blockedDuring(trouble, spans), ...wording }];
 }
 
 /** The times without a leader, from the last scrape with one to the next. */
