@@ -16,7 +16,7 @@ slowLink: 'a network round trip between {hosts} takes {ownMs}, and {otherMs} bet
 clock: 'the clock of {ahead} is {offsetMs} ahead of that of {behind}: check their time synchronization'
 oneMachine: '{hosts} share one machine, so they compete for its resources'
 generator: the load generator
-neverLed: '{hosts} did not lead a round, and a quorum can hide a slow follower'
+neverLed: '{hosts} did not lead a whole round, and a quorum can hide a slow follower'
 testedDisk: '{directory} is on {devices}'
 device: '{isRoot|the root device |}{device} ({fileSystem}[, {hosts}])'
 missingDirectory: '{directory} does not exist on {missing}, so the run used the disk that it would be on: {devices}'
