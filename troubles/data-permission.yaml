@@ -5,7 +5,7 @@ remedy: If the data of a member has disappeared, check that its volume is mounte
 effect: does-not-start
 run:
   says: '{who} lacks permission to use its files or ports'
-  remedy: Give the user who runs bench write access to the data directory, or choose another directory with --out.
+  remedy: Give the user who runs bench write access to the data directory, or choose another directory with --dir.
 log:
   errors:
     - 'member/…: permission denied'

@@ -6,7 +6,7 @@ remedy: 'Enlarge the volume or remove unrelated files, then start etcd. In the d
 effect: ends
 run:
   says: the disk of {who} is full
-  remedy: Free space on the data disk, or choose a directory on another disk with --out (or --dir, for --ssh).
+  remedy: Free space on the data disk, or choose a directory on another disk with --dir.
 log:
   errors:
     - 'no space left on device'

@@ -2,40 +2,42 @@
  * `bench check` of a machine for etcd: tests the disk, and then sends a load like `bench run`, to the etcd in PATH or
  * else to `bench node`. All files are in one folder, which is removed at the end.
  */
-import { mkdtemp, rm } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
-import { parseDurationMs } from '../base/duration.ts';
-import { ExitCode, Failure, systemReason } from '../base/failure.ts';
+import { rm } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { ExitCode, Failure } from '../base/failure.ts';
 import { ThreadPool } from '../bench/load/load-threads.ts';
 import type { RunResult } from '../bench/result/result.ts';
 import { summarizeRun } from '../bench/result/run-summary.ts';
 import { findProgram } from '../bench/targets/child-server.ts';
-import { chooseTargets } from '../bench/targets/targets.ts';
-import { shortened } from '../bench/workload/shortened.ts';
-import { readExperiment } from '../bench/workload/workload-file.ts';
+import { readExperiment, readWorkloadText } from '../bench/workload/workload-file.ts';
 import { noOverrides } from '../bench/workload/workload-overrides.ts';
 import { peakRate } from '../bench/workload/workload.ts';
 import { whyAgain } from '../checks/decision/bad-moment.ts';
 import { judgeRun } from '../checks/verdicts/run-verdict.ts';
 import { causeOf } from '../checks/verdicts/verdict-document.ts';
-import { testDisk, watchWriters } from '../collect/disk-test.ts';
 import { hostFacts } from '../collect/host-facts.ts';
+import { diskWindows, makeTestDirectory, testHost } from '../collect/host-test.ts';
 import { localHost } from '../collect/host.ts';
 import { localEtcds } from '../collect/local-etcds.ts';
-import { type LoadClass, loadClasses, type LoadEvidence, type MachineEvidence } from '../collect/machine-evidence.ts';
-import { createHostSampler } from '../metrics/host-sampler.ts';
-import { runFlags } from './command-flags.ts';
-import { parseWords, type TypedFlags } from './flags.ts';
+import {
+  type LoadClass,
+  loadClasses,
+  loadClassFor,
+  type LoadEvidence,
+  type MachineEvidence,
+} from '../collect/machine-evidence.ts';
+import { resultOf } from '../library/run/execute.ts';
+import type { TypedFlags } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
 import { whyNoTest } from './neighbours.ts';
-import { Progress } from './progress.ts';
-import { resultOf } from './run-finish.ts';
-import { experimentEvents, sendLoad } from './run-load.ts';
-import { readRunOptions, wholeNumber } from './run-options.ts';
+import { experimentEvents, Progress } from './progress.ts';
+import { sendLoad } from '../library/run/load.ts';
+import { planRun } from '../library/run/plan.ts';
+import { defaultOptions } from '../library/run/request.ts';
+import { wholeNumber } from './run-options.ts';
 
 /** The largest cluster that Kubernetes supports. */
 const nodesMax = 5_000;
-const windows = 3;
 const usual = { windowMs: 10_000, loadTime: '30s' };
 const quick = { windowMs: 2_000, loadTime: '10s' };
 
@@ -48,7 +50,7 @@ export async function examineMachine(flags: TypedFlags, interrupts: Interrupts):
   const leftOut = flags.has('yes') ? null : await whyNoTest(etcds);
   const { windowMs, loadTime } = flags.has('quick') ? quick : usual;
   interrupts.watch();
-  const directory = await makeFolder(parent, flags.text('dir') ?? 'this directory');
+  const directory = await makeTestDirectory(flags.text('dir') ?? '.');
   try {
     const host = async (): Promise<MachineEvidence['host']> => {
       const facts = await hostFacts(directory, etcds[0]);
@@ -58,20 +60,10 @@ export async function examineMachine(flags: TypedFlags, interrupts: Interrupts):
       const untested = { disk: [], writers: { quietBytesPerSec: null, programs: [] }, load: null, leftOut };
       return { checkedAt: new Date().toISOString(), ...size, host: await host(), ...untested };
     }
-    const sampler = await createHostSampler(directory);
-    const writersSince = await watchWriters(sampler);
-    const disk = await testDisk({
-      windows,
-      windowMs,
-      path: join(directory, 'disk-test'),
-      sampler,
-      signal: interrupts.stop,
-      onWindow: (nth) => {
-        if (!quiet) progress.line(`testing the disk under ${parent}, ${nth} of ${windows}`);
-      },
+    const { disk, writers } = await testHost(directory, windowMs, interrupts.stop, (nth) => {
+      if (!quiet) progress.line(`testing the disk under ${parent}, ${nth} of ${diskWindows}`);
     });
     refuseInterrupted(interrupts);
-    const writers = await writersSince();
     const load = flags.has('no-load')
       ? null
       : await tryLoad({ ...size, loadTime, directory, quiet }, progress, interrupts);
@@ -94,22 +86,12 @@ async function sizeOf(flags: TypedFlags): Promise<Size> {
   if (nodes !== null) {
     const count = wholeNumber('--nodes', nodes, { min: 1, max: nodesMax });
     const { workload } = await readExperiment('kubernetes', { ...noOverrides, set: [`nodes=${count}`] });
-    return { nodes: count, loadClass: names.find((name) => peakRate(workload) <= loadClasses[name].putsPerSec)! };
+    return { nodes: count, loadClass: loadClassFor(peakRate(workload)) };
   }
   const found = names.find((name) => name === (asked ?? 's'));
   if (found === undefined)
     throw new Failure('USAGE', `--for must be one of the workloads ${names.join(', ')}, not "${asked}"`);
   return { loadClass: found };
-}
-
-async function makeFolder(parent: string, typed: string): Promise<string> {
-  try {
-    return await mkdtemp(join(parent, 'bench-check-'));
-  } catch (thrown) {
-    throw new Failure('CHECK_DIR', `cannot write to ${typed}: ${systemReason(thrown)}`, {
-      remedy: 'choose a writable directory with --dir',
-    });
-  }
 }
 
 function refuseInterrupted({ stop }: Interrupts): void {
@@ -146,22 +128,19 @@ async function tryLoad(
 ): Promise<LoadEvidence | null> {
   const target = await findServer(progress);
   if (target === null) return null;
-  const load = nodes === undefined ? [loadClass, '--duration', loadTime] : ['kubernetes', '--set', `nodes=${nodes}`];
-  const words = ['run', ...load, '--target', target, '--out', directory];
-  const { positional, flags } = parseWords(words.slice(1), runFlags);
-  const options = await readRunOptions(positional, flags);
-  const workload = shortened(
-    (await readExperiment(options.workloadFile, options.overrides)).workload,
-    parseDurationMs(loadTime),
-  );
-  const choice = { targets: options.targets, clusters: [], variants: [], isDrill: false, random: Math.random };
-  const run = { options, user: null, workload, targets: chooseTargets(choice), rounds: 1, startedAt: new Date() };
-  const rest = { directory, words, variables: [], pool: new ThreadPool(), metrics: null };
+  const workloadFile = nodes === undefined ? loadClass : 'kubernetes';
+  const overrides = {
+    ...noOverrides,
+    set: [`shorten=${loadTime}`, ...(nodes === undefined ? [] : [`nodes=${nodes}`])],
+  };
+  const options = { ...defaultOptions, workloadFile, overrides, targets: [target] };
+  const plan = await planRun({ options, placement: null, source: await readWorkloadText(workloadFile), command: [] });
+  const run = { ...plan, directory, user: null, startedAt: new Date(), pool: new ThreadPool() };
   const events = experimentEvents(progress, quiet);
   for (let loads = 1; ; loads++) {
-    const outcome = await sendLoad({ ...run, ...rest }, { meters: undefined, events, interrupts });
+    const outcome = await sendLoad(run, { meters: undefined, events, interrupts });
     refuseInterrupted(interrupts);
-    const result = await resultOf({ ...run, ...rest }, outcome, null);
+    const result = await resultOf(run, outcome, null);
     const { evidence, why } = loadEvidence(result);
     if (why === null || loads === loadsMax) return evidence;
     events.log.info(`${why}: repeating the load`);

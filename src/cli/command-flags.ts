@@ -93,7 +93,7 @@ export const runFlags: readonly Flag[] = [
     {
       name: 'dir',
       value: 'DIR',
-      help: 'With --ssh: the directory that etcd will use, whose disk is tested. It need not exist. Default: /var/tmp.',
+      help: 'The directory that etcd will use, whose disk is tested. With --ssh, it need not exist. Default: /var/tmp with --ssh, and otherwise that of --out.',
     },
     {
       name: 'addresses',

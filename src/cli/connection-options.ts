@@ -9,13 +9,14 @@ import { createInterface } from 'node:readline';
 import { Writable } from 'node:stream';
 import { messageOf, usage } from '../base/failure.ts';
 import { withFlag, withoutFlag } from '../base/shell-line.ts';
-import { type Endpoint, parseEndpoints } from '../client/endpoint.ts';
+import { parseEndpoints } from '../client/endpoint.ts';
 import type { User } from '../client/token-source.ts';
-import { type ClusterAccess, type Connection, readAccess } from '../collect/connection.ts';
+import { type Connection, readAccess } from '../collect/connection.ts';
 import type { LocalMember } from '../collect/local/local-members.ts';
 import { type NamedFile, readCredential } from '../collect/tls-files.ts';
 import { variableOf } from '../ctl/flags.ts';
 import { parseGoBool } from '../flags/go-values.ts';
+import type { NamedAccess } from '../library/run/request.ts';
 import type { Typed, TypedFlags } from './flags.ts';
 
 /** Flags that etcdctl has too, and reads from variables: `--cacert` from ETCDCTL_CACERT. */
@@ -128,11 +129,6 @@ function fileIn(flags: TypedFlags, name: string): NamedFile | null {
 /** For `--kube` and `--ssh`, which find the cluster themselves: the shell may have been set up for another one. */
 export function printVariables({ variables }: TypedFlags): void {
   if (variables.length > 0) process.stderr.write(`Using ${variables.join(', ')} from the environment\n`);
-}
-
-export interface NamedAccess extends ClusterAccess {
-  /** Those of each further `--endpoints`, which `bench run` compares. */
-  readonly others: readonly (readonly Endpoint[])[];
 }
 
 /** Also reads the TLS files. Null without `--endpoints`. Throws a Failure for the first error. */

@@ -1,26 +1,14 @@
 /** Reads the flags of `bench run --kube`. Connects to nothing. */
-import { randomBytes } from 'node:crypto';
 import { usage } from '../base/failure.ts';
-import { formatBytes } from '../base/figures.ts';
 import { kubernetesQuantity } from '../base/quantity.ts';
 import { versionIn } from '../bench/releases/release.ts';
-import { diskBytesMin } from '../bench/remote/directory-obstacles.ts';
-import { type PodOptions, type PodPlan, volumePath } from '../bench/remote/pod-manifest.ts';
-import { estimateResources, resourceNames, type Resources } from '../bench/remote/pod-resources.ts';
+import { volumePath } from '../bench/remote/pod-manifest.ts';
+import { resourceNames, type Resources } from '../bench/remote/pod-resources.ts';
 import { serverOf } from '../bench/targets/targets.ts';
-import type { KubectlOptions } from '../collect/kube/kubectl.ts';
 import { defaultEtcdImage, defaultNodeImage } from './command-flags.ts';
 import type { TypedFlags } from './flags.ts';
 import { wholeNumber } from './run-options.ts';
-import type { RunPlan } from './run-plan.ts';
-
-export interface KubeOptions extends KubectlOptions, PodOptions {
-  readonly kind: 'kubernetes';
-  readonly size: number;
-  readonly ignoresEtcdImage: boolean;
-  readonly targets: readonly string[];
-  readonly disks: readonly Record<'name' | 'directory', string>[];
-}
+import type { KubeOptions } from '../library/run/request.ts';
 
 /** Each of `targets` has its number of members. */
 export function readKube(flags: TypedFlags, targets: readonly string[]): KubeOptions {
@@ -49,18 +37,6 @@ export function readKube(flags: TypedFlags, targets: readonly string[]): KubeOpt
     resources: { member: readResources(flags, 'resources'), generator: readResources(flags, 'load-resources') },
     userId: readUserId(flags),
   };
-}
-
-export function podPlanOf(kube: KubeOptions, { experiment, options }: RunPlan): PodPlan {
-  const estimate = estimateResources(experiment, experiment.goal !== null || options.search !== null);
-  return { ...kube, estimate, members: kube.size, name: `quorumbench-${randomBytes(4).toString('hex')}` };
-}
-
-export function* kubeWarnings({ ignoresEtcdImage, volumeSize }: KubeOptions, dataBytes: number): Iterable<string> {
-  if (ignoresEtcdImage) yield '--etcd-image has no effect without --target etcd';
-  // Not an error, because a local volume may be larger than its claim.
-  if (kubernetesQuantity(volumeSize) < diskBytesMin(dataBytes))
-    yield `--volume-size is ${volumeSize}, but the server needs at least ${formatBytes(diskBytesMin(dataBytes))}`;
 }
 
 export function readUserId(flags: TypedFlags): number | undefined {

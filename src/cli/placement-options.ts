@@ -1,27 +1,14 @@
-/** Reads the flags of `bench run --ssh` and `--kube`, and refuses what remote members cannot do. Connects to nothing. */
+/** Reads the flags of `bench run --ssh` and `--kube`. Connects to nothing. */
 import { isIP } from 'node:net';
 import { usage } from '../base/failure.ts';
 import { formatCount } from '../base/figures.ts';
-import type { SshHosts } from '../bench/remote/ssh-shells.ts';
-import type { Testbed } from '../bench/remote/testbed.ts';
 import { parseDiskFlag } from '../bench/targets/disks.ts';
 import { membersMax } from '../bench/targets/started-cluster.ts';
 import { serverOf } from '../bench/targets/targets.ts';
-import { isUpgrade } from '../bench/workload/upgrade-event.ts';
-import { type Experiment, networkOf, type Workload } from '../bench/workload/workload.ts';
+import type { PlacementOptions } from '../library/run/request.ts';
 import type { TypedFlags } from './flags.ts';
-import { type KubeOptions, readKube } from './kube-options.ts';
+import { readKube } from './kube-options.ts';
 import { wholeNumber } from './run-options.ts';
-
-export type PlacementOptions = Pick<Testbed, 'disks' | 'ports'> & {
-  /** The number of hosts for members. */
-  readonly size: number;
-  /** The values of `--target`, each with its number of members. */
-  readonly targets: readonly string[];
-  /** The path or version of the Node.js to upload. */
-  readonly node: string | null;
-  readonly isConfirmed: boolean;
-} & (({ readonly kind: 'ssh' } & SshHosts) | KubeOptions);
 
 const etcdPorts = [2379, 2380, 2381];
 
@@ -50,7 +37,6 @@ function readSsh(flags: TypedFlags) {
       `--target ${other} does not match the ${formatCount(size, 'host')} of --ssh`,
       'omit the number of members',
     );
-  if (flags.has('dir') && flags.has('disk')) throw usage('--dir cannot be used with --disk', 'remove one of them');
   const disks = flags.has('disk')
     ? flags.all('disk').map(parseDiskFlag)
     : [{ name: '', directory: flags.text('dir') ?? '/var/tmp' }];
@@ -71,32 +57,6 @@ function isHostAddress(address: string): boolean {
 function targetsWith(members: number, flags: TypedFlags): readonly string[] {
   const targets = flags.has('target') ? flags.all('target') : ['embedded'];
   return targets.map((target) => target.replace(/^(etcd|embedded)(?=@|$)/, `$1:${members}`));
-}
-
-/** Throws a Failure if the experiment needs local members. */
-export function fitToPlacement(experiment: Experiment, { kind, size }: PlacementOptions): Experiment {
-  const { workload, variants } = experiment;
-  const flag = kind === 'ssh' ? '--ssh' : '--kube';
-  for (const each of [workload, ...variants.map((variant) => variant.workload)]) {
-    const feature = localFeatureOf(each);
-    if (feature !== null)
-      throw usage(`workload ${workload.name} ${feature}, which works only with local members`, `remove ${flag}`);
-  }
-  // Variants have a single member so that local members do not share a disk. Here each host has its own.
-  if (variants.length > 0 && variants.every(({ members, memberDisks }) => members === 1 && memberDisks === undefined))
-    return { ...experiment, variants: variants.map((variant) => ({ ...variant, members: size })) };
-  const needed = Math.max(workload.events.length > 0 ? 3 : 1, ...variants.map(({ members }) => members ?? 1));
-  if (needed <= size) return experiment;
-  throw usage(
-    `workload ${workload.name} needs ${needed} members`,
-    kind === 'ssh' ? `name ${needed} hosts in --ssh` : `use --target etcd:${needed}`,
-  );
-}
-
-function localFeatureOf(workload: Workload): string | null {
-  if (networkOf(workload) !== null) return 'simulates a network';
-  if (workload.events.some(isUpgrade)) return 'rehearses an upgrade';
-  return workload.events.some(({ action }) => action === 'neighbour') ? 'has a "neighbour" event' : null;
 }
 
 function listOf(flags: TypedFlags, name: string): readonly string[] {

@@ -5,8 +5,10 @@
 import { nowMs as monotonicMs } from '../base/clock.ts';
 import { formatDurationMs } from '../base/duration.ts';
 import { formatCount, formatPerSecond, roundNonZero } from '../base/figures.ts';
+import type { ExperimentEvents } from '../bench/experiment/experiment.ts';
 import type { LoadProgress } from '../bench/load/load-spec.ts';
-import { columnsOf } from './output.ts';
+import type { Log } from '../bench/targets/target.ts';
+import { columnsOf, quietLog } from './output.ts';
 
 /** How often a terminal is redrawn, and how often a log gets a line. */
 const redrawMs = 200;
@@ -103,4 +105,18 @@ function lineOf(title: string, progress: LoadProgress, width: number): string {
 function bar(fraction: number, cells: number): string {
   const full = Math.round(Math.max(0, Math.min(1, fraction)) * cells);
   return `[${'█'.repeat(full)}${'·'.repeat(cells - full)}]`;
+}
+
+/** The callbacks for progress and log lines. */
+export function experimentEvents(progress: Progress, quiet: boolean): ExperimentEvents {
+  if (quiet) return { log: quietLog, onProgress: () => {}, onCleanup: () => {} };
+  const log: Log = {
+    info: (line) => progress.line(line),
+    warn: (line) => progress.line(`warning: ${line}`),
+  };
+  return {
+    log,
+    onProgress: (title, load) => progress.update(title, load),
+    onCleanup: (title, keys) => progress.status(`${title}  cleaning up: ${keys} keys deleted`),
+  };
 }

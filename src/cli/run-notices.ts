@@ -10,10 +10,15 @@ import type { Log } from '../bench/targets/target.ts';
 import type { Interrupts } from './interrupts.ts';
 import { neighbourWords } from './neighbours.ts';
 import { printLine } from './output.ts';
-import type { Run } from './run-load.ts';
+import type { Run } from '../library/run/load.ts';
 
-export async function tellBeforehand(run: Run, log: Log, interrupts: Interrupts): Promise<void> {
-  const { variables, options, experiment, metrics } = run;
+export async function tellBeforehand(
+  run: Pick<Run, 'options' | 'experiment' | 'remote'>,
+  variables: readonly string[],
+  log: Log,
+  interrupts: Interrupts,
+): Promise<void> {
+  const { options, experiment } = run;
   interrupts.stop.addEventListener('abort', () => {
     if (run.remote?.lost.aborted) return;
     log.info(`${interrupts.reason}: stopping the load and deleting its keys; interrupt again to skip the cleanup`);
@@ -27,7 +32,6 @@ export async function tellBeforehand(run: Run, log: Log, interrupts: Interrupts)
       ? neighbourWords(await localEtcds(localHost))
       : null;
   if (neighbours !== null) log.info(`${neighbours} and may slow down during this run`);
-  if (metrics !== null) log.info(`serving metrics at ${metrics.url}`);
 }
 
 /** Reports each round that may have left keys. */

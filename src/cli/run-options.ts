@@ -6,58 +6,14 @@ import { partsMax } from '../bench/parts/parts-rules.ts';
 import { turnsMsMax } from '../bench/workload/steady.ts';
 import type { OverrideTexts } from '../bench/workload/workload-overrides.ts';
 import type { TransportName } from '../client/channel.ts';
-import { type NamedAccess, readClusterAccess } from './connection-options.ts';
+import { defaultOptions, type GateOptions, type PartOption, type RunOptions } from '../library/run/request.ts';
+import { readClusterAccess } from './connection-options.ts';
 import type { TypedFlags } from './flags.ts';
 import { type Outputs, readOutputs } from './output.ts';
 
-export interface RunOptions extends Outputs {
-  /** As typed: a file, `-`, or the name of a workload that comes with bench. */
-  readonly workloadFile: string;
-  readonly targets: readonly string[];
-  /** The values of `--disk`: NAME=DIR. */
-  readonly disks: readonly string[];
-  /** The cluster of `--endpoints`; null for servers that bench starts. */
-  readonly cluster: NamedAccess | null;
-  readonly transport: TransportName;
-  readonly prefix: string | null;
-  readonly maxBytes: number | null;
-  /** Null for the number of the workload, or one. */
-  readonly rounds: number | null;
-  readonly runsControls: boolean;
-  readonly overrides: OverrideTexts;
-  readonly out: string;
-  /** What reports call this run. */
-  readonly name: string | null;
+export interface RunFlags extends RunOptions, Outputs {
   /** Null without `--metrics-listen`. */
   readonly metricsListen: ListenAddress | null;
-  /** The parameter of `--search`. */
-  readonly search: string | null;
-  /** The bundle of `--stalls-from`. */
-  readonly stallsFrom: string | null;
-  /** Null without `--fail-if-worse`. */
-  readonly gate: GateOptions | null;
-  /** This process sends one part of the load; null if it sends all. */
-  readonly part: PartOption | null;
-  /** The values of `--to` and `--data`, and `--raft-snapshot`; null without `--to`. */
-  readonly upgrade: {
-    readonly to: readonly string[];
-    readonly data: readonly string[];
-    readonly forcesSnapshots: boolean;
-  } | null;
-}
-
-export interface GateOptions {
-  /** A share: 0.1 for 10 %. */
-  readonly worseMax: number;
-  readonly withinMs: number;
-}
-
-export interface PartOption {
-  /** From 1. */
-  readonly part: number;
-  readonly parts: number;
-  /** Null without `--run-id`. */
-  readonly runId: string | null;
 }
 
 /** The address of `--metrics-listen`. */
@@ -67,14 +23,8 @@ export interface ListenAddress {
   readonly port: number;
 }
 
-/** The overrides for the result: `--rate 500`, `--set values.size=100`. */
-export function overridesAsGiven({ set, quick, ...short }: OverrideTexts): string[] {
-  const flags = Object.entries(short).flatMap(([name, text]) => (text === null ? [] : [`--${name} ${text}`]));
-  return [...(quick ? ['--quick'] : []), ...flags, ...set.map((text) => `--set ${text}`)];
-}
-
 /** Also reads the TLS files. Throws a Failure for the first error. */
-export async function readRunOptions(positional: readonly string[], flags: TypedFlags): Promise<RunOptions> {
+export async function readRunOptions(positional: readonly string[], flags: TypedFlags): Promise<RunFlags> {
   const [workloadFile, ...more] = positional;
   assert(workloadFile !== undefined, 'without a workload the command lists them');
   if (more.length > 0) {
@@ -90,14 +40,15 @@ export async function readRunOptions(positional: readonly string[], flags: Typed
     workloadFile,
     targets: flags.all('target'),
     disks: flags.all('disk'),
+    dataDirectory: flags.has('ssh') ? null : flags.text('dir'),
     cluster: await readClusterAccess(flags),
-    transport: transportName(flags.text('transport') ?? 'wire'),
+    transport: transportName(flags.text('transport') ?? defaultOptions.transport),
     prefix: flags.text('prefix'),
     maxBytes: maxBytes === null ? null : byteSize('--max-bytes', maxBytes),
     rounds: rounds === null ? null : wholeNumber('--rounds', rounds, { min: 1, max: 1000 }),
     runsControls: !flags.has('no-controls'),
     overrides: readOverrides(flags),
-    out: flags.text('out') ?? 'results',
+    out: flags.text('out') ?? defaultOptions.out,
     name: runName(flags.text('name')),
     metricsListen: metricsListen === null ? null : listenAddress('--metrics-listen', metricsListen),
     ...(await readOutputs(flags)),
@@ -134,7 +85,7 @@ export function readPart(flags: TypedFlags, environment: NodeJS.ProcessEnv): Par
 }
 
 const placementFlags = {
-  ssh: ['dir', 'addresses', 'load-from', 'port', 'node', 'yes'],
+  ssh: ['addresses', 'load-from', 'port', 'node', 'yes'],
   kube: [
     'context',
     'kubeconfig',
@@ -163,7 +114,8 @@ const localOnly = [
 ];
 const conflicts = {
   ssh: [...localOnly, 'kube', 'manifest', 'image', 'run-as-user'],
-  kube: [...localOnly, 'disk', 'metrics-listen'],
+  kube: [...localOnly, 'disk', 'dir', 'metrics-listen'],
+  dir: ['disk', 'endpoints', 'discovery-srv', 'to'],
   'load-from': ['metrics-listen'],
 };
 

@@ -7,7 +7,6 @@ import { Failure } from '../base/failure.ts';
 import type { ExperimentOutcome } from '../bench/experiment/experiment.ts';
 import { targetFailure } from '../client/control.ts';
 import { meetingPath } from '../bench/guards/preflight.ts';
-import type { PhaseReports } from '../bench/load/phase-result.ts';
 import { Meeting } from '../bench/parts/meeting.ts';
 import { partLines } from '../bench/parts/part-line.ts';
 import { refuseUnfit } from '../bench/parts/parts-rules.ts';
@@ -15,20 +14,17 @@ import type { Experiment } from '../bench/workload/workload.ts';
 import type { ChannelSettings } from '../client/channel.ts';
 import { Client } from '../client/client.ts';
 import type { User } from '../client/token-source.ts';
+import { resultOf } from '../library/run/execute.ts';
 import { printLine } from './output.ts';
-import type { Run } from './run-load.ts';
-import { resultOf } from './run-finish.ts';
-import type { RunOptions } from './run-options.ts';
+import type { Run } from '../library/run/load.ts';
+import type { RunOptions } from '../library/run/request.ts';
 
 const callMs = 10_000;
 /** The fastest of so many: the first one also connects. */
 const tripsToMember = 5;
 
-export interface PartOfRun {
-  readonly meeting: Meeting;
+interface PartOfRun extends NonNullable<Run['part']> {
   readonly roundTripsMs: readonly (number | null)[];
-  /** Of its phases, as they end. */
-  readonly reports: PhaseReports[];
   close(): Promise<void>;
 }
 

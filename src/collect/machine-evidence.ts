@@ -12,6 +12,11 @@ export const loadClasses = {
 
 export type LoadClass = keyof typeof loadClasses;
 
+/** The smallest class that sends as many requests. */
+export function loadClassFor(perSec: number): LoadClass {
+  return (Object.keys(loadClasses) as LoadClass[]).find((name) => perSec <= loadClasses[name].putsPerSec) ?? 'xl';
+}
+
 export interface MachineEvidence {
   readonly checkedAt: string;
   readonly loadClass: LoadClass;
@@ -48,6 +53,6 @@ export interface LoadEvidence {
 }
 
 /** The median window, so that a single good or bad one does not decide. */
-export function medianWindow({ disk }: MachineEvidence): DiskWindow {
+export function medianWindow({ disk }: Pick<MachineEvidence, 'disk'>): DiskWindow {
   return [...disk].sort((a, b) => a.p99Ms - b.p99Ms)[Math.floor(disk.length / 2)]!;
 }

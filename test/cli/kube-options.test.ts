@@ -3,14 +3,15 @@ import { jobsOf, resourcesOf } from '../../src/bench/remote/pod-manifest.ts';
 import { formatResources } from '../../src/bench/remote/pod-resources.ts';
 import { runFlags } from '../../src/cli/command-flags.ts';
 import { parseWords } from '../../src/cli/flags.ts';
-import { podPlanOf } from '../../src/cli/kube-options.ts';
-import { planRun } from '../../src/cli/run-plan.ts';
+import { podPlanOf } from '../../src/library/run/testbed.ts';
+import { readRequest } from '../../src/cli/run-command.ts';
+import { planRun } from '../../src/library/run/plan.ts';
 
 async function podPlan(line: string) {
   const words = [...line.split(' '), '--kube'];
-  const plan = await planRun({ ...parseWords(words, runFlags), words });
+  const plan = await planRun(await readRequest({ ...parseWords(words, runFlags), words }));
   if (plan.placement?.kind !== 'kubernetes') throw new Error('no pods');
-  return podPlanOf(plan.placement, plan);
+  return podPlanOf(plan.placement, [plan]);
 }
 
 it.each([

@@ -4,14 +4,15 @@ import { runFlags } from '../../src/cli/command-flags.ts';
 import { parseWords } from '../../src/cli/flags.ts';
 import { partsJob } from '../../src/cli/run-manifest.ts';
 import { checkPlacementFlags } from '../../src/cli/run-options.ts';
-import { planRun } from '../../src/cli/run-plan.ts';
+import { readRequest } from '../../src/cli/run-command.ts';
+import { planRun } from '../../src/library/run/plan.ts';
 import { bench } from '../tools/bench.ts';
 
 const typed = (line: string) => ({ ...parseWords(line.split(' '), runFlags), words: ['run', ...line.split(' ')] });
 
 async function plan(line: string) {
   checkPlacementFlags(typed(line).flags);
-  return planRun(typed(line));
+  return planRun(await readRequest(typed(line)));
 }
 
 it.each([
@@ -23,7 +24,7 @@ it.each([
   ['s --ssh a --port 2378', "etcd's usual ports"],
   ['s --ssh a --endpoints b', '--endpoints cannot be used with --ssh'],
   ['s --ssh a --kube', '--kube cannot be used with --ssh'],
-  ['s --dir /data', '--dir needs --ssh'],
+  ['s --dir /data --kube', '--dir cannot be used with --kube'],
   ['s --kube --volume-size 10GB', 'is not valid'],
   ['s --kube --target etcd --etcd-image 3.6.4', 'is not valid'],
   ['s --kube --resources limits.memory=32Mi', 'too low'],

@@ -1,7 +1,7 @@
 /** After a comparison, the best variant is confirmed in a longer run. If it fails, the next best one is. */
 import { expect, it } from 'vitest';
 import type { ExperimentOutcome } from '../../src/bench/experiment/experiment.ts';
-import { confirmed } from '../../src/cli/run-confirm.ts';
+import { confirmed } from '../../src/library/run/confirm.ts';
 import { confirmationRound, election, quiet, stallsOf, sweepOf } from '../tools/compared-timeouts.ts';
 
 const { targets, rounds, roundsAsked } = sweepOf([{ timeoutMs: 500 }, { timeoutMs: 1_000 }, { timeoutMs: 2_000 }]);

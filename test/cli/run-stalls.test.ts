@@ -8,11 +8,12 @@ import type { Evidence } from '../../src/collect/evidence.ts';
 import { stallsIn } from '../../src/checks/evidence/stalls.ts';
 import { runFlags } from '../../src/cli/command-flags.ts';
 import { parseWords } from '../../src/cli/flags.ts';
-import { planRun, type RunPlan } from '../../src/cli/run-plan.ts';
+import { readRequest } from '../../src/cli/run-command.ts';
+import { planRun, type RunPlan } from '../../src/library/run/plan.ts';
 import { LogStoryReader } from '../../src/logs/story.ts';
 
 const plan = (...words: string[]): Promise<RunPlan> =>
-  planRun({ ...parseWords(words, runFlags), words: ['run', ...words] });
+  readRequest({ ...parseWords(words, runFlags), words: ['run', ...words] }).then(planRun);
 const golden = (name: string): string => join(import.meta.dirname, '../golden', name);
 
 it.each([

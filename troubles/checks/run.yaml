@@ -32,7 +32,7 @@ storage:
   title: The data was on a local disk
   threshold: the data must not be on tmpfs, overlay or a network file system
   why: On tmpfs, fsync takes no time. On a network file system, fsync is too slow.
-  remedy: Repeat the run with --out on a local disk, which etcd requires.
+  remedy: Repeat the run with --dir on a local disk, which etcd requires.
 
 cpu-steal:
   title: CPU steal was low

@@ -28,7 +28,7 @@ server:
   storageUnknown: 'unknown: bench did not start this server'
   volatileStorage: the data was on {storage}, so this run does not measure a disk
   partlyVolatile: the data of {hosts} was on tmpfs, so the result does not apply to a cluster on disks
-  volatileRemedy: Repeat the run with --out (or --dir, for --ssh) on the file system that the cluster will use.
+  volatileRemedy: Repeat the run with --dir on the file system that the cluster will use.
   networkStorage: the data was on {storage}, a network file system
 
 generator:

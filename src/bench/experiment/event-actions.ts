@@ -1,4 +1,5 @@
 /** Carries out each kind of event, and undoes it. */
+import { dirname } from 'node:path';
 import { AlarmRequest_AlarmAction, AlarmType } from '../../api/gen/etcdserverpb/maintenance.ts';
 import { etcdErrors } from '../../api/errors.ts';
 import { Cluster, KV, Maintenance, type UnaryMethod } from '../../api/methods.ts';
@@ -104,9 +105,9 @@ export const clusterActions: Readonly<
       log.info(`${answered} requests to list all keys succeeded`);
     };
   },
-  neighbour: async ({ neighbour }, { directory }) => {
+  neighbour: async ({ neighbour }, { members }) => {
     assert(neighbour !== undefined, 'the schema asks for it');
-    const running = await startNeighbour(neighbour, directory);
+    const running = await startNeighbour(neighbour, dirname(members.places[0]!.dataDirectory));
     return () => running.stop();
   },
 };

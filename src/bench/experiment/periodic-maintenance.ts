@@ -1,5 +1,6 @@
-/** Takes snapshots and defragments during a load, as an operator's cron jobs would. The members' metrics record the cost. */
-import { Maintenance } from '../../api/methods.ts';
+/** Compacts, takes snapshots and defragments during a load, as an operator's cron jobs would. The members' metrics record the cost. */
+import { KV, Maintenance } from '../../api/methods.ts';
+import { utf8 } from '../../base/bytes.ts';
 import { nowMs, sleep } from '../../base/clock.ts';
 import { messageOf } from '../../base/failure.ts';
 import type { ChannelSettings } from '../../client/channel.ts';
@@ -12,6 +13,8 @@ import type { Workload } from '../workload/workload.ts';
 const operationMsMax = 30 * 60_000;
 /** Between two members, so that the first catches up. */
 const recoveryMs = 5_000;
+/** A compaction cancels the watchers that are further behind. */
+const watcherLagMs = 1_000;
 
 interface Cluster {
   readonly endpoints: readonly Endpoint[];
@@ -32,6 +35,7 @@ export async function maintain(
     timeoutMs: operationMsMax,
   });
   const jobs = [
+    { name: 'compaction', everyMs: plan.compactMs, run: compact },
     { name: 'snapshot', everyMs: plan.snapshotMs, run: snapshot },
     { name: 'defragmentation', everyMs: plan.defragmentMs, run: defragment },
   ].flatMap(({ everyMs, ...job }) => (everyMs === undefined ? [] : { ...job, everyMs, dueMs: nowMs() + everyMs }));
@@ -45,6 +49,12 @@ export async function maintain(
     });
   }
   await client.close();
+}
+
+async function compact(client: Client, signal: AbortSignal): Promise<void> {
+  const { header } = await client.unary(KV.Range, { key: utf8('\0') }, { signal });
+  await sleep(watcherLagMs, signal);
+  await client.unary(KV.Compact, { revision: header?.revision ?? 0 }, { signal });
 }
 
 async function snapshot(client: Client, signal: AbortSignal): Promise<void> {

@@ -92,7 +92,7 @@ export class RoundWatch {
     const scraper = new ServerScraper(running.endpoints, tls, routes);
     const [first, host, disks, cpuQuota] = await Promise.all([
       scraper.scrapeAll(),
-      createHostSampler(directory),
+      createHostSampler(running.directories[0] ?? directory),
       DiskGuard.open(running.directories),
       cpuQuotaOf('self'),
     ]);

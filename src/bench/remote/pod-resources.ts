@@ -2,7 +2,7 @@
 import { kubernetesQuantity } from '../../base/quantity.ts';
 import { plannedBytes } from '../plan/planned-bytes.ts';
 import { quotaBytes } from '../targets/member-arguments.ts';
-import { type Experiment, peakRate } from '../workload/workload.ts';
+import { peakRate, type Workload } from '../workload/workload.ts';
 
 export const resourceNames = ['cpu', 'memory'] as const;
 type ResourceName = (typeof resourceNames)[number];
@@ -36,8 +36,7 @@ const [MiB, GiB] = [2 ** 20, 2 ** 30];
 const openEnded = { perSec: 6_000, bytes: 1.5 * GiB };
 
 /** A member needs 0.7 cores for workload m, and a put costs about 250 µs (docs/benchmarks.md). */
-export function estimateResources({ workload, variants }: Experiment, isSearch: boolean): PodResources {
-  const workloads = [workload, ...variants.map((variant) => variant.workload)];
+export function estimateResources(workloads: readonly Workload[], isSearch: boolean): PodResources {
   const loads = workloads.map((each) => ({
     perSec: peakRate(each) || openEnded.perSec,
     bytes: Math.min(plannedBytes(each, 0) ?? openEnded.bytes, quotaBytes),

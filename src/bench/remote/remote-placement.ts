@@ -50,7 +50,7 @@ export class RemotePlacement implements Placement {
   }
 
   async prepare(request: ClusterRequest): Promise<ClusterSite> {
-    const places = await Promise.all(hostIndexes(request).map((i) => this.#placeOn(i, request)));
+    const places = await Promise.all(hostIndexes(request, this.#survey).map((i) => this.#placeOn(i, request)));
     return { places, tls: this.#tls, locate: async (cluster) => this.#locate(cluster, request) };
   }
 
@@ -80,9 +80,9 @@ export class RemotePlacement implements Placement {
   }
 
   #locate({ members, places }: StartedCluster, request: ClusterRequest): ClusterLocation {
-    const [{ variant, layout }, indexes] = [request, hostIndexes(request)];
+    const [{ variant, layout }, indexes] = [request, hostIndexes(request, this.#survey)];
     const survey = { ...this.#survey, hosts: indexes.map((i) => this.#survey.hosts[i]!) };
-    const firstLeader = layout ? indexes.indexOf(layout.leader) : likelyWeakest(survey);
+    const firstLeader = layout ? indexes.indexOf(layout.leader) : weakestFirst(survey)[0]!;
     const disks = survey.hosts.map(
       (host) => host.disks.find(({ name }) => name === variant?.data?.name) ?? host.disks[0]!,
     );
@@ -108,7 +108,11 @@ export class RemotePlacement implements Placement {
   }
 }
 
-function hostIndexes({ layout, members }: ClusterRequest): readonly number[] {
+function hostIndexes({ layout, members, memberDown }: ClusterRequest, survey: PlacementSurvey): readonly number[] {
+  if (memberDown)
+    return weakestFirst(survey)
+      .slice(0, members)
+      .sort((a, b) => a - b);
   return layout?.members ?? Array.from({ length: members }, (_, i) => i);
 }
 
@@ -131,8 +135,8 @@ function memberHostOf({ address, agent }: RemoteHost): MemberHost {
 }
 
 /** A run with one round, such as a trial of a search, should see the worst leader. */
-function likelyWeakest({ hosts, links }: PlacementSurvey): number {
+function weakestFirst({ hosts, links }: PlacementSurvey): readonly number[] {
   const delayMs = ({ name, disks }: HostSurvey): number =>
     disks[0]!.fsyncMeanMs + sum(links, ({ from, roundTripMs }) => (from === name ? roundTripMs : 0)) / hosts.length;
-  return hosts.indexOf(hosts.toSorted((a, b) => a.cores - b.cores || delayMs(b) - delayMs(a))[0]!);
+  return hosts.toSorted((a, b) => a.cores - b.cores || delayMs(b) - delayMs(a)).map((host) => hosts.indexOf(host));
 }

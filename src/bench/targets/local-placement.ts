@@ -16,19 +16,19 @@ import { findLocalServer } from './server-kind.ts';
 import { type MemberPlace, memberNames } from './member-arguments.ts';
 import { type StartedCluster } from './started-cluster.ts';
 
-/** `random` returns a number in [0, 1), for the choice of ports. */
-export function localPlacement(random: () => number): Placement {
-  return { findServer: findLocalServer, prepare: (request) => prepare(request, random) };
+/** `random` returns a number in [0, 1), for the choice of ports. Without `disk`, the data is next to the logs. */
+export function localPlacement(random: () => number, disk: string | null = null): Placement {
+  return { findServer: findLocalServer, prepare: (request) => prepare(request, random, disk) };
 }
 
-async function prepare(request: ClusterRequest, random: () => number): Promise<ClusterSite> {
+async function prepare(request: ClusterRequest, random: () => number, disk: string | null): Promise<ClusterSite> {
   const { variant, defer } = request;
   const zones = request.network?.zones?.length ?? request.members;
   if (zones !== request.members)
     throw new Failure('TARGET', `network.zones lists ${zones} members, but the cluster has ${request.members}`, {
       remedy: 'list one zone for each member of --target',
     });
-  const places = placesIn(request, await freePorts(portsPerMember(request) * request.members, random));
+  const places = placesIn(request, await freePorts(portsPerMember(request) * request.members, random), disk);
   const directories = places.map(({ dataDirectory }) => dataDirectory);
   await refuseFullDisks(directories, request.dataBytes);
   if (variant?.neighbour && variant.data) {
@@ -63,7 +63,7 @@ function portsPerMember({ network }: Pick<ClusterRequest, 'network'>): number {
 }
 
 /** In a cluster the names of a member's files have its port, as in the report. */
-function placesIn(context: ClusterRequest, ports: readonly number[]): readonly MemberPlace[] {
+function placesIn(context: ClusterRequest, ports: readonly number[], disk: string | null): readonly MemberPlace[] {
   const { directory, label, variant } = context;
   const names = memberNames(context.members);
   return names.map((name, i) => {
@@ -73,16 +73,21 @@ function placesIn(context: ClusterRequest, ports: readonly number[]): readonly M
     const place = { name, dataDirectory: `${path}.data`, logPath: `${path}.log`, clientPort, peerPort, peerListenPort };
     // Not in memory, where nothing would delete the data if bench were killed.
     const skipsFsync = context.layout?.withoutDisk.includes(i);
-    return { ...place, skipsFsync, ...(variant === null ? {} : directoriesOn(variant, i, clientPort)) };
+    return { ...place, skipsFsync, ...directoriesOn(variant, disk, i, clientPort) };
   });
 }
 
-/** The directories on the variant's disks. Their names have the port, so that two runs can use the same folder. */
-function directoriesOn({ memberDisks, wal, ...all }: Variant, member: number, port: number): Partial<MemberPlace> {
-  const data = memberDisks?.[member] ?? all.data;
+/** The directories on chosen disks. Their names have the port, so that two runs can use the same folder. */
+function directoriesOn(
+  variant: Variant | null,
+  disk: string | null,
+  member: number,
+  port: number,
+): Partial<MemberPlace> {
+  const data = (variant?.memberDisks?.[member] ?? variant?.data)?.directory ?? disk;
   return {
-    ...(data === null ? {} : { dataDirectory: join(data.directory, `quorumbench-${port}.data`) }),
-    ...(wal === null ? {} : { walDirectory: join(wal.directory, `quorumbench-${port}.wal`) }),
+    ...(data !== null && { dataDirectory: join(data, `quorumbench-${port}.data`) }),
+    ...(variant?.wal && { walDirectory: join(variant.wal.directory, `quorumbench-${port}.wal`) }),
   };
 }
 

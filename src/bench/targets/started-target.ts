@@ -55,7 +55,8 @@ export class StartedTarget implements Target {
 
   async #attempt(kind: ServerKind, context: StartContext): Promise<RunningTarget> {
     const { variant } = this;
-    const members = variant?.members ?? this.#spec.members;
+    // An odd number of members, less one, has the same quorum as before.
+    const members = (variant?.members ?? this.#spec.members) - (context.memberDown ? 1 : 0);
     const flags = flagArguments({ ...context.flags, ...variant?.flags });
     const onMemberEnd: ClusterPlan['onMemberEnd'] = ({ name, host, clientPort }, how, why) => {
       const where = host === undefined ? `at :${clientPort}` : `on ${name}`;

@@ -29,7 +29,7 @@ export interface Target {
 
 /** The options for the start of a target. */
 export interface StartContext {
-  /** The folder of the run. Logs and data go there, so that they are on the disk of `--out`. */
+  /** The folder of the run. Logs go there, and so does the data without `--dir`. */
   readonly directory: string;
   /** A part of file names, unique within the run: `etcd-round-1`. */
   readonly label: string;
@@ -41,6 +41,7 @@ export interface StartContext {
   readonly dataBytes: number;
   /** Clients and members talk over TLS. */
   readonly tls: boolean;
+  readonly memberDown?: true | undefined;
   /** etcd's flags without dashes. Those of a variant take precedence. */
   readonly flags?: Readonly<Record<string, string>> | undefined;
 }

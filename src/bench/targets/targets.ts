@@ -28,7 +28,7 @@ export interface TargetChoice {
   /** The variants of the workload. Each is a target. */
   readonly variants: readonly Variant[];
   readonly isMatrix?: boolean | undefined;
-  /** The workload has events or a simulated network, which only work with a cluster that bench starts. */
+  /** The workload has events or a simulated network, which need several members. */
   readonly isDrill: boolean;
   /** Returns a number in [0, 1). */
   readonly random: () => number;
@@ -39,12 +39,6 @@ export interface TargetChoice {
 /** Throws a Failure TARGET. The same target may be given twice, to measure the noise. */
 export function chooseTargets(choice: TargetChoice): Target[] {
   const running = choice.clusters.map(nameOf);
-  if (running.length > 0) {
-    if (choice.isDrill)
-      throw new Failure('TARGET', 'a workload with events or a simulated network needs a cluster that bench starts', {
-        remedy: 'use --target etcd:3 instead of --endpoints',
-      });
-  }
   if (choice.variants.length > 0) return variantTargets(choice);
   const isDefault = choice.targets.length + running.length === 0;
   const typed = isDefault ? [choice.isDrill ? 'embedded:3' : 'embedded'] : choice.targets;

@@ -11,6 +11,7 @@ export const clusterFields = {
     .optional()
     .describe('etcd flags for every member, without the leading dashes. Requires a cluster started with --target.'),
   maintenance: fields({
+    compact: called('compactMs', interval.describe('Time between two compactions of the key history.')),
     snapshot: called(
       'snapshotMs',
       interval.describe('Time between two snapshots, which are downloaded and discarded.'),
@@ -22,6 +23,9 @@ export const clusterFields = {
   })
     .optional()
     .describe('Periodic maintenance during the load. Requires a cluster started with --target.'),
+  memberDown: onlyIfOn(
+    'Start the cluster without its strongest member, so that the quorum depends on the weaker ones.',
+  ),
   tls: onlyIfOn('Use TLS with the servers started by --target, to measure its overhead.'),
   network: fields({
     rtt: called(

@@ -11,7 +11,8 @@ export function shortened(workload: Workload, durationMs: number | null): Worklo
   if (durationMs === null || wholeMs <= durationMs) return workload;
   const phases = workload.phases.map((phase) => {
     if (phase.durationMs === null) return phase;
-    if (phase.warmUp) return { ...phase, durationMs: Math.min(phase.durationMs, warmUpMsMax) };
+    if (phase.warmUp)
+      return { ...phase, durationMs: Math.min(phase.durationMs, warmUpMsMax, Math.max(2_000, durationMs / 2)) };
     const short = { ...phase, durationMs: (phase.durationMs * durationMs) / wholeMs };
     return {
       ...short,
@@ -20,7 +21,7 @@ export function shortened(workload: Workload, durationMs: number | null): Worklo
       ),
     };
   });
-  return { ...workload, phases };
+  return { ...workload, phases, shortenedToMs: durationMs };
 }
 
 /** A trial has as many compactions as the full run, each of a shorter history, so they take about the same share of its time. */

@@ -63,8 +63,10 @@ export async function readExperiment(
   return parseExperiment(text, path, overrides, disks);
 }
 
-/** The text of a workload before any check, and the path that `parseExperiment` takes. */
-export async function readWorkloadText(word: string): Promise<{ readonly text: string; readonly path: string }> {
+/** A file before any check. `path` is for messages. */
+export type WorkloadText = Readonly<Record<'text' | 'path', string>>;
+
+export async function readWorkloadText(word: string): Promise<WorkloadText> {
   return { text: await textOf(word), path: word === '-' ? stdinName : word };
 }
 

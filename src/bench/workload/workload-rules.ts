@@ -32,6 +32,7 @@ export function brokenRules(file: WorkloadFile): Problem[] {
   checkEvents(file, report);
   checkNetwork(file, report);
   checkGoal(file, report);
+  if (file.memberDown && file.variants.length > 0) report(['memberDown'], 'cannot be combined with variants');
   checkWatchers(file, report);
   return problems;
 }
@@ -171,8 +172,10 @@ function checkMeasured({ phases, thresholds }: WorkloadFile, report: Report): vo
 }
 
 /** A drill reads back all puts, so its load must not delete keys. An upgrade takes any load, and reads back what stays. */
-function checkEvents({ events, phases }: WorkloadFile, report: Report): void {
+function checkEvents({ events, phases, shortenedToMs, memberDown }: WorkloadFile, report: Report): void {
   if (events.length === 0) return;
+  if (shortenedToMs !== undefined) report(['shorten'], 'cannot be combined with events, whose times are fixed');
+  if (memberDown) report(['memberDown'], 'cannot be combined with events');
   const upgrades = events.filter((event) => event.action === 'stop' && event.with !== undefined);
   phases.forEach(({ mix }, i) => {
     const at = mix.findIndex(({ op }) => op === 'delete' || op === 'delete-oldest');

@@ -154,13 +154,14 @@ const keySpace = {
 
 const wrongShare = mustBe('a fraction from 0 to 1, or a percentage such as 1%');
 const toFraction = (percentage: string): number => Number.parseFloat(percentage) / 100;
-const share = z.union(
+export const share = z.union(
   [
     z.number(wrongShare).min(0, wrongShare).max(1, wrongShare),
     z.string(wrongShare).regex(percentPattern, wrongShare).transform(toFraction),
   ],
   wrongShare,
 );
+const wrongScale = mustBe('a factor from 0.01 to 100');
 const wrongMinRate = mustBe('requests per second, or a percentage of the offered rate below 100%, such as 90%');
 const latency = durationFrom(0.001, '1us').optional();
 
@@ -320,6 +321,20 @@ export const workloadSchema = fields({
     .min(1, mustBe('a list of at least one phase'))
     .max(workloadLimits.phases, mustBe(`a list of at most ${workloadLimits.phases} phases`))
     .describe('The periods of the run, such as a warm-up and a measurement. Phases run in order.'),
+  scale: z
+    .number(wrongScale)
+    .min(0.01, wrongScale)
+    .max(100, wrongScale)
+    .optional()
+    .describe('Multiply all request rates by this factor.'),
+  shorten: called(
+    'shortenedToMs',
+    durationFrom(1_000, '1s')
+      .optional()
+      .describe(
+        'Shorten the measured phases to this total. Unlike --duration, this keeps rare compactions and lists in the load.',
+      ),
+  ),
   thresholds: thresholds.prefault({}).describe('Limits that the target must meet for the run to pass.'),
   goal: goal
     .optional()

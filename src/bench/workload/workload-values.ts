@@ -1,24 +1,44 @@
 /** Completes a checked file with the defaults that depend on other fields. All else is in the schema. */
 import type { EntryFile, MixEntry } from './mix-schema.ts';
+import { shortened } from './shortened.ts';
 import { streamsFor } from './watchers-schema.ts';
 import type { EventFile, PhaseFile, WorkloadFile } from './workload-schema.ts';
 import type { Arrival, Phase, PlannedEvent, Workload } from './workload.ts';
 
-/** What is about the comparison, and not about the load. */
-const compared = ['variants', 'matrix', 'rounds', 'confirmMs', 'goal', 'quick'] as const;
+/** Fields of the file that the workload does not keep. */
+const compared = ['variants', 'matrix', 'rounds', 'confirmMs', 'goal', 'quick', 'scale'] as const;
 export type Compared = (typeof compared)[number];
 
 /** `defaultName` is used if the file has no name. */
 export function toWorkload(file: WorkloadFile, defaultName: string): Workload {
-  const { name = defaultName, clients, connections = clients, watchers, parameters, prefixes, ...load } = file;
-  return {
+  const {
+    name = defaultName,
+    clients,
+    connections = clients,
+    watchers,
+    parameters,
+    prefixes,
+    shortenedToMs,
+    ...load
+  } = file;
+  const whole = {
     ...without(load, compared),
     ...{ name, clients, connections },
-    phases: file.phases.map(toPhase),
+    phases: file.phases.map((phase) => scaled(toPhase(phase), file.scale ?? 1)),
     events: file.events.map(toEvent),
     ...(watchers && { watchers: { ...watchers, streams: watchers.streams ?? streamsFor(watchers) } }),
     ...(Object.keys(parameters).length > 0 && { parameters }),
     ...(Object.keys(prefixes).length > 0 && { prefixes }),
+  };
+  return shortened(whole, shortenedToMs ?? null);
+}
+
+function scaled(phase: Phase, factor: number): Phase {
+  const { arrival } = phase;
+  if (arrival.model === 'closed') return phase;
+  return {
+    ...phase,
+    arrival: { ...arrival, fromPerSec: factor * arrival.fromPerSec, toPerSec: factor * arrival.toPerSec },
   };
 }
 

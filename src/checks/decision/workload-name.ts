@@ -3,7 +3,8 @@ import type { Workload } from '../../bench/workload/workload.ts';
 import { text } from '../../troubles/text/workload-name.gen.ts';
 
 /** These change neither the intensity of the load nor its thresholds. */
-const neutral = /^--(?:duration|seed) |^--set (?:name|description|seed|rounds|flags|phases\[\d+\]\.duration)[.=]/;
+const neutral =
+  /^--(?:duration|seed) |^--set (?:name|description|seed|rounds|shorten|flags|phases\[\d+\]\.duration)[.=]/;
 const fixedRate = /^--rate (\d+)$/;
 const changesLengthMax = 30;
 

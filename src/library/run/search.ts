@@ -1,20 +1,20 @@
 /** Searches for the highest rate within a goal. Each try is a separate load, and all tries share `--max-bytes`. */
-import { utf8 } from '../base/bytes.ts';
-import { nowMs } from '../base/clock.ts';
-import { formatDurationMs } from '../base/duration.ts';
-import { Failure, messageOf } from '../base/failure.ts';
-import { apartFrom, formatPerSecond, formatShare } from '../base/figures.ts';
-import { sum } from '../base/sum.ts';
-import { loadAt, probesMax, type Searched, searchRate, twoDigits } from '../bench/experiment/capacity.ts';
-import type { ExperimentOutcome } from '../bench/experiment/experiment.ts';
-import { type SearchSpec, wholeLoadsMax } from '../bench/experiment/search.ts';
-import { plannedBytes } from '../bench/plan/planned-bytes.ts';
-import { slowedByOthers } from '../bench/result/other-users.ts';
-import type { Probe } from '../bench/result/result.ts';
-import type { Log } from '../bench/targets/target.ts';
-import type { Goal, Workload } from '../bench/workload/workload.ts';
+import { utf8 } from '../../base/bytes.ts';
+import { nowMs } from '../../base/clock.ts';
+import { formatDurationMs } from '../../base/duration.ts';
+import { Failure, messageOf } from '../../base/failure.ts';
+import { apartFrom, formatPerSecond, formatShare } from '../../base/figures.ts';
+import { sum } from '../../base/sum.ts';
+import { loadAt, probesMax, type Searched, searchRate, twoDigits } from '../../bench/experiment/capacity.ts';
+import type { ExperimentOutcome } from '../../bench/experiment/experiment.ts';
+import { type SearchSpec, wholeLoadsMax } from '../../bench/experiment/search.ts';
+import { plannedBytes } from '../../bench/plan/planned-bytes.ts';
+import { slowedByOthers } from '../../bench/result/other-users.ts';
+import type { Probe } from '../../bench/result/result.ts';
+import type { Log } from '../../bench/targets/target.ts';
+import type { Goal, Workload } from '../../bench/workload/workload.ts';
 import { FailedLoads } from './failed-loads.ts';
-import { generatorCpus, type Run } from './run-load.ts';
+import { generatorCpus, type Run } from './load.ts';
 
 /** Sends one load, and says which one is the first. */
 export type Send = (run: Run, isFirst: boolean) => Promise<ExperimentOutcome>;

@@ -1,11 +1,11 @@
 /** `bench run timeouts --stalls-from BUNDLE`: reads the stalls of a real cluster from a file, and never contacts that cluster. */
 import { basename } from 'node:path';
-import { Failure, usage } from '../base/failure.ts';
-import type { ClusterStalls } from '../bench/result/cluster-stalls.ts';
-import type { Experiment } from '../bench/workload/workload.ts';
-import { comparesTimeouts } from '../checks/compare/timeout-figures.ts';
-import { stallsIn } from '../checks/evidence/stalls.ts';
-import { openBundle } from '../library/read-bundle.ts';
+import { Failure, usage } from '../../base/failure.ts';
+import type { ClusterStalls } from '../../bench/result/cluster-stalls.ts';
+import type { Experiment } from '../../bench/workload/workload.ts';
+import { comparesTimeouts } from '../../checks/compare/timeout-figures.ts';
+import { stallsIn } from '../../checks/evidence/stalls.ts';
+import { openBundle } from '../read-bundle.ts';
 
 const remedy = 'create a bundle with "bench check --endpoints URL --bundle FILE"';
 

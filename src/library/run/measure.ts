@@ -1,42 +1,41 @@
 /** Sends the loads that answer the question of a run: one load, a comparison, a search, or a gate. */
-import type { ExperimentOutcome } from '../bench/experiment/experiment.ts';
-import type { LoadProgress } from '../bench/load/load-spec.ts';
-import { chooseTargets } from '../bench/targets/targets.ts';
-import type { Variant } from '../bench/workload/workload.ts';
-import { type Run, sendLoad, type Watchers } from './run-load.ts';
-import { tellLeftovers } from './run-notices.ts';
-import type { Send } from './run-search.ts';
+import type { ExperimentOutcome } from '../../bench/experiment/experiment.ts';
+import type { LoadProgress } from '../../bench/load/load-spec.ts';
+import { chooseTargets } from '../../bench/targets/targets.ts';
+import type { Variant } from '../../bench/workload/workload.ts';
+import { placementOf, type Run, sendLoad, type Watchers } from './load.ts';
+import type { Send } from './search.ts';
 
 /** A search also has the load that it has found. */
 export type Measured = { readonly outcome: ExperimentOutcome } & Partial<
   Pick<Run, 'workload' | 'search' | 'limitLoad' | 'loadAt'>
 >;
 
-export async function ask(run: Run, watchers: Watchers): Promise<Measured> {
+export async function measure(run: Run, watchers: Watchers): Promise<Measured> {
   const { parameter, experiment } = run;
   const { log } = watchers.events;
-  if (experiment?.goal) return (await import('./run-search.ts')).search(run, experiment.goal, log, tries(watchers));
+  if (experiment?.goal) return (await import('./search.ts')).search(run, experiment.goal, log, tries(watchers));
   if (parameter !== undefined)
-    return (await import('./run-search-parameter.ts')).searchParameter(run, parameter, log, tries(watchers));
+    return (await import('./search-parameter.ts')).searchParameter(run, parameter, log, tries(watchers));
   const outcome = await sendPlanned(run, watchers);
-  tellLeftovers(outcome, run.words);
+  watchers.onOutcome?.(outcome);
   return { outcome };
 }
 
 async function sendPlanned(run: Run, watchers: Watchers): Promise<ExperimentOutcome> {
   const { gate } = run.options;
-  if (gate !== null) return (await import('./run-gate.ts')).sendInTurns(run, gate, watchers);
+  if (gate !== null) return (await import('./gate.ts')).sendInTurns(run, gate, watchers);
   const outcome = await sendLoad(run, watchers);
   if (watchers.interrupts.stop.aborted) return outcome;
   if (!isSingleLoad(run)) return confirmation(run, outcome, watchers);
-  const { repeated } = await import('./run-repeat.ts');
+  const { repeated } = await import('./repeat.ts');
   return repeated(outcome, run, watchers.events.log, () => sendLoad(run, withoutNews(watchers)));
 }
 
 function tries(watchers: Watchers): Send {
   return async (run, isFirst) => {
     const outcome = await sendLoad(run, isFirst ? watchers : withoutNews(watchers));
-    tellLeftovers(outcome, run.words);
+    watchers.onOutcome?.(outcome);
     return outcome;
   };
 }
@@ -61,14 +60,20 @@ async function confirmation(
 ): Promise<ExperimentOutcome> {
   const { confirmMs = null, variants = [] } = run.experiment ?? {};
   if (confirmMs === null) return outcome;
-  const { confirmed } = await import('./run-confirm.ts');
-  const measure = (variant: Variant, slice: string): Promise<ExperimentOutcome> => {
+  const { confirmed } = await import('./confirm.ts');
+  const measureSlice = (variant: Variant, slice: string): Promise<ExperimentOutcome> => {
     const title = `${variant.name} ${slice}`;
     events.log.info(`${title}: running without injected failures`);
     const choice = { targets: run.options.targets, clusters: [], isDrill: false, random: Math.random };
-    const targets = chooseTargets({ ...choice, variants: [variant], placement: run.remote?.placement });
+    const targets = chooseTargets({ ...choice, variants: [variant], placement: placementOf(run) });
     const titled = { ...events, onProgress: (_: string, load: LoadProgress) => events.onProgress(title, load) };
     return sendLoad({ ...run, targets, rounds: 1 }, { meters: undefined, events: titled, interrupts });
   };
-  return confirmed(outcome, { lengthMs: confirmMs, variants, roundsAsked: run.rounds, stalls: run.stalls, measure });
+  return confirmed(outcome, {
+    lengthMs: confirmMs,
+    variants,
+    roundsAsked: run.rounds,
+    stalls: run.stalls,
+    measure: measureSlice,
+  });
 }

@@ -1,10 +1,10 @@
 /** Sends a load once more if it failed in a few of its seconds, while the generator stood still, or beside others. */
-import { Failure } from '../base/failure.ts';
-import type { ExperimentOutcome } from '../bench/experiment/experiment.ts';
-import { summarizeRun } from '../bench/result/run-summary.ts';
-import type { Log } from '../bench/targets/target.ts';
-import { whyAgain } from '../checks/decision/bad-moment.ts';
-import { generatorCpus, type Run } from './run-load.ts';
+import { Failure } from '../../base/failure.ts';
+import type { ExperimentOutcome } from '../../bench/experiment/experiment.ts';
+import { summarizeRun } from '../../bench/result/run-summary.ts';
+import type { Log } from '../../bench/targets/target.ts';
+import { whyAgain } from '../../checks/decision/bad-moment.ts';
+import { generatorCpus, type Run } from './load.ts';
 
 /** The outcome with both loads, as two targets, so that each has its own figures. */
 export async function repeated(

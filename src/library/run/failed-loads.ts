@@ -1,9 +1,9 @@
 /** Keeps the rounds of a search's failed loads until it is known which of them marks the limit. */
-import type { ExperimentOutcome } from '../bench/experiment/experiment.ts';
-import { carriedOf, valueOf } from '../bench/result/carried.ts';
-import type { Probe, RateSearch, RunResult } from '../bench/result/result.ts';
-import type { Workload } from '../bench/workload/workload.ts';
-import { breachesOf, summarized } from '../checks/cause/control-effects.ts';
+import type { ExperimentOutcome } from '../../bench/experiment/experiment.ts';
+import { carriedOf, valueOf } from '../../bench/result/carried.ts';
+import type { Probe, RateSearch, RunResult } from '../../bench/result/result.ts';
+import type { Workload } from '../../bench/workload/workload.ts';
+import { breachesOf, summarized } from '../../checks/cause/control-effects.ts';
 
 export class FailedLoads {
   readonly #loads = new Map<Probe, NonNullable<RunResult['limitLoad']>>();

@@ -1,16 +1,16 @@
 /** `bench run --fail-if-worse`: two targets take turns at one load, until the answer is sure or the time is up. */
-import { nowMs } from '../base/clock.ts';
-import { formatDurationMs } from '../base/duration.ts';
-import { Failure, usage } from '../base/failure.ts';
-import type { ExperimentOutcome } from '../bench/experiment/experiment.ts';
-import { runInTurns } from '../bench/experiment/turns.ts';
-import type { Pair } from '../bench/result/result.ts';
-import type { Target } from '../bench/targets/target.ts';
-import { steadyLoad } from '../bench/workload/steady.ts';
-import type { Experiment } from '../bench/workload/workload.ts';
-import { isSettled, pairWords } from '../checks/compare/pairs.ts';
-import { type Run, specOf, type Watchers } from './run-load.ts';
-import type { GateOptions } from './run-options.ts';
+import { nowMs } from '../../base/clock.ts';
+import { formatDurationMs } from '../../base/duration.ts';
+import { Failure, usage } from '../../base/failure.ts';
+import type { ExperimentOutcome } from '../../bench/experiment/experiment.ts';
+import { runInTurns } from '../../bench/experiment/turns.ts';
+import type { Pair } from '../../bench/result/result.ts';
+import type { Target } from '../../bench/targets/target.ts';
+import { steadyLoad } from '../../bench/workload/steady.ts';
+import type { Experiment } from '../../bench/workload/workload.ts';
+import { isSettled, pairWords } from '../../checks/compare/pairs.ts';
+import { type Run, specOf, type Watchers } from './load.ts';
+import type { GateOptions } from './request.ts';
 
 /** The old target first. Throws a Failure. */
 export function plannedGate(

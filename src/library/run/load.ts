@@ -1,29 +1,29 @@
 /** A run with all its settings, and how it sends one load. */
 import { cpus } from 'node:os';
+import { resolve } from 'node:path';
 import {
   type ExperimentEvents,
   type ExperimentOutcome,
   type ExperimentSpec,
   runExperiment,
-} from '../bench/experiment/experiment.ts';
-import type { RunMeters } from '../bench/load/live-meters.ts';
-import type { ThreadPool } from '../bench/load/load-threads.ts';
-import type { ClusterStalls } from '../bench/result/cluster-stalls.ts';
-import type { PlacementSurvey } from '../bench/result/placement.ts';
-import type { IdleProbes } from '../bench/result/controls.ts';
-import type { Environment, RateSearch, RunResult } from '../bench/result/result.ts';
-import type { Placement } from '../bench/targets/placement.ts';
-import type { Log, Target } from '../bench/targets/target.ts';
-import type { Experiment, Workload } from '../bench/workload/workload.ts';
-import type { ChannelSettings } from '../client/channel.ts';
-import type { User } from '../client/token-source.ts';
-import type { Interrupts } from './interrupts.ts';
-import type { MetricsListener } from './metrics-listener.ts';
-import { quietLog } from './output.ts';
-import type { Progress } from './progress.ts';
-import type { RunOptions } from './run-options.ts';
-import type { PartOfRun } from './run-part.ts';
-import type { SearchedParameter } from './run-search-parameter.ts';
+  type Signals,
+} from '../../bench/experiment/experiment.ts';
+import type { RunMeters } from '../../bench/load/live-meters.ts';
+import type { ThreadPool } from '../../bench/load/load-threads.ts';
+import type { PhaseReports } from '../../bench/load/phase-result.ts';
+import type { Meeting } from '../../bench/parts/meeting.ts';
+import type { ClusterStalls } from '../../bench/result/cluster-stalls.ts';
+import type { PlacementSurvey } from '../../bench/result/placement.ts';
+import type { IdleProbes } from '../../bench/result/controls.ts';
+import type { Environment, RateSearch, RunResult } from '../../bench/result/result.ts';
+import { localPlacement } from '../../bench/targets/local-placement.ts';
+import type { Placement } from '../../bench/targets/placement.ts';
+import type { Target } from '../../bench/targets/target.ts';
+import type { Experiment, Workload } from '../../bench/workload/workload.ts';
+import type { ChannelSettings } from '../../client/channel.ts';
+import type { User } from '../../client/token-source.ts';
+import type { RunOptions, RunRequest } from './request.ts';
+import type { SearchedParameter } from './search-parameter.ts';
 
 /** The limit for connecting. */
 const connectTimeoutMs = 5_000;
@@ -35,10 +35,20 @@ const reconnect = { baseMs: 100, maxMs: 2_000 };
 /** An API server reads pages of 10,000 pods, with up to 20 kB each. */
 const replyBytesMax = 256 * 1024 * 1024;
 
-/** All settings of a run. */
-export interface Run {
-  readonly options: RunOptions;
+/** What a plan needs in order to run. */
+export interface RunContext {
   readonly user: User | null;
+  readonly startedAt: Date;
+  readonly directory: string;
+  readonly pool: ThreadPool;
+  /** This process sends one part of the load; undefined if it sends all. `reports` receives its phases as they end. */
+  readonly part?: { readonly meeting: Meeting; readonly reports: PhaseReports[] } | undefined;
+  /** Undefined without `--ssh` and `--kube`. */
+  readonly remote?: RemoteRun | undefined;
+}
+
+/** All settings of a run. */
+export interface Run extends RunContext, Pick<RunRequest, 'options' | 'command'> {
   readonly workload: Workload;
   /** How the rate was found, if the experiment has a goal. */
   readonly search?: RateSearch | undefined;
@@ -54,19 +64,6 @@ export interface Run {
   readonly experiment?: Experiment | undefined;
   /** The rounds for each target. */
   readonly rounds: number;
-  readonly startedAt: Date;
-  readonly directory: string;
-  /** The arguments for the command that repeats the run, with flags from variables. */
-  readonly words: readonly string[];
-  /** The names of these variables. */
-  readonly variables: readonly string[];
-  readonly pool: ThreadPool;
-  /** The listener of `--metrics-listen`. */
-  readonly metrics: MetricsListener | null;
-  /** This process sends one part of the load; undefined if it sends all. */
-  readonly part?: PartOfRun | undefined;
-  /** Undefined without `--ssh` and `--kube`. */
-  readonly remote?: RemoteRun | undefined;
 }
 
 export interface RemoteRun {
@@ -81,6 +78,10 @@ export interface RemoteRun {
   probeIdle(bytesPerSec: number, signal: AbortSignal): Promise<IdleProbes>;
 }
 
+export function placementOf({ options, remote }: Pick<Run, 'options' | 'remote'>): Placement {
+  return remote?.placement ?? localPlacement(Math.random, options.dataDirectory && resolve(options.dataDirectory));
+}
+
 /** The CPUs of the load generator's host. */
 export function generatorCpus({ remote }: Run): number {
   return remote?.generator?.environment.cpuCount ?? cpus().length;
@@ -90,7 +91,9 @@ export function generatorCpus({ remote }: Run): number {
 export interface Watchers {
   readonly meters: RunMeters | undefined;
   readonly events: ExperimentEvents;
-  readonly interrupts: Interrupts;
+  readonly interrupts: Signals & { readonly reason: string | null };
+  /** After each load that may have left keys behind. */
+  readonly onOutcome?: (outcome: ExperimentOutcome) => void;
 }
 
 /** Runs all rounds, without output about the result. */
@@ -100,7 +103,7 @@ export function sendLoad(run: Run, { meters, events, interrupts }: Watchers): Pr
 
 export function specOf(run: Run, meters: RunMeters | undefined): ExperimentSpec {
   const { options, workload, targets, rounds, user, directory, part } = run;
-  const loading = import('../bench/load/load.ts'); // loads while the target is checked
+  const loading = import('../../bench/load/load.ts'); // loads while the target is checked
   return {
     ...{ workload, targets, rounds, user, directory, meters },
     channel: channelOf(options),
@@ -120,19 +123,5 @@ export function channelOf({ transport, cluster }: Pick<RunOptions, 'transport' |
     ...{ transport, tls: cluster?.tls ?? null, connectTimeoutMs, keepAliveMs, keepAliveTimeoutMs, reconnect },
     maxReceiveBytes: replyBytesMax,
     heldBytesMax: 2 * replyBytesMax,
-  };
-}
-
-/** The callbacks for progress and log lines. */
-export function experimentEvents(progress: Progress, quiet: boolean): ExperimentEvents {
-  if (quiet) return { log: quietLog, onProgress: () => {}, onCleanup: () => {} };
-  const log: Log = {
-    info: (line) => progress.line(line),
-    warn: (line) => progress.line(`warning: ${line}`),
-  };
-  return {
-    log,
-    onProgress: (title, load) => progress.update(title, load),
-    onCleanup: (title, keys) => progress.status(`${title}  cleaning up: ${keys} keys deleted`),
   };
 }

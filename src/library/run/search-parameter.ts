@@ -2,26 +2,26 @@
  * `--search PARAMETER`: the highest value of a parameter at which the workload keeps its own thresholds. Each try reads the
  * workload anew with another value, and gets new servers: one that has held a larger value keeps its size and its history.
  */
-import { formatDurationMs } from '../base/duration.ts';
-import { Failure, messageOf } from '../base/failure.ts';
-import { nearestWords } from '../base/nearest-words.ts';
-import { achievedShareMin, busyParts, twoDigits } from '../bench/experiment/capacity.ts';
-import type { ExperimentOutcome } from '../bench/experiment/experiment.ts';
-import { isBarelyLighter } from '../bench/experiment/fixed-load.ts';
-import { type Judged, searchHighest } from '../bench/experiment/search.ts';
-import type { Probe, RateSearch } from '../bench/result/result.ts';
-import { summarizeRun } from '../bench/result/run-summary.ts';
-import type { Log } from '../bench/targets/target.ts';
-import { shortened } from '../bench/workload/shortened.ts';
-import { type Experiment, peakRate, type Workload } from '../bench/workload/workload.ts';
-import { describeAssumptions, unitWords, valueWords } from '../checks/compare/parameter.ts';
-import { isExcused } from '../checks/cause/excuse.ts';
-import { generatorStops } from '../checks/cause/hindrances.ts';
-import { badMoment, hinderedWords } from '../checks/decision/bad-moment.ts';
-import { brokenLimits, errorFractionMax } from '../checks/run/thresholds.ts';
+import { formatDurationMs } from '../../base/duration.ts';
+import { Failure, messageOf } from '../../base/failure.ts';
+import { nearestWords } from '../../base/nearest-words.ts';
+import { achievedShareMin, busyParts, twoDigits } from '../../bench/experiment/capacity.ts';
+import type { ExperimentOutcome } from '../../bench/experiment/experiment.ts';
+import { isBarelyLighter } from '../../bench/experiment/fixed-load.ts';
+import { type Judged, searchHighest } from '../../bench/experiment/search.ts';
+import type { Probe, RateSearch } from '../../bench/result/result.ts';
+import { summarizeRun } from '../../bench/result/run-summary.ts';
+import type { Log } from '../../bench/targets/target.ts';
+import { shortened } from '../../bench/workload/shortened.ts';
+import { type Experiment, peakRate, type Workload } from '../../bench/workload/workload.ts';
+import { describeAssumptions, unitWords, valueWords } from '../../checks/compare/parameter.ts';
+import { isExcused } from '../../checks/cause/excuse.ts';
+import { generatorStops } from '../../checks/cause/hindrances.ts';
+import { badMoment, hinderedWords } from '../../checks/decision/bad-moment.ts';
+import { brokenLimits, errorFractionMax } from '../../checks/run/thresholds.ts';
 import { FailedLoads } from './failed-loads.ts';
-import { generatorCpus, type Run } from './run-load.ts';
-import { type RateFound, searchOn, type Send, withinBytes } from './run-search.ts';
+import { generatorCpus, type Run } from './load.ts';
+import { type RateFound, searchOn, type Send, withinBytes } from './search.ts';
 
 const tryMs = 20_000;
 const triesMax = 12;

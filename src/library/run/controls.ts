@@ -1,21 +1,20 @@
 /** Runs the experiments that the diagnosis asks for (checks/cause/control-plan.ts), on new clusters and within a time limit. */
-import { nowMs, orAborted } from '../base/clock.ts';
-import { messageOf } from '../base/failure.ts';
-import { type ExperimentEvents, runExperiment, type Signals } from '../bench/experiment/experiment.ts';
-import { plannedBytes } from '../bench/plan/planned-bytes.ts';
-import { clientsFactor, type Control } from '../bench/result/controls.ts';
-import type { Controls, ExtraLoad, RunResult } from '../bench/result/result.ts';
-import { StartedTarget } from '../bench/targets/started-target.ts';
-import { shortened } from '../bench/workload/shortened.ts';
-import type { Workload } from '../bench/workload/workload.ts';
-import { describeControl } from '../checks/cause/control-effects.ts';
-import { nextControl } from '../checks/cause/control-plan.ts';
-import { leaderOf, neededBytesPerSec } from '../checks/run/host-usage.ts';
-import type { RunEvidence } from '../checks/run/run-check.ts';
-import { worstRound } from '../checks/run/worst-round.ts';
-import { failedLoad } from '../checks/verdicts/run-verdict.ts';
-import { quietLog } from './output.ts';
-import { type Run, specOf } from './run-load.ts';
+import { nowMs, orAborted } from '../../base/clock.ts';
+import { messageOf } from '../../base/failure.ts';
+import { type ExperimentEvents, runExperiment, type Signals } from '../../bench/experiment/experiment.ts';
+import { plannedBytes } from '../../bench/plan/planned-bytes.ts';
+import { clientsFactor, type Control } from '../../bench/result/controls.ts';
+import type { Controls, ExtraLoad, RunResult } from '../../bench/result/result.ts';
+import { StartedTarget } from '../../bench/targets/started-target.ts';
+import { shortened } from '../../bench/workload/shortened.ts';
+import type { Workload } from '../../bench/workload/workload.ts';
+import { describeControl } from '../../checks/cause/control-effects.ts';
+import { nextControl } from '../../checks/cause/control-plan.ts';
+import { leaderOf, neededBytesPerSec } from '../../checks/run/host-usage.ts';
+import type { RunEvidence } from '../../checks/run/run-check.ts';
+import { worstRound } from '../../checks/run/worst-round.ts';
+import { failedLoad } from '../../checks/verdicts/run-verdict.ts';
+import { type Run, specOf } from './load.ts';
 
 /** Two minutes, less the time to drain a load and stop its members. */
 const budgetMs = 95_000;
@@ -33,7 +32,7 @@ export async function runControls(
   interrupts: Signals,
 ): Promise<Controls | null> {
   const [target, ...others] = run.targets;
-  if (!run.options.runsControls) return null;
+  if (!run.options.runsControls || run.workload.memberDown) return null;
   if (!(target instanceof StartedTarget) || others.length > 0 || target.variant !== null) return null;
   const failed = failedLoad(result);
   let control = failed && nextControl(failed);
@@ -103,7 +102,7 @@ async function runControl(control: Control, setup: Setup): Promise<ExtraLoad | n
   if (send === null) return null;
   const { targets, rounds, failure } = await send(
     specOf({ ...run, workload, targets: [target], rounds: 1 }, undefined),
-    { ...events, log: quietLog, onProgress: (_, load) => events.onProgress(title, load) },
+    { ...events, log: { ...events.log, info: () => {} }, onProgress: (_, load) => events.onProgress(title, load) },
     setup.signals,
   );
   if (failure !== null) throw failure.cause;

@@ -2,12 +2,12 @@
  * Confirms the result of a comparison: the recommended variant runs on, for much longer and without events. It runs in
  * slices. As soon as one fails, the next best variant is recommended and confirmed.
  */
-import { Failure } from '../base/failure.ts';
-import type { ExperimentOutcome } from '../bench/experiment/experiment.ts';
-import type { ClusterStalls } from '../bench/result/cluster-stalls.ts';
-import { summarizeRun } from '../bench/result/run-summary.ts';
-import type { Variant } from '../bench/workload/workload.ts';
-import { recommend } from '../checks/compare/recommendation.ts';
+import { Failure } from '../../base/failure.ts';
+import type { ExperimentOutcome } from '../../bench/experiment/experiment.ts';
+import type { ClusterStalls } from '../../bench/result/cluster-stalls.ts';
+import { summarizeRun } from '../../bench/result/run-summary.ts';
+import type { Variant } from '../../bench/workload/workload.ts';
+import { recommend } from '../../checks/compare/recommendation.ts';
 
 const sliceMsMax = 120_000;
 

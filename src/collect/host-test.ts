@@ -1,0 +1,43 @@
+/** Tests this host without a server, for `bench check` and for a suite. */
+import { mkdtemp, rm } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { Failure, systemReason } from '../base/failure.ts';
+import { createHostSampler } from '../metrics/host-sampler.ts';
+import { testDisk, watchWriters } from './disk-test.ts';
+import { hostFacts } from './host-facts.ts';
+import type { MachineEvidence } from './machine-evidence.ts';
+
+export const diskWindows = 3;
+
+export type HostTest = Pick<MachineEvidence, 'host' | 'disk' | 'writers'>;
+
+/** `directory` must be one that the caller removes. */
+export async function testHost(
+  directory: string,
+  windowMs: number,
+  signal: AbortSignal,
+  onWindow: (nth: number) => void = () => {},
+): Promise<HostTest> {
+  const sampler = await createHostSampler(directory);
+  const writersSince = await watchWriters(sampler);
+  const path = join(directory, 'disk-test');
+  const disk = await testDisk({ windows: diskWindows, windowMs, path, sampler, signal, onWindow });
+  const writers = await writersSince();
+  await rm(path);
+  return { disk, writers, host: await hostFacts(directory) };
+}
+
+/** `parent` is the value of `--dir`. */
+export async function makeTestDirectory(parent: string): Promise<string> {
+  try {
+    return await mkdtemp(resolve(parent, 'bench-check-'));
+  } catch (thrown) {
+    throw new Failure(
+      'CHECK_DIR',
+      `cannot write to ${parent === '.' ? 'this directory' : parent}: ${systemReason(thrown)}`,
+      {
+        remedy: 'choose a writable directory with --dir',
+      },
+    );
+  }
+}

@@ -1,0 +1,62 @@
+/** Which features of a workload work where. docs/workloads.md has the same table. */
+import { Failure, usage } from '../../base/failure.ts';
+import { isUpgrade } from '../../bench/workload/upgrade-event.ts';
+import { type Experiment, networkOf, type Workload } from '../../bench/workload/workload.ts';
+import type { PlacementOptions } from './request.ts';
+
+export const testbedFlags = { endpoints: '--endpoints', ssh: '--ssh', kubernetes: '--kube' } as const;
+type TestbedKind = keyof typeof testbedFlags;
+
+interface Capability {
+  /** Follows the name of the workload. */
+  readonly what: string;
+  readonly isNeeded: (workload: Workload) => boolean;
+  /** Local members have every capability, and a user's cluster has none. */
+  readonly isRemote: boolean;
+}
+
+export const capabilities: readonly Capability[] = [
+  { what: 'simulates a network', isRemote: false, isNeeded: (workload) => networkOf(workload) !== null },
+  { what: 'rehearses an upgrade', isRemote: false, isNeeded: ({ events }) => events.some(isUpgrade) },
+  {
+    what: 'has a "neighbour" event',
+    isRemote: false,
+    isNeeded: ({ events }) => events.some(({ neighbour }) => neighbour),
+  },
+  { what: 'injects faults', isRemote: true, isNeeded: ({ events }) => events.length > 0 },
+  ...(['tls', 'flags', 'maintenance', 'memberDown'] as const).map((field) => ({
+    what: `sets "${field}"`,
+    isRemote: true,
+    isNeeded: (workload: Workload) => workload[field] !== undefined,
+  })),
+];
+
+/** Throws a Failure that names the user's flag. */
+export function requireCapabilities({ workload, variants }: Experiment, kind: TestbedKind): void {
+  const loads = [workload, ...variants.map((variant) => variant.workload)];
+  const missing = capabilities.find((each) => loads.some(each.isNeeded) && (kind === 'endpoints' || !each.isRemote));
+  if (missing === undefined) return;
+  const [needs, remedy] =
+    kind === 'endpoints'
+      ? ['needs a cluster that bench starts', 'use --target etcd:3 instead of --endpoints']
+      : ['works only with local members', `remove ${testbedFlags[kind]}`];
+  throw new Failure('TARGET', `workload ${workload.name} ${missing.what}, which ${needs}`, { remedy });
+}
+
+/** Throws a Failure if the experiment needs local members. */
+export function fitToPlacement(experiment: Experiment, { kind, size }: PlacementOptions): Experiment {
+  const { workload, variants } = experiment;
+  requireCapabilities(experiment, kind);
+  // Variants have a single member so that local members do not share a disk. Here each host has its own.
+  if (variants.length > 0 && variants.every(({ members, memberDisks }) => members === 1 && memberDisks === undefined))
+    return { ...experiment, variants: variants.map((variant) => ({ ...variant, members: size })) };
+  const needed = Math.max(
+    workload.events.length > 0 || workload.memberDown ? 3 : 1,
+    ...variants.map(({ members }) => members ?? 1),
+  );
+  if (needed <= size) return experiment;
+  throw usage(
+    `workload ${workload.name} needs ${needed} members`,
+    kind === 'ssh' ? `name ${needed} hosts in --ssh` : `use --target etcd:${needed}`,
+  );
+}

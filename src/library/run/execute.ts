@@ -1,0 +1,71 @@
+/** The sequence of a run: its loads, its result, and control runs after a failure. It prints nothing. */
+import type { Failure } from '../../base/failure.ts';
+import { toolName, toolVersion } from '../../base/files.ts';
+import type { ExperimentOutcome } from '../../bench/experiment/experiment.ts';
+import { ratiosOf } from '../../bench/result/ratios.ts';
+import { formatVersion, type RunFailure, type RunResult } from '../../bench/result/result.ts';
+import { environment } from '../../metrics/fingerprint.ts';
+import type { Run, Watchers } from './load.ts';
+import { measure } from './measure.ts';
+import { overridesAsGiven } from './request.ts';
+
+/** The limit for describing the machine. */
+const fingerprintMs = 3_000;
+
+export interface Executed {
+  readonly result: RunResult;
+  /** What ended the run early. */
+  readonly failure: Failure | null;
+}
+
+/** Returns false if the result could not be saved. */
+export type Save = (directory: string, result: RunResult) => Promise<boolean>;
+
+/** Saves the result before the control runs, and again after them. Throws a Failure if nothing was measured. */
+export async function execute(planned: Run, watchers: Watchers, save: Save): Promise<Executed> {
+  const { outcome: all, ...found } = await measure(planned, watchers);
+  const [run, { events, interrupts }] = [{ ...planned, ...found }, watchers];
+  // The last round cannot tell a lost connection from a failed member.
+  const outcome = run.remote?.lost.aborted ? { ...all, rounds: all.rounds.slice(0, -1), failure: null } : all;
+  if (outcome.rounds.length === 0) run.remote?.lost.throwIfAborted();
+  const measured = await resultOf(run, outcome, interrupts.reason);
+  const isSaved = await save(run.directory, measured);
+  const controls = isSaved && (await (await import('./controls.ts')).runControls(run, measured, events, interrupts));
+  const result = controls ? { ...measured, controls } : measured;
+  if (controls) await save(run.directory, result);
+  return { result, failure: outcome.failure?.cause ?? null };
+}
+
+export async function resultOf(run: Run, outcome: ExperimentOutcome, interrupted: string | null): Promise<RunResult> {
+  const { targets, rounds, failure, pairs } = outcome;
+  return {
+    formatVersion,
+    ...(run.options.name === null ? {} : { name: run.options.name }),
+    tool: { name: toolName, version: toolVersion() },
+    startedAt: run.startedAt.toISOString(),
+    endedAt: new Date().toISOString(),
+    command: run.command,
+    workload: run.workload,
+    workloadFile: run.options.workloadFile,
+    overrides: overridesAsGiven(run.options.overrides),
+    // Called after the load, because it starts a dozen short processes.
+    environment: run.remote?.generator?.environment ?? (await environment(fingerprintMs)),
+    targets,
+    rounds,
+    roundsAsked: run.rounds,
+    failure: failure === null || interrupted !== null ? null : withoutCause(failure),
+    ratios: ratiosOf(
+      targets.flatMap(({ name, confirms }) => (confirms === undefined ? [name] : [])),
+      rounds,
+    ),
+    ...(pairs !== undefined && { pairs, worseMax: run.options.gate?.worseMax, ratios: [] }), // its pairs have the one ratio
+    ...(run.search === undefined ? {} : { search: run.search }),
+    ...(run.limitLoad && { limitLoad: run.limitLoad }),
+    ...(run.stalls && { stalls: run.stalls }),
+    interrupted,
+  };
+}
+
+function withoutCause({ target, round, words, exitCode }: RunFailure): RunFailure {
+  return { target, round, words, exitCode };
+}
