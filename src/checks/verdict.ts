@@ -78,13 +78,15 @@ export interface Requirements {
   /** Of the run; null if it was disabled. */
   readonly quotaBytes: number | null;
   /** For each member, including `margin`. `databaseBytes` is the quota, and `writeIops` is extrapolated. */
-  readonly recommended: Readonly<Record<Resource, number | null> & Record<'cores' | 'memoryBytes', number>>;
+  readonly recommended: Readonly<Record<Resource, number | null> & Record<'cores' | 'fsyncMs', number>>;
+  /** `writeIops` holds only for this one. */
+  readonly fileSystem: string | null;
   readonly margin: number;
   readonly peakWindowMs: number;
   /** Null if the database had stopped growing. */
   readonly growthBytesPerHour: number | null;
-  /** The most utilized resource of the tested hosts. Their bandwidths are unknown. */
-  readonly tightest: { readonly resource: Exclude<Resource, `${string}PerSec`>; readonly share: number };
+  /** The most utilized resource of the tested hosts. The limits of their disks and links are unknown. */
+  readonly tightest: { readonly resource: 'cores' | 'memoryBytes' | 'databaseBytes'; readonly share: number };
 }
 
 /** What changed from one to another. `unclear`: chance or the machine may explain it. `same`: small, or within the limit of a gate. */

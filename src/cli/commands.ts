@@ -138,12 +138,16 @@ export const commands: readonly Command[] = [
     usage: 'run <workload> [flags]',
     summary: 'Benchmark etcd with a workload, and report the bottleneck',
     description: [
-      'Send the requests of a workload to a server. The report says whether the server keeps up, and what the bottleneck is. The workload is a built-in name, a YAML file, or "-" for standard input.',
+      'Send the requests of a workload to a server. The report says whether the server keeps up, and what the bottleneck is. The workload is a built-in name, a YAML file, or "-" for standard input. A suite, or several workloads, run in turn and get one verdict.',
       'By default, the command starts and benchmarks the built-in server. Use "--target etcd" to start etcd instead, or --endpoints to benchmark a running cluster.',
     ],
     flags: runFlags,
     examples: [
       ['bench run', 'List the built-in workloads with their descriptions'],
+      [
+        'bench run preproduction --ssh h1,h2,h3 --target etcd@3.6.4 --set nodes=500',
+        'Decide whether three hosts are ready for 500 Kubernetes nodes',
+      ],
       ['bench run s --target etcd', 'Start etcd and run the small workload of "etcdctl check perf"'],
       ['bench run s --endpoints https://10.0.0.5:2379', 'Benchmark a running cluster'],
       ['bench run kubernetes --set nodes=1000 --target etcd:3', 'Test whether etcd sustains 1,000 Kubernetes nodes'],

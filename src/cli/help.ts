@@ -1,7 +1,16 @@
 /** Formats the `--help` texts. Prose wraps at the terminal width; example commands never wrap, so they can be pasted. */
 import yargs from 'yargs';
 import { maxOf } from '../base/extremes.ts';
-import { readWorkload, shippedWorkloads, workloadGroups } from '../bench/workload/workload-file.ts';
+import { parseSuite } from '../bench/workload/suite-file.ts';
+import {
+  isSuite,
+  parseWorkload,
+  readWorkloadText,
+  shippedSuites,
+  shippedWorkloads,
+  workloadGroups,
+} from '../bench/workload/workload-file.ts';
+import { noOverrides } from '../bench/workload/workload-overrides.ts';
 import { wrapText } from '../report/text.ts';
 import { commonFlags, type Example, type Flag, type HelpTopic } from './flags.ts';
 import { columnsOf } from './output.ts';
@@ -42,7 +51,9 @@ export async function commandHelp(topic: HelpTopic, width = terminalWidth()): Pr
   return joinBlocks([
     ...description.map((paragraph) => wrapText('', paragraph, width)),
     section('Usage', [`  bench ${usage}`]),
-    name === 'run' ? section('Built-in workloads', wrapText('  ', shippedWorkloads.join(', '), width)) : [],
+    name === 'run'
+      ? section('Built-in workloads', wrapText('  ', [...shippedSuites, ...shippedWorkloads].join(', '), width))
+      : [],
     ...(subcommands === undefined
       ? [await flagLines([...topic.flags, ...commonFlags], width)]
       : [
@@ -57,15 +68,19 @@ export async function commandHelp(topic: HelpTopic, width = terminalWidth()): Pr
 /** The built-in workloads, for `bench run` without a workload. */
 export async function workloadsHelp(): Promise<string> {
   const widest = Math.max(...shippedWorkloads.map(({ length }) => length));
-  const lineOf = async (name: string): Promise<string> =>
-    `  ${name.padEnd(widest)}  ${(await readWorkload(name)).description}\n`;
-  const groups = Object.entries(workloadGroups).map(
+  const lineOf = async (name: string): Promise<string> => `  ${name.padEnd(widest)}  ${await descriptionOf(name)}\n`;
+  const groups = Object.entries({ 'Decide before production:': shippedSuites, ...workloadGroups }).map(
     async ([question, names]) => `\n${question}\n${(await Promise.all(names.map(lineOf))).join('')}`,
   );
   return (
     `bench run needs a workload: a YAML file, or one of these built-in workloads.\n${(await Promise.all(groups)).join('')}\n` +
     'Example: bench run s --target etcd\n'
   );
+}
+
+async function descriptionOf(name: string): Promise<string> {
+  const source = await readWorkloadText(name);
+  return (isSuite(source) ? parseSuite(source, noOverrides) : parseWorkload(source.text, source.path)).description;
 }
 
 /** `--json`, `--out DIR` or `--contents[=TIME]`. */

@@ -54,7 +54,7 @@ function isHostAddress(address: string): boolean {
 }
 
 /** `etcd@PATH` becomes `etcd:3@PATH`. */
-function targetsWith(members: number, flags: TypedFlags): readonly string[] {
+export function targetsWith(members: number, flags: TypedFlags): readonly string[] {
   const targets = flags.has('target') ? flags.all('target') : ['embedded'];
   return targets.map((target) => target.replace(/^(etcd|embedded)(?=@|$)/, `$1:${members}`));
 }

@@ -16,6 +16,7 @@ import { decidingPart } from '../checks/verdicts/run-verdict.ts';
 import type { Typed } from './flags.ts';
 import { readOutputs, tellWaiting } from './output.ts';
 import { holdsRuns, reportHistory } from './report-history.ts';
+import { reportSavedSuites, suiteDirectory } from './report-suite.ts';
 import { judgeAndRender, showNew } from './run-finish.ts';
 import { worseMaxOf } from './run-options.ts';
 
@@ -28,6 +29,8 @@ export async function reportCommand({ positional, flags }: Typed): Promise<numbe
   if (flags.has('openmetrics') && flags.has('junit'))
     throw new Failure('USAGE', '--openmetrics cannot be used with --junit');
   const outputs = await readOutputs(flags);
+  const suites = await Promise.all(positional.map(suiteDirectory));
+  if (suites.some(Boolean)) return reportSavedSuites(suites, flags, outputs);
   const worseMax = worseMaxOf(flags);
   if (worseMax !== null && others.length !== 1)
     throw usage('--fail-if-worse needs exactly two runs', 'pass the baseline, then the candidate');

@@ -4,12 +4,11 @@ import type { ExperimentOutcome } from '../bench/experiment/experiment.ts';
 import type { ThreadPool } from '../bench/load/load-threads.ts';
 import type { Setup } from '../bench/remote/shell.ts';
 import { dropIfEmpty, makeRunDirectory } from '../bench/result/run-directory.ts';
-import { readWorkloadText } from '../bench/workload/workload-file.ts';
+import { isSuite, readWorkloadText } from '../bench/workload/workload-file.ts';
 import { execute, type Save } from '../library/run/execute.ts';
 import { channelOf, type Run } from '../library/run/load.ts';
 import { measure } from '../library/run/measure.ts';
 import { planRun, type RunPlan } from '../library/run/plan.ts';
-import type { RunRequest } from '../library/run/request.ts';
 import { readUser, withNamedCluster } from './connection-options.ts';
 import type { Typed } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
@@ -18,15 +17,15 @@ import { readPlacement } from './placement-options.ts';
 import { experimentEvents, Progress } from './progress.ts';
 import { repeatingCommand } from './repeating-command.ts';
 import { tellBeforehand, tellLeftovers } from './run-notices.ts';
-import { readRunOptions, type RunFlags } from './run-options.ts';
+import { type FlagRequest, readRunOptions, type RunFlags } from './run-options.ts';
 import { printManifest, withSession } from './run-session.ts';
-
-export type FlagRequest = RunRequest & { readonly options: RunFlags };
 
 /** `pool` has the threads for the load. Returns the exit code. */
 export async function runCommand(given: Typed, interrupts: Interrupts, pool: ThreadPool): Promise<number> {
   const typed = await withNamedCluster(given, process.env);
   const request = await readRequest(typed);
+  if (typed.positional.length > 1 || isSuite(request.source))
+    return (await import('./run-suite.ts')).suiteCommand(typed, request, interrupts, pool);
   const [plan, { options }] = [await planRun(request), request];
   if (plan.placement?.kind === 'kubernetes' && typed.flags.has('manifest'))
     return printManifest(plan.placement, [plan]);

@@ -8,10 +8,9 @@ import { curvesOf, summarizeRun } from '../bench/result/run-summary.ts';
 import { decidingLoad } from '../checks/decision/bad-moment.ts';
 import { failedRound } from '../checks/decision/failed-round.ts';
 import { outagesOf } from '../checks/run/outages.ts';
-import type { RunVerdict } from '../checks/verdict.ts';
 import { jsonSummary } from '../checks/verdicts/json-summary.ts';
 import { judgeRun } from '../checks/verdicts/run-verdict.ts';
-import { verdictDocument, type VerdictDocument } from '../checks/verdicts/verdict-document.ts';
+import { verdictDocument } from '../checks/verdicts/verdict-document.ts';
 import { runJunit } from '../report/junit.ts';
 import { renderRun } from '../report/run-text.ts';
 import { type Outputs, saved, saveFile, textWidth } from './output.ts';
@@ -40,7 +39,8 @@ export async function judgeAndRender(
 ): Promise<number> {
   const input = reportInputOf(result);
   const { verdict, summaries } = input;
-  const document = await saveVerdict(directory, verdict);
+  const document = verdictDocument(verdict);
+  await saveFile(join(directory, 'verdict.json'), `${JSON.stringify(document, null, 2)}\n`);
   if (junit !== null) await saveFile(junit, runJunit(result, verdict, decidingLoad(result, verdict)));
   if (!json) process.stdout.write(renderRun(input, { width: textWidth(), all }));
   const details = repeatingCommand(['report', directory, '--all'], process.env['npm_command']);
@@ -63,10 +63,4 @@ export function reportInputOf(result: RunResult): ReportInput {
     curves: summaries.map((summary) => curvesOf(result, summary, failedRound(result, summary.target))),
     outages: result.rounds.map(outagesOf),
   };
-}
-
-export async function saveVerdict(directory: string, verdict: RunVerdict): Promise<VerdictDocument> {
-  const document = verdictDocument(verdict);
-  await saveFile(join(directory, 'verdict.json'), `${JSON.stringify(document, null, 2)}\n`);
-  return document;
 }

@@ -4,9 +4,16 @@ import { parseDurationMs } from '../base/duration.ts';
 import { Failure, usage } from '../base/failure.ts';
 import { partsMax } from '../bench/parts/parts-rules.ts';
 import { turnsMsMax } from '../bench/workload/steady.ts';
+import { namesWorkload } from '../bench/workload/workload-file.ts';
 import type { OverrideTexts } from '../bench/workload/workload-overrides.ts';
 import type { TransportName } from '../client/channel.ts';
-import { defaultOptions, type GateOptions, type PartOption, type RunOptions } from '../library/run/request.ts';
+import {
+  defaultOptions,
+  type GateOptions,
+  type PartOption,
+  type RunOptions,
+  type RunRequest,
+} from '../library/run/request.ts';
 import { readClusterAccess } from './connection-options.ts';
 import type { TypedFlags } from './flags.ts';
 import { type Outputs, readOutputs } from './output.ts';
@@ -15,6 +22,8 @@ export interface RunFlags extends RunOptions, Outputs {
   /** Null without `--metrics-listen`. */
   readonly metricsListen: ListenAddress | null;
 }
+
+export type FlagRequest = RunRequest & { readonly options: RunFlags };
 
 /** The address of `--metrics-listen`. */
 export interface ListenAddress {
@@ -27,11 +36,12 @@ export interface ListenAddress {
 export async function readRunOptions(positional: readonly string[], flags: TypedFlags): Promise<RunFlags> {
   const [workloadFile, ...more] = positional;
   assert(workloadFile !== undefined, 'without a workload the command lists them');
-  if (more.length > 0) {
+  const stray = more.find((word) => !namesWorkload(word) || flags.has('parts') || flags.has('manifest'));
+  if (stray !== undefined) {
     const remedy = flags.has('ssh')
       ? 'separate the hosts of --ssh with commas, without spaces'
       : 'see bench run --help';
-    throw usage(`unexpected argument "${more[0]}": bench run takes one workload`, remedy);
+    throw usage(`unexpected argument "${stray}"`, remedy);
   }
   const maxBytes = flags.text('max-bytes');
   const rounds = flags.text('rounds');

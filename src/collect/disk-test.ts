@@ -1,10 +1,12 @@
 /**
  * Measures how long a disk takes for small synced writes, as etcd's log makes them: 2 KB and fdatasync, again and
- * again. The file is filled with zeros first, as `bench node` does with its log.
+ * again. Like etcd, it appends to a preallocated file, so the first write to each block also commits the journal.
  *
  * Calls are synchronous, so that delays of the event loop are not measured.
  */
-import { closeSync, fdatasyncSync, openSync, writeSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { closeSync, fdatasyncSync, ftruncateSync, openSync, writeSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { nowMs, sleep } from '../base/clock.ts';
 import type { HostSampler } from '../metrics/host-sampler.ts';
@@ -40,17 +42,15 @@ export interface DiskTestOptions {
 }
 
 const segmentBytes = 64 * 1024 * 1024;
-const zeros = new Uint8Array(1024 * 1024);
+/** At most, for each fsync. The kernel writes the journal, so it counts for the device but not for this process. */
+const journalBytes = 24 * 1024;
 const append = new Uint8Array(2_048).fill(0x5a);
 /** The event loop runs this often, so that an interrupt is noticed. */
 const turnMs = 50;
 
 export async function testDisk(options: DiskTestOptions): Promise<DiskWindow[]> {
-  const { fileBytes = segmentBytes } = options;
   const file = openSync(options.path, 'w');
   try {
-    for (let at = 0; at < fileBytes; at += zeros.length) writeSync(file, zeros, 0, zeros.length, at);
-    fdatasyncSync(file);
     const windows: DiskWindow[] = [];
     while (windows.length < options.windows && !options.signal.aborted) {
       options.onWindow(windows.length + 1);
@@ -62,16 +62,27 @@ export async function testDisk(options: DiskTestOptions): Promise<DiskWindow[]> 
   }
 }
 
+/** Node.js has no fallocate. Without the program, the file is sparse, as etcd's is where the system call fails. */
+function preallocate(file: number, { path, fileBytes = segmentBytes }: DiskTestOptions): void {
+  ftruncateSync(file, 0);
+  spawnSync('fallocate', ['-l', String(fileBytes), resolve(path)], { stdio: 'ignore' });
+  ftruncateSync(file, fileBytes);
+  fdatasyncSync(file);
+}
+
 async function testWindow(file: number, options: DiskTestOptions): Promise<DiskWindow> {
   const { windowMs, sampler, signal, fileBytes = segmentBytes } = options;
+  preallocate(file, options);
   const startMs = nowMs();
   await sampler.sample(startMs);
   const ownBefore = writtenBytes();
   const tookMs: number[] = [];
   let turnEndMs = startMs + turnMs;
   for (let endMs = startMs; endMs - startMs < windowMs && !signal.aborted;) {
+    const offset = (tookMs.length * append.length) % fileBytes;
+    if (offset === 0 && tookMs.length > 0) preallocate(file, options);
     const beganMs = nowMs();
-    writeSync(file, append, 0, append.length, (tookMs.length * append.length) % fileBytes);
+    writeSync(file, append, 0, append.length, offset);
     fdatasyncSync(file);
     endMs = nowMs();
     tookMs.push(endMs - beganMs);
@@ -81,7 +92,7 @@ async function testWindow(file: number, options: DiskTestOptions): Promise<DiskW
   }
   const elapsedMs = nowMs() - startMs;
   const { cpuFraction, stealFraction, diskWriteBytesPerSec } = await sampler.sample(nowMs());
-  const ownPerSec = ((writtenBytes() - ownBefore) * 1e3) / elapsedMs;
+  const ownPerSec = ((writtenBytes() - ownBefore + journalBytes * tookMs.length) * 1e3) / elapsedMs;
   const otherBytesPerSec = diskWriteBytesPerSec === null ? null : Math.max(0, diskWriteBytesPerSec - ownPerSec);
   return { ...summary(tookMs, elapsedMs), cpuFraction, stealFraction, otherBytesPerSec };
 }

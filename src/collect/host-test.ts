@@ -41,3 +41,8 @@ export async function makeTestDirectory(parent: string): Promise<string> {
     );
   }
 }
+
+/** Names the user's directory instead of the temporary one. */
+export function withDirectory(test: HostTest, directory: string): HostTest {
+  return { ...test, host: { ...test.host, storage: test.host.storage && { ...test.host.storage, directory } } };
+}

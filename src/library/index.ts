@@ -5,7 +5,7 @@ import type { Evidence } from '../collect/evidence.ts';
 import { summarizeCheck } from '../report/check-summary.ts';
 import { runChild } from './child.ts';
 import { diagnoseEvidence, type Diagnosis, formatCheck } from './pipeline.ts';
-import { flagsOf, requestOf } from './request.ts';
+import { requestOf, runFlagsOf } from './request.ts';
 
 export type Source =
   /** Logs, configuration, saved output, archives, a bundle, a snapshot or data directories. */
@@ -57,6 +57,23 @@ export interface RunOptions extends Options {
   readonly target?: string;
   /** A running cluster, in place of `target`. */
   readonly endpoints?: readonly string[];
+  /** Hosts for the members. */
+  readonly ssh?: readonly string[];
+  /** Pods for the members. */
+  readonly kube?: {
+    readonly context?: string;
+    readonly kubeconfig?: string;
+    readonly namespace?: string;
+    readonly storageClass?: string;
+  };
+  /** Agrees to create pods, and to load hosts that already run etcd. */
+  readonly yes?: boolean;
+  /** The directory whose disk the members use. */
+  readonly dir?: string;
+  /** The parameter whose highest passing value to find. */
+  readonly search?: string;
+  readonly rounds?: number;
+  readonly quick?: boolean;
   readonly duration?: string;
   /** Overrides parameters and fields of the workload. */
   readonly set?: Readonly<Record<string, string | number | boolean>>;
@@ -68,8 +85,18 @@ export interface RunSummary {
   readonly verdict: string;
   readonly exitCode: number;
   readonly cause: string;
-  /** Contains result.json, verdict.json and report.html. */
+  /** Contains report.html and the saved results. */
   readonly directory: string;
+  /** Only for a suite. */
+  readonly criteria?: readonly {
+    readonly id: string;
+    readonly status: 'pass' | 'warn' | 'fail' | 'skip';
+    readonly values: readonly string[];
+    readonly limit: string;
+  }[];
+  /** For a search, `carried` is the highest value that passed. */
+  readonly recommendation?: { readonly advice: string; readonly sizing?: { readonly carried: number | null } };
+  /** Empty for a suite. */
   readonly targets: readonly {
     readonly name: string;
     readonly achievedPerSec: number | null;
@@ -126,10 +153,7 @@ export function explain(message: string): Explanation {
 
 /** `workload` is a path, or the name of a shipped workload. Resolves with any verdict, and rejects if there is none. */
 export async function runWorkload(workload: string, options: RunOptions = {}): Promise<RunSummary> {
-  const { target, endpoints, duration, out, tls, user, set = {} } = options;
-  const overrides = Object.entries(set).map(([name, value]) => `--set=${name}=${value}`);
-  const flags = [...flagsOf({ target, endpoints, duration, out, ...tls, user: user?.name }), ...overrides];
   const path = workload.startsWith('-') ? `./${workload}` : workload;
-  const { output, exitCode } = await runChild('cli/main.js', ['run', path, '--json', ...flags], options);
-  return { ...(output as RunSummary), exitCode };
+  const { output, exitCode } = await runChild('cli/main.js', ['run', path, '--json', ...runFlagsOf(options)], options);
+  return { targets: [], ...(output as Omit<RunSummary, 'targets'>), exitCode };
 }

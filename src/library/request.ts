@@ -4,7 +4,7 @@ import type { User } from '../client/token-source.ts';
 import type { CheckRequest } from '../collect/sources/request.ts';
 import type { NamedFile } from '../collect/tls-files.ts';
 import { variableOf } from '../ctl/flags.ts';
-import type { Options, Source } from './index.ts';
+import type { Options, RunOptions, Source } from './index.ts';
 
 export function requestOf(sources: readonly Source[], options: Options): { request: CheckRequest; user: User | null } {
   const files = sources.flatMap((source) => ('files' in source ? source.files : []));
@@ -66,4 +66,34 @@ function userInEnvironment(): User | null {
 
 export function flagsOf(values: Readonly<Record<string, string | readonly string[] | undefined>>): readonly string[] {
   return Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : `--${name}=${String(value)}`));
+}
+
+/** Rejects an unknown option, because a run that ignored it could pass on the wrong hosts. */
+export function runFlagsOf(options: RunOptions): readonly string[] {
+  const {
+    target,
+    endpoints,
+    ssh,
+    kube,
+    yes,
+    dir,
+    search,
+    rounds,
+    quick,
+    duration,
+    out,
+    tls,
+    user,
+    set = {},
+    ...others
+  } = options;
+  const { context, kubeconfig, namespace, storageClass, ...ofKube } = kube ?? {};
+  const unknown = Object.keys({ ...others, ...ofKube }).find((name) => name !== 'signal');
+  if (unknown !== undefined) throw new TypeError(`runWorkload has no option "${unknown}"`);
+  return [
+    ...Object.entries({ kube, yes, quick }).flatMap(([name, isOn]) => (isOn ? `--${name}` : [])),
+    ...flagsOf({ target, endpoints, ssh, dir, search, duration, out, ...tls, user: user?.name }),
+    ...flagsOf({ context, kubeconfig, namespace, 'storage-class': storageClass, rounds: rounds?.toString() }),
+    ...Object.entries(set).map(([name, value]) => `--set=${name}=${value}`),
+  ];
 }

@@ -49,17 +49,17 @@ function toneOf({ verdict, word, causes, exitCode }: Answer): string {
 }
 
 /** A complete document, UTF-8. `writtenBy` is the tool with its version. */
-export function renderAnswerPage(checked: Answer, writtenBy: string): string {
+export function renderAnswerPage(checked: Answer, writtenBy: string, command = 'check'): string {
   const answer = withHeadline(checked);
   const { verdict, meaning, checkedAt, findings, blocks, names } = answer;
   const troubles = troublesOf(answer);
   const quiet = findings.filter((finding) => !troubles.includes(finding));
   const period = blocks.find((block) => block.kind === 'period');
   const page = html`<html lang="en">
-    ${pageHead(`${verdict}: ${meaning}`, "'none'", blocks.some(({ kind }) => kind === 'members') ? style : '')}
+    ${pageHead(`${answer.word ?? verdict}: ${meaning}`, "'none'", blocks.some(({ kind }) => kind === 'members') ? style : '')}
     <body>
       <div class="bar">
-        <span><b>bench check</b></span
+        <span><b>bench ${command}</b></span
         >${checkedAt !== null && html`<span>${minute(checkedAt)}</span>`}
       </div>
       <main>

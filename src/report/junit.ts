@@ -3,6 +3,7 @@ import { ExitCode } from '../base/failure.ts';
 import type { RunResult } from '../bench/result/result.ts';
 import type { Answer } from '../checks/answer.ts';
 import type { FindingStatus } from '../checks/check.ts';
+import type { SuiteVerdict } from '../checks/suite/suite-verdict.ts';
 import type { RunVerdict, TargetVerdict } from '../checks/verdict.ts';
 import { escapeHtml } from './markup.ts';
 
@@ -48,6 +49,17 @@ export function runJunit(result: RunResult, verdict: RunVerdict, deciding: numbe
   const thresholdsDecide = verdict.exitCode !== ExitCode.pass && verdict.recommendation?.regression === undefined;
   const cases = targets.flatMap((target) => thresholdCases(`${load} on ${target.target}`, target, thresholdsDecide));
   return document('run', result.startedAt, [...cases, verdictCase(load, verdict, targets)]);
+}
+
+/** A criterion without a result is an error, unless a failure explains why it has none. */
+export function suiteJunit({ criteria, verdict, checkedAt }: SuiteVerdict): string {
+  const cases = criteria.map(({ id, status, values, limit, problem }): TestCase => ({
+    name: id,
+    status: status === 'skip' && verdict !== 'FAIL' ? 'error' : status,
+    message: `${values.join(', ')}${limit && `; limit: ${limit}`}`,
+    details: problem ? [problem.summary, ...problem.evidence, problem.remedy ?? ''] : [],
+  }));
+  return document('run', checkedAt ?? '', cases);
 }
 
 function thresholdCases(name: string, target: TargetVerdict, thresholdsDecide: boolean): readonly TestCase[] {

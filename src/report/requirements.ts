@@ -21,11 +21,17 @@ const formats: Readonly<Record<Resource, (value: number) => string>> = {
 };
 const resources = Object.keys(formats) as Resource[];
 
-export function describeRequirements({ recommended, margin, tightest, growthBytesPerHour }: Requirements): string[] {
+export function describeRequirements(requirements: Requirements): string[] {
+  const { resource, share } = requirements.tightest;
+  return [...describeHardware(requirements), text.tightest({ resource: text.limit[resource], share })];
+}
+
+export function describeHardware({ recommended, fileSystem, growthBytesPerHour }: Requirements): string[] {
+  const { diskBytesPerSec: diskBytes, networkBytesPerSec, memoryBytes } = recommended;
+  const megabits = networkBytesPerSec && Math.ceil(networkBytesPerSec / 125e3);
   return [
-    text.recommended({ ...recommended, marginShare: margin }),
-    text.tightest({ resource: text.limit[tightest.resource], share: tightest.share }),
-    ...(growthBytesPerHour === null ? [] : [text.growing({ growthBytes: growthBytesPerHour })]),
+    text.recommended({ ...recommended, fileSystem, diskBytes, megabits }),
+    ...(memoryBytes === null ? [text.unsteady({ growthBytes: growthBytesPerHour })] : []),
   ];
 }
 

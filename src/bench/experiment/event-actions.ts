@@ -24,8 +24,6 @@ export interface EventTools {
   /** The prefix of all keys of the run. */
   readonly prefix: string;
   readonly log: Log;
-  /** A directory on the disk of the members. */
-  readonly directory: string;
   /** Aborts when the whole cluster is about to be stopped. */
   readonly signal: AbortSignal;
 }

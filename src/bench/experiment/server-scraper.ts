@@ -143,6 +143,7 @@ export function serverSample(atMs: number, now: Exposition, before: Exposition |
     isLeader: flag(now, 'etcd_server_is_leader'),
     defragSecondsTotal: now.value('etcd_disk_backend_defrag_duration_seconds_sum'),
     compactionPauseMsTotal: now.value('etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds_sum'),
+    compactionsTotal: now.value('etcd_debugging_mvcc_db_compaction_total_duration_milliseconds_count'),
     compactionMsTotal: now.value('etcd_debugging_mvcc_db_compaction_total_duration_milliseconds_sum'),
     snapshotSecondsTotal: now.value('etcd_disk_backend_snapshot_duration_seconds_sum'),
     walFsyncsTotal: now.value(`${walFsync}_count`),

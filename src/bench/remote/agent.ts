@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { gunzipSync } from 'node:zlib';
 import { testDisk } from '../../collect/disk-test.ts';
+import { testHost } from '../../collect/host-test.ts';
 import { localHost } from '../../collect/host.ts';
 import { localEtcds } from '../../collect/local-etcds.ts';
 import { cpuQuotaOf } from '../../metrics/cpu-quota.ts';
@@ -22,7 +23,7 @@ import { cleanEnvironment } from '../targets/server-process.ts';
 import { servesReads } from '../targets/serves-reads.ts';
 import { monitorHost } from './host-monitor.ts';
 import { memoryDirectory, probeActivity, probeCore } from './host-probe.ts';
-import { answerProbes, probeBandwidth, probeLink, probeRoundTrip, probeStalls } from './link-probe.ts';
+import { answerProbes, probeBandwidth, probeLink, probeRoundTrip, probeStalls, probeSteadily } from './link-probe.ts';
 import { spawnInAgent } from './remote-server.ts';
 
 export type Agent = typeof agent;
@@ -31,7 +32,7 @@ export const agent = {
   ...{ facts, environment, firstLineOf, append, decompress },
   ...{ describeDisk, mounts, measureDisk, answerProbes, probeLink, probeBandwidth, probeStalls },
   ...{ refuseFullDisks, spawn: spawnInAgent, servesReads, monitorHost, startNeighbour },
-  ...{ probeRoundTrip, probeCore, probeActivity, memoryDirectory },
+  ...{ probeRoundTrip, probeSteadily, probeCore, probeActivity, memoryDirectory, testHost },
   remove: (directory: string): Promise<void> => thisHost.remove(directory),
   runningEtcd: async (): Promise<number | null> => (await localEtcds(localHost))[0]?.pid ?? null,
   runExperiment: generateLoad,
@@ -74,7 +75,7 @@ async function measureDisk(
   signal: AbortSignal,
 ): Promise<Pick<DiskSurvey, 'fsyncMeanMs' | 'fsyncP99Ms'>> {
   const [path, sampler] = [join(directory, 'disk-test'), await createHostSampler(directory)];
-  const plan = { fileBytes: 4 * 2 ** 20, windows: 3, windowMs: 1_000 };
+  const plan = { fileBytes: 16 * 2 ** 20, windows: 3, windowMs: 1_000 };
   const windows = await testDisk({ ...plan, path, sampler, signal, onWindow: () => {} });
   await rm(path);
   const best = windows.reduce((a, b) => (b.syncsPerSec > a.syncsPerSec ? b : a));

@@ -4,11 +4,13 @@
  */
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
-import { nowMs } from '../../base/clock.ts';
+import { nowMs, sleep } from '../../base/clock.ts';
+import { minOf } from '../../base/extremes.ts';
 import { messageOf, systemCodeOf } from '../../base/failure.ts';
 import type { Transfer } from '../../collect/network/network-evidence.ts';
 import { type Connect, measureTransfer, type Send } from '../../collect/network/transfer.ts';
 import { median } from '../measure/statistics.ts';
+import type { LinkTest } from '../result/suite.ts';
 
 /** Long enough for two retransmissions of the SYN. */
 export const connectMsMax = 4_000;
@@ -97,6 +99,43 @@ export async function probeStalls(host: string, port: number): Promise<number> {
   await Promise.allSettled(Array.from({ length: stallProbe.connections }, () => connector(host, port)(probe)));
   const limitMs = Math.min(...times) + stallMs;
   return times.length === 0 ? 1 : times.filter((ms) => ms > limitMs).length / times.length;
+}
+
+/** About 400 probes per second on a local network, which is too few to queue. */
+const steadyProbe = { connections: 8, pauseMs: 20 };
+
+/** Jitter and loss over a longer time. */
+export async function probeSteadily(
+  host: string,
+  port: number,
+  durationMs: number,
+  signal: AbortSignal,
+): Promise<Omit<LinkTest, 'ends'>> {
+  const trips: Trip[] = [];
+  const endMs = nowMs() + durationMs;
+  const probe = async (send: Send): Promise<void> => {
+    for (let isOpen = true; isOpen && nowMs() < endMs && !signal.aborted;) {
+      await sleep(2 * Math.random() * steadyProbe.pauseMs);
+      const fromMs = nowMs();
+      isOpen = await send(0, bulkMsMax);
+      trips.push({ fromMs, ms: nowMs() - fromMs });
+    }
+  };
+  await Promise.allSettled(Array.from({ length: steadyProbe.connections }, () => connector(host, port)(probe)));
+  return summarizeTrips(trips);
+}
+
+type Trip = Readonly<Record<'fromMs' | 'ms', number>>;
+
+/** A lost packet stalls one connection, so later probes overtake it. A pause of either end stalls them all. */
+export function summarizeTrips(trips: readonly Trip[]): Omit<LinkTest, 'ends'> {
+  if (trips.length === 0) return { p99Ms: connectMsMax, lostShare: 1 };
+  const limitMs = minOf(trips.map(({ ms }) => ms)) + stallMs;
+  const isLost = ({ fromMs, ms }: Trip): boolean =>
+    ms > limitMs &&
+    trips.some((other) => other.fromMs > fromMs + stallMs / 4 && other.fromMs + other.ms < fromMs + ms - stallMs / 4);
+  const times = trips.flatMap((trip) => (isLost(trip) ? [] : trip.ms)).sort((a, b) => a - b);
+  return { p99Ms: times[Math.ceil(0.99 * times.length) - 1]!, lostShare: 1 - times.length / trips.length };
 }
 
 /** For a port on which nothing listens yet. Sends no data. */

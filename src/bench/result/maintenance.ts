@@ -77,3 +77,9 @@ function compactions(samples: readonly ServerSample[]): readonly Timing[] {
     return { fromMs: Math.max(0, Math.min(fromMs, toMs - tookMs)), toMs, tookMs, blockedMs };
   });
 }
+
+/** etcd times compactions in whole milliseconds, so a small one shows only in their count. */
+export function hasCompacted({ server }: RoundResult): boolean {
+  const counters = ['compactionsTotal', 'compactionPauseMsTotal'] as const;
+  return server.series.some(({ samples }) => counters.some((counter) => increments(samples, counter).length > 0));
+}

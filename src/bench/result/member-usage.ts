@@ -24,7 +24,7 @@ export const resources = [
 export type Resource = (typeof resources)[number];
 
 /** Null for what could not be measured. */
-export type MemberUsage = Readonly<Record<Resource | 'walFsyncsPerSec' | 'diskBusyShare', Level | null>>;
+export type MemberUsage = Readonly<Record<Resource | 'walFsyncsPerSec', Level | null>>;
 
 type Point = readonly [atMs: number, value: number | null];
 
@@ -57,7 +57,6 @@ export function memberUsage(round: RoundResult, member: ServerSeries): MemberUsa
     networkBytesPerSec: rate('networkBytesTotal'),
     databaseBytes: size('dbSizeBytes'),
     walFsyncsPerSec: rate('walFsyncsTotal'),
-    diskBusyShare: ofDisk('diskBusyFraction'),
   };
 }
 

@@ -47,7 +47,7 @@ async function resultPath(path: string): Promise<string> {
   }
 }
 
-async function readBounded(path: string): Promise<string> {
+export async function readBounded(path: string): Promise<string> {
   try {
     const file = await open(path, 'r');
     try {
@@ -62,7 +62,7 @@ async function readBounded(path: string): Promise<string> {
   }
 }
 
-function parseObject(text: string, name: string): AnyDocument {
+export function parseObject(text: string, name: string): AnyDocument {
   let value: unknown;
   try {
     value = JSON.parse(text);
@@ -93,7 +93,7 @@ function expected(issue: z.core.$ZodIssue): string {
   return `${type === 'object' ? 'an' : 'a'} ${type}`;
 }
 
-function broken(name: string, why: string): Failure {
+export function broken(name: string, why: string): Failure {
   return new Failure('RESULT_FILE', `cannot read the result ${name}: ${why}`, {
     remedy: 'pass a directory written by bench run',
   });

@@ -334,7 +334,7 @@ const serverSample = z.object({
   /** For how long the batches of compactions have blocked writes. */
   compactionPauseMsTotal: numberOrNull.optional(),
   /** Counted at the end of a compaction, and of a snapshot that the member streams to a client or a peer. */
-  ...each(numberOrNull.optional(), 'compactionMsTotal', 'snapshotSecondsTotal'),
+  ...each(numberOrNull.optional(), 'compactionsTotal', 'compactionMsTotal', 'snapshotSecondsTotal'),
   ...each(numberOrNull.optional(), 'walFsyncsTotal', 'walFsyncSecondsTotal', 'backendCommitSecondsTotal'),
   /** Page faults that waited for the disk, and the bytes read from it. Only if bench can see the process. */
   ...each(numberOrNull.optional(), 'majorFaultsTotal', 'readBytesTotal'),

@@ -7,12 +7,11 @@ import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { assert } from '../../base/assert.ts';
-import { Failure, messageOf, systemReason } from '../../base/failure.ts';
+import { Failure, systemReason } from '../../base/failure.ts';
 import { packageFile, readStdin, readText } from '../../base/files.ts';
 import { nearestWords } from '../../base/nearest-words.ts';
 import { readPasted } from '../../base/text-file.ts';
 import {
-  type AppliedOverride,
   applyOverrides,
   type FieldPath,
   formatPath,
@@ -21,7 +20,7 @@ import {
   setFields,
 } from './workload-overrides.ts';
 import { computed, meantParameter, parameterProblems } from './parameters.ts';
-import { brokenRules, type Problem } from './workload-rules.ts';
+import { brokenRules } from './workload-rules.ts';
 import {
   type PlacedPlan,
   flagProblems,
@@ -35,10 +34,8 @@ import {
 import { workloadSchema } from './workload-schema.ts';
 import { toWorkload } from './workload-values.ts';
 import type { Disk, Experiment, Variant, Workload } from './workload.ts';
-import { type Document, isMap, isNode, isPair, LineCounter, parseDocument, type YAMLError } from 'yaml';
-import { aliasesMax, yamlLimit } from '../../flags/config-yaml.ts';
+import { fileCharsMax, overlaps, problemsOf, Source } from './yaml-source.ts';
 
-const fileCharsMax = 64 * 1024;
 /** UTF-8 needs at most 3 bytes for a UTF-16 code unit. */
 const fileBytesMax = 3 * fileCharsMax;
 /** The name of standard input in messages. */
@@ -111,6 +108,10 @@ export function parseExperiment(
 function parse(text: string, path: string, overrides: OverrideTexts) {
   const source = new Source(readPasted(text).text, path);
   const data = source.data();
+  if (hasSteps(data))
+    throw new Failure('WORKLOAD', `${path} is a suite, but a single workload is needed here`, {
+      remedy: 'run the suite by itself',
+    });
   const applied = applyOverrides(data, overrides);
   const { file, problems } = check(data);
   const [first, ...others] = problems;
@@ -120,12 +121,20 @@ function parse(text: string, path: string, overrides: OverrideTexts) {
   return { source, data, file, workload: toWorkload(file, name) };
 }
 
+export function isSuite({ text, path }: WorkloadText): boolean {
+  return text.includes('steps') && hasSteps(new Source(readPasted(text).text, path).data());
+}
+
+function hasSteps(data: unknown): boolean {
+  return typeof data === 'object' && data !== null && 'steps' in data && !('phases' in data);
+}
+
 function check(document: unknown) {
   const { data, problems } = computed(document);
   if (problems.length > 0) return { file: null, problems };
   const { data: file, error } = workloadSchema.safeParse(data);
   if (file === undefined) {
-    const found = error.issues.sort(byUnknownField).map(problemOf);
+    const found = problemsOf(error);
     return { file: null, problems: found.map((problem) => meantParameter(problem, data)) };
   }
   const names = parameterProblems(file.parameters, Object.keys(workloadSchema.in.shape));
@@ -189,27 +198,6 @@ function isFile(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isDirectory() === false;
 }
 
-type Issue = NonNullable<ReturnType<typeof workloadSchema.safeParse>['error']>['issues'][number];
-
-/** Sorts unknown fields first, because a missing field is often a mistyped one. */
-function byUnknownField(a: Issue, b: Issue): number {
-  return Number(b.code === 'unrecognized_keys') - Number(a.code === 'unrecognized_keys');
-}
-
-/** If no branch of a union matches, the problem is that of the branch with the right kind of value. */
-function problemOf(issue: Issue): Problem {
-  const path = issue.path.filter((part) => typeof part !== 'symbol');
-  if (issue.code === 'invalid_union') {
-    const inner = issue.errors.map((issues) => issues[0]).find((found) => (found?.path.length ?? 0) > 0);
-    if (inner !== undefined) {
-      const deeper = problemOf(inner);
-      return { path: [...path, ...deeper.path], message: deeper.message };
-    }
-  }
-  if (issue.code === 'unrecognized_keys') return { path: [...path, issue.keys[0] ?? ''], message: issue.message };
-  return { path, message: issue.message };
-}
-
 /** The workloads that come with bench, by task. */
 export const workloadGroups: Readonly<Record<string, readonly string[]>> = {
   'Test whether a target sustains a load:': [
@@ -233,11 +221,18 @@ export const workloadGroups: Readonly<Record<string, readonly string[]>> = {
 };
 
 export const shippedWorkloads: readonly string[] = Object.values(workloadGroups).flat();
+export const shippedSuites: readonly string[] = ['preproduction'];
+const shipped = [...shippedWorkloads, ...shippedSuites];
+
+/** As opposed to a stray word on the command line. */
+export function namesWorkload(word: string): boolean {
+  return shippedWorkloadFile(word) !== null || /\.ya?ml$/.test(word);
+}
 
 /** The path of the workload `s`, `S` or `s.yaml`; null if there is none. */
 function shippedWorkloadFile(word: string): string | null {
   const name = word.toLowerCase().replace(/\.yaml$/, '');
-  return shippedWorkloads.includes(name) ? fileURLToPath(packageFile(`workloads/${name}.yaml`)) : null;
+  return shipped.includes(name) ? fileURLToPath(packageFile(`workloads/${name}.yaml`)) : null;
 }
 
 /** The workload that was probably meant by an unknown name. */
@@ -245,111 +240,7 @@ export function nearestWorkload(word: string): string | null {
   const name = basename(word)
     .toLowerCase()
     .replace(/\.ya?ml$/, '');
-  if (shippedWorkloads.includes(name)) return name;
-  const long = shippedWorkloads.filter((each) => each.length > 2); // single letters are similar to almost any word
+  if (shipped.includes(name)) return name;
+  const long = shipped.filter((each) => each.length > 2); // single letters are similar to almost any word
   return nearestWords(name, long, 1)[0] ?? null;
-}
-
-/** The text of a workload file, parsed, with the line and column of each field for error messages. */
-class Source {
-  readonly #path: string;
-  readonly #lines = new LineCounter();
-  readonly #document: Document;
-
-  constructor(text: string, path: string) {
-    this.#path = path;
-    if (text.length > fileCharsMax) throw this.#at(0, `is longer than ${fileCharsMax} characters`);
-    try {
-      this.#document = parseDocument(text, { lineCounter: this.#lines, prettyErrors: false, logLevel: 'error' });
-    } catch (thrown) {
-      throw this.#unreadable(thrown);
-    }
-    const [error] = this.#document.errors;
-    if (error === undefined) return;
-    if (yamlLimit(error.message) !== null) throw this.#unreadable(error, error.pos[0]);
-    throw this.#at(error.pos[0], `is not valid YAML: ${yamlReason(error)}`);
-  }
-
-  data(): unknown {
-    try {
-      return this.#document.toJS({ maxAliasCount: aliasesMax }) as unknown;
-    } catch (thrown) {
-      throw this.#unreadable(thrown);
-    }
-  }
-
-  /** For limits of the parser. */
-  #unreadable(thrown: unknown, offset = 0): Failure {
-    const message = messageOf(thrown);
-    return this.#at(offset, `cannot be read: ${yamlLimit(message) ?? firstLine(message)}`);
-  }
-
-  /** If a flag has set a wrong value in several places, it is reported once. */
-  failure(problem: Problem, others: readonly Problem[], applied: readonly AppliedOverride[]): Failure {
-    const { path, message } = problem;
-    const flag = flagOf(problem, applied);
-    const unrelated = others.filter((other) => flag === undefined || flagOf(other, applied) !== flag);
-    const more = unrelated.length === 0 ? '' : ` (and ${unrelated.length} more)`;
-    const field = path.length === 0 ? 'the workload' : formatPath(path);
-    if (flag !== undefined) return new Failure('WORKLOAD', `${flag}: ${field} ${message}${more}`);
-    return this.#at(this.#offsetOf(path), `${field} ${message}${more}`);
-  }
-
-  #at(offset: number, message: string): Failure {
-    const { line, col } = this.#lines.linePos(offset);
-    // The counter returns line 0 before the first line.
-    return new Failure('WORKLOAD', `${this.#path}:${Math.max(1, line)}:${Math.max(1, col)}: ${message}`);
-  }
-
-  /**
-   * The position of the field's value, or of its name if the value is a group. For a missing field, that of the nearest
-   * group around it.
-   */
-  #offsetOf(path: FieldPath): number {
-    for (let depth = path.length; depth > 0; depth--) {
-      const offset = this.#keyOffset(path.slice(0, depth));
-      if (offset !== null) return offset;
-    }
-    return rangeStart(this.#document.contents) ?? 0;
-  }
-
-  #keyOffset(path: FieldPath): number | null {
-    const parent: unknown = path.length === 1 ? this.#document.contents : this.#document.getIn(path.slice(0, -1), true);
-    const name = path[path.length - 1]!;
-    if (isMap(parent)) {
-      const pair = parent.items.find((item) => isPair(item) && keyText(item.key) === String(name));
-      return pair === undefined ? null : rangeStart(pair.key);
-    }
-    return rangeStart(this.#document.getIn(path, true));
-  }
-}
-
-/** The flag that has caused the problem, as typed; undefined if the file has caused it. */
-function flagOf({ path }: Problem, applied: readonly AppliedOverride[]): string | undefined {
-  return applied.findLast((override) => overlaps(override.path, path))?.flag;
-}
-
-function rangeStart(node: unknown): number | null {
-  return isNode(node) ? (node.range?.[0] ?? null) : null;
-}
-
-function keyText(key: unknown): string {
-  const value: unknown = typeof key === 'object' && key !== null && 'value' in key ? key.value : key;
-  return String(value);
-}
-
-/** Whether one path is inside the other. Then the flag has set the wrong field, or the group in which it is missing. */
-function overlaps(a: FieldPath, b: FieldPath): boolean {
-  return a.slice(0, b.length).every((part, i) => part === b[i] || String(part) === String(b[i]));
-}
-
-/** The message of the parser, without its advice for programmers. */
-function yamlReason({ code, message }: YAMLError): string {
-  return code === 'MULTIPLE_DOCS'
-    ? 'a second document starts here, but a workload must be a single document'
-    : firstLine(message);
-}
-
-function firstLine(text: string): string {
-  return text.split('\n')[0] ?? '';
 }

@@ -3,6 +3,8 @@ import { defaultQuotaBytes } from '../../api/quota.ts';
 import { maxOf } from '../../base/extremes.ts';
 import { sum } from '../../base/sum.ts';
 import { largestKnown } from '../../bench/measure/statistics.ts';
+import { plannedBytes } from '../../bench/plan/planned-bytes.ts';
+import { hasCompacted } from '../../bench/result/maintenance.ts';
 import {
   type Level,
   memberUsage,
@@ -14,14 +16,20 @@ import {
 import type { RoundResult } from '../../bench/result/result.ts';
 import { measuredPhases } from '../../bench/result/run-summary.ts';
 import { whileMeasured } from '../../bench/result/server-summary.ts';
+import { compacts } from '../../bench/workload/compaction.ts';
+import { syncsPerWrite } from '../cause/resource-suspects.ts';
 import type { RunEvidence } from '../run/run-check.ts';
 import type { Requirements } from '../verdict.ts';
 
 const margin = 0.25;
 /** A shorter load has no sustained level. */
 const loadMsMin = 20_000;
-/** Five WAL fsyncs for each heartbeat and each backend commit, at their default intervals. */
-const batchedFsyncsPerSec = 50;
+/** etcd's own limit for the p99, which also keeps heartbeats on time. */
+const fsyncMsMax = 10;
+/** A request can wait for two WAL fsyncs on each of two members, and for a backend commit. That may take half of its limit. */
+const fsyncsPerLatencyLimit = 10;
+/** On other file systems, IOPS have not been validated. btrfs needs five times as many. */
+const validatedFileSystems = ['ext4', 'xfs'];
 /** The data and a cache flush. A journal adds more, which then counts as not batchable. */
 const writesPerFsync = 2;
 
@@ -38,9 +46,18 @@ export function requirementsOf(evidence: RunEvidence): Requirements | null {
   // Under qemu-user, etcd reports no CPU time and no memory.
   if (!cores?.peak || !memory?.peak || database === null) return null;
   const [iops, disk, network] = [busiest('writeIops'), busiest('diskBytesPerSec'), busiest('networkBytesPerSec')];
-  const neededIops = iops && afterBatching(iops, busiest('walFsyncsPerSec')?.sustained ?? 0, evidence);
+  const [fsyncMs, fileSystem] = [neededFsyncMs(evidence), target.storage?.fileSystem ?? null];
+  const neededIops =
+    iops && validatedFileSystems.includes(fileSystem ?? '')
+      ? afterBatching(iops, busiest('walFsyncsPerSec')?.sustained ?? 0, fsyncMs)
+      : null;
+  const growthBytesPerHour = growthOf(round, database);
+  // The history is largest just before a compaction, and a shortened load compacts early.
+  const hasFullHistory =
+    plannedBytes({ ...workload, preload: 0 }, 0) === 0 ||
+    (compacts(workload) && hasCompacted(round) && workload.shortenedToMs === undefined);
+  const isSteady = hasFullHistory && growthBytesPerHour === null;
   const quotaBytes = quotaOf(target.serverCommand ?? []);
-  const diskBusyShare = busiest('diskBusyShare')?.sustained ?? null;
   return {
     margin,
     peakWindowMs,
@@ -49,36 +66,42 @@ export function requirementsOf(evidence: RunEvidence): Requirements | null {
       used: Object.fromEntries(resources.map((each) => [each, usage[each]])) as Pick<MemberUsage, Resource>,
     })),
     quotaBytes,
+    fileSystem,
     recommended: {
-      cores: withMargin(cores),
+      fsyncMs,
+      // A fraction of a core is a quota, which pauses the member for up to 100 ms at a time.
+      cores: Math.ceil(withMargin(cores)),
       // The resident size has only those pages of the database that were read. A snapshot reads all of them.
-      memoryBytes: roundUp((1 + margin) * (memory.peak + database.peak), 2 ** 27),
+      memoryBytes: isSteady ? roundUp((1 + margin) * (memory.peak + database.peak), 2 ** 27) : null,
       writeIops: neededIops && Math.max(1, withMargin(neededIops)),
       diskBytesPerSec: disk && withMargin(disk),
       networkBytesPerSec: network && withMargin(network),
-      databaseBytes: Math.max(defaultQuotaBytes, roundUp(2 * database.peak, 2 ** 30)),
+      databaseBytes: isSteady ? Math.max(defaultQuotaBytes, roundUp(2 * database.peak, 2 ** 30)) : null,
     },
-    growthBytesPerHour: growthOf(round, database),
+    growthBytesPerHour,
     tightest: tightest({
       ...hostUtilization(evidence, round, usages),
-      writeIops: iops?.sustained && diskBusyShare ? (diskBusyShare * neededIops!.sustained) / iops.sustained : null,
       databaseBytes: quotaBytes && database.peak / quotaBytes,
     }),
   };
 }
 
-/**
- * On a slower disk, etcd puts more entries into each WAL fsync, while the backend writes as much as before. A request
- * then waits for about two fsyncs, so few clients or a tight latency limit leave less room for batching.
- */
-function afterBatching(iops: Level, fsyncsPerSec: number, { workload, summary }: RunEvidence): Level {
+/** Few clients or a tight latency limit need faster fsyncs than etcd itself does. */
+function neededFsyncMs({ workload, summary }: RunEvidence): number {
   const limitsMs = Object.entries(workload.thresholds).flatMap(([name, ms]) =>
     name.endsWith('Ms') && typeof ms === 'number' ? ms : [],
   );
-  const forClients = (4 * (summary.achievedPerSec ?? 0)) / workload.clients;
-  const neededPerSec = Math.max(batchedFsyncsPerSec, forClients, 5e3 / Math.min(...limitsMs));
-  if (fsyncsPerSec <= neededPerSec) return iops;
-  const saved = (fsyncsPerSec - neededPerSec) * Math.min(writesPerFsync, iops.sustained / fsyncsPerSec);
+  const forClientsMs = (1e3 * workload.clients) / (summary.offeredPerSec ?? 0) / syncsPerWrite;
+  return Number(Math.min(fsyncMsMax, forClientsMs, Math.min(...limitsMs) / fsyncsPerLatencyLimit).toPrecision(2));
+}
+
+/**
+ * On a slower disk, etcd puts more entries into each WAL fsync, while the backend writes as much as before. Null for a device
+ * that counts no flushes, whose writes cannot be told apart.
+ */
+function afterBatching(iops: Level, fsyncsPerSec: number, fsyncMs: number): Level | null {
+  if (iops.sustained < writesPerFsync * fsyncsPerSec) return null;
+  const saved = Math.max(0, fsyncsPerSec - 1e3 / fsyncMs) * writesPerFsync;
   return { sustained: iops.sustained - saved, peak: iops.peak - saved };
 }
 

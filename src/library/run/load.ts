@@ -16,6 +16,7 @@ import type { ClusterStalls } from '../../bench/result/cluster-stalls.ts';
 import type { PlacementSurvey } from '../../bench/result/placement.ts';
 import type { IdleProbes } from '../../bench/result/controls.ts';
 import type { Environment, RateSearch, RunResult } from '../../bench/result/result.ts';
+import type { IdleTests } from '../../bench/result/suite.ts';
 import { localPlacement } from '../../bench/targets/local-placement.ts';
 import type { Placement } from '../../bench/targets/placement.ts';
 import type { Target } from '../../bench/targets/target.ts';
@@ -75,6 +76,7 @@ export interface RemoteRun {
   readonly generator: { readonly environment: Environment; readonly runExperiment: typeof runExperiment } | null;
   /** Prepares the host of this member to send a load. */
   runBeside(member: number): Promise<typeof runExperiment>;
+  testIdle(durationMs: number, signal: AbortSignal): Promise<IdleTests>;
   probeIdle(bytesPerSec: number, signal: AbortSignal): Promise<IdleProbes>;
 }
 

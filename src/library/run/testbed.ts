@@ -6,6 +6,7 @@ import { smallestBytes } from '../../bench/plan/planned-bytes.ts';
 import { versionIn } from '../../bench/releases/release.ts';
 import { diskBytesMin } from '../../bench/remote/directory-obstacles.ts';
 import { probeIdle } from '../../bench/remote/idle-probes.ts';
+import { testIdleHosts } from '../../bench/remote/idle-tests.ts';
 import { installDependencies, installServers } from '../../bench/remote/install-server.ts';
 import { localNetwork, pathNeeds } from '../../bench/remote/load-path.ts';
 import { Obstacles } from '../../bench/remote/obstacles.ts';
@@ -64,6 +65,7 @@ export async function openTestbed(
       await installDependencies([host], setup);
       return runExperimentOn.bind(null, host);
     },
+    testIdle: (...args) => testIdleHosts(testbed, ...args),
     probeIdle: (...args) => probeIdle(testbed, ...args),
     generator: generator && {
       environment: await generator.agent.environment(),

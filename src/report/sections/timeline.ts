@@ -17,8 +17,11 @@ import { isRemote } from './host-strips.ts';
 import { latencyLimits, type Strip, type StripId } from './strip.ts';
 import { overlaidStrips, stripsOf } from './strips.ts';
 
-/** `key` is visible when the page opens, and `more` is collapsed. */
-export function timelineSections(input: ReportInput): { readonly key: Markup | null; readonly more: Markup | null } {
+/** `key` is visible when the page opens, and `more` is collapsed. `scope` keeps the ids of `key` unique among several runs. */
+export function timelineSections(
+  input: ReportInput,
+  scope = '',
+): { readonly key: Markup | null; readonly more: Markup | null } {
   const timelines = input.curves.flatMap((_, i) => timelineOf(input, i) ?? []);
   const [first] = timelines;
   if (first === undefined) return { key: null, more: null };
@@ -28,11 +31,11 @@ export function timelineSections(input: ReportInput): { readonly key: Markup | n
     const key = [...new Set([latency!, ...causeStrips(input, first), ...usual])];
     const more = first.strips.filter((strip) => !key.includes(strip) && strip.id !== 'leader');
     return {
-      key: openPart('Timeline', legend(timelines), drawTimeline(key, first.frame, 'key'), missingNotes(first)),
+      key: openPart('Timeline', legend(timelines), drawTimeline(key, first.frame, `${scope}key`), missingNotes(first)),
       more: more.length === 0 ? null : part('More charts', drawTimeline(more, first.frame, 'more'), memberTable(first)),
     };
   }
-  const overlaid = [legend(timelines), overlaidTimeline(input, timelines)];
+  const overlaid = [legend(timelines), overlaidTimeline(input, timelines, `${scope}all`)];
   const separate = timelines.map(
     (each) =>
       html`<details class="own">
@@ -48,7 +51,7 @@ export function timelineSections(input: ReportInput): { readonly key: Markup | n
     return (
       strips.length > 0 &&
       html`<h3 class="target">${each.label}</h3>
-        ${drawTimeline(strips, each.frame, `c${each.index}`)}`
+        ${drawTimeline(strips, each.frame, `${scope}c${each.index}`)}`
     );
   });
   return { key: openPart('Timeline', overlaid, ofCauses), more: part('Timeline of each target', separate) };
@@ -123,7 +126,7 @@ function keyStripIds({ result, verdict, curves, outages }: ReportInput, { strips
 }
 
 /** A line for each target. A leader change is marked in the color of its target. */
-function overlaidTimeline({ result, summaries }: ReportInput, timelines: readonly Timeline[]): Markup {
+function overlaidTimeline({ result, summaries }: ReportInput, timelines: readonly Timeline[], id: string): Markup {
   const names = shortLabels(result, summaries);
   const strips = overlaidStrips(
     timelines.map(({ index, round }) => ({ name: names[index]!, color: targetColor(index), round })),
@@ -139,7 +142,7 @@ function overlaidTimeline({ result, summaries }: ReportInput, timelines: readonl
     ),
   };
   const notes = timelines.map((each) => missingNotes(each, `${each.label}: `));
-  return html`${drawTimeline(strips, frame, 'all')} ${notes}`;
+  return html`${drawTimeline(strips, frame, id)} ${notes}`;
 }
 
 /** Explains only the marks that the charts have. */

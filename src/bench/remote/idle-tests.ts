@@ -1,0 +1,32 @@
+/** The step `hosts` of a suite: every disk and every link between members, while no member is running. */
+import { diskWindows, type HostTest, withDirectory } from '../../collect/host-test.ts';
+import type { IdleTests } from '../result/suite.ts';
+import { listen } from './survey-network.ts';
+import type { Testbed } from './testbed.ts';
+
+export async function testIdleHosts(
+  { members, ports, disks }: Testbed,
+  durationMs: number,
+  signal: AbortSignal,
+): Promise<IdleTests> {
+  const hosts: HostTest[] = [];
+  // One at a time, because hosts may share their storage.
+  for (const { agent, inspected } of members) {
+    if (signal.aborted) return { hosts, links: [] };
+    const test = await agent.testHost(inspected.disks[0]!.own, durationMs / diskWindows, signal);
+    hosts.push(withDirectory(test, disks[0]!.directory));
+  }
+  const closers = await Promise.all(members.map((host) => listen(host, ports.peerPort)));
+  // A round trip crosses both directions, so each pair is probed from one end.
+  const links = members.flatMap(({ agent }, from) =>
+    members.slice(0, from).map(async ({ address }, to) => ({
+      ends: [to, from],
+      ...(await agent.probeSteadily(address, ports.peerPort, durationMs, signal)),
+    })),
+  );
+  try {
+    return { hosts, links: await Promise.all(links) };
+  } finally {
+    await Promise.allSettled(closers.map((close) => close()));
+  }
+}

@@ -1,0 +1,105 @@
+/** Reads a suite: several runs on the same hosts, with one verdict. docs/suites.md describes the fields. */
+import { basename } from 'node:path';
+import { z } from 'zod';
+import { readPasted } from '../../base/text-file.ts';
+import { called, choice, durationFrom, fields, mustBe, named } from './schema-values.ts';
+import { shippedWorkloads, type WorkloadText } from './workload-file.ts';
+import { applyOverrides, noOverrides, type OverrideTexts } from './workload-overrides.ts';
+import type { Problem } from './workload-rules.ts';
+import { share } from './workload-schema.ts';
+import { problemsOf, Source } from './yaml-source.ts';
+
+/** In ms, or as a share. troubles/text/suite.yaml has their sources. */
+export const defaultLimits = { 'fsync-p99': 10, 'peer-rtt-p99': 50, 'packet-loss': 0, 'leader-loss': 3_000 };
+export type LimitId = keyof typeof defaultLimits;
+
+const stepsMax = 32;
+/** It becomes the name of a directory. Names that start with a digit would lose their order in an object. */
+export const stepName = /^[A-Za-z][\w-]{0,39}$/;
+
+const settings = z.record(z.string(), z.unknown(), mustBe('a mapping of field paths to values')).default({});
+const workload = z.string(mustBe('the name or path of a workload')).optional();
+const timeLimit = (id: LimitId) => durationFrom(0.001, '1us').default(defaultLimits[id]);
+const advisory = choice(
+  'fsync-p99',
+  'peer-rtt-p99',
+  'packet-loss',
+  'host-checks',
+  'leader-loss',
+  'headroom',
+  'timeouts',
+);
+
+const step = fields({
+  workload,
+  set: settings,
+  needs: z.string(mustBe('the name of an earlier step')).optional(),
+  duration: called('durationMs', durationFrom(1_000, '1s').optional()),
+});
+
+const suiteSchema = fields({
+  name: z.string(mustBe('a name')).default('suite'),
+  description: z.string(mustBe('a string')).default(''),
+  load: workload,
+  parameters: z.record(z.string(), z.number(mustBe('a number')), mustBe('a mapping, such as {nodes: 100}')).default({}),
+  limits: fields({
+    'fsync-p99': timeLimit('fsync-p99'),
+    'peer-rtt-p99': timeLimit('peer-rtt-p99'),
+    'packet-loss': share.default(defaultLimits['packet-loss']),
+    'leader-loss': timeLimit('leader-loss'),
+  }).prefault({}),
+  binding: z.preprocess(
+    (given) => (typeof given === 'string' ? given.split(',') : given),
+    z.array(advisory, mustBe('a list of criteria')).default([]),
+  ),
+  steps: named({ pattern: stepName, words: 'letters, digits and dashes' }, step, 'a mapping of names to steps'),
+  quick: fields({ set: settings }).optional(),
+});
+
+export type StepFile = z.output<typeof step>;
+type SuiteFile = z.output<typeof suiteSchema>;
+
+export interface Suite extends SuiteFile {
+  /** The user's flags for the load, or for every step of a suite without one. */
+  readonly overrides: OverrideTexts;
+}
+
+/** Throws a Failure WORKLOAD or OVERRIDE. */
+export function parseSuite({ text, path }: WorkloadText, given: OverrideTexts): Suite {
+  const source = new Source(readPasted(text).text, path);
+  const data = source.data();
+  const own = given.set.filter((each) => /^(load|limits|binding|steps)\b/.test(each));
+  const applied = applyOverrides(data, { ...noOverrides, quick: given.quick, set: own });
+  const { data: file, error } = suiteSchema.safeParse(data);
+  const [first, ...others] = file === undefined ? problemsOf(error) : stepProblems(file);
+  if (first !== undefined) throw source.failure(first, others, applied);
+  return { ...file!, overrides: { ...given, quick: false, set: given.set.filter((each) => !own.includes(each)) } };
+}
+
+function* stepProblems({ steps, load }: SuiteFile): Iterable<Problem> {
+  const runs = Object.keys(steps).filter((name) => name !== 'hosts');
+  if (runs.length === 0 || runs.length > stepsMax)
+    yield { path: ['steps'], message: `must have 1 to ${stepsMax} steps besides "hosts"` };
+  if (steps['hosts'] && steps['hosts'].durationMs === undefined)
+    yield { path: ['steps', 'hosts'], message: 'needs a duration' };
+  for (const [i, name] of runs.entries()) {
+    const [{ workload = load, needs, durationMs }, path] = [steps[name]!, ['steps', name]];
+    if (workload === undefined) yield { path, message: 'needs a workload, because the suite has no load' };
+    if (durationMs !== undefined)
+      yield { path: [...path, 'duration'], message: 'applies only to "hosts": use set.shorten' };
+    if (needs !== undefined && !runs.slice(0, i).includes(needs))
+      yield { path: [...path, 'needs'], message: 'must name an earlier run' };
+  }
+}
+
+/** For `bench run xl capacity leader-loss`. */
+export function suiteOf(workloads: readonly string[], overrides: OverrideTexts): Suite {
+  const names = workloads.map((word, i) => {
+    const name = basename(word).replace(/\.ya?ml$/, '');
+    return shippedWorkloads.includes(word) && workloads.indexOf(word) === i
+      ? name
+      : `step${i + 1}-${name.replace(/\W+/g, '-').slice(0, 30)}`;
+  });
+  const steps = Object.fromEntries(workloads.map((workload, i) => [names[i]!, { workload }]));
+  return { ...parseSuite({ text: JSON.stringify({ steps }), path: 'the list of workloads' }, noOverrides), overrides };
+}

@@ -1,0 +1,49 @@
+/** `bench report A B` for two suites. Each value was measured once, so only the verdicts are ranked. */
+import { groupBy } from '../../base/group-by.ts';
+import type { SuiteResult } from '../../bench/result/suite.ts';
+import { text } from '../../troubles/text/suite.gen.ts';
+import type { Answer } from '../answer.ts';
+import type { SuiteVerdict } from './suite-verdict.ts';
+
+type NamedSuite = { readonly name: string; readonly suite: SuiteResult; readonly verdict: SuiteVerdict };
+
+export function compareSuites(first: NamedSuite, second: NamedSuite): Answer {
+  const [sides, wording] = [[first, second], text.comparison];
+  const [firstVerdict, secondVerdict] = [first.verdict.verdict, second.verdict.verdict];
+  const isAlike = (['name', 'load', 'isQuick', 'isEtcd'] as const).every(
+    (field) => first.suite[field] === second.suite[field],
+  );
+  const isDecided = isAlike && sides.every(({ verdict }) => ['PASS', 'FAIL'].includes(verdict.verdict));
+  const rows = [
+    ...groupBy(
+      sides.flatMap(({ verdict }) => verdict.criteria),
+      ({ id }) => id,
+    ),
+  ].map(([id, [one, other = one]]) => [
+    one!.name === other!.name ? one!.name : id,
+    ...sides.flatMap(({ verdict }) => {
+      const criterion = verdict.criteria.find((each) => each.id === id);
+      return criterion ? [criterion.values.join(', '), criterion.status] : ['–', ''];
+    }),
+  ]);
+  return {
+    ...{ verdict: null, exitCode: 0, checkedAt: null, causes: [], findings: [], notes: [], next: null },
+    word: !isDecided
+      ? 'NOT SURE'
+      : firstVerdict === secondVerdict
+        ? 'SAME'
+        : secondVerdict === 'PASS'
+          ? 'BETTER'
+          : 'WORSE',
+    meaning:
+      firstVerdict === secondVerdict
+        ? wording.same({ verdict: firstVerdict })
+        : wording.different({ first, second, firstVerdict, secondVerdict }),
+    facts: [
+      ...sides.map(({ name, verdict: { meaning } }) => wording.each({ name, meaning })),
+      ...(isAlike ? [] : [wording.unlike]),
+    ],
+    blocks: [{ kind: 'table', title: 'Criteria', of: 'results', columns: ['', first.name, '', second.name, ''], rows }],
+    names: [first.name, second.name],
+  };
+}

@@ -1,0 +1,116 @@
+/** The criteria of the step `hosts`: disks, links and the host checks of `bench check`. */
+import { formatDurationMs } from '../../base/duration.ts';
+import { formatShare } from '../../base/figures.ts';
+import { groupBy } from '../../base/group-by.ts';
+import type { IdleTests, SuiteResult } from '../../bench/result/suite.ts';
+import type { LimitId } from '../../bench/workload/suite-file.ts';
+import { loadClassFor, medianWindow } from '../../collect/machine-evidence.ts';
+import { unseen } from '../../collect/seen.ts';
+import { text } from '../../troubles/text/suite.gen.ts';
+import { type Finding, judgeAll } from '../check.ts';
+import { machineChecks } from '../machine/machine-checks.ts';
+import { profiles } from '../profiles.ts';
+import { volatileFileSystems } from '../run/server-checks.ts';
+import { advisory, type Criterion, hostNames, notMeasured, sourceOfLimit } from './criterion.ts';
+
+/** `differences` are the warnings from the comparison of the hosts under load. */
+export function hostCriteria(
+  suite: SuiteResult,
+  skipped: string | null,
+  differences: readonly string[],
+): readonly Criterion[] {
+  const { idle, limits } = suite;
+  const ofLinks = hostNames(suite).length > 1 ? (['peer-rtt-p99', 'packet-loss'] as const) : [];
+  if (idle === null)
+    return (['fsync-p99', ...ofLinks, 'host-checks'] as const).map((id) =>
+      notMeasured(id, text[id].name, skipped ?? text.skipped.stopped),
+    );
+  return [
+    perHost(
+      suite,
+      'fsync-p99',
+      idle.hosts.map((host) => medianWindow(host).p99Ms),
+    ),
+    ...ofLinks.map((id) =>
+      perHost(suite, id, worstLinks(idle, id === 'packet-loss' ? 'lostShare' : 'p99Ms', limits[id])),
+    ),
+    hostChecks(suite, differences),
+  ];
+}
+
+function perHost(suite: SuiteResult, id: Exclude<LimitId, 'leader-loss'>, measured: readonly number[]): Criterion {
+  const [limit, wording] = [suite.limits[id], text[id]];
+  const format = id === 'packet-loss' ? formatShare : formatDurationMs;
+  const hosts = hostNames(suite).filter((_, i) => measured[i]! > limit);
+  const summary = wording.problem({ hosts, value: format(Math.max(...measured)) });
+  const problem = hosts.length === 0 ? null : { summary, hosts, evidence: [], remedy: wording.remedy({ hosts }) };
+  return {
+    ...advisory(suite, id, problem),
+    name: wording.name,
+    values: measured.map(format),
+    measured,
+    limit: format(limit),
+    source: sourceOfLimit(suite, id),
+  };
+}
+
+/** For each host. If all links of a host are bad, they do not count against its peers. */
+function worstLinks({ hosts, links }: IdleTests, field: 'p99Ms' | 'lostShare', limit: number): readonly number[] {
+  const linksOf = (host: number) => links.filter(({ ends }) => ends.includes(host));
+  const isAtFault = (host: number): boolean => linksOf(host).every((link) => link[field] > limit);
+  return hosts.map((_, host) => {
+    const own = linksOf(host).filter(({ ends }) => isAtFault(host) || !ends.some(isAtFault));
+    return Math.max(...own.map((link) => link[field]));
+  });
+}
+
+/** The first two have criteria of their own, and the last needs a running etcd. */
+const omitted = ['load', 'sync-latency', 'io-priority'];
+
+/** For each host. */
+export function hostFindings({ idle, neededPerSec, startedAt }: SuiteResult): readonly (readonly Finding[])[] {
+  const checks = machineChecks(profiles.etcd).filter(({ id }) => !omitted.includes(id));
+  const context = { checkedAt: startedAt, loadClass: loadClassFor(neededPerSec), load: null };
+  return (idle?.hosts ?? []).map((test) =>
+    judgeAll(checks, { ...test, ...context, host: { ...test.host, ioPriority: unseen('') } }),
+  );
+}
+
+/** The guide's sizes are examples, and the load shows what is needed. So they come last, and advise no purchase. */
+const exampleSizes = ['cores', 'memory'];
+
+function hostChecks(suite: SuiteResult, differences: readonly string[]): Criterion {
+  const [byHost, names] = [hostFindings(suite), hostNames(suite)];
+  const isBad = ({ status, remedy }: Finding): boolean => status !== 'pass' && (status !== 'skip' || remedy !== null);
+  const bad = byHost.flatMap((findings, i) => findings.filter(isBad).map((each) => ({ ...each, host: names[i]! })));
+  const [sizes, faults] = [true, false].map((isSize) => bad.filter(({ id }) => exampleSizes.includes(id) === isSize));
+  const describe = (findings: typeof bad): string[] =>
+    [...groupBy(findings, ({ evidence }) => evidence)].map(([evidence, same]) =>
+      text['host-checks'].finding({ evidence, hosts: same.map(({ host }) => host) }),
+    );
+  const [summary, ...evidence] = [...describe(faults!), ...differences, ...describe(sizes!)];
+  const hosts = names.filter((name) => bad.some(({ host }) => host === name));
+  const measured = byHost.map((findings) => findings.filter(({ status }) => status === 'pass').length);
+  return {
+    ...advisory(
+      suite,
+      'host-checks',
+      summary ? { summary, evidence, hosts, remedy: faults![0]?.remedy ?? null } : null,
+    ),
+    ...{ name: text['host-checks'].name, measured, limit: '', source: text.source.hostChecks },
+    values: measured.map((count, i) => text['host-checks'].passed({ count, total: byHost[i]!.length })),
+  };
+}
+
+/** Whatever passes on tmpfs says nothing about a disk. Empty if all data was on disks. */
+export function storageCriteria(suite: SuiteResult): readonly Criterion[] {
+  const local = suite.idle?.hosts[0]?.host.storage ?? [...suite.runs.values()][0]?.targets[0]?.storage;
+  const fileSystems = (suite.placement?.hosts.map(({ disks }) => disks[0]) ?? [local]).map(
+    (disk) => disk?.fileSystem ?? '',
+  );
+  const hosts = hostNames(suite).filter((_, i) => volatileFileSystems.has(fileSystems[i]!));
+  const fileSystem = fileSystems.find((each) => volatileFileSystems.has(each));
+  return fileSystem
+    ? [notMeasured('storage', text.volatile.name, text.volatile.reason({ hosts, fileSystem }), text.volatile.remedy)]
+    : [];
+}

@@ -1,0 +1,201 @@
+/** The criterion of each run of a suite. The name of the step selects it. */
+import { formatDurationMs } from '../../base/duration.ts';
+import { formatPerSecond, formatShare } from '../../base/figures.ts';
+import { largestKnown, medianKnown } from '../../bench/measure/statistics.ts';
+import { hasCompacted, maintenanceOf } from '../../bench/result/maintenance.ts';
+import type { RoundResult, RunResult } from '../../bench/result/result.ts';
+import { summarizeRound, summarizeRun, type TargetSummary } from '../../bench/result/run-summary.ts';
+import type { SuiteResult } from '../../bench/result/suite.ts';
+import { peakRate } from '../../bench/workload/workload.ts';
+import { text as controlText } from '../../troubles/text/controls.gen.ts';
+import { text } from '../../troubles/text/suite.gen.ts';
+import { leaderOf } from '../run/host-usage.ts';
+import { judgeThresholds } from '../run/thresholds.ts';
+import { hasHeld, type RunVerdict, type TargetVerdict, type ThresholdFinding } from '../verdict.ts';
+import { decidingPart, judgeRun } from '../verdicts/run-verdict.ts';
+import { advisory, type Criterion, notMeasured, sourceOfLimit } from './criterion.ts';
+
+export interface JudgedStep {
+  readonly name: string;
+  /** Of a load that was repeated, only the attempt that decides. */
+  readonly result: RunResult;
+  readonly verdict: RunVerdict;
+  readonly target: TargetVerdict;
+  readonly summary: TargetSummary;
+}
+
+export function judgeStep(name: string, saved: RunResult): JudgedStep {
+  const summaries = summarizeRun(saved);
+  const verdict = judgeRun(saved, summaries);
+  const index =
+    verdict.subject ??
+    Math.max(
+      0,
+      verdict.targets.findIndex((each) => each.verdict === verdict.verdict),
+    );
+  return { name, verdict, result: decidingPart(saved), target: verdict.targets[index]!, summary: summaries[index]! };
+}
+
+type Refine = (base: Criterion, step: JudgedStep, suite: SuiteResult) => Criterion;
+
+const refiners = {
+  load: leaders,
+  'member-down': memberDown,
+  compaction,
+  'leader-loss': leaderLoss,
+  headroom,
+} satisfies Record<string, Refine>;
+
+export function stepCriterion(
+  suite: SuiteResult,
+  { name: id, skipped }: SuiteResult['steps'][number],
+  step: JudgedStep | undefined,
+): Criterion {
+  const kind = Object.hasOwn(refiners, id) ? (id as keyof typeof refiners) : null;
+  const name = kind === null || kind === 'load' ? id : text[kind].name;
+  if (step === undefined) return notMeasured(id, name, skipped!);
+  const { verdict, target } = step;
+  const remedy = verdict.remedy ?? target.causes[0]?.remedy ?? null;
+  if (verdict.verdict !== 'FAIL' && !hasHeld(verdict.verdict))
+    return notMeasured(id, name, verdict.meaning, remedy ?? undefined);
+  const problem = {
+    summary: text.step.problem({ name, meaning: verdict.meaning }),
+    hosts: target.causes[0]?.hosts ?? [],
+    evidence: target.evidence,
+    remedy,
+  };
+  const outcome = hasHeld(verdict.verdict)
+    ? ({ status: 'pass', problem: null } as const)
+    : ({ status: 'fail', problem } as const);
+  const base = { id, name, ...outcome, ...keyFigure(step), source: text.source.workload };
+  return kind === null ? otherStep(base, step, suite) : refiners[kind](base, step, suite);
+}
+
+const formats = { ms: formatDurationMs, perSec: formatPerSecond, fraction: formatShare };
+const labels: Readonly<Record<string, string>> = { ...controlText.measures, ...text.figure };
+
+/** A missed threshold comes first, and a latency before the others. */
+function keyThreshold({ target }: JudgedStep): ThresholdFinding | undefined {
+  const rank = ({ status, figure }: ThresholdFinding): number =>
+    (status === 'fail' ? 0 : 2) + (figure.unit === 'ms' ? 0 : 1);
+  return target.thresholds.filter(({ figure }) => figure.measured !== null).sort((a, b) => rank(a) - rank(b))[0];
+}
+
+function keyFigure(step: JudgedStep): Pick<Criterion, 'values' | 'measured' | 'limit'> {
+  const [threshold, { achievedPerSec }] = [keyThreshold(step), step.summary];
+  if (threshold === undefined)
+    return { values: [formatPerSecond(achievedPerSec ?? 0)], measured: [achievedPerSec], limit: '' };
+  const { measured, limit, unit } = threshold.figure;
+  return {
+    values: [`${labels[threshold.id]} ${formats[unit](measured!)}`],
+    measured: [measured],
+    limit: formats[unit](limit),
+  };
+}
+
+/** A symptom must not follow "because". */
+function causeOf({
+  target: {
+    causes: [cause],
+  },
+}: JudgedStep): string | null {
+  return cause && cause.basis !== 'unknown' ? cause.headline : null;
+}
+
+function withSummary(criterion: Criterion, summary: string): Criterion {
+  return { ...criterion, problem: criterion.problem && { ...criterion.problem, summary } };
+}
+
+function leaders(base: Criterion, step: JudgedStep, { placement }: SuiteResult): Criterion {
+  const [threshold, { rounds, workload }] = [keyThreshold(step), step.result];
+  const criterion = withSummary(base, step.target.causes[0]?.headline ?? text.leaders.problem);
+  if (placement === null || threshold === undefined) return criterion;
+  const valueIn = (round: RoundResult): number | null =>
+    judgeThresholds(workload.thresholds, summarizeRound(round)).find(({ finding }) => finding.id === threshold.id)
+      ?.finding.figure.measured ?? null;
+  const measured = placement.hosts.map((_, i) =>
+    medianKnown(rounds.filter((round) => leaderOf(round) === i).map(valueIn)),
+  );
+  const values = measured.map((value) => (value === null ? '–' : formats[threshold.figure.unit](value)));
+  const perLeader = { ...criterion, name: text.leaders.name({ figure: labels[threshold.id]! }), values, measured };
+  // The verdict of a run merges its rounds, which can hide one slow leader.
+  const hosts = placement.hosts
+    .filter((_, i) => threshold.figure.bound === 'max' && (measured[i] ?? 0) > threshold.figure.limit)
+    .map(({ name }) => name);
+  if (base.status !== 'pass' || hosts.length === 0) return perLeader;
+  return {
+    ...perLeader,
+    status: 'warn',
+    problem: { summary: text.leaders.slow({ hosts }), hosts, evidence: [], remedy: text.leaders.remedy },
+  };
+}
+
+function memberDown(base: Criterion, step: JudgedStep, { placement }: SuiteResult): Criterion {
+  const running = step.result.targets[0]!.placement?.hosts.map(({ name }) => name);
+  const hosts = placement?.hosts.filter(({ name }) => !running?.includes(name));
+  const { value, problem } = text['member-down'];
+  return withSummary(
+    { ...base, values: [value({ figure: base.values[0]!, hosts })] },
+    problem({ cause: causeOf(step) }),
+  );
+}
+
+function compaction(base: Criterion, step: JudgedStep): Criterion {
+  const { value, problem, unseen } = text.compaction;
+  const longest = step.result.rounds.flatMap(maintenanceOf).find(({ kind }) => kind === 'compaction');
+  if (base.status === 'pass' && !step.result.rounds.some(hasCompacted)) return notMeasured(base.id, base.name, unseen);
+  return withSummary(
+    { ...base, values: [value({ figure: base.values[0]!, tookMs: longest?.tookMs })] },
+    problem({ cause: causeOf(step) }),
+  );
+}
+
+function leaderLoss(base: Criterion, { result }: JudgedStep, suite: SuiteResult): Criterion {
+  if (base.status !== 'pass') return base;
+  const [{ value, problem, remedy, unseen }, limitMs] = [text['leader-loss'], suite.limits['leader-loss']];
+  const events = result.rounds.flatMap(({ drill }) => drill?.events ?? []).filter(({ role }) => role === 'leader');
+  const stoppedMs = largestKnown(events.map(({ writesStoppedMs }) => writesStoppedMs));
+  if (stoppedMs === null) return notMeasured(base.id, base.name, unseen);
+  const shortfall = { summary: problem({ stoppedMs }), hosts: [], evidence: [], remedy };
+  return {
+    ...advisory(suite, base.id, stoppedMs > limitMs ? shortfall : null),
+    ...{ name: base.name, values: [value({ stoppedMs })], measured: [stoppedMs] },
+    ...{ limit: formatDurationMs(limitMs), source: sourceOfLimit(suite, 'leader-loss') },
+  };
+}
+
+function headroom(base: Criterion, step: JudgedStep, suite: SuiteResult): Criterion {
+  const { value, problem, remedy } = text.headroom;
+  const share = peakRate(step.result.workload) / suite.neededPerSec;
+  const shortfall = base.problem && { ...base.problem, summary: problem({ share, cause: causeOf(step) }), remedy };
+  return { ...base, ...advisory(suite, base.id, shortfall), values: [value({ figure: base.values[0]!, share })] };
+}
+
+/** A search passes if any rate did, so it is judged against the rate that the user needs. */
+function otherStep(
+  base: Criterion,
+  { verdict: { recommendation } }: JudgedStep,
+  { neededPerSec }: SuiteResult,
+): Criterion {
+  if (recommendation === null) return base;
+  const foundPerSec = recommendation.sizing?.carried ?? null;
+  if (foundPerSec === null) return { ...base, values: [recommendation.advice], measured: [null], limit: '' };
+  const search = {
+    ...base,
+    values: [formatPerSecond(foundPerSec)],
+    measured: [foundPerSec],
+    limit: neededPerSec ? formatPerSecond(neededPerSec) : '',
+  };
+  if (foundPerSec >= neededPerSec) return search;
+  const { cause, proof = [], help } = recommendation.sizing!;
+  return {
+    ...search,
+    status: 'fail',
+    problem: {
+      summary: text.step.tooLow({ foundPerSec, neededPerSec }),
+      hosts: cause?.hosts ?? [],
+      evidence: proof,
+      remedy: help,
+    },
+  };
+}

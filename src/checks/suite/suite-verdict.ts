@@ -1,0 +1,148 @@
+/** The verdict of a suite: a pure function of its saved documents. A criterion without a result never passes. */
+import { ExitCode } from '../../base/failure.ts';
+import { shellLine, withFlag } from '../../base/shell-line.ts';
+import type { SuiteResult } from '../../bench/result/suite.ts';
+import { text } from '../../troubles/text/suite.gen.ts';
+import type { Answer } from '../answer.ts';
+import type { Finding } from '../check.ts';
+import { etcdDefaults } from '../compare/timeout-figures.ts';
+import type { Requirements } from '../verdict.ts';
+import { type Criterion, hostNames } from './criterion.ts';
+import { hostCriteria, hostFindings, storageCriteria } from './host-criteria.ts';
+import { type JudgedStep, judgeStep, stepCriterion } from './step-criteria.ts';
+import { timeoutsCriterion } from './timeouts-criterion.ts';
+
+export interface SuiteVerdict extends Answer {
+  readonly verdict: keyof typeof exitCodes;
+  /** The columns of the criteria. */
+  readonly hosts: readonly string[];
+  readonly criteria: readonly Criterion[];
+  /** The id of the criterion that the headline is about. */
+  readonly deciding: string | null;
+  readonly hostFindings: readonly (readonly Finding[])[];
+  /** Only if etcd passed. */
+  readonly specification: (Requirements & { readonly flags: readonly string[] }) | null;
+}
+
+const exitCodes = {
+  PASS: ExitCode.pass,
+  FAIL: ExitCode.fail,
+  INCONCLUSIVE: ExitCode.inconclusive,
+  INTERRUPTED: ExitCode.interrupted,
+};
+
+export function judgeSuite(suite: SuiteResult): SuiteVerdict {
+  const steps = [...suite.runs].map(([name, result]) => judgeStep(name, result));
+  const criteria = criteriaOf(suite, steps);
+  const failed = criteria.filter(({ status }) => status === 'fail');
+  // A failed load has a diagnosis, which says more than a missed limit.
+  const worst =
+    failed.find(({ id }) => suite.runs.has(id)) ?? failed[0] ?? criteria.find(({ status }) => status === 'skip');
+  const verdict =
+    suite.interrupted !== null
+      ? 'INTERRUPTED'
+      : failed.length > 0
+        ? 'FAIL'
+        : worst || suite.failure
+          ? 'INCONCLUSIVE'
+          : 'PASS';
+  const deciding = verdict === 'FAIL' || (verdict === 'INCONCLUSIVE' && !suite.failure) ? worst : undefined;
+  const hosts = hostNames(suite);
+  return {
+    ...{ verdict, hosts, criteria, deciding: deciding?.id ?? null, hostFindings: hostFindings(suite) },
+    ...{ checkedAt: suite.startedAt, causes: [], findings: [], blocks: [], names: [...hosts, 'fsync'] },
+    exitCode: suite.failure?.exitCode ?? exitCodes[verdict],
+    meaning: headlineOf(suite, verdict, criteria, deciding?.problem?.summary ?? suite.failure?.words ?? ''),
+    facts: deciding?.problem?.evidence ?? [],
+    notes: untested(suite),
+    specification: verdict === 'PASS' ? specificationOf(steps, criteria) : null,
+    ...(verdict === 'PASS'
+      ? adviceAfterPass(suite, criteria)
+      : { next: null, ...(deciding?.problem?.remedy && { remedy: deciding.problem.remedy }) }),
+  };
+}
+
+function criteriaOf(suite: SuiteResult, steps: readonly JudgedStep[]): readonly Criterion[] {
+  const judged = (wanted: string) => steps.find(({ name }) => name === wanted);
+  const differences = judged('load')?.verdict.placement?.warnings ?? [];
+  const ofSteps = suite.steps.flatMap((step) =>
+    step.name === 'hosts'
+      ? hostCriteria(suite, step.skipped, differences)
+      : stepCriterion(suite, step, judged(step.name)),
+  );
+  const hasTimeouts = hasSteps(suite, 'hosts', 'load') && !hasSteps(suite, 'timeouts');
+  return [...storageCriteria(suite), ...ofSteps, ...(hasTimeouts ? [timeoutsCriterion(suite, steps)] : [])];
+}
+
+function hasSteps({ steps }: SuiteResult, ...names: readonly string[]): boolean {
+  return names.every((wanted) => steps.some(({ name }) => name === wanted));
+}
+
+function headlineOf(
+  suite: SuiteResult,
+  verdict: SuiteVerdict['verdict'],
+  criteria: readonly Criterion[],
+  problem: string,
+): string {
+  const { load, isQuick, isEtcd, placement, steps, runs } = suite;
+  const warnings = criteria.filter(({ status }) => status === 'warn').length || null;
+  const values = { hosts: hostNames(suite), server: isEtcd ? 'etcd' : text.builtIn, load, isQuick, warnings, problem };
+  // Only etcd itself, with a host for each member, shows whether those hosts are ready.
+  const isReal = isEtcd && placement !== null && load !== null;
+  switch (verdict) {
+    case 'PASS':
+      return isReal && !isQuick ? text.headline.ready({ ...values, load }) : text.headline.passed(values);
+    case 'FAIL':
+      return isReal ? text.headline.notReady({ ...values, load }) : text.headline.failed(values);
+    case 'INCONCLUSIVE':
+      return text.headline.undecided(values);
+    case 'INTERRUPTED': {
+      const done = steps.filter(({ name, skipped }) => skipped === null && !runs.get(name)?.interrupted).length;
+      return text.headline.interrupted({ ...values, done, steps: steps.length });
+    }
+  }
+}
+
+/** The most important first. */
+function untested({ placement, isEtcd, isQuick }: SuiteResult): readonly string[] {
+  const applies = { local: placement === null, builtIn: !isEtcd, quick: isQuick, credits: true, others: true };
+  return (Object.keys(applies) as (keyof typeof applies)[]).flatMap((gap) => (applies[gap] ? text.untested[gap] : []));
+}
+
+function specificationOf(steps: readonly JudgedStep[], criteria: readonly Criterion[]): SuiteVerdict['specification'] {
+  const sized = steps.filter(
+    ({ name, verdict, result }) =>
+      verdict.requirements && !result.search && !['headroom', 'member-down'].includes(name),
+  );
+  const step = sized.find(({ name }) => name === 'compaction') ?? sized[0];
+  if (step === undefined) return null;
+  const requirements = step.verdict.requirements!;
+  const quotaBytes = requirements.recommended.databaseBytes;
+  const keepsTimeouts =
+    criteria.some(({ id, status }) => id === 'timeouts' && status === 'pass') &&
+    !steps.some(({ name }) => name === 'timeouts');
+  const flags = {
+    ...(keepsTimeouts && {
+      'heartbeat-interval': etcdDefaults.heartbeatMs,
+      'election-timeout': etcdDefaults.timeoutMs,
+    }),
+    ...(quotaBytes !== null && { 'quota-backend-bytes': quotaBytes }),
+    ...step.result.workload.flags,
+  };
+  return { ...requirements, flags: Object.entries(flags).map(([name, value]) => `--${name}=${value}`) };
+}
+
+function adviceAfterPass(
+  { command, testbedFlags, isEtcd, isQuick }: SuiteResult,
+  criteria: readonly Criterion[],
+): Pick<Answer, 'remedy' | 'next'> {
+  const [remedy] = criteria.flatMap(({ problem }) => problem?.remedy ?? []);
+  if (remedy !== undefined) return { remedy, next: null };
+  const full = command.filter((word) => word !== '--quick');
+  if (!isEtcd) return { remedy: text.next.etcd, next: shellLine(withFlag(full, '--target', 'etcd')) };
+  if (isQuick) return { remedy: text.next.full, next: shellLine(full) };
+  return {
+    remedy: text.next.soak,
+    next: shellLine([...command.slice(0, command.indexOf('run') + 1), 'soak', ...testbedFlags]),
+  };
+}

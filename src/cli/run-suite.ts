@@ -1,0 +1,113 @@
+/** `bench run` of a suite file, or of several workloads. */
+import { usage } from '../base/failure.ts';
+import { formatCount } from '../base/figures.ts';
+import type { ThreadPool } from '../bench/load/load-threads.ts';
+import { dropIfEmpty, makeRunDirectory } from '../bench/result/run-directory.ts';
+import { type SuiteResult, writeSuite } from '../bench/result/suite.ts';
+import { parseSuite, suiteOf } from '../bench/workload/suite-file.ts';
+import type { RunRequest } from '../library/run/request.ts';
+import { planSuite, type SuitePlan } from '../library/run/suite-plan.ts';
+import { executeSuite } from '../library/run/suite.ts';
+import { runFlags } from './command-flags.ts';
+import type { Typed } from './flags.ts';
+import type { Interrupts } from './interrupts.ts';
+import { printLine, saved } from './output.ts';
+import { targetsWith } from './placement-options.ts';
+import { experimentEvents, Progress } from './progress.ts';
+import { reportSuite } from './report-suite.ts';
+import { saveResult } from './run-finish.ts';
+import { tellBeforehand } from './run-notices.ts';
+import type { FlagRequest } from './run-options.ts';
+import { printManifest, withSession } from './run-session.ts';
+
+const unsupported = [
+  'endpoints',
+  'disk',
+  'search',
+  'stalls-from',
+  'fail-if-worse',
+  'to',
+  'part',
+  'parts',
+  'metrics-listen',
+  'rounds',
+];
+/** These describe the load or the output, and not where the steps run. */
+const otherFlags = [
+  'set',
+  'quick',
+  'duration',
+  'rate',
+  'clients',
+  'connections',
+  'seed',
+  'json',
+  'junit',
+  'all',
+  'name',
+  'target',
+];
+
+/** Returns the exit code. */
+export async function suiteCommand(
+  typed: Typed,
+  request: FlagRequest,
+  interrupts: Interrupts,
+  pool: ThreadPool,
+): Promise<number> {
+  const [plan, { options, placement }] = [await readSuitePlan(typed, request), request];
+  const runs = plan.steps.flatMap(({ run }) => run ?? []);
+  if (placement?.kind === 'kubernetes' && typed.flags.has('manifest')) return printManifest(placement, runs);
+  const terminal = new Progress();
+  const events = experimentEvents(terminal, options.json);
+  return withSession(runs, { user: null, interrupts }, async ({ defer, connect }) => {
+    const startedAt = new Date();
+    const directory = await makeRunDirectory(options.out, plan.suite.name, startedAt);
+    defer(() => dropIfEmpty(directory));
+    events.log.info(announcement(plan));
+    const context = { user: null, startedAt, directory, pool, remote: await connect() };
+    await tellBeforehand({ options, remote: context.remote }, typed.flags.variables, events.log, interrupts);
+    const save = {
+      run: saveResult,
+      suite: (result: SuiteResult) => saved('suite.json', writeSuite(directory, result)),
+    };
+    const result = await executeSuite(plan, context, { meters: undefined, events, interrupts }, save).finally(() =>
+      terminal.clear(),
+    );
+    const exitCode = await reportSuite(result, directory, options);
+    if (result.failure !== null) printLine(result.failure.words);
+    return exitCode;
+  });
+}
+
+/** Throws a Failure for the first mistake. */
+export function readSuitePlan({ positional, flags }: Typed, request: RunRequest): Promise<SuitePlan> {
+  const { options, source, placement } = request;
+  const refused = unsupported.find((name) => flags.has(name));
+  if (refused !== undefined)
+    throw usage(`--${refused} cannot be used with a suite`, 'remove it, or run a single workload');
+  const repeated = ['target', 'storage-class'].find((name) => flags.all(name).length > 1);
+  if (repeated !== undefined)
+    throw usage(`a suite takes one --${repeated}`, 'run it once for each, and compare them with bench report A B');
+  const suite = positional.length > 1 ? suiteOf(positional, options.overrides) : parseSuite(source, options.overrides);
+  if (suite.load !== undefined && flags.has('duration'))
+    throw usage(
+      '--duration cannot be used with a suite whose steps have their own',
+      'use --quick, or --set steps.load.set.shorten=20s',
+    );
+  const targets = placement?.targets ?? targetsWith(3, flags);
+  const kept = runFlags.filter(({ name }) => flags.has(name) && !otherFlags.includes(name));
+  const words = kept.flatMap(({ name, value }) =>
+    value === null ? `--${name}` : flags.all(name).flatMap((text) => [`--${name}`, text]),
+  );
+  return planSuite(suite, {
+    ...request,
+    options: { ...options, targets },
+    testbedFlags: [...words, '--target', targets[0]!],
+  });
+}
+
+function announcement({ steps, load, estimatedMs }: SuitePlan): string {
+  const time = estimatedMs === null ? '' : `, in about ${formatCount(Math.ceil(estimatedMs / 60_000), 'minute')}`;
+  return `running ${formatCount(steps.length, 'step')}${load === null ? '' : ` for ${load}`}${time}; Ctrl-C gives the report so far`;
+}

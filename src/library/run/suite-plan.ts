@@ -1,0 +1,147 @@
+/** Plans every step of a suite as an ordinary run, so that a mistake shows before the first load. */
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { usage } from '../../base/failure.ts';
+import { sum } from '../../base/sum.ts';
+import type { SuiteDocument } from '../../bench/result/suite.ts';
+import { compacts } from '../../bench/workload/compaction.ts';
+import type { StepFile, Suite } from '../../bench/workload/suite-file.ts';
+import {
+  parseExperiment,
+  parseWorkload,
+  readWorkloadText,
+  shippedWorkloads,
+  type WorkloadText,
+} from '../../bench/workload/workload-file.ts';
+import { noOverrides, type OverrideTexts } from '../../bench/workload/workload-overrides.ts';
+import { type Experiment, peakRate, type Workload } from '../../bench/workload/workload.ts';
+import { workloadName } from '../../checks/decision/workload-name.ts';
+import { text } from '../../troubles/text/suite.gen.ts';
+import { planRun, type RunPlan } from './plan.ts';
+import { overridesAsGiven, type RunRequest } from './request.ts';
+
+export interface SuiteRequest extends RunRequest {
+  /** The part of `command` that selects the hosts and the server. */
+  readonly testbedFlags: readonly string[];
+}
+
+export interface SuitePlan extends Pick<SuiteDocument, 'load' | 'neededPerSec'> {
+  readonly suite: Suite;
+  readonly request: SuiteRequest;
+  readonly steps: readonly PlannedStep[];
+  /** Without repeats and control runs. Null if a step is a search, or ends after a number of requests. */
+  readonly estimatedMs: number | null;
+}
+
+export interface PlannedStep extends StepFile {
+  readonly name: string;
+  /** Null for `hosts`. */
+  readonly run: RunPlan | null;
+}
+
+/** Throws a Failure for the first mistake. */
+export async function planSuite(suite: Suite, request: SuiteRequest): Promise<SuitePlan> {
+  const load = suite.load === undefined ? null : await readLoad(suite, suite.load, request);
+  const steps: PlannedStep[] = [];
+  for (const [name, step] of Object.entries(suite.steps)) {
+    const own = step.workload && {
+      source: await readWorkloadText(locate(step.workload, request)),
+      overrides: load ? noOverrides : suite.overrides,
+    };
+    steps.push({ ...step, name, run: name === 'hosts' ? null : await planStep(name, step, own || load!, request) });
+  }
+  const rates = steps.map(({ run }) => (run && isFixedLoad(run.experiment) ? peakRate(run.workload) : 0));
+  const estimatedMs = sum(steps, (step) => estimateMs(step, request.placement?.size ?? 0)) || null;
+  return { suite, request, steps, estimatedMs, load: load?.name ?? null, neededPerSec: rates.find(Boolean) ?? 0 };
+}
+
+/** A file next to the suite comes first, unless a flag names it. */
+function locate(workload: string, { source, options }: RunRequest): string {
+  const path = join(dirname(source.path), workload);
+  return /\.ya?ml$/.test(workload) && !options.overrides.set.includes(`load=${workload}`) && existsSync(path)
+    ? path
+    : workload;
+}
+
+interface Load {
+  readonly source: WorkloadText;
+  readonly overrides: OverrideTexts;
+}
+
+async function readLoad(
+  { parameters, overrides: given }: Suite,
+  file: string,
+  request: RunRequest,
+): Promise<Load & { readonly name: string }> {
+  const source = await readWorkloadText(locate(file, request));
+  const experiment = parseExperiment(source.text, source.path, given);
+  const { workload } = experiment;
+  if (!isFixedLoad(experiment) || Object.keys(workload.thresholds).length === 0)
+    throw usage(
+      `workload ${workload.name} cannot be the load of a suite`,
+      'use one with a fixed rate and thresholds, and without events or variants, such as m',
+    );
+  const defaults = Object.entries(parameters).filter(
+    ([name]) =>
+      workload.parameters?.[name] !== undefined &&
+      !given.set.some((each) => each.replace(/^parameters\./, '').startsWith(`${name}=`)),
+  );
+  // They are meant for the suite's own load, and must not shrink the user's.
+  const isOwn = !request.options.overrides.set.includes(`load=${file}`) || shippedWorkloads.includes(file);
+  const overrides = { ...given, set: [...(isOwn ? defaults.map(formatSetting) : []), ...given.set] };
+  const flags = overridesAsGiven(overrides);
+  const nodes = file === 'kubernetes' ? /^--set nodes=(\d+)$/.exec(flags.join(' '))?.[1] : undefined;
+  const name = nodes
+    ? text.load.nodes({ nodes: Number(nodes) })
+    : text.load.workload({ name: workloadName(workload, flags) });
+  return { source, overrides, name };
+}
+
+function isFixedLoad({ workload, variants, goal }: Experiment): boolean {
+  return (
+    goal === null &&
+    variants.length + workload.events.length === 0 &&
+    workload.phases.every(({ warmUp, arrival }) => warmUp || arrival.model === 'open')
+  );
+}
+
+async function planStep(name: string, step: StepFile, load: Load, request: SuiteRequest): Promise<RunPlan> {
+  const { source } = load;
+  const parse = (overrides: OverrideTexts): Workload => parseWorkload(source.text, source.path, overrides);
+  const withSettings = (settings: object): OverrideTexts => ({
+    ...load.overrides,
+    set: [...load.overrides.set, ...Object.entries(settings).map(formatSetting)],
+  });
+  const overrides = withSettings({ ...step.set, ...impliedSettings(name, parse(withSettings(step.set))) });
+  const flags = overridesAsGiven(overrides).flatMap((flag) => flag.split(/(?<=^\S+) /));
+  const program = request.command.slice(0, request.command.indexOf('run') + 1);
+  return planRun({
+    placement: request.placement,
+    source,
+    options: { ...request.options, workloadFile: source.path, overrides },
+    command: [...program, source.path, ...request.testbedFlags, ...flags],
+  });
+}
+
+/** Makes sure that a step tests what its criterion says. */
+function impliedSettings(name: string, workload: Workload): object {
+  if (name === 'member-down') return { memberDown: true };
+  if (name !== 'compaction' || (compacts(workload) && workload.shortenedToMs === undefined)) return {};
+  // In a short run, the workload's own compaction may end after the last scrape.
+  const measuredMs = sum(workload.phases, ({ warmUp, durationMs }) => (warmUp ? 0 : (durationMs ?? 0)));
+  return { 'maintenance.compact': `${Math.max(1, Math.round(measuredMs / 2_500))}s` };
+}
+
+function formatSetting([path, value]: [string, unknown]): string {
+  return `${path}=${typeof value === 'string' ? value : JSON.stringify(value)}`;
+}
+
+/** To start, preload and stop a cluster. */
+const clusterMs = 7_000;
+
+/** NaN if it is unknown. */
+function estimateMs({ run, durationMs = 0 }: PlannedStep, remoteHosts: number): number {
+  if (run === null) return (remoteHosts + 1) * durationMs;
+  const loadMs = run.experiment.goal ? NaN : sum(run.workload.phases, (phase) => phase.durationMs ?? NaN);
+  return run.rounds * run.targets.length * (loadMs + clusterMs) + (run.experiment.confirmMs ?? 0);
+}

@@ -1,0 +1,63 @@
+/** What the terminal shows of a suite. */
+import type { SuiteVerdict } from '../checks/suite/suite-verdict.ts';
+import { text } from '../troubles/text/suite.gen.ts';
+import type { AnswerTextOptions } from './answer-text.ts';
+import { sentence } from './answer-words.ts';
+import { describeHardware } from './requirements.ts';
+import { renderSummary } from './summary-text.ts';
+import { textTable } from './text.ts';
+
+/** Two lines with the path of the report follow. */
+const height = 28;
+
+export function renderSuite(suite: SuiteVerdict, { width, all }: AnswerTextOptions): string {
+  const { verdict: word, meaning: headline, facts, notes, remedy, next, names, criteria, deciding } = suite;
+  const problems = criteria.flatMap(({ id, status, problem }) => {
+    if (problem === null || id === deciding || (status === 'skip' && !all)) return [];
+    const lines = all
+      ? [problem.summary, ...problem.evidence, ...(problem.remedy ? [problem.remedy] : [])]
+      : [problem.summary];
+    return { status, evidence: lines.map((line) => sentence(line, names)).join(' ') };
+  });
+  const summary = {
+    ...{ word, headline, names, evidence: facts, sizing: describeSpecification(suite) },
+    notes: all ? notes : notes.slice(0, word === 'PASS' ? 1 : 0),
+    advice: remedy === undefined ? [] : [remedy],
+    commands: next === null ? [] : [next],
+    details: ['', ...criteriaLines(suite)],
+  };
+  // The table shows the status of every criterion, so the sentences about them can go if the screen is full.
+  for (let count = problems.length; ; count--) {
+    const page = renderSummary(
+      { ...summary, problems: problems.slice(0, count) },
+      { width, height: count > 0 || all ? Infinity : height },
+    );
+    if (all || count === 0 || page.split('\n').length <= height + 1) return page;
+  }
+}
+
+export function describeSpecification({ specification }: SuiteVerdict): readonly string[] {
+  if (specification === null) return [];
+  const flags = specification.flags.join(' ');
+  return [...describeHardware(specification), ...(flags === '' ? [] : [text.specification.flags({ flags })])];
+}
+
+/** A value of the whole cluster spans the columns of the hosts. */
+function criteriaLines({ criteria, hosts }: SuiteVerdict): readonly string[] {
+  const perHost = criteria.filter(({ values }) => values.length > 1);
+  const [titles, ...cells] = textTable(
+    hosts.map((title) => ({ title, align: 'right' })),
+    perHost.map(({ values }) => values),
+  );
+  const rows = criteria.map((each) => [
+    `  ${each.name}`,
+    cells[perHost.indexOf(each)] ?? each.values[0]!,
+    each.limit,
+    each.status,
+  ]);
+  const columns = ['', perHost.length > 0 ? titles! : 'measured', 'limit', ''];
+  return textTable(
+    columns.map((title) => ({ title, align: title === '' ? 'left' : 'right' })),
+    rows,
+  );
+}

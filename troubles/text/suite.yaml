@@ -1,0 +1,110 @@
+# The verdict and the criteria of a suite (src/checks/suite). Syntax: src/troubles/template.ts.
+thisHost: this host
+load:
+  nodes: '{nodes} Kubernetes {nodes|node|nodes}'
+  workload: workload {name}
+headline:
+  ready: '{hosts} {hosts|is|are} ready for {load}[, with {warnings} {warnings|warning|warnings}]'
+  passed: '{server} on {hosts} passed the {isQuick|quick checks|checks}[ for {load}][, with {warnings} {warnings|warning|warnings}]'
+  notReady: '{hosts} {hosts|is|are} not ready for {load}: {problem}'
+  failed: '{server} on {hosts} failed the checks[ for {load}]: {problem}'
+  undecided: 'the checks of {hosts} are incomplete: {problem}'
+  interrupted: the checks of {hosts} stopped after {done} of {steps} steps
+builtIn: the built-in server
+skipped:
+  needs: the step {step} did not pass
+  stopped: the suite stopped before this step
+  value: not measured
+  problem: 'no result for "{name}", because {reason}'
+  remedy: Run the suite again, while nothing else uses the hosts.
+source:
+  user: set for this run
+  workload: the thresholds of the workload
+  fsync-p99: etcd FAQ; OpenShift, recommended etcd practices
+  peer-rtt-p99: OpenShift, recommended etcd practices
+  packet-loss: OpenShift assisted installer
+  leader-loss: quorumbench (three default election timeouts)
+  hostChecks: etcd hardware guide; bench check
+  timeouts: etcd tuning guide; quorumbench
+
+fsync-p99:
+  name: fsync p99
+  problem: the fsync p99 of {hosts} is {hosts||up to }{value} without a load
+  remedy: Check the disk of {hosts} for other writers, and for limits on its IOPS or bandwidth.
+peer-rtt-p99:
+  name: peer RTT p99
+  problem: the p99 of the peer round trips of {hosts} is {hosts||up to }{value}
+  remedy: Check the network path of {hosts} with `mtr`.
+packet-loss:
+  name: packet loss
+  problem: '{value} of the probes on a link of {hosts} needed a retransmission'
+  remedy: Find out where the links of {hosts} drop packets, with `ip -s link` and `mtr`.
+volatile:
+  name: storage
+  reason: the data of {hosts} was on {fileSystem}, not on a volume for etcd
+  remedy: Run again with --dir or --storage-class for the disk that etcd will use.
+host-checks:
+  name: host checks
+  passed: '{count} of {total}'
+  finding: '{hosts}: {evidence}'
+leaders:
+  name: '{figure} as leader'
+  slow: the load passes overall, but missed its limit while {hosts} led
+  remedy: Run the suite again, to see whether the same leader is slow.
+  problem: the load fails, but the cause was not found
+member-down:
+  name: one member down
+  value: '{figure}[ without {hosts}]'
+  problem: 'the load fails with one member down[, because {cause}]'
+compaction:
+  name: compaction
+  value: '{figure}[, took {tookMs}]'
+  problem: 'the load fails in the run with a compaction[, because {cause}]'
+  unseen: no member reported a compaction
+leader-loss:
+  name: leader loss
+  value: writes stop for {stoppedMs}
+  problem: writes stop for {stoppedMs} after the leader is lost
+  remedy: Run `bench run timeouts` on these hosts, which repeats the drill with several election timeouts.
+  unseen: the drill did not measure a write outage
+headroom:
+  name: headroom
+  value: '{figure} at {share}'
+  problem: 'the load fails at {share} of its rate[, because {cause}]'
+  remedy: If the load will grow, find the limit with `bench run capacity` or `--search`.
+timeouts:
+  name: default timeouts
+  value: longest fsync {stallMs}
+  unseen: no load passed
+  stalls: the default timeouts leave little margin for the stall of {stallMs} on {hosts}
+  roundTrip: the peer round trip of {roundTripMs} exceeds the default heartbeat interval
+  elections: the leader changed during a load that injected no fault
+  remedy: Compare timeouts on these hosts with `bench run timeouts`.
+step:
+  problem: 'in the step {name}, {meaning}'
+  tooLow: the search reached {foundPerSec}, but the load needs {neededPerSec}
+figure:
+  rate: throughput
+  latency-max: slowest
+  error-rate: errors
+
+specification:
+  title: Specification for each member
+  flags: 'etcd flags: {flags}'
+  none: A specification needs a load that etcd has passed for at least 20 s.
+untested:
+  title: Not tested
+  local: all members shared this host and its disk, so no network was tested
+  builtIn: the built-in server needs less CPU than etcd
+  quick: quick checks miss rare stalls, and give no specification
+  credits: a run this short cannot see a volume or a CPU run out of burst credits
+  others: backups, defragmentation, upgrades, and the other processes that these hosts will run
+next:
+  etcd: 'Test etcd itself:'
+  full: 'Run the full suite:'
+  soak: 'If these hosts have burst credits, test them for two hours:'
+comparison:
+  same: both suites have the verdict {verdict}
+  different: '{first} has the verdict {firstVerdict}, and {second} has {secondVerdict}'
+  each: '{name}: {meaning}'
+  unlike: the suites ran different loads, servers or durations, so only their host measurements are comparable
