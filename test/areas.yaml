@@ -71,10 +71,15 @@ areas:
     etcd: [3.7.4]
     tests:
       - hosts/controls
+  suite:
+    etcd: [3.7.4]
+    tests:
+      - hosts/suite
   requirements:
     etcd: [3.7.4]
     tests:
       - bottlenecks/requirements
+      - hosts/specification
   accuracy:
     etcd: [3.5.1, 3.6.4, 3.7.4]
     tests:

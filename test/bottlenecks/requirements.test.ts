@@ -18,7 +18,7 @@ const loads = [
   { name: 'soak', flags: ['--set=megabytes=40', '--set=compactionSeconds=10'], preloadedKeys: 10_000 },
 ];
 
-type Hardware = { cores: number; memoryBytes: number; writeIops: number | null };
+type Hardware = { cores: number; memoryBytes: number | null; writeIops: number | null };
 
 /** Returns the first attempt: bench may repeat a load, with a new server that has no limits. */
 async function run({ name, flags, preloadedKeys }: (typeof loads)[number], disk: string, hardware?: Hardware) {
@@ -33,7 +33,7 @@ async function run({ name, flags, preloadedKeys }: (typeof loads)[number], disk:
       cgroup ??= new Cgroup(pid);
       if ((await countKeys(pid)) < preloadedKeys) continue;
       if (hardware) cgroup.limit({ cpu: hardware.cores, iops: Math.round(hardware.writeIops!) }, device);
-      if (hardware) cgroup.capMemory(hardware.memoryBytes);
+      if (hardware?.memoryBytes) cgroup.capMemory(hardware.memoryBytes);
       break;
     }
     const { stdout, stderr } = await bench.ended;

@@ -13,6 +13,7 @@ import {
   members,
   on,
   run,
+  shape,
   startRun,
   useLab,
 } from './lab.ts';
@@ -35,9 +36,6 @@ function slowDisk(host: string, perSecond = 10, unit?: 'bps') {
   limitDisk(host, '/mnt/a', perSecond, unit);
   hideCgroups(host);
 }
-
-const shape = (host: string, rate: string) =>
-  change(host, `tc qdisc add dev eth0 root tbf rate ${rate} burst 32k latency 50ms`, 'tc qdisc del dev eth0 root');
 
 const faults: { name: string; inject: () => unknown; says: string; args?: string }[] = [
   { name: 'slow-disk', inject: () => slowDisk('h2'), says: 'the disk of h2 is too slow' },

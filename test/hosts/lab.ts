@@ -5,6 +5,7 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished } from 'vitest';
 import type { RunResult } from '../../src/bench/result/result.ts';
+import type { SuiteVerdict } from '../../src/checks/suite/suite-verdict.ts';
 import type { VerdictDocument } from '../../src/checks/verdicts/verdict-document.ts';
 import { main, start } from '../tools/bench.ts';
 import { mirrorVariables } from '../tools/mirror.ts';
@@ -103,7 +104,11 @@ export function startBench(args: string, { node = process.execPath, env: more }:
 
 const childOf = (pid: number) => Number(execFileSync('pgrep', ['-oP', String(pid)]));
 
-type Files = { 'result.json': RunResult; 'verdict.json': VerdictDocument };
+type Files = {
+  'summary.json': Pick<SuiteVerdict, 'verdict' | 'criteria' | 'specification'>;
+  'result.json': RunResult;
+  'verdict.json': VerdictDocument;
+};
 
 /** Runs to the end, and checks that nothing is left. `text` is stdout without line breaks. */
 export async function run(args: string, laptop?: Laptop) {
@@ -143,6 +148,9 @@ export function limitDisk(host: string, directory: string, perSecond: number, un
   const device = on(host, `findmnt --noheadings --output MAJ:MIN ${directory}`);
   limit(host, `blkio.throttle.write_${unit}_device`, `${device} ${perSecond}`, `${device} 0`);
 }
+
+export const shape = (host: string, rate: string) =>
+  change(host, `tc qdisc add dev eth0 root tbf rate ${rate} burst 32k latency 50ms`, 'tc qdisc del dev eth0 root');
 
 /** Drops the incoming packets that match an nftables expression. */
 export function drop(host: string, match: string) {

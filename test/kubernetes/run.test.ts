@@ -103,6 +103,15 @@ it('names a volume that freezes, and runs controls in the pods', async () => {
   await untilClean();
 });
 
+it('runs every step of a suite in the same pods', async () => {
+  const suite = `${command.replace('run s', 'run preproduction')} --storage-class fast --quick --set load=s --yes`;
+  const { stdout } = await start('laptop', suite, { timeoutMs: 500_000 }).exited;
+  if (process.env['SHOW']) console.log(stdout);
+  // The verdict depends on the CPU that the control plane leaves.
+  expect(stdout).toMatch(/cp1 +cp2 +cp3 +limit\n +fsync p99 +\d[^]*without cp\d[^]*writes stop for/);
+  await untilClean();
+});
+
 it('finds that the throttled StorageClass loses', async () => {
   const run = start('laptop', `${command} --storage-class slow --storage-class fast --duration 4s`, {
     terminal: true,

@@ -1,0 +1,35 @@
+/** Three members pass a load on hosts that are limited to its specification. The lab cannot limit memory or fsync latency. */
+import { beforeAll, describe, expect, it } from 'vitest';
+import { limitCpu, limitDisk, members, on, run, shape, useLab } from './lab.ts';
+
+useLab();
+
+beforeAll(() => {
+  for (const host of members)
+    on(host, `umount /mnt/b; mkfs.xfs -qf ${host}.b; mount -o loop ${host}.b /mnt/b; chmod 1777 /mnt/b`);
+});
+
+const loads = [
+  'kubernetes --set nodes=300 --set podsPerNode=5',
+  's --rate 250 --set values.size=6KiB --set thresholds.maxP99=100ms',
+  'soak --set megabytes=10 --set writesPerSec=120 --set compactionSeconds=8',
+];
+
+describe.each([
+  ['ext4', '/mnt/a'],
+  ['xfs', '/mnt/b'],
+])('on %s', (fileSystem, directory) => {
+  it.each(loads)('%s', async (load) => {
+    const command = `${load} --ssh h1,h2,h3 --target etcd --dir ${directory} --duration 21s --rounds 1 --no-controls`;
+    const { requirements } = (await run(command)).read('verdict.json');
+    expect(requirements).toMatchObject({ fileSystem });
+    const { cores, writeIops, diskBytesPerSec, networkBytesPerSec } = requirements!.recommended;
+    for (const host of members) {
+      limitCpu(host, cores);
+      limitDisk(host, directory, writeIops ?? expect.fail('no IOPS'));
+      limitDisk(host, directory, diskBytesPerSec!, 'bps');
+      shape(host, `${networkBytesPerSec}bps`);
+    }
+    expect((await run(command)).text).toMatch(/^PASS/);
+  });
+});

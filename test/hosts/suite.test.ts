@@ -1,0 +1,58 @@
+/** `bench run preproduction` on three hosts. RECORD=DIR copies the results there. */
+import { cpSync } from 'node:fs';
+import { afterEach, expect, it } from 'vitest';
+import { change, drop, inLab, leftovers, limitDisk, run, startRun, useLab } from './lab.ts';
+
+useLab();
+
+const suite = 'preproduction --ssh h1,h2,h3 --target etcd --dir /mnt/a';
+
+afterEach(() => {
+  if (process.env['RECORD']) cpSync(inLab('results'), process.env['RECORD'], { recursive: true });
+});
+
+async function runSuite(flags: string) {
+  const { stdout, text, code, read } = await run(`${suite} ${flags}`);
+  expect(stdout.trimEnd().split('\n').length).toBeLessThanOrEqual(30);
+  const { criteria, specification } = read('summary.json');
+  return { text, code, specification, criteria: Object.fromEntries(criteria.map((each) => [each.id, each])) };
+}
+
+it('passes the quick checks on healthy hosts', async () => {
+  const { text, code, criteria } = await runSuite('--quick');
+  expect(text).toMatch(/^PASS etcd on h1, h2 and h3 passed the quick checks for 100 Kubernetes nodes/);
+  expect(criteria).toMatchObject({ 'packet-loss': { status: 'pass' }, 'fsync-p99': { status: 'pass' } });
+  expect(code).toBe(0);
+});
+
+it('names the slow disk of one host, and the lossy link of another', async () => {
+  limitDisk('h2', '/mnt/a', 20);
+  change('h2', 'mount -t tmpfs tmpfs /sys/fs/cgroup', 'umount /sys/fs/cgroup');
+  drop('h3', 'tcp sport 23791 numgen random mod 100 < 2');
+  const { text, code, criteria } = await runSuite('--quick --set load=s');
+  expect(text).toMatch(/^FAIL h1, h2 and h3 are not ready for workload s: /);
+  expect(criteria).toMatchObject({
+    'fsync-p99': { status: 'warn', problem: { hosts: ['h2'] } },
+    'packet-loss': { status: 'warn', problem: { hosts: ['h3'] } },
+    load: { status: 'fail', problem: { hosts: ['h2'] } },
+    headroom: { status: 'skip' },
+  });
+  expect(code).toBe(1);
+});
+
+it('reports the finished steps after Ctrl-C', async () => {
+  const started = startRun(`${suite} --quick --set load=s`);
+  await started.untilLoading();
+  started.ctrlC();
+  const { stdout, stderr, code } = await started.ended;
+  expect(stderr).toMatch(/running 6 steps for workload s, in about \d minutes/);
+  expect(stdout).toMatch(/^INTERRUPTED .* after 1 of 6 steps[^]*fsync p99 .* 10 ms[^]*headroom +not measured/);
+  expect([code, leftovers()]).toEqual([130, []]);
+});
+
+it('sizes memory and the quota in a full run', { timeout: 1_200_000 }, async () => {
+  const { text, specification } = await runSuite('--set nodes=200');
+  expect(text).toMatch(/^PASS h1, h2 and h3 are ready for 200 Kubernetes nodes/);
+  expect(specification!.recommended.memoryBytes).toBeGreaterThan(0);
+  expect(specification!.flags).toContain('--quota-backend-bytes=2147483648');
+});
