@@ -78,8 +78,10 @@ function compactions(samples: readonly ServerSample[]): readonly Timing[] {
   });
 }
 
-/** etcd times compactions in whole milliseconds, so a small one shows only in their count. */
-export function hasCompacted({ server }: RoundResult): boolean {
-  const counters = ['compactionsTotal', 'compactionPauseMsTotal'] as const;
-  return server.series.some(({ samples }) => counters.some((counter) => increments(samples, counter).length > 0));
+/** By counts, because a small compaction takes 0 ms in etcd's metrics, and a late one ends after the last scrape. */
+export function hasCompacted({ server, phases }: RoundResult): boolean {
+  return (
+    phases.some(({ operations }) => operations.some(({ op, completed }) => op === 'compact' && completed > 0)) ||
+    server.series.some(({ samples }) => increments(samples, 'compactionsTotal').length > 0)
+  );
 }

@@ -126,9 +126,9 @@ async function planStep(name: string, step: StepFile, load: Load, request: Suite
 /** Makes sure that a step tests what its criterion says. */
 function impliedSettings(name: string, workload: Workload): object {
   if (name === 'member-down') return { memberDown: true };
-  if (name !== 'compaction' || (compacts(workload) && workload.shortenedToMs === undefined)) return {};
-  // In a short run, the workload's own compaction may end after the last scrape.
+  if (name !== 'compaction' || compacts(workload)) return {};
   const measuredMs = sum(workload.phases, ({ warmUp, durationMs }) => (warmUp ? 0 : (durationMs ?? 0)));
+  // Two compactions, both well before the end.
   return { 'maintenance.compact': `${Math.max(1, Math.round(measuredMs / 2_500))}s` };
 }
 
