@@ -4,7 +4,11 @@
 # etcd 3.2 on three separate hosts. Its commands write a single key, and so does this workload
 # (https://github.com/etcd-io/etcd/discussions/15597). Here the key also has the run's prefix.
 #
-#   bench run published --ssh h1,h2,h3 --target etcd
+# In the order of the variants, the page reports 583, 44,341, 50,104, 1,353, 2,909, 141,578 and 185,758 requests per
+# second. It used no TLS, and sent the load from a fourth host with 16 vCPUs. --ssh always uses mutual TLS, so for a like
+# comparison, start a cluster without TLS yourself and use --endpoints.
+#
+#   bench run published --ssh h1,h2,h3 --load-from h4 --target etcd
 #
 name: published
 description: Runs the seven loads of etcd's published performance tables.

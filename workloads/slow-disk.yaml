@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=workload.schema.json
 #
 # Failure drill: a noisy neighbour writes to the disk that all members use, and syncs every write. Puts compete with the
-# neighbour for the disk. Set --out to a directory on the disk that you want to test.
+# neighbour for the disk. Set --dir to a directory on the disk that you want to test.
 #
-#   bench run slow-disk --target etcd:3 --out /var/lib/bench-results
+#   bench run slow-disk --target etcd:3 --dir /var/lib/etcd
 #   bench run slow-disk --set 'events[0].writes=200MiB/s'
 #
 name: slow-disk

@@ -289,7 +289,7 @@ export const runFlags: readonly Flag[] = [
     {
       name: 'out',
       value: 'DIR',
-      help: 'Directory for the results. If bench starts the servers, their data directories are here too, so this flag also selects the disk to benchmark. Default: results.',
+      help: 'Directory for the results. If bench starts the servers, their data directories are here too, unless you pass --dir. Default: results.',
     },
     { name: 'name', value: 'TEXT', help: 'Label for this run in reports and comparisons, such as before-upgrade.' },
     { name: 'json', value: null, help: 'Print the summary as one JSON object, without progress output.' },

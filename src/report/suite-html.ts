@@ -1,6 +1,6 @@
 /** A suite as one HTML file, for a reader who was not there. The first printed page has all that a signature needs. */
 import { formatDurationMs } from '../base/duration.ts';
-import { formatBytes, formatNumber } from '../base/figures.ts';
+import { formatBytes, formatList, formatNumber } from '../base/figures.ts';
 import { shellLine } from '../base/shell-line.ts';
 import type { SuiteResult } from '../bench/result/suite.ts';
 import type { Criterion } from '../checks/suite/criterion.ts';
@@ -17,7 +17,7 @@ import { variantTable } from './run-answer.ts';
 import { timelineSections } from './sections/timeline.ts';
 import { pageHead } from './style.ts';
 import { describeSpecification } from './suite-text.ts';
-import { minute, targetName } from './words.ts';
+import { minute } from './words.ts';
 
 const style = `
 .sheet td{padding-top:5px;padding-bottom:5px}
@@ -57,7 +57,7 @@ export function renderSuitePage(
     ${pageHead(`${verdict.verdict}: ${verdict.meaning}`, "'none'", style)}
     <body>
       <div class="bar">
-        <span><b>${label ?? name}</b>${first !== undefined && ` with ${targetName(first.summaries[0]!.label)}`}</span>
+        <span><b>${label ?? name}</b>: ${first?.verdict.targets[0]?.tested ?? formatList(verdict.hosts)}</span>
         <span>${minute(startedAt)}, took ${formatDurationMs(Date.parse(endedAt) - Date.parse(startedAt))}</span>
       </div>
       <main>
@@ -70,10 +70,11 @@ export function renderSuitePage(
               ${next !== null && commandLine(next)}
             </div>`
           }
-          ${hostTable(suite, verdict)} ${openPart('Criteria', criteriaTable(verdict), list(warnings))}
+          ${hostTable(suite, verdict)} ${openPart('Criteria', criteriaTable(verdict))}
           ${openPart(text.specification.title, list(specification ? describeSpecification(verdict) : [text.specification.none]))}
           <p class="signature quiet"><span>Reviewed by</span><span>Date</span></p>
         </div>
+        ${warnings.length > 0 && openPart('Findings', list(warnings))}
         ${[...steps].map(([step, input]) => stepSection(step, input))}
         ${specification && requirementsSection(specification)}
         ${openPart(text.untested.title, list([...skipped, ...notes]))}

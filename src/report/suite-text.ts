@@ -12,7 +12,8 @@ const height = 28;
 
 export function renderSuite(suite: SuiteVerdict, { width, all }: AnswerTextOptions): string {
   const { verdict: word, meaning: headline, facts, notes, remedy, next, names, criteria, deciding } = suite;
-  const problems = criteria.flatMap(({ id, status, problem }) => {
+  const failedFirst = criteria.toSorted((a, b) => Number(b.status === 'fail') - Number(a.status === 'fail'));
+  const problems = failedFirst.flatMap(({ id, status, problem }) => {
     if (problem === null || id === deciding || (status === 'skip' && !all)) return [];
     const lines = all
       ? [problem.summary, ...problem.evidence, ...(problem.remedy ? [problem.remedy] : [])]

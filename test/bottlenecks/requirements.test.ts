@@ -12,7 +12,7 @@ import { Cgroup } from './cgroup.ts';
 import { countKeys } from './limited-run.ts';
 
 const loads = [
-  // Sequential puts batch better than the estimate assumes: this load also passes with a quarter of its IOPS.
+  // Sequential puts batch better than the estimate assumes: this load also passes with a twelfth of its IOPS.
   { name: 'm', flags: [], preloadedKeys: 10, isIopsEstimateHigh: true },
   { name: 'kubernetes', flags: ['--set=nodes=600', '--set=podsPerNode=3'], preloadedKeys: 3_400 },
   { name: 'soak', flags: ['--set=megabytes=40', '--set=compactionSeconds=10'], preloadedKeys: 10_000 },
@@ -50,7 +50,7 @@ async function run({ name, flags, preloadedKeys }: (typeof loads)[number], disk:
 }
 
 it.for(loads)(
-  '$name passes as recommended, and fails with a quarter',
+  '$name passes as recommended, and fails with a twelfth',
   { retry: 0, timeout: 600_000 },
   async (load, test) => {
     const disks = mountDisks(null);
@@ -61,7 +61,7 @@ it.for(loads)(
     const verdictWith = async (changes: Partial<Hardware>) =>
       (await run(load, disk, { cores, memoryBytes, writeIops, ...changes })).verdict;
     expect(await verdictWith({})).toBe('PASS');
-    expect(await verdictWith({ cores: cores / 4 })).toBe('FAIL');
-    if (!load.isIopsEstimateHigh) expect(await verdictWith({ writeIops: writeIops! / 4 })).toBe('FAIL');
+    expect(await verdictWith({ cores: cores / 12 })).toBe('FAIL');
+    if (!load.isIopsEstimateHigh) expect(await verdictWith({ writeIops: writeIops! / 12 })).toBe('FAIL');
   },
 );

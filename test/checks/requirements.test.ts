@@ -13,14 +13,27 @@ it('covers the peak of the cores, but not the fsyncs that etcd would batch', () 
   const { members, recommended, growthBytesPerHour } = judgeRun(result).requirements!;
   const { cores, writeIops, networkBytesPerSec } = members[0]!.used;
   expect(recommended.cores).toBeGreaterThanOrEqual(cores!.peak);
-  expect(recommended.writeIops).toBeLessThan(writeIops!.sustained);
+  expect(recommended.writeIops).toBeLessThan(3 * writeIops!.sustained);
   expect(networkBytesPerSec!.sustained / 1_000 / (256 + 1024)).toBeCloseTo(1, 0);
   expect(growthBytesPerHour).toBeGreaterThan(3_600 * 1_000 * 1024);
 });
 
+it('sizes neither memory nor the quota for a database that keeps growing', () => {
+  expect(judgeRun(result).requirements!.recommended).toMatchObject({
+    fsyncMs: 10,
+    memoryBytes: null,
+    databaseBytes: null,
+  });
+});
+
+it('recommends no IOPS on btrfs', () => {
+  const onBtrfs = JSON.parse(JSON.stringify(result).replaceAll('"ext4"', '"btrfs"')) as RunResult;
+  expect(judgeRun(onBtrfs).requirements!.recommended.writeIops).toBeNull();
+});
+
 it('assumes no batching with a single client', () => {
   const { members, recommended } = judgeRun({ ...result, workload: { ...result.workload, clients: 1 } }).requirements!;
-  expect(recommended.writeIops).toBeGreaterThan(members[0]!.used.writeIops!.sustained);
+  expect(recommended.writeIops).toBeGreaterThan(3 * members[0]!.used.writeIops!.sustained);
 });
 
 it('recommends no IOPS if the counters of the device stay zero', () => {

@@ -2,7 +2,13 @@
 import { execFileSync } from 'node:child_process';
 import { basename, join } from 'node:path';
 import { serverOf } from '../../src/bench/targets/targets.ts';
-import { readExperiment, shippedWorkloads } from '../../src/bench/workload/workload-file.ts';
+import { parseSuite } from '../../src/bench/workload/suite-file.ts';
+import {
+  readExperiment,
+  readWorkloadText,
+  shippedSuites,
+  shippedWorkloads,
+} from '../../src/bench/workload/workload-file.ts';
 import { explain } from '../../src/checks/advice/explain.ts';
 import { commands } from '../../src/cli/commands.ts';
 import { parseWords, type TypedWords } from '../../src/cli/flags.ts';
@@ -43,6 +49,7 @@ async function checkRun({ positional: [workload], flags }: TypedWords, isInline:
   const name = workload.startsWith('workloads/') ? basename(workload, '.yaml') : workload;
   const isUsersFile = name === '-' || name.endsWith('.yaml');
   if (isUsersFile) return;
+  if (shippedSuites.includes(name)) return void parseSuite(await readWorkloadText(name), readOverrides(flags));
   if (!shippedWorkloads.includes(name)) throw new Error('no such workload');
   if (isInline && !flags.has('set')) return;
   const disks = flags.all('disk').map((text) => {

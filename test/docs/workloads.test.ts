@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { parseWorkload, readWorkload, workloadGroups } from '../../src/bench/workload/workload-file.ts';
+import { capabilities } from '../../src/library/run/capabilities.ts';
 import { expectGeneratedSection, markdownTable } from './generated-section.ts';
 
 async function rowOf(name: string): Promise<string[]> {
@@ -14,6 +15,15 @@ it('lists every built-in workload', async () => {
     return `### ${task.replace(/:$/, '')}\n\n${table}`;
   });
   await expectGeneratedSection('docs/workloads.md', 'workloads', (await Promise.all(sections)).join('\n\n'));
+});
+
+it('says where each feature works', async () => {
+  const rows = capabilities.map(({ what, isRemote }) => [what, isRemote ? 'yes' : 'no', 'no']);
+  await expectGeneratedSection(
+    'docs/workloads.md',
+    'capabilities',
+    markdownTable(['A workload that', '`--ssh`, `--kube`', '`--endpoints`'], rows),
+  );
 });
 
 it('has a valid example', () => {

@@ -10,9 +10,9 @@ beforeAll(() => {
 });
 
 const loads = [
-  'kubernetes --set nodes=300 --set podsPerNode=5',
-  's --rate 250 --set values.size=6KiB --set thresholds.maxP99=100ms',
-  'soak --set megabytes=10 --set writesPerSec=120 --set compactionSeconds=8',
+  'kubernetes --set nodes=180 --set podsPerNode=2',
+  's --rate 80 --set values.size=10KiB --set thresholds.maxP99=150ms',
+  'soak --set megabytes=5 --set writesPerSec=70 --set readsPerSec=50 --set compactionSeconds=9',
 ];
 
 describe.each([

@@ -91,7 +91,7 @@ figure:
 specification:
   title: Specification for each member
   flags: 'etcd flags: {flags}'
-  none: A specification needs a load that etcd has passed for at least 20 s.
+  none: none, because only a full suite that etcd passes can size the hosts
 untested:
   title: Not tested
   local: all members shared this host and its disk, so no network was tested

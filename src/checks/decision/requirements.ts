@@ -22,6 +22,8 @@ import type { RunEvidence } from '../run/run-check.ts';
 import type { Requirements } from '../verdict.ts';
 
 const margin = 0.25;
+/** Requests queue at a rate limit long before their mean reaches it: a backend commit writes all its pages at once. */
+const burstFactor = 3;
 /** A shorter load has no sustained level. */
 const loadMsMin = 20_000;
 /** etcd's own limit for the p99, which also keeps heartbeats on time. */
@@ -73,9 +75,9 @@ export function requirementsOf(evidence: RunEvidence): Requirements | null {
       cores: Math.ceil(withMargin(cores)),
       // The resident size has only those pages of the database that were read. A snapshot reads all of them.
       memoryBytes: isSteady ? roundUp((1 + margin) * (memory.peak + database.peak), 2 ** 27) : null,
-      writeIops: neededIops && Math.max(1, withMargin(neededIops)),
-      diskBytesPerSec: disk && withMargin(disk),
-      networkBytesPerSec: network && withMargin(network),
+      writeIops: neededIops && Math.max(1, withMargin(neededIops, burstFactor)),
+      diskBytesPerSec: disk && withMargin(disk, burstFactor),
+      networkBytesPerSec: network && withMargin(network, burstFactor),
       databaseBytes: isSteady ? Math.max(defaultQuotaBytes, roundUp(2 * database.peak, 2 ** 30)) : null,
     },
     growthBytesPerHour,
@@ -145,8 +147,8 @@ function highest(levels: readonly (Level | null)[]): Level | null {
 }
 
 /** With two significant digits. */
-function withMargin({ sustained, peak }: Level): number {
-  const value = Math.max((1 + margin) * sustained, peak);
+function withMargin({ sustained, peak }: Level, factor = 1): number {
+  const value = factor * Math.max((1 + margin) * sustained, peak);
   return value && Number(roundUp(value, 10 ** (Math.floor(Math.log10(value)) - 1)).toPrecision(2));
 }
 

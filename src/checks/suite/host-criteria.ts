@@ -76,27 +76,24 @@ export function hostFindings({ idle, neededPerSec, startedAt }: SuiteResult): re
   );
 }
 
-/** The guide's sizes are examples, and the load shows what is needed. So they come last, and advise no purchase. */
-const exampleSizes = ['cores', 'memory'];
+/** Only the load shows whether these matter. So they come last, and advise no purchase. */
+const decidedByLoad = ['cores', 'memory', 'cpu-steal'];
 
 function hostChecks(suite: SuiteResult, differences: readonly string[]): Criterion {
   const [byHost, names] = [hostFindings(suite), hostNames(suite)];
   const isBad = ({ status, remedy }: Finding): boolean => status !== 'pass' && (status !== 'skip' || remedy !== null);
   const bad = byHost.flatMap((findings, i) => findings.filter(isBad).map((each) => ({ ...each, host: names[i]! })));
-  const [sizes, faults] = [true, false].map((isSize) => bad.filter(({ id }) => exampleSizes.includes(id) === isSize));
+  const faults = bad.filter(({ id }) => !decidedByLoad.includes(id));
+  const minor = bad.filter((each) => !faults.includes(each));
   const describe = (findings: typeof bad): string[] =>
     [...groupBy(findings, ({ evidence }) => evidence)].map(([evidence, same]) =>
       text['host-checks'].finding({ evidence, hosts: same.map(({ host }) => host) }),
     );
-  const [summary, ...evidence] = [...describe(faults!), ...differences, ...describe(sizes!)];
+  const [summary, ...evidence] = [...describe(faults), ...differences, ...describe(minor)];
   const hosts = names.filter((name) => bad.some(({ host }) => host === name));
   const measured = byHost.map((findings) => findings.filter(({ status }) => status === 'pass').length);
   return {
-    ...advisory(
-      suite,
-      'host-checks',
-      summary ? { summary, evidence, hosts, remedy: faults![0]?.remedy ?? null } : null,
-    ),
+    ...advisory(suite, 'host-checks', summary ? { summary, evidence, hosts, remedy: faults[0]?.remedy ?? null } : null),
     ...{ name: text['host-checks'].name, measured, limit: '', source: text.source.hostChecks },
     values: measured.map((count, i) => text['host-checks'].passed({ count, total: byHost[i]!.length })),
   };

@@ -4,7 +4,7 @@ import { isUpgrade } from '../../bench/workload/upgrade-event.ts';
 import { type Experiment, networkOf, type Workload } from '../../bench/workload/workload.ts';
 import type { PlacementOptions } from './request.ts';
 
-export const testbedFlags = { endpoints: '--endpoints', ssh: '--ssh', kubernetes: '--kube' } as const;
+const testbedFlags = { endpoints: '--endpoints', ssh: '--ssh', kubernetes: '--kube' } as const;
 type TestbedKind = keyof typeof testbedFlags;
 
 interface Capability {

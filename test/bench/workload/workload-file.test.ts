@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   nearestWorkload,
+  shippedSuites,
   shippedWorkloads,
   parseExperiment,
   parseWorkload,
@@ -14,7 +15,9 @@ import { noOverrides, type OverrideTexts } from '../../../src/bench/workload/wor
 import { badOverrides, badWorkloads, goodWorkload, verdictOn } from './bad-workloads.ts';
 
 const workloads = new URL('../../../workloads/', import.meta.url);
-const shipped = readdirSync(workloads).filter((name) => name.endsWith('.yaml'));
+const shipped = readdirSync(workloads).filter(
+  (name) => name.endsWith('.yaml') && !shippedSuites.includes(name.replace('.yaml', '')),
+);
 
 const good = goodWorkload;
 

@@ -1,0 +1,48 @@
+import { expect, it } from 'vitest';
+import { runFlags } from '../../src/cli/command-flags.ts';
+import { parseWords } from '../../src/cli/flags.ts';
+import { readRequest } from '../../src/cli/run-command.ts';
+import { readSuitePlan } from '../../src/cli/run-suite.ts';
+import { runFlagsOf } from '../../src/library/request.ts';
+import { planRun } from '../../src/library/run/plan.ts';
+
+const typed = (words: readonly string[]) => ({ ...parseWords(words, runFlags), words: ['run', ...words] });
+const plan = async (line: string) => readSuitePlan(typed(line.split(' ')), await readRequest(typed(line.split(' '))));
+
+it.each([
+  ['--set nodes=500', '500 Kubernetes nodes'],
+  ['--set load=m --rate 500', 'workload m at 500/s'],
+  ['--set load=workloads/s.yaml --quick', 'workload s'],
+])('plans %s as ordinary runs', async (flags, load) => {
+  const suite = await plan(`preproduction --ssh a,b,c --target etcd ${flags}`);
+  expect(suite.load).toBe(load);
+  expect(suite.estimatedMs).toBeLessThan(13 * 60_000);
+  for (const { command, workload, rounds } of suite.steps.flatMap(({ run }) => run ?? [])) {
+    const alone = await planRun(await readRequest(typed(command.slice(command.indexOf('run') + 1))));
+    expect(alone).toMatchObject({ workload, rounds, placement: { size: 3 } });
+  }
+});
+
+it('makes a suite of several workloads', async () => {
+  const { steps, neededPerSec } = await plan('capacity m m');
+  expect([steps.map(({ name }) => name), neededPerSec]).toEqual([['capacity', 'm', 'step3-m'], 1_000]);
+});
+
+it.each([
+  ['--endpoints 127.0.0.1:1', '--endpoints cannot be used with a suite'],
+  ['--ssh a', 'needs 3 members'],
+  ['--duration 5s', '--duration cannot'],
+  ['--target etcd --target embedded', 'one --target'],
+  ['--set load=put-max', 'cannot be the load'],
+  ['--set load=preproduction', 'is a suite'],
+  ['--set node=5', 'nodes'],
+  ['--set limits.fsync=5ms', 'fsync-p99'],
+  ['--set binding=disk', 'must be one of'],
+  ['--set steps.load.needs=headroom', 'an earlier run'],
+])('refuses %s', (flags, message) => expect(plan(`preproduction ${flags}`)).rejects.toThrow(message));
+
+it('ignores no option of runWorkload', () => {
+  expect(runFlagsOf({ ssh: ['a', 'b', 'c'], quick: true })).toEqual(['--quick', '--ssh=a,b,c']);
+  expect(runFlagsOf({ kube: { storageClass: 'gp3' } })).toEqual(['--kube', '--storage-class=gp3']);
+  expect(() => runFlagsOf({ hosts: ['a'] } as object)).toThrow('no option "hosts"');
+});
