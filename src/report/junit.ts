@@ -3,7 +3,7 @@ import { ExitCode } from '../base/failure.ts';
 import type { RunResult } from '../bench/result/result.ts';
 import type { Answer } from '../checks/answer.ts';
 import type { FindingStatus } from '../checks/check.ts';
-import type { SuiteVerdict } from '../checks/suite/suite-verdict.ts';
+import type { SuiteVerdict } from '../checks/suite/suite-answer.ts';
 import type { RunVerdict, TargetVerdict } from '../checks/verdict.ts';
 import { escapeHtml } from './markup.ts';
 

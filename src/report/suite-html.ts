@@ -4,7 +4,7 @@ import { formatBytes, formatList, formatNumber } from '../base/figures.ts';
 import { shellLine } from '../base/shell-line.ts';
 import type { SuiteResult } from '../bench/result/suite.ts';
 import type { Criterion } from '../checks/suite/criterion.ts';
-import type { SuiteVerdict } from '../checks/suite/suite-verdict.ts';
+import type { SuiteVerdict } from '../checks/suite/suite-answer.ts';
 import { text } from '../troubles/text/suite.gen.ts';
 import { findingTable, verdictSection } from './answer-html.ts';
 import { sentence } from './answer-words.ts';

@@ -1,5 +1,5 @@
 /** What the terminal shows of a suite. */
-import type { SuiteVerdict } from '../checks/suite/suite-verdict.ts';
+import type { SuiteVerdict } from '../checks/suite/suite-answer.ts';
 import { text } from '../troubles/text/suite.gen.ts';
 import type { AnswerTextOptions } from './answer-text.ts';
 import { sentence } from './answer-words.ts';

@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished } from 'vitest';
 import type { RunResult } from '../../src/bench/result/result.ts';
-import type { SuiteVerdict } from '../../src/checks/suite/suite-verdict.ts';
+import type { SuiteVerdict } from '../../src/checks/suite/suite-answer.ts';
 import type { VerdictDocument } from '../../src/checks/verdicts/verdict-document.ts';
 import { main, start } from '../tools/bench.ts';
 import { mirrorVariables } from '../tools/mirror.ts';

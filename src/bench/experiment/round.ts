@@ -77,12 +77,8 @@ export async function runRound(asked: RoundSpec, events: RoundEvents): Promise<R
   const startedAt = new Date().toISOString();
   const { workload } = asked;
   const plan = { network: networkOf(workload), dataBytes: smallestBytes(workload), tls: workload.tls === true };
-  const running = await asked.target.start({
-    ...asked.context,
-    ...plan,
-    flags: workload.flags,
-    memberDown: workload.memberDown,
-  });
+  const { flags, memberDown } = workload;
+  const running = await asked.target.start({ ...asked.context, ...plan, flags, memberDown });
   const spec = {
     ...asked,
     ...(running.tls === null ? {} : { channel: { ...asked.channel, tls: running.tls } }),

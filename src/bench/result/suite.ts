@@ -1,11 +1,8 @@
 /** `suite.json`. Each step that ran has an ordinary run directory next to it, with the name of the step. */
-import { join } from 'node:path';
 import { z } from 'zod';
-import { defaultLimits, type LimitId, stepName } from '../workload/suite-file.ts';
+import { defaultLimits, type LimitId, stepName } from '../workload/suite.ts';
 import { placementSurvey } from './placement.ts';
-import { broken, parseObject, readBounded, readResult, shapeFault, upgradeDocument } from './result-file.ts';
 import type { RunResult } from './result.ts';
-import { writeFileWhole } from './run-directory.ts';
 
 export const suiteFormatVersion = 1;
 
@@ -41,7 +38,7 @@ export type LinkTest = z.output<typeof linkTest>;
 const idleTests = z.object({ hosts: z.array(hostTest), links: z.array(linkTest) });
 export type IdleTests = z.output<typeof idleTests>;
 
-const suiteDocument = z.object({
+export const suiteDocument = z.object({
   formatVersion: number,
   tool: z.object({ name: text, version: text }),
   name: text,
@@ -74,20 +71,4 @@ export type SuiteDocument = z.output<typeof suiteDocument>;
 export interface SuiteResult extends SuiteDocument {
   /** By the name of the step. */
   readonly runs: ReadonlyMap<string, RunResult>;
-}
-
-export function writeSuite(directory: string, suite: SuiteResult): Promise<void> {
-  return writeFileWhole(join(directory, 'suite.json'), `${JSON.stringify(suiteDocument.parse(suite))}\n`);
-}
-
-/** Throws a Failure RESULT_FILE or RESULT_VERSION. */
-export async function readSuite(directory: string): Promise<SuiteResult> {
-  const path = join(directory, 'suite.json');
-  const document = upgradeDocument(parseObject(await readBounded(path), path), suiteFormatVersion, []);
-  const { data, error } = suiteDocument.safeParse(document);
-  if (data === undefined) throw broken(path, shapeFault(error));
-  const runs = new Map<string, RunResult>();
-  for (const { name, skipped } of data.steps)
-    if (skipped === null && name !== 'hosts') runs.set(name, await readResult(join(directory, name)));
-  return { ...data, runs };
 }

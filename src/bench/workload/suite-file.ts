@@ -3,19 +3,14 @@ import { basename } from 'node:path';
 import { z } from 'zod';
 import { readPasted } from '../../base/text-file.ts';
 import { called, choice, durationFrom, fields, mustBe, named } from './schema-values.ts';
+import { defaultLimits, type LimitId, stepName } from './suite.ts';
 import { shippedWorkloads, type WorkloadText } from './workload-file.ts';
 import { applyOverrides, noOverrides, type OverrideTexts } from './workload-overrides.ts';
 import type { Problem } from './workload-rules.ts';
 import { share } from './workload-schema.ts';
 import { problemsOf, Source } from './yaml-source.ts';
 
-/** In ms, or as a share. troubles/text/suite.yaml has their sources. */
-export const defaultLimits = { 'fsync-p99': 10, 'peer-rtt-p99': 50, 'packet-loss': 0, 'leader-loss': 3_000 };
-export type LimitId = keyof typeof defaultLimits;
-
 const stepsMax = 32;
-/** It becomes the name of a directory. Names that start with a digit would lose their order in an object. */
-export const stepName = /^[A-Za-z][\w-]{0,39}$/;
 
 const settings = z.record(z.string(), z.unknown(), mustBe('a mapping of field paths to values')).default({});
 const workload = z.string(mustBe('the name or path of a workload')).optional();

@@ -3,7 +3,7 @@ import { groupBy } from '../../base/group-by.ts';
 import type { SuiteResult } from '../../bench/result/suite.ts';
 import { text } from '../../troubles/text/suite.gen.ts';
 import type { Answer } from '../answer.ts';
-import type { SuiteVerdict } from './suite-verdict.ts';
+import type { SuiteVerdict } from './suite-answer.ts';
 
 type NamedSuite = { readonly name: string; readonly suite: SuiteResult; readonly verdict: SuiteVerdict };
 

@@ -1,6 +1,6 @@
 /** One row of a suite's report: a measured value, its limit, and the source of that limit. */
 import type { SuiteResult } from '../../bench/result/suite.ts';
-import { defaultLimits, type LimitId } from '../../bench/workload/suite-file.ts';
+import { defaultLimits, type LimitId } from '../../bench/workload/suite.ts';
 import { text } from '../../troubles/text/suite.gen.ts';
 import type { FindingStatus } from '../check.ts';
 

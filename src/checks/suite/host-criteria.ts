@@ -3,7 +3,7 @@ import { formatDurationMs } from '../../base/duration.ts';
 import { formatShare } from '../../base/figures.ts';
 import { groupBy } from '../../base/group-by.ts';
 import type { IdleTests, SuiteResult } from '../../bench/result/suite.ts';
-import type { LimitId } from '../../bench/workload/suite-file.ts';
+import type { LimitId } from '../../bench/workload/suite.ts';
 import { loadClassFor, medianWindow } from '../../collect/machine-evidence.ts';
 import { unseen } from '../../collect/seen.ts';
 import { text } from '../../troubles/text/suite.gen.ts';

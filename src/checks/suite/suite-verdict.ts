@@ -4,25 +4,12 @@ import { shellLine, withFlag } from '../../base/shell-line.ts';
 import type { SuiteResult } from '../../bench/result/suite.ts';
 import { text } from '../../troubles/text/suite.gen.ts';
 import type { Answer } from '../answer.ts';
-import type { Finding } from '../check.ts';
 import { etcdDefaults } from '../compare/timeout-figures.ts';
-import type { Requirements } from '../verdict.ts';
 import { type Criterion, hostNames } from './criterion.ts';
 import { hostCriteria, hostFindings, storageCriteria } from './host-criteria.ts';
 import { type JudgedStep, judgeStep, stepCriterion } from './step-criteria.ts';
+import type { SuiteVerdict } from './suite-answer.ts';
 import { timeoutsCriterion } from './timeouts-criterion.ts';
-
-export interface SuiteVerdict extends Answer {
-  readonly verdict: keyof typeof exitCodes;
-  /** The columns of the criteria. */
-  readonly hosts: readonly string[];
-  readonly criteria: readonly Criterion[];
-  /** The id of the criterion that the headline is about. */
-  readonly deciding: string | null;
-  readonly hostFindings: readonly (readonly Finding[])[];
-  /** Only if etcd passed. */
-  readonly specification: (Requirements & { readonly flags: readonly string[] }) | null;
-}
 
 const exitCodes = {
   PASS: ExitCode.pass,

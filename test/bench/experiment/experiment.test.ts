@@ -168,6 +168,7 @@ describe("etcd's metrics", () => {
       isLeader: null,
       defragSecondsTotal: null,
       compactionPauseMsTotal: null,
+      compactionsTotal: null,
       compactionMsTotal: null,
       snapshotSecondsTotal: null,
       walFsyncsTotal: 200,

@@ -1,0 +1,22 @@
+/** Writes `suite.json`, and reads it together with the results of its steps. */
+import { join } from 'node:path';
+import { broken, parseObject, readBounded, readResult, shapeFault, upgradeDocument } from './result-file.ts';
+import type { RunResult } from './result.ts';
+import { writeFileWhole } from './run-directory.ts';
+import { suiteDocument, suiteFormatVersion, type SuiteResult } from './suite.ts';
+
+export function writeSuite(directory: string, suite: SuiteResult): Promise<void> {
+  return writeFileWhole(join(directory, 'suite.json'), `${JSON.stringify(suiteDocument.parse(suite))}\n`);
+}
+
+/** Throws a Failure RESULT_FILE or RESULT_VERSION. */
+export async function readSuite(directory: string): Promise<SuiteResult> {
+  const path = join(directory, 'suite.json');
+  const document = upgradeDocument(parseObject(await readBounded(path), path), suiteFormatVersion, []);
+  const { data, error } = suiteDocument.safeParse(document);
+  if (data === undefined) throw broken(path, shapeFault(error));
+  const runs = new Map<string, RunResult>();
+  for (const { name, skipped } of data.steps)
+    if (skipped === null && name !== 'hosts') runs.set(name, await readResult(join(directory, name)));
+  return { ...data, runs };
+}

@@ -1,0 +1,17 @@
+/** What the reports of a suite show. */
+import type { Answer } from '../answer.ts';
+import type { Finding } from '../check.ts';
+import type { Requirements } from '../verdict.ts';
+import type { Criterion } from './criterion.ts';
+
+export interface SuiteVerdict extends Answer {
+  readonly verdict: 'PASS' | 'FAIL' | 'INCONCLUSIVE' | 'INTERRUPTED';
+  /** The columns of the criteria. */
+  readonly hosts: readonly string[];
+  readonly criteria: readonly Criterion[];
+  /** The id of the criterion that the headline is about. */
+  readonly deciding: string | null;
+  readonly hostFindings: readonly (readonly Finding[])[];
+  /** Only if etcd passed. */
+  readonly specification: (Requirements & { readonly flags: readonly string[] }) | null;
+}
