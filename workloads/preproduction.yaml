@@ -34,7 +34,7 @@ steps:
 
   headroom:
     needs: load
-    set: { shorten: 30s, rounds: 1, scale: 1.5 }
+    set: { shorten: 30s, rounds: 1, rateFactor: 1.5 }
 
   # Kubernetes compacts every five minutes. Memory and the quota can be sized only after that.
   compaction:

@@ -4,11 +4,13 @@
  */
 import { rm } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import { parseDurationMs } from '../base/duration.ts';
 import { ExitCode, Failure } from '../base/failure.ts';
 import { ThreadPool } from '../bench/load/load-threads.ts';
 import type { RunResult } from '../bench/result/result.ts';
 import { summarizeRun } from '../bench/result/run-summary.ts';
 import { findProgram } from '../bench/targets/child-server.ts';
+import { shortened } from '../bench/workload/shortened.ts';
 import { readExperiment, readWorkloadText } from '../bench/workload/workload-file.ts';
 import { noOverrides } from '../bench/workload/workload-overrides.ts';
 import { peakRate } from '../bench/workload/workload.ts';
@@ -129,13 +131,11 @@ async function tryLoad(
   const target = await findServer(progress);
   if (target === null) return null;
   const workloadFile = nodes === undefined ? loadClass : 'kubernetes';
-  const overrides = {
-    ...noOverrides,
-    set: [`shorten=${loadTime}`, ...(nodes === undefined ? [] : [`nodes=${nodes}`])],
-  };
+  const overrides = { ...noOverrides, set: nodes === undefined ? [] : [`nodes=${nodes}`] };
   const options = { ...defaultOptions, workloadFile, overrides, targets: [target] };
   const plan = await planRun({ options, placement: null, source: await readWorkloadText(workloadFile), command: [] });
-  const run = { ...plan, directory, user: null, startedAt: new Date(), pool: new ThreadPool() };
+  const workload = shortened(plan.workload, parseDurationMs(loadTime));
+  const run = { ...plan, workload, directory, user: null, startedAt: new Date(), pool: new ThreadPool() };
   const events = experimentEvents(progress, quiet);
   for (let loads = 1; ; loads++) {
     const outcome = await sendLoad(run, { meters: undefined, events, interrupts });

@@ -9,6 +9,7 @@ import { decidingPart } from '../checks/verdicts/run-verdict.ts';
 import { renderAnswer } from '../report/answer-text.ts';
 import type { TypedFlags } from './flags.ts';
 import { printLine, saveFile, textWidth } from './output.ts';
+import { suiteDirectory } from './report-suite.ts';
 
 /** Whether this is a folder of run folders. */
 export async function holdsRuns(path: string): Promise<boolean> {
@@ -22,6 +23,7 @@ export async function reportHistory(path: string, flags: TypedFlags): Promise<nu
   const runs: KeyedRun[] = [];
   for (const name of (await readdir(path)).sort()) {
     const folder = join(path, name);
+    if ((await suiteDirectory(folder)) !== null) printLine(`skipped: ${name} is a suite; pass its own directory`);
     if ((await stat(join(folder, 'result.json')).catch(() => null)) === null) continue;
     try {
       const result = await readResult(folder); // one at a time: a result may have 100 MB

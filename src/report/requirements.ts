@@ -49,7 +49,7 @@ function requirementsTable({ members, recommended }: Requirements): Table {
   const cells = (valueOf: (resource: Resource) => number | null | undefined): string[] =>
     resources.map((resource) => {
       const value = valueOf(resource);
-      return typeof value === 'number' ? formats[resource](value) : '-';
+      return typeof value === 'number' ? formats[resource](value) : '–';
     });
   const rows = members.flatMap(({ name, used }) => [
     [name, ...cells((resource) => used[resource]?.sustained)],

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { measuredRate } from '../../src/bench/workload/workload.ts';
 import { runFlags } from '../../src/cli/command-flags.ts';
 import { parseWords } from '../../src/cli/flags.ts';
 import { readRequest } from '../../src/cli/run-command.ts';
@@ -21,6 +22,13 @@ it.each([
     const alone = await planRun(await readRequest(typed(command.slice(command.indexOf('run') + 1))));
     expect(alone).toMatchObject({ workload, rounds, placement: { size: 3 } });
   }
+});
+
+it("gives every step the server's flags, and only headroom a higher rate", async () => {
+  const { steps } = await plan('preproduction --set load=m --rate 200 --set flags.election-timeout=2000');
+  const loads = steps.flatMap(({ run }) => run?.workload ?? []);
+  expect(loads.map(({ flags }) => flags?.['election-timeout'])).toEqual(Array(5).fill('2000'));
+  expect(loads.map(measuredRate)).toEqual([200, 200, 100, 300, 200]);
 });
 
 it('makes a suite of several workloads', async () => {

@@ -75,9 +75,8 @@ export interface RoundOutcome {
 /** Throws a Failure if the round ends before it has written anything. */
 export async function runRound(asked: RoundSpec, events: RoundEvents): Promise<RoundOutcome> {
   const startedAt = new Date().toISOString();
-  const { workload } = asked;
+  const [{ workload }, { flags, memberDown }] = [asked, asked.workload];
   const plan = { network: networkOf(workload), dataBytes: smallestBytes(workload), tls: workload.tls === true };
-  const { flags, memberDown } = workload;
   const running = await asked.target.start({ ...asked.context, ...plan, flags, memberDown });
   const spec = {
     ...asked,

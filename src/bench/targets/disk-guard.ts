@@ -39,7 +39,7 @@ export async function refuseFullDisks(
     throw new Failure(
       'DISK_FULL',
       `the disk of ${room.directory} has ${formatBytes(room.freeBytes)} free, but ${who} at least ${formatBytes(needed)}`,
-      { remedy: 'free up space, or use --dir to choose a directory on another disk' },
+      { remedy: 'free up space, or use --out or --dir to choose a directory on another disk' },
     );
   }
 }

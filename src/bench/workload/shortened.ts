@@ -1,27 +1,45 @@
-/** A workload for a short try of a search. */
+/** A workload for a short run, such as a trial of a search or a step of a suite. */
 import { sum } from '../../base/sum.ts';
 import type { EntryOf, MixEntry } from './mix-schema.ts';
 import { type Phase, prefixesOf, type Workload } from './workload.ts';
 
 const warmUpMsMax = 5_000;
 
-/** Every phase gets its share of the time. Null: the whole load. */
-export function shortened(workload: Workload, durationMs: number | null): Workload {
-  const wholeMs = sum(workload.phases, (phase) => (phase.warmUp ? 0 : (phase.durationMs ?? 0)));
+/** Every phase gets its share of the time. Rare operations keep their rates, so they may not occur. Null: the whole load. */
+export function truncated(workload: Workload, durationMs: number | null, warmUpMs = warmUpMsMax): Workload {
+  const wholeMs = measuredMs(workload);
   if (durationMs === null || wholeMs <= durationMs) return workload;
   const phases = workload.phases.map((phase) => {
-    if (phase.durationMs === null) return phase;
-    if (phase.warmUp)
-      return { ...phase, durationMs: Math.min(phase.durationMs, warmUpMsMax, Math.max(2_000, durationMs / 2)) };
-    const short = { ...phase, durationMs: (phase.durationMs * durationMs) / wholeMs };
-    return {
-      ...short,
-      mix: phase.mix.map((entry) =>
-        entry.op === 'compact' ? scaled(entry, durationMs / wholeMs) : pageByPage(entry, short, workload),
-      ),
-    };
+    const ms = phase.durationMs;
+    return { ...phase, durationMs: ms && (phase.warmUp ? Math.min(ms, warmUpMs) : (ms * durationMs) / wholeMs) };
   });
   return { ...workload, phases, shortenedToMs: durationMs };
+}
+
+/** The same with the rare operations, in smaller pieces. */
+export function shortened(workload: Workload, durationMs: number | null): Workload {
+  const short = truncated(workload, durationMs);
+  if (short === workload) return workload;
+  const share = durationMs! / measuredMs(workload);
+  const phases = short.phases.map((phase) => {
+    if (phase.durationMs === null || phase.warmUp) return phase;
+    const mix = phase.mix.map((entry) =>
+      entry.op === 'compact' ? scaled(entry, share) : pageByPage(entry, phase, workload),
+    );
+    return { ...phase, mix };
+  });
+  return { ...short, phases };
+}
+
+export function measuredMs({ phases }: Workload): number {
+  return sum(phases, (phase) => (phase.warmUp ? 0 : (phase.durationMs ?? 0)));
+}
+
+/** Whether the phase is long enough for this operation to occur. */
+export function isDue(entry: MixEntry, { arrival, mix, durationMs }: Phase): boolean {
+  if (arrival.model === 'closed') return true;
+  const perSec = (arrival.toPerSec * entry.weight) / sum(mix, ({ weight }) => weight);
+  return perSec * (durationMs ?? 0) >= 1e3;
 }
 
 /** A trial has as many compactions as the full run, each of a shorter history, so they take about the same share of its time. */
@@ -30,10 +48,8 @@ function scaled(entry: EntryOf<'compact'>, share: number): MixEntry {
 }
 
 /** A list that is too rare for a try becomes single pages, as many a second. Without them tries would hold far too much. */
-function pageByPage(entry: MixEntry, { arrival, mix, durationMs }: Phase, workload: Workload): MixEntry {
-  if (entry.op !== 'range' || entry.pages !== true || arrival.model === 'closed') return entry;
-  const perSec = (arrival.toPerSec * entry.weight) / sum(mix, ({ weight }) => weight);
-  if (perSec * (durationMs ?? 0) >= 1e3) return entry;
+function pageByPage(entry: MixEntry, phase: Phase, workload: Workload): MixEntry {
+  if (entry.op !== 'range' || entry.pages !== true || isDue(entry, phase)) return entry;
   const keys = prefixesOf(workload).find(({ name }) => name === entry.prefix)?.preload ?? 0;
   return { ...entry, pages: false, weight: entry.weight * Math.max(1, keys / entry.limit) };
 }

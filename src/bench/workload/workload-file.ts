@@ -129,6 +129,11 @@ function hasSteps(data: unknown): boolean {
   return typeof data === 'object' && data !== null && 'steps' in data && !('phases' in data);
 }
 
+/** Released workloads may have parameters with the names of later fields. */
+const reservedNames = Object.keys(workloadSchema.in.shape).filter(
+  (name) => !['rateFactor', 'shorten', 'memberDown'].includes(name),
+);
+
 function check(document: unknown) {
   const { data, problems } = computed(document);
   if (problems.length > 0) return { file: null, problems };
@@ -137,7 +142,7 @@ function check(document: unknown) {
     const found = problemsOf(error);
     return { file: null, problems: found.map((problem) => meantParameter(problem, data)) };
   }
-  const names = parameterProblems(file.parameters, Object.keys(workloadSchema.in.shape));
+  const names = parameterProblems(file.parameters, reservedNames);
   return {
     file,
     problems: [

@@ -161,7 +161,7 @@ export const share = z.union(
   ],
   wrongShare,
 );
-const wrongScale = mustBe('a factor from 0.01 to 100');
+const wrongFactor = mustBe('a factor from 0.01 to 100');
 const wrongMinRate = mustBe('requests per second, or a percentage of the offered rate below 100%, such as 90%');
 const latency = durationFrom(0.001, '1us').optional();
 
@@ -321,10 +321,10 @@ export const workloadSchema = fields({
     .min(1, mustBe('a list of at least one phase'))
     .max(workloadLimits.phases, mustBe(`a list of at most ${workloadLimits.phases} phases`))
     .describe('The periods of the run, such as a warm-up and a measurement. Phases run in order.'),
-  scale: z
-    .number(wrongScale)
-    .min(0.01, wrongScale)
-    .max(100, wrongScale)
+  rateFactor: z
+    .number(wrongFactor)
+    .min(0.01, wrongFactor)
+    .max(100, wrongFactor)
     .optional()
     .describe('Multiply all request rates by this factor.'),
   shorten: called(
@@ -332,7 +332,7 @@ export const workloadSchema = fields({
     durationFrom(1_000, '1s')
       .optional()
       .describe(
-        'Shorten the measured phases to this total. Unlike --duration, this keeps rare compactions and lists in the load.',
+        'If the measured phases are longer than this in total, shorten them to it, and each warm-up to a quarter of it.',
       ),
   ),
   thresholds: thresholds.prefault({}).describe('Limits that the target must meet for the run to pass.'),

@@ -1,12 +1,12 @@
 /** Completes a checked file with the defaults that depend on other fields. All else is in the schema. */
 import type { EntryFile, MixEntry } from './mix-schema.ts';
-import { shortened } from './shortened.ts';
+import { truncated } from './shortened.ts';
 import { streamsFor } from './watchers-schema.ts';
 import type { EventFile, PhaseFile, WorkloadFile } from './workload-schema.ts';
 import type { Arrival, Phase, PlannedEvent, Workload } from './workload.ts';
 
 /** Fields of the file that the workload does not keep. */
-const compared = ['variants', 'matrix', 'rounds', 'confirmMs', 'goal', 'quick', 'scale'] as const;
+const compared = ['variants', 'matrix', 'rounds', 'confirmMs', 'goal', 'quick', 'rateFactor'] as const;
 export type Compared = (typeof compared)[number];
 
 /** `defaultName` is used if the file has no name. */
@@ -24,13 +24,13 @@ export function toWorkload(file: WorkloadFile, defaultName: string): Workload {
   const whole = {
     ...without(load, compared),
     ...{ name, clients, connections },
-    phases: file.phases.map((phase) => scaled(toPhase(phase), file.scale ?? 1)),
+    phases: file.phases.map((phase) => scaled(toPhase(phase), file.rateFactor ?? 1)),
     events: file.events.map(toEvent),
     ...(watchers && { watchers: { ...watchers, streams: watchers.streams ?? streamsFor(watchers) } }),
     ...(Object.keys(parameters).length > 0 && { parameters }),
     ...(Object.keys(prefixes).length > 0 && { prefixes }),
   };
-  return shortened(whole, shortenedToMs ?? null);
+  return shortenedToMs === undefined ? whole : truncated(whole, shortenedToMs, shortenedToMs / 4);
 }
 
 function scaled(phase: Phase, factor: number): Phase {

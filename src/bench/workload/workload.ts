@@ -170,6 +170,11 @@ export function peakRate({ phases }: Workload): number {
   return Math.max(...phases.map(({ arrival }) => (arrival.model === 'open' ? arrival.toPerSec : 0)));
 }
 
+/** The same without the warm-ups, which `--rate` does not change. */
+export function measuredRate(workload: Workload): number {
+  return peakRate({ ...workload, phases: workload.phases.filter(({ warmUp }) => !warmUp) });
+}
+
 /** Whether the phase offers the same load from start to end. */
 export function isSteady({ arrival }: Phase): boolean {
   return arrival.model === 'closed' || (arrival.fromPerSec === arrival.toPerSec && arrival.shape === undefined);

@@ -54,7 +54,7 @@ export function requirementsOf(evidence: RunEvidence): Requirements | null {
       ? afterBatching(iops, busiest('walFsyncsPerSec')?.sustained ?? 0, fsyncMs)
       : null;
   const growthBytesPerHour = growthOf(round, database);
-  // The history is largest just before a compaction, and a shortened load compacts early.
+  // The history is largest just before a compaction, and a shortened load may compact early.
   const hasFullHistory =
     plannedBytes({ ...workload, preload: 0 }, 0) === 0 ||
     (compacts(workload) && hasCompacted(round) && workload.shortenedToMs === undefined);

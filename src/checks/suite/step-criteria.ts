@@ -6,11 +6,12 @@ import { hasCompacted, maintenanceOf } from '../../bench/result/maintenance.ts';
 import type { RoundResult, RunResult } from '../../bench/result/result.ts';
 import { summarizeRound, summarizeRun, type TargetSummary } from '../../bench/result/run-summary.ts';
 import type { SuiteResult } from '../../bench/result/suite.ts';
-import { peakRate } from '../../bench/workload/workload.ts';
+import { measuredRate } from '../../bench/workload/workload.ts';
 import { text as controlText } from '../../troubles/text/controls.gen.ts';
 import { text } from '../../troubles/text/suite.gen.ts';
 import { leaderOf } from '../run/host-usage.ts';
 import { judgeThresholds } from '../run/thresholds.ts';
+import { eventFaultWords } from '../run/watch-checks.ts';
 import { hasHeld, type RunVerdict, type TargetVerdict, type ThresholdFinding } from '../verdict.ts';
 import { decidingPart, judgeRun } from '../verdicts/run-verdict.ts';
 import { advisory, type Criterion, notMeasured, sourceOfLimit } from './criterion.ts';
@@ -140,14 +141,15 @@ function memberDown(base: Criterion, step: JudgedStep, { placement }: SuiteResul
   );
 }
 
-function compaction(base: Criterion, step: JudgedStep): Criterion {
-  const { value, problem, unseen } = text.compaction;
-  const longest = step.result.rounds.flatMap(maintenanceOf).find(({ kind }) => kind === 'compaction');
-  if (base.status === 'pass' && !step.result.rounds.some(hasCompacted)) return notMeasured(base.id, base.name, unseen);
-  return withSummary(
-    { ...base, values: [value({ figure: base.values[0]!, tookMs: longest?.tookMs })] },
-    problem({ cause: causeOf(step) }),
-  );
+function compaction(base: Criterion, step: JudgedStep, { isQuick }: SuiteResult): Criterion {
+  const [{ value, problem, unseen, quick }, { rounds }] = [text.compaction, step.result];
+  if (base.status === 'pass' && !rounds.some(hasCompacted)) return notMeasured(base.id, base.name, unseen);
+  const longest = rounds.flatMap(maintenanceOf).find(({ kind }) => kind === 'compaction');
+  const criterion = { ...base, values: [value({ figure: base.values[0]!, tookMs: longest?.tookMs })] };
+  // A compaction scans all keys, so it takes a far larger share of a quick run than of real life.
+  if (isQuick && base.problem && eventFaultWords(rounds) === null)
+    return { ...criterion, status: 'warn', problem: { ...base.problem, summary: quick, remedy: null } };
+  return withSummary(criterion, problem({ cause: causeOf(step) }));
 }
 
 function leaderLoss(base: Criterion, { result }: JudgedStep, suite: SuiteResult): Criterion {
@@ -165,8 +167,10 @@ function leaderLoss(base: Criterion, { result }: JudgedStep, suite: SuiteResult)
 }
 
 function headroom(base: Criterion, step: JudgedStep, suite: SuiteResult): Criterion {
+  // Overload excuses slow requests, but not lost events.
+  if (eventFaultWords(step.result.rounds) !== null) return base;
   const { value, problem, remedy } = text.headroom;
-  const share = peakRate(step.result.workload) / suite.neededPerSec;
+  const share = measuredRate(step.result.workload) / suite.neededPerSec;
   const shortfall = base.problem && { ...base.problem, summary: problem({ share, cause: causeOf(step) }), remedy };
   return { ...base, ...advisory(suite, base.id, shortfall), values: [value({ figure: base.values[0]!, share })] };
 }

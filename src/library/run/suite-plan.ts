@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { usage } from '../../base/failure.ts';
 import { sum } from '../../base/sum.ts';
 import type { SuiteDocument } from '../../bench/result/suite.ts';
-import { compacts } from '../../bench/workload/compaction.ts';
+import { isDue, measuredMs } from '../../bench/workload/shortened.ts';
 import type { StepFile, Suite } from '../../bench/workload/suite-file.ts';
 import {
   parseExperiment,
@@ -14,7 +14,7 @@ import {
   type WorkloadText,
 } from '../../bench/workload/workload-file.ts';
 import { noOverrides, type OverrideTexts } from '../../bench/workload/workload-overrides.ts';
-import { type Experiment, peakRate, type Workload } from '../../bench/workload/workload.ts';
+import { type Experiment, measuredRate, type Workload } from '../../bench/workload/workload.ts';
 import { workloadName } from '../../checks/decision/workload-name.ts';
 import { text } from '../../troubles/text/suite.gen.ts';
 import { planRun, type RunPlan } from './plan.ts';
@@ -46,11 +46,11 @@ export async function planSuite(suite: Suite, request: SuiteRequest): Promise<Su
   for (const [name, step] of Object.entries(suite.steps)) {
     const own = step.workload && {
       source: await readWorkloadText(locate(step.workload, request)),
-      overrides: load ? noOverrides : suite.overrides,
+      overrides: load ? { ...noOverrides, set: load.serverFlags } : suite.overrides,
     };
     steps.push({ ...step, name, run: name === 'hosts' ? null : await planStep(name, step, own || load!, request) });
   }
-  const rates = steps.map(({ run }) => (run && isFixedLoad(run.experiment) ? peakRate(run.workload) : 0));
+  const rates = steps.map(({ run }) => (run && isFixedLoad(run.experiment) ? measuredRate(run.workload) : 0));
   const estimatedMs = sum(steps, (step) => estimateMs(step, request.placement?.size ?? 0)) || null;
   return { suite, request, steps, estimatedMs, load: load?.name ?? null, neededPerSec: rates.find(Boolean) ?? 0 };
 }
@@ -72,7 +72,7 @@ async function readLoad(
   { parameters, overrides: given }: Suite,
   file: string,
   request: RunRequest,
-): Promise<Load & { readonly name: string }> {
+): Promise<Load & { readonly name: string; readonly serverFlags: readonly string[] }> {
   const source = await readWorkloadText(locate(file, request));
   const experiment = parseExperiment(source.text, source.path, given);
   const { workload } = experiment;
@@ -94,7 +94,8 @@ async function readLoad(
   const name = nodes
     ? text.load.nodes({ nodes: Number(nodes) })
     : text.load.workload({ name: workloadName(workload, flags) });
-  return { source, overrides, name };
+  const serverFlags = workload.flags ? [formatSetting(['flags', workload.flags])] : [];
+  return { source, overrides, name, serverFlags };
 }
 
 function isFixedLoad({ workload, variants, goal }: Experiment): boolean {
@@ -126,10 +127,11 @@ async function planStep(name: string, step: StepFile, load: Load, request: Suite
 /** Makes sure that a step tests what its criterion says. */
 function impliedSettings(name: string, workload: Workload): object {
   if (name === 'member-down') return { memberDown: true };
-  if (name !== 'compaction' || compacts(workload)) return {};
-  const measuredMs = sum(workload.phases, ({ warmUp, durationMs }) => (warmUp ? 0 : (durationMs ?? 0)));
-  // Two compactions, both well before the end.
-  return { 'maintenance.compact': `${Math.max(1, Math.round(measuredMs / 2_500))}s` };
+  const hasOwn = workload.phases.some((phase) =>
+    phase.mix.some((entry) => entry.op === 'compact' && isDue(entry, phase)),
+  );
+  if (name !== 'compaction' || hasOwn) return {};
+  return { 'maintenance.compact': `${Math.max(1, Math.ceil(measuredMs(workload) / 2_000))}s` };
 }
 
 function formatSetting([path, value]: [string, unknown]): string {
