@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=workload.schema.json
 #
 # Compares two builds or clusters over the dimensions of etcd's tools/rw-heatmaps: value size, clients and the ratio of
-# reads to writes. It has fewer points than that tool, and 1,000 keys instead of 65,536. As there, each client has its own
-# connection, and a read is a range with a limit of 100 keys.
+# reads to writes. It has fewer points than that tool, and sends plain puts and reads of one key. That tool reads
+# ranges of 100 out of 65,536 keys, over up to 2,048 connections, so this workload misses regressions in those.
 #
 #   bench run read-write --target etcd@/opt/old/etcd --target etcd@/opt/new/etcd
 #
@@ -13,6 +13,7 @@ parameters:
   reads: 1 # per write
 
 clients: 32
+connections: 32
 keys: { size: 256B, count: 1000 }
 preload: 1000
 
@@ -21,7 +22,7 @@ phases:
     warmUp: true
     arrival: { model: closed }
     duration: 1s
-    mix: &mix [{ op: put }, { op: range, weight: =reads, span: prefix, limit: 100 }]
+    mix: &mix [{ op: put }, { op: range, weight: =reads }]
 
   - name: load
     arrival: { model: closed }
