@@ -114,13 +114,12 @@ describe('choice', () => {
   );
 
   it.each([
-    { targets: [], endpoints: [], outcome: 'embedded:3' },
-    { targets: ['etcd:5'], endpoints: [], outcome: 'etcd:5' },
-    { targets: ['etcd@/a'], endpoints: [], outcome: 'use --target etcd:3@/a' },
-    { targets: ['etcd:1'], endpoints: [], outcome: 'use --target etcd:3' },
-    { targets: [], endpoints: [parseEndpoints('a:1')], outcome: 'use --target etcd:3 instead of --endpoints' },
-  ])('for a drill, $targets $endpoints is or means $outcome', ({ targets, endpoints, outcome }) => {
-    const choice = { targets, clusters: endpoints, variants: [], isDrill: true, random: () => 0 };
+    { targets: [], outcome: 'embedded:3' },
+    { targets: ['etcd:5'], outcome: 'etcd:5' },
+    { targets: ['etcd@/a'], outcome: 'use --target etcd:3@/a' },
+    { targets: ['etcd:1'], outcome: 'use --target etcd:3' },
+  ])('for a drill, $targets is or means $outcome', ({ targets, outcome }) => {
+    const choice = { targets, clusters: [], variants: [], isDrill: true, random: () => 0 };
     const said = (): string => {
       try {
         return chooseTargets(choice)[0]!.name;
