@@ -6,7 +6,7 @@
 #   bench run preproduction --quick
 #
 name: preproduction
-description: Checks disks, links, your load, member failures and headroom, in about 12 minutes.
+description: Checks disks, links, your load, member failures and headroom, and gives one verdict.
 
 load: kubernetes # or s, m, l, xl, or the path of your own workload
 parameters:
