@@ -26,7 +26,7 @@ measured: measured directly, not confirmed by a control run
 savesCpu: '{words}, but that change also saves CPU time'
 notReproduced: a short repeat of the load did not reproduce the failure, so no control run could test the cause
 repeatFirst: 'Run again before you buy or move anything. If it fails again: {remedy}'
-ruleOutReclaim: A member reached its memory limit, and reclaiming pages costs CPU time. Raise the limit in {file}, and run again.
+ruleOutReclaim: 'A member reached its memory limit, and reclaiming pages costs CPU time. Raise the limit in {file}, and run again. If that does not help: {remedy}'
 notEnough: '{remedy} That alone will not be enough: run again afterwards, to find the next limit.'
 unconfirmed: The control run did not confirm this as the only cause. Investigate it, and run again before you buy or move anything.
 table:

@@ -37,7 +37,7 @@ snapshot:
 pageFaults:
   cause: '{member} had to read its memory pages from disk: {faults} major page faults[ {when}][, at its memory limit of {limitBytes}]'
   raiseLimit: Raise the memory limit in {file}, so that the database fits into the page cache.
-  keepCached: 'Give the host enough memory to cache the database.[ If it has enough, and drops idle pages anyway, start etcd with {flag}.]'
+  keepCached: 'Give the host enough memory to cache the database.[ If it has enough, and drops idle pages anyway, start etcd with {flag} and an unlimited "ulimit -l".]'
 
 # A resource that was saturated for as long as the load fell short.
 cpuLimit:

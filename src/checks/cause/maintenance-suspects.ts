@@ -2,6 +2,7 @@
 import { sum } from '../../base/sum.ts';
 import { type Maintenance, maintenanceOf } from '../../bench/result/maintenance.ts';
 import { compactionShare } from '../../bench/result/server-summary.ts';
+import { compacts } from '../../bench/workload/compaction.ts';
 import { troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/run-causes.gen.ts';
 import { overlaps, samplesOf, type Span, whenWords } from '../run/span.ts';
@@ -49,8 +50,8 @@ function compactions(context: CauseContext): readonly Suspect[] {
   if (longest === undefined) return [];
   const { endpoint, blockedMs, majorFaults } = longest;
   const paging = faultsOf(context, endpoint).filter((step) => overlaps(step, [longest]));
-  const isPaging = typicalPagingFactor * sum(paging, ({ waitMs }) => waitMs) >= blockedMs;
-  const isOwn = workload.phases.some(({ mix }) => mix.some(({ op }) => op === 'compact'));
+  const isPaging = typicalPagingFactor * sum(paging, ({ waitMs }) => waitMs) >= blockedMs / 2;
+  const isOwn = compacts(workload);
   // Every member compacts, and the slowest one stands for all.
   const ofSlowest = stalls.filter((each) => each.round !== longest.round || each.endpoint === endpoint);
   return shortage(context, ofSlowest, {

@@ -63,7 +63,7 @@ export function proofOf(suspect: Suspect, confidence: Confidence, context: Cause
 /** A measurement is no reason to buy hardware if the failure did not recur, or if page reclaim may have used up the CPUs. */
 function cautiousRemedy({ id, remedy }: Suspect, context: CauseContext): string {
   const limit = context.members.map(({ process }) => process?.memoryLimit).find((each) => each?.hits);
-  if (limit && ownCpuCauses.includes(id)) return text.ruleOutReclaim(limit);
+  if (limit && ownCpuCauses.includes(id)) return text.ruleOutReclaim({ ...limit, remedy });
   return wasNotReproduced(context) ? text.repeatFirst({ remedy }) : remedy;
 }
 
