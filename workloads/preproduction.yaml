@@ -44,9 +44,9 @@ steps:
 quick:
   set:
     steps.hosts.duration: 2s
-    steps.load.set.shorten: 5s
-    steps.member-down.set.shorten: 5s
+    steps.load.set.shorten: 4s
+    steps.member-down.set.shorten: 4s
     steps.leader-loss.set.phases[0].duration: 7s
     steps.leader-loss.set.events[0]: { at: 1s, do: kill, member: leader, for: 4s }
     steps.headroom.set.shorten: 4s
-    steps.compaction.set.shorten: 7s
+    steps.compaction.set.shorten: 6s

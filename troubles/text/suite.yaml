@@ -59,7 +59,7 @@ member-down:
 compaction:
   name: compaction
   value: '{figure}[, took {tookMs}]'
-  problem: 'the load fails in the run with a compaction[, because {cause}]'
+  problem: 'the longest load fails[, because {cause}]'
   quick: the load failed in the seconds around a compaction, which only the full suite can judge
   unseen: no member reported a compaction
 leader-loss:

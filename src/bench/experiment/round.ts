@@ -6,7 +6,7 @@ import { assert } from '../../base/assert.ts';
 import { utf8 } from '../../base/bytes.ts';
 import { nowMs, toUnixMs } from '../../base/clock.ts';
 import { formatDurationMs } from '../../base/duration.ts';
-import { ExitCode, Failure, messageOf } from '../../base/failure.ts';
+import { Failure } from '../../base/failure.ts';
 import type { ChannelSettings } from '../../client/channel.ts';
 import { hasLeases, removeKeys, revokeLeases } from '../guards/cleanup.ts';
 import { type FullStatus, interrupted, targetFailure } from '../../client/control.ts';
@@ -17,23 +17,21 @@ import type { RunMeters } from '../load/live-meters.ts';
 import { plannedBytes, smallestBytes } from '../plan/planned-bytes.ts';
 import { type Guards, leaderPlace, preflight, type RoundPlan, stateOfMembers } from '../guards/preflight.ts';
 import type { QuotaGuard } from '../guards/quota-guard.ts';
-import type { CleanupResult, EarlyEnd, NetworkResult, RoundResult, ServerFault, TargetInfo } from '../result/result.ts';
+import type { CleanupResult, NetworkResult, RoundResult, TargetInfo } from '../result/result.ts';
 import { examine } from './drill-result.ts';
 import { roundWithoutLoad, upgradeResultOf } from './upgrade-round.ts';
 import { Drill } from './drill.ts';
+import { earlyEndOf, faultsOf, generatorFailure, logEarlyEnd, type Sent } from './early-end.ts';
 import { makeLeader } from './event-actions.ts';
 import { History } from './history.ts';
 import { maintain } from './periodic-maintenance.ts';
 import { RoundQuota } from './round-quota.ts';
 import { scrapeRoutes } from './scrape-routes.ts';
 import { announce, targetInfo } from './target-info.ts';
-import { RoundWatch, type Watched } from './round-watch.ts';
+import { RoundWatch } from './round-watch.ts';
 import type { Log, RunningTarget, StartContext, Target } from '../targets/target.ts';
 import type { Meeting } from '../parts/meeting.ts';
 import { longestKeyBytes, networkOf, type Workload } from '../workload/workload.ts';
-
-/** The code of a Failure that is a bug of the load generator. */
-const generatorBroke = 'GENERATOR';
 
 /** `runLoad` of load.ts, whose module is loaded when the first round begins. */
 export type Load = (spec: LoadSpec, events: LoadEvents, signal: AbortSignal) => Promise<LoadOutcome>;
@@ -75,7 +73,8 @@ export interface RoundOutcome {
 /** Throws a Failure if the round ends before it has written anything. */
 export async function runRound(asked: RoundSpec, events: RoundEvents): Promise<RoundOutcome> {
   const startedAt = new Date().toISOString();
-  const [{ workload }, { flags, memberDown }] = [asked, asked.workload];
+  const { workload } = asked;
+  const { flags, memberDown } = workload;
   const plan = { network: networkOf(workload), dataBytes: smallestBytes(workload), tls: workload.tls === true };
   const running = await asked.target.start({ ...asked.context, ...plan, flags, memberDown });
   const spec = {
@@ -216,7 +215,7 @@ async function afterLoad(spec: RoundSpec, driven: Driven, prepared: Prepared, se
   const leadership = running.endpoints.length < 2 ? null : await running.leadership(toUnixMs(zeroMs));
   const earlyEnd = earlyEndOf(sent, running.end, watch.diskFull);
   const faults = await faultsOf(running, watch);
-  logEarlyEnd(sent, earlyEnd, spec);
+  logEarlyEnd(sent, earlyEnd, spec.context);
   const network = await networkResult(running, zeroMs, spec.context.log);
   return {
     ...examined,
@@ -225,12 +224,6 @@ async function afterLoad(spec: RoundSpec, driven: Driven, prepared: Prepared, se
     ...(faults.length === 0 ? {} : { faults }),
     earlyEnd,
   };
-}
-
-async function faultsOf(running: RunningTarget, { diskFull, fullMember }: RoundWatch): Promise<readonly ServerFault[]> {
-  const faults = await running.faults();
-  if (!diskFull.aborted || faults.length > 0) return faults;
-  return [{ endpoint: running.endpoints[fullMember]!.url, kind: 'disk-full', words: String(diskFull.reason) }];
 }
 
 /** Null if the workload has no events. */
@@ -277,28 +270,6 @@ async function networkResult({ network }: RunningTarget, zeroMs: number, log: Lo
   }
   const stalls = result.stalls.map(({ fromMs, toMs }) => ({ fromMs: fromMs - zeroMs, toMs: toMs - zeroMs }));
   return { ...result, stalls: stalls.filter(({ toMs }) => toMs > 0) };
-}
-
-interface Sent {
-  readonly outcome: LoadOutcome | null;
-  readonly watched: Watched;
-  readonly failure: Failure | null;
-}
-
-/** If the server has ended, that is the reason, because every other error follows from it. */
-function earlyEndOf({ failure, outcome }: Sent, serverEnd: AbortSignal, diskFull: AbortSignal): EarlyEnd | null {
-  if (serverEnd.aborted) return { reason: 'server-ended', words: `the server exited with ${String(serverEnd.reason)}` };
-  if (diskFull.aborted) return { reason: 'failure', words: 'the load was stopped because the disk was almost full' };
-  if (failure === null) return outcome?.earlyEnd ?? null;
-  return { reason: failure.code === generatorBroke ? 'generator-broke' : 'failure', words: failure.message };
-}
-
-/** Logs that the load ended early, which the verdict does not say. An interrupt has its own line. */
-function logEarlyEnd({ failure, outcome }: Sent, earlyEnd: EarlyEnd | null, { context }: RoundSpec): void {
-  if (failure !== null || context.signal.aborted || outcome === null || earlyEnd === null) return;
-  if (outcome.phases.every((phase) => phase.warmUp)) return;
-  const { words } = earlyEnd;
-  context.log.info(outcome.earlyEnd === null ? `${words} during the load` : `the load stopped early: ${words}`);
 }
 
 /** Never rejects, because the clean-up has to follow. */
@@ -388,12 +359,4 @@ async function dropServer(running: RunningTarget): Promise<CleanupResult> {
   const startMs = nowMs();
   await running.stop();
   return { keysRemoved: 0, keysLeft: 0, tookMs: nowMs() - startMs, error: null };
-}
-
-/**
- * The Failure for a bug of the load generator. It is reported after the clean-up, and never as a fault of the target.
- */
-function generatorFailure(thrown: unknown): Failure {
-  const details = { exitCode: ExitCode.invalid, cause: thrown, remedy: 'report this as a bug in quorumbench' };
-  return new Failure(generatorBroke, `the load generator crashed: ${messageOf(thrown)}`, details);
 }

@@ -78,6 +78,7 @@ export function checkGuards(guards: Guards): void {
       },
     );
   }
+  // `planRun` has refused these already. The second check stays, because maintenance would destroy a user's history.
   const field = (['flags', 'maintenance'] as const).find((name) => guards.workload[name] !== undefined);
   if (!guards.disposable && field !== undefined) {
     throw new Failure('TARGET', `"${field}" in a workload applies only to servers that bench starts`, {

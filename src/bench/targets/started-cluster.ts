@@ -215,6 +215,9 @@ export class StartedCluster implements MemberControls {
    */
   async stop(): Promise<void> {
     this.#serving = false;
+    // A graceful shutdown takes about a second for each member, and the agent of a remote host removes the data anyway.
+    if (this.#plan.disposable && this.#plan.places.every(({ host }) => host !== undefined))
+      for (const child of this.#children) child.signal('SIGKILL');
     for (const child of this.#children) await child.stop();
     if (!this.#plan.disposable) return;
     await removeData(this.#plan.places);

@@ -130,9 +130,8 @@ function hasSteps(data: unknown): boolean {
 }
 
 /** Released workloads may have parameters with the names of later fields. */
-const reservedNames = Object.keys(workloadSchema.in.shape).filter(
-  (name) => !['rateFactor', 'shorten', 'memberDown'].includes(name),
-);
+export const laterFields = ['rateFactor', 'shorten', 'memberDown'];
+const reservedNames = Object.keys(workloadSchema.in.shape).filter((name) => !laterFields.includes(name));
 
 function check(document: unknown) {
   const { data, problems } = computed(document);

@@ -17,6 +17,7 @@ import type { RoundResult } from '../../bench/result/result.ts';
 import { measuredPhases } from '../../bench/result/run-summary.ts';
 import { whileMeasured } from '../../bench/result/server-summary.ts';
 import { compacts } from '../../bench/workload/compaction.ts';
+import { defaultLimits } from '../../bench/workload/suite.ts';
 import { syncsPerWrite } from '../cause/resource-suspects.ts';
 import type { RunEvidence } from '../run/run-check.ts';
 import type { Requirements } from '../verdict.ts';
@@ -26,8 +27,8 @@ const margin = 0.25;
 const burstFactor = 3;
 /** A shorter load has no sustained level. */
 const loadMsMin = 20_000;
-/** etcd's own limit for the p99, which also keeps heartbeats on time. */
-const fsyncMsMax = 10;
+/** etcd's own limit, which also keeps heartbeats on time. */
+const fsyncMsMax = defaultLimits['fsync-p99'];
 /** A request can wait for two WAL fsyncs on each of two members, and for a backend commit. That may take half of its limit. */
 const fsyncsPerLatencyLimit = 10;
 /** On other file systems, IOPS have not been validated. btrfs needs five times as many. */

@@ -7,6 +7,7 @@ import type { SuiteDocument } from '../../bench/result/suite.ts';
 import { isDue, measuredMs } from '../../bench/workload/shortened.ts';
 import type { StepFile, Suite } from '../../bench/workload/suite-file.ts';
 import {
+  laterFields,
   parseExperiment,
   parseWorkload,
   readWorkloadText,
@@ -106,6 +107,9 @@ function isFixedLoad({ workload, variants, goal }: Experiment): boolean {
   );
 }
 
+/** A run repeats a load that failed only briefly. For a longer step, that would far exceed the announced duration. */
+const repeatedMsMax = 120_000;
+
 async function planStep(name: string, step: StepFile, load: Load, request: SuiteRequest): Promise<RunPlan> {
   const { source } = load;
   const parse = (overrides: OverrideTexts): Workload => parseWorkload(source.text, source.path, overrides);
@@ -116,16 +120,24 @@ async function planStep(name: string, step: StepFile, load: Load, request: Suite
   const overrides = withSettings({ ...step.set, ...impliedSettings(name, parse(withSettings(step.set))) });
   const flags = overridesAsGiven(overrides).flatMap((flag) => flag.split(/(?<=^\S+) /));
   const program = request.command.slice(0, request.command.indexOf('run') + 1);
-  return planRun({
+  const plan = await planRun({
     placement: request.placement,
     source,
     options: { ...request.options, workloadFile: source.path, overrides },
     command: [...program, source.path, ...request.testbedFlags, ...flags],
   });
+  const runsOnce = plan.rounds === 1 && measuredMs(plan.workload) > repeatedMsMax;
+  return runsOnce ? { ...plan, options: { ...plan.options, rounds: 1 } } : plan;
 }
 
 /** Makes sure that a step tests what its criterion says. */
 function impliedSettings(name: string, workload: Workload): object {
+  const shadowed = laterFields.find((field) => workload.parameters?.[field] !== undefined);
+  if (shadowed)
+    throw usage(
+      `workload ${workload.name} has a parameter "${shadowed}", but suites set the field of that name`,
+      'rename the parameter',
+    );
   if (name === 'member-down') return { memberDown: true };
   const hasOwn = workload.phases.some((phase) =>
     phase.mix.some((entry) => entry.op === 'compact' && isDue(entry, phase)),

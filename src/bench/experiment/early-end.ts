@@ -1,0 +1,52 @@
+/** Why the load of a round ended before its schedule did. */
+import { ExitCode, Failure, messageOf } from '../../base/failure.ts';
+import type { LoadOutcome } from '../load/load-spec.ts';
+import type { EarlyEnd, ServerFault } from '../result/result.ts';
+import type { RunningTarget, StartContext } from '../targets/target.ts';
+import type { RoundWatch, Watched } from './round-watch.ts';
+
+/** The code of a Failure that is a bug of the load generator. */
+const generatorBroke = 'GENERATOR';
+
+export interface Sent {
+  readonly outcome: LoadOutcome | null;
+  readonly watched: Watched;
+  readonly failure: Failure | null;
+}
+
+/** If the server has ended, that is the reason, because every other error follows from it. */
+export function earlyEndOf({ failure, outcome }: Sent, serverEnd: AbortSignal, diskFull: AbortSignal): EarlyEnd | null {
+  if (serverEnd.aborted) return { reason: 'server-ended', words: `the server exited with ${String(serverEnd.reason)}` };
+  if (diskFull.aborted) return { reason: 'failure', words: 'the load was stopped because the disk was almost full' };
+  if (failure === null) return outcome?.earlyEnd ?? null;
+  return { reason: failure.code === generatorBroke ? 'generator-broke' : 'failure', words: failure.message };
+}
+
+/** Logs that the load ended early, which the verdict does not say. An interrupt has its own line. */
+export function logEarlyEnd(
+  { failure, outcome }: Sent,
+  earlyEnd: EarlyEnd | null,
+  context: Pick<StartContext, 'signal' | 'log'>,
+): void {
+  if (failure !== null || context.signal.aborted || outcome === null || earlyEnd === null) return;
+  if (outcome.phases.every((phase) => phase.warmUp)) return;
+  const { words } = earlyEnd;
+  context.log.info(outcome.earlyEnd === null ? `${words} during the load` : `the load stopped early: ${words}`);
+}
+
+export async function faultsOf(
+  running: RunningTarget,
+  { diskFull, fullMember }: RoundWatch,
+): Promise<readonly ServerFault[]> {
+  const faults = await running.faults();
+  if (!diskFull.aborted || faults.length > 0) return faults;
+  return [{ endpoint: running.endpoints[fullMember]!.url, kind: 'disk-full', words: String(diskFull.reason) }];
+}
+
+/**
+ * The Failure for a bug of the load generator. It is reported after the clean-up, and never as a fault of the target.
+ */
+export function generatorFailure(thrown: unknown): Failure {
+  const details = { exitCode: ExitCode.invalid, cause: thrown, remedy: 'report this as a bug in quorumbench' };
+  return new Failure(generatorBroke, `the load generator crashed: ${messageOf(thrown)}`, details);
+}
