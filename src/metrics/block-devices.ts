@@ -51,6 +51,12 @@ export async function wholeDeviceOf(mount: Mount): Promise<string> {
   return (await storageOf(await deviceOfMount(mount))).disks.join();
 }
 
+/** The I/O scheduler of the first disk under a file system. A file system without a disk has "none". */
+export async function schedulerOf(mount: Mount): Promise<string> {
+  const [disk] = (await storageOf(await deviceOfMount(mount))).disks;
+  return /\[(.+)]/.exec(await localSysfs.read(`/sys/dev/block/${disk}/queue/scheduler`))?.[1] ?? 'none';
+}
+
 /** `major:minor` of a dev_t (makedev(3)). */
 export function deviceId(dev: number): string {
   return `${(dev >>> 8) & 0xfff}:${(dev & 0xff) | ((dev >>> 12) & 0xfff00)}`;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { limitDisk, members, run, useLab } from './lab.ts';
+import { change, limitDisk, members, on, run, useLab } from './lab.ts';
 
 useLab();
 
@@ -25,6 +25,33 @@ it('compares disks on all hosts', async () => {
   expect(text).toMatch(/Disk ssd: \/mnt\/b, ext4 on \/dev\/loop/);
   expect(Number(/All on ssd: ([\d.]+) times/.exec(text)?.[1])).toBeGreaterThan(1.5);
   expect(read('result.json').targets[0]!.endpoints).toHaveLength(3);
+});
+
+it('finds that slow disks cannot be shared, and skips priorities that their scheduler ignores', async () => {
+  for (const host of members) limitDisk(host, '/mnt/a', 15e6, 'bps');
+  const { text, stderr } = await run(`shared-host ${hosts} --disk root=/mnt/a --quick --rounds 1`);
+  expect(text).toContain('misses its thresholds with a shared disk, but meets them with a dedicated disk');
+  expect(stderr).toMatch(/skipped: a low-priority neighbour: .* is "none", which ignores priorities/);
+});
+
+it('runs a neighbour in the idle I/O class under mq-deadline', async () => {
+  const scheduler = '/sys/dev/block/$(findmnt -rno MAJ:MIN /mnt/a)/queue/scheduler';
+  for (const host of members) change(host, `echo mq-deadline >${scheduler}`, `echo none >${scheduler}`);
+  const light = [0, 1].map((i) => `--set variants.${i}.neighbour.writes=2MiB/s`).join(' ');
+  const ended = run(`shared-host ${hosts} --disk root=/mnt/a --quick --rounds 1 ${light}`);
+  const idleThreads = () => on('h2', 'ionice -p $(ps -L -o tid= -u guest) 2>&1 | grep -c ^idle || true');
+  await expect.poll(idleThreads, { timeout: 90_000, interval: 3_000 }).toBe('1');
+  expect((await ended).text).toMatch(
+    /^PASS The load meets its thresholds with a shared disk .* low-priority neighbour/,
+  );
+});
+
+it.each([
+  [50, 'The load meets its thresholds with Events in the same etcd'],
+  [2_500, 'but meets them with Events in another etcd'],
+])('decides where %d Events per second belong', async (rate, advice) => {
+  const { text } = await run(`separate-events ${hosts} --dir /mnt/a --quick --rounds 1 --set eventsPerSec=${rate}`);
+  expect(text).toContain(advice);
 });
 
 it('searches for the capacity', async () => {

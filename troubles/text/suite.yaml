@@ -59,7 +59,7 @@ member-down:
 compaction:
   name: compaction
   value: '{figure}[, took {tookMs}]'
-  problem: 'the longest load fails[, because {cause}]'
+  problem: 'the compaction step fails[, because {cause}]'
   quick: the load failed in the seconds around a compaction, which only the full suite can judge
   unseen: no member reported a compaction
 leader-loss:

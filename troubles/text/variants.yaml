@@ -28,6 +28,9 @@ fastest:
   contradictory: 'No recommendation: {best} has the lowest p99 over all rounds together, but {result}'
   only: 'Only {best} meets the thresholds'
   none: 'No variant meets the thresholds[, but {best} comes closest, with {result}]'
+cheapest:
+  enough: 'The load meets its thresholds with {chosen}'
+  needed: 'The load misses its thresholds with {first}, but meets them with {chosen}'
 size:
   members: '{members} {members|member|members}'
   tolerance: 'tolerates {failures} member {failures|failure|failures}'

@@ -14,6 +14,7 @@ const diskSurvey = z.object({
   device: text,
   fileSystem: text,
   options: text,
+  scheduler: text.optional(),
   /** Of a 2 KiB write and its fdatasync. */
   fsyncMeanMs: number,
   fsyncP99Ms: number,

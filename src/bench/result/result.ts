@@ -75,7 +75,10 @@ const workload: z.ZodType<Workload> = z.object({
   ),
 });
 
-const disk = z.object(each(text, 'name', 'directory', 'device', 'fileSystem', 'options'));
+const disk = z.object({
+  ...each(text, 'name', 'directory', 'device', 'fileSystem', 'options'),
+  scheduler: text.optional(),
+});
 const variant: z.ZodType<Variant> = z.object({
   name: text,
   cell: z.object(each(text, 'load', 'target')).optional(),
@@ -84,7 +87,8 @@ const variant: z.ZodType<Variant> = z.object({
   ...each(disk.nullable(), 'data', 'wal'),
   memberDisks: z.array(disk).optional(),
   leader: number.optional(),
-  neighbour: z.object({ bytesPerSec: number, sync: flag }).nullable(),
+  neighbour: z.object({ bytesPerSec: number, sync: flag, ioClass: z.literal('idle').optional() }).nullable(),
+  fallback: flag.optional(),
   workload,
 });
 

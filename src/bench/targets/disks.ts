@@ -5,7 +5,7 @@
 import { readFile, realpath, rmdir, mkdtemp, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { Failure, systemReason } from '../../base/failure.ts';
-import { wholeDeviceOf } from '../../metrics/block-devices.ts';
+import { schedulerOf, wholeDeviceOf } from '../../metrics/block-devices.ts';
 import { mountOf } from '../../metrics/proc-texts.ts';
 import type { Disk } from '../workload/workload.ts';
 
@@ -25,12 +25,13 @@ export async function readDisks(texts: readonly string[]): Promise<readonly Disk
     }
     disks.push(disk);
   }
-  return disks.map(({ name, directory, device, fileSystem, options }) => ({
+  return disks.map(({ name, directory, device, fileSystem, options, scheduler }) => ({
     name,
     directory,
     device,
     fileSystem,
     options,
+    scheduler,
   }));
 }
 
@@ -47,7 +48,7 @@ export async function describeDisk(
   const mount = mountOf(await realpath(directory), await readFile('/proc/self/mountinfo', 'utf8').catch(() => ''));
   const { source: device = 'unknown device', fileSystem = 'unknown', options = '' } = mount ?? {};
   const wholeDevice = mount === null ? `dev ${(await stat(directory)).dev}` : await wholeDeviceOf(mount);
-  return { device, fileSystem, options, wholeDevice };
+  return { device, fileSystem, options, wholeDevice, scheduler: mount === null ? 'unknown' : await schedulerOf(mount) };
 }
 
 async function readDisk(text: string): Promise<Disk & { readonly wholeDevice: string }> {

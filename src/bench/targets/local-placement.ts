@@ -1,6 +1,6 @@
 /** Places all members on this host, with free ports of 127.0.0.1. */
 import { rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { Failure } from '../../base/failure.ts';
 import { parseEndpoint } from '../../client/endpoint.ts';
 import { storageUnder } from '../../metrics/fingerprint.ts';
@@ -31,8 +31,8 @@ async function prepare(request: ClusterRequest, random: () => number, disk: stri
   const places = placesIn(request, await freePorts(portsPerMember(request) * request.members, random), disk);
   const directories = places.map(({ dataDirectory }) => dataDirectory);
   await refuseFullDisks(directories, request.dataBytes);
-  if (variant?.neighbour && variant.data) {
-    const neighbour = await startNeighbour(variant.neighbour, variant.data.directory);
+  if (variant?.neighbour) {
+    const neighbour = await startNeighbour(variant.neighbour, dirname(directories[0]!));
     defer(() => neighbour.stop());
   }
   const certificates = join(request.directory, 'tls');

@@ -1,38 +1,62 @@
 /** Simulates another program that writes to the disk of a cluster during a load, in bursts. */
+import { execFile } from 'node:child_process';
+import { once } from 'node:events';
+import type * as Fs from 'node:fs';
 import { open, unlink } from 'node:fs/promises';
-import { join } from 'node:path';
-import { nowMs, sleep } from '../../base/clock.ts';
+import { basename, join } from 'node:path';
+import { promisify } from 'node:util';
+import { Worker } from 'node:worker_threads';
+import type * as Threads from 'node:worker_threads';
+import { nowMs } from '../../base/clock.ts';
+import { Failure, systemReason } from '../../base/failure.ts';
 import type { Neighbour } from '../workload/workload.ts';
-
-const burstMs = 100;
-/** The file is overwritten from the start after this size, so that it does not fill the disk. */
-const fileBytesMax = 256 * 1024 * 1024;
 
 export interface RunningNeighbour {
   /** Never rejects. The file is gone too, because its name was removed at the start. */
   stop(): Promise<void>;
 }
 
-/** Throws Node's error if `directory` is not writable. */
-export async function startNeighbour({ bytesPerSec, sync }: Neighbour, directory: string): Promise<RunningNeighbour> {
+/** Throws Node's error if `directory` is not writable. The writer has its own thread, because I/O priorities belong to threads. */
+export async function startNeighbour(neighbour: Neighbour, directory: string): Promise<RunningNeighbour> {
   const path = join(directory, `neighbour-${process.pid}-${Math.round(nowMs())}`);
   const file = await open(path, 'wx');
   await unlink(path);
-  const burst = Buffer.alloc(Math.max(1, Math.round((bytesPerSec * burstMs) / 1e3)), 'neighbour');
-  const ending = new AbortController();
-  const writing = (async () => {
-    for (let at = 0; !ending.signal.aborted; at = (at + burst.length) % fileBytesMax) {
-      const startMs = nowMs();
-      await file.write(burst, 0, burst.length, at);
-      if (sync) await file.datasync();
-      await sleep(Math.max(0, startMs + burstMs - nowMs()), ending.signal);
-    }
-  })().catch(() => {}); // on a full disk it ends, and the cluster reports that
-  return {
-    stop: async () => {
-      ending.abort();
-      await writing;
-      await file.close().catch(() => {});
-    },
+  const source = `(${writeBursts.toString()})(require('node:fs'), require('node:worker_threads'))`;
+  const worker = new Worker(source, { eval: true, execArgv: [], workerData: { ...neighbour, fd: file.fd } });
+  worker.on('error', () => {}); // on a full disk it exits, and the cluster reports that
+  const stop = async (): Promise<void> => {
+    await worker.terminate();
+    await file.close().catch(() => {});
   };
+  try {
+    if (neighbour.ioClass) await moveToIdleClass(worker);
+    return { stop };
+  } catch (thrown) {
+    await stop();
+    throw new Failure('DISK', `ionice could not set the I/O class of the neighbour: ${systemReason(thrown)}`, {
+      remedy: 'install util-linux, or remove "ioClass" from the workload',
+    });
+  }
+}
+
+async function moveToIdleClass(worker: Worker): Promise<void> {
+  const [thread] = (await once(worker, 'message')) as [string];
+  await promisify(execFile)('ionice', ['-c3', '-p', basename(thread)], { timeout: 10_000 });
+}
+
+/** Runs from its source text, because the agent is a single file. So it may use only its arguments and globals. */
+function writeBursts(fs: typeof Fs, threads: typeof Threads): never {
+  const { fd, bytesPerSec, sync, ioClass } = threads.workerData as Neighbour & { readonly fd: number };
+  const burstMs = 100;
+  // The file is then overwritten from the start, so that it does not fill the disk.
+  const fileBytesMax = 256 * 1024 * 1024;
+  const burst = Buffer.alloc(Math.max(1, Math.round((bytesPerSec * burstMs) / 1e3)), 'neighbour');
+  const timer = new Int32Array(new SharedArrayBuffer(4));
+  if (ioClass) threads.parentPort!.postMessage(fs.readlinkSync('/proc/thread-self'));
+  for (let at = 0; ; at = (at + burst.length) % fileBytesMax) {
+    const startMs = performance.now();
+    fs.writeSync(fd, burst, 0, burst.length, at);
+    if (sync) fs.fdatasyncSync(fd);
+    Atomics.wait(timer, 0, 0, startMs + burstMs - performance.now());
+  }
 }

@@ -47,7 +47,7 @@ export function planVariants(entries: readonly VariantFile[], disks: readonly st
     const several = all.filter((other) => other.at === at).length > 1;
     const words = settingWords(settings, varied);
     const name = entry.name === undefined ? words : several ? `${entry.name}, ${words}` : entry.name;
-    return { name, entry: at, neighbour: entry.neighbour ?? null, ...partsOf(settings) };
+    return { name, entry: at, neighbour: entry.neighbour ?? null, fallback: entry.fallback, ...partsOf(settings) };
   });
 
   function isVaried(field: string): boolean {
@@ -204,8 +204,21 @@ function listOf<T>(value: T | readonly T[] | undefined): readonly T[] {
   return value === undefined ? [] : Array.isArray(value) ? (value as readonly T[]) : [value as T];
 }
 
+/** Null if the variant can run. */
+export function reasonToSkip(variant: Variant): string | null {
+  return roundTripFault(variant) ?? priorityFault(variant);
+}
+
+/** Documentation/block/ioprio.rst in Linux. mq-deadline has had priorities since 5.14. */
+const prioritySchedulers = ['bfq', 'mq-deadline', 'cfq'];
+
+function priorityFault({ name, neighbour, data }: Variant): string | null {
+  if (!neighbour?.ioClass || data?.scheduler === undefined || prioritySchedulers.includes(data.scheduler)) return null;
+  return `${name}: the I/O scheduler of ${data.device} is "${data.scheduler}", which ignores priorities`;
+}
+
 /** etcd's tuning guide: the election timeout must be at least ten round trips between members. Null if it is. */
-export function roundTripFault({ name, flags, workload }: Variant): string | null {
+function roundTripFault({ name, flags, workload }: Variant): string | null {
   const rttMs = workload.network?.rttMs ?? 0;
   const timeoutMs = Number(flags['election-timeout'] ?? Infinity);
   return timeoutMs >= 10 * rttMs

@@ -28,7 +28,7 @@ import {
   placeOnDisks,
   usesDisks,
   planVariants,
-  roundTripFault,
+  reasonToSkip,
   variantProblems,
 } from './variants.ts';
 import { workloadSchema } from './workload-schema.ts';
@@ -88,8 +88,8 @@ export function parseExperiment(
       ? onEachDisk(planVariants(file.variants, []), disks, file.goal !== undefined)
       : placeOnDisks(planVariants(file.variants, names), disks, file.variants);
   const all = placed.map((plan) => variantOf(plan, data, { source, name: workload.name }));
-  const variants = all.filter((variant) => roundTripFault(variant) === null);
-  const leftOut = all.flatMap((variant) => roundTripFault(variant) ?? []);
+  const variants = all.filter((variant) => reasonToSkip(variant) === null);
+  const leftOut = all.flatMap((variant) => reasonToSkip(variant) ?? []);
   if (variants.length === 0 && all.length > 0)
     throw new Failure('WORKLOAD', `all variants were skipped: ${leftOut.join('; ')}`);
   const rounds = (overrides.quick ? file.quick?.rounds : undefined) ?? file.rounds ?? null;
@@ -216,7 +216,14 @@ export const workloadGroups: Readonly<Record<string, readonly string[]>> = {
     'soak',
   ],
   'Measure maximum throughput:': ['put-max', 'range-max', 'capacity', 'read-write', 'published'],
-  'Compare configurations:': ['timeouts', 'cluster-size', 'disk-placement', 'one-slow-disk'],
+  'Compare configurations:': [
+    'timeouts',
+    'cluster-size',
+    'disk-placement',
+    'one-slow-disk',
+    'shared-host',
+    'separate-events',
+  ],
   'Run a failure drill:': [
     ...['leader-loss', 'partition', 'slow-member'],
     ...['slow-disk', 'list-storm', 'rolling-restart'],

@@ -250,7 +250,17 @@ const variant = fields({
     .array(fields(settings), mustBe('a list of combinations, such as [{members: 5}]'))
     .prefault([])
     .describe('Combinations of settings to skip. Each entry skips the variants that have all of its values.'),
-  neighbour: fields(neighbour).optional().describe('Simulates another process that writes to the data disk.'),
+  fallback: onlyIfOn('Recommend this variant only if all earlier ones miss the thresholds, because it costs more.'),
+  neighbour: fields({
+    ...neighbour,
+    ioClass: choice('idle')
+      .optional()
+      .describe(
+        "Runs the neighbour as with ionice -c3. The variant is skipped if the disk's I/O scheduler ignores priorities.",
+      ),
+  })
+    .optional()
+    .describe('Simulates another process that writes to the data disk.'),
   disks: whole(1, 9).optional().describe('Run this variant only if exactly this many --disk flags are given.'),
 });
 

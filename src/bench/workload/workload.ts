@@ -144,6 +144,8 @@ export interface Variant {
   readonly leader?: number | undefined;
   /** A noisy neighbor: another process that writes to the same disk. */
   readonly neighbour: Neighbour | null;
+  /** It costs more than the variants before it, so it is recommended only if they fail. */
+  readonly fallback?: boolean | undefined;
   readonly workload: Workload;
 }
 
@@ -163,6 +165,8 @@ export interface Disk {
   readonly fileSystem: string;
   /** The options of the mount: `rw,noatime`. */
   readonly options: string;
+  /** The I/O scheduler. Undefined in older results, and until a remote host has been surveyed. */
+  readonly scheduler?: string | undefined;
 }
 
 /** The planned requests per second of the fastest phase; 0 for a closed loop. */

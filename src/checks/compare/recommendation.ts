@@ -61,6 +61,7 @@ function recommendBySpeed(result: Measured, figures: readonly VariantFigures[]):
     return { advice, details: [], remedy: text.stalled.remedy({ variant }), ...tableOf(figures, figures[0]!, null) };
   }
   const { unsettled, ...recommendation } =
+    recommendCheapest(figures) ??
     recommendForSlowMember(result, figures) ??
     (onlyMembersDiffer(figures) ? recommendSize(result, figures) : recommendDisk(figures)) ??
     recommendFastest(figures);
@@ -83,6 +84,20 @@ function onlyMembersDiffer(figures: readonly VariantFigures[]): boolean {
     JSON.stringify([flags, set, data, wal, neighbour]),
   );
   return new Set(others).size === 1;
+}
+
+/** A faster variant is not worth more hosts if a cheaper one meets the thresholds. Null without fallbacks. */
+function recommendCheapest(figures: readonly VariantFigures[]): Draft | null {
+  if (!figures.some(({ variant }) => variant.fallback)) return null;
+  const [first, chosen] = [figures[0]!, figures.find(meetsThresholds)];
+  if (chosen === undefined) return recommendFastest(figures);
+  const values = { chosen: chosen.variant, first: first.variant };
+  return {
+    advice: text.cheapest[chosen === first ? 'enough' : 'needed'](values),
+    details: figures.slice(1).map((each) => `${each.variant.name}: ${compared(each, first)}`),
+    unsettled: [],
+    ...tableOf(figures, first, chosen),
+  };
 }
 
 /** Recommends the variant that is faster than every other one that meets the thresholds. */
