@@ -81,7 +81,7 @@ const faults: { name: string; inject: () => unknown; says: string; args?: string
   {
     name: 'search-cpu',
     inject: () => limitCpu('h2', 0.2),
-    says: 'its CPU limit is the bottleneck on h2',
+    says: 'a CPU limit is the bottleneck on h2',
     args: search,
   },
 ];

@@ -22,26 +22,26 @@ ceiling: '{server} sustains only {achieved} of {offered} {arePuts|puts|requests}
 # By the id of the cause.
 problems:
   host-cpu: the CPUs are the bottleneck
-  server-cpu: its CPUs are the bottleneck[ on {hosts}]
-  cpu-quota: its CPU limit is the bottleneck[ on {hosts}]
+  server-cpu: the server's CPUs are the bottleneck[ on {hosts}]
+  cpu-quota: a CPU limit is the bottleneck[ on {hosts}]
   single-thread: one thread is the bottleneck[ on {hosts}]
-  disk-iops: its IOPS limit is the bottleneck[ on {hosts}]
-  disk-bandwidth: its disk bandwidth limit is the bottleneck[ on {hosts}]
+  disk-iops: an IOPS limit is the bottleneck[ on {hosts}]
+  disk-bandwidth: a disk bandwidth limit is the bottleneck[ on {hosts}]
   wal-fsync-latency: WAL fsyncs are slow[ on {hosts}]
   backend-commit-latency: backend commits are slow[ on {hosts}]
   other-writers: other processes keep the disk busy
-  page-faults: it waits for page faults[ on {hosts}]
+  page-faults: page faults delay requests[ on {hosts}]
   network: the network is slow[ ({hosts})]
   peer-latency: the round trip between the members is too long
   network-stall: the simulated network stalled
   clients: the workload has too few clients
-  overload: it is saturated, but the bottleneck was not found
+  overload: the server is saturated, but the bottleneck was not found
   short-timeout: the request timeout is too short
   compaction: a compaction stalled requests
   defragmentation: a defragmentation blocked requests[ ({hosts})]
   snapshot: requests stalled during a snapshot
   slow-watchers: watch events fell behind
-  quorum-lost: it lost quorum
+  quorum-lost: the cluster lost quorum
   leader-changes: the leader changed
   member-down: a member went down[ ({hosts})]
   member-restarted: a member restarted[ ({hosts})]
