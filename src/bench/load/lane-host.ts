@@ -5,6 +5,7 @@
 import { assert } from '../../base/assert.ts';
 import { FailoverChannel } from '../../client/failover-channel.ts';
 import { nowMs } from '../../base/clock.ts';
+import { prepareRecorders } from '../measure/histogram.ts';
 import { createSchedule, type Schedule, type Slice, sliceOf } from '../plan/arrival.ts';
 import { Credentials } from './credentials.ts';
 import { ConnectionLog } from './outage-records.ts';
@@ -93,16 +94,23 @@ export class LaneHost {
     this.countConnections();
   }
 
+  /** Takes tens of milliseconds, which would delay the first requests if the phase had begun. */
+  prepare(index: number): Planned {
+    const planned = (this.#planned = this.#planned?.index === index ? this.#planned : this.#plan(index));
+    prepareRecorders(2 * planned.encoder.rows.length); // latency and service time
+    return planned;
+  }
+
   /** Runs one phase to its end. */
   runPhase(start: PhaseStart): Promise<LanePhaseReport> {
     assert(this.#run === null, 'one phase at a time');
     const monitor = new LoopMonitor();
-    const goesOn = start.slice !== undefined && this.#planned?.index === start.index;
-    const planned = (this.#planned = goesOn ? this.#planned! : this.#plan(start.index));
+    const planned = this.prepare(start.index);
     return new Promise((resolve) => {
       const onEnd = (load: LaneReport): void => {
         planned.nextIndex = this.#run!.nextIndex;
         this.#run = null;
+        if (start.slice === undefined) this.#planned = null;
         resolve({ load, loop: monitor.stop(), connections: this.#log.take(start.startUs / 1e3) });
       };
       this.#run = new LaneRun(this.#setup(start), this.#phaseOf(start, planned), onEnd);

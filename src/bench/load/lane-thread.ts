@@ -26,6 +26,9 @@ port.on('message', (message: ToLane) => {
   }
   assert(host !== null, 'a lane begins before anything else');
   switch (message.kind) {
+    case 'prepare':
+      host.prepare(message.index);
+      return tell({ kind: 'prepared' });
     case 'phase':
       return runPhase(host, message.start);
     case 'stop':

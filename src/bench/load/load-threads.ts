@@ -44,6 +44,10 @@ export class LoadThreads {
     await Promise.all(this.#lanes.map((lane) => lane.connected()));
   }
 
+  async prepare(index: number): Promise<void> {
+    await Promise.all(this.#lanes.map((lane) => lane.prepare(index)));
+  }
+
   /** Runs one phase on all lanes. They share the limit of bytes, and when one has reached its share, all stop sending. */
   async runPhase({ plannedBytesMax, ...order }: PhaseStart): Promise<LanePhaseReport[]> {
     const phase: PacerPhase = { number: ++this.#phaseNumber, ...order };
@@ -195,6 +199,11 @@ export class LaneThread {
   async connected(): Promise<void> {
     const message = await this.#next();
     if (message.kind === 'connectFailed') throw new Failure(message.code, message.message, message.details);
+  }
+
+  async prepare(index: number): Promise<void> {
+    this.post({ kind: 'prepare', index });
+    await this.#next();
   }
 
   /** Runs one phase to its end. */

@@ -25,7 +25,7 @@ import type { EarlyEnd, PhaseResult } from '../result/result.ts';
 
 /** How long to wait for replies after a stop. */
 const stopGraceMs = 2_000;
-/** The time between the start of a phase and its first request, in which the lanes prepare their plans. */
+/** The time between the start of a phase and its first request, in which the order reaches the lanes and the pacer. */
 const startDelayMs = 30;
 const watchMs = 250;
 /** How often a load of the leader or of the followers asks who leads. An election takes about as long. */
@@ -152,6 +152,7 @@ class Load {
   async #phase(index: number): Promise<void> {
     const { phase } = phaseAt(this.#spec.workload, index);
     const { turns } = this.#events;
+    await this.#threads.prepare(index);
     await this.#events.together?.(index);
     const result = await (turns === undefined || phase.warmUp ? this.#send(index) : this.#sendInTurns(index, turns));
     if (result === null) return;

@@ -15,6 +15,7 @@ export interface LaneData {
 /** `begin` comes first, once. */
 export type ToLane =
   | { readonly kind: 'begin'; readonly data: LaneData }
+  | { readonly kind: 'prepare'; readonly index: number }
   | { readonly kind: 'phase'; readonly start: PhaseStart }
   | { readonly kind: 'stop'; readonly graceMs: number }
   | { readonly kind: 'leader'; readonly place: number }
@@ -31,6 +32,7 @@ export type FromLane =
     }
   /** A server has refused the token. The lane sends nothing until it has a new one. */
   | { readonly kind: 'tokenRefused' }
+  | { readonly kind: 'prepared' }
   | { readonly kind: 'phaseEnd'; readonly report: LanePhaseReport }
   | { readonly kind: 'closed' };
 

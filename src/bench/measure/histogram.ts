@@ -64,12 +64,15 @@ const emptySummary: LatencySummary = {
   stddev: null,
 };
 
+const spares: Histogram[] = [];
+
 /**
- * Loads the WebAssembly of the recorders, which takes about 30 ms. Call it while there is time, before the first
- * recorder.
+ * Loads the WebAssembly of the recorders, which takes about 30 ms, and allocates the next `count`, at up to 1 ms each.
+ * Call it while there is time.
  */
-export function prepareRecorders(): void {
+export function prepareRecorders(count = 0): void {
   hdr().initWebAssemblySync();
+  while (spares.length < count) spares.push(emptyHistogram(true));
 }
 
 /** Records a value in 46 ns, with WebAssembly. Call `free` at the end, because its memory is not garbage-collected. */
@@ -79,8 +82,8 @@ export class LatencyRecorder {
   #maxUs = 0;
 
   constructor() {
-    prepareRecorders();
-    this.#histogram = emptyHistogram(true);
+    prepareRecorders(1);
+    this.#histogram = spares.pop()!;
   }
 
   /** `valueUs` is rounded to whole microseconds. */
