@@ -12,6 +12,7 @@ column:
   lag: entries behind
   heartbeat: heartbeat
   range: range
+  thresholds: thresholds
   oneRound: one round
   perSecond: '{noun} per second'
 ratio:
@@ -31,6 +32,7 @@ fastest:
 cheapest:
   enough: 'The load meets its thresholds with {chosen}'
   needed: 'The load misses its thresholds with {first}, but meets them with {chosen}'
+  remedy: 'Plan for {chosen}, or test faster hosts.'
 size:
   members: '{members} {members|member|members}'
   tolerance: 'tolerates {failures} member {failures|failure|failures}'

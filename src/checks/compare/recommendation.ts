@@ -5,7 +5,6 @@
 import type { Measured, TargetSummary } from '../../bench/result/run-summary.ts';
 import { ways } from '../../troubles/table.gen.ts';
 import type { Recommendation } from '../verdict.ts';
-import { brokenLimits } from '../run/thresholds.ts';
 import { rerunAdvice, smallFactor } from './effect.ts';
 import { describeMatrix } from './matrix.ts';
 import { timeoutFigures } from './timeout-figures.ts';
@@ -19,9 +18,11 @@ import {
   fastestFirst,
   figuresOfVariants,
   isTooShort,
+  meetsThresholds,
   type Speedup,
   speedupOf,
   tableOf,
+  thresholdTable,
   type VariantFigures,
 } from './variant-figures.ts';
 import { largestKnown, medianKnown, totalKnown } from '../../bench/measure/statistics.ts';
@@ -75,10 +76,6 @@ function isUnclear({ effect }: Speedup): boolean {
   return effect === 'unclear';
 }
 
-function meetsThresholds({ variant, summary }: VariantFigures): boolean {
-  return brokenLimits(variant.workload.thresholds, summary).length === 0;
-}
-
 function onlyMembersDiffer(figures: readonly VariantFigures[]): boolean {
   const others = figures.map(({ variant: { flags, set, data, wal, neighbour } }) =>
     JSON.stringify([flags, set, data, wal, neighbour]),
@@ -95,9 +92,15 @@ function recommendCheapest(figures: readonly VariantFigures[]): Draft | null {
   return {
     advice: text.cheapest[chosen === first ? 'enough' : 'needed'](values),
     details: figures.slice(1).map((each) => `${each.variant.name}: ${compared(each, first)}`),
+    ...(chosen !== first && { remedy: text.cheapest.remedy(values) }),
     unsettled: [],
-    ...tableOf(figures, first, chosen),
+    ...thresholdTable(figures, chosen),
   };
+}
+
+export function needsFallback({ targets }: Measured, recommendation: Recommendation | null): boolean {
+  const chosen = recommendation?.rows.find((row) => row.chosen);
+  return targets.some(({ name, variant }) => variant?.fallback && name === chosen?.name);
 }
 
 /** Recommends the variant that is faster than every other one that meets the thresholds. */

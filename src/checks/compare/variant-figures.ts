@@ -5,6 +5,7 @@ import { pairedRatio, type RatioInterval } from '../../bench/measure/statistics.
 import { latencyOf, type Measured, rateOf, type TargetSummary } from '../../bench/result/run-summary.ts';
 import type { Variant } from '../../bench/workload/workload.ts';
 import { text } from '../../troubles/text/variants.gen.ts';
+import { brokenLimits } from '../run/thresholds.ts';
 import type { Recommendation, TradeOff } from '../verdict.ts';
 import { describeSeparation, doubtSeparation } from './differences.ts';
 import { type Effect, effectOf, roundsNeeded } from './effect.ts';
@@ -43,6 +44,10 @@ function ratioOf(a: ReadonlyMap<number, number>, b: ReadonlyMap<number, number>)
 /** At a fixed rate all variants serve the same requests, so only their latency can differ. */
 function isFixedRate({ summary }: VariantFigures): boolean {
   return summary.model === 'open';
+}
+
+export function meetsThresholds({ variant, summary }: VariantFigures): boolean {
+  return brokenLimits(variant.workload.thresholds, summary).length === 0;
 }
 
 export function fastestFirst(a: VariantFigures, b: VariantFigures): number {
@@ -138,6 +143,16 @@ export function tableOf(
       cells: [...cellsOf(each, base), ...(extra ? [extra.cell(each)] : [])],
     })),
     tradeOff: rateAgainstLatency(figures, chosen),
+  };
+}
+
+/** For variants that only have to sustain a fixed rate, whose throughputs are not worth comparing. */
+export function thresholdTable(figures: readonly VariantFigures[], chosen: VariantFigures): ReturnType<typeof tableOf> {
+  const { columns, rows } = tableOf(figures, chosen, chosen);
+  return {
+    columns: columns.with(-1, text.column.thresholds),
+    rows: rows.map((row, i) => ({ ...row, cells: row.cells.with(-1, meetsThresholds(figures[i]!) ? 'pass' : 'fail') })),
+    tradeOff: null,
   };
 }
 

@@ -3,6 +3,7 @@ import type { RunResult } from '../../bench/result/result.ts';
 import type { Answer } from '../answer.ts';
 import { hasHeld, type Outcome, type OutcomeWord, type Recommendation, type RunVerdict } from '../verdict.ts';
 import { text } from '../../troubles/text/verdict.gen.ts';
+import { needsFallback } from '../compare/recommendation.ts';
 import { describeNewer } from '../newer-version.ts';
 
 /** `meaning` is that of the verdict. */
@@ -41,7 +42,8 @@ function measured({ workload }: RunResult, { verdict, meaning, comparison, targe
 }
 
 /** The advice, and before it that the run is no proof of it, if it is none. */
-function advised({ search, workload }: RunResult, judged: Judged, recommendation: Recommendation): Headline {
+function advised(result: RunResult, judged: Judged, recommendation: Recommendation): Headline {
+  const { search, workload } = result;
   const { verdict, meaning, targets } = judged;
   const { advice, details, notes = [], outcome, noneHolds = false, regression } = recommendation;
   if (regression !== undefined && regression.pairs === undefined)
@@ -52,10 +54,12 @@ function advised({ search, workload }: RunResult, judged: Judged, recommendation
   );
   const onlyOthersFailed = verdict === 'FAIL' && winner?.verdict === 'PASS' && workload.events.length === 0;
   const isAnswer = hasHeld(verdict) || onlyOthersFailed || noneHolds || search !== undefined;
+  // The second fact is the cause, which a fallback has already shown.
+  const factsMax = needsFallback(result, recommendation) ? 1 : 2;
   const reasons = targets
     .filter((target) => !hasHeld(target.verdict))
     .flatMap(({ label, facts }) =>
-      targets.length === 1 ? facts : facts.slice(0, 2).map((fact) => `${label}: ${fact}`),
+      targets.length === 1 ? facts : facts.slice(0, factsMax).map((fact) => `${label}: ${fact}`),
     );
   const all = [...notes, ...new Set(targets.flatMap((target) => target.notes))];
   return isAnswer

@@ -20,7 +20,7 @@ import { capacityAdvice } from '../compare/capacity.ts';
 import { gateAnswer, narrowingOf } from '../compare/gate.ts';
 import { compareHosts } from '../compare/hosts.ts';
 import { comparePairedRounds } from '../compare/paired-rounds.ts';
-import { recommend } from '../compare/recommendation.ts';
+import { needsFallback, recommend } from '../compare/recommendation.ts';
 import { compareSavedRuns, disturbanceOf } from '../compare/saved-runs.ts';
 import { dotsOf, type Side, subjectOf, subjectOfLoad } from '../compare/subject.ts';
 import {
@@ -103,7 +103,8 @@ export function judgeRun(result: RunResult, summaries: readonly TargetSummary[] 
   const meaning = subject === null || word === 'INTERRUPTED' ? meaningOfAll(word, targets) : targets[subject]!.meaning;
   // Saved runs and a gate ask only for the difference. Otherwise a run that did not pass needs advice about that first.
   const isDifference = result.tookTurns === false || result.pairs !== undefined;
-  const explainsFailure = recommendation?.noneHolds === true || (word === 'FAIL' && paired?.outcome === 'worse');
+  const hasAlternative = paired?.outcome === 'worse' || needsFallback(result, recommendation);
+  const explainsFailure = recommendation?.noneHolds === true || (word === 'FAIL' && hasAlternative);
   const isCompared = isDifference || hasHeld(word) || explainsFailure;
   const { remedy, rerun } = (isCompared ? (recommendation ?? paired) : null) ?? {};
   const [deciding, seen] = isDifference ? [] : [targets[decisive], evidence[decisive]];

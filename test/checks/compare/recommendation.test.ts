@@ -49,6 +49,17 @@ describe('the recommendation', () => {
     ]);
   });
 
+  it('is a faster fallback only if the first variant misses its thresholds', () => {
+    expect(recommended(compared({}, { fallback: true })).rows.map(({ chosen }) => chosen)).toEqual([true, false]);
+    const strict = { ...plain.workload, thresholds: { maxP99Ms: 0.001 } };
+    const result = compared({ workload: strict }, { fallback: true });
+    expect(recommended(result).rows.map(({ chosen, cells }) => [chosen, cells.at(-1)])).toEqual([
+      [false, 'fail'],
+      [true, 'pass'],
+    ]);
+    expect(renderText(reportOf(result))).toContain(`Plan for ${result.targets[1]!.name}`);
+  });
+
   it('has rates that divide to the ratio beside them, however much the rounds differ', () => {
     const result = compared({ members: 1 }, { members: 3 });
     const rounds = result.rounds.map((round, at) => ({
