@@ -11,6 +11,7 @@ self=$(realpath "$0")
 action=$1 lab=$2
 shift 2
 hosts=(h1 h2 h3 h4)
+sshd=(/usr/sbin/sshd -f /dev/null -h "$lab/host" -o "AuthorizedKeysFile=$lab/user.pub" -o StrictModes=no)
 cgroups() { echo /sys/fs/cgroup/{cpu,cpuacct,blkio}/"${lab##*/}-$1"; }
 
 is() { [ "$1" = h3 ] && [ -e "$lab/$2" ]; }
@@ -40,11 +41,19 @@ init() {
   echo 'ops ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ops
   echo "127.0.0.1 localhost $1" >/etc/hosts
   for path in /usr/{,local/}bin/{node,etcd}; do [ ! -f "$path" ] || mount --bind /dev/null "$path"; done
-  local sshd=(/usr/sbin/sshd -f /dev/null -h "$lab/host" -o "AuthorizedKeysFile=$lab/user.pub" -o StrictModes=no)
   if is "$1" arm64; then emulate as_arm64 "${sshd[@]}"; else "${sshd[@]}"; fi
   [ ! -e "$lab/systemd" ] || boot_systemd "$1"
   touch "$lab/$1.ready"
   while :; do sleep 3600; done
+}
+
+# Runs on a host. Its arguments wrap the new sshd, and thus every later session.
+restart_sshd() {
+  for group in $(cgroups "$(hostname)"); do echo 0 >"$group/cgroup.procs"; done
+  kill "$(</run/sshd.pid)"
+  timeout 10 sh -c 'while [ -e /run/sshd.pid ]; do sleep 0.05; done'
+  "$@" "${sshd[@]}" </dev/null &>/dev/null &
+  timeout 10 sh -c 'until [ -s /run/sshd.pid ]; do sleep 0.05; done'
 }
 
 # A real systemd without the distribution's units and generators, in a cgroup v2 subtree that has no controllers.
@@ -78,6 +87,8 @@ down() {
 }
 
 up() {
+  # Everything below writes into DIR as root, and `down` deletes it.
+  [ -d "$lab" ] && [ ! -e "$lab/bin" ] || { echo "lab.sh: '$lab' must be a new directory" >&2 && exit 2; }
   trap down EXIT
   for feature; do touch "$lab/$feature"; done
   chmod 755 "$lab" && mkdir "$lab/bin"

@@ -144,9 +144,26 @@ export function limitCpu(host: string, cores: number) {
   limit(host, 'cpu.cfs_quota_us', String(cores * 1e5), '-1');
 }
 
+/** For later logins. Files in the host's /var/tmp count too. */
+export function limitMemory(host: string, bytes: number) {
+  const group = `/sys/fs/cgroup/memory/${basename(lab)}-${host}`;
+  change(
+    host,
+    `mkdir ${group}; echo ${bytes} >${group}/memory.limit_in_bytes; cat /run/sshd.pid >${group}/cgroup.procs`,
+    `for pid in $(<${group}/cgroup.procs); do echo $pid >${group}/../cgroup.procs || true; done; rmdir ${group}`,
+  );
+}
+
 export function limitDisk(host: string, directory: string, perSecond: number, unit: 'iops' | 'bps' = 'iops') {
   const device = on(host, `findmnt --noheadings --output MAJ:MIN ${directory}`);
   limit(host, `blkio.throttle.write_${unit}_device`, `${device} ${perSecond}`, `${device} 0`);
+}
+
+/** Adds latency without limiting the rate, which a cgroup cannot do. */
+export function delayFsyncs(host: string, ms: number) {
+  const [restart, calls] = [`${script} restart_sshd ${lab}`, 'fsync,fdatasync'];
+  const strace = `strace -f --seccomp-bpf -o /dev/null -e ${calls} -e inject=${calls}:delay_enter=${Math.round(1e3 * ms)}`;
+  change(host, `${restart} ${strace}`, restart);
 }
 
 export const shape = (host: string, rate: string) =>

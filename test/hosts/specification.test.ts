@@ -1,6 +1,6 @@
-/** Three members pass a load on hosts that are limited to its specification. The lab cannot limit memory or fsync latency. */
+/** Three members pass a load on hosts that are limited to its specification. Memory is not limited. */
 import { beforeAll, describe, expect, it } from 'vitest';
-import { limitCpu, limitDisk, members, on, run, shape, useLab } from './lab.ts';
+import { delayFsyncs, limitCpu, limitDisk, members, on, run, shape, useLab } from './lab.ts';
 
 useLab();
 
@@ -23,8 +23,9 @@ describe.each([
     const command = `${load} --ssh h1,h2,h3 --target etcd --dir ${directory} --duration 21s --rounds 1 --no-controls`;
     const { requirements } = (await run(command)).read('verdict.json');
     expect(requirements).toMatchObject({ fileSystem });
-    const { cores, writeIops, diskBytesPerSec, networkBytesPerSec } = requirements!.recommended;
+    const { fsyncMs, cores, writeIops, diskBytesPerSec, networkBytesPerSec } = requirements!.recommended;
     for (const host of members) {
+      delayFsyncs(host, 0.6 * fsyncMs); // the disk and strace add the rest of the p99
       limitCpu(host, cores);
       limitDisk(host, directory, writeIops ?? expect.fail('no IOPS'));
       limitDisk(host, directory, diskBytesPerSec!, 'bps');
