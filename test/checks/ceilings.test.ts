@@ -56,9 +56,9 @@ function compaction(faults: number): Scene {
   return { late, member: (at) => ({ compactionPauseMsTotal: 2_700 * done(at), majorFaultsTotal: faults * done(at) }) };
 }
 
-it('blames page faults for a compaction only if they account for its duration', () => {
+it('blames page faults for a compaction only if they account for most of its duration', () => {
   expect(causeOf(compaction(300))?.id).toBe('compaction');
-  expect(causeOf(compaction(49_539))?.id).toBe('page-faults');
+  expect(causeOf(compaction(13_000))?.id).toBe('page-faults');
   expect(causeOf(compaction(49_539))?.words).toMatch(/2\.7 s .* 49,539 major page faults/);
 });
 

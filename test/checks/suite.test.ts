@@ -60,6 +60,14 @@ it('names both ends of a single bad link', () => {
   expect(criterion({ ...pass, idle: { ...pass.idle!, links } }, 'peer-rtt-p99')?.problem?.hosts).toEqual(['h1', 'h3']);
 });
 
+it('blames a slow interface on its host only', () => {
+  const links = pass.idle!.links.map((link) => ({ ...link, bytesPerSec: link.ends.includes(0) ? 250e3 : 1e8 }));
+  expect(criterion({ ...pass, idle: { ...pass.idle!, links } }, 'peer-bandwidth')).toMatchObject({
+    values: ['2', '> 100', '> 100'],
+    problem: { hosts: ['h1'] },
+  });
+});
+
 it('counts a stalled probe as lost only if others overtook it', () => {
   const trips = (fromMs: number) => [
     { fromMs: 0, ms: 210 },

@@ -1,7 +1,7 @@
 /** `bench run preproduction` on three hosts. RECORD=DIR copies the results there. */
 import { cpSync } from 'node:fs';
 import { afterEach, expect, it } from 'vitest';
-import { change, drop, inLab, leftovers, limitDisk, run, startRun, useLab } from './lab.ts';
+import { change, drop, inLab, leftovers, limitDisk, limitMemory, run, shape, startRun, useLab } from './lab.ts';
 
 useLab();
 
@@ -38,6 +38,19 @@ it('names the slow disk of one host, and the lossy link of another', async () =>
     headroom: { status: 'skip' },
   });
   expect(code).toBe(1);
+});
+
+it('names a link that is too slow even for the preload', async () => {
+  shape('h1', '2mbit');
+  const { text, criteria } = await runSuite('--quick --set steps.load.set.rounds=1');
+  expect(criteria['peer-bandwidth']).toMatchObject({ status: 'warn', problem: { hosts: ['h1'] } });
+  expect(text).toContain('Next Check the link speed and traffic shaping of h1,');
+});
+
+it('warns of a memory limit before it kills the login', async () => {
+  limitMemory('h3', 400 * 2 ** 20);
+  const { stderr } = await run('s --ssh h3 --target etcd --dir /mnt/a --duration 1s');
+  expect(stderr).toContain('h3 allows this login only 400 MiB of memory');
 });
 
 it('reports the finished steps after Ctrl-C', async () => {

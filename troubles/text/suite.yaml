@@ -23,6 +23,7 @@ source:
   fsync-p99: etcd FAQ; OpenShift, recommended etcd practices
   peer-rtt-p99: OpenShift, recommended etcd practices
   packet-loss: OpenShift assisted installer
+  peer-bandwidth: a tenth of the 1 GbE in the etcd hardware guide
   leader-loss: quorumbench (three default election timeouts)
   hostChecks: etcd hardware guide; bench check
   timeouts: etcd tuning guide; quorumbench
@@ -34,11 +35,16 @@ fsync-p99:
 peer-rtt-p99:
   name: peer RTT p99
   problem: the p99 of the peer round trips of {hosts} is {hosts||up to }{value}
-  remedy: Check the network path of {hosts} with `mtr`.
+  remedy: Check the network path of {hosts} with "mtr".
 packet-loss:
   name: packet loss
   problem: '{value} of the probes on a link of {hosts} needed a retransmission'
-  remedy: Find out where the links of {hosts} drop packets, with `ip -s link` and `mtr`.
+  remedy: Find out where the links of {hosts} drop packets, with "ip -s link" and "mtr".
+peer-bandwidth:
+  name: peer Mbit/s
+  value: '{isMore|> |}{megabits}'
+  problem: a TCP connection on a link of {hosts} reached only {value} Mbit/s
+  remedy: Check the link speed and traffic shaping of {hosts}, with "ethtool", "tc qdisc" and "iperf3".
 volatile:
   name: storage
   reason: the data of {hosts} was on {fileSystem}, not on a volume for etcd
@@ -66,13 +72,13 @@ leader-loss:
   name: leader loss
   value: writes stop for {stoppedMs}
   problem: writes stop for {stoppedMs} after the leader is lost
-  remedy: Run `bench run timeouts` on these hosts, which repeats the drill with several election timeouts.
+  remedy: Run "bench run timeouts" on these hosts, which repeats the drill with several election timeouts.
   unseen: the drill did not measure a write outage
 headroom:
   name: headroom
   value: '{figure} at {share}'
   problem: 'the load fails at {share} of its rate[, because {cause}]'
-  remedy: If the load will grow, find the limit with `bench run capacity` or `--search`.
+  remedy: If the load will grow, find the limit with "bench run capacity" or "--search".
 timeouts:
   name: default timeouts
   value: longest fsync {stallMs}
@@ -80,8 +86,9 @@ timeouts:
   stalls: the default timeouts leave little margin for the stall of {stallMs} on {hosts}
   roundTrip: the peer round trip of {roundTripMs} exceeds the default heartbeat interval
   elections: the leader changed during a load that injected no fault
-  remedy: Compare timeouts on these hosts with `bench run timeouts`.
+  remedy: Compare timeouts on these hosts with "bench run timeouts".
 step:
+  unmeasured: the run was {isInvalid|distorted by the load generator or its host|inconclusive}
   problem: 'in the step {name}, {meaning}'
   tooLow: the search reached {foundPerSec}, but the load needs {neededPerSec}
 figure:

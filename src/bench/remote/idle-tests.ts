@@ -1,6 +1,7 @@
 /** The step `hosts` of a suite: every disk and every link between members, while no member is running. */
 import { diskWindows, type HostTest, withDirectory } from '../../collect/host-test.ts';
-import type { IdleTests } from '../result/suite.ts';
+import type { IdleTests, LinkTest } from '../result/suite.ts';
+import { peerBytesPerSecMin } from '../workload/suite.ts';
 import { listen } from './survey-network.ts';
 import type { Testbed } from './testbed.ts';
 
@@ -18,14 +19,22 @@ export async function testIdleHosts(
   }
   const closers = await Promise.all(members.map((host) => listen(host, ports.peerPort)));
   // A round trip crosses both directions, so each pair is probed from one end.
-  const links = members.flatMap(({ agent }, from) =>
+  const probes = members.flatMap(({ agent }, from) =>
     members.slice(0, from).map(async ({ address }, to) => ({
-      ends: [to, from],
+      ends: [to, from] as [number, number],
       ...(await agent.probeSteadily(address, ports.peerPort, durationMs, signal)),
     })),
   );
+  const bandwidth = async (from: number, to: number): Promise<number> =>
+    signal.aborted ? 0 : members[from]!.agent.probeBandwidth(members[to]!.address, ports.peerPort, peerBytesPerSecMin);
   try {
-    return { hosts, links: await Promise.all(links) };
+    const links: LinkTest[] = [];
+    // One at a time, because the links of a host share its interface.
+    for (const link of await Promise.all(probes)) {
+      const [a, b] = link.ends;
+      links.push({ ...link, bytesPerSec: Math.min(await bandwidth(a, b), await bandwidth(b, a)) });
+    }
+    return { hosts, links };
   } finally {
     await Promise.allSettled(closers.map((close) => close()));
   }

@@ -23,6 +23,8 @@ export interface InspectedHost {
   readonly libraries: readonly string[];
   readonly hasNode: boolean;
   readonly hasGzip: boolean;
+  /** The lowest of the host's memory and the limits of the login's cgroups. Infinity if unknown. */
+  readonly memoryBytes: number;
   /** Of the etcd in PATH. */
   readonly etcdVersion: string | null;
   /** Of a running etcd. */
@@ -61,6 +63,10 @@ const factsScript = `
   echo addresses $(PATH=$PATH:/sbin ip -o -4 address | sed -n 's/.* inet \\([0-9.]*\\).*/\\1/p')
   echo libc $(getconf GNU_LIBC_VERSION)
   echo libraries $(PATH=$PATH:/sbin ldconfig -p | sed -n 's/ (.* => .*//p')
+  echo memory $(read -r _ kib _ </proc/meminfo; echo $((kib * 1024))
+    sed -n 's|^0::||p; s|^[0-9]*:memory:|/memory|p' /proc/self/cgroup | while read -r group; do
+      while cat "/sys/fs/cgroup$group/memory.max" "/sys/fs/cgroup$group/memory.limit_in_bytes"; [ -n "$group" ]; do group=\${group%/*}; done
+    done)
   echo gzip $(command -v gzip)
   echo etcd $(ETCD_UNSUPPORTED_ARCH=arm64 etcd --version | sed -n 's/^etcd Version://p')
   echo running $(grep -lx etcd /proc/[0-9]*/comm | cut -d / -f 3 | head -n 1)`;
@@ -83,6 +89,7 @@ export async function inspectHost(session: ShellSession, directories: readonly s
     libraries: words('libraries'),
     hasNode: facts['node'] === 'yes',
     hasGzip: Boolean(facts['gzip']),
+    memoryBytes: Math.min(...words('memory').map(Number).filter(Boolean)),
     etcdVersion: facts['etcd'] || null,
     etcdPid: Number(facts['running']) || null,
     workspace: trial['workspace'] || null,

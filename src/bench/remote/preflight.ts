@@ -1,6 +1,7 @@
 /** Finds every obstacle that can be known before the first upload, on all hosts at once. */
 import { isIP, isIPv4 } from 'node:net';
 import { Failure } from '../../base/failure.ts';
+import { formatBytes } from '../../base/figures.ts';
 import { versionIn } from '../releases/release.ts';
 import type { PlacementSurvey } from '../result/placement.ts';
 import type { ServerChoice } from '../targets/server-kind.ts';
@@ -39,6 +40,9 @@ export interface Preflight {
   readonly isReachable: Promise<boolean>;
 }
 
+/** An estimate for the agent, a small member, and the binaries if the workspace is on tmpfs. */
+const memoryBytesMin = 512 * 2 ** 20;
+
 export const addressesRemedy = 'pass --addresses with an address of each host, in the order of --ssh';
 
 export async function runPreflight(
@@ -54,6 +58,12 @@ export async function runPreflight(
   const generator = hosts.find(({ session }) => session.shell === shells.generator) ?? null;
   for (const host of hosts)
     for (const failure of directoryObstacles(host, kind, needs.dataBytes)) obstacles.add(failure, host.name);
+  // An OOM kill of the login looks like a lost connection. The user has chosen the limits of pods.
+  for (const { name, memoryBytes } of kind === 'ssh' ? hosts : [])
+    if (memoryBytes < memoryBytesMin)
+      setup.warn(
+        `${name} allows this login only ${formatBytes(memoryBytes)} of memory, so the run may be OOM-killed: add memory, or raise the cgroup limit`,
+      );
 
   const addressed = members.filter((host) => hasOwnAddress(host, members, obstacles));
   const knocks = generator === null ? addressed.map(({ address }) => mayReach(address, ports.clientPort)) : [];

@@ -31,8 +31,8 @@ const hostTest = z.object({
   }),
 });
 
-/** `ends` are indexes into the hosts. `p99Ms` leaves out the lost probes. */
-const linkTest = z.object({ ends: z.array(number), p99Ms: number, lostShare: number });
+/** `ends` are indexes into the hosts. `p99Ms` leaves out the lost probes. `bytesPerSec` is that of the slower direction. */
+const linkTest = z.object({ ends: z.array(number), p99Ms: number, lostShare: number, bytesPerSec: number.optional() });
 export type LinkTest = z.output<typeof linkTest>;
 
 const idleTests = z.object({ hosts: z.array(hostTest), links: z.array(linkTest) });

@@ -19,6 +19,7 @@ const advisory = choice(
   'fsync-p99',
   'peer-rtt-p99',
   'packet-loss',
+  'peer-bandwidth',
   'host-checks',
   'leader-loss',
   'headroom',

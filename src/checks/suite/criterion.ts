@@ -26,6 +26,8 @@ export interface Shortfall {
   readonly hosts: readonly string[];
   readonly evidence: readonly string[];
   readonly remedy: string | null;
+  /** The run has found no cause, so its remedy only says where to search. */
+  readonly isUnexplained?: boolean;
 }
 
 export function hostNames({ placement }: SuiteResult): readonly string[] {

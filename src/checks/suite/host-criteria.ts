@@ -2,8 +2,8 @@
 import { formatDurationMs } from '../../base/duration.ts';
 import { formatShare } from '../../base/figures.ts';
 import { groupBy } from '../../base/group-by.ts';
-import type { IdleTests, SuiteResult } from '../../bench/result/suite.ts';
-import type { LimitId } from '../../bench/workload/suite.ts';
+import type { IdleTests, LinkTest, SuiteResult } from '../../bench/result/suite.ts';
+import { type LimitId, peerBytesPerSecMin } from '../../bench/workload/suite.ts';
 import { loadClassFor, medianWindow } from '../../collect/machine-evidence.ts';
 import { unseen } from '../../collect/seen.ts';
 import { text } from '../../troubles/text/suite.gen.ts';
@@ -32,8 +32,13 @@ export function hostCriteria(
       idle.hosts.map((host) => medianWindow(host).p99Ms),
     ),
     ...ofLinks.map((id) =>
-      perHost(suite, id, worstLinks(idle, id === 'packet-loss' ? 'lostShare' : 'p99Ms', limits[id])),
+      perHost(
+        suite,
+        id,
+        worstLinks(idle, (link) => (id === 'packet-loss' ? link.lostShare : link.p99Ms), limits[id]),
+      ),
     ),
+    ...peerBandwidth(suite, idle),
     hostChecks(suite, differences),
   ];
 }
@@ -54,13 +59,31 @@ function perHost(suite: SuiteResult, id: Exclude<LimitId, 'leader-loss'>, measur
   };
 }
 
+/** Empty for a single host, and for older results. */
+function peerBandwidth(suite: SuiteResult, idle: IdleTests): readonly Criterion[] {
+  if (idle.links[0]?.bytesPerSec === undefined) return [];
+  const { name, value, problem, remedy } = text['peer-bandwidth'];
+  const measured = worstLinks(idle, (link) => -(link.bytesPerSec ?? 0), -peerBytesPerSecMin).map(Math.abs);
+  const hosts = hostNames(suite).filter((_, i) => measured[i]! < peerBytesPerSecMin);
+  const format = (bytesPerSec: number): string =>
+    value({ isMore: bytesPerSec > peerBytesPerSecMin, megabits: Math.min(bytesPerSec, peerBytesPerSecMin) / 125e3 });
+  const summary = problem({ hosts, value: format(Math.min(...measured)) });
+  const shortfall = hosts.length === 0 ? null : { summary, hosts, evidence: [], remedy: remedy({ hosts }) };
+  const row = { name, measured, values: measured.map(format), limit: format(peerBytesPerSecMin) };
+  return [{ ...advisory(suite, 'peer-bandwidth', shortfall), ...row, source: text.source['peer-bandwidth'] }];
+}
+
 /** For each host. If all links of a host are bad, they do not count against its peers. */
-function worstLinks({ hosts, links }: IdleTests, field: 'p99Ms' | 'lostShare', limit: number): readonly number[] {
+function worstLinks(
+  { hosts, links }: IdleTests,
+  badness: (link: LinkTest) => number,
+  limit: number,
+): readonly number[] {
   const linksOf = (host: number) => links.filter(({ ends }) => ends.includes(host));
-  const isAtFault = (host: number): boolean => linksOf(host).every((link) => link[field] > limit);
+  const isAtFault = (host: number): boolean => linksOf(host).every((link) => badness(link) > limit);
   return hosts.map((_, host) => {
     const own = linksOf(host).filter(({ ends }) => isAtFault(host) || !ends.some(isAtFault));
-    return Math.max(...own.map((link) => link[field]));
+    return Math.max(...own.map(badness));
   });
 }
 
@@ -83,7 +106,9 @@ function hostChecks(suite: SuiteResult, differences: readonly string[]): Criteri
   const [byHost, names] = [hostFindings(suite), hostNames(suite)];
   const isBad = ({ status, remedy }: Finding): boolean => status !== 'pass' && (status !== 'skip' || remedy !== null);
   const bad = byHost.flatMap((findings, i) => findings.filter(isBad).map((each) => ({ ...each, host: names[i]! })));
-  const faults = bad.filter(({ id }) => !decidedByLoad.includes(id));
+  // What sets one host apart comes before what all have in common.
+  const sharers = ({ evidence }: Finding): number => bad.filter((each) => each.evidence === evidence).length;
+  const faults = bad.filter(({ id }) => !decidedByLoad.includes(id)).sort((a, b) => sharers(a) - sharers(b));
   const minor = bad.filter((each) => !faults.includes(each));
   const describe = (findings: typeof bad): string[] =>
     [...groupBy(findings, ({ evidence }) => evidence)].map(([evidence, same]) =>

@@ -9,6 +9,7 @@ import type { SuiteResult } from '../../bench/result/suite.ts';
 import { measuredRate } from '../../bench/workload/workload.ts';
 import { text as controlText } from '../../troubles/text/controls.gen.ts';
 import { text } from '../../troubles/text/suite.gen.ts';
+import { describeWrongData } from '../run/drill-checks.ts';
 import { leaderOf } from '../run/host-usage.ts';
 import { judgeThresholds } from '../run/thresholds.ts';
 import { eventFaultWords } from '../run/watch-checks.ts';
@@ -57,12 +58,19 @@ export function stepCriterion(
   if (step === undefined) return notMeasured(id, name, skipped!);
   const { verdict, target } = step;
   const remedy = verdict.remedy ?? target.causes[0]?.remedy ?? null;
-  if (verdict.verdict !== 'FAIL' && !hasHeld(verdict.verdict))
-    return notMeasured(id, name, verdict.meaning, remedy ?? undefined);
+  const hasLostData = (describeWrongData(step.result.rounds) ?? eventFaultWords(step.result.rounds)) !== null;
+  const isUnexplained = causeOf(step) === null && verdict.verdict !== 'INVALID' && !hasLostData;
+  if (verdict.verdict === 'INTERRUPTED') return notMeasured(id, name, verdict.meaning);
+  if (verdict.verdict !== 'FAIL' && !hasHeld(verdict.verdict)) {
+    const reason = text.step.unmeasured({ isInvalid: verdict.verdict === 'INVALID' });
+    const criterion = notMeasured(id, name, reason, remedy ?? undefined);
+    return { ...criterion, problem: { ...criterion.problem!, evidence: target.facts.slice(0, 2), isUnexplained } };
+  }
   const problem = {
     summary: text.step.problem({ name, meaning: verdict.meaning }),
     hosts: target.causes[0]?.hosts ?? [],
     evidence: target.evidence,
+    isUnexplained,
     remedy,
   };
   const outcome = hasHeld(verdict.verdict)

@@ -5,7 +5,7 @@ import type { SuiteResult } from '../../bench/result/suite.ts';
 import { text } from '../../troubles/text/suite.gen.ts';
 import type { Answer } from '../answer.ts';
 import { etcdDefaults } from '../compare/timeout-figures.ts';
-import { type Criterion, hostNames } from './criterion.ts';
+import { type Criterion, hostNames, type Shortfall } from './criterion.ts';
 import { hostCriteria, hostFindings, storageCriteria } from './host-criteria.ts';
 import { type JudgedStep, judgeStep, stepCriterion } from './step-criteria.ts';
 import type { SuiteVerdict } from './suite-answer.ts';
@@ -43,9 +43,7 @@ export function judgeSuite(suite: SuiteResult): SuiteVerdict {
     facts: deciding?.problem?.evidence ?? [],
     notes: untested(suite),
     specification: verdict === 'PASS' ? specificationOf(steps, criteria) : null,
-    ...(verdict === 'PASS'
-      ? adviceAfterPass(suite, criteria)
-      : { next: null, ...(deciding?.problem?.remedy && { remedy: deciding.problem.remedy }) }),
+    ...(verdict === 'PASS' ? adviceAfterPass(suite, criteria) : adviceAfterFailure(deciding?.problem, criteria)),
   };
 }
 
@@ -117,6 +115,18 @@ function specificationOf(steps: readonly JudgedStep[], criteria: readonly Criter
     ...step.result.workload.flags,
   };
   return { ...requirements, flags: Object.entries(flags).map(([name, value]) => `--${name}=${value}`) };
+}
+
+const idleMeasurements = ['fsync-p99', 'peer-rtt-p99', 'packet-loss', 'peer-bandwidth'];
+
+/** Without a cause, a disk or link that is bad even while idle is the best lead. Its remedy only asks for a check. */
+function adviceAfterFailure(
+  problem: Shortfall | null | undefined,
+  criteria: readonly Criterion[],
+): Pick<Answer, 'remedy' | 'next'> {
+  const lead = criteria.find(({ id, status }) => idleMeasurements.includes(id) && ['warn', 'fail'].includes(status));
+  const remedy = (problem?.isUnexplained && lead ? lead.problem : problem)?.remedy;
+  return { next: null, ...(remedy && { remedy }) };
 }
 
 function adviceAfterPass(
