@@ -25,7 +25,7 @@ const cases: readonly { what: string; changes: Changes; maxP99Ms: number; verdic
     changes: { phase: late, round: busy, generator: full },
     maxP99Ms: 500,
     verdict: 'INCONCLUSIVE',
-    others: /^requests were too slow while other processes used 1\.5 of 2 cores \(cc1plus 1\.4\)$/,
+    others: /^the load failed while other processes used 1\.5 of 2 cores \(cc1plus 1\.4\)$/,
   },
   {
     what: 'slow beside other machines',

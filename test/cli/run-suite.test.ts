@@ -45,6 +45,9 @@ it.each([
   ['--set load=preproduction', 'is a suite'],
   ['--set node=5', 'nodes'],
   ['--set limits.fsync=5ms', 'fsync-p99'],
+  ['--set limit.fsync-p99=5ms', 'did you mean limits'],
+  ['--set steps.headrom.set.rateFactor=2', 'no step "headrom"'],
+  ['--set load=m --set nodes=5', 'workload m has no parameter "nodes"'],
   ['--set binding=disk', 'must be one of'],
   ['--set steps.load.needs=headroom', 'an earlier run'],
 ])('refuses %s', (flags, message) => expect(plan(`preproduction ${flags}`)).rejects.toThrow(message));

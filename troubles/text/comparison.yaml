@@ -105,6 +105,7 @@ saved:
   lead: 'The same {isSearch|search|workload}, at different times.'
   sustains: passes at
   failsAt: fails at
+  thresholds: 'the runs had different thresholds, and the verdicts below use those of {name}'
   notAlternated: the runs took place at different times, so any change on the host between them also affects the result
   otherLength: '{after} was measured for {afterMs} and {before} for {beforeMs}: compare throughput and percentiles, not the slowest requests'
   significant: 'the difference is significant: {spread}, over {rounds} {rounds|round|rounds} each'

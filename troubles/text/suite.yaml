@@ -110,7 +110,7 @@ untested:
 next:
   etcd: 'Test etcd itself:'
   full: 'Run the full suite:'
-  soak: 'If these hosts have burst credits, test them for two hours:'
+  soak: 'If a disk or CPU has burst credits, test it for two hours:'
 comparison:
   same: both suites have the verdict {verdict}
   different: '{first} has the verdict {firstVerdict}, and {second} has {secondVerdict}'

@@ -122,7 +122,7 @@ blame:
 repeat:
   briefProblem: 'all slow or failed requests fell within {badSeconds} of {allSeconds} seconds'
   fewSeconds: all slow or failed requests fell within a few seconds
-  slowWhile: 'requests were too slow while {contention}'
+  slowWhile: 'the load failed while {contention}'
   generatorLate: the load generator sent requests late
   first: 'in the first attempt, {reason}'
   passed: the load was repeated, and met all thresholds

@@ -6,7 +6,7 @@ import { assert } from '../../base/assert.ts';
 import { utf8 } from '../../base/bytes.ts';
 import { nowMs, toUnixMs } from '../../base/clock.ts';
 import { formatDurationMs } from '../../base/duration.ts';
-import { Failure } from '../../base/failure.ts';
+import type { Failure } from '../../base/failure.ts';
 import type { ChannelSettings } from '../../client/channel.ts';
 import { hasLeases, removeKeys, revokeLeases } from '../guards/cleanup.ts';
 import { type FullStatus, interrupted, targetFailure } from '../../client/control.ts';

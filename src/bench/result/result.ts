@@ -774,6 +774,8 @@ export const runResult = z.object({
   controls: controls.optional(),
   /** When `bench report` compares saved searches: each search, and its final workload. */
   searches: z.array(z.object({ target: text, search: rateSearch, workload })).optional(),
+  /** The saved run whose thresholds apply to all, if the others had different ones. */
+  thresholdsFrom: text.optional(),
   /** False for saved runs that `bench report` compares. */
   tookTurns: z.literal(false).optional(),
   /** From `--fail-if-worse 10%`: 0.1. */

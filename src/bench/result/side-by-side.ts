@@ -2,6 +2,7 @@
  * Combines saved runs of the same load into one result, so that the report can compare them like targets of one run.
  * The thresholds of the first run apply to all.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { Failure } from '../../base/failure.ts';
 import { shellLine, withoutFlag } from '../../base/shell-line.ts';
 import { ratiosOfRuns } from './ratios.ts';
@@ -34,6 +35,9 @@ export function sideBySide(runs: readonly SavedRun[], worseMax: number | null = 
   return {
     ...first,
     ...(searches.length > 0 && { searches }),
+    ...(others.some(({ result }) => !isDeepStrictEqual(result.workload.thresholds, first.workload.thresholds)) && {
+      thresholdsFrom: firstRun.name,
+    }),
     name: undefined,
     endedAt: runs.at(-1)!.result.endedAt,
     targets,

@@ -113,7 +113,9 @@ type Measure = z.ZodPipe<z.ZodString, z.ZodTransform<number, string>>;
 
 /** In ms. */
 export function durationFrom(minMs: number, least: string): Measure {
-  const wrong = mustBe(`a duration of at least ${least} with a unit, such as 500ms, 60s or 1m30s`);
+  const wrong = mustBe(
+    `a duration of at least ${least} with a unit, such as ${minMs <= 500 ? '500ms, ' : ''}60s or 1m30s`,
+  );
   const inRange = (text: string): boolean => toMs(text) >= minMs && toMs(text) <= durationMsMax;
   return z
     .string(wrong)

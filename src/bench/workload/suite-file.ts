@@ -1,6 +1,8 @@
 /** Reads a suite: several runs on the same hosts, with one verdict. docs/suites.md describes the fields. */
 import { basename } from 'node:path';
 import { z } from 'zod';
+import { usage } from '../../base/failure.ts';
+import { formatList } from '../../base/figures.ts';
 import { readPasted } from '../../base/text-file.ts';
 import { called, choice, durationFrom, fields, mustBe, named } from './schema-values.ts';
 import { defaultLimits, type LimitId, stepName } from './suite.ts';
@@ -64,12 +66,26 @@ export interface Suite extends SuiteFile {
 export function parseSuite({ text, path }: WorkloadText, given: OverrideTexts): Suite {
   const source = new Source(readPasted(text).text, path);
   const data = source.data();
-  const own = given.set.filter((each) => /^(load|limits|binding|steps)\b/.test(each));
+  const own = given.set.filter((each) => /^((load|limits|binding|steps)\b|(limit|step)\.)/.test(each));
+  checkFlags(data as Unchecked, given);
   const applied = applyOverrides(data, { ...noOverrides, quick: given.quick, set: own });
   const { data: file, error } = suiteSchema.safeParse(data);
   const [first, ...others] = file === undefined ? problemsOf(error) : stepProblems(file);
   if (first !== undefined) throw source.failure(first, others, applied);
   return { ...file!, overrides: { ...given, quick: false, set: given.set.filter((each) => !own.includes(each)) } };
+}
+
+type Unchecked = { readonly steps?: unknown; readonly quick?: unknown };
+
+/** Without this, a typo in the name of a step would add a step. `--set steps.NAME={...}` still does. */
+function checkFlags({ steps, quick }: Unchecked, given: OverrideTexts): void {
+  if (given.quick && !quick) throw usage('--quick: this suite has no "quick" section', 'omit --quick');
+  const names = Object.keys(steps ?? {});
+  for (const setting of given.set) {
+    const name = /^steps\.([\w-]+)\./.exec(setting)?.[1];
+    if (name !== undefined && !names.includes(name))
+      throw usage(`--set: this suite has no step "${name}"`, `its steps are ${formatList(names)}`);
+  }
 }
 
 function* stepProblems({ steps, load }: SuiteFile): Iterable<Problem> {

@@ -7,7 +7,7 @@ import { formatCount } from '../../base/figures.ts';
 import { nearestWords } from '../../base/nearest-words.ts';
 import { etcdFlags } from '../../flags/flag-table.ts';
 import type { Problem } from './workload-rules.ts';
-import type { VariantFile } from './workload-schema.ts';
+import type { VariantFile } from './variant-schema.ts';
 import type { Disk, Variant } from './workload.ts';
 
 const variantsMax = 16;
@@ -265,6 +265,10 @@ export function placeOnDisks(
 ): readonly PlacedPlan[] {
   const placing = usesDisks(entries);
   if (placing && disks.length === 0) {
+    if (entries.every(({ data, wal }) => data === 1 && wal === undefined))
+      throw new Failure('DISK', 'this workload needs --disk NAME=DIR', {
+        remedy: 'for example: --disk a=/var/lib/etcd',
+      });
     throw new Failure('DISK', 'this workload compares disks: name them with --disk NAME=DIR', {
       remedy: 'for example: --disk a=/var/lib/etcd --disk b=/mnt/nvme',
     });

@@ -108,7 +108,7 @@ export function parseExperiment(
 function parse(text: string, path: string, overrides: OverrideTexts) {
   const source = new Source(readPasted(text).text, path);
   const data = source.data();
-  if (hasSteps(data))
+  if (hasSuiteFields(data))
     throw new Failure('WORKLOAD', `${path} is a suite, but a single workload is needed here`, {
       remedy: 'run the suite by itself',
     });
@@ -122,11 +122,11 @@ function parse(text: string, path: string, overrides: OverrideTexts) {
 }
 
 export function isSuite({ text, path }: WorkloadText): boolean {
-  return text.includes('steps') && hasSteps(new Source(readPasted(text).text, path).data());
+  return /steps|^load:/m.test(text) && hasSuiteFields(new Source(readPasted(text).text, path).data());
 }
 
-function hasSteps(data: unknown): boolean {
-  return typeof data === 'object' && data !== null && 'steps' in data && !('phases' in data);
+function hasSuiteFields(data: unknown): boolean {
+  return typeof data === 'object' && data !== null && ('steps' in data || 'load' in data) && !('phases' in data);
 }
 
 /** Released workloads may have parameters with the names of later fields. */

@@ -7,7 +7,8 @@ import { formatDurationMs } from '../../base/duration.ts';
 import { formatBytes } from '../../base/figures.ts';
 import type { MixEntry } from './mix-schema.ts';
 import type { SizeSpec } from './schema-values.ts';
-import type { EventFile, PhaseFile, VariantFile, WorkloadFile } from './workload-schema.ts';
+import type { VariantFile } from './variant-schema.ts';
+import type { EventFile, PhaseFile, WorkloadFile } from './workload-schema.ts';
 import type { Compared } from './workload-values.ts';
 
 export type { SizeSpec };

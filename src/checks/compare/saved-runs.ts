@@ -28,12 +28,17 @@ export function compareSavedRuns(result: RunResult, sides: readonly Side[]): Rec
     answers.filter((answer) => answer.regression?.outcome === word),
   );
   const isSearch = sides[0]!.search !== undefined;
+  const thresholds = result.thresholdsFrom && !isSearch ? [text.saved.thresholds({ name: result.thresholdsFrom })] : [];
   const loads = isSearch ? [text.saved.sustains, text.saved.failsAt] : ['served'];
   return {
     advice: first.headline,
     outcome: first.outcome,
     ...(regression && { regression }),
-    details: [...first.details, ...others.flatMap(({ headline, details }) => [headline, ...details.slice(0, 1)])],
+    details: [
+      ...thresholds,
+      ...first.details,
+      ...others.flatMap(({ headline, details }) => [headline, ...details.slice(0, 1)]),
+    ],
     remedy,
     notes: [text.saved.notAlternated, ...pairs.flatMap(([before, after]) => warnOfLengths(before, after))],
     title: text.saved.title,

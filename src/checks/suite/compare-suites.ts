@@ -40,8 +40,8 @@ export function compareSuites(first: NamedSuite, second: NamedSuite): Answer {
         ? wording.same({ verdict: firstVerdict })
         : wording.different({ first, second, firstVerdict, secondVerdict }),
     facts: [
-      ...sides.map(({ name, verdict: { meaning } }) => wording.each({ name, meaning })),
       ...(isAlike ? [] : [wording.unlike]),
+      ...sides.map(({ name, verdict: { meaning } }) => wording.each({ name, meaning })),
     ],
     blocks: [{ kind: 'table', title: 'Criteria', of: 'results', columns: ['', first.name, '', second.name, ''], rows }],
     names: [first.name, second.name],

@@ -75,17 +75,18 @@ async function readLoad(
   request: RunRequest,
 ): Promise<Load & { readonly name: string; readonly serverFlags: readonly string[] }> {
   const source = await readWorkloadText(locate(file, request));
+  const isSet = (name: string) => given.set.some((each) => each.replace(/^parameters\./, '').startsWith(`${name}=`));
+  const unused = Object.keys(parameters).find((name) => isSet(name) && !source.text.includes(name));
+  if (unused) throw usage(`workload ${file} has no parameter "${unused}"`, `remove --set ${unused}, or --set load`);
   const experiment = parseExperiment(source.text, source.path, given);
   const { workload } = experiment;
   if (!isFixedLoad(experiment) || Object.keys(workload.thresholds).length === 0)
     throw usage(
-      `workload ${workload.name} cannot be the load of a suite`,
+      `workload ${workload.name} cannot be the load of a suite${isFixedLoad(experiment) ? ', because it has no thresholds' : ''}`,
       'use one with a fixed rate and thresholds, and without events or variants, such as m',
     );
   const defaults = Object.entries(parameters).filter(
-    ([name]) =>
-      workload.parameters?.[name] !== undefined &&
-      !given.set.some((each) => each.replace(/^parameters\./, '').startsWith(`${name}=`)),
+    ([name]) => workload.parameters?.[name] !== undefined && !isSet(name),
   );
   // They are meant for the suite's own load, and must not shrink the user's.
   const isOwn = !request.options.overrides.set.includes(`load=${file}`) || shippedWorkloads.includes(file);

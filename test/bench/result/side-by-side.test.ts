@@ -21,6 +21,15 @@ it('shows the targets of all runs, and says that they did not alternate', () => 
   expect(documentOf(both).recommendation!.notes![0]).toContain('took place at different times');
 });
 
+it('says whose thresholds apply if they differ', () => {
+  const result = sampleResult('pass');
+  const both = sideBySide([
+    { name: 'old', result },
+    { name: 'new', result: { ...result, workload: { ...result.workload, thresholds: { maxP99Ms: 1 } } } },
+  ]);
+  expect(documentOf(both).recommendation!.details[0]).toContain('the verdicts below use those of old');
+});
+
 it('compares each target with that of the same name in the other run', () => {
   const result = sampleResult('two-targets');
   const both = sideBySide([
