@@ -52,6 +52,8 @@ export function renderSuitePage(
     status === 'skip' ? [] : [summary, ...(status === 'warn' ? evidence : [])],
   );
   const skipped = problems.flatMap(({ status, summary }) => (status === 'skip' ? summary : []));
+  // Whoever signs a pass should see its warnings. The first page has space for three.
+  const facts = verdict.verdict === 'PASS' ? problems.slice(0, 3).map(({ summary }) => summary) : verdict.facts;
   const [first] = steps.values();
   const page = html`<html lang="en">
     ${pageHead(`${verdict.verdict}: ${verdict.meaning}`, "'none'", style)}
@@ -62,7 +64,7 @@ export function renderSuitePage(
       </div>
       <main>
         <div class="sheet">
-          ${verdictSection({ ...verdict, notes: [] })}
+          ${verdictSection({ ...verdict, facts, notes: [] })}
           ${
             remedy !== undefined &&
             html`<div class="next">

@@ -68,6 +68,13 @@ it('blames a slow interface on its host only', () => {
   });
 });
 
+it('does not suspect the disk of a throttled host', () => {
+  const cpuQuota = { cores: 0.5, periods: 100, heldBack: 90 };
+  const hosts = fail.idle!.hosts.map((each) => ({ ...each, host: { ...each.host, cpuQuota } }));
+  const { problem } = criterion({ ...fail, idle: { ...fail.idle!, hosts } }, 'fsync-p99')!;
+  expect(problem?.remedy).toContain('CPU throttling on h2');
+});
+
 it('counts a stalled probe as lost only if others overtook it', () => {
   const trips = (fromMs: number) => [
     { fromMs: 0, ms: 210 },

@@ -49,7 +49,7 @@ disk:
   shared:
     headline: other processes keep the disk[ of {hosts}] busy
     cause: '{activity}, and a WAL fsync[ on {hosts}] took {meanMs} on average'
-    remedy: Find those processes with `sudo iotop -o`[ on {hosts}]. Stop them, or keep them off the disk of etcd.
+    remedy: Find those processes with "sudo iotop -o"[ on {hosts}]. Stop them, or keep them off the disk of etcd.
   written: the disk wrote {totalBytes}/s[ ({names})] for a load of {loadBytes}/s
   busyWhileIdle: the disk was {busyShare} busy[ ({names})] while no member was running
   ruleOutThrottling: "First rule out CPU throttling, which looks the same from here: run bench check --endpoints local on the member's host during the load."
@@ -65,7 +65,7 @@ cpu:
     remedy: Use dedicated CPUs[ for {hosts}]. On a burstable instance, check the CPU credits.
   other-programs:
     headline: other processes take the CPUs[ of {hosts}]
-    remedy: Find those processes with `top`[ on {hosts}]. Stop them, or give etcd priority over them.
+    remedy: Find those processes with "top"[ on {hosts}]. Stop them, or give etcd priority over them.
   cpu-quota:
     headline: the CPUs[ of {hosts}] are throttled
     remedy: Look for a CPU limit[ on {hosts}] in the hypervisor or in an outer cgroup, and check the CPU credits.
@@ -87,7 +87,7 @@ link:
 loss:
   headline: '{link} loses packets'
   cause: 'TCP retransmitted up to {resentShare} of the segments[, and {stalledShare} of the probes on the idle link stalled]'
-  remedy: Find out where {link} drops packets, with `ip -s link` and `mtr`. Check for firewalls and rate limits too.
+  remedy: Find out where {link} drops packets, with "ip -s link" and "mtr". Check for firewalls and rate limits too.
 delay:
   headline: '{link} has too long a round trip'
   cause: a round trip on {link} takes {roundTripMs} without any load
@@ -95,15 +95,15 @@ delay:
 narrow:
   headline: '{link} has too little bandwidth'
   cause: '{link} carries {carried} Mbit/s, and this load needs up to {needed} Mbit/s'
-  remedy: Check {link} for a low speed (`ethtool`) or a rate limit (`tc qdisc`, the switch, the instance type). Add bandwidth only if `iperf3 -P 8` is as slow.
+  remedy: Check {link} for a low speed ("ethtool") or a rate limit ("tc qdisc", the switch, the instance type). Add bandwidth only if "iperf3 -P 8" is as slow.
 longPath:
   headline: TCP throughput on {link} is too low
   cause: 'one connection on {link} carries {carried} Mbit/s at a round trip of {roundTripMs}, and this load needs up to {needed} Mbit/s'
-  remedy: Test {link} with `iperf3 -P 8`. If that is much faster, raise net.ipv4.tcp_rmem and tcp_wmem. If not, look for a rate limit.
+  remedy: Test {link} with "iperf3 -P 8". If that is much faster, raise net.ipv4.tcp_rmem and tcp_wmem. If not, look for a rate limit.
 blackHole:
   headline: '{link} does not deliver large messages'
   cause: small probes crossed {link}, but a large one timed out
-  remedy: Check the MTU along {link} with `tracepath`, and look for a rate limit.
+  remedy: Check the MTU along {link} with "tracepath", and look for a rate limit.
 unreachable:
   headline: '{link} is down'
   cause: no probe crossed {link} after the load
@@ -111,11 +111,11 @@ unreachable:
 traffic:
   headline: other traffic fills {link}
   cause: '{link} carried {taken} Mbit/s while no member was running, which left {left} Mbit/s for a probe'
-  remedy: Find the other traffic on {link} with `ss -tip`, and stop or limit it.
+  remedy: Find the other traffic on {link} with "ss -tip", and stop or limit it.
 path:
   headline: the load generator or its network path is the bottleneck
   cause: the result depends on which host sends the load
-  remedy: Send the load from a host near the members, with `--load-from HOST`.
+  remedy: Send the load from a host near the members, with "--load-from HOST".
 
 clients:
   cause: '{host} used {cores} cores, while other clients {traffic}'

@@ -45,6 +45,7 @@ peer-bandwidth:
   value: '{isMore|> |}{megabits}'
   problem: a TCP connection on a link of {hosts} reached only {value} Mbit/s
   remedy: Check the link speed and traffic shaping of {hosts}, with "ethtool", "tc qdisc" and "iperf3".
+throttled: Stop the CPU throttling on {hosts}, which makes disks and links look slow too, and run again.
 volatile:
   name: storage
   reason: the data of {hosts} was on {fileSystem}, not on a volume for etcd
@@ -98,7 +99,7 @@ figure:
 
 specification:
   title: Specification for each member
-  flags: 'etcd flags: {flags}'
+  flags: 'pass {flags} to etcd'
   none: none, because only a full suite that etcd passes can size the hosts
 untested:
   title: Not tested

@@ -23,8 +23,8 @@ export interface InspectedHost {
   readonly libraries: readonly string[];
   readonly hasNode: boolean;
   readonly hasGzip: boolean;
-  /** The lowest of the host's memory and the limits of the login's cgroups. Infinity if unknown. */
-  readonly memoryBytes: number;
+  /** What is free or reclaimable, within the limits of the login's cgroups. Infinity if unknown. */
+  readonly availableBytes: number;
   /** Of the etcd in PATH. */
   readonly etcdVersion: string | null;
   /** Of a running etcd. */
@@ -63,9 +63,17 @@ const factsScript = `
   echo addresses $(PATH=$PATH:/sbin ip -o -4 address | sed -n 's/.* inet \\([0-9.]*\\).*/\\1/p')
   echo libc $(getconf GNU_LIBC_VERSION)
   echo libraries $(PATH=$PATH:/sbin ldconfig -p | sed -n 's/ (.* => .*//p')
-  echo memory $(read -r _ kib _ </proc/meminfo; echo $((kib * 1024))
+  field() { sed -n "s/^$1:* *\\([0-9][0-9]*\\).*/\\1/p" "$2" | grep . || echo 0; }
+  unused() {
+    limit=$(grep -x '[0-9]*' "$1/$2") && echo $((limit - $(field $3 "$1/memory.stat") - $(field $4 "$1/memory.stat")))
+  }
+  echo memory $(($(field MemAvailable /proc/meminfo) * 1024)) $(
     sed -n 's|^0::||p; s|^[0-9]*:memory:|/memory|p' /proc/self/cgroup | while read -r group; do
-      while cat "/sys/fs/cgroup$group/memory.max" "/sys/fs/cgroup$group/memory.limit_in_bytes"; [ -n "$group" ]; do group=\${group%/*}; done
+      path=/sys/fs/cgroup$group
+      while [ "$path" != /sys/fs ]; do
+        unused "$path" memory.max anon shmem || unused "$path" memory.limit_in_bytes total_rss total_shmem
+        path=\${path%/*}
+      done
     done)
   echo gzip $(command -v gzip)
   echo etcd $(ETCD_UNSUPPORTED_ARCH=arm64 etcd --version | sed -n 's/^etcd Version://p')
@@ -89,7 +97,7 @@ export async function inspectHost(session: ShellSession, directories: readonly s
     libraries: words('libraries'),
     hasNode: facts['node'] === 'yes',
     hasGzip: Boolean(facts['gzip']),
-    memoryBytes: Math.min(...words('memory').map(Number).filter(Boolean)),
+    availableBytes: Math.min(...words('memory').map(Number).filter(Boolean)),
     etcdVersion: facts['etcd'] || null,
     etcdPid: Number(facts['running']) || null,
     workspace: trial['workspace'] || null,

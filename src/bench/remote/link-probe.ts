@@ -113,15 +113,23 @@ export async function probeSteadily(
 ): Promise<Omit<LinkTest, 'ends'>> {
   const trips: Trip[] = [];
   const endMs = nowMs() + durationMs;
+  const isRunning = (): boolean => nowMs() < endMs && !signal.aborted;
   const probe = async (send: Send): Promise<void> => {
-    for (let isOpen = true; isOpen && nowMs() < endMs && !signal.aborted;) {
+    for (let isOpen = true; isOpen && isRunning();) {
       await sleep(2 * Math.random() * steadyProbe.pauseMs);
       const fromMs = nowMs();
       isOpen = await send(0, bulkMsMax);
       trips.push({ fromMs, ms: nowMs() - fromMs });
     }
   };
-  await Promise.allSettled(Array.from({ length: steadyProbe.connections }, () => connector(host, port)(probe)));
+  // The survey has reached this port, so a long wait for a connection is an outage. It counts as one round trip.
+  const connectAndProbe = async (): Promise<void> => {
+    const fromMs = nowMs();
+    while (!(await mayReach(host, port)) && isRunning()) await sleep(steadyProbe.pauseMs);
+    if (nowMs() - fromMs > stallMs) trips.push({ fromMs, ms: nowMs() - fromMs });
+    await connector(host, port)(probe);
+  };
+  await Promise.allSettled(Array.from({ length: steadyProbe.connections }, connectAndProbe));
   return summarizeTrips(trips);
 }
 

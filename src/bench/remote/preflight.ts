@@ -41,7 +41,7 @@ export interface Preflight {
 }
 
 /** An estimate for the agent, a small member, and the binaries if the workspace is on tmpfs. */
-const memoryBytesMin = 512 * 2 ** 20;
+const availableBytesMin = 512 * 2 ** 20;
 
 export const addressesRemedy = 'pass --addresses with an address of each host, in the order of --ssh';
 
@@ -59,10 +59,10 @@ export async function runPreflight(
   for (const host of hosts)
     for (const failure of directoryObstacles(host, kind, needs.dataBytes)) obstacles.add(failure, host.name);
   // An OOM kill of the login looks like a lost connection. The user has chosen the limits of pods.
-  for (const { name, memoryBytes } of kind === 'ssh' ? hosts : [])
-    if (memoryBytes < memoryBytesMin)
+  for (const { name, availableBytes } of kind === 'ssh' ? hosts : [])
+    if (availableBytes < availableBytesMin)
       setup.warn(
-        `${name} allows this login only ${formatBytes(memoryBytes)} of memory, so the run may be OOM-killed: add memory, or raise the cgroup limit`,
+        `${name} has only ${formatBytes(availableBytes)} of memory available, so the run may be OOM-killed: free up memory, or raise the memory limit`,
       );
 
   const addressed = members.filter((host) => hasOwnAddress(host, members, obstacles));

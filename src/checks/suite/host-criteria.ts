@@ -48,7 +48,8 @@ function perHost(suite: SuiteResult, id: Exclude<LimitId, 'leader-loss'>, measur
   const format = id === 'packet-loss' ? formatShare : formatDurationMs;
   const hosts = hostNames(suite).filter((_, i) => measured[i]! > limit);
   const summary = wording.problem({ hosts, value: format(Math.max(...measured)) });
-  const problem = hosts.length === 0 ? null : { summary, hosts, evidence: [], remedy: wording.remedy({ hosts }) };
+  const remedy = ruleOutThrottling(suite, hosts) ?? wording.remedy({ hosts });
+  const problem = hosts.length === 0 ? null : { summary, hosts, evidence: [], remedy };
   return {
     ...advisory(suite, id, problem),
     name: wording.name,
@@ -57,6 +58,15 @@ function perHost(suite: SuiteResult, id: Exclude<LimitId, 'leader-loss'>, measur
     limit: format(limit),
     source: sourceOfLimit(suite, id),
   };
+}
+
+/** A throttled probe is also paused during its fsyncs and round trips. Null unless all `hosts` were throttled most of the time. */
+function ruleOutThrottling(suite: SuiteResult, hosts: readonly string[]): string | null {
+  const isThrottled = (name: string): boolean => {
+    const quota = suite.idle!.hosts[hostNames(suite).indexOf(name)]!.host.cpuQuota;
+    return quota !== null && quota.heldBack > quota.periods / 2;
+  };
+  return hosts.every(isThrottled) ? text.throttled({ hosts }) : null;
 }
 
 /** Empty for a single host, and for older results. */
@@ -68,7 +78,10 @@ function peerBandwidth(suite: SuiteResult, idle: IdleTests): readonly Criterion[
   const format = (bytesPerSec: number): string =>
     value({ isMore: bytesPerSec > peerBytesPerSecMin, megabits: Math.min(bytesPerSec, peerBytesPerSecMin) / 125e3 });
   const summary = problem({ hosts, value: format(Math.min(...measured)) });
-  const shortfall = hosts.length === 0 ? null : { summary, hosts, evidence: [], remedy: remedy({ hosts }) };
+  const shortfall =
+    hosts.length === 0
+      ? null
+      : { summary, hosts, evidence: [], remedy: ruleOutThrottling(suite, hosts) ?? remedy({ hosts }) };
   const row = { name, measured, values: measured.map(format), limit: format(peerBytesPerSecMin) };
   return [{ ...advisory(suite, 'peer-bandwidth', shortfall), ...row, source: text.source['peer-bandwidth'] }];
 }

@@ -23,8 +23,12 @@ export function judgeSuite(suite: SuiteResult): SuiteVerdict {
   const criteria = criteriaOf(suite, steps);
   const failed = criteria.filter(({ status }) => status === 'fail');
   // A failed load has a diagnosis, which says more than a missed limit.
+  const loads = failed.filter(({ id }) => suite.runs.has(id));
   const worst =
-    failed.find(({ id }) => suite.runs.has(id)) ?? failed[0] ?? criteria.find(({ status }) => status === 'skip');
+    loads.find(({ problem }) => !problem?.isUnexplained) ??
+    loads[0] ??
+    failed[0] ??
+    criteria.find(({ status }) => status === 'skip');
   const verdict =
     suite.interrupted !== null
       ? 'INTERRUPTED'

@@ -91,7 +91,7 @@ async function readLoad(
   // They are meant for the suite's own load, and must not shrink the user's.
   const isOwn = !request.options.overrides.set.includes(`load=${file}`) || shippedWorkloads.includes(file);
   const overrides = { ...given, set: [...(isOwn ? defaults.map(formatSetting) : []), ...given.set] };
-  const flags = overridesAsGiven(overrides);
+  const flags = overridesAsGiven(overrides).filter((flag) => !/^--set flags[.=]/.test(flag));
   const nodes = file === 'kubernetes' ? /^--set nodes=(\d+)$/.exec(flags.join(' '))?.[1] : undefined;
   const name = nodes
     ? text.load.nodes({ nodes: Number(nodes) })
