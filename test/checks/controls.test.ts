@@ -52,6 +52,19 @@ it.each([
   expect(nextControl(failedLoad(withRuns(recorded(name).result, [0]))!)).toEqual(control);
 });
 
+it('still tests a slow disk after one member alone has passed without its lossy links', () => {
+  const load = failedLoad(recorded('slow-disk').result)!;
+  const { runs, probes } = load.controls!;
+  const links = probes!.links.map((link) => ({ ...link, stalledShare: 0.02 }));
+  const rounds = load.rounds.map((round) => {
+    const samples = round.host.samples.map((each) => ({ ...each, segmentsPerSec: 1_000, retransmitsPerSec: 4 }));
+    return { ...round, host: { ...round.host, samples } };
+  });
+  const alone = { ...runs[1]!, control: { kind: 'alone' as const } };
+  const controls = { probes: { ...probes!, links }, runs: [runs[0]!, alone] };
+  expect(nextControl({ ...load, rounds, controls })).toEqual({ kind: 'no-disk', member: 1 });
+});
+
 it('advises no disk if the load is as slow without one', () => {
   const { result } = recorded('slow-disks');
   expect(causeOf(result)?.basis).toBe('control');

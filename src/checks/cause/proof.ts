@@ -4,7 +4,7 @@ import { text as verdictText } from '../../troubles/text/verdict.gen.ts';
 import type { Confidence } from '../diagnosis/diagnose.ts';
 import type { RunCause } from '../verdict.ts';
 import { type Effect, failedBaseline, helped, isSame, noDisk } from './control-effects.ts';
-import { diskCauses } from './disk-suspects.ts';
+import { diskCauses, slowDisks } from './disk-suspects.ts';
 import { type CauseContext, hostsOf, isCpuShort, type Suspect } from './suspect.ts';
 
 export type Resource = 'cpu' | 'disk' | 'network' | 'memory';
@@ -30,8 +30,8 @@ function effectOn({ id, test }: Suspect, { effects }: CauseContext): Effect | un
 export function isConfirmed(suspect: Suspect, context: CauseContext): boolean {
   const effect = suspect.test && effectOn(suspect, context);
   if (!effect || !helped(effect)) return false;
-  // One member alone also saves the CPU time of replication.
-  return effect.control.kind !== 'alone' || !isCpuShort(context);
+  // One member alone also saves the CPU time of replication, and may leave a slow disk behind.
+  return effect.control.kind !== 'alone' || (!isCpuShort(context) && slowDisks(context).length === 0);
 }
 
 export function isRefuted(suspect: Suspect, context: CauseContext): boolean {
