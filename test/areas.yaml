@@ -74,7 +74,7 @@ areas:
   suite:
     etcd: [3.7.4]
     tests:
-      - hosts/suite
+      - hosts/suite # 18 minutes, of which one full suite takes 12
   requirements:
     etcd: [3.7.4]
     tests:

@@ -1,6 +1,5 @@
 /** The resources that each member used during the measured phases of a round. */
 import { maxOf } from '../../base/extremes.ts';
-import { groupBy } from '../../base/group-by.ts';
 import { sum } from '../../base/sum.ts';
 import type { HostSample, RoundResult, ServerSeries } from './result.ts';
 import { type Counter, counterSteps, whileMeasured } from './server-summary.ts';
@@ -64,12 +63,16 @@ export function memberUsage(round: RoundResult, member: ServerSeries): MemberUsa
 function levelOf(points: readonly Point[], windowMs = peakWindowMs): Level | null {
   const spans = points.slice(1).flatMap(([atMs, value], i) => {
     const ms = atMs - points[i]![0];
-    return value === null || ms <= 0 ? [] : { atMs, ms, value };
+    return value === null || ms <= 0 ? [] : { ms, value };
   });
   if (spans.length === 0) return null;
   const lengthOf = (all: typeof spans): number => sum(all, ({ ms }) => ms);
   const mean = (all: typeof spans): number => sum(all, ({ ms, value }) => ms * value) / lengthOf(all);
-  const windows = [...groupBy(spans, ({ atMs }) => Math.floor(atMs / windowMs)).values()];
-  const complete = windows.filter((window) => lengthOf(window) >= 0.75 * windowMs);
-  return { sustained: mean(spans), peak: maxOf([spans, ...complete].map(mean)) };
+  // The window slides, because a fixed one would split a compaction in some runs. Samples may be a little early.
+  const windows = spans.flatMap((_, first) => {
+    for (let [end, ms] = [first, 0]; end < spans.length; end++)
+      if ((ms += spans[end]!.ms) >= 0.9 * windowMs) return [spans.slice(first, end + 1)];
+    return [];
+  });
+  return { sustained: mean(spans), peak: maxOf([spans, ...windows].map(mean)) };
 }
