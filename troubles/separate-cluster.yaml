@@ -8,7 +8,7 @@ explains-if-coinciding:
 independent: true
 rule:
   title: The local member is in the same cluster as its configured peers
-  threshold: no peer that --initial-cluster names and the member list lacks has another cluster ID
-  warns: The check fails if a member on this host runs as a separate cluster, while peers named in its `--initial-cluster` belong to a cluster with another ID.
+  threshold: no peer that --initial-cluster names and the member list lacks serves another cluster
+  warns: The check fails if a member on this host runs as a separate cluster, while peers named in its `--initial-cluster` belong to another cluster.
   effect: wrong-data
 examples: []

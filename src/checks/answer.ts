@@ -26,6 +26,7 @@ export interface Answer {
   readonly quotes?: readonly string[];
   /** The time of the check, as an ISO timestamp; null for logs, which have their own timestamps. */
   readonly checkedAt: string | null;
+  readonly impact?: Impact;
   /** Supporting facts, most important first. */
   readonly facts: readonly string[];
   /** Caveats: how reliable the verdict is, and what it does not cover. */
@@ -43,6 +44,16 @@ export interface Answer {
   readonly next: string | null;
   /** Names of members, targets or runs, which must not be capitalized at the start of a sentence. */
   readonly names: readonly string[];
+}
+
+/** What the cluster does for its clients. */
+export interface Impact {
+  readonly writes: 'work' | 'fail' | 'unknown';
+  /** The voting members that are known to serve clients. */
+  readonly serving: readonly string[];
+  /** How many more voting members may fail. Null if that is unknown, or quorum is lost. */
+  readonly failuresTolerated: number | null;
+  readonly words: string;
 }
 
 /** A cause that explains one or more findings. Across repeated checks, its id and members identify it. */
@@ -74,7 +85,7 @@ export interface Cause {
   readonly holds?: boolean;
   /** False if `words` only repeats the evidence of one finding. */
   readonly isNews?: boolean;
-  /** Any value other than `confirmed` marks a symptom whose root cause was not found. */
+  /** `likely`: the cause is only inferred. `unknown`: this is a symptom whose cause was not found. */
   readonly confidence: Confidence;
   /** Possible causes of the symptom that measurements have ruled out. */
   readonly ruledOut?: readonly { readonly trouble: TroubleId; readonly evidence: string }[];
@@ -96,6 +107,8 @@ export interface Reason {
   /** Null if the finding's own remedy is sufficient. */
   readonly remedy: string | null;
   readonly commands?: readonly string[];
+  /** Set if the reason is only inferred: how to confirm it. The first screen shows this instead of the remedy. */
+  readonly confirm?: string | undefined;
   /** The member's data is lost or corrupt. Only the cluster can show whether the member may be replaced. */
   readonly isOfData?: boolean;
 }

@@ -1,7 +1,7 @@
 /** The document that `bench check --json` prints. */
 import type { PrefixEvidence } from '../collect/prefix-tallies.ts';
 import type { TriedRestore } from '../collect/tried-restore.ts';
-import { type Answer, blockOf, type Cause, type Table } from './answer.ts';
+import { type Answer, blockOf, type Cause, type Impact, type Table } from './answer.ts';
 import type { Finding, ListedFinding } from './check.ts';
 
 /** WARNING: everything works, but there will be a problem. */
@@ -14,6 +14,8 @@ export interface CheckVerdict {
   /** The verdict as a sentence about what was checked. */
   readonly meaning: string;
   readonly checkedAt: string;
+  /** Only if a cluster has a problem. */
+  readonly impact?: Impact;
   /** The worst first. */
   readonly causes: readonly CheckCause[];
   /** The findings of all checks, also of those that passed. */
@@ -125,6 +127,7 @@ export function checkDocument(answer: Answer): CheckVerdict {
   );
   return {
     ...{ formatVersion: 1, verdict: verdict as CheckWord, exitCode, meaning, checkedAt: checkedAt ?? '' },
+    ...(answer.impact && { impact: answer.impact }),
     causes: causes.map(causeDocument),
     findings: findings.map(findingDocument),
     table: { title, kind, columns, rows },

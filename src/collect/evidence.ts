@@ -56,6 +56,10 @@ export function hasOnly(of: Evidence, artifact: Artifact): boolean {
   return Object.keys(of).join() === artifact;
 }
 
+export function hasOnlyLogs(of: Evidence): boolean {
+  return hasOnly(of, 'story') || of.saved?.isOfLogs === true;
+}
+
 /** The artifacts of both. Logs and configurations add up, with those of `first` in front. */
 export function joinEvidence(first: Evidence, second: Evidence): Evidence {
   const configurations = [first, second].flatMap(({ config }) => config?.configurations ?? []);

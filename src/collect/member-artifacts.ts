@@ -2,8 +2,10 @@
 import { text } from '../troubles/text/ssh-report.gen.ts';
 import type { ConnectFailureKind } from '../client/connect-failure.ts';
 import type { LogStory } from '../logs/story.ts';
+import type { Availability } from './availability.ts';
 import type { CertificateEvidence } from './cluster-evidence.ts';
 import type { KubeEvidence } from './kube/kube-evidence.ts';
+import type { UnappliedSetting } from './local/declared.ts';
 import type { StartupEvidence } from './network/startup-evidence.ts';
 import type { Obstacle } from './obstacles.ts';
 import type { ProcessDrift } from './process-drift.ts';
@@ -66,6 +68,9 @@ export interface LocalMemberEvidence {
   readonly certificates: readonly CertificateFile[];
   /** Absent if it does not run, and in older bundles. */
   readonly drift?: ProcessDrift;
+  /** Only if several files define its static pod. */
+  readonly manifests?: readonly string[];
+  readonly unapplied?: readonly UnappliedSetting[];
   /** Of a running member if no endpoint responds. Otherwise the cluster's evidence has them. */
   readonly resources?: ResourceEvidence;
   /** The file systems of a member that is not running. */
@@ -117,4 +122,11 @@ export interface SilenceEvidence {
   readonly kind: ConnectFailureKind;
   /** What the first one shows; null without a handshake. */
   readonly certificate: CertificateEvidence | null;
+  /** Only with `--endpoints local`: what the member's peers report, that none of them responds, or that it has none. */
+  readonly peers?: Availability | 'silent' | 'none';
+}
+
+/** Whether a connection fails in this way for any client, whatever its TLS configuration. */
+export function isOutage(kind: ConnectFailureKind): boolean {
+  return kind === 'refused' || kind === 'timeout' || kind === 'unreachable';
 }

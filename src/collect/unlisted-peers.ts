@@ -8,7 +8,7 @@ import { sharesOurNetwork } from './tcp-sockets.ts';
 
 export interface UnlistedPeer {
   readonly name: string;
-  /** Null if its cluster ID could not be compared. */
+  /** Null if its cluster could not be compared. */
   readonly isInOtherCluster: boolean | null;
   /** Its member list has the peer URL of the local member. */
   readonly listsLocal: boolean;
@@ -32,10 +32,14 @@ export async function unlistedPeers(
     return endpoint?.host ? peerListAt({ endpoint, tls, host }) : null;
   };
   const asked = unlisted.slice(0, peersMax);
-  const [local, ...lists] = await Promise.all([advertisedPeerUrls[0], ...asked.map(({ url }) => url)].map(listAt));
+  const [local = null, ...lists] = await Promise.all(
+    [advertisedPeerUrls[0], ...asked.map(({ url }) => url)].map(listAt),
+  );
   return lists.map((list, i) => ({
     name: asked[i]!.name.replace(/\p{Cc}/gu, '?'),
-    isInOtherCluster: list && local ? list.clusterId !== local.clusterId : null,
+    // All servers that were first started with the default flags have the same cluster ID.
+    isInOtherCluster:
+      list && local && (list.clusterId !== local.clusterId || list.members.every(({ name }) => name !== own)),
     listsLocal: list?.members.some(({ peerURLs }) => peerURLs.some((url) => advertisedPeerUrls.includes(url))) === true,
   }));
 }

@@ -74,7 +74,12 @@ function isKnown(message: string, fields: Fields): boolean {
   if (literal.length >= literalCharsMin) return true;
   const event = readMessage({ stamp: null, level: 'info', message, fields: noFields });
   if (event === null || event.kind === 'begins' || event.kind === 'named') return false;
-  return message.length >= literalCharsMin || event.kind === 'slow-sync' || 'remote-addr' in fields;
+  return (
+    message.length >= literalCharsMin ||
+    message.includes('etcd') ||
+    event.kind === 'slow-sync' ||
+    'remote-addr' in fields
+  );
 }
 
 const logfmtPair = /(?<![\w-])([\w-]+)=(?:"((?:[^"\\]|\\.)*)"|(\S*))/g;

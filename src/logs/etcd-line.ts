@@ -55,7 +55,11 @@ const etcdNames = /^(?:[\w.-]+[.-])?etcd(-member|-server|-wrapper|2|\d*)$/;
  * Null for a line of another program. `logger` etcd-client is a client, also in JSON. Fields are left out of messages for which
  * `isTelling` returns false: most of a long log are such lines, and parsing them takes most of the time.
  */
-export function readEtcdLine({ text, stamp, program, origin }: Unwrapped, isTelling: IsTelling): EtcdLine | null {
+export function readEtcdLine(
+  { text, stamp, program, origin, container }: Unwrapped,
+  isTelling: IsTelling,
+): EtcdLine | null {
+  if (container !== undefined && !program.includes('etcd')) return null;
   if (text.startsWith('{')) return quietLine(text, stamp, isTelling) ?? jsonLine(text, stamp);
   const [, time, level, , message] = plain.exec(text) ?? [];
   if (time !== undefined) return lineOf(readStamp(time), level!, message!);
@@ -66,12 +70,15 @@ export function readEtcdLine({ text, stamp, program, origin }: Unwrapped, isTell
     const fields = columns[4] === undefined ? noFields : (objectIn(columns[4]) ?? noFields);
     return { ...lineOf(readStamp(columns[1]!), columns[2]!.toUpperCase(), columns[3]!), fields };
   }
+  // Every Go program writes the lines of net/http and gRPC, and a client logs each connection.
+  const mayBeEtcd = program === '' || etcdNames.test(program);
   const call = grpc.exec(text);
-  if (call !== null) return lineOf(preciser(readStamp(call[2]!), stamp), call[1]!, call[3]!);
+  if (call !== null && mayBeEtcd && call[1] !== 'INFO')
+    return lineOf(preciser(readStamp(call[2]!), stamp), call[1]!, call[3]!);
   const behind = behindError.exec(text);
   if (behind !== null) return jsonLine(behind[1]!, stamp);
   const words = bare.exec(text);
-  const isOwn = words?.[1] !== undefined || program === '' || etcdNames.test(program);
+  const isOwn = mayBeEtcd || (words?.[1] !== undefined && !text.includes(' http: '));
   if (words !== null && isOwn && !(words[2] === undefined && isOfClient(program)))
     return lineOf(words[1] === undefined ? stamp : readStamp(words[1]), words[2] ?? '', words[3]!);
   if (headless.test(text)) return jsonLine(text, stamp);

@@ -175,9 +175,10 @@ export class ProcessLog implements ProcessPart {
   /** `isOwn`: nobody else has it, and its words are no parts of a line. */
   add(more: LogEntry, isOwn = false): void {
     const { kind, facts, fromMs, seconds } = more;
-    // A leader that stood still for seconds is another thing than one that is a little late now and then.
-    const isLong = kind === 'late-heartbeat' && seconds !== null && seconds >= standstillSeconds;
-    const alike = isLong ? 'long' : kind;
+    // A stall of seconds must not be counted together with the small delays around it.
+    const isLong =
+      (kind === 'late-heartbeat' || kind === 'slow-request') && seconds !== null && seconds >= standstillSeconds;
+    const alike = isLong ? `long-${kind}` : kind;
     const about = aboutOf(kind, facts);
     const last = single.has(kind) ? undefined : this.#last.get(alike)?.get(about);
     if (last !== undefined && (fromMs - last.toMs <= closeMs || this.entries.length >= entriesMax)) {
@@ -207,7 +208,7 @@ function detached(facts: Facts): Facts {
 
 /** What tells events of one kind apart. Each caller has another port, and each error may have another cause. */
 function aboutOf(kind: LogEntry['kind'], { peer, name, why, port }: Facts): string | undefined {
-  if (kind === 'refused-connection') return (port ?? '') + (why ?? '').replace(/\d+/g, '');
+  if (kind === 'refused-connection') return `${port} ${name?.replace(/:\d+$/, '')} ${why?.replace(/\d+/g, '')}`;
   return why !== undefined && byError.has(kind)
     ? (name ?? '') + why.slice(-errorEndChars).replace(/[\da-f]+/g, '')
     : (peer ?? name);

@@ -77,6 +77,8 @@ export class LogStoryReader {
   #otherTold: OtherTold | null = null;
   /** Something other than a line of etcd came first: what it means depends on the lines before. */
   #isLoose = false;
+  /** Of the last line of etcd. */
+  #container: string | undefined;
 
   constructor(isPart = false) {
     this.#isPart = isPart;
@@ -116,7 +118,8 @@ export class LogStoryReader {
     }
     this.#lines++;
     const event = (isExcerpt ? readTrace(line) : null) ?? readMessage(line) ?? readUnclear(line);
-    const process = this.#processAt(origin, event);
+    const process = this.#processAt(origin, event, unwrapped.container !== this.#container);
+    this.#container = unwrapped.container;
     process.addLine(line, event);
     process.runner ??= runnerIn(unwrapped, event);
     process.wrappedLaterMs ??= zoneBetween(line.stamp, unwrapped.stamp);
@@ -138,13 +141,13 @@ export class LogStoryReader {
   }
 
   /** A file may have the logs of several members one behind the other: a start, or another id, begins the next one. */
-  #processAt(origin: string, event: LogEvent | null): ProcessLog {
+  #processAt(origin: string, event: LogEvent | null, isNewContainer = false): ProcessLog {
     const processes = this.#origins.get(origin) ?? [];
     if (processes.length === 0) this.#origins.set(origin, processes);
     const last = processes.at(-1);
     // Of the first process of a part the beginning is not known. Whatever ends it, the next one is known well enough.
     const ends = this.#isPart && processes.length === 1 ? mayEndBefore : endsBefore;
-    if (last !== undefined && (event === null || !ends(last, event))) return last;
+    if (last !== undefined && !isNewContainer && (event === null || !ends(last, event))) return last;
     const next = new ProcessLog(event);
     next.wrappedLaterMs = last?.wrappedLaterMs ?? null;
     processes.push(next);
@@ -168,7 +171,9 @@ export class LogStoryReader {
 
   get story(): LogStory {
     const members = new Map<string, { readonly origin: string; readonly processes: ProcessLog[] }>();
+    const namesEtcd = [...this.#origins.keys()].some((origin) => origin.includes('etcd'));
     for (const [origin, processes] of this.#origins) {
+      if (namesEtcd && !origin.includes('etcd') && !processes.some(isRecognized)) continue;
       const idBeside = idsBeside(processes);
       for (const process of processes) {
         process.settle();
@@ -270,6 +275,11 @@ function zoneBetween(own: Stamp | null, wrapping: Stamp | null): number | null {
 
 function startOf({ fromMs, toMs }: ProcessLog): number {
   return Math.min(fromMs, toMs);
+}
+
+/** Other services of a Compose project or a namespace use the same logging libraries. */
+function isRecognized({ entries }: ProcessLog): boolean {
+  return entries.some(({ kind }) => !kind.startsWith('unknown-') && kind !== 'routine');
 }
 
 function isTold({ lines }: ProcessLog): boolean {

@@ -13,6 +13,8 @@ export interface Unwrapped {
   readonly origin: string;
   /** The program that wrote it, such as `etcd` or `kernel`; '' if no wrapping says so. */
   readonly program: string;
+  /** The id of its container, in a file that has the logs of several. */
+  readonly container?: string | undefined;
 }
 
 interface Layers {
@@ -20,6 +22,7 @@ interface Layers {
   stamp: Stamp | null;
   origin: string;
   program: string;
+  container: string | undefined;
 }
 
 /** People do not save more of them around each other than this. */
@@ -44,7 +47,7 @@ const kubectlPrefix = /^\[pod\/([^/\]]+)\/([^\]]+)\] /;
 const barPrefix = /^([^|{}]{1,60}?) *\| (?=\{"|\d{4}-\d\d-\d\d |raft\d{4}\/)/;
 /** `POD CONTAINER LINE`, only before something that can be etcd's. */
 const sternPrefix = /^([\w.-]+) ([\w.-]+) (?=\{"|\d{4}-\d\d-\d\d |raft\d{4}\/)/;
-const minikubeHead = /^==> ([\w-]+)(?: \[\w+\])? <==$/;
+const minikubeHead = /^(?:\* )?==> ([\w-]+(?: \w+)?)(?: \["?(\w+)"?\])? <==$/;
 const kernelClock = /^\[ *\d+\.\d+\] /;
 /** Of terminals. */
 const colours = /\u001b\[[\d;]*m/g;
@@ -54,6 +57,7 @@ export class Unwrapper {
   readonly #newestMs: number;
   /** What `==> etcd [c7d468df] <==` has said; '' before. */
   #section = '';
+  #container: string | undefined;
   /** By origin: the beginning of a line that its container runtime has cut. */
   readonly #begun = new Map<string, string>();
 
@@ -69,7 +73,7 @@ export class Unwrapper {
 
   /** Null for a line that goes on in the next one, or that only the wrapping has. */
   unwrap(line: string): Unwrapped | null {
-    const layers: Layers = { text: line, stamp: null, origin: '', program: this.#section };
+    const layers: Layers = { text: line, stamp: null, origin: '', program: this.#section, container: this.#container };
     if (line.includes('\u001b')) layers.text = line.replace(colours, '');
     if (layers.text.endsWith('\r')) layers.text = layers.text.slice(0, -1);
     for (let taken = 0; taken < layersMax; taken++) {
@@ -79,6 +83,7 @@ export class Unwrapper {
       if (!isWhole) return null;
     }
     truncate(layers);
+    if (this.#container !== undefined) layers.origin ||= this.#section;
     return layers;
   }
 
@@ -130,9 +135,9 @@ export class Unwrapper {
 
   #takeSection(layers: Layers): boolean | null {
     const { text } = layers;
-    const section = minikubeHead.exec(text)?.[1];
+    const [, section, container] = minikubeHead.exec(text) ?? [];
     if (section !== undefined) {
-      this.#section = section;
+      [this.#section, this.#container] = [section, container];
       return false;
     }
     if (!text.startsWith('* ') || this.#section === '') return null;

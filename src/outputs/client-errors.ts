@@ -1,5 +1,5 @@
 /** Finds errors about etcd in the output of its clients and wrappers. It leaves their lines in the text, for the log reader. */
-import { specificityRank } from '../troubles/specificity.ts';
+import { specificityOf, specificityRank } from '../troubles/specificity.ts';
 import type { TroubleId } from '../troubles/table.gen.ts';
 import { isDocumentOrSource, isHint } from './clients/hints.ts';
 import {
@@ -8,6 +8,7 @@ import {
   isError,
   isInformation,
   mentionsEtcd,
+  onlyNamesEtcd,
   type Platform,
   platformIn,
   programIn,
@@ -37,6 +38,8 @@ export interface ClientError {
   /** ISO instants; null if the lines have no time, or no year. A time without a zone is read as UTC. */
   readonly firstAt: string | null;
   readonly lastAt: string | null;
+  /** Unix time, in the year 2000 if the line has none. Older bundles lack it. */
+  readonly lastMs?: number | null;
   /** For how long the log continues after the last occurrence; null if it has no times. */
   readonly quietMs: number | null;
   /** The text is so short that somebody must have selected its lines. */
@@ -44,7 +47,7 @@ export interface ClientError {
 }
 
 const errorsMax = 20;
-const excerptLinesMax = 300;
+export const excerptLinesMax = 300;
 const excerptCharsMax = 200_000;
 /** Of a longer log only the end is read, which has the errors that still matter. */
 const linesMax = 100_000;
@@ -88,7 +91,7 @@ function parse(text: string, path: string, acceptsHints: boolean): Parsed<Client
     .map(({ error, count, firstMs, lastMs }): ClientError => {
       const program = error.program ?? programIn(sample);
       const quietMs = lastMs === null ? null : endMs.get(hasYear(lastMs))! - lastMs;
-      const times = { firstAt: instantOf(firstMs), lastAt: instantOf(lastMs), quietMs };
+      const times = { firstAt: instantOf(firstMs), lastAt: instantOf(lastMs), lastMs, quietMs };
       return { ...error, ...times, program, platform: platformIn(sample, program), count, isExcerpt };
     });
   return { items, rest: text };
@@ -105,7 +108,7 @@ function tally(
   const endMs = new Map<boolean, number>();
   const isInContext = isExcerpt && lines.some((line) => line.includes('etcd'));
   const accepts: Filter = (text, trouble) =>
-    (isAboutEtcd(text, trouble, isInContext) && (trouble !== null || (isError(text) && !isInformation(text)))) ||
+    (isAboutEtcd(text, trouble, isInContext) && isFailedCall(text, trouble, isExcerpt)) ||
     (acceptsHints && isHint(text, trouble, lines.length));
   for (const record of recordsIn(lines)) {
     const { atMs } = record;
@@ -123,6 +126,11 @@ function tally(
     tallies.set(key, known);
   }
   return { tallies: [...tallies.values()], endMs };
+}
+
+function isFailedCall(text: string, trouble: TroubleId | null, isExcerpt: boolean): boolean {
+  if (trouble === null) return isError(text) && !isInformation(text) && !onlyNamesEtcd(text);
+  return isExcerpt || specificityOf(trouble) === 'cause' || !onlyNamesEtcd(text);
 }
 
 function recognize({ lines, program }: LogRecord, text: string, accepts: Filter): Recognized | null {

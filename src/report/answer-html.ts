@@ -102,10 +102,11 @@ export function verdictSection(answer: Answer): Markup {
   const targets = targetsOf(answer);
   const told = (lines: readonly string[]): readonly Markup[] =>
     lines.map((line) => html`<p class="cause">${flowingText(sentence(line, names))}</p>`);
+  const shown = [answer.impact?.words ?? [], facts.slice(0, factsShown)].flat();
   const more = [...facts.slice(factsShown), ...notes];
   return html`<section class="verdict ${toneOf(answer)}">
     ${word !== null && html`<p class="badge">${verdictIcon(word)}${word}</p>`} ${headline(sentence(meaning, names))}
-    ${told(facts.slice(0, factsShown))} ${newsOf(answer).map((cause) => causeLines(cause, told))}
+    ${told(shown)} ${newsOf(answer).map((cause) => causeLines(cause, told))}
     ${
       targets.length > 0 &&
       html`<ul class="each">

@@ -61,6 +61,7 @@ export function renderAnswer(answer: Answer, { width, all }: AnswerTextOptions):
     // The cause of a single incident already has its times.
     ...(chronology && chronology.rows.length > 1 ? tableLines(chronology, all) : []),
     ...news.flatMap((cause) => wrappedCause(cause, (some) => wrapped(indent, some))),
+    ...wrapped(indent, answer.impact ? [answer.impact.words] : []),
     ...(news.length > 0 && notes.length > 0 && period ? [''] : []),
     ...wrapped(indent, notes),
     ...troubles.flatMap((finding, i) => findingLines(finding, { before: troubles.slice(0, i), told, width })),

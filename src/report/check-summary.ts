@@ -1,9 +1,10 @@
 /** Chooses what the first screen of a check says: the worst problem, one next step, and a line for each other problem. */
+import { sentences } from '../base/figures.ts';
 import { failFast } from '../base/shell-line.ts';
 import type { Answer, Cause, Remarks } from '../checks/answer.ts';
 import type { Finding } from '../checks/check.ts';
 import { text } from '../troubles/text/summary.gen.ts';
-import { troublesOf } from './answer-words.ts';
+import { sentence, troublesOf } from './answer-words.ts';
 import type { Summary } from './summary-text.ts';
 import { unique } from './words.ts';
 
@@ -30,13 +31,13 @@ export function summarizeCheck(answer: Answer): Omit<Summary, 'details'> {
   const isAside = answer.verdict === 'READY' || (first?.status === 'skip' && answer.verdict !== 'INCONCLUSIVE');
   const main = isAside ? undefined : first;
   const headline = (isMeaningSpecific ? null : main?.statements[0]) ?? meaning;
-  const impact = main?.cause?.parts?.impact ?? null;
+  const effect = main?.cause?.parts?.impact ?? null;
   const isUnexplained = (main?.cause?.confidence ?? 'unknown') === 'unknown';
   return {
     word: answer.verdict!,
     headline,
-    impact,
-    evidence: main ? evidenceOf(main, [headline, ...quotes]) : [],
+    impact: sentences(effect && sentence(effect, names), answer.impact?.words ?? null),
+    evidence: main ? evidenceOf(main, [headline, ...quotes, ...marginsIn(answer)]) : [],
     notes: [
       ...facts.filter((fact) => fact !== headline),
       ...notes,
@@ -59,14 +60,24 @@ export function summarizeCheck(answer: Answer): Omit<Summary, 'details'> {
   };
 }
 
+/** The impact says the same. */
+function marginsIn({ impact, findings }: Answer): readonly string[] {
+  const isKnown = impact !== undefined && (impact.writes === 'fail' || impact.failuresTolerated !== null);
+  return findings.flatMap(({ id, evidence }) => (isKnown && id === 'quorum-margin' ? evidence : []));
+}
+
 function evidenceOf({ statements, findings, cause }: Problem, stated: readonly string[]): readonly string[] {
   const proofs = cause?.reasons?.flatMap(({ proof }) => proof ?? []) ?? [];
   const measured = findings
-    .filter(({ id }) => !cause?.tells?.includes(id))
-    .flatMap(({ id, evidence }) => (cause?.parts?.quoted?.includes(id) ? proofs : evidence));
-  return unique([...statements, ...measured])
+    .filter(({ id }) => !cause?.tells?.includes(id) && !cause?.parts?.quoted?.includes(id))
+    .map(({ evidence }) => proofs.reduce((rest, proof) => rest.replace(`; ${proof}`, ''), evidence));
+  // The proofs have the decisive lines, so they are the last to be dropped.
+  const news = proofs.filter((proof) => !statements.some((statement) => statement.includes(proof)));
+  return unique([...news.slice(0, 1), ...statements, ...news, ...measured])
     .filter((fact) => !stated.includes(fact))
-    .filter((_, i, all) => i === 0 || all.slice(0, i + 1).join().length <= evidenceCharactersMax);
+    .filter(
+      (fact, i, all) => i === 0 || fact === statements[1] || all.slice(0, i + 1).join().length <= evidenceCharactersMax,
+    );
 }
 
 /** Failures first, and otherwise in the order of the diagnosis. */
@@ -96,10 +107,16 @@ function otherLines(problems: readonly Problem[]): Summary['problems'] {
   const hidden = warnings.length > warningsMax ? warnings.slice(warningsMax - 1) : [];
   const lines = problems
     .filter((problem) => !hidden.includes(problem))
-    .map(({ status, statements }) => ({ status, evidence: statements.join('; '), isBrief: status === 'warn' }));
+    .map(({ status, statements }) => ({ status, evidence: firstPlaceOf(statements.join('; ')) }));
   return hidden.length === 0
     ? lines
     : [...lines, { status: 'warn', evidence: text.moreWarnings({ count: hidden.length }) }];
+}
+
+/** A configuration often has the same problem in many lines. */
+function firstPlaceOf(evidence: string): string {
+  const [first, ...others] = evidence.split(/; (?=[^\s:]+:\d+: )/);
+  return text.morePlaces({ first: first!, count: others.length || null });
 }
 
 function remarksOf({ blocks }: Answer, role: Remarks['role']): readonly Remarks[] {
@@ -125,6 +142,8 @@ function nextStep(answer: Answer, problem: Problem | undefined): NextStep {
 const shortProcedure = { lines: 3, characters: 400 };
 
 function stepFor({ cause, findings }: Problem): NextStep {
+  if (cause?.confidence === 'likely' && cause.suspects?.[0])
+    return { advice: [text.confirm(cause.suspects[0])], commands: [] };
   const advising = findings.filter(({ remedy }) => remedy !== null);
   const finding = advising.find(({ id }) => id === advising[0]!.defersTo) ?? advising[0];
   if (finding === undefined)

@@ -23,8 +23,6 @@ export interface Summary {
 
 interface OtherProblem extends Pick<Finding, 'status' | 'evidence'> {
   readonly commands?: readonly string[];
-  /** Cut off after one line. */
-  readonly isBrief?: boolean;
 }
 
 const indent = ' '.repeat('  Evidence  '.length);
@@ -47,12 +45,9 @@ function linesOf(summary: Summary, width: number): readonly string[] {
     // A command is not wrapped, so that it can be copied.
     ...labelled('Next', [...advice.flatMap(wrap), ...commands.map(singleLine)]),
   ];
-  const others = problems.flatMap((problem) => {
-    const lines = wrap(problem.evidence);
-    const shown =
-      problem.isBrief && lines.length > 1 ? [`${wrapText('', lines[0]!, width - indent.length - 2)[0]} …`] : lines;
-    return labelled(problem.status, [...shown, ...(problem.commands ?? []).map(singleLine)]);
-  });
+  const others = problems.flatMap((problem) =>
+    labelled(problem.status, [...wrap(problem.evidence), ...(problem.commands ?? []).map(singleLine)]),
+  );
   return [
     ...wrapText(`${word}  `, headline, width),
     ...[explanation, others].flatMap((section) => (section.length === 0 ? [] : ['', ...section])),

@@ -445,3 +445,53 @@ it.each([
     listenerCheck.judge(settingsOf({ ...emptyLaunch, format: 'YAML', file: 'etcd.yml', version, configFile })).status,
   ).toBe(status);
 });
+
+describe('facts that need no cause', () => {
+  const runs = (...agos: number[]): Line[] =>
+    agos.flatMap((agoMs): Line[] => [
+      ...start(agoMs, 'infra3', 'a3'),
+      [agoMs, 'info', 'ready to serve client requests'],
+      [agoMs - 6_000, 'info', 'received signal; shutting down', { signal: 'terminated' }],
+    ]);
+
+  it.each([
+    [0, ['restart-loop']],
+    [5 * minute, []],
+  ])('a running member whose restarts ended %d ms ago', (ms, ids) => {
+    const story = logOf(...runs(ms + 40_000, ms + 30_000, ms + 20_000, ms + 10_000).slice(0, -1));
+    expect(judgeEvidence(cluster(healthy, { story })).causes.map(({ id }) => id)).toEqual(ids);
+  });
+
+  it('a static pod that is stopped after each start, likely because of the cgroup drivers', () => {
+    const logged = logOf(...runs(20_000, 10_000));
+    const story = { ...logged, members: logged.members.map((log) => ({ ...log, runner: 'kubeadm' as const })) };
+    const exit = { kills: null, podKills: 0, limit: null, databaseBytes: null, hasCgroupMismatch: true };
+    const local = { others: [], members: here(null).local!.members.map((member) => ({ ...member, exit })) };
+    expect(judgeEvidence(cluster(without('a3'), { story, local })).causes[0]).toMatchObject({
+      words: expect.stringMatching(/within 6 s of each of its last 2 starts, likely .* cgroup drivers/),
+      confidence: 'likely',
+    });
+  });
+
+  it.each([
+    ['one member is down', without('a3'), ['work', ['infra1', 'infra2'], 0]],
+    ['two members are down', without('a2', 'a3'), ['fail', [], null]],
+    [
+      'the quota is full',
+      { ...healthy, alarms: found([{ memberId: 'a1', name: 'NOSPACE' }]) },
+      ['fail', ['infra1', 'infra2', 'infra3'], 1],
+    ],
+  ])('the impact when %s', (_, evidence, [writes, serving, failuresTolerated]) => {
+    expect(judgeEvidence(cluster(evidence, {})).impact).toMatchObject({ writes, serving, failuresTolerated });
+  });
+
+  it.each([
+    ['--initial-cluster=a=x,b=x,c=x,d=x', /names a,b,c,d, but the member list has only/],
+    ['--initial-advertise-peer-urls=https://infra3:2390', /2390, but the member list has https:..infra3:2380/],
+    ['--quota-backend-bytes=9000000000', /9000000000, but in the running process/],
+    ['--initial-cluster=infra3=https://infra3:2380', /^$/],
+  ])('%s is compared with what runs', (flag, expected) => {
+    const { findings } = judgeEvidence(cluster(healthy, { config: configOf('infra3', flag) }));
+    expect(findings.find(({ id }) => id === 'declared-state')?.evidence ?? '').toMatch(expected);
+  });
+});

@@ -207,6 +207,11 @@ describe('an absent member', () => {
     expect(reasonsOf(judgeSilence({ evidence: { ...silence, kind: 'timeout' }, ...local }))).toEqual([problem]);
   });
 
+  it('waits for memory, not for the disk, if the kernel function says so', () => {
+    const resources = threads({ stuck: { on: 'disk', wchan: 'mem_cgroup_oom_synchronize' } });
+    expect(judgeCluster(at(hanging, { resources })).causes[0]!.words).toContain('blocked waiting for memory');
+  });
+
   it.each([
     [kills, ['out-of-memory']],
     [null, undefined],

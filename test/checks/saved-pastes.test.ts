@@ -11,7 +11,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const ready =
   '{"level":"info","ts":"2026-05-04T08:00:03.000Z","caller":"embed/serve.go:1","msg":"ready to serve client requests"}';
-const refused = 'E0504 08:00:01.000000 1 a.go:1] dial tcp 127.0.0.1:2379: connect: connection refused';
+const refused = 'E0504 08:01:01.000000 1 a.go:1] dial tcp 127.0.0.1:2379: connect: connection refused';
 const health = (took: string) => `http://10.0.0.1:2379 is healthy: successfully committed proposal: took = ${took}`;
 const list = (...numbers: number[]) =>
   [
@@ -23,6 +23,7 @@ const list = (...numbers: number[]) =>
 
 it.each([
   { name: 'a current refusal', lines: [ready, refused], ids: ['client-no-listener'] },
+  { name: 'a refusal during the start', lines: [ready, refused.replace('08:01', '08:00')], ids: [] },
   { name: 'an old refusal', lines: [ready, refused, 'I0504 08:29:00.000000 1 a.go:1] synced'], ids: [] },
   { name: 'an unknown INFO line', lines: [ready, '[INFO] cannot find etcd.prefix'], ids: [] },
   { name: 'a fast health check', lines: [health('9ms')], ids: [] },

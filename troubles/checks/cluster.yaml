@@ -65,6 +65,22 @@ health-latency:
   effect: slow
   why: A health check is one linearizable read, which normally takes milliseconds.
 
+restart-loop:
+  title: No member is in a restart loop
+  threshold: fewer than {countMin} restarts in a row
+  warns: The check warns if the log of a running member shows {countMin} or more restarts in a row, each within ten minutes of the last.
+  limits: { countMin: 3 }
+  why: The member looks healthy between restarts, but each one drops its client connections, and may cause an election.
+  remedy: Find out what stops etcd. "journalctl -u etcd" or "kubectl describe pod" shows the exit status, failed probes and OOM kills.
+  effect: thin-margin
+
+declared-state:
+  title: Each member runs as its configuration declares
+  threshold: the files, the process and the member list agree
+  warns: The check warns if the configuration file, the flags and environment of the process, and the member list disagree.
+  why: A change has not taken effect, or the next start behaves differently. etcd reads its configuration only at startup, and ignores the --initial-* flags once it has data.
+  remedy: Decide which value is intended, and correct the other one.
+
 saved-member-lists:
   title: The saved member lists agree
   threshold: no list differs from equal lists before and after it

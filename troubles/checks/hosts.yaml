@@ -56,3 +56,28 @@ fio-fdatasync:
   trouble: slow-disk
   effect: slow
   remedy: Find out what else writes to that disk. If the disk is still slow without those writes, move etcd's data directory to a dedicated SSD.
+
+iostat-writes:
+  title: Writes take under {ms} ms in iostat
+  threshold: a mean of {ms} ms
+  warns: The check warns if writes to a device took more than {ms} ms on average in `iostat -x`. It never passes, because iostat does not show the fsync p99.
+  limits:
+    ms: cluster.wal-fsync-latency.ms
+  why: Every etcd write waits for a WAL fsync, which includes a write to the device.
+  remedy: Run "findmnt -T" on etcd's data directory to see whether it is on that device.
+
+check-perf:
+  title: etcdctl check perf passed
+  threshold: no errors, 90 % of the planned rate, a slowest request of 500 ms, and a standard deviation of 100 ms
+  warns: The check fails if a saved run of `etcdctl check perf` failed.
+  source: etcdctl check perf
+  why: The cluster or the client did not sustain that load.
+  effect: slow
+  remedy: This output does not show the cause.
+
+etcd-benchmark:
+  title: No request of etcd's benchmark failed
+  threshold: no errors
+  warns: The check warns if a saved run of etcd's `benchmark` had errors. Its throughput and latency have no general limit.
+  why: The throughput and the latencies of that run cover only the requests that succeeded.
+  remedy: This output does not show the cause.

@@ -35,6 +35,8 @@ undecided:
   uncompared: '{members} do not all have the same data, and their keys could not be compared ({why})'
   sameKeys: the data of {first} differs from that of {others}, although they have the same keys
   ownKeys: 'the data of {first} differs from that of {others}: {counts}'
+  manySides: 'the data of {members} differs, with {count} versions among them[: {pairs}]'
+  pair: '{keys} {keys|key|keys} of {members} {keys|is|are} missing or older on {other}'
   count: '{keys} {keys|key is|keys are} newer or only on {members}[ ({prefixes})]'
   remedy: 'Do not remove, wipe or restore any member yet. {cause} Save one snapshot from each group of members that agree.[ Also copy the data directory of {silent}.] Inspect each file with "bench check --backup FILE --contents". {restore} Keep the other files, because they contain the data that is not restored.'
   restoreChosen: Then restore all members from the snapshot that has the keys you need.

@@ -1,6 +1,6 @@
 # The sentences with which a diagnosis is reported. src/troubles/template.ts describes the syntax.
 causeNotFound: '{symptom}; cause not found'
-likelyCause: '{symptom}; cause not confirmed, but probably {suspect}'
+likelyCause: '{symptom}; likely cause: {suspect}'
 ruledOut: 'Ruled out: {problems}.'
 ruledOutItem: '{problem} ({evidence})'
 suspect: 'To check for {problem}: {check}'
@@ -104,6 +104,8 @@ clues:
   elections: 'the leader changes often: {reason}'
   logged: 'the log shows: {event}'
   askedToStop: 'it was asked to stop on {day} at {time}, and its log shows no start since'
+  stopLoop: 'an external signal stopped it within {upMs} of each of its last {count} starts'
+  restartLoop: '{member} is in a restart loop: it restarted {count} times, about every {everyMs}[; {event}]'
   noStart: 'it does not start with its configuration: {evidence}'
   logTitle: The logs show no current problem
   logThreshold: no problem that continues at the time of the check

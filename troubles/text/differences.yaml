@@ -41,3 +41,21 @@ detached:
   replaced: '{path} was replaced while {name} is running, and {name} still serves the previous database'
 staleCa: '{member} rejects certificates as signed by an unknown CA, and its CA file {path} changed after it started: etcd reads that file only at startup'
 proxy: '{member} connects to {hosts} through a proxy, because {variable} is set in its environment and NO_PROXY does not list {hosts|that peer|those peers}'
+
+declared:
+  title: Declared and running
+  evidence: '{first}[; --all lists {more} more {more|disagreement|disagreements}]'
+  unstarted: 'it is configured with the peer URL {declared}, but the member list expects a new member at {running}'
+  manifests:
+    found: '{files} each define the etcd pod of {member}, and the kubelet may run any of them: move the copies out of that directory'
+    remedy: Compare the files first, because etcd restarts if the kubelet runs a copy now. Change one node at a time.
+  found:
+    members: 'the --initial-cluster of {member} names {declared}, but the member list has only {running}'
+    peerUrls: '{member} is configured with the peer URL {declared}, but the member list has {running}'
+    process: '{file} sets --{flag}={declared}, but in the running process of {member} it is {running}'
+    configFile: '{member} ignores --{flag}={declared}, because it runs with --config-file, where the value is {running}'
+  remedy:
+    members: If the other members were removed on purpose, remove them from --initial-cluster too. Otherwise run "etcdctl member list" on their hosts, because they may serve a separate cluster. etcd ignores this flag once it has data.
+    peerUrls: Peers connect to the URL in the member list. If that one is right, correct --initial-advertise-peer-urls. Otherwise update the list with "etcdctl member update".
+    process: Decide which value is intended before the next restart. If etcd has restarted since the change, it does not read that file, or systemd has not reloaded the unit.
+    configFile: Move the setting into the configuration file, or remove it. With --config-file, etcd ignores all other flags and environment variables.

@@ -47,6 +47,7 @@ errors:
   clientPanic: '{problem}; a program that uses or embeds etcd panicked on this error{quote}'
   fatal: '{member} {how}: {problem}{quote}'
   noPeer: '{member} did not start: it could not fetch the cluster from its peers, because {problem}{quote}'
+  before: 'just before, it logged {quotes}'
   rejected: 'rejected connection[ from {address}][: {error}]'
   notApplied: 'failed to apply request[: {error}]'
 # Values for {repeats}.
@@ -82,6 +83,7 @@ restarts:
 was: '{members|was|were}'
 noSlowSync: no WAL fsync took more than 1 s
 joined: '{when} a voter was added, which stopped writes for about {ms}, until it had started.'
+paused: '{when} the log of {member} has a gap, and then a start without a preceding shutdown.'
 killedStarting: '{member} was killed from outside before it was ready, and logged no error'
 upTo: up to {longestMs}
 # Clauses that are appended to the sentence of a problem.

@@ -14,6 +14,7 @@ state:
   servesNoClient: '{who} {members|accepts connections but serves|accept connections but serve} no clients, although {peers}'
   unreached: '{who} {members|is|are} unreachable from {here}[ ({why})] but running: {peers}'
   failsTls: 'new client connections to {who} fail[ ({why})], but {peers}'
+  missed: 'the reachable members have no quorum: {who} {members|is|are} down or unreachable[ ({why})]'
   unknown: '{who} {members|does|do} not respond[ ({why})], and no other member reports whether {members|it is|they are} running'
 
 # What other members observe. These fill {peers} above.
@@ -64,6 +65,8 @@ connections:
     listen: start etcd again with an address that other hosts can reach in --listen-peer-urls
 
 membership:
+  duplicates: 'the member list has {count} members on {urls} peer {urls|URL|URLs}, so {extra} {extra|entry is|entries are} stale'
+  compareLists: Remove no member yet. Compare "etcdctl member list" of each member with the IDs in "etcdctl endpoint status", which are those that run. "bench explain former-members" describes how removed members come back.
   passed: '{voters} voting {voters|member|members}[; the version of {silent} is not known]'
   cannotJoin: 'The new member cannot join: the member list has {urls} for {hidden}, so the new member would connect to its own host. Fix that peer URL, then add the member again.'
   unstartedLearner: '{who} is a learner that never started; etcd accepts no other learner until it is promoted or removed'

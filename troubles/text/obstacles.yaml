@@ -2,7 +2,7 @@
 handshakes: 'new TLS connections of {member} fail: {reason}'
 unverified: '{member} is running, but its certificate cannot be verified, and it would not start again: {reason}'
 noClientCertificate: '{member} is running, but requires a client certificate, and no valid one was found on its host'
-separate: '{members} {members|runs|run} as a separate cluster, with another cluster ID than {peers}: {member} started from the data directory of another cluster, so it ignores --initial-cluster and accepts writes that {peers} never {peers|receives|receive}'
+separate: '{members} {members|runs|run} as a separate cluster, although --initial-cluster also names {peers}: the data directory of {member} is from an earlier start or another cluster, so etcd ignores that flag'
 
 faults:
   tlsMissing: 'its --{flag} {path} does not exist'

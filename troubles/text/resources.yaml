@@ -92,8 +92,8 @@ oom:
   logged: 'it {kill}'
   restarted: 'etcd on {member} {kill}, and has restarted'
   counted: 'it is OOM-killed: the cgroup of its pod has had {podKills} OOM {podKills|kill|kills}[, with a memory limit of {limitBytes}]'
-  suspected: 'it is probably OOM-killed: it exited {exits} times without logging an error, and its memory limit of {limitBytes} is smaller than its database ({databaseBytes})'
-  confirm: To confirm this, look for "Killed process" in "journalctl -k", or for OOMKilled in the status of the container.
+  suspected: 'it is likely OOM-killed: it exited {exits} times without logging an error, and its memory limit of {limitBytes} is smaller than its database ({databaseBytes})'
+  confirm: Look for "Killed process" in "journalctl -k", or for OOMKilled in the status of the container.
   raise: 'Raise or remove the memory limit of etcd on {member}[ in {file}], then start etcd.[ It needs memory for its database ({databaseBytes}), its key index and its recent Raft entries.]'
   raised: etcd now runs without that limit. Watch its memory use.
   checkRaised: Check that the memory limit of etcd on {member} has been raised or removed since then.
@@ -130,6 +130,8 @@ threads:
   evidence: the cgroup of {member} has {used} of the {max} threads and processes that {file} allows
   nearLimit: 'etcd on {member} is about to crash for lack of threads: its cgroup has {used} of {max} tasks (pids limit)'
 
+cgroupDrivers: '{words}, likely because the kubelet and containerd are configured with different cgroup drivers'
+
 halt:
   stopped: its process (pid {pid}) is paused by a stop signal such as SIGSTOP
   stoppedRemedy: Find out who stopped the process, and resume it.
@@ -138,6 +140,7 @@ halt:
   frozen: its process (pid {pid}) is paused because its cgroup is frozen
   frozenRemedy: Resume etcd with the tool that froze it, such as "docker unpause" or "systemctl thaw". The state is in {file}.
   disk: 'its process (pid {pid}) is blocked on disk I/O (state D[ in {wchan}])'
+  memory: 'its process (pid {pid}) is blocked waiting for memory[, with a limit of {limitBytes}][ (state D in {wchan})]'
   diskRemedy: Check "dmesg" on that host for I/O errors and hung tasks, and check the storage behind the data directory.
   freeze: its process (pid {pid}) is blocked because the file system with its data is frozen (fsfreeze)
   freezeRemedy: Find the snapshot or backup job that froze the file system. When it has finished, thaw the file system with "fsfreeze --unfreeze".

@@ -4,8 +4,6 @@ rule:
   threshold: no current error
   past: 'client logs have {count} {count|error|errors} about etcd, none of which is both recent and persistent'
 
-checkAsFile: Run "bench check FILE" without --log to diagnose these errors and to get the commands that collect the missing evidence.
-
 anyProgram: a client
 error:
   known: '{problem}: "{message}" (reported by {program}[ for {endpoint}][, {times}])'

@@ -1,4 +1,4 @@
-# What saved output of dmesg, df and fio shows about a host (src/checks/rules/host-clues.ts).
+# What saved output of dmesg, df, iostat and benchmarks shows about a host (src/checks/rules/host-clues.ts).
 kernel:
   none:
     kernel-oom-kill: 'no OOM kill of etcd in {lines} kernel log {lines|line|lines}[ from {host}]'
@@ -38,9 +38,27 @@ df:
   collect: On the member's host, run "df -h {directory}" and "df -i {directory}".
 
 fio:
-  measured: 'fio measured a p99 fdatasync latency of {p99Ms}[ on {host}]'
+  measured: 'the disk[ on {host}] is fast enough for etcd: fio measured a p99 fdatasync latency of {p99Ms}, and the limit is {limitMs}'
   slow: 'the disk[ on {host}] is too slow for etcd: fio measured a p99 fdatasync latency of {p99Ms}, and the limit is {limitMs}'
   unmeasured: 'the fio output[ from {host}] has no fdatasync percentiles for small writes, so it does not show whether the disk is fast enough for etcd'
   rerun: Run this test on the member's host, with fio 3.5 or later. It writes a temporary file of 22 MiB, so run it off-peak.
+
+iostat:
+  slow: 'writes to {device} took {writeMs} on average in iostat ({busyShare} busy), and etcd needs an fsync p99 under {limitMs}'
+  measured: 'writes to {device} took {writeMs} on average in iostat ({busyShare} busy), which does not show whether the fsync p99 is under {limitMs}'
+
+checkPerf: 'etcdctl check perf {hasPassed|passed|failed}: {writes}[ of {planned}] writes/s[, {errors} {errors|error|errors}][, slowest request {slowestMs} (limit 500 ms)][, standard deviation {stddevMs} (limit 100 ms)]'
+
+benchmark:
+  measured: "etcd's benchmark measured {rate} {requests}/s[ from {clients} {clients|client|clients}][ at a p99 of {p99Ms}][, with {errors} {errors|error|errors}]"
+  put: writes
+  range: reads
+  other: requests
+
+next:
+  title: Next step
+  load: 'To find what limits such a load, run this. It loads the cluster, so avoid production hours:'
+  capacity: 'To find the highest load that the cluster sustains, run this outside production hours:'
+  disk: 'To test etcd itself on that disk, run this on its host, with a directory on the disk as DIR:'
 
 memberDown: '{member} is down: {cause}'

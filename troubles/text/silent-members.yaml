@@ -7,4 +7,3 @@ waitingRemedy: 'Leave {members} running. Writes resume once enough of the other 
 checkAlone: 'run "bench check --ssh {host}" to see how connections to this member fail'
 sameError: 'etcd exits with the same fatal error on {members}{quote}'
 onHosts: 'On {hosts}: {remedy}'
-outage: 'none of {members} responds to clients'

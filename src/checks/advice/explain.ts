@@ -1,9 +1,12 @@
 /** `bench explain`: what a message or an error means, whatever has printed it. */
 import { nearestWords } from '../../base/nearest-words.ts';
-import { readEtcdLine } from '../../logs/etcd-line.ts';
+import { type EtcdLine, readEtcdLine } from '../../logs/etcd-line.ts';
+import { normalizePaste } from '../../logs/pasted-text.ts';
 import { Unwrapper } from '../../logs/wrappings.ts';
-import { isHarmless, loggedTroubleIn, troubleIn } from '../../troubles/find-trouble.ts';
-import { meaningOf } from '../../troubles/meanings.ts';
+import { parseClientErrors } from '../../outputs/client-errors.ts';
+import { reasonIn } from '../../troubles/fatal-errors.ts';
+import { errorIn, isHarmless, loggedTroubleIn, rootErrorIn, troubleIn } from '../../troubles/find-trouble.ts';
+import { type Meaning, meaningOf } from '../../troubles/meanings.ts';
 import { withLimits } from '../../troubles/rule.ts';
 import { rules } from '../../troubles/rules.gen.ts';
 import { nearestTroubles, troubleInFragment } from '../../troubles/similar-messages.ts';
@@ -54,18 +57,28 @@ export function explain(text: string): Explanation {
 
 /** The error of a line says more than its message. */
 function foundIn(text: string): FoundWords<TroubleId> | 'harmless' | null {
-  const unwrapped = new Unwrapper(0).unwrap(text);
+  const unwrapped = new Unwrapper(0).unwrap(
+    text.includes('{"') ? normalizePaste(text).trim().split('\n').at(-1)! : text,
+  );
   const line = unwrapped === null ? null : readEtcdLine(unwrapped, () => true);
   const error = line?.fields['error'];
-  const byError = knownIn(typeof error === 'string' ? error : text);
-  if (byError !== null) return byError;
   const message = line?.message ?? text;
   const meaning = meaningOf(message);
+  const byError = problemOf(typeof error === 'string' ? error : text, line, meaning);
+  if (byError !== null) return byError;
   if (meaning?.how === 'harmless') return 'harmless';
   const id = meaning?.trouble ?? null;
   if (id !== null) return { id, what: '' };
   // The Go client logs in the same format as etcd, and some of its patterns span the message and the error.
   return line === null ? troubleInFragment(text) : (knownIn(message) ?? troubleIn(text));
+}
+
+/** As `bench check` reads it: the meaning of an error depends on who logged it, and on whether etcd went on. */
+function problemOf(error: string, line: EtcdLine | null, meaning: Meaning | null): FoundWords<TroubleId> | null {
+  if (line?.level === 'fatal') return reasonIn(error) ?? knownIn(error);
+  if (line !== null) return meaning?.how === 'harmless' ? (rootErrorIn(error) ?? errorIn(error)) : knownIn(error);
+  const [ofClient] = parseClientErrors(error, '').items;
+  return ofClient?.trouble ? { id: ofClient.trouble, what: ofClient.what } : knownIn(error);
 }
 
 /** The text may come from a client or from etcd, whose fatal errors `troubleIn` knows only in part. */

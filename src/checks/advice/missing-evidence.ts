@@ -41,7 +41,9 @@ export function missingEvidence(
   // A log that does not show why its member is down probably ends before the failure.
   const isUnexplained = cause?.trouble === 'member-down' && cause.reasons === undefined;
   const has = { ...present, log: present.log && !isUnexplained };
-  if (isSettled(cause, has)) return [];
+  const isOfConfig =
+    cause !== undefined && has.config && input.saved.files.every(({ uses }) => uses.join() === 'config');
+  if (isOfConfig || isSettled(cause, has)) return [];
   const deployment = deploymentOf(input, member);
   const plan = collectionPlan(deployment);
   if (verdict === 'PASS') return plan === null ? [] : afterPass(plan, has);

@@ -118,6 +118,7 @@ function withCaution(answer: Assessment, caution: string, members: readonly stri
 function lacksQuorum({ cluster, silence, local, config }: Evidence): boolean {
   if (cluster) return !hasMajority(cluster) && quorumStateOf(cluster).voters.length > 2;
   if (silence?.kind !== 'refused' && silence?.kind !== 'timeout') return false;
+  if (typeof silence.peers === 'object' && silence.peers.serving.length > 0) return false;
   const configured = (config?.configurations ?? []).map((settings) => listOf(settings, 'initial-cluster').length);
   return Math.max(local?.members.length ?? 0, ...configured) > 2;
 }

@@ -29,6 +29,7 @@ import { clusterSignals } from '../rules/observations.ts';
 import { producers } from '../rules/producers.ts';
 import { resourceClues, withHostStops } from '../rules/resources/clues.ts';
 import { cpu, tellsCpu } from '../rules/resources/cpu-headroom.ts';
+import { disagreementTable } from '../rules/setup/declared-state.ts';
 import { withObstacles } from '../rules/setup/obstacles.ts';
 import { settingsFindings } from '../rules/setup/settings.ts';
 import { clusterContents, objectSize } from '../rules/space/contents.ts';
@@ -59,6 +60,7 @@ export function assessCluster(
     ...live,
     ...produced,
     ...(host === null ? [] : judgeAll(ofHost, { host, loadClass: 's' })),
+    ...logs.restartLoops(quorumStateOf(evidence).alive.map(({ name }) => name)),
     ...backupFindings(evidence),
     ...settingsFindings(beside, stops),
   ].map((finding) => withPasswordHint(finding, evidence));
@@ -82,6 +84,7 @@ export function assessCluster(
       ...leads(evidence, causes, beside.local),
       ...remarksOn(causes, { ...beside, logs, foreign, unchecked }),
       memberTable(evidence),
+      ...disagreementTable(evidence, beside),
       ...usageBlocks(evidence, findings),
       ...followUpRemarks(evidence),
     ],

@@ -1,6 +1,7 @@
 /** One diagnosis from saved files of any kind. */
 import type { MemberArtifacts } from '../../collect/member-artifacts.ts';
 import { sortLogs } from '../../collect/member-identity.ts';
+import { excerptLinesMax } from '../../outputs/client-errors.ts';
 import { specificityOf } from '../../troubles/specificity.ts';
 import { troubles } from '../../troubles/table.gen.ts';
 import { text as diagnosis } from '../../troubles/text/diagnosis.gen.ts';
@@ -29,6 +30,7 @@ import { logFindings, Logs, pastCauses } from '../rules/log-clues.ts';
 import { podContribution, withoutAnsweredAdvice } from '../rules/pods/pods.ts';
 import { savedFindings, savedSignals, withSkippedChecks } from '../rules/reported-checks.ts';
 import { reportedClues, storyOfPods } from '../rules/reported-clues.ts';
+import { withBenchmarks } from '../rules/saved-benchmarks.ts';
 import { settingsFindings } from '../rules/setup/settings.ts';
 import type { KnownMember } from '../view/member-pods.ts';
 import { hostsOf, memberLists, memberWithId } from '../view/reported-members.ts';
@@ -47,13 +49,14 @@ export function assessSavedFiles(input: SavedInput, profile: Profile): Assessmen
   const lines = doubtsAbout(cluster, found.causes.length > 0);
   const doubts: Block[] = lines.length === 0 ? [] : [{ kind: 'remarks', role: 'gap', title: text.doubts.title, lines }];
   const isDoubtful = lines.length > 0 && conclude(found).verdict === 'PASS';
-  return {
+  const assessment: Assessment = {
     ...found,
     ...(isDoubtful && { coverage: 'partial', meaning: clusterHeadline(cluster, 'INCONCLUSIVE') }),
     checkedAt: input.saved.collectedAt ?? input.checkedAt,
     blocks: [...found.blocks, ...doubts, filesUsed(input)],
     collection: (verdict) => missingEvidence(input, { causes: found.causes, verdict }),
   };
+  return lines.length > 0 ? assessment : withBenchmarks(assessment, input.saved);
 }
 
 function assessSavedCluster(cluster: SavedCluster, profile: Profile): Assessment {
@@ -92,7 +95,11 @@ function assessOtherFiles(cluster: SavedCluster, profile: Profile): Assessment {
   // The errors of clients are judged with their times, which the log reader's sample of one lacks.
   const logged =
     story &&
-    assessLogs(saved.clientErrors.length > 0 && story.members.length > 0 ? { ...story, otherTold: undefined } : story);
+    assessLogs(
+      story.members.length > 0 && (saved.clientErrors.length > 0 || story.otherLines > excerptLinesMax)
+        ? { ...story, otherTold: undefined }
+        : story,
+    );
   // Nobody has asked about the manifests in an archive, so only their serious risks count.
   const configured = config && saved.collectors.length === 0 ? assessConfig(config) : undefined;
   const ongoing = logged ? logFindings(logged) : [];
@@ -139,10 +146,9 @@ function assessJoined(
   const past = logged ? pastCauses(logged) : [];
   const hasSymptoms = others.symptoms.size > 0;
   const isRunning = saved.pods.length > 0 && saved.pods.every((pod) => pod.isRunning === true);
-  const isChecked = isRunning || saved.hosts.some(({ kind }) => kind === 'fio');
   const states = { ...diagnosis.files, INCONCLUSIVE: text.headline[hasSymptoms ? 'symptom' : 'INCONCLUSIVE'] };
   return {
-    ...weigh(joined, others, isChecked && !hasSymptoms),
+    ...weigh(joined, others, isRunning && !hasSymptoms),
     findings: joined.findings,
     causes: symptomsLast([...joined.causes, ...past], others),
     meaning: (verdict) => text.headline.files({ state: states[verdict], time: timeOf(cluster.input) }),

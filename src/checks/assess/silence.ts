@@ -10,6 +10,7 @@ import { type Clue, type Diagnosed, diagnoseFindings, fullShares, measurementsOf
 import { Logs, rejections } from '../rules/log-clues.ts';
 import { startupCause, startupClue } from '../rules/quorum/startup.ts';
 import { withSilenceClues } from '../rules/resources/clues.ts';
+import { rivalManifests, withListedUrl } from '../rules/setup/declared-state.ts';
 import { driftClues } from '../rules/setup/drift.ts';
 import { handshakeClues, withObstacles } from '../rules/setup/obstacles.ts';
 import { settingsClues, settingsFindings } from '../rules/setup/settings.ts';
@@ -35,7 +36,7 @@ export function assessSilence(seen: Silence): Assessment {
     clues: cluesOf(part, part === seen ? logs : logsOf(part)),
   }));
   const clues = parts.flatMap((each) => each.clues);
-  const risks = settingsFindings(seen, clues);
+  const risks = [...rivalManifests(seen), ...settingsFindings(seen, clues)];
   const diagnosed = diagnose(parts, risks);
   return {
     coverage: 'unreachable',
@@ -64,7 +65,8 @@ function isTlsFailure({ evidence: { kind } }: Silence): boolean {
 
 /** Nothing is known about the quorum, so the remedy of a log, which states its own conditions, is all there is. */
 function cluesOf(seen: Silence, logs: Logs): readonly Clue[] {
-  return reasonsFor(seen, logs).map((clue) => ({
+  const clues = reasonsFor(seen, logs).map((clue) => withListedUrl(clue, seen, seen.evidence));
+  return clues.map((clue) => ({
     ...clue,
     roles: ['voter'],
     // Pods have their own remedy for lost data.

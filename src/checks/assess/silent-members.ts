@@ -119,7 +119,7 @@ function joinGroup(group: readonly Absence[], names: readonly string[], id: stri
       trouble: finding.trouble ?? null,
       members,
       words,
-      parts: { statements: problems, impact: text.outage({ members: names }) },
+      parts: { statements: problems, impact: null },
       reasons,
     },
     ...{ explains: [id], tells: proofs.length > 0 ? [] : [id], isNews: true },

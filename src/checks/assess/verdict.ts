@@ -34,7 +34,8 @@ function verdictOf({ findings, decisive = findings, coverage }: Assessment): Ver
   if (hasStatus(decisive, 'fail')) return 'FAIL';
   if (coverage === 'insufficient') return 'INCONCLUSIVE';
   if (hasStatus(decisive, 'warn', 'error')) return 'WARNING';
-  return coverage === 'partial' ? 'INCONCLUSIVE' : 'PASS';
+  const isUnchecked = decisive.length > 0 && !hasStatus(decisive, 'pass');
+  return coverage === 'partial' || isUnchecked ? 'INCONCLUSIVE' : 'PASS';
 }
 
 /** Each subject keeps its causes, and one that is inconclusive outweighs the warnings of the others. */

@@ -158,7 +158,7 @@ function reportGroup(group: Group, byId: ReadonlyMap<string, Finding>): Diagnose
     explains: explained.map((finding) => finding.id),
     tells: findings.flatMap((each) => ([...told, effect?.impact].includes(each.evidence) ? each.id : [])),
     isNews: words !== byId.get(id)?.evidence,
-    ...confidenceOf(doubt),
+    ...(inferenceOf(heads.flatMap(({ clues }) => clues)) ?? confidenceOf(doubt)),
     ...(reasons.length > 0 && { reasons }),
   };
   return { causes: [cause], findings };
@@ -210,6 +210,14 @@ function doubtHeadline(symptom: string, { confidence, suspects }: Diagnosis<Seen
   return confidence === 'likely'
     ? text.likelyCause({ symptom, suspect: filled(troubles[suspects[0]!].told, {}) })
     : text.causeNotFound({ symptom });
+}
+
+/** Null unless every clue is only inferred. */
+function inferenceOf(clues: readonly Clue[]): Pick<Cause, 'confidence' | 'suspects'> | null {
+  const suspects = clues.flatMap(({ problem: trouble, reason: { confirm: check } }) =>
+    trouble && check ? { trouble, check } : [],
+  );
+  return suspects.length > 0 && suspects.length === clues.length ? { confidence: 'likely', suspects } : null;
 }
 
 function confidenceOf(doubt: Diagnosis<Seen> | null): Pick<Cause, 'confidence' | 'ruledOut' | 'suspects'> {

@@ -1,5 +1,5 @@
 /** The document that `bench check --json` prints. */
-import { backupIn, type Evidence, hasOnly } from '../../collect/evidence.ts';
+import { backupIn, type Evidence, hasOnly, hasOnlyLogs } from '../../collect/evidence.ts';
 import type { KubeAccess } from '../../collect/kube/kube-evidence.ts';
 import type { LocalEvidence } from '../../collect/member-artifacts.ts';
 import type { SavedFile } from '../../collect/saved/saved-evidence.ts';
@@ -55,7 +55,7 @@ function periodDocument(answer: Answer): Pick<CombinedDocument, 'period' | 'inci
 export type CheckDocument = CombinedDocument | LogDocument;
 
 export function documentOf(of: Evidence, answer: Answer): CheckDocument {
-  if (hasOnly(of, 'story')) return logDocument(answer);
+  if (hasOnlyLogs(of)) return logDocument(answer);
   const { story, config, local } = of;
   const access = of.apiServer ?? of.kube;
   const restore = backupIn(of)?.tried;

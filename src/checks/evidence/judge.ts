@@ -9,6 +9,7 @@ import type { Answer } from '../answer.ts';
 import { withAccessReport, withKubeReport } from '../assess/access-report.ts';
 import { assessApiServer } from '../assess/api-server.ts';
 import { assessCluster } from '../assess/cluster.ts';
+import { withImpact } from '../assess/impact.ts';
 import { assessPods } from '../assess/pods.ts';
 import { assessSavedFiles } from '../assess/saved.ts';
 import { assessSilence } from '../assess/silence.ts';
@@ -80,7 +81,8 @@ export function judgeEvidence(of: Evidence, profile: Profile = profiles.etcd): A
   });
   const all = withRestartWarning(combine(parts), of);
   const reported = of.kube ? (of.ssh ? withAccessReport : withKubeReport)(all, of.kube) : all;
-  return withNewerVersions(conclude(reported), versionsIn(of));
+  const members = of.cluster ? null : reconstructedCluster(of);
+  return withNewerVersions(withImpact(conclude(reported), of, members), versionsIn(of, members));
 }
 
 /** The WAL can make up for damage to the database, or reveal it. */
@@ -90,8 +92,8 @@ function assessDataDirectory({ backup, directory }: EvidenceWith<'backup' | 'dir
   return withLog(assessBackup({ ...backup, backup: database }), directory);
 }
 
-function versionsIn(of: Evidence): readonly MaybeVersion[] {
-  const cluster = of.cluster ?? reconstructedCluster(of)?.evidence;
+function versionsIn(of: Evidence, reported: ReportedCluster | null): readonly MaybeVersion[] {
+  const cluster = of.cluster ?? reported?.evidence;
   return [
     ...(cluster ? memberVersions(cluster) : []),
     backupIn(of)?.storageVersion,

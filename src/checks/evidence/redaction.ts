@@ -6,7 +6,14 @@ import { isOpen } from '../../config/launch.ts';
 import { withoutFlag } from '../../base/shell-line.ts';
 import type { ClientsEvidence } from '../../collect/client-tallies.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
-import { type Artifact, type Evidence, has, hasOnly, type SnapshotEvidence } from '../../collect/evidence.ts';
+import {
+  type Artifact,
+  type Evidence,
+  has,
+  hasOnly,
+  hasOnlyLogs,
+  type SnapshotEvidence,
+} from '../../collect/evidence.ts';
 import type { LocalMemberEvidence } from '../../collect/member-artifacts.ts';
 import { found } from '../../collect/seen.ts';
 import type { ConfigEvidence, Setting, Settings } from '../../collect/settings.ts';
@@ -159,7 +166,7 @@ function withoutAddresses(seen: ClientsEvidence): ClientsEvidence {
 
 /** For an HTML page or a JUnit file: with prefixes, and without single keys. */
 export function withoutHotKeys(of: Evidence, showsKeys = false): Evidence {
-  if (showsKeys && hasOnly(of, 'story')) return of;
+  if (showsKeys && hasOnlyLogs(of)) return of;
   return reduced(of, {
     story: withoutKeys,
     kube: kubeWithoutKeyNames,

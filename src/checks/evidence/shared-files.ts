@@ -23,7 +23,7 @@ const identifiers: Readonly<Record<string, readonly string[]>> = {
     ...['name', 'namespace', 'node', 'memberName', 'addresses'],
     ...['source', 'reason', 'container', 'containerId', 'memoryLimit'],
   ],
-  hosts: ['kind', 'host', 'of', 'clock', 'process', 'device'],
+  hosts: ['kind', 'host', 'of', 'clock', 'process', 'device', 'load', 'operation'],
   clientErrors: ['program', 'trouble', 'platform', 'endpoint'],
   namespace: ['namespace'],
   reads: ['resource', 'names'],

@@ -8,12 +8,12 @@ import { troubles } from '../../troubles/table.gen.ts';
 import { evidence, filled, tell } from '../../troubles/tell.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import { text as logText } from '../../troubles/text/log.gen.ts';
-import { text as clientText } from '../../troubles/text/saved-clients.gen.ts';
 import type { TimedCause } from '../answer.ts';
 import type { Assessment } from '../assessment.ts';
 import { alignClocks } from './clocks.ts';
 import { type ClusterStory, clusterStoryOf } from './cluster-story.ts';
 import { type DiagnosedCause, diagnoseStory, isOfJoin, withPlannedOutages } from './diagnose-story.ts';
+import { isLongPause } from './ends.ts';
 import { quietAnswer } from './quiet-answer.ts';
 import { between } from './sorted.ts';
 import type { ToldMember, ToldOutage, ToldSpan } from './timeline-types.ts';
@@ -44,12 +44,7 @@ function assessLines(logs: LogStory, cluster: ClusterEvidence | null): LogAssess
     decisive: causes.map(({ holds }) => ({ status: holds ? 'fail' : 'warn' })),
     names: members.map(({ name }) => name),
     meaning: causes[0]?.words ?? quietAnswer(story, { time, read, other }),
-    facts: story.outages
-      .filter((outage) => isOfJoin(outage, story))
-      .slice(-1)
-      .map(({ fromMs, toMs }) =>
-        logText.joined({ when: time.span(fromMs, fromMs), ms: roundNonZero(toMs! - fromMs, 100) }),
-      ),
+    facts: harmlessGaps({ story, time }),
     causes,
     blocks: [
       { kind: 'outages', outages: toldOutages(diagnosed, { story, time }) },
@@ -59,12 +54,24 @@ function assessLines(logs: LogStory, cluster: ClusterEvidence | null): LogAssess
   };
 }
 
+/** The last of each kind of interruption that is no failure. */
+function harmlessGaps({ story, time }: Telling): readonly string[] {
+  const join = story.outages.findLast((outage) => isOfJoin(outage, story));
+  const pause = story.ends.findLast(
+    ({ isPlanned, last, life, backMs }) => isPlanned && !last && isLongPause(life, backMs),
+  );
+  return [
+    join &&
+      logText.joined({ when: time.span(join.fromMs, join.fromMs), ms: roundNonZero(join.toMs! - join.fromMs, 100) }),
+    pause && logText.paused({ when: time.span(pause.atMs, pause.backMs!), member: pause.member }),
+  ].filter((fact) => fact !== undefined);
+}
+
 function nothingRead({ otherLines, otherForm: form, otherTold: told }: LogStory): LogAssessment {
   const noEtcd = text.logs.noEtcd({ lines: otherLines, form: form?.what });
   const meaning =
     told === undefined ? noEtcd : text.logs.client({ ...clientError(told), rest: logText.quiet.notFromServer });
   const remedies = told === undefined ? [] : [tell({ trouble: told.trouble, members: [] }).remedy];
-  const pointers = told === undefined ? [] : [clientText.checkAsFile];
   return {
     findings: [],
     coverage: 'insufficient',
@@ -72,7 +79,7 @@ function nothingRead({ otherLines, otherForm: form, otherTold: told }: LogStory)
     blocks: [{ kind: 'timeline', rows: [], otherLines }],
     ...(otherLines === 0
       ? { meaning: text.logs.empty, facts: [text.logs.emptyRemedy] }
-      : { meaning, facts: [...remedies, ...(form === undefined ? [] : [form.instead]), ...pointers] }),
+      : { meaning, facts: [...remedies, ...(form === undefined ? [] : [form.instead])] }),
   };
 }
 
@@ -141,16 +148,22 @@ function timedCause(cause: DiagnosedCause, { story, time }: Telling): TimedCause
   const words = describe(facts);
   const event = text.logs.event({ ...facts, when: when[0]!.toLowerCase() + when.slice(1) });
   const span = { from: time.iso(fromMs), to: time.iso(toMs), holds };
+  const quotes = (cause.errors ?? []).filter((error) => !words.includes(evidence(error))).map((error) => `"${error}"`);
+  const errors = quotes.length === 0 ? [] : [logText.errors.before({ quotes })];
   return {
     id,
     trouble,
     members: member === null ? [] : [member],
     ...span,
     words,
-    parts: { statements: [describe({ ...facts, consequences: '' })], impact: facts.consequences || null },
+    parts: { statements: [describe({ ...facts, consequences: '' }), ...errors], impact: facts.consequences || null },
     event,
     remedy,
     confidence,
+    ...(cause.isInferred === true && {
+      confidence: 'likely',
+      suspects: [{ trouble, check: troubles[trouble].check! }],
+    }),
     explains: [],
   };
 }

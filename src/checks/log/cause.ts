@@ -30,13 +30,17 @@ export interface LogCause {
   /** Follows the time: `the disk of infra2 needed up to 2.4 s for a sync`. */
   readonly words: string;
   readonly remedy: string;
+  /** What the member logged just before its fatal error. */
+  readonly errors?: readonly string[] | undefined;
+  /** No line states it. */
+  readonly isInferred?: boolean | undefined;
 }
 
 /** What a finder returns. What is missing says the trouble itself. */
 export interface Seen
   extends
     Sighting,
-    Pick<LogCause, 'fromMs' | 'toMs' | 'holds' | 'stops' | 'bursts'>,
+    Pick<LogCause, 'fromMs' | 'toMs' | 'holds' | 'stops' | 'bursts' | 'errors' | 'isInferred'>,
     Partial<Pick<LogCause, 'id' | 'effect' | 'words' | 'remedy'>> {
   /** How it went on: `, and started again 5 s later`. */
   readonly after?: string;
@@ -68,6 +72,8 @@ export function causeOf(seen: Seen, story: ClusterStory): LogCause {
     ...{ id: seen.id ?? cause, trouble, member: members[0] ?? null, fromMs, toMs, holds, ...(stops && { stops }) },
     ...{
       bursts: seen.bursts,
+      errors: seen.errors,
+      isInferred: seen.isInferred,
       effect: seen.effect ?? effectOf(trouble),
       words: (seen.words ?? words) + after,
       remedy: planAdvice(trouble, { quorum, runner: log?.runner ?? logs[0]?.runner }, seen.remedy ?? usual),

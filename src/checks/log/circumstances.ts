@@ -12,6 +12,7 @@ const soonMs = 60_000;
 const differencesMax = 3;
 
 export function withCircumstances(seen: Seen, story: ClusterStory): Seen {
+  if (seen.facts?.how === text.how.warned && troubles[seen.trouble].effect === 'later') return seen;
   const clause = changedStart(seen, story) ?? period(seen, story) ?? precedingEvent(seen, story);
   return clause === null ? seen : { ...seen, after: (seen.after ?? '') + clause };
 }

@@ -36,7 +36,14 @@ function byLeader(member: MemberLog, losses: readonly Told[], story: ClusterStor
   const back = backFrom(sign);
   const time = back === undefined ? undefined : formatDurationMs(roundNonZero(back.fromMs - fromMs, 1e3));
   const facts = { who: who(story, member, fromMs), time };
-  const seen: Seen = { trouble: 'cut-off', members: [member.name], facts, ...spanUntil(fromMs, back, story) };
+  // A member that is starved of CPU logs the same timeouts.
+  const seen: Seen = {
+    trouble: 'cut-off',
+    isInferred: true,
+    members: [member.name],
+    facts,
+    ...spanUntil(fromMs, back, story),
+  };
   return story.leadsAt(member.id, fromMs) ? { ...seen, effect: 'no-writes' } : seen;
 }
 

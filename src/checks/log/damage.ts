@@ -1,12 +1,13 @@
 /** Members whose data is lost, corrupt, or inconsistent with their peers. */
 import { formatList } from '../../base/figures.ts';
 import type { MemberLog } from '../../logs/story.ts';
+import { reasonIn } from '../../troubles/fatal-errors.ts';
 import { troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/log.gen.ts';
 import { about, type Seen, spanUntil } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
 import type { ProcessEnd } from './ends.ts';
-import { reasonIn } from './fatal-errors.ts';
+import { lastErrors } from './errors.ts';
 
 /** Whether etcd exited because of its data. */
 export function isDamage(last: Told): boolean {
@@ -44,7 +45,8 @@ function damageCause(story: ClusterStory, { member, last: told }: ProcessEnd, la
     ({ by, kind, fromMs }) =>
       by.name === member.name && kind === 'has-leader' && fromMs > Math.max(last.atMs, last.life.toMs),
   );
-  return { ...damage, members: [member.name], ...spanUntil(told!.fromMs, back, story) };
+  const errors = lastErrors(last, story).map(({ facts }) => facts.why!);
+  return { ...damage, errors, members: [member.name], ...spanUntil(told!.fromMs, back, story) };
 }
 
 /** Only 3.6 and later identify the corrupt member, if a majority agrees. 3.5 blames any member that differs from the leader. */

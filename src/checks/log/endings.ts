@@ -4,7 +4,8 @@ import { maxOf, minOf } from '../../base/extremes.ts';
 import { roundNonZero } from '../../base/figures.ts';
 import { readOnlyDisk } from '../../logs/disk-errors.ts';
 import type { MemberLog } from '../../logs/story.ts';
-import { errorIn, lastWordsIn } from '../../troubles/find-trouble.ts';
+import { reasonIn } from '../../troubles/fatal-errors.ts';
+import { errorIn, lastWordsIn, rootErrorIn } from '../../troubles/find-trouble.ts';
 import { type TroubleId, troubles, ways } from '../../troubles/table.gen.ts';
 import { evidence, tell } from '../../troubles/tell.ts';
 import { text } from '../../troubles/text/log.gen.ts';
@@ -12,8 +13,7 @@ import { about, endMs, longestMs, type Seen, who } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
 import { isDamage } from './damage.ts';
 import type { ProcessEnd } from './ends.ts';
-import { lastProof, toldOf } from './errors.ts';
-import { reasonIn } from './fatal-errors.ts';
+import { lastErrors, lastProof, provenBy, toldOf } from './errors.ts';
 import { between, runsOf } from './sorted.ts';
 
 /** The problem for each kind of final log entry. */
@@ -54,10 +54,22 @@ function troubleOf({ member, last, hasServed, backMs }: ProcessEnd): EndTrouble 
   return { ...seen, words: text.errors.fatal({ member, how, problem: toldOf(reason), quote: evidence(error) }) };
 }
 
-type EndTrouble = Pick<Seen, 'trouble' | 'id' | 'facts' | 'words' | 'remedy' | 'after'>;
+type EndTrouble = Pick<Seen, 'trouble' | 'id' | 'facts' | 'words' | 'remedy' | 'after' | 'errors'>;
 
 function idOf({ id, trouble }: EndTrouble): string {
   return id ?? troubles[trouble].cause ?? trouble;
+}
+
+/** A fatal error often says only which step of the start failed. The error that was logged just before it says why. */
+function withLastErrors(trouble: EndTrouble, end: ProcessEnd, story: ClusterStory): EndTrouble {
+  const logged = lastErrors(end, story);
+  const isOpen = !end.hasServed && trouble.words === undefined && rootErrorIn(end.last?.facts.why ?? '') === null;
+  const decisive = isOpen ? logged.find((each) => each.kind === 'sign' && provenBy(each) !== null) : undefined;
+  const errors = logged.flatMap((each) => (each === decisive ? [] : each.facts.why!));
+  if (decisive === undefined) return { ...trouble, errors };
+  const [problem, quote] = [provenBy(decisive)!, evidence(decisive.facts.why)];
+  const words = text.errors.fatal({ member: end.member, how: text.how.didNotStart, problem: toldOf(problem), quote });
+  return { ...trouble, trouble: problem.id, id: idOf(trouble), facts: { what: problem.what }, words, errors };
 }
 
 /** A member that cannot join logs why in a warning, and then exits with an error that only says so. */
@@ -73,7 +85,9 @@ export function endings(member: MemberLog, story: ClusterStory): readonly Seen[]
   const own = story.ends.filter((end) => end.member === member && !end.isPlanned && !isClockArtifact(end, story));
   const told = own.flatMap((end) => {
     const trouble = troubleOf(end);
-    return trouble === null ? [] : [{ end, trouble: withEarlierError(trouble, end, story) }];
+    return trouble === null
+      ? []
+      : [{ end, trouble: withLastErrors(withEarlierError(trouble, end, story), end, story) }];
   });
   return runsOf(told, isSameLoop).flatMap((run) =>
     run.length >= loopMin ? [loopCause(story, run)] : run.map((each) => endCause(story, each)),

@@ -34,6 +34,14 @@ const lastWordsMs = 1_000;
 /** A restart takes this long at most, where only the others tell of it. */
 const goneMs = 2_000;
 
+/** A supervisor restarts a process that has crashed within five minutes, and Kubernetes makes etcd log a compaction as often. */
+const pauseMsMin = 600_000;
+
+/** For a single member, this is usually a host that was switched off, and no line suggests a failure. */
+export function isLongPause({ toMs }: Life, backMs: number | null): boolean {
+  return backMs !== null && backMs - toMs > pauseMsMin;
+}
+
 /** In the order of members and times. `entries` are sorted. */
 export function processEndsOf(members: readonly MemberLog[], entries: readonly Told[]): readonly ProcessEnd[] {
   const toMs = maxOf(members.map((member) => member.toMs));
@@ -44,6 +52,7 @@ export function processEndsOf(members: readonly MemberLog[], entries: readonly T
     const about = entries.filter(({ by, facts }) => by !== member && member.id !== null && facts.peer === member.id);
     const losses = about.filter(({ kind }) => kind === 'peer-lost' || kind === 'peer-inactive');
     const reached = about.filter(({ kind }) => kind === 'peer-active');
+    const isAlone = members.length === 1 && !own.some(({ kind }) => kind.startsWith('peer-'));
     return member.lives.flatMap((life, i): readonly ProcessEnd[] => {
       const next = member.lives[i + 1]?.fromMs ?? null;
       if (next !== null && next < life.toMs) return []; // the same log twice
@@ -71,7 +80,8 @@ export function processEndsOf(members: readonly MemberLog[], entries: readonly T
         life.toMs - life.fromMs < goneMs &&
         backMs !== null &&
         !between(own, life.fromMs, life.toMs + 1).some(({ kind }) => kind === 'started' || kind === 'serves');
-      const isPlanned = last === null ? isShutdownTail : tellsTrouble[last.kind] === false;
+      const isPlanned =
+        last === null ? isShutdownTail || (isAlone && isLongPause(life, backMs)) : tellsTrouble[last.kind] === false;
       const hasServed = between(served, life.fromMs, untilMs).length > 0;
       const noticedMs = lostMs ?? (last === null ? silentMs : null); // others may tell it later
       const atMs = isPlanned ? life.toMs : (noticedMs ?? Math.max(life.toMs, last?.fromMs ?? 0));

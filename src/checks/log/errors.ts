@@ -13,6 +13,7 @@ import type { FoundWords } from '../../troubles/word-index.ts';
 import { about, countOf, effectOf, historyMs, pickedLinesMax, type Seen, spanOf } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
 import { probeMs } from './cut-offs.ts';
+import type { ProcessEnd } from './ends.ts';
 import { certificateWords } from './refusals.ts';
 import { between } from './sorted.ts';
 
@@ -141,6 +142,24 @@ export function lastProof(
   return entry === undefined ? null : { problem: provenBy(entry)!, quote: quoteOf(entry) };
 }
 
+/** The errors that lead to an exit are logged within this time before it. */
+const lastErrorsMs = 1_000;
+const lastErrorsMax = 3;
+
+/** The distinct errors that a process logged just before its fatal one, the oldest first. */
+export function lastErrors({ member, life, last }: ProcessEnd, { entries }: ClusterStory): readonly Told[] {
+  if (last?.facts.why === undefined) return [];
+  const innermost = ({ facts: { why = '' } }: Told): string => why.split(': ').at(-1)!;
+  const isError = ({ kind, facts: { name = '', why = '' } }: Told): boolean =>
+    why.includes(': ') && !expectedError.test(why) && (kind !== 'routine' || meaningOf(name)?.how !== 'harmless');
+  const fromMs = Math.max(life.fromMs, last.fromMs - lastErrorsMs);
+  const errors = (['unknown-error', 'unknown-warning', 'sign', 'routine'] as const)
+    .flatMap((kind) => between(about(member, [kind], entries), fromMs, last.toMs + 1))
+    .filter((each) => isError(each) && !last.facts.why!.includes(innermost(each)))
+    .sort((a, b) => a.fromMs - b.fromMs);
+  return [...groupBy(errors, innermost).values()].map(([first]) => first!).slice(-lastErrorsMax);
+}
+
 /** How often these lines were logged; null where that says nothing. */
 function describeRepeats(entries: readonly Told[]): string | null {
   const count = countOf(entries);
@@ -172,7 +191,7 @@ function isFlood(entries: readonly Told[]): boolean {
 
 /** What every member logs when it starts, when it stops, or when a client goes away. */
 const expectedError =
-  /context canceled|code = Canceled|closed network connection|server closed|server stopped|is closing|client disconnected|; CANCEL|missing term information/i;
+  /context canceled|code = Canceled|closed network connection|server closed|server stopped|is closing|client disconnected|; CANCEL|missing (?:term|confstate) information/i;
 
 /** Whether the user selected these lines from a longer log, and so asks what they mean. */
 function isSelected(warnings: readonly Told[], member: MemberLog, { entries }: ClusterStory): boolean {

@@ -34,8 +34,8 @@ export function logDocument(answer: Answer): LogDocument {
   return {
     formatVersion: 1,
     exitCode,
-    answer: meaning,
-    remedy: causes[0]?.remedy ?? facts[0] ?? null,
+    answer: causes[0]?.words ?? answer.causes[0]?.words ?? meaning,
+    remedy: causes[0]?.remedy ?? answer.findings.find(({ remedy }) => remedy !== null)?.remedy ?? facts[0] ?? null,
     causes: causes.map(({ id, trouble, members: [member = null], from, to, holds, words, remedy, confidence }) => {
       return { id, trouble, member, from, to, holds, words, remedy, confidence };
     }),

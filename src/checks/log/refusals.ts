@@ -4,7 +4,7 @@ import type { MemberLog } from '../../logs/story.ts';
 import { errorIn } from '../../troubles/find-trouble.ts';
 import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/log.gen.ts';
-import { about, endMs, longEndMs, pickedLinesMax, type Seen, spanOf } from './cause.ts';
+import { about, countOf, endMs, historyMs, longEndMs, pickedLinesMax, type Seen, spanOf } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
 
 const refusedKinds: ReadonlySet<Told['kind']> = new Set(['refused-connection', 'peer-unhealthy', 'peer-lost'] as const);
@@ -47,6 +47,9 @@ export function callersWithoutTls(story: ClusterStory): readonly Seen[] {
     const refused = refusals.flatMap((each) => (each.trouble === trouble ? [each.entry] : []));
     const [first] = refused;
     if (first === undefined) return [];
+    // Somebody mistyped a URL, and gave up.
+    const isOver = countOf(refused) < dialsMin && !spanOf(refused, story, historyMs).holds;
+    if (isOver && first.by.lines > pickedLinesMax) return [];
     const who = text.subject.caller({ address: callerAt(first.facts.name ?? '') });
     return [{ trouble, members: [first.by.name], facts: { who }, ...spanOf(refused, story) }];
   });

@@ -165,7 +165,8 @@ export function lateLeaders(member: MemberLog, story: ClusterStory): readonly Se
 }
 
 /** Reads this large use enough CPU to delay the leader. Smaller ones are slow because the leader is. */
-export const heavyReads: Finder = (story) => readsFrom(20_000_000, story);
+const heavyBytes = 20_000_000;
+export const heavyReads: Finder = (story) => readsFrom(heavyBytes, story);
 export const largeReads: Finder = (story) => readsFrom(1_000_000, story);
 
 function readsFrom(bytes: number, story: ClusterStory): readonly Seen[] {
@@ -174,6 +175,9 @@ function readsFrom(bytes: number, story: ClusterStory): readonly Seen[] {
   );
   const largest = [...reads].sort((a, b) => b.facts.bytes! - a.facts.bytes!)[0];
   if (largest === undefined) return [];
+  // Every API server lists its resources when it starts.
+  const isHarmless = longestMs(reads) < slowRequestSeconds * 1e3 && countOf(reads) < lateCountMin;
+  if (isHarmless && excerptOf(story) === null && largest.facts.bytes! < heavyBytes) return [];
   const time = formatDurationMs(largest.seconds! * 1e3);
   const facts = { size: formatBytes(largest.facts.bytes!), key: largest.facts.name, time };
   const span = spanOf(reads, story, endMs);
@@ -206,6 +210,23 @@ function isUpToEnd({ count, fromMs, toMs }: Told, story: ClusterStory): boolean 
   return count >= stuckCountMin && isSettled && story.toMs - toMs < longEndMs;
 }
 
+/** A request may wait for the fsync in progress, for its own, and for a backend commit. */
+const stallsPerRequest = 3;
+const stallsMax = 1_000;
+
+/** Drops the requests that waited for a defragmentation or a slow fsync, which other finders report. */
+function withoutStalled(requests: readonly Told[], member: MemberLog, story: ClusterStory): readonly Told[] {
+  const stalls = [
+    ...defragmentationsOf(member, story).map((each) => ({ ...each, seconds: lengthOf(each) / 1e3 })),
+    ...about(member, ['slow-sync'], story.entries),
+  ].slice(-stallsMax);
+  const waitedFor = ({ fromMs, toMs, seconds }: Told, stall: (typeof stalls)[number]): boolean =>
+    (seconds ?? 0) <= stallsPerRequest * (stall.seconds ?? 0) &&
+    stall.fromMs <= toMs + endMs &&
+    fromMs - (seconds ?? 0) * 1e3 <= stall.toMs + endMs;
+  return requests.filter((request) => !stalls.some((stall) => waitedFor(request, stall)));
+}
+
 /** Slow requests as a symptom, for logs that show no cause. */
 export function slowRequests(member: MemberLog, story: ClusterStory): readonly Seen[] {
   const { entries } = story;
@@ -221,17 +242,23 @@ export function slowRequests(member: MemberLog, story: ClusterStory): readonly S
   );
   const isStuck =
     told.length === 0 && (dominatesExcerpt(stuck, member) || stuck.some((each) => isUpToEnd(each, story)));
-  const slow = isStuck ? stuck : told;
+  const slow = withoutStalled(isStuck ? stuck : told, member, story);
   if (slow.length === 0) return [];
   const worst = longestMs(slow);
   const count = countOf(slow);
   const isAll = count === member.lines; // the user selected these lines
   if (worst > 0 && worst < 2 * slowRequestSeconds * 1e3 && count < 3 && !isAll) return []; // it happens to healthy clusters
   const span = spanOf(slow, story, endMs);
-  if (worst > 0 && worst < slowRequestSeconds * 1e3 && count < pastSlowWritesMin && !span.holds && !isSelected)
+  if (
+    worst > 0 &&
+    worst < slowRequestSeconds * 1e3 &&
+    count < pastSlowWritesMin &&
+    !(span.holds && excerptOf(story)) &&
+    !isSelected
+  )
     return [];
   const trouble = worst > 0 ? 'slow-requests' : isStuck ? 'stuck-reads' : 'timed-out-requests';
-  const meanwhile = about(member, [kind], entries).filter(
+  const meanwhile = withoutStalled(about(member, [kind], entries), member, story).filter(
     ({ fromMs, toMs }) => toMs >= span.fromMs && fromMs <= span.toMs,
   );
   const facts = { time: formatDurationMs(Math.max(worst, longestMs(meanwhile))) };

@@ -1,4 +1,4 @@
-/** What dmesg, df and fio show about a host. */
+/** What dmesg, df, iostat and benchmarks show about a host. */
 import { groupBy } from '../../base/group-by.ts';
 import { text } from '../../troubles/text/saved-hosts.gen.ts';
 import { hasStatus, merged } from '../check.ts';
@@ -10,6 +10,7 @@ import { type HostResult, type SavedHost, savedHosts } from '../view/saved-host.
 import { spaceResults } from './disk/df.ts';
 import { fioResults } from './disk/fio.ts';
 import { kernelResults } from './resources/kernel-events.ts';
+import { benchmarkResults } from './saved-benchmarks.ts';
 
 export function hostContribution(
   input: SavedInput,
@@ -17,7 +18,12 @@ export function hostContribution(
   profile: Profile = profiles.etcd,
 ): Contribution {
   const results = savedHosts(input, members).flatMap((host) =>
-    [...spaceResults(host), ...kernelResults(host, input), ...fioResults(host, profile)].map((result) => ({
+    [
+      ...spaceResults(host),
+      ...kernelResults(host, input),
+      ...fioResults(host, profile),
+      ...benchmarkResults(host, profile),
+    ].map((result) => ({
       ...result,
       host,
     })),

@@ -1,5 +1,6 @@
 /** Clues from the logs of members. A log says something about the present only if it is recent, and from that member. */
 import { maxOf, minOf } from '../../base/extremes.ts';
+import { roundNonZero } from '../../base/figures.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { sum } from '../../base/sum.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
@@ -8,7 +9,8 @@ import type { LogEntry } from '../../logs/process-log.ts';
 import type { MemberLog } from '../../logs/story.ts';
 import { errorIn } from '../../troubles/find-trouble.ts';
 import type { Effect, Rule } from '../../troubles/rule.ts';
-import { troubles } from '../../troubles/table.gen.ts';
+import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
+import { clusterRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import { text as logText } from '../../troubles/text/log.gen.ts';
 import { isOfData } from '../advice/plan.ts';
@@ -19,6 +21,7 @@ import { type Clue, fullShares } from '../diagnosis/causes.ts';
 import { assessLogs, type LogAssessment } from '../log/assess-logs.ts';
 import { effectOf } from '../log/cause.ts';
 import { describeWarning, errorCause, ongoingWarnings, provenBy } from '../log/errors.ts';
+import { restartLoopOf } from '../log/restart-loop.ts';
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
@@ -79,10 +82,11 @@ export class Logs {
     );
     const whole = stopIn(this.causes, member);
     const cause = last === undefined || last.trouble === whole?.trouble ? whole : last;
-    const reason = cause === undefined ? askedToStop(log) : reasonOf(cause, member);
+    const nowMs = log.toMs + this.#ageMs(log.toMs, log);
+    const reason = cause === undefined ? askedToStop(log, nowMs) : reasonOf(cause, member);
     if (reason === null) return [];
     const summary = text.clues[takesConnections ? 'hangs' : 'down']({ member, reason: reason.words });
-    const problem = cause?.trouble ?? 'stopped-once';
+    const problem = reason.id;
     return [
       { state: 'abnormal', signal: `log-${problem}`, problem, effect: 'later', members: [member], reason, summary },
     ];
@@ -115,6 +119,24 @@ export class Logs {
     return [...this.#logs.flatMap((log) => this.#emptyRestartClues(log)), ...current];
   }
 
+  /** The running members whose process has not yet clearly outlived its predecessors. */
+  restartLoops(running: readonly string[]): readonly Finding[] {
+    const rule = clusterRules['restart-loop'];
+    const loops = this.#logs.flatMap((log) => {
+      const [earlier, { fromMs }] = [log.lives.slice(0, -1), log.lives.at(-1)!];
+      const { count } = restartLoopOf(log, earlier, fromMs);
+      if (count < rule.limits.countMin || !running.includes(log.name)) return [];
+      const everyMs = roundNonZero((fromMs - earlier.at(-count)!.fromMs) / count, 1e3);
+      if (this.#ageMs(fromMs, log) > 2 * everyMs) return [];
+      const exit = this.causes.find(
+        ({ members, trouble }) => members[0] === log.name && stops.has(troubles[trouble].effect),
+      );
+      const evidence = text.clues.restartLoop({ member: log, count, everyMs, event: exit?.event });
+      return findingOf(rule, { status: 'warn', evidence, members: [log] });
+    });
+    return loops.length === 0 ? [] : [merged(loops)];
+  }
+
   /** A member that lost its data passes every live check. It may have a new id, so its earlier logs are found by name. */
   #emptyRestartClues(log: MemberLog): readonly Clue[] {
     const all = this.#beside.story?.members ?? [];
@@ -132,7 +154,7 @@ export class Logs {
     const outages = (blockOf(this.answer, 'outages')?.outages ?? []).filter(({ to }) => this.#ageOf(to) < hourMs);
     const cause = this.causes.find(({ id, members: [name], to, confidence }) => {
       const own = outages.filter((each) => each.cause === id && each.member === name).length;
-      return confidence === 'confirmed' && own >= 2 && own > outages.length / 2 && this.#ageOf(to) < hourMs;
+      return confidence !== 'unknown' && own >= 2 && own > outages.length / 2 && this.#ageOf(to) < hourMs;
     });
     if (cause === undefined) return [];
     const reason = { ...reasonOf(cause, cause.members[0]!), words: cause.event, proof: null };
@@ -287,17 +309,36 @@ function msOf(instant: string): number {
   return Date.parse(/(Z|[+-]\d\d:\d\d)$/.test(instant) ? instant : `${instant}Z`);
 }
 
-function reasonOf({ trouble, event, remedy }: TimedCause, member: string): Reason {
+type LoggedReason = Reason & { readonly id: TroubleId };
+
+function reasonOf({ trouble, event, remedy, parts, suspects }: TimedCause, member: string): LoggedReason {
   const { told } = troubles[trouble];
   // Only the event has the flag or the file that stands for {what}.
-  const [words, proof] = told.includes('{') ? [event, null] : [told, text.clues.logged({ event })];
-  return { member, from: 'log', id: trouble, words, proof, remedy, isOfData: isOfData(trouble) };
+  const [words, quote] = told.includes('{') ? [event, null] : [told, text.clues.logged({ event })];
+  const proof = [quote, parts?.statements[1]].filter(Boolean).join('; ') || null;
+  return {
+    member,
+    from: 'log',
+    id: trouble,
+    words,
+    proof,
+    remedy,
+    isOfData: isOfData(trouble),
+    confirm: suspects?.[0]?.check,
+  };
 }
 
 /** An orderly stop is no problem in a log alone, but it is the most common reason why a member is down. */
-function askedToStop({ name, entries, lives, zoneMinutes }: MemberLog): Reason | null {
+function askedToStop(log: MemberLog, nowMs: number): LoggedReason | null {
+  const { name, entries, lives, zoneMinutes } = log;
   const asked = entries.findLast(({ kind }) => kind === 'asked-to-stop');
   if (asked === undefined || asked.fromMs < lives.at(-1)!.fromMs) return null;
+  // The kubelet keeps the logs of only two containers.
+  const loop = restartLoopOf(log, lives, nowMs);
+  if (loop.count >= 2 && loop.isSignaled && log.runner !== undefined) {
+    const { remedy } = troubles.stopped;
+    return { member: name, from: 'log', id: 'stopped', words: text.clues.stopLoop(loop), proof: null, remedy };
+  }
   const [day = '', time = ''] = new Date(asked.fromMs + (zoneMinutes ?? 0) * 60_000).toISOString().split(/[T.]/);
   const words = text.clues.askedToStop({ day, time });
   return { member: name, from: 'log', id: 'stopped-once', words, proof: null, remedy: null };

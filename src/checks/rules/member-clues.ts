@@ -1,8 +1,8 @@
 /** Assigns logs, configurations and certificate files to the members of a cluster, and collects their clues. */
-import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
-import type { MemberArtifacts } from '../../collect/member-artifacts.ts';
+import { type ClusterEvidence, statusOf } from '../../collect/cluster-evidence.ts';
+import type { LocalMemberEvidence, MemberArtifacts } from '../../collect/member-artifacts.ts';
 import { memberWith, sortLogs } from '../../collect/member-identity.ts';
-import { runs } from '../../collect/member-state.ts';
+import { isAwake, runs } from '../../collect/member-state.ts';
 import type { MemberLog } from '../../logs/story.ts';
 import type { Clue } from '../diagnosis/causes.ts';
 import { isKubernetes } from '../repairs/distribution.ts';
@@ -55,7 +55,7 @@ export function gatherClues(evidence: ClusterEvidence, beside: MemberArtifacts):
     probed.length > 0 && (problem === 'no-majority' || problem === 'no-way-between');
   const clues = [
     ...probed,
-    ...(local?.members ?? []).flatMap((member) => driftClues(member, current)),
+    ...(local?.members ?? []).flatMap((member) => driftClues(member, current, signalsOfIsolation(member, evidence))),
     ...logs.electionClues(),
     ...running.flatMap(ofSettings),
     ...certificateClues(known, checkedAt),
@@ -69,6 +69,13 @@ export function gatherClues(evidence: ClusterEvidence, beside: MemberArtifacts):
     logs,
     foreign: foreign.filter(({ id }) => !outsiders.some(({ memberId }) => memberId === id)),
   };
+}
+
+/** The checks that fail because this member has no leader, although the processes of its peers run. */
+function signalsOfIsolation({ id }: LocalMemberEvidence, cluster: ClusterEvidence): readonly string[] {
+  const isLeaderless = cluster.members.some((member) => member.id === id && statusOf(member)?.leaderId === null);
+  const allRun = cluster.members.every((member) => runs(member, cluster) || isAwake(member));
+  return isLeaderless && allRun ? ['members', 'leader', 'peer-connections'] : [];
 }
 
 /** What repairs a standalone etcd loses data under Kubernetes, and an excerpt of a log may not show which it is. */

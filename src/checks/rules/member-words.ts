@@ -36,6 +36,7 @@ export function stateWords(
   const facts = { who, members, why: commonReason(members.map(({ status }) => status.missing)) };
   if (state === 'unstarted' && members.every((member) => mayHaveOnlyCopy(evidence, member)))
     return text.state.absentFounder(facts);
+  if (state === 'unknown' && mayWorkApart(evidence)) return text.state.missed(facts);
   if (state === 'unstarted' || state === 'unknown') return text.state[state](facts);
   const seen = { ...facts, here: vantageOf(members), peers: peerObservation(members, evidence, state === 'unreached') };
   if (state === 'down') return text.state.down({ ...seen, mayRun: mayWorkApart(evidence) });

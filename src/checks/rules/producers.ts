@@ -5,6 +5,7 @@ import { network } from './network/network.ts';
 import type { Producer } from './producer.ts';
 import { rpcErrors } from './requests/rpc-errors.ts';
 import { resources } from './resources/resources.ts';
+import { declaredState } from './setup/declared-state.ts';
 import { drift } from './setup/drift.ts';
 import { flags } from './setup/flags.ts';
 import { tlsFiles } from './setup/obstacles.ts';
@@ -18,4 +19,5 @@ export const producers: readonly Producer[] = [
   flags,
   tlsFiles,
   separateCluster,
+  declaredState,
 ];

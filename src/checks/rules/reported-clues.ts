@@ -49,7 +49,10 @@ export function storyOfPods({ story, saved }: SavedInput): LogStory | undefined 
   const [log, ...others] = story?.members ?? [];
   if (story === undefined || log === undefined) return undefined;
   const pods = saved.pods.map(({ name, memberName, isRunning }) => ({ name: memberName ?? name, isRunning }));
-  const [name, ...more] = new Set(pods.filter(({ isRunning }) => isRunning === false).map((pod) => pod.name));
+  // crictl also lists the previous container of a running pod.
+  const isStopped = (pod: (typeof pods)[number]): boolean =>
+    pod.isRunning === false && !pods.some((other) => other.name === pod.name && other.isRunning === true);
+  const [name, ...more] = new Set(pods.filter(isStopped).map((pod) => pod.name));
   const isUnnamed = log.id === null && !pods.some((pod) => pod.name === log.name);
   return name !== undefined && isUnnamed && others.length + more.length === 0
     ? { ...story, members: [{ ...log, name }] }

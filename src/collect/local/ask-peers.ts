@@ -1,15 +1,20 @@
 /** Checks a cluster through the peers of a member that is down, because the right repair depends on whether they have quorum. */
 import { Failure } from '../../base/failure.ts';
+import { ConnectFailure } from '../../client/connect-failure.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
 import { isLocal, urlsOf } from '../ask-servers.ts';
+import { availabilityOf } from '../availability.ts';
 import type { ClusterEvidence } from '../cluster-evidence.ts';
 import { filesOn } from '../config-files.ts';
 import { storedMembers } from '../data-directory.ts';
+import { gatherCluster, type GatherOptions } from '../gather-cluster.ts';
+import { isOutage, type SilenceEvidence } from '../member-artifacts.ts';
 import { memberWith } from '../member-identity.ts';
 import { memberState } from '../member-state.ts';
 import { endpointsOf } from '../metrics-routes.ts';
 import type { WaitingMember } from '../network/gather-startup.ts';
 import { peerListAt } from '../peer-port.ts';
+import { ServerCalls } from '../server-calls.ts';
 import { isOn, listOf, valueOf } from '../settings.ts';
 import { afterExit, localDataDirectories, type LocalMember } from './local-members.ts';
 
@@ -42,13 +47,42 @@ export async function askPeers<Subject extends { readonly cluster: ClusterEviden
   }
 }
 
+/** What the rest of the cluster does for clients, while this member does not respond. It hashes and writes nothing. */
+export async function peerAvailability(
+  etcd: LocalMember,
+  { endpoints: [own], tls, user }: Pick<GatherOptions, 'endpoints' | 'tls' | 'user'>,
+): Promise<SilenceEvidence['peers']> {
+  const peers = await knownPeers(etcd);
+  if ((await storedPeerUrls(etcd)).length === 1 && listOf(etcd.settings, 'initial-cluster').length <= 1) return 'none';
+  const listed = await peerEndpoints(etcd, { isSecure: own!.secure, hasPassword: user !== null });
+  // The peer ports may reject this member. Members usually share their client port, but a guess gets no password.
+  const guessed = peers.flatMap((peer) =>
+    isLocal(peer) ? [] : peer.url.replace(/^\w+(.*):\d+\/?$/, `${own!.secure ? 'https' : 'http'}$1:${own!.port}`),
+  );
+  const route = listed.length > 0 ? { endpoints: listed, user } : { endpoints: endpointsOf(guessed), user: null };
+  if (route.endpoints.length === 0) return undefined;
+  try {
+    const cluster = await gatherCluster({ ...route, tls, command: [], repeated: new ServerCalls(route.user) });
+    return availabilityOf(cluster);
+  } catch (thrown) {
+    const cause = thrown instanceof Failure ? thrown.cause : null;
+    return cause instanceof ConnectFailure && isOutage(cause.kind) ? 'silent' : undefined;
+  }
+}
+
+/** The peer URLs of the other members, from its data directory and its configuration. */
+async function knownPeers(etcd: LocalMember): Promise<readonly Endpoint[]> {
+  const { initialCluster, advertisedPeerUrls } = await peerSettings(etcd);
+  const known = new Set([...(await storedPeerUrls(etcd)), ...initialCluster.map(({ url }) => url)]);
+  const others = endpointsOf([...known].filter((url) => !advertisedPeerUrls.includes(url)));
+  return others.filter(({ host }) => host !== null).slice(0, peersMax);
+}
+
 /** The client URLs of the other members, according to the first peer that lists this member. */
 async function peerEndpoints(etcd: LocalMember, { isSecure, hasPassword }: Connection): Promise<readonly Endpoint[]> {
-  const { initialCluster, advertisedPeerUrls, tls } = await peerSettings(etcd);
+  const { advertisedPeerUrls, tls } = await peerSettings(etcd);
   const isOwn = (url: string): boolean => advertisedPeerUrls.includes(url);
-  const known = new Set([...(await storedPeerUrls(etcd)), ...initialCluster.map(({ url }) => url)]);
-  const peers = endpointsOf([...known].filter((url) => !isOwn(url))).filter(({ host }) => host !== null);
-  const answers = peers.slice(0, peersMax).map(async (peer) => {
+  const answers = (await knownPeers(etcd)).map(async (peer) => {
     const members = (await peerListAt({ endpoint: peer, tls, host: etcd.host }))?.members ?? [];
     const others = members.filter(({ peerURLs }) => !peerURLs.some(isOwn));
     // The list is unauthenticated, so it must not turn TLS off, or lead to an unrelated process on this host.

@@ -23,6 +23,7 @@ import type { Seen } from '../seen.ts';
 import { isKnown, limitsOf, listOf, type Settings, settingsOf, valueOf } from '../settings.ts';
 import { unlistedPeers } from '../unlisted-peers.ts';
 import { peerSettings } from './ask-peers.ts';
+import { etcdManifests, unappliedSettings } from './declared.ts';
 import { accessTo, apiServer } from './local-cluster.ts';
 import { hintsOf, readLog } from './local-logs.ts';
 import { afterExit, fromNode, lasting, type LocalMember } from './local-members.ts';
@@ -49,7 +50,7 @@ export async function gatherLocal(
   const all = await Promise.all(etcds.map(async (etcd) => ({ etcd, member: await memberOf(etcd, cluster) })));
   const own = all.filter(({ etcd, member }) => member !== null || etcd === asked);
   const hasLeader = cluster !== null && quorumStateOf(cluster).leader !== null;
-  const journal = parseJournal(await host.read(journalPath));
+  const [journal, manifests] = await Promise.all([host.read(journalPath).then(parseJournal), etcdManifests(host)]);
   const members: LocalMemberEvidence[] = [];
   const stories = new Map<string, Seen<LogStory>>(); // several members may write into one file
   for (const { etcd, member } of own) {
@@ -67,11 +68,14 @@ export async function gatherLocal(
       certificatesOf(present, etcd === asked),
       startedMs === null ? null : driftOf({ ...startedWith(etcd, member, cluster), startedMs }, host),
     ]);
+    const unapplied = unappliedSettings(etcd.settings, etcd.declared ?? []);
     members.push({
       ...{ id: member?.id ?? null, name, startedAt: startedMs === null ? null : new Date(startedMs).toISOString() },
       log,
       certificates,
       ...(drift && { drift }),
+      ...(manifests.length > 1 && etcd === asked && { manifests }),
+      ...(unapplied.length > 0 && { unapplied }),
       ...(await resourcesOf(etcd, cluster)),
       ...(startup && { startup }),
       ...(obstacles.length > 0 && { obstacles }),

@@ -27,6 +27,8 @@ export interface LocalMember {
   readonly pathOf: (named: string) => string;
   /** How it was found: `the etcd process on this host`, or a path. */
   readonly from: string;
+  /** Of a process: the manifests, units and other files that describe the same member. */
+  readonly declared?: readonly Settings[];
 }
 
 export const fromNode = 'the built-in server running on this host';
@@ -41,7 +43,10 @@ export async function localMembers(host: Host): Promise<readonly LocalMember[]> 
     Promise.all([...pids].map((pid) => running(host, pid, serverOf(pid)))),
     configuredMembers(host, servers),
   ]);
-  const members = ofProcesses.flat();
+  const members = ofProcesses.flat().map((member): LocalMember => ({
+    ...member,
+    declared: ofFiles.flatMap((configured) => (isSame(member, configured) ? configured.settings : [])),
+  }));
   for (const configured of ofFiles) {
     if (!members.some((member) => isSame(member, configured))) members.push(configured);
   }

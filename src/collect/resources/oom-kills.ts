@@ -78,7 +78,18 @@ export async function exitOf(host: Host, member: StoppedMember): Promise<ExitEvi
     podKills,
     limit: limit && { ...limit, file: printable(limit.file) },
     databaseBytes,
+    ...(member.isStaticPod && (await hasCgroupMismatch(host)) && { hasCgroupMismatch: true }),
   };
+}
+
+async function hasCgroupMismatch({ read }: Host): Promise<boolean> {
+  const [kubelet, runtime] = await Promise.all([
+    read('/var/lib/kubelet/config.yaml'),
+    read('/etc/containerd/config.toml'),
+  ]);
+  const driver = /^cgroupDriver: *"?(\w+)/m.exec(kubelet)?.[1];
+  const usesSystemd = /^[ \t]*SystemdCgroup *= *true/m.test(runtime);
+  return driver !== undefined && runtime !== '' && (driver === 'systemd') !== usesSystemd;
 }
 
 const walFilesMax = 16;

@@ -13,7 +13,7 @@ import { decoded, type LogSource } from '../log-sources.ts';
 import { isDump, splitDump } from './cluster-info-dump.ts';
 import { CollectionTime } from './collected-at.ts';
 import { collectorOf, containerPlace, isAnonymous, type Place, placeOf } from './layouts.ts';
-import { configBlocks, hasLogEvidence, plainLines, previewLog, withoutFences } from './pasted.ts';
+import { codeBlocksOf, configBlocks, hasLogEvidence, plainLines, previewLog, withoutFences } from './pasted.ts';
 import type { Collector, SavedEvidence } from './saved-evidence.ts';
 import { type OpenFile, printable, type RecordKind, SavedRecords } from './saved-records.ts';
 import { peek, sniffBytes, Tail } from './streams.ts';
@@ -34,7 +34,8 @@ const pasteLinesMax = 300;
 const metricsLine = /^(?:# (?:HELP|TYPE) |(?:etcd|grpc|go)_\w+[{ ])/m;
 const kubernetesObject = /^(?:apiVersion: |\{\s{0,10}"(?:apiVersion|kind)":)/m;
 /** In a directory of unknown layout, other files are not read beyond their head. */
-const relevant = /etcd|raft|:23(?:79|80)\b|IS LEADER|^Filesystem |Linux version|fdatasync|^\[ *\d+\.\d+\] |kernel: /im;
+const relevant =
+  /etcd|raft|:23(?:79|80)\b|IS LEADER|^Filesystem |Linux version|fdatasync|%util|^\[ *\d+\.\d+\] |kernel: /im;
 const logError =
   /^(?:Request log error|unable to retrieve container logs|Error from server|error: |Error response from daemon)/;
 
@@ -93,6 +94,17 @@ export class Intake {
       this.#fileCount++;
       if (!entry.isNamed) this.#time.addArchiveEntry(entry.path, isDirectory ? null : entry.modifiedMs);
       yield* this.#readEntry(entry, input);
+    }
+  }
+
+  /** Passes on the logs of `--log`, and finds the errors of clients and wrappers in them as in any other file. */
+  async *readLogs(sources: AsyncIterable<LogSource>): Logs {
+    for await (const source of sources) {
+      const file = this.#records.open(source.path, null, source.savedMs);
+      const item: Item = { file, place: { role: 'unknown', node: null, origin: source.origin }, container: null };
+      const { head, isComplete, chunks } = await peek(source.open(), textBytesMax);
+      if (isComplete) this.#records.parse(file, withoutFences(plainLines(head.toString())), ['clientErrors']);
+      yield* isComplete ? [logOf(item, chunks)] : this.#readLog(item, head.toString(), chunks);
     }
   }
 
@@ -181,7 +193,7 @@ export class Intake {
 
   *#readText(item: Item, text: string, isExcerpt = false): Generator<LogSource> {
     const { file, place, container } = item;
-    const lines = plainLines(text);
+    const lines = file.path.endsWith('.md') ? codeBlocksOf(plainLines(text)) : plainLines(text);
     const rest = this.#records.parse(file, withoutFences(lines), parsersFor(place, text));
     this.#records.noteLeftovers(file, rest, container === null && lines.length <= pasteLinesMax);
     if (hasLogEvidence(previewLog(rest))) yield logOf(item, [Buffer.from(rest)]);

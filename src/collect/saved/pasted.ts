@@ -18,6 +18,17 @@ export function withoutFences(lines: readonly string[]): string {
   return lines.map((line) => (fence.test(line) ? '' : line)).join('\n');
 }
 
+/** The prose of a Markdown document mentions errors that have not occurred, so only its code blocks remain. */
+export function codeBlocksOf(lines: readonly string[]): readonly string[] {
+  if (!lines.some((line) => fence.test(line))) return lines;
+  let isInside = false;
+  return lines.map((line) => {
+    if (!/^[ \t>]*(?:```|~~~)[^`]*$/.test(line)) return isInside ? line : '';
+    isInside = !isInside;
+    return '```';
+  });
+}
+
 /** What the log reader finds in this text alone. */
 export function previewLog(text: string): LogStory {
   const reader = new LogStoryReader();
@@ -32,7 +43,7 @@ export function hasLogEvidence({ lines, members, otherTold }: LogStory): boolean
 }
 
 const setting =
-  /(?:listen|advertise)-(?:client|peer)-urls|initial-cluster|quota-backend-bytes|etcd-arg|\bETCD_[A-Z_]+ ?[=:]|^data-dir:|^ExecStart=.{0,200}etcd|\bimage"?: .{0,200}etcd|^etcd:$|\/cluster\/etcd\b|^ *- name: etcd$/m;
+  /(?:listen|advertise)-(?:client|peer)-urls|initial-cluster|quota-backend-bytes|etcd-arg|\bETCD_[A-Z_]+ ?[=:]|^data-dir:|^ExecStart=.{0,200}etcd|\bimage"?: .{0,200}etcd|^etcd:$|^(?:autoCompaction\w+|initialClusterState|disasterRecovery):|\brepository: .{0,200}etcd|\/cluster\/etcd\b|^ *- name: etcd$/m;
 /** `kubectl describe` and `systemctl status` show flags, but abridged and without the rest of the configuration. Excerpts count too. */
 const description =
   /^[ \t>]{0,40}(?:(?:Init )?Containers:$|(?:Container ID|Image ID|Host Ports?|Last State|Restart Count|Loaded|Main PID|CGroup|Drop-In): |State: +(?:Running|Waiting|Terminated)|Active: +[a-z]+ \(|Process: \d+ Exec|(?:Command|Args):\n[ \t>]{0,40}(?:--|[\w/]+$))/m;

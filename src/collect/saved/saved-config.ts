@@ -46,6 +46,8 @@ export async function savedConfigurations(texts: readonly ConfigText[]): Promise
   return configurations;
 }
 
+const mistakesMax = 5;
+
 async function launchesOf(
   { file, text, isExcerpt, container }: ConfigText,
   others: OtherFiles,
@@ -56,7 +58,10 @@ async function launchesOf(
   const listsFlags = file.uses.size > 0 && /^[ \t]*--\w/m.test(text) && !/^#!|\\[ \t]*$/m.test(text);
   try {
     const all = await launchesIn(text, file.path, others);
-    const launches = all.filter(({ format }) => !listsFlags || format !== 'a shell script');
+    // Next to other output, the lines that a format rejects are that output.
+    const launches = all
+      .filter(({ format }) => !listsFlags || format !== 'a shell script')
+      .filter(({ dropped }) => file.uses.size === 0 || dropped.length <= mistakesMax);
     return (isExcerpt ? launches.map(withoutLineNumbers) : launches).filter(({ format, rejected }) =>
       rejected === undefined ? format !== plainSight || (isOriginal && container === null) : isOriginal,
     );

@@ -8,6 +8,8 @@ import type { SavedScrape } from '../../outputs/scrapes.ts';
 export interface SavedEvidence {
   /** When the files were collected, as an ISO instant; null if nothing shows it. Ages are measured from this time. */
   readonly collectedAt: string | null;
+  /** The files were passed to `--log`, which has its own JSON document. */
+  readonly isOfLogs?: boolean;
   /** The tools whose archive layout was recognized. */
   readonly collectors: readonly Collector[];
   /** The files that were used, in input order, and those that should have been usable but were not. */

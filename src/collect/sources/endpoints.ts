@@ -21,13 +21,22 @@ export async function collect(given: CheckRequest, context: SourceContext, earli
   const zoneMinutes = -new Date().getTimezoneOffset();
   if (local === undefined) return { ...asked, ...(earlier.story && { zoneMinutes }) };
   const { gatherLocal } = await import('../local/gather-local.ts');
-  const { config, ...found } = await gatherLocal(localHost, local, {
+  const gathering = gatherLocal(localHost, local, {
     endpoints: access.endpoints.map(({ url }) => url),
     cluster: asked.cluster ?? null,
     hasClientCertificate: Boolean(access.tls?.certPem),
     readsLogs: earlier.story === undefined,
   });
-  return { ...asked, ...found, ...(config && !earlier.config && { config }), zoneMinutes };
+  const [{ config, ...found }, state] = await Promise.all([gathering, withPeers(asked, local, route)]);
+  return { ...state, ...found, ...(config && !earlier.config && { config }), zoneMinutes };
+}
+
+async function withPeers(asked: Evidence, local: readonly LocalMember[], route: ClientRoute): Promise<Evidence> {
+  const etcd = local.find(({ settings }) => servesAt(settings, [route.endpoints[0]!.url]));
+  if (asked.silence === undefined || etcd === undefined) return asked;
+  const { peerAvailability } = await import('../local/ask-peers.ts');
+  const peers = await peerAvailability(etcd, route);
+  return { silence: { ...asked.silence, ...(peers && { peers }) } };
 }
 
 /** Printed commands get the peers' URLs too, because they would fail at the local one. */

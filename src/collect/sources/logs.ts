@@ -3,13 +3,24 @@ import type { Unreadable } from '../../archive/entry.ts';
 import { nowMs } from '../../base/clock.ts';
 import { formatBytes } from '../../base/figures.ts';
 import type { Evidence } from '../evidence.ts';
-import { readLogs } from '../read-logs.ts';
-import type { CheckRequest, Dialog } from './request.ts';
+import { readLogSources } from '../log-sources.ts';
+import { logsAt, readLogs } from '../read-logs.ts';
+import { withHostEvents } from '../saved/host-events.ts';
+import { Intake } from '../saved/intake.ts';
+import { type CheckRequest, type Dialog, isLive } from './request.ts';
 
 const redrawMs = 200;
 
-export async function collect({ logs }: CheckRequest, dialog: Dialog): Promise<Evidence> {
-  return { story: await readLogs(logs, byteCounter(dialog), (part) => warnIncomplete(part, dialog)) };
+export async function collect(request: CheckRequest, dialog: Dialog): Promise<Evidence> {
+  const inputs = [request.logs, byteCounter(dialog), (part: Unreadable) => warnIncomplete(part, dialog)] as const;
+  const { config, prometheus, backups, upgradeTo } = request;
+  if (isLive(request) || config || prometheus || upgradeTo || backups.length > 0)
+    return { story: await readLogs(...inputs) };
+  const intake = new Intake();
+  const logged = await readLogSources(intake.readLogs(logsAt(...inputs)));
+  const saved = { ...intake.finish(logged), isOfLogs: true };
+  const story = withHostEvents(logged, saved);
+  return saved.clientErrors.length === 0 ? { story } : { story, saved, checkedAt: new Date().toISOString() };
 }
 
 export function warnIncomplete({ path, why }: Unreadable, dialog: Dialog): void {

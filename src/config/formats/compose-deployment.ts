@@ -81,7 +81,7 @@ function shortPort(port: YamlPart): string {
 }
 
 function shortVolume(volume: YamlPart): string {
-  const mode = volume.text('read_only') === 'true' ? ':ro' : '';
+  const mode = volume.boolean('read_only') === true ? ':ro' : '';
   return `${volume.text('source') ?? ''}:${volume.text('target') ?? ''}${mode}`;
 }
 

@@ -186,7 +186,7 @@ async function variablesOfFiles(
     const path = entry.text() ?? entry.text('path');
     if (path === null) continue;
     const file = interpolated(path, known);
-    const text = await others.read(file, entry.text('required') === 'false' ? [] : unread);
+    const text = await others.read(file, entry.boolean('required') === false ? [] : unread);
     const read = entry.text('format') === 'raw' ? dockerVariables : dotenvVariables;
     if (text !== null) found.push(read(text, file, known));
   }

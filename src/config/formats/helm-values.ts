@@ -32,7 +32,7 @@ export function startsInHelmValues(document: YamlPart, seen: () => Start | undef
     return value === null || value.text === '' ? [] : [{ ...value, name }];
   });
   const { args = [], variables = [] } = seen() ?? {};
-  const isPersistent = values.text('persistence', 'enabled') !== 'false';
+  const isPersistent = values.boolean('persistence', 'enabled') !== false;
   const copies = Number(values.text('replicaCount'));
   const rejected = unquotedValues(values, 'extraEnvVars');
   return [
@@ -59,7 +59,7 @@ function valuesIn(document: YamlPart): YamlPart | null {
   if (has(document, 'kind') || has(document, 'services')) return null;
   const nested = document.at('etcd');
   const isNested = ['replicaCount', 'persistence', 'extraEnvVars', ...ownKeys].some((key) => has(nested, key));
-  if (isNested) return nested.text('enabled') === 'false' ? null : nested;
+  if (isNested) return nested.boolean('enabled') === false ? null : nested;
   const isOwn =
     ownKeys.some((key) => has(document, key)) || has(document, 'auth', 'rbac') || has(document, 'auth', 'peer');
   const setsEtcd = document
@@ -83,7 +83,7 @@ function deploymentOf(values: YamlPart, isPersistent: boolean): Deployment {
     image: null,
     network: 'other',
     addresses: [],
-    probes: liveness.text('enabled') === 'false' ? [] : [{ ...probe, toleranceSec }],
+    probes: liveness.boolean('enabled') === false ? [] : [{ ...probe, toleranceSec }],
     ports: [],
     mounts: isPersistent ? [{ ...mount, ...(sizeBytes > 0 && { sizeBytes }) }] : [],
     hasReadOnlyRoot: false,

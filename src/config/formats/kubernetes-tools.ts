@@ -21,7 +21,7 @@ type Reader = (document: YamlPart) => Found | null;
 const rancher: Reader = (document) => {
   const keys = document.entries().map(({ key }) => key.text);
   const isOfEtcd = keys.some((key) => /^(etcd-(arg|expose-metrics|snapshot|s3)|cluster-init$)/.test(key));
-  if (!isOfEtcd || document.text('cluster-init') === 'false' || keys.includes('datastore-endpoint')) return null;
+  if (!isOfEtcd || document.boolean('cluster-init') === false || keys.includes('datastore-endpoint')) return null;
   const dropped = document
     .entries()
     .filter(({ key }) => /^etcd[-_]?(extra[-_]?)?args?$/i.test(key.text) && key.text !== 'etcd-arg')

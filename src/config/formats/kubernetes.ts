@@ -91,7 +91,7 @@ function startOf(mounted: Mounted): (Pick<Start, 'file' | 'partOf'> & { readonly
       image: image ?? container.text('name'),
       entrypoint,
       command,
-      sharesNetwork: spec.text('hostNetwork') === 'true' || containersOf(spec).length > 1,
+      sharesNetwork: spec.boolean('hostNetwork') === true || containersOf(spec).length > 1,
       variables: [...hostname(mounted), ...known.variables],
       mounts: mountsOf(mounted),
       ...mountPoints(mounted),
@@ -102,7 +102,7 @@ function startOf(mounted: Mounted): (Pick<Start, 'file' | 'partOf'> & { readonly
 
 /** Shells know the name of the pod by it. `$(HOSTNAME)` in the file does not. */
 function hostname({ container, spec, podName }: Mounted): Container['variables'] {
-  if (podName === null || spec.text('hostNetwork') === 'true') return [];
+  if (podName === null || spec.boolean('hostNetwork') === true) return [];
   return [{ name: 'HOSTNAME', text: podName, file: container.file, line: null }];
 }
 
@@ -121,8 +121,8 @@ function gateOf({ kind, object }: Pod, probes: readonly Probe[], objects: readon
   );
   const isShown =
     service === undefined ||
-    service.text('spec', 'publishNotReadyAddresses') === 'true' ||
-    service.text('metadata', 'annotations', 'service.alpha.kubernetes.io/tolerate-unready-endpoints') === 'true';
+    service.boolean('spec', 'publishNotReadyAddresses') === true ||
+    service.boolean('metadata', 'annotations', 'service.alpha.kubernetes.io/tolerate-unready-endpoints') === true;
   const isInOrder = object.text('spec', 'podManagementPolicy') !== 'Parallel';
   return isInOrder || !isShown ? { ...toLocation(probe), isInOrder, isHidden: !isShown } : null;
 }

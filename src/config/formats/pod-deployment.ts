@@ -45,7 +45,7 @@ export function podDeployment(pod: PodContainer, variables: readonly Variable[] 
   return {
     platform: 'kubernetes',
     image: container.text('image'),
-    network: spec.text('hostNetwork') === 'true' ? 'host' : isExcerpt(pod) ? 'other' : 'own',
+    network: spec.boolean('hostNetwork') === true ? 'host' : isExcerpt(pod) ? 'other' : 'own',
     // CNI plugins take static addresses from annotations.
     addresses: annotations
       .filter(({ name }) => /cni|ipam|ovn/.test(name))
@@ -53,7 +53,7 @@ export function podDeployment(pod: PodContainer, variables: readonly Variable[] 
     probes: probeKinds.flatMap((kind) => probeOf(kind, container, variables) ?? []),
     ports: services.filter((each) => selects(each, object) === true).flatMap((each) => servicePorts(each, container)),
     mounts: isExcerpt(pod) ? null : mountsOf(pod),
-    hasReadOnlyRoot: container.text('securityContext', 'readOnlyRootFilesystem') === 'true',
+    hasReadOnlyRoot: container.boolean('securityContext', 'readOnlyRootFilesystem') === true,
     user: container.text('securityContext', 'runAsUser') ?? spec.text('securityContext', 'runAsUser'),
     preparesVolumes: spec.text('securityContext', 'fsGroup') !== null || initContainers.length > 0,
     hasSidecars:
@@ -193,7 +193,7 @@ function mountsOf(pod: PodContainer): readonly MountPoint[] | null {
       target: mount.text('mountPath') ?? '',
       source: volume.text('hostPath', 'path') ?? claim,
       kind: isNfs ? 'nfs' : has('hostPath') ? 'host' : claim !== null || has('spec') ? 'volume' : 'other',
-      isReadOnly: mount.text('readOnly') === 'true' || ['secret', 'configMap', 'projected'].some(has),
+      isReadOnly: mount.boolean('readOnly') === true || ['secret', 'configMap', 'projected'].some(has),
       ...(sizeBytes > 0 && { sizeBytes }),
       ...(files.length > 0 && !files.some(hasBlank) && { files }),
     };

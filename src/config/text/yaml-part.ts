@@ -114,6 +114,12 @@ export class YamlPart {
     return this.at(...path).scalar()?.text ?? null;
   }
 
+  /** Kubernetes, Helm and Compose accept the spellings of YAML 1.1. Null for any other value. */
+  boolean(...path: readonly string[]): boolean | null {
+    const text = this.text(...path) ?? '';
+    return /^(?:true|yes|on)$/i.test(text) ? true : /^(?:false|no|off)$/i.test(text) ? false : null;
+  }
+
   /** The scalars of a list. */
   scalars(): readonly Placed[] {
     return this.items().flatMap((item) => item.scalar() ?? []);

@@ -31,7 +31,7 @@ const programs: Marks<string> = [
     /patroni|\d,\d{3} (?:ERROR|WARNING): (?:Failed to get list of machines|Request to server|Error communicating with DCS)/i,
   ],
   ['APISIX', /\.lua:\d+|\[lua\]/],
-  ['Milvus', /milvus|\b(?:root|data|query|mix)coord\b|sessionutil\/|etcd_kv\.go/i],
+  ['Milvus', /milvus|\b(?:root|data|query|mix)coord\b|sessionutil\//i],
   [
     'kube-apiserver',
     /apiserver|\[-\]etcd|storage (?:backend|factory)|\b(?:storage_decorator|cacher|healthz)\.go|\[core\] .*addrConn/,
@@ -55,7 +55,7 @@ const kubernetesPrograms: ReadonlySet<string | null> = new Set([
 
 /** An application brings its own etcd, whichever Kubernetes it runs on. */
 const applications: Marks<Platform> = [
-  ['milvus', /milvus|\b(?:root|data|query|mix)coord\b|sessionutil\/|etcd_kv\.go/i],
+  ['milvus', /milvus|\b(?:root|data|query|mix)coord\b|sessionutil\//i],
   ['apisix', /apisix|config_etcd\.lua|resty\/etcd/i],
   ['patroni', /patroni|Failed to get list of machines from|communicating with DCS/i],
   ['bitnami', new RegExp(`${bitnamiLine.source}|bitnami/etcd|etcd-headless\\b`)],
@@ -113,6 +113,14 @@ const libraryError = /\b(?:io\.grpc|io\.netty|javax\.net\.ssl|java\.security\.ce
 export function isAboutEtcd(text: string, trouble: TroubleId | null, isInContext: boolean): boolean {
   if (etcdProof.test(text) || wrapperProblem.test(trouble ?? '')) return true;
   return (etcdMention.test(text) || (isInContext && libraryError.test(text))) && !otherService.test(text);
+}
+
+/** A path, or the name of a pod or a volume. */
+const objectName = /\/etcd\b|\betcd[-_/][\w.-]+/g;
+
+/** Whether etcd occurs only in the name of something, so that the error is not that of a call to etcd. */
+export function onlyNamesEtcd(text: string): boolean {
+  return !etcdProof.test(text) && mentionsEtcd(text) && !mentionsEtcd(text.replace(objectName, ''));
 }
 
 export function namesOtherService(text: string): boolean {

@@ -25,6 +25,11 @@ export function hasYear(atMs: number): boolean {
   return atMs >= placeholderEndMs;
 }
 
+/** Puts a time without a year into the year of `referenceMs`. */
+export function withYearOf(referenceMs: number, atMs: number): number {
+  return hasYear(atMs) ? atMs : new Date(atMs).setUTCFullYear(new Date(referenceMs).getUTCFullYear());
+}
+
 const columnsMin = 60;
 
 /**

@@ -3,7 +3,7 @@
  * troubleshoot's filesystemPerformance. JSON is searched as text, because pastes omit parts of it.
  */
 import { maxOf } from '../../base/extremes.ts';
-import type { FioRecord } from './records.ts';
+import type { ParsedLines } from './records.ts';
 
 const signature = /^fio-\d|"fio version"|\(groupid=\d+, jobs=|sync percentiles \(|99th percentile of|^p99\.5: |"P995"/;
 
@@ -30,8 +30,7 @@ const reportLine = new RegExp(
   ].join('|'),
 );
 
-/** `used` has the indexes of the lines that were recognized. */
-export function parseFio(lines: readonly string[]): { items: readonly FioRecord[]; used: ReadonlySet<number> } {
+export function parseFio(lines: readonly string[]): ParsedLines {
   if (!lines.some((line) => signature.test(line))) return { items: [], used: new Set() };
   const text = lines.join('\n');
   const p99s = syncP99s

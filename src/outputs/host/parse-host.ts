@@ -1,8 +1,10 @@
-/** Parses the output of dmesg, df and fio. Kernel lines stay in the text, because the log reader relates them to etcd's own lines. */
+/** Parses the output of dmesg, df, iostat and benchmarks. Kernel lines stay in the text, because the log reader relates them to etcd's own lines. */
 import { stripVTControlCharacters } from 'node:util';
 import type { Parsed } from '../parsed.ts';
+import { parseBenchmarks } from './benchmarks.ts';
 import { parseDf } from './df.ts';
 import { parseFio } from './fio.ts';
+import { parseIostat } from './iostat.ts';
 import { parseKernelLog } from './kernel-log.ts';
 import type { HostRecord } from './records.ts';
 
@@ -13,10 +15,10 @@ export function parseHost(text: string): Parsed<HostRecord> {
   const original = text.split('\n');
   const whole = original.map(withoutPasteMarks);
   const lines = whole.map((line) => line.slice(0, lineCharsMax));
-  const [df, fio] = [parseDf(lines), parseFio(whole)];
-  const items = [...parseKernelLog(lines), ...df.items, ...fio.items];
-  if (df.used.size + fio.used.size === 0) return { items, rest: text };
-  return { items, rest: original.filter((_, i) => !df.used.has(i) && !fio.used.has(i)).join('\n') };
+  const parts = [parseDf(lines), parseFio(whole), parseIostat(lines), parseBenchmarks(lines)];
+  const items = [...parseKernelLog(lines), ...parts.flatMap((part) => part.items)];
+  if (parts.every(({ used }) => used.size === 0)) return { items, rest: text };
+  return { items, rest: original.filter((_, i) => !parts.some(({ used }) => used.has(i))).join('\n') };
 }
 
 /** Colours, indentation, quote marks and carriage returns. */

@@ -1,5 +1,6 @@
-/** What the output of dmesg, df and fio says about a host. Null means that the output omits the value. */
-export type HostRecord = KernelRecord | FilesystemsRecord | FioRecord;
+/** What the output of dmesg, df, iostat and benchmarks says about a host. Null means that the output omits the value. */
+export type HostRecord =
+  KernelRecord | FilesystemsRecord | FioRecord | IostatRecord | CheckPerfRecord | BenchmarkRecord;
 
 /** The kernel log of one host. */
 export interface KernelRecord {
@@ -56,4 +57,41 @@ export interface FioRecord {
   readonly kind: 'fio';
   /** Of the slowest job. Null if no job measured the fdatasync latency of small writes. */
   readonly syncP99Ms: number | null;
+}
+
+/** The device with the slowest writes, over all samples of `iostat -x`. */
+export interface IostatRecord {
+  readonly kind: 'iostat';
+  readonly device: string;
+  /** The mean, weighted by the number of writes. */
+  readonly writeMs: number;
+  readonly busyShare: number;
+}
+
+/** One run of `etcdctl check perf`. */
+export interface CheckPerfRecord {
+  readonly kind: 'check-perf';
+  /** Null without the command line. */
+  readonly load: 's' | 'm' | 'l' | 'xl' | null;
+  readonly writesPerSec: number;
+  readonly slowestMs: number | null;
+  readonly stddevMs: number | null;
+  readonly errors: number;
+  readonly hasPassed: boolean;
+}
+
+/** One run of etcd's `benchmark`. Only the command line shows the operation and the clients. */
+export interface BenchmarkRecord {
+  readonly kind: 'benchmark';
+  readonly operation: 'put' | 'range' | null;
+  readonly clients: number | null;
+  readonly requestsPerSec: number;
+  readonly p99Ms: number | null;
+  readonly errors: number;
+}
+
+export interface ParsedLines {
+  readonly items: readonly HostRecord[];
+  /** The indexes of the lines that were recognized. */
+  readonly used: ReadonlySet<number>;
 }

@@ -83,6 +83,42 @@ describe.skipIf(isRefused)(`--endpoints local${isRefused ? ': unshare is refused
     expect(flat(printed)).toMatch(/FAIL .* restarted as a new, empty cluster.* exit 1 $/);
   });
 
+  const trio = [1, 2, 3].map((i) => `m${i}=http://127.0.0.1:${i}2380`).join();
+  const flagsOf = (i: number): string =>
+    `--name m${i} --data-dir ${folder}/m${i} --initial-cluster ${trio} --listen-peer-urls http://127.0.0.1:${i}2380 --initial-advertise-peer-urls http://127.0.0.1:${i}2380 --listen-client-urls http://127.0.0.1:${i}2379 --advertise-client-urls http://127.0.0.1:${i}2379`;
+  /** `$m1` is the process id of the first, which is the one that the check chooses. */
+  const startTrio = (): string =>
+    `${[1, 2, 3].map((i) => `${etcd37.etcd} ${flagsOf(i)} >m${i}.log 2>&1 & m${i}=$!; sleep 0.1`).join('\n')}
+     for i in 1 2 3; do seen m$i.log 'serving client traffic'; done`;
+
+  it('asks the peers of a paused member whether writes work', async () => {
+    const printed = await onMachine(`${startTrio()}; kill -STOP $m1; sleep 3; bench check --endpoints local; true`);
+    expect(flat(printed)).toContain('Writes work. m2 and m3 serve clients; m1 does not. One more failure');
+  });
+
+  it('fails for members that were started before they were configured', async () => {
+    const printed = await onMachine(`
+      for i in 1 2 3; do ${etcd37.etcd} --data-dir m$i >$i.log 2>&1 & seen $i.log 'serving client traffic'; kill $!; wait $!; done
+      ${startTrio()}; bench check --endpoints local; true`);
+    expect(flat(printed)).toMatch(
+      /FAIL m1 runs as a separate cluster, although --initial-cluster also names m2 and m3/,
+    );
+  });
+
+  it('compares the unit with the process', async () => {
+    const unit = `[Service]\nExecStart=${etcd37.etcd} --data-dir ${folder}/data --snapshot-count 500\n`;
+    await leave({ '/etc/systemd/system/etcd.service': unit });
+    expect(flat(await said('check --endpoints local', 'etcd', '--snapshot-count 900'))).toContain(
+      'etcd.service sets --snapshot-count=500, but in the running process of default it is 900',
+    );
+  });
+
+  it('finds a copy of the manifest that the kubelet also reads', async () => {
+    const pod = 'kind: Pod\nmetadata:\n  name: etcd\nspec:\n  containers:\n  - command: [etcd, --name=m1]\n';
+    await leave({ '/etc/kubernetes/manifests/etcd.yaml': pod, '/etc/kubernetes/manifests/etcd.yaml.bak': pod });
+    expect(flat(await said('check --endpoints local', ''))).toContain('etcd.yaml.bak each define the etcd pod');
+  });
+
   const secure = (ca: string, cert: string, key: string): string =>
     `--listen-client-urls https://127.0.0.1:2379 --advertise-client-urls https://127.0.0.1:2379 --client-cert-auth
      --trusted-ca-file ${ca} --cert-file ${cert} --key-file ${key}`.replaceAll(/\s+/g, ' ');

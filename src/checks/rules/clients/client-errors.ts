@@ -1,7 +1,10 @@
 /** What the errors of clients and wrappers show. */
 import { sum } from '../../../base/sum.ts';
 import type { SavedEvidence } from '../../../collect/saved/saved-evidence.ts';
+import type { LogEntry } from '../../../logs/process-log.ts';
+import type { MemberLog } from '../../../logs/story.ts';
 import type { ClientError } from '../../../outputs/client-errors.ts';
+import { withYearOf } from '../../../outputs/clients/records.ts';
 import type { Effect } from '../../../troubles/rule.ts';
 import { specificityOf, specificityRank } from '../../../troubles/specificity.ts';
 import { type TroubleId, troubles } from '../../../troubles/table.gen.ts';
@@ -10,6 +13,7 @@ import { text } from '../../../troubles/text/saved-clients.gen.ts';
 import { clientRemedy, defragRemedy } from '../../advice/client-steps.ts';
 import { findingOf } from '../../check.ts';
 import type { Clue, Contribution } from '../../diagnosis/causes.ts';
+import { pickedLinesMax } from '../../log/cause.ts';
 import type { KnownMember } from '../../view/member-pods.ts';
 import type { SavedInput } from '../../view/saved-cluster.ts';
 
@@ -36,6 +40,7 @@ export function clientContribution({ saved, story }: SavedInput, members: readon
   const isHealthy = showsHealthyCluster(saved);
   const current = errors
     .filter((error) => isCurrent(error, saved, isHealthy) && !isDisproved(error, saved))
+    .filter((error) => !isIncidental(error, story?.members ?? []))
     .sort((a, b) => specificityRank(a.trouble) - specificityRank(b.trouble));
   const stopped = members.filter(({ isRunning }) => isRunning === false).map(({ name }) => name);
   // The status is newer than most of a long log, so what it shows comes first.
@@ -72,6 +77,24 @@ function isCurrent(error: ClientError, { collectors, collectedAt }: SavedEvidenc
   return (
     specificity !== 'unknown' && count >= persistentCountMin && ageMs <= (isHealthy ? healthyRecentMs : collectionMs)
   );
+}
+
+/** Clients notice a start or a shutdown within this time. */
+const noticeMs = 5_000;
+
+/** Beside the server log: an error that is routine, sporadic, or part of a start or a shutdown. */
+function isIncidental({ trouble, isExcerpt, count, lastMs }: ClientError, logs: readonly MemberLog[]): boolean {
+  const specificity = specificityOf(trouble);
+  if (logs.every(({ lines }) => lines === 0) || specificity === 'cause') return false;
+  const isWhole = !isExcerpt || logs.some(({ lines }) => lines > pickedLinesMax);
+  if (specificity === 'routine' || (isWhole && (specificity === 'unknown' || count < persistentCountMin))) return true;
+  const endsIt = ({ kind, toMs }: LogEntry): boolean => {
+    const beforeMs = kind === 'serves' ? recentMs : kind === 'asked-to-stop' || kind === 'stopped' ? noticeMs : null;
+    if (beforeMs === null || !lastMs) return false;
+    const afterMs = withYearOf(toMs, lastMs) - toMs;
+    return -beforeMs <= afterMs && afterMs <= noticeMs;
+  };
+  return logs.some(({ entries }) => entries.some(endsIt));
 }
 
 /** A log's errors are over if the status shows that their cause is gone: there is no learner, or no NOSPACE alarm. */

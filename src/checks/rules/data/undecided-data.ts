@@ -25,11 +25,20 @@ export function differenceWords(evidence: ClusterEvidence): string {
   const { value: keys = null, missing: why = null } = evidence.keySets ?? {};
   if (keys === null) return why === null ? undecided.noQuorum({ members }) : undecided.uncompared({ members, why });
   const [first = '', ...rest] = keys.sides.map((side) => namesIn(side, evidence));
+  if (rest.length > 1) {
+    // The first side was compared with the second, and each other side only with the first.
+    const pairs = keys.sides.flatMap((side, i) =>
+      side.own === 0
+        ? []
+        : undecided.pair({ keys: side.own, members: namesIn(side, evidence), other: i === 0 ? rest[0]! : first }),
+    );
+    return undecided.manySides({ members, count: keys.sides.length, pairs: pairs.join('; ') });
+  }
   const counts = keys.sides.toReversed().flatMap((side) => {
     const prefixes = side.prefixes.map(({ prefix }) => prefix).join(', ');
     return side.own === 0 ? [] : undecided.count({ keys: side.own, members: namesIn(side, evidence), prefixes });
   });
-  const facts = { first, others: rest.join(', and '), counts: counts.join(', and ') };
+  const facts = { first, others: rest, counts: counts.join(', and ') };
   return undecided[counts.length === 0 ? 'sameKeys' : 'ownKeys'](facts);
 }
 

@@ -17,7 +17,7 @@ export function fioResults(host: SavedHost, { fsync }: Profile): readonly HostRe
 function judgeLatency({ name: host }: SavedHost, p99Ms: number, limitMs: number): CheckJudgement {
   return p99Ms > limitMs
     ? { status: 'warn', evidence: text.fio.slow({ host, p99Ms, limitMs }) }
-    : { status: 'pass', evidence: text.fio.measured({ host, p99Ms }) };
+    : { status: 'pass', evidence: text.fio.measured({ host, p99Ms, limitMs }) };
 }
 
 function unmeasured({ name: host, dataDirectory }: SavedHost): CheckJudgement {

@@ -21,7 +21,10 @@ export const separateCluster: Producer = {
       })
       .slice(0, 1),
   refinements: {
-    'separate-cluster': () => ({ shares: fullShares(['log-other-cluster', 'quorum-margin']), replacesAdvice: true }),
+    'separate-cluster': () => ({
+      shares: fullShares(['log-other-cluster', 'quorum-margin', 'declared-state']),
+      replacesAdvice: true,
+    }),
   },
 };
 

@@ -25,6 +25,7 @@ export const membership: ClusterCheck = {
     const voters = members.filter((member) => !member.isLearner).length;
     const isEven = voters % 2 === 0 && voters > 2 && evidence.isPartial !== true;
     const problems = [
+      ...duplicateProblem(evidence),
       ...members.flatMap((member) => memberProblem(member, evidence) ?? []),
       ...(isEven && unstartedVoters(evidence).length === 0 && !isChanging(evidence)
         ? [{ trouble: 'even-voters' as const, seen: describeTolerance(voters), remedy: troubles['even-voters'].remedy }]
@@ -89,6 +90,15 @@ function learnerProblem(member: MemberEvidence, evidence: ClusterEvidence): Prob
     remedy: hasSkippedWrites(evidence, member) ? text.membership.skippedWrites : text.membership.promote({ isReady }),
     commands: isReady ? printSteps(evidence, [{ do: 'promote', member }]) : [],
   };
+}
+
+/** etcd rejects a second member with the same peer URL. Masked addresses are all equal, so the names must be equal too. */
+function duplicateProblem({ members }: ClusterEvidence): readonly Problem[] {
+  const listed = members.filter(({ peerUrls: [url] }) => url !== undefined && !/\bx+\b|[*<]|redacted/i.test(url));
+  const urls = new Set(listed.map(({ name, peerUrls }) => `${name.split('@')[0]} ${peerUrls.join()}`)).size;
+  if (urls === listed.length) return [];
+  const seen = text.membership.duplicates({ count: listed.length, urls, extra: listed.length - urls });
+  return [{ trouble: 'former-members', seen, remedy: text.membership.compareLists, fails: true }];
 }
 
 function versionProblem({ members }: ClusterEvidence): readonly Problem[] {

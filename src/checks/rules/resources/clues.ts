@@ -13,6 +13,7 @@ import {
   shortageOf,
   type VolumeEvidence,
 } from '../../../collect/resources/resource-evidence.ts';
+import { troubles } from '../../../troubles/table.gen.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import type { TroubleId } from '../../../troubles/table.gen.ts';
 import { text } from '../../../troubles/text/resources.gen.ts';
@@ -23,7 +24,7 @@ import { memberClue } from '../clue.ts';
 import { describeShortage } from '../disk/disk-space.ts';
 import { resourceChecks } from './checks.ts';
 import { unresponsive } from './harm.ts';
-import { oomExit } from './memory.ts';
+import { oomExit, raiseRemedy } from './memory.ts';
 import type { Explanation } from './reading.ts';
 
 /** `stops` are the reasons that logs and configurations give for members that are not running. */
@@ -47,7 +48,8 @@ export function withSilenceClues(beside: MemberArtifacts, stops: readonly Clue[]
     const { name, resources } = local;
     if (resources === undefined) return downClues(local, beside, stops);
     const halts = haltClues(name, resources);
-    const reason = halts.length > 0 ? null : (exhaustion(resources) ?? starvation(name, resources) ?? stall(resources));
+    const reason =
+      halts.length > 0 ? null : (exhaustion(resources) ?? starvation(name, resources) ?? stall(name, resources));
     return reason === null ? halts : [absenceClue(name, 'unresponsive', reason)];
   });
   const explaining = ofHost.map((clue) => ({ ...clue, shares: fullShares(['unreachable']) }));
@@ -65,7 +67,7 @@ export function resourceClues(evidence: ClusterEvidence): readonly (Clue | Norma
   const shares = fullShares(isLeadershipBlocked(evidence) ? ['leader'] : []);
   return evidence.members.flatMap(({ name, resources }) => {
     if (resources === undefined) return [];
-    const blocked = resources.threads.halt === null ? stall(resources) : null;
+    const blocked = resources.threads.halt === null ? stall(name, resources) : null;
     return [
       ...descriptorClues(name, resources),
       ...(blocked === null ? [] : [{ ...absenceClue(name, 'hangs', blocked), shares }]),
@@ -74,8 +76,8 @@ export function resourceClues(evidence: ClusterEvidence): readonly (Clue | Norma
   });
 }
 
-function clueOf(member: string, summary: string, { problem, cause, remedy, commands = [] }: Explanation): Clue {
-  return memberClue({ member, from: 'host', id: problem, words: cause, proof: null, remedy, commands }, summary);
+function clueOf(member: string, summary: string, { problem, cause, ...advice }: Explanation): Clue {
+  return memberClue({ member, from: 'host', id: problem, words: cause, proof: null, ...advice }, summary);
 }
 
 function absenceClue(member: string, state: 'unresponsive' | 'hangs' | 'down', explanation: Explanation): Clue {
@@ -93,9 +95,17 @@ function haltClues(member: string, { pid: id, threads: { halt } }: ResourceEvide
   return [absenceClue(member, 'hangs', { problem: 'paused', cause: text.halt[halt.kind](values), ...advice })];
 }
 
-function stall({ pid, threads: { stuck } }: ResourceEvidence): Explanation | null {
+/** State D is any uninterruptible wait. The kernel function shows for what. */
+const memoryWait = /mem_cgroup|memcg|oom|reclaim/;
+
+function stall(name: string, resources: ResourceEvidence): Explanation | null {
+  const [{ stuck }, { limit }] = [resources.threads, resources.memory];
   if (stuck === null) return null;
-  const facts = { pid: String(pid), wchan: stuck.wchan };
+  const facts = { pid: String(resources.pid), wchan: stuck.wchan };
+  if (memoryWait.test(stuck.wchan ?? '')) {
+    const remedy = limit ? raiseRemedy({ name, resources }, limit) : text.memory.add({ member: name });
+    return { problem: 'blocked', cause: text.halt.memory({ ...facts, limitBytes: limit?.bytes }), remedy };
+  }
   const cause = text.halt[stuck.on](facts);
   return { problem: 'blocked', cause, remedy: text.halt[`${stuck.on}Remedy`] };
 }
@@ -130,8 +140,17 @@ function downClues(local: LocalMemberEvidence, { story }: MemberArtifacts, stops
   const log = story?.members.findLast((each) => each.name === name);
   const reason =
     (logAllows(ofDisk) ? diskFailure(name, volumes) : null) ??
-    (exit !== undefined && logAllows(ofMemory) ? oomExit(name, exit, log) : null);
+    (exit !== undefined && logAllows(ofMemory) ? oomExit(name, exit, log) : null) ??
+    (exit?.hasCgroupMismatch === true ? sandboxRestarts(name, stops) : null);
   return reason === null ? [] : [absenceClue(name, 'down', reason)];
+}
+
+/** Only likely: a recent kubelet asks the runtime for the driver, and containerd may import further files. */
+function sandboxRestarts(member: string, stops: readonly Clue[]): Explanation | null {
+  const loop = stops.find(({ members, problem }) => members.includes(member) && problem === 'stopped');
+  if (loop === undefined) return null;
+  const { remedy } = troubles['sandbox-restarts'];
+  return { problem: 'sandbox-restarts', cause: text.cgroupDrivers(loop.reason), remedy, confirm: remedy };
 }
 
 function diskFailure(member: string, volumes: readonly VolumeEvidence[]): Explanation | null {

@@ -53,7 +53,10 @@ function followsRestart(id: string): boolean {
   return ['elections', 'members', 'reads', 'member-behind', 'peer-errors'].includes(id);
 }
 
-function raiseRemedy({ name: member, resources: { owner } }: Subject, { file, isShared }: MemoryLimitEvidence): string {
+export function raiseRemedy(
+  { name: member, resources: { owner } }: Omit<Subject, 'harm'>,
+  { file, isShared }: MemoryLimitEvidence,
+): string {
   return text.memory.raise[isShared ? 'shared' : (owner?.kind ?? 'none')]({ member, file });
 }
 
@@ -129,7 +132,7 @@ export function oomExit(member: string, exit: ExitEvidence, log: MemberLog | und
     return { problem: 'out-of-memory', cause: text.oom.counted({ podKills, limitBytes: limit?.bytes }), remedy: raise };
   if (exits < silentExitsMin || limit === null || limit.bytes > (databaseBytes ?? 0)) return null;
   const cause = text.oom.suspected({ exits, limitBytes: limit.bytes, databaseBytes: databaseBytes! });
-  return { problem: 'killed-unseen', cause, remedy: sentences(text.oom.confirm, raise) };
+  return { problem: 'killed-unseen', cause, remedy: sentences(text.oom.confirm, raise), confirm: text.oom.confirm };
 }
 
 /** How many of the last processes in a row logged neither a shutdown nor a fatal error. */

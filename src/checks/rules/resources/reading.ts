@@ -53,6 +53,8 @@ export interface Explanation {
   readonly cause: string;
   readonly remedy: string | null;
   readonly commands?: readonly string[];
+  /** See `Reason`. */
+  readonly confirm?: string;
 }
 
 export function headlineOf({ name: member, harm }: MemberSubject, { cause, effect, explains }: Abnormal): string {

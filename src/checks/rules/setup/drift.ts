@@ -4,7 +4,7 @@ import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { type TroubleId, troubles } from '../../../troubles/table.gen.ts';
 import { text } from '../../../troubles/text/differences.gen.ts';
 import { findingOf } from '../../check.ts';
-import type { Clue } from '../../diagnosis/causes.ts';
+import { type Clue, fullShares } from '../../diagnosis/causes.ts';
 import { memberClue } from '../clue.ts';
 import type { Producer } from '../producer.ts';
 
@@ -19,11 +19,17 @@ export const drift: Producer = {
   },
 };
 
+const ofLostPeers: readonly TroubleId[] = ['no-majority', 'no-way-between', 'peer-cut-off', 'unreached-peer'];
+
 /**
  * A proxy may work, and a CA file may have been rewritten with the same content. So these are no findings of their own: they only
  * explain a failure. `logged` are the current problems in the logs.
  */
-export function driftClues({ name: member, drift }: LocalMemberEvidence, logged: readonly Clue[]): readonly Clue[] {
+export function driftClues(
+  { name: member, drift }: LocalMemberEvidence,
+  logged: readonly Clue[],
+  ofIsolation: readonly string[] = [],
+): readonly Clue[] {
   const clue = (id: TroubleId, words: string): Clue => ({
     ...memberClue({ member, from: 'settings', id, words, proof: null, remedy: troubles[id].remedy }, words),
     signal: id,
@@ -38,6 +44,10 @@ export function driftClues({ name: member, drift }: LocalMemberEvidence, logged:
     const own = finding && { ...finding, id: 'stale-ca', trouble: 'stale-ca' as const, evidence: words, why, remedy };
     clues.push({ ...clue('stale-ca', words), shares: { [signal]: 1 }, ...(own && { finding: own }) });
   }
-  if (drift?.proxy) clues.push(clue('peer-proxy', text.proxy({ member, ...drift.proxy })));
+  if (drift?.proxy) {
+    // The member never dials its peers itself, so its log says nothing about their hosts or a firewall.
+    const shares = fullShares([...ofIsolation, ...ofLostPeers.map((problem) => `log-${problem}`)]);
+    clues.push({ ...clue('peer-proxy', text.proxy({ member, ...drift.proxy })), shares });
+  }
   return clues;
 }

@@ -1,6 +1,7 @@
 /** What the host of a member lacks: why it cannot start, or why its TLS handshakes fail while it runs. */
 import type { LocalMemberEvidence, SilenceEvidence } from '../../../collect/member-artifacts.ts';
 import type { Obstacle } from '../../../collect/obstacles.ts';
+import { vagueEnds } from '../../../troubles/fatal-errors.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import type { TroubleId } from '../../../troubles/table.gen.ts';
 import { text as diagnosis } from '../../../troubles/text/diagnosis.gen.ts';
@@ -52,7 +53,7 @@ function clueOf(member: string, summary: string, { problem, words, remedy }: Exp
 
 /**
  * `stops` are the reasons that logs, configurations and resources give for absent members. They win, and an obstacle of the same
- * kind adds its details. Only an orderly stop gives way, because a later start may have failed without a log line.
+ * kind adds its details.
  */
 export function withObstacles(members: readonly LocalMemberEvidence[], stops: readonly Clue[]): readonly Clue[] {
   return members.reduce((clues, { name: member, startedAt, obstacles = [] }) => {
@@ -60,10 +61,10 @@ export function withObstacles(members: readonly LocalMemberEvidence[], stops: re
     const stop = clues.find((clue) => clue.members.includes(member));
     const explanations = obstacles.map(explain);
     // An operator who replaces a member stops it and moves its data away.
-    if (stop === undefined || (stop.problem === 'stopped-once' && obstacles[0]!.kind !== 'noData')) {
+    if (stop === undefined || (givesWay(stop) && obstacles[0]!.kind !== 'noData')) {
       const [first, ...others] = explanations as [Explanation, ...Explanation[]];
       const clue = clueOf(member, diagnosis.clues.down({ member, reason: first.words }), first);
-      const proof = others.map(({ words }) => words).join('; ') || null;
+      const proof = [...others.map(({ words }) => words), stop?.reason.proof].filter(Boolean).join('; ') || null;
       return [...clues.filter((each) => each !== stop), { ...clue, reason: { ...clue.reason, proof } }];
     }
     const same = explanations.find(({ problem }) => problem === stop.problem);
@@ -71,6 +72,16 @@ export function withObstacles(members: readonly LocalMemberEvidence[], stops: re
     const proof = [stop.reason.proof, same.words].filter(Boolean).join('; ');
     return clues.map((clue) => (clue === stop ? { ...stop, reason: { ...stop.reason, proof } } : clue));
   }, stops);
+}
+
+/** After an orderly stop, a start may have failed without a log line. A vague fatal error says less than the host. */
+function givesWay({ problem, reason }: Clue): boolean {
+  return (
+    problem === 'stopped-once' ||
+    problem === 'stopped' ||
+    problem === 'unknown-end' ||
+    (reason.from === 'log' && vagueEnds.has(problem!))
+  );
 }
 
 /** etcd reads a certificate and its key at each handshake, but a CA file only at startup. */

@@ -1,10 +1,16 @@
 /** What a fatal error proves. The same message can have several causes, which its details tell apart. */
-import { lastWordsIn, rootErrorIn } from '../../troubles/find-trouble.ts';
-import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
-import type { FoundWords } from '../../troubles/word-index.ts';
+import { lastWordsIn, rootErrorIn } from './find-trouble.ts';
+import { type TroubleId, troubles } from './table.gen.ts';
+import type { FoundWords } from './word-index.ts';
 
 /** These say only what etcd was doing when it failed. */
-const vagueEnds = new Set<TroubleId | undefined>([undefined, 'etcd-bug', 'disk-write', 'listener-failed', 'discovery']);
+export const vagueEnds = new Set<TroubleId | undefined>([
+  undefined,
+  'etcd-bug',
+  'disk-write',
+  'listener-failed',
+  'discovery',
+]);
 
 /** These are the usual cause of their messages, unless the host or DNS reported an error. */
 const presumed: ReadonlySet<TroubleId | undefined> = new Set([

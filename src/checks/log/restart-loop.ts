@@ -1,0 +1,35 @@
+/** A member that serves, exits and starts again. It looks healthy, or merely stopped, depending on the moment of the check. */
+import { maxOf } from '../../base/extremes.ts';
+import { roundNonZero } from '../../base/figures.ts';
+import type { Life, LogEntry } from '../../logs/process-log.ts';
+import type { MemberLog } from '../../logs/story.ts';
+import { between } from './sorted.ts';
+
+export interface RestartLoop {
+  readonly count: number;
+  /** The longest uptime of those processes. */
+  readonly upMs: number;
+  /** Each was asked to stop. */
+  readonly isSignaled: boolean;
+}
+
+/** The kubelet waits up to five minutes before it starts a container again. */
+const cycleMsMax = 600_000;
+
+/** The last short-lived processes in a row, among `lives`, that were ready before they exited. */
+export function restartLoopOf({ entries }: MemberLog, lives: readonly Life[], nowMs: number): RestartLoop {
+  const logged = (kind: LogEntry['kind']): ((life: Life) => boolean) => {
+    const own = entries.filter((entry) => entry.kind === kind);
+    return ({ fromMs, toMs }) => between(own, fromMs, toMs + 1).length > 0;
+  };
+  const hasServed = logged('serves');
+  const isCycle = (life: Life, i: number): boolean =>
+    (lives[i + 1]?.fromMs ?? nowMs) - life.fromMs < cycleMsMax && hasServed(life);
+  const loop = lives.slice(lives.findLastIndex((life, i) => !isCycle(life, i)) + 1);
+  const uptimes = loop.map(({ fromMs, toMs }) => toMs - fromMs);
+  return {
+    count: loop.length,
+    upMs: roundNonZero(maxOf(uptimes, 0), 1e3),
+    isSignaled: loop.every(logged('asked-to-stop')),
+  };
+}

@@ -1,0 +1,51 @@
+/** What the manifests, units and environment files of a host declare, as opposed to what runs. */
+import { etcdFlags } from '../../flags/flag-table.ts';
+import { filesOn } from '../config-files.ts';
+import type { Host } from '../host.ts';
+import { isKnown, listOf, settingOf, type Settings, valueOf } from '../settings.ts';
+
+export interface UnappliedSetting {
+  readonly flag: string;
+  readonly file: string;
+  readonly declared: string;
+  readonly running: string;
+}
+
+/** Installers rewrite the bootstrap flags without a restart. The others may have secrets. */
+const ignored = /^initial-cluster|token|password|discovery/;
+
+/** `files` describe the same member. Which of them started the process is unknown, so the closest one counts. */
+export function unappliedSettings(process: Settings, files: readonly Settings[]): readonly UnappliedSetting[] {
+  const isEqual = (file: Settings, flag: string): boolean =>
+    listOf(file, flag).toSorted().join() === listOf(process, flag).toSorted().join();
+  const differences = files
+    .filter((file) => ['name', 'data-dir'].some((flag) => settingOf(file, flag) !== null && isEqual(file, flag)))
+    .map((file) =>
+      file.settings
+        .filter(({ name, from, text }) => from !== 'added' && isComparable(name, text))
+        .filter(({ name }) => isKnown(file, name) && isKnown(process, name) && !isEqual(file, name))
+        .map(({ name, text, file: path }) => ({
+          flag: name,
+          file: path,
+          declared: text,
+          running: valueOf(process, name),
+        })),
+    );
+  return differences.sort((a, b) => a.length - b.length)[0] ?? [];
+}
+
+/** A value with spaces is a quoting mistake, and may contain other settings. */
+function isComparable(flag: string, value: string): boolean {
+  return etcdFlags.has(flag) && !ignored.test(flag) && !/[\s$%]/.test(value);
+}
+
+const manifests = '/etc/kubernetes/manifests';
+const manifestsMax = 16;
+
+/** The kubelet reads every file whose name does not start with a dot, including backups, and runs only one pod of each name. */
+export async function etcdManifests(host: Host): Promise<readonly string[]> {
+  const names = (await host.files.list(manifests).catch(() => [])).filter((name) => /^(?!\.).*etcd/.test(name));
+  const paths = names.slice(0, manifestsMax).map((name) => `${manifests}/${name}`);
+  const texts = await Promise.all(paths.map((path) => filesOn(host).read(path, null)));
+  return paths.filter((_, i) => /^ {2}name: "?etcd"?\s*$/m.test(texts[i] ?? ''));
+}
