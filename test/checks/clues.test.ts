@@ -15,7 +15,7 @@ import { emptyLaunch } from '../../src/config/start/launches.ts';
 import { type LogStory, LogStoryReader } from '../../src/logs/story.ts';
 import { troubles } from '../../src/troubles/table.gen.ts';
 import { judgeLogs } from '../tools/judges.ts';
-import { away, healthy, newMetrics, withAll, withDown, withMember } from './cluster-cases.ts';
+import { away, healthy, newMetrics, newStatus, withAll, withDown, withMember } from './cluster-cases.ts';
 
 const checkedMs = Date.parse(healthy.checkedAt);
 const [minute, hour] = [60_000, 3_600_000];
@@ -494,4 +494,18 @@ describe('facts that need no cause', () => {
     const { findings } = judgeEvidence(cluster(healthy, { config: configOf('infra3', flag) }));
     expect(findings.find(({ id }) => id === 'declared-state')?.evidence ?? '').toMatch(expected);
   });
+});
+
+it('blames the proxy of a member without a leader only if its peers are running', () => {
+  const drift = { changed: [], detached: null, proxy: { variable: 'HTTPS_PROXY', hosts: ['infra1', 'infra2'] } };
+  const local = { others: [], members: here(healthy.checkedAt).local!.members.map((each) => ({ ...each, drift })) };
+  const headlineWith = (peer: object) => {
+    const members = without('a1', 'a2').members.map((each) => ({
+      ...each,
+      ...(each.id === 'a3' ? newStatus({ leaderId: null }) : peer),
+    }));
+    return judgeEvidence(cluster({ ...healthy, members }, { local })).causes[0]!.words;
+  };
+  expect(headlineWith({ takesConnections: true, clockAheadMs: found(0) })).toMatch(/^infra3 connects .* proxy/);
+  expect(headlineWith({ clockAheadMs: unseen('refused'), certificates: [] })).toMatch(/^infra1 and infra2 are down/);
 });

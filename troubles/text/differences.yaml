@@ -56,6 +56,6 @@ declared:
     configFile: '{member} ignores --{flag}={declared}, because it runs with --config-file, where the value is {running}'
   remedy:
     members: If the other members were removed on purpose, remove them from --initial-cluster too. Otherwise run "etcdctl member list" on their hosts, because they may serve a separate cluster. etcd ignores this flag once it has data.
-    peerUrls: Peers connect to the URL in the member list. If that one is right, correct --initial-advertise-peer-urls. Otherwise update the list with "etcdctl member update".
+    peerUrls: Find this member in "etcdctl member list". If its URL there is right, correct the configuration. Otherwise run "etcdctl member update", but not for a learner, which some versions would turn into a voter.
     process: Decide which value is intended before the next restart. If etcd has restarted since the change, it does not read that file, or systemd has not reloaded the unit.
     configFile: Move the setting into the configuration file, or remove it. With --config-file, etcd ignores all other flags and environment variables.

@@ -114,7 +114,7 @@ outsiders:
     removed: Stop that server, and keep {itsData}. Clients must not read from it.
     otherCluster: Check one cluster at a time.
     newer: That server has the higher revision ({revision}, compared with {clusterRevision}), so it may have the newest writes. Before you stop either side, find out which one clients write to, and copy all data directories.
-    ownWrites: That server has accepted {writes} {writes|write|writes} that the cluster lacks, and rejoining discards them. Stop it, so that it accepts no more, and copy {itsData}. Once you know which of the keys written there you need, rejoin the server with "bench fix replace".
+    ownWrites: That server has accepted up to {writes} {writes|write|writes} that the cluster lacks, and rejoining discards them. Stop it, so that it accepts no more, and copy {itsData}. Once you know which of the keys written there you need, rejoin the server with "bench fix replace".
     sameIds: Decide which cluster to keep. To make the other server a member of it, stop that server, move away {itsData}, and add it with "member add --learner". Promote it once it has caught up.
     rejoinManaged: 'Stop that server, and copy {itsData}. Anything that clients wrote to that server exists only in this data. Then rejoin the server to the cluster.'
     rejoin: Stop that server, move away {itsData}, and rejoin it with --initial-cluster-state=existing. Anything that clients wrote to that server exists only in the moved data.

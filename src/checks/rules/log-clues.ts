@@ -7,6 +7,7 @@ import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { LocalMemberEvidence, MemberArtifacts } from '../../collect/member-artifacts.ts';
 import type { LogEntry } from '../../logs/process-log.ts';
 import type { MemberLog } from '../../logs/story.ts';
+import { vagueEnds } from '../../troubles/fatal-errors.ts';
 import { errorIn } from '../../troubles/find-trouble.ts';
 import type { Effect, Rule } from '../../troubles/rule.ts';
 import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
@@ -313,8 +314,9 @@ type LoggedReason = Reason & { readonly id: TroubleId };
 
 function reasonOf({ trouble, event, remedy, parts, suspects }: TimedCause, member: string): LoggedReason {
   const { told } = troubles[trouble];
-  // Only the event has the flag or the file that stands for {what}.
-  const [words, quote] = told.includes('{') ? [event, null] : [told, text.clues.logged({ event })];
+  // Only the event has the flag or the file that stands for {what}, or the error behind a vague reason.
+  const [words, quote] =
+    told.includes('{') || vagueEnds.has(trouble) ? [event, null] : [told, text.clues.logged({ event })];
   const proof = [quote, parts?.statements[1]].filter(Boolean).join('; ') || null;
   return {
     member,
