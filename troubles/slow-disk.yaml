@@ -41,5 +41,6 @@ caused-by:
 log:
   tells:
     - slow fdatasync
+    - sync duration of …, expected less than …
 examples:
   - '{"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"wal/wal.go:805","msg":"slow fdatasync","took":"2.4s","expected-duration":"1s"}'

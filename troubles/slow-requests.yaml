@@ -38,7 +38,6 @@ log:
     - 'timed out waiting for read index response (local node might have slow network) timeout: …'
     - 'waiting for ReadIndex response took too long, retrying (sent-request-id: …, retry-timeout: …)'
     - … (leader …) A tick missed to fire. Node blocks too long!
-    - sync duration of …, expected less than …
     - failed to publish local member to cluster through raft
 examples:
   - '{"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"txn/util.go:93","msg":"apply request took too long","took":"604.07ms","expected-duration":"100ms","prefix":"read-only range ","request":"key:\"/registry/pods\" ","response":"range_response_count:500 size:1200000"}'

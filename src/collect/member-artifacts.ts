@@ -70,6 +70,8 @@ export interface LocalMemberEvidence {
   readonly drift?: ProcessDrift;
   /** Only if several files define its static pod. */
   readonly manifests?: readonly string[];
+  /** A data directory with a larger database, inside its own. */
+  readonly nestedData?: string;
   readonly unapplied?: readonly UnappliedSetting[];
   /** Of a running member if no endpoint responds. Otherwise the cluster's evidence has them. */
   readonly resources?: ResourceEvidence;

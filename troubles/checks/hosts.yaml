@@ -73,11 +73,11 @@ check-perf:
   source: etcdctl check perf
   why: The cluster or the client did not sustain that load.
   effect: slow
-  remedy: This output does not show the cause.
+  remedy: Run "bench check" on the cluster, or on its logs from the time of the run.
 
 etcd-benchmark:
   title: No request of etcd's benchmark failed
   threshold: no errors
   warns: The check warns if a saved run of etcd's `benchmark` had errors. Its throughput and latency have no general limit.
   why: The throughput and the latencies of that run cover only the requests that succeeded.
-  remedy: This output does not show the cause.
+  remedy: Run "bench check" on the cluster, or on its logs from the time of the run.

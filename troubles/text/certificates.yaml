@@ -6,6 +6,7 @@ noTls: no TLS
 expires: the certificate of {of} expires on {date}, in {days} {days|day|days}
 expired: the certificate of {of} expired on {date}
 more: '{first}, and {others} {others|other expires|others expire} within {days} days'
+moreExpired: '{first}, and {others} {others|other has|others have} expired too'
 
 renew:
   plain: Renew the certificate, and restart one member at a time.

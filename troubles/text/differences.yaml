@@ -50,11 +50,15 @@ declared:
     found: '{files} each define the etcd pod of {member}, and the kubelet may run any of them: move the copies out of that directory'
     remedy: Compare the files first, because etcd restarts if the kubelet runs a copy now. Change one node at a time.
   found:
+    nestedData: '{member} serves the data in {running}, but {declared} is another data directory with a larger database'
+    forced: '{member} runs with --force-new-cluster, which drops all other members at each start: --initial-cluster names {declared}, but the member list has only {running}'
     members: 'the --initial-cluster of {member} names {declared}, but the member list has only {running}'
     peerUrls: '{member} is configured with the peer URL {declared}, but the member list has {running}'
     process: '{file} sets --{flag}={declared}, but in the running process of {member} it is {running}'
     configFile: '{member} ignores --{flag}={declared}, because it runs with --config-file, where the value is {running}'
   remedy:
+    nestedData: Delete neither directory. If keys are missing, the data was likely copied one level too deep. "bench check --backup DIR --contents" shows what the inner directory contains.
+    forced: Remove --force-new-cluster from the configuration before you add a member. Keep the former members stopped, and keep their data, which may have newer writes.
     members: If the other members were removed on purpose, remove them from --initial-cluster too. Otherwise run "etcdctl member list" on their hosts, because they may serve a separate cluster. etcd ignores this flag once it has data.
     peerUrls: Find this member in "etcdctl member list". If its URL there is right, correct the configuration. Otherwise run "etcdctl member update", but not for a learner, which some versions would turn into a voter.
     process: Decide which value is intended before the next restart. If etcd has restarted since the change, it does not read that file, or systemd has not reloaded the unit.

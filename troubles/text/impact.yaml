@@ -18,7 +18,7 @@ writes:
 members:
   serving: '{serving} {serving|serves|serve} clients[; {notServing} {notServing|does|do} not]'
   notServing: '{notServing} cannot serve clients'
-  unverified: '{count} {count|member was|members were} not tested'
+  unverified: '{count} {count|other member|other members} could not be tested'
 
 margin:
   none: One more failure stops all writes.

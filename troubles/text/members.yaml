@@ -38,7 +38,7 @@ availability:
     unknown: Check whether etcd is running on {members}, and read the server log there (bench check --log FILE). If it is running, pass an endpoint that is reachable from {here}.
     noMetrics: The other members' /metrics would also show whether etcd is running there, but could not be read.
     waiting: '{members} will serve clients once quorum is restored.'
-    firewall: 'Check the firewall between {here} and {members}: it may block clients too.'
+    firewall: 'Check the firewall between {here} and {members}: it may block clients too. Also compare --listen-client-urls there with the advertised URL.'
   # Comments among commands. Tests carry out those that follow "on NAME:" (test/tools/hand-lines.ts).
   steps:
     # test/incidents/incident.ts recognizes this condition by "only ... lost:".

@@ -84,6 +84,7 @@ faults:
   firewall: 'a firewall drops packets to {urls}: connections from {here} time out, while the {isPeer|client|peer} port responds'
   dropped: 'packets from {here} to {urls} get no reply: the host is down or has another address, or a firewall drops them'
   droppedOnTheWay: 'a firewall or a wrong route drops packets from {here} to {urls}'
+  prohibited: 'a firewall rejects connections from {here} to {urls}, while the other port of etcd responds'
   noRoute: 'there is no route from {here} to {urls}'
   reset: '{urls} {urls|resets|reset} connections from {here}'
   tlsAlert: '{urls} {urls|rejects|reject} the TLS handshake from {here}[ ({alert})]'

@@ -47,10 +47,10 @@ iostat:
   slow: 'writes to {device} took {writeMs} on average in iostat ({busyShare} busy), and etcd needs an fsync p99 under {limitMs}'
   measured: 'writes to {device} took {writeMs} on average in iostat ({busyShare} busy), which does not show whether the fsync p99 is under {limitMs}'
 
-checkPerf: 'etcdctl check perf {hasPassed|passed|failed}: {writes}[ of {planned}] writes/s[, {errors} {errors|error|errors}][, slowest request {slowestMs} (limit 500 ms)][, standard deviation {stddevMs} (limit 100 ms)]'
+checkPerf: 'etcdctl check perf {result}: {writes}[ of {planned}] writes/s[, {errors} {errors|error|errors}][, slowest request {slowestMs} (limit 500 ms)][, standard deviation {stddevMs} (limit 100 ms)]'
 
 benchmark:
-  measured: "etcd's benchmark measured {rate} {requests}/s[ from {clients} {clients|client|clients}][ at a p99 of {p99Ms}][, with {errors} {errors|error|errors}]"
+  measured: "etcd's benchmark measured {rate} {requests}/s[ from {clients} {clients|client|clients}][ at a p99 of {p99Ms}][, with {errors} {errors|error|errors}]; it has no limit for speed"
   put: writes
   range: reads
   other: requests

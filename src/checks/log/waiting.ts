@@ -11,7 +11,11 @@ export function unreadyStarts({ members, entries, ends }: ClusterStory): readonl
   return members.flatMap((member) => {
     const start = about(member, ['started'], entries).at(-1);
     if (start === undefined || ends.some((end) => end.member === member && end.atMs >= start.fromMs)) return [];
-    const later = about(member, ['serves', 'published', 'has-leader', 'asked-to-stop', 'stopped'], entries);
+    const later = about(
+      member,
+      ['serves', 'published', 'has-leader', 'compacted', 'asked-to-stop', 'stopped'],
+      entries,
+    );
     return later.some(({ toMs }) => toMs >= start.fromMs) ? [] : [start];
   });
 }

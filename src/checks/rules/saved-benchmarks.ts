@@ -29,13 +29,15 @@ export function benchmarkResults({ records }: SavedHost, { fsync }: Profile): re
 }
 
 function judgeCheckPerf(run: CheckPerfRecord): CheckJudgement {
+  const isWhole = run.slowestMs !== null && run.stddevMs !== null;
   const evidence = text.checkPerf({
     ...run,
+    result: run.hasPassed ? (isWhole ? 'passed' : 'was cut off') : 'failed',
     writes: run.writesPerSec,
     planned: run.load && loadRates[run.load],
     errors: run.errors || null,
   });
-  return { status: run.hasPassed ? 'pass' : 'fail', evidence };
+  return { status: run.hasPassed ? (isWhole ? 'pass' : 'skip') : 'fail', evidence };
 }
 
 function judgeBenchmark(run: BenchmarkRecord): CheckJudgement {

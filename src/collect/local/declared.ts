@@ -1,8 +1,10 @@
 /** What the manifests, units and environment files of a host declare, as opposed to what runs. */
+import { join } from 'node:path';
 import { etcdFlags } from '../../flags/flag-table.ts';
 import { filesOn } from '../config-files.ts';
 import type { Host } from '../host.ts';
 import { isKnown, listOf, settingOf, type Settings, valueOf } from '../settings.ts';
+import type { LocalMember } from './local-members.ts';
 
 export interface UnappliedSetting {
   readonly flag: string;
@@ -40,12 +42,23 @@ function isComparable(flag: string, value: string): boolean {
 }
 
 const manifests = '/etc/kubernetes/manifests';
-const manifestsMax = 16;
+const namesMax = 16;
 
 /** The kubelet reads every file whose name does not start with a dot, including backups, and runs only one pod of each name. */
 export async function etcdManifests(host: Host): Promise<readonly string[]> {
   const names = (await host.files.list(manifests).catch(() => [])).filter((name) => /^(?!\.).*etcd/.test(name));
-  const paths = names.slice(0, manifestsMax).map((name) => `${manifests}/${name}`);
+  const paths = names.slice(0, namesMax).map((name) => `${manifests}/${name}`);
   const texts = await Promise.all(paths.map((path) => filesOn(host).read(path, null)));
   return paths.filter((_, i) => /^ {2}name: "?etcd"?\s*$/m.test(texts[i] ?? ''));
+}
+
+/** `cp -r` into an existing directory puts the data one level too deep, and etcd then starts empty next to it. */
+export async function nestedDataOf({ host, settings, pathOf }: LocalMember): Promise<string | undefined> {
+  const directory = valueOf(settings, 'data-dir');
+  if (directory === '') return undefined;
+  const names = (await host.files.list(pathOf(directory)).catch(() => [])).filter((name) => /etcd|data/.test(name));
+  const paths = names.slice(0, namesMax).map((name) => join(directory, name));
+  const databaseAt = (path: string) => host.files.stat(pathOf(join(path, 'member/snap/db'))).catch(() => null);
+  const [own, ...others] = await Promise.all([directory, ...paths].map(databaseAt));
+  return paths.find((_, i) => (others[i]?.size ?? 0) > (own?.size ?? Infinity));
 }

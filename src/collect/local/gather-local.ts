@@ -23,7 +23,7 @@ import type { Seen } from '../seen.ts';
 import { isKnown, limitsOf, listOf, type Settings, settingsOf, valueOf } from '../settings.ts';
 import { unlistedPeers } from '../unlisted-peers.ts';
 import { peerSettings } from './ask-peers.ts';
-import { etcdManifests, unappliedSettings } from './declared.ts';
+import { etcdManifests, nestedDataOf, unappliedSettings } from './declared.ts';
 import { accessTo, apiServer } from './local-cluster.ts';
 import { hintsOf, readLog } from './local-logs.ts';
 import { afterExit, fromNode, lasting, type LocalMember } from './local-members.ts';
@@ -62,11 +62,12 @@ export async function gatherLocal(
     const unlisted = running && member && cluster ? await unlistedPeers(host, running, cluster) : [];
     const present = await afterExit(etcd);
     const startedMs = etcd.pid === null || present !== etcd ? null : await startOf(etcd.pid, host);
-    const [obstacles, log, certificates, drift] = await Promise.all([
+    const [obstacles, log, certificates, drift, nestedData] = await Promise.all([
       requirementsOf(present).then((requirements) => (requirements === null ? [] : findObstacles(host, requirements))),
       readsLogs ? readLog(present, name, stories) : null,
       certificatesOf(present, etcd === asked),
       startedMs === null ? null : driftOf({ ...startedWith(etcd, member, cluster), startedMs }, host),
+      nestedDataOf(present),
     ]);
     const unapplied = unappliedSettings(etcd.settings, etcd.declared ?? []);
     members.push({
@@ -74,6 +75,7 @@ export async function gatherLocal(
       log,
       certificates,
       ...(drift && { drift }),
+      ...(nestedData && { nestedData }),
       ...(manifests.length > 1 && etcd === asked && { manifests }),
       ...(unapplied.length > 0 && { unapplied }),
       ...(await resourcesOf(etcd, cluster)),

@@ -57,7 +57,8 @@ const exception = /^\s*(?:\w+\.)*\w*(?:Error|Exception|Failed|TimedOut|Rendezvou
 const field =
   /^\s*(?:(?:status|details|debug_error_string) = |"(?:Addr|ServerName|\w*Attributes|Type|Metadata)": |\}\. Err: )/;
 /** Comments, typed commands, and the scripts in manifests quote errors that have not occurred. */
-const notOutput = /^\s*(?:[#$] |echo |printf |\[?[\w.-]+@[\w.-]+[: ][^#$]{0,80}[#$] )/;
+const notOutput =
+  /^\s*(?:[#$] |echo |printf |(?:log\w*|print_\w+|die|fail|error|warn) "|\[?[\w.-]+@[\w.-]+[: ][^#$]{0,80}[#$] )/;
 
 /** Leaves out the lines of etcd's own server log. */
 export function* recordsIn(lines: readonly string[]): Generator<LogRecord> {

@@ -30,7 +30,9 @@ export function parseIostat(lines: readonly string[]): ParsedLines {
     samples.push({ device: cells[0]!, writes, writeMs, busyShare: busy / 100 });
     used.add(i);
   }
-  const devices = [...groupBy(samples, ({ device }) => device)].map(([device, own]) => {
+  const devices = [...groupBy(samples, ({ device }) => device)].map(([device, all]) => {
+    // The first sample is the mean since boot.
+    const own = all.length > 1 ? all.slice(1) : all;
     const writes = sum(own, (each) => each.writes);
     const writeMs = writes === 0 ? 0 : sum(own, (each) => each.writes * each.writeMs) / writes;
     const record = {

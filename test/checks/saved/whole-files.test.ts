@@ -177,6 +177,8 @@ it.each([
     ['fio-3.28', 'sync percentiles (usec):', '| 99.00th=[ 5000]'],
     /^PASS .* 5 ms, and the limit is 10 ms .* bench run s /,
   ],
+  [checkPerf.slice(0, 1), /^INCONCLUSIVE etcdctl check perf was cut off/],
+  [[...iostat('40,0'), ...iostat('1,5')], /^INCONCLUSIVE writes to sda took 1.5 ms/],
   [['fio-3.1'], /^INCONCLUSIVE the fio output has no/],
   [iostat('1,5'), /^INCONCLUSIVE writes to sda took 1.5 ms/],
   [iostat('40,0'), /^WARNING writes to sda took 40 ms .* bench run s /],

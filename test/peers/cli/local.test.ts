@@ -105,6 +105,19 @@ describe.skipIf(isRefused)(`--endpoints local${isRefused ? ': unshare is refused
     );
   });
 
+  it('does not advise adding members to a member that drops them at each start', async () => {
+    const printed = await onMachine(`${startTrio()}; kill -9 $m1 $m2 $m3; wait
+      ${etcd37.etcd} ${flagsOf(1)} --force-new-cluster >log 2>&1 & seen log 'serving client traffic'
+      bench check --endpoints local; true`);
+    expect(flat(printed)).toMatch(/WARNING m1 runs with --force-new-cluster.* Next Remove --force-new-cluster/);
+  });
+
+  it('finds data that was copied one level too deep', async () => {
+    await mkdir(join(folder, 'data/etcd/member/snap'), { recursive: true });
+    await writeFile(join(folder, 'data/etcd/member/snap/db'), Buffer.alloc(2 ** 25));
+    expect(flat(await said('check --endpoints local'))).toMatch(/WARNING .*data\/etcd is another data directory/);
+  });
+
   it('compares the unit with the process', async () => {
     const unit = `[Service]\nExecStart=${etcd37.etcd} --data-dir ${folder}/data --snapshot-count 500\n`;
     await leave({ '/etc/systemd/system/etcd.service': unit });

@@ -108,7 +108,9 @@ function sentenceFor(probe: UrlProbe, probed: Probed): Sentence | null {
       const listeners = describeListeners(local?.listeners ?? []);
       if (listeners.length > 0 && !listener) return (urls) => faults.listensElsewhere({ urls, listeners });
       if (probe.fault === 'refused') return (urls) => faults[listener ? 'rejected' : 'refused']({ urls });
-      if (probe.fault === 'no-route') return (urls) => faults.noRoute({ urls, here });
+      // The kernel reports firewalld's "host prohibited" as "no route to host".
+      if (probe.fault === 'no-route')
+        return (urls) => faults[isHostUp(probe, probed) ? 'prohibited' : 'noRoute']({ urls, here });
       const isPeer = probe === peer;
       if (isHostUp(probe, probed)) return (urls) => faults.firewall({ urls, here, isPeer });
       return (urls) => faults[probed.isRunning ? 'droppedOnTheWay' : 'dropped']({ urls, here });

@@ -4,13 +4,13 @@ import { endpointOf, isLocal } from '../../../collect/ask-servers.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../../collect/cluster-evidence.ts';
 import type { LocalMemberEvidence, MemberArtifacts, SilenceEvidence } from '../../../collect/member-artifacts.ts';
 import { memberWith } from '../../../collect/member-identity.ts';
-import { isKnown, listOf, settingOf, type Settings, valueOf } from '../../../collect/settings.ts';
+import { isKnown, isOn, listOf, settingOf, type Settings, valueOf } from '../../../collect/settings.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text as diagnosis } from '../../../troubles/text/diagnosis.gen.ts';
 import { text as differences } from '../../../troubles/text/differences.gen.ts';
 import type { Table } from '../../answer.ts';
 import { type Finding, findingOf, merged } from '../../check.ts';
-import type { Clue } from '../../diagnosis/causes.ts';
+import { type Clue, fullShares } from '../../diagnosis/causes.ts';
 import type { Producer } from '../producer.ts';
 
 const text = differences.declared;
@@ -32,12 +32,10 @@ interface Subject {
 
 /** By what overrides the declared value. */
 const comparisons: Readonly<Record<keyof typeof text.found, (subject: Subject) => readonly Disagreement[]>> = {
-  members: ({ settings, cluster: { members } }) => {
-    const names = [...new Set(listOf(settings, 'initial-cluster').map((entry) => entry.split('=')[0]!))];
-    // The flag is not updated when members are added or replaced.
-    const running = members.map(({ name }) => name).join();
-    return names.length > members.length ? against(settings, 'initial-cluster', running, names.join()) : [];
-  },
+  nestedData: ({ settings, local }) =>
+    local?.nestedData ? against(settings, 'data-dir', valueOf(settings, 'data-dir'), local.nestedData) : [],
+  forced: (subject) => (isOn(subject.settings, 'force-new-cluster') ? missingMembers(subject) : []),
+  members: (subject) => (isOn(subject.settings, 'force-new-cluster') ? [] : missingMembers(subject)),
   peerUrls: ({ settings, member: { peerUrls } }) => {
     const declared = listOf(settings, 'initial-advertise-peer-urls');
     const agrees = declared.some((url) => peerUrls.some((listed) => mayBeSameUrl(url, listed)));
@@ -59,6 +57,13 @@ const comparisons: Readonly<Record<keyof typeof text.found, (subject: Subject) =
       .map(({ name: flag, file, text: declared }) => ({ flag, file, declared, running: valueOf(settings, flag) }))
       .filter(({ declared, running }) => declared !== running),
 };
+
+/** Only their number counts, because the flag is not updated when members are added or replaced. */
+function missingMembers({ settings, cluster: { members } }: Subject): readonly Disagreement[] {
+  const names = [...new Set(listOf(settings, 'initial-cluster').map((entry) => entry.split('=')[0]!))];
+  const running = members.map(({ name }) => name).join();
+  return names.length > members.length ? against(settings, 'initial-cluster', running, names.join()) : [];
+}
 
 /** None unless the flag is set. */
 function against(
@@ -116,6 +121,13 @@ export const declaredState: Producer = {
       }),
     ];
     return findings.length === 0 ? [] : [merged(findings)];
+  },
+  refinements: {
+    // A small cluster must not be told to add members before this is resolved.
+    [rule.id]: (_cluster, _finding, all) =>
+      all.some(({ id, status }) => id === 'quorum-margin' && status === 'warn')
+        ? { shares: fullShares(['quorum-margin']), replacesAdvice: true }
+        : {},
   },
 };
 

@@ -62,7 +62,9 @@ function expiringSoon(byExpiry: readonly Expiry[], evidence: ClusterEvidence): r
   const [first, ...others] = byExpiry.filter(({ days }) => days < daysWarn);
   if (first === undefined) return [];
   const expiry = describeExpiry(first);
-  const seen = others.length === 0 ? expiry : text.more({ first: expiry, others: others.length, days: daysWarn });
+  const expired = others.filter(({ days }) => days < 0).length;
+  const facts = { first: expiry, others: expired || others.length, days: daysWarn };
+  const seen = others.length === 0 ? expiry : text[expired > 0 ? 'moreExpired' : 'more'](facts);
   const trouble = first.days < 0 ? 'certificate-time' : 'certificate-ends';
   return [{ trouble, fails: first.days < daysFail, seen, ...renewal(first, evidence) }];
 }
