@@ -35,12 +35,16 @@ function unknownIn(lines: readonly string[]): { unknown: readonly (Unwrapped | n
 export function withBareMessages(text: string): string {
   const lines = text.split(/\r?\n/);
   const { unknown, hasEtcd } = unknownIn(lines);
+  const embedsEtcd = text.includes('["starting an etcd server"]');
   return lines
     .map((line, at) => {
       const inner = unknown[at]?.text;
       if (inner === undefined || inner.length > lineCharsMax || isClientLine(line) || /^\s*#/.test(line)) return line;
       const record =
-        structuredIn(inner) ?? bracketedIn(inner) ?? messageIn(inner) ?? (hasEtcd ? null : fatalErrorIn(inner));
+        structuredIn(inner) ??
+        bracketedIn(inner, embedsEtcd) ??
+        messageIn(inner) ??
+        (hasEtcd ? null : fatalErrorIn(inner));
       if (record === null) return line;
       const wrapping = line.endsWith(inner) ? line.slice(0, line.length - inner.length) : '';
       return wrapping + JSON.stringify({ level: '', ts: anyStamp.exec(line)?.[0], caller: '', ...record });
@@ -98,10 +102,13 @@ function structuredIn(text: string): Fields | null {
 const bracketed = /\[([A-Z]+)\] \[[^\]]+:\d+\] \["((?:[^"\\]|\\.)*)"\](.*)/;
 
 /** The format of PD and Milvus, which embed etcd: `[WARN] [wal.go:712] ["slow fdatasync"] [took=5s]`. */
-function bracketedIn(text: string): Fields | null {
+function bracketedIn(text: string, embedsEtcd: boolean): Fields | null {
   const [, level, msg, rest = ''] = bracketed.exec(text) ?? [];
   const fields = pairsIn(rest.replace(/\](?= \[|$)/g, ''));
-  return msg !== undefined && isKnown(msg, fields) ? { ...fields, level, msg } : null;
+  // etcd exits with the program that embeds it.
+  return msg !== undefined && ((embedsEtcd && level === 'FATAL') || isKnown(msg, fields))
+    ? { ...fields, level, msg }
+    : null;
 }
 
 /** Two words in a row begin a sentence, and what follows is then quoted by another program. */

@@ -14,8 +14,8 @@ const head = new RegExp(
   String.raw`^(?:\[|\{"|==>|\* |time="|level=|[IWEF]\d{4} |"?\d{2}:\d{2}:\d{2}|${stampPattern}|raft\d{4}/|[^\s\d]\S{1,5} +\d{1,2} \d\d:\d\d:\d\d|[A-Z]{4,7}(?:\[|: )|[\w.-]+\[\d+\]: |[\w.-]+ +\| |panic: |fatal error: |goroutine |\S+ \S+ \{")`,
 );
 const quoted = /^(?:> ?|`+(?=\S))+|(?<=\S) *`+ *$/g;
-/** The lines of a stack, and of shells. */
-const standsAlone = /^(?:\s|\$ |\S+@\S+|[\w./-]+\(|created by )/;
+/** The lines of a stack, of shells, and of the protobuf library. */
+const standsAlone = /^(?:\s|\$ |\S+@\S+|[\w./-]+\(|created by |proto: )/;
 /** Of web pages. */
 const noBreakSpaces = /[\u00a0\u2007\u202f]/g;
 /** Narrower terminals are rare. */

@@ -9,7 +9,7 @@ export interface Stamp {
 }
 
 /** `2021-01-25T06:42:36.000+0100`, `2018-10-22 11:22:14.706081`, `2026/12/20 10:04:32`. */
-export const stampPattern = String.raw`\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d{1,9})?(?:Z|[+-]\d\d:?\d\d)?`;
+export const stampPattern = String.raw`\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d{1,9})?(?:Z|[+-]\d\d:?\d\d| [+-]\d\d:\d\d)?`;
 
 const minuteChars = '2021-01-25T06:42'.length;
 let lastMinute = '';
@@ -50,6 +50,7 @@ function zoneStart(text: string): number {
 function zoneMinutesOf(text: string, at: number): number | null {
   if (at === text.length) return null;
   if (text[at] === 'Z') return 0;
+  if (text[at] === ' ') return zoneMinutesOf(text, at + 1);
   const minutes = numberAt(text, at + 1, at + 3) * 60 + numberAt(text, text.length - 2, text.length);
   return text[at] === '-' ? -minutes : minutes;
 }

@@ -114,6 +114,9 @@ function tally(
     const { atMs } = record;
     if (atMs !== null) endMs.set(hasYear(atMs), Math.max(atMs, endMs.get(hasYear(atMs)) ?? atMs));
     const text = [...record.lines, ...record.frames].join('\n');
+    // An API server starts together with etcd, and serves only once it has connected.
+    if (text.includes('] Serving securely on ') && /^(?:kube-apiserver)?$/.test(record.program))
+      for (const [key, { error }] of tallies) if (error.trouble === 'no-listener') tallies.delete(key);
     if (!isExcerpt && !(mentionsEtcd(text) && isError(text))) continue;
     const variant = `${endpointIn(text)} ${text.replace(/\d[\da-fx]*/g, '0')}`;
     if (!variants.has(variant) && variants.size < variantsMax) variants.set(variant, recognize(record, text, accepts));

@@ -5,6 +5,7 @@ rule:
   past: 'client logs have {count} {count|error|errors} about etcd, none of which is both recent and persistent'
 
 anyProgram: a client
+anyServer: the server
 error:
   known: '{problem}: "{message}" (reported by {program}[ for {endpoint}][, {times}])'
   refused: '{program} could not connect to etcd[ at {endpoint}]: connection refused[ ({times})], so etcd was not listening there'

@@ -10,7 +10,7 @@ import { type TroubleId, troubles, ways } from '../../troubles/table.gen.ts';
 import { evidence, filled } from '../../troubles/tell.ts';
 import { text } from '../../troubles/text/log.gen.ts';
 import type { FoundWords } from '../../troubles/word-index.ts';
-import { about, countOf, effectOf, historyMs, pickedLinesMax, type Seen, spanOf } from './cause.ts';
+import { about, countOf, effectOf, endMs, historyMs, pickedLinesMax, type Seen, spanOf } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
 import { probeMs } from './cut-offs.ts';
 import type { ProcessEnd } from './ends.ts';
@@ -245,7 +245,8 @@ export function frequentWarnings(story: ClusterStory): readonly Seen[] {
     warnings[0]!.kind.startsWith('unknown-') && !isFlood(warnings) && !isSelected(warnings, warnings[0]!.by, story);
   const problem = isOnce ? null : suggestedBy(warnings[0]!);
   const isHistory = !isFlood(warnings) && story.toMs - warnings.at(-1)!.toMs > historyMs;
-  return problem === null || (isHistory && troubles[problem.id].effect === 'none')
+  const isOneBurst = warnings[0]!.by.lines > pickedLinesMax && warnings.at(-1)!.toMs - warnings[0]!.fromMs < endMs;
+  return problem === null || ((isHistory || isOneBurst) && troubles[problem.id].effect === 'none')
     ? []
     : [{ ...causeFrom(problem, warnings, story), holds: false }];
 }

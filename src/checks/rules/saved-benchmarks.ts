@@ -44,6 +44,7 @@ function judgeBenchmark(run: BenchmarkRecord): CheckJudgement {
   const facts = {
     ...run,
     errors: run.errors || null,
+    p99Ms: run.p99Ms || null,
     rate: Math.round(run.requestsPerSec),
     requests: text.benchmark[run.operation ?? 'other'],
   };

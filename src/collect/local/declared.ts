@@ -24,7 +24,7 @@ export function unappliedSettings(process: Settings, files: readonly Settings[])
     .filter((file) => ['name', 'data-dir'].some((flag) => settingOf(file, flag) !== null && isEqual(file, flag)))
     .map((file) =>
       file.settings
-        .filter(({ name, from, text }) => from !== 'added' && isComparable(name, text))
+        .filter(({ name, from, text }) => from !== 'added' && isComparable(name, text + valueOf(process, name)))
         .filter(({ name }) => isKnown(file, name) && isKnown(process, name) && !isEqual(file, name))
         .map(({ name, text, file: path }) => ({
           flag: name,
@@ -60,5 +60,6 @@ export async function nestedDataOf({ host, settings, pathOf }: LocalMember): Pro
   const paths = names.slice(0, namesMax).map((name) => join(directory, name));
   const databaseAt = (path: string) => host.files.stat(pathOf(join(path, 'member/snap/db'))).catch(() => null);
   const [own, ...others] = await Promise.all([directory, ...paths].map(databaseAt));
-  return paths.find((_, i) => (others[i]?.size ?? 0) > (own?.size ?? Infinity));
+  // bbolt grows its file in sparse steps of 16 MiB.
+  return paths.find((_, i) => (others[i]?.blocks ?? 0) > (own?.blocks ?? Infinity));
 }

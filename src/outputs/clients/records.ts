@@ -58,7 +58,7 @@ const field =
   /^\s*(?:(?:status|details|debug_error_string) = |"(?:Addr|ServerName|\w*Attributes|Type|Metadata)": |\}\. Err: )/;
 /** Comments, typed commands, and the scripts in manifests quote errors that have not occurred. */
 const notOutput =
-  /^\s*(?:[#$] |echo |printf |(?:log\w*|print_\w+|die|fail|error|warn) "|\[?[\w.-]+@[\w.-]+[: ][^#$]{0,80}[#$] )/;
+  /^\s*(?:[#$] |\{"(?:kind|apiVersion)":.*"spec":|echo |printf |(?:log\w*|print_\w+|die|fail|error|warn) "|\[?[\w.-]+@[\w.-]+[: ][^#$]{0,80}[#$] )/;
 
 /** Leaves out the lines of etcd's own server log. */
 export function* recordsIn(lines: readonly string[]): Generator<LogRecord> {

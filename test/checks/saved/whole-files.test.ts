@@ -71,6 +71,11 @@ describe('a healthy file passes, with one member', () => {
       'an error only has the name of the pod': [ready(1), klog('"Failed to create" err="pods etcd-m1 already exists"')],
       'an error only has a path': [ready(1), "ls: cannot access '/certs/etcd': No such file or directory"],
       'one watch was compacted': [ready(1), klog('etcdserver: mvcc: required revision has been compacted')],
+      'the API server started first': [
+        ready(1),
+        klog('dial tcp 127.0.0.1:2379: connect: connection refused'),
+        klog('Serving securely on [::]:6443'),
+      ],
       'one call failed': [healthy, klog('dial tcp 127.0.0.1:2379: connect: connection refused')],
       'someone mistyped a URL long ago': [begin(0), ready(1), plainHttp(2, '10.0.0.9'), idle(3)],
       'one large list was fast': [healthy, slow(800, '170ms', 1_900_000)],

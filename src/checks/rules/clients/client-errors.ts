@@ -171,7 +171,8 @@ function symptomFor(trouble: TroubleId, { hasServerSide }: Context): TroubleId {
 
 function describe({ trouble, program, endpoint, message, count, lastAt }: ClientError, problem: string): string {
   const times = count > 1 ? text.error.times({ count, time: lastAt?.slice(0, 19).replace('T', ' ') }) : null;
-  const facts = { program: program ?? text.anyProgram, endpoint, times };
+  const isOfStart = trouble === 'port-taken' || trouble === 'no-such-address';
+  const facts = { program: program ?? (isOfStart ? text.anyServer : text.anyProgram), endpoint, times };
   if (trouble === 'no-listener') return text.error.refused(facts);
   if (trouble === 'no-answer') return text.error.timeout({ ...facts, message });
   if (specificityOf(trouble) === 'unknown') return text.error.unknown({ ...facts, message });

@@ -103,8 +103,9 @@ export class PodDiagnosis {
     if (!(this.#age(lastExit) < historyMs)) return null;
     if (lastExit.reason === 'OOMKilled') return this.#oomKill();
     const probeKill = this.#probeKill(historyMs);
-    // A node reboot leaves the reason `Unknown`, and a joining member may restart once or twice.
-    const isUnremarkable = lastExit.code === 0 || lastExit.reason === 'Unknown' || (restarts ?? 0) < restartsMin;
+    // A node reboot leaves the reason `Unknown`, or exit code 255 with Docker. A joining member may restart once or twice.
+    const isUnremarkable =
+      lastExit.code === 0 || lastExit.code === 255 || lastExit.reason === 'Unknown' || (restarts ?? 0) < restartsMin;
     if (probeKill !== null || isUnremarkable) return probeKill;
     // A table has no exit code, so only a restart just before the collection stands out from reboots.
     if (lastExit.code === null && this.#age(lastExit) > recentMs) return null;
