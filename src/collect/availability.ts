@@ -25,7 +25,7 @@ export function availabilityOf(cluster: ClusterEvidence): Availability {
   const serving = working.filter((member) => memberState(member, cluster) === 'up');
   const unverified = voters.filter(
     (member) =>
-      (leader !== null && member.status.code === 'tunnel') ||
+      (leader !== null && unknown.includes(member) && member.status.code === 'tunnel') ||
       (working.includes(member) && !serving.includes(member) && member.takesConnections !== true),
   );
   const isCounted = serving.length > 0 && cluster.isPartial !== true && unknown.length === 0;

@@ -105,10 +105,9 @@ const bracketed = /\[([A-Z]+)\] \[[^\]]+:\d+\] \["((?:[^"\\]|\\.)*)"\](.*)/;
 function bracketedIn(text: string, embedsEtcd: boolean): Fields | null {
   const [, level, msg, rest = ''] = bracketed.exec(text) ?? [];
   const fields = pairsIn(rest.replace(/\](?= \[|$)/g, ''));
-  // etcd exits with the program that embeds it.
-  return msg !== undefined && ((embedsEtcd && level === 'FATAL') || isKnown(msg, fields))
-    ? { ...fields, level, msg }
-    : null;
+  // etcd exits with the program that embeds it. A failure to listen may be that of a second process with the same log file.
+  const isExit = embedsEtcd && level === 'FATAL' && !rest.includes('listen tcp');
+  return msg !== undefined && (isExit || isKnown(msg, fields)) ? { ...fields, level, msg } : null;
 }
 
 /** Two words in a row begin a sentence, and what follows is then quoted by another program. */

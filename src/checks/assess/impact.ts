@@ -7,7 +7,7 @@ import { listOf } from '../../collect/settings.ts';
 import { text } from '../../troubles/text/impact.gen.ts';
 import { text as quorum } from '../../troubles/text/quorum.gen.ts';
 import type { Answer, Impact } from '../answer.ts';
-import type { Finding } from '../check.ts';
+import { type Finding, isFound } from '../check.ts';
 import type { ObservedMember, ReportedCluster } from '../view/reported-cluster.ts';
 import { withUniqueNames } from '../view/unique-names.ts';
 
@@ -81,25 +81,19 @@ function reportedAvailability(
   return { writes, serving, unverified, notServing, failuresTolerated: isCounted ? spare : null };
 }
 
-/** By check id: what an accepted write does not mean. The first match wins. */
-const caveats = {
-  'separate-cluster': 'split',
-  outsiders: 'split',
-  corruption: 'diverged',
-  connections: 'notAccepting',
-  'tls-files': 'notAccepting',
-  refusals: 'rejecting',
-  'rejected-requests': 'rejecting',
-} as const;
+/** What an accepted write does not mean. */
+function caveatOf(findings: readonly Finding[]): keyof typeof text.writes {
+  const failed = findings.filter(({ status, trouble }) => status === 'fail' && trouble !== 'removed');
+  const fails = (...ids: readonly string[]): boolean => failed.some(({ id }) => ids.includes(id));
+  if (fails('separate-cluster', 'outsiders')) return 'split';
+  if (fails('corruption')) return 'diverged';
+  if (fails('connections', 'tls-files') || failed.some(({ trouble }) => trouble === 'certificate-time'))
+    return 'notAccepting';
+  return isFound(findings, 'refusals') || isFound(findings, 'rejected-requests') ? 'rejecting' : 'work';
+}
 
 function describe(availability: Availability, findings: readonly Finding[]): Impact {
   const { writes, serving, unverified, notServing, failuresTolerated: failures } = availability;
-  const caveat = Object.entries(caveats).find(([id, kind]) =>
-    findings.some(
-      (each) =>
-        each.id === id && each.trouble !== 'removed' && each.status === (kind === 'rejecting' ? 'warn' : 'fail'),
-    ),
-  )?.[1];
   const members = [
     ...(serving.length > 0 ? [text.members.serving({ serving, notServing })] : []),
     ...(serving.length === 0 && notServing.length > 0 ? [text.members.notServing({ notServing })] : []),
@@ -112,7 +106,7 @@ function describe(availability: Availability, findings: readonly Finding[]): Imp
     serving,
     failuresTolerated: failures,
     words: sentences(
-      text.writes[writes === 'work' ? (caveat ?? writes) : writes],
+      text.writes[writes === 'work' ? caveatOf(findings) : writes],
       writes !== 'no-quorum-here' && members.length > 0 && `${members.join('; ')}.`,
       serving.length > 0 && margin,
     ),

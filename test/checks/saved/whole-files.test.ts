@@ -159,6 +159,13 @@ it.each([
     ],
     /^WARNING/,
   ],
+  [
+    'the fatal error of a program that embeds etcd',
+    ['[INFO] [etcd.go:1] ["starting an etcd server"]', '[FATAL] [main.go:1] ["bad licence"]'].map(
+      (each) => `[2026/05/04 08:00:00.000 +08:00] ${each}`,
+    ),
+    /^FAIL At 08:00:00 .*bad licence/,
+  ],
 ])('reports %s', async (_, lines, expected) => {
   expect(screenOf(await collect(lines))).toMatch(expected);
 });

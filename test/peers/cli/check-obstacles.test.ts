@@ -77,7 +77,7 @@ it('fails a member that runs apart from its configured peers, but not one whose 
     cluster=m1=http://127.0.0.1:2380; member 1; ready 1; kill -9 $!; wait; rm m1.log
     cluster=$cluster,m2=http://127.0.0.2:2380,m3=http://127.0.0.3:2380; member 1; ready 1; check
     member 2; member 3; ready 2; check`);
-  expect(alone!.id).toBe('quorum-margin');
+  expect(alone!.id).toBe('declared-state');
   expect(apart).toMatchObject({ id: 'separate-cluster', members: ['m1'] });
 });
 
