@@ -40,11 +40,13 @@ export function withBareMessages(text: string): string {
     .map((line, at) => {
       const inner = unknown[at]?.text;
       if (inner === undefined || inner.length > lineCharsMax || isClientLine(line) || /^\s*#/.test(line)) return line;
+      // A process that goes on logging has not exited.
+      const mayBeFatal = !hasEtcd && lines.length - at <= sampleLinesMax;
       const record =
         structuredIn(inner) ??
         bracketedIn(inner, embedsEtcd) ??
         messageIn(inner) ??
-        (hasEtcd ? null : fatalErrorIn(inner));
+        (mayBeFatal ? fatalErrorIn(inner) : null);
       if (record === null) return line;
       const wrapping = line.endsWith(inner) ? line.slice(0, line.length - inner.length) : '';
       return wrapping + JSON.stringify({ level: '', ts: anyStamp.exec(line)?.[0], caller: '', ...record });

@@ -468,7 +468,7 @@ describe('facts that need no cause', () => {
     const exit = { kills: null, podKills: 0, limit: null, databaseBytes: null, hasCgroupMismatch: true };
     const local = { others: [], members: here(null).local!.members.map((member) => ({ ...member, exit })) };
     expect(judgeEvidence(cluster(without('a3'), { story, local })).causes[0]).toMatchObject({
-      words: expect.stringMatching(/within 6 s of each of its last 2 starts, likely .* cgroup drivers/),
+      words: expect.stringMatching(/within 6 s of each of its last 2 starts, likely .* cgroup drivers/) as string,
       confidence: 'likely',
     });
   });

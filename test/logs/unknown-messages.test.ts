@@ -51,7 +51,9 @@ it('knows the warnings of a healthy etcd', () => {
 });
 
 it('tells that a member was not ready', () => {
-  expect(told(start, line(9, 'info', 'opened backend db')).answer).toMatch(/infra1 was still not ready .*, 9 s after/);
+  expect(told(start, line(9, 'info', 'opened backend db')).answer).toMatch(
+    /infra1 ends before it was ready, 9 s after/,
+  );
   const stopped = line(9, 'info', 'received signal; shutting down', { signal: 'terminated' });
   expect(told(start, stopped).answer).toMatch(/^At 18:45:19 infra1 was stopped by .* 9 s after startup/);
 });

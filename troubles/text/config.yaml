@@ -389,7 +389,7 @@ flags:
   ignored: '{name} is ignored[: did you mean {meant}?]'
   notInVersion: '{name} is ignored: etcd {version} has no such setting'
   ignoredFix: Correct or remove the ignored settings.
-  removedFix: Replace these flags before the next upgrade.
+  removedFix: Replace each flag when you upgrade to a version that has its successor, and no earlier. etcd does not start with a flag that it does not know.
   noneTwice: none
   generated: the settings in the file that RKE2 or k3s generates on the node were not checked
   generatedFix: Run "sudo bench check --endpoints local" on that node.

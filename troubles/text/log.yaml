@@ -83,12 +83,13 @@ restarts:
 was: '{members|was|were}'
 noSlowSync: no WAL fsync took more than 1 s
 joined: '{when} a voter was added, which stopped writes for about {ms}, until it had started.'
-paused: '{when} the log of {member} has a gap, and then a start without a preceding shutdown.'
+paused: '{when} the log of {member} has a gap, and continues with a new process. No shutdown was logged.'
 killedStarting: '{member} was killed from outside before it was ready, and logged no error'
 upTo: up to {longestMs}
 # Clauses that are appended to the sentence of a problem.
 after:
   noLeader: there was no leader when the logs end
+  exceptStalls: ', not counting those that waited for a slow fsync or a defragmentation'
   orDisk: ', or its disk stalled (this excerpt may lack the fsync warning)'
   stayedDown: ', and the logs show no restart'
   restarted: ', and restarted {afterMs} later'
@@ -109,7 +110,7 @@ quiet:
   unexplained: '{observations} Nothing else in the etcd log explains this ({read}, {period}).'
   stopped: '{when} {member} was stopped by an external signal (SIGTERM)[ {upMs} after startup], and did not restart in this log; etcd itself did not fail.'
   other: 'A client or wrapper of etcd reports: {problem}{evidence}.'
-  notReady: '{member} was still not ready at the end of its log[, {afterMs} after it started].'
+  notReady: 'The log of {member} ends before it was ready[, {afterMs} after it started].'
   unknownMessage: '{member} logged an unrecognized {isError|error|warning}[ {repeats}]{quote}.'
   knownMessage: '{member} logged a warning[ {repeats}]{quote}.'
   lateHeartbeats: '{member} sent heartbeats up to {ms} late, which points to a slow disk or CPU starvation. That is a problem only if it happens often.'

@@ -196,9 +196,9 @@ function areSlowWrites({ facts, seconds, count }: Told): boolean {
   return facts.why === 'write' && (seconds ?? 0) >= 0.3 && count >= 3;
 }
 
-/** A starting member may send its first request before it has a leader. That request times out, and the retry succeeds. */
-function isFirstRequest({ by, count, toMs }: Told, entries: readonly Told[]): boolean {
-  return count === 1 && between(about(by, ['published'], entries), toMs, toMs + 1_000).length > 0;
+/** A starting member may send its first request before it has a leader. That request fails, and a retry succeeds. */
+function isFirstRequest({ by, fromMs, toMs }: Told, entries: readonly Told[]): boolean {
+  return toMs - fromMs < 1_000 && between(about(by, ['published'], entries), toMs, toMs + 1_000).length > 0;
 }
 
 /** A read retries every 500 ms. This many retries in a row outlast an election. */
@@ -262,6 +262,6 @@ export function slowRequests(member: MemberLog, story: ClusterStory): readonly S
     ({ fromMs, toMs }) => toMs >= span.fromMs && fromMs <= span.toMs,
   );
   const facts = { time: formatDurationMs(Math.max(worst, longestMs(meanwhile))) };
-  const after = describeSlowestStep(member, story);
+  const after = slow.length < told.length ? text.after.exceptStalls : describeSlowestStep(member, story);
   return [{ trouble, members: [member.name], facts, after, ...span }];
 }

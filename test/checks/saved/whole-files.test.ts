@@ -71,10 +71,11 @@ describe('a healthy file passes, with one member', () => {
       'an error only has the name of the pod': [ready(1), klog('"Failed to create" err="pods etcd-m1 already exists"')],
       'an error only has a path': [ready(1), "ls: cannot access '/certs/etcd': No such file or directory"],
       'one watch was compacted': [ready(1), klog('etcdserver: mvcc: required revision has been compacted')],
-      'the API server started first': [
+      'a starting member retried at once': [
+        begin(0),
+        [1, 1, 1].map((at) => line(at, 'warn', 'failed to publish local member to cluster through raft')),
+        line(1, 'info', 'published local member to cluster through raft'),
         ready(1),
-        klog('dial tcp 127.0.0.1:2379: connect: connection refused'),
-        klog('Serving securely on [::]:6443'),
       ],
       'one call failed': [healthy, klog('dial tcp 127.0.0.1:2379: connect: connection refused')],
       'someone mistyped a URL long ago': [begin(0), ready(1), plainHttp(2, '10.0.0.9'), idle(3)],
@@ -183,7 +184,7 @@ it.each([
   [checkPerf.with(1, 'Slowest request took too long: 0.9s'), /^FAIL .* 900 ms \(limit 500 ms\).* bench run s /],
   [
     ['benchmark --clients=50 range a', ' Stddev: 0.1 secs.', ' Requests/sec: 1200.4', ' 99% in 0.0500 secs.'],
-    /^PASS .* 1,200 reads\/s .* 50 ms .* bench run range-max --clients 50 /,
+    /^PASS .* 1,200 reads\/s .* 50 ms; .* bench run range-max --clients 50 /,
   ],
   [
     ['fio-3.28', 'sync percentiles (usec):', '| 99.00th=[ 5000]'],
