@@ -47,12 +47,13 @@ export function renderAnswer(answer: Answer, { width, all }: AnswerTextOptions):
   const chronology = period && chronologyTable(period);
   // In a period with many incidents, "0 checks passed" would read as a cluster that is failing now.
   const isCounted = period === undefined || findings.some(({ status }) => status === 'pass');
+  const counts = isCounted ? countWords(findings, { all, troubles }) : '';
   const told = news.flatMap(({ tells = [] }) => tells);
   const isShown = all || troubles.length > 0 || answer.causes.length > 0;
   const wrapped = (start: string, lines: readonly string[]): readonly string[] =>
     lines.flatMap((line) => wrapText(start, sentence(line, names), width));
   const lines = [
-    ...wrapText(word, `${meaning}${isCounted ? countWords(findings, { all, troubles }) : ''}`, width),
+    ...wrapText(word, counts === '' ? meaning : meaning.replace(/\.$/, '') + counts, width),
     ...wrapped(indent, facts),
     ...targetsOf(answer).flatMap((target) => {
       const [first = '', ...more] = ownFacts(target, notes);

@@ -58,6 +58,7 @@ repeats:
 # A lost quorum that has the same cause for every peer. The keys of `common` are problem ids.
 quorum:
   lost: '{cause}, so {who} could not elect a leader without a quorum'
+  killedWaiting: '{cause}, so {member} had no quorum, and was killed before it was ready'
   common:
     peer-without-name: 'the {targets|hostname|hostnames} {targets} of {peers} {targets|does|do} not resolve in DNS'
     peer-down: '{peers} {peers|is|are} not running, or {peers|listens|listen} on another address (connection refused at {targets})'
@@ -65,7 +66,7 @@ quorum:
   unanswered: '{peers} {peers|is|are} down or unreachable ({count} election terms passed without a new leader, and the log shows no vote from a peer)'
 # What changed shortly before a problem began, and whether it recurs. They are appended to its sentence.
 circumstances:
-  preceded: '; it began {afterMs} after {change}'
+  preceded: '; it began[ {afterMs}] after {change}'
   changedStart: '; just before, {member} had restarted, and {differences}'
   differs: '{name} changed from {before} to {after}'
   version: the etcd version

@@ -46,6 +46,7 @@ fio:
 iostat:
   slow: 'writes to {device} took {writeMs} on average in iostat ({busyShare} busy), and etcd needs an fsync p99 under {limitMs}'
   measured: 'writes to {device} took {writeMs} on average in iostat ({busyShare} busy), which does not show whether the fsync p99 is under {limitMs}'
+  idle: 'iostat shows no write latency on {device}, so it does not show whether the fsync p99 is under {limitMs}'
 
 checkPerf: 'etcdctl check perf {result}: {writes}[ of {planned}] writes/s[, {errors} {errors|error|errors}][, slowest request {slowestMs} (limit 500 ms)][, standard deviation {stddevMs} (limit 100 ms)]'
 

@@ -73,7 +73,7 @@ function precedingEvent({ trouble, fromMs }: Seen, story: ClusterStory): string 
     const kind = changes.find((each) => each === entry.kind);
     if (kind === undefined || isReplayed(entry)) continue;
     const values = { member: entry.by, peer: story.nameOf(entry.facts.peer) };
-    const afterMs = Math.round((fromMs - entry.fromMs) / 100) * 100;
+    const afterMs = Math.round((fromMs - entry.fromMs) / 100) * 100 || null;
     return text.circumstances.preceded({ afterMs, change: text.circumstances[kind](values) });
   }
   return null;

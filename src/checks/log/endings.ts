@@ -14,6 +14,7 @@ import type { ClusterStory, Told } from './cluster-story.ts';
 import { isDamage } from './damage.ts';
 import type { ProcessEnd } from './ends.ts';
 import { lastErrors, lastProof, provenBy, toldOf } from './errors.ts';
+import { commonCause, reasonFor } from './reach.ts';
 import { between, runsOf } from './sorted.ts';
 
 /** The problem for each kind of final log entry. */
@@ -163,9 +164,20 @@ function loopCause(story: ClusterStory, run: readonly Exit[]): Seen {
   const isKilledStarting = last.trouble.trouble === 'killed-unseen' && run.slice(1).every(({ end }) => !end.hasServed);
   return {
     ...{ ...last.trouble, members: [member.name], fromMs: first.end.atMs, toMs: holds ? story.toMs : backMs, holds },
-    ...(isKilledStarting && { words: text.killedStarting({ member }), remedy: ways.outside }),
+    ...(isKilledStarting && killedStarting(first.end, last.end, story)),
     after: (holds ? text.after.crashLoop : text.after.crashLoopEnded)({ count: run.length }),
   };
+}
+
+/** etcd is not ready without a quorum, so the start timeout of its supervisor is then only an effect. */
+function killedStarting(first: ProcessEnd, { member, life }: ProcessEnd, story: ClusterStory): Partial<Seen> {
+  const logged = (kind: Told['kind']): readonly Told[] =>
+    about(member, [kind], story.entries).filter(({ fromMs, toMs }) => toMs >= life.fromMs && fromMs <= life.toMs);
+  const probes = logged('peer-unhealthy');
+  const cause = logged('campaigned').length > 0 ? commonCause(probes, story) : null;
+  if (cause === null) return { words: text.killedStarting({ member }), remedy: ways.outside };
+  const { remedy } = troubles[reasonFor(probes.at(-1)!.facts.why).trouble];
+  return { words: text.quorum.killedWaiting({ cause, member }), remedy, fromMs: first.life.fromMs };
 }
 
 /** A crash loop is over once a process clearly outlives its predecessors. */

@@ -68,7 +68,7 @@ export function missingMajorities(story: ClusterStory): readonly Seen[] {
 }
 
 /** Why the peers are unreachable, with their hostnames or addresses. Null unless the last probe of each one failed in the same way. */
-function commonCause(probes: readonly Told[], { nameOf }: ClusterStory): string | null {
+export function commonCause(probes: readonly Told[], { nameOf }: ClusterStory): string | null {
   const errors = new Map(probes.map(({ facts }) => [facts.peer, facts.why ?? '']));
   const [reason, ...others] = new Set([...errors.values()].map((error) => reasonFor(error).trouble));
   const targets = [...errors.values()].flatMap((error) => dialTarget.exec(error)?.[1] ?? []);

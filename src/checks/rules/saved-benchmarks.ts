@@ -55,7 +55,7 @@ function judgeBenchmark(run: BenchmarkRecord): CheckJudgement {
 function judgeIostat(record: IostatRecord, limitMs: number): CheckJudgement {
   return record.writeMs > limitMs
     ? { status: 'warn', evidence: text.iostat.slow({ ...record, limitMs }) }
-    : { status: 'skip', evidence: text.iostat.measured({ ...record, limitMs }) };
+    : { status: 'skip', evidence: text.iostat[record.writeMs > 0 ? 'measured' : 'idle']({ ...record, limitMs }) };
 }
 
 /** Unless the files show another problem, the measurement is the result, and a run is the next step. */

@@ -115,8 +115,8 @@ export function isAboutEtcd(text: string, trouble: TroubleId | null, isInContext
   return (etcdMention.test(text) || (isInContext && libraryError.test(text))) && !otherService.test(text);
 }
 
-/** A path, or the name of a pod or a volume. */
-const objectName = /\/etcd\b|\betcd[-_/][\w.-]+/g;
+/** A path, or the name of a pod, a namespace or a volume. */
+const objectName = /[/_-]etcd\b(?:[-_/][\w.-]+)?|\betcd[-_/][\w.-]+/g;
 
 /** Whether etcd occurs only in the name of something, so that the error is not that of a call to etcd. */
 export function onlyNamesEtcd(text: string): boolean {

@@ -69,6 +69,7 @@ describe('a healthy file passes, with one member', () => {
         'May 04 08:01:00 h dockerd[9]: 2026/05/04 08:01:00 http: superfluous call',
       ],
       'an error only has the name of the pod': [ready(1), klog('"Failed to create" err="pods etcd-m1 already exists"')],
+      'an error only has the namespace': [ready(1), klog('Failed to create "00_etcd-cm.yaml": no "openshift-etcd"')],
       'an error only has a path': [ready(1), "ls: cannot access '/certs/etcd': No such file or directory"],
       'one watch was compacted': [ready(1), klog('etcdserver: mvcc: required revision has been compacted')],
       'a starting member retried at once': [
@@ -133,6 +134,20 @@ it.each([
     /WAL fsync took 2 s \(a paused process or VM has the same effect\)/,
   ],
   [
+    'the missing quorum behind a start timeout',
+    [0, 100, 200, 300]
+      .flatMap((at) => [
+        begin(at),
+        line(at + 2, 'info', 'a1a1a1a1 became pre-candidate at term 2'),
+        line(at + 5, 'warn', 'prober detected unhealthy status', {
+          'remote-peer-id': 'b2',
+          error: 'dial tcp 10.0.0.2:2380: connect: connection refused',
+        }),
+      ])
+      .slice(0, -2),
+    /connection refused at 10.0.0.2:2380\), so m1 had no quorum, and was killed before it was ready/,
+  ],
+  [
     'each of many callers',
     Array.from({ length: 30 }, (_, i) => plainHttp(i, `${i % 2 ? '192.0.2' : '203.0.113'}.${i}`)),
     /from 30 unrelated/,
@@ -194,6 +209,7 @@ it.each([
   [[...iostat('40,0'), ...iostat('1,5')], /^INCONCLUSIVE writes to sda took 1.5 ms/],
   [['fio-3.1'], /^INCONCLUSIVE the fio output has no/],
   [iostat('1,5'), /^INCONCLUSIVE writes to sda took 1.5 ms/],
+  [iostat('0,0'), /^INCONCLUSIVE iostat shows no write latency on sda/],
   [iostat('40,0'), /^WARNING writes to sda took 40 ms .* bench run s /],
 ])('states the result of %j, also from a bundle', async (lines, expected) => {
   const evidence = await collect(lines);
