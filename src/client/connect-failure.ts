@@ -166,6 +166,8 @@ const explanations: Readonly<Record<string, Explanation>> = {
   ],
 };
 
+const openSslReason = /SSL routines:[^:]*:([a-z0-9 ]+)/i;
+
 /** Explains an error of a socket, a TLS handshake or grpc-js. */
 export function connectFailureOf(endpoint: Endpoint, thrown: unknown): ConnectFailure {
   if (thrown instanceof ConnectFailure) return thrown;
@@ -174,7 +176,10 @@ export function connectFailureOf(endpoint: Endpoint, thrown: unknown): ConnectFa
   if (code === 'WIRE_REFUSED') return new ConnectFailure(endpoint, 'closed', messageOf(thrown));
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') return nameMismatch(endpoint, thrown);
   const explanation = code === null ? undefined : explanations[code];
-  if (explanation === undefined) return new ConnectFailure(endpoint, 'other', oneLine(messageOf(thrown)));
+  if (explanation === undefined) {
+    const text = messageOf(thrown);
+    return new ConnectFailure(endpoint, 'other', openSslReason.exec(text)?.[1] ?? oneLine(text));
+  }
   return new ConnectFailure(endpoint, explanation[0], explanation[1], explanation[2] ?? null);
 }
 
@@ -205,7 +210,7 @@ function knownCodeOf(endpoint: Endpoint, thrown: unknown): string | null {
   if (text.startsWith('Name resolution failed')) return 'ENOTFOUND'; // grpc-js says no more
   if (text === 'Protocol error') return 'WIRE_PEER_OTHER';
   if (text === 'Failed to connect') return endpoint.secure ? 'WIRE_CLOSED_AFTER_TLS' : 'WIRE_CLOSED';
-  const reason = /SSL routines:[^:]*:([a-z0-9 ]+)/i.exec(text)?.[1];
+  const reason = openSslReason.exec(text)?.[1];
   if (reason !== undefined) return `ERR_SSL_${reason.trim().toUpperCase().replaceAll(' ', '_')}`;
   return /\b(E[A-Z]{4,})\b/.exec(text)?.[1] ?? code;
 }

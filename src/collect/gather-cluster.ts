@@ -76,9 +76,10 @@ export interface GatherOptions extends InspectionOptions {
 
 export async function gatherCluster(options: GatherOptions): Promise<ClusterEvidence> {
   const evidence = await gatherOnce(options);
-  // A hash crashes a member that has a corrupt page, after it has reported its status.
-  const isOutdated = evidence.members.some(({ hash }) => hash.code === 'disconnected');
-  return isOutdated ? gatherOnce(options) : evidence;
+  // A member may exit after it has reported its status: in a crash loop, or when a hash reads a corrupt page.
+  const ofMembers = evidence.members.flatMap(({ status, reads, hash }) => (status.value ? [reads, hash] : []));
+  const later = [evidence.alarms, evidence.keyMarks, ...ofMembers];
+  return later.some((seen) => seen?.code === 'disconnected') ? gatherOnce(options) : evidence;
 }
 
 async function gatherOnce(options: GatherOptions): Promise<ClusterEvidence> {

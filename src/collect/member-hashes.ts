@@ -10,7 +10,7 @@ import type { HashEvidence, StatusEvidence } from './cluster-evidence.ts';
 import type { PageCheck } from './page-check.ts';
 import { hashAtPeer, peerListAt } from './peer-port.ts';
 import { found, type Missing, type Seen, unseen } from './seen.ts';
-import { failed, isCut, passwordWithheld, type ServerCaller, whyOf } from './server-calls.ts';
+import { failed, passwordWithheld, type ServerCaller } from './server-calls.ts';
 
 /** A member reads this much in about a second. */
 export const hashBytesMax = 100 * 1024 * 1024;
@@ -100,7 +100,6 @@ async function hashOf(member: Known, revision: number, around: Around): Promise<
     });
     return found({ revision, compactRevision: response.compact_revision, hash: response.hash });
   } catch (thrown) {
-    if (isCut(thrown) && failed(thrown).code !== 'tunnel') return unseen(whyOf(thrown), 'disconnected');
     const isWithheld = member.places.every(({ isTrusted }) => !isTrusted) && targetFailure(thrown)?.code === 'AUTH';
     if (isWithheld) return passwordWithheld;
     // Members that lost their data have other users, or none, and know no token of the others.

@@ -344,6 +344,7 @@ export function whyOf(thrown: unknown): string {
 
 export function failed(thrown: unknown): Missing {
   if (thrown instanceof ConnectFailure && thrown.kind === 'tunnel') return unseen(thrown.why, 'tunnel');
+  if (isCut(thrown)) return unseen(whyOf(thrown), 'disconnected');
   return unseen(whyOf(thrown), whyOf(thrown).includes('permission denied') ? 'permission-denied' : undefined);
 }
 

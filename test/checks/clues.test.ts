@@ -509,3 +509,12 @@ it('blames the proxy of a member without a leader only if its peers are running'
   expect(headlineWith({ takesConnections: true, clockAheadMs: found(0) })).toMatch(/^infra3 connects .* proxy/);
   expect(headlineWith({ clockAheadMs: unseen('refused'), certificates: [] })).toMatch(/^infra1 and infra2 are down/);
 });
+
+it.each([
+  ['infra3', ['infra3 certificate-not-allowed']],
+  ['stranger', []],
+])('a certificate that %s presents to the peer port explains only a member at that address', (host, reasons) => {
+  const fields = { 'remote-addr': `${host}:4711`, error: 'client certificate authentication failed' };
+  const story = logOf(...start(hour, 'infra1', 'a1'), [100, 'warn', 'rejected connection on peer endpoint', fields]);
+  expect(reasonsIn(cluster(without('a3'), { story }))).toEqual(reasons);
+});

@@ -27,7 +27,7 @@ const probe = (peer: string, error: string): string =>
 
 it.each([
   ['dial tcp: lookup HOST on 10.0.0.10:53: no such host', /:00 the hostnames b and c of .* do not resolve/],
-  ['dial tcp HOST:2380: i/o timeout', /:00 a firewall drops peer traffic to b:2380 and c:2380/],
+  ['dial tcp HOST:2380: i/o timeout', /:00 a firewall or the network drops peer traffic to b:2380 and c:2380/],
   ['dial tcp HOST:2380: connect: connection refused', /are not running.* refused at b:2380 and c:2380/],
 ])('leads with the cause if all peers fail with "%s"', (error, words) => {
   const probes = ['b', 'c'].map((host) => probe(host.repeat(6), error.replace('HOST', host)));

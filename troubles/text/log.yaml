@@ -62,7 +62,7 @@ quorum:
   common:
     peer-without-name: 'the {targets|hostname|hostnames} {targets} of {peers} {targets|does|do} not resolve in DNS'
     peer-down: '{peers} {peers|is|are} not running, or {peers|listens|listen} on another address (connection refused at {targets})'
-    peer-cut-off: 'a firewall drops peer traffic to {targets}, or the {peers|host|hosts} of {peers} {peers|is|are} down'
+    peer-cut-off: 'a firewall or the network drops peer traffic to {targets}, or the {peers|host|hosts} of {peers} {peers|is|are} down'
   unanswered: '{peers} {peers|is|are} down or unreachable ({count} election terms passed without a new leader, and the log shows no vote from a peer)'
 # What changed shortly before a problem began, and whether it recurs. They are appended to its sentence.
 circumstances:

@@ -11,7 +11,8 @@ error:
   refused: '{program} could not connect to etcd[ at {endpoint}]: connection refused[ ({times})], so etcd was not listening there'
   timeout: '{program} got no response from etcd[ at {endpoint}]: "{message}"[ ({times})]'
   unknown: '{program} reports an error about etcd[ at {endpoint}]: "{message}"[ ({times})]'
-  times: '{count} times[, last at {time}]'
+  # Only the end of a long log is read.
+  times: 'at least {count} times[, last at {time}]'
   reason: '{program} reports that {problem}'
   start: '{member} does not start: {problem}'
 

@@ -3,6 +3,7 @@ import { maxOf, minOf } from '../../base/extremes.ts';
 import { roundNonZero } from '../../base/figures.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { sum } from '../../base/sum.ts';
+import { endpointOf } from '../../collect/ask-servers.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { LocalMemberEvidence, MemberArtifacts } from '../../collect/member-artifacts.ts';
 import type { LogEntry } from '../../logs/process-log.ts';
@@ -22,6 +23,7 @@ import { type Clue, fullShares } from '../diagnosis/causes.ts';
 import { assessLogs, type LogAssessment } from '../log/assess-logs.ts';
 import { effectOf } from '../log/cause.ts';
 import { describeWarning, errorCause, ongoingWarnings, provenBy } from '../log/errors.ts';
+import { callerAt, certificateWords } from '../log/refusals.ts';
 import { restartLoopOf } from '../log/restart-loop.ts';
 
 const hourMs = 3_600_000;
@@ -248,12 +250,21 @@ export class Logs {
 
   #isRejected(name: string, id: string | null): boolean {
     return this.#logs.some((log) =>
-      log.entries.some(({ kind, facts: { peer, why = '' }, toMs }) => {
+      log.entries.some(({ kind, facts: { peer, port, name: address = '', why = '' }, toMs }) => {
         const isRejection = kind === 'other-cluster' || kind === 'other-member' || /x509|tls:/.test(why);
         const isAboutIt = peer !== undefined && (log.name === name || peer === id);
-        return isRejection && isAboutIt && this.#ageMs(toMs, log) < recentMs;
+        const isFromIt = port === 'peer' && certificateWords.test(why) && this.#silentMemberAt(address) === name;
+        return ((isRejection && isAboutIt) || isFromIt) && this.#ageMs(toMs, log) < recentMs;
       }),
     );
+  }
+
+  /** The side that rejects a certificate logs only the caller's address. Undefined if members share that address. */
+  #silentMemberAt(address: string): string | undefined {
+    const [member, other] = (this.#cluster?.members ?? []).filter(({ peerUrls }) =>
+      peerUrls.some((url) => endpointOf(url)?.host === callerAt(address)),
+    );
+    return other === undefined && member?.status.value === null ? member.name : undefined;
   }
 
   /** Whether these are the last lines that the member wrote. That is unknown for a copy, so a copy must be recent. */

@@ -99,3 +99,17 @@ it('asks the peers of a member that is down, unless they do not list it', async 
   expect(unlisted!.id).toBe('unreachable');
   expect(withoutQuorum).toMatchObject({ id: 'members', members: ['m1', 'm2'] });
 });
+
+it('reports a member that exits after it has sent its status', async () => {
+  const proxy = `net.createServer((client) => {
+    const server = net.connect(2379, "127.0.0.1").on("error", () => client.destroy());
+    client.on("error", () => {}).on("data", (data) => data.includes("GET /metrics") && child_process.exec("kill -9 $!"));
+    client.pipe(server).pipe(client);
+  }).listen(3379, () => fs.writeFileSync("held", ""))`;
+  const [cause] = await causesIn(`
+    cluster=m1=http://127.0.0.1:2380; member 1; ready 1
+    node -e "${proxy.replaceAll('"', "'")}" >/dev/null &
+    until [ -e held ]; do sleep 0.1; done
+    node ${main} check --endpoints 127.0.0.1:3379 --log m1.log --json | tr -d '\\n'`);
+  expect(cause).toMatchObject({ id: 'unreachable' });
+});
