@@ -145,6 +145,9 @@ areas:
     etcd: [3.7.4]
     tests:
       - hosts/experiments
+  ssh-overhead:
+    etcd: [3.7.4]
+    tests:
       - hosts/overhead
   soak:
     etcd: [3.7.4]

@@ -1,5 +1,6 @@
-// `npm run bench:null [CLIENTS CONNECTIONS SECONDS]`: the load generator against a server of ours that answers a put with
+// `npm run bench:null [CLIENTS CONNECTIONS SECONDS [floor]]`: the load generator against a server of ours that answers a put with
 // nothing but a header, in a process of its own: what the generator and the wire engine cost, and how far they go.
+// With `floor`, the server is floor.mjs.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runLoad } from '../../build/bench/load/load.js';
@@ -10,8 +11,11 @@ import { startServer } from './server.mjs';
 
 const [clients = 1000, connections = 100, seconds = 6] = process.argv.slice(2).map(Number);
 const [port] = await freePorts(1, Math.random);
-const program = join(import.meta.dirname, '../tools/null-server-process.mjs');
-const server = await startServer([process.execPath, program, `${port}`], /listening/);
+const [program, ...args] = process.argv[5] === 'floor' ? ['floor.mjs', 'answer'] : ['../tools/null-server-process.mjs'];
+const server = await startServer(
+  [process.execPath, join(import.meta.dirname, program), ...args, `${port}`],
+  /listening/,
+);
 const cpuSeconds = () => parseProcessCpuSeconds(readFileSync(`/proc/${server.pid}/stat`, 'latin1'));
 
 const phase = { arrival: { model: 'closed' }, count: null, mix: [{ op: 'put', weight: 1 }] };

@@ -1,10 +1,10 @@
-// `npm run bench:peers [-- ROUNDS SECONDS DIR]`: the CPU that load generators need for a put: bench, and those of h2load, etcd's
+// `npm run bench:peers [-- ROUNDS SECONDS DIR]`: the CPU that load generators need for a put: bench, floor.mjs, and those of h2load, etcd's
 // `benchmark` and ghz that are in PATH. They take turns, each against a fresh etcd of PATH: a server that costs nothing
 // answers hundreds of puts in one write, which no user meets, and makes every generator look lighter than it is. etcd's data go
 // to DIR, by default into memory: on a slow disk it is the disk that sets the pace, and generators wake up for a few answers each.
 //
 // All are measured from outside and alike: CPU time from /proc, puts by etcd's revision, between two moments at full load.
-// bench and `benchmark` make a new key for every put; h2load and ghz send the same bytes again and again.
+// bench and `benchmark` make a new key for every put; the others send the same bytes again and again.
 import { spawn } from 'node:child_process';
 import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -73,6 +73,11 @@ const generators = [
       '--max-bytes=4GiB',
       `--out=${directory}`,
     ],
+  },
+  {
+    name: 'floor',
+    program: process.execPath,
+    args: (address) => [join(import.meta.dirname, 'floor.mjs'), 'send', address.split(':')[1], String(lifeSeconds)],
   },
   {
     name: 'h2load',
