@@ -4,6 +4,7 @@ import { assert } from '../../base/assert.ts';
 import { nowMs } from '../../base/clock.ts';
 import { ExitCode, messageOf } from '../../base/failure.ts';
 import { ConnectFailure, failureOfConnect } from '../../client/connect-failure.ts';
+import { flushSockets } from '../../wire/socket.ts';
 import { prepareRecorders } from '../measure/histogram.ts';
 import { LaneCounters, wakeIndex } from './load-progress.ts';
 import { LaneHost, type PhaseStart } from './lane-host.ts';
@@ -73,7 +74,7 @@ function connectFailed(thrown: unknown): FromLane {
 
 function runPhase(lane: LaneHost, start: PhaseStart): void {
   void lane.runPhase(start).then((report) => tell({ kind: 'phaseEnd', report }));
-  setTimeout(() => lane.wake(), start.startUs / 1e3 - nowMs()); // a closed loop has no pacer
+  setTimeout(() => lane.wake(), Math.max(0, start.startUs / 1e3 - nowMs())); // a closed loop has no pacer
 }
 
 /** Waits for the pacer without blocking the event loop. If it misses a wake-up, the next tick comes soon. */
@@ -81,6 +82,7 @@ function waitForPacer(lane: LaneHost, counters: LaneCounters): void {
   const again = (): void => {
     const seen = Atomics.load(counters.words, wakeIndex);
     lane.wake();
+    flushSockets(); // otherwise the requests wait for the end of this turn of the event loop
     const waiting = Atomics.waitAsync(counters.words, wakeIndex, seen);
     if (waiting.async) void waiting.value.then(again);
     else setImmediate(again); // the word changed before the wait began

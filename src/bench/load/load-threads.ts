@@ -4,6 +4,7 @@
  */
 import { Worker } from 'node:worker_threads';
 import { availableParallelism } from 'node:os';
+import { setFlagsFromString } from 'node:v8';
 import { Failure } from '../../base/failure.ts';
 import { builtFile } from '../../base/files.ts';
 import { sum } from '../../base/sum.ts';
@@ -162,6 +163,8 @@ export class ThreadPool {
 }
 
 function startThreads(lanes: number): StartedThreads {
+  // V8 takes a thread under a light load for idle, and compacts its heap, which pauses it for over 10 ms. Only new threads are affected.
+  setFlagsFromString('--no-memory-reducer');
   return {
     lanes: Array.from({ length: lanes }, () => new LaneThread()),
     pacer: new Worker(builtFile('bench/load/pacer-thread.js')),

@@ -4,8 +4,11 @@
  */
 import { monitorEventLoopDelay, performance, PerformanceObserver, type EventLoopUtilization } from 'node:perf_hooks';
 
-/** In ms, between two samples of the delay. Each measured delay includes it, so it is subtracted. */
-const resolutionMs = 1;
+/**
+ * The time between two samples of the delay. Each measured delay includes it, so it is subtracted. Every sample wakes the
+ * thread, so a shorter time costs CPU under a light load.
+ */
+const resolutionMs = 10;
 
 export interface LoopReport {
   readonly lagP99Ms: number;
@@ -65,11 +68,14 @@ export class IdleWatch {
   /** Whether there was no idle time in the last 200 ms. */
   exhausted = false;
   #last: EventLoopUtilization = performance.eventLoopUtilization();
+  #lastMs = performance.now();
 
   /** Call it every few milliseconds. */
   tick(): void {
+    const timeMs = performance.now();
+    if (timeMs - this.#lastMs < windowMs) return;
+    this.#lastMs = timeMs;
     const { idle, active } = performance.eventLoopUtilization(this.#last);
-    if (idle + active < windowMs) return;
     this.exhausted = idle < (idle + active) * idleShareMin;
     this.#last = performance.eventLoopUtilization();
   }
