@@ -40,7 +40,7 @@ export class KeyArena {
   /** Adds the key that `probe` has read from `source`, and notes its place in the slot's row. */
   addProbed(slot: number, probe: Probe, source: Uint8Array, start: number): void {
     const length = probe.length;
-    if (length > probeBytesMax || !isLittleEndian) {
+    if (length > probeBytesMax) {
       this.add(slot, source, start, start + length);
       return;
     }
@@ -59,6 +59,7 @@ export class KeyArena {
     const isLong = entryBytes > sharedEntryBytesMax;
     const chunk = isLong ? this.#addChunk(this.#allocate(entryBytes)) : this.#roomFor(entryBytes);
     const offset = this.#place(chunk, slot, length, entryBytes);
+    if (length % 4 !== 0) this.#words[chunk]![(offset + length) >> 2] = 0; // a reused chunk has old bytes
     copyInto(this.#bytes[chunk]!, offset, source, start, end);
   }
 
@@ -216,16 +217,11 @@ export function fragmentOf(bytes: Uint8Array, from: number, end: number): number
   return word ^ 0x80000000;
 }
 
-const isLittleEndian = new Uint8Array(Int32Array.of(1).buffer)[0] === 1;
-
-/**
- * The words of a probe are little-endian. On a big-endian machine this finds nothing, and the tree is searched instead.
- */
+/** Both keys fill their last word with zeros. */
 function equalWords(a: Int32Array, aStart: number, b: Int32Array, lengthBytes: number): boolean {
-  const whole = lengthBytes >> 2;
-  for (let i = 0; i < whole; i++) if (a[aStart + i] !== b[i]) return false;
-  const rest = lengthBytes & 3;
-  return rest === 0 || ((a[aStart + whole]! ^ b[whole]!) & ((1 << (rest * 8)) - 1)) === 0;
+  const count = (lengthBytes + 3) >> 2;
+  for (let i = 0; i < count; i++) if (a[aStart + i] !== b[i]) return false;
+  return true;
 }
 
 function entryBytesOf(keyBytes: number): number {

@@ -158,8 +158,9 @@ const mixB = 0x1b873593;
 
 /** A key that is looked up, read once: its hash, and its bytes as words for a fast comparison. */
 export class Probe {
-  /** The bytes of a key up to `probeBytesMax`, four to a little-endian word. The last word is filled up with zeros. */
+  /** The bytes of a key up to `probeBytesMax`, four to a word. The last word is filled up with zeros. */
   readonly words = new Int32Array(probeBytesMax / 4);
+  readonly #bytes = new Uint8Array(this.words.buffer);
   hash = 0;
   length = 0;
 
@@ -177,25 +178,19 @@ export class Probe {
     this.hash = hash ^ (hash >>> 16);
   }
 
+  /** One native copy takes half the time of assembling the words of a 256 B key from its bytes. */
   #readWords(source: Uint8Array, start: number, end: number, seed: number): number {
     const words = this.words;
-    const whole = start + ((end - start) & ~3);
+    const count = (end - start + 3) >> 2;
+    if (count > 0) words[count - 1] = 0;
+    this.#bytes.set(source.subarray(start, end));
     let hash = seed;
-    let index = 0;
-    for (let i = start; i < whole; i += 4) {
-      const word = source[i]! | (source[i + 1]! << 8) | (source[i + 2]! << 16) | (source[i + 3]! << 24);
-      words[index++] = word;
-      hash = mixed(hash, word);
-    }
-    if (whole === end) return hash;
-    let word = 0;
-    for (let i = end - 1; i >= whole; i--) word = (word << 8) | source[i]!;
-    words[index] = word;
-    return mixed(hash, word);
+    for (let i = 0; i < count; i++) hash = mixed(hash, words[i]!);
+    return hash;
   }
 }
 
 function mixed(hash: number, word: number): number {
   const mixedWord = Math.imul(word, mixA);
-  return Math.imul(hash ^ ((mixedWord << 15) | (mixedWord >>> 17)), mixB) + 0x6b64e654;
+  return (Math.imul(hash ^ ((mixedWord << 15) | (mixedWord >>> 17)), mixB) + 0x6b64e654) | 0;
 }
