@@ -28,7 +28,7 @@ describe.skipIf(disks.refusal !== '')(title, () => {
 
   it.each([
     { order: ['slow', 'fast'], said: /Move the WAL to disk fast, which gives [\d.]+ times the throughput / },
-    { order: ['fast', 'slow'], said: /Keep the WAL with the data: a WAL on disk slow gives 0\./ },
+    { order: ['fast', 'slow'], said: /Keep the WAL with the data: a WAL on disk slow is slower, with 0\./ },
   ])('the faster wins, whichever comes first: $order', { timeout: 300_000 }, async ({ order, said }) => {
     const named = order.flatMap((name) => ['--disk', `${name}=${name === 'slow' ? slow : fast}`]);
     expect(await saidOf('disk-placement', ...load, '--set', two, ...named)).toMatch(said);
