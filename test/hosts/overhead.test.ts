@@ -24,7 +24,7 @@ async function measure(load: string) {
 /** The figures through ssh, relative to those of local members. */
 async function compare(load: string) {
   const sides = ['--ssh h1,h2,h3 --dir /mnt/c', '--out results'];
-  const pairs = [];
+  const pairs: Awaited<ReturnType<typeof measure>>[][] = [];
   for (let i = 0; i < 6; i++) {
     const both = [];
     for (const side of i % 2 === 0 ? [0, 1] : [1, 0]) both[side] = await measure(`${load} ${sides[side]}`);
