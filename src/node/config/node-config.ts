@@ -73,7 +73,7 @@ const quotaBytesRecommended = 8 * 2 ** 30;
 /** etcd warns if --max-request-bytes is larger. */
 const requestBytesRecommended = 10 * 2 ** 20;
 /** etcd's is 10,000. WAL syncs wait behind a commit on the same disk, so the size of a commit sets the tail latency. */
-const batchLimitDefault = 1_000;
+const batchLimitDefault = 4_000;
 /**
  * etcd's is 100 ms. The log keeps what the backend does not have yet, so a longer one loses nothing, and with few clients each
  * commit delays the puts beside it.

@@ -16,7 +16,8 @@ const directoryMode = 0o700;
  * Writes up to this size are made at once, on the calling thread. For 1.4 KB the way through the thread pool costs 50
  * us of latency and as much CPU; copying them into the page cache costs 4 us. Measured, p50 of write + fdatasync in a
  * file of zeros: 0.19 ms at once, 0.24 ms through the pool, 0.21 ms with O_DSYNC, which would hide the write from the
- * metrics. A copy of 128 KiB takes 40 us of the event loop, so the pool gets such writes.
+ * metrics. A limit of 2 MiB gains 3 % under full load, but when too many pages are dirty, the kernel pauses a writer in
+ * proportion to its bytes, which would delay heartbeats.
  */
 export const inlineWriteBytesMax = 64 * 1024;
 
