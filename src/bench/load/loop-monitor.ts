@@ -5,10 +5,10 @@
 import { monitorEventLoopDelay, performance, PerformanceObserver, type EventLoopUtilization } from 'node:perf_hooks';
 
 /**
- * The time between two samples of the delay. Each measured delay includes it, so it is subtracted. Every sample wakes the
- * thread, so a shorter time costs CPU under a light load.
+ * The time between two samples of the delay. Each measured delay includes it, so it is subtracted. At 150 requests/s,
+ * 10 ms saves 4 % of the CPU time, but the p99 of the schedule slip rises by half.
  */
-const resolutionMs = 10;
+const resolutionMs = 1;
 
 export interface LoopReport {
   readonly lagP99Ms: number;
