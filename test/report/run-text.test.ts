@@ -57,7 +57,9 @@ it('estimates what a run of the built-in server implies for etcd', () => {
     /enough CPU: an estimated .*\n.*run s --target etcd\n/,
   );
   const targets = xl.result.targets.map((target) => ({ ...target, kind: 'embedded' as const }));
-  expect(summaryOf(reportOf({ ...xl.result, targets }))).toMatch(/probably need more CPU .* --target etcd/);
+  expect(summaryOf(reportOf({ ...xl.result, targets }))).toMatch(/may need more CPU .* --target etcd/);
+  const environment = { ...xl.result.environment, cpuCount: 1 };
+  expect(summaryOf(reportOf({ ...xl.result, targets, environment }))).toMatch(/probably need more CPU/);
 });
 
 it.each(['run-s', 'run-xl', 'timeouts', 'disk-placement', 'leader-loss', 'gate'])('fits %s on a screen', (name) => {

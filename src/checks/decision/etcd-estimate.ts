@@ -9,10 +9,10 @@ const text = verdictText.estimate;
  * server gains more from batching, so the ratio grows with the rate.
  */
 const measured = [
-  { perSec: 150, ratio: 1 },
-  { perSec: 1_000, ratio: 1.3 },
-  { perSec: 8_000, ratio: 2.5 },
-  { perSec: 15_000, ratio: 3.8 },
+  { perSec: 150, ratio: 0.7 },
+  { perSec: 1_000, ratio: 1.4 },
+  { perSec: 8_000, ratio: 1.6 },
+  { perSec: 15_000, ratio: 2.5 },
 ] as const;
 
 /** The ratio depends on the host and the workload, so an estimate within this factor of the available cores decides nothing. */
