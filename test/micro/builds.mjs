@@ -6,15 +6,28 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { median, pairedRatio } from '../../build/bench/measure/statistics.js';
 
-const [other = '', pairs, ...words] = process.argv.slice(2);
-const sides = [
-  { node: process.execPath, main: join(import.meta.dirname, '../../dist/cli/main.js') },
-  { node: process.env.NODE_OTHER ?? process.execPath, main: join(other, 'dist/cli/main.js') },
-];
-if (!existsSync(sides[1].main) || !(pairs >= 2 && pairs <= 100) || words.length === 0) {
-  console.error('usage: npm run bench:builds -- BUILT-CHECKOUT PAIRS WORKLOAD [FLAG...], with 2 to 100 pairs');
+function fail(message) {
+  console.error(message);
   process.exit(2);
 }
+
+function build(checkout, node) {
+  const main = join(checkout, 'dist/cli/main.js');
+  if (!existsSync(main)) fail(`${main} does not exist: name a checkout, and run npm ci in it`);
+  const { stdout, error } = spawnSync(node, ['--version'], { encoding: 'utf8' });
+  if (error) fail(`NODE_OTHER: cannot run ${node} (${error.code})`);
+  return { node, main, name: `${checkout} (Node ${stdout.trim()})` };
+}
+
+const [other, pairs, ...words] = process.argv.slice(2);
+if (!(pairs >= 2 && pairs <= 100) || words.length === 0) {
+  fail('usage: [NODE_OTHER=BINARY] npm run bench:builds -- CHECKOUT PAIRS WORKLOAD [FLAG...], with 2 to 100 pairs');
+}
+const sides = [
+  build(join(import.meta.dirname, '../..'), process.execPath),
+  build(other, process.env.NODE_OTHER ?? process.execPath),
+];
+console.log(`${sides[0].name}, relative to ${sides[1].name}`);
 
 const measures = {
   'requests/s': (target) => target.achievedPerSec,
@@ -25,12 +38,12 @@ const measures = {
   "server's memory, MiB": (target) => target.server.rssBytes / 2 ** 20,
 };
 
-function measure({ node, main }) {
+function measure({ node, main, name }) {
   const out = mkdtempSync(join(tmpdir(), 'bench-builds-'));
   const { stdout, stderr } = spawnSync(node, [main, 'run', ...words, '--json', '--out', out], { encoding: 'utf8' });
   rmSync(out, { recursive: true, force: true });
   const target = stdout && JSON.parse(stdout).targets?.[0];
-  if (!target) throw new Error(`${main} measured nothing: ${stderr}`);
+  if (!target) fail(`${name} measured nothing: ${stderr.trim()}`);
   return target;
 }
 

@@ -78,6 +78,7 @@ function send(port, seconds, rate) {
       if (!rate) sendMore(count);
     };
     const socket = connect({ host: '127.0.0.1', port, noDelay: true, onread: { buffer, callback } });
+    socket.on('error', (error) => fail(error.message));
     const read = frameReader(socket);
     let last = -1;
     const sendMore = (count) => {
@@ -117,5 +118,12 @@ function answer(port) {
   }).listen(port, '127.0.0.1', () => console.log('listening'));
 }
 
+function fail(text) {
+  console.error(text);
+  process.exit(2);
+}
+
 const [role, ...numbers] = process.argv.slice(2);
-({ send, answer })[role](...numbers.map(Number));
+if (role === 'send' && numbers.length >= 2) send(...numbers.map(Number));
+else if (role === 'answer' && numbers.length === 1) answer(Number(numbers[0]));
+else fail('usage: floor.mjs send PORT SECONDS [RATE], or floor.mjs answer PORT');
