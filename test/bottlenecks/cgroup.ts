@@ -1,5 +1,5 @@
 /** Limits one process. Needs root and cgroup v1. */
-import { mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { vi } from 'vitest';
 import { parseCounter } from '../../src/metrics/proc-texts.ts';
 import type { Limits } from './scenario.ts';
@@ -12,6 +12,7 @@ export class Cgroup {
 
   /** Create it before the process writes its data: the page cache belongs to the cgroup that first touched it. */
   constructor(pid: number) {
+    if (!existsSync('/sys/fs/cgroup/blkio/cgroup.procs')) throw new Error('this test needs cgroup v1');
     this.#name = `bottleneck-${pid}`;
     for (const controller of controllers) {
       mkdirSync(this.#directory(controller));

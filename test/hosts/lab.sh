@@ -87,6 +87,7 @@ down() {
 }
 
 up() {
+  [ -e /sys/fs/cgroup/blkio/cgroup.procs ] || { echo 'lab.sh: the lab needs cgroup v1, which this host lacks' >&2 && exit 2; }
   # Everything below writes into DIR as root, and `down` deletes it.
   [ -d "$lab" ] && [ ! -e "$lab/bin" ] || { echo "lab.sh: '$lab' must be a new directory" >&2 && exit 2; }
   trap down EXIT
