@@ -1,5 +1,6 @@
 import { tmpdir } from 'node:os';
 import { describe, expect, it } from 'vitest';
+import { sleep } from '../../src/base/clock.ts';
 import { createHostSampler, sampleBetween, type HostReading } from '../../src/metrics/host-sampler.ts';
 import { PortableSampler } from '../../src/metrics/systeminformation.ts';
 import { processCpuSeconds } from '../../src/bench/experiment/round-watch.ts';
@@ -58,10 +59,14 @@ describe('samplers', () => {
     const one = await sampler.sample(0);
     expect(one.atMs).toBe(0);
     expect(one.memoryAvailableBytes).toBeGreaterThan(0);
-    const two = await sampler.sample(1_000);
-    for (const value of [two.cpuFraction, two.stealFraction, two.diskBusyFraction]) {
-      expect(value ?? 0).toBeGreaterThanOrEqual(0);
-      expect(value ?? 0).toBeLessThanOrEqual(1);
+    await sleep(100); // /proc/stat counts in ticks of 10 ms
+    const { cpuFraction, stealFraction, diskBusyFraction } = await sampler.sample(100);
+    // Only Linux reports steal time, and a tmpfs or an overlay has no block device.
+    const steal = process.platform === 'linux' ? [stealFraction] : [];
+    for (const value of [cpuFraction, ...steal, ...(diskBusyFraction === null ? [] : [diskBusyFraction])]) {
+      expect(value).toBeTypeOf('number');
+      expect(value).toBeGreaterThanOrEqual(0);
+      expect(value).toBeLessThanOrEqual(1);
     }
   });
 

@@ -35,7 +35,10 @@ it('has figures of each phase, if there are several', () => {
   const input = reportOf({ ...result, rounds });
   expect(renderHtml(input)).toContain('>more &lt;i&gt;</td>');
   expect(renderText(input)).toMatch(/^ {2}more <i> .*\/s/m);
-  expect(renderText(sampleReport('pass'))).not.toContain('By phase');
+  const { name } = result.rounds[0]!.phases.find(({ warmUp }) => !warmUp)!;
+  const firstPhase = new RegExp(`^ {2}${name} .*/s`, 'm');
+  expect(renderText(input)).toMatch(firstPhase);
+  expect(renderText(sampleReport('pass'))).not.toMatch(firstPhase);
 });
 
 it('advises to change nothing but the other programs when they took much of the machine', () => {
