@@ -71,7 +71,7 @@ export async function readKeys(
     try {
       const range = { ...ranges.range, limit: pageKeys, revision, keys_only: true, serializable: true };
       const page = await client.unary(KV.Range, range, { endpoint, timeoutMs: callTimeoutMs });
-      revision = page.header?.revision ?? 0;
+      revision ||= page.header?.revision ?? 0; // the header has the current revision, not the requested one
       if (keysSeen === 0) keys = page.count;
       await weigh(client, endpoint, add(page.kvs));
       keysSeen += page.kvs.length;

@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
 import { compareBytes, equalBytes, utf8, utf8Text } from '../../src/base/bytes.ts';
-import { KeyRanges } from '../../src/collect/contents.ts';
+import type { Client } from '../../src/client/client.ts';
+import { parseEndpoint } from '../../src/client/endpoint.ts';
+import { KeyRanges, readKeys } from '../../src/collect/contents.ts';
 
 const pageKeys = 100;
 
@@ -53,4 +55,23 @@ it('has etcd walk over a key a few times, not once for each page', () => {
   const { walked, requests } = readAll(cluster);
   expect(walked / cluster.length).toBeLessThan(15);
   expect(requests / (cluster.length / pageKeys)).toBeLessThan(15);
+});
+
+it('reads all pages at one revision, and at a new one after a compaction', async () => {
+  const requested: number[] = [];
+  const unary = (_: unknown, { revision }: { revision: number }) => {
+    const page = requested.push(revision);
+    if (page === 4) return Promise.reject(new Error('etcdserver: mvcc: required revision has been compacted'));
+    if (page === 8) return Promise.reject(new Error('connection refused'));
+    // The header has the current revision, whichever revision was requested.
+    return Promise.resolve({
+      header: { revision: 100 + page },
+      kvs: [{ key: utf8(`k${page}`) }],
+      count: 9,
+      more: true,
+    });
+  };
+  const options = { endpoint: parseEndpoint('127.0.0.1:2379'), timeMs: 60_000, onPage() {} };
+  await readKeys({ unary } as unknown as Client, options, () => []);
+  expect(requested).toEqual([0, 101, 101, 101, 0, 105, 105, 105]);
 });
