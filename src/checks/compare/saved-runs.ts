@@ -21,12 +21,13 @@ export function compareSavedRuns(result: RunResult, sides: readonly Side[]): Rec
   const pairs = compared.length === 0 && limit !== undefined ? [[sides[0]!, sides[1]!] as const] : compared;
   const subject = subjectOf(result, sides[0]!);
   const answers = pairs.map(([before, after]) => answerFor(comparisonOf(before, after, subject), limit));
-  const [first, ...others] = answers;
-  if (first === undefined) return null;
-  // Of several targets the worst decides.
-  const [{ regression, remedy } = first] = (['worse', 'unclear', 'held'] as const).flatMap((word) =>
+  // With a limit, the worst of several targets decides, and comes first.
+  const [first = answers[0]] = (['worse', 'unclear', 'held'] as const).flatMap((word) =>
     answers.filter((answer) => answer.regression?.outcome === word),
   );
+  if (first === undefined) return null;
+  const { regression, remedy } = first;
+  const others = answers.filter((answer) => answer !== first);
   const isSearch = sides[0]!.search !== undefined;
   const thresholds = result.thresholdsFrom && !isSearch ? [text.saved.thresholds({ name: result.thresholdsFrom })] : [];
   const loads = isSearch ? [text.saved.sustains, text.saved.failsAt] : ['served'];

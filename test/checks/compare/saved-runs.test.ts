@@ -98,6 +98,19 @@ describe('--fail-if-worse 10%', () => {
     const word = { 0: 'PASS', 1: 'FAIL', 4: 'INCONCLUSIVE' }[exitCode]!;
     expect(renderText(reportOf(result)).split('  ')[0]).toBe(word);
   });
+
+  it('takes the outcome and the remedy from the worst of several targets', () => {
+    const twoTargets = (one: RunResult, two: RunResult): RunResult => ({
+      ...one,
+      targets: [etcd!, { ...etcd!, name: 'second' }],
+      rounds: [...one.rounds, ...two.rounds.map((round) => ({ ...round, target: 'second' }))],
+    });
+    const result = compared(twoTargets(usual, usual), twoTargets(faster([2, 2.02, 1.98]), slow), 0.1);
+    const { advice, outcome, regression, details } = judgeRun(result).recommendation!;
+    expect([outcome, regression?.outcome]).toEqual(['worse', 'worse']);
+    expect(advice).toMatch(/^after second: /);
+    expect(details).toContainEqual(expect.stringMatching(/double$/));
+  });
 });
 
 describe('rounds that all lie beyond those of the other run', () => {
