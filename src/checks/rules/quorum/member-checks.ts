@@ -86,7 +86,7 @@ function troubleOf(group: Group, evidence: ClusterEvidence): TroubleId | undefin
   if (group.members.every((member) => isWaiting(member, evidence))) return 'no-majority';
   if (group.members.every(hasUnknownName)) return 'unknown-name';
   if (group.members.every((member) => hasWrongClientUrl(member, evidence))) return 'wrong-client-url';
-  return isFull(group) ? 'no-client-served' : certificateProblem(group.members);
+  return certificateProblem(group.members) ?? (isFull(group) ? 'no-client-served' : undefined);
 }
 
 /** Why this host rejects the server certificates of all these members. */
