@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { at, textAt } from '../../outputs/kubernetes/objects.ts';
 import { type ObjectKey, sourceOfFile, sourceOfVariable, type ValueSource } from './container-values.ts';
 import type { FoundPod } from './etcd-pods.ts';
-import { flagOf } from './pod-launch.ts';
+import { flagOf, isFlagOn } from './pod-launch.ts';
 
 interface KeyPair {
   readonly cert: ObjectKey;
@@ -40,9 +40,7 @@ export function credentialSourcesOf(pod: FoundPod): CredentialSources {
     .map((paths) => paths.map((path) => sourceOfFile(object, path)))
     .find(([cert]) => cert !== null);
   const needsCertificate =
-    mounted !== undefined ||
-    flagOf(launch, 'trusted-ca-file') !== null ||
-    flagOf(launch, 'client-cert-auth') === 'true';
+    mounted !== undefined || flagOf(launch, 'trusted-ca-file') !== null || isFlagOn(launch, 'client-cert-auth');
   const server = pairOf(fileInFlag('cert-file'), fileInFlag('key-file'));
   const client =
     pairOf(fileInVariable('ETCDCTL_CERT'), fileInVariable('ETCDCTL_KEY')) ??

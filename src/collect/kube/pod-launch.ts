@@ -2,6 +2,7 @@
 import { Failure } from '../../base/failure.ts';
 import { launchesIn } from '../../config/formats/index.ts';
 import { isOpen, type Launch, type OtherFiles, variableOf } from '../../config/launch.ts';
+import { parseGoBool } from '../../flags/go-values.ts';
 import { at, containerOf, listAt, textAt } from '../../outputs/kubernetes/objects.ts';
 import { builtInFlags } from '../../outputs/kubernetes/servers.ts';
 
@@ -56,9 +57,20 @@ function environmentOf(pod: unknown, container: unknown): readonly unknown[] {
 /** The value of a flag or of its variable. Null if it is not set, or contains a placeholder. */
 export function flagOf(launch: Launch | null, name: string): string | null {
   const args = launch?.args ?? [];
-  const index = args.findLastIndex(({ text }) => /^--?([^=]+)/.exec(text)?.[1] === name);
+  const index = args.findLastIndex(({ text }) => flagNameIn(text) === name);
   const flag = args[index];
   let given = flag ? args[index + 1] : launch?.variables.find((variable) => variable.name === variableOf(name));
   if (flag?.text.includes('=')) given = { ...flag, text: flag.text.slice(flag.text.indexOf('=') + 1) };
   return given === undefined || given.text === '' || isOpen(given) ? null : given.text;
+}
+
+/** A boolean flag without `=` is true, and never takes the next argument as its value. */
+export function isFlagOn(launch: Launch | null, name: string): boolean {
+  const flag = launch?.args.findLast(({ text }) => flagNameIn(text) === name);
+  if (flag !== undefined && !flag.text.includes('=')) return true;
+  return parseGoBool(flagOf(launch, name) ?? '') ?? false;
+}
+
+function flagNameIn(argument: string): string | undefined {
+  return /^--?([^=]+)/.exec(argument)?.[1];
 }

@@ -9,6 +9,7 @@ import { httpRequest } from '../../../src/client/dial.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { openClientAccess } from '../../../src/collect/kube/client-access.ts';
 import type { Credentials } from '../../../src/collect/kube/client-credentials.ts';
+import { credentialSourcesOf } from '../../../src/collect/kube/credential-sources.ts';
 import type { FoundPod, KubeSession } from '../../../src/collect/kube/etcd-pods.ts';
 import { type Kubectl, KubectlError, type Tunnel } from '../../../src/collect/kube/kubectl.ts';
 import { PodHost } from '../../../src/collect/kube/pod-host.ts';
@@ -141,6 +142,16 @@ describe('credentials', async () => {
   ])('has no access with %s', async (_, spec, reasons) => {
     const { access, gaps } = await open(spec);
     expect([access, gaps.map(({ reason }) => reason)]).toEqual([null, reasons]);
+  });
+
+  it.each<[readonly string[], boolean]>([
+    [['--client-cert-auth'], true],
+    [['--client-cert-auth', '--name=a'], true],
+    [['--client-cert-auth=1'], true],
+    [['--client-cert-auth', '--client-cert-auth=false'], false],
+    [['--peer-client-cert-auth'], false],
+  ])('with %j needs a client certificate: %s', async (given, expected) => {
+    expect(credentialSourcesOf(await podOf({ flags: given })).needsCertificate).toBe(expected);
   });
 
   it('reads nothing that the user has given', async () => {
