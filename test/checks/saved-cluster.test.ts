@@ -226,3 +226,9 @@ describe('a corrupt member whose log says that it is the only voter', () => {
     expect(reason!.remedy!.includes('fix replace')).toBe(hasQuorum);
   });
 });
+
+it('does not show the Raft index of etcd 3.3 as the applied index', () => {
+  const shown = (changes: Partial<StatusRecord>): string => JSON.stringify(judge(statuses(changes)).blocks);
+  expect(shown({})).toContain('50,040');
+  expect(shown({ appliedIndex: null })).not.toContain('50,040');
+});

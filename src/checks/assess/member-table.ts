@@ -59,7 +59,8 @@ export function reportedMemberTable({ members, leader, evidence }: ReportedClust
       return [
         ...[member.name, reportedRole(member, leader), status?.version || unknown],
         ...[status?.dbSizeBytes, status?.dbSizeInUseBytes].map((bytes) => cell(bytes, formatBytes)),
-        ...[member.status?.term, status?.appliedIndex].map((value) => cell(value, formatNumber)),
+        // etcd 3.3 reports no applied index, and `status` has its Raft index instead.
+        ...[member.status?.term, (member.status ?? status)?.appliedIndex].map((value) => cell(value, formatNumber)),
       ];
     }),
   };
