@@ -5,7 +5,7 @@
 import { isClientLine, withBareMessages } from './bare-messages.ts';
 import { noFields } from './etcd-line.ts';
 import { readMessage } from './messages.ts';
-import { withFrame, withPanicLine } from './stack-traces.ts';
+import { withFrame, withoutEtcdctlPanic, withPanicLine } from './stack-traces.ts';
 import { stampPattern } from './timestamps.ts';
 import { objectIn } from './wrappings.ts';
 
@@ -61,7 +61,7 @@ export function normalizePaste(text: string): string {
     else whole.push(line);
     lastPiece = line;
   }
-  const full = withPanicLine(whole);
+  const full = withPanicLine(whole).map(withoutEtcdctlPanic);
   return withBareMessages((full.some((line) => head.test(line)) ? full.map(withFrame) : full.map(withHead)).join('\n'));
 }
 

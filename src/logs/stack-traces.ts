@@ -16,6 +16,13 @@ export function withFrame(line: string, at: number, lines: readonly string[]): s
   return frames.length === 0 ? line : `${line} in etcd's ${frames[0]!}`;
 }
 
+/** Blanks a panic in etcdctl's own commands, which says nothing about the server. A panic in bbolt stays: it may show corruption. */
+export function withoutEtcdctlPanic(line: string, at: number, lines: readonly string[]): string {
+  if (!line.startsWith('panic: runtime error: ')) return line;
+  const innermost = lines.slice(at + 1, at + frameLinesMax).find((each) => etcdFrame.test(each));
+  return innermost?.includes('/ctlv3/command.') ? '' : line;
+}
+
 /** The reason is there, or it is a dump of all goroutines, or the program is another one that uses bbolt. */
 const notHeadless =
   /(?:panic|fatal error): |"level":"(?:fatal|panic)"| C \| |SIG[A-Z]+|goroutine \d+ \[(?!running)|goroutine profile|containerd\/|moby\/|hashicorp\//;
