@@ -1,5 +1,5 @@
 told: etcd was restarted because its liveness probe failed
-says: '{who} was restarted because its liveness probe failed'
+says: '{who} was killed because its liveness probe failed'
 why: The kubelet restarts a container whose probe fails several times in a row. A restart does not fix an exceeded quota or a slow disk.
 remedy: Point the probe at /livez or /health?exclude=NOSPACE&serializable=true, and increase its timeout.
 effect: ends
