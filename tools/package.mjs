@@ -16,6 +16,7 @@ import {
   existsSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   readFileSync,
   rmSync,
   writeFileSync,
@@ -26,6 +27,12 @@ import { parseArgs } from 'node:util';
 import { imageFault, neededGlibc } from './glibc.mjs';
 import { writeKrewManifest } from './krew.mjs';
 
+if (process.platform !== 'linux') {
+  console.error(
+    `The archive can only be built on Linux, not on ${process.platform}: use a Linux host, VM or container.`,
+  );
+  process.exit(2);
+}
 const { name, version } = JSON.parse(readFileSync('package.json', 'utf8'));
 const { values, positionals } = parseArgs({
   options: { arch: { type: 'string' }, url: { type: 'string' } },
@@ -64,7 +71,7 @@ exec "$here/node" "$here/node_modules/${name}/dist/cli/main.js" "$@"
 
 try {
   mkdirSync(join(root, 'lib'), { recursive: true });
-  const [{ filename }] = JSON.parse(run('npm', 'pack', '--json', '--ignore-scripts', '--pack-destination', staging));
+  const tarball = pack('.');
   writeFileSync(join(root, 'package.json'), '{ "private": true }');
   run(
     'npm',
@@ -77,7 +84,7 @@ try {
     '--no-fund',
     // Without scripts and --libc, lmdb is compiled for this machine.
     ...(isForeign ? ['--os=linux', `--cpu=${arch}`, '--libc=glibc', '--ignore-scripts'] : []),
-    join(staging, filename),
+    tarball,
   );
   const isSpread = !isForeign && run('ldd', process.execPath).includes('libnode');
   copyFileSync(isForeign || isSpread ? nodeOfNpm() : process.execPath, join(root, 'node'));
@@ -129,12 +136,16 @@ function run(program, ...args) {
   return execFileSync(program, args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] });
 }
 
+/** Returns the path of the tarball. It is found in a directory of its own, because npm's output differs between versions. */
+function pack(spec) {
+  const directory = mkdtempSync(join(staging, 'pack-'));
+  run('npm', 'pack', '--ignore-scripts', '--loglevel=warn', '--pack-destination', directory, spec);
+  return join(directory, readdirSync(directory)[0]);
+}
+
 /** The release of node that runs here, for the processor of the archive. */
 function nodeOfNpm() {
-  const [{ filename }] = JSON.parse(
-    run('npm', 'pack', '--json', '--pack-destination', staging, `node-linux-${arch}@${process.versions.node}`),
-  );
-  run('tar', 'xzf', join(staging, filename), '-C', staging);
+  run('tar', 'xzf', pack(`node-linux-${arch}@${process.versions.node}`), '-C', staging);
   return join(staging, 'package/bin/node');
 }
 
