@@ -51,6 +51,7 @@ export async function commandHelp(topic: HelpTopic, width = terminalWidth()): Pr
   return joinBlocks([
     ...description.map((paragraph) => wrapText('', paragraph, width)),
     section('Usage', [`  bench ${usage}`]),
+    section('Examples', exampleLines(examples, width)),
     name === 'run'
       ? section('Built-in workloads', wrapText('  ', [...shippedSuites, ...shippedWorkloads].join(', '), width))
       : [],
@@ -60,7 +61,6 @@ export async function commandHelp(topic: HelpTopic, width = terminalWidth()): Pr
           section('Subcommands', topicLines(subcommands, width)),
           wrapText('', `Run "bench ${name} <subcommand> --help" for the flags and examples of a subcommand.`, width),
         ]),
-    section('Examples', exampleLines(examples, width)),
     pages.length === 0 ? [] : wrapText('Documentation: ', pages.join(', '), width),
   ]);
 }

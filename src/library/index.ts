@@ -66,7 +66,7 @@ export interface RunOptions extends Options {
     readonly namespace?: string;
     readonly storageClass?: string;
   };
-  /** Agrees to create pods, and to load hosts that already run etcd. */
+  /** Agrees to create pods, to load hosts that already run etcd, and to download Node.js. */
   readonly yes?: boolean;
   /** The directory whose disk the members use. */
   readonly dir?: string;

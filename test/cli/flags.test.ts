@@ -40,7 +40,7 @@ describe('help', () => {
     },
     {
       words: ['run', '--help'],
-      text: /--endpoints[\s\S]*Examples:/,
+      text: /Examples:[\s\S]*Choose the target:/,
     },
     { words: ['run', 'x', '-h'], text: /--endpoints/ },
     { words: ['report', '--help'], text: /bench report results\// },
