@@ -1,52 +1,62 @@
 /** What npm would ship: packed, installed where nothing else is, and run. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
+import { list } from 'tar';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { judged, root, start } from '../tools/bench.ts';
-
-interface Packed {
-  readonly filename: string;
-  readonly files: readonly { readonly path: string; readonly size: number }[];
-}
 
 const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { readonly files: readonly string[] };
 const folder = mkdtempSync(join(tmpdir(), 'qb-package-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
+const installFlags = ['--prefer-offline', '--no-audit', '--no-fund'];
 const npm = (cwd: string, ...args: readonly string[]): string =>
   execFileSync('npm', args, { cwd, encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
 const git = (cwd: string, ...args: readonly string[]): string => execFileSync('git', args, { cwd, encoding: 'utf8' });
 
-let packed: Packed;
+/** Returns the path of the tarball. It is found in a directory of its own, because npm's output differs between versions. */
+function pack(...args: readonly string[]): string {
+  const directory = mkdtempSync(join(folder, 'pack-'));
+  npm(directory, 'pack', ...args);
+  return join(directory, readdirSync(directory)[0]!);
+}
+
+/** Returns the path of the installed `bench`. */
+function installGlobally(cwd: string, spec: string): string {
+  const prefix = mkdtempSync(join(folder, 'prefix-'));
+  npm(cwd, 'install', '--global', '--prefix', prefix, ...installFlags, spec);
+  return join(prefix, 'bin/bench');
+}
+
+let tarball: string;
 beforeAll(() => {
   // Without the scripts: they would build, beside tests that run what is built.
-  [packed] = JSON.parse(npm(root, 'pack', '--json', '--ignore-scripts', '--pack-destination', folder)) as [Packed];
+  tarball = pack('--ignore-scripts', root);
 });
 
 it('holds all that the manifest names, nothing empty, and no test', () => {
-  const paths = packed.files.map((file) => file.path);
+  const files: { path: string; size: number }[] = [];
+  list({
+    file: tarball,
+    sync: true,
+    onReadEntry: ({ path, size }) => files.push({ path: path.replace(/^package\//, ''), size }),
+  });
+  const paths = files.map((file) => file.path);
   const isThere = (entry: string): boolean => paths.some((path) => path === entry || path.startsWith(`${entry}/`));
   expect(manifest.files.filter((entry) => !isThere(entry))).toEqual([]);
-  expect(packed.files.filter((file) => file.size === 0)).toEqual([]);
+  expect(files.filter((file) => file.size === 0)).toEqual([]);
   expect(paths.filter((path) => /(^|\/)test\/|\.test\./.test(path))).toEqual([]);
 });
 
+it('has the file name that docs/install.md gives', () => {
+  const names = readFileSync(join(root, 'docs/install.md'), 'utf8').match(/quorumbench-\S+\.tgz/g);
+  expect(new Set(names)).toEqual(new Set([basename(tarball)]));
+});
+
 it('installs for all users, and finds its workloads from any folder', async () => {
-  const prefix = join(folder, 'prefix');
-  npm(
-    folder,
-    'install',
-    '--global',
-    '--prefix',
-    prefix,
-    '--prefer-offline',
-    '--no-audit',
-    '--no-fund',
-    packed.filename,
-  );
-  const installed = { program: [join(prefix, 'bin/bench')], cwd: folder };
+  const installed = { program: [installGlobally(folder, tarball)], cwd: folder };
   const ended = await start(['run', 's', '--duration', '1s', '--json'], installed).ended;
   expect(ended.stderr).toBe('');
   const { verdict } = JSON.parse(ended.stdout) as { verdict: string };
@@ -59,16 +69,7 @@ it('installs for all users, and finds its workloads from any folder', async () =
 
 it('compiles and runs the example of docs/api.md in another project', () => {
   const project = join(folder, 'consumer');
-  npm(
-    folder,
-    'install',
-    '--prefix',
-    project,
-    '--prefer-offline',
-    '--no-audit',
-    '--no-fund',
-    join(folder, packed.filename),
-  );
+  npm(folder, 'install', '--prefix', project, ...installFlags, tarball);
   const [, example] = /```ts\n(.*?)```/s.exec(readFileSync(join(root, 'docs/api.md'), 'utf8'))!;
   writeFileSync(join(project, 'example.mts'), example!);
   cpSync(join(root, 'test/golden/released/logs/quota.log'), join(project, 'etcd.log'));
@@ -85,21 +86,19 @@ function cleanCopy(name: string): string {
   return join(folder, name);
 }
 
-it('installs into a project from a Git URL', { timeout: 300_000 }, () => {
+it('installs for all users from a Git URL', { timeout: 300_000 }, () => {
   const repository = cleanCopy('repository');
   git(repository, 'init', '--quiet');
   git(repository, 'add', '.');
   git(repository, '-c', 'user.name=test', '-c', 'user.email=test@example.com', 'commit', '--quiet', '--message=test');
-  const prefix = join(folder, 'project');
-  npm(folder, 'install', '--prefix', prefix, '--prefer-offline', '--no-audit', '--no-fund', `git+file://${repository}`);
-  const bench = join(prefix, 'node_modules/.bin/bench');
+  const bench = installGlobally(folder, pack('--allow-git=all', '--prefer-offline', `git+file://${repository}`));
   expect(execFileSync(bench, ['explain', 'quota'], { cwd: folder, encoding: 'utf8' })).toContain('bench fix space');
 });
 
 it('installs for all users from a fresh clone', () => {
   const clone = cleanCopy('a clone');
-  const prefix = join(folder, 'linked');
-  npm(clone, 'install', '--global', '--prefix', prefix, '--prefer-offline', '--no-audit', '--no-fund', '.');
-  const bench = join(prefix, 'bin/bench');
+  // npm 12 does not run the `prepare` script of a linked package.
+  if (parseInt(npm(clone, '--version')) >= 12) npm(clone, 'ci', ...installFlags);
+  const bench = installGlobally(clone, '.');
   expect(execFileSync(bench, ['--version'], { cwd: folder, encoding: 'utf8' })).toMatch(/^quorumbench \d/);
 });
