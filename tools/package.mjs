@@ -1,7 +1,7 @@
 // `npm run package [-- DIR]`: one archive for machines without Node, such as control planes. It has node itself, the command with its
 // packages, workloads, dashboards and docs, and runs wherever it is unpacked:
 //
-//   tar xzf quorumbench-0.1.0-linux-x64.tar.gz && quorumbench/bench check
+//   tar xzf quorumbench-1.0.0-linux-x64.tar.gz && quorumbench/bench check
 //
 // It is made of the node and the native packages of this machine, and says which glibc they need. Debian's own node is spread over many
 // libraries and scripts: node comes from npm there.

@@ -7,4 +7,4 @@ resources: [namespace.yaml, cronjob.yaml, cronjob-try.yaml, deployment.yaml] # a
 images:
   - name: quorumbench
     newName: registry.example.com/quorumbench # replace with your image
-    newTag: 0.1.0
+    newTag: 1.0.0

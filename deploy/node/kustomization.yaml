@@ -6,4 +6,4 @@ resources: [service.yaml, statefulset.yaml, poddisruptionbudget.yaml]
 images:
   - name: quorumbench
     newName: registry.example.com/quorumbench # replace with your image
-    newTag: 0.1.0
+    newTag: 1.0.0
