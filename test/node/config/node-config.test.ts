@@ -87,7 +87,7 @@ describe('defaults', () => {
       maxTxnOps: 128,
       maxConcurrentStreams: 4_294_967_295,
       quotaBackendBytes: 2_147_483_648,
-      backendBatchLimit: 1_000,
+      backendBatchLimit: 4_000,
       backendBatchIntervalMs: 500,
       compactionSliceKeys: null,
       compactionPauseMs: 10,
@@ -143,7 +143,7 @@ describe('the command line', () => {
     ],
     [
       ['--backend-batch-interval=-1s', '--backend-batch-limit=-1'],
-      { backendBatchIntervalMs: 500, backendBatchLimit: 1_000 },
+      { backendBatchIntervalMs: 500, backendBatchLimit: 4_000 },
     ],
     [['--max-concurrent-streams=0'], { maxConcurrentStreams: 4_294_967_295 }],
     [['--heartbeat-interval', '010', '--election-timeout', '40'], { heartbeatIntervalMs: 8, electionTimeoutMs: 40 }],
