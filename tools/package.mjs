@@ -94,6 +94,8 @@ try {
     'README.md',
     'ARCHITECTURE.md',
     'CHANGELOG.md',
+    'CONTRIBUTING.md',
+    'SECURITY.md',
     'LICENSE',
     'schemas',
     'workloads',
