@@ -2,9 +2,10 @@
 // than compiling it; so do zod (most of it is error texts in other languages), yaml and the part of echarts that reports need.
 // Other packages stay where npm puts them. docs/decisions/0010 has what it won.
 import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { rolldown } from 'rolldown';
 import { isolatedDeclarationSync } from 'rolldown/experimental';
+import { currentCommit } from './commit.mjs';
 import { logCallers } from './log-callers.mjs';
 
 const manifest = JSON.parse(readFileSync('package.json', 'utf8'));
@@ -44,17 +45,22 @@ const { output } = await bundle.write({
 // npm does it when it installs the package, but not in a checkout.
 for (const path of Object.values(manifest.bin)) chmodSync(path, 0o755);
 const made = new Set(output.map(({ fileName }) => fileName));
-writeFileSync(join(out, 'log-callers.json'), JSON.stringify(logCallers(output))); // src/node/logging/logger.ts reads it
-made.add('log-callers.json');
+emit('log-callers.json', JSON.stringify(logCallers(output))); // src/node/logging/logger.ts reads it
+emit('build.json', JSON.stringify({ name: manifest.name, version: manifest.version, commit: currentCommit() }));
 declare('library/index');
 for (const name of bundledPackages) copyLicense(name);
 removeAllBut(made);
 
+function emit(path, content) {
+  mkdirSync(dirname(join(out, path)), { recursive: true });
+  writeFileSync(join(out, path), content);
+  made.add(path);
+}
+
 function declare(entry) {
   const { code, errors } = isolatedDeclarationSync(`${entry}.ts`, readFileSync(`src/${entry}.ts`, 'utf8'));
   if (errors.length > 0) throw new Error(`src/${entry}.ts: ${errors[0].message}`);
-  writeFileSync(join(out, `${entry}.d.ts`), code);
-  made.add(`${entry}.d.ts`);
+  emit(`${entry}.d.ts`, code);
 }
 
 /** With the notice that Apache's licence wants passed on. */
@@ -64,10 +70,7 @@ function copyLicense(name) {
     /^(licenses\/)?(LICENSE|NOTICE)[^/]*$/.test(file),
   );
   if (texts.length === 0) throw new Error(`${folder} has no license file`);
-  const path = `licenses/${name}.txt`;
-  mkdirSync(join(out, 'licenses'), { recursive: true });
-  writeFileSync(join(out, path), texts.map((file) => readFileSync(join(folder, file), 'utf8')).join('\n'));
-  made.add(path);
+  emit(`licenses/${name}.txt`, texts.map((file) => readFileSync(join(folder, file), 'utf8')).join('\n'));
 }
 
 /** What an older build left behind; only now, so that a command that is running finds its files for as long as it can. */

@@ -2,6 +2,7 @@
 import { createReadStream, existsSync, mkdirSync, readFileSync, statSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import type { Build } from './build.ts';
 import { Failure, systemCodeOf } from './failure.ts';
 import { formatBytes } from './figures.ts';
 import { decodeText, type OldLetters } from './text-file.ts';
@@ -92,9 +93,7 @@ export function builtFile(path: string): URL {
   return url;
 }
 
-/** The version in the package.json of the running package. */
-export function toolVersion(): string {
-  return (JSON.parse(readFileSync(packageFile('package.json'), 'utf8')) as { readonly version: string }).version;
+/** tools/bundle.mjs writes the file. */
+export function runningBuild(): Build {
+  return JSON.parse(readFileSync(builtFile('build.json'), 'utf8')) as Build;
 }
-
-export const toolName = 'quorumbench';

@@ -1,6 +1,7 @@
 /** Finds the command for the arguments, reads its flags, and loads only its module. */
+import { describeBuild } from '../base/build.ts';
 import { ExitCode, Failure } from '../base/failure.ts';
-import { toolName, toolVersion } from '../base/files.ts';
+import { runningBuild } from '../base/files.ts';
 import { nearestWords } from '../base/nearest-words.ts';
 import { refusePasted } from '../base/pasted-words.ts';
 import { commands } from './commands.ts';
@@ -16,7 +17,7 @@ export async function dispatch(typed: readonly string[], interrupts: Interrupts)
   if (command !== undefined) return dispatchTo(command, words, interrupts);
   if (first !== undefined && !first.startsWith('-') && first !== 'help') throw unknownCommand(first);
   const { flags } = parseWords(words, []);
-  if (flags.has('version')) return print(`${toolName} ${toolVersion()}`);
+  if (flags.has('version')) return print(describeBuild(runningBuild()));
   const help = (await import('./help.ts')).commandsHelp(commands);
   if (first !== undefined) return print(help);
   process.stderr.write(`${help}\n`);
@@ -49,7 +50,7 @@ async function dispatchTo(command: Command, words: readonly string[], interrupts
     const topic = command.subcommands?.find(({ name }) => name === typed.positional[0]) ?? command;
     return print(await (await import('./help.ts')).commandHelp(topic));
   }
-  if (typed.flags.has('version')) return print(`${toolName} ${toolVersion()}`);
+  if (typed.flags.has('version')) return print(describeBuild(runningBuild()));
   return command.run({ ...typed, words }, interrupts);
 }
 

@@ -25,7 +25,7 @@ import type { Logger } from '../node/ports.ts';
 import { beginExit } from '../node/start/exit.ts';
 import type { NodeEnd, RunningNode } from '../node/start/running-node.ts';
 import type { StartOptions } from '../node/start/start.ts';
-import { toolVersion } from '../base/files.ts';
+import { runningBuild } from '../base/files.ts';
 import { internalError, type Interrupts, signals, stdinEnd } from './interrupts.ts';
 import { nodeHelp, nodeUsage, nodeVersionText } from './node-help.ts';
 
@@ -111,7 +111,7 @@ async function runNode(
   if (ownsData || stdinMode === '1') watchStdin(interrupts);
   const interrupted = untilAborted(interrupts.stop);
   const { startNode } = await import('../node/start/start.ts');
-  const starting = startNode({ config, logger, ownVersion: toolVersion(), backup, findMembers });
+  const starting = startNode({ config, logger, ownVersion: runningBuild().version, backup, findMembers });
   const node = await Promise.race([starting, interrupted]);
   const end = node === null ? null : await Promise.race([node.ended, interrupted]);
   if (node !== null && end !== null) return leave(node, end);

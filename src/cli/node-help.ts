@@ -1,5 +1,5 @@
 /** `bench node --help` and `--version`, in etcd's layout. */
-import { toolName, toolVersion } from '../base/files.ts';
+import { runningBuild } from '../base/files.ts';
 import { type EtcdFlag, type FlagEffect, flagGroups } from '../flags/flag-table.ts';
 import { etcdVersion } from '../node/duties/publication.ts';
 import { wrapText } from '../report/text.ts';
@@ -78,10 +78,11 @@ function namesText(title: string, flags: readonly EtcdFlag[]): string {
 
 /** Four lines as in etcd. Tools read the first one. */
 export function nodeVersionText(): string {
+  const { name, version, commit = 'none' } = runningBuild();
   const platform = `${process.platform}/${process.arch === 'x64' ? 'amd64' : process.arch}`;
   return [
     `etcd Version: ${etcdVersion}`,
-    `Git SHA: none (${toolName} ${toolVersion()})`,
+    `Git SHA: ${commit} (${name} ${version})`,
     `Go Version: none (Node.js ${process.version})`,
     `Go OS/Arch: ${platform}`,
     '',

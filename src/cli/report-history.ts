@@ -1,8 +1,9 @@
 /** `bench report results/`: what all saved runs in a folder say together, as text and as one page. */
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { describeBuild } from '../base/build.ts';
 import { Failure } from '../base/failure.ts';
-import { toolName, toolVersion } from '../base/files.ts';
+import { runningBuild } from '../base/files.ts';
 import { readResult } from '../bench/result/result-file.ts';
 import { historyAnswer, type KeyedRun, keyedRuns, seriesOf } from '../checks/compare/run-history.ts';
 import { decidingPart } from '../checks/verdicts/run-verdict.ts';
@@ -44,7 +45,7 @@ export async function reportHistory(path: string, flags: TypedFlags): Promise<nu
   const page = join(flags.text('out') ?? path, 'history.html');
   if (!flags.has('json')) process.stdout.write(renderAnswer(answer, { width: textWidth(), all: flags.has('all') }));
   const { renderHistoryPage } = await import('../report/history-page.ts'); // takes half a second to load
-  const isSaved = await saveFile(page, renderHistoryPage(answer, series, `${toolName} ${toolVersion()}`));
+  const isSaved = await saveFile(page, renderHistoryPage(answer, series, describeBuild(runningBuild())));
   if (flags.has('json')) process.stdout.write(`${JSON.stringify({ series, page })}\n`);
   else if (isSaved) process.stdout.write(`page: ${page}\n`);
   return 0;

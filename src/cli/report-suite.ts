@@ -1,8 +1,9 @@
 /** Judges a suite, writes its reports and prints its verdict, for `bench run` and `bench report`. */
 import { stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
+import { describeBuild } from '../base/build.ts';
 import { usage } from '../base/failure.ts';
-import { toolName, toolVersion } from '../base/files.ts';
+import { runningBuild } from '../base/files.ts';
 import { makeRunDirectory } from '../bench/result/run-directory.ts';
 import { readSuite } from '../bench/result/saved-suite.ts';
 import type { SuiteResult } from '../bench/result/suite.ts';
@@ -105,5 +106,5 @@ async function reportComparison(directories: readonly string[], out: string, { j
     suites: sides.map(({ verdict }, i) => suiteJson(verdict, directories[i]!)),
     directory,
   };
-  await finish(directory, renderAnswerPage(answer, `${toolName} ${toolVersion()}`, 'report'), json && document);
+  await finish(directory, renderAnswerPage(answer, describeBuild(runningBuild()), 'report'), json && document);
 }

@@ -1,6 +1,7 @@
 /** Collect, diagnose, render: the three steps of a check, for the command and the public API. */
 import { unreachable } from '../base/assert.ts';
-import { toolName, toolVersion } from '../base/files.ts';
+import { describeBuild } from '../base/build.ts';
+import { runningBuild } from '../base/files.ts';
 import type { Answer } from '../checks/answer.ts';
 import { documentOf } from '../checks/evidence/document.ts';
 import { judgeEvidence } from '../checks/evidence/judge.ts';
@@ -55,7 +56,7 @@ export async function formatCheck(
     case 'junit':
       return checkJunit(shared());
     case 'html': // loads the chart library, which would slow down every other check
-      return (await import('../report/answer-html.ts')).renderAnswerPage(shared(), `${toolName} ${toolVersion()}`);
+      return (await import('../report/answer-html.ts')).renderAnswerPage(shared(), describeBuild(runningBuild()));
     default:
       return unreachable(format);
   }

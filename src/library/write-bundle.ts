@@ -1,7 +1,8 @@
 /** Writes the bundle that read-bundle.ts reads. Import it lazily, because its HTML report loads the chart library. */
 import { gzipSync } from 'node:zlib';
 import { writeTar } from '../archive/tar.ts';
-import { toolName, toolVersion } from '../base/files.ts';
+import { describeBuild } from '../base/build.ts';
+import { runningBuild } from '../base/files.ts';
 import type { Answer } from '../checks/answer.ts';
 import type { Evidence } from '../collect/evidence.ts';
 import { renderAnswerPage } from '../report/answer-html.ts';
@@ -11,10 +12,11 @@ import { formatVersion } from './read-bundle.ts';
 
 /** `of` must have passed `withoutSecrets` and `forOthers`, and `answer` must be its diagnosis. */
 export function writeBundle(of: Evidence, answer: Answer): Buffer {
+  const build = describeBuild(runningBuild());
   const files = {
-    'README.txt': text.readme,
+    'README.txt': text.readme({ build }),
     'report.txt': renderAnswer(answer, { width: 120, all: true }),
-    'report.html': renderAnswerPage(answer, `${toolName} ${toolVersion()}`),
+    'report.html': renderAnswerPage(answer, build),
     'evidence.json': `${JSON.stringify({ benchCheck: formatVersion, ...of }, null, 1)}\n`,
   };
   const named = Object.entries(files).map(([name, text]) => [`bench-check/${name}`, text] as const);

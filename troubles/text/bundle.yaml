@@ -1,6 +1,6 @@
 # The texts of a bundle (`bench check --bundle`), and what replaces data that a bundle omits.
 readme: |
-  The evidence that "bench check" of quorumbench collected, for a bug report.
+  The evidence that "bench check" collected, for a bug report. Written by {build}.
 
   Included: member names and addresses, metrics, the values of etcd's flags, log events, and facts about the host if etcd runs on it.
   Not included: keys, values, certificates, private keys, passwords, raw log lines, configuration files and environments.

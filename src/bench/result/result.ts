@@ -747,7 +747,7 @@ export const runResult = z.object({
   formatVersion: number,
   /** From `--name`. Defaults to the name of the run's directory. */
   name: text.optional(),
-  tool: z.object({ name: text, version: text }),
+  tool: z.object({ name: text, version: text, commit: text.optional() }),
   startedAt: text,
   endedAt: text,
   /** The arguments that repeat the run: ["bench", "run", …]. */

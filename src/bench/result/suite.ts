@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { defaultLimits, type LimitId, stepName } from '../workload/suite.ts';
 import { placementSurvey } from './placement.ts';
-import type { RunResult } from './result.ts';
+import { runResult, type RunResult } from './result.ts';
 
 export const suiteFormatVersion = 1;
 
@@ -40,7 +40,7 @@ export type IdleTests = z.output<typeof idleTests>;
 
 export const suiteDocument = z.object({
   formatVersion: number,
-  tool: z.object({ name: text, version: text }),
+  tool: runResult.shape.tool,
   name: text,
   /** From `--name`. */
   label: text.nullable(),

@@ -1,6 +1,6 @@
 /** The sequence of a run: its loads, its result, and control runs after a failure. It prints nothing. */
 import type { Failure } from '../../base/failure.ts';
-import { toolName, toolVersion } from '../../base/files.ts';
+import { runningBuild } from '../../base/files.ts';
 import type { ExperimentOutcome } from '../../bench/experiment/experiment.ts';
 import { ratiosOf } from '../../bench/result/ratios.ts';
 import { formatVersion, type RunFailure, type RunResult } from '../../bench/result/result.ts';
@@ -41,7 +41,7 @@ export async function resultOf(run: Run, outcome: ExperimentOutcome, interrupted
   return {
     formatVersion,
     ...(run.options.name === null ? {} : { name: run.options.name }),
-    tool: { name: toolName, version: toolVersion() },
+    tool: runningBuild(),
     startedAt: run.startedAt.toISOString(),
     endedAt: new Date().toISOString(),
     command: run.command,

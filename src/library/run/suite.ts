@@ -2,7 +2,7 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { Failure } from '../../base/failure.ts';
-import { toolName, toolVersion } from '../../base/files.ts';
+import { runningBuild } from '../../base/files.ts';
 import type { RunResult } from '../../bench/result/result.ts';
 import { dropIfEmpty } from '../../bench/result/run-directory.ts';
 import { type IdleTests, type SuiteDocument, suiteFormatVersion, type SuiteResult } from '../../bench/result/suite.ts';
@@ -62,7 +62,7 @@ function emptyResult(
   const { command, testbedFlags, options } = request;
   return {
     formatVersion: suiteFormatVersion,
-    tool: { name: toolName, version: toolVersion() },
+    tool: runningBuild(),
     ...{ name: suite.name, label: options.name, limits: suite.limits, binding: suite.binding },
     ...{ command, testbedFlags, load, neededPerSec, idle: null, interrupted: null, failure: null },
     startedAt: startedAt.toISOString(),

@@ -1,4 +1,5 @@
 /** What the numbers depend on: the machine, the servers, the workload, and the command that repeats it all. */
+import { describeBuild } from '../../base/build.ts';
 import { formatDurationMs } from '../../base/duration.ts';
 import { formatBytes, formatCount, formatNumber, formatPerSecond } from '../../base/figures.ts';
 import { shellLine } from '../../base/shell-line.ts';
@@ -69,7 +70,7 @@ function machineFacts({ environment, tool }: RunResult): readonly Fact[] {
     ['CPU', `${formatNumber(environment.cpuCount)} x ${environment.cpuModel}${mhz}`],
     ['virtualization', environment.virtualization ?? 'none detected'],
     ['memory', formatBytes(environment.memoryBytes)],
-    ['load generator', `${tool.name} ${tool.version}, Node.js ${environment.nodeVersion}`],
+    ['load generator', `${describeBuild(tool)}, Node.js ${environment.nodeVersion}`],
   ];
 }
 
