@@ -11,7 +11,7 @@ const timedSuites = new Set(['e2e', 'accuracy', 'machine', 'peers', 'causes']);
 /** These wait half of the time, so three workers share two cores. */
 const waitingSuites = new Set(['e2e', 'peers', 'causes']);
 /** What a container may forbid, and what only an idle host can measure. */
-const acceptedSkip = /(unshare|mount|blkio|strace) is refused here|too busy to tell/;
+const acceptedSkip = /(unshare|mount|blkio|strace|CPU limit) is refused here|too busy to tell/;
 /** Tests have their own timeouts, but those cannot stop a test that never yields. */
 const commandMsMax = 40 * 60e3;
 

@@ -38,7 +38,7 @@ export function mountDisks(...speeds: readonly (number | null)[]): Disks {
     return { directories, refusal: '', remove };
   } catch {
     remove();
-    return { directories: [], refusal: `${step} is refused here`, remove };
+    return { directories: [], refusal: `${step} is refused here (it needs root and cgroup v1)`, remove };
   }
 }
 

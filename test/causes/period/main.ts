@@ -4,7 +4,7 @@
  * recording.json.br, which test/checks/period.test.ts replays if it is copied to `recordings`.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { brotliCompressSync } from 'node:zlib';
 import { profiles } from '../../../src/checks/profiles.ts';
@@ -21,6 +21,10 @@ if (folder === undefined || faults.some((name) => !(name in periodFaults))) {
   console.error(
     `usage: npm run incidents -- period FOLDER [VERSION [FAULT…]]\nfaults: ${Object.keys(periodFaults).join(' ')}`,
   );
+  process.exit(2);
+}
+if (!existsSync('/sys/fs/cgroup/blkio/cgroup.procs')) {
+  console.error('incidents: the faults of a period need cgroup v1, which this host lacks');
   process.exit(2);
 }
 

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { accessSync, constants, mkdtempSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { CheckVerdict } from '../../../src/checks/check-verdict.ts';
 import { bench } from '../../tools/bench.ts';
 import { discard } from '../../tools/cluster.ts';
@@ -52,7 +52,9 @@ it.each(['bench-check', 'bench-watch'])('%s.service skips the disk checks unless
   expect(finding('thread-limit')?.status).toBe('pass');
 });
 
-if (canLimitCpu()) {
+const refusal = canLimitCpu() ? '' : ': a CPU limit is refused here (it needs root and cgroup v1)';
+
+describe.skipIf(refusal !== '')(`CPU limits${refusal}`, () => {
   it('finds a CPU limit from another cgroup namespace, or skips the check', () => {
     const slice = mkdtempSync(`${cpuRoot}/qb-`);
     const [service, container] = [mkdtempSync(`${slice}/etcd-`), mkdtempSync(`${slice}/container-`)];
@@ -85,7 +87,7 @@ if (canLimitCpu()) {
     expect(causes.find(({ id }) => id === 'cpu-quota')).toMatchObject({ members: [name], confidence: 'confirmed' });
     expect(findings.find(({ id }) => id === 'cpu-quota')!.evidence).toContain(`${parent}/cpu.cfs_quota_us`);
   });
-}
+});
 
 it('finds the process of a paused member by its socket', async () => {
   const { pid, name } = members[2]!;
