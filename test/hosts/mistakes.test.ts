@@ -40,6 +40,18 @@ it('voids the agreement to a rollback when the cluster has served again', async 
   expect(values()).toBe('newest');
 });
 
+it('does not resume a rollback over the writes of a quorum that came and went', async () => {
+  await interrupted('restore backup.db', /stopped h1/);
+  run(members, 'start');
+  await untilServing();
+  etcdctl('h1', 'put key newest');
+  run(members, 'kill');
+  expect(await refused('restore backup.db')).toContain('writes that backup.db lacks');
+  run(members, 'start');
+  await untilServing();
+  expect(values()).toBe('newest');
+});
+
 it('rolls back during an outage only for the loss that was confirmed, and undoes that', async () => {
   run(members, 'kill');
   const outdated = confirmationIn(await refused('restore backup.db --confirm data-loss'));
