@@ -5,7 +5,7 @@ import { z } from 'zod';
 
 const exampleShape = z.strictObject({
   command: z.string(),
-  source: z.enum(['result', 'bundle', 'plan', 'inputs']),
+  source: z.enum(['result', 'suite', 'bundle', 'plan', 'inputs']),
   paragraphs: z.int().positive().optional(),
 });
 

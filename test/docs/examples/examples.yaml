@@ -3,11 +3,15 @@
 # command:    the command, as the page shows it and as it was run
 # source:     where the output comes from (see render.ts)
 #               result  `bench report` of the recorded result.json
+#               suite   the golden report of the failed suite, which test/checks/suite.test.ts keeps current
 #               bundle  `bench check` of the recorded bundle
 #               plan    the plan of `bench fix space` for the evidence in the recorded bundle
 #               inputs  the command itself, on the files in inputs/
 # paragraphs: show only this many paragraphs, followed by [...]
 
+preproduction:
+  command: bench run preproduction --ssh h1,h2,h3 --target etcd --dir /mnt/a --quick --set load=s
+  source: suite
 run-s:
   command: bench run s
   source: result

@@ -20,6 +20,7 @@ const now = new Date('2026-03-04T12:00:00Z');
 const backupSavedAt = new Date('2026-03-04T11:30:00Z');
 
 export async function render({ name, command, source }: Example): Promise<string> {
+  if (source === 'suite') return readFileSync(join(import.meta.dirname, '../../golden/suites/fail.txt'), 'utf8');
   const recorded = join(import.meta.dirname, 'recorded', name);
   return outputOf(() => {
     switch (source) {
