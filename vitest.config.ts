@@ -74,7 +74,9 @@ export default defineConfig({
           name: 'unit',
           include: ['test/**/*.test.ts'],
           exclude: [
-            ...['e2e', 'accuracy', 'peers', 'causes', 'hosts', 'vm', 'kubernetes', 'mutations'].flatMap(folder),
+            ...['e2e', 'accuracy', 'peers', 'causes', 'hosts', 'vm', 'kubernetes', 'mutations', 'toolchains'].flatMap(
+              folder,
+            ),
             'test/fuzz/fuzz.test.ts',
             ...integration,
             ...machine,
@@ -147,6 +149,16 @@ export default defineConfig({
           setupFiles: ['test/kubernetes/hooks.ts'],
           testTimeout: 600_000,
           hookTimeout: 300_000,
+        },
+      },
+      // Fresh clones, with other versions of Node.js and npm.
+      {
+        test: {
+          name: 'toolchains',
+          include: folder('toolchains'),
+          fileParallelism: false,
+          ...common,
+          testTimeout: 600_000,
         },
       },
       { test: { name: 'fuzz', include: ['test/fuzz/fuzz.test.ts'], ...common } },

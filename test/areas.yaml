@@ -13,6 +13,7 @@ ci:
     - fuzz
     - mutations/lease
     - accuracy/overload
+    - toolchains/release
     - causes/clusters
     # One real case of each kind: etcd, TLS, ssh, Prometheus, Chromium, a slow disk and kubeadm.
     - peers/cli/check
@@ -96,6 +97,12 @@ areas:
       - peers/archive/*
       - peers/browser/*
       - peers/cli/package
+  release:
+    tests:
+      - toolchains/release
+  toolchains:
+    tests:
+      - toolchains
   upgrade:
     etcd: [3.5.1, 3.5.36, 3.6.4, 3.6.17, 3.7.1, 3.7.4, 3.8.0-alpha.0]
     tests:

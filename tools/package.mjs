@@ -33,7 +33,7 @@ if (process.platform !== 'linux') {
   );
   process.exit(2);
 }
-const { name, version } = JSON.parse(readFileSync('package.json', 'utf8'));
+const { name, version, files: shipped } = JSON.parse(readFileSync('package.json', 'utf8'));
 const { values, positionals } = parseArgs({
   options: { arch: { type: 'string' }, url: { type: 'string' } },
   allowPositionals: true,
@@ -50,7 +50,6 @@ if (isForeign && !foreignLibraries.every((path) => existsSync(path))) {
   process.exit(2);
 }
 const archive = resolve(positionals[0] ?? '.', `${name}-${version}-${process.platform}-${arch}.tar.gz`);
-const manifests = ['deploy/check', 'deploy/node', 'deploy/rbac'];
 const staging = mkdtempSync(join(tmpdir(), `${name}-package-`));
 const root = join(staging, name);
 
@@ -90,20 +89,8 @@ try {
   copyFileSync(isForeign || isSpread ? nodeOfNpm() : process.execPath, join(root, 'node'));
   const libraries = isForeign ? foreignLibraries : ownLibraries(join(root, 'node'));
   for (const library of libraries) copyFileSync(library, join(root, 'lib', basename(library)));
-  for (const path of [
-    'README.md',
-    'ARCHITECTURE.md',
-    'CHANGELOG.md',
-    'CONTRIBUTING.md',
-    'SECURITY.md',
-    'LICENSE',
-    'schemas',
-    'workloads',
-    'docs',
-    'grafana',
-    ...manifests,
-  ]) {
-    cpSync(path, join(root, path), { recursive: true, filter: (each) => !/\.(ts|mjs)$|grafana\/src/.test(each) });
+  for (const path of shipped.filter((each) => each !== 'dist' && !each.startsWith('!'))) {
+    cpSync(join(root, 'node_modules', name, path), join(root, path), { recursive: true });
   }
   for (const unit of ['bench-check.service', 'bench-check.timer', 'bench-watch.service']) {
     cpSync(`deploy/${unit}`, join(root, 'systemd', unit));

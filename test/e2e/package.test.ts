@@ -1,11 +1,12 @@
 /** What npm would ship: packed, installed where nothing else is, and run. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { list } from 'tar';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { judged, root, start } from '../tools/bench.ts';
+import { cleanClone } from '../tools/clean-clone.ts';
 
 const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { readonly files: readonly string[] };
 const folder = mkdtempSync(join(tmpdir(), 'qb-package-'));
@@ -14,7 +15,6 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const installFlags = ['--prefer-offline', '--no-audit', '--no-fund'];
 const npm = (cwd: string, ...args: readonly string[]): string =>
   execFileSync('npm', args, { cwd, encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
-const git = (cwd: string, ...args: readonly string[]): string => execFileSync('git', args, { cwd, encoding: 'utf8' });
 
 /** Returns the path of the tarball. It is found in a directory of its own, because npm's output differs between versions. */
 function pack(...args: readonly string[]): string {
@@ -45,7 +45,9 @@ it('holds all that the manifest names, nothing empty, and no test', () => {
   });
   const paths = files.map((file) => file.path);
   const isThere = (entry: string): boolean => paths.some((path) => path === entry || path.startsWith(`${entry}/`));
-  expect(manifest.files.filter((entry) => !isThere(entry))).toEqual([]);
+  expect(manifest.files.filter((entry) => (entry.startsWith('!') ? isThere(entry.slice(1)) : !isThere(entry)))).toEqual(
+    [],
+  );
   expect(files.filter((file) => file.size === 0)).toEqual([]);
   expect(paths.filter((path) => /(^|\/)test\/|\.test\./.test(path))).toEqual([]);
 });
@@ -78,25 +80,17 @@ it('compiles and runs the example of docs/api.md in another project', () => {
   expect(node('example.mjs')).toMatch(/^quota Run "bench fix space".*\nWARNING .*\n[A-Z]+ [\d.]+\n$/s);
 });
 
-/** The working tree without what Git ignores, such as the generated modules. */
-function cleanCopy(name: string): string {
-  const listed = git(root, 'ls-files', '-z', '--cached', '--others', '--exclude-standard').split('\0');
-  for (const path of listed.filter((each) => each !== '' && existsSync(join(root, each))))
-    cpSync(join(root, path), join(folder, name, path));
-  return join(folder, name);
-}
-
 it('installs for all users from a Git URL', { timeout: 300_000 }, () => {
-  const repository = cleanCopy('repository');
-  git(repository, 'init', '--quiet');
-  git(repository, 'add', '.');
-  git(repository, '-c', 'user.name=test', '-c', 'user.email=test@example.com', 'commit', '--quiet', '--message=test');
+  const repository = join(folder, 'repository');
+  const commit = cleanClone(repository);
   const bench = installGlobally(folder, pack('--allow-git=all', '--prefer-offline', `git+file://${repository}`));
   expect(execFileSync(bench, ['explain', 'quota'], { cwd: folder, encoding: 'utf8' })).toContain('bench fix space');
+  expect(execFileSync(bench, ['--version'], { encoding: 'utf8' })).toContain(`(commit ${commit})`);
 });
 
 it('installs for all users from a fresh clone', () => {
-  const clone = cleanCopy('a clone');
+  const clone = join(folder, 'a clone');
+  cleanClone(clone);
   // npm 12 does not run the `prepare` script of a linked package.
   if (parseInt(npm(clone, '--version')) >= 12) npm(clone, 'ci', ...installFlags);
   const bench = installGlobally(clone, '.');

@@ -1,0 +1,51 @@
+/** `npm run release`, with the toolchain of .github/workflows/release.yml. */
+import { readFileSync } from 'node:fs';
+import { beforeAll, expect, it } from 'vitest';
+import { linesOf } from '../tools/bench.ts';
+import { useCheckout } from './checkout.ts';
+
+const { version } = JSON.parse(readFileSync('package.json', 'utf8'));
+const name = `quorumbench-${version}`;
+const checkout = useCheckout({ node: '24', npm: '11' });
+const output = async (line: string) => (await checkout.shell(line)).stdout;
+
+beforeAll(async () => {
+  await checkout.shell('npm ci && npm run release -- --url https://example.com/v1');
+}, 600_000);
+
+it('lists every file with its checksum', async () => {
+  const files = ['etcd-check.yaml', `${name}-linux-arm64.tar.gz`, `${name}-linux-x64.tar.gz`, `${name}.tgz`];
+  expect(linesOf(await output('cd release && sha256sum -c SHA256SUMS'))).toEqual(files.map((file) => `${file}: OK`));
+  expect(await output('grep -c "uri: https://example.com/v1/" release/etcd-check.yaml')).toBe('2\n');
+});
+
+it('names the commit in --version, results and bundles', async () => {
+  const build = `quorumbench ${version} (commit ${checkout.commit})`;
+  await checkout.shell(`npm install -g --prefix ../global ./release/${name}.tgz`);
+  const bench = 'cd .. && global/bin/bench';
+  expect(await output(`${bench} --version`)).toBe(`${build}\n`);
+  const result = await output(`${bench} run s --duration 1s >&2; cat results/*/result.json`);
+  expect(JSON.parse(result).tool).toEqual({ name: 'quorumbench', version, commit: checkout.commit });
+  expect(await output('cat ../results/*/report.html')).toContain(build);
+  const check = `${bench} check --log clone/test/golden/released/logs/quota.log --bundle b.tgz`;
+  expect(await output(`${check} >&2; tar xzOf b.tgz bench-check/README.txt`)).toContain(build);
+});
+
+it.for([
+  { arch: 'x64', machine: 'X86-64' },
+  { arch: 'arm64', machine: 'AArch64' },
+])('has only $arch binaries in that archive', async ({ arch, machine }) => {
+  await checkout.shell(`mkdir ../${arch} && tar xzf release/${name}-linux-${arch}.tar.gz -C ../${arch}`);
+  const headers = await output(`find ../${arch} -type f -regex '.*[./]node\\|.*\\.so\\..*' | xargs readelf -h`);
+  expect([...new Set(headers.match(/Machine:.*/g))]).toEqual([expect.stringContaining(machine)]);
+});
+
+it('refuses a checkout with changes, which its builds mark as dirty', async () => {
+  const { stderr } = await checkout.shell('echo >>README.md && npm run -s release', 2);
+  expect(stderr).toBe('release: "git status" shows changes; commit or remove them\n');
+  expect(await output('npm run -s build && dist/cli/main.js --version')).toContain(`${checkout.commit}-dirty`);
+});
+
+it('does not take the commit of a repository around the sources', async () => {
+  expect(await output('mv .git .. && npm run -s build && dist/cli/main.js --version')).toBe(`quorumbench ${version}\n`);
+});
