@@ -4,7 +4,7 @@ import { beforeAll, expect, it } from 'vitest';
 import { linesOf } from '../tools/bench.ts';
 import { useCheckout } from './checkout.ts';
 
-const { version } = JSON.parse(readFileSync('package.json', 'utf8'));
+const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { version: string };
 const name = `quorumbench-${version}`;
 const checkout = useCheckout({ node: '24', npm: '11' });
 const output = async (line: string) => (await checkout.shell(line)).stdout;
@@ -25,7 +25,7 @@ it('names the commit in --version, results and bundles', async () => {
   const bench = 'cd .. && global/bin/bench';
   expect(await output(`${bench} --version`)).toBe(`${build}\n`);
   const result = await output(`${bench} run s --duration 1s >&2; cat results/*/result.json`);
-  expect(JSON.parse(result).tool).toEqual({ name: 'quorumbench', version, commit: checkout.commit });
+  expect(JSON.parse(result)).toHaveProperty('tool', { name: 'quorumbench', version, commit: checkout.commit });
   expect(await output('cat ../results/*/report.html')).toContain(build);
   const check = `${bench} check --log clone/test/golden/released/logs/quota.log --bundle b.tgz`;
   expect(await output(`${check} >&2; tar xzOf b.tgz bench-check/README.txt`)).toContain(build);
