@@ -2,11 +2,28 @@
 import { readFileSync } from 'node:fs';
 import { brotliDecompressSync } from 'node:zlib';
 import { expect, it } from 'vitest';
+import { LogStoryReader } from '../../src/logs/story.ts';
 import { falseClaims, type Recording } from '../tools/log-windows.ts';
+import { toldOf } from '../tools/told.ts';
 
-it.each(['3.4', '3.5', '3.7'])('no healthy window of etcd %s warns, and no outage is overstated', (version) => {
-  const recording = JSON.parse(
+const recorded = (version: string): Recording =>
+  JSON.parse(
     brotliDecompressSync(readFileSync(`test/logs/recorded/windows-${version}.json.br`)).toString(),
   ) as Recording;
-  expect(falseClaims(recording, Number(process.env['WINDOWS'] ?? 200))).toEqual([]);
+
+it.each(['3.4', '3.5', '3.7'])('no healthy window of etcd %s warns, and no outage is overstated', (version) => {
+  expect(falseClaims(recorded(version), Number(process.env['WINDOWS'] ?? 200))).toEqual([]);
+});
+
+it('does not report a member that reconnects after a snapshot, and then has nothing to log', () => {
+  const { logs, busy } = recorded('3.7');
+  const [fromMs, toMs] = busy.at(-1)!;
+  const reader = new LogStoryReader();
+  for (const [name, all] of Object.entries(logs)) {
+    const lines = all.filter(([atMs]) => atMs >= fromMs && atMs <= toMs);
+    const [appliedMs = Infinity] = lines.find(([, line]) => line.includes('"applied snapshot"')) ?? [];
+    const take = reader.file(name, toMs);
+    for (const [atMs, line] of lines) if (atMs < appliedMs + 1_000) take(line);
+  }
+  expect(toldOf(reader.story).causes.map(({ words }) => words)).toEqual([]);
 });
