@@ -22,7 +22,7 @@ export interface Answer {
   readonly meaning: string;
   /** `meaning` answers the user's question, such as whether a host is ready. Otherwise the first cause is the headline. */
   readonly isMeaningSpecific?: boolean;
-  /** The evidence of findings that `meaning` quotes in full. */
+  /** The evidence of findings that `meaning` quotes. Of a long list of problems, it quotes only the first ones. */
   readonly quotes?: readonly string[];
   /** The time of the check, as an ISO timestamp; null for logs, which have their own timestamps. */
   readonly checkedAt: string | null;

@@ -103,3 +103,8 @@ it('keeps the checks of a period apart from those of the cluster, whose failure 
   expect(summarizeCheck(both).headline).toBe(summarizeCheck(live.answer).headline);
   expect(renderCheck(both, { width: 10_000, all: true })).toContain(live.answer.causes[0]!.words.slice(1));
 });
+
+it('states a long configuration finding once when a log is added', async () => {
+  const answer = await check('--log', join(released, 'logs/quota.log'), '--config', join(released, 'etcd.yaml'));
+  expect(renderCheck(answer, { width: 1_000, all: false }).match(/at least 5 heartbeats/g)).toHaveLength(1);
+});

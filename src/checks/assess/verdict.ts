@@ -46,7 +46,7 @@ export function combine(subjects: readonly Assessment[]): Assessment {
   const parts = answers.map((part) => (blockOf(part, 'period') ? withPeriodIds(part) : withLogFindings(part)));
   const causes = parts.toSorted((a, b) => rankOf(a) - rankOf(b)).flatMap((part) => part.causes);
   const isRepeat = ({ meaning, quotes = [], causes: [own] }: Answer): boolean =>
-    meaning === own?.words || quotes.some((quote) => quote === causes[0]?.words);
+    meaning === own?.words || quotes.some((quote) => causes[0]?.words.startsWith(quote));
   const coverage = parts.some(({ verdict }) => verdict === 'INCONCLUSIVE') ? 'insufficient' : 'full';
   return {
     coverage: subjects.some((each) => each.coverage === 'unreachable') ? 'unreachable' : coverage,
