@@ -38,7 +38,9 @@ export function assessConfig({ configurations, name, checkedAt, leftOut }: Confi
   const checks = configChecks
     .filter(({ id }) => !isUnparsed || id === 'valid-file')
     .map((check) => ofEach(check, faultsOf));
-  const judged = judgeAll([...checks, ...(configurations.length > 1 ? comparisonChecks : [])], configurations);
+  const isUnknown = configurations.every(isUnchecked);
+  const all = [...checks, ...(configurations.length > 1 ? comparisonChecks : [])];
+  const judged = judgeAll(isUnknown ? all.map(withoutPass) : all, configurations);
   const findings = withRootCauses(judged, faultsOf);
   const contents = describeContents(configurations);
   const troubles = byImpact(findings, configurations);
@@ -48,7 +50,7 @@ export function assessConfig({ configurations, name, checkedAt, leftOut }: Confi
   const consequence = first && !judged.includes(first) ? troubles.find((each) => judged.includes(each)) : undefined;
   const quotes = [first, consequence].flatMap((each) => (each ? firstProblems(each) : []));
   return {
-    ...(configurations.every(isUnchecked) && {
+    ...(isUnknown && {
       coverage: 'partial',
       decisive: findings.filter(({ id }) => id !== 'named-files'),
     }),
@@ -169,6 +171,17 @@ function ofEach(check: Check<Settings>, faultsOf: ReadonlyMap<Settings, readonly
         ...listing(problemsOf(reported, all.length)),
         ...(remedies.size > 0 && { remedy: [...remedies].join(' ') }),
       };
+    },
+  };
+}
+
+/** If no setting is known, a check can still find a mistake, but it would pass only on defaults that may not apply. */
+function withoutPass(check: ComparisonCheck): ComparisonCheck {
+  return {
+    ...check,
+    judge: (...evidence) => {
+      const judgement = check.judge(...evidence);
+      return judgement.status === 'pass' ? { status: 'skip', evidence: text.unknown } : judgement;
     },
   };
 }

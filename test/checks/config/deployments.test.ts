@@ -20,6 +20,14 @@ describe('a deployment', () => {
     expect(verdict).toBe('INCONCLUSIVE');
   });
 
+  it.each([
+    ['etcd.service', '[Service]\nEnvironmentFile=/missing.env\nExecStart=/usr/bin/etcd $ARGS\n'],
+    ['etcd.env.j2', 'ETCD_NAME={{ name }}\n'],
+  ])('passes no check if none of its settings is known: %s', async (path, text) => {
+    const { verdict, findings } = await verdictOn(text, path);
+    expect([verdict, findings.filter(({ status }) => status === 'pass').length]).toEqual(['INCONCLUSIVE', 0]);
+  });
+
   it('keeps the command of a health check out of the evidence', async () => {
     const text = correctDeployments['milvus.yaml'].replace('etcdctl,', "etcdctl, '--user=root:hunter2',");
     expect(JSON.stringify(await launchesOf('compose.yaml', text))).not.toContain('hunter2');
