@@ -6,7 +6,7 @@ import { systemReason } from '../base/failure.ts';
 import type { LogStory } from '../logs/story.ts';
 import { decoded, type LogSource, readLogSources, unreadableLog } from './log-sources.ts';
 import { isDump, splitDump } from './saved/cluster-info-dump.ts';
-import { containerPlace, placeOf, systemLog } from './saved/layouts.ts';
+import { containerPlace, isAnonymous, placeOf, systemLog } from './saved/layouts.ts';
 import { inOrder } from './saved/log-order.ts';
 import { peek, sniffBytes } from './saved/streams.ts';
 import { withSystemLogsReduced } from './saved/system-logs.ts';
@@ -30,10 +30,15 @@ export async function* logsAt(
   onBytes: OnBytes,
   onIncomplete?: OnIncomplete,
 ): AsyncGenerator<LogSource> {
-  for (const path of paths) yield* inOrder(logsIn(path, onBytes, onIncomplete));
+  for (const path of paths) yield* inOrder(logsIn(path, paths.length === 1, onBytes, onIncomplete));
 }
 
-async function* logsIn(input: string, onBytes: OnBytes, onIncomplete?: OnIncomplete): AsyncGenerator<LogSource> {
+async function* logsIn(
+  input: string,
+  isOnlyInput: boolean,
+  onBytes: OnBytes,
+  onIncomplete?: OnIncomplete,
+): AsyncGenerator<LogSource> {
   const reject = (thrown: unknown): Promise<never> => Promise.reject(unreadableLog(input, systemReason(thrown)));
   const isDirectory = input !== '-' && (await stat(input).catch(reject)).isDirectory();
   const wants = (path: string): boolean => {
@@ -54,7 +59,10 @@ async function* logsIn(input: string, onBytes: OnBytes, onIncomplete?: OnIncompl
     isPlainFile = isNamed;
     if (!isDump(head.toString())) {
       count++;
-      yield { path, savedMs, origin: placeOf(path, input).origin, open: () => chunks };
+      const { origin } = placeOf(path, input);
+      // With several files, even a meaningless name distinguishes the members.
+      const isNameless = isOnlyInput && isNamed && isAnonymous(origin);
+      yield { path, savedMs, origin: isNameless ? 'etcd' : origin, open: () => chunks };
       continue;
     }
     for await (const part of splitDump(chunks)) {

@@ -56,6 +56,23 @@ describe('reads', () => {
   });
 });
 
+it.each([
+  [['03.log'], ['etcd']],
+  [['messages'], ['etcd']],
+  [['cp1.log'], ['cp1']],
+  [
+    ['1.log', '2.log'],
+    ['1', '2'],
+  ],
+])('calls the unnamed members in %j %j', async (files, names) => {
+  const line = '2026-12-20 15:22:11.000000 W | wal: sync duration of 2.4s, expected less than 1s';
+  const { members } = await readLogs(
+    files.map((file) => saved(file, line)),
+    () => {},
+  );
+  expect(members.map(({ name }) => name)).toEqual(names);
+});
+
 it('reads long lines when V8 has stopped optimizing regular expressions', () => {
   const long = 'x'.repeat(6e6);
   const starts = [

@@ -174,4 +174,4 @@ export function isAnonymous(name: string): boolean {
 }
 
 const genericWord =
-  /^(?:txt|text|logs?|json|prom|out|output|input|paste|case|issue|errors?|debug|dump|file|tmp|metrics|scrape|journal|untitled)$/;
+  /^(?:txt|text|logs?|json|prom|out|output|input|paste|case|issue|errors?|debug|dump|file|tmp|metrics|scrape|journal|journalctl|messages|syslog|stdout|stderr|untitled)$/;
