@@ -71,6 +71,36 @@ describe('a lost quorum', () => {
   });
 });
 
+describe('the only checked host, whose member is down', () => {
+  const all = recorded('unknown-flag-cp1-cp2-cp3');
+  const only = (i: number): Evidence => ({
+    ...all,
+    ssh: { hosts: [all.ssh!.hosts[i]!], gaps: [], command: ['bench', 'check', '--ssh', all.ssh!.hosts[i]!] },
+    local: { members: [all.local!.members[i]!], others: [] },
+    config: { ...all.config!, configurations: [all.config!.configurations[i]!] },
+  });
+  const hint = '--ssh cp1,HOST2,HOST3';
+
+  it('may have peers that its --initial-cluster lacks', () => {
+    expect(judgeEvidence(only(0)).impact!.writes).toBe('unknown');
+    expect(JSON.stringify(summaryOf(only(0)).problems)).toContain(hint);
+    for (const evidence of [only(2), all]) expect(JSON.stringify(summaryOf(evidence))).not.toContain('HOST2');
+  });
+
+  it('is restored only if it has no peers', () => {
+    const { config, ...rest } = withMember(only(0), 'cp1', {
+      exit: { kills: null, podKills: 0, limit: null, databaseBytes: null },
+    });
+    const configurations = config!.configurations.map((each) => ({
+      ...each,
+      settings: each.settings.filter(({ name }) => name === 'name' || name === 'initial-cluster'),
+    }));
+    const { advice, commands } = summaryOf({ ...rest, config: { ...config!, configurations } });
+    expect(commands).toEqual(['bench fix restore --ssh cp1']);
+    expect(advice.join()).toContain(hint);
+  });
+});
+
 describe('an unfinished repair', () => {
   const unfinishedRepair = 'bench fix restore private.db --ssh cp1,cp2,cp3';
   const interrupted = (name: string, member = 'cp2'): Evidence =>

@@ -19,3 +19,5 @@ gaps:
   not-root: '{host} was checked without root, because "sudo -n sh" failed (it needs passwordless sudo without requiretty), so parts of its log, configuration and resource usage may be missing'
 
 otherMembers: 'The server {members|log|logs}, configuration and resources of {members} were not checked. This command includes {members|that member|those members}'
+unknownPeers: 'No other member was found in the configuration on {host}, which omits members that joined later. If the cluster has other members, name their hosts: --ssh {host},HOST2,HOST3'
+peersBeforeRestore: If the cluster has other members, they may still have quorum, so first repeat this check with --ssh {host},HOST2,HOST3. The rest applies only to a single-member cluster.

@@ -2,6 +2,7 @@
  * Adapts a report for a reader who is on none of the checked hosts. It names the host that each finding and command refers to, and
  * lists the hosts and members that were not checked. It changes no verdict.
  */
+import { sentences } from '../../base/figures.ts';
 import { comment, isComment, shellLine, withFlag } from '../../base/shell-line.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { HostEvidence } from '../../collect/host-facts.ts';
@@ -92,7 +93,8 @@ function restoreAdvice(
   const members = lost.filter(({ loss }) => loss === 'unknown').map(({ name }) => name);
   const empty = lost.filter(({ loss }) => loss === 'data').map(({ name }) => name);
   const remedy = empty.length < voters.length / 2 ? text.restoreUnlessStarts({ members, empty }) : text.restore;
-  return { id: cause.id, remedy, fix: undefined, commands: [command] };
+  const caution = mayHaveUnknownPeers(checked) && text.peersBeforeRestore({ host: checked.ssh.hosts[0]! });
+  return { id: cause.id, remedy: sentences(caution, remedy), fix: undefined, commands: [command] };
 }
 
 /** Null unless `bench fix restore --ssh` can read the data of all members. */
@@ -180,6 +182,7 @@ function hostRemarks(checked: OverSsh): readonly Remarks[] {
   const missing = uncheckedMembers(checked).filter(({ name, address }) => !isNamed(name) && !isNamed(address));
   const lines = [
     ...gaps.map(describeGap),
+    ...(mayHaveUnknownPeers(checked) ? [text.unknownPeers({ host: hosts[0]! })] : []),
     ...(missing.length === 0 ? [] : [text.otherMembers({ members: missing.map(({ name }) => name) })]),
   ];
   if (lines.length === 0) return [];
@@ -189,6 +192,14 @@ function hostRemarks(checked: OverSsh): readonly Remarks[] {
   const added = missing.map(({ name, address }) => login + (usesNames && isHostname(name) ? name : address));
   const all = shellLine(withFlag(command, '--ssh', [...new Set([...named, ...added])].join()));
   return [{ kind: 'remarks', role: 'gap', title: text.title, lines, commands: missing.length === 0 ? [] : [all] }];
+}
+
+/** `--initial-cluster` lacks the members that joined later, so kubeadm's first node looks like a single-member cluster. */
+function mayHaveUnknownPeers(checked: OverSsh): boolean {
+  const { cluster, local, ssh } = checked;
+  const isAlone = ssh.hosts.length === 1 && local?.members.length === 1;
+  const hasNamedOthers = ssh.gaps.some(({ host }) => host !== ssh.hosts[0]);
+  return cluster === null && isAlone && !hasNamedOthers && uncheckedMembers(checked).length === 0;
 }
 
 function isHostname(name: string): boolean {
