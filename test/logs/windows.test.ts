@@ -27,3 +27,12 @@ it('does not report a member that reconnects after a snapshot, and then has noth
   }
   expect(toldOf(reader.story).causes.map(({ words }) => words)).toEqual([]);
 });
+
+it('gives only a lower bound for an outage if the only log ends as its paused leader resumes', () => {
+  const reader = new LogStoryReader();
+  [
+    'raft2027/01/03 15:49:42 INFO: raft.node: cd20bf980c1c3bd6 elected leader cd20bf980c1c3bd6 at term 7',
+    '2027-01-03 15:49:49.802821 W | etcdserver: failed to send out heartbeat on time (exceeded the 100ms timeout for 3.832716246s, to b451d1e618811ccd)',
+  ].forEach(reader.file('infra1', Date.now()));
+  expect(toldOf(reader.story).outages).toMatchObject([{ seconds: 1, isAtLeast: true }]);
+});

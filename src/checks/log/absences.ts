@@ -175,9 +175,9 @@ function stallsOf(
     const at = indexFrom(reigns, fromMs + 1);
     if (reigns[at - 1]?.leader !== member.id) return [];
     const endMs = Math.min(toMs, reigns[at]?.fromMs ?? Infinity);
-    // It resumed to find a successor, and no other log says since when that one led.
+    // It resumed to find a successor, or its log ends before it could, and no other log says since when that one led.
     const isOnlyLog = members.every((each) => each === member || each.toMs < fromMs);
-    const isCut = isOnlyLog && Math.abs((reigns[at]?.fromMs ?? Infinity) - toMs) < electionMs;
+    const isCut = isOnlyLog && Math.abs((reigns[at]?.fromMs ?? member.toMs) - toMs) < electionMs;
     return [
       { fromMs, toMs: isCut ? Math.min(endMs, fromMs + electionMs) : endMs, isPlanned: false, isCut, isEnough: true },
     ];
