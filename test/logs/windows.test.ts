@@ -36,3 +36,20 @@ it('gives only a lower bound for an outage if the only log ends as its paused le
   ].forEach(reader.file('infra1', Date.now()));
   expect(toldOf(reader.story).outages).toMatchObject([{ seconds: 1, isAtLeast: true }]);
 });
+
+function storyOf(logs: Record<string, readonly string[]>) {
+  const reader = new LogStoryReader();
+  for (const [name, lines] of Object.entries(logs)) lines.forEach(reader.file(name, Date.now()));
+  return reader.story;
+}
+
+const [a, b, c] = ['b451d1e618811ccd', 'fd50beead69798c3', '74c21c9a8c8cc282'];
+const raft = (second: number, message: string) => `raft2027/01/03 15:49:${second} INFO: raft.node: ${message}`;
+const info = (second: number, message: string) => `2027-01-03 15:49:${second.toFixed(6)} I | ${message}`;
+const lastLine = info(59.5, 'mvcc: store.index: compact 279');
+
+it('reports no partition if the logs begin during a leadership transfer', () => {
+  const elected = (id: string) => [raft(50, `${id} elected leader ${b} at term 4`), lastLine];
+  const infra2 = [raft(50, `${c} lost leader ${a} at term 4`), ...elected(c)];
+  expect(toldOf(storyOf({ infra0: elected(a), infra1: elected(b), infra2 })).causes).toEqual([]);
+});

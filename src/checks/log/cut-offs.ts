@@ -23,9 +23,12 @@ export function cutOffs(story: ClusterStory): readonly Seen[] {
 function byLeader(member: MemberLog, losses: readonly Told[], story: ClusterStory): Seen | null {
   const heard = about(member, ['has-leader'], story.entries);
   // An election may end in the millisecond in which it begins. Raft's lines of 3.4 have whole seconds.
+  // A voter logs the loss of its leader with the term of the successor.
   const backFrom = ({ fromMs, facts }: Told): Told | undefined =>
-    between(heard, fromMs, fromMs + 1).find((each) => (each.facts.term ?? 0) > (facts.term ?? Infinity)) ??
-    heard[indexFrom(heard, fromMs + 1)];
+    between(heard, fromMs, fromMs + 1).find(
+      ({ facts: { term = 0, peer } }) =>
+        term > (facts.term ?? Infinity) || (term === facts.term && peer !== facts.peer),
+    ) ?? heard[indexFrom(heard, fromMs + 1)];
   const isPartition = (each: Told): boolean => isOfNetwork(each, backFrom(each)?.fromMs ?? story.toMs, story);
   const lostQuorum = about(member, ['lost-quorum'], story.entries).slice(0, signsMax).find(isPartition);
   const sign =
