@@ -239,7 +239,13 @@ function idsBeside(processes: readonly ProcessLog[]): (process: ProcessLog) => s
   const known = processes.flatMap(({ id, name }) => (id === null ? [] : [{ id, name }]));
   const isAlone = new Set(known.map(({ id }) => id)).size === 1;
   const byName = new Map(known.toReversed().map(({ id, name }) => [name, id]));
-  return ({ name }) => (isAlone ? known[0]!.id : name === null ? null : (byName.get(name) ?? null));
+  // A replaced member keeps its name, so the last id before the process applies.
+  const ids = new Map<ProcessLog, string | undefined>();
+  for (const process of processes) {
+    if (process.id !== null) byName.set(process.name, process.id);
+    else if (process.name !== null) ids.set(process, byName.get(process.name));
+  }
+  return (process) => (isAlone ? known[0]!.id : (ids.get(process) ?? null));
 }
 
 /** Each may come before the line with etcd's release: others tell of a kill, and a start fails early. */

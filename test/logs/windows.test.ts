@@ -53,3 +53,19 @@ it('reports no partition if the logs begin during a leadership transfer', () => 
   const infra2 = [raft(50, `${c} lost leader ${a} at term 4`), ...elected(c)];
   expect(toldOf(storyOf({ infra0: elected(a), infra1: elected(b), infra2 })).causes).toEqual([]);
 });
+
+it('attributes a start without an id to the current id of a replaced member', () => {
+  const start = (at: number) => [info(at, 'etcdmain: etcd Version: 3.4.23'), info(at, 'embed: name = infra1')];
+  const life = (at: number, id: string) => [...start(at), raft(at + 1, `${id} elected leader ${a} at term 4`)];
+  const { members } = storyOf({ infra1: [...life(10, b), ...life(20, c), ...start(30)] });
+  expect(Object.fromEntries(members.map(({ id, lives }) => [id, lives.length]))).toEqual({ [b]: 1, [c]: 2 });
+});
+
+it('gives only a lower bound for an outage if the other logs begin after the stall of the leader', () => {
+  const infra1 = [
+    raft(42, `${b} elected leader ${b} at term 7`),
+    info(49.8, `etcdserver: failed to send out heartbeat on time (exceeded the 100ms timeout for 3.8s, to ${a})`),
+    raft(49, `${b} changed leader from ${b} to ${a} at term 8`),
+  ];
+  expect(toldOf(storyOf({ infra1, infra2: [lastLine] })).outages[0]).toMatchObject({ seconds: 1, isAtLeast: true });
+});

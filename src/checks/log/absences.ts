@@ -176,7 +176,7 @@ function stallsOf(
     if (reigns[at - 1]?.leader !== member.id) return [];
     const endMs = Math.min(toMs, reigns[at]?.fromMs ?? Infinity);
     // It resumed to find a successor, or its log ends before it could, and no other log says since when that one led.
-    const isOnlyLog = members.every((each) => each === member || each.toMs < fromMs);
+    const isOnlyLog = members.every((each) => each === member || each.toMs < fromMs || each.fromMs > toMs);
     const isCut = isOnlyLog && Math.abs((reigns[at]?.fromMs ?? member.toMs) - toMs) < electionMs;
     return [
       { fromMs, toMs: isCut ? Math.min(endMs, fromMs + electionMs) : endMs, isPlanned: false, isCut, isEnough: true },
