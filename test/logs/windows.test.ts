@@ -69,3 +69,16 @@ it('gives only a lower bound for an outage if the other logs begin after the sta
   ];
   expect(toldOf(storyOf({ infra1, infra2: [lastLine] })).outages[0]).toMatchObject({ seconds: 1, isAtLeast: true });
 });
+
+it.each([
+  [55, 1.5],
+  [57, 2.5],
+])('does not overstate an election from second 55 to %d in a log with whole seconds', (elected, seconds) => {
+  const infra2 = [
+    raft(40, `${c} elected leader ${a} at term 7`),
+    raft(55, `${c} lost leader ${a} at term 8`),
+    raft(elected, `${c} elected leader ${b} at term 9`),
+    lastLine,
+  ];
+  expect(toldOf(storyOf({ infra2 })).outages).toMatchObject([{ seconds }]);
+});

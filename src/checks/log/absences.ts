@@ -103,7 +103,14 @@ function lossMs({ by, fromMs, facts }: Told, own: readonly Told[], { electionMs,
   const deposed = between(reigns, fromMs, fromMs + 1).findLast(({ term }) => term < (facts.term ?? 0));
   const reign = deposed ?? reigns[indexFrom(reigns, fromMs) - 1];
   const ledMs = reign !== undefined && reign.leader === facts.peer ? reign.fromMs : -Infinity;
-  return Math.max(ledMs, lostMs ?? fromMs - 1.5 * electionMs);
+  // Raft's lines of 3.4 have whole seconds. If the election outlasts that second, it may have begun at its very end.
+  const isRoundedDown =
+    fromMs % 1_000 === 0 &&
+    by.toMs >= fromMs + 1_000 &&
+    between(reigns, fromMs, fromMs + 1_000).length === 0 &&
+    !between(own, fromMs, fromMs + 1_000).some(({ kind }) => kind === 'has-leader');
+  const noticedMs = isRoundedDown ? fromMs + Math.min(1_000, electionMs) : fromMs;
+  return Math.max(ledMs, lostMs ?? noticedMs - 1.5 * electionMs);
 }
 
 /** So many must be away before nobody can write. */
