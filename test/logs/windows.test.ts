@@ -82,3 +82,12 @@ it.each([
   ];
   expect(toldOf(storyOf({ infra2 })).outages).toMatchObject([{ seconds }]);
 });
+
+it('reports a wrong member ID unless it is brief and the peer then connects', () => {
+  const mismatch = (at: number) => info(at, `rafthttp: streaming request ignored (ID mismatch got ${b} want ${c})`);
+  const active = info(45.8, `rafthttp: peer ${a} became active`);
+  const causes = (...infra1: string[]) => toldOf(storyOf({ infra1 })).causes;
+  expect(causes(mismatch(45.7), active)).toEqual([]);
+  expect(causes(mismatch(45.7), active, mismatch(45.9))).toHaveLength(1);
+  expect(causes(mismatch(20), mismatch(45.7), active)).toHaveLength(1);
+});

@@ -217,6 +217,11 @@ export function mistakenMembers(member: MemberLog, { entries, nameOf, toMs }: Cl
   const calls = about(member, ['other-member'], entries);
   const last = calls.at(-1);
   if (last === undefined || toMs - last.toMs > longEndMs) return [];
+  // A peer that restarts uses the ID of a replaced member until it has replayed its WAL, and then connects.
+  const hasConnected = about(member, ['peer-active'], entries).some(
+    ({ fromMs, facts: { peer } }) => fromMs >= last.toMs && peer === (last.facts.peer ?? peer),
+  );
+  if (hasConnected && last.toMs - last.fromMs < endMs) return [];
   const facts = { peer: last.facts.peer === undefined ? text.subject.someMember : nameOf(last.facts.peer) };
   const span = { fromMs: calls[0]!.fromMs, toMs: last.toMs, holds: true };
   return [{ trouble: 'other-member', members: [member.name], facts, ...span }];
