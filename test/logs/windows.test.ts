@@ -91,3 +91,10 @@ it('reports a wrong member ID unless it is brief and the peer then connects', ()
   expect(causes(mismatch(45.7), active, mismatch(45.9))).toHaveLength(1);
   expect(causes(mismatch(20), mismatch(45.7), active)).toHaveLength(1);
 });
+
+it('does not say that a removed member keeps connecting if it was rejected only once', () => {
+  const rejected = (at: number) =>
+    `2027-01-03 15:49:${at}.714000 W | rafthttp: rejected the stream from peer ${b} since it was removed`;
+  expect(toldOf(storyOf({ infra2: [rejected(39), lastLine] })).causes).toEqual([]);
+  expect(toldOf(storyOf({ infra2: [rejected(39), rejected(55), lastLine] })).causes).toHaveLength(1);
+});

@@ -245,7 +245,10 @@ export function frequentWarnings(story: ClusterStory): readonly Seen[] {
     warnings[0]!.kind.startsWith('unknown-') && !isFlood(warnings) && !isSelected(warnings, warnings[0]!.by, story);
   const problem = isOnce ? null : suggestedBy(warnings[0]!);
   const isHistory = !isFlood(warnings) && story.toMs - warnings.at(-1)!.toMs > historyMs;
-  const isOneBurst = warnings[0]!.by.lines > pickedLinesMax && warnings.at(-1)!.toMs - warnings[0]!.fromMs < endMs;
+  const { by, fromMs } = warnings[0]!;
+  // A member learns of its removal from such a rejection, and exits.
+  const hasLeft = problem?.id === 'removed-peer-calls' && by.toMs - warnings.at(-1)!.toMs > endMs;
+  const isOneBurst = (by.lines > pickedLinesMax || hasLeft) && warnings.at(-1)!.toMs - fromMs < endMs;
   return problem === null || ((isHistory || isOneBurst) && troubles[problem.id].effect === 'none')
     ? []
     : [{ ...causeFrom(problem, warnings, story), holds: false }];
