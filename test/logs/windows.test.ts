@@ -67,7 +67,7 @@ it('gives only a lower bound for an outage if the other logs begin after the sta
     info(49.8, `etcdserver: failed to send out heartbeat on time (exceeded the 100ms timeout for 3.8s, to ${a})`),
     raft(49, `${b} changed leader from ${b} to ${a} at term 8`),
   ];
-  expect(toldOf(storyOf({ infra1, infra2: [lastLine] })).outages[0]).toMatchObject({ seconds: 1, isAtLeast: true });
+  expect(toldOf(storyOf({ infra1, infra2: [lastLine] })).outages).toMatchObject([{ seconds: 1, isAtLeast: true }]);
 });
 
 it.each([

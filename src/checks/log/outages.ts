@@ -86,10 +86,17 @@ function spansWithout(absences: readonly Absence[], many: number): readonly Span
 }
 
 /** Leaders that changed, though nobody here tells of the time between: an election takes at least its timeout. */
-function unseenLosses(known: readonly Span[], { reigns, handedOver, electionMs }: Votes): readonly Span[] {
+function unseenLosses(known: readonly Span[], { reigns, entries, handedOver, electionMs }: Votes): readonly Span[] {
   return reigns.slice(1).flatMap(({ term, fromMs }) => {
     const last = known[indexFrom(known, fromMs + 1) - 1];
-    return handedOver.has(term) || (last !== undefined && last.toMs >= fromMs - electionMs)
+    // A stalled leader hears of its successor only when it resumes. That election is the outage at the start of the stall.
+    const isCounted =
+      last?.isCut === true &&
+      between(entries, fromMs - electionMs, fromMs + electionMs).some(
+        ({ kind, fromMs: atMs, seconds }) =>
+          (kind === 'late-heartbeat' || kind === 'slow-sync') && atMs - (seconds ?? 0) * 1e3 < last.toMs,
+      );
+    return handedOver.has(term) || isCounted || (last !== undefined && last.toMs >= fromMs - electionMs)
       ? []
       : [{ fromMs: fromMs - electionMs, toMs: fromMs, isPlanned: false, isCut: false }];
   });
