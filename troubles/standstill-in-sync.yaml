@@ -6,5 +6,5 @@ remedy: 'Find out what else used that disk at the time, and run "bench check" on
 effect: no-writes
 observed-by: [wal-fsync-latency]
 caused-by:
-  member: [any-ends, cut-off, defragmentation, slow-disk, cpu]
+  member: [cut-off, defragmentation, slow-disk, cpu]
 examples: []

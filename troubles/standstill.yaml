@@ -5,5 +5,5 @@ check: '"journalctl --since TIME" on that host shows whether other services have
 remedy: '{look-for-pause}'
 effect: no-writes
 caused-by:
-  member: [any-ends, cut-off, defragmentation, slow-disk]
+  member: [cut-off, defragmentation, slow-disk]
 examples: []

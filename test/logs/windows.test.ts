@@ -46,6 +46,7 @@ function storyOf(logs: Record<string, readonly string[]>) {
 const [a, b, c] = ['b451d1e618811ccd', 'fd50beead69798c3', '74c21c9a8c8cc282'];
 const raft = (second: number, message: string) => `raft2027/01/03 15:49:${second} INFO: raft.node: ${message}`;
 const info = (second: number, message: string) => `2027-01-03 15:49:${second.toFixed(6)} I | ${message}`;
+const start = (at: number) => [info(at, 'etcdmain: etcd Version: 3.4.23'), info(at, 'embed: name = infra1')];
 const lastLine = info(59.5, 'mvcc: store.index: compact 279');
 
 it('reports no partition if the logs begin during a leadership transfer', () => {
@@ -55,7 +56,6 @@ it('reports no partition if the logs begin during a leadership transfer', () => 
 });
 
 it('attributes a start without an id to the current id of a replaced member', () => {
-  const start = (at: number) => [info(at, 'etcdmain: etcd Version: 3.4.23'), info(at, 'embed: name = infra1')];
   const life = (at: number, id: string) => [...start(at), raft(at + 1, `${id} elected leader ${a} at term 4`)];
   const { members } = storyOf({ infra1: [...life(10, b), ...life(20, c), ...start(30)] });
   expect(Object.fromEntries(members.map(({ id, lives }) => [id, lives.length]))).toEqual({ [b]: 1, [c]: 2 });
@@ -97,4 +97,15 @@ it('does not say that a removed member keeps connecting if it was rejected only 
     `2027-01-03 15:49:${at}.714000 W | rafthttp: rejected the stream from peer ${b} since it was removed`;
   expect(toldOf(storyOf({ infra2: [rejected(39), lastLine] })).causes).toEqual([]);
   expect(toldOf(storyOf({ infra2: [rejected(39), rejected(55), lastLine] })).causes).toHaveLength(1);
+});
+
+it('does not blame a stall on the kill that follows it', () => {
+  const infra1 = [
+    ...start(35),
+    info(36, 'embed: ready to serve client requests'),
+    raft(42, `${b} elected leader ${b} at term 7`),
+    info(49.8, `etcdserver: failed to send out heartbeat on time (exceeded the 100ms timeout for 3.8s, to ${a})`),
+    ...start(58),
+  ];
+  expect(toldOf(storyOf({ infra1 })).causes.map(({ id }) => id)).toEqual(['standstill', 'killed']);
 });
