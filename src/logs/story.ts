@@ -4,11 +4,10 @@
  */
 import { maxOf } from '../base/extremes.ts';
 import { isAscii } from 'node:buffer';
-import { isLastWord, loggedTroubleIn, rootErrorIn } from '../troubles/find-trouble.ts';
-import type { TroubleId } from '../troubles/table.gen.ts';
-import { text as logText } from '../troubles/text/log.gen.ts';
+import { isLastWord } from '../troubles/find-trouble.ts';
 import { readEtcdLine } from './etcd-line.ts';
 import { isTelling, type LogEvent, readMessage } from './messages.ts';
+import { isVague, type OtherForm, otherFormOf, type OtherTold, otherToldIn } from './other-lines.ts';
 import { readOutsideMessage } from './outside-messages.ts';
 import { entryOf, type Life, type LogEntry, ProcessLog, type ProcessPart } from './process-log.ts';
 import { isTrace, readTrace } from './request-traces.ts';
@@ -324,77 +323,6 @@ function timedEntries(process: ProcessLog): readonly LogEntry[] {
   return process.entries.map((entry, i) =>
     entry.fromMs === 0 && i < first ? { ...entry, fromMs: firstMs, toMs: Math.max(firstMs, entry.toMs) } : entry,
   );
-}
-
-/** A client of etcd, or whoever starts it, has written this line. */
-export interface OtherTold {
-  readonly trouble: TroubleId;
-  /** '' if its words name nothing. */
-  readonly what: string;
-  readonly line: string;
-}
-
-/** Clients say so of whatever keeps them from etcd. A later line may say more. */
-const vague: ReadonlySet<TroubleId> = new Set([
-  'no-answer',
-  'no-listener',
-  'k3s-own-etcd',
-  'wrapper-error',
-  'talos-service',
-] as const);
-
-function isVague({ trouble }: OtherTold): boolean {
-  return vague.has(trouble);
-}
-
-/** Other servers have the same errors, so the line must be about etcd. */
-const isOfClient = /etcd|:23(?:79|80)\b|port=2379\b|data ?store/i;
-
-/** Of k3s and RKE2, Bitnami's scripts, etcdctl, systemd and "kubectl describe". */
-const fatalOfWrapper =
-  /^starting kubernetes: |^etcd .*\bERROR +==> |^Error: |^etcd\S*\.service: Failed (?!with)|Reason: +OOMKilled/;
-
-/** In the kernel log, and in the events of "talosctl service etcd". */
-const failureInTalos =
-  /(?:service\[etcd\]\(\w+\)|\[(?:Running|Waiting|Failed)\]): (?:Health check failed|Error running|Failed to run|Condition failed)/;
-
-function otherToldIn(line: string, program: string): OtherTold | null {
-  if (line.startsWith('#')) return null;
-  const isFatal = fatalOfWrapper.test(line);
-  const found =
-    isFatal || isOfClient.test(line) || program.includes('etcd') ? (rootErrorIn(line) ?? loggedTroubleIn(line)) : null;
-  const isOfTalos = failureInTalos.test(line) && line.includes('etcd');
-  if (isOfTalos && (found === null || vague.has(found.id))) return { trouble: 'talos-service', what: '', line };
-  if (found !== null) return { trouble: found.id, what: found.what, line };
-  return isFatal ? { trouble: 'wrapper-error', what: '', line } : null;
-}
-
-interface OtherForm {
-  /** Follows `these are `. */
-  readonly what: string;
-  readonly instead: string;
-}
-
-const { metrics, journalExport, kubernetes, csv, json, logfmt } = logText.otherInput;
-
-/** The first match wins. */
-const forms: readonly (readonly [pattern: RegExp, form: OtherForm])[] = [
-  [/^(?:# (?:HELP|TYPE) )?(?:etcd|grpc_server|go|process)_\w+(?:\{.*\})? /, metrics],
-  [
-    /^(?:MESSAGE|_SYSTEMD_UNIT|_COMM|_HOSTNAME|__CURSOR|SYSLOG_IDENTIFIER)=|^ {4}(?:MESSAGE|_COMM|_HOSTNAME)=/,
-    journalExport,
-  ],
-  [/^[IWEF]\d{4} \d\d:\d\d:\d\d\.\d+ +\d+ [\w.-]+:\d+\]/, kubernetes],
-  [/^(?:"[^"]*"|[^,"]*)(?:,(?:"(?:[^"]|"")*"|[^,"]*)){2,}$/, csv],
-  [/^\{"/, json],
-  [/^(?:\S+=(?:"[^"]*"|\S*) ?){3,}$/, logfmt],
-];
-
-const isAbout = /etcd|raft/i;
-
-/** Recognizes input that users pass instead of the etcd log. Null if the line is unrelated to etcd or has an unknown format. */
-function otherFormOf(line: string): OtherForm | null {
-  return isAbout.test(line) ? (forms.find(([pattern]) => pattern.test(line))?.[1] ?? null) : null;
 }
 
 export function joinStories(stories: readonly LogStory[]): LogStory {

@@ -1,0 +1,75 @@
+/** Recognizes lines that etcd did not write: errors of its clients and wrappers, and input that is not a log. */
+import { loggedTroubleIn, rootErrorIn } from '../troubles/find-trouble.ts';
+import type { TroubleId } from '../troubles/table.gen.ts';
+import { text as logText } from '../troubles/text/log.gen.ts';
+
+/** A client of etcd, or whoever starts it, has written this line. */
+export interface OtherTold {
+  readonly trouble: TroubleId;
+  /** '' if its words name nothing. */
+  readonly what: string;
+  readonly line: string;
+}
+
+/** Clients say so of whatever keeps them from etcd. A later line may say more. */
+const vague: ReadonlySet<TroubleId> = new Set([
+  'no-answer',
+  'no-listener',
+  'k3s-own-etcd',
+  'wrapper-error',
+  'talos-service',
+] as const);
+
+export function isVague({ trouble }: OtherTold): boolean {
+  return vague.has(trouble);
+}
+
+/** Other servers have the same errors, so the line must be about etcd. */
+const isOfClient = /etcd|:23(?:79|80)\b|port=2379\b|data ?store/i;
+
+/** Of k3s and RKE2, Bitnami's scripts, etcdctl, systemd and "kubectl describe". */
+const fatalOfWrapper =
+  /^starting kubernetes: |^etcd .*\bERROR +==> |^Error: |^etcd\S*\.service: Failed (?!with)|Reason: +OOMKilled/;
+
+/** In the kernel log, and in the events of "talosctl service etcd". */
+const failureInTalos =
+  /(?:service\[etcd\]\(\w+\)|\[(?:Running|Waiting|Failed)\]): (?:Health check failed|Error running|Failed to run|Condition failed)/;
+
+export function otherToldIn(line: string, program: string): OtherTold | null {
+  if (line.startsWith('#')) return null;
+  const isFatal = fatalOfWrapper.test(line);
+  const found =
+    isFatal || isOfClient.test(line) || program.includes('etcd') ? (rootErrorIn(line) ?? loggedTroubleIn(line)) : null;
+  const isOfTalos = failureInTalos.test(line) && line.includes('etcd');
+  if (isOfTalos && (found === null || vague.has(found.id))) return { trouble: 'talos-service', what: '', line };
+  if (found !== null) return { trouble: found.id, what: found.what, line };
+  return isFatal ? { trouble: 'wrapper-error', what: '', line } : null;
+}
+
+export interface OtherForm {
+  /** Follows `these are `. */
+  readonly what: string;
+  readonly instead: string;
+}
+
+const { metrics, journalExport, kubernetes, csv, json, logfmt } = logText.otherInput;
+
+/** The first match wins. */
+const forms: readonly (readonly [pattern: RegExp, form: OtherForm])[] = [
+  [/^(?:# (?:HELP|TYPE) )?(?:etcd|grpc_server|go|process)_\w+(?:\{.*\})? /, metrics],
+  [
+    /^(?:MESSAGE|_SYSTEMD_UNIT|_COMM|_HOSTNAME|__CURSOR|SYSLOG_IDENTIFIER)=|^ {4}(?:MESSAGE|_COMM|_HOSTNAME)=/,
+    journalExport,
+  ],
+  [/^[IWEF]\d{4} \d\d:\d\d:\d\d\.\d+ +\d+ [\w.-]+:\d+\]/, kubernetes],
+  [/^(?:"[^"]*"|[^,"]*)(?:,(?:"(?:[^"]|"")*"|[^,"]*)){2,}$/, csv],
+  [/^\{"/, json],
+  [/^(?:\S+=(?:"[^"]*"|\S*) ?){3,}$/, logfmt],
+];
+
+const isAbout = /etcd|raft/i;
+
+/** Recognizes input that users pass instead of the etcd log. Null if the line is unrelated to etcd or has an unknown format. */
+export function otherFormOf(line: string): OtherForm | null {
+  return isAbout.test(line) ? (forms.find(([pattern]) => pattern.test(line))?.[1] ?? null) : null;
+}
