@@ -42,7 +42,14 @@ const integration = [
   'test/checks/properties.test.ts',
   'test/logs/{crash-loop,windows}.test.ts',
   'test/node/state/{compaction-crash,key-index/*}.test.ts',
-  'test/report/agreement.test.ts',
+  // These draw the charts of whole reports.
+  'test/checks/{close-thresholds,lost-rounds,compare/gate,compare/paired-rounds}.test.ts',
+  'test/report/{agreement,answer,matrix,overview,report,run-text,shown-round,soak}.test.ts',
+  // These go through many recorded or random cases. `npm test` replays the recorded diagnoses once, in diagnoses.test.ts.
+  'test/bottlenecks/replay.test.ts',
+  'test/checks/{clues,controls,headlines,period-night,pipeline,ssh-next-step,suite}.test.ts',
+  'test/cli/{bundle-allow-list,check-bundle}.test.ts',
+  'test/{fix/controller,logs/incidents,salvage/salvage,wording}.test.ts',
 ];
 
 /** These take a minute and more. They start first, so that none of them is left alone at the end. */

@@ -1,6 +1,6 @@
 /**
  * What the tool says, in one file to read from top to bottom: other tests check verdicts and ids. Rewritten with
- * `npx vitest run --project unit test/wording.test.ts -u`.
+ * `npx vitest run test/wording.test.ts -u`.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';

@@ -22,7 +22,7 @@ function pageOf(scenario: Scenario): string {
 
 const saved = new URL('golden/result.json', import.meta.url);
 
-/** Rewritten with `npx vitest run --project unit test/report -u`; commit only a difference that you can explain. */
+/** Rewritten with `npx vitest run test/report -u`; commit only a difference that you can explain. */
 describe('a saved result', () => {
   const input = reportOf(parseResult(readFileSync(saved, 'utf8'), 'result.json'));
 
