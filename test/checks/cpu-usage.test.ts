@@ -83,3 +83,9 @@ it.each([
   };
   expect(describeCpuUsage(evidence, 0.99)).toBe(`99 % of 2 CPUs busy: ${usage}`);
 });
+
+it('does not understate the server if the kernel has sampled too little CPU time', () => {
+  const result = busyThenLight([member(0.1)]);
+  const evidence = { ...result, target: result.targets[0]!, summary: summarizeRun(result)[0]! };
+  expect(describeCpuUsage(evidence, 0.21)).toBe('25 % of 2 CPUs busy: server 0.1 cores, generator 0.4 cores');
+});

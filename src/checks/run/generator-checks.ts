@@ -82,12 +82,16 @@ export const hostCpu: RunCheck = check({
   },
 });
 
-export function describeCpuUsage({ rounds, target, environment }: RunEvidence, busyShare: number): string {
+export function describeCpuUsage({ rounds, target, environment }: RunEvidence, sampledShare: number): string {
   const { server, generator, programs } = peakCpuUsage(rounds, target.sharesHost, environment.cpuCount);
   const processes = programs.filter(({ cpuCores }) => cpuCores >= 0.1);
+  const areChildren = target.kind !== 'endpoints' && target.placement === undefined;
   // Unless the servers are children of bench, those on this host are listed among the other processes.
-  const isListed = processes.length > 0 && (target.kind === 'endpoints' || target.placement !== undefined);
+  const isListed = processes.length > 0 && !areChildren;
   const isSpread = target.placement?.hosts.some(({ machine }) => machine !== 0) === true;
+  // /proc/stat samples at timer ticks, and misses many short wake-ups of a light load. The CPU time of a process is exact.
+  const ownShare = ((generator ?? 0) + (areChildren ? (server ?? 0) : 0)) / environment.cpuCount;
+  const busyShare = ownShare < cpuFractionFull ? Math.max(sampledShare, ownShare) : sampledShare;
   // The parts are sampled over different periods, so each is capped at what remains of the total.
   let leftCores = busyShare * environment.cpuCount;
   const allot = (name: string, wanted: number | null): readonly string[] => {
