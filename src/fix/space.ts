@@ -21,15 +21,17 @@ export function spaceProcedure(evidence: ClusterEvidence): Procedure {
   if (blocker !== null) throw blocked(blocker);
   const steps = planSpace(evidence);
   if (steps.length === 0) throw fullOfLiveData(evidence);
+  const compacts = steps.some((step) => step.do === 'compact');
   const keepsHistory = restOfHistory(evidence, steps) !== null;
   return {
     words: text.space.plan({ share, isRejecting }),
     steps,
     notes: [
-      ...(steps.some((step) => step.do === 'compact') ? [text.space.compaction] : []),
+      ...(compacts ? [text.space.compaction] : []),
       ...(keepsHistory && defragmented(steps).length > 0 ? [text.space.lastHour] : []),
       ...(steps.some(stoppedBy) ? [text.beforeRestart] : []),
       ...defragmentNotes(evidence, steps),
+      ...(compacts && wasNeverCompacted(evidence) ? [text.space.neverCompacted] : []),
     ],
     next: (after) => nextProcedure(after, keepsHistory),
   };
@@ -45,6 +47,11 @@ function nextProcedure(evidence: ClusterEvidence, keepsHistory: boolean): Proced
 
 function fullOfLiveData(evidence: ClusterEvidence): Error {
   return stuck(text.space.liveData({ share: shareOf(evidence) }), liveDataRemedy);
+}
+
+/** False unless every member reports it, so that no restart is advised while one is down. */
+function wasNeverCompacted({ members }: ClusterEvidence): boolean {
+  return members.every(({ metrics }) => (metrics.value?.compactRevision ?? Infinity) <= 0);
 }
 
 function shareOf(evidence: ClusterEvidence): number {

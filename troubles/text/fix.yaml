@@ -91,8 +91,11 @@ space:
   corrupt: the CORRUPT alarm is raised, and etcd rejects compaction until it is disarmed
   corruptRemedy: follow the advice of "bench check --endpoints ...", and then run this again
   nothing: 'Nothing to do: {share} of the quota is in use.'
-  plan: '{share} of the quota is in use{isRejecting|, and all writes are rejected|}.'
+  plan: '{share} of the quota is in use{isRejecting|, and all puts are rejected|}.'
   compaction: Compaction removes old revisions, not keys. Watches and reads at a compacted revision fail, and must be retried at a newer one.
+  neverCompacted: >-
+    The history was never compacted, so it can fill the quota again. Unless etcd or kube-apiserver is already set up to compact it, restart
+    one member at a time after the repair, with --auto-compaction-mode=periodic --auto-compaction-retention=1h.
   lastHour: If that does not free enough space, the last hour of history is compacted too.
   stillFull: '{share} of the quota is still in use: the last hour of history does not fit.'
   liveData: live data fills {share} of the quota, and no compaction or defragmentation can free it

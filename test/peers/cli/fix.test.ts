@@ -60,7 +60,7 @@ it('makes room, also when it is interrupted after each step', async () => {
     const command = ['fix', 'space', '--endpoints', members[0]!.url];
     const plan = await bench(...command);
     expect(plan).toMatchObject({ code: 0, stderr: '' });
-    expect(plan.stdout).toMatch(/and all writes are rejected\.\n\n1\. Compact .*\n(\d\. .*\n)*.*Disarm the NOSPACE/);
+    expect(plan.stdout).toMatch(/and all puts are rejected\.\n\n1\. Compact .*\n(\d\. .*\n)*.*Disarm the NOSPACE/);
     expect(plan.stdout).toContain('Nothing was changed.');
     await expect(client.unary(KV.Put, { key: utf8('a'), value })).rejects.toThrow('space exceeded');
 
