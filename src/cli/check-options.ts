@@ -1,4 +1,5 @@
 /** Turns the flags of `bench check` into a request, and says which of them combine. */
+import { existsSync } from 'node:fs';
 import { parseDurationMs } from '../base/duration.ts';
 import { Failure, usage } from '../base/failure.ts';
 import { describeNewer } from '../checks/newer-version.ts';
@@ -73,6 +74,13 @@ export function readTarget({ flags }: Typed, flag: string): string {
 /** Turns data directories, or one snapshot, into `--backup`. Throws a Failure for a missing file. */
 export async function resolveFiles(typed: Typed): Promise<Typed> {
   if (typed.positional.length === 0) return typed;
+  const list = ['ssh', 'endpoints'].find((name) => typed.flags.has(name));
+  const stray = typed.positional.find((word) => word !== '-' && !existsSync(word));
+  if (list !== undefined && stray !== undefined)
+    throw usage(
+      `${stray} is not a readable file`,
+      `if it belongs to --${list}, separate the values with commas, without spaces`,
+    );
   const { files, backups } = await (await import('../collect/sources/files.ts')).sortPaths(typed.positional);
   if (backups.length === 0 || typed.flags.has('backup')) return typed;
   return { ...typed, positional: files, flags: typed.flags.with('backup', backups) };

@@ -138,11 +138,14 @@ function missingValue(flag: Flag): Failure {
 }
 
 function unknownFlag(word: string, name: string, known: readonly Flag[], command: string): Failure {
-  const [meant] = nearestWords(
+  const [nearest] = nearestWords(
     name,
     known.map((flag) => flag.name),
     1,
   );
+  // `bench check` has --nodes. In `bench run`, the similar --node names a Node.js binary.
+  const isParameter = name === 'nodes' && known.some((flag) => flag.name === 'set');
+  const meant = isParameter ? 'set nodes=N' : nearest;
   const remedy = meant === undefined ? `see ${command} --help` : `did you mean --${meant}?`;
   return new Failure('FLAG', `unknown flag ${word.replace(/=.*$/s, '')}`, { remedy });
 }

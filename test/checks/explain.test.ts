@@ -67,6 +67,7 @@ it('says that a healthy etcd writes it, too', () => {
 });
 
 it.each([
+  { text: 'space-quota', nearest: ['quota'] },
   { text: 'data-lock', nearest: ['data-locked'] },
   { text: 'the space of the database is exceeded', nearest: ['quota'] },
   { text: 'segfault at 0 ip 00007f', nearest: [] },

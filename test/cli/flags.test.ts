@@ -160,3 +160,10 @@ it('flags that were not typed are null', () => {
   const flags = new TypedFlags(new Map([['out', ['x']]]));
   expect([flags.text('out'), flags.text('rate'), flags.all('set'), flags.has('json')]).toEqual(['x', null, [], false]);
 });
+
+it.for([
+  ['run preproduction --nodes 50', 'did you mean --set nodes=N?'],
+  ['check --ssh h1 h2 h3', 'if it belongs to --ssh, separate the values with commas, without spaces'],
+])('names the fix for "%s"', async ([line, remedy]) => {
+  await expect(dispatch(line!.split(' '), new Interrupts(() => 0))).rejects.toMatchObject({ exitCode: 2, remedy });
+});

@@ -50,9 +50,15 @@ export function explain(text: string): Explanation {
     const problem = { trouble: found.id, words, why, check, remedy: planAdvice(found.id), procedure, effect };
     return { ...common, ...problem, isHarmless: isHarmless(found.id) };
   }
-  const ids = [...new Set([...Object.keys(troubles), ...allChecks.map((each) => each.id)])];
-  const nearest = text.includes(' ') ? nearestTroubles(text, nearestMax) : nearestWords(text, ids, nearestMax);
+  const nearest = text.includes(' ') ? nearestTroubles(text, nearestMax) : nearestIds(text);
   return { ...common, ...unknown, nearest };
+}
+
+/** The id of a cause in `--json` or in an alert, such as `space-quota`, can stand for several problems. */
+function nearestIds(text: string): readonly string[] {
+  const ids = [...new Set([...Object.keys(troubles), ...allChecks.map((each) => each.id)])];
+  const related = Object.entries(troubles).filter(([id, { cause }]) => cause === text || text.endsWith(`-${id}`));
+  return [...new Set([...related.map(([id]) => id), ...nearestWords(text, ids, nearestMax)])].slice(0, nearestMax);
 }
 
 /** The error of a line says more than its message. */
