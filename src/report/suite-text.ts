@@ -15,9 +15,11 @@ export function renderSuite(suite: SuiteVerdict, { width, all }: AnswerTextOptio
   const failedFirst = criteria.toSorted((a, b) => Number(b.status === 'fail') - Number(a.status === 'fail'));
   const problems = failedFirst.flatMap(({ id, status, problem }) => {
     if (problem === null || id === deciding || (status === 'skip' && !all)) return [];
+    // The evidence of this criterion consists of independent findings.
+    const count = id === 'host-checks' ? problem.evidence.length : 0;
     const lines = all
       ? [problem.summary, ...problem.evidence, ...(problem.remedy ? [problem.remedy] : [])]
-      : [problem.summary];
+      : [problem.summary, ...(count > 0 ? [text['host-checks'].more({ count })] : [])];
     return { status, evidence: lines.map((line) => sentence(line, names)).join(' ') };
   });
   const summary = {

@@ -55,7 +55,7 @@ ioPriority:
 
 freeSpace:
   needsRoot: only root with CAP_SYS_PTRACE can see where etcd stores its data
-  free: 'the {isWal|WAL disk (--wal-dir)|disk} has {freeBytes} free{isFull|, and etcd will crash as soon as it needs more|}'
+  free: 'the {isWal|WAL disk (--wal-dir)|disk} has {freeBytes} free[ ({recommendedBytes} recommended)]{isFull|, and etcd will crash as soon as it needs more|}'
   remedy: Free up disk space now.
 
 cores:

@@ -54,6 +54,7 @@ host-checks:
   name: host checks
   passed: '{count} of {total}'
   finding: '{hosts}: {evidence}'
+  more: The report has {count} more {count|finding|findings} about the hosts.
 leaders:
   name: '{figure} as leader'
   slow: the load passes overall, but missed its limit while {hosts} led
@@ -65,7 +66,7 @@ member-down:
   problem: 'the load fails with one member down[, because {cause}]'
 compaction:
   name: compaction
-  value: '{figure}[, took {tookMs}]'
+  value: '[took {tookMs}, ]{figure}'
   problem: 'the compaction step fails[, because {cause}]'
   quick: the load failed in the seconds around a compaction, which only the full suite can judge
   unseen: no member reported a compaction

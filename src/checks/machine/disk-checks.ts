@@ -122,8 +122,10 @@ export const freeSpace: Check<HostSubject> = check({
   judge: (ofData, { host: { logFreeBytes = Infinity } }) => {
     const freeBytes = Math.min(ofData, logFreeBytes);
     const isFull = freeBytes < segmentBytes;
-    const evidence = text.freeSpace.free({ freeBytes, isFull, isWal: logFreeBytes < ofData });
-    if (!isFull) return warnIf(freeBytes < freeBytesMin, evidence);
+    const isLow = !isFull && freeBytes < freeBytesMin;
+    const recommendedBytes = isLow ? freeBytesMin : null;
+    const evidence = text.freeSpace.free({ freeBytes, recommendedBytes, isFull, isWal: logFreeBytes < ofData });
+    if (!isFull) return warnIf(isLow, evidence);
     return { status: 'fail', effect: 'thin-margin', evidence, remedy: text.freeSpace.remedy };
   },
 });
