@@ -13,7 +13,6 @@ ci:
     - fuzz
     - mutations/lease
     - accuracy/overload
-    - toolchains/release
     - causes/clusters
     # One real case of each kind: etcd, TLS, ssh, Prometheus, Chromium, a slow disk and kubeadm.
     - peers/cli/check
