@@ -56,7 +56,7 @@ const integration = [
 const longest = `
   bench/upgrade cli/replace cli/fix cli/run cli/scripts cli/space-remedies bench/drill node/differential cli/check-service node/process node/users
   cli/interrupt cli/secure cli/cluster cli/check-faults cli/remedies bench/experiment cli/terminal node/durability cli/package
-  causes/members causes/loads sim/cluster-world sim/lost-majority state/range-gaps disk/power-loss
+  cli/restore cli/preconditions causes/clusters causes/members causes/loads sim/cluster-world sim/lost-majority state/range-gaps disk/power-loss
 `.match(/\S+/g)!;
 
 class LongestFirst extends BaseSequencer {

@@ -8,7 +8,7 @@ for (const problem of problems) runner.fail(problem);
 
 const gates = [
   () => runner.checkSource(),
-  () => runner.test('unit', ['npm', 'test', '--']),
+  () => runner.test(['unit'], ['npm', 'test', '--']),
   () => runner.step('build modules', [process.execPath, 'tools/modules.mjs']),
   () => runner.step('install packages', ['.ci/install-packages']),
 ];

@@ -8,7 +8,7 @@ import { vitest } from './plan.mjs';
 
 /** These time real processes and disks, so `verify` retries a failed test once, and names it. Durability tests set `retry: 0`. */
 const timedSuites = new Set(['e2e', 'accuracy', 'machine', 'peers', 'causes']);
-/** These wait half of the time, so three workers share two cores. */
+/** These wait half of the time, so they run together, and three workers share two cores. */
 const waitingSuites = new Set(['e2e', 'peers', 'causes']);
 /** What a container may forbid, and what only an idle host can measure. */
 const acceptedSkip = /(unshare|mount|blkio|strace|CPU limit) is refused here|too busy to tell/;
@@ -50,13 +50,17 @@ export class Runner {
     return code === 0;
   }
 
-  /** Runs an entry of test/areas.yaml, one suite at a time. */
+  /** Runs an entry of test/areas.yaml. */
   async testSelection({ files, etcd = [], seeds = 0 }) {
     if (files.length === 0) return this.fail('the selection has no test file');
     if (etcd.length > 0 && !(await this.step('install etcd', ['test/peers/install-etcd.sh', ...etcd]))) return;
-    for (const suite of new Set(files.map((file) => file.suite))) {
-      const paths = files.filter((file) => file.suite === suite).map(({ path }) => path);
-      await this.test(suite, [process.execPath, vitest, 'run', `--project=${suite}`, ...paths], {
+    const all = [...new Set(files.map((file) => file.suite))];
+    const alone = all.filter((suite) => !waitingSuites.has(suite)).map((suite) => [suite]);
+    const waiting = all.filter((suite) => waitingSuites.has(suite));
+    for (const suites of [...alone, waiting].filter((group) => group.length > 0)) {
+      const paths = files.filter((file) => suites.includes(file.suite)).map(({ path }) => path);
+      const projects = suites.map((suite) => `--project=${suite}`);
+      await this.test(suites, [process.execPath, vitest, 'run', ...projects, ...paths], {
         QUORUMBENCH_TEST_ETCD: etcd.join(),
       });
     }
@@ -64,20 +68,21 @@ export class Runner {
   }
 
   /** `command` starts vitest. */
-  async test(suite, command, env = {}) {
+  async test(suites, command, env = {}) {
+    const name = suites.join(', ');
     const folder = mkdtempSync(join(tmpdir(), 'qb-report-'));
     const report = join(folder, 'report.json');
     const options = [
       ...['--reporter=default', '--reporter=json', `--outputFile.json=${report}`],
-      ...(this.#isFull && timedSuites.has(suite) ? ['--retry=1'] : []),
-      ...(waitingSuites.has(suite) ? ['--maxWorkers=3'] : []),
+      ...(this.#isFull && suites.every((suite) => timedSuites.has(suite)) ? ['--retry=1'] : []),
+      ...(suites.every((suite) => waitingSuites.has(suite)) ? ['--maxWorkers=3'] : []),
     ];
-    const code = await this.#run(suite, [...command, ...options], env);
+    const code = await this.#run(name, [...command, ...options], env);
     const [passedBefore, failedBefore] = [this.#passed, this.#failed];
     if (existsSync(report)) for (const file of JSON.parse(readFileSync(report, 'utf8')).testResults) this.#count(file);
     rmSync(folder, { recursive: true });
-    if (this.#passed === passedBefore) this.fail(`${suite}: no test passed`);
-    if (code !== 0 && this.#failed === failedBefore) this.fail(`${suite}: vitest ended with ${code}`);
+    if (this.#passed === passedBefore) this.fail(`${name}: no test passed`);
+    if (code !== 0 && this.#failed === failedBefore) this.fail(`${name}: vitest ended with ${code}`);
   }
 
   fail(what, details = '') {
