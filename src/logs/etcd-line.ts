@@ -5,6 +5,8 @@ import { objectIn, stampIn, type Unwrapped } from './wrappings.ts';
 export interface EtcdLine {
   /** Null if neither etcd nor a wrapping says when. */
   readonly stamp: Stamp | null;
+  /** Raft's lines of 3.4 have whole seconds. `stamp` is more precise only if a wrapping is. */
+  readonly hasWholeSeconds?: true;
   /** Healthy members write errors and warnings too, so it proves nothing. */
   readonly level: Level;
   readonly message: string;
@@ -64,7 +66,8 @@ export function readEtcdLine(
   const [, time, level, , message] = plain.exec(text) ?? [];
   if (time !== undefined) return lineOf(readStamp(time), level!, message!);
   const vote = raft.exec(text);
-  if (vote !== null) return lineOf(preciser(readStamp(vote[1]!), stamp), vote[2]!, vote[3]!);
+  if (vote !== null)
+    return { ...lineOf(preciser(readStamp(vote[1]!), stamp), vote[2]!, vote[3]!), hasWholeSeconds: true };
   const columns = tabbed.exec(text);
   if (columns !== null) {
     const fields = columns[4] === undefined ? noFields : (objectIn(columns[4]) ?? noFields);

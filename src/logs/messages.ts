@@ -34,6 +34,8 @@ export interface Facts extends Sizes, StartFacts {
   readonly tripSeconds?: number;
   /** The listener that rejected a connection, if the line names it. */
   readonly port?: 'client' | 'peer';
+  /** As in `EtcdLine`. Kept only for the loss of a leader, from which an outage is measured. */
+  readonly hasWholeSeconds?: true;
 }
 
 export type EventKind = keyof typeof rows | UnknownKind;
@@ -92,7 +94,7 @@ export function isTelling(message: string): boolean {
 const cutFullDisk = /(?<!etcdserver): no sp[a-z ]*$/; // a full quota is `etcdserver: no space`
 
 /** Null if the line tells nothing that a diagnosis needs. */
-export function readMessage({ level, message, fields }: EtcdLine): LogEvent | null {
+export function readMessage({ level, message, fields, hasWholeSeconds }: EtcdLine): LogEvent | null {
   if (message === '') return null;
   const isGrave = level === 'fatal' || level === 'error' || level === '';
   const { error } = fields;
@@ -108,7 +110,11 @@ export function readMessage({ level, message, fields }: EtcdLine): LogEvent | nu
   if (plain !== undefined) return provenOf(eventOf(plain, message, undefined, fields));
   for (const { kind, pattern } of messages.get(firstWord(message)) ?? []) {
     const found = pattern.exec(message);
-    if (found !== null) return provenOf(eventOf(kind, message, found.groups, fields));
+    if (found === null) continue;
+    const event = eventOf(kind, message, found.groups, fields);
+    return provenOf(
+      kind === 'lost-leader' && hasWholeSeconds ? { kind, facts: { ...event.facts, hasWholeSeconds } } : event,
+    );
   }
   // Under systemd the level is in the journal's fields, which people do not save. 3.4 ends after some errors, too.
   const isLast =
@@ -164,7 +170,7 @@ const fieldNames: Readonly<Record<'self' | 'peer' | 'term' | 'seconds' | 'why' |
 const factNames = Object.keys(fieldNames) as readonly (keyof typeof fieldNames)[];
 
 function factsOf(groups: Groups, fields: Fields): Facts {
-  const facts: { -readonly [Name in keyof Facts]: string | number } = {};
+  const facts: { -readonly [Name in keyof Facts]: unknown } = {};
   for (const name of factNames) {
     const text = groups?.[name] ?? fieldOf(fields, name);
     if (text === undefined) continue;

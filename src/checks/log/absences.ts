@@ -105,6 +105,7 @@ function lossMs({ by, fromMs, facts }: Told, own: readonly Told[], { electionMs,
   const ledMs = reign !== undefined && reign.leader === facts.peer ? reign.fromMs : -Infinity;
   // Raft's lines of 3.4 have whole seconds. If the election outlasts that second, it may have begun at its very end.
   const isRoundedDown =
+    facts.hasWholeSeconds === true &&
     fromMs % 1_000 === 0 &&
     by.toMs >= fromMs + 1_000 &&
     between(reigns, fromMs, fromMs + 1_000).length === 0 &&
