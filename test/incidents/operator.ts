@@ -45,7 +45,7 @@ export class Operator {
     member.start({ flags: Object.fromEntries(pairs.map(([, name, value]) => [name!, value || 'true'])) });
   }
 
-  /** As the answer says, a command that times out or finds the cluster unhealthy is repeated. */
+  /** As the answer says, a command that times out or finds the cluster unhealthy is repeated, and a learner must catch up. */
   async #type(line: string): Promise<void> {
     const { release, login } = this.#scene;
     const env = { PATH: `${dirname(release.etcdctl)}:${process.env['PATH']}`, ETCDCTL_API: '3' };
@@ -58,7 +58,11 @@ export class Operator {
         });
         return;
       } catch (thrown) {
-        if (left === 0 || !/timed out|deadline exceeded|no leader|unhealthy cluster/.test(String(thrown))) throw thrown;
+        if (
+          left === 0 ||
+          !/timed out|deadline exceeded|no leader|unhealthy cluster|in sync with leader/.test(String(thrown))
+        )
+          throw thrown;
         await sleep(5_000);
       }
     }
