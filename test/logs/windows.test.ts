@@ -109,3 +109,19 @@ it('does not blame a stall on the kill that follows it', () => {
   ];
   expect(toldOf(storyOf({ infra1 })).causes.map(({ id }) => id)).toEqual(['standstill', 'killed']);
 });
+
+it('reports an outage in which the logs begin, although the members restart soon after it', () => {
+  const log = (id: string) => [
+    `raft2027/01/03 15:49:40 INFO: ${id} became candidate at term 7`,
+    raft(43, `${id} elected leader ${a} at term 8`),
+    info(44.5, 'mvcc: store.index: compact 279'),
+    info(50, 'etcdmain: etcd Version: 3.4.23'),
+    raft(51, `${id} elected leader ${a} at term 9`),
+    info(51.5, 'embed: ready to serve client requests'),
+  ];
+  expect(toldOf(storyOf({ infra0: log(a), infra1: log(b) })).outages[0]).toMatchObject({
+    seconds: 3,
+    isAtLeast: true,
+    cause: 'lost-leader',
+  });
+});

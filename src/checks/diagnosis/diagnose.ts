@@ -149,7 +149,7 @@ function edgeIndex<Seen extends Abnormal>(
 }
 
 /** Members notice a failure after one or two election timeouts, and probe each other every 5 s. */
-const slackMs = 5_000;
+export const slackMs = 5_000;
 /** Within this gap, a cause is as close as one that overlaps its effect. */
 const closeMs = 2_000;
 

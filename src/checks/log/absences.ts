@@ -125,14 +125,19 @@ const beforeSearch: ReadonlySet<Told['kind']> = new Set([
 ]);
 
 /** A log that begins while its member has no leader. Raft logs the loss of a leader just after the campaign that it causes. */
-function searchFromStart({ fromMs }: MemberLog, own: readonly Told[], { electionMs }: Votes): readonly Departure[] {
+function searchFromStart(
+  { fromMs, lives }: MemberLog,
+  own: readonly Told[],
+  { electionMs }: Votes,
+): readonly Departure[] {
   const first = own.find(({ kind }) => kind === 'campaigned' || beforeSearch.has(kind));
   if (first?.kind !== 'campaigned') return [];
   const next = own.find(({ kind }) => kind === 'lost-leader' || kind === 'has-leader');
-  // A member publishes itself once, as the last step of its start.
+  // A member publishes itself once, as the last step of its start. That of a later process does not count.
+  const restartMs = lives.find((life) => next && life.fromMs > next.fromMs)?.fromMs ?? Infinity;
   const isStart =
     next &&
-    between(own, next.fromMs, next.fromMs + 10 * electionMs).some(
+    between(own, next.fromMs, Math.min(restartMs, next.fromMs + 10 * electionMs)).some(
       ({ kind }) => kind === 'published' || kind === 'serves',
     );
   if (next?.kind === 'lost-leader' || isStart) return [];

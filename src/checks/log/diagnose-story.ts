@@ -1,6 +1,6 @@
 /** Passes what the logs show to the diagnosis engine, and assigns each write outage to a cause. */
 import { minOf } from '../../base/extremes.ts';
-import { type Confidence, diagnose } from '../diagnosis/diagnose.ts';
+import { type Confidence, diagnose, slackMs } from '../diagnosis/diagnose.ts';
 import type { Abnormal } from '../diagnosis/observation.ts';
 import { causeOf, type LogCause } from './cause.ts';
 import { causesIn } from './causes.ts';
@@ -65,13 +65,15 @@ function causeSignal(cause: LogCause, story: ClusterStory): Logged {
 /** Only its start needs a cause: the election may take longer than what set it off. */
 function outageSignal(outage: Outage, { nameOf }: ClusterStory): Logged {
   const { fromMs, toMs, lost } = outage;
+  // Without a known leader, it began before the logs. It is backdated so that nothing after its end counts as its cause.
+  const beganMs = lost === '' && toMs !== null ? Math.min(fromMs, toMs - slackMs) : fromMs;
   return {
     state: 'abnormal',
     signal: 'outage',
     problem: 'lost-leader',
     effect: 'no-writes',
     members: [nameOf(lost)],
-    interval: { fromMs, toMs: fromMs, isOngoing: toMs === null },
+    interval: { fromMs: beganMs, toMs: fromMs, isOngoing: toMs === null },
     outage,
   };
 }
