@@ -10,7 +10,7 @@ import { found, unseen } from '../../src/collect/seen.ts';
 import { renderAnswer } from '../../src/report/answer-text.ts';
 import { judgeCluster } from '../tools/judges.ts';
 import { clientCases } from './client-cases.ts';
-import { clusterCases, healthy, newMetrics, newStatus, withAll, withMember } from './cluster-cases.ts';
+import { clusterCases, healthy, newMetrics, newStatus, service, withAll, withMember } from './cluster-cases.ts';
 import { quorumCases } from './quorum-cases.ts';
 
 function troubles(evidence: ClusterEvidence): Record<string, string> {
@@ -27,6 +27,12 @@ describe('a healthy cluster', () => {
     expect(renderAnswer(verdict, { width: 100, all: false })).toMatch(
       /^PASS {2}healthy: 3 members of etcd 3\.5\.30, infra1 leads; \d+ checks passed\n$/,
     );
+  });
+
+  it('names the leader changes that it does not count as elections', () => {
+    const moved = withAll(newMetrics({ leaderChanges: 4, service: { ...service, leaderMoves: 1 } }));
+    const elections = judgeCluster(moved).findings.find(({ id }) => id === 'elections');
+    expect(elections?.evidence).toMatch(/saw 0 leader changes .* not counting 3 /);
   });
 });
 

@@ -88,7 +88,7 @@ cpu:
   ofCpus: '{member} uses {used} of {cpus} {cpus|CPU|CPUs}'
 
 network:
-  elections: '{member} saw {changes} leader {changes|change|changes} in {period}'
+  elections: '{member} saw {changes} leader {changes|change|changes} in {period}[, not counting {planned} attributed to a transfer or a restart]'
   fewProbes: 'too few peer probes so far: etcd sends one every 30 s'
   roundTrip: 'a round trip from {from} to {to} takes {usualMs}[, and {p99Ms} at p99]'
   timeouts: 'Ping the peer addresses from each member. If ping shows the same latency, move the members closer together. If they must stay that far apart, {advice}.'

@@ -21,14 +21,16 @@ export const elections: ClusterCheck = check({
     inMetrics(evidence, ({ leaderChanges, uptimeSeconds }, member) => {
       if (leaderChanges === null || uptimeSeconds === null) return null;
       // etcd counts the first leader as a change.
-      const changes = Math.max(0, leaderChanges - 1 - plannedChanges(member, evidence));
+      const all = Math.max(0, leaderChanges - 1);
+      const planned = Math.min(all, plannedChanges(member, evidence));
+      const changes = all - planned;
       const hours = uptimeSeconds / 3600;
-      return { changes, hours, perHour: changes / Math.max(1, hours) };
+      return { changes, planned, hours, perHour: changes / Math.max(1, hours) };
     }),
   judge: (all, evidence) => {
-    const [member, { changes, hours, perHour }] = all.toSorted(([, a], [, b]) => b.perHour - a.perHour)[0]!;
+    const [member, { changes, planned, hours, perHour }] = all.toSorted(([, a], [, b]) => b.perHour - a.perHour)[0]!;
     const period = hours < 2 ? formatDurationMs(hours * 3.6e6) : hourWords(hours);
-    const seen = text.network.elections({ member, changes, period });
+    const seen = text.network.elections({ member, changes, period, planned: planned || null });
     if (perHour <= clusterRules.elections.limits.perHour) return { status: 'pass', evidence: seen };
     const suspect = suspectedLink(evidence);
     return { status: 'warn', evidence: suspect ? `${seen}; ${suspect.seen}` : seen, remedy: suspect?.remedy };
