@@ -61,7 +61,7 @@ events:
   slowCommits: 'the mean backend commit on {member} took up to {peakMs} (usually {usualMs})'
   defragmentation: 'a defragmentation blocked {member} for {ms}'
   slowNetwork: 'the network {members|to|between} {members} was probably slow or lossy: peer round trips took up to {peakMs}[ (usually {usualMs})]'
-  quota: 'the database reached its quota ({bytes} of {quotaBytes})[, and etcd rejected {count} writes]'
+  quota: 'the database reached its quota ({bytes} of {quotaBytes})[, and etcd rejected {count} {count|write|writes}]'
   descriptors: '{member} ran out of file descriptors for new connections ({count} open, limit {limit})'
   writeFlood: 'clients flooded the cluster with writes: up to {peakPerSec} (usually {usualPerSec})[, and up to {bytes}/s of requests]'
   largeWrites: 'clients sent unusually large requests: up to {peakBytes}/s (usually {usualBytes}/s)'

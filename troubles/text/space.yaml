@@ -28,7 +28,7 @@ fragmentation:
 history:
   kept: '{kept} {kept|revision|revisions} kept{isCompacted||, never compacted}'
   remedy: 'Compact now, and enable hourly auto-compaction: restart the members with {flags}, {allUp|one at a time|but not yet}[: wait for {down} to come back]. Kubernetes compacts every 5 minutes by itself.'
-  denied: '{members} {members|has|have} rejected {count} compaction requests with "permission denied", and accepted none since startup'
+  denied: '{members} {members|has|have} rejected {count} compaction {count|request|requests} with "permission denied", and accepted none since startup'
   deniedRemedy: 'Compaction requires the root role. Grant it to the user that compacts, such as that of kube-apiserver: "etcdctl user grant-role USER root". Alternatively, let etcd compact by itself with --auto-compaction-retention=1h.'
   noQuorum: 'Restore quorum first: without it, etcd can neither compact nor disarm an alarm.'
   corrupt: 'Resolve the CORRUPT alarm first: etcd rejects compactions while it is raised.'
