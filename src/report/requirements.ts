@@ -37,12 +37,15 @@ export function describeHardware({ recommended, fileSystem, growthBytesPerHour }
 
 export function requirementsBlocks({ requirements }: RunVerdict): readonly Block[] {
   if (requirements === undefined) return [];
-  const lines = [...describeRequirements(requirements), describeMethod(requirements)];
+  const lines = [...describeRequirements(requirements), ...describeMethod(requirements)];
   return [{ kind: 'remarks', title: text.title, lines }, requirementsTable(requirements)];
 }
 
-function describeMethod({ quotaBytes, peakWindowMs, margin }: Requirements): string {
-  return text.method({ windowMs: peakWindowMs, quotaBytes, marginShare: margin });
+function describeMethod({ recommended, quotaBytes, peakWindowMs, margin: marginShare }: Requirements): string[] {
+  return [
+    text.method({ windowMs: peakWindowMs, marginShare }),
+    ...(recommended.memoryBytes === null ? [] : [text.steadyMethod({ quotaBytes, marginShare })]),
+  ];
 }
 
 function requirementsTable({ members, recommended }: Requirements): Table {
@@ -61,11 +64,11 @@ function requirementsTable({ members, recommended }: Requirements): Table {
 }
 
 export function requirementsSection(requirements: Requirements): Markup {
-  const lead = describeRequirements(requirements).map((words) => sentence(words, []));
+  const paragraph = (lines: readonly string[]): string => lines.map((line) => sentence(line, [])).join(' ');
   return openPart(
     text.title,
-    html`<p>${lead.join(' ')}</p>`,
+    html`<p>${paragraph(describeRequirements(requirements))}</p>`,
     answerTable(requirementsTable(requirements)),
-    html`<p class="lead">${sentence(describeMethod(requirements), [])}</p>`,
+    html`<p class="lead">${paragraph(describeMethod(requirements))}</p>`,
   );
 }

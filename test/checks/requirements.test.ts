@@ -4,6 +4,7 @@ import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import type { RunResult } from '../../src/bench/result/result.ts';
 import { judgeRun } from '../../src/checks/verdicts/run-verdict.ts';
+import { requirementsBlocks } from '../../src/report/requirements.ts';
 
 const read = (name: string) =>
   JSON.parse(gunzipSync(readFileSync(`test/golden/runs/${name}.json.gz`)).toString()) as RunResult;
@@ -24,6 +25,16 @@ it('sizes neither memory nor the quota for a database that keeps growing', () =>
     memoryBytes: null,
     databaseBytes: null,
   });
+});
+
+it('explains memory and the quota only if they were sized', () => {
+  const verdict = judgeRun(result);
+  const requirements = verdict.requirements!;
+  const recommended = { ...requirements.recommended, memoryBytes: 2 ** 30, databaseBytes: 2 ** 31 };
+  const steady = { ...verdict, requirements: { ...requirements, recommended } };
+  const advice = 'Use the recommended database size as the quota';
+  expect(JSON.stringify(requirementsBlocks(steady))).toContain(advice);
+  expect(JSON.stringify(requirementsBlocks(verdict))).not.toContain(advice);
 });
 
 it('recommends no IOPS on btrfs', () => {
