@@ -101,7 +101,7 @@ slowMember:
   cause: '{endpoint} took {ms} per request on average, while the other members took at most {othersMs}'
   remedy: Compare the disk latency and CPU usage of {endpoint} with the other members.
 slowWatchers:
-  watchers: '{member} could not send watch events fast enough: {count} watchers were behind {when}'
+  watchers: '{member} could not send watch events fast enough: {count} {count|watcher was|watchers were} behind {when}'
   events: '{member} could not send watch events fast enough: {count} {count|event was|events were} pending {when}'
   remedy: Reduce the number of clients that watch the same keys. For example, run one watcher per host, and let it forward the events to the other clients.
 
@@ -109,7 +109,7 @@ generatorStalled:
   cause: the load generator stalled for {totalMs}[ {when}]
   remedy: Repeat the run. If the stall recurs, run bench on a host with idle cores.
 steal: other virtual machines took up to {stolenShare} of the CPU {when} (steal)
-otherProcesses: other processes used up to {cores} of {cpuCount} cores {when}, and no core was idle
+otherProcesses: 'other processes used up to {cores} of {cpuCount} {cpuCount|core|cores} {when}, and no core was idle'
 generatorCpus: the load generator's CPUs are the bottleneck
 cpuSaturated: "the CPUs of {isLocal|this host|the load generator's host} were saturated {when}[ ({usage})]"
 slowDisk: '[{writers}, and ]{what} p99[ of {member}] rose to {p99Ms} {when} (etcd recommends under {limitMs})'
