@@ -21,9 +21,9 @@ export const elections: ClusterCheck = check({
     inMetrics(evidence, ({ leaderChanges, uptimeSeconds }, member) => {
       if (leaderChanges === null || uptimeSeconds === null) return null;
       // etcd counts the first leader as a change.
-      const all = Math.max(0, leaderChanges - 1);
-      const planned = Math.min(all, plannedChanges(member, evidence));
-      const changes = all - planned;
+      const total = Math.max(0, leaderChanges - 1);
+      const planned = Math.min(total, plannedChanges(member, evidence));
+      const changes = total - planned;
       const hours = uptimeSeconds / 3600;
       return { changes, planned, hours, perHour: changes / Math.max(1, hours) };
     }),
