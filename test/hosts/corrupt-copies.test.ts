@@ -1,5 +1,5 @@
 /** `bench fix --ssh` beside corrupt data, and after the restore of an incomplete salvage. */
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it, vi } from 'vitest';
 import { heartbeats, installWithBackup, restoreByHand, saveImages } from './by-hand.ts';
 import { change, members, on, startBench, useLab } from './lab.ts';
 import {
@@ -11,6 +11,7 @@ import {
   refused,
   run,
   untilServing,
+  url,
   values,
 } from './systemd-cluster.ts';
 
@@ -52,16 +53,35 @@ it.for(['ssh', 'etcdutl'])('asks about the keys that a salvage lacked, after its
   expect(await refused('restore later.db')).toContain('h3 has writes that later.db lacks');
 });
 
-it('names the members whose database is ahead of a quorum that has lost its WALs', async () => {
+/** Stops all members. Afterwards h1 and h2 have writes that h3 lacks, but no WAL. */
+async function loseWals() {
   run(['h3'], 'kill');
   await untilServing(pair);
   for (let i = 0; i < 3; i++) heartbeats('h1');
   for (const words of ['put late newer', 'defrag']) etcdctl('h1', words);
   run(pair, 'kill');
   for (const host of pair) on(host, `rm ${data}/member/wal/*`);
-  run(members, 'start');
+}
+
+/** Starts `hosts`, and waits until `command` succeeds on each. */
+async function startUntil(hosts: readonly string[], command: string) {
+  run(hosts, 'start');
+  for (const host of hosts) await vi.waitFor(() => on(host, command), 60_000);
+}
+
+it('names the members whose database is ahead of a quorum that has lost its WALs', async () => {
+  await loseWals();
+  await startUntil(pair, `ls ${data}/member/wal/*.wal 2>&1`);
+  run(['h3'], 'start');
   await untilServing(['h3']);
   expect(await refused('restore')).toMatch(/lack writes that h[12] has.*bench fix salvage/);
+});
+
+it('names them too if they cannot bootstrap again, because the member with a WAL started first', async () => {
+  await loseWals();
+  await startUntil(['h3'], `curl -sf -m 1 ${url('h3', 2380)}/members`);
+  await startUntil(pair, 'systemctl is-failed etcd');
+  expect(await refused('restore')).toMatch(/h1 and h2 have writes that the data of h3 lacks.*bench fix salvage/);
 });
 
 it('does not stop a serving member that is ahead of peers which were restored by hand', async () => {
