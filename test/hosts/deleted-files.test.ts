@@ -1,7 +1,7 @@
 /** `bench fix --ssh` where etcd still runs on data files that were deleted. */
 import { beforeEach, expect, it } from 'vitest';
 import { configure, fillDisk, heartbeats, installWithBackup, restoreByHand, restoreFiles } from './by-hand.ts';
-import { change, members, on, useLab } from './lab.ts';
+import { change, hideUserFiles, members, on, useLab } from './lab.ts';
 import {
   confirmationIn,
   data,
@@ -146,10 +146,9 @@ it('asks about a rescued snapshot before it resumes a rollback', async () => {
 });
 
 it('tells apart two clusters that have the default peer URL', async () => {
-  // The hosts see this checkout, whose databases have that URL too.
-  const golden = new URL('../golden', import.meta.url).pathname;
   for (const host of ['h1', 'h4']) {
-    change(host, `mount -t tmpfs none ${golden}`, `umount ${golden}`);
+    // Databases on this machine may have that URL too, as those in test/golden do.
+    hideUserFiles(host);
     await install([host]);
     run([host], 'kill', 'wipe');
     on(host, "sed -i 's|//[0-9.]*:2380|//localhost:2380|' /etc/systemd/system/etcd.service; systemctl daemon-reload");

@@ -1,7 +1,7 @@
 /** Drives the ssh hosts of lab.sh. A fault lasts until the end of its test. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished } from 'vitest';
 import type { RunResult } from '../../src/bench/result/result.ts';
@@ -132,6 +132,15 @@ export function leftovers() {
 export function change(host: string, command: string, undo: string) {
   on(host, command);
   onTestFinished(() => void on(host, undo));
+}
+
+/** Hides the top-level directories of this machine that a host does not need, such as /home. */
+export function hideUserFiles(host: string) {
+  const isNeeded = (name: string) =>
+    /^(s?bin|dev|etc|lib.*|mnt|proc|run|sys|tmp|usr|var)$/.test(name) || etcd37.etcd.startsWith(`/${name}/`);
+  for (const entry of readdirSync('/', { withFileTypes: true }))
+    if (entry.isDirectory() && !isNeeded(entry.name))
+      change(host, `mount -t tmpfs none '/${entry.name}'`, `umount '/${entry.name}'`);
 }
 
 function limit(host: string, file: string, value: string, unlimited: string) {
