@@ -1,7 +1,7 @@
 /** `bench fix --ssh` where the hosts have different data that hashes and revisions do not show. */
 import { beforeEach, expect, it, vi } from 'vitest';
 import { etcd37 } from '../tools/releases.ts';
-import { corrupt, heartbeats, installWithBackup, restoreByHand, saveImages } from './by-hand.ts';
+import { corrupt, heartbeats, installWithBackup, lead, restoreByHand, saveImages } from './by-hand.ts';
 import { change, members, on, useLab } from './lab.ts';
 import {
   confirmationIn,
@@ -87,6 +87,8 @@ it('sees the keys of a member that has followed a new cluster, behind a compacti
 });
 
 it('sees a deletion that only a serving member has, behind a compaction', async () => {
+  // h1 serves again only if both histories are in the same term. As the leader, it could outlast the restart of the others.
+  lead('h2');
   const revert = await saveImages();
   etcdctl('h1', 'del key');
   compactAll();
