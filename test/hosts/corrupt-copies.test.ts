@@ -81,7 +81,10 @@ it('names them too if they cannot bootstrap again, because the member with a WAL
   await loseWals();
   await startUntil(['h3'], `curl -sf -m 1 ${url('h3', 2380)}/members`);
   await startUntil(pair, 'systemctl is-failed etcd');
-  expect(await refused('restore')).toMatch(/h1 and h2 have writes that the data of h3 lacks.*bench fix salvage/);
+  // h2 has fewer keys if it was killed before its backend commit.
+  expect(await refused('restore')).toMatch(
+    /(h1 and h2 have writes that the data of h3 lacks|h1 has writes that the data of h3 lacks.*as does h2).*bench fix salvage/,
+  );
 });
 
 it('does not stop a serving member that is ahead of peers which were restored by hand', async () => {
