@@ -86,9 +86,9 @@ it('sees the keys of a member that has followed a new cluster, behind a compacti
   expect(await refused('restore')).toContain('has all writes of the others; choose the data to keep with --from');
 });
 
-it('sees a deletion that only a serving member has, behind a compaction', async () => {
-  // h1 serves again only if both histories are in the same term. As the leader, it could outlast the restart of the others.
-  lead('h2');
+/** Starts h1, which has deleted a key, beside peers that were rolled back to before the deletion. */
+async function returnWithDeletion(leader: string) {
+  lead(leader);
   const revert = await saveImages();
   etcdctl('h1', 'del key');
   compactAll();
@@ -96,9 +96,27 @@ it('sees a deletion that only a serving member has, behind a compaction', async 
   await revert();
   heartbeats('h2');
   run(['h1'], 'start');
+}
+
+it('sees a deletion that only a serving member has, behind a compaction', async () => {
+  await returnWithDeletion('h2'); // both histories are then in the same term, so h1 serves again
   await untilServing();
   expect(values()).toBe(',saved');
   expect(await refused('replace h1')).toContain('h1 has writes that the running cluster lacks');
+});
+
+it('sees a deletion that only the former leader has, which runs without serving, and replaces it once it is stopped', async () => {
+  // With this timeout, h1 remains the leader while its peers restart, so the two histories are in different terms.
+  on('h1', `sed -i 's/^ExecStart=\\S*/& --election-timeout 20000/' /etc/systemd/system/etcd.service`);
+  on('h1', 'systemctl daemon-reload; systemctl restart etcd');
+  await returnWithDeletion('h1');
+  await vi.waitFor(() => on('laptop', `curl -fs ${url('h1', 2380)}/members`), 30_000);
+  const refusal = await refused('replace h1');
+  expect(refusal).toContain('h1 has writes that the running cluster lacks');
+  expect(await refused(`replace h1 ${confirmationIn(refusal)}`)).toMatch(/h1 is running but .*stop the member/);
+  on('h1', 'systemctl stop etcd');
+  await done(`replace h1 ${confirmationIn(await refused('replace h1'))}`);
+  expect(values()).toBe('saved');
 });
 
 it('asks about a member with a lower revision, which may have acknowledged other transactions', async () => {

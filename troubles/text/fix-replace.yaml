@@ -32,7 +32,7 @@ onlyEndpoint: --endpoints lists only {member}, which is about to be removed
 onlyEndpointRemedy: list another member there[, such as {other}]
 undecidedRemedy: do not remove any member yet; "bench check --endpoints ..." shows how to find out whose data is correct
 unreachable: '{member} is running but responds to no client from this host, so bench cannot check whether it has keys that the others lack'
-unreachableRemedy: add a working client URL of that member to --endpoints, or use --ssh, which compares its data. Otherwise stop the member, copy {itsData}, and run this again
+unreachableRemedy: if it serves clients at another address, reach it with --endpoints or --ssh. Otherwise stop the member, copy {itsData}, and run this again
 diverged: the data of {members} differs from that of the majority
 divergedRemedy: replace {members} first
 
