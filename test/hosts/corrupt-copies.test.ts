@@ -69,17 +69,33 @@ async function startUntil(hosts: readonly string[], command: string) {
   for (const host of hosts) await vi.waitFor(() => on(host, command), 60_000);
 }
 
+const hasStarted = (host: string) => `curl -sf -m 1 ${url(host, 2380)}/members`;
+
 it('names the members whose database is ahead of a quorum that has lost its WALs', async () => {
   await loseWals();
+  // The partition keeps h1 and h2 from electing one of themselves, so h3 wins with its longer log.
+  run(pair, 'partition');
   await startUntil(pair, `ls ${data}/member/wal/*.wal 2>&1`);
-  run(['h3'], 'start');
-  await untilServing(['h3']);
+  await startUntil(['h3'], hasStarted('h3'));
+  for (const host of pair) {
+    run([host], 'heal');
+    await untilServing(['h3']);
+  }
   expect(await refused('restore')).toMatch(/lack writes that h[12] has.*bench fix salvage/);
+});
+
+it('names them too if they have elected a leader before the member with a WAL starts', async () => {
+  await loseWals();
+  for (const host of pair) on(host, 'rm /var/log/etcd.log');
+  await startUntil(pair, `grep -s 'elected leader' /var/log/etcd.log`);
+  await startUntil(['h3'], hasStarted('h3'));
+  // The log of h3 is ahead of the leader's, so the next election decides whether there is a quorum.
+  expect(await refused('restore')).toMatch(/(h1 (has|and h2 have) writes|writes that h[12] has).*bench fix salvage/);
 });
 
 it('names them too if they cannot bootstrap again, because the member with a WAL started first', async () => {
   await loseWals();
-  await startUntil(['h3'], `curl -sf -m 1 ${url('h3', 2380)}/members`);
+  await startUntil(['h3'], hasStarted('h3'));
   await startUntil(pair, 'systemctl is-failed etcd');
   // h2 has fewer keys if it was killed before its backend commit.
   expect(await refused('restore')).toMatch(
