@@ -6,7 +6,7 @@ weakness:
   cores: 'it has {cores} CPU {cores|core|cores}, and {other} has {otherCores}'
   disk: 'before the load, an fsync on its disk[ {disk}] took {ownMs}, and {otherMs} on {other}'
   stalls: 'writes to its disk stalled for up to {longestWriteMs}'
-  loadedDisk: 'under load, a WAL fsync on its disk took {ownMs}, and {otherMs} on {other}'
+  loadedDisk: 'under load, a WAL fsync took {ownMs}, and {otherMs} on {other}, which a slow disk or a CPU limit can cause'
   roundTrip: 'a network round trip to its peers takes at least {ownMs}, and {otherMs} between {others}'
   bandwidth: 'its network links need at least {ownMs} for a large request, and {otherMs} between {others}'
 loss:
