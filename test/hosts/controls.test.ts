@@ -59,7 +59,7 @@ const faults: { name: string; inject: () => unknown; says: string; args?: string
   },
   {
     name: 'cpu-limit',
-    inject: () => [limitCpu('h3', 0.1), hideCgroups('h3')],
+    inject: () => [limitCpu('h3', 0.06), hideCgroups('h3')],
     says: 'the CPUs of h3 are throttled',
     args: `${load} --rounds 1 --rate 500`,
   },
