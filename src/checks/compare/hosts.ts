@@ -51,13 +51,13 @@ export function compareHosts(
   const links = survey.links.filter(({ from }) => from !== null);
   const weak = hosts.flatMap((host, i) => {
     const weakness = cause?.hosts.includes(host.name)
-      ? { resource: resourceOf(cause.id) ?? ('unknown' as const), why: cause.words }
+      ? diagnosedWeakness(cause, weaknessOf({ ...host, walFsyncMs: null }, hosts, links, {}))
       : weaknessOf(host, hosts, links, isPlain ? underLoad(i, rounds, hasPassed || cause !== undefined) : {});
     return weakness === null ? [] : { ...weakness, host: host.name };
   });
   const differences = [
     ...weak
-      .filter(({ host }) => !cause?.hosts.includes(host))
+      .filter(({ why }) => why !== cause?.words)
       .map((each) => text.weakest({ ...each, isOnly: weak.length === 1 })),
     ...(weak.some(({ resource }) => resource === 'network') ? [] : slowLink(links)),
     ...(isPlain && resourceOf(cause?.id ?? '') !== 'network' ? packetLoss(hosts, rounds) : []),
@@ -75,6 +75,12 @@ export function compareHosts(
   return { generator: survey.generator, hosts, weak, warnings, notes };
 }
 
+/** A symptom, such as a member that did not respond, must not hide a limit that was measured on its host. */
+function diagnosedWeakness({ id, words: why }: Pick<RunCause, 'id' | 'words'>, measured: Weakness | null): Weakness {
+  const resource = resourceOf(id);
+  return resource ? { resource, why } : (measured ?? { resource: 'unknown', why });
+}
+
 /** A shortage of CPU comes first, because it also lengthens fsyncs and large requests. */
 function weaknessOf(
   host: HostFigures,
@@ -85,6 +91,7 @@ function weaknessOf(
   const candidates = [
     ['cpu', throttling(host, all) ?? loaded.cpu ?? (host.cores < 1 ? fewCores(host, all) : null)],
     ['disk', slowDisk(host, all) ?? loaded.disk],
+    ['unknown', slowFsyncs(host, all)],
     ['network', slowLinks(host, links)],
     ['cpu', fewCores(host, all)],
     ['unknown', loaded.unknown],
@@ -122,13 +129,18 @@ function fewCores({ cores }: HostFigures, all: readonly HostFigures[]): string |
   return other === undefined ? null : text.weakness.cores({ cores, other, otherCores: other.cores });
 }
 
-function slowDisk({ disks, walFsyncMs }: HostFigures, all: readonly HostFigures[]): string | null {
+function slowDisk({ disks }: HostFigures, all: readonly HostFigures[]): string | null {
   for (const [i, { name: disk, fsyncMeanMs: ownMs }] of disks.entries()) {
     const [other, otherMs] = lowest(all, (each) =>
       each.disks[i]?.fileSystem === 'tmpfs' ? null : each.disks[i]?.fsyncMeanMs,
     );
     if (other && isWorse(ownMs, otherMs, 'idleFsync')) return text.weakness.disk({ disk, ownMs, other, otherMs });
   }
+  return null;
+}
+
+/** Under load, a CPU limit that the host cannot see lengthens fsyncs as a slow disk does. */
+function slowFsyncs({ walFsyncMs }: HostFigures, all: readonly HostFigures[]): string | null {
   const [ownMs, other, otherMs] = [walFsyncMs ?? 0, ...lowest(all, (each) => each.walFsyncMs)];
   return other && isWorse(ownMs, otherMs, 'loadedFsync') ? text.weakness.loadedDisk({ ownMs, other, otherMs }) : null;
 }

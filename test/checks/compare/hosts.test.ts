@@ -18,8 +18,8 @@ function withLinks(pairs: RegExp, change: Partial<LinkSurvey>) {
   };
 }
 
-const warningsOf = (placement: typeof survey) =>
-  compareHosts({ ...result, targets: [{ ...result.targets[0]!, placement }] }, true)!.warnings.join('; ');
+const withSurvey = (placement: typeof survey) => ({ ...result, targets: [{ ...result.targets[0]!, placement }] });
+const warningsOf = (placement: typeof survey) => compareHosts(withSurvey(placement), true)!.warnings.join('; ');
 
 it.each([
   ['all links of a host', /h2/, { roundTripMs: 5 }, /^h2 is the weakest host: a network round trip[^;]*$/],
@@ -30,6 +30,28 @@ it.each([
   ['a clock', /h1>h3/, { clockAheadMs: 3_000 }, /^the clock of h3 is 3 s ahead of that of h1/],
   ['a clock within the round trip', /./, { clockAheadMs: 1_200, roundTripMs: 900 }, /^$/],
 ])('judges %s', (_, pairs, change, expected) => expect(warningsOf(withLinks(pairs, change))).toMatch(expected));
+
+it('does not blame the disk alone for fsyncs that are slow only under load', () => {
+  const slow = structuredClone(result);
+  for (const { server } of slow.rounds)
+    for (const sample of server.series[1]!.samples)
+      Object.assign(sample, { walFsyncSecondsTotal: 20 * sample.walFsyncSecondsTotal! });
+  expect(compareHosts(slow, true)).toMatchObject({
+    weak: [{ host: 'h2', resource: 'unknown' }],
+    warnings: [expect.stringMatching(/^h2 is the weakest host: under load, .*a slow disk or a CPU limit/)],
+  });
+});
+
+it.each([
+  ['a symptom', 'member-silent', /h2/, 'network', /^h2 is the weakest host: its network links need[^;]*$/],
+  ['a symptom, and no measurement explains it', 'member-silent', /none/, 'unknown', /^$/],
+  ['a resource', 'wal-fsync-latency', /h2/, 'disk', /^$/],
+])('describes a host for which the diagnosis names %s', (_, id, narrowLinks, resource, expected) => {
+  const placement = withLinks(narrowLinks, { large: { ...survey.links[0]!.large!, ms: 500 } });
+  const { weak, warnings } = compareHosts(withSurvey(placement), false, { id, hosts: ['h2'], words: 'the cause' })!;
+  expect(weak).toMatchObject([{ host: 'h2', resource }]);
+  expect(warnings.join('; ')).toMatch(expected);
+});
 
 it('waits for a distant host only while that host leads', () => {
   const distant = withLinks(/h2/, { roundTripMs: 20 });
