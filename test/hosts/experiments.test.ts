@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { change, limitDisk, members, on, run, useLab } from './lab.ts';
+import { change, limitCpu, limitDisk, members, on, run, useLab } from './lab.ts';
 
 useLab();
 
@@ -50,6 +50,8 @@ it.each([
   [50, 'The load meets its thresholds with Events in the same etcd'],
   [2_500, 'but meets them with Events in another etcd'],
 ])('decides where %d Events per second belong', async (rate, advice) => {
+  // Without a limit, a fast machine also sustains the storm, with 0.4 cores per member.
+  for (const host of members) limitCpu(host, 0.25);
   const { text } = await run(`separate-events ${hosts} --dir /mnt/a --quick --rounds 1 --set eventsPerSec=${rate}`);
   expect(text).toContain(advice);
 });
