@@ -31,8 +31,8 @@ import {
   reasonToSkip,
   variantProblems,
 } from './variants.ts';
-import { workloadSchema } from './workload-schema.ts';
-import { toWorkload } from './workload-values.ts';
+import { type WorkloadFile, workloadSchema } from './workload-schema.ts';
+import { toWorkload, withLimitedWarmUps } from './workload-values.ts';
 import type { Disk, Experiment, Variant, Workload } from './workload.ts';
 import { fileCharsMax, overlaps, problemsOf, Source } from './yaml-source.ts';
 
@@ -87,7 +87,7 @@ export function parseExperiment(
     anyWorkload && !usesDisks(file.variants)
       ? onEachDisk(planVariants(file.variants, []), disks, file.goal !== undefined)
       : placeOnDisks(planVariants(file.variants, names), disks, file.variants);
-  const all = placed.map((plan) => variantOf(plan, data, { source, name: workload.name }));
+  const all = placed.map((plan) => variantOf(plan, data, { source, name: workload.name, overrides }));
   const variants = all.filter((variant) => reasonToSkip(variant) === null);
   const leftOut = all.flatMap((variant) => reasonToSkip(variant) ?? []);
   if (variants.length === 0 && all.length > 0)
@@ -118,7 +118,12 @@ function parse(text: string, path: string, overrides: OverrideTexts) {
   if (first !== undefined) throw source.failure(first, others, applied);
   assert(file !== null, 'what breaks no rule has a value');
   const name = path === stdinName ? 'stdin' : basename(path).replace(/\.ya?ml$/, '');
-  return { source, data, file, workload: toWorkload(file, name) };
+  return { source, data, file, workload: workloadOf(file, name, overrides) };
+}
+
+function workloadOf(file: WorkloadFile, name: string, { rate }: OverrideTexts): Workload {
+  const workload = toWorkload(file, name);
+  return rate === null ? workload : withLimitedWarmUps(workload);
 }
 
 export function isSuite({ text, path }: WorkloadText): boolean {
@@ -157,7 +162,7 @@ function check(document: unknown) {
 function variantOf(
   { entry, set, ...plan }: PlacedPlan,
   data: unknown,
-  { source, name }: { readonly source: Source; readonly name: string },
+  { source, name, overrides }: { readonly source: Source; readonly name: string; readonly overrides: OverrideTexts },
 ): Variant {
   const document = { ...(data as object), variants: [] };
   const place: FieldPath = ['variants', entry, 'set'];
@@ -175,7 +180,7 @@ function variantOf(
     ...plan,
     flags: { ...file.flags, ...plan.flags },
     set: Object.fromEntries(texts) as Variant['set'],
-    workload: toWorkload(file, name),
+    workload: workloadOf(file, name, overrides),
   };
 }
 

@@ -1,9 +1,10 @@
 /** Completes a checked file with the defaults that depend on other fields. All else is in the schema. */
+import { isDeepStrictEqual } from 'node:util';
 import type { EntryFile, MixEntry } from './mix-schema.ts';
 import { truncated } from './shortened.ts';
 import { streamsFor } from './watchers-schema.ts';
 import type { EventFile, PhaseFile, WorkloadFile } from './workload-schema.ts';
-import type { Arrival, Phase, PlannedEvent, Workload } from './workload.ts';
+import { type Arrival, measuredRate, peakRate, type Phase, type PlannedEvent, type Workload } from './workload.ts';
 
 /** Fields of the file that the workload does not keep. */
 const compared = ['variants', 'matrix', 'rounds', 'confirmMs', 'goal', 'quick', 'rateFactor'] as const;
@@ -31,6 +32,17 @@ export function toWorkload(file: WorkloadFile, defaultName: string): Workload {
     ...(Object.keys(prefixes).length > 0 && { prefixes }),
   };
   return shortenedToMs === undefined ? whole : truncated(whole, shortenedToMs, shortenedToMs / 4);
+}
+
+/** For `--rate`, which is often meant to spare a live cluster. A warm-up with its own mix creates data, so it keeps its rate. */
+export function withLimitedWarmUps(workload: Workload): Workload {
+  const phases = workload.phases.map((phase) => {
+    const alike = workload.phases.filter(({ mix }) => isDeepStrictEqual(mix, phase.mix));
+    const limit = measuredRate({ phases: alike });
+    const rate = peakRate({ phases: [phase] });
+    return limit > 0 && rate > limit ? scaled(phase, limit / rate) : phase;
+  });
+  return { ...workload, phases };
 }
 
 function scaled(phase: Phase, factor: number): Phase {

@@ -171,13 +171,13 @@ export interface Disk {
 }
 
 /** The planned requests per second of the fastest phase; 0 for a closed loop. */
-export function peakRate({ phases }: Workload): number {
+export function peakRate({ phases }: Pick<Workload, 'phases'>): number {
   return Math.max(...phases.map(({ arrival }) => (arrival.model === 'open' ? arrival.toPerSec : 0)));
 }
 
-/** The same without the warm-ups, which `--rate` does not change. */
-export function measuredRate(workload: Workload): number {
-  return peakRate({ ...workload, phases: workload.phases.filter(({ warmUp }) => !warmUp) });
+/** The same without the warm-ups. */
+export function measuredRate({ phases }: Pick<Workload, 'phases'>): number {
+  return peakRate({ phases: phases.filter(({ warmUp }) => !warmUp) });
 }
 
 /** Whether the phase offers the same load from start to end. */

@@ -7,6 +7,7 @@ import {
   shippedWorkloads,
   parseExperiment,
   parseWorkload,
+  readExperiment,
   readWorkload,
 } from '../../../src/bench/workload/workload-file.ts';
 import type { Workload } from '../../../src/bench/workload/workload.ts';
@@ -201,7 +202,7 @@ phases:
     expect(workload.phases[0]).toMatchObject({ durationMs: 60_000, arrival: { fromPerSec: 7, toPerSec: 7 } });
   });
 
-  it('leave warm-ups alone', () => {
+  it('leave slower warm-ups alone', () => {
     const text = good.replace(
       'phases:',
       'phases:\n  - { name: w, warmUp: true, duration: 1s, arrival: { model: open, rate: 3 } }',
@@ -209,6 +210,22 @@ phases:
     const [warmUp, load] = withOverrides(text, { duration: '9s', rate: '7' }).phases;
     expect(warmUp).toMatchObject({ durationMs: 1000, arrival: { fromPerSec: 3 } });
     expect(load).toMatchObject({ durationMs: 9000, arrival: { fromPerSec: 7 } });
+  });
+
+  it.each([
+    ['xl', 7],
+    ['kubernetes', 7],
+    ['leader-loss', 7],
+    ['separate-events', 7],
+    ['lease-storm', null], // its warm-up creates the sessions
+  ])('limit the warm-up of %s to --rate', async (name, expected) => {
+    const warmUpRates = async (rate) => {
+      const { workload, variants } = await readExperiment(name, { ...noOverrides, rate });
+      return [{ workload }, ...variants].map((each) => each.workload.phases[0].arrival.toPerSec);
+    };
+    const own = await warmUpRates(null);
+    expect(Math.min(...own)).toBeGreaterThan(7);
+    expect(await warmUpRates('7')).toEqual(own.map((rate) => expect.closeTo(expected ?? rate)));
   });
 
   it('take connections down with fewer clients', () => {
