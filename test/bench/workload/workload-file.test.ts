@@ -10,7 +10,7 @@ import {
   readExperiment,
   readWorkload,
 } from '../../../src/bench/workload/workload-file.ts';
-import type { Workload } from '../../../src/bench/workload/workload.ts';
+import { peakRate, type Workload } from '../../../src/bench/workload/workload.ts';
 import { workloadJsonSchema } from '../../../src/bench/workload/workload-schema.ts';
 import { noOverrides, type OverrideTexts } from '../../../src/bench/workload/workload-overrides.ts';
 import { badOverrides, badWorkloads, goodWorkload, verdictOn } from './bad-workloads.ts';
@@ -219,13 +219,15 @@ phases:
     ['separate-events', 7],
     ['lease-storm', null], // its warm-up creates the sessions
   ])('limit the warm-up of %s to --rate', async (name, expected) => {
-    const warmUpRates = async (rate) => {
+    const warmUpRates = async (rate: string | null) => {
       const { workload, variants } = await readExperiment(name, { ...noOverrides, rate });
-      return [{ workload }, ...variants].map((each) => each.workload.phases[0].arrival.toPerSec);
+      return [{ workload }, ...variants].map((each) =>
+        Math.round(peakRate({ phases: each.workload.phases.slice(0, 1) })),
+      );
     };
     const own = await warmUpRates(null);
     expect(Math.min(...own)).toBeGreaterThan(7);
-    expect(await warmUpRates('7')).toEqual(own.map((rate) => expect.closeTo(expected ?? rate)));
+    expect(await warmUpRates('7')).toEqual(own.map((rate) => expected ?? rate));
   });
 
   it('take connections down with fewer clients', () => {
