@@ -255,10 +255,15 @@ const killers: ReadonlySet<LogEntry['kind'] | undefined> = new Set([
   'failed-probe',
 ] as const);
 
+/** A process that logs one of these exits, but not at once. */
+const shutdowns: ReadonlySet<LogEntry['kind']> = new Set(['asked-to-stop', 'removed'] as const);
+
 /** Whether this event is of the next process. `begins` comes before `started`, but not in each release. */
 function endsBefore({ hasStarted, id, entries }: ProcessPart, { kind, facts: { self } }: LogEvent): boolean {
-  if (kind === 'begins' || kind === 'started') return hasStarted || id !== null || killers.has(entries.at(-1)?.kind);
-  return self !== undefined && id !== null && self !== id;
+  if (kind !== 'begins' && kind !== 'started') return self !== undefined && id !== null && self !== id;
+  return (
+    hasStarted || id !== null || killers.has(entries.at(-1)?.kind) || entries.some((each) => shutdowns.has(each.kind))
+  );
 }
 
 /** The same where the beginning of the process is not known. `endsBefore` decides when the parts are joined. */

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { brotliDecompressSync } from 'node:zlib';
 import { expect, it } from 'vitest';
+import { clusterStoryOf } from '../../src/checks/log/cluster-story.ts';
 import { LogStoryReader } from '../../src/logs/story.ts';
 import { falseClaims, type Recording } from '../tools/log-windows.ts';
 import { toldOf } from '../tools/told.ts';
@@ -97,6 +98,25 @@ it('does not say that a removed member keeps connecting if it was rejected only 
     `2027-01-03 15:49:${at}.714000 W | rafthttp: rejected the stream from peer ${b} since it was removed`;
   expect(toldOf(storyOf({ infra2: [rejected(39), lastLine] })).causes).toEqual([]);
   expect(toldOf(storyOf({ infra2: [rejected(39), rejected(55), lastLine] })).causes).toHaveLength(1);
+});
+
+it('does not count the voters of an old configuration that a starting member replays', () => {
+  const voters = (second: number, ...ids: string[]) =>
+    `raft2027/01/03 15:49:${second} INFO: ${b} switched to configuration voters=(${ids.map((id) => BigInt(`0x${id}`)).join(' ')})`;
+  const count = (...lines: string[]) => {
+    const { members } = storyOf({ infra1: [voters(20, a, b, c), ...start(30), voters(30, b), ...lines] });
+    return clusterStoryOf(members).votersOf(members[0]!);
+  };
+  expect([count(), count(info(31, 'embed: ready to serve client requests'))]).toEqual([3, 1]);
+});
+
+it('separates a replaced member from its successor if the log begins with the removal', () => {
+  const infra1 = [
+    info(20.6, 'etcdserver: the member has been permanently removed from the cluster').replace(' I ', ' E '),
+    info(20.7, `rafthttp: peer ${a} became inactive (message send to peer failed)`),
+    ...start(25),
+  ];
+  expect(storyOf({ infra1 }).members.flatMap(({ lives }) => lives)).toHaveLength(2);
 });
 
 it('does not blame a stall on the kill that follows it', () => {

@@ -139,11 +139,21 @@ function handOversIn(reigns: readonly Reign[], entries: readonly Told[]): Readon
 
 /** By raft's own list; before 3.4 by the others that the log names, which may have left. */
 function votersIn({ entries, id }: MemberLog, members: readonly MemberLog[]): number | null {
-  const told = entries.findLast(({ kind, facts }) => kind === 'voters' && facts.why !== '')?.facts.why;
-  if (told !== undefined) return told.split(' ').length;
+  // A member that starts replays old configurations, so the last one may be outdated until it serves.
+  const startAt = entries.findLastIndex(({ kind }) => kind === 'started');
+  const isStarting = startAt > entries.findLastIndex(({ kind }) => kind === 'serves');
+  const listed = Math.max(listedVoters(entries), isStarting ? listedVoters(entries.slice(0, startAt)) : 0);
+  if (listed > 0) return listed;
   const removed = new Set(entries.flatMap(({ kind, facts }) => (kind === 'member-removed' ? (facts.peer ?? []) : [])));
   const ids = new Set([...entries.map(({ facts }) => facts.peer), ...members.map((member) => member.id)]);
   const others = [...ids].filter((each) => each !== undefined && each !== null && each !== id && !removed.has(each));
   const hasLed = entries.some(({ kind, facts }) => kind === 'has-leader' && facts.peer === id);
   return others.length > 0 || (hasLed && id !== null) ? others.length + 1 : null;
+}
+
+/** 0 if no entry lists them. */
+function listedVoters(entries: readonly LogEntry[]): number {
+  return (
+    entries.findLast(({ kind, facts }) => kind === 'voters' && facts.why !== '')?.facts.why?.split(' ').length ?? 0
+  );
 }
