@@ -119,6 +119,20 @@ it('separates a replaced member from its successor if the log begins with the re
   expect(storyOf({ infra1 }).members.flatMap(({ lives }) => lives)).toHaveLength(2);
 });
 
+it('does not date a kill by a connection that was restored', () => {
+  const infra1 = [
+    raft(40, `${b} elected leader ${a} at term 7`),
+    info(42, 'mvcc: store.index: compact 9'),
+    ...start(53),
+  ];
+  const infra2 = [
+    raft(40, `${c} elected leader ${a} at term 7`),
+    info(41.3, `rafthttp: peer ${b} became inactive (message send to peer failed)`),
+    info(41.4, `rafthttp: peer ${b} became active`),
+  ];
+  expect(clusterStoryOf(storyOf({ infra1, infra2 }).members).ends).toMatchObject([{ isExact: false }]);
+});
+
 it('does not blame a stall on the kill that follows it', () => {
   const infra1 = [
     ...start(35),

@@ -68,7 +68,7 @@ export function processEndsOf(members: readonly MemberLog[], entries: readonly T
       const isEnd = (loss: Told): boolean => indexFrom(reached, loss.fromMs) >= indexFrom(reached, untilMs - endMs);
       // A member that applies a snapshot reopens its streams. Its peers log the loss, but no return, because it never became inactive.
       const mayRun = next === null && last === null && !near.some(({ kind }) => kind === 'peer-inactive');
-      const lostMs = mayRun ? null : (((next === null ? undefined : near.find(isEnd)) ?? near[0])?.fromMs ?? null);
+      const lostMs = mayRun ? null : ((next === null ? near[0] : near.find(isEnd))?.fromMs ?? null);
       // Raft's lines of 3.4 have whole seconds. Sorted by time, the first ones come before the start.
       if (last === null && next !== null && life.toMs % 1_000 === 0 && next - life.fromMs < 1_000) return [];
       // A start that waits for its database is silent too.
