@@ -69,13 +69,15 @@ export async function restartStopped(
   earlier: readonly Step[] = [],
 ): Promise<boolean> {
   const done: Step[] = [];
+  const begun = last ? [...earlier, last.step] : earlier;
   const observed =
-    (await uninstallUnused(invocation, world, done)) ?? (done.length > 0 ? await observeIfPossible(world) : null);
+    (await uninstallUnused(invocation, world, begun, done)) ??
+    (done.length > 0 ? await observeIfPossible(world) : null);
   const state = observed ?? (last?.step.do === 'stop' ? last.state : null);
   if (state === null) return false;
   // Members that served until this run stopped them only return to that state, whatever was rescued before.
-  const hadServed = [...earlier, last?.step].some(
-    (step) => step?.do === 'stop' && step.hosts.some(({ quorum, isUnlinked }) => quorum && !isUnlinked),
+  const hadServed = begun.some(
+    (step) => step.do === 'stop' && step.hosts.some(({ quorum, isUnlinked }) => quorum && !isUnlinked),
   );
   const plan = planAbandonment(invocation, state, false);
   const wasUp = (host: HostState): boolean =>
@@ -98,13 +100,22 @@ async function returnLeadership(plan: Plan, world: World, last: Attempt | undefi
 }
 
 /** A reboot would start unused data. Returns the last observation, unless a step has outdated it. */
-async function uninstallUnused(invocation: Invocation, world: World, done: Step[]): Promise<State | null> {
+async function uninstallUnused(
+  invocation: Invocation,
+  world: World,
+  begun: readonly Step[],
+  done: Step[] = [],
+): Promise<State | null> {
+  // Members that run on the data of an earlier restore may still elect a leader, unless this run has begun to stop them.
+  const isSpared = ({ unusedId, journal }: HostState): boolean =>
+    unusedId !== journal?.details?.id && !begun.some((step) => step.do === 'stop');
   while (done.at(-1)?.do !== 'uninstall') {
     const state = await observeIfPossible(world);
     if (state === null) return null;
     const plan = planAbandonment(invocation, state, false);
     const step = decide(plan, state, done);
     if (isRefusal(step) || (step.do !== 'stop' && step.do !== 'uninstall')) return state;
+    if (step.do === 'stop' && step.hosts.some(isSpared)) return state;
     await performOnEach(step, plan, state, world);
     done.push(step);
   }
@@ -134,7 +145,7 @@ async function takeSteps(plan: Plan, world: World, waitMsMax: number, done: Step
     if (world.isInterrupted() && (isRefusal(step) || step.do !== 'finish')) {
       if (!isRefusal(step)) await record(plan, state, null, world);
       if (done.at(-1)?.do === 'install' || state.hosts.some(({ unusedId }) => unusedId))
-        await uninstallUnused(plan, world, []);
+        await uninstallUnused(plan, world, done);
       return 'interrupted';
     }
     const obstacle = isRefusal(step) ? step : await attempt(step, plan, state, done, world);

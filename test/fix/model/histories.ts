@@ -240,6 +240,12 @@ const complete: readonly History['events'][] = [
     ...[on('write'), on('partition', 0)],
     { ...plainly, do: 'undo', hosts: [1, 2], ssh: 'some', confirms: false },
   ],
+  // A restore fails at its first step, while the members of an earlier one wait for a quorum.
+  [
+    ...[{ ...plainly, do: 'restore-backup', hosts: [0] } as const, on('partition', 0), on('corrupt', 0, 1, 2)],
+    { ...plainly, do: 'undo', hosts: [0, 1], ssh: 'some' },
+    { ...plainly, do: 'restore', hosts: [0], confirms: false, end: { after: 0, by: 'failure' } },
+  ],
   // A colleague starts the cluster that a rollback has stopped.
   [{ ...interruptedRollback, end: null, faults: [{ after: 2, fault: on('start', 0, 1, 2) }] }],
   // Another member is partitioned just after a replacement has stopped its own.
