@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import type { CheckVerdict } from '../../../src/checks/check-verdict.ts';
 import { bench } from '../../tools/bench.ts';
 import { discard } from '../../tools/cluster.ts';
-import { type Etcd, startEtcdCluster } from '../../tools/etcd.ts';
+import { type Etcd, startEtcd, startEtcdCluster } from '../../tools/etcd.ts';
 
 const root = join(import.meta.dirname, '../../..');
 const cpuRoot = '/sys/fs/cgroup/cpu';
@@ -31,26 +31,32 @@ async function check(): Promise<CheckVerdict> {
 }
 
 /** `wrapper` is a command that restricts the check. */
-function checkWith(...wrapper: readonly string[]) {
-  const command = [process.execPath, join(root, 'dist/cli/main.js'), 'check', '--json', '--endpoints', members[0]!.url];
+function checkWith({ url }: Etcd, ...wrapper: readonly string[]) {
+  const command = [process.execPath, join(root, 'dist/cli/main.js'), 'check', '--json', '--endpoints', url];
   const { stdout } = spawnSync('env', [...wrapper, ...command], { encoding: 'utf8' });
   const { findings } = JSON.parse(stdout) as CheckVerdict;
   return (id: string) => findings.find((finding) => finding.id === id);
 }
 
-it.each(['bench-check', 'bench-watch'])('%s.service skips the disk checks unless CAP_SYS_PTRACE is added', (name) => {
-  const unit = readFileSync(join(root, `deploy/${name}.service`), 'utf8');
-  const capabilities = /^CapabilityBoundingSet=(.*)/m
-    .exec(unit)![1]!
-    .toLowerCase()
-    .replace(/ ?cap_/g, ',+');
-  const restricted = (added: string) =>
-    checkWith('setpriv', '--no-new-privs', `--bounding-set=-all${capabilities}${added}`);
-  expect(['pass', 'warn']).toContain(restricted(',+sys_ptrace')('free-space')?.status);
-  const finding = restricted('');
-  for (const id of ['free-space', 'few-inodes', 'io-throttled']) expect(finding(id)?.status, id).toBe('skip');
-  expect(finding('thread-limit')?.status).toBe('pass');
-});
+it.each(['bench-check', 'bench-watch'])(
+  '%s.service skips the disk checks unless CAP_SYS_PTRACE is added',
+  async (name) => {
+    // Without that capability, members on loopback that started in the same clock tick cannot be told apart.
+    const etcd = await startEtcd();
+    onTestFinished(() => discard([etcd]));
+    const unit = readFileSync(join(root, `deploy/${name}.service`), 'utf8');
+    const capabilities = /^CapabilityBoundingSet=(.*)/m
+      .exec(unit)![1]!
+      .toLowerCase()
+      .replace(/ ?cap_/g, ',+');
+    const restricted = (added: string) =>
+      checkWith(etcd, 'setpriv', '--no-new-privs', `--bounding-set=-all${capabilities}${added}`);
+    expect(['pass', 'warn']).toContain(restricted(',+sys_ptrace')('free-space')?.status);
+    const finding = restricted('');
+    for (const id of ['free-space', 'few-inodes', 'io-throttled']) expect(finding(id)?.status, id).toBe('skip');
+    expect(finding('thread-limit')?.status).toBe('pass');
+  },
+);
 
 const refusal = canLimitCpu() ? '' : ': a CPU limit is refused here (it needs root and cgroup v1)';
 
@@ -69,8 +75,10 @@ describe.skipIf(refusal !== '')(`CPU limits${refusal}`, () => {
       ...first(`echo $$ >${container}/cgroup.procs`),
       ...['unshare', '--cgroup', '--mount', ...first(`mount --bind ${container} ${cpuRoot}`)],
     ];
-    expect.soft(checkWith(...inContainer)('cpu-quota')?.evidence).toContain(`${service}/cpu.cfs_quota_us`);
-    expect(checkWith(...inContainer, 'setpriv', '--bounding-set=-sys_ptrace')('cpu-quota')?.status).toBe('skip');
+    expect.soft(checkWith(members[0]!, ...inContainer)('cpu-quota')?.evidence).toContain(`${service}/cpu.cfs_quota_us`);
+    expect(checkWith(members[0]!, ...inContainer, 'setpriv', '--bounding-set=-sys_ptrace')('cpu-quota')?.status).toBe(
+      'skip',
+    );
   });
 
   it('names the CPU limit of a parent cgroup', async () => {
