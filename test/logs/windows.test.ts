@@ -1,7 +1,7 @@
 /** Real logs are rotated, and come from only some members. test/peers/checks/log-windows.test.ts made these recordings. */
 import { readFileSync } from 'node:fs';
 import { brotliDecompressSync } from 'node:zlib';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { clusterStoryOf } from '../../src/checks/log/cluster-story.ts';
 import { LogStoryReader } from '../../src/logs/story.ts';
 import { falseClaims, type Recording } from '../tools/log-windows.ts';
@@ -117,6 +117,61 @@ it('separates a replaced member from its successor if the log begins with the re
     ...start(25),
   ];
   expect(storyOf({ infra1 }).members.flatMap(({ lives }) => lives)).toHaveLength(2);
+});
+
+it('separates two processes if the log begins with a shutdown', () => {
+  const infra1 = [
+    info(20.6, 'pkg/osutil: received terminated signal, shutting down...'),
+    info(20.7, `rafthttp: peer ${a} became inactive (message send to peer failed)`),
+    ...start(25),
+  ];
+  expect(storyOf({ infra1 }).members.flatMap(({ lives }) => lives)).toHaveLength(2);
+});
+
+describe('a follower is killed after another member has left', () => {
+  const old = 'cd20bf980c1c3bd6';
+  const elected = (at: number, id: string) => raft(at, `${id} elected leader ${a} at term 7`);
+  const stop = (at: number) => info(at, 'pkg/osutil: received terminated signal, shutting down...');
+  const removal = info(12, 'etcdserver: the member has been permanently removed from the cluster').replace(
+    ' I ',
+    ' E ',
+  );
+  const voters = [a, b, c].map((id) => BigInt(`0x${id}`)).join(' ');
+  const infra0 = [
+    elected(10, a),
+    `raft2027/01/03 15:49:20 INFO: ${a} switched to configuration voters=(${voters})`,
+    info(30, `rafthttp: peer ${c} became inactive (message send to peer failed)`),
+  ];
+  const infra2 = [
+    elected(10, c),
+    info(29, 'mvcc: store.index: compact 9'),
+    info(40, 'etcdmain: etcd Version: 3.4.23'),
+    elected(41, c),
+    lastLine,
+  ];
+  const replacement = [...start(20), elected(21, b), lastLine];
+
+  it.each([
+    ['only its own log shows its removal', { 'old.log': [elected(10, old), removal], infra1: replacement }, 0],
+    ['it was replaced', { infra1: [elected(10, old), stop(12), ...replacement] }, 0],
+    [
+      'its replacement never had a leader',
+      { infra1: [elected(10, old), stop(12), ...start(20), raft(21, `${b} no leader at term 7`), lastLine] },
+      1,
+    ],
+  ])('counts the outages if %s', (_, logs, count) => {
+    expect(toldOf(storyOf({ infra0, infra2, ...logs })).outages).toHaveLength(count);
+  });
+});
+
+it('reports no second outage when a paused leader resumes and steps down', () => {
+  const infra1 = [
+    raft(42, `${b} elected leader ${b} at term 7`),
+    info(48.99, `etcdserver: failed to send out heartbeat on time (exceeded the 100ms timeout for 3.8s, to ${a})`),
+    raft(49, `${b} lost leader ${b} at term 8`),
+    raft(49, `${b} elected leader ${a} at term 8`),
+  ];
+  expect(toldOf(storyOf({ infra1 })).outages).toMatchObject([{ seconds: 1, isAtLeast: true }]);
 });
 
 it('does not date a kill by a connection that was restored', () => {

@@ -5,6 +5,7 @@
 import { standstillSeconds } from '../../logs/process-log.ts';
 import type { MemberLog } from '../../logs/story.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
+import { replacementsOf } from './ends.ts';
 import { between, indexFrom } from './sorted.ts';
 
 /** What these are found from. `entries` and `reigns` are sorted by time. */
@@ -41,17 +42,13 @@ interface Departure {
 
 export function absencesOf(member: MemberLog, votes: Votes): readonly Absence[] {
   const own = votes.entries.filter(({ by }) => by === member);
-  // `voters` are those at the end. One that was removed is none of them, and is not missed when another one leads.
-  const isRemoved =
-    member.id !== null &&
-    votes.entries.some(({ kind, facts }) => kind === 'member-removed' && facts.peer === member.id);
+  const missedUntil = missedUntilOf(member, votes);
   const heard = own.filter(({ kind }) => kind === 'has-leader');
   const absences: Absence[] = [];
   let lastMs = -Infinity;
   for (const departure of departuresOf(member, own, votes)) {
     const next = nextLeaderHeard(heard, departure);
-    const heirMs = isRemoved ? (votes.reigns[indexFrom(votes.reigns, departure.fromMs)]?.fromMs ?? 0) : votes.toMs;
-    const toMs = next?.fromMs ?? heirMs;
+    const toMs = next?.fromMs ?? missedUntil(departure.fromMs);
     const fromMs = Math.max(departure.fromMs, lastMs);
     if (toMs <= fromMs) continue;
     lastMs = toMs;
@@ -60,6 +57,19 @@ export function absencesOf(member: MemberLog, votes: Votes): readonly Absence[] 
     absences.push(...(isPlanned ? [absence] : withLeaderless(absence, member, departure.isLoss ? own : null, votes)));
   }
   return [...absences, ...stallsOf(member, own, votes)];
+}
+
+/**
+ * The end of an absence from which the member never returns. `voters` is the final count, so a removed member is missed only until
+ * the next election, and a replaced one until its replacement has a leader.
+ */
+function missedUntilOf(member: MemberLog, { members, entries, reigns, toMs }: Votes): (fromMs: number) => number {
+  const isRemoved = entries.some(({ by, kind, facts }) =>
+    kind === 'removed' ? by === member : kind === 'member-removed' && facts.peer === member.id,
+  );
+  const replacements = replacementsOf(member, members);
+  const untilMs = entries.find(({ by, kind }) => kind === 'has-leader' && replacements.includes(by))?.fromMs ?? toMs;
+  return (fromMs) => (isRemoved ? Math.min(untilMs, reigns[indexFrom(reigns, fromMs)]?.fromMs ?? 0) : untilMs);
 }
 
 function nextLeaderHeard(heard: readonly Told[], { toldMs, term = 0 }: Departure): Told | undefined {
@@ -111,7 +121,11 @@ function lossMs({ by, fromMs, facts }: Told, own: readonly Told[], { electionMs,
     between(reigns, fromMs, fromMs + 1_000).length === 0 &&
     !between(own, fromMs, fromMs + 1_000).some(({ kind }) => kind === 'has-leader');
   const noticedMs = isRoundedDown ? fromMs + Math.min(1_000, electionMs) : fromMs;
-  return Math.max(ledMs, lostMs ?? noticedMs - 1.5 * electionMs);
+  // A leader that resumes after a stall steps down at once. `stallsOf` accounts for the time before that.
+  const stall = between(own, fromMs - electionMs, fromMs + 1).findLast(
+    ({ kind, seconds }) => kind === 'late-heartbeat' && (seconds ?? 0) >= standstillSeconds,
+  );
+  return Math.max(ledMs, stall?.fromMs ?? -Infinity, lostMs ?? noticedMs - 1.5 * electionMs);
 }
 
 /** So many must be away before nobody can write. */

@@ -134,10 +134,14 @@ function isGone(lostMs: number | null, toMs: number, reached: readonly Told[]): 
   return lostMs !== null && lostMs <= toMs - goneMs && indexFrom(reached, lostMs) === reached.length;
 }
 
-/** Who replaces a member gets its name, and an id of its own. Raft's lines of 3.4 have whole seconds. */
-function replacedAt({ name, id, toMs }: MemberLog, members: readonly MemberLog[]): number | null {
-  const heirs = members.filter(
+/** A replacement has the member's name and a new ID. The Raft lines of 3.4 have whole seconds. */
+export function replacementsOf({ name, id, toMs }: MemberLog, members: readonly MemberLog[]): readonly MemberLog[] {
+  return members.filter(
     (other) => other.name === name && other.id !== id && other.fromMs > toMs - 1_000 && other.toMs > toMs,
   );
-  return heirs.length === 0 ? null : Math.max(toMs, minOf(heirs.map(({ fromMs }) => fromMs)));
+}
+
+function replacedAt(member: MemberLog, members: readonly MemberLog[]): number | null {
+  const starts = replacementsOf(member, members).map(({ fromMs }) => fromMs);
+  return starts.length === 0 ? null : Math.max(member.toMs, minOf(starts));
 }
