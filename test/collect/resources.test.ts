@@ -336,6 +336,24 @@ it('does not assign a local process to a remote member that started in the same 
   expect(await processesOf(host, [marks('etcd-2'), marks('etcd-1')], etcds)).toEqual([null, etcds[0]]);
 });
 
+it('tells apart members on loopback that started in the same clock tick only if it can read their namespaces', async () => {
+  const pids = [7, 8];
+  const url = (pid: number) => `http://127.0.0.1:238${pid}`;
+  const files = pids.flatMap(
+    (pid) =>
+      [
+        [`/proc/${pid}/stat`, `${pid} (etcd) S${' 0'.repeat(18)} 250${' 0'.repeat(30)}`],
+        [`/proc/${pid}/environ`, `ETCD_INITIAL_ADVERTISE_PEER_URLS=${url(pid)}\0`],
+      ] as const,
+  );
+  const host = hostWith({ '/proc/stat': 'btime 1000\n', ...Object.fromEntries(files) });
+  const etcds = pids.map((pid) => ({ pid, name: 'etcd', files: null }));
+  const marks = pids.map((pid) => ({ startedAtSeconds: 1002.5, peerUrls: [url(pid)], isClusterHere: true }));
+  expect(await processesOf(host, marks, etcds)).toEqual(etcds);
+  const link = (path: string) => (path.includes('self') ? host.files.link(path) : Promise.reject(new Error('EACCES')));
+  expect(await processesOf({ ...host, files: { ...host.files, link } }, marks, etcds)).toEqual([null, null]);
+});
+
 it('finds the files that use the space or the inodes', async () => {
   const top = await mkdtemp(join(tmpdir(), 'qb-space-'));
   onTestFinished(() => rm(top, { recursive: true }));
