@@ -246,6 +246,13 @@ const complete: readonly History['events'][] = [
     { ...plainly, do: 'undo', hosts: [0, 1], ssh: 'some' },
     { ...plainly, do: 'restore', hosts: [0], confirms: false, end: { after: 0, by: 'failure' } },
   ],
+  // A restore left out a host and never served. That host has since been reinstalled for another cluster.
+  [
+    ...[on('partition', 0), on('wipe', 2)],
+    { ...plainly, do: 'restore-foreign', hosts: [0, 1], ssh: 'some' },
+    on('reuse', 2),
+    { ...plainly, do: 'restore-backup', hosts: [0] },
+  ],
   // A colleague starts the cluster that a rollback has stopped.
   [{ ...interruptedRollback, end: null, faults: [{ after: 2, fault: on('start', 0, 1, 2) }] }],
   // Another member is partitioned just after a replacement has stopped its own.
