@@ -84,6 +84,8 @@ function wasDown(other: HostState, host: HostState, hosts: readonly HostState[])
 
 function mayRejoin(host: HostState, own: Copy, quorum: Quorum, hosts: readonly HostState[]): boolean {
   if (quorum.data === null || lossOf(own, quorum.data) !== null) return false;
+  // After --force-new-cluster it keeps its ID, but would serve alone.
+  if (quorum.members.length > 1 && own.members.length === 1 && lists(own.members, host)) return false;
   // Somebody may be halfway through a restore by hand.
   if (hosts.some((other) => other.quorum === null && hasOtherLog(host, own, other))) return false;
   const hasPeer = hosts.some((other) => other.quorum === quorum && isSameRestore(host, other));
