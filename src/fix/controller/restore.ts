@@ -229,7 +229,9 @@ export function resumedRestore(invocation: Invocation, origin: string, state: St
   const canServe = (host: HostState): boolean =>
     (host.quorum !== null || isStartable(host)) &&
     memberLists.every((list) => list.length === hosts.length && list.some((each) => each.id === memberIdOn(host)));
-  if (!pending.every(isUnchanged) || !used.every(canServe)) return null;
+  const hasDroppedPeers = ({ unusedId, unusedMembers }: HostState): boolean =>
+    unusedId === id && unusedMembers.length < hosts.length;
+  if (!pending.every(isUnchanged) || !used.every(canServe) || hosts.some(hasDroppedPeers)) return null;
   return {
     ...{ ...invocation, ...restore, kind: 'restore', id, source: null, stopsQuorum: false, risks: [], notes: [] },
     hosts: hosts.map(({ host }) => host),
