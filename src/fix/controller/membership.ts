@@ -37,14 +37,19 @@ function grouped(hosts: readonly HostState[]): readonly (readonly HostState[])[]
 
 /** A former member that has become a cluster of its own is still in the configuration of the others, but not in their data. */
 function hasLeft(host: HostState, hosts: readonly HostState[]): boolean {
-  const { data, journal } = host;
-  if (!data?.keys.size || journal !== null || membersOn(host).length !== 1 || peersOf(host).length > 0) return false;
+  const { data } = host;
+  if (!data?.keys.size || isReplacing(host) || membersOn(host).length !== 1 || peersOf(host).length > 0) return false;
   const others = hosts.filter((other) => other !== host && other.data?.keys.size && membersOn(other).length > 1);
   // Even a restore that never served shows that the user has given up the members that it left out.
   const latestMembers = (other: HostState) => (other.unusedId === null ? membersOn(other) : other.unusedMembers);
   const isRelated = (other: HostState): boolean =>
     clusterIdOn(other) === clusterIdOn(host) || lists(latestMembers(other), host) || sharesHistory(data, other.data!);
   return others.length > 0 && !others.some(isRelated);
+}
+
+/** A replacement may have removed a sole member that had started on an empty disk. */
+function isReplacing({ journal }: HostState): boolean {
+  return journal !== null && !journal.details?.restore;
 }
 
 /** A sole member may have been restored alone, or started empty, so its configuration tells more than its data. */
@@ -83,9 +88,7 @@ function isListedBy(host: HostState, other: HostState): boolean {
 export function isOfOtherCluster(host: HostState, { clusterId, members }: Quorum): boolean {
   if (isInCluster(host, clusterId, members) || peersOf(host).some((peer) => lists(members, peer))) return false;
   if (peersOf(host).length > 0) return true;
-  // A replacement may have removed a sole member that had started on an empty disk.
-  const isReplacing = host.journal !== null && !host.journal.details?.restore;
-  const isSole = host.quorum !== null || (membersOn(host).length === 1 && !isReplacing);
+  const isSole = host.quorum !== null || (membersOn(host).length === 1 && !isReplacing(host));
   return isSole && !lists(members, host);
 }
 
