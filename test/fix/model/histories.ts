@@ -253,6 +253,24 @@ const complete: readonly History['events'][] = [
     on('reuse', 2),
     { ...plainly, do: 'restore-backup', hosts: [0] },
   ],
+  // A reinstalled host got our backup by hand, so it has no data of the other cluster left.
+  [on('reuse', 1), on('etcdutl', 1), on('remove', 1), { ...plainly, do: 'restore-salvage', hosts: [0] }],
+  // A replacement that had stopped a member that was forced into a cluster of its own is abandoned.
+  [
+    ...[on('partition', 0), on('force', 0)],
+    { ...plainly, do: 'replace', hosts: [0], end: { after: 1, by: 'ctrl-c' } },
+    { ...plainly, do: 'undo', hosts: [0] },
+  ],
+  // Before a restore resumes, a forced start drops the peers from the data that it has installed.
+  [killedAfterInstall, on('fill', 0), on('force', 0)],
+  // A host with the journal of a restore has founded a cluster, beside one with the disk of another cluster.
+  [
+    ...[killedAfterInstall, on('reuse', 0), on('reuse', 1), on('wipe', 0, 1)],
+    { ...killedAfterInstall, do: 'undo' },
+    { ...plainly, do: 'restore', hosts: [0], confirms: false, end: { after: 0, by: 'ctrl-c' } },
+    ...[on('foreign', 2), on('wipe-and-start', 0), on('write'), on('revert', 0)],
+    { ...plainly, do: 'restore', hosts: [0] },
+  ],
   // A colleague starts the cluster that a rollback has stopped.
   [{ ...interruptedRollback, end: null, faults: [{ after: 2, fault: on('start', 0, 1, 2) }] }],
   // Another member is partitioned just after a replacement has stopped its own.

@@ -219,6 +219,7 @@ export class Hosts {
       lineage + log.length / 1e4,
     );
     host.disk = { ...founded, writes, heartbeat, revision, salvages, ...(past && { past }) };
+    host.isReused = false; // the data of the other cluster is gone
   }
 
   /** `etcdctl member remove`. */
