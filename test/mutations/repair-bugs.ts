@@ -17,6 +17,7 @@ export const repairBugs = [
     ['a replacement stops a member of a second quorum', 'if (rival)', 'if (false)'],
     ['a replacement stops a member that the quorum needs', "keepsQuorum(voters, { do: 'stop', id })", 'true'],
     ['an agreement covers later data', 'fingerprintOf(agreed) === fingerprintOf(data)', 'true'],
+    ['an agreement to discard an empty cluster covers any data', '!hasLastingKey(agreed) &&', 'false &&'],
     ['a rollback covers a new cluster with the old ID', ' && sharesHistory(agreed, data)', ''],
     ['a replacement lowers the revision of a sole member', 'own.revision > theirs.revision', 'false'],
     ['a member with deleted files counts toward the quorum', '[...unlinked, ', '['],
@@ -29,6 +30,7 @@ export const repairBugs = [
   ...inFile('restart', [
     ['a corrupt member is restarted', ' || !isStartable(host)', ''],
     ['a member is restarted under a leader that lacks its writes', 'lossOf(own, quorum.data) !== null', 'false'],
+    ['a member that serves alone is restarted beside the quorum', '&& lists(own.members, host))', '&& false)'],
     ['a member is restarted beside another cluster', 'quorums.length > 0 ||', ''],
     [
       'a member is restarted beside deleted files that have other writes',

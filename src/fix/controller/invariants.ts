@@ -215,8 +215,14 @@ export function vacatedHosts(
 }
 
 function covers({ data: agreed, isGrowing }: Discard, data: Copy): boolean {
-  if (isGrowing) return agreed.clusterId === data.clusterId && sharesHistory(agreed, data);
-  return fingerprintOf(agreed) === fingerprintOf(data);
+  if (!isGrowing) return fingerprintOf(agreed) === fingerprintOf(data);
+  // Any data could follow an empty cluster, including the old data that somebody has just put back under the same IDs.
+  if (!hasLastingKey(agreed) && hasLastingKey(data)) return false;
+  return agreed.clusterId === data.clusterId && sharesHistory(agreed, data);
+}
+
+function hasLastingKey({ keys }: Copy): boolean {
+  return [...keys.values()].some(({ hasLease }) => !hasLease);
 }
 
 function keepsRevision({ plan, state, pending }: Subject): Refusal | null {

@@ -271,6 +271,11 @@ const complete: readonly History['events'][] = [
     ...[on('foreign', 2), on('wipe-and-start', 0), on('write'), on('revert', 0)],
     { ...plainly, do: 'restore', hosts: [0] },
   ],
+  // The user agrees to discard an empty cluster. At the prompt, a colleague puts the old data back on a host.
+  [
+    ...[on('kill', 0, 1, 2), on('wipe-and-start', 0, 1, 2), on('unlink', 0, 1, 2)],
+    { ...plainly, do: 'restore-salvage', hosts: [0], faults: atPrompt(on('revert', 0, 1, 2)) },
+  ],
   // A colleague starts the cluster that a rollback has stopped.
   [{ ...interruptedRollback, end: null, faults: [{ after: 2, fault: on('start', 0, 1, 2) }] }],
   // Another member is partitioned just after a replacement has stopped its own.
