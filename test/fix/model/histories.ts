@@ -276,6 +276,13 @@ const complete: readonly History['events'][] = [
     ...[on('kill', 0, 1, 2), on('wipe-and-start', 0, 1, 2), on('unlink', 0, 1, 2)],
     { ...plainly, do: 'restore-salvage', hosts: [0], faults: atPrompt(on('revert', 0, 1, 2)) },
   ],
+  // Only the data that a restore has installed ties an empty host to its cluster. Its peer has got the disk of another one.
+  [
+    ...[on('reuse', 1), on('wipe', 1), on('kill', 2)],
+    { ...killedAfterInstall, hosts: [0, 1], ssh: 'some' },
+    on('foreign', 0),
+    { ...plainly, do: 'restore-backup', hosts: [0, 1], ssh: 'some' },
+  ],
   // A colleague starts the cluster that a rollback has stopped.
   [{ ...interruptedRollback, end: null, faults: [{ after: 2, fault: on('start', 0, 1, 2) }] }],
   // Another member is partitioned just after a replacement has stopped its own.
