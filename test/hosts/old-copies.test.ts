@@ -140,3 +140,20 @@ it('offers the staged copy beside an old backup that was restored by hand with a
   await done(`${words} ${confirmationIn(await refused(words))}`);
   expect(etcdctl('h1', 'get other --print-value-only')).toBe('newer');
 });
+
+it('does not extend a rollback to newer data that a colleague puts back meanwhile', async () => {
+  etcdctl('h1', 'put key newer');
+  run(members, 'kill');
+  for (const host of members) change(host, `tar -C ${data} -cf ${host}.image member`, `rm ${host}.image`);
+  restoreByHand(members);
+  run(members, 'start');
+  await untilServing();
+  const ended = fix('restore backup.db --yes').meanwhileAt(/^1\. copied/m, () => {
+    run(members, 'kill');
+    for (const host of members) on(host, `rm -r ${data}/member; tar -C ${data} -xf ${host}.image`);
+  });
+  expect(await expectExit(1, ended)).toContain('the data has changed since the plan was made');
+  run(members, 'start');
+  await untilServing();
+  expect(values()).toBe('newer');
+});

@@ -195,11 +195,12 @@ function losesOnlyAgreedData({ plan, state, pending }: Subject): Refusal | null 
   const quorum = plan.kind === 'replace' ? quorumFor(plan, state) : undefined;
   const survivor = plan.kind === 'restore' ? plan.source : (quorum?.data ?? null);
   const vacated = plan.kind === 'replace' ? vacatedHosts(plan, state) : [];
-  const changed = [...pending, ...vacated].filter(({ host, hasFiles, data, quorum: own }) => {
+  const changed = [...pending, ...vacated].filter((each) => {
+    const { host, hasFiles, data, quorum: own } = each;
     if (own === quorum) return false; // compared once it has stopped
     if (data === null) return hasFiles;
     const agreed = plan.discards.get(host);
-    if (agreed !== undefined && covers(agreed, data)) return false;
+    if (agreed !== undefined && covers(agreed, each, data)) return false;
     return survivor === null || lossOf(data, survivor) !== null;
   });
   return changed.length === 0 ? null : { reason: text.changed({ members: changed }), remedy: text.planAgain };
@@ -214,15 +215,11 @@ export function vacatedHosts(
   return state.hosts.filter((host) => !plan.hosts.includes(host.host) && lists(leaving, host));
 }
 
-function covers({ data: agreed, isGrowing }: Discard, data: Copy): boolean {
+function covers({ data: agreed, isGrowing, directoryId }: Discard, host: HostState, data: Copy): boolean {
   if (!isGrowing) return fingerprintOf(agreed) === fingerprintOf(data);
-  // Any data could follow an empty cluster, including the old data that somebody has just put back under the same IDs.
-  if (!hasLastingKey(agreed) && hasLastingKey(data)) return false;
-  return agreed.clusterId === data.clusterId && sharesHistory(agreed, data);
-}
-
-function hasLastingKey({ keys }: Copy): boolean {
-  return [...keys.values()].some(({ hasLease }) => !hasLease);
+  // By its keys, old data that somebody has put back can pass for a later state of a restored or an empty cluster.
+  const isSwapped = host.hasFiles && host.directoryId !== directoryId;
+  return !isSwapped && agreed.clusterId === data.clusterId && sharesHistory(agreed, data);
 }
 
 function keepsRevision({ plan, state, pending }: Subject): Refusal | null {

@@ -29,12 +29,10 @@ interface Common extends Invocation {
   readonly settles?: readonly string[];
 }
 
-export interface Discard {
+export interface Discard extends Pick<HostState, 'directoryId' | 'generation'> {
   readonly data: Copy;
   /** Its cluster accepts writes until it is stopped, and those are given up too. */
   readonly isGrowing: boolean;
-  /** See HostState. */
-  readonly generation: string;
 }
 
 export interface Risk extends Refusal {

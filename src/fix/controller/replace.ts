@@ -188,8 +188,8 @@ function situationOf(loser: Losing, quorum: Quorum) {
   return loser.isCertain ? 'diverged' : 'doubtful';
 }
 
-function discardOf({ data, quorum, generation }: HostState): Discard {
-  return { data: data!, isGrowing: quorum !== null, generation };
+function discardOf({ data, quorum, directoryId, generation }: HostState): Discard {
+  return { data: data!, isGrowing: quorum !== null, directoryId, generation };
 }
 
 function noQuorum({ flags }: Invocation, state: State): Refusal {

@@ -117,13 +117,15 @@ function lossesOf(
     !isRepeated(source, hosts);
   const discards = new Map<string, Discard>();
   const losing = hosts.flatMap((host) => {
-    const { data, generation } = host;
+    const { data, directoryId, generation } = host;
     if (data === null) return [];
     const quorum = host.quorum ?? quorums.find((each) => each.data !== null && lossOf(data, each.data) === null);
     const loss = lossOnStop(host, source.data, hosts);
-    const isGrowing = quorum?.clusterId === data.clusterId && sharesHistory(quorum.data!, data);
+    // Behind unused data, it is not in the directory that etcd would start from.
+    const isGrowing =
+      host.unusedId === null && quorum?.clusterId === data.clusterId && sharesHistory(quorum.data!, data);
     if (loss !== null || isCovered)
-      discards.set(host.host, { data: isGrowing ? quorum.data! : data, isGrowing, generation });
+      discards.set(host.host, { data: isGrowing ? quorum.data! : data, isGrowing, directoryId, generation });
     return loss === null || isCovered ? [] : [{ ...host, data, ...loss }];
   });
   if (losing.length === 0) return { discards, risks: [] };
@@ -229,15 +231,13 @@ export function resumedRestore(invocation: Invocation, origin: string, state: St
   const canServe = (host: HostState): boolean =>
     (host.quorum !== null || isStartable(host)) &&
     memberLists.every((list) => list.length === hosts.length && list.some((each) => each.id === memberIdOn(host)));
-  const hasDroppedPeers = ({ unusedId, unusedMembers }: HostState): boolean =>
-    unusedId === id && unusedMembers.length < hosts.length;
-  if (!pending.every(isUnchanged) || !used.every(canServe) || hosts.some(hasDroppedPeers)) return null;
+  if (!pending.every(isUnchanged) || !used.every(canServe)) return null;
   return {
     ...{ ...invocation, ...restore, kind: 'restore', id, source: null, stopsQuorum: false, risks: [], notes: [] },
     hosts: hosts.map(({ host }) => host),
     discards: new Map(
-      pending.flatMap(({ host, data, generation }) =>
-        data ? [[host, { data, isGrowing: false, generation }] as const] : [],
+      pending.flatMap(({ host, data, directoryId, generation }) =>
+        data ? [[host, { data, isGrowing: false, directoryId, generation }] as const] : [],
       ),
     ),
     omittedCount: restore.omitted.length,

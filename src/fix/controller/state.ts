@@ -33,7 +33,9 @@ export interface HostState extends NamedMember {
   readonly hasFiles: boolean;
   /** In Unix time, when that directory was created. Without it, when its nearest ancestor last changed. Null if unknown. */
   readonly sinceSeconds: number | null;
-  /** Identifies that directory, which IDs do not. For a serving member, it also changes with a restart or an abandoned repair. */
+  /** Identifies that directory, which etcd's IDs do not. */
+  readonly directoryId: string;
+  /** The same, but for a serving member it also changes with a restart or an abandoned repair. */
   readonly generation: string;
   /** etcd still runs on a database or WAL that was deleted, so a stop destroys its data. */
   readonly isUnlinked: boolean;
