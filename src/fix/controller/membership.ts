@@ -39,11 +39,15 @@ function grouped(hosts: readonly HostState[]): readonly (readonly HostState[])[]
 function hasLeft(host: HostState, hosts: readonly HostState[]): boolean {
   const { data } = host;
   if (!data?.keys.size || isReplacing(host) || membersOn(host).length !== 1 || peersOf(host).length > 0) return false;
-  const others = hosts.filter((other) => other !== host && other.data?.keys.size && membersOn(other).length > 1);
+  const hasPeers = (other: HostState): boolean =>
+    (!!other.data?.keys.size && membersOn(other).length > 1) || other.unusedMembers.length > 1;
+  const others = hosts.filter((other) => other !== host && hasPeers(other));
   // Even a restore that never served shows that the user has given up the members that it left out.
   const latestMembers = (other: HostState) => (other.unusedId === null ? membersOn(other) : other.unusedMembers);
   const isRelated = (other: HostState): boolean =>
-    clusterIdOn(other) === clusterIdOn(host) || lists(latestMembers(other), host) || sharesHistory(data, other.data!);
+    clusterIdOn(other) === clusterIdOn(host) ||
+    lists(latestMembers(other), host) ||
+    (!!other.data?.keys.size && sharesHistory(data, other.data));
   return others.length > 0 && !others.some(isRelated);
 }
 
