@@ -5,14 +5,13 @@ import { nextOfReplacement, unreplaced } from './replace.ts';
 import { nextOfRestore, unrestored } from './restore.ts';
 import type { HostState, State } from './state.ts';
 import { withStranded } from './stranded.ts';
-import { nextOfAbandonment } from './undo.ts';
+import { nextOfAbandonment, risksOfRestart } from './undo.ts';
 
 /** `done` has the steps of this run. */
 export function decide(plan: Plan, state: State, done: readonly Step[]): Step | Refusal {
   const checked = (step: Step | Refusal, pending: readonly HostState[]): Step | Refusal => {
     if (isRefusal(step)) return step;
-    // The quorum that had the writes of a stranded copy may have crashed since the plan was made.
-    const current = step.do === 'restart' ? withStranded(plan, state) : plan;
+    const current = step.do === 'restart' ? withCurrentRisks(plan, step, state) : plan;
     return violationOf({ step, plan: current, state, pending }) ?? step;
   };
   switch (plan.kind) {
@@ -23,4 +22,10 @@ export function decide(plan: Plan, state: State, done: readonly Step[]): Step | 
     case 'abandon':
       return checked(nextOfAbandonment(plan, state, done), []);
   }
+}
+
+/** The quorum that made a restart harmless may have crashed since the plan was made. */
+function withCurrentRisks(plan: Plan, { hosts }: Step, state: State): Plan {
+  const recorded = hosts.filter(({ journal }) => journal !== null);
+  return withStranded({ ...plan, risks: [...plan.risks, ...risksOfRestart(plan, recorded, state)] }, state);
 }

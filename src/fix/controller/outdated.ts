@@ -1,6 +1,6 @@
 /** Intact data that must not be started, because another host has later writes. */
 import { isSameCluster } from './copies.ts';
-import { type Copy, type HostState, isStartable, lists } from './state.ts';
+import { type Copy, type HostState, isStartable, lists, memberIdOn } from './state.ts';
 
 /**
  * A majority that has gone back to an earlier state can win the election before the member with the newest data is up. It counts its
@@ -24,10 +24,9 @@ export function mayStartEmpty({ isUnlinked, hasFiles, data }: HostState): boolea
 }
 
 /** Its old data could only ever serve with other outdated members. */
-export function wasRemoved(own: Copy, hosts: readonly HostState[]): boolean {
-  return [own, ...laterThan(own, hosts)].some(
-    ({ members }) => members.length > 0 && members.every(({ id }) => id !== own.log?.memberId),
-  );
+export function wasRemoved(host: HostState, hosts: readonly HostState[]): boolean {
+  const copies = host.data === null ? [] : [host.data, ...laterThan(host.data, hosts)];
+  return copies.some(({ members }) => members.length > 0 && members.every(({ id }) => id !== memberIdOn(host)));
 }
 
 function laterThan(own: Copy, hosts: readonly HostState[]): readonly Copy[] {

@@ -7,6 +7,7 @@ import { decide } from './decide.ts';
 import { hasRun, type Invocation, isRefusal, type Plan, type Refusal, type Step } from './plan.ts';
 import { isLeftBehind, mayRestart } from './restart.ts';
 import { type HostState, type State, wasUnlinked } from './state.ts';
+import { withoutStranded } from './stranded.ts';
 import { planAbandonment, stoppedByRepair } from './undo.ts';
 
 /** The hosts, or a model of them. */
@@ -75,7 +76,7 @@ export async function restartStopped(
     (done.length > 0 ? await observeIfPossible(world) : null);
   const state = observed ?? (last?.step.do === 'stop' ? last.state : null);
   if (state === null) return false;
-  // Members that served until this run stopped them only return to that state, whatever was rescued before.
+  // Members that served until this run stopped them only return to that state, whatever was rescued or staged before.
   const hadServed = begun.some(
     (step) => step.do === 'stop' && step.hosts.some(({ quorum, isUnlinked }) => quorum && !isUnlinked),
   );
@@ -83,7 +84,7 @@ export async function restartStopped(
   const wasUp = (host: HostState): boolean =>
     host.service !== 'stopped' && (!host.unusedId || hasRun(earlier, 'uninstall', host)) && mayRestart(host, state);
   const step = observed
-    ? decide(plan, hadServed ? { ...state, rescued: [] } : state, done)
+    ? decide(plan, hadServed ? withoutStranded(state) : state, done)
     : ({ do: 'restart', hosts: last!.step.hosts.filter(wasUp) } as const);
   return !isRefusal(step) && step.do === 'restart' && performOnEach(step, plan, state, world);
 }

@@ -20,15 +20,19 @@ import {
  */
 export function mayRestart(host: HostState, state: State): boolean {
   const [{ data, journal, quorum }, { hosts, quorums }] = [host, state];
-  if (quorum !== null)
-    return !host.isUnlinked && quorums.every((each) => each === quorum || each.members.length < quorum.members.length);
+  if (quorum !== null) {
+    const isLargest = quorums.every((each) => each === quorum || each.members.length < quorum.members.length);
+    return isLargest && !host.isUnlinked && !wasRemoved(host, hosts);
+  }
   if (data === null || !isStartable(host) || hasDoubtfulRestore(host)) return false;
   const isRestored = host.installedId !== null && host.installedId === journal?.details?.id;
   if (isRestored && reachableMembers(state, journal.details.restore?.omitted ?? []) !== null) return false;
   const own = quorums.find(({ members }) => members.some(({ id }) => id === memberIdOn(host)));
   if (own !== undefined) return mayRejoin(host, data, own, hosts);
-  if (quorums.length > 0 || isOutdated(data, hosts) || wasRemoved(data, hosts)) return false;
+  if (quorums.length > 0 || isOutdated(data, hosts) || wasRemoved(host, hosts)) return false;
   if (isLeftBehind(host, state)) return false;
+  // Data that was restored by hand is in term 1, and loses the election to any member that runs out of sight.
+  if (data.term === 1 && reachableMembers(state, []) !== null) return false;
   const relevant = hosts.filter(
     (other) => isRestored || !(isBystander(other, data, hosts) || wasDown(other, host, hosts)),
   );

@@ -162,7 +162,7 @@ export function intactQuorum(hosts: readonly HostState[]): readonly HostState[] 
   const hasAll = first && hosts.every(({ data }) => data === null || lossOf(data, first) === null);
   const startable = hosts.filter(isStartable);
   if (!hasAll || mayBeOutdated(first, hosts) || startable.some(({ data }) => isOutdated(data!, hosts))) return null;
-  return startable.filter(({ data }) => !wasRemoved(data!, hosts));
+  return startable.filter((host) => !wasRemoved(host, hosts));
 }
 
 /** A member that has started on an empty disk vouches for nothing, and a repair may have left the others behind. */

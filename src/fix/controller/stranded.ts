@@ -32,6 +32,10 @@ export function strandedSources({ hosts, quorums, rescued }: State): readonly St
   return sources.toSorted((a, b) => Number(b.data === best) - Number(a.data === best));
 }
 
+export function withoutStranded(state: State): State {
+  return { ...state, rescued: [], hosts: state.hosts.map((host) => ({ ...host, staged: [] })) };
+}
+
 function sourceOf(data: Copy, name: string): Omit<Source, 'isFile'> {
   return { data, name, isForeign: false, note: text.restore.unknownLoss({ corrupt: [] }) };
 }

@@ -127,7 +127,7 @@ export function planAbandonment(invocation: Invocation, state: State, isFinal: b
 }
 
 /** Since an earlier run stopped these hosts, a member that is out of sight may have been restored or forced into a cluster of its own. */
-function risksOfRestart({ id }: Invocation, hosts: readonly HostState[], state: State): readonly Risk[] {
+export function risksOfRestart({ id }: Invocation, hosts: readonly HostState[], state: State): readonly Risk[] {
   const peers = hosts.flatMap((host) => {
     const { id: repairId, restore } = host.journal!.details ?? {};
     const recorded = state.hosts.flatMap(({ lastMembers }) => lastMembers?.members ?? []);
@@ -170,8 +170,13 @@ export function nextOfAbandonment(plan: AbandonPlan, state: State, done: readonl
     (host) => plan.uninstalls.includes(host.host) && host.unusedId === null && !hasRun(done, 'uninstall', host),
   );
   if (used.length === 0) return stepsOfAbandonment(plan, state, done)[0]!;
+  // A host that was emptied since the stop has no restored data to return to.
   const hosts = used.filter(
-    (host) => hasRun(done, 'stop', host) && !hasRun(done, 'restart', host) && mayRestart(host, state),
+    (host) =>
+      host.installedId !== null &&
+      hasRun(done, 'stop', host) &&
+      !hasRun(done, 'restart', host) &&
+      mayRestart(host, state),
   );
   return hosts.length > 0
     ? { do: 'restart', hosts }
