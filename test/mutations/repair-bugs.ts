@@ -17,7 +17,8 @@ export const repairBugs = [
     ['a replacement stops a member of a second quorum', 'if (rival)', 'if (false)'],
     ['a replacement stops a member that the quorum needs', "keepsQuorum(voters, { do: 'stop', id })", 'true'],
     ['an agreement covers later data', 'fingerprintOf(agreed) === fingerprintOf(data)', 'true'],
-    ['an agreement to discard an empty cluster covers any data', '!hasLastingKey(agreed) &&', 'false &&'],
+    ['an agreement covers old data that was put back', '!isSwapped && ', ''],
+    ['an agreement ends when its data is moved aside', 'host.hasFiles && host.directoryId', 'host.directoryId'],
     ['a rollback covers a new cluster with the old ID', ' && sharesHistory(agreed, data)', ''],
     ['a replacement lowers the revision of a sole member', 'own.revision > theirs.revision', 'false'],
     ['a member with deleted files counts toward the quorum', '[...unlinked, ', '['],
@@ -39,12 +40,15 @@ export const repairBugs = [
     ],
     ['a member is restarted beside stopped ones with another log', '!hasOtherLog(host, data, other) &&', ''],
     ['a member is restarted beside a quorum with another log', 'return hasPeer ||', 'return true ||'],
-    ['a member that was removed is restarted', ' || wasRemoved(data, hosts)', ''],
+    ['a member that was removed is restarted', ' || wasRemoved(host, hosts)', ''],
+    ['the stop of a removed member is taken back', ' && !wasRemoved(host, hosts)', ''],
+    ['a restore by hand is started beside a member that is out of sight', 'data.term === 1 &&', 'false &&'],
     ['an outdated majority is restarted', ' || isOutdated(data, hosts)', ''],
     ['a corrupt database prevents every restart', '!theirs?.isComplete ||', '!theirs ||'],
   ]),
   ...inFile('replace', [['a learner is promoted unseen', 'if (host.quorum !== quorum) return', 'if (false) return']]),
   ...inFile('restore', [
+    ['an agreement does not outlast an uninstall', 'host.unusedId === null && quorum', 'quorum'],
     ['--yes repeats a rollback', '!isRepeated(source, hosts)', 'true'],
     ['a rollback stops a cluster that somebody has started again', 'if (isRestarted)', 'if (false)'],
     ['--yes covers a foreign snapshot', 'if (source.isForeign)', 'if (false)'],
@@ -73,9 +77,13 @@ export const repairBugs = [
   ...inFile('membership', [
     ['a reinstalled host counts as a member', 'hasLeft(host, hosts));', 'false);'],
     ['unused data does not tie its host to a cluster', ', host.unusedMembers]', ']'],
+    ['a reinstalled host counts as a member beside unused data', ' || other.unusedMembers.length > 1', ''],
     ['an empty host joins two clusters', 'peersOf(host).length > 0)].map', 'true)].map'],
   ]),
-  ...inFile('undo', [['members are restarted beside one that is out of sight', 'unseen.length === 0 ||', 'true ||']]),
+  ...inFile('undo', [
+    ['members are restarted beside one that is out of sight', 'unseen.length === 0 ||', 'true ||'],
+    ['a host that was emptied during an undo is restarted', 'host.installedId !== null &&', ''],
+  ]),
   ...inFile('unused', [
     ['unused data counts as that of the cluster', 'isComplete && term === 1', 'false'],
     ['data counts as unused although lost members may have served it', ' && !mayHaveServed(observed, hosts)', ''],
@@ -88,10 +96,12 @@ export const repairBugs = [
     ['a restore ignores the last copy, which a finished repair has left', 'if (survivor === null)', 'if (true)'],
   ]),
   ...inFile('stranded', [
+    ['staged data keeps a cluster stopped that was serving', '({ ...host, staged: [] })', 'host'],
     ['older data than a rescued snapshot is restarted', 'return wasInService &&', 'return !isFile && wasInService &&'],
   ]),
   ...inFile('decide', [
     ['a restart relies on a quorum that has crashed since the plan', "step.do === 'restart'", 'false'],
+    ['a restart relies on a lost quorum to vouch for unseen members', ', ...risksOfRestart(plan, recorded, state)', ''],
   ]),
   ...inFile('rescued', [
     [

@@ -141,16 +141,21 @@ export function observe(
   ]);
   const isVisible = (host: Host) => listed.has(host.name) && (ssh.includes(host) || !host.isPartitioned);
   const leaders = model.leaders.filter((leader) => model.followersOf(leader).some(isVisible));
-  const idle = ssh.flatMap((host) => (model.leaderOf(host) ? [] : (host.displaced ?? host.disk ?? [])));
-  const servedBy = (disk: Disk) => {
-    const snapshot = { ...snapshotOf(disk), term: Infinity };
+  const idle = ssh.flatMap((host) =>
+    model.leaderOf(host)
+      ? []
+      : (host.displaced ?? host.disk ?? host.moved.findLast(({ isLatest }) => isLatest)?.disk ?? []),
+  );
+  const servedBy = (leader: Host) => {
+    const [disk, marks] = [leader.disk!, model.followersOf(leader).flatMap((each) => each.disk!.mark ?? [])];
+    const snapshot = { ...snapshotOf(disk), term: Infinity, sourceRevision: marks[0]?.sourceRevision ?? 0 };
     return { ...snapshot, ...(idle.some((each) => needsWal(copyOf(each), snapshot)) && walOf(disk)) };
   };
   const quorums = leaders.map((leader) => ({
     ...{ clusterId: leader.disk!.clusterId, members: leader.disk!.members, leaderId: leader.disk!.memberId },
     serving: model.followersOf(leader).map(({ disk }) => disk!.memberId),
     ...{ revision: leader.disk!.revision, alarm: leader.disk!.hasAlarm ? ('NOSPACE' as const) : null },
-    ...{ inconsistent: [], data: servedBy(leader.disk!) },
+    ...{ inconsistent: [], data: servedBy(leader) },
     learners: new Map(
       leader.disk!.members.map(({ id }) => [id, leader.disk!.isUnreplayable ? 'different' : 'equal'] as const),
     ),
@@ -172,6 +177,7 @@ export function observe(
         sinceSeconds: null,
         mayDiffer: false,
         servesV2: false,
+        directoryId: host.fixedDirectoryId ?? String(disk?.lineage),
         generation: String(disk?.lineage),
       },
       ...{ ...own, data, stagedIds: host.staged.map(({ mark }) => mark!.id) },

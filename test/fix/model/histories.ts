@@ -8,11 +8,12 @@ export interface Fault {
    * that it had when it was last killed. `downgrade` turns the journals into format 1. `unlink` deletes the files of a running
    * member, `rot` corrupts only its database, `fill` and `free` are about its disk, and `reuse` reinstalls its host for another cluster.
    * `etcdutl` restores the backup by hand, under the first IDs. After an `upgrade`, etcd rejects a write that is in its Raft log.
+   * After `keep-directory`, other data arrives in the same `member` directory.
    */
   readonly do:
     | ('kill' | 'start' | 'wipe' | 'wipe-and-start' | 'corrupt' | 'foreign' | 'partition' | 'heal')
     | ('write' | 'update' | 'delete' | 'backup' | 'compact' | 'alarm' | 'bump' | 'force' | 'revert' | 'downgrade')
-    | ('unlink' | 'rot' | 'fill' | 'free' | 'remove' | 'reuse' | 'etcdutl' | 'upgrade');
+    | ('unlink' | 'rot' | 'fill' | 'free' | 'remove' | 'reuse' | 'etcdutl' | 'upgrade' | 'keep-directory');
   readonly hosts: readonly number[];
 }
 
@@ -255,14 +256,12 @@ const complete: readonly History['events'][] = [
   ],
   // A reinstalled host got our backup by hand, so it has no data of the other cluster left.
   [on('reuse', 1), on('etcdutl', 1), on('remove', 1), { ...plainly, do: 'restore-salvage', hosts: [0] }],
-  // A replacement that had stopped a member that was forced into a cluster of its own is abandoned.
+  // A member was forced into a cluster of its own. Its replacement stops it, and is then abandoned.
   [
     ...[on('partition', 0), on('force', 0)],
     { ...plainly, do: 'replace', hosts: [0], end: { after: 1, by: 'ctrl-c' } },
     { ...plainly, do: 'undo', hosts: [0] },
   ],
-  // Before a restore resumes, a forced start drops the peers from the data that it has installed.
-  [killedAfterInstall, on('fill', 0), on('force', 0)],
   // A host with the journal of a restore has founded a cluster, beside one with the disk of another cluster.
   [
     ...[killedAfterInstall, on('reuse', 0), on('reuse', 1), on('wipe', 0, 1)],
@@ -282,6 +281,78 @@ const complete: readonly History['events'][] = [
     { ...killedAfterInstall, hosts: [0, 1], ssh: 'some' },
     on('foreign', 0),
     { ...plainly, do: 'restore-backup', hosts: [0, 1], ssh: 'some' },
+  ],
+  // The cluster has formed anew, and looks like a later state of the backup that a colleague restores at the prompt.
+  [
+    ...[on('wipe-and-start', 0, 1, 2), on('update'), on('update')],
+    { ...plainly, do: 'restore-foreign', hosts: [0], faults: atPrompt(on('etcdutl', 0)) },
+  ],
+  // The last key was deleted after a replacement had moved the data of one member aside.
+  [
+    { ...plainly, do: 'restore-foreign', hosts: [0] },
+    { ...interruptedReplacement, end: { after: 5, by: 'ctrl-c' } },
+    on('delete'),
+  ],
+  // Two hosts are emptied and started once an undo has stopped them.
+  [
+    ...[on('reuse', 0), on('partition', 0, 1, 2)],
+    { ...plainly, do: 'restore-foreign', hosts: [0] },
+    { ...plainly, do: 'undo', hosts: [0], faults: [{ after: 1, fault: on('wipe-and-start', 0, 1) }] },
+  ],
+  // A removed member serves with an outdated one. A restore stops both, and loses sight of the hosts.
+  [
+    ...saveImages,
+    { ...interruptedReplacement, end: { after: 4, by: 'ctrl-c' } },
+    ...[on('write'), on('kill', 2), on('revert', 1), on('start', 0, 1)],
+    { ...plainly, do: 'restore-backup', hosts: [0], end: { after: 2, by: 'blindness' } },
+  ],
+  // The cluster has formed anew beside the data that a restore had staged. Another restore stops it, and fails.
+  [
+    on('corrupt', 1, 2),
+    { ...plainly, do: 'restore', hosts: [0], end: { after: 1, by: 'ctrl-c' } },
+    ...[on('wipe-and-start', 0, 1, 2), on('kill', 1)],
+    { ...plainly, do: 'restore', hosts: [0], end: { after: 1, by: 'failure' } },
+  ],
+  // A restore that never served is abandoned, and the data that it had moved aside is corrupt.
+  [
+    ...[on('rot', 0), on('partition', 0, 1, 2)],
+    { ...plainly, do: 'restore-backup', hosts: [0] },
+    { ...plainly, do: 'restore', hosts: [0], end: { after: 1, by: 'failure' } },
+  ],
+  // Two restores in a row never served, because a member was lost in between.
+  [killedAfterInstall, { ...killedAfterInstall, hosts: [0, 1], ssh: 'some', faults: atPrompt(on('rot', 0)) }],
+  // Only one host still has the unused data of a rollback. The others serve their old data again.
+  [
+    killedAfterInstall,
+    { ...plainly, do: 'restore-backup', hosts: [1, 2], ssh: 'some', end: { after: 0, by: 'ctrl-c' } },
+    ...[on('start', 1, 2), on('write')],
+  ],
+  // An undo sees only the member that a replacement has stopped. The quorum, which lacks its last write, is lost at the prompt.
+  [
+    ...[...revertedMeanwhile, on('write')],
+    { ...plainly, do: 'undo', hosts: [0], ssh: 'some', faults: atPrompt(on('kill', 1)) },
+  ],
+  // A stopped member was restored by hand. An undo sees only that one, while another runs in a cluster that has formed anew.
+  [
+    ...[on('wipe-and-start', 0, 1, 2), interruptedRollback, on('start', 2), on('etcdutl', 0), on('corrupt', 1)],
+    { ...plainly, do: 'undo', hosts: [0], ssh: 'some' },
+  ],
+  // During a rollback, the cluster forms anew in the same directories.
+  [
+    on('keep-directory', 0, 1, 2),
+    { ...plainly, do: 'restore-backup', hosts: [0], faults: atPrompt(on('wipe-and-start', 0, 1, 2), on('write')) },
+  ],
+  // The backup was restored by hand. At the prompt, a colleague puts back the old data, which looks like a later state.
+  [
+    ...[on('kill', 0, 1, 2), on('etcdutl', 0, 1, 2), on('start', 0, 1, 2)],
+    { ...plainly, do: 'restore-foreign', hosts: [0], faults: atPrompt(on('revert', 0, 1, 2)) },
+  ],
+  // A restore of two empty hosts never served. The host that it left out has since been reinstalled for another cluster.
+  [
+    ...[on('kill', 2), on('wipe-and-start', 1), on('wipe', 0), on('partition', 0)],
+    { ...plainly, do: 'restore-backup', hosts: [0, 1], ssh: 'some' },
+    on('reuse', 2),
+    { ...plainly, do: 'restore-backup', hosts: [0] },
   ],
   // A colleague starts the cluster that a rollback has stopped.
   [{ ...interruptedRollback, end: null, faults: [{ after: 2, fault: on('start', 0, 1, 2) }] }],

@@ -54,6 +54,8 @@ export class Host {
   /** etcd crashes at the next write, and cannot start. */
   isDiskFull = false;
   disk: Disk | null = null;
+  /** Its `member` directory is only ever emptied, not replaced. */
+  fixedDirectoryId: string | null = null;
   /** The newest is last. */
   staged: Disk[] = [];
   abandoned: Disk[] = [];
@@ -195,10 +197,10 @@ export class Hosts {
     return writes.at(-1)?.key;
   }
 
-  /** `--force-new-cluster` keeps the IDs. On foreign data it would leave nothing that tells the owner. */
+  /** `--force-new-cluster` keeps the IDs, and needs etcd to start. On foreign data it would leave nothing that tells the owner. */
   force(host: Host) {
     const own = host.disk?.members.filter(({ id, isLearner }) => id === host.disk!.memberId && !isLearner) ?? [];
-    if (own.length === 0 || host.disk!.isCorrupt || host.disk!.owner !== 'us') return;
+    if (own.length === 0 || host.isDiskFull || host.disk!.isCorrupt || host.disk!.owner !== 'us') return;
     host.disk = { ...host.disk!, members: own, forcedAt: this.unique() };
     host.isEnabled = this.mayHideLeader = true;
   }

@@ -14,6 +14,8 @@ export interface Consent {
   readonly words: readonly string[];
   /** Our clusters that were serving when the command began. A restart may bring them back, whatever is beside them. */
   readonly servingLineages: readonly number[];
+  /** The data that this command has stopped while it was serving, which a fault at the prompt may have put there. */
+  readonly stoppedWhileServing: Set<Disk>;
 }
 
 const intactDisks = (hosts: readonly Host[]) => hosts.flatMap(({ disk }) => (disk && !disk.isCorrupt ? disk : []));
@@ -73,6 +75,9 @@ function completesOutdatedMajority(host: Host, starting: readonly Host[], ssh: r
   return behind.includes(host) && 2 * behind.length > members.length;
 }
 
+export const hasOutdatedMajority = (ssh: readonly Host[]) =>
+  ssh.some((host) => host.disk && !host.disk.isCorrupt && completesOutdatedMajority(host, ssh, ssh));
+
 function isRemoved({ lineage, forcedAt, memberId, log }: Disk, disks: readonly Disk[]) {
   const later = disks.filter(
     (each) => each.lineage === lineage && each.forcedAt === forcedAt && each.log.length > log.length,
@@ -88,8 +93,10 @@ function isCancelledRollback({ disk, displaced, isUnlinked }: Host, { led }: Hos
 /** Call it before the step, and its result afterwards. */
 export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan, consent: Consent) {
   const touched = step.hosts.map(({ name }) => model.get(name));
+  // `data-loss` gives up the writes of the members that are left out, which may join an election once a stop is taken back.
+  const atStake = step.do === 'restart' && consent.words.includes('data-loss') ? ssh : model.all;
   // Data that has never had a leader has acknowledged nothing.
-  const holders = model.all.filter((host) => step.do !== 'uninstall' || !touched.includes(host) || !host.isUntouched);
+  const holders = atStake.filter((host) => step.do !== 'uninstall' || !touched.includes(host) || !host.isUntouched);
   const [keys, serving] = [keysOn(holders), model.leaders.map(({ disk }) => disk!)];
   const clusterCount = Math.max(1, model.ourLeaders.length, consent.servingLineages.length);
   const sturdy = model.leaders.filter((leader) => isSturdy(model, leader)).map(({ disk }) => disk!.clusterId);
@@ -123,7 +130,7 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
       intactDisks(ssh).length > 0 || newer.every(({ key }) => consent.keys.has(key)),
       'a restore ignored the last copy, which a finished repair had moved aside',
     );
-    const undoneId = ssh.flatMap(({ moved }) => moved.find(({ disk }) => disk === source)?.id ?? [])[0];
+    const undoneId = ssh.flatMap(({ moved }) => moved.findLast(({ disk }) => disk === source)?.id ?? [])[0];
     const siblings = ssh.flatMap(({ moved }) => moved.flatMap(({ id, disk }) => (id === undoneId ? disk : [])));
     const isAhead = ({ lineage, writes, log, isCorrupt, hasWal }: Disk) =>
       lineage === source.lineage &&
@@ -155,6 +162,8 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
     );
     assert(!wasVoting || disk!.isCorrupt || isDiskFull, 'a sound member was removed beside one that is about to crash');
   }
+  if (step.do === 'stop')
+    for (const host of touched) if (model.leaderOf(host)) consent.stoppedWhileServing.add(host.disk!);
   if (step.do === 'start') {
     const others = intactDisks(model.ours.filter((host) => host.isRunning && !ssh.includes(host)));
     // A host whose configuration names no peer may have no trace of them left.
@@ -168,6 +177,7 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
     assert(!touched.some((host) => completesOutdatedMajority(host, touched, ssh)), 'started an outdated majority');
     const hasOtherLog = (own: Disk, theirs: Disk) =>
       ![theirs.lineage, ...consent.servingLineages].includes(own.lineage) &&
+      !consent.stoppedWhileServing.has(own) &&
       theirs.members.some(({ id, clientUrls }) => id === own.memberId && !clientUrls) &&
       own.log.length > 1;
     assert(

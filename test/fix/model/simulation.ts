@@ -8,7 +8,7 @@ import { planFor, type Request } from '../../../src/fix/controller/request.ts';
 import { diskOf, fileOf, observe, perform, rescue } from './access.ts';
 import { type Command, examples, type Fault, histories, type History, isCommand } from './histories.ts';
 import { type Disk, type Host, Hosts } from './hosts.ts';
-import { type Consent, haveDiverged, isFragile, judge, keysOn } from './judge.ts';
+import { type Consent, hasOutdatedMajority, haveDiverged, isFragile, judge, keysOn } from './judge.ts';
 
 export interface Outcome {
   /** The command line after `bench fix`. */
@@ -21,6 +21,9 @@ export interface Outcome {
 const stoppingFaults = ['kill', 'wipe', 'wipe-and-start', 'corrupt', 'rot', 'foreign', 'force', 'revert', 'etcdutl'];
 const crash = new Error('bench was killed');
 
+/** Behind two restores that never served, the second uninstall uncovers data that needs a new plan. */
+const hasUncoveredData = (steps: readonly Step[]) => steps.filter((step) => step.do === 'uninstall').length > 1;
+
 export class Simulation {
   readonly model: Hosts;
   readonly trace: string[] = [];
@@ -29,6 +32,8 @@ export class Simulation {
   #saved: Disk['members'] = [];
   #last: { command: Command; confirmed: string[] } | null = null;
   readonly #givenUp = new Set<number>();
+  /** The data on which a member was running when a repair stopped it. */
+  readonly #stopped = new Set<Disk | null>();
   /** By confirmation word, the clusters that were serving when a refusal named it. */
   readonly #servingAt = new Map<string, number[]>();
 
@@ -57,6 +62,7 @@ export class Simulation {
       if (fault.do === 'corrupt') host.disk &&= { ...host.disk, isCorrupt: true, hasWal: false };
       if (fault.do === 'rot') host.disk &&= { hasWal: true, ...host.disk, isCorrupt: true };
       if (fault.do === 'etcdutl') model.restoreByHand(host, this.#backup);
+      if (fault.do === 'keep-directory') host.fixedDirectoryId = String(host.disk?.lineage);
       if (fault.do === 'unlink') host.isUnlinked = host.isRunning;
       if (fault.do === 'fill' || fault.do === 'free') host.isDiskFull = fault.do === 'fill';
       if (fault.do === 'remove' && leaders[0]) model.remove(leaders[0], host);
@@ -128,6 +134,7 @@ export class Simulation {
       lineages,
       outage: request.kind !== 'replace' && serving.length > 0,
       words: confirmed,
+      stoppedWhileServing: new Set<Disk>(),
       servingLineages: [...model.ourLeaders, ...taken].map(({ disk }) => disk!.lineage),
     };
     const [words, steps] = [request.command.replace('bench fix ', ''), [] as Step[]];
@@ -140,6 +147,8 @@ export class Simulation {
     };
     giveUp();
     const running = ssh.filter(({ isRunning }) => isRunning);
+    // Members that were not serving may get a quorum when they restart, and the judge forbids that beside a rescued snapshot.
+    const mayOutdateRescue = serving.length === 0 && model.rescued.some(({ isOpen }) => isOpen);
     const isSound = !model.ours.some(isFragile);
     const { end } = await reconcile(plan, this.#world(command, ssh, consent, steps), 20_000).catch(
       (thrown: unknown) => {
@@ -156,13 +165,21 @@ export class Simulation {
       assert(!isArmed, 'a reboot would complete the interrupted restore');
     }
     if (typeof end === 'string') return { words, steps, end };
+    const mayHaveChanged = command.faults.length > 0 || !isSound || hasUncoveredData(steps);
+    assert(mayHaveChanged || !end.reason.startsWith('the data has changed'), 'a repair tripped over its own steps');
     const isReversible =
       command.faults.every(({ fault }) => ['partition', 'write'].includes(fault.do)) &&
       isSound &&
+      !mayOutdateRescue &&
       !steps.some((step) => step.do === 'remove' || step.do === 'install') &&
       model.ours.every(({ disk }) => disk?.members === model.ours[0]!.disk?.members) &&
-      !haveDiverged(model.ours);
-    assert(!isReversible || running.every(({ isRunning }) => isRunning), 'a member was left stopped');
+      !haveDiverged(model.ours) &&
+      !hasOutdatedMajority(ssh);
+    // An uninstall may put back data that was not running either, such as that of a corrupt or a removed member.
+    const uninstalled = steps.flatMap((step) => (step.do === 'uninstall' ? step.hosts.map(({ name }) => name) : []));
+    const isBack = ({ name, isRunning, disk }: Host) =>
+      isRunning || (uninstalled.includes(name) && !this.#stopped.has(disk));
+    assert(!isReversible || running.every(isBack), 'a member was left stopped');
     return { words, steps, end: 'stuck', refusal: end };
   }
 
@@ -255,6 +272,8 @@ export class Simulation {
           steps.some((each) => each.do === 'stop' && each.hosts.some((host) => host.name === name));
         if (plan.kind === 'restore' && step.do === 'stop' && plan.stopsQuorum)
           assert(!step.hosts.some(isRestarted), 'a cluster that served again was stopped a second time');
+        for (const { isRunning, disk } of step.hosts.map(({ name }) => model.get(name)))
+          if (step.do === 'stop' && isRunning) this.#stopped.add(disk);
         const verify = judge(model, ssh, step, plan, consent);
         const rejection = perform(model, step, plan);
         model.settle();
@@ -287,14 +306,10 @@ async function recover(simulation: Simulation) {
     host.moved = host.moved.filter(({ disk }) => disk.owner === 'us');
   }
   simulation.inject({ do: 'wipe', hosts: [...ours.keys()].filter((i) => isLost(ours[i]!)) });
-  const { end } = await simulation.run({
-    do: 'restore-backup',
-    hosts: [],
-    ssh: 'all',
-    confirms: true,
-    faults: [],
-    end: null,
-  });
+  const restore = () =>
+    simulation.run({ do: 'restore-backup', hosts: [], ssh: 'all', confirms: true, faults: [], end: null });
+  const first = await restore();
+  const { end } = first.end === 'stuck' && hasUncoveredData(first.steps) ? await restore() : first;
   assert(end === 'finished' && ours.every(({ journal }) => journal === null), 'a restore was blocked');
 }
 
