@@ -78,6 +78,7 @@ export const repairBugs = [
     ['a reinstalled host counts as a member', 'hasLeft(host, hosts));', 'false);'],
     ['unused data does not tie its host to a cluster', ', host.unusedMembers]', ']'],
     ['a reinstalled host counts as a member beside unused data', ' || other.unusedMembers.length > 1', ''],
+    ['data that was moved aside vouches for a reinstalled host', 'inPlace.length > 0', 'false'],
     ['an empty host joins two clusters', 'peersOf(host).length > 0)].map', 'true)].map'],
   ]),
   ...inFile('undo', [

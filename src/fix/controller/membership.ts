@@ -44,11 +44,12 @@ function hasLeft(host: HostState, hosts: readonly HostState[]): boolean {
   const others = hosts.filter((other) => other !== host && hasPeers(other));
   // Even a restore that never served shows that the user has given up the members that it left out.
   const latestMembers = (other: HostState) => (other.unusedId === null ? membersOn(other) : other.unusedMembers);
+  // Data that a repair has moved aside has missed the removals since.
+  const inPlace = others.filter(({ hasFiles, isUnlinked, unusedId }) => hasFiles || isUnlinked || unusedId !== null);
+  const isListed = (inPlace.length > 0 ? inPlace : others).some((other) => lists(latestMembers(other), host));
   const isRelated = (other: HostState): boolean =>
-    clusterIdOn(other) === clusterIdOn(host) ||
-    lists(latestMembers(other), host) ||
-    (!!other.data?.keys.size && sharesHistory(data, other.data));
-  return others.length > 0 && !others.some(isRelated);
+    clusterIdOn(other) === clusterIdOn(host) || (!!other.data?.keys.size && sharesHistory(data, other.data));
+  return others.length > 0 && !isListed && !others.some(isRelated);
 }
 
 /** A replacement may have removed a sole member that had started on an empty disk. */

@@ -362,8 +362,21 @@ const complete: readonly History['events'][] = [
   ]),
 ];
 
+const completeOnFive: readonly History['events'][] = [
+  // A host was removed and reinstalled. Only the data that an interrupted replacement has moved aside still lists it.
+  [
+    { ...interruptedReplacement, end: { after: 5, by: 'ctrl-c' } },
+    ...[on('reuse', 3), on('remove', 3)],
+    { ...plainly, do: 'restore-backup', hosts: [0] },
+  ],
+];
+
+function ofSize(size: number) {
+  return (events: History['events']): [History] => [{ size, restartsOnFailure: false, events }];
+}
+
 /** Every search begins with these, because 10,000 random histories may not have them. */
-export const examples = complete.map((events): [History] => [{ size: 3, restartsOnFailure: false, events }]);
+export const examples = [...complete.map(ofSize(3)), ...completeOnFive.map(ofSize(5))];
 
 export function isCommand(event: Fault | Command): event is Command {
   return 'ssh' in event;
