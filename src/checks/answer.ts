@@ -31,6 +31,8 @@ export interface Answer {
   readonly facts: readonly string[];
   /** Caveats: how reliable the verdict is, and what it does not cover. */
   readonly notes: readonly string[];
+  /** What the user asked about, but was not read in full. These are also the first `facts`. */
+  readonly cuts?: readonly string[];
   /** The etcd versions in the evidence that are newer than bench knows. The first note names them. */
   readonly newerVersions?: readonly string[];
   /** Most severe first. */

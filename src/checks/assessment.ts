@@ -8,7 +8,7 @@ export type Verdict = 'PASS' | 'WARNING' | 'FAIL' | 'INCONCLUSIVE';
 export interface Assessment
   extends
     Pick<Answer, 'causes' | 'findings' | 'blocks' | 'isMeaningSpecific' | 'quotes'>,
-    Partial<Pick<Answer, 'checkedAt' | 'facts' | 'notes' | 'names' | 'next'>> {
+    Partial<Pick<Answer, 'checkedAt' | 'facts' | 'notes' | 'names' | 'next' | 'cuts'>> {
   /**
    * How much of the subject was seen. `partial` rules out a PASS, `insufficient` also a WARNING, and `unreliable` even a FAIL.
    * `unreachable` has its own exit code. Default: `full`.

@@ -16,6 +16,8 @@ export interface CheckVerdict {
   readonly checkedAt: string;
   /** Only if a cluster has a problem. */
   readonly impact?: Impact;
+  /** Only if part of the input was not read, which rules out exit code 0. */
+  readonly cuts?: readonly string[];
   /** The worst first. */
   readonly causes: readonly CheckCause[];
   /** The findings of all checks, also of those that passed. */
@@ -128,6 +130,7 @@ export function checkDocument(answer: Answer): CheckVerdict {
   return {
     ...{ formatVersion: 1, verdict: verdict as CheckWord, exitCode, meaning, checkedAt: checkedAt ?? '' },
     ...(answer.impact && { impact: answer.impact }),
+    ...(answer.cuts && { cuts: answer.cuts }),
     causes: causes.map(causeDocument),
     findings: findings.map(findingDocument),
     table: { title, kind, columns, rows },

@@ -20,7 +20,7 @@ interface TestCase {
  * Logs have causes but no checks, and an inconclusive result may have only skipped ones. If the checks do not reflect the exit
  * code, the case `verdict` does.
  */
-export function checkJunit({ findings, causes, exitCode, meaning, checkedAt }: Answer): string {
+export function checkJunit({ findings, causes, cuts = [], exitCode, meaning, checkedAt }: Answer): string {
   const cases = findings.map(({ id, title, status, evidence, why, remedy }): TestCase => {
     return { name: `${id}: ${title}`, status, message: evidence, details: [why, ...(remedy === null ? [] : [remedy])] };
   });
@@ -29,7 +29,12 @@ export function checkJunit({ findings, causes, exitCode, meaning, checkedAt }: A
   if (!isReflected) {
     const details = causes.flatMap(({ words, remedy }) => (remedy === null ? [words] : [words, remedy]));
     const isWarning = status === 'pass' && causes.length > 0;
-    cases.push({ name: 'verdict', status: isWarning ? 'warn' : status, message: meaning, details });
+    cases.push({
+      name: 'verdict',
+      status: isWarning ? 'warn' : status,
+      message: meaning,
+      details: [...cuts, ...details],
+    });
   }
   return document('check', checkedAt ?? '', cases);
 }

@@ -6,6 +6,7 @@ ruledOutItem: '{problem} ({evidence})'
 suspect: 'To check for {problem}: {check}'
 checkFailed: 'the check failed with an internal error: {error}'
 unusedFlags: 'warning: {flags} {flags|has|have} no effect with these inputs'
+incomplete: 'only part of the input was read, and that part {isPass|shows no problem|needs attention}'
 partlyKnown: '{evidence}; unknown for {members}'
 
 cluster:

@@ -16,14 +16,19 @@ const exitCodes: Readonly<Record<Verdict, number>> = {
 };
 
 export function conclude(assessment: Assessment): Answer {
-  const { coverage, decisive: _, words, meaning, collection, ...shown } = assessment;
-  const verdict = verdictOf(assessment);
+  const { coverage, decisive: _, words, meaning, collection, facts = [], cuts = [], ...shown } = assessment;
+  const ofFindings = verdictOf(assessment);
+  // The part that was not read may hold a failure, so a warning with exit code 0 would be a false pass too.
+  const verdict = cuts.length > 0 && ofFindings !== 'FAIL' ? 'INCONCLUSIVE' : ofFindings;
+  const own = typeof meaning === 'string' ? meaning : meaning(ofFindings);
   return {
-    ...{ checkedAt: null, facts: [], notes: [], names: [], next: null },
+    ...{ checkedAt: null, notes: [], names: [], next: null },
     ...shown,
     verdict: words?.[verdict] ?? verdict,
     exitCode: coverage === 'unreachable' ? ExitCode.unreachable : exitCodes[verdict],
-    meaning: typeof meaning === 'string' ? meaning : meaning(verdict),
+    meaning: verdict === ofFindings ? own : text.incomplete({ isPass: ofFindings === 'PASS' }),
+    facts: [...cuts, ...facts],
+    ...(cuts.length > 0 && { cuts }),
     blocks: [...shown.blocks, ...(collection?.(verdict) ?? [])],
   };
 }

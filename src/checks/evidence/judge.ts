@@ -28,6 +28,7 @@ import { assessUpgrade } from '../upgrade/assess-upgrade.ts';
 import { probedCluster } from '../view/probed-cluster.ts';
 import type { ReportedCluster } from '../view/reported-cluster.ts';
 import { savedCluster } from '../view/saved-cluster.ts';
+import { cutsIn } from './cuts.ts';
 
 interface Subject {
   /** No later subject sees these artifacts. */
@@ -82,7 +83,10 @@ export function judgeEvidence(of: Evidence, profile: Profile = profiles.etcd): A
   const all = withRestartWarning(combine(parts), of);
   const reported = of.kube ? (of.ssh ? withAccessReport : withKubeReport)(all, of.kube) : all;
   const members = of.cluster ? null : reconstructedCluster(of);
-  return withNewerVersions(withImpact(conclude(reported), of, members), versionsIn(of, members));
+  return withNewerVersions(
+    withImpact(conclude({ ...reported, cuts: cutsIn(of) }), of, members),
+    versionsIn(of, members),
+  );
 }
 
 /** The WAL can make up for damage to the database, or reveal it. */

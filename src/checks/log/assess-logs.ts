@@ -25,9 +25,7 @@ export interface LogAssessment extends Assessment {
 }
 
 export function assessLogs(logs: LogStory, cluster: ClusterEvidence | null = null): LogAssessment {
-  const { members, cutLines = 0 } = logs;
-  const answer = members.length === 0 ? nothingRead(logs) : assessLines(logs, cluster);
-  return cutLines === 0 ? answer : { ...answer, notes: [text.logs.cut({ lines: cutLines })] };
+  return logs.members.length === 0 ? nothingRead(logs) : assessLines(logs, cluster);
 }
 
 function assessLines(logs: LogStory, cluster: ClusterEvidence | null): LogAssessment {

@@ -20,6 +20,8 @@ export interface LogDocument {
   readonly otherLines: number;
   /** What limits the answer, such as lines that were too long to be read. */
   readonly notes: readonly string[];
+  /** Only if part of the input was not read, which rules out exit code 0. */
+  readonly cuts?: readonly string[];
 }
 
 interface ToldCause extends ToldSpan, Pick<LogCause, 'id' | 'trouble' | 'member' | 'holds' | 'words'> {
@@ -28,7 +30,7 @@ interface ToldCause extends ToldSpan, Pick<LogCause, 'id' | 'trouble' | 'member'
 }
 
 export function logDocument(answer: Answer): LogDocument {
-  const { exitCode, meaning, facts, notes } = answer;
+  const { exitCode, meaning, facts, notes, cuts = [] } = answer;
   const { members = [], causes = [] } = blockOf(answer, 'members') ?? {};
   const { rows: timeline = [], otherLines = 0 } = blockOf(answer, 'timeline') ?? {};
   return {
@@ -43,6 +45,7 @@ export function logDocument(answer: Answer): LogDocument {
     timeline,
     members,
     otherLines,
-    notes,
+    notes: [...cuts, ...notes],
+    ...(cuts.length > 0 && { cuts }),
   };
 }
