@@ -2,6 +2,9 @@ told: the configuration is invalid
 why: etcd validates its flags, environment variables and configuration file at startup.
 remedy: Correct the option in the error message. "bench check --config FILE" explains the problem.
 effect: does-not-start
+# These errors name two flags that disagree, but not the one that is wrong.
+explains:
+  member: [name-not-listed, url-not-listed]
 log:
   last-words:
     - conflicting environment variable

@@ -1,6 +1,6 @@
 told: --initial-advertise-peer-urls does not match this member's entry in --initial-cluster
 why: The peers would connect to a different address than the one that the member advertises.
-remedy: Use the same URLs in both flags, with the same scheme and port. Hostnames must resolve to the same addresses.
+remedy: Give each member its own name and its own entry in --initial-cluster, and keep all members in that flag. Use the URLs of that entry in --initial-advertise-peer-urls, with the same scheme and port. Hostnames must resolve to the same addresses.
 effect: does-not-start
 log:
   only-at-end: true

@@ -6,6 +6,7 @@ import type { Availability } from './availability.ts';
 import type { CertificateEvidence } from './cluster-evidence.ts';
 import type { KubeEvidence } from './kube/kube-evidence.ts';
 import type { UnappliedSetting } from './local/declared.ts';
+import type { DisplacedEtcd } from './local/displaced.ts';
 import type { StartupEvidence } from './network/startup-evidence.ts';
 import type { Obstacle } from './obstacles.ts';
 import type { ProcessDrift } from './process-drift.ts';
@@ -72,6 +73,7 @@ export interface LocalMemberEvidence {
   readonly manifests?: readonly string[];
   /** A data directory with a larger database, inside its own. */
   readonly nestedData?: string;
+  readonly displaced?: readonly DisplacedEtcd[];
   readonly unapplied?: readonly UnappliedSetting[];
   /** Of a running member if no endpoint responds. Otherwise the cluster's evidence has them. */
   readonly resources?: ResourceEvidence;
@@ -95,6 +97,8 @@ export interface CertificateFile {
   readonly path: string;
   /** What names it: `--peer-cert-file`, `kube-apiserver`. */
   readonly of: string;
+  /** Of several in the file, the one that begins first. Older bundles lack it. */
+  readonly validFrom?: string;
   /** Of several in the file, the one that ends last. */
   readonly validTo: string;
   readonly isAuthority: boolean;

@@ -23,6 +23,14 @@ export function servesAt(settings: Settings, urls: readonly string[]): boolean {
   return own.some((url) => urls.map(plain).includes(plain(url)));
 }
 
+/** A member that is down may have started with a wrong peer URL. One that responds has the URL in the list. */
+function mayBeOf({ name: logged, entries }: MemberLog, member: MemberEvidence): boolean {
+  const flags = entries.findLast(({ kind }) => kind === 'started')?.facts.flags ?? '';
+  const urls = /^initial-advertise-peer-urls=(.*)/m.exec(flags)?.[1]?.split(',');
+  const isElsewhere = member.status.value !== null && urls?.every((url) => !member.peerUrls.includes(url));
+  return (member.ownName ?? member.name) === logged && isElsewhere !== true;
+}
+
 export interface SortedLogs {
   /** The newest one of each member, with its name. */
   readonly own: readonly MemberLog[];
@@ -30,13 +38,11 @@ export interface SortedLogs {
   readonly foreign: readonly MemberLog[];
 }
 
-/** By its id. Only a log that has none, because etcd never got so far, goes by its name. `members` is null if nobody tells them. */
+/** By its id. Only a log that has none, because etcd never got so far, goes by its name and peer URLs. `members` is null if nobody tells them. */
 export function sortLogs(logs: readonly MemberLog[], members: readonly MemberEvidence[] | null): SortedLogs {
   const nameOf = (log: MemberLog): string | null => {
     if (members === null) return log.name;
-    const fitting = members.filter(({ id, name, ownName = name }) =>
-      log.id === null ? ownName === log.name : id === log.id,
-    );
+    const fitting = members.filter((member) => (log.id === null ? mayBeOf(log, member) : member.id === log.id));
     return fitting.length === 1 ? fitting[0]!.name : null;
   };
   const named = logs.map((log) => ({ log: { ...log, name: nameOf(log) ?? log.name }, isOwn: nameOf(log) !== null }));

@@ -13,6 +13,13 @@ quorum-margin:
   source: Raft
   trouble: thin-margin
 
+writes:
+  title: Writes work
+  threshold: a quorum, a leader, no alarm, and no request through Raft that timed out
+  warns: The check fails if the evidence shows that writes fail, and no other check does.
+  trouble: timed-out-requests
+  effect: no-writes
+
 leader:
   title: All members follow one leader
   threshold: one leader, the same for all
@@ -80,6 +87,14 @@ declared-state:
   warns: The check warns if the configuration file, the flags and environment of the process, and the member list disagree.
   why: A change has not taken effect, or the next start behaves differently. etcd reads its configuration only at startup, and ignores the --initial-* flags once it has data.
   remedy: Decide which value is intended, and correct the other one.
+
+displaced-member:
+  title: The etcd on each client port is the configured one
+  threshold: no other etcd on the port of a static pod, or of a unit that tries to start
+  warns: The check fails if a manifest or unit cannot start, because an etcd with another data directory and other peer URLs listens on its client port.
+  why: Clients reach the other etcd, which has none of their data.
+  trouble: port-taken
+  effect: no-writes
 
 saved-member-lists:
   title: The saved member lists agree

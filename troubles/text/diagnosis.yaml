@@ -15,7 +15,7 @@ cluster:
   WARNING: needs attention
   FAIL: needs immediate attention
   incomplete: '{isPass|no problem found, but|needs attention, and} {areas} could not be checked'
-  headline: '{state}: {count} {count|member|members} of etcd {versions}, {leadership}[; its backup {restored}]'
+  headline: '{state}: {count} {count|member|members}[ of etcd {versions}], {leadership}[; its backup {restored}]'
   leader: '{leader} leads'
   noLeader: no leader
   table: Members
@@ -116,6 +116,7 @@ certificates:
   threshold: not expired
   why: etcd and its clients, such as kube-apiserver, reject an expired certificate.
   expires: 'the certificate in {path} {isExpired|expired|expires} on {day} at {time} UTC'
+  early: 'the certificate in {path} is not valid until {day} at {time} UTC'
   onMember: 'on {member}, {expiry}'
   foreign: its certificate is signed by another CA
   foreignProof: 'the CA in its --peer-trusted-ca-file did not sign {path}'
@@ -128,6 +129,7 @@ certificates:
     openshift: The etcd operator of OpenShift renews it. Find out what blocks the operator.
     kops: etcd-manager renews it when it starts. Restart it on one control plane node at a time.
     manual: Have the same CA sign a new certificate with the same names, put it in this file, and restart one member at a time.
+    early: 'Run "date -u" on the member''s host, and correct its clock if it is behind. If the clock is right, it was ahead when the certificate was issued. Then wait until the certificate is valid, or issue {isAuthority|the CA certificate (with the same key and subject) and the certificates that it signed|the certificate} again.'
     authority: This is a CA certificate, which renewal commands do not replace. Sign a new one with the same key and subject, distribute it to all members and clients, and restart one member at a time.
 
 silence:

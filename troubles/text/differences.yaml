@@ -49,6 +49,9 @@ declared:
   manifests:
     found: '{files} each define the etcd pod of {member}, and the kubelet may run any of them: move the copies out of that directory'
     remedy: Compare the files first, because etcd restarts if the kubelet runs a copy now. Change one node at a time.
+  displaced:
+    found: 'the etcd of {file}[ on {host}] cannot start, because another etcd (pid {pid}) uses port {port}{quote}'
+    remedy: 'Find out which of the two your clients need, and keep both data directories: {dataDirectory} belongs to {file}, and {held} to the running process. "cat /proc/{pid}/cgroup" shows the unit or container of that process. If it is not needed, stop and disable it. Otherwise give one of the two other ports.'
   found:
     nestedData: '{member} serves the data in {running}, but {declared} is another data directory with a larger database'
     forced: '{member} runs with --force-new-cluster, which drops all other members at each start: --initial-cluster names {declared}, but the member list has only {running}'

@@ -216,8 +216,10 @@ function uncheckedMembers({
     .flatMap((settings) => listOf(settings, 'initial-cluster'))
     .map((entry) => ({ id: undefined, name: entry.replace(/=.*/s, ''), peerUrls: [entry.replace(/^[^=]*=/, '')] }));
   const all = cluster?.members ?? [...new Map(configured.map((member) => [member.name, member])).values()];
+  const ownUrls = cluster ? [] : config?.configurations.flatMap((each) => listOf(each, 'initial-advertise-peer-urls'));
   return all.flatMap(({ id, name, peerUrls: [url = ''] }) => {
     const isChecked = local?.members.some((member) => (member.id && id ? member.id === id : member.name === name));
-    return isChecked || !URL.canParse(url) ? [] : { name, address: addressOf({ peerUrls: [url] }) };
+    const isKnown = isChecked === true || ownUrls?.includes(url) === true;
+    return isKnown || !URL.canParse(url) ? [] : { name, address: addressOf({ peerUrls: [url] }) };
   });
 }

@@ -36,6 +36,7 @@ const standaloneOnly: ReadonlySet<TroubleId> = new Set<TroubleId>([
   'name-not-listed',
   'no-other-member',
   'not-in-list',
+  'url-not-listed',
 ]);
 
 /** `first` is the step to try before any repair. */

@@ -10,7 +10,7 @@ import { type Clue, type Diagnosed, diagnoseFindings, fullShares, measurementsOf
 import { Logs, rejections } from '../rules/log-clues.ts';
 import { startupCause, startupClue } from '../rules/quorum/startup.ts';
 import { withSilenceClues } from '../rules/resources/clues.ts';
-import { rivalManifests, withListedUrl } from '../rules/setup/declared-state.ts';
+import { displacedEtcds, rivalManifests, withListedUrl } from '../rules/setup/declared-state.ts';
 import { driftClues } from '../rules/setup/drift.ts';
 import { handshakeClues, withObstacles } from '../rules/setup/obstacles.ts';
 import { settingsClues, settingsFindings } from '../rules/setup/settings.ts';
@@ -36,7 +36,7 @@ export function assessSilence(seen: Silence): Assessment {
     clues: cluesOf(part, part === seen ? logs : logsOf(part)),
   }));
   const clues = parts.flatMap((each) => each.clues);
-  const risks = [...rivalManifests(seen), ...settingsFindings(seen, clues)];
+  const risks = [...displacedEtcds(seen), ...rivalManifests(seen), ...settingsFindings(seen, clues)];
   const diagnosed = diagnose(parts, risks);
   return {
     coverage: 'unreachable',
@@ -153,7 +153,12 @@ function expiredCertificates({
   const served = files.find(({ of }) => of === '--cert-file');
   const path = served?.path ?? (settings && valueOf(settings, 'cert-file'));
   const presented = isInferred ? served : certificate;
-  const shown = presented && { ...presented, path: path || text.certificates.unknownPath, isAuthority: false };
+  const shown = presented && {
+    ...(served?.validTo === presented.validTo && served),
+    ...presented,
+    path: path || text.certificates.unknownPath,
+    isAuthority: false,
+  };
   return [...files.filter(({ isAuthority }) => isAuthority), ...(shown ? [shown] : [])]
     .flatMap((file) => expiryClues(member, file, checkedAt))
     .slice(0, 1)
@@ -172,9 +177,7 @@ function absences({ evidence: { kind, endpoints }, config, local }: Silence, log
     .flatMap((settings) => {
       // The name in a file may be a template variable.
       const member = local?.members[0]?.name ?? valueOf(settings, 'name');
-      return logged.some(({ members }) => members.includes(member))
-        ? []
-        : settingsClues({ member, settings, isRunning: false }, config!);
+      return settingsClues({ member, settings, isRunning: false }, config!, logged);
     });
   const stops = [...logged, ...configured];
   const [own] = local?.members ?? [];

@@ -41,14 +41,16 @@ export function gatherClues(evidence: ClusterEvidence, beside: MemberArtifacts):
       isRejected: current.some((clue) => clue.problem?.startsWith('certificate') && clue.members.includes(member.name)),
     };
   });
-  const ofSettings = ({ member, settings, isRunning }: (typeof known)[number]): readonly Clue[] =>
-    settings === null ? [] : settingsClues({ member: member.name, settings, isRunning }, config!);
+  const ofSettings = (
+    { member, settings, isRunning }: (typeof known)[number],
+    logged?: readonly Clue[],
+  ): readonly Clue[] =>
+    settings === null ? [] : settingsClues({ member: member.name, settings, isRunning }, config!, logged);
   const [running, stopped] = [known.filter((each) => each.isRunning), known.filter((each) => !each.isRunning)];
-  const stops = stopped.flatMap((each) => [
-    ...logs.stopClues(each.member.name, each.member.takesConnections === true),
-    ...failedJoinClues(each.member, each.settings, evidence, beside),
-    ...ofSettings(each),
-  ]);
+  const stops = stopped.flatMap((each) => {
+    const logged = logs.stopClues(each.member.name, each.member.takesConnections === true);
+    return [...logged, ...failedJoinClues(each.member, each.settings, evidence, beside), ...ofSettings(each, logged)];
+  });
   const probed = leaderlessClues(local?.members ?? []);
   // A log only knows that the quorum is lost, and its remedy is to start members.
   const isSuperseded = ({ problem }: Clue): boolean =>
@@ -57,7 +59,7 @@ export function gatherClues(evidence: ClusterEvidence, beside: MemberArtifacts):
     ...probed,
     ...(local?.members ?? []).flatMap((member) => driftClues(member, current, signalsOfIsolation(member, evidence))),
     ...logs.electionClues(),
-    ...running.flatMap(ofSettings),
+    ...running.flatMap((each) => ofSettings(each)),
     ...certificateClues(known, checkedAt),
     ...current.filter(
       (clue) => !isSuperseded(clue) && !stops.some(({ members: [name] }) => clue.members.includes(name!)),

@@ -24,6 +24,7 @@ import { isKnown, limitsOf, listOf, type Settings, settingsOf, valueOf } from '.
 import { unlistedPeers } from '../unlisted-peers.ts';
 import { peerSettings } from './ask-peers.ts';
 import { etcdManifests, nestedDataOf, unappliedSettings } from './declared.ts';
+import { displacedBy } from './displaced.ts';
 import { accessTo, apiServer } from './local-cluster.ts';
 import { hintsOf, readLog } from './local-logs.ts';
 import { afterExit, fromNode, lasting, type LocalMember } from './local-members.ts';
@@ -62,12 +63,13 @@ export async function gatherLocal(
     const unlisted = running && member && cluster ? await unlistedPeers(host, running, cluster) : [];
     const present = await afterExit(etcd);
     const startedMs = etcd.pid === null || present !== etcd ? null : await startOf(etcd.pid, host);
-    const [obstacles, log, certificates, drift, nestedData] = await Promise.all([
+    const [obstacles, log, certificates, drift, nestedData, displaced] = await Promise.all([
       requirementsOf(present).then((requirements) => (requirements === null ? [] : findObstacles(host, requirements))),
       readsLogs ? readLog(present, name, stories) : null,
       certificatesOf(present, etcd === asked),
       startedMs === null ? null : driftOf({ ...startedWith(etcd, member, cluster), startedMs }, host),
       nestedDataOf(present),
+      startedMs === null ? [] : displacedBy(etcd),
     ]);
     const unapplied = unappliedSettings(etcd.settings, etcd.declared ?? []);
     members.push({
@@ -77,6 +79,7 @@ export async function gatherLocal(
       ...(drift && { drift }),
       ...(nestedData && { nestedData }),
       ...(manifests.length > 1 && etcd === asked && { manifests }),
+      ...(displaced.length > 0 && { displaced }),
       ...(unapplied.length > 0 && { unapplied }),
       ...(await resourcesOf(etcd, cluster)),
       ...(startup && { startup }),
@@ -210,11 +213,13 @@ async function certificateFile(
   );
   const isAuthority = of.endsWith('ca-file');
   // While a CA is replaced, its file also has the old one. Any other file begins with its own certificate.
-  const ends = (isAuthority ? own : own.slice(0, 1)).map(({ validTo }) => new Date(validTo).toISOString());
+  const current = isAuthority ? own : own.slice(0, 1);
+  const ends = current.map(({ validTo }) => new Date(validTo).toISOString());
   if (path === null || ends.length === 0) return [];
   const isSigned = own.some((each) => authorities.some((by) => each.raw.equals(by.raw) || each.verify(by.publicKey)));
   const isForeign = authorities.length > 0 && !isSigned;
-  return [{ path: ownPath(path), of, validTo: ends.sort().at(-1)!, isAuthority, isForeign }];
+  const [validFrom] = current.map((each) => new Date(each.validFrom).toISOString()).sort();
+  return [{ path: ownPath(path), of, validFrom: validFrom!, validTo: ends.sort().at(-1)!, isAuthority, isForeign }];
 }
 
 async function otherEtcd(etcd: LocalMember): Promise<OtherEtcd> {

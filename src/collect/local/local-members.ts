@@ -29,6 +29,8 @@ export interface LocalMember {
   readonly from: string;
   /** Of a process: the manifests, units and other files that describe the same member. */
   readonly declared?: readonly Settings[];
+  /** Of a process: the files that describe a different member on the same client port. */
+  readonly rivals?: readonly LocalMember[];
 }
 
 export const fromNode = 'the built-in server running on this host';
@@ -43,12 +45,13 @@ export async function localMembers(host: Host): Promise<readonly LocalMember[]> 
     Promise.all([...pids].map((pid) => running(host, pid, serverOf(pid)))),
     configuredMembers(host, servers),
   ]);
-  const members = ofProcesses.flat().map((member): LocalMember => ({
-    ...member,
-    declared: ofFiles.flatMap((configured) => (isSame(member, configured) ? configured.settings : [])),
-  }));
+  const members = ofProcesses.flat().map((member): LocalMember => {
+    const files = ofFiles.filter((configured) => takesPlaceOf(member, configured));
+    const rivals = files.filter((configured) => isOtherMember(member.settings, configured.settings));
+    return { ...member, rivals, declared: files.flatMap((each) => (rivals.includes(each) ? [] : each.settings)) };
+  });
   for (const configured of ofFiles) {
-    if (!members.some((member) => isSame(member, configured))) members.push(configured);
+    if (!members.some((member) => takesPlaceOf(member, configured))) members.push(configured);
   }
   return members;
 }
@@ -83,7 +86,7 @@ async function dataDirectoryOf({ host, settings, database, pathOf }: LocalMember
   return (await canList(host, join(path, 'member'))) ? lasting(host, path) : null;
 }
 
-function dataDirectoryIn(settings: Settings): string {
+export function dataDirectoryIn(settings: Settings): string {
   return valueOf(settings, 'data-dir') || `${valueOf(settings, 'name')}.etcd`;
 }
 
@@ -194,13 +197,21 @@ async function isAlias(host: Host, path: string): Promise<boolean> {
 }
 
 /** Two etcds of a machine have neither a data directory nor a port in common. What a file leaves open may be the same. */
-function isSame({ settings: one }: LocalMember, { settings: other }: LocalMember): boolean {
+function takesPlaceOf({ settings: one }: LocalMember, { settings: other }: LocalMember): boolean {
   if (![one, other].every((each) => isKnown(each, 'listen-client-urls') || clientPortsOf(each).join() !== '2379'))
     return true;
   return (
     dataDirectoryIn(one) === dataDirectoryIn(other) ||
     clientPortsOf(one).some((port) => clientPortsOf(other).includes(port))
   );
+}
+
+/** A member is its data directory and its peer URLs, whatever its name. If only one of the two differs, the file was edited. */
+function isOtherMember(one: Settings, other: Settings): boolean {
+  const urls = 'initial-advertise-peer-urls';
+  if (![one, other].every((each) => isKnown(each, 'data-dir') && isKnown(each, urls))) return false;
+  const sharesUrl = listOf(one, urls).some((url) => listOf(other, urls).includes(url));
+  return !sharesUrl && dataDirectoryIn(one) !== dataDirectoryIn(other);
 }
 
 export function clientPortsOf(settings: Settings): readonly string[] {

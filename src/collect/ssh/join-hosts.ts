@@ -5,7 +5,9 @@ import type { Settings } from '../settings.ts';
 
 /** `byHost` has the result of `gatherLocal` for each host name. The order of the hosts is kept. */
 export function joinHostArtifacts(byHost: ReadonlyMap<string, MemberArtifacts>): MemberArtifacts {
-  const all = [...byHost];
+  const names = [...byHost.values()].flatMap(({ local }) => local?.members.map(({ name }) => name) ?? []);
+  const repeated = new Set(names.filter((name, i) => names.indexOf(name) !== i));
+  const all = [...byHost].map(([host, artifacts]) => [host, withDistinctNames(host, artifacts, repeated)] as const);
   const members = all.flatMap(([host, { local }]) => local?.members.map((member) => ({ ...member, host })) ?? []);
   const others = all.flatMap(([host, { local }]) => local?.others.map((other) => ({ ...other, host })) ?? []);
   const configurations = all.flatMap(
@@ -17,6 +19,19 @@ export function joinHostArtifacts(byHost: ReadonlyMap<string, MemberArtifacts>):
     local: { members, others },
     ...(config && { config: { ...config, name: [...byHost.keys()].join(', '), configurations } }),
     ...(stories.length > 0 && { story: joinStories(stories) }),
+  };
+}
+
+/** Without a member list, there are no ids. Members that share a name then get their host, so that each keeps its own log. */
+function withDistinctNames(host: string, artifacts: MemberArtifacts, repeated: ReadonlySet<string>): MemberArtifacts {
+  const { local, story } = artifacts;
+  if (local === undefined || local.members.some(({ id }) => id !== null)) return artifacts;
+  const renamed = <T extends { readonly name: string }>(each: T): T =>
+    repeated.has(each.name) ? { ...each, name: `${each.name}@${host}` } : each;
+  return {
+    ...artifacts,
+    local: { ...local, members: local.members.map(renamed) },
+    ...(story && { story: { ...story, members: story.members.map(renamed) } }),
   };
 }
 

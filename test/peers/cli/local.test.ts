@@ -6,6 +6,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import type { CombinedDocument } from '../../../src/checks/evidence/document.ts';
+import { troubles } from '../../../src/troubles/table.gen.ts';
 import { main } from '../../tools/bench.ts';
 import { TestCa } from '../../tools/certificates.ts';
 import { etcd34, etcd37 } from '../../tools/releases.ts';
@@ -14,7 +16,7 @@ const execute = promisify(execFile);
 const alone = ['--map-root-user', '--mount', '--net', '--pid', '--fork', '--kill-child', '--mount-proc'];
 const isRefused = spawnSync('unshare', [...alone, 'mount', '--bind', '/etc', '/etc'], { stdio: 'ignore' }).status !== 0;
 
-type Leaf = 'server' | 'client' | 'other' | 'ended' | 'peer' | 'strange';
+type Leaf = 'server' | 'client' | 'other' | 'ended' | 'early' | 'peer' | 'strange';
 
 describe.skipIf(isRefused)(`--endpoints local${isRefused ? ': unshare is refused here' : ''}`, () => {
   let folder = '';
@@ -26,6 +28,7 @@ describe.skipIf(isRefused)(`--endpoints local${isRefused ? ': unshare is refused
       server: await ca.issue({ commonName: 'infra1', usage: 'server' }),
       client: await ca.issue({ commonName: 'kube-etcd-healthcheck-client', usage: 'client' }),
       ended: await ca.issue({ commonName: 'infra1', validFromDays: -400, validToDays: -35 }),
+      early: await ca.issue({ commonName: 'infra1', validFromDays: 1 }),
       peer: await ca.issue({ commonName: 'peer', validToDays: 90 }),
       strange: await strangers.issue({ commonName: 'peer', validToDays: 90 }),
       other: await strangers.issue({ commonName: 'client of another cluster', usage: 'client' }),
@@ -132,6 +135,54 @@ describe.skipIf(isRefused)(`--endpoints local${isRefused ? ': unshare is refused
     expect(flat(await said('check --endpoints local', ''))).toContain('etcd.yaml.bak each define the etcd pod');
   });
 
+  /** The JSON document of a check of `--endpoints local` after this script. */
+  async function checkAfter(script: string, flags = '') {
+    await onMachine(`${script}\nnode ${main} check --endpoints local ${flags} --json >json; true`);
+    return JSON.parse(await readFile(join(folder, 'json'), 'utf8')) as CombinedDocument;
+  }
+
+  /** A member that is called `default` too, but has its own data directory and peer URL. */
+  const rival = (): string =>
+    `--data-dir=${folder}/rival --initial-advertise-peer-urls=http://127.0.0.2:2380 --initial-cluster=default=http://127.0.0.2:2380`;
+  const startHolder = (): string => `${etcd37.etcd} --data-dir ${folder}/data >log 2>&1 & seen log 'ready to serve'`;
+  const leaveRivalUnit = (): Promise<void> =>
+    leave({
+      '/etc/systemd/system/etcd.service': `[Service]\nExecStart=${etcd37.etcd} ${rival()}\nStandardError=append:${folder}/rival.log\n`,
+    });
+  const displaced = { exitCode: 1, causes: [{ id: 'displaced-member', trouble: 'port-taken' }] };
+
+  it.each(['', '--log rival.log'])('fails for a static pod whose port another etcd has: %s', async (flags) => {
+    const command = JSON.stringify(['etcd', ...rival().split(' ')]);
+    const pod = `kind: Pod\nmetadata:\n  name: etcd\nspec:\n  containers:\n  - command: ${command}\n`;
+    await leave({ '/etc/kubernetes/manifests/etcd.yaml': pod });
+    const document = await checkAfter(`${startHolder()}; ${etcd37.etcd} ${rival()} 2>rival.log`, flags);
+    expect({ ...document, causes: document.causes.slice(0, 1) }).toMatchObject(displaced);
+  });
+
+  it('fails for a unit that could not start because another etcd has its port', async () => {
+    await leaveRivalUnit();
+    const document = await checkAfter(`${startHolder()}; ${etcd37.etcd} ${rival()} 2>rival.log`);
+    expect(document).toMatchObject(displaced);
+    expect(document.causes[0]!.words).toContain('address already in use');
+  });
+
+  it('ignores a unit that nobody has started', async () => {
+    await leaveRivalUnit();
+    const { exitCode, findings } = await checkAfter(startHolder());
+    expect(exitCode).toBe(0);
+    expect(findings.filter(({ id }) => id === 'displaced-member' || id === 'declared-state')).toEqual([]);
+  });
+
+  it('puts equal member names before the error about peer URLs that they cause', async () => {
+    const cluster = [1, 2, 3].map((i) => `db=http://127.0.0.${i}:2380`).join();
+    const command = `${etcd37.etcd} --name db --data-dir ${folder}/db --initial-advertise-peer-urls http://127.0.0.1:2380 --initial-cluster ${cluster}`;
+    await leave({ '/etc/systemd/system/etcd.service': `[Service]\nExecStart=${command}\n` });
+    const { causes, findings, log } = await checkAfter(`${command} 2>db.log`, '--log db.log');
+    expect(log?.causes).toMatchObject([{ trouble: 'url-not-listed' }]);
+    expect(causes).toMatchObject([{ id: 'unreachable', reasons: [{ from: 'settings', id: 'initial-cluster' }] }]);
+    expect(findings[0]!.remedy).toBe(troubles['equal-names'].remedy);
+  });
+
   const secure = (ca: string, cert: string, key: string): string =>
     `--listen-client-urls https://127.0.0.1:2379 --advertise-client-urls https://127.0.0.1:2379 --client-cert-auth
      --trusted-ca-file ${ca} --cert-file ${cert} --key-file ${key}`.replaceAll(/\s+/g, ' ');
@@ -206,6 +257,16 @@ describe.skipIf(isRefused)(`--endpoints local${isRefused ? ': unshare is refused
     const day = new Date(new X509Certificate(pems.ended.certPem).validTo).toISOString().slice(0, 10);
     expect(text).toContain(`Clients reject default: the certificate in ${pki}/server.crt expired on ${day} at`);
     expect(text).toContain('kubeadm certs renew all');
+  });
+
+  it('names the certificate file that is not valid yet', async () => {
+    await leaveKubeadm();
+    await leave(pair(`${pki}/server`, 'early'));
+    const { causes } = await checkAfter(
+      `${etcd37.etcd} --data-dir data ${kubeadm} >log 2>&1 & seen log 'ready to serve'`,
+    );
+    expect(causes).toMatchObject([{ reasons: [{ from: 'certificate', id: 'certificate-time' }] }]);
+    expect(causes[0]!.words).toContain(`${pki}/server.crt`);
   });
 
   it('names the member whose certificate is of another CA, and the etcd that is of another cluster', async () => {

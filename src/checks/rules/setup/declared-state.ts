@@ -6,6 +6,7 @@ import type { LocalMemberEvidence, MemberArtifacts, SilenceEvidence } from '../.
 import { memberWith } from '../../../collect/member-identity.ts';
 import { isKnown, isOn, listOf, settingOf, type Settings, valueOf } from '../../../collect/settings.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
+import { evidence as quoted } from '../../../troubles/tell.ts';
 import { text as diagnosis } from '../../../troubles/text/diagnosis.gen.ts';
 import { text as differences } from '../../../troubles/text/differences.gen.ts';
 import type { Table } from '../../answer.ts';
@@ -120,9 +121,10 @@ export const declaredState: Producer = {
         return findingOf(rule, { status: 'warn', evidence, remedy: text.remedy[row.kind], members });
       }),
     ];
-    return findings.length === 0 ? [] : [merged(findings)];
+    return [...displacedEtcds(beside), ...(findings.length === 0 ? [] : [merged(findings)])];
   },
   refinements: {
+    'displaced-member': () => ({ shares: fullShares(['quorum-margin']), replacesAdvice: true }),
     // A small cluster must not be told to add members before this is resolved.
     [rule.id]: (_cluster, _finding, all) =>
       all.some(({ id, status }) => id === 'quorum-margin' && status === 'warn')
@@ -136,6 +138,19 @@ export function rivalManifests({ local }: MemberArtifacts): readonly Finding[] {
   if (member?.manifests === undefined) return [];
   const evidence = text.manifests.found({ member, files: member.manifests });
   return [findingOf(rule, { status: 'warn', evidence, remedy: text.manifests.remedy, members: [member] })];
+}
+
+/** The check has reached the process that holds the port, so its other findings are not about the configured member. */
+export function displacedEtcds({ local }: MemberArtifacts): readonly Finding[] {
+  const findings = (local?.members ?? []).flatMap((member) =>
+    (member.displaced ?? []).map(({ holder, error, ...etcd }) => {
+      const facts = { ...etcd, host: member.host, pid: holder.pid, held: holder.dataDirectory };
+      const evidence = text.displaced.found({ ...facts, quote: quoted(error ?? '') });
+      const remedy = text.displaced.remedy(facts);
+      return findingOf(clusterRules['displaced-member'], { status: 'fail', evidence, remedy, members: [member] });
+    }),
+  );
+  return findings.length === 0 ? [] : [merged(findings)];
 }
 
 /** A member that is not in the list may have been added with another URL. Adding it again could cost the cluster its quorum. */

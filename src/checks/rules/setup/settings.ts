@@ -6,6 +6,7 @@ import type { Reason } from '../../answer.ts';
 import type { Finding } from '../../check.ts';
 import { assessConfig } from '../../config/assess-config.ts';
 import { type Clue, fullShares } from '../../diagnosis/causes.ts';
+import { catalogue } from '../../diagnosis/graph.ts';
 
 /** The findings that warn or fail. A running process has started, whatever its settings look like. */
 export function risksIn(config: ConfigEvidence): readonly Finding[] {
@@ -25,14 +26,20 @@ export interface Configured {
   readonly isRunning: boolean;
 }
 
-/** Why a member does not start, or why its leaders change. */
-export function settingsClues({ member, settings, isRunning }: Configured, config: ConfigEvidence): readonly Clue[] {
+/** Why a member does not start, or why its leaders change. `logged` has the reasons that logs give for stopped members. */
+export function settingsClues(
+  { member, settings, isRunning }: Configured,
+  config: ConfigEvidence,
+  logged: readonly Clue[] = [],
+): readonly Clue[] {
   const risks = risksIn({ ...config, configurations: [settings] });
   const risk = isRunning ? risks.find(({ id }) => id === 'election-ratio') : risks.find(stopsStart);
-  if (risk === undefined) return [];
+  // The log knows why the member is down, unless its error is only the effect of a mistake in the configuration.
+  const stop = logged.find(({ members }) => members.includes(member));
+  if (risk === undefined || (stop?.problem && catalogue.scopesOf('settings', stop.problem).length === 0)) return [];
   const { id, evidence, remedy } = risk;
   const words = isRunning ? evidence : text.clues.noStart({ evidence });
-  const reason: Reason = { member, from: 'settings', id, words, proof: null, remedy };
+  const reason: Reason = { member, from: 'settings', id, words, proof: stop?.reason.proof ?? null, remedy };
   const clue = { state: 'abnormal', signal: `settings-${id}`, effect: 'later', members: [member], reason } as const;
   if (!isRunning) return [{ ...clue, problem: 'settings', summary: text.clues.down({ member, reason: words }) }];
   const summary = text.clues.elections({ reason: words });

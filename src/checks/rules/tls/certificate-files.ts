@@ -34,27 +34,32 @@ const renewals: Partial<Readonly<Record<Runner, Pick<Reason, 'remedy' | 'command
   kops: { remedy: renewal.kops },
 };
 
-interface ExpiringFile extends Pick<CertificateFile, 'path' | 'validTo' | 'isAuthority'> {
+interface ExpiringFile extends Pick<CertificateFile, 'path' | 'validFrom' | 'validTo' | 'isAuthority'> {
   /** The other certificate files of the member. They show who issues a client's certificate that lies elsewhere. */
   readonly others?: readonly CertificateFile[];
 }
 
-/** Empty if the certificate is valid for longer than `days`. */
+/** Empty if the certificate is valid now, and for longer than `days`. */
 export function expiryClues(member: string, file: ExpiringFile, checkedAt: string, days = 0): readonly Clue[] {
-  const { path, validTo, isAuthority } = file;
+  const { path, validFrom = checkedAt, validTo, isAuthority } = file;
+  const isEarly = Date.parse(validFrom) > Date.parse(checkedAt);
   const leftMs = Date.parse(validTo) - Date.parse(checkedAt);
-  if (leftMs > days * 86_400_000) return [];
-  const isExpired = leftMs <= 0;
+  if (!isEarly && leftMs > days * 86_400_000) return [];
+  const isInvalid = isEarly || leftMs <= 0;
   const runner = runnerOfPath(path) ?? runnerOfPath((file.others ?? []).map((other) => other.path).join());
   // While the cluster works, its own finding has the steps, because it knows whether a member can be spared.
-  const usual = runner === 'kubeadm' && !isExpired ? { remedy: null } : runner && renewals[runner];
-  const advice = isAuthority ? { remedy: renewal.authority } : (usual ?? { remedy: renewal.manual });
-  const words = text.certificates.expires({ path, isExpired, day: validTo.slice(0, 10), time: validTo.slice(11, 16) });
+  const usual = runner === 'kubeadm' && !isInvalid ? { remedy: null } : runner && renewals[runner];
+  const ofExpiry = isAuthority ? { remedy: renewal.authority } : (usual ?? { remedy: renewal.manual });
+  const advice = isEarly ? { remedy: renewal.early({ isAuthority }) } : ofExpiry;
+  const at = (instant: string) => ({ path, day: instant.slice(0, 10), time: instant.slice(11, 16) });
+  const words = isEarly
+    ? text.certificates.early(at(validFrom))
+    : text.certificates.expires({ ...at(validTo), isExpired: isInvalid });
   const reason: Reason = { member, from: 'certificate', id: 'certificate-time', words, proof: null, ...advice };
   const finding = findingOf(rule, { status: 'fail', evidence: words, members: [{ name: member }], ...advice });
-  const problem = isExpired ? 'certificate-time' : 'certificate-ends';
+  const problem = isInvalid ? 'certificate-time' : 'certificate-ends';
   const clue = { state: 'abnormal', signal: rule.id, problem, effect: 'later', members: [], reason } as const;
-  return [isExpired ? { ...clue, effect: finding.effect, fails: true, finding } : clue];
+  return [isInvalid ? { ...clue, effect: finding.effect, fails: true, finding } : clue];
 }
 
 export interface MemberFiles {
