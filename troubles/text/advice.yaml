@@ -41,3 +41,10 @@ managed:
   staticPod: 'If this is a Kubernetes static pod ({distributions}), delete nothing, and run "bench check --all --endpoints ..." for the procedure of that distribution. For a standalone etcd: {standalone}'
   withCommands: This etcd is managed by {name}. Delete nothing yet. {danger} Run "bench check --all --endpoints ...", which prints the commands. See {source}
   byVendor: This etcd is managed by {name}. Delete nothing yet. {danger} Run "bench check --all --endpoints ...", which prints the vendor's documented procedure and its known pitfalls. See {source}
+
+# What src/checks/advice/workable-steps.ts puts in place of a step that cannot work.
+unworkable:
+  quorumFirst: Restore the quorum first, because the following steps need it.
+  missingFlag: 'The usual next step needs {flag}, which etcd {versions} does not have.'
+  thisHost: on this host
+  nothingLeft: Add --all to see what this check measured on each member.

@@ -1,0 +1,109 @@
+/**
+ * The last filter on all advice. A remedy is written for every occurrence of its problem, so one of its steps may not work on the
+ * cluster at hand. A step is one sentence, and the commands and flags that it names show what it needs.
+ */
+import { sentences } from '../../base/figures.ts';
+import { isComment } from '../../base/shell-line.ts';
+import type { Evidence } from '../../collect/evidence.ts';
+import { hasMajority } from '../../collect/member-state.ts';
+import { etcdFlags } from '../../flags/flag-table.ts';
+import { hasFlag, patchOf, releaseOf } from '../../flags/releases.ts';
+import { text } from '../../troubles/text/advice.gen.ts';
+import type { Answer, Cause } from '../answer.ts';
+import type { Finding } from '../check.ts';
+import { memberVersions } from '../newer-version.ts';
+
+/** The problem that a step is meant to solve. */
+interface Problem {
+  readonly members: readonly string[];
+  readonly evidence: string;
+}
+
+/** Returns the step, what replaces it, or '' to drop it. */
+type Filter = (step: string, of: Evidence, problem: Problem) => string;
+
+const filters: readonly Filter[] = [withoutRepeatedCheck, withoutMissingFlag, withoutSecondHost];
+
+export function withWorkableSteps(answer: Answer, of: Evidence): Answer {
+  const ofFinding = (finding: Finding): Finding => {
+    const { members = [], evidence, remedy, commands } = finding;
+    const first = commands.find((line) => !isComment(line)) ?? '';
+    const isBlocked = lacksQuorum(of) && needsQuorum.test(first);
+    const steps = remedy && workable(remedy, of, { members, evidence });
+    return { ...finding, remedy: steps, ...(isBlocked && { commands: [], fix: undefined }) };
+  };
+  const ofCause = <C extends Cause>(cause: C): C => {
+    const { members, words: evidence, remedy, reasons, suspects } = cause;
+    const checked = (advice: string): string => workable(advice, of, { members, evidence });
+    return {
+      ...cause,
+      remedy: remedy && checked(remedy),
+      ...(reasons && { reasons: reasons.map((each) => ({ ...each, remedy: each.remedy && checked(each.remedy) })) }),
+      ...(suspects && { suspects: suspects.map((each) => ({ ...each, check: checked(each.check) })) }),
+    };
+  };
+  return { ...answer, findings: answer.findings.map(ofFinding), causes: answer.causes.map(ofCause) };
+}
+
+function workable(advice: string, of: Evidence, problem: Problem): string {
+  const steps = advice
+    .split(/(?<=\.) (?=[A-Z"(])/)
+    .map((step) => filters.reduce((rest, filter) => filter(rest, of, problem), step));
+  // These steps depend on each other, so they stay together behind the condition. Advice that names the quorum has its own.
+  const mustWait = lacksQuorum(of) && needsQuorum.test(advice) && !/quorum/i.test(advice);
+  return sentences(mustWait && text.unworkable.quorumFirst, ...steps) || text.unworkable.nothingLeft;
+}
+
+/** These commands are committed through Raft, or refuse to run without a leader. */
+const needsQuorum =
+  /etcdctl\b[^"]*\b(member (add|remove|update|promote)|alarm disarm|compact|move-leader|user|role)\b|bench fix (space|defrag|replace)/;
+
+function lacksQuorum({ cluster }: Evidence): boolean {
+  return cluster !== undefined && !hasMajority(cluster);
+}
+
+/** A check that is a whole step, or the last clause of one. */
+const checkClause = /(?:^|[:;] )(?:[Rr]un )?"bench check [^"]+".*?(?=\.?$)/;
+
+function withoutRepeatedCheck(step: string, of: Evidence, { members }: Problem): string {
+  const [clause] = checkClause.exec(step) ?? [];
+  // The same command gives another result for other members.
+  if (clause === undefined || /\b(other|all|both|their)\b/.test(clause)) return step;
+  const covers = (seen: readonly { readonly name: string }[] = []): boolean =>
+    seen.length > 0 && members.every((member) => seen.some(({ name }) => name === member));
+  const hasRun: Readonly<Record<string, boolean>> = {
+    '--endpoints ...': of.cluster !== undefined,
+    '--endpoints local': covers(of.local?.members),
+    '--log': covers(of.story?.members),
+    '--config': of.config !== undefined,
+    '--contents': Boolean(of.cluster?.contents?.value),
+    '--traffic': Boolean(of.cluster?.traffic?.value),
+  };
+  const flags = clause.match(/--endpoints (local|\.\.\.)|--[a-z-]+/g) ?? [];
+  if (flags.length === 0 || !flags.every((flag) => hasRun[flag])) return step;
+  return step.startsWith(clause) ? '' : step.replace(clause, '');
+}
+
+/** A flag that the problem itself names is in use, and an upgrade is advised about the flags of the next version. */
+function withoutMissingFlag(step: string, { cluster, upgrade }: Evidence, { evidence }: Problem): string {
+  const versions = cluster && !upgrade ? memberVersions(cluster) : [];
+  const isMissing = (flag: string): boolean => {
+    const known = etcdFlags.get(flag.slice(2));
+    if (known === undefined || evidence.includes(flag) || versions.length === 0) return false;
+    return versions.every((version) => {
+      const release = releaseOf(version);
+      return release !== null && !hasFlag(release, known, patchOf(version));
+    });
+  };
+  const flag = step.match(/--[a-z][a-z\d-]+/g)?.find(isMissing);
+  return flag === undefined ? step : text.unworkable.missingFlag({ flag, versions });
+}
+
+function withoutSecondHost(step: string, { cluster, silence, local, ssh }: Evidence): string {
+  const isAlone = cluster
+    ? cluster.members.length + cluster.outsiders.length + cluster.strangers.length === 1
+    : silence?.peers === 'none';
+  if (!isAlone) return step;
+  if (/\bbetween the (hosts|members)\b|move-leader/.test(step)) return '';
+  return local && !ssh ? step.replace(/\bon both hosts\b/, text.unworkable.thisHost) : step;
+}
