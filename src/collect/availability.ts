@@ -1,4 +1,5 @@
 /** What a cluster does for its clients now. It follows from the state of the members alone, whatever the cause. */
+import { troubleIn } from '../troubles/find-trouble.ts';
 import type { ClusterEvidence, MemberEvidence } from './cluster-evidence.ts';
 import { isDisplaced, mayWorkApart, memberState, quorumStateOf } from './member-state.ts';
 
@@ -48,11 +49,15 @@ function failsReads({ reads }: MemberEvidence): boolean {
 
 function writesOf(cluster: ClusterEvidence, isServed: boolean): Availability['writes'] {
   const { leader, alive, majority, lossesLeft } = quorumStateOf(cluster);
+  // Without any status, only a timeout shows a fault of the cluster. Another error may be about this client.
+  if (cluster.members.every(({ status }) => status.value === null))
+    return cluster.members.some(({ status }) => troubleIn(status.missing!)?.id === 'no-answer') ? 'stalled' : 'unknown';
   if (lossesLeft < 0 || (leader === null && alive.length < majority))
     return mayWorkApart(cluster) ? 'no-quorum-here' : 'no-quorum';
   if (leader === null) return 'no-leader';
   // The request for the alarms is committed like a write.
-  return alarmOf(cluster) ?? (isServed && cluster.alarms.code !== 'timeout' ? 'work' : 'stalled');
+  const isStalled = cluster.alarms.code === 'timeout' || (!isServed && cluster.members.some(failsReads));
+  return alarmOf(cluster) ?? (isStalled ? 'stalled' : isServed ? 'work' : 'unknown');
 }
 
 export function alarmOf({ alarms }: ClusterEvidence): 'CORRUPT' | 'NOSPACE' | undefined {

@@ -134,7 +134,7 @@ export function mayWorkApart(evidence: Pick<ClusterEvidence, 'members'>): boolea
       voter.takesConnections !== true &&
       errorIn(voter.status.missing ?? '')?.id !== 'no-listener',
   );
-  return leader === null && far.length >= majority;
+  return leader === null && far.length >= majority && far.length < evidence.members.length;
 }
 
 /** Without quorum, every command that changes state hangs: compact, alarm disarm, member remove. */

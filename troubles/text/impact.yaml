@@ -1,8 +1,10 @@
 # The "Impact" line of a check (src/checks/assess/impact.ts).
 unknown: This input does not show whether writes work now, or which members serve.
+failing: writes fail
 
 writes:
   work: Writes work.
+  displaced: 'Clients reach the wrong etcd, which accepts their writes. In its cluster:'
   split: 'Writes are accepted, but by separate clusters. In this one:'
   diverged: Writes are accepted, but reads may return wrong data.
   notAccepting: Writes work, but new connections to the affected members may fail.

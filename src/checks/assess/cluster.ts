@@ -139,7 +139,10 @@ function headline(evidence: ClusterEvidence, verdict: Verdict | 'past', unchecke
   const { leader, lossesLeft } = quorumStateOf(evidence);
   const areas = unchecked.map(({ area }) => area).join(', ');
   return text.cluster.headline({
-    state: areas === '' ? text.cluster[verdict] : text.cluster.incomplete({ isPass: verdict === 'PASS', areas }),
+    state:
+      areas === '' || verdict === 'FAIL'
+        ? text.cluster[verdict]
+        : text.cluster.incomplete({ isPass: verdict === 'PASS', areas }),
     count: evidence.members.length,
     versions: memberVersions(evidence),
     leadership: leader === null || lossesLeft < 0 ? text.cluster.noLeader : text.cluster.leader({ leader }),

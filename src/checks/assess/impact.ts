@@ -1,25 +1,55 @@
 /** Whether writes work, which members serve, and how many more may fail. No diagnosis is needed for that, and none can change it. */
 import { sentences } from '../../base/figures.ts';
 import { alarmOf, type Availability, availabilityOf } from '../../collect/availability.ts';
+import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { Evidence } from '../../collect/evidence.ts';
 import { isOutage, type SilenceEvidence } from '../../collect/member-artifacts.ts';
 import { listOf } from '../../collect/settings.ts';
+import type { ClientError } from '../../outputs/client-errors.ts';
+import { clusterRules } from '../../troubles/rules.gen.ts';
+import type { TroubleId } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/impact.gen.ts';
 import { text as quorum } from '../../troubles/text/quorum.gen.ts';
 import type { Answer, Impact } from '../answer.ts';
-import { type Finding, isFound } from '../check.ts';
+import type { Assessment } from '../assessment.ts';
+import { type Finding, findingOf, hasStatus, isFound } from '../check.ts';
+import { diagnoseFindings } from '../diagnosis/causes.ts';
 import type { ObservedMember, ReportedCluster } from '../view/reported-cluster.ts';
 import { withUniqueNames } from '../view/unique-names.ts';
 
-/** A warning gets an impact only if the cluster responded. A configuration, a backup or a host has none. */
-export function withImpact(answer: Answer, of: Evidence, reported: ReportedCluster | null): Answer {
+/**
+ * If writes fail, so does the check, whatever each rule makes of its own part. The failure is an effect of the worst problem that
+ * can affect the service. Without one, its cause is unknown.
+ */
+export function withFailingWrites(assessment: Assessment, impact: Impact | null): Assessment {
+  const { findings, decisive = findings, causes } = assessment;
+  if (impact?.writes !== 'fail' || hasStatus(decisive, 'fail')) return assessment;
+  const isHarmful = (id: string): boolean => findings.some((each) => each.id === id && each.effect !== 'later');
+  const cause = causes.find(({ explains, reasons }) => reasons !== undefined || explains.some(isHarmful));
+  const failure = findingOf(clusterRules.writes, {
+    status: 'fail',
+    evidence: text.failing,
+    ...(cause && { remedy: null }),
+  });
+  const first = cause
+    ? [{ ...cause, explains: [...cause.explains, failure.id], tells: [...(cause.tells ?? []), failure.id] }]
+    : diagnoseFindings([failure]).causes;
+  return {
+    ...assessment,
+    findings: [...findings, failure],
+    decisive: [...decisive, failure],
+    causes: [...first, ...causes.filter((each) => each !== cause)],
+  };
+}
+
+/** Shows the impact of a failure, and that of a warning about a cluster that responded. */
+export function withImpact(answer: Answer, impact: Impact | null, of: Evidence): Answer {
   const isAffected =
     answer.verdict === 'FAIL' ||
     (answer.verdict === 'WARNING' &&
       of.cluster !== undefined &&
       answer.causes.some(({ id }) => id !== 'quorum-margin'));
-  const impact = isAffected && !of.upgrade ? impactOf(of, reported, answer.findings) : null;
-  if (impact === null) return answer;
+  if (impact === null || !isAffected || of.upgrade) return answer;
   const margin = answer.findings.find(({ id }) => id === 'quorum-margin');
   const repeats =
     impact.writes === 'unknown' ? [] : [margin?.evidence, quorum.leader.none, quorum.leader.noneReachable];
@@ -31,10 +61,11 @@ export function withImpact(answer: Answer, of: Evidence, reported: ReportedClust
   return { ...answer, impact, causes };
 }
 
-function impactOf(of: Evidence, reported: ReportedCluster | null, findings: readonly Finding[]): Impact | null {
+/** A configuration, a backup or a host has none. */
+export function impactOf(of: Evidence, reported: ReportedCluster | null, findings: readonly Finding[]): Impact | null {
   if (of.cluster) return describe(availabilityOf(withUniqueNames(of.cluster)), findings);
   if (of.silence) return ofSilence(of.silence, of);
-  const availability = reported && reportedAvailability(reported, findings);
+  const availability = reported && reportedAvailability(reported, findings, of.saved?.clientErrors ?? []);
   if (availability) return describe(availability, findings);
   const { pods = [], etcdctl = [], clientErrors = [] } = of.saved ?? {};
   const isOfCluster = of.story ?? of.kube ?? of.apiServer ?? of.period ?? pods[0] ?? etcdctl[0] ?? clientErrors[0];
@@ -61,6 +92,7 @@ function ofSilence({ kind, peers, endpoints }: SilenceEvidence, { local, config 
 function reportedAvailability(
   { members, isComplete, evidence }: ReportedCluster,
   findings: readonly Finding[],
+  errors: readonly ClientError[],
 ): Availability | null {
   const voters = members.filter(({ isLearner, isListed }) => !isLearner && (isListed || !isComplete));
   const alarm = alarmOf(evidence);
@@ -74,17 +106,37 @@ function reportedAvailability(
   );
   const isLost = findings.some(({ id, trouble }) => id === 'quorum-margin' && trouble === 'no-majority');
   const isLeaderless = isComplete && voters.every(isOut);
-  const writes = isLost ? 'no-quorum' : isLeaderless ? 'no-leader' : (alarm ?? (serving[0] ? 'work' : 'unknown'));
+  const current = errors.filter(({ trouble }) => isFound(findings, `client-${trouble}`));
+  const ofServing = serving[0] ? (failedWrites(current, members, evidence) ?? 'work') : 'unknown';
+  const writes = isLost ? 'no-quorum' : isLeaderless ? 'no-leader' : (alarm ?? ofServing);
   if (writes === 'unknown' && notServing.length === 0) return null;
   const spare = serving.length - Math.floor(voters.length / 2) - 1;
   const isCounted = isComplete && unverified.length === 0 && spare >= 0;
   return { writes, serving, unverified, notServing, failuresTolerated: isCounted ? spare : null };
 }
 
+/** A member reports its status without Raft. Only the alarm list or a health check can refute the error of a write. */
+function failedWrites(
+  errors: readonly ClientError[],
+  members: readonly ObservedMember[],
+  { alarms }: ClusterEvidence,
+): Availability['writes'] | undefined {
+  const has = (problem: TroubleId): boolean => errors.some(({ trouble }) => trouble === problem);
+  if (alarms.value === null && has('unequal-data')) return 'CORRUPT';
+  if (alarms.value === null && has('quota')) return 'NOSPACE';
+  // An alarm stays until it is disarmed. A timeout may be over, unless it comes from the same session as the status.
+  const isStalled = errors.some(
+    ({ program, trouble }) =>
+      program === 'etcdctl' && (trouble === 'timed-out-requests' || trouble === 'too-many-requests'),
+  );
+  return isStalled && !members.some(({ health }) => health?.isHealthy) ? 'stalled' : undefined;
+}
+
 /** What an accepted write does not mean. */
 function caveatOf(findings: readonly Finding[]): keyof typeof text.writes {
   const failed = findings.filter(({ status, trouble }) => status === 'fail' && trouble !== 'removed');
   const fails = (...ids: readonly string[]): boolean => failed.some(({ id }) => ids.includes(id));
+  if (fails('displaced-member')) return 'displaced';
   if (fails('separate-cluster', 'outsiders')) return 'split';
   if (fails('corruption')) return 'diverged';
   if (fails('connections', 'tls-files') || failed.some(({ trouble }) => trouble === 'certificate-time'))

@@ -5,11 +5,12 @@ import { withNewerVersions } from '../advice/newer-version.ts';
 import { withHostNames } from '../advice/over-ssh.ts';
 import { withRestartWarning } from '../advice/safe-restart.ts';
 import { withUnfinishedRepair } from '../advice/unfinished-repair.ts';
+import { withWorkableSteps } from '../advice/workable-steps.ts';
 import type { Answer } from '../answer.ts';
 import { withAccessReport, withKubeReport } from '../assess/access-report.ts';
 import { assessApiServer } from '../assess/api-server.ts';
 import { assessCluster } from '../assess/cluster.ts';
-import { withImpact } from '../assess/impact.ts';
+import { impactOf, withFailingWrites, withImpact } from '../assess/impact.ts';
 import { assessPods } from '../assess/pods.ts';
 import { assessSavedFiles } from '../assess/saved.ts';
 import { assessSilence } from '../assess/silence.ts';
@@ -83,10 +84,10 @@ export function judgeEvidence(of: Evidence, profile: Profile = profiles.etcd): A
   const all = withRestartWarning(combine(parts), of);
   const reported = of.kube ? (of.ssh ? withAccessReport : withKubeReport)(all, of.kube) : all;
   const members = of.cluster ? null : reconstructedCluster(of);
-  return withNewerVersions(
-    withImpact(conclude({ ...reported, cuts: cutsIn(of) }), of, members),
-    versionsIn(of, members),
-  );
+  const impact = impactOf(of, members, reported.findings);
+  // Nothing after `conclude` adds a finding or changes the verdict.
+  const answer = conclude({ ...withFailingWrites(reported, impact), cuts: cutsIn(of) });
+  return withWorkableSteps(withNewerVersions(withImpact(answer, impact, of), versionsIn(of, members)), of);
 }
 
 /** The WAL can make up for damage to the database, or reveal it. */
