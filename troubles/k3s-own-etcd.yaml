@@ -13,5 +13,7 @@ client:
   messages:
     - 'Failed to test etcd connection'
     - 'Failed to test temporary data store connection'
+  ended-by:
+    - 'etcd data store connection OK'
   examples:
     - 'Failed to test etcd connection: failed to get etcd status: context deadline exceeded'

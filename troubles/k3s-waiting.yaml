@@ -8,5 +8,7 @@ client:
   kind: generic
   messages:
     - 'Waiting for etcd server to become available'
+  ended-by:
+    - 'etcd data store connection OK'
   examples:
     - 'level=info msg="Waiting for etcd server to become available"'

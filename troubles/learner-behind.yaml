@@ -9,3 +9,7 @@ error:
   - 'etcdserver: can only promote a learner member which is in sync with leader'
 examples:
   - 'Error: etcdserver: can only promote a learner member which is in sync with leader'
+client:
+  ended-by:
+    - 'service[etcd](Running): Health check successful'
+    - 'successfully promoted etcd member'

@@ -43,6 +43,8 @@ client:
     - 'exceeded header timeout'
     - 'Client.Timeout exceeded while awaiting headers'
     - 'keepalive ping failed to receive ACK within timeout'
+  ended-by:
+    - 'service[etcd](Running): Health check successful'
   examples:
     - 'io.grpc.StatusRuntimeException: DEADLINE_EXCEEDED: deadline exceeded after 4.999s'
     - 'etcd3.exceptions.ConnectionTimeoutError: etcd connection timeout'

@@ -12,6 +12,10 @@ client:
   messages:
     - 'ECONNREFUSED'
     - 'target machine actively refused it'
+  ended-by:
+    - '] Serving securely on '
+    - 'service[etcd](Running): Health check successful'
+    - 'etcd data store connection OK'
   examples:
     - 'rpc error: code = DeadlineExceeded desc = latest balancer error: last connection error: connection error: desc = "transport: Error while dialing: dial tcp 127.0.0.1:2379: connect: connection refused"'
     - 'io.netty.channel.AbstractChannel$AnnotatedConnectException: Connection refused: /127.0.0.1:2379'

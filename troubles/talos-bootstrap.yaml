@@ -6,3 +6,9 @@ error:
   - etcd is waiting to join the cluster
 examples:
   - '[talos] etcd is waiting to join the cluster, if this node is the first node in the cluster, please run `talosctl bootstrap` against one of the following IPs:'
+client:
+  ended-by:
+    - 'service[etcd](Running)'
+    - 'bootstrap request received'
+    - 'can only promote a learner member'
+    - 'successfully promoted etcd member'

@@ -13,5 +13,7 @@ client:
     - 'error starting etcd in bootstrap mode'
     - 'etcd health wait failure'
     - 'failed to query etcd status'
+  ended-by:
+    - 'service[etcd](Running): Health check successful'
   examples:
     - '[talos] service[etcd](Failed): Failed to run pre stage: failed to build initial etcd cluster: timeout'

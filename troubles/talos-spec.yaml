@@ -10,5 +10,8 @@ examples:
 client:
   messages:
     - 'Waiting for etcd spec'
+  ended-by:
+    - 'service[etcd](Preparing)'
+    - 'service[etcd](Running)'
   examples:
     - 'cp1   etcd   Waiting   ?   5m ago   Waiting for etcd spec'

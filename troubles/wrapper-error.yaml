@@ -4,3 +4,6 @@ remedy: Fix the problem in that message. If etcd did start, provide its own log 
 effect: none
 symptom: true
 examples: []
+client:
+  ended-by:
+    - 'service[etcd](Running): Health check successful'

@@ -4,7 +4,7 @@
  */
 import { maxOf } from '../base/extremes.ts';
 import { isAscii } from 'node:buffer';
-import { isLastWord } from '../troubles/find-trouble.ts';
+import { isLastWord, troublesEndedBy } from '../troubles/find-trouble.ts';
 import { readEtcdLine } from './etcd-line.ts';
 import { isTelling, type LogEvent, readMessage } from './messages.ts';
 import { isVague, type OtherForm, otherFormOf, type OtherTold, otherToldIn } from './other-lines.ts';
@@ -125,6 +125,7 @@ export class LogStoryReader {
   }
 
   #countForm({ text: line, program }: Unwrapped): void {
+    if (this.#otherTold !== null && troublesEndedBy(line).includes(this.#otherTold.trouble)) this.#otherTold = null;
     if (this.#otherTold === null || isVague(this.#otherTold)) {
       const told = otherToldIn(line, program);
       if (this.#otherTold === null || told?.trouble !== 'wrapper-error') this.#otherTold = told ?? this.#otherTold;

@@ -1,4 +1,5 @@
 /** Finds errors about etcd in the output of its clients and wrappers. It leaves their lines in the text, for the log reader. */
+import { troublesEndedBy } from '../troubles/find-trouble.ts';
 import { specificityOf, specificityRank } from '../troubles/specificity.ts';
 import type { TroubleId } from '../troubles/table.gen.ts';
 import { isDocumentOrSource, isHint } from './clients/hints.ts';
@@ -65,6 +66,8 @@ interface Tally {
   readonly firstMs: number | null;
   lastMs: number | null;
   count: number;
+  /** The programs, by host, that have logged the error and no recovery since. */
+  readonly sources: Set<string>;
 }
 
 /** Returns the most specific errors first. */
@@ -114,21 +117,30 @@ function tally(
     const { atMs } = record;
     if (atMs !== null) endMs.set(hasYear(atMs), Math.max(atMs, endMs.get(hasYear(atMs)) ?? atMs));
     const text = [...record.lines, ...record.frames].join('\n');
-    // An API server starts together with etcd, and serves only once it has connected.
-    if (text.includes('] Serving securely on ') && /^(?:kube-apiserver)?$/.test(record.program))
-      for (const [key, { error }] of tallies) if (error.trouble === 'no-listener') tallies.delete(key);
+    dropEnded(tallies, record, text);
     if (!isExcerpt && !(mentionsEtcd(text) && isError(text))) continue;
     const variant = `${endpointIn(text)} ${text.replace(/\d[\da-fx]*/g, '0')}`;
     if (!variants.has(variant) && variants.size < variantsMax) variants.set(variant, recognize(record, text, accepts));
     const error = variants.get(variant);
     if (!error) continue;
     const key = `${error.trouble ?? error.message.replace(/\d+/g, '0')} ${error.endpoint}`;
-    const known = tallies.get(key) ?? { error, firstMs: atMs, lastMs: atMs, count: 0 };
+    const known = tallies.get(key) ?? { error, firstMs: atMs, lastMs: atMs, count: 0, sources: new Set() };
+    known.sources.add(record.source);
     known.count++;
     known.lastMs = atMs ?? known.lastMs;
     tallies.set(key, known);
   }
   return { tallies: [...tallies.values()], endMs };
+}
+
+/** Times take precedence over the order of lines, because some tools print the newest line first. */
+function dropEnded(tallies: Map<string, Tally>, { source, atMs }: LogRecord, text: string): void {
+  const ended = troublesEndedBy(text);
+  for (const [key, { error, lastMs, sources }] of ended.length > 0 ? tallies : []) {
+    if (!ended.includes(error.trouble ?? 'wrapper-error') || (atMs ?? Infinity) < (lastMs ?? 0)) continue;
+    sources.delete(source);
+    if (sources.size === 0) tallies.delete(key);
+  }
 }
 
 function isFailedCall(text: string, trouble: TroubleId | null, isExcerpt: boolean): boolean {

@@ -14,6 +14,7 @@ const outside = indexOf(({ log }) => log?.outside);
 const errors = indexOf(({ error }) => error);
 const rootErrors = indexOf(({ log }) => log?.errors);
 const logged = indexOf(loggedPatternsOf);
+const recoveries = ids.flatMap((id) => troubles[id].client?.['ended-by']?.map((message) => ({ id, message })) ?? []);
 /** Built on first use, because most commands never need it. */
 let byPrecedence: readonly WordIndex<TroubleId>[] | undefined;
 
@@ -76,6 +77,11 @@ export function troubleIn(text: string): FoundWords<TroubleId> | null {
     if (found !== null) return found;
   }
   return null;
+}
+
+/** The problems whose earlier occurrences are over once a program logs this message. */
+export function troublesEndedBy(text: string): readonly TroubleId[] {
+  return recoveries.filter(({ message }) => text.includes(message)).map(({ id }) => id);
 }
 
 /** Whether clients of a healthy cluster also print the messages of this problem. */

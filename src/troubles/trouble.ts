@@ -77,6 +77,8 @@ export interface ClientMessages {
   /** Applies to all patterns of the problem in `troubleIn`. Default: `specific`. */
   readonly kind?: MessageKind;
   readonly messages?: readonly string[];
+  /** Messages which show that the problem is over, if the same host logs them later. */
+  readonly 'ended-by'?: readonly string[];
   /** Test cases for `troubleIn`. The generated table omits them. */
   readonly examples?: readonly string[];
 }

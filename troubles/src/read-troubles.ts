@@ -35,7 +35,12 @@ const trouble = z.strictObject({
     examples: z.array(text),
   },
   client: z
-    .strictObject({ kind: z.enum(messageKinds).exactOptional(), messages: texts.exactOptional(), examples: texts })
+    .strictObject({
+      kind: z.enum(messageKinds).exactOptional(),
+      messages: texts.exactOptional(),
+      'ended-by': texts.exactOptional(),
+      examples: texts.exactOptional(),
+    })
     .exactOptional(),
   symptom: z.literal(true).exactOptional(),
   repair: z.enum(repairs).exactOptional(),

@@ -13,6 +13,8 @@ export interface LogRecord {
   readonly frames: string[];
   /** The program that journald or the container runtime names; '' if none. */
   readonly program: string;
+  /** Distinguishes the hosts and programs that share a file. */
+  readonly source: string;
   /** Unix time; null if the record has none. */
   readonly atMs: number | null;
 }
@@ -60,6 +62,9 @@ const field =
 const notOutput =
   /^\s*(?:[#$] |\{"(?:kind|apiVersion)":.*"spec":|echo |printf |(?:log\w*|print_\w+|die|fail|error|warn) "|\[?[\w.-]+@[\w.-]+[: ][^#$]{0,80}[#$] )/;
 
+/** talosctl starts each line with the node that it came from. */
+const talosNode = /^\S+(?=: .{0,80}\[talos\])/;
+
 /** Leaves out the lines of etcd's own server log. */
 export function* recordsIn(lines: readonly string[]): Generator<LogRecord> {
   const unwrapper = new Unwrapper(placeholderEndMs - 1);
@@ -80,7 +85,8 @@ export function* recordsIn(lines: readonly string[]): Generator<LogRecord> {
     } else {
       if (record !== null) yield record;
       const isSkipped = isFrame || notOutput.test(text) || isServerLine(unwrapped);
-      record = isSkipped ? null : { lines: [plain(line)], frames: [], program, atMs: timeOf(unwrapped) };
+      const source = `${talosNode.exec(line)?.[0] ?? unwrapped.origin} ${program}`;
+      record = isSkipped ? null : { lines: [plain(line)], frames: [], program, source, atMs: timeOf(unwrapped) };
     }
   }
   if (record !== null) yield record;

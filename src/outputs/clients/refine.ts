@@ -4,7 +4,8 @@ import { endpointIn, programIn } from './marks.ts';
 
 export function refined(trouble: TroubleId | null, text: string): TroubleId | null {
   if (trouble === 'certificate-name' && isValidForEndpoint(text)) return 'client-server-name';
-  if (trouble === 'learner-asked' && /^(?:Talos|kubeadm)$/.test(programIn(text) ?? '')) return 'learner-not-promoted';
+  const isOfLearner = trouble === 'learner-asked' || trouble === 'learner-behind';
+  if (isOfLearner && /^(?:Talos|kubeadm)$/.test(programIn(text) ?? '')) return 'learner-not-promoted';
   return trouble === null ? null : fromClientSide(trouble, text);
 }
 
