@@ -1,4 +1,5 @@
 /** Finds errors about etcd in the output of its clients and wrappers. It leaves their lines in the text, for the log reader. */
+import { formatDurationMs } from '../base/duration.ts';
 import { troublesEndedBy } from '../troubles/find-trouble.ts';
 import { specificityOf, specificityRank } from '../troubles/specificity.ts';
 import type { TroubleId } from '../troubles/table.gen.ts';
@@ -16,7 +17,7 @@ import {
 } from './clients/marks.ts';
 import { messageIn, problemIn, quotable } from './clients/message.ts';
 import { hasYear, type LogRecord, pastedLines, recordsIn } from './clients/records.ts';
-import { refined } from './clients/refine.ts';
+import { refined, storageWaitMs } from './clients/refine.ts';
 import { isKernelEvent } from './host/kernel-log.ts';
 import type { Parsed } from './parsed.ts';
 
@@ -31,7 +32,7 @@ export interface ClientError {
   readonly message: string;
   /** Null if the catalogue does not know the error. */
   readonly trouble: TroubleId | null;
-  /** The name or file that the problem is about; '' if none. */
+  /** The name, file or duration that the problem is about; '' if none. */
   readonly what: string;
   readonly platform: Platform | null;
   /** The `host:port` that the program dialled. */
@@ -66,6 +67,8 @@ interface Tally {
   readonly firstMs: number | null;
   lastMs: number | null;
   count: number;
+  /** Of slow calls, `error` is the slowest. */
+  readonly waitMs: number;
   /** The programs, by host, that have logged the error and no recovery since. */
   readonly sources: Set<string>;
 }
@@ -118,13 +121,16 @@ function tally(
     if (atMs !== null) endMs.set(hasYear(atMs), Math.max(atMs, endMs.get(hasYear(atMs)) ?? atMs));
     const text = [...record.lines, ...record.frames].join('\n');
     dropEnded(tallies, record, text);
-    if (!isExcerpt && !(mentionsEtcd(text) && isError(text))) continue;
+    const waitMs = storageWaitMs(text);
+    if (!isExcerpt && waitMs === 0 && !(mentionsEtcd(text) && isError(text))) continue;
     const variant = `${endpointIn(text)} ${text.replace(/\d[\da-fx]*/g, '0')}`;
-    if (!variants.has(variant) && variants.size < variantsMax) variants.set(variant, recognize(record, text, accepts));
-    const error = variants.get(variant);
+    if (waitMs === 0 && !variants.has(variant) && variants.size < variantsMax)
+      variants.set(variant, recognize(record, text, accepts));
+    const error = waitMs > 0 ? slowCall(record, waitMs) : variants.get(variant);
     if (!error) continue;
     const key = `${error.trouble ?? error.message.replace(/\d+/g, '0')} ${error.endpoint}`;
-    const known = tallies.get(key) ?? { error, firstMs: atMs, lastMs: atMs, count: 0, sources: new Set() };
+    const known = tallies.get(key) ?? { error, firstMs: atMs, lastMs: atMs, count: 0, waitMs, sources: new Set() };
+    if (waitMs > known.waitMs) Object.assign(known, { error, waitMs });
     known.sources.add(record.source);
     known.count++;
     known.lastMs = atMs ?? known.lastMs;
@@ -159,6 +165,11 @@ function recognize({ lines, program }: LogRecord, text: string, accepts: Filter)
     what: quotable(what),
     endpoint: endpointIn(text),
   };
+}
+
+function slowCall({ lines }: LogRecord, waitMs: number): Recognized {
+  const quoted = { line: quotable(lines[0]!), message: messageIn(lines, null), what: formatDurationMs(waitMs) };
+  return { ...quoted, program: 'kube-apiserver', trouble: 'apiserver-slow-storage', endpoint: null };
 }
 
 function instantOf(atMs: number | null): string | null {

@@ -1,4 +1,5 @@
 /** Errors whose meaning depends on who printed them, or on the address that was dialled. */
+import { parseDurationMs } from '../../base/duration.ts';
 import type { TroubleId } from '../../troubles/table.gen.ts';
 import { endpointIn, programIn } from './marks.ts';
 
@@ -38,4 +39,18 @@ function isValidForEndpoint(text: string): boolean {
   if (names === null || host === undefined || !text.includes('createTransport')) return false;
   // Masked addresses all look the same.
   return host !== names[2] && names[1]!.split(', ').includes(host);
+}
+
+/** A trace of its own, or since Kubernetes 1.26 a step in the trace of a request. The first duration is the total. */
+const storageTrace =
+  /Trace\[\d+\]: +\[?"([\w(=) ]{1,40}) etcd3[":].{0,600}? (?:\(total time: )?(\d[\d.m]*s)(?:\):| \(\d\d:)/;
+/** A healthy API server also logs traces, from 500 ms on, and its large lists take seconds. */
+const slowCallMs = 2_000;
+const slowListMs = 5_000;
+
+/** How long the API server waited for its datastore. Zero unless the text is the trace of an abnormally slow call. */
+export function storageWaitMs(text: string): number {
+  const [, call = '', duration = ''] = storageTrace.exec(text) ?? [];
+  const ms = parseDurationMs(duration) ?? 0;
+  return ms >= (call.startsWith('List') ? slowListMs : slowCallMs) ? ms : 0;
 }
