@@ -167,11 +167,15 @@ function originOf(path: string): string {
   return /^(?:current|previous|etcd|logs|)$/.test(name) && parts.length > 1 ? parts.at(-2)! : name;
 }
 
-/** Whether a file name such as `29`, `output.txt` or `paste-2.log` says nothing about a member. */
+/** Whether a file name such as `29`, `paste-2.log` or `removed-member.txt` says nothing about a member. */
 export function isAnonymous(name: string): boolean {
   const words = name.toLowerCase().match(/[a-z]+/g) ?? [];
-  return !/\d{1,3}(?:\.\d{1,3}){3}/.test(name) && words.every((word) => genericWord.test(word));
+  if (/\d{1,3}(?:\.\d{1,3}){3}/.test(name)) return false;
+  return !hostLike.test(name) || words.every((word) => genericWord.test(word));
 }
+
+/** Hosts and pods are numbered (`cp1`, `etcd-0`, `node-b`), or named after their role. Other names describe the content. */
+const hostLike = /(?:\d|-[a-z]|master|control-?plane|minikube)(?:\.|$)/i;
 
 const genericWord =
   /^(?:txt|text|logs?|json|prom|out|output|input|paste|case|issue|errors?|debug|dump|file|tmp|metrics|scrape|journal|journalctl|messages|syslog|stdout|stderr|untitled)$/;
