@@ -42,7 +42,10 @@ const programs: Marks<string> = [
   ['a Java client', /\bio\.(?:etcd|grpc)\.|jetcd/],
   ['a Python client', /\betcd3?\.(?:exceptions\.|Etcd)|\bgrpc\._channel|urllib3|\.py", line/],
   ['a Go client', /etcd-client|clientv3|retry_interceptor/],
+  ['a shell script', /^\W{0,10}(?:mkdir|chmod|chown|touch): /m],
 ];
+
+export const startScripts: ReadonlySet<string | null> = new Set(["Bitnami's start script", 'a shell script']);
 
 /** Their errors are about the etcd of Kubernetes, whichever application they name. */
 const kubernetesPrograms: ReadonlySet<string | null> = new Set([

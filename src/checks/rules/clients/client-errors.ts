@@ -4,6 +4,7 @@ import type { SavedEvidence } from '../../../collect/saved/saved-evidence.ts';
 import type { LogEntry } from '../../../logs/process-log.ts';
 import type { MemberLog } from '../../../logs/story.ts';
 import type { ClientError } from '../../../outputs/client-errors.ts';
+import { startScripts } from '../../../outputs/clients/marks.ts';
 import { withYearOf } from '../../../outputs/clients/records.ts';
 import type { Effect } from '../../../troubles/rule.ts';
 import { specificityOf, specificityRank } from '../../../troubles/specificity.ts';
@@ -140,8 +141,9 @@ function clueOf(error: ClientError, context: Context): Clue {
   const effect = isProven && context.fails ? effectOf(trouble) : 'later';
   const id = `client-${trouble.replace(/^client-/, '')}`;
   const words = text.error.reason({ program: error.program ?? text.anyProgram, problem });
-  // Bitnami's script runs in the member's own container, so its failure explains why the only stopped member does not start.
-  const isOfStart = isProven && trouble.startsWith('bitnami-') && context.stopped.length === 1;
+  // A start script runs in the member's own container, so its failure explains why the only stopped member does not start.
+  const isOfScript = trouble.startsWith('bitnami-') || startScripts.has(error.program);
+  const isOfStart = isProven && isOfScript && context.stopped.length === 1;
   const member = isOfStart ? context.stopped[0]! : null;
   return {
     state: 'abnormal',
