@@ -208,6 +208,10 @@ export class Intake {
     if (place.role === 'output' && text.trim() !== '') file.problem ??= errorInsteadOfData(lines.join('\n'));
     else if (container === null && place.role === 'unknown')
       file.problem ??= text.trim() === '' ? 'it is empty' : unrecognized;
+    // It has none of the common settings, but the readers of --config know more.
+    if (file.problem === unrecognized && text.length <= configCharsMax)
+      for (const block of configBlocks(lines, /\S/).slice(0, configsMax - this.configs.length))
+        this.configs.push({ file, container, text: block, isExcerpt });
   }
 }
 

@@ -49,12 +49,12 @@ const description =
   /^[ \t>]{0,40}(?:(?:Init )?Containers:$|(?:Container ID|Image ID|Host Ports?|Last State|Restart Count|Loaded|Main PID|CGroup|Drop-In): |State: +(?:Running|Waiting|Terminated)|Active: +[a-z]+ \(|Process: \d+ Exec|(?:Command|Args):\n[ \t>]{0,40}(?:--|[\w/]+$))/m;
 
 /** The parts between fences and shell prompts that may be configurations. Leading empty lines keep the line numbers. */
-export function configBlocks(lines: readonly string[]): readonly string[] {
+export function configBlocks(lines: readonly string[], mark = setting): readonly string[] {
   const borders = [-1, ...lines.flatMap((line, i) => (fence.test(line) || prompt.test(line) ? [i] : [])), lines.length];
   return borders.slice(1).flatMap((end, i) => {
     const start = borders[i]! + 1;
     const block = lines.slice(start, end).join('\n');
-    const isConfig = setting.test(block) && !description.test(block) && previewLog(block).lines === 0;
+    const isConfig = mark.test(block) && !description.test(block) && previewLog(block).lines === 0;
     return isConfig ? ['\n'.repeat(start) + block] : [];
   });
 }

@@ -4,6 +4,7 @@ import { Failure } from '../../base/failure.ts';
 import { launchesIn } from '../../config/formats/index.ts';
 import { plainSight } from '../../config/formats/plain-sight.ts';
 import type { Launch, OtherFiles } from '../../config/launch.ts';
+import { isConfigName } from '../../outputs/clients/hints.ts';
 import { noOtherFiles } from '../config-files.ts';
 import { type Settings, settingsOf, valueOf } from '../settings.ts';
 import { type ConfigText, unrecognized } from './intake.ts';
@@ -11,7 +12,7 @@ import { type ConfigText, unrecognized } from './intake.ts';
 /** Checking these would produce findings on a healthy cluster. */
 const unevaluable: readonly (readonly [pattern: RegExp, problem: string | null])[] = [
   [/\/etc\/kubernetes\/static-pod-(?:certs|resources)\//, null], // OpenShift computes the flags in a start script
-  [/^version: v1alpha1$|\.talos\.dev\b/m, 'Talos generates the etcd configuration, so it was not checked'],
+  [/^ +type: \w+\.[\w.]*talos\.dev$/m, 'Talos generates the etcd configuration, so it was not checked'],
   [
     /(?:\/\/|=)(?:[\d.]*[x*]{1,3}\.[\dx*]|<(?!nil>|none>)[\w -]{1,30}>|\[?REDACTED|\*{3})/i,
     'its values are masked, so the configuration was not checked',
@@ -43,6 +44,7 @@ export async function savedConfigurations(texts: readonly ConfigText[]): Promise
   }
   for (const { file, container } of texts)
     if (container === null && file.uses.size === 0) file.problem ??= unrecognized;
+    else if (file.problem === unrecognized) file.problem = null;
   return configurations;
 }
 
@@ -53,14 +55,16 @@ async function launchesOf(
   others: OtherFiles,
 ): Promise<readonly Launch[]> {
   // Pasting breaks indentation, so a syntax error counts only in an original file.
-  const isOriginal = /\.(?:ya?ml|json)$/.test(file.path) && file.uses.size === 0;
+  const isOriginal = (file.path.endsWith('.json') || isConfigName(file.path)) && file.uses.size === 0;
   // Other output lists flags one per line too, which would look like a script without backslashes.
   const listsFlags = file.uses.size > 0 && /^[ \t]*--\w/m.test(text) && !/^#!|\\[ \t]*$/m.test(text);
+  // So would a note that begins with the word "etcd".
+  const isNote = !isOriginal && !/^#!|etcd\S*[\s\\]+-|--[a-z]+-[a-z]|\bETCD_/m.test(text);
   try {
     const all = await launchesIn(text, file.path, others);
     // Next to other output, the lines that a format rejects are that output.
     const launches = all
-      .filter(({ format }) => !listsFlags || format !== 'a shell script')
+      .filter(({ format }) => !(listsFlags || isNote) || format !== 'a shell script')
       .filter(({ dropped }) => file.uses.size === 0 || dropped.length <= mistakesMax);
     return (isExcerpt ? launches.map(withoutLineNumbers) : launches).filter(({ format, rejected }) =>
       rejected === undefined ? format !== plainSight || (isOriginal && container === null) : isOriginal,

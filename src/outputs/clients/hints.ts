@@ -6,7 +6,11 @@ const documentOrSource =
   /(?:^|\/)(?:README|CHANGELOG|LICENSE|Makefile|Dockerfile|package(?:-lock)?\.json)[^/]*$|\.(?:md|rst|html|[cm]?[jt]s|go|py|java|sh)$/i;
 
 export function isDocumentOrSource(path: string): boolean {
-  return documentOrSource.test(path);
+  return documentOrSource.test(path) || isConfigName(path);
+}
+
+export function isConfigName(path: string): boolean {
+  return /\.(?:ya?ml|conf|env|service|container|sh|j2|tpl|tf|hcl|nomad|plist|bat|cmd|ps1)$/i.test(path);
 }
 
 const transport = /grpc|rpc error|\btransport: |x509: |\btls: |\bssl\b/i;
