@@ -53,6 +53,8 @@ export interface Launch {
   readonly namesKubernetes?: boolean;
   /** What completes it, such as `the unit that reads it`; null if it is all that etcd gets. */
   readonly partOf: string | null;
+  /** Its script could not be read, and only the image suggests that it starts etcd. */
+  readonly isPresumed?: boolean;
   /** Runs before etcd in its container, and may set more: the entry point of an image that is not etcd's own. */
   readonly entrypoint?: string | null;
   /** That entry point is known, and looks for no other members. */

@@ -118,7 +118,9 @@ async function find(text: string, path: string, others: OtherFiles): Promise<Fou
   let told: Kind | null = null;
   for await (const { starts = [], unread = [], files = [], kind = null } of readings(text, path, others)) {
     const found = await Promise.all(starts.map((start) => launchesOf(start, others)));
-    const launches = files.length === 0 ? found.flat() : await launchesWritten(files, path);
+    const all = files.length === 0 ? found.flat() : await launchesWritten(files, path);
+    // Next to a server, a container with the same image usually just runs etcdctl.
+    const launches = all.every(({ isPresumed }) => isPresumed) ? all : all.filter(({ isPresumed }) => !isPresumed);
     told ??= kind;
     if (launches.length === 0) continue;
     return { launches: launches.map((launch) => ({ ...launch, unread: [...launch.unread, ...unread] })), kind: null };

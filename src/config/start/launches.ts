@@ -156,7 +156,10 @@ async function inScriptFile(container: Container, around: Around): Promise<Start
   // Without its script, an image of etcd is known to start it.
   const words = text && withScript(text, script);
   const started = await directlyIn({ ...container, entrypoint: words, command: null }, around);
-  return started && { ...started, partOf: text === null ? `the script ${script.path}` : null };
+  if (started === null || text !== null) return started;
+  const hasSettings = container.variables.some(({ name }) => /^ETCD_(NAME|DATA_DIR|LISTEN_|INITIAL_)/.test(name));
+  const isPresumed = !hasSettings && !/(start|entrypoint|join|run)([-_]etcd)?\.sh$/.test(script.path);
+  return { ...started, partOf: `the script ${script.path}`, isPresumed };
 }
 
 /** The path in `--config-file` or ETCD_CONFIG_FILE. */
