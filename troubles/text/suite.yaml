@@ -3,9 +3,11 @@ thisHost: this host
 load:
   nodes: '{nodes} Kubernetes {nodes|node|nodes}'
   workload: workload {name}
+  timed: '{name}[ (tested for {changedMs})]'
 headline:
   ready: '{hosts} {hosts|is|are} ready for {load}[, with {warnings} {warnings|warning|warnings}]'
   passed: '{server} on {hosts} passed the {isQuick|quick checks|checks}[ for {load}][, with {warnings} {warnings|warning|warnings}]'
+  measured: '{server} on {hosts} was measured; no step has thresholds to pass or fail'
   notReady: '{hosts} {hosts|is|are} not ready for {load}: {problem}'
   failed: '{server} on {hosts} failed the checks[ for {load}]: {problem}'
   undecided: 'the checks of {hosts} are incomplete: {problem}'
@@ -92,6 +94,9 @@ timeouts:
 step:
   unmeasured: the run was {isInvalid|distorted by the load generator or its host|inconclusive}
   problem: 'in the step {name}, {meaning}'
+  noThresholds: the workload has no thresholds
+  addThresholds: Give the workload of this step thresholds, and run the suite again.
+  noLimit: none
   tooLow: the search reached {foundPerSec}, but the load needs {neededPerSec}
 figure:
   rate: throughput
@@ -101,7 +106,7 @@ figure:
 specification:
   title: Specification for each member
   flags: 'pass {flags} to etcd'
-  none: none, because only a full suite that etcd passes can size the hosts
+  none: none, because only a full suite that etcd passes, with a single load, can size the hosts
 untested:
   title: Not tested
   local: all members shared this host and its disk, so no network was tested

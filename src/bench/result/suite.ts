@@ -51,7 +51,7 @@ export const suiteDocument = z.object({
   testbedFlags: z.array(text).readonly(),
   isQuick: z.boolean(),
   isEtcd: z.boolean(),
-  /** `500 Kubernetes nodes`; null if every step names its own workload. */
+  /** As planned, such as `500 Kubernetes nodes`; null if the file has no `load`. Reports name only the loads that ran. */
   load: text.nullable(),
   /** Of the first step with a fixed rate; 0 without one. */
   neededPerSec: number,

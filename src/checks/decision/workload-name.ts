@@ -8,11 +8,17 @@ const neutral =
 const fixedRate = /^--rate (\d+)$/;
 const changesLengthMax = 30;
 
+/** The overrides that change the load or its thresholds. Of two for the same field, the later one applies. */
+export function loadChanges(overrides: readonly string[]): readonly string[] {
+  const changes = overrides.filter((flag) => !neutral.test(flag));
+  return changes.filter((flag, i) => !changes.slice(i + 1).some((later) => later.split('=')[0] === flag.split('=')[0]));
+}
+
 /** `m`, `m at 500/s`, `m with values.size=4KiB` or `m (modified)`. */
-export function workloadName({ name }: Workload, overrides: readonly string[]): string {
+export function workloadName({ name }: Pick<Workload, 'name'>, overrides: readonly string[]): string {
   const [rate] = overrides.flatMap((flag) => fixedRate.exec(flag)?.[1] ?? []);
-  const changes = overrides
-    .filter((flag) => !neutral.test(flag) && !fixedRate.test(flag))
+  const changes = loadChanges(overrides)
+    .filter((flag) => !fixedRate.test(flag))
     .map((flag) => flag.replace(/^--set /, ''))
     .join(', ');
   // In a headline, a colon introduces the cause.

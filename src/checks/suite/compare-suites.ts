@@ -7,12 +7,14 @@ import type { SuiteVerdict } from './suite-answer.ts';
 
 type NamedSuite = { readonly name: string; readonly suite: SuiteResult; readonly verdict: SuiteVerdict };
 
+function setupOf({ suite: { name, isQuick, isEtcd }, verdict: { loads } }: NamedSuite): string {
+  return JSON.stringify([name, isQuick, isEtcd, loads.map(({ key }) => key)]);
+}
+
 export function compareSuites(first: NamedSuite, second: NamedSuite): Answer {
   const [sides, wording] = [[first, second], text.comparison];
   const [firstVerdict, secondVerdict] = [first.verdict.verdict, second.verdict.verdict];
-  const isAlike = (['name', 'load', 'isQuick', 'isEtcd'] as const).every(
-    (field) => first.suite[field] === second.suite[field],
-  );
+  const isAlike = setupOf(first) === setupOf(second);
   const isDecided = isAlike && sides.every(({ verdict }) => ['PASS', 'FAIL'].includes(verdict.verdict));
   const rows = [
     ...groupBy(

@@ -66,6 +66,9 @@ export function stepCriterion(
     const criterion = notMeasured(id, name, reason, remedy ?? undefined);
     return { ...criterion, problem: { ...criterion.problem!, evidence: target.facts.slice(0, 2), isUnexplained } };
   }
+  // These criteria say that the load meets its thresholds. A write outage has a limit of its own.
+  if (verdict.verdict === 'MEASURED' && kind !== null && kind !== 'leader-loss')
+    return notMeasured(id, name, text.step.noThresholds, text.step.addThresholds);
   const problem = {
     summary: text.step.problem({ name, meaning: verdict.meaning }),
     hosts: target.causes[0]?.hosts ?? [],
@@ -76,7 +79,8 @@ export function stepCriterion(
   const outcome = hasHeld(verdict.verdict)
     ? ({ status: 'pass', problem: null } as const)
     : ({ status: 'fail', problem } as const);
-  const base = { id, name, ...outcome, ...keyFigure(step), source: text.source.workload };
+  const source = target.thresholds.length > 0 ? text.source.workload : text.step.noThresholds;
+  const base = { id, name, ...outcome, ...keyFigure(step), source };
   return kind === null ? otherStep(base, step, suite) : refiners[kind](base, step, suite);
 }
 
@@ -93,7 +97,7 @@ function keyThreshold({ target }: JudgedStep): ThresholdFinding | undefined {
 function keyFigure(step: JudgedStep): Pick<Criterion, 'values' | 'measured' | 'limit'> {
   const [threshold, { achievedPerSec }] = [keyThreshold(step), step.summary];
   if (threshold === undefined)
-    return { values: [formatPerSecond(achievedPerSec ?? 0)], measured: [achievedPerSec], limit: '' };
+    return { values: [formatPerSecond(achievedPerSec ?? 0)], measured: [achievedPerSec], limit: text.step.noLimit };
   const { measured, limit, unit } = threshold.figure;
   return {
     values: [`${labels[threshold.id]} ${formats[unit](measured!)}`],

@@ -3,15 +3,17 @@ import type { Answer } from '../answer.ts';
 import type { Finding } from '../check.ts';
 import type { Requirements } from '../verdict.ts';
 import type { Criterion } from './criterion.ts';
+import type { TestedLoad } from './tested-loads.ts';
 
 export interface SuiteVerdict extends Answer {
-  readonly verdict: 'PASS' | 'FAIL' | 'INCONCLUSIVE' | 'INTERRUPTED';
+  readonly verdict: 'PASS' | 'MEASURED' | 'FAIL' | 'INCONCLUSIVE' | 'INTERRUPTED';
   /** The columns of the criteria. */
   readonly hosts: readonly string[];
   readonly criteria: readonly Criterion[];
+  readonly loads: readonly TestedLoad[];
   /** The id of the criterion that the headline is about. */
   readonly deciding: string | null;
   readonly hostFindings: readonly (readonly Finding[])[];
-  /** Only if etcd passed. */
+  /** Only if etcd passed, with a single load. */
   readonly specification: (Requirements & { readonly flags: readonly string[] }) | null;
 }

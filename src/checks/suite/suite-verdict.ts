@@ -1,5 +1,6 @@
 /** The verdict of a suite: a pure function of its saved documents. A criterion without a result never passes. */
 import { ExitCode } from '../../base/failure.ts';
+import { formatList } from '../../base/figures.ts';
 import { shellLine, withFlag } from '../../base/shell-line.ts';
 import type { SuiteResult } from '../../bench/result/suite.ts';
 import { text } from '../../troubles/text/suite.gen.ts';
@@ -9,10 +10,12 @@ import { type Criterion, hostNames, type Shortfall } from './criterion.ts';
 import { hostCriteria, hostFindings, storageCriteria } from './host-criteria.ts';
 import { type JudgedStep, judgeStep, stepCriterion } from './step-criteria.ts';
 import type { SuiteVerdict } from './suite-answer.ts';
+import { type TestedLoad, testedLoads } from './tested-loads.ts';
 import { timeoutsCriterion } from './timeouts-criterion.ts';
 
 const exitCodes = {
   PASS: ExitCode.pass,
+  MEASURED: ExitCode.pass,
   FAIL: ExitCode.fail,
   INCONCLUSIVE: ExitCode.inconclusive,
   INTERRUPTED: ExitCode.interrupted,
@@ -23,10 +26,10 @@ export function judgeSuite(suite: SuiteResult): SuiteVerdict {
   const criteria = criteriaOf(suite, steps);
   const failed = criteria.filter(({ status }) => status === 'fail');
   // A failed load has a diagnosis, which says more than a missed limit.
-  const loads = failed.filter(({ id }) => suite.runs.has(id));
+  const failedLoads = failed.filter(({ id }) => suite.runs.has(id));
   const worst =
-    loads.find(({ problem }) => !problem?.isUnexplained) ??
-    loads[0] ??
+    failedLoads.find(({ problem }) => !problem?.isUnexplained) ??
+    failedLoads[0] ??
     failed[0] ??
     criteria.find(({ status }) => status === 'skip');
   const verdict =
@@ -36,19 +39,29 @@ export function judgeSuite(suite: SuiteResult): SuiteVerdict {
         ? 'FAIL'
         : worst || suite.failure
           ? 'INCONCLUSIVE'
-          : 'PASS';
+          : steps.every((step) => step.verdict.verdict === 'MEASURED')
+            ? 'MEASURED'
+            : 'PASS';
+  const loads = loadsWith(verdict, steps);
   const deciding = verdict === 'FAIL' || (verdict === 'INCONCLUSIVE' && !suite.failure) ? worst : undefined;
   const hosts = hostNames(suite);
   return {
-    ...{ verdict, hosts, criteria, deciding: deciding?.id ?? null, hostFindings: hostFindings(suite) },
+    ...{ verdict, hosts, criteria, loads, deciding: deciding?.id ?? null, hostFindings: hostFindings(suite) },
     ...{ checkedAt: suite.startedAt, causes: [], findings: [], blocks: [], names: [...hosts, 'fsync'] },
     exitCode: suite.failure?.exitCode ?? exitCodes[verdict],
-    meaning: headlineOf(suite, verdict, criteria, deciding?.problem?.summary ?? suite.failure?.words ?? ''),
+    meaning: headlineOf(suite, { verdict, criteria, loads }, deciding?.problem?.summary ?? suite.failure?.words ?? ''),
     facts: deciding?.problem?.evidence ?? [],
     notes: untested(suite),
-    specification: verdict === 'PASS' ? specificationOf(steps, criteria) : null,
+    specification: verdict === 'PASS' && loads.length === 1 ? specificationOf(steps, criteria) : null,
     ...(verdict === 'PASS' ? adviceAfterPass(suite, criteria) : adviceAfterFailure(deciding?.problem, criteria)),
   };
+}
+
+/** A pass names only loads that passed. Searches and comparisons have no single load. */
+function loadsWith(verdict: SuiteVerdict['verdict'], steps: readonly JudgedStep[]): readonly TestedLoad[] {
+  const fixed = steps.filter((step) => step.verdict.recommendation === null);
+  const judged = fixed.filter((step) => ['PASS', verdict].includes(step.verdict.verdict));
+  return testedLoads(judged.map(({ name, result }) => ({ ...result, name })));
 }
 
 function criteriaOf(suite: SuiteResult, steps: readonly JudgedStep[]): readonly Criterion[] {
@@ -67,20 +80,29 @@ function hasSteps({ steps }: SuiteResult, ...names: readonly string[]): boolean 
   return names.every((wanted) => steps.some(({ name }) => name === wanted));
 }
 
+/** A load that a step has shortened must still span a compaction interval of Kubernetes. */
+const readyMsMin = 5 * 60_000;
+
 function headlineOf(
   suite: SuiteResult,
-  verdict: SuiteVerdict['verdict'],
-  criteria: readonly Criterion[],
+  { verdict, criteria, loads }: Pick<SuiteVerdict, 'verdict' | 'criteria' | 'loads'>,
   problem: string,
 ): string {
-  const { load, isQuick, isEtcd, placement, steps, runs } = suite;
+  const { isQuick, isEtcd, placement, steps, runs } = suite;
+  const names = loads.map(({ name, changedMs }) =>
+    text.load.timed({ name, changedMs: verdict === 'PASS' && !isQuick ? changedMs : null }),
+  );
+  const load = formatList(names) || null;
   const warnings = criteria.filter(({ status }) => status === 'warn').length || null;
   const values = { hosts: hostNames(suite), server: isEtcd ? 'etcd' : text.builtIn, load, isQuick, warnings, problem };
   // Only etcd itself, with a host for each member, shows whether those hosts are ready.
-  const isReal = isEtcd && placement !== null && load !== null;
+  const isReal = isEtcd && placement !== null && suite.load !== null && loads.length === 1 && load !== null;
+  const isFull = !isQuick && loads.every(({ changedMs }) => changedMs === null || changedMs >= readyMsMin);
   switch (verdict) {
     case 'PASS':
-      return isReal && !isQuick ? text.headline.ready({ ...values, load }) : text.headline.passed(values);
+      return isReal && isFull ? text.headline.ready({ ...values, load }) : text.headline.passed(values);
+    case 'MEASURED':
+      return text.headline.measured(values);
     case 'FAIL':
       return isReal ? text.headline.notReady({ ...values, load }) : text.headline.failed(values);
     case 'INCONCLUSIVE':

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { usage } from '../../base/failure.ts';
+import { formatList } from '../../base/figures.ts';
 import { sum } from '../../base/sum.ts';
 import type { SuiteDocument } from '../../bench/result/suite.ts';
 import { isDue, measuredMs } from '../../bench/workload/shortened.ts';
@@ -16,8 +17,7 @@ import {
 } from '../../bench/workload/workload-file.ts';
 import { noOverrides, type OverrideTexts } from '../../bench/workload/workload-overrides.ts';
 import { type Experiment, measuredRate, type Workload } from '../../bench/workload/workload.ts';
-import { workloadName } from '../../checks/decision/workload-name.ts';
-import { text } from '../../troubles/text/suite.gen.ts';
+import { testedLoads } from '../../checks/suite/tested-loads.ts';
 import { planRun, type RunPlan } from './plan.ts';
 import { overridesAsGiven, type RunRequest } from './request.ts';
 
@@ -53,7 +53,16 @@ export async function planSuite(suite: Suite, request: SuiteRequest): Promise<Su
   }
   const rates = steps.map(({ run }) => (run && isFixedLoad(run.experiment) ? measuredRate(run.workload) : 0));
   const estimatedMs = sum(steps, (step) => estimateMs(step, request.placement?.size ?? 0)) || null;
-  return { suite, request, steps, estimatedMs, load: load?.name ?? null, neededPerSec: rates.find(Boolean) ?? 0 };
+  return { suite, request, steps, estimatedMs, load: load && describeLoads(steps), neededPerSec: rates.find(Boolean) ?? 0 };
+}
+
+function describeLoads(steps: readonly PlannedStep[]): string | null {
+  const planned = steps.flatMap(({ name, run }) => {
+    if (run === null || !isFixedLoad(run.experiment)) return [];
+    const { workloadFile, overrides } = run.options;
+    return { name, workload: run.workload, workloadFile, overrides: overridesAsGiven(overrides) };
+  });
+  return formatList(testedLoads(planned).map(({ name }) => name)) || null;
 }
 
 /** A file next to the suite comes first, unless a flag names it. */
@@ -73,7 +82,7 @@ async function readLoad(
   { parameters, overrides: given }: Suite,
   file: string,
   request: RunRequest,
-): Promise<Load & { readonly name: string; readonly serverFlags: readonly string[] }> {
+): Promise<Load & { readonly serverFlags: readonly string[] }> {
   const source = await readWorkloadText(locate(file, request));
   const isSet = (name: string) => given.set.some((each) => each.replace(/^parameters\./, '').startsWith(`${name}=`));
   const unused = Object.keys(parameters).find((name) => isSet(name) && !source.text.includes(name));
@@ -91,13 +100,8 @@ async function readLoad(
   // They are meant for the suite's own load, and must not shrink the user's.
   const isOwn = !request.options.overrides.set.includes(`load=${file}`) || shippedWorkloads.includes(file);
   const overrides = { ...given, set: [...(isOwn ? defaults.map(formatSetting) : []), ...given.set] };
-  const flags = overridesAsGiven(overrides).filter((flag) => !/^--set flags[.=]/.test(flag));
-  const nodes = file === 'kubernetes' ? /^--set nodes=(\d+)$/.exec(flags.join(' '))?.[1] : undefined;
-  const name = nodes
-    ? text.load.nodes({ nodes: Number(nodes) })
-    : text.load.workload({ name: workloadName(workload, flags) });
   const serverFlags = workload.flags ? [formatSetting(['flags', workload.flags])] : [];
-  return { source, overrides, name, serverFlags };
+  return { source, overrides, serverFlags };
 }
 
 function isFixedLoad({ workload, variants, goal }: Experiment): boolean {

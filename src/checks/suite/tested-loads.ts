@@ -1,0 +1,51 @@
+/** The loads that a suite may name. They come from its steps, because any step can replace or change the `load` of the file. */
+import { basename } from 'node:path';
+import { groupBy } from '../../base/group-by.ts';
+import type { RunResult } from '../../bench/result/result.ts';
+import { measuredMs } from '../../bench/workload/shortened.ts';
+import { text } from '../../troubles/text/suite.gen.ts';
+import { loadChanges, workloadName } from '../decision/workload-name.ts';
+
+/** A step, as planned or as it ran. */
+export interface StepLoad extends Pick<RunResult, 'workload' | 'workloadFile' | 'overrides'> {
+  readonly name: string;
+}
+
+export interface TestedLoad {
+  /** `500 Kubernetes nodes`, or `workload m at 500/s`. */
+  readonly name: string;
+  /** Equal for the same workload with the same changes, which a name may abbreviate. */
+  readonly key: string;
+  /** The duration of its longest step. Null if a step ran for the workload's own duration. */
+  readonly changedMs: number | null;
+}
+
+/** What the steps `member-down` and `compaction` add. Neither changes the requests or the thresholds. */
+const condition = /^--set (memberDown|maintenance\.compact)=/;
+const duration = /^--duration |^--set phases\[\d+\]\.duration=/;
+
+/** Drills and `headroom` have criteria of their own, and a load without thresholds cannot pass. */
+export function testedLoads(steps: readonly StepLoad[]): readonly TestedLoad[] {
+  const loads = steps
+    .filter(({ name, workload }) => name !== 'headroom' && workload.events.length === 0)
+    .filter(({ workload }) => Object.keys(workload.thresholds).length > 0)
+    .map(loadOf);
+  return [...groupBy(loads, ({ key }) => key).values()].map((same) => {
+    const durations = same.flatMap(({ changedMs }) => changedMs ?? []);
+    return { ...same[0]!, changedMs: durations.length < same.length ? null : Math.max(...durations) };
+  });
+}
+
+function loadOf({ workload, workloadFile, overrides }: StepLoad): TestedLoad {
+  const changes = loadChanges(overrides).filter((flag) => !condition.test(flag));
+  const nodes = workloadFile === 'kubernetes' ? /^--set nodes=(\d+)$/.exec(changes.join(' '))?.[1] : undefined;
+  const isChanged = workload.shortenedToMs !== undefined || overrides.some((flag) => duration.test(flag));
+  return {
+    // An edited copy of a built-in workload usually keeps its `name`, so the file identifies the load.
+    name: nodes
+      ? text.load.nodes({ nodes: Number(nodes) })
+      : text.load.workload({ name: workloadName({ name: basename(workloadFile) }, changes) }),
+    key: [workloadFile, ...changes].join(' '),
+    changedMs: isChanged ? measuredMs(workload) : null,
+  };
+}
