@@ -70,7 +70,7 @@ export const runFlags: readonly Flag[] = [
       name: 'target',
       value: 'NAME',
       repeatable: true,
-      help: 'Server to start and benchmark: "embedded" (the built-in server, default), "etcd" (found in PATH), "etcd@3.6.4" (downloaded), or "etcd@/path/to/etcd". Use "etcd:3" for a three-member cluster. Repeat the flag to compare targets.',
+      help: 'Server to start and benchmark: "embedded" (the built-in server), "etcd" (found in PATH), "etcd@3.6.4" (downloaded), or "etcd@/path/to/etcd". Use "etcd:3" for a three-member cluster. Repeat the flag to compare targets. Default: etcd for a suite with --ssh or --kube, and otherwise embedded.',
     },
     {
       ...endpoints,
@@ -93,7 +93,7 @@ export const runFlags: readonly Flag[] = [
     {
       name: 'dir',
       value: 'DIR',
-      help: 'The directory that etcd will use, whose disk is tested. With --ssh, it need not exist. Default: /var/tmp with --ssh, and otherwise that of --out.',
+      help: 'The directory that etcd will use, whose disk is tested. With --ssh, it need not exist. Default: /var/lib/etcd with --ssh, and otherwise that of --out.',
     },
     {
       name: 'addresses',

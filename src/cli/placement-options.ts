@@ -3,6 +3,7 @@ import { isIP } from 'node:net';
 import { usage } from '../base/failure.ts';
 import { formatCount } from '../base/figures.ts';
 import { parseDiskFlag } from '../bench/targets/disks.ts';
+import type { ServerChoice } from '../bench/targets/server-kind.ts';
 import { membersMax } from '../bench/targets/started-cluster.ts';
 import { serverOf } from '../bench/targets/targets.ts';
 import type { PlacementOptions } from '../library/run/request.ts';
@@ -12,17 +13,19 @@ import { wholeNumber } from './run-options.ts';
 
 const etcdPorts = [2379, 2380, 2381];
 
-export function readPlacement(flags: TypedFlags): PlacementOptions {
-  const where = flags.has('ssh') ? readSsh(flags) : readKube(flags, targetsWith(3, flags));
+/** `server` applies without `--target`. */
+export function readPlacement(flags: TypedFlags, server: ServerChoice['kind']): PlacementOptions {
+  const where = flags.has('ssh') ? readSsh(flags, server) : readKube(flags, targetsWith(3, flags, server));
   const clientPort = wholeNumber('--port', flags.text('port') ?? '23790', { min: 1_024, max: 65_534 });
   const ports = { clientPort, peerPort: clientPort + 1 };
   if (Object.values(ports).some((port) => etcdPorts.includes(port)))
     throw usage(`--port ${clientPort} would occupy one of etcd's usual ports`, 'choose another one');
   for (const field of ['name', 'directory'] as const) refuseDuplicates(where.disks.map((disk) => disk[field]));
-  return { ...where, ports, node: flags.text('node'), isConfirmed: flags.has('yes') };
+  const isDefaultDisk = where.kind === 'ssh' && !flags.has('dir') && !flags.has('disk');
+  return { ...where, ports, node: flags.text('node'), isConfirmed: flags.has('yes'), isDefaultDisk };
 }
 
-function readSsh(flags: TypedFlags) {
+function readSsh(flags: TypedFlags, server: ServerChoice['kind']) {
   const [destinations, addresses] = [listOf(flags, 'ssh'), listOf(flags, 'addresses')];
   const size = destinations.length;
   if (size % 2 === 0 || size > membersMax)
@@ -30,7 +33,7 @@ function readSsh(flags: TypedFlags) {
   if (flags.has('addresses') && (addresses.length !== size || !addresses.every(isHostAddress)))
     throw usage('--addresses needs one IP address for each host', 'list them in the order of --ssh');
   for (const values of [destinations, addresses]) refuseDuplicates(values);
-  const targets = targetsWith(size, flags);
+  const targets = targetsWith(size, flags, server);
   const other = targets.find((target) => serverOf(target).members !== size);
   if (other !== undefined)
     throw usage(
@@ -39,7 +42,7 @@ function readSsh(flags: TypedFlags) {
     );
   const disks = flags.has('disk')
     ? flags.all('disk').map(parseDiskFlag)
-    : [{ name: '', directory: flags.text('dir') ?? '/var/tmp' }];
+    : [{ name: '', directory: flags.text('dir') ?? '/var/lib/etcd' }];
   const relative = disks.find(({ directory }) => !/^\/\P{Cc}*$/u.test(directory));
   if (relative !== undefined)
     throw usage(
@@ -54,8 +57,8 @@ function isHostAddress(address: string): boolean {
 }
 
 /** `etcd@PATH` becomes `etcd:3@PATH`. */
-export function targetsWith(members: number, flags: TypedFlags): readonly string[] {
-  const targets = flags.has('target') ? flags.all('target') : ['embedded'];
+export function targetsWith(members: number, flags: TypedFlags, server: ServerChoice['kind']): readonly string[] {
+  const targets = flags.has('target') ? flags.all('target') : [server];
   return targets.map((target) => target.replace(/^(etcd|embedded)(?=@|$)/, `$1:${members}`));
 }
 

@@ -56,10 +56,13 @@ export async function runCommand(given: Typed, interrupts: Interrupts, pool: Thr
 
 /** Throws a Failure for the first mistake. */
 export async function readRequest({ positional, flags, words }: Typed): Promise<FlagRequest> {
-  const placement = flags.has('ssh') || flags.has('kube') ? readPlacement(flags) : null;
-  const options = { ...(await readRunOptions(positional, flags)), ...(placement && { targets: placement.targets }) };
-  if (options.workloadFile === '-') tellWaiting('the workload');
-  const source = await readWorkloadText(options.workloadFile);
+  const given = await readRunOptions(positional, flags);
+  if (given.workloadFile === '-') tellWaiting('the workload');
+  const source = await readWorkloadText(given.workloadFile);
+  // A suite on other hosts decides whether they are ready for etcd.
+  const server = positional.length > 1 || isSuite(source) ? 'etcd' : 'embedded';
+  const placement = flags.has('ssh') || flags.has('kube') ? readPlacement(flags, server) : null;
+  const options = { ...given, ...(placement && { targets: placement.targets }) };
   return { options, placement, source, command: repeatingCommand(words, process.env['npm_command']) };
 }
 

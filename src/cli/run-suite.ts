@@ -96,7 +96,7 @@ export function readSuitePlan({ positional, flags }: Typed, request: RunRequest)
       '--duration cannot be used with a suite whose steps have their own',
       'use --quick, or --set steps.load.set.shorten=20s',
     );
-  const targets = placement?.targets ?? targetsWith(3, flags);
+  const targets = placement?.targets ?? targetsWith(3, flags, 'embedded');
   const kept = runFlags.filter(({ name }) => flags.has(name) && !otherFlags.includes(name));
   const words = kept.flatMap(({ name, value }) =>
     value === null ? `--${name}` : flags.all(name).flatMap((text) => [`--${name}`, text]),

@@ -53,7 +53,7 @@ export interface Explanation {
 }
 
 export interface RunOptions extends Options {
-  /** A server to start, such as `etcd:3`. Default: the built-in server. */
+  /** A server to start, such as `etcd:3`. Default: etcd for a suite with `ssh` or `kube`, and otherwise the built-in server. */
   readonly target?: string;
   /** A running cluster, in place of `target`. */
   readonly endpoints?: readonly string[];
@@ -68,7 +68,7 @@ export interface RunOptions extends Options {
   };
   /** Agrees to create pods, to load hosts that already run etcd, and to download Node.js. */
   readonly yes?: boolean;
-  /** The directory whose disk the members use. */
+  /** The directory whose disk the members use. Default: `/var/lib/etcd` with `ssh`, and otherwise `out`. */
   readonly dir?: string;
   /** The parameter whose highest passing value to find. */
   readonly search?: string;

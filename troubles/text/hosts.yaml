@@ -21,6 +21,9 @@ testedDisk: '{directory} is on {devices}'
 device: '{isRoot|the root device |}{device} ({fileSystem}[, {hosts}])'
 missingDirectory: '{directory} does not exist on {missing}, so the run used the disk that it would be on: {devices}'
 untestedDisk: 'on {hosts}, another disk ({device}) is mounted at {directory}: if etcd will use it, test that directory instead'
+otherDisk:
+  problem: 'the disk at {other} may be meant for etcd, but the default directory {usual} is on another one'
+  remedy: 'run again with --dir {other}, or with --dir {usual}'
 loadFromMember: 'the load came from {host}[, because {why}]. The load generator competed with that member[, and used {used} of its {cores} cores]: to avoid that, name another host in --load-from'
 slowGenerator: 'the network may limit this load, because {why}{isSsh|: name a closer host in --load-from|}'
 path:

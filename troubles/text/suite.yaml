@@ -110,7 +110,7 @@ specification:
 untested:
   title: Not tested
   local: all members shared this host and its disk, so no network was tested
-  builtIn: under heavy load, the built-in server needs less CPU than etcd
+  builtIn: only a suite with etcd shows whether hosts are ready, because under heavy load the built-in server needs less CPU
   quick: quick checks miss rare stalls, and give no specification
   credits: a run this short cannot see a volume or a CPU run out of burst credits
   others: backups, defragmentation, upgrades, and the other processes that these hosts will run

@@ -62,7 +62,7 @@ export class Binaries {
     if (without.length > 0) {
       const local = await findProgram('etcd');
       if (local !== null) return this.#from('etcd', local, hosts);
-      const message = `${flag}: etcd was not found in PATH on ${formatList(without)}, or on this host`;
+      const message = `etcd was not found in PATH on ${formatList(without)}, or on this host`;
       throw new Failure('ETCD_MISSING', message, { remedy: etcdRemedy, exitCode: ExitCode.unreachable });
     }
     if (new Set(hosts.map(({ etcdVersion }) => etcdVersion)).size <= 1) return new Map();

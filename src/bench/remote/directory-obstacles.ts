@@ -49,7 +49,7 @@ function unwritable(disk: HostDisk, user: string, kind: Kind): Failure {
   const parent = disk.parent === disk.real ? disk.directory : disk.parent;
   const message = `cannot create a directory in ${parent} (${error})`;
   if (kind !== 'ssh') return new Failure('HOST_SETUP', message, { remedy: 'use a StorageClass that supports fsGroup' });
-  if (error !== 'permission denied') return new Failure('HOST_SETUP', message, { remedy: 'choose another directory' });
+  if (error !== 'permission denied') return new Failure('HOST_SETUP', message, { remedy: 'pass another directory with --dir' });
   const own = shellLine([posix.join(parent, 'bench')]);
   const chmod = (mode: string): string => (isPrivate ? ` && sudo chmod ${mode} ${shellLine([parent])}` : '');
   const [create, undo] = [
@@ -57,6 +57,6 @@ function unwritable(disk: HostDisk, user: string, kind: Kind): Failure {
     `sudo rmdir ${own}${chmod('o-x')}`,
   ];
   return new Failure('HOST_SETUP', message, {
-    remedy: `log in as a user with passwordless sudo, or have an administrator run "${create}" there, and test ${own} instead (to undo: "${undo}")`,
+    remedy: `log in as a user with passwordless sudo, or have an administrator run "${create}" there, and run again with --dir ${own} (to undo: "${undo}")`,
   });
 }

@@ -20,7 +20,7 @@ export function setupNotes(survey: PlacementSurvey, rounds: readonly RoundResult
   return [...hosts[0]!.disks.map((_, i) => describeDisk(hosts, i)), ...costOfGenerator(survey, rounds)];
 }
 
-function describeDisk(hosts: readonly HostSurvey[], index: number): string {
+export function describeDisk(hosts: readonly HostSurvey[], index: number): string {
   const { directory } = hosts[0]!.disks[index]!;
   const missing = hosts.filter(({ disks }) => disks[index]!.ancestor !== undefined);
   const groups = groupHosts(hosts, ({ disks }) => {

@@ -88,6 +88,8 @@ export type PlacementOptions = Pick<Testbed, 'disks' | 'ports'> & {
   /** The path or version of the Node.js to upload. */
   readonly node: string | null;
   readonly isConfirmed: boolean;
+  /** Neither `--dir` nor `--disk` came with `--ssh`. */
+  readonly isDefaultDisk: boolean;
 } & (({ readonly kind: 'ssh' } & SshHosts) | KubeOptions);
 
 export interface KubeOptions extends KubectlOptions, PodOptions {

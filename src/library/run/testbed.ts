@@ -1,7 +1,9 @@
 /** Sets up the hosts of `bench run --ssh` or `--kube`: shells, the preflight, agents, the survey, and the server's binary. */
 import { randomBytes } from 'node:crypto';
+import { usage } from '../../base/failure.ts';
 import { formatBytes, formatList } from '../../base/figures.ts';
 import { kubernetesQuantity } from '../../base/quantity.ts';
+import { shellLine } from '../../base/shell-line.ts';
 import { smallestBytes } from '../../bench/plan/planned-bytes.ts';
 import { versionIn } from '../../bench/releases/release.ts';
 import { diskBytesMin } from '../../bench/remote/directory-obstacles.ts';
@@ -21,9 +23,11 @@ import { openSshShells } from '../../bench/remote/ssh-shells.ts';
 import { surveyHosts } from '../../bench/remote/survey-hosts.ts';
 import { surveyNetwork } from '../../bench/remote/survey-network.ts';
 import { deployTestbed } from '../../bench/remote/testbed.ts';
+import type { HostSurvey } from '../../bench/result/placement.ts';
 import { findLocalServer } from '../../bench/targets/server-kind.ts';
 import { serverOf } from '../../bench/targets/targets.ts';
 import { setupWarnings } from '../../checks/compare/host-setup.ts';
+import { text } from '../../troubles/text/hosts.gen.ts';
 import type { RemoteRun } from './load.ts';
 import type { RunPlan } from './plan.ts';
 import type { KubeOptions, PlacementOptions } from './request.ts';
@@ -47,6 +51,7 @@ export async function openTestbed(
   const testbed = { ...deployed, generator };
   setup.onProgress('measuring the disks');
   const hosts = await surveyHosts(testbed, setup.signal);
+  if (options.isDefaultDisk) refuseOtherDisks(hosts);
   const survey = {
     kind: options.kind,
     generator: generator?.name ?? null,
@@ -72,6 +77,17 @@ export async function openTestbed(
       runExperiment: (...args) => runExperimentOn(generator, ...args),
     },
   };
+}
+
+/** With a disk that seems to be meant for etcd, the default directory would test the wrong one. */
+function refuseOtherDisks(hosts: readonly HostSurvey[]): void {
+  const obstacles = new Obstacles();
+  for (const { name, untested, disks } of hosts) {
+    if (untested === undefined) continue;
+    const paths = { other: shellLine([untested.directory]), usual: disks[0]!.directory };
+    obstacles.add(usage(text.otherDisk.problem(paths), text.otherDisk.remedy(paths)), name);
+  }
+  obstacles.throwIfAny();
 }
 
 function loadsOf(plans: readonly RunPlan[]) {
