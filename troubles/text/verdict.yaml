@@ -13,12 +13,13 @@ server:
 load:
   PASS: '{server} sustains workload {workload}[ on {hosts}]{isClose|, with little headroom|}[, in a test of only {shortMs}]'
   MEASURED: '{tested} was measured; workload {workload} has no thresholds to pass or fail'
-  FAIL: '{server} does not sustain workload {workload}[ on {hosts}][: {problem}]'
+  FAIL: '{server} does not sustain workload {workload}[ on {hosts}]{etcdFails|, and etcd would probably fail too|}[: {problem}]'
   INVALID: 'the load generator or its host distorted this run, so the result says nothing about {tested}'
   INCONCLUSIVE: 'this run does not show whether {server} sustains workload {workload}[ on {hosts}]'
   INTERRUPTED: this run was interrupted
   CLEANUP FAILED: 'keys written by this run may remain in {tested}'
-ceiling: '{server} sustains only {achieved} of {offered} {arePuts|puts|requests}/s[ on {hosts}][: {problem}]'
+ceiling: '{server} sustains only {achieved} of {offered} {arePuts|puts|requests}/s[ on {hosts}]{etcdFails|, and etcd would probably fail too|}[: {problem}]'
+onlyBuiltIn: '{server} sustains workload {workload}, but etcd would probably fail on this host[ (a test of only {shortMs})]'
 # By the id of the cause.
 problems:
   host-cpu: the CPUs are the bottleneck
@@ -69,10 +70,10 @@ reliablePass: 'the warnings do not put this pass in doubt: the problems that the
 estimate:
   note: '{estimate}. To measure etcd, use --target {target}'
   general: this run did not test etcd, which needs an estimated {ratio} times the CPU time of the built-in server at high rates
-  cores: "{outlook}: an estimated {cores} cores for {perSec} ({ratio} times the built-in server's), with {available} available"
+  cores: "{outlook}: an estimated {cores} cores for {perSec} ({ratio} times the built-in server's), and the load generator and other processes left {left} for the server"
   outlook:
-    short: etcd would probably need more CPU than this host has
-    close: etcd may need more CPU than this host has
+    short: etcd would probably lack CPU
+    close: etcd may lack CPU
     enough: etcd would probably have enough CPU
 noMetrics: 'disk latency and leader changes were not checked on every member: {reason}'
 maintenance: the {count||longest }{kind} took {tookMs} on the server[, with {faults} major page faults][, and requests around that time took up to {slowestMs}]

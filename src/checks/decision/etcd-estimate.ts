@@ -1,4 +1,5 @@
 /** What a run against the built-in server implies for etcd, which needs more CPU time for the same requests. */
+import { peakCpuUsage } from '../../bench/result/cpu-usage.ts';
 import { text as verdictText } from '../../troubles/text/verdict.gen.ts';
 import type { TargetEvidence } from './decision.ts';
 
@@ -15,7 +16,7 @@ const measured = [
   { perSec: 15_000, ratio: 2.5 },
 ] as const;
 
-/** The ratio depends on the host and the workload, so an estimate within this factor of the available cores decides nothing. */
+/** On other CPUs, the ratio is up to this many times as high. */
 const uncertainty = 1.5;
 
 /** The value of `--target` that repeats this run with etcd. Null unless the run tested only the built-in server. */
@@ -25,19 +26,36 @@ export function etcdTargetFor({ result, target }: TargetEvidence): string | null
   return members > 1 ? `etcd:${members}` : 'etcd';
 }
 
-export function estimateForEtcd({ summary, result, environment, rounds, target }: TargetEvidence): string {
+export function estimateForEtcd(evidence: TargetEvidence): string {
+  const need = etcdNeed(evidence);
+  if (need === null) return text.general(measured.at(-1)!);
+  const { cores, left, ratio, perSec, outlook } = need;
+  const figures = { cores: rough(cores), left: rough(left), ratio: ratio.toFixed(1), perSec };
+  return text.cores({ ...figures, outlook: text.outlook[outlook] });
+}
+
+export function etcdWouldFail(evidence: TargetEvidence): boolean {
+  return etcdTargetFor(evidence) !== null && etcdNeed(evidence)?.outlook === 'short';
+}
+
+/** Null unless the run measured the CPU time of a single target on this host. */
+function etcdNeed({ summary, result, environment: { cpuCount }, rounds, target }: TargetEvidence) {
   const isComparison = result.targets.filter(({ confirms }) => confirms === undefined).length > 1;
-  const { achievedPerSec: perSec, server, generator } = summary;
-  if (isComparison || target.placement || !perSec || !server.cpuUsPerOp) return text.general(measured.at(-1)!);
+  const { achievedPerSec, offeredPerSec, server } = summary;
+  if (isComparison || target.placement || !achievedPerSec || !server.cpuUsPerOp) return null;
+  const perSec = offeredPerSec ?? achievedPerSec;
   const ratio = ratioAt(perSec);
   const cores = (ratio * server.cpuUsPerOp * perSec) / 1e6;
   const processes = rounds.flatMap((round) => round.server.series.flatMap(({ process = [] }) => process));
   // The members inherit the cgroup and the CPU affinity of bench.
   const allowed = processes.flatMap(({ cpus, cpuLimit }) => [cpus, cpuLimit?.cores ?? cpus]);
-  const available = Math.max(0, Math.min(environment.cpuCount, ...allowed) - (generator.cpuCores ?? 0));
-  const outlook = cores > uncertainty * available ? 'short' : uncertainty * cores < available ? 'enough' : 'close';
-  const figures = { cores: rough(cores), available: rough(available), ratio: ratio.toFixed(1), perSec };
-  return text.cores({ ...figures, outlook: text.outlook[outlook] });
+  const { generator, rest } = peakCpuUsage(rounds, target.sharesHost, cpuCount);
+  const most = Math.max(0, Math.min(cpuCount, ...allowed) - (generator ?? 0));
+  const left = Math.max(0, Math.min(most, cpuCount - (generator ?? 0) - (rest ?? 0)));
+  // etcd would win some CPU time from other processes, but none beyond the host's.
+  const isShort = cores > Math.min(most, uncertainty * left);
+  const outlook = isShort ? 'short' : uncertainty * cores < left ? 'enough' : 'close';
+  return { cores, left, ratio, perSec, outlook } as const;
 }
 
 /** Linear between the measured rates, and constant beyond them. */

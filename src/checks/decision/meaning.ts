@@ -9,7 +9,7 @@ import type { Finding } from '../check.ts';
 import type { RunCause, TargetVerdict, VerdictWord } from '../verdict.ts';
 import type { TargetEvidence } from './decision.ts';
 import { drillProblem } from './drill-answer.ts';
-import { estimateForEtcd, etcdTargetFor } from './etcd-estimate.ts';
+import { estimateForEtcd, etcdTargetFor, etcdWouldFail } from './etcd-estimate.ts';
 import { upgradeMeaning, upgradeNotes } from './upgrade-answer.ts';
 import { workloadName } from './workload-name.ts';
 import { drillsOf } from '../run/drill-checks.ts';
@@ -63,16 +63,21 @@ export function meaningOf(
   if (workload.events.length > 0 && (verdict === 'PASS' || verdict === 'FAIL' || verdict === 'INCONCLUSIVE'))
     return text.drill[verdict]({ ...values, problem: causes[0]?.headline ?? drillProblem(evidence) });
   if (verdict === 'FAIL') return failureHeadline(causes, evidence);
-  if (verdict === 'PASS' && summary.errors > 0) return text.passedWithErrors(values);
   const roundMs = summary.measuredMs / summary.rounds;
   const shortMs = roundMs < sustainedMsMin ? roundMs : null;
+  if (verdict === 'PASS' && etcdWouldFail(evidence)) return text.onlyBuiltIn({ ...values, shortMs });
+  if (verdict === 'PASS' && summary.errors > 0) return text.passedWithErrors(values);
   return verdict === 'INTERRUPTED' ? text.load.INTERRUPTED : text.load[verdict]({ ...values, shortMs });
 }
 
 function failureHeadline(causes: readonly RunCause[], evidence: TargetEvidence): string {
   const { workload, thresholds, summary } = evidence;
+  const etcdFails = etcdWouldFail(evidence);
   const values = {
     ...serverOf(evidence),
+    // The estimate is always about this host, and must fit on the first line.
+    ...(etcdFails && { hosts: null }),
+    etcdFails,
     workload: workloadName(workload, evidence.result.overrides),
     problem: causes[0]?.headline,
   };
