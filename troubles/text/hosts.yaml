@@ -19,7 +19,7 @@ generator: the load generator
 neverLed: '{hosts} did not lead a whole round, and a quorum can hide a slow follower'
 testedDisk: '{directory} is on {devices}'
 device: '{isRoot|the root device |}{device} ({fileSystem}[, {hosts}])'
-missingDirectory: '{directory} does not exist on {missing}, so the run used the disk that it would be on: {devices}'
+missingDirectory: '{directory} does not exist on {missing}, so the run uses the disk that it would be on: {devices}'
 untestedDisk: 'on {hosts}, another disk ({device}) is mounted at {directory}: if etcd will use it, test that directory instead'
 otherDisk:
   problem: 'the disk at {other} may be meant for etcd, but the default directory {usual} is on another one'

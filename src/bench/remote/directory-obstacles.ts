@@ -49,7 +49,8 @@ function unwritable(disk: HostDisk, user: string, kind: Kind): Failure {
   const parent = disk.parent === disk.real ? disk.directory : disk.parent;
   const message = `cannot create a directory in ${parent} (${error})`;
   if (kind !== 'ssh') return new Failure('HOST_SETUP', message, { remedy: 'use a StorageClass that supports fsGroup' });
-  if (error !== 'permission denied') return new Failure('HOST_SETUP', message, { remedy: 'pass another directory with --dir' });
+  if (error !== 'permission denied')
+    return new Failure('HOST_SETUP', message, { remedy: 'pass another directory with --dir' });
   const own = shellLine([posix.join(parent, 'bench')]);
   const chmod = (mode: string): string => (isPrivate ? ` && sudo chmod ${mode} ${shellLine([parent])}` : '');
   const [create, undo] = [

@@ -20,7 +20,12 @@ export function setupNotes(survey: PlacementSurvey, rounds: readonly RoundResult
   return [...hosts[0]!.disks.map((_, i) => describeDisk(hosts, i)), ...costOfGenerator(survey, rounds)];
 }
 
-export function describeDisk(hosts: readonly HostSurvey[], index: number): string {
+/** Empty if the first directory exists on all hosts. */
+export function describeMissingDirectory(hosts: readonly HostSurvey[]): readonly string[] {
+  return hosts.some(({ disks }) => disks[0]?.ancestor !== undefined) ? [describeDisk(hosts, 0)] : [];
+}
+
+function describeDisk(hosts: readonly HostSurvey[], index: number): string {
   const { directory } = hosts[0]!.disks[index]!;
   const missing = hosts.filter(({ disks }) => disks[index]!.ancestor !== undefined);
   const groups = groupHosts(hosts, ({ disks }) => {

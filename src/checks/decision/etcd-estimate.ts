@@ -34,8 +34,13 @@ export function estimateForEtcd(evidence: TargetEvidence): string {
   return text.cores({ ...figures, outlook: text.outlook[outlook] });
 }
 
+/** A closed loop would only slow down, which its thresholds may allow. */
 export function etcdWouldFail(evidence: TargetEvidence): boolean {
-  return etcdTargetFor(evidence) !== null && etcdNeed(evidence)?.outlook === 'short';
+  return (
+    evidence.summary.offeredPerSec !== null &&
+    etcdTargetFor(evidence) !== null &&
+    etcdNeed(evidence)?.outlook === 'short'
+  );
 }
 
 /** Null unless the run measured the CPU time of a single target on this host. */

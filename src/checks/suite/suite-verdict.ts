@@ -5,7 +5,7 @@ import { shellLine, withFlag } from '../../base/shell-line.ts';
 import type { SuiteResult } from '../../bench/result/suite.ts';
 import { text } from '../../troubles/text/suite.gen.ts';
 import type { Answer } from '../answer.ts';
-import { describeDisk } from '../compare/host-setup.ts';
+import { describeMissingDirectory } from '../compare/host-setup.ts';
 import { etcdDefaults } from '../compare/timeout-figures.ts';
 import { type Criterion, hostNames, type Shortfall } from './criterion.ts';
 import { hostCriteria, hostFindings, storageCriteria } from './host-criteria.ts';
@@ -119,8 +119,7 @@ function headlineOf(
 function untested({ placement, isEtcd, isQuick }: SuiteResult): readonly string[] {
   const applies = { local: placement === null, builtIn: !isEtcd, quick: isQuick, credits: true, others: true };
   const gaps = (Object.keys(applies) as (keyof typeof applies)[]).filter((gap) => applies[gap]);
-  const isMissing = placement?.hosts.some(({ disks }) => disks[0]?.ancestor !== undefined);
-  return [...(isMissing ? [describeDisk(placement!.hosts, 0)] : []), ...gaps.map((gap) => text.untested[gap])];
+  return [...describeMissingDirectory(placement?.hosts ?? []), ...gaps.map((gap) => text.untested[gap])];
 }
 
 function specificationOf(steps: readonly JudgedStep[], criteria: readonly Criterion[]): SuiteVerdict['specification'] {

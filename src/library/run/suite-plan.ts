@@ -53,7 +53,8 @@ export async function planSuite(suite: Suite, request: SuiteRequest): Promise<Su
   }
   const rates = steps.map(({ run }) => (run && isFixedLoad(run.experiment) ? measuredRate(run.workload) : 0));
   const estimatedMs = sum(steps, (step) => estimateMs(step, request.placement?.size ?? 0)) || null;
-  return { suite, request, steps, estimatedMs, load: load && describeLoads(steps), neededPerSec: rates.find(Boolean) ?? 0 };
+  const neededPerSec = rates.find(Boolean) ?? 0;
+  return { suite, request, steps, estimatedMs, neededPerSec, load: load && describeLoads(steps) };
 }
 
 function describeLoads(steps: readonly PlannedStep[]): string | null {

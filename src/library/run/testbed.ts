@@ -26,7 +26,7 @@ import { deployTestbed } from '../../bench/remote/testbed.ts';
 import type { HostSurvey } from '../../bench/result/placement.ts';
 import { findLocalServer } from '../../bench/targets/server-kind.ts';
 import { serverOf } from '../../bench/targets/targets.ts';
-import { setupWarnings } from '../../checks/compare/host-setup.ts';
+import { describeMissingDirectory, setupWarnings } from '../../checks/compare/host-setup.ts';
 import { text } from '../../troubles/text/hosts.gen.ts';
 import type { RemoteRun } from './load.ts';
 import type { RunPlan } from './plan.ts';
@@ -51,7 +51,7 @@ export async function openTestbed(
   const testbed = { ...deployed, generator };
   setup.onProgress('measuring the disks');
   const hosts = await surveyHosts(testbed, setup.signal);
-  if (options.isDefaultDisk) refuseOtherDisks(hosts);
+  if (options.isDefaultDisk) checkDefaultDisk(hosts, setup);
   const survey = {
     kind: options.kind,
     generator: generator?.name ?? null,
@@ -80,7 +80,7 @@ export async function openTestbed(
 }
 
 /** With a disk that seems to be meant for etcd, the default directory would test the wrong one. */
-function refuseOtherDisks(hosts: readonly HostSurvey[]): void {
+function checkDefaultDisk(hosts: readonly HostSurvey[], { warn }: Setup): void {
   const obstacles = new Obstacles();
   for (const { name, untested, disks } of hosts) {
     if (untested === undefined) continue;
@@ -88,6 +88,7 @@ function refuseOtherDisks(hosts: readonly HostSurvey[]): void {
     obstacles.add(usage(text.otherDisk.problem(paths), text.otherDisk.remedy(paths)), name);
   }
   obstacles.throwIfAny();
+  for (const line of describeMissingDirectory(hosts)) warn(line);
 }
 
 function loadsOf(plans: readonly RunPlan[]) {
