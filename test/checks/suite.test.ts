@@ -90,7 +90,9 @@ it('ranks two suites only if they ran the same load', () => {
     word: 'NOT SURE',
     meaning: 'A has the verdict PASS, and B has FAIL',
   });
-  expect(compareSuites(side('A', pass), side('B', { ...fail, load: pass.load })).word).toBe('WORSE');
+  expect(compareSuites(side('A', pass), side('B', { ...fail, load: pass.load })).word).toBe('NOT SURE');
+  const strict = { ...pass, limits: { ...pass.limits, 'fsync-p99': 0.01 }, binding: ['fsync-p99'] };
+  expect(compareSuites(side('A', pass), side('B', strict)).word).toBe('WORSE');
 });
 
 it('keeps the names of hosts text', async () => {

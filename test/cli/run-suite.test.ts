@@ -13,7 +13,7 @@ const plan = async (line: string) => readSuitePlan(typed(line.split(' ')), await
 it.each([
   ['--set nodes=500', '500 Kubernetes nodes'],
   ['--set load=m --rate 500', 'workload m at 500/s'],
-  ['--set load=workloads/s.yaml --quick', 'workload s'],
+  ['--set load=workloads/s.yaml --quick', 'workload s.yaml'],
 ])('plans %s as ordinary runs', async (flags, load) => {
   const suite = await plan(`preproduction --ssh a,b,c --target etcd ${flags}`);
   expect(suite.load).toBe(load);
@@ -22,6 +22,17 @@ it.each([
     const alone = await planRun(await readRequest(typed(command.slice(command.indexOf('run') + 1))));
     expect(alone).toMatchObject({ workload, rounds, placement: { size: 3 } });
   }
+});
+
+it.each([
+  ['preproduction --ssh a,b,c', 'etcd'],
+  ['preproduction --kube', 'etcd'],
+  ['s m --ssh a,b,c', 'etcd'],
+  ['preproduction --ssh a,b,c --target embedded', 'embedded'],
+  ['preproduction', 'embedded'],
+])('runs %s against %s', async (line, kind) => {
+  const { steps } = await plan(line);
+  expect(new Set(steps.flatMap(({ run }) => run?.targets[0]!.kind ?? []))).toEqual(new Set([kind]));
 });
 
 it("gives every step the server's flags, and only headroom a higher rate", async () => {

@@ -41,7 +41,7 @@ beforeAll(() => {
 it('downloads nothing unasked, and lists every obstacle before it uploads', async () => {
   drop('h2', 'tcp dport 23791');
   const before = receivedBytes();
-  const { code, stderr } = await attempt('s --ssh guest@h1,guest@h2,nobody@h3 --target etcd --dir /var/lib/etcd');
+  const { code, stderr } = await attempt('s --ssh guest@h1,guest@h2,nobody@h3 --target etcd');
   expect(
     stderr
       .trim()
@@ -93,9 +93,7 @@ it('tells a user without sudo how to test a private directory', async () => {
   const args = light.replace('h1,h2,h3', 'guest@h1');
   const [create, undo] = (await attempt(args)).stderr.match(/(?<=")sudo [^"]+/g)!;
   on('h1', create);
-  expect((await attempt(args.replace('/var/lib/etcd', '$&/bench'))).text).toContain(
-    '/var/lib/etcd/bench is on /dev/loop',
-  );
+  expect((await attempt(`${args} --dir /var/lib/etcd/bench`)).text).toContain('/var/lib/etcd/bench is on /dev/loop');
   expect(on('h1', `${undo}; stat -c %a /var/lib/etcd; ls -A /var/lib/etcd`)).toBe('700');
 });
 

@@ -5,6 +5,7 @@ import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished } from 'vitest';
 import type { RunResult } from '../../src/bench/result/result.ts';
+import type { SuiteDocument } from '../../src/bench/result/suite.ts';
 import type { SuiteVerdict } from '../../src/checks/suite/suite-answer.ts';
 import type { VerdictDocument } from '../../src/checks/verdicts/verdict-document.ts';
 import { main, start } from '../tools/bench.ts';
@@ -106,6 +107,7 @@ const childOf = (pid: number) => Number(execFileSync('pgrep', ['-oP', String(pid
 
 type Files = {
   'summary.json': Pick<SuiteVerdict, 'verdict' | 'criteria' | 'specification'>;
+  'suite.json': SuiteDocument;
   'result.json': RunResult;
   'verdict.json': VerdictDocument;
 };

@@ -18,7 +18,7 @@ it('notices a disk that is mounted below the directory', async () => {
 it('accepts a directory that does not exist, and does not create it', async () => {
   const { text, read } = await run(`s --ssh h1 --dir /mnt/a/$(id)';/etcd ${short}`);
   expect(text).toContain(
-    "/mnt/a/$(id)';/etcd does not exist on h1, so the run used the disk that it would be on: /dev/loop",
+    "/mnt/a/$(id)';/etcd does not exist on h1, so the run uses the disk that it would be on: /dev/loop",
   );
   expect(on('h1', 'ls -A /mnt/a')).toBe('');
   expect(read('result.json').targets[0]).toMatchObject({ sharesHost: false, placement: { generator: null } });

@@ -83,9 +83,9 @@ it('stops before it fills a disk', async () => {
 it.each([
   ['s --ssh h1 --dir /usr', 'h1: cannot create a directory in /usr'],
   ["s --ssh h1 --dir /etc/hosts/$(id)';", 'h1: cannot create a directory in /etc/hosts (not a directory)'],
-  ['s --ssh h1 --node /etc/hostname', 'but /etc/hostname is not a Linux binary'],
-  ['s --ssh h1 --node /bin/false', 'h1: Node.js does not run'],
-  ['s --ssh h1 --addresses 192.0.2.2', 'h1: no interface has the address 192.0.2.2'],
+  ['s --ssh h1 --dir /mnt/a --node /etc/hostname', 'but /etc/hostname is not a Linux binary'],
+  ['s --ssh h1 --dir /mnt/a --node /bin/false', 'h1: Node.js does not run'],
+  ['s --ssh h1 --dir /mnt/a --addresses 192.0.2.2', 'h1: no interface has the address 192.0.2.2'],
 ])('refuses %s in one line', async (args, line) => {
   const { code, stderr } = await run(`${args} --target etcd`);
   expect(stderr.trim().split('\n')).toEqual([expect.stringContaining(line)]);

@@ -5,7 +5,7 @@ import { change, drop, inLab, leftovers, limitDisk, limitMemory, run, shape, sta
 
 useLab();
 
-const suite = 'preproduction --ssh h1,h2,h3 --target etcd --dir /mnt/a';
+const suite = 'preproduction --ssh h1,h2,h3 --dir /mnt/a';
 
 afterEach(() => {
   if (process.env['RECORD']) cpSync(inLab('results'), process.env['RECORD'], { recursive: true });

@@ -57,9 +57,17 @@ it('estimates what a run of the built-in server implies for etcd', () => {
     /enough CPU: an estimated .*\n.*run s --target etcd\n/,
   );
   const targets = xl.result.targets.map((target) => ({ ...target, kind: 'embedded' as const }));
-  expect(summaryOf(reportOf({ ...xl.result, targets }))).toMatch(/may need more CPU .* --target etcd/);
-  const environment = { ...xl.result.environment, cpuCount: 1 };
-  expect(summaryOf(reportOf({ ...xl.result, targets, environment }))).toMatch(/probably need more CPU/);
+  const firstLine = (result: typeof xl.result) => summaryOf(reportOf(result), 100).split('\n')[0];
+  expect(firstLine({ ...xl.result, targets })).toMatch(/^FAIL .*etcd would probably fail/);
+  const workload = { ...xl.result.workload, thresholds: { maxErrorFraction: 1 } };
+  expect(firstLine({ ...xl.result, targets, workload })).toMatch(/^PASS .*etcd would probably fail/);
+  expect(firstLine({ ...xl.result, workload })).not.toContain('probably');
+  expect(firstLine(load('docs/examples/recorded/run-s').result)).not.toContain('probably');
+});
+
+it('leaves etcd no cores that other processes used', () => {
+  // Of 2 CPUs, the load generator used 0.2 cores, and everything else 0.62.
+  expect(summaryOf(load('docs/examples/recorded/run-s'))).toContain('left 1.2 for the server');
 });
 
 it.each(['run-s', 'run-xl', 'timeouts', 'disk-placement', 'leader-loss', 'gate'])('fits %s on a screen', (name) => {
