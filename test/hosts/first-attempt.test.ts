@@ -49,8 +49,8 @@ it('downloads nothing unasked, and lists every obstacle before it uploads', asyn
       .map((line) => line.split(';')[0]),
   ).toEqual([
     'bench: 5 problems prevent the run:',
-    expect.stringContaining('etcd was not found in PATH on h1 and h2, or on this host'),
     expect.stringContaining('nobody@h3'),
+    expect.stringContaining('etcd was not found in PATH on h1 and h2, or on this host'),
     expect.stringContaining('h1 cannot reach h2 at 192.0.2.2 port 23791'),
     expect.stringContaining('h1 and h2: cannot create a directory in /var/lib/etcd'),
     expect.stringContaining('your Node.js does not run on h1 and h2'),
