@@ -41,7 +41,7 @@ beforeAll(() => {
 it('downloads nothing unasked, and lists every obstacle before it uploads', async () => {
   drop('h2', 'tcp dport 23791');
   const before = receivedBytes();
-  const { code, stderr } = await attempt('s --ssh guest@h1,guest@h2,nobody@h3 --target etcd --dir /var/lib/etcd');
+  const { code, stderr } = await attempt('s --ssh guest@h1,guest@h2,nobody@h3 --target etcd');
   expect(
     stderr
       .trim()
@@ -49,8 +49,8 @@ it('downloads nothing unasked, and lists every obstacle before it uploads', asyn
       .map((line) => line.split(';')[0]),
   ).toEqual([
     'bench: 5 problems prevent the run:',
-    expect.stringContaining('etcd was not found in PATH on h1 and h2, or on this host'),
     expect.stringContaining('nobody@h3'),
+    expect.stringContaining('etcd was not found in PATH on h1 and h2, or on this host'),
     expect.stringContaining('h1 cannot reach h2 at 192.0.2.2 port 23791'),
     expect.stringContaining('h1 and h2: cannot create a directory in /var/lib/etcd'),
     expect.stringContaining('your Node.js does not run on h1 and h2'),
@@ -93,9 +93,7 @@ it('tells a user without sudo how to test a private directory', async () => {
   const args = light.replace('h1,h2,h3', 'guest@h1');
   const [create, undo] = (await attempt(args)).stderr.match(/(?<=")sudo [^"]+/g)!;
   on('h1', create);
-  expect((await attempt(args.replace('/var/lib/etcd', '$&/bench'))).text).toContain(
-    '/var/lib/etcd/bench is on /dev/loop',
-  );
+  expect((await attempt(`${args} --dir /var/lib/etcd/bench`)).text).toContain('/var/lib/etcd/bench is on /dev/loop');
   expect(on('h1', `${undo}; stat -c %a /var/lib/etcd; ls -A /var/lib/etcd`)).toBe('700');
 });
 

@@ -3,9 +3,11 @@ thisHost: this host
 load:
   nodes: '{nodes} Kubernetes {nodes|node|nodes}'
   workload: workload {name}
+  timed: '{name}[ (tested for {changedMs})]'
 headline:
   ready: '{hosts} {hosts|is|are} ready for {load}[, with {warnings} {warnings|warning|warnings}]'
   passed: '{server} on {hosts} passed the {isQuick|quick checks|checks}[ for {load}][, with {warnings} {warnings|warning|warnings}]'
+  measured: '{server} on {hosts} was measured; no step has thresholds to pass or fail'
   notReady: '{hosts} {hosts|is|are} not ready for {load}: {problem}'
   failed: '{server} on {hosts} failed the checks[ for {load}]: {problem}'
   undecided: 'the checks of {hosts} are incomplete: {problem}'
@@ -92,6 +94,9 @@ timeouts:
 step:
   unmeasured: the run was {isInvalid|distorted by the load generator or its host|inconclusive}
   problem: 'in the step {name}, {meaning}'
+  noThresholds: the workload has no thresholds
+  addThresholds: Give the workload of this step thresholds, and run the suite again.
+  noLimit: none
   tooLow: the search reached {foundPerSec}, but the load needs {neededPerSec}
 figure:
   rate: throughput
@@ -101,11 +106,11 @@ figure:
 specification:
   title: Specification for each member
   flags: 'pass {flags} to etcd'
-  none: none, because only a full suite that etcd passes can size the hosts
+  none: none, because only a full suite that etcd passes, with a single load, can size the hosts
 untested:
   title: Not tested
   local: all members shared this host and its disk, so no network was tested
-  builtIn: under heavy load, the built-in server needs less CPU than etcd
+  builtIn: only a suite with etcd shows whether hosts are ready, because under heavy load the built-in server needs less CPU
   quick: quick checks miss rare stalls, and give no specification
   credits: a run this short cannot see a volume or a CPU run out of burst credits
   others: backups, defragmentation, upgrades, and the other processes that these hosts will run
