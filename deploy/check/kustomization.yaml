@@ -1,9 +1,14 @@
-# Runs an hourly check, a continuous check and a weekly test restore against an etcd cluster.
+# Runs an hourly check and a continuous check against an etcd cluster.
 # Follow the setup steps in docs/monitor.md, then run: kubectl apply -k deploy/check
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: etcd-check
-resources: [namespace.yaml, cronjob.yaml, cronjob-try.yaml, deployment.yaml] # add podmonitor.yaml for the Prometheus Operator
+resources:
+  - namespace.yaml
+  - cronjob.yaml
+  - deployment.yaml
+  # - podmonitor.yaml # for the Prometheus Operator
+  # - cronjob-try.yaml # a weekly test restore, which writes every Secret of the cluster to a node's disk
 images:
   - name: quorumbench
     newName: registry.example.com/quorumbench # replace with your image

@@ -37,9 +37,12 @@ it.each(['cronjob', 'cronjob-try'])('%s runs as the user of the image, without r
   expect(parse(deployed(`check/${name}.yaml`))).toMatchObject({
     spec: { jobTemplate: { spec: { backoffLimit: 0, template } } },
   });
-  expect(parse(deployed('check/kustomization.yaml'))).toMatchObject({
-    resources: expect.arrayContaining([`${name}.yaml`]) as unknown,
-  });
+});
+
+it('checks the cluster by default, and saves no snapshot to a node', () => {
+  const { resources } = parse(deployed('check/kustomization.yaml')) as { resources: readonly string[] };
+  expect(resources).toEqual(expect.arrayContaining(['cronjob.yaml', 'deployment.yaml']));
+  expect(resources.filter((file) => /snapshot save|--backup|--upgrade-to/.test(deployed(`check/${file}`)))).toEqual([]);
 });
 
 it('watches the cluster once, with the certificates of the check, and where Prometheus finds it', () => {
