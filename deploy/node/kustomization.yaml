@@ -2,7 +2,7 @@
 # Never use it as the datastore of the Kubernetes cluster that runs it.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
-resources: [service.yaml, statefulset.yaml, poddisruptionbudget.yaml]
+resources: [service.yaml, statefulset.yaml, poddisruptionbudget.yaml, networkpolicy.yaml]
 images:
   - name: quorumbench
     newName: registry.example.com/quorumbench # replace with your image

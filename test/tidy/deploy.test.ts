@@ -78,6 +78,20 @@ it('drains one member at a time, which leaves a quorum, and finds the members', 
   });
 });
 
+it('admits only its own namespace to the members, which have no authentication', () => {
+  const { resources } = parse(deployed('node/kustomization.yaml')) as { resources: readonly string[] };
+  expect(resources).toContain('networkpolicy.yaml');
+  const { selector } = (parse(deployed('node/statefulset.yaml')) as { spec: { selector: object } }).spec;
+  expect((parse(deployed('node/networkpolicy.yaml')) as { spec: object }).spec).toEqual({
+    podSelector: selector,
+    policyTypes: ['Ingress'],
+    ingress: [
+      { ports: [{ port: 2379 }], from: [{ podSelector: {} }] },
+      { ports: [{ port: 2380 }], from: [{ podSelector: selector }] },
+    ],
+  });
+});
+
 it.each(['node/statefulset.yaml', 'check/deployment.yaml', 'check/cronjob.yaml'])(
   '%s listens where a pod has IPv4 or IPv6, and puts no address of a pod into a URL',
   (path) => {
