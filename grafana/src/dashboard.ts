@@ -15,6 +15,8 @@ import type { Builder } from '@grafana/grafana-foundation-sdk/cog';
 import { datasource } from './panels.ts';
 
 const tag = 'quorumbench';
+/** The data source in `provisioning`. If it does not exist, Grafana selects its first Prometheus data source. */
+const provisionedSource = { text: 'quorumbench', value: 'quorumbench-prometheus' };
 
 export interface Row {
   /** None for the panels above the first row. */
@@ -40,7 +42,9 @@ export function dashboard({ uid, title, help, from, refresh, rows }: Page): Dash
     .time({ from, to: 'now' })
     .refresh(refresh)
     .tooltip(DashboardCursorSync.Crosshair)
-    .withVariable(new DatasourceVariableBuilder('datasource').label('Data source').type('prometheus'))
+    .withVariable(
+      new DatasourceVariableBuilder('datasource').label('Data source').type('prometheus').current(provisionedSource),
+    )
     .withVariable(labelVariable('job', 'Job', 'label_values(etcd_server_has_leader, job)'))
     .withVariable(
       labelVariable('namespace', 'Namespace', 'label_values(etcd_server_has_leader{job="$job"}, namespace)'),

@@ -2,10 +2,11 @@
 import type { Panel } from '@grafana/grafana-foundation-sdk/dashboard';
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
 
 interface DashboardFile {
   readonly panels: readonly Panel[];
-  readonly templating: { readonly list: readonly { readonly name: string }[] };
+  readonly templating: { readonly list: readonly { readonly name: string; readonly current?: object }[] };
 }
 
 const folder = new URL('../../grafana/dashboards/', import.meta.url);
@@ -15,6 +16,16 @@ const dashboards = readdirSync(folder).map((path) => {
 });
 
 it('there are dashboards', () => expect(dashboards.length).toBeGreaterThan(0));
+
+const provisioning = parse(readFileSync(new URL('../provisioning/datasources/quorumbench.yml', folder), 'utf8')) as {
+  readonly datasources: readonly [{ readonly name: string; readonly uid: string }];
+};
+
+it("provisions a data source that replaces none of the user's, and is not the default", () => {
+  const own = expect.stringMatching(/^quorumbench/) as unknown;
+  expect(provisioning.datasources).toMatchObject([{ name: own, uid: own, isDefault: false }]);
+  expect(provisioning).not.toHaveProperty('deleteDatasources');
+});
 
 describe.each(dashboards)('$path', ({ text, dashboard: { panels, templating } }) => {
   const shown = panels.filter(({ type }) => type !== 'row');
@@ -31,6 +42,11 @@ describe.each(dashboards)('$path', ({ text, dashboard: { panels, templating } })
   it('takes its data source from the variable', () => {
     const uids = [...text.matchAll(/"uid": "([^"]+)"/g)].map(([, uid]) => uid!);
     expect(new Set(uids.filter((uid) => !uid.startsWith('quorumbench-')))).toEqual(new Set(['${datasource}']));
+  });
+
+  it('opens with the provisioned data source', () => {
+    const [{ name: text, uid: value }] = provisioning.datasources;
+    expect(templating.list.find(({ name }) => name === 'datasource')!.current).toEqual({ text, value });
   });
 
   it('uses only variables that it has', () => {

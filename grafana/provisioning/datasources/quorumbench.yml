@@ -1,6 +1,9 @@
 apiVersion: 1
 datasources:
-  - name: Prometheus
+  # Provisioning overwrites an existing data source of the same name, so this one has a name of its own.
+  - name: quorumbench
+    uid: quorumbench-prometheus
+    isDefault: false
     type: prometheus
     access: proxy
     url: http://127.0.0.1:9090
