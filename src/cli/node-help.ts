@@ -15,10 +15,9 @@ export const nodeUsage = `Usage:
     Read the configuration from a YAML or JSON file.
     Other flags and environment variables are ignored.
 
-  bench node --restore FILE [flags]
+  bench node --restore FILE --bump-revision 1000000000 --mark-compacted [flags]
     Start a new cluster from a snapshot. Every member needs the same file.
-    Add --bump-revision 1000000000 --mark-compacted so that clients never see
-    the revision decrease.
+    The bump keeps clients from seeing the revision decrease.
 
   bench node --help
     Show all flags.

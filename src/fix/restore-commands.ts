@@ -1,6 +1,6 @@
 /** The shell commands of a restore. Each list is one `&&` chain that checks its preconditions, and none deletes old data. */
 import { orStop, prompt, shellLine } from '../base/shell-line.ts';
-import { isAtLeast, isBetween } from '../base/version.ts';
+import { isAtLeast } from '../base/version.ts';
 import { areVolumesMounted, etcdHasStopped, fitsInto, withoutClientSettings } from '../checks/repairs/host-commands.ts';
 import { clusterList } from '../checks/repairs/initial-cluster.ts';
 import { type NamedMember, revisionBump } from '../checks/repairs/repair.ts';
@@ -18,8 +18,6 @@ export interface NewCluster {
   readonly version: string | null;
   /** False for a copy of a member's database. */
   readonly hasHash: boolean;
-  /** Clients are known to hold revisions that the restored data lacks. */
-  readonly needsBump: boolean;
   /** How far the running cluster is ahead of the restored revision; 0 if that is not known. */
   readonly revisionsBehind: number;
   /** With the old token, a forgotten member could find the new cluster and mix two histories. */
@@ -35,15 +33,12 @@ export function bumpFlags({ revisionsBehind }: NewCluster): readonly string[] {
   return [`--bump-revision=${revisionBump * (1 + missedBumps)}`, '--mark-compacted'];
 }
 
-/** etcd's own tools have the flags from 3.4.27 and 3.5.10 on, so for a snapshot only 3.6 is certain. */
-export function bumps({ version, needsBump }: NewCluster): boolean {
-  return needsBump || isAtLeast(version, '3.6');
-}
-
-export function restoreTool({ version, needsBump }: NewCluster): 'etcdctl' | 'etcdutl' | 'bench ctl' {
-  if (isAtLeast(version, '3.6')) return 'etcdutl';
-  if (needsBump) return 'bench ctl';
-  return isBetween(version, '3.0', '3.5') ? 'etcdctl' : 'etcdutl';
+/**
+ * etcd's own tools can bump from 3.4.27 and 3.5.10 on, but a snapshot does not record its patch version. `bench ctl` bumps for every
+ * version.
+ */
+export function restoreTool({ version }: NewCluster): 'etcdutl' | 'bench ctl' {
+  return isAtLeast(version, '3.6') ? 'etcdutl' : 'bench ctl';
 }
 
 /** Writes the data of `member` to a new directory called DIR: 3.4 restores into no existing one, such as a mount point. */
@@ -54,7 +49,7 @@ export function restoreCommand(member: NamedMember, cluster: NewCluster): string
     `--initial-advertise-peer-urls=${member.peerUrls.join(',')}`,
     `--initial-cluster=${clusterList(members)}`,
     `--initial-cluster-token=${token}`,
-    ...(bumps(cluster) ? bumpFlags(cluster) : []),
+    ...bumpFlags(cluster),
     ...(hasHash ? [] : ['--skip-hash-check']),
   ];
   return `${restoreTool(cluster)} snapshot restore ${snapshot} ${shellLine(flags)} && touch ${markerOf(cluster)}`;

@@ -170,7 +170,6 @@ async function fromLog(found: Found, best: Whole, request: Request): Promise<Way
       cluster,
       saved: { ...stored, voters: live?.voters ?? voters, learners },
       folder,
-      isFromDirectory: true,
       time,
       compared,
     }),

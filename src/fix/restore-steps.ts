@@ -17,7 +17,6 @@ import { vendorSteps, type VendorTask } from '../checks/repairs/vendor-steps.ts'
 import { text } from '../troubles/text/restore.gen.ts';
 import {
   bumpFlags,
-  bumps,
   confirmLosses,
   forcedSnapshotCommands,
   isNoPeerOf,
@@ -35,8 +34,6 @@ export interface Restore {
   readonly saved: SavedCluster;
   /** The copy of a data directory from which a forced start makes the snapshot; null if the snapshot exists. */
   readonly folder: string | null;
-  /** The data comes from a data directory, so clients may have seen newer revisions until moments ago. */
-  readonly isFromDirectory: boolean;
   /** A timestamp, for names. */
   readonly time: string;
   /** The checksums of the data directories that the source was chosen from. */
@@ -72,12 +69,9 @@ function numbered(steps: readonly Step[]): readonly string[] {
 }
 
 function ownSteps(restore: Restore, isKubeadm: boolean): readonly string[] {
-  const { saved, folder, isFromDirectory, time } = restore;
+  const { saved, folder, time } = restore;
   const isKubernetes = saved.keyMarks.length > 0;
-  const cluster: NewCluster = {
-    ...{ ...restore.cluster, version: saved.release, token: `restored-${time}` },
-    needsBump: isKubernetes || isFromDirectory || restore.cluster.revisionsBehind > 0,
-  };
+  const cluster: NewCluster = { ...restore.cluster, version: saved.release, token: `restored-${time}` };
   const others = saved.voters.filter((voter) => !isAmong(cluster.members, voter));
   const isElsewhere = others.length > 0 && others.length === saved.voters.length;
   const stop: Step = isKubeadm
@@ -99,8 +93,7 @@ function ownSteps(restore: Restore, isKubeadm: boolean): readonly string[] {
       ...startSteps(isKubeadm, isKubernetes),
       ...(isElsewhere ? [] : rejoinSteps(others, saved)),
     ]),
-    ...(cluster.version === null ? [text.steps.unknownVersion, ''] : []),
-    ...(bumps(cluster) ? [] : [text.steps.optionalBump({ flags: bumpFlags(cluster).join(' ') }), '']),
+    ...(cluster.version === null ? [text.steps.unknownVersion({ flags: bumpFlags(cluster).join(' ') }), ''] : []),
   ];
 }
 

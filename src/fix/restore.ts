@@ -76,7 +76,9 @@ export async function restoreInstructions(
           revisionsBehind: revisionsBehind(revision, live),
         },
         saved: { ...saved, voters: live?.voters ?? saved.voters },
-        ...{ folder: null, isFromDirectory: !hasHash, time: timeOf(now), compared },
+        folder: null,
+        time: timeOf(now),
+        compared,
       }),
       () => ({
         task: 'restore',

@@ -42,11 +42,14 @@ it('the only member begins anew with its own backend', async () => {
   await put(node, 'first', 'second', 'third');
   await node.stop(true);
   damageLog(node.dataDir);
-  await expect(node.restart()).rejects.toThrow(/copy the data directory .* --restore=COPY\/member\/snap\/db/);
+  const bump = ['--bump-revision=1000000000', '--mark-compacted'];
+  await expect(node.restart()).rejects.toThrow(
+    new RegExp(`copy the data directory .* --restore=COPY/member/snap/db ${bump.join(' ')}`),
+  );
 
   const copy = join(folder, 'copy');
   cpSync(node.dataDir, copy, { recursive: true });
-  const anew = await startNode({ args: [`--restore=${join(copy, 'member/snap/db')}`] });
+  const anew = await startNode({ args: [`--restore=${join(copy, 'member/snap/db')}`, ...bump] });
   expect(await keysOf(anew)).toBe('first second third');
   await put(anew, 'fourth');
   await anew.stop();

@@ -110,7 +110,10 @@ steps:
   distribute: |-
     Copy the snapshot to each host of the new cluster. The restore command only creates a directory named DIR (keep that name).
     {alternative}
-  insteadOfBench: etcdutl 3.5.10 or later, and etcdctl 3.4.27 or later, accept the same arguments as "bench ctl".
+  insteadOfBench: |-
+    etcdutl 3.5.10 or later, and etcdctl 3.4.27 or later, accept the same arguments as "bench ctl".
+    With an older tool, omit --bump-revision and --mark-compacted on every host. The revision then goes backwards, so stop
+    all clients before you start etcd: a client that keeps running silently misses watch events.
   insteadOfTool: If {tool} is missing, "bench ctl" accepts the same arguments.
   restore: 'Only on {member}, in the directory that contains the snapshot:'
   setPathsKubeadm: On each of these hosts, set DATA and WAL. Change WAL if etcd has a --wal-dir.
@@ -133,8 +136,5 @@ steps:
     To add the other members again, run this command, with the certificates and the user that your cluster needs.
     Never start one of them with its old data, and keep that data: it may have writes that the new cluster lacks.
   unknownVersion: |-
-    The snapshot does not record its etcd version. With etcd 3.4, use etcdctl instead of etcdutl. With "bench node", move the
-    data directory away instead, and start each member with --restore SNAPSHOT.
-  optionalBump: |-
-    If clients watch keys, add {flags} to each restore command, so that the revision does
-    not go backwards. These flags exist in "bench ctl", and in etcd from 3.4.27 and 3.5.10 on.
+    The snapshot does not record its etcd version. If the members run "bench node", move the data directory away instead, and
+    start each member with --restore SNAPSHOT {flags}.

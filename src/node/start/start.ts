@@ -10,6 +10,7 @@ import { ExitCode, Failure } from '../../base/failure.ts';
 import { ByteBudget, InputGate } from '../../wire/byte-budget.ts';
 import type { NodeConfig } from '../config/config.ts';
 import { StartFailure } from '../config/start-failure.ts';
+import { restoreBumpFlags } from '../damaged-member.ts';
 import { realFiles } from '../disk/real-files.ts';
 import { hasBegun } from '../disk/wal-recovery.ts';
 import { bindListeners, type Listeners } from '../http/listener.ts';
@@ -180,8 +181,7 @@ class StartingNode {
     const { config, logger } = this.#context;
     logger.warn('server error', { error: 'the member has been permanently removed from the cluster' });
     // etcd's words, which tools look for. The cluster that has removed it may be lost itself.
-    const first =
-      'make sure that another member serves the data; if none does, use --restore=member/snap/db to start a new cluster from this data';
+    const first = `make sure that another member serves the data; if none does, use --restore=member/snap/db ${restoreBumpFlags} to start a new cluster from this data`;
     logger.warn('data-dir used by this member must be removed', { 'data-dir': config.dataDir, first });
     realClock.after(removalPauseMs, () => this.#end({ kind: 'removed' }));
   }

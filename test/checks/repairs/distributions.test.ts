@@ -106,7 +106,6 @@ function printed(look: Look): Readonly<Record<string, readonly string[]>> {
         cluster: { snapshot: 'etcd.db', members, hasHash: true, revisionsBehind: 0 },
         saved,
         folder,
-        isFromDirectory: false,
         time: 'TIME',
         compared: [],
       }),

@@ -211,9 +211,10 @@ it('prints what starts the cluster anew from a snapshot', async () => {
     for (const member of members) {
       rmSync(member.dataDir, { recursive: true });
       const line = stdout.split('\n').find((each) => each.includes(`--name=${member.name} `))!;
+      // The printed alternative for a tool that cannot bump the revision.
       const words = line
         .trim()
-        .replace('etcdutl', 'etcdctl')
+        .replace('bench ctl', 'etcdctl')
         .replace(/ --(bump-revision=\d+|mark-compacted)/g, '');
       execFileSync('sh', ['-c', words.replace('=DIR', `=${member.dataDir}`)], { cwd: folder, stdio: 'ignore' });
     }

@@ -24,9 +24,18 @@ async function withSite(site: Site, use: (site: Site) => Promise<void>): Promise
   }
 }
 
+const revisionOf = async (site: Site, user: string): Promise<number> =>
+  Number(/"revision":(\d+)/.exec(await site.etcdctl(`get x --write-out=json ${user}`))![1]);
+
+/** A watcher that resumes after the last write of the old cluster is told to list again. */
+async function expectBumped(site: Site, user = ''): Promise<void> {
+  expect(await revisionOf(site, user)).toBeGreaterThan(1e9);
+  await expect(site.etcdctl(`get --rev=${saved.length + 3} x ${user}`)).rejects.toThrow('has been compacted');
+}
+
 describe.concurrent('what is printed for a restore', () => {
   it.each([
-    ...cases([], [{ release: etcd34, ownWal: true }]),
+    { release: etcd34, ownWal: true },
     { release: etcd37, ownWal: true },
     { release: cases(etcd37, etcd36), ownWal: false },
   ])('brings all keys back, with $release.version and a WAL directory: $ownWal', async ({ release, ownWal }) => {
@@ -38,6 +47,7 @@ describe.concurrent('what is printed for a restore', () => {
       const before = statSync(dataDir).ino;
       await site.follow(printed);
       expect(await site.keys()).toEqual(saved);
+      await expectBumped(site);
       expect(statSync(dataDir).ino).toBe(before); // it can be a mount point
       if (isRoot) expect(statSync(join(dataDir, 'member/snap/db')).uid).toBe(65534);
 
@@ -67,6 +77,7 @@ describe.concurrent('what is printed for a restore', () => {
       await site.follow(await restoring(file, list!.replace('NAME', name)));
       await expect(site.keys()).rejects.toThrow('user name is empty');
       expect(await site.keys(root)).toEqual(saved);
+      await expectBumped(site, root);
     });
   });
 
@@ -126,9 +137,6 @@ it('chooses no snapshot of a folder by a time that a copy has reset', async () =
 });
 
 describe.concurrent('after a lost quorum', () => {
-  const revisionOf = async (site: Site, user: string): Promise<number> =>
-    Number(/"revision":(\d+)/.exec(await site.etcdctl(`get x --write-out=json ${user}`))![1]);
-
   it.each([
     ...cases([], [{ release: etcd34, ownWal: true, user: '' }]),
     { release: etcd35, ownWal: false, user: root },
