@@ -19,8 +19,9 @@ import { parseGoBool } from '../flags/go-values.ts';
 import type { NamedAccess } from '../library/run/request.ts';
 import type { Typed, TypedFlags } from './flags.ts';
 
+const tlsFlags = ['cacert', 'cert', 'key', 'insecure-skip-tls-verify'];
 /** Flags that etcdctl has too, and reads from variables: `--cacert` from ETCDCTL_CACERT. */
-const sharedFlags = ['cacert', 'cert', 'key', 'insecure-skip-tls-verify', 'user'];
+const sharedFlags = [...tlsFlags, 'user'];
 export const loginFlags = [...sharedFlags, 'password-file'];
 /** All flags that need `--endpoints`. */
 export const endpointOnlyFlags = [...loginFlags, 'metrics-url'];
@@ -57,8 +58,7 @@ export function withEtcdctlVariables(typed: Typed, environment: NodeJS.ProcessEn
   if (!['endpoints', 'ssh', 'kube'].some((name) => flags.has(name))) return typed;
   const texts = new Map<string, string>();
   const take = (name: string): void => {
-    const value = environment[variableOf(name)] ?? '';
-    if (name === 'insecure-skip-tls-verify' ? /^(1|t|true)$/i.test(value) : value !== '') texts.set(name, value);
+    if (hasVariable(name, environment)) texts.set(name, environment[variableOf(name)]!);
   };
   if (flags.text('endpoints') === 'env') take('endpoints');
   for (const name of sharedFlags) if (!flags.has(name)) take(name);
@@ -72,7 +72,15 @@ export function withEtcdctlVariables(typed: Typed, environment: NodeJS.ProcessEn
   return { ...typed, words, flags: flags.withVariables(texts, variableOf) };
 }
 
-/** With `--discovery-srv DOMAIN` the endpoints are those of its SRV records, as for etcdctl. */
+function hasVariable(flag: string, environment: NodeJS.ProcessEnv): boolean {
+  const value = environment[variableOf(flag)] ?? '';
+  return flag === 'insecure-skip-tls-verify' ? /^(1|t|true)$/i.test(value) : value !== '';
+}
+
+/**
+ * With `--discovery-srv DOMAIN` the endpoints are those of its SRV records. Unlike in etcdctl, a TLS flag excludes the records for
+ * plain HTTP: one forged record would otherwise receive the password.
+ */
 export async function withDiscovery(typed: Typed, environment: NodeJS.ProcessEnv): Promise<Typed> {
   const domain = typed.flags.text('discovery-srv');
   const asked = typed.flags.text('insecure-discovery');
@@ -88,11 +96,16 @@ export async function withDiscovery(typed: Typed, environment: NodeJS.ProcessEnv
   const records = await recordsFor(domain, '').catch((thrown: unknown) => {
     throw usage(`--discovery-srv ${domain}: SRV lookup failed: ${messageOf(thrown)}`, 'use --endpoints URL');
   });
-  const usable = records.filter(({ isSecure }) => isInsecure || isSecure);
+  const needTls = [
+    ...tlsFlags.flatMap((name) => (typed.flags.has(name) ? `--${name}` : [])),
+    ...tlsFlags.flatMap((name) => (hasVariable(name, environment) ? variableOf(name) : [])),
+    ...(isInsecure ? [] : ['--insecure-discovery=false']),
+  ];
+  const usable = records.filter(({ isSecure }) => isSecure || needTls.length === 0);
   if (usable.length === 0)
     throw usage(
       `--discovery-srv ${domain}: the SRV records list only servers without TLS`,
-      'remove --insecure-discovery=false',
+      `check the records of _etcd-client-ssl._tcp.${domain}; to connect without TLS, remove ${needTls.join(', ')}`,
     );
   const urls = usable.map(urlOf).join();
   const others = ['--discovery-srv', '--insecure-discovery'].reduce<readonly string[]>(withoutFlag, typed.words);

@@ -31,6 +31,13 @@ export async function membersInRecords(
     const why = `the records resolve to ${places}, but this member advertises ${initialAdvertisePeerUrls.join(', ')}`;
     throw new StartFailure('start', `error setting up initial cluster: ${text}: ${why}`);
   }
+  // A forged record would receive all data in plain text. Without the record, this member might found a cluster of its own.
+  const plain = records.filter(({ isSecure }) => !isSecure).map(urlOf);
+  if (plain.length > 0 && advertised.every(({ scheme }) => scheme === 'https')) {
+    const why = `this member uses peer TLS, but the SRV records also list ${plain.join(', ')}`;
+    const remedy = 'remove those records, or name the members with --initial-cluster';
+    throw new StartFailure('start', `error setting up initial cluster: ${why}: ${remedy}`);
+  }
   // The others say their names later. Until then a member is called as the others call it too.
   const members = records.map((record, i) => `${isOwn[i] ? name : `${record.host}:${record.port}`}=${urlOf(record)}`);
   return { initialCluster: members.join(','), initialAdvertisePeerUrls: own.sort() };

@@ -91,6 +91,38 @@ describe.skipIf(isRefused)(`--discovery-srv${isRefused ? ': unshare is refused h
     expect(refused).toBe('ignoring discovered insecure endpoint "http://localhost:2379"\nOK\n');
   });
 
+  describe('with a TLS flag', () => {
+    const plain = { '_etcd-client._tcp.example.com': [['localhost', 2379]] } as const;
+
+    it('uses no record for plain HTTP, except in bench ctl', async () => {
+      const ca = `${folder}/ca.crt`;
+      const commands = ['check', 'run s --duration 1s', 'fix defrag', `record ${folder}/w.yaml --duration 1s`];
+      const programs = [
+        ...commands.map((command) => `node ${main} ${command} --cacert ${ca}`),
+        `env ETCDCTL_CACERT=${ca} node ${main} check`,
+      ];
+      const [ctl, ...others] = await said(plain, '--discovery-srv example.com', [
+        `node ${main} ctl put a b --cacert ${ca}`,
+        ...programs,
+      ]);
+      expect(ctl).toBe('OK\n');
+      expect(others).toEqual([
+        ...programs.map(() => expect.stringContaining('only servers without TLS') as unknown),
+        '',
+      ]);
+    });
+
+    it('connects to the record for TLS, which needs no certificate for the domain', async () => {
+      const records = { ...plain, '_etcd-client-ssl._tcp.example.com': [['localhost', 2378]] } as const;
+      const words = `--discovery-srv example.com --cacert ${folder}/ca.crt`;
+      const [verified] = await said(records, words, [`node ${main} check`]);
+      expect(verified).toMatch(/: 1 member of etcd 3\.5\.1, default leads/);
+      const [unverified] = await said(records, words, [`node ${main} check`], 'example.com');
+      expect(unverified).toMatch(/certificate/);
+      expect(unverified).not.toMatch(/1 member/);
+    });
+  });
+
   describe('with --insecure-discovery=false', () => {
     const records = { '_etcd-client-ssl._tcp.example.com': [['localhost', 2378]] } as const;
     const flags = (): string => `--discovery-srv example.com --insecure-discovery=false --cacert ${folder}/ca.crt`;

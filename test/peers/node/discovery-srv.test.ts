@@ -94,25 +94,32 @@ describe.skipIf(isRefused)(`--discovery-srv${isRefused ? ': unshare is refused h
     expect(ours).toBe(await cluster(etcd37.etcd, records, members));
   });
 
-  it('takes both lists, and a certificate for the domain', async () => {
-    const flags = `--discovery-srv-name blue --peer-cert-file ${path('cert.pem')} --peer-key-file ${path('key.pem')}`;
-    const members = [
-      { name: 'a', peerUrl: 'https://127.0.0.1:2381', flags },
-      { name: 'b', peerUrl: 'http://127.0.0.1:2382', flags },
-      { name: 'c', peerUrl: 'http://127.0.0.1:2383', flags },
-    ];
-    const ours = await cluster(
-      node,
-      {
-        '_etcd-server-ssl-blue._tcp.example.com': [['a.example.com', 2381]],
-        '_etcd-server-blue._tcp.example.com': [
-          ['b.example.com', 2382],
-          ['c.example.com', 2383],
+  describe('with peer TLS', () => {
+    const flags = (): string =>
+      `--discovery-srv-name blue --peer-cert-file ${path('cert.pem')} --peer-key-file ${path('key.pem')}`;
+    const secure = { '_etcd-server-ssl-blue._tcp.example.com': [['a.example.com', 2381]] } as const;
+
+    it('accepts a certificate for the domain, and a port that both lists have', async () => {
+      const both = [
+        ['a.example.com', 2381],
+        ['b.example.com', 2382],
+      ] as const;
+      const ours = await cluster(
+        node,
+        { '_etcd-server-ssl-blue._tcp.example.com': both, '_etcd-server-blue._tcp.example.com': both },
+        [
+          { name: 'a', peerUrl: 'https://127.0.0.1:2381', flags: flags() },
+          { name: 'b', peerUrl: 'https://127.0.0.1:2382', flags: flags() },
         ],
-      },
-      members,
-    );
-    expect(ours).toMatch(/, a, https:\/\/a\.example\.com:2381,/);
+      );
+      expect(ours).toMatch(/, a, https:\/\/a\.example\.com:2381,/);
+    });
+
+    it('does not start if a record lists a member without TLS', async () => {
+      const records = { ...secure, '_etcd-server-blue._tcp.example.com': [['b.example.com', 2382]] } as const;
+      const log = await cluster(node, records, [{ name: 'a', peerUrl: 'https://127.0.0.1:2381', flags: flags() }]);
+      expect(log).toMatch(/error setting up initial cluster: .*http:\/\/b\.example\.com:2382/);
+    });
   });
 
   it('says which member is missing in the records, and when there are none', async () => {
