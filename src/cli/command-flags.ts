@@ -365,7 +365,7 @@ export const checkFlags: readonly Flag[] = [
     {
       name: 'discovery-srv',
       value: 'DOMAIN',
-      help: 'Find the endpoints in the DNS SRV records of this domain, instead of --endpoints.',
+      help: 'Find the endpoints in the DNS SRV records of this domain, instead of --endpoints. With a TLS flag, only the records for TLS are used.',
     },
     {
       name: 'insecure-discovery',
@@ -504,7 +504,7 @@ export const checkFlags: readonly Flag[] = [
     {
       name: 'profile',
       value: 'NAME',
-      help: `Limits for the p99 latency of WAL fsyncs and backend commits: ${profileWords}. Default: etcd.`,
+      help: `Limits for the p99 latency of WAL fsyncs and backend commits: ${profileWords}. A running cluster must also keep its mean within them. Default: etcd.`,
     },
   ]),
   ...group('Output', [

@@ -235,7 +235,9 @@ function hasSlowSyncs(known: readonly Known[], looks: readonly Look[]): boolean 
     return before.value === null || after.value === null ? [] : (workSince(before.value, after.value).walFsync ?? []);
   });
   const most = Math.max(0, ...times.map(({ count }) => count));
-  return times.some(({ count, totalMs }) => (count === 0 ? most > 1 : totalMs / count > syncMsMax));
+  return times.some(({ count, totalMs, p99MsMin = 0 }) =>
+    count === 0 ? most > 1 : Math.max(totalMs / count, p99MsMin) > syncMsMax,
+  );
 }
 
 function isBusy(before: Scrape, after: Scrape): boolean {

@@ -231,6 +231,8 @@ export interface TimesEvidence {
   readonly totalMs: number;
   /** The upper bound of the slowest one's bucket; 0 without any. */
   readonly slowestMsMax: number;
+  /** The lower bound of the p99's bucket, or less if only a few samples are that slow. Older bundles do not have it. */
+  readonly p99MsMin?: number;
 }
 
 /** What clients do with a member. Null for what the release does not tell. */

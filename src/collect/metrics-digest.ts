@@ -136,6 +136,9 @@ function cpusByCaches(scrape: Exposition): number | null {
   return cacheBytes.map((each) => bytes / each).find((cpus) => cpus > 0 && Number.isInteger(cpus)) ?? null;
 }
 
+/** Below 500 samples, the slowest 1 % are too few to tell a slow disk from chance. */
+const tailSamplesMin = 5;
+
 function timesSince(before: Histogram | null, after: Histogram | null): TimesEvidence | null {
   if (after === null || Number.isNaN(after.sum)) return null;
   const since = histogramSince(before, after);
@@ -144,7 +147,9 @@ function timesSince(before: Histogram | null, after: Histogram | null): TimesEvi
   const slowest = bounds[cumulative.indexOf(count)]!;
   // Above the last bound the time is anybody's guess: the double is as for the other buckets.
   const slowestMsMax = 1e3 * (Number.isFinite(slowest) ? slowest : 2 * (bounds.at(-2) ?? 0));
-  return { count, totalMs: 1e3 * sum, slowestMsMax: count === 0 ? 0 : slowestMsMax };
+  const tail = Math.max(tailSamplesMin, Math.floor(count / 100) + 1);
+  const p99MsMin = 1e3 * (bounds.findLast((_, i) => count - cumulative[i]! >= tail) ?? 0);
+  return { count, totalMs: 1e3 * sum, slowestMsMax: count === 0 ? 0 : slowestMsMax, p99MsMin };
 }
 
 function roundTripTo(scrape: Exposition, id: string): PeerEvidence['roundTrip'] {

@@ -1,7 +1,13 @@
 /** Which syncs during a check are slow, and which are chance. */
 import { expect, it } from 'vitest';
+import { sum } from '../../src/base/sum.ts';
+import { blockOf } from '../../src/checks/answer.ts';
+import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
+import { type Profile, profiles } from '../../src/checks/profiles.ts';
+import { digestOf } from '../../src/collect/metrics-digest.ts';
+import { type Exposition, parseExposition } from '../../src/metrics/exposition.ts';
 import { judgeCluster } from '../tools/judges.ts';
-import { withLately } from './cluster-cases.ts';
+import { newMetrics, withLately } from './cluster-cases.ts';
 
 type Looks = readonly (readonly [totalMs: number, count: number])[];
 
@@ -12,7 +18,7 @@ it.each<readonly [string, readonly Looks[], string, readonly string[] | undefine
   ['each sync of one member is slow', [good, [[2_136, 3]], good], 'warn', ['infra2']],
   ['others wait a little for the slow one', [[[45, 3]], [[2_136, 3]], [[33, 3]]], 'warn', ['infra2']],
   ['two disks are slow', [good, [[2_136, 3]], [[1_200, 3]]], 'warn', ['infra2', 'infra3']],
-  ['there was one, and it was slow', [good, [[712, 1]], good], 'pass', undefined],
+  ['there was one, and it was slow', [good, [[712, 1]], good], 'skip', undefined],
   [
     'only one was there at each look, and both were slow',
     [
@@ -44,5 +50,60 @@ it.each<readonly [string, readonly Looks[], string, readonly string[] | undefine
   const { findings } = judgeCluster(withLately(...members));
   const finding = findings.find(({ id }) => id === 'wal-fsync-latency')!;
   expect([finding.status, finding.members]).toEqual([status, names]);
-  expect(finding.evidence).toMatch(/; p99 .*3 ms$/);
+  expect(finding.evidence.includes('p99')).toBe(status === 'warn');
+});
+
+const bounds = Array.from({ length: 14 }, (_, i) => 2 ** i);
+const metric = 'etcd_disk_wal_fsync_duration_seconds';
+
+function scrapeOf(fsyncsMs: readonly number[], atMs: number): Exposition {
+  const bucket = (ms: number): string =>
+    `${metric}_bucket{le="${ms === Infinity ? '+Inf' : ms / 1e3}"} ${fsyncsMs.filter((each) => each <= ms).length}`;
+  const totals = [`${metric}_sum ${sum(fsyncsMs, (ms) => ms) / 1e3}`, `${metric}_count ${fsyncsMs.length}`];
+  return parseExposition([...[...bounds, Infinity].map(bucket), ...totals, ''].join('\n'), atMs);
+}
+
+/** The first member has `before` in its histogram, and then does the fsyncs of each interval between two scrapes. */
+function judged(
+  before: readonly number[],
+  intervals: readonly (readonly number[])[],
+  profile: Profile = profiles.etcd,
+) {
+  const scrapes = [before, ...intervals].map((_, i, all) => scrapeOf(all.slice(0, i + 1).flat(), 1e3 * i));
+  const { walFsync, lately = [] } = digestOf(scrapes, []);
+  const cluster = withLately([], good, good);
+  const [first, ...others] = cluster.members;
+  const members = [{ ...first!, ...newMetrics({ walFsync, lately })(first!) }, ...others];
+  const answer = judgeEvidence({ cluster: { ...cluster, members } }, profile);
+  return { answer, finding: answer.findings.find(({ id }) => id === 'wal-fsync-latency')! };
+}
+
+const times = (count: number, ms: number): readonly number[] => Array<number>(count).fill(ms);
+const spiky = (slow: number, ms: number, count = 300) => [...times(slow, ms), ...times(count - slow, 1)];
+
+it.each<readonly [string, readonly (readonly number[])[], keyof typeof profiles, string]>([
+  ['3 % take 50 ms', [spiky(9, 50), spiky(9, 50)], 'etcd', 'warn'],
+  ['3 % take 20 ms', [spiky(9, 20), spiky(9, 20)], 'etcd', 'warn'],
+  ['3 % take 20 ms on a network disk', [spiky(9, 20), spiky(9, 20)], 'cloud', 'pass'],
+  ['3 % are in the bucket that contains the limit', [spiky(9, 9), spiky(9, 9)], 'etcd', 'pass'],
+  ['3 % were slow for a moment', [spiky(9, 50), spiky(0, 50)], 'etcd', 'pass'],
+  ['exactly 1 % are slow', [spiky(10, 50, 1_000)], 'etcd', 'pass'],
+  ['just over 1 % are slow', [spiky(11, 50, 1_000)], 'etcd', 'warn'],
+  ['the slowest 2 % are only two fsyncs', [spiky(2, 50, 100), spiky(2, 50, 100)], 'etcd', 'pass'],
+])('judges the p99 beside a good mean: %s', (_, intervals, profile, status) => {
+  const { answer, finding } = judged([], intervals, profiles[profile]);
+  const isSlow = status === 'warn';
+  expect([finding.status, finding.members]).toEqual([status, isSlow ? ['infra1'] : undefined]);
+  expect(answer.verdict).toBe(isSlow ? 'WARNING' : 'PASS');
+  expect(answer.causes.map(({ trouble }) => trouble)).toEqual(isSlow ? ['disk-spikes'] : []);
+});
+
+it.each([
+  ['slow fsyncs at its start', spiky(3, 30, 165), times(3, 2), '2 ms'],
+  ['a single slow fsync', times(165, 1), [40], '–'],
+])('shows no latency above the limit beside a PASS, for a member with %s', (_, before, now, shown) => {
+  const { answer, finding } = judged(before, [now]);
+  expect(answer.verdict).toBe('PASS');
+  expect(blockOf(answer, 'table')!.rows[0]![6]).toBe(shown);
+  expect(finding.evidence).not.toMatch(/\d\d(\.\d+)? ms/);
 });

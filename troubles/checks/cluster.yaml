@@ -221,8 +221,8 @@ cpu:
 
 wal-fsync-latency:
   title: A WAL fsync takes under {ms} ms
-  threshold: a mean of {ms} ms during the check
-  warns: The check warns if a member's mean WAL fsync latency during the check is above {ms} ms.
+  threshold: a p99 or a mean of {ms} ms during the check
+  warns: The check warns if the p99 or the mean of a member's WAL fsync latency during the check is above {ms} ms.
   limits:
     # For clusters, their last week, hosts and runs. --profile chooses another one for the first three.
     ms: 10
@@ -234,8 +234,8 @@ wal-fsync-latency:
 
 backend-commit-latency:
   title: A backend commit takes under {ms} ms
-  threshold: a mean of {ms} ms during the check
-  warns: The check warns if a member's mean backend commit latency during the check is above {ms} ms.
+  threshold: a p99 or a mean of {ms} ms during the check
+  warns: The check warns if the p99 or the mean of a member's backend commit latency during the check is above {ms} ms.
   limits:
     ms: 25
     alertMs: 250

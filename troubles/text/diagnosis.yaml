@@ -78,7 +78,10 @@ disk:
   backendCommit: a backend commit
   onMember: '{ms} on {member}'
   now: '{operation} takes {latencies}; p99 since the start: {history}'
-  idle: 'no writes during the check; p99 since the start: {history}'
+  mean: '{operation} takes {latencies} on average'
+  tail: 'at the 99th percentile, {operation} takes more than {latencies}'
+  undecided: '{operation} was slow on {members}, but there were too few samples to judge'
+  idle: no writes during the check
   sinceStart: '{operation} takes {latencies} (p99)'
   sinceStartThreshold: 'p99 of {limit} ms, over at least 1,000 since the start'
   fewSamples: 'only {count} {count|sample|samples} since the start'

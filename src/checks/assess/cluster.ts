@@ -83,7 +83,7 @@ export function assessCluster(
     blocks: [
       ...leads(evidence, causes, beside.local),
       ...remarksOn(causes, { ...beside, logs, foreign, unchecked }),
-      memberTable(evidence),
+      memberTable(evidence, profile),
       ...disagreementTable(evidence, beside),
       ...usageBlocks(evidence, findings),
       ...followUpRemarks(evidence),

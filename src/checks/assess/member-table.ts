@@ -6,22 +6,24 @@ import { isAwake, isDisplaced, memberState, quorumStateOf, runs } from '../../co
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import { text as savedText } from '../../troubles/text/saved-cluster.gen.ts';
 import type { Table } from '../answer.ts';
+import type { Profile } from '../profiles.ts';
+import { judgedMeanMs } from '../rules/disk/latency.ts';
 import { waitsForSnapshot } from '../rules/membership/first-snapshot.ts';
 import type { ObservedMember, ReportedCluster } from '../view/reported-cluster.ts';
 
 const unknown = '–';
 
-export function memberTable(evidence: ClusterEvidence): Table {
+export function memberTable(evidence: ClusterEvidence, profile: Profile): Table {
   const { leader } = quorumStateOf(evidence);
   return {
     kind: 'table',
     title: text.cluster.table,
     of: 'figures',
-    columns: ['member', 'role', 'version', 'database', 'in use', 'revision', 'fsync p99', 'commit p99'],
+    columns: ['member', 'role', 'version', 'database', 'in use', 'revision', 'fsync mean', 'commit mean'],
     rows: evidence.members.map((member) => [
       member.name,
       text.cluster.roles[member === leader && runs(member, evidence) ? 'leader' : roleOf(member, evidence)],
-      ...figuresOf(member),
+      ...figuresOf(member, profile),
     ]),
   };
 }
@@ -36,10 +38,10 @@ function roleOf(member: MemberEvidence, evidence: ClusterEvidence): keyof typeof
   return statusOf(member)?.leaderId === null ? 'leaderless' : 'follower';
 }
 
-function figuresOf(member: MemberEvidence): string[] {
+function figuresOf(member: MemberEvidence, { fsync, commit }: Profile): string[] {
   const status = statusOf(member);
-  const p99s = [member.metrics.value?.walFsync ?? null, member.metrics.value?.backendCommit ?? null];
-  const latencies = p99s.map((latency) => (latency === null ? unknown : formatDurationMs(latency.p99Ms)));
+  const means = [judgedMeanMs(member, 'walFsync', fsync), judgedMeanMs(member, 'backendCommit', commit)];
+  const latencies = means.map((ms) => (ms === null ? unknown : formatDurationMs(ms)));
   if (status === null) return [unknown, unknown, unknown, unknown, ...latencies];
   const sizes = [status.dbSizeBytes, status.dbSizeInUseBytes].map(formatBytes);
   return [status.version, ...sizes, formatNumber(status.revision), ...latencies];

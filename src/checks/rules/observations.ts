@@ -108,7 +108,7 @@ const refinements: Readonly<Record<string, Refinement>> = {
     return { summary: text.causes.corrupt({ isKnown: odd.length > 0, members: odd }), shares: fullShares(['alarms']) };
   },
   'wal-fsync-latency': (evidence, { members = [], trouble }) => {
-    if (trouble === 'slow-sync') return {};
+    if (trouble === 'slow-sync' || trouble === 'disk-spikes') return {};
     const { leader, voters } = quorumStateOf(evidence);
     const slow = (latencies(evidence, 'walFsync').value ?? []).filter(([{ name }]) => members.includes(name));
     const ms = Math.max(...slow.map(([, { nowMs, sinceStart }]) => nowMs ?? sinceStart.p99Ms));

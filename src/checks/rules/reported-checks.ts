@@ -106,7 +106,7 @@ const knownMembership: Check<ReportedCluster> = {
 
 /** A good p99 does not clear a disk that stalls. */
 function withStalls(finding: Finding, { members }: ReportedCluster): Finding {
-  const stalls = finding.id === 'wal-fsync-latency' && finding.status === 'pass' ? fsyncStalls(members) : [];
+  const stalls = finding.id === 'wal-fsync-latency' && finding.status !== 'warn' ? fsyncStalls(members) : [];
   if (stalls.length === 0) return finding;
   return findingOf(clusterRules['wal-fsync-latency'], { status: 'warn', evidence: stalls.join('; ') });
 }

@@ -1,6 +1,8 @@
 /**
  * Disk latency during the seconds of the check. etcd's histograms count since its start, where four good minutes hide a bad one, so
- * they are only quoted. Old bundles have nothing else, and are judged by them.
+ * only a warning quotes them. Old bundles have nothing else, and are judged by them.
+ *
+ * The limits are for the p99. A few seconds rarely have enough samples for one, so a mean above the limit also violates it.
  */
 import { formatDurationMs } from '../../../base/duration.ts';
 import { sum } from '../../../base/sum.ts';
@@ -8,7 +10,7 @@ import type {
   ClusterEvidence,
   LatencyEvidence,
   MemberEvidence,
-  TimesEvidence,
+  WorkEvidence,
 } from '../../../collect/cluster-evidence.ts';
 import type { Seen } from '../../../collect/seen.ts';
 import type { Rule } from '../../../troubles/rule.ts';
@@ -29,6 +31,8 @@ interface Latency {
   readonly nowMs: number | null | undefined;
   /** The same without the slowest one of all looks, at least. */
   readonly surelyMs: number;
+  /** The p99 was at least this at every look. */
+  readonly p99MsMin: number;
 }
 
 /** A p99 of fewer values says little. */
@@ -51,21 +55,45 @@ function latencyCheck(rule: Rule, limit: Limit, of: Kind): ClusterCheck {
     judge: (all, cluster) => {
       if (all.every(([, { nowMs }]) => nowMs === undefined)) return judgeSinceStart(all, limit.ms, text.disk[of]);
       const seen = all.filter(([, { nowMs }]) => typeof nowMs === 'number');
-      if (seen.length === 0) return { status: 'skip', evidence: text.disk.idle({ history: historyOf(all) }) };
+      if (seen.length === 0) return { status: 'skip', evidence: text.disk.idle };
       const slow = slowest(all, limit.ms);
-      const shown = slow.length === 0 ? seen : slow;
-      const latencies = shown.map(([member, { nowMs }]) => text.disk.onMember({ member, ms: nowMs! }));
-      const evidence = text.disk.now({ operation: text.disk[of], latencies, history: historyOf(shown) });
-      const members = slow.length === 0 ? undefined : slow.map(([member]) => member);
+      if (slow.length === 0) return judgeTail(seen, limit.ms, text.disk[of]);
+      const latencies = slow.map(([member, { nowMs }]) => text.disk.onMember({ member, ms: nowMs! }));
+      const evidence = text.disk.now({ operation: text.disk[of], latencies, history: historyOf(slow) });
+      const members = slow.map(([member]) => member);
       const waits = slow.flatMap(
         ([member, { surelyMs }]) => describeCpuWait(member, surelyMs - limit.ms, cluster) ?? [],
       );
-      if (slow.length > 0 && waits.length === slow.length)
-        return { status: 'warn', members, evidence: [evidence, waits[0]!].join('; '), ...about('slow-sync') };
-      const isOver = seen.every(([, { nowMs }]) => nowMs! < limit.ms * calmShare);
-      return { ...warnIf(slow.length > 0, evidence), members, isOver };
+      if (waits.length < slow.length) return { status: 'warn', members, evidence };
+      return { status: 'warn', members, evidence: [evidence, waits[0]!].join('; '), ...about('slow-sync') };
     },
   });
+}
+
+/** For members of which none has a mean that is certainly above the limit. */
+function judgeTail(all: Told<Latency>, limitMs: number, operation: string): CheckJudgement {
+  const slow = all.filter(([, { p99MsMin }]) => p99MsMin >= limitMs);
+  if (slow.length > 0) {
+    const latencies = slow.map(([member, { p99MsMin }]) => text.disk.onMember({ member, ms: p99MsMin }));
+    const members = slow.map(([member]) => member);
+    return { status: 'warn', members, evidence: text.disk.tail({ operation, latencies }), ...about('disk-spikes') };
+  }
+  const undecided = all.filter(([, latency]) => isUndecided(latency, limitMs)).map(([member]) => member);
+  if (undecided.length > 0) return { status: 'skip', evidence: text.disk.undecided({ operation, members: undecided }) };
+  const latencies = all.map(([member, { nowMs }]) => text.disk.onMember({ member, ms: nowMs! }));
+  const isOver = all.every(([, { nowMs }]) => nowMs! < limitMs * calmShare);
+  return { status: 'pass', evidence: text.disk.mean({ operation, latencies }), isOver };
+}
+
+/** The mean is above the limit, but a single slow sample may account for that. */
+function isUndecided({ nowMs, surelyMs }: Omit<Latency, 'sinceStart'>, limitMs: number): boolean {
+  return (nowMs ?? 0) > limitMs && surelyMs <= limitMs;
+}
+
+/** The mean that the check has judged; null if there were too few samples. */
+export function judgedMeanMs({ metrics }: MemberEvidence, of: Kind, limit: Limit): number | null {
+  const latency = latencyIn(metrics.value?.lately, of);
+  return isUndecided(latency, limit.ms) ? null : (latency.nowMs ?? null);
 }
 
 /** Null unless the member waits for a CPU long enough to account for `excessMs` of disk latency. */
@@ -89,21 +117,19 @@ function historyOf(all: Told<Latency>): readonly string[] {
 }
 
 export function latencies(evidence: ClusterEvidence, of: Kind): Seen<Told<Latency>> {
-  return inMetrics(evidence, ({ [of]: sinceStart, lately }) => {
-    if (sinceStart === null) return null;
-    const looks = lately?.flatMap((work) => work[of] ?? []).filter(({ count }) => count > 0);
-    return { sinceStart, ...latencyIn(looks) };
-  });
+  return inMetrics(evidence, ({ [of]: sinceStart, lately }) => sinceStart && { sinceStart, ...latencyIn(lately, of) });
 }
 
-function latencyIn(looks: readonly TimesEvidence[] | undefined): Pick<Latency, 'nowMs' | 'surelyMs'> {
-  if (looks === undefined || looks.length === 0) return { nowMs: looks === undefined ? undefined : null, surelyMs: 0 };
+function latencyIn(lately: readonly WorkEvidence[] | undefined, of: Kind): Omit<Latency, 'sinceStart'> {
+  const looks = lately?.flatMap((work) => work[of] ?? []).filter(({ count }) => count > 0) ?? [];
+  if (looks.length === 0) return { nowMs: lately === undefined ? undefined : null, surelyMs: 0, p99MsMin: 0 };
   const [count, totalMs] = [sum(looks, (look) => look.count), sum(looks, (look) => look.totalMs)];
   const slowestMsMax = Math.max(...looks.map((look) => look.slowestMsMax));
   const othersMs = count === 1 ? 0 : (totalMs - slowestMsMax) / (count - 1);
   // A disk that is slow at one look and fast at the next had a bad moment.
   const nowMs = Math.min(...looks.map((look) => look.totalMs / look.count));
-  return { nowMs, surelyMs: Math.max(0, Math.min(othersMs, nowMs)) };
+  const p99MsMin = Math.min(...looks.map((look) => look.p99MsMin ?? 0));
+  return { nowMs, surelyMs: Math.max(0, Math.min(othersMs, nowMs)), p99MsMin };
 }
 
 function judgeSinceStart(all: Told<Latency>, limitMs: number, operation: string): CheckJudgement {

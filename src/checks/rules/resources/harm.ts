@@ -29,8 +29,11 @@ export function harmOf(member: MemberEvidence, evidence: ClusterEvidence, findin
   if (status.value === null || later === null) return unresponsive(name);
   const isNamedBy = (id: string): boolean =>
     findings.some((finding) => finding.id === id && isFound([finding], id) && finding.members?.includes(name));
-  const latencyOf = (id: string, kind: 'walFsync' | 'backendCommit'): number | null =>
-    (isNamedBy(id) && latencies(evidence, kind).value?.find(([each]) => each.name === name)?.[1].nowMs) || null;
+  const latencyOf = (id: string, kind: 'walFsync' | 'backendCommit'): number | null => {
+    const latency = latencies(evidence, kind).value?.find(([each]) => each.name === name)?.[1];
+    const hasSpikes = findings.some((finding) => finding.id === id && finding.trouble === 'disk-spikes');
+    return (isNamedBy(id) && latency?.[hasSpikes ? 'p99MsMin' : 'nowMs']) || null;
+  };
   const fsyncMs = latencyOf('wal-fsync-latency', 'walFsync');
   const commitMs = latencyOf('backend-commit-latency', 'backendCommit');
   const readMs = Math.max(reads?.value?.serializable.ms ?? 0, reads?.value?.linearizable?.ms ?? 0);
