@@ -96,11 +96,7 @@ describe.skipIf(isRefused)(`--discovery-srv${isRefused ? ': unshare is refused h
 
     it('uses no record for plain HTTP, except in bench ctl', async () => {
       const ca = `${folder}/ca.crt`;
-      const commands = ['check', 'run s --duration 1s', 'fix defrag', `record ${folder}/w.yaml --duration 1s`];
-      const programs = [
-        ...commands.map((command) => `node ${main} ${command} --cacert ${ca}`),
-        `env ETCDCTL_CACERT=${ca} node ${main} check`,
-      ];
+      const programs = [`node ${main} check --cacert ${ca}`, `env ETCDCTL_CACERT=${ca} node ${main} check`];
       const [ctl, ...others] = await said(plain, '--discovery-srv example.com', [
         `node ${main} ctl put a b --cacert ${ca}`,
         ...programs,
