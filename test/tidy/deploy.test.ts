@@ -37,9 +37,12 @@ it.each(['cronjob', 'cronjob-try'])('%s runs as the user of the image, without r
   expect(parse(deployed(`check/${name}.yaml`))).toMatchObject({
     spec: { jobTemplate: { spec: { backoffLimit: 0, template } } },
   });
-  expect(parse(deployed('check/kustomization.yaml'))).toMatchObject({
-    resources: expect.arrayContaining([`${name}.yaml`]) as unknown,
-  });
+});
+
+it('checks the cluster by default, and saves no snapshot to a node', () => {
+  const { resources } = parse(deployed('check/kustomization.yaml')) as { resources: readonly string[] };
+  expect(resources).toEqual(expect.arrayContaining(['cronjob.yaml', 'deployment.yaml']));
+  expect(resources.filter((file) => /snapshot save|--backup|--upgrade-to/.test(deployed(`check/${file}`)))).toEqual([]);
 });
 
 it('watches the cluster once, with the certificates of the check, and where Prometheus finds it', () => {
@@ -72,6 +75,20 @@ it('drains one member at a time, which leaves a quorum, and finds the members', 
   expect(spec.replicas - budget.spec.maxUnavailable).toBeGreaterThan(spec.replicas / 2);
   expect(parse(deployed('node/kustomization.yaml'))).toMatchObject({
     resources: expect.arrayContaining(['poddisruptionbudget.yaml']) as unknown,
+  });
+});
+
+it('admits only its own namespace to the members, which have no authentication', () => {
+  const { resources } = parse(deployed('node/kustomization.yaml')) as { resources: readonly string[] };
+  expect(resources).toContain('networkpolicy.yaml');
+  const { selector } = (parse(deployed('node/statefulset.yaml')) as { spec: { selector: object } }).spec;
+  expect((parse(deployed('node/networkpolicy.yaml')) as { spec: object }).spec).toEqual({
+    podSelector: selector,
+    policyTypes: ['Ingress'],
+    ingress: [
+      { ports: [{ port: 2379 }], from: [{ podSelector: {} }] },
+      { ports: [{ port: 2380 }], from: [{ podSelector: selector }] },
+    ],
   });
 });
 
