@@ -22,31 +22,35 @@ export interface LogSource {
 /** Reads each source to its end before it requests the next. Throws a Failure LOG_FILE if one cannot be read. */
 export async function readLogSources(sources: AsyncIterable<LogSource> | Iterable<LogSource>): Promise<LogStory> {
   const reader = new LogPartsReader();
-  let cutLines = 0;
   try {
     for await (const source of sources) {
-      cutLines += await cut(source, reader).catch((thrown: unknown) => {
+      await feed(source, reader).catch((thrown: unknown) => {
         throw thrown instanceof Failure ? thrown : unreadableLog(source.path, systemReason(thrown));
       });
     }
-    const story = await reader.finish();
-    return cutLines === 0 ? story : { ...story, cutLines };
+    return await reader.finish();
   } finally {
     await reader.close();
   }
+}
+
+/** For the recent lines that a live check samples by itself. The user did not ask about them, so they have no cuts. */
+export async function readLogSample(sources: Iterable<LogSource>): Promise<LogStory> {
+  const { cutLines: _lines, droppedEvents: _events, fatalLines: _fatal, ...story } = await readLogSources(sources);
+  return story;
 }
 
 export function unreadableLog(path: string, why: string, remedy = 'pass another file'): Failure {
   return new Failure('LOG_FILE', `${path} cannot be read: ${why}`, { remedy });
 }
 
-/** Far above the lines of etcd, which have some MB at most. */
+/** Far above `lineCharsMax`, so the log reader still notices that a line was too long. */
 const lineBytesMax = 16 * 2 ** 20;
 
-/** Gives the lines to the reader, in parts. Returns how many are too long. */
-async function cut(source: LogSource, reader: LogPartsReader): Promise<number> {
-  let [take, cutLines, isBare] = [null as TakePart | null, 0, false];
-  for await (const part of partsOf(decoded(source.open()), () => cutLines++)) {
+/** Gives the lines to the reader, in parts. */
+async function feed(source: LogSource, reader: LogPartsReader): Promise<void> {
+  let [take, isBare] = [null as TakePart | null, false];
+  for await (const part of partsOf(decoded(source.open()))) {
     const isAll = take === null && part.length < chunkBytes; // so short that it may be pasted
     if (take === null && !isAll) isBare = hasOnlyBareMessages(part.toString('utf8', 0, chunkBytes));
     const normalize = isAll ? normalizePaste : isBare ? withBareMessages : null;
@@ -54,11 +58,10 @@ async function cut(source: LogSource, reader: LogPartsReader): Promise<number> {
     take ??= reader.file(source.origin, yearIn(lines, source.savedMs));
     await take(lines);
   }
-  return cutLines;
 }
 
 /** Parts that end with a line, and then the rest. Of a line that is too long they have only the beginning. */
-export async function* partsOf(chunks: AsyncIterable<Buffer>, onCut: () => void): AsyncGenerator<Buffer> {
+export async function* partsOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   let held: Buffer[] = [];
   let [bytes, lineBytes] = [0, 0]; // of all that is held, and of its last line, which goes on
   for await (const chunk of chunks) {
@@ -69,7 +72,6 @@ export async function* partsOf(chunks: AsyncIterable<Buffer>, onCut: () => void)
     held.push(more);
     bytes += more.length;
     lineBytes = end === 0 ? lineBytes + more.length : more.length - end;
-    if (lineBytes > lineBytesMax) onCut();
     if (end === 0 || bytes - lineBytes < chunkBytes) continue;
     held.push(held.pop()!.subarray(0, end));
     yield Buffer.concat(held);

@@ -10,7 +10,7 @@ import { Failure, systemCodeOf, systemReason } from '../base/failure.ts';
 import type { LogStory } from '../logs/story.ts';
 import { type Host, type RunError, timeOn } from './host.ts';
 import { ownPath } from './local-etcds.ts';
-import { type LogSource, readLogSources } from './log-sources.ts';
+import { type LogSource, readLogSample } from './log-sources.ts';
 import { found, type Seen, unseen } from './seen.ts';
 
 /** What tells where a log is. */
@@ -109,7 +109,7 @@ async function placeOfPod(host: Host, name: RegExp): Promise<Seen<LogPlace>> {
 export async function readLogAt(place: LogPlace, origin: string, host: Host): Promise<Seen<LogStory>> {
   try {
     const sources = 'files' in place ? await endsOf(host, place, origin) : [await journal(host, place, origin)];
-    const story = await readLogSources(sources);
+    const story = await readLogSample(sources);
     if (story.members.length > 0) return found(story);
     const isRoot = host.remote?.isRoot ?? process.getuid?.() === 0;
     return unseen(`${place.shown} contains no etcd log lines${isRoot ? '' : ' that this user can read'}`);

@@ -1,9 +1,9 @@
 /** What one process of a member has written: its events with their times. Equal events that follow each other are one. */
-import { type EtcdLine, noFields } from './etcd-line.ts';
-import { type EventKind, type Facts, type LogEvent, readMessage } from './messages.ts';
+import { sum } from '../base/sum.ts';
+import type { EtcdLine } from './etcd-line.ts';
+import type { EventKind, Facts, LogEvent } from './messages.ts';
 import type { OutsideKind } from './outside-messages.ts';
 import type { Runner } from './runners.ts';
-import type { Stamp } from './timestamps.ts';
 
 /** One event, or equal ones in a row. */
 export interface LogEntry {
@@ -31,13 +31,22 @@ const closeMs = 30_000;
 /** Longer than a leader may be late before the others elect another one. */
 export const standstillSeconds = 0.9;
 
-/** Of one process. Then only equal events are counted. */
+/** For each group of one process, so that a flood of one kind of event cannot displace another kind. */
 const entriesMax = 20_000;
+/** When a group is full, its newest entries stay as they are, and runs of older ones are merged. */
+const exactEntries = 5_000;
+const mergedRun = 100;
+
+/** These events are only meaningful together, so they are one group. */
+const consensus: ReadonlySet<LogEntry['kind']> = new Set([
+  ...(['has-leader', 'lost-leader', 'leads', 'took-over', 'asked-for-vote', 'gave-vote', 'got-vote'] as const),
+  ...(['peer-active', 'peer-inactive'] as const),
+]);
 
 /** Each of these is an event by itself, however close. */
 const single: ReadonlySet<LogEntry['kind']> = new Set<LogEntry['kind']>([
-  ...(['started', 'asked-to-stop', 'stopped', 'panicked', 'ended', 'peer-active', 'peer-inactive'] as const),
-  ...(['has-leader', 'lost-leader', 'leads', 'took-over', 'asked-for-vote', 'gave-vote', 'got-vote'] as const),
+  ...consensus,
+  ...(['started', 'asked-to-stop', 'stopped', 'panicked', 'ended'] as const),
   ...(['alarm-raised', 'alarm-disarmed', 'voters', 'serves', 'member-removed', 'member-added'] as const),
   ...(['bootstrapped', 'resumed', 'database-opened', 'traced'] as const),
 ]);
@@ -90,9 +99,11 @@ export class ProcessLog implements ProcessPart {
   fromMs = Infinity;
   toMs = 0;
   zoneMinutes: number | null = null;
-  readonly entries: LogEntry[] = [];
-  /** By kind, and then by what it is about: the last entry, which the next equal event may join. */
-  readonly #last = new Map<string, Map<string | undefined, LogEntry>>();
+  entries: LogEntry[] = [];
+  /** Old events that could not be merged when their group was full. */
+  droppedEvents = 0;
+  /** `last` has the entry that the next equal event may join, by what the event is about. */
+  readonly #groups = new Map<string, { size: number; readonly last: Map<string | undefined, LogEntry> }>();
   hasFailed = false;
   crash: LogEntry | null = null;
   wrappedLaterMs: number | null = null;
@@ -144,13 +155,12 @@ export class ProcessLog implements ProcessPart {
 
   /**
    * Go also ends so after a line of etcd that says the same better. A process that rejects a flag logs no time at all, so it gets
-   * `wrapping`, the time that the kubelet or the journal has added.
+   * the time that the kubelet or the journal has added.
    */
-  addCrash(message: string, wrapping: Stamp | null): void {
+  addCrash(line: EtcdLine, event: LogEvent | null): void {
     if (this.hasFailed) return;
-    const line: EtcdLine = { stamp: this.toMs === 0 ? wrapping : null, level: 'fatal', message, fields: noFields };
     const at = this.entries.length;
-    this.addLine(line, readMessage(line));
+    this.addLine(this.toMs === 0 ? line : { ...line, stamp: null }, event);
     this.crash = this.entries[at] ?? null;
   }
 
@@ -169,31 +179,62 @@ export class ProcessLog implements ProcessPart {
 
   /** As a part of a file it has an event whose meaning depends on the lines before, or too much. */
   get isVague(): boolean {
-    return this.entries.length >= entriesMax || this.entries.some(({ fromMs }) => fromMs === 0);
+    return this.entries.length >= exactEntries || this.entries.some(({ fromMs }) => fromMs === 0);
   }
 
   /** `isOwn`: nobody else has it, and its words are no parts of a line. */
   add(more: LogEntry, isOwn = false): void {
-    const { kind, facts, fromMs, seconds } = more;
-    // A stall of seconds must not be counted together with the small delays around it.
-    const isLong =
-      (kind === 'late-heartbeat' || kind === 'slow-request') && seconds !== null && seconds >= standstillSeconds;
-    const alike = isLong ? `long-${kind}` : kind;
-    const about = aboutOf(kind, facts);
-    const last = single.has(kind) ? undefined : this.#last.get(alike)?.get(about);
-    if (last !== undefined && (fromMs - last.toMs <= closeMs || this.entries.length >= entriesMax)) {
-      last.count += more.count;
-      last.toMs = Math.max(last.toMs, more.toMs);
-      if (seconds !== null) last.seconds = Math.max(seconds, last.seconds ?? 0);
-      if (facts.sizeBytes !== undefined)
-        last.facts = { ...facts, sizeBytes: Math.max(facts.sizeBytes, last.facts.sizeBytes ?? 0) };
-    } else if (this.entries.length < 2 * entriesMax) {
-      const entry = isOwn ? more : { ...more, facts: detached(facts) };
-      this.entries.push(entry);
-      const entries = this.#last.get(alike) ?? new Map<string | undefined, LogEntry>();
-      this.#last.set(alike, entries.set(aboutOf(kind, entry.facts), entry));
-    }
+    const { kind, facts, fromMs } = more;
+    const name = groupOf(more);
+    const group = this.#groups.get(name) ?? { size: 0, last: new Map<string | undefined, LogEntry>() };
+    const last = single.has(kind) ? undefined : group.last.get(aboutOf(kind, facts));
+    if (last !== undefined && fromMs - last.toMs <= closeMs) return merge(last, more);
+    const entry = isOwn ? more : { ...more, facts: detached(facts) };
+    this.entries.push(entry);
+    this.#groups.set(name, group);
+    group.last.set(aboutOf(kind, entry.facts), entry);
+    if (++group.size < entriesMax) return;
+    group.size = this.#shrink(name);
+    group.last.clear();
   }
+
+  /** Merges the older entries of a group, or drops them if they differ too much. Returns the new size of the group. */
+  #shrink(group: string): number {
+    const old = this.entries.filter((entry) => groupOf(entry) === group).slice(0, -exactEntries);
+    const merged = new Map<string | number, LogEntry>();
+    for (const [i, entry] of old.entries()) {
+      if (ofClients.has(entry.kind)) entry.facts = { ...entry.facts, name: '' };
+      const key = single.has(entry.kind) ? i : `${Math.floor(i / mergedRun)} ${aboutOf(entry.kind, entry.facts)}`;
+      if (merged.has(key)) merge(merged.get(key)!, entry);
+      else merged.set(key, entry);
+    }
+    const kept = [...merged.values()].slice(-exactEntries);
+    this.droppedEvents += sum([...merged.values()].slice(0, -exactEntries), ({ count }) => count);
+    const removed = new Set(old);
+    for (const entry of kept) removed.delete(entry);
+    this.entries = this.entries.filter((entry) => !removed.has(entry));
+    return exactEntries + kept.length;
+  }
+}
+
+/** Clients choose the `name` of these events, a key or an address, so there can be any number of names. */
+const ofClients: ReadonlySet<LogEntry['kind']> = new Set(['slow-request', 'refused-connection'] as const);
+
+/** A smaller response does not explain a slow request. */
+export const largeResponseBytes = 1e6;
+
+/** Neither a stall of seconds nor a large response may be counted together with the small delays around it. */
+function groupOf({ kind, seconds, facts }: LogEntry): string {
+  if (kind !== 'late-heartbeat' && kind !== 'slow-request') return consensus.has(kind) ? 'consensus' : kind;
+  return `${kind} ${(seconds ?? 0) >= standstillSeconds} ${(facts.bytes ?? 0) >= largeResponseBytes} ${facts.why}`;
+}
+
+function merge(entry: LogEntry, { count, toMs, seconds, facts }: LogEntry): void {
+  entry.count += count;
+  entry.toMs = Math.max(entry.toMs, toMs);
+  if (seconds !== null) entry.seconds = Math.max(seconds, entry.seconds ?? 0);
+  if (facts.sizeBytes !== undefined)
+    entry.facts = { ...facts, sizeBytes: Math.max(facts.sizeBytes, entry.facts.sizeBytes ?? 0) };
 }
 
 /** A substring keeps all the text that was read with it in memory. Concatenation copies it, and is much faster than `structuredClone`. */

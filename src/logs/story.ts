@@ -4,8 +4,10 @@
  */
 import { maxOf } from '../base/extremes.ts';
 import { isAscii } from 'node:buffer';
+import { sum } from '../base/sum.ts';
 import { isLastWord, troublesEndedBy } from '../troubles/find-trouble.ts';
-import { readEtcdLine } from './etcd-line.ts';
+import { type EtcdLine, noFields, readEtcdLine } from './etcd-line.ts';
+import { type FatalLine, fatalTextOf, withFatalLine } from './fatal-lines.ts';
 import { isTelling, type LogEvent, readMessage } from './messages.ts';
 import { isVague, type OtherForm, otherFormOf, type OtherTold, otherToldIn } from './other-lines.ts';
 import { readOutsideMessage } from './outside-messages.ts';
@@ -40,7 +42,18 @@ export interface LogStory {
   readonly otherTold?: OtherTold | undefined;
   /** Lines that are too long, of which only the beginning was read. */
   readonly cutLines?: number;
+  /** Old events that were dropped to bound the memory. */
+  readonly droppedEvents?: number;
+  /** Only of the logs that the user named. */
+  readonly fatalLines?: readonly FatalLine[];
 }
+
+/** Of all processes together. Beyond these limits, the oldest processes and members are dropped. */
+const allEntriesMax = 400_000;
+const membersMax = 500;
+/** A process takes as much memory as this many entries. */
+const processEntries = 10;
+const linesPerTrim = 20_000;
 
 /** So many lines tell what a file is. */
 const formLinesMax = 1_000;
@@ -63,6 +76,7 @@ export interface StoryPart {
   readonly origins: ReadonlyMap<string, readonly ProcessPart[]>;
   readonly lines: number;
   readonly otherLines: number;
+  readonly fatalLines: readonly FatalLine[];
 }
 
 export class LogStoryReader {
@@ -72,6 +86,10 @@ export class LogStoryReader {
   readonly #origins = new Map<string, ProcessLog[]>();
   #lines = 0;
   #otherLines = 0;
+  #cutLines = 0;
+  #droppedEvents = 0;
+  #linesAtTrim = 0;
+  #fatalLines: readonly FatalLine[] = [];
   readonly #otherForms = new Map<OtherForm, number>();
   #otherTold: OtherTold | null = null;
   /** Something other than a line of etcd came first: what it means depends on the lines before. */
@@ -92,6 +110,8 @@ export class LogStoryReader {
       if (line === '') return;
       const unwrapped = unwrapper.unwrap(line);
       if (unwrapped !== null) this.#read(unwrapped, unwrapped.origin === '' ? origin : unwrapped.origin);
+      if (unwrapped?.isCut) this.#cutLines++;
+      this.#trim();
     };
   }
 
@@ -102,7 +122,7 @@ export class LogStoryReader {
       if (unwrapped.program === '' && crash.test(unwrapped.text)) {
         const isOwn = isLastWord(unwrapped.text) || unwrapped.text.includes('etcd');
         const process = this.#origins.get(origin)?.at(-1) ?? (isOwn ? this.#processAt(origin, null) : undefined);
-        if (process !== undefined) return process.addCrash(unwrapped.text, this.#isPart ? null : unwrapped.stamp);
+        if (process !== undefined) return this.#readCrash(unwrapped, process, origin);
         this.#isLoose = true;
       }
       this.#otherLines++;
@@ -122,6 +142,41 @@ export class LogStoryReader {
     process.addLine(line, event);
     process.runner ??= runnerIn(unwrapped, event);
     process.wrappedLaterMs ??= zoneBetween(line.stamp, unwrapped.stamp);
+    this.#noteFatal(fatalTextOf(line, event), origin, process);
+  }
+
+  #readCrash({ text: message, stamp }: Unwrapped, process: ProcessLog, origin: string): void {
+    const line: EtcdLine = { stamp: this.#isPart ? null : stamp, level: 'fatal', message, fields: noFields };
+    const event = readMessage(line);
+    process.addCrash(line, event);
+    this.#noteFatal(fatalTextOf(line, event), origin, process);
+  }
+
+  #noteFatal(text: string | null, origin: string, { toMs, zoneMinutes }: ProcessLog): void {
+    if (text === null) return;
+    const atMs = toMs + (zoneMinutes ?? 0) * 60_000;
+    this.#fatalLines = withFatalLine(this.#fatalLines, { origin, text, atMs });
+  }
+
+  /** Drops the oldest processes when all of them together have too many entries. */
+  #trim(): void {
+    if (this.#lines + this.#otherLines < this.#linesAtTrim + linesPerTrim) return;
+    this.#linesAtTrim = this.#lines + this.#otherLines;
+    const sizeOf = ({ entries }: ProcessLog): number => processEntries + entries.length;
+    const all = [...this.#origins.values()].flat();
+    let excess = sum(all, sizeOf) - allEntriesMax;
+    if (excess <= 0) return;
+    const dropped = new Set<ProcessLog>();
+    for (const process of all.sort((a, b) => a.toMs - b.toMs).slice(0, -1)) {
+      if (excess > 0) dropped.add(process);
+      excess -= sizeOf(process);
+    }
+    this.#droppedEvents += sum([...dropped], (process) => process.droppedEvents + eventsIn(process));
+    for (const [origin, processes] of this.#origins) {
+      const kept = processes.filter((process) => !dropped.has(process));
+      if (kept.length > 0) this.#origins.set(origin, kept);
+      else this.#origins.delete(origin);
+    }
   }
 
   #countForm({ text: line, program }: Unwrapped): void {
@@ -155,18 +210,20 @@ export class LogStoryReader {
   }
 
   /** Adds what `readPart` has found, as if its lines had been read here. */
-  join({ origins, lines, otherLines }: StoryPart): void {
+  join({ origins, lines, otherLines, fatalLines }: StoryPart): void {
     this.#lines += lines;
     this.#otherLines += otherLines;
     for (const [origin, parts] of origins) for (const part of parts) this.#processAt(origin, part.first).join(part);
+    this.#fatalLines = fatalLines.reduce(withFatalLine, this.#fatalLines);
+    this.#trim();
   }
 
   /** Null if it has an event whose meaning depends on the lines before, or too much. */
   get part(): StoryPart | null {
     const isVague = [...this.#origins.values()].some((logs) => logs.some((log) => log.isVague));
-    return this.#isLoose || isVague
+    return this.#isLoose || isVague || this.#cutLines > 0
       ? null
-      : { origins: this.#origins, lines: this.#lines, otherLines: this.#otherLines };
+      : { origins: this.#origins, lines: this.#lines, otherLines: this.#otherLines, fatalLines: this.#fatalLines };
   }
 
   get story(): LogStory {
@@ -189,12 +246,21 @@ export class LogStoryReader {
     });
     // Somebody who pastes a line or two may leave out the time of all.
     const logs = timed.length > 0 ? timed : [...members.values()].filter(({ processes }) => processes.some(isTold));
+    const all = logs.map(({ origin, processes }) => memberOf(origin, processes));
+    const oldest = new Set(all.toSorted((a, b) => b.toMs - a.toMs).slice(membersMax));
+    const droppedEvents =
+      this.#droppedEvents +
+      sum([...this.#origins.values()].flat(), (process) => process.droppedEvents) +
+      sum([...oldest], eventsIn);
     return {
-      members: logs
-        .map(({ origin, processes }) => memberOf(origin, processes))
+      members: all
+        .filter((member) => !oldest.has(member))
         .map((member) => (this.#lines > excerptLinesMax ? withoutTraces(member) : member)),
       lines: this.#lines,
       otherLines: this.#otherLines,
+      ...(this.#cutLines > 0 && { cutLines: this.#cutLines }),
+      ...(droppedEvents > 0 && { droppedEvents }),
+      ...(this.#fatalLines.length > 0 && { fatalLines: this.#fatalLines }),
       ...this.#otherForm,
       ...(this.#lines <= excerptLinesMax && this.#otherTold !== null ? { otherTold: this.#otherTold } : {}),
     };
@@ -284,6 +350,10 @@ function zoneBetween(own: Stamp | null, wrapping: Stamp | null): number | null {
   return Math.abs(laterMs - zoneMs) < writtenMs && Math.abs(zoneMs) < 15 * 3_600_000 ? zoneMs : null;
 }
 
+function eventsIn({ entries }: Pick<ProcessPart, 'entries'>): number {
+  return sum(entries, ({ count }) => count);
+}
+
 function startOf({ fromMs, toMs }: ProcessLog): number {
   return Math.min(fromMs, toMs);
 }
@@ -332,6 +402,12 @@ function timedEntries(process: ProcessLog): readonly LogEntry[] {
 }
 
 export function joinStories(stories: readonly LogStory[]): LogStory {
-  const sum = (of: 'lines' | 'otherLines'): number => stories.reduce((all, story) => all + story[of], 0);
-  return { members: stories.flatMap(({ members }) => members), lines: sum('lines'), otherLines: sum('otherLines') };
+  const total = (of: 'lines' | 'otherLines' | 'cutLines' | 'droppedEvents'): number =>
+    sum(stories, (story) => story[of] ?? 0);
+  return {
+    members: stories.flatMap(({ members }) => members),
+    fatalLines: stories.flatMap(({ fatalLines = [] }) => fatalLines),
+    ...{ lines: total('lines'), otherLines: total('otherLines') },
+    ...{ cutLines: total('cutLines'), droppedEvents: total('droppedEvents') },
+  };
 }

@@ -7,6 +7,8 @@ import { readStamp, readYearlessStamp, type Stamp, stampPattern } from './timest
 /** A line without its wrappings. */
 export interface Unwrapped {
   readonly text: string;
+  /** The line was too long, and `text` is only its beginning. */
+  readonly isCut?: true;
   /** When the wrapping says that it was written; null if none says so. */
   readonly stamp: Stamp | null;
   /** The pod, container or host that the wrapping names; '' if none does. */
@@ -23,6 +25,7 @@ interface Layers {
   origin: string;
   program: string;
   container: string | undefined;
+  isCut?: true;
 }
 
 /** People do not save more of them around each other than this. */
@@ -193,10 +196,10 @@ export class Unwrapper {
  * etcd logs whole requests, of up to 1.5 MB. The limit also protects regular expressions: once a process has compiled many, V8
  * stops optimizing them, and a loop over about 4 million characters then overflows its stack.
  */
-const lineCharsMax = 2_097_152;
+export const lineCharsMax = 2_097_152;
 
 function truncate(layers: Layers): void {
-  if (layers.text.length > lineCharsMax) layers.text = layers.text.slice(0, lineCharsMax);
+  if (layers.text.length > lineCharsMax) [layers.text, layers.isCut] = [layers.text.slice(0, lineCharsMax), true];
 }
 
 function strip(layers: Layers, wrapping: string, stamp: Stamp | null, origin?: string, program?: string): void {

@@ -94,13 +94,11 @@ it('reads only the beginning of a line that is far too long, says so, and needs 
   appendFileSync(path, `\n${text}`);
   const before = process.memoryUsage().arrayBuffers;
   let mostBytes = 0;
-  const told = toldOf(
-    await readLogs([path], () => (mostBytes = Math.max(mostBytes, process.memoryUsage().arrayBuffers - before))),
+  const story = await readLogs(
+    [path],
+    () => (mostBytes = Math.max(mostBytes, process.memoryUsage().arrayBuffers - before)),
   );
-  expect(told).toMatchObject({
-    answer: full,
-    notes: ['1 line was too long, and only read in part.'],
-  });
+  expect([toldOf(story).answer, story.cutLines]).toEqual([full, 1]);
   expect(mostBytes).toBeLessThan(lineBytes / 2);
 });
 

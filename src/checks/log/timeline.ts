@@ -1,4 +1,5 @@
 /** The events of all members in chronological order, and the formatting of their times. */
+import { largeResponseBytes } from '../../logs/process-log.ts';
 import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/timeline.gen.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
@@ -17,9 +18,6 @@ interface EventValues {
 
 /** Other kinds are routine, or duplicate another line. */
 const events: Partial<Record<Told['kind'], string | ((values: EventValues) => string)>> = text.events;
-
-/** A smaller response does not explain a slow request. */
-const largeResponseBytes = 1e6;
 
 function valuesOf({ kind, facts, seconds }: Told, { nameOf }: ClusterStory): EventValues {
   return {

@@ -3,7 +3,7 @@ import { stripVTControlCharacters } from 'node:util';
 import type { LogStory } from '../../logs/story.ts';
 import { fatalLineOf } from '../../outputs/kubernetes/messages.ts';
 import type { ContainerExit } from '../../outputs/kubernetes/pod.ts';
-import { readLogSources } from '../log-sources.ts';
+import { readLogSample } from '../log-sources.ts';
 import type { FoundPod, KubeSession } from './etcd-pods.ts';
 import { KubectlError } from './kubectl.ts';
 import { attempt, namespacePath } from './session.ts';
@@ -64,7 +64,7 @@ export async function storyOf(
       open: () => [Buffer.from(log)],
     })),
   );
-  const story = await readLogSources(sources);
+  const story = await readLogSample(sources);
   if (story.members.length === 0) return undefined;
   return pods.every(isStatic)
     ? { ...story, members: story.members.map((log) => ({ runner: 'static-pod', ...log })) }
