@@ -88,6 +88,11 @@ paused: '{when} the log of {member} has a gap, and continues with a new process.
 killedStarting: '{member} was killed from outside before it was ready, and logged no error'
 upTo: up to {longestMs}
 # Clauses that are appended to the sentence of a problem.
+fatalLine: '{origin} logged a fatal error[ at {time}]{quote}.'
+manySlow: '{member} logged {count} slow {kinds}, which took up to {longestMs}'
+requestKinds:
+  read: reads
+  write: writes
 after:
   noLeader: there was no leader when the logs end
   exceptStalls: ', not counting those that waited for a slow fsync or a defragmentation'

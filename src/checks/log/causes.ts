@@ -29,6 +29,7 @@ import {
   heavyReads,
   largeReads,
   lateLeaders,
+  manySlowRequests,
   slowDisks,
   slowRequests,
   standstills,
@@ -44,6 +45,8 @@ export function causesIn(logged: ClusterStory): readonly LogCause[] {
   if (found.length === 0) found.push(...failedDials(story));
   if (found.length === 0) found.push(...vainSearches(story));
   if (found.length === 0) found.push(...frequentWarnings(story));
+  // These come last, so that they do not keep the finders above from running.
+  found.push(...perMember(manySlowRequests)(story));
   if (scans) found.push(scans.cause);
   return found.map((seen) => causeOf(withCircumstances(seen, story), story));
 }

@@ -2,6 +2,7 @@
 import { formatDurationMs } from '../../base/duration.ts';
 import { maxOf, minOf } from '../../base/extremes.ts';
 import { formatBytes, formatList } from '../../base/figures.ts';
+import { groupBy } from '../../base/group-by.ts';
 import { type Life, standstillSeconds } from '../../logs/process-log.ts';
 import type { MemberLog } from '../../logs/story.ts';
 import { text } from '../../troubles/text/log.gen.ts';
@@ -264,4 +265,19 @@ export function slowRequests(member: MemberLog, story: ClusterStory): readonly S
   const facts = { time: formatDurationMs(Math.max(worst, longestMs(meanwhile))) };
   const after = slow.length < told.length ? text.after.exceptStalls : describeSlowestStep(member, story);
   return [{ trouble, members: [member.name], facts, after, ...span }];
+}
+
+/** A healthy member logs a few slow requests in an hour. */
+const floodCountMin = 1_000;
+const floodPerHourMin = 300;
+
+/** Thousands of requests that were each only a little slow. They succeeded, so this never fails a check. */
+export function manySlowRequests(member: MemberLog, story: ClusterStory): readonly Seen[] {
+  const all = withoutStalled(about(member, ['slow-request'], story.entries), member, story);
+  const hours = [...groupBy(all, ({ fromMs }) => Math.floor(fromMs / 3_600_000)).values()];
+  const flood = hours.filter((hour) => countOf(hour) >= floodPerHourMin).flat();
+  if (countOf(flood) < floodCountMin || slowRequests(member, story).length > 0) return [];
+  const kinds = [...new Set(all.map(({ facts }) => text.requestKinds[facts.why === 'read' ? 'read' : 'write']))];
+  const words = text.manySlow({ member, count: countOf(all), kinds, longestMs: longestMs(all) });
+  return [{ trouble: 'slow-requests', members: [member.name], words, ...spanOf(all, story), holds: false }];
 }
