@@ -2,15 +2,15 @@
  * The files around a configuration, on the disk, and the configurations in a folder. If a file is below another root, such as
  * /mnt/etc/systemd/system/etcd.service, the files that it names are too.
  */
-import { constants, realpath, stat } from 'node:fs/promises';
+import { constants, readdir, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join, normalize, resolve } from 'node:path';
 import { Failure, systemReason } from '../base/failure.ts';
-import { formatCount } from '../base/figures.ts';
 import { decodeText } from '../base/text-file.ts';
 import { launchesIn } from '../config/formats/index.ts';
 import { plainSight } from '../config/formats/plain-sight.ts';
 import { type Launch, type OtherFiles, unparsed } from '../config/launch.ts';
 import { text as sentences } from '../troubles/text/config.gen.ts';
+import { text as cuts } from '../troubles/text/cuts.gen.ts';
 import { readBytes } from './host-files.ts';
 import { type Host, localHost } from './host.ts';
 import { type ConfigEvidence, settingsOf } from './settings.ts';
@@ -111,30 +111,35 @@ const names = /^(etcd[\w.-]*|\.env|Procfile[\w.-]*)$/;
 export interface FolderFiles {
   /** As `folder` was typed, sorted. */
   readonly paths: readonly string[];
-  /** More files are there than are looked at. */
-  readonly isCut: boolean;
+  /** What was not read, as a clause; null if everything was. */
+  readonly leftOut: string | null;
 }
 
 /** The files in a folder that may start an etcd, by their names. A file with several links to it is there once. */
 export async function filesBelow(folder: string): Promise<FolderFiles> {
   const paths: string[] = [];
   const seen = new Set<string>();
-  let isCut = false;
+  let leftOut: string | null = null;
   const visit = async (path: string, depth: number): Promise<void> => {
-    for (const name of await namesIn(localHost, path)) {
+    const entries = await readdir(path).catch((thrown: unknown) => {
+      leftOut ??= cuts.config.unreadable({ path, why: systemReason(thrown) });
+      return [];
+    });
+    for (const name of entries.sort()) {
       const inner = join(path, name);
       const found = await stat(inner).catch(() => null);
       const isWanted = found?.isDirectory() ? !passedFolders.has(name) : found?.isFile() && mayBeConfig(name);
       const real = isWanted ? await realpath(inner).catch(() => null) : null;
       if (!found || real === null || seen.has(real)) continue;
       seen.add(real);
-      if (paths.length >= filesMax || depth > depthMax) isCut = true;
+      if (paths.length >= filesMax || depth > depthMax) leftOut = cuts.config.tooMany({ filesMax, depthMax });
       else if (found.isDirectory()) await visit(inner, depth + 1);
       else if (found.size <= configBytesMax) paths.push(inner);
+      else if (name.includes('etcd')) leftOut ??= cuts.config.tooLarge({ path: inner, limitBytes: configBytesMax });
     }
   };
   await visit(folder, 1);
-  return { paths, isCut };
+  return { paths, leftOut };
 }
 
 function mayBeConfig(name: string): boolean {
@@ -157,17 +162,16 @@ export async function configurationsIn(bytes: Buffer, path: string, others = fil
 
 /** Throws a Failure CONFIG if no file in the folder starts an etcd. */
 export async function configurationsBelow(folder: string): Promise<Found> {
-  const { launches, isCut } = await launchesBelow(folder);
+  const { launches, leftOut } = await launchesBelow(folder);
   if (launches.length === 0) {
     throw new Failure('CONFIG', `no file in ${folder} starts etcd`, {
       remedy: 'pass a single file to see how it is interpreted',
     });
   }
   requireParsed(launches);
-  const leftOut = `only the first ${formatCount(filesMax, 'file')} and ${depthMax} directory levels were read`;
   return {
     configurations: launches.map((launch) => settingsOf(withUnreadVariables(launch, launches))),
-    leftOut: isCut ? leftOut : null,
+    leftOut,
   };
 }
 
@@ -193,12 +197,17 @@ function withUnreadVariables(launch: Launch, all: readonly Launch[]): Launch {
 /** All that starts an etcd in a folder. What another file names is judged with that one, and not again by itself. */
 export async function launchesBelow(
   folder: string,
-): Promise<{ readonly launches: readonly Launch[]; readonly isCut: boolean }> {
-  const { paths, isCut } = await filesBelow(folder);
+): Promise<{ readonly launches: readonly Launch[]; readonly leftOut: string | null }> {
+  const files = await filesBelow(folder);
+  let { leftOut } = files;
   const found: { readonly real: string; readonly launches: readonly Launch[] }[] = [];
   const named = new Set<string>();
-  for (const path of paths) {
-    const text = await readConfig(localHost, path).catch(() => '');
+  for (const path of files.paths) {
+    const text = await readConfig(localHost, path).catch((thrown: unknown) => {
+      // Many files of a project are not UTF-8 text.
+      if (!(thrown instanceof Failure)) leftOut ??= cuts.config.unreadable({ path, why: systemReason(thrown) });
+      return '';
+    });
     if (!/etcd|listen-client-urls|initial-cluster/i.test(text)) continue;
     try {
       const launches = await launchesIn(text, path, filesAround(path, named));
@@ -209,5 +218,5 @@ export async function launchesBelow(
       if (!(thrown instanceof Failure)) throw thrown;
     }
   }
-  return { launches: found.filter(({ real }) => !named.has(real)).flatMap(({ launches }) => launches), isCut };
+  return { launches: found.filter(({ real }) => !named.has(real)).flatMap(({ launches }) => launches), leftOut };
 }

@@ -3,6 +3,7 @@ import { joinStories } from '../logs/story.ts';
 import type { BackupEvidence } from './backup.ts';
 import type { ClusterEvidence } from './cluster-evidence.ts';
 import type { ContentsEvidence } from './contents.ts';
+import type { Cut } from './cut.ts';
 import type { DirectoryEvidence } from './directories.ts';
 import type { HostEvidence } from './host-facts.ts';
 import type { ApiServerEvidence } from './kube/api-server.ts';
@@ -31,6 +32,8 @@ export interface Evidence extends MemberArtifacts {
   readonly directory?: DirectoryEvidence;
   readonly directories?: DirectoriesEvidence;
   readonly upgrade?: UpgradeEvidence;
+  /** What was not read of the files that the user named. */
+  readonly cuts?: readonly Cut[];
 }
 
 export interface SnapshotEvidence {
@@ -53,7 +56,11 @@ export function has<Needed extends Artifact>(of: Evidence, ...needed: readonly N
 }
 
 export function hasOnly(of: Evidence, artifact: Artifact): boolean {
-  return Object.keys(of).join() === artifact;
+  return (
+    Object.keys(of)
+      .filter((name) => name !== 'cuts')
+      .join() === artifact
+  );
 }
 
 export function hasOnlyLogs(of: Evidence): boolean {
@@ -63,11 +70,13 @@ export function hasOnlyLogs(of: Evidence): boolean {
 /** The artifacts of both. Logs and configurations add up, with those of `first` in front. */
 export function joinEvidence(first: Evidence, second: Evidence): Evidence {
   const configurations = [first, second].flatMap(({ config }) => config?.configurations ?? []);
+  const leftOut = first.config?.leftOut ?? second.config?.leftOut ?? null;
   return {
     ...second,
     ...first,
-    ...(first.config && { config: { ...first.config, configurations } }),
+    ...(first.config && { config: { ...first.config, configurations, leftOut } }),
     ...(first.story && second.story && { story: joinStories([first.story, second.story]) }),
+    ...(first.cuts && second.cuts && { cuts: [...first.cuts, ...second.cuts] }),
   };
 }
 

@@ -4,6 +4,7 @@ import { entriesOf } from '../archive/entries.ts';
 import type { Unreadable } from '../archive/entry.ts';
 import { systemReason } from '../base/failure.ts';
 import type { LogStory } from '../logs/story.ts';
+import type { OnCut } from './cut.ts';
 import { decoded, type LogSource, readLogSources, unreadableLog } from './log-sources.ts';
 import { isDump, splitDump } from './saved/cluster-info-dump.ts';
 import { containerPlace, isAnonymous, placeOf, systemLog } from './saved/layouts.ts';
@@ -12,33 +13,22 @@ import { peek, sniffBytes } from './saved/streams.ts';
 import { withSystemLogsReduced } from './saved/system-logs.ts';
 
 type OnBytes = (bytes: number) => void;
-/** Called if an archive has logs, but a part of it cannot be read. */
-type OnIncomplete = (part: Unreadable) => void;
 
 /** Unlike the logs of the kernel and the kubelet, these journals contain etcd's lines. */
 const etcdJournal = /(?:k3s|k0s|etcd)[^/]*$/;
 const logName = /\.(log|txt|json|gz|out)$|\.log\b/;
 
 /** `-` is standard input. Throws a Failure if an input cannot be read. */
-export function readLogs(paths: readonly string[], onBytes: OnBytes, onIncomplete?: OnIncomplete): Promise<LogStory> {
-  return readLogSources(logsAt(paths, onBytes, onIncomplete));
+export function readLogs(paths: readonly string[], onBytes: OnBytes, onCut: OnCut = () => {}): Promise<LogStory> {
+  return readLogSources(logsAt(paths, onBytes, onCut));
 }
 
 /** The logs in these inputs. A file that the user named is a log, whatever it contains. */
-export async function* logsAt(
-  paths: readonly string[],
-  onBytes: OnBytes,
-  onIncomplete?: OnIncomplete,
-): AsyncGenerator<LogSource> {
-  for (const path of paths) yield* inOrder(logsIn(path, paths.length === 1, onBytes, onIncomplete));
+export async function* logsAt(paths: readonly string[], onBytes: OnBytes, onCut: OnCut): AsyncGenerator<LogSource> {
+  for (const path of paths) yield* inOrder(logsIn(path, paths.length === 1, onBytes, onCut));
 }
 
-async function* logsIn(
-  input: string,
-  isOnlyInput: boolean,
-  onBytes: OnBytes,
-  onIncomplete?: OnIncomplete,
-): AsyncGenerator<LogSource> {
+async function* logsIn(input: string, isOnlyInput: boolean, onBytes: OnBytes, onCut: OnCut): AsyncGenerator<LogSource> {
   const reject = (thrown: unknown): Promise<never> => Promise.reject(unreadableLog(input, systemReason(thrown)));
   const isDirectory = input !== '-' && (await stat(input).catch(reject)).isDirectory();
   const wants = (path: string): boolean => {
@@ -52,7 +42,7 @@ async function* logsIn(
   const unreadable: Unreadable[] = [];
   let [count, isPlainFile] = [0, false];
   const entries = entriesOf(input, { wants, onBytes, onUnreadable: (part) => void unreadable.push(part) });
-  for await (const entry of withSystemLogsReduced(entries, input)) {
+  for await (const entry of withSystemLogsReduced(entries, input, onCut)) {
     const { path, isNamed } = entry;
     const savedMs = entry.modifiedMs ?? Date.now();
     const { head, chunks } = await peek(decoded(entry.read()), sniffBytes);
@@ -66,6 +56,7 @@ async function* logsIn(
       continue;
     }
     for await (const part of splitDump(chunks)) {
+      if (part.kind === 'truncated') onCut({ kind: 'truncated', path });
       if (part.kind !== 'log' || containerPlace(part.pod, part.container).role !== 'member') continue;
       count++;
       yield { path, savedMs, origin: part.pod, open: () => part.chunks };
@@ -75,5 +66,5 @@ async function* logsIn(
   // Only an archive may be incomplete. A log that is silently left out could turn a failure into a pass.
   if (first !== undefined && (isPlainFile || isDirectory || count === 0)) throw unreadableLog(first.path, first.why);
   if (count === 0) throw unreadableLog(input, 'it contains no log files', 'pass the log files by name');
-  if (first !== undefined) onIncomplete?.(first);
+  for (const part of unreadable) onCut({ kind: 'unreadable', ...part });
 }

@@ -19,7 +19,7 @@ import { messageIn, problemIn, quotable } from './clients/message.ts';
 import { hasYear, type LogRecord, pastedLines, recordsIn } from './clients/records.ts';
 import { refined, storageWaitMs } from './clients/refine.ts';
 import { isKernelEvent } from './host/kernel-log.ts';
-import type { Parsed } from './parsed.ts';
+import { exceeding, type Parsed } from './parsed.ts';
 
 /** All occurrences of one problem at one endpoint in one file. */
 export interface ClientError {
@@ -89,7 +89,7 @@ function parse(text: string, path: string, acceptsHints: boolean): Parsed<Client
   const lines = text.split('\n').filter((line) => !isKernelEvent(line));
   const isExcerpt = lines.length <= excerptLinesMax && text.length <= excerptCharsMax;
   const selected = isExcerpt ? pastedLines(lines.join('\n')) : lines.slice(-linesMax);
-  const { tallies, endMs } = tally(selected, isExcerpt, acceptsHints && isExcerpt);
+  const { tallies, endMs, variantCount } = tally(selected, isExcerpt, acceptsHints && isExcerpt);
   const sample = `${text.slice(0, sampleCharsMax)}\n${path}`;
   const items = tallies
     .sort((a, b) => specificityRank(a.error.trouble) - specificityRank(b.error.trouble) || b.count - a.count)
@@ -100,7 +100,9 @@ function parse(text: string, path: string, acceptsHints: boolean): Parsed<Client
       const times = { firstAt: instantOf(firstMs), lastAt: instantOf(lastMs), lastMs, quietMs };
       return { ...error, ...times, program, platform: platformIn(sample, program), count, isExcerpt };
     });
-  return { items, rest: text };
+  const exceeded =
+    exceeding(lines.length, linesMax, 'lines') ?? exceeding(variantCount, variantsMax, 'different errors');
+  return { items, rest: text, exceeded: items.length > 0 || variantCount > variantsMax ? exceeded : undefined };
 }
 
 /** `endMs` is the latest time in the log, separately for times with and without a year. */
@@ -108,7 +110,7 @@ function tally(
   lines: readonly string[],
   isExcerpt: boolean,
   acceptsHints: boolean,
-): { tallies: Tally[]; endMs: Map<boolean, number> } {
+): { tallies: Tally[]; endMs: Map<boolean, number>; variantCount: number } {
   const tallies = new Map<string, Tally>();
   const variants = new Map<string, Recognized | null>();
   const endMs = new Map<boolean, number>();
@@ -124,7 +126,7 @@ function tally(
     const waitMs = storageWaitMs(text);
     if (!isExcerpt && waitMs === 0 && !(mentionsEtcd(text) && isError(text))) continue;
     const variant = `${endpointIn(text)} ${text.replace(/\d[\da-fx]*/g, '0')}`;
-    if (waitMs === 0 && !variants.has(variant) && variants.size < variantsMax)
+    if (waitMs === 0 && !variants.has(variant) && variants.size <= variantsMax)
       variants.set(variant, recognize(record, text, accepts));
     const error = waitMs > 0 ? slowCall(record, waitMs) : variants.get(variant);
     if (!error) continue;
@@ -136,7 +138,7 @@ function tally(
     known.lastMs = atMs ?? known.lastMs;
     tallies.set(key, known);
   }
-  return { tallies: [...tallies.values()], endMs };
+  return { tallies: [...tallies.values()], endMs, variantCount: variants.size };
 }
 
 /** Times take precedence over the order of lines, because some tools print the newest line first. */

@@ -1,7 +1,7 @@
 /** Finds saved responses of etcd's /metrics: complete ones, excerpts from grep, and several in a row. */
 import { stripVTControlCharacters } from 'node:util';
 import { expositionLimits, parseExposition } from '../metrics/exposition.ts';
-import type { Parsed } from './parsed.ts';
+import { exceeding, type Parsed } from './parsed.ts';
 
 export interface SavedScrape {
   /** Unix time. Null unless the text shows when it was taken. */
@@ -24,6 +24,7 @@ export function parseScrapes(text: string): Parsed<SavedScrape> {
   const scrapes: { atMs: number | null; lines: Map<string, string> }[] = [];
   const rest: string[] = [];
   let datedMs: number | null = null;
+  let exceeded: string | undefined;
   for (const raw of text.split('\n')) {
     const line = stripVTControlCharacters(raw).replace(margin, '').trimEnd();
     const sample = sampleIn(line);
@@ -38,13 +39,15 @@ export function parseScrapes(text: string): Parsed<SavedScrape> {
       scrapes.push({ atMs: sample.atMs ?? datedMs, lines: new Map() });
     datedMs = null;
     const { lines } = scrapes.at(-1)!;
+    exceeded ??= exceeding(lines.size + 1, expositionLimits.samplesMax, 'samples in one scrape');
     if (lines.size < expositionLimits.samplesMax) lines.set(sample.series, line);
   }
   const items = scrapes
     .slice(0, scrapesMax)
     .map(({ atMs, lines }) => ({ atMs, text: [...lines.values()].join('\n') }))
     .filter((scrape) => isOfServer(scrape.text));
-  return items.length === 0 ? { items, rest: text } : { items, rest: rest.join('\n') };
+  exceeded ??= exceeding(scrapes.length, scrapesMax, 'scrapes');
+  return items.length === 0 ? { items, rest: text } : { items, rest: rest.join('\n'), exceeded };
 }
 
 /** kube-apiserver has metrics such as etcd_request_duration_seconds, which describe its client. */

@@ -92,7 +92,7 @@ describe('the verdict', () => {
 
   it('does not pass if Prometheus warns about partial results', () => {
     const answer = judge({ ...excerpt('leader-transfer', -10), warnings: ['store 1 is down'] });
-    expect([answer.verdict, answer.notes[0]]).toEqual(['INCONCLUSIVE', expect.stringContaining('store 1 is down')]);
+    expect([answer.verdict, answer.cuts?.[0]]).toEqual(['INCONCLUSIVE', expect.stringContaining('store 1 is down')]);
   });
 
   it('is inconclusive without data', () => {

@@ -208,7 +208,7 @@ describe('a rotated log that is compressed', () => {
 
 it('reads the logs of a truncated archive, and reports the truncation', async () => {
   const files = new Map(['cp1', 'cp2'].map((name) => [`${name}.log`, log(name).repeat(10)]));
-  const reasons: string[] = [];
+  const reasons: (string | undefined)[] = [];
   const path = file('cut.tar', writeTar(files, new Date()).subarray(0, 4_000));
   const story = await readLogs(
     [path],

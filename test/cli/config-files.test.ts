@@ -148,7 +148,7 @@ describe('a folder', () => {
     await symlink(join(root, 'project'), join(root, 'project/deep/round'));
     await symlink(join(root, 'project/a.yaml'), join(root, 'project/z.yaml'));
     const found = await filesBelow(join(root, 'project'));
-    expect(found).toEqual({ paths: [join(root, 'project/a.yaml'), join(root, 'project/deep/etcd')], isCut: false });
+    expect(found).toEqual({ paths: [join(root, 'project/a.yaml'), join(root, 'project/deep/etcd')], leftOut: null });
   });
 
   it('tells what starts etcd, without the files that others name', async () => {
@@ -158,9 +158,9 @@ describe('a folder', () => {
       'cluster/b.env': 'ETCD_NAME=b',
       'cluster/api.yaml': 'kind: Service\napiVersion: v1\nmetadata: {name: etcd}',
     });
-    const { launches, isCut } = await launchesBelow(join(root, 'cluster'));
+    const { launches, leftOut } = await launchesBelow(join(root, 'cluster'));
     expect(launches.map(({ variables }) => variables[0]?.text)).toEqual(['a', 'b']);
-    expect(isCut).toBe(false);
+    expect(leftOut).toBeNull();
   });
 });
 

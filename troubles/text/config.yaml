@@ -2,9 +2,9 @@
 unknown: the value is not known from these files
 
 verdict:
-  headline: '{meaning}: {name}, {contents}[; {leftOut}]'
+  headline: '{meaning}: {name}, {contents}'
   finding: '{meaning}: {evidence}[; as a result, {consequence}]'
-  withFinding: '{meaning}; checked {name}, {contents}[; {leftOut}]'
+  withFinding: '{meaning}; checked {name}, {contents}'
   defaults: this configuration leaves etcd at the distribution's defaults
   PASS: no problems found in this configuration
   WARNING: this configuration has risky settings

@@ -181,7 +181,6 @@ remarks:
 
 logs:
   read: '{lines} {lines|line|lines} of {members} {members|member|members}'
-  cut: '{lines} {lines|line was|lines were} too long, and only read in part.'
   empty: The input is empty.
   emptyRemedy: Check the file, or the output of the command before the pipe.
   noEtcd: 'No etcd log lines found in {lines} {lines|line|lines} of input[: these are {form}].'

@@ -4,7 +4,6 @@ headline:
   over: '{count} {count|incident|incidents}, {count|which is|all of which are} over (period checked: {period})'
   ongoing: '{count} {count|incident|incidents}, of which {ongoing} {ongoing|was|were} still ongoing at the end (period checked: {period})'
   unseenMembers: 'no incident found from {period}, but Prometheus lacks data for some members'
-  failedQueries: 'no incident found from {period}, but some queries failed or returned partial results'
   tooFewMetrics: 'no incident found from {period}, but Prometheus has no metric that shows whether etcd was slow'
   tooLittleData: 'no incident found, but Prometheus lacks data for too much of {period}'
 
@@ -222,8 +221,6 @@ coverage:
   gaps: 'Prometheus has no samples for {times}[, and for {more} shorter gaps]. The data covers {share} of the period'
   blindSpot: 'Prometheus could not scrape {member} from {when}. No other metric confirms an outage, so the scrapes themselves may have failed'
   unscraped: 'The cluster has {size} members, but Prometheus scrapes only {count}. Add the others to its scrape configuration'
-  partial: 'Prometheus warned that its results may be partial: {warning}'
-  failedQueries: '{count} {count|query|queries} failed, including the one for {metric}: {error}'
   checked: 'Checked {checked}, in steps of {stepMs} (scrape interval: {scrapeMs})[. The data has no metrics for {unchecked}]'
   coarse: Steps this long can hide the cause of a short incident. For exact times, check a shorter period
 

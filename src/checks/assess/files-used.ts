@@ -20,7 +20,7 @@ export function filesUsed({ saved, story }: SavedInput): Remarks {
     .map((use) => ({ use: text.files.uses[use], paths: files.filter(({ uses }) => uses.includes(use)).map(pathOf) }))
     .filter(({ paths }) => paths.length > 0);
   const problems = files.flatMap((file) =>
-    file.problem === null
+    file.problem === null || file.isCut === true
       ? []
       : text.files.problem({ path: pathOf(file), problem: file.problem, isUsed: file.uses.length > 0 }),
   );

@@ -31,7 +31,7 @@ import { hasPeers } from './urls.ts';
 /** These checks fail only if the cluster cannot bootstrap. */
 const neverForms: ReadonlySet<string> = new Set(['pod-order', 'advertised-urls']);
 
-export function assessConfig({ configurations, name, checkedAt, leftOut }: ConfigEvidence): Assessment {
+export function assessConfig({ configurations, name, checkedAt }: ConfigEvidence): Assessment {
   const faultsOf = new Map(configurations.map((settings) => [settings, startFaults(settings)]));
   // Nothing else is known of a file that does not parse.
   const isUnparsed = configurations.every(({ format }) => format === unparsed);
@@ -58,9 +58,9 @@ export function assessConfig({ configurations, name, checkedAt, leftOut }: Confi
     quotes,
     meaning: (verdict) => {
       const meaning = meaningOf(troubles, verdict, configurations);
-      if (first === undefined) return text.verdict.headline({ meaning, name, contents, leftOut });
+      if (first === undefined) return text.verdict.headline({ meaning, name, contents });
       const withEvidence = text.verdict.finding({ meaning, evidence: quotes[0]!, consequence: quotes[1] });
-      return text.verdict.withFinding({ meaning: withEvidence, name, contents, leftOut });
+      return text.verdict.withFinding({ meaning: withEvidence, name, contents });
     },
     checkedAt,
     causes: diagnoseFindings(findings).causes.toSorted((a, b) => rankOf(a) - rankOf(b)),

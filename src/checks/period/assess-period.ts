@@ -48,7 +48,7 @@ export function assessPeriod(evidence: PeriodEvidence, profile: Profile): Assess
     findingOf(periodRules[id as PeriodCheck], level),
   );
   const findings = levels.map((level) => withIncidents(level, incidents, causes));
-  const coverage = coverageOf(history, evidence, outages, membership, levels);
+  const coverage = coverageOf(history, outages, membership, levels);
   const current = history.members.filter(({ id }) => isListed(membership, id, history.lastStep));
   return {
     coverage: coverage.shortfall === null ? 'full' : 'partial',

@@ -1,6 +1,6 @@
 /** What the evidence of a period does not cover. No data is neither an outage nor a pass. */
 import { sum } from '../../base/sum.ts';
-import type { MemberHistory, PeriodEvidence } from '../../collect/prometheus/period.ts';
+import type { MemberHistory } from '../../collect/prometheus/period.ts';
 import { periodRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/period.gen.ts';
 import type { Finding } from '../check.ts';
@@ -11,7 +11,7 @@ import type { Outages } from './outages.ts';
 
 export interface Coverage {
   /** Why a period without incidents cannot pass; null if it can. */
-  readonly shortfall: 'tooLittleData' | 'unseenMembers' | 'tooFewMetrics' | 'failedQueries' | null;
+  readonly shortfall: 'tooLittleData' | 'unseenMembers' | 'tooFewMetrics' | null;
   readonly notes: readonly string[];
 }
 
@@ -22,7 +22,6 @@ const staleSeconds = 300;
 
 export function coverageOf(
   history: History,
-  { failedQueries, warnings = [] }: PeriodEvidence,
   { events, blindSpots }: Outages,
   membership: Membership,
   findings: readonly Finding[],
@@ -43,7 +42,6 @@ export function coverageOf(
   const hasUnscraped = size > count + countAbsent(history, membership, events);
   const notes: string[] = [];
   if (hasUnscraped) notes.push(text.coverage.unscraped({ size, count }));
-  if (warnings.length > 0) notes.push(text.coverage.partial({ warning: warnings[0]! }));
   if (gaps.length > 0) {
     const times = longest(gaps, (span) => span).map((span) => formatSpan(history, span));
     notes.push(text.coverage.gaps({ times, more: Math.max(0, gaps.length - listedMax) || null, share }));
@@ -51,8 +49,6 @@ export function coverageOf(
   for (const { member, span } of longest(blind, (spot) => spot.span)) {
     notes.push(text.coverage.blindSpot({ member, when: formatSpan(history, span) }));
   }
-  const [failed] = failedQueries;
-  if (failed !== undefined) notes.push(text.coverage.failedQueries({ ...failed, count: failedQueries.length }));
   if (share !== 0) {
     const resolution = { stepMs: stepSeconds * 1e3, scrapeMs: scrapeSeconds * 1e3 };
     notes.push(text.coverage.checked({ checked: titlesOf(false), unchecked: titlesOf(true), ...resolution }));
@@ -68,7 +64,7 @@ export function coverageOf(
   if (share < coveredShareMin || endsBlind) return { shortfall: 'tooLittleData', notes };
   if (hasUnscraped || members.some(isUnseen)) return { shortfall: 'unseenMembers', notes };
   if (!members.every(({ series }) => series.fsyncs ?? series.slowApplies)) return { shortfall: 'tooFewMetrics', notes };
-  return { shortfall: warnings.length + failedQueries.length > 0 ? 'failedQueries' : null, notes };
+  return { shortfall: null, notes };
 }
 
 /** The listed members that are not expected to have a target. */

@@ -98,10 +98,10 @@ function asEffectOf(root: PeriodEvent, effect: PeriodEvent): PeriodEvent {
     : effect;
 }
 
-/** In the order that the engine expects. Of a kind with too many events, the major and the long ones are kept. */
+/** In the order that the engine expects. Of a kind with too many events, the ongoing, the major and the long ones are kept. */
 function strongest(history: History, events: readonly PeriodEvent[]): readonly PeriodEvent[] {
   const weight = ({ isMinor = false, span }: PeriodEvent): number =>
-    (isMinor ? 0 : history.length) + span.to - span.from;
+    (span.to >= history.lastStep ? 2 * history.length : 0) + (isMinor ? 0 : history.length) + span.to - span.from;
   return [...groupBy(events, ({ kind }) => kind).values()]
     .flatMap((all) => all.sort((a, b) => weight(b) - weight(a)).slice(0, eventsPerKindMax))
     .sort((a, b) => byKind(a, b) || byTime(a, b));

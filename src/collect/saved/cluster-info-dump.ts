@@ -2,6 +2,7 @@
  * Splits the output of `kubectl cluster-info dump`: indented JSON lists, and container logs between START and END lines. A dump can
  * have hundreds of MB, so it is streamed, and only the pods and events that concern etcd are kept.
  */
+import { formatBytes } from '../../base/figures.ts';
 import { objectIn } from '../../logs/wrappings.ts';
 import { linesOf } from './streams.ts';
 
@@ -10,6 +11,7 @@ export type DumpPart =
   | { readonly kind: 'log'; readonly pod: string; readonly container: string; readonly chunks: AsyncIterable<Buffer> }
   /** A JSON list of pods or events, or all text outside of lists and logs. */
   | { readonly kind: 'text'; readonly text: string }
+  | { readonly kind: 'tooMuch'; readonly limit: string }
   | { readonly kind: 'truncated' };
 
 const logStart = /^==== START logs for container (\S+) of pod [^\s/]+\/(\S+) ====$/m;
@@ -29,7 +31,7 @@ export function isDump(head: string): boolean {
 
 export async function* splitDump(chunks: AsyncIterable<Buffer>): AsyncGenerator<DumpPart> {
   const lines = new Lines(chunks);
-  let [other, previous] = ['', ''];
+  let [other, previous, isCut] = ['', '', false];
   for (let line = await lines.next(); line !== null; line = await lines.next()) {
     const [, container, pod] = logStart.exec(line) ?? [];
     const kind = previous === '{' ? listKind.exec(line)?.[1] : undefined;
@@ -42,7 +44,7 @@ export async function* splitDump(chunks: AsyncIterable<Buffer>): AsyncGenerator<
       while ((await log.next()).done !== true);
     } else if (kind !== undefined) {
       other = other.slice(0, -'{\n'.length);
-      const items = await etcdItems(lines, kind);
+      const items = await etcdItems(lines, kind, () => (isCut = true));
       if (items.length > 0)
         yield { kind: 'text', text: JSON.stringify({ apiVersion: 'v1', kind: 'List', items }, null, 2) };
     } else {
@@ -52,6 +54,8 @@ export async function* splitDump(chunks: AsyncIterable<Buffer>): AsyncGenerator<
     if (lines.hasEnded) yield { kind: 'truncated' };
   }
   if (other.trim() !== '') yield { kind: 'text', text: other };
+  if (isCut || other.length >= charsMax)
+    yield { kind: 'tooMuch', limit: `${formatBytes(charsMax)} of pods, events or other text` };
 }
 
 class Lines {
@@ -83,7 +87,7 @@ async function* logChunks(lines: Lines): AsyncGenerator<Buffer, void> {
 }
 
 /** Consumes a list. Its items lack their kind, which is added. */
-async function etcdItems(lines: Lines, kind: string): Promise<readonly object[]> {
+async function etcdItems(lines: Lines, kind: string, onCut: () => void): Promise<readonly object[]> {
   const items: object[] = [];
   let [item, closing, keptChars] = ['', '', 0];
   for (let line = await lines.next(); line !== null && line !== '}'; line = await lines.next()) {
@@ -97,7 +101,7 @@ async function etcdItems(lines: Lines, kind: string): Promise<readonly object[]>
       if (parsed !== null && !isNestedDeeperThan(depthMax, parsed)) {
         items.push({ apiVersion: 'v1', kind, ...parsed });
         keptChars += item.length;
-      }
+      } else if (namesEtcd.test(item)) onCut();
       item = '';
     }
   }

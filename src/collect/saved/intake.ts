@@ -9,6 +9,8 @@ import { maxOf } from '../../base/extremes.ts';
 import { formatBytes } from '../../base/figures.ts';
 import { magic } from '../../bolt/format.ts';
 import type { LogStory } from '../../logs/story.ts';
+import type { OnCut } from '../cut.ts';
+import type { Evidence } from '../evidence.ts';
 import { decoded, type LogSource } from '../log-sources.ts';
 import { isDump, splitDump } from './cluster-info-dump.ts';
 import { CollectionTime } from './collected-at.ts';
@@ -75,6 +77,12 @@ export class Intake {
     this.#hasOneInput = hasOneInput;
   }
 
+  readonly onCut: OnCut = (cut) => this.#records.addCut(cut);
+
+  get cuts(): Pick<Evidence, 'cuts'> {
+    return this.#records.cuts.length === 0 ? {} : { cuts: this.#records.cuts };
+  }
+
   /** Reads one argument, and yields its logs. Throws a Failure if it cannot be opened. */
   async *read(input: string, onBytes: (bytes: number) => void): Logs {
     const isDirectory = (await stat(input).catch(() => null))?.isDirectory() === true;
@@ -88,9 +96,11 @@ export class Intake {
     };
     const onUnreadable = ({ path, why }: Unreadable): void => {
       if (this.bundles.has(input)) this.bundles.set(input, '');
-      this.#records.addProblem(path, printable(why, 300));
+      const problem = printable(why, 300);
+      this.#records.addCut({ kind: 'unreadable', path, why: problem }, problem);
     };
-    for await (const entry of withSystemLogsReduced(entriesOf(input, { wants, onUnreadable, onBytes }), input)) {
+    const entries = entriesOf(input, { wants, onUnreadable, onBytes });
+    for await (const entry of withSystemLogsReduced(entries, input, this.onCut)) {
       this.#fileCount++;
       if (!entry.isNamed) this.#time.addArchiveEntry(entry.path, isDirectory ? null : entry.modifiedMs);
       yield* this.#readEntry(entry, input);
@@ -132,6 +142,7 @@ export class Intake {
     const raw = await peek(entry.read(), sniffBytes);
     if (isSnapshot(raw.head)) {
       file.problem = 'it is a snapshot; use --backup to check it';
+      if (entry.isNamed) this.#records.addCut({ kind: 'unused', path: file.path }, file.problem);
       return;
     }
     const { head, chunks } = await peek(decoded(raw.chunks), sniffBytes);
@@ -147,7 +158,8 @@ export class Intake {
   async *#readDump(dump: Item, chunks: AsyncIterable<Buffer>): Logs {
     const { path, modifiedMs } = dump.file;
     for await (const part of splitDump(chunks)) {
-      if (part.kind === 'truncated') dump.file.problem = 'it is truncated';
+      if (part.kind === 'truncated') this.#records.addCut({ kind: 'truncated', path }, 'it is truncated');
+      else if (part.kind === 'tooMuch') this.onCut({ ...part, path });
       else if (part.kind === 'text')
         yield* this.#readText({ ...dump, place: { ...dump.place, role: 'context' } }, part.text, true);
       else {
@@ -172,9 +184,11 @@ export class Intake {
       yield* this.#readText(item, start);
     } else if ([metricsLine, kubernetesObject].some((pattern) => pattern.test(start.slice(0, 1000)))) {
       const whole = await peek(chunks, documentBytesMax);
+      const limit = formatBytes(documentBytesMax);
       if (whole.isComplete) yield* this.#readText(item, whole.head.toString());
-      else file.problem = `it is larger than ${formatBytes(documentBytesMax)}`;
+      else this.#records.addCut({ kind: 'tooMuch', path: file.path, limit }, `it is larger than ${limit}`);
     } else {
+      if (item.container === null) this.#records.parse(file, start, ['etcdctl']); // pasted above a long log
       yield* this.#readLog(item, start, chunks);
     }
   }
@@ -189,6 +203,9 @@ export class Intake {
     if (place.role === 'client') for await (const chunk of chunks) tail.add(chunk);
     else yield logOf(item, tail.follow(chunks)); // etcd's lines, an OOM kill or a failed probe may come later
     this.#records.parse(file, plainLines(tail.text).join('\n'), ['hosts', 'clientErrors']);
+    // The logs of other programs in an archive only add to the diagnosis, and the log reader has read all of etcd's lines.
+    if (item.container === null && tail.isCut && previewLog(tail.text).lines === 0)
+      this.onCut({ kind: 'onlyEnd', path: file.path, limit: formatBytes(tailBytes) });
   }
 
   *#readText(item: Item, text: string, isExcerpt = false): Generator<LogSource> {
@@ -197,10 +214,12 @@ export class Intake {
     const rest = this.#records.parse(file, withoutFences(lines), parsersFor(place, text));
     this.#records.noteLeftovers(file, rest, container === null && lines.length <= pasteLinesMax);
     if (hasLogEvidence(previewLog(rest))) yield logOf(item, [Buffer.from(rest)]);
-    if (place.role !== 'journal' && text.length <= configCharsMax) {
+    if (place.role !== 'journal' && (text.length <= configCharsMax || container === null)) {
       const blocks = /\.service\.d\/[^/]+$/.test(file.path) ? [text] : configBlocks(lines);
-      for (const block of blocks.slice(0, configsMax - this.configs.length))
-        this.configs.push({ file, container, text: block, isExcerpt });
+      const room = text.length <= configCharsMax ? configsMax - this.configs.length : 0;
+      for (const block of blocks.slice(0, room)) this.configs.push({ file, container, text: block, isExcerpt });
+      const limit = `${configsMax} configurations of up to ${formatBytes(configCharsMax)}`;
+      if (blocks.length > room) this.onCut({ kind: 'tooMuch', path: file.path, limit });
     }
     if (file.uses.size > 0 || this.configs.at(-1)?.file === file) return;
     if (container === null && !kubernetesObject.test(text.slice(0, 1000))) this.#records.parseHints(file, rest);

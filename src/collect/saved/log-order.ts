@@ -18,12 +18,18 @@ const stamp = new RegExp(stampPattern);
 interface Held {
   readonly source: LogSource;
   readonly startMs: number;
-  readonly bytes: number;
+  readonly lines: number;
+}
+
+/** How many lines of a log were read, and under which origin. */
+interface Streamed {
+  readonly origin: string;
+  lines: number;
 }
 
 export async function* inOrder(sources: AsyncIterable<LogSource>): AsyncGenerator<LogSource> {
   const held = new Map<string, Held>();
-  const streamed = new Set<string>();
+  const streamed = new Map<string, Streamed>();
   /** By origin. */
   const streamedStartMs = new Map<string, number>();
   let heldBytes = 0;
@@ -31,21 +37,47 @@ export async function* inOrder(sources: AsyncIterable<LogSource>): AsyncGenerato
     const room = Math.max(sniffBytes, Math.min(logBytesMax, heldBytesMax - heldBytes));
     const { head, isComplete, chunks } = await peek(source.open(), room);
     const { key, startMs } = identify(head, source.savedMs);
-    if (streamed.has(key) || (isComplete && head.length <= (held.get(key)?.bytes ?? -1))) continue;
+    const [copy, lines] = [streamed.get(key), countLines(head)];
+    if (copy !== undefined) {
+      yield { ...source, origin: copy.origin, open: () => unreadLines(chunks, copy) };
+      continue;
+    }
+    if (isComplete && lines <= (held.get(key)?.lines ?? -1)) continue;
     if (isComplete && heldBytes + head.length <= heldBytesMax) {
-      held.set(key, { source: { ...source, open: () => [head] }, startMs, bytes: head.length });
+      held.set(key, { source: { ...source, open: () => [head] }, startMs, lines });
       heldBytes += head.length;
       continue;
     }
-    held.delete(key);
-    streamed.add(key);
-    yield* release(held, (log) => log.source.origin === source.origin && log.startMs <= startMs);
+    // The copy that waits may be the longer one, so it goes first.
+    const waiting = held.get(key);
+    yield* release(held, (log) => log === waiting || (log.source.origin === source.origin && log.startMs <= startMs));
     // It is too late to put this log first. Under another origin, it joins its member by the member ID.
     const isLate = startMs < (streamedStartMs.get(source.origin) ?? -Infinity);
     if (!isLate) streamedStartMs.set(source.origin, startMs);
-    yield { ...source, origin: isLate ? `${source.origin} (previous)` : source.origin, open: () => chunks };
+    const origin = waiting?.source.origin ?? (isLate ? `${source.origin} (previous)` : source.origin);
+    const progress = { origin, lines: waiting?.lines ?? 0 };
+    streamed.set(key, progress);
+    yield { ...source, origin, open: () => unreadLines(chunks, progress) };
   }
   yield* release(held, () => true);
+}
+
+/** A copy that was saved later has further lines. */
+async function* unreadLines(chunks: AsyncIterable<Buffer>, read: Streamed): AsyncGenerator<Buffer> {
+  let skipped = read.lines;
+  for await (const chunk of chunks) {
+    let from = 0;
+    for (; skipped > 0 && chunk.includes(10, from); skipped--) from = chunk.indexOf(10, from) + 1;
+    if (skipped > 0) continue;
+    read.lines += countLines(chunk.subarray(from));
+    yield chunk.subarray(from);
+  }
+}
+
+function countLines(bytes: Buffer): number {
+  let count = 0;
+  for (let at = bytes.indexOf(10); at !== -1; at = bytes.indexOf(10, at + 1)) count++;
+  return count;
 }
 
 function* release(held: Map<string, Held>, isDue: (log: Held) => boolean): Generator<LogSource> {

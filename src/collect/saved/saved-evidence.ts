@@ -35,6 +35,8 @@ export interface SavedFile {
   readonly uses: readonly FileUse[];
   /** Why all or part of it could not be used. */
   readonly problem: string | null;
+  /** The evidence has a cut that reports `problem`. */
+  readonly isCut?: boolean;
   /** In a short file that the user named: the first line that reports a failure and that no parser recognized. */
   readonly errorLine?: string;
   /** The node that it was collected from, if the layout shows that. */

@@ -9,6 +9,7 @@ import { parsePods } from '../../outputs/kubernetes/parse-pods.ts';
 import type { Parser } from '../../outputs/parsed.ts';
 import { parseScrapes } from '../../outputs/scrapes.ts';
 import { quotable } from '../../outputs/clients/message.ts';
+import type { Cut } from '../cut.ts';
 import type { FileUse, SavedEvidence, SavedFile } from './saved-evidence.ts';
 
 export type RecordKind = Exclude<FileUse, 'log' | 'config'>;
@@ -28,10 +29,12 @@ const recordBytesMax = 64 * 2 ** 20;
 export interface OpenFile extends Omit<SavedFile, 'uses' | 'problem'> {
   readonly uses: Set<FileUse>;
   problem: string | null;
+  isCut?: boolean;
   errorLine?: string;
 }
 
 export class SavedRecords {
+  readonly cuts: Cut[] = [];
   readonly #files: OpenFile[] = [];
   readonly #found: { readonly kind: RecordKind; readonly file: OpenFile; readonly items: readonly object[] }[] = [];
   #freeBytes: number;
@@ -46,14 +49,19 @@ export class SavedRecords {
     return file;
   }
 
-  addProblem(path: string, problem: string): void {
-    (this.#files.findLast((file) => file.path === path) ?? this.open(path, null, null)).problem = problem;
+  /** `problem` is for the list of files, if the cut makes all or part of the file unusable. */
+  addCut(cut: Cut, problem?: string): void {
+    this.cuts.push({ ...cut, path: printable(cut.path, 1000) });
+    if (problem === undefined) return;
+    const file = this.#files.findLast(({ path }) => path === cut.path) ?? this.open(cut.path, null, null);
+    [file.problem, file.isCut] = [problem, true];
   }
 
   /** Runs these parsers in sequence. Returns the text that none of them consumed. Throws a Failure if there are too many records. */
   parse(file: OpenFile, text: string, kinds: readonly RecordKind[]): string {
     return kinds.reduce((input, kind) => {
-      const { items, rest } = parsers[kind](input, file.path);
+      const { items, rest, exceeded: limit } = parsers[kind](input, file.path);
+      if (limit) this.addCut({ kind: 'tooMuch', path: file.path, limit });
       this.#add(file, kind, items);
       return rest;
     }, text);

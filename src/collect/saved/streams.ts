@@ -37,6 +37,7 @@ export class Tail {
   readonly #bytesMax: number;
   readonly #chunks: Buffer[] = [];
   #bytes = 0;
+  #totalBytes = 0;
 
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
@@ -45,6 +46,7 @@ export class Tail {
   add(chunk: Buffer): void {
     this.#chunks.push(chunk);
     this.#bytes += chunk.length;
+    this.#totalBytes += chunk.length;
     while (this.#bytes - this.#chunks[0]!.length > this.#bytesMax) this.#bytes -= this.#chunks.shift()!.length;
   }
 
@@ -56,6 +58,10 @@ export class Tail {
     }
   }
 
+  get isCut(): boolean {
+    return this.#totalBytes > this.#bytesMax;
+  }
+
   get text(): string {
     const kept = Buffer.concat(this.#chunks);
     return kept.toString('utf8', kept.length > this.#bytesMax ? kept.indexOf('\n', -this.#bytesMax) + 1 : 0);
@@ -64,7 +70,7 @@ export class Tail {
 
 /** Without their line endings. Very long lines are truncated. */
 export async function* linesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<string, void> {
-  for await (const part of partsOf(chunks, () => {})) {
+  for await (const part of partsOf(chunks)) {
     const lines = part.toString().split(/\r?\n/);
     yield* lines.at(-1) === '' ? lines.slice(0, -1) : lines;
   }

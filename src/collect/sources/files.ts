@@ -3,8 +3,8 @@ import { readdirSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { entriesOf } from '../../archive/entries.ts';
 import { Failure, systemReason, usage } from '../../base/failure.ts';
-import { formatCount } from '../../base/figures.ts';
 import { isBareDirectory } from '../backup.ts';
+import type { Cut } from '../cut.ts';
 import type { Evidence, EvidenceWith } from '../evidence.ts';
 import { type LogSource, readLogSources } from '../log-sources.ts';
 import { logsAt } from '../read-logs.ts';
@@ -16,7 +16,7 @@ import { savedConfigurations } from '../saved/saved-config.ts';
 import type { SavedEvidence } from '../saved/saved-evidence.ts';
 import { peek, sniffBytes } from '../saved/streams.ts';
 import { readConfig } from './config.ts';
-import { byteCounter, warnIncomplete } from './logs.ts';
+import { byteCounter } from './logs.ts';
 import { type CheckRequest, isLive, type SourceContext } from './request.ts';
 
 export async function collect(request: CheckRequest, context: SourceContext): Promise<Evidence> {
@@ -35,26 +35,22 @@ export async function collect(request: CheckRequest, context: SourceContext): Pr
       'pass the bundle alone',
     );
   }
-  if (!usesSavedOutput) return logsAndConfig(input, files, context);
+  if (!usesSavedOutput) return logsAndConfig(input, files);
   if (config || story || saved.files.some(({ uses }) => uses.some((use) => use !== 'log'))) return input;
-  if (files.every((path) => backups.includes(path))) return {};
+  if (files.every((path) => backups.includes(path))) return input.cuts ? { cuts: input.cuts } : {};
   throw nothingRecognized(files, saved);
 }
 
 /** A saved status or kernel log may be stale, and must not contradict the cluster itself. */
-function logsAndConfig(
-  { config, story, saved }: EvidenceWith<'saved'>,
-  paths: readonly string[],
-  context: SourceContext,
-): Evidence {
+function logsAndConfig({ config, story, saved, cuts = [] }: EvidenceWith<'saved'>, paths: readonly string[]): Evidence {
   if (!config && !story)
     throw usage(`no etcd log or configuration was found in ${namesOf(paths)}`, 'check these files separately');
-  const [unused, ...more] = saved.files.filter(({ uses }) => !uses.includes('log') && !uses.includes('config'));
-  if (unused !== undefined) {
-    const names = more.length === 0 ? unused.path : `${unused.path} and ${formatCount(more.length, 'other file')}`;
-    context.warn(`only logs and configuration combine with these inputs; check ${names} separately`);
-  }
-  return { ...(config && { config }), ...(story && { story }) };
+  const unused = saved.files
+    .filter(({ path, uses, isCut }) => !isCut && (uses.length > 0 || paths.map(nameOf).includes(path)))
+    .filter(({ uses }) => !uses.includes('log') && !uses.includes('config'))
+    .map(({ path }): Cut => ({ kind: 'unused', path }));
+  const all = [...cuts, ...unused];
+  return { ...(config && { config }), ...(story && { story }), ...(all.length > 0 && { cuts: all }) };
 }
 
 async function readInputs(
@@ -67,7 +63,7 @@ async function readInputs(
   const onBytes = byteCounter(context);
   async function* allLogs(): AsyncGenerator<LogSource> {
     for (const path of new Set(files)) yield* intake.read(path, onBytes);
-    yield* logsAt(logs, onBytes, (part) => warnIncomplete(part, context));
+    yield* logsAt(logs, onBytes, intake.onCut);
   }
   const logged = await readLogSources(inOrder(allLogs()));
   const found = await savedConfigurations(intake.configs);
@@ -80,6 +76,7 @@ async function readInputs(
     checkedAt,
     saved,
     bundles: intake.bundles,
+    ...intake.cuts,
     ...(configurations.length > 0 && { config: { checkedAt, name, configurations, leftOut: named?.leftOut ?? null } }),
     ...(hasLogEvidence(story) && { story }),
   };

@@ -1,5 +1,4 @@
 /** Files that the user has declared to be server logs. */
-import type { Unreadable } from '../../archive/entry.ts';
 import { nowMs } from '../../base/clock.ts';
 import { formatBytes } from '../../base/figures.ts';
 import type { Evidence } from '../evidence.ts';
@@ -12,19 +11,16 @@ import { type CheckRequest, type Dialog, isLive } from './request.ts';
 const redrawMs = 200;
 
 export async function collect(request: CheckRequest, dialog: Dialog): Promise<Evidence> {
-  const inputs = [request.logs, byteCounter(dialog), (part: Unreadable) => warnIncomplete(part, dialog)] as const;
+  const intake = new Intake();
+  const inputs = [request.logs, byteCounter(dialog), intake.onCut] as const;
   const { config, prometheus, backups, upgradeTo } = request;
   if (isLive(request) || config || prometheus || upgradeTo || backups.length > 0)
-    return { story: await readLogs(...inputs) };
-  const intake = new Intake();
+    return { story: await readLogs(...inputs), ...intake.cuts };
   const logged = await readLogSources(intake.readLogs(logsAt(...inputs)));
   const saved = { ...intake.finish(logged), isOfLogs: true };
   const story = withHostEvents(logged, saved);
-  return saved.clientErrors.length === 0 ? { story } : { story, saved, checkedAt: new Date().toISOString() };
-}
-
-export function warnIncomplete({ path, why }: Unreadable, dialog: Dialog): void {
-  dialog.warn(`some logs may be missing, because ${path} cannot be read completely: ${why}`);
+  const others = saved.clientErrors.length > 0 && { saved, checkedAt: new Date().toISOString() };
+  return { story, ...others, ...intake.cuts };
 }
 
 /** Shows how much input has been read. */

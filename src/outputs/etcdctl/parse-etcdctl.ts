@@ -1,5 +1,5 @@
 /** Parses the output of etcdctl and talosctl, as people paste it. */
-import type { Parsed } from '../parsed.ts';
+import { exceeding, type Parsed } from '../parsed.ts';
 import { readFields } from './fields.ts';
 import { readJson } from './json.ts';
 import { bareLines, type Block, type Invocation, unpackAnsibleResult } from './lines.ts';
@@ -31,7 +31,9 @@ export function parseEtcdctl(text: string, path: string): Parsed<EtcdctlRecord> 
   const { records, recognized } = new Transcript(bareLines(pieces.map(({ piece }) => piece)), invocation).read();
   if (records.length === 0) return { items: [], rest: text };
   const unread = new Set(pieces.filter((_, index) => !recognized.has(index)).map(({ at }) => at));
-  return { items: records, rest: lines.filter((_, at) => at >= linesMax || unread.has(at)).join('\n') };
+  const exceeded =
+    exceeding(lines.length, linesMax, 'lines') ?? exceeding(records.length, recordsMax, 'etcdctl results');
+  return { items: records, rest: lines.filter((_, at) => at >= linesMax || unread.has(at)).join('\n'), exceeded };
 }
 
 /** Reads a terminal session from top to bottom. Prompts and warnings are remembered until the output that they belong to. */
@@ -52,7 +54,7 @@ class Transcript {
 
   read(): { records: readonly EtcdctlRecord[]; recognized: ReadonlySet<number> } {
     let at = 0;
-    while (at < this.#lines.length && this.#records.length < recordsMax) at += this.#readAt(at);
+    while (at < this.#lines.length && this.#records.length <= recordsMax) at += this.#readAt(at);
     return { records: this.#records, recognized: this.#recognized };
   }
 

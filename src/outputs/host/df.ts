@@ -1,10 +1,6 @@
 /** Parses the tables of `df`, with or without -h, -k, -m, -i and -T. */
 import type { FilesystemsRecord, Mount } from './records.ts';
 
-const tablesMax = 100;
-/** A node has several mounts for each pod. */
-const mountsMax = 5_000;
-
 const size = String.raw`\d+(?:[.,]\d+)?(?:[kKMGTP]i?)?`;
 const row = new RegExp(
   String.raw`^(?<source>\S+)\s+(?:(?<type>[a-z][\w.-]*)\s+)?(?<total>${size})\s+${size}\s+(?<free>-?${size})\s+(?<percent>\d+%|-)\s+(?<mountPoint>/[^\p{Cc}\x60]*)`,
@@ -27,7 +23,6 @@ export function parseDf(lines: readonly string[]): { items: readonly Filesystems
   const used = new Set<number>();
   let table: Table | null = null;
   for (const [i, line] of lines.entries()) {
-    if (tables.length > tablesMax) break;
     if (header.test(line)) {
       tables.push((table = tableUnder(line)));
       used.add(i);
@@ -42,7 +37,7 @@ export function parseDf(lines: readonly string[]): { items: readonly Filesystems
     if (table === null && line.startsWith('/dev/')) tables.push((table = { of: 'bytes', unit: null, mounts: [] }));
     const mount = table && mountOf(fields, table.unit);
     if (table === null || mount === null) continue;
-    if (table.mounts.length < mountsMax) table.mounts.push(mount);
+    table.mounts.push(mount);
     used.add(i).add(isWrapped ? i - 1 : i);
   }
   const items = tables.flatMap(({ of, mounts }) =>

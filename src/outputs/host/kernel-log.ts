@@ -3,10 +3,6 @@ import { oomReportsIn, truncatedOomReportIn } from '../../logs/oom-reports.ts';
 import { readStamp, stampPattern } from '../../logs/timestamps.ts';
 import type { KernelEvent, KernelRecord, KernelTime } from './records.ts';
 
-const hostsMax = 100;
-/** For each host. An event stands for all equal messages. */
-const eventsMax = 200;
-
 const bootTime = String.raw`\[ *(?<seconds>\d+\.\d{6})\]`;
 const dayTime = String.raw`(?<month>[A-Z][a-z]{2}) +(?<day>\d\d?) (?<time>\d\d:\d\d:\d\d)`;
 const isoTime = `(?<iso>${stampPattern})`;
@@ -54,7 +50,7 @@ export function parseKernelLog(lines: readonly string[]): readonly KernelRecord[
     const prefix = prefixOf(text);
     if (prefix === null) continue;
     const host = prefix['host'] ?? null;
-    if (!byHost.has(host) && byHost.size < hostsMax) byHost.set(host, []);
+    if (!byHost.has(host)) byHost.set(host, []);
     byHost.get(host)?.push({ text, time: timeOf(prefix) });
   }
   return Array.from(byHost, ([host, own]) => ({ kind: 'kernel', host, lines: own.length, events: eventsIn(own) }));
@@ -98,7 +94,7 @@ function eventsIn(lines: readonly Line[]): readonly KernelEvent[] {
     const key = `${each.kind} ${each.process} ${each.device}`;
     const count = (events.get(key)?.count ?? 0) + 1;
     const beforeEndMs = end && each.time?.clock === end.clock ? Math.max(0, end.ms - each.time.ms) : 0;
-    if (count > 1 || events.size < eventsMax) events.set(key, { ...each, count, beforeEndMs });
+    events.set(key, { ...each, count, beforeEndMs });
   }
   return [...events.values()];
 }

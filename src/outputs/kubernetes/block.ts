@@ -6,6 +6,8 @@ export interface Block {
   readonly start: number;
   readonly end: number;
   readonly pods: readonly EtcdPod[];
+  /** As in `Parsed`. */
+  readonly exceeded?: string;
 }
 
 export function indentOf(line: string): number {

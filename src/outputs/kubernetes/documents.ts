@@ -1,5 +1,6 @@
 /** Finds Pod and Event objects in JSON and YAML. Dumps have tens of megabytes, so only the parts that mention etcd are parsed. */
 import { parseDocument } from 'yaml';
+import { formatNumber } from '../../base/figures.ts';
 import { type Block, indentOf } from './block.ts';
 import { etcdPodsIn } from './objects.ts';
 import type { EtcdPod } from './pod.ts';
@@ -44,8 +45,15 @@ export function yamlBlocks(lines: readonly string[]): readonly Block[] {
   for (let start = 0; start < lines.length; start++) {
     if (!/^\s*(?:- )?(?:apiVersion|kind): /.test(lines[start]!)) continue;
     const end = endOfDocument(lines, start);
-    const objects = objectsOf(lines.slice(start, end)).filter((source) => source.length <= yamlObjectCharsMax);
-    blocks.push({ start, end, pods: objects.flatMap((source) => podsIn(source, parseYaml)) });
+    const objects = objectsOf(lines.slice(start, end));
+    const pods = objects.flatMap((source) => (source.length > yamlObjectCharsMax ? [] : podsIn(source, parseYaml)));
+    const isCut = objects.some((source) => source.length > yamlObjectCharsMax && /^[ -]*kind: Pod$/m.test(source));
+    blocks.push({
+      start,
+      end,
+      pods,
+      ...(isCut && { exceeded: `${formatNumber(yamlObjectCharsMax)} characters in one pod` }),
+    });
     start = end - 1;
   }
   return blocks;

@@ -1,7 +1,7 @@
 /** Finds etcd pods in the output of kubectl and crictl. */
 import { stripVTControlCharacters } from 'node:util';
 import { groupBy } from '../../base/group-by.ts';
-import type { Parsed } from '../parsed.ts';
+import { exceeding, type Parsed } from '../parsed.ts';
 import { describeBlocks } from './describe.ts';
 import { jsonBlocks, yamlBlocks } from './documents.ts';
 import { eventExcerptBlocks } from './event-excerpts.ts';
@@ -24,11 +24,14 @@ export function parsePods(text: string): Parsed<EtcdPod> {
   const described = documents.filter(({ pods }) => pods.length > 0);
   const blocks = [...described, ...eventExcerptBlocks(lines, described), ...tableBlocks(lines)];
   const pods = blocks.sort((a, b) => a.start - b.start).flatMap((block) => block.pods);
-  if (pods.length === 0) return { items: [], rest: text };
+  const exceeded = documents.find((block) => block.exceeded)?.exceeded;
+  if (pods.length === 0) return { items: [], rest: text, exceeded };
   const isRecognized = new Uint8Array(lines.length);
   for (const { start, end } of blocks) isRecognized.fill(1, start, end);
+  const items = withEventsGrouped(pods);
   return {
-    items: withEventsGrouped(pods).slice(0, podsMax),
+    items: items.slice(0, podsMax),
+    exceeded: exceeding(items.length, podsMax, 'etcd pods') ?? exceeded,
     rest: original.filter((_, i) => isRecognized[i] === 0).join('\n'),
   };
 }
