@@ -23,6 +23,7 @@ import { sharedApiServer } from './shared-api-server.ts';
 import {
   kubeWithoutCredentials,
   kubeWithoutKeyNames,
+  sharedCuts,
   sharedFiles,
   sharedKube,
   withoutCredentials,
@@ -98,6 +99,7 @@ export function forOthers(given: Evidence, showsKeys = false): Evidence {
     kube: sharedKube,
     cluster: (cluster) => withKnownLabels(withoutTrafficKeys(withoutPrefixes(withoutContext(cluster)))),
     backup: withoutPrefixes,
+    cuts: sharedCuts,
     apiServer: sharedApiServer,
     period: (period) => ({ ...period, members: period.members.map((member) => ({ ...member, writers: {} })) }),
     // These two are also reduced below, together with other artifacts.

@@ -2,6 +2,7 @@
  * Reduces the evidence of saved files and of pods. Numbers, booleans and times always stay. A text stays in a bundle only if its field is listed
  * here, so a new field is hidden until someone decides what it may show.
  */
+import type { Cut } from '../../collect/cut.ts';
 import type { KubeEvidence } from '../../collect/kube/kube-evidence.ts';
 import type { SavedEvidence } from '../../collect/saved/saved-evidence.ts';
 import type { EtcdctlRecord } from '../../outputs/etcdctl/records.ts';
@@ -129,6 +130,12 @@ export function sharedFiles({ checkedAt, saved, story, config }: SavedInput): Sa
     ...(story && { story: mapValue(story, '', shortened) }),
     ...(config && { config: { ...mapValue(config, '', shortened), name: lastName(config.name) } }),
   };
+}
+
+/** For a bundle. */
+export function sharedCuts(cuts: readonly Cut[]): readonly Cut[] {
+  const mask = masker([]);
+  return cuts.map(({ path, why, ...cut }) => ({ ...cut, path: lastName(path), ...(why && { why: mask(why) }) }));
 }
 
 /** The keys of a map, such as the labels of a pod, come from the files. */

@@ -15,7 +15,7 @@ export function withoutKeys(story: LogStory): LogStory {
   const [prefixNumber, addressNumber] = [numbering('prefix'), numbering('address')];
   const { otherTold } = story;
   const numbered = (text: string): string => text.replace(address, addressNumber);
-  const shared = mapFacts(story, ({ kind, facts: { name, why, flags } }) => ({
+  const shared = mapFacts(mapFatalLines(story, numbered), ({ kind, facts: { name, why, flags } }) => ({
     ...(kind === 'slow-request' && name !== undefined && { name: prefixNumber(name) }),
     ...(kind === 'refused-connection' && name !== undefined && { name: addressNumber(callerAt(name)) }),
     ...(kind === 'peer-silent' && name !== undefined && { name: numbered(name) }),
@@ -37,7 +37,7 @@ const namedKinds: ReadonlySet<LogEntry['kind']> = new Set([
 export function withKnownWords(story: LogStory): LogStory {
   const { otherTold, members } = story;
   const mask = masker(members.map(({ name }) => name));
-  const shared = mapFacts(story, ({ kind, facts }) => {
+  const shared = mapFacts(mapFatalLines(story, mask), ({ kind, facts }) => {
     const texts = Object.entries(facts).flatMap(([field, value]) =>
       typeof value !== 'string' || (field === 'name' && namedKinds.has(kind)) ? [] : [[field, mask(value)] as const],
     );
@@ -45,6 +45,11 @@ export function withKnownWords(story: LogStory): LogStory {
   });
   if (otherTold === undefined) return shared;
   return { ...shared, otherTold: { ...otherTold, what: mask(otherTold.what), line: mask(otherTold.line) } };
+}
+
+function mapFatalLines(story: LogStory, change: (text: string) => string): LogStory {
+  const fatalLines = story.fatalLines?.map((line) => ({ ...line, text: change(line.text) }));
+  return fatalLines ? { ...story, fatalLines } : story;
 }
 
 function mapFacts(story: LogStory, change: (entry: LogEntry) => Facts): LogStory {
