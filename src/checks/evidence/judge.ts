@@ -30,6 +30,7 @@ import { probedCluster } from '../view/probed-cluster.ts';
 import type { ReportedCluster } from '../view/reported-cluster.ts';
 import { savedCluster } from '../view/saved-cluster.ts';
 import { cutsIn } from './cuts.ts';
+import { withFatalLines } from './fatal-lines.ts';
 
 interface Subject {
   /** No later subject sees these artifacts. */
@@ -87,7 +88,8 @@ export function judgeEvidence(of: Evidence, profile: Profile = profiles.etcd): A
   const impact = impactOf(of, members, reported.findings);
   // Nothing after `conclude` adds a finding or changes the verdict.
   const answer = conclude({ ...withFailingWrites(reported, impact), cuts: cutsIn(of) });
-  return withWorkableSteps(withNewerVersions(withImpact(answer, impact, of), versionsIn(of, members)), of);
+  const advised = withWorkableSteps(withNewerVersions(withImpact(answer, impact, of), versionsIn(of, members)), of);
+  return withFatalLines(advised, of);
 }
 
 /** The WAL can make up for damage to the database, or reveal it. */

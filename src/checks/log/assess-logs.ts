@@ -30,6 +30,7 @@ export function assessLogs(logs: LogStory, cluster: ClusterEvidence | null = nul
 
 function assessLines(logs: LogStory, cluster: ClusterEvidence | null): LogAssessment {
   const { lines, otherLines, otherTold } = logs;
+  const fatal = logs.fatalLines?.at(-1);
   const members = alignClocks(logs.members);
   const story = withPlannedOutages(clusterStoryOf(members, cluster));
   const time = timeWordsFor(story, members[0]!.zoneMinutes);
@@ -39,9 +40,11 @@ function assessLines(logs: LogStory, cluster: ClusterEvidence | null): LogAssess
   const other = otherTold && clientError(otherTold);
   return {
     findings: [],
-    decisive: causes.map(({ holds }) => ({ status: holds ? 'fail' : 'warn' })),
+    decisive: [...causes, ...(fatal ? [{ holds: false }] : [])].map(({ holds }) => ({
+      status: holds ? 'fail' : 'warn',
+    })),
     names: members.map(({ name }) => name),
-    meaning: causes[0]?.words ?? quietAnswer(story, { time, read, other }),
+    meaning: causes[0]?.words ?? quietAnswer(story, { time, read, other, fatal }),
     facts: harmlessGaps({ story, time }),
     causes,
     blocks: [

@@ -1,5 +1,7 @@
 /** The result if no cause was found. It is clean only if no warning, stop or incomplete start is left unexplained. */
 import { roundNonZero } from '../../base/figures.ts';
+import type { FatalLine } from '../../logs/fatal-lines.ts';
+import { evidence } from '../../troubles/tell.ts';
 import { text } from '../../troubles/text/log.gen.ts';
 import type { ClusterStory } from './cluster-story.ts';
 import { hasStartup, isTerminated } from './endings.ts';
@@ -14,14 +16,16 @@ interface Context {
   readonly read: string;
   /** What a line of another program reports about etcd. */
   readonly other: { readonly problem: string; readonly evidence: string } | undefined;
+  readonly fatal: FatalLine | undefined;
 }
 
-export function quietAnswer(story: ClusterStory, { time, read, other }: Context): string {
+export function quietAnswer(story: ClusterStory, { time, read, other, fatal }: Context): string {
   const unready = unreadyStarts(story).map(({ by, fromMs }) =>
     text.quiet.notReady({ member: by, afterMs: by.toMs - fromMs >= 1_000 ? by.toMs - fromMs : null }),
   );
   const reported = other === undefined ? [] : [text.quiet.other(other)];
   const observations = [
+    ...(fatal ? [describeFatalLine(fatal)] : []),
     ...reported,
     ...describeExcerpt(story),
     ...describeWarnings(story),
@@ -32,6 +36,11 @@ export function quietAnswer(story: ClusterStory, { time, read, other }: Context)
   return observations === ''
     ? text.quiet.healthy({ period, read })
     : text.quiet.unexplained({ observations, period, read });
+}
+
+export function describeFatalLine({ origin, atMs, text: line }: FatalLine): string {
+  const time = atMs === 0 ? null : new Date(atMs).toISOString().slice(0, 19).replace('T', ' ');
+  return text.fatalLine({ origin, time, quote: evidence(line) });
 }
 
 function describeWarnings(story: ClusterStory): readonly string[] {
