@@ -20,6 +20,7 @@ import { clusterTraffic, heavyWriter } from '../rules/clients/traffic.ts';
 import { clusterChecks } from '../rules/cluster-checks.ts';
 import { followUpRemarks, wasFollowedUp } from '../rules/follow-ups/remarks.ts';
 import { historyChecks } from '../rules/history-checks.ts';
+import { foreignCrashes } from '../rules/log-clues.ts';
 import { gatherClues } from '../rules/member-clues.ts';
 import { firstSnapshots, withoutWaiting } from '../rules/membership/first-snapshot.ts';
 import { upgradeNotes } from '../rules/membership/setup-checks.ts';
@@ -61,6 +62,7 @@ export function assessCluster(
     ...produced,
     ...(host === null ? [] : judgeAll(ofHost, { host, loadClass: 's' })),
     ...logs.restartLoops(quorumStateOf(evidence).alive.map(({ name }) => name)),
+    ...foreignCrashes(foreign, evidence.checkedAt, beside),
     ...backupFindings(evidence),
     ...settingsFindings(beside, stops),
   ].map((finding) => withPasswordHint(finding, evidence));

@@ -368,6 +368,20 @@ export function logFindings(logs: Assessment): readonly Finding[] {
   return [...groupBy(findings, ({ id }) => id).values()].map(merged);
 }
 
+/** A log that the user named may be of a server that tries to become a member. If that has just crashed, the cluster does not pass. */
+export function foreignCrashes(
+  foreign: readonly MemberLog[],
+  checkedAt: string,
+  beside: MemberArtifacts,
+): readonly Finding[] {
+  const members = foreign.filter((log) =>
+    recentEntries(log, checkedAt, beside, recentMs).some(({ kind }) => kind === 'ended' || kind === 'panicked'),
+  );
+  if (members.length === 0 || !beside.story?.fatalLines?.length) return [];
+  const [finding] = logFindings(assessLogs({ ...beside.story, members }));
+  return finding ? [{ ...finding, id: 'log-of-other-server', status: 'warn', members: [] }] : [];
+}
+
 /** Times without a zone are UTC, as in a container, or local time. */
 export function recentEntries(
   log: MemberLog,

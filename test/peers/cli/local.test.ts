@@ -166,6 +166,13 @@ describe.skipIf(isRefused)(`--endpoints local${isRefused ? ': unshare is refused
     expect(document.causes[0]!.words).toContain('address already in use');
   });
 
+  it('does not take the log of a server that has just crashed for that of the member with its name', async () => {
+    const { findings } = await checkAfter(`${startHolder()}; ${etcd37.etcd} ${rival()} 2>rival.log`, '--log rival.log');
+    expect(findings).toContainEqual(
+      expect.objectContaining({ id: 'log-of-other-server', status: 'warn', trouble: 'port-taken' }),
+    );
+  });
+
   it('ignores a unit that nobody has started', async () => {
     await leaveRivalUnit();
     const { exitCode, findings } = await checkAfter(startHolder());
