@@ -2,6 +2,7 @@
  * Errors that a user can do something about. A `Failure` has a stable code to match on, one line of text, a remedy and
  * an exit code. Everything else that is thrown is a bug and may show its stack.
  */
+import { redact } from './secrets.ts';
 
 /** The exit codes. When several apply, the first of 130, 5, 6, 3, 1, 4, 0 wins (docs/exit-codes.md). */
 export const ExitCode = {
@@ -41,7 +42,7 @@ export class Failure extends Error {
   readonly remedy: string | null;
 
   constructor(code: string, message: string, details: FailureDetails = {}) {
-    super(message, details.cause === undefined ? undefined : { cause: details.cause });
+    super(redact(message), details.cause === undefined ? undefined : { cause: details.cause });
     this.code = code;
     this.exitCode = details.exitCode ?? ExitCode.usage;
     this.remedy = details.remedy ?? null;
@@ -75,9 +76,10 @@ export function usage(message: string, remedy: string): Failure {
   return new Failure('USAGE', message, { remedy });
 }
 
-/** The beginning of a text that may have any length, to quote it. */
+/** The beginning of a text that may have any length, redacted, to quote it. */
 export function shortened(text: string, charsMax = 100): string {
-  return text.length <= charsMax ? text : `${text.slice(0, charsMax)}…`;
+  const shown = redact(text);
+  return shown.length <= charsMax ? shown : `${shown.slice(0, charsMax)}…`;
 }
 
 /** The text of anything that was thrown. */

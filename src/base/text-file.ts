@@ -3,6 +3,7 @@
  * line ends of any system, or pasted from a web page. Lines keep their numbers.
  */
 import { Failure } from './failure.ts';
+import { redact } from './secrets.ts';
 
 /** Where letters in an old code page do no harm: they become U+FFFD there. */
 export type OldLetters = 'nowhere' | 'in comments' | 'anywhere';
@@ -43,7 +44,7 @@ function withoutOldPage(bytes: Uint8Array, name: string, allowed: OldLetters): s
   const at = lines.findIndex((line) => line.includes('\ufffd') && !isHarmless(line.split('\ufffd')[0]!));
   if (at === -1) return lines.join('\n');
   // A file without comments may be a password.
-  const shown = allowed === 'nowhere' ? '' : `: ${lines[at]!.trim().slice(0, 60).replaceAll('\ufffd', '?')}`;
+  const shown = allowed === 'nowhere' ? '' : `: ${redact(lines[at]!).trim().slice(0, 60).replaceAll('\ufffd', '?')}`;
   throw new Failure('TEXT', `${name}, line ${at + 1}, is not valid UTF-8${shown}`, {
     remedy: 'save the file as UTF-8',
   });

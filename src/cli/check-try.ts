@@ -2,6 +2,7 @@
 import { usage } from '../base/failure.ts';
 import { tryBackup } from '../bench/targets/try-backup.ts';
 import { type BackupSubject, isOfOthers } from '../checks/backup/backup-checks.ts';
+import { withoutSecrets } from '../checks/evidence/redaction.ts';
 import type { BackupEvidence } from '../collect/backup.ts';
 import { backupIn, type Evidence } from '../collect/evidence.ts';
 import { found } from '../collect/seen.ts';
@@ -17,7 +18,7 @@ export async function withTry(of: Evidence, interrupts: Interrupts): Promise<Evi
   if (backup === null) return of;
   const tried = unfit(backup, of.cluster?.members ?? []) ?? (await tryShown(backup, interrupts));
   const owner = of.backup ? 'backup' : 'cluster';
-  return { ...of, [owner]: { ...of[owner], backup: found({ ...backup, tried }) } };
+  return withoutSecrets({ ...of, [owner]: { ...of[owner], backup: found({ ...backup, tried }) } });
 }
 
 /** Other checks tell of these. */

@@ -1,5 +1,6 @@
 /** Ends every command: prints an error as one line on stderr, and ends the process with the exit code. */
 import { bugExitCode, ExitCode, Failure, FailureList, messageOf, systemCodeOf } from '../base/failure.ts';
+import { redact } from '../base/secrets.ts';
 import { printable } from '../report/text.ts';
 import { internalError, type Interrupts } from './interrupts.ts';
 import {
@@ -58,8 +59,8 @@ function reportThrown(thrown: unknown): number {
     return ExitCode.usage;
   }
   printLine(
-    `internal error: ${messageOf(thrown).replace(/\s*\n\s*/g, ' ')}; please report it (BENCH_DEBUG=1 prints a stack trace)`,
+    `internal error: ${redact(messageOf(thrown)).replace(/\s*\n\s*/g, ' ')}; please report it (BENCH_DEBUG=1 prints a stack trace)`,
   );
-  if (process.env['BENCH_DEBUG'] === '1' && thrown instanceof Error) process.stderr.write(`${thrown.stack}\n`);
+  if (process.env['BENCH_DEBUG'] === '1' && thrown instanceof Error) process.stderr.write(redact(`${thrown.stack}\n`));
   return bugExitCode;
 }

@@ -1,4 +1,5 @@
 /** The user's command line, as reports and bundles may show it. */
+import { redact } from '../base/secrets.ts';
 import { withoutFlag } from '../base/shell-line.ts';
 
 /**
@@ -8,10 +9,10 @@ import { withoutFlag } from '../base/shell-line.ts';
 export function repeatingCommand(words: readonly string[], npmCommand: string | undefined): string[] {
   const program = npmCommand === 'exec' ? ['npx', '--no-install', 'bench'] : ['bench'];
   const kept = withoutPrometheusSecrets(words);
-  return [...program, ...kept.map((word, at) => withoutPassword(word, kept[at - 1] ?? ''))];
+  return [...program, ...kept.map((word, at) => redact(withoutPassword(word, kept[at - 1] ?? '')))];
 }
 
-/** `--user name:secret` and `--user=name:secret`. */
+/** Unlike a mask, this leaves a command that works: it prompts for the password. */
 function withoutPassword(word: string, before: string): string {
   if (before === '--user') return word.replace(/:.*$/s, '');
   return word.replace(/^(--user=[^:]*):.*$/s, '$1');

@@ -1,6 +1,7 @@
 /** The child process of `collect`. It reads a request from stdin, and prints the evidence. */
 import { json } from 'node:stream/consumers';
 import { bugExitCode, ExitCode, Failure, messageOf } from '../base/failure.ts';
+import { redact } from '../base/secrets.ts';
 import type { User } from '../client/token-source.ts';
 import { sortPaths } from '../collect/sources/files.ts';
 import type { CheckRequest, Dialog } from '../collect/sources/request.ts';
@@ -16,6 +17,7 @@ try {
   const evidence = await collectEvidence({ ...request, ...(await sortPaths(request.files)) }, dialog);
   process.stdout.write(JSON.stringify(evidence), () => process.exit());
 } catch (thrown) {
-  const { line, exitCode } = thrown instanceof Failure ? thrown : { line: messageOf(thrown), exitCode: bugExitCode };
+  const { line, exitCode } =
+    thrown instanceof Failure ? thrown : { line: redact(messageOf(thrown)), exitCode: bugExitCode };
   process.stderr.write(`${line}\n`, () => process.exit(exitCode));
 }

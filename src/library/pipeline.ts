@@ -2,6 +2,7 @@
 import { unreachable } from '../base/assert.ts';
 import { describeBuild } from '../base/build.ts';
 import { runningBuild } from '../base/files.ts';
+import { redact } from '../base/secrets.ts';
 import type { Answer } from '../checks/answer.ts';
 import { documentOf } from '../checks/evidence/document.ts';
 import { judgeEvidence } from '../checks/evidence/judge.ts';
@@ -14,7 +15,7 @@ import type { CheckRequest, Dialog, SourceContext } from '../collect/sources/req
 import { renderCheck } from '../report/check-text.ts';
 import { checkJunit } from '../report/junit.ts';
 
-/** The result has no passwords. */
+/** The result is redacted. */
 export async function collectEvidence(request: CheckRequest, dialog: Dialog): Promise<Evidence> {
   return withoutSecrets(await collectSources(request, contextFor(dialog)));
 }
@@ -22,6 +23,8 @@ export async function collectEvidence(request: CheckRequest, dialog: Dialog): Pr
 export function contextFor(dialog: Dialog): SourceContext {
   return {
     ...dialog,
+    note: (line) => dialog.note(redact(line)),
+    warn: (line) => dialog.warn(redact(line)),
     planFollowUps,
     sampleTraffic: async (...args) => (await import('../bench/record/gather-traffic.ts')).sampleTraffic(...args),
     watchTraffic: async (...args) => (await import('../bench/record/gather-traffic.ts')).gatherTraffic(...args),

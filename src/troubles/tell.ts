@@ -1,5 +1,6 @@
 /** The only place that says in words what is wrong, and what to do. The words themselves are in the files of `troubles`. */
 import { formatList } from '../base/figures.ts';
+import { redact } from '../base/secrets.ts';
 import { type TroubleId, troubles } from './table.gen.ts';
 
 /** What somebody has found, as data. */
@@ -51,7 +52,8 @@ const evidenceCharsMax = 240;
 
 /** Cuts the middle out of a long text: its start says what failed, and its end has the innermost error. */
 export function abridged(text: string, charsMax: number): string {
-  return text.length > charsMax ? `${text.slice(0, charsMax / 2)}…${text.slice(1 - charsMax / 2)}` : text;
+  const shown = text.length > charsMax ? redact(text) : text; // the name of a secret may be in the middle
+  return shown.length > charsMax ? `${shown.slice(0, charsMax / 2)}…${shown.slice(1 - charsMax / 2)}` : shown;
 }
 
 /** etcd's own words, behind what they mean: ` (listen tcp 10.0.0.5:2380: bind: address already in use)`. */

@@ -34,11 +34,11 @@ describe('endpoint', () => {
   );
 
   it.each([
-    ['http://root:hush@a:1', 'endpoint "http://…@a:1" must not contain credentials'],
-    ['http://:hush@a:1', 'endpoint "http://…@a:1" must not contain credentials'],
-    ['root:hush@a', 'endpoint "…@a" must not contain credentials'],
-    ['https://root:hu@hush/hush@a:1', 'endpoint "https://…@a:1" must not contain credentials'],
-    ['http://root:hush@a b', 'endpoint "http://…@a b" is not host:port or a URL'],
+    ['http://root:hush@a:1', 'endpoint "http://xxxxx@a:1" must not contain credentials'],
+    ['http://:hush@a:1', 'endpoint "http://xxxxx@a:1" must not contain credentials'],
+    ['root:hush@a', 'endpoint "xxxxx@a" must not contain credentials'],
+    ['https://root:hu@hush/hush@a:1', 'endpoint "https://xxxxx@a:1" must not contain credentials'],
+    ['http://root:hush@a b', 'endpoint "http://xxxxx@a b" is not host:port or a URL'],
   ])('shows no password of %s', (text, message) => {
     const remedy = expect.stringContaining('--user') as unknown;
     expect(() => parseEndpoint(text)).toThrow(expect.objectContaining({ message, remedy }));
@@ -48,7 +48,7 @@ describe('endpoint', () => {
     expect(parseEndpoints('a:1,b:2').map((each) => each.port)).toEqual([1, 2]);
     expect(() => parseEndpoints('a:1,')).toThrow(/endpoint ""/);
     expect(() => parseEndpoints('a:1,http://root:hu,sh@b:1')).toThrow(
-      'endpoint "http://…@b:1" must not contain credentials',
+      'endpoint "http://xxxxx@b:1" must not contain credentials',
     );
   });
 });

@@ -44,7 +44,7 @@ it('takes a password with a lone %, as people type it', async () => {
 });
 
 it.each(['me:hush@h:9090', 'ftp://me:hush@h', 'http://me:hu@sh@h:99999'])('shows no password of %s', (url) => {
-  expect(() => new Prometheus(url)).toThrow(/^--prometheus (\w+:\/\/)?…@h(:\d+)? is not a URL$/);
+  expect(() => new Prometheus(url)).toThrow(/^--prometheus (\w+:\/\/)?xxxxx@h(:\d+)? is not a URL$/);
 });
 
 it.each([

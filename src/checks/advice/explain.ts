@@ -1,5 +1,6 @@
 /** `bench explain`: what a message or an error means, whatever has printed it. */
 import { nearestWords } from '../../base/nearest-words.ts';
+import { redact } from '../../base/secrets.ts';
 import { type EtcdLine, readEtcdLine } from '../../logs/etcd-line.ts';
 import { normalizePaste } from '../../logs/pasted-text.ts';
 import { Unwrapper } from '../../logs/wrappings.ts';
@@ -42,7 +43,7 @@ export function explain(text: string): Explanation {
   const common = { formatVersion: 1, isHarmless: false, checks, nearest: [] } as const;
   const id = Object.hasOwn(troubles, text) ? (text as TroubleId) : checks[0]?.trouble;
   if (id === null) return { ...common, ...unknown };
-  const found = id === undefined ? foundIn(text) : { id, what: '' };
+  const found = id === undefined ? foundIn(redact(text)) : { id, what: '' };
   if (found === 'harmless') return { ...common, ...unknown, isHarmless: true };
   if (found !== null) {
     const { told, why, check = null, procedure = null, effect } = troubles[found.id];

@@ -3,56 +3,45 @@
  * files, and `forOthers` is the allow-list of a bundle.
  */
 import { isOpen } from '../../config/launch.ts';
+import { hidden, redact } from '../../base/secrets.ts';
 import { withoutFlag } from '../../base/shell-line.ts';
 import type { ClientsEvidence } from '../../collect/client-tallies.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
-import {
-  type Artifact,
-  type Evidence,
-  has,
-  hasOnly,
-  hasOnlyLogs,
-  type SnapshotEvidence,
-} from '../../collect/evidence.ts';
+import { type Artifact, type Evidence, has, hasOnlyLogs, type SnapshotEvidence } from '../../collect/evidence.ts';
 import type { LocalMemberEvidence } from '../../collect/member-artifacts.ts';
 import { found } from '../../collect/seen.ts';
 import type { ConfigEvidence, Setting, Settings } from '../../collect/settings.ts';
 import { etcdFlags } from '../../flags/flag-table.ts';
 import { text as texts } from '../../troubles/text/bundle.gen.ts';
 import { sharedApiServer } from './shared-api-server.ts';
-import {
-  kubeWithoutCredentials,
-  kubeWithoutKeyNames,
-  sharedCuts,
-  sharedFiles,
-  sharedKube,
-  withoutCredentials,
-  withoutKeyNames,
-} from './shared-files.ts';
+import { kubeWithoutKeyNames, sharedCuts, sharedFiles, sharedKube, withoutKeyNames } from './shared-files.ts';
 import { withoutHostNames } from './shared-resources.ts';
 import { scrapeReducer } from './shared-scrapes.ts';
-import { hidden, numbering, withKnownWords, withoutKeys } from './shared-story.ts';
+import { numbering, withKnownWords, withoutKeys } from './shared-story.ts';
 
 const secretName = /password|passwd|secret|token|credential|discovery/i;
 
-/** Removes passwords from URLs, commands and settings. It runs before the diagnosis, so that no report has them. */
-export function withoutSecrets(given: Evidence): Evidence {
-  if (hasOnly(given, 'story')) return given; // etcd logs no passwords
-  const of = reduced(given, { saved: withoutCredentials, kube: kubeWithoutCredentials });
-  // Scrapes are large, and only a bundle shows them: they bypass the round trip.
-  const scrapes: unknown[] = [];
-  const json = JSON.stringify(of, (key, value: unknown) => (key === 'scrapes' ? scrapes.push(value) - 1 : value));
-  const secrets: unknown[] = [];
-  return JSON.parse(json, (key, value: unknown) => {
-    if (key === 'scrapes') return scrapes[value as number];
-    if (typeof value === 'string') return cleaned(value);
-    if (!isSetting(value) || isShown(value.name)) return value;
+/** Redacts every text of the evidence. It runs before the diagnosis, so that no check can quote a secret. */
+export function withoutSecrets(of: Evidence): Evidence {
+  const secrets: string[] = [];
+  const masked = (setting: Setting): Setting => {
     // Different values stay different, because the members of a cluster are compared.
-    if (!secrets.includes(value.text)) secrets.push(value.text);
-    const mask = hidden + 'x'.repeat(secrets.indexOf(value.text));
-    const text = isOpen(value) ? `<${mask}>` : mask; // a placeholder stays one
-    return { ...value, text, value: ofSameType(value.value, text) };
-  }) as Evidence;
+    if (!secrets.includes(setting.text)) secrets.push(setting.text);
+    const mask = hidden + 'x'.repeat(secrets.indexOf(setting.text));
+    const text = isOpen(setting) ? `<${mask}>` : mask; // a placeholder stays one
+    return { ...setting, text, value: ofSameType(setting.value, text) };
+  };
+  // A long log repeats few texts many times.
+  const texts = new Map<string, string>();
+  // Scrapes are large. Only a bundle has them, without their unknown labels.
+  const scrapes = new Set<unknown>();
+  const json = JSON.stringify(of, function (this: unknown, key, value: unknown) {
+    if (key === 'scrapes' && Array.isArray(value)) for (const scrape of value) scrapes.add(scrape);
+    if (typeof value === 'string' && !scrapes.has(this))
+      return texts.get(value) ?? texts.set(value, redact(value)).get(value);
+    return isSetting(value) && !isShown(value.name) ? masked(value) : value;
+  });
+  return JSON.parse(json) as Evidence;
 }
 
 type Reducers = { readonly [Name in Artifact]: (artifact: NonNullable<Evidence[Name]>) => Evidence[Name] };
@@ -227,11 +216,4 @@ function withoutValues(commandLine: string): string {
     const [, name, equals] = /^([-–—]+[a-z][a-z.-]*|ETCD_[A-Z_]+)(=|$)/.exec(word) ?? [];
     return name === undefined ? hidden : equals === '' ? name : `${name}=${hidden}`;
   });
-}
-
-function cleaned(text: string): string {
-  return text
-    .replace(/\/\/[^/\s]*@/g, `//${hidden}@`)
-    .replace(/([?&][\w-]*(?:password|secret|token|key)=)[^&\s]*/gi, `$1${hidden}`)
-    .replace(/-----BEGIN [^]*?(-----END [^-]*-----|$)/g, hidden);
 }

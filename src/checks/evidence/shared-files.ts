@@ -2,6 +2,7 @@
  * Reduces the evidence of saved files and of pods. Numbers, booleans and times always stay. A text stays in a bundle only if its field is listed
  * here, so a new field is hidden until someone decides what it may show.
  */
+import { hidden } from '../../base/secrets.ts';
 import type { Cut } from '../../collect/cut.ts';
 import type { KubeEvidence } from '../../collect/kube/kube-evidence.ts';
 import type { SavedEvidence } from '../../collect/saved/saved-evidence.ts';
@@ -10,7 +11,7 @@ import type { EtcdPod } from '../../outputs/kubernetes/pod.ts';
 import { candidateMounts, dataDirectoriesIn } from '../view/saved-host.ts';
 import type { SavedInput } from '../view/saved-cluster.ts';
 import { scrapeReducer } from './shared-scrapes.ts';
-import { hidden, masker, numbering, userData } from './shared-story.ts';
+import { masker, numbering, userData } from './shared-story.ts';
 
 /** For each part of the evidence, the fields at any depth that have identifiers, addresses or one of a fixed set of values. */
 const identifiers: Readonly<Record<string, readonly string[]>> = {
@@ -54,32 +55,12 @@ persistentvolumeclaims persistentvolumes preface probe readiness startup statusc
 
 const instant = /^\d{4}-\d\d-\d\dT[\d:.]{8,18}(?:Z|[+-]\d\d:\d\d)$/;
 
-const credential = new RegExp(
-  [
-    String.raw`(?<=(?:password|passwd|secret|token)(?:=|\\?" ?: ?))(?:\\?"[^"]*"|'[^']*'|[^\s"',&]+)`,
-    String.raw`(?<=--(?:password|token)[ \t])\S+|(?<=--user[= ][^\s:]{1,64}:)\S+|(?<=\bpassword: )\S+`,
-    String.raw`(?<=\b(?:Bearer|Basic) )[\w.+/=~-]{8,}|\beyJ[\w-]{8,}\.[\w.-]+|\bK10[0-9a-f]{64}::\S+`,
-    // A kubeadm bootstrap token
-    String.raw`\b(?=[a-z]{0,22}\.?[a-z]{0,16}\d)[a-z0-9]{6}\.[a-z0-9]{16}\b(?![.:-])`,
-  ].join('|'),
-  'gi',
-);
 /** The resource type stays, as it does for a live cluster. */
 const kubernetesKey = /(?<=\/(?:registry|kubernetes\.io)\/[\w.-]{1,100}\/)[^\s"'\\,]+/g;
-
-/** For every report. */
-export function withoutCredentials(saved: SavedEvidence): SavedEvidence {
-  return mapTexts(saved, inQuotations(hideCredentials));
-}
 
 /** For an HTML page or a JUnit file. */
 export function withoutKeyNames(saved: SavedEvidence): SavedEvidence {
   return mapTexts(saved, inQuotations(withoutUserData));
-}
-
-/** For every report. */
-export function kubeWithoutCredentials(kube: KubeEvidence): KubeEvidence {
-  return mapKubeTexts(kube, inQuotations(hideCredentials));
 }
 
 /** For an HTML page or a JUnit file. */
@@ -104,10 +85,6 @@ function allowListed(names: readonly string[]): Change {
     if (quotations[part]?.includes(field)) return mask(withoutUserData(text));
     return part === 'scrapes' && field === 'text' ? reduceScrape(text) : text && hidden;
   };
-}
-
-function hideCredentials(text: string): string {
-  return text.replace(credential, hidden);
 }
 
 function withoutUserData(text: string): string {

@@ -1,12 +1,11 @@
 /** Reduces parsed logs before they are shared. Keys and addresses become numbers; equal ones get the same number. */
+import { hidden } from '../../base/secrets.ts';
 import { etcdFlags } from '../../flags/flag-table.ts';
 import type { Facts } from '../../logs/messages.ts';
 import type { LogEntry } from '../../logs/process-log.ts';
 import type { LogStory } from '../../logs/story.ts';
 import { harmless, troubles } from '../../troubles/table.gen.ts';
 import { callerAt } from '../log/refusals.ts';
-
-export const hidden = 'xxxxx'; // as Go shows a password in a URL
 
 /** IPv4 and IPv6, and host names in URLs and after `dial tcp`. */
 const address = /\b\d{1,3}(?:\.\d{1,3}){3}\b|\[[0-9a-f:]*:[0-9a-f:]*\]|(?<=:\/\/)[^/\s":[\]]+|(?<=lookup )[\w.-]+/gi;

@@ -10,7 +10,9 @@
  * The types are in launch.ts. A file that writes others on a machine goes through it again for each of them.
  */
 import { Failure } from '../../base/failure.ts';
+import { fragmentRemover, redact } from '../../base/secrets.ts';
 import { type PastedSign, readPasted } from '../../base/text-file.ts';
+import { etcdFlags } from '../../flags/flag-table.ts';
 import { parseConfigYaml } from '../../flags/config-yaml.ts';
 import { excessIn } from '../../flags/yaml-limits.ts';
 import {
@@ -54,7 +56,13 @@ export async function launchesIn(text: string, path: string, others: OtherFiles)
     });
   }
   const { text: plain, signs } = readPasted(text);
-  const { launches, kind } = await find(plain, path, others);
+  const sources = [plain];
+  const read: OtherFiles['read'] = async (named, unread) => {
+    const content = await others.read(named, unread);
+    sources.push(content ?? '');
+    return content;
+  };
+  const { launches, kind } = await find(plain, path, { ...others, read });
   const isOfEtcd = /etcd|listen-client-urls|initial-cluster/i.test(plain);
   // etcd's own file has a reader that reports syntax errors in etcd's words.
   const isReported = launches.some(({ configFile }) => configFile?.file === path && configFile.line === 1);
@@ -64,15 +72,24 @@ export async function launchesIn(text: string, path: string, others: OtherFiles)
   if (launches.length > 0) {
     const pasted = droppedSigns(text, path, signs);
     const namesKubernetes = controlPlane.test(plain);
+    // The parsers split a misplaced secret from its name. The values of etcd's flags stay, because repairs need them.
+    const withoutFragments = fragmentRemover(sources.join('\n'));
+    const redacted = (part: Placed): Placed => ({ ...part, text: withoutFragments(part.text) });
     return launches.map((launch) => ({
       ...launch,
-      dropped: [...launch.dropped, ...pasted],
+      args: launch.args.map((word, at) => (isFlagValue(word, launch.args[at - 1]) ? word : redacted(word))),
+      dropped: [...launch.dropped, ...pasted].map(redacted),
       ...(namesKubernetes && { namesKubernetes }),
       ...(errors.length > 0 && { rejected: [...errors, ...(launch.rejected ?? [])] }),
     }));
   }
   if (kind === null) throw new Failure('CONFIG', `${path} is not an etcd configuration`, { remedy: accepted });
   throw new Failure('CONFIG', `${path} does not start etcd: it is ${kind.what}`, { remedy: kind.instead ?? accepted });
+}
+
+function isFlagValue({ text }: Placed, before: Placed | undefined): boolean {
+  const name = /^--?([\w-]+)=/.exec(text)?.[1] ?? /^--?([\w-]+)$/.exec(before?.text ?? '')?.[1];
+  return (etcdFlags.get(name ?? '')?.kind ?? 'bool') !== 'bool';
 }
 
 /** Far above what people write, and far below what ends the parsers, or keeps them busy for minutes. */
@@ -98,7 +115,9 @@ function tooDeepLine(text: string): number | null {
 function droppedSigns(text: string, file: string, signs: readonly PastedSign[]): readonly Placed[] {
   const lines = text.split('\n');
   return signs.map(({ line, what }) => {
-    const typed = lines[line - 1]!.trim().slice(0, 60);
+    const typed = redact(lines[line - 1]!)
+      .trim()
+      .slice(0, 60);
     return {
       text: `${typed}: contains ${what}, which etcd does not convert to plain ASCII`,
       file,

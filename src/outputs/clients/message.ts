@@ -1,4 +1,5 @@
 /** Finds the problem in a log record, and the part of the record that is worth quoting. */
+import { redact } from '../../base/secrets.ts';
 import { troubleIn } from '../../troubles/find-trouble.ts';
 import { specificityOf, specificityRank } from '../../troubles/specificity.ts';
 import type { TroubleId } from '../../troubles/table.gen.ts';
@@ -42,15 +43,12 @@ export function messageIn(lines: readonly string[], trouble: TroubleId | null): 
   return quotable(candidates.find(showsIt) ?? candidates[0]!);
 }
 
-const secrets = [
-  /(:\/\/[^\s:/@]{1,100}:)[^\s@/]{1,200}(?=@)/g,
-  /((?:--user|(?<![\w-])-u)["',= ]{1,4}[^\s:]{1,100}:)[^\s"']+/g,
-  /((?:password|passwd|secret|token|certificate-key)(?:=|["']: ?)["']?)[^\s"',]+/gi,
-  /((?:--[\w-]{0,30}(?:password|token|certificate-key)["',]{0,2}|Bearer|Authorization:(?: Basic)?|password:) ["']?)[^\s"',]+/gi,
-];
-
 /** One short line without credentials or control characters. */
 export function quotable(text: string): string {
-  const masked = secrets.reduce((rest, secret) => rest.replace(secret, '$1***'), text);
-  return abridged(masked.replace(/(?:\\[nt]|[\s\p{Cc}\p{Cf}])+/gu, ' ').trim(), quoteCharsMax);
+  return abridged(
+    redact(text)
+      .replace(/(?:\\[nt]|[\s\p{Cc}\p{Cf}])+/gu, ' ')
+      .trim(),
+    quoteCharsMax,
+  );
 }

@@ -1,4 +1,5 @@
 /** Finds what the parsers left unread beside the output of etcdctl, and what a healthy result must not hide. */
+import { shortened } from '../../base/failure.ts';
 
 const linesMax = 2_000;
 const lineCharsMax = 1_000;
@@ -14,7 +15,7 @@ const notOutput = /^[$#{]|^\S+@\S+.{0,80}[$#] | [DINWEC] \| /;
 function firstLine(text: string, matches: (line: string) => boolean): string | undefined {
   return text
     .split('\n', linesMax)
-    .map((line) => line.slice(0, lineCharsMax).replace(/^[>\s]+/, ''))
+    .map((line) => shortened(line, lineCharsMax).replace(/^[>\s]+/, ''))
     .find(matches);
 }
 

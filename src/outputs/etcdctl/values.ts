@@ -1,16 +1,17 @@
 /** Converts the values that etcdctl prints: 64-bit ids, sizes, durations and error lists. */
 import { parseDurationMs } from '../../base/duration.ts';
+import { hidden, redact } from '../../base/secrets.ts';
 
 const textCharsMax = 600;
 const listItemsMax = 32;
 
-/** Text that is safe to keep as evidence: one line, abridged, and without the credentials of a URL. */
+/** Text that is safe to keep as evidence: one line, abridged, and redacted. */
 export function plain(value: unknown): string {
   if (typeof value !== 'string') return '';
-  const text = value
+  const text = redact(value)
     .slice(0, 2 * textCharsMax)
     .replace(/[\p{Cc}\p{Cf}\s]+/gu, ' ')
-    .replace(/\/\/[^\s/@]+@/g, '//')
+    .replaceAll(`//${hidden}@`, '//')
     .trim();
   return text.length > textCharsMax ? `${text.slice(0, textCharsMax - 1)}…` : text;
 }

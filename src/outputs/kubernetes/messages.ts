@@ -1,4 +1,5 @@
 /** Reduces the messages of containers and events to one line that is safe to keep as evidence. */
+import { redact } from '../../base/secrets.ts';
 import { abridged } from '../../troubles/tell.ts';
 import type { Dated, PodEvent } from './pod.ts';
 
@@ -7,11 +8,12 @@ const messageCharsMax = 600;
 const inputCharsMax = 8_192;
 
 export function oneLine(message: string): string {
-  const masked = abridged(message, inputCharsMax)
-    .replace(/[\s\p{Cc}]+/gu, ' ')
-    .replace(/(--user[= ]|--password[= ]|(?:password|token|secret)=|\bETCD\w{0,60}=)[^\s"]+/gi, '$1…')
-    .replace(/:\/\/[^\s/@]{1,200}@/g, '://…@');
-  return abridged(masked.trim(), messageCharsMax);
+  return abridged(
+    redact(message)
+      .replace(/[\s\p{Cc}]+/gu, ' ')
+      .trim(),
+    messageCharsMax,
+  );
 }
 
 const fatal = /"level":"(?:fatal|panic)"| [CF] \| |^panic: |^fatal error: |^flag provided but not defined/;
@@ -19,7 +21,7 @@ const routine = /"level":"(?:debug|info|warn)"| [DINW] \| |\b(?:DEBUG|INFO|WARN)
 
 /** A termination message is often the tail of the server log, where only a fatal or final line explains the exit. */
 export function fatalLineOf(message: string): string | null {
-  const lines = message
+  const lines = redact(message)
     .slice(-inputCharsMax)
     .split('\n')
     .map((line) => line.trim())

@@ -334,7 +334,7 @@ describe('what contradicts itself ends with 1', () => {
     [
       'verify',
       ['--discovery=http://me:secret@10.0.0.9:2379/v2/keys/x'],
-      '--discovery "http://…@10.0.0.9:2379/v2/keys/x" is not a valid discovery URL: use the form http://HOST:PORT/v2/keys/TOKEN',
+      '--discovery "http://xxxxx@10.0.0.9:2379/v2/keys/x" is not a valid discovery URL: use the form http://HOST:PORT/v2/keys/TOKEN',
     ],
     ['verify', ['--discovery-token=x'], 'both --discovery-token and --discovery-endpoints must be set'],
     ['verify', ['--auto-compaction-mode=foo'], 'unknown auto-compaction-mode "foo"'],

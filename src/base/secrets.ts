@@ -1,0 +1,137 @@
+/**
+ * The one redaction of passwords, tokens and private keys (docs/bundles.md). It applies to all evidence and to the message of every
+ * Failure. Code that cuts or splits input must call it first, because a fragment can lack the name that marks a secret.
+ */
+
+export const hidden = 'xxxxx'; // as Go shows a password in a URL
+
+/** These need no name. */
+const shapes = new RegExp(
+  [
+    String.raw`-----BEGIN [^]*?(?:-----END [^-]*-----|$)|\bLS0tLS1CRUdJTi[\w+/=]*`, // PEM, also in base64
+    String.raw`eyJ[\w-]{8}[\w.=-]*|\bK10[0-9a-f]{64}::\S+`, // JWTs and k3s tokens
+    String.raw`\b(?=[a-z]{0,22}\.?[a-z]{0,16}\d)[a-z0-9]{6}\.[a-z0-9]{16}\b(?![.:-]\w)`, // kubeadm's bootstrap tokens
+    String.raw`\b(?=\w[a-z]{0,14}[A-Z])[A-Za-z]{16}\.\d+\b(?!\.\w)`, // etcd's simple tokens
+  ].join('|'),
+  'g',
+);
+
+/** The first group is the context, which stays. */
+const places = [
+  // A password in a URL may contain an unencoded slash. An ssh login is needed to repeat a command.
+  /(:\\?\/\\?\/)(?:[^\s/:"[]*:(?!\d+[/,])(?:(?!:\\?\/\\?\/|",)\S)*|(?<!ssh:..)[^\s/"]+)(?=@)/g,
+  /([?&](?:key|sig|signature|auth)=|discovery\.etcd\.io\/(?!new\b))[^\s&"'\\]+/gi,
+  /(\b(?:stringData|data)(?:\\{0,7}": ?\{|:map\[))[^}\]]+/g, // of a Kubernetes Secret
+];
+
+const quote = String.raw`\\{0,7}["'“”‘’]`;
+const separators = [
+  String.raw`,?\s{0,40}(?:${quote})?value(?:${quote})?:\s{0,40}`, // a variable of a pod
+  String.raw`(?<=--[\w-]{1,60}(?:${quote})?)(?:,\s{0,40}|\s{1,40}[-\\]\s{1,40})`, // a list of arguments
+  String.raw`[^\S\n]{0,40}(?:=>|:[=-](?! )|[=:])(?: [|>][+-]?\s{1,40})?[^\S\n]{0,40}`,
+  String.raw`(?<=user) add(?: -\S{1,40}){0,3} |[^\S\n]{1,40}|(?<=\s-u)`,
+];
+/** What may precede a secret. The search is for the end of the name, which is much faster than testing every word. */
+const label = new RegExp(
+  String.raw`(?:(?:pass(?:word|wd|phrase)?|pwd|secret|token|credential|key)s?(?:[_-]?(?:\d{1,3}|data|value|hash))?` +
+    String.raw`|authorization|cookie|bearer|basic|user|-u)(?<=(?<before>["'/]?)(?<name>[\w.–—-]{1,80}))` +
+    String.raw`(?<separator>(?:${quote})?(?:${separators.join('|')}))`,
+  'gi',
+);
+
+const secretName =
+  /pass(?:word|wd|phrase)|secret|token|credential|authorization|cookie|^bearer$|(?:^|[_.-])pass$|[_-]pwd$/i;
+/** `key` alone is one of etcd's keys, and `server.key` is a file. */
+const keyName = /(?:\w[_-]|api|access|private)(?<!(?:pub|public|range|start|end|prev|of|from|topology)[_-])key(?!s)/i;
+const userName = /^-u$|[_-]user$/i;
+/** As in `secret "etcd" not found` and `rejected the credentials: …`. */
+const notLabel = /^(?:secrets? |(?:secrets|credentials|pass):? |--[\w-]+: )/i;
+/** As in `the token provider`. Only a value that is no ordinary word is a secret there. */
+const inSentence = /^(?!Bearer|Basic)[A-Za-z][a-z-]+["']?\s+$/;
+
+/** After a name, these words continue a sentence or a chain of errors. */
+const proseWords = `a and applies are at auth authentication bad can cannot contains context could crypto/\\w+ dial does environment EOF
+error etcdserver exec expired failed file flag for from has if illegal in invalid is key may missing must needs no not of on open or
+parse permission read realm refers requires rpc set should signature takes the tls to token unable unexpected unknown variable was
+when will with without write x509`;
+const prose = new RegExp(String.raw`(?<=\s)(?:--|(?:${proseWords.replace(/\s/g, '|')})(?::? |$))`, 'y');
+/** Empty values, options, references and placeholders. */
+const harmless = new RegExp(
+  String.raw`${hidden}|https?://|jwt,|\$\(|\$\{\w+\}|\{\{|` +
+    String.raw`(?:|true|false|null|simple|jwt|\$[A-Z_][A-Z\d_]*|<[\w .-]{1,40}>|\*+|…|PASSWORD|TOKEN|NAME|VALUE)(?:${quote})?[,;:.)\]}]{0,3}(?:\s|$|",)`,
+  'y',
+);
+const keyFile = /(?:[~.]{0,2}\/|[A-Z]:\\)[\w./\\@-]{0,200}(?![\w+=/])|[^\s"']{1,200}\.(?:key|pem|crt)\b/y;
+/** `1000:1000` is the user of a container, and `system:` starts one of Kubernetes. */
+const login = new RegExp(String.raw`(${quote})?(?!\d+:\d+\b|system:)[^\s:"'=]{1,100}:(${quote}(?=[^\s,\]]))?`, 'y');
+const opening = new RegExp(String.raw`\[?(${quote})?(?:(?:Bearer|Basic|Token|Negotiate) +)?`, 'iy');
+const unlikeWord = /[a-z]{0,40}[A-Z\d]\S{3}|[a-z]{3,40}\d/y;
+const port = /\d{2,5}\b/y;
+const wordEnd = /(?<!\\)\s|\\{0,7}["'][,}\]]|[,;:)\]}"'\\]{0,8}(?:(?<!\\)\s|$)/g;
+/** In an environment file, a value with spaces needs no quotes. */
+const assignment = /(?<=(?:^|\n)(?:export )?[A-Z\d_]{1,80}[ =]{1,3})/y;
+const assignmentEnd = / [-\\#]| \w+=|: |\n|$/g;
+const quoteEnd = /(\\*)["'“”‘’](?=[\s,;:.)\]}>]|\\{0,7}["n]|$)|\\+|\n/g;
+
+/** Only the end of a value is searched again, which keeps the time linear. */
+const overlapChars = 40;
+
+/** Replaces the secrets in a text with `hidden`, in linear time. A second call changes nothing. */
+export function redact(given: string): string {
+  const text = places.reduce((rest, place) => rest.replace(place, `$1${hidden}`), given.replace(shapes, hidden));
+  let [shown, copied] = ['', 0];
+  label.lastIndex = 0;
+  for (let found = label.exec(text); found !== null; found = label.exec(text)) {
+    // What looks like a value may end in the next name, as in `token=a,password: b`.
+    const isWithinValue = found.index < copied;
+    const span = isWithinValue && !/[=:]/.test(found[0]) ? null : secretAfter(found, text);
+    if (span === null || span.to <= copied) continue;
+    if (span.from > copied) shown += text.slice(copied, span.from) + hidden;
+    copied = span.to;
+    label.lastIndex = Math.max(span.from, copied - overlapChars);
+  }
+  return shown + text.slice(copied);
+}
+
+/** For what a parser has taken out of `source`. Returns a function that hides the words which occur there only within secrets. */
+export function fragmentRemover(source: string): (part: string) => string {
+  const word = /[\p{L}\p{N}][\p{L}\p{N}_-]{2,}/gu;
+  const wordsIn = (text: string): string[] => text.replaceAll('\\n', ' ').toLowerCase().match(word) ?? [];
+  const fragments = new Set(wordsIn(source));
+  for (const each of wordsIn(redact(source))) fragments.delete(each);
+  return (part) => part.replace(word, (each) => (fragments.has(each.toLowerCase()) ? hidden : each));
+}
+
+/** The span of the secret that follows a match of `label`. Null if the name or the value shows that there is none. */
+function secretAfter(found: RegExpExecArray, text: string): { from: number; to: number } | null {
+  const { before, name, separator } = found.groups as Record<'before' | 'name' | 'separator', string>;
+  const isSecret = secretName.test(name) || name === 'Basic';
+  const isKey = !isSecret && keyName.test(name.replace(/(?<=[a-z])K/g, '-k'));
+  const isLogin = userName.test(name) || (name === 'user' && separator.startsWith(' add'));
+  const isPath = before === '/' && !separator.includes('=');
+  const start = matchAt(isLogin ? login : opening, text, found.index + found[0].length);
+  if (!(isSecret || isKey || isLogin) || isPath || start === null) return null;
+  const [from, opened] = [start.index + start[0].length, start[2] ?? start[1]];
+  const startsWith = (pattern: RegExp): boolean => matchAt(pattern, text, from) !== null;
+  if (startsWith(harmless) || startsWith(prose) || (isKey && startsWith(keyFile))) return null;
+  if (notLabel.test(name + separator)) return null;
+  if (!isLogin && inSentence.test(name + separator) && opened === undefined && !startsWith(unlikeWord)) return null;
+  if (separator === ':' && !/pass/i.test(name) && opened === undefined && startsWith(port)) return null; // a host
+  // As in `Environment="PASSWORD=two words"`.
+  const closing = opened ?? (separator === '=' && /^(?:--|[A-Z\d_]+$)/.test(name) ? before.replace('/', '') : '');
+  if (closing !== '') return { from, to: endOfQuote(closing, text, from) };
+  return { from, to: matchAt(startsWith(assignment) ? assignmentEnd : wordEnd, text, from + 1)!.index };
+}
+
+/** The quote must be escaped as often as the opening one. Without it, the rest of the line is the value. */
+function endOfQuote(opened: string, text: string, from: number): number {
+  const kindOf = (mark: string): string => mark.replace(/[“”]/, '"').replace(/[‘’]/, "'");
+  for (let end = matchAt(quoteEnd, text, from); end !== null; end = quoteEnd.exec(text))
+    if (end[0] === '\n' || kindOf(end[0]) === kindOf(opened)) return end.index;
+  return text.length;
+}
+
+function matchAt(pattern: RegExp, text: string, at: number): RegExpExecArray | null {
+  pattern.lastIndex = at;
+  return pattern.exec(text);
+}
