@@ -1,4 +1,5 @@
 /** Warnings and errors that have no row in messages.ts. They are kept with their error, which the diagnosis classifies. */
+import { redact } from '../base/secrets.ts';
 import { type Meaning, meaningOf } from '../troubles/meanings.ts';
 import { troubles } from '../troubles/table.gen.ts';
 import { abridged } from '../troubles/tell.ts';
@@ -47,7 +48,7 @@ export function readUnclear(line: EtcdLine): { readonly kind: UnknownKind; reado
   const error = typeof field === 'string' ? field : '';
   const quote = abridged(error === '' ? message : `${message}: ${error}`, quoteCharsMax);
   if (meaning === null)
-    return { kind, facts: { name: message.slice(0, quoteCharsMax).replace(variable, '…'), why: quote } };
+    return { kind, facts: { name: redact(message).slice(0, quoteCharsMax).replace(variable, '…'), why: quote } };
   if (kind === 'routine') return { kind, facts: { name: meaning.message, why: quote } };
   // In a text log, the error is a variable part of the message.
   const hasOwnError = kind === 'trouble' && (fields !== noFields || !meaning.message.includes('…'));
