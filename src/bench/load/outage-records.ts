@@ -2,6 +2,7 @@
  * Records outages on one lane: the requests to each member, the failed requests, and the events of connections. After
  * each recorder comes the function that merges all lanes. Times are in µs since the start of the phase.
  */
+import { redact } from '../../base/secrets.ts';
 import { Code, codeName } from '../../wire/status.ts';
 import { mergeSeconds, SecondSeries } from '../measure/timeline.ts';
 import type { MemberLoad, RequestFailure, ConnectionEvent } from '../result/result.ts';
@@ -142,7 +143,7 @@ export class FailureRecorder {
   report(): RequestFailure[] {
     return this.#kinds.map(({ endpoint, code, message, seconds }) => {
       const counts = seconds.values().flatMap((count, second) => (count === 0 ? [] : [{ second, count }]));
-      return { endpoint, code: codeName(code), message, count: total(counts), seconds: counts };
+      return { endpoint, code: codeName(code), message: redact(message), count: total(counts), seconds: counts };
     });
   }
 

@@ -4,6 +4,7 @@
  */
 import { open } from 'node:fs/promises';
 import { basename } from 'node:path';
+import { redact } from '../../base/secrets.ts';
 import { brokenDisk, fullDisk, readOnlyDisk } from '../../logs/disk-errors.ts';
 import { roomsUnder } from '../../metrics/disk-room.ts';
 import type { ServerFault } from '../result/result.ts';
@@ -62,7 +63,7 @@ export async function serverFaults(
   return full ? servers.map(({ endpoint }) => ({ endpoint, kind: 'disk-full', words: 'no space left' })) : found;
 }
 
-/** The last lines; empty if there is no such file. `from` is where the lines of the server begin. */
+/** The last lines, redacted; empty if there is no such file. `from` is where the lines of the server begin. */
 export async function logEnd(path: string, from = 0, bytesMax = logEndBytes): Promise<readonly string[]> {
   try {
     const file = await open(path, 'r');
@@ -70,8 +71,7 @@ export async function logEnd(path: string, from = 0, bytesMax = logEndBytes): Pr
       const { size } = await file.stat();
       const buffer = Buffer.alloc(Math.min(size - from, bytesMax));
       await file.read(buffer, 0, buffer.length, size - buffer.length);
-      return buffer
-        .toString('utf8')
+      return redact(buffer.toString('utf8'))
         .split('\n')
         .filter((line) => line.trim() !== '');
     } finally {
