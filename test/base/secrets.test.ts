@@ -1,0 +1,78 @@
+/** What the redaction must leave alone. test/checks/guarantees/secrets.test.ts has what it must hide. */
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { redact } from '../../src/base/secrets.ts';
+import { loggedTroubleIn, troubleIn } from '../../src/troubles/find-trouble.ts';
+import { troubles } from '../../src/troubles/table.gen.ts';
+import type { Trouble } from '../../src/troubles/trouble.ts';
+
+it.each([
+  '--key-file=/etc/etcd/server.key --key client.key --password-file /run/pw ETCDCTL_KEY=/etc/etcd/client-key.pem',
+  '--auth-token simple --auth-token-ttl 300 ETCD_AUTH_TOKEN=simple',
+  '--auth-token=jwt,pub-key=/etc/jwt.pub,priv-key=/etc/jwt,sign-method=RS256',
+  'key:"/registry/secrets/default/a" range_end:"/registry/secrets0" key=token',
+  'etcdserver: invalid auth token',
+  'etcdserver: authentication failed, invalid user ID or password',
+  'failed to parse jwt token: crypto/rsa: verification error',
+  'open /var/run/secrets/kubernetes.io/serviceaccount/token: no such file or directory',
+  'open client-key: permission denied',
+  'secret "etcd-certs" not found',
+  'The ETCD_ROOT_PASSWORD environment variable is empty or not set.',
+  '--user "root:$ETCD_ROOT_PASSWORD" --password=${PW} --token $(cat f) --user NAME:PASSWORD token: <token> password: {{ pw }}',
+  'docker run --user 1000:1000 docker://quay.io/etcd@sha256:0a',
+  '--initial-cluster vault-secret=https://vault-secret:2380,b=https://b:2380 dial tcp vault-secret:2380',
+  'ssh://admin@cp1:22',
+  'PASS: Throughput is 150 writes/s',
+])('keeps %s', (text) => {
+  expect(redact(text)).toBe(text);
+});
+
+it.each([
+  ['Authorization: Bearer a1 token=b2: etcdserver: x', 'Authorization: Bearer xxxxx token=xxxxx: etcdserver: x'],
+  [String.raw`{"password":"a \" b","user":"c"}`, '{"password":"xxxxx","user":"c"}'],
+  ['export A_TOKEN=two words # comment\nB=c', 'export A_TOKEN=xxxxx # comment\nB=c'],
+  ['ssh://me:pw@h1', 'ssh://xxxxx@h1'],
+  ['password="the quick fox" failed', 'password="xxxxx" failed'],
+  ['a=http://me:pw@h1:2380,b=http://me:pw@h2:2380', 'a=http://xxxxx@h1:2380,b=http://xxxxx@h2:2380'],
+])('hides only the secret in %s', (text, shown) => {
+  expect(redact(text)).toBe(shown);
+});
+
+it("keeps etcd's messages, and the problem of every example in the catalogue", () => {
+  const messages = readFileSync(new URL('../../troubles/messages.tsv', import.meta.url), 'utf8').split('\n');
+  expect(messages.map(redact)).toEqual(messages);
+  const examples = Object.keys(troubles).flatMap((id) => {
+    const trouble = parse(readFileSync(new URL(`../../troubles/${id}.yaml`, import.meta.url), 'utf8')) as Trouble;
+    return [...trouble.examples, ...(trouble.client?.examples ?? [])];
+  });
+  expect(examples.length).toBeGreaterThan(100);
+  const problemsIn = (text: string): unknown => [troubleIn(text)?.id, loggedTroubleIn(text)?.id];
+  for (const example of examples) expect(problemsIn(redact(example)), example).toEqual(problemsIn(example));
+});
+
+it.each([
+  ...[
+    'a',
+    ' ',
+    '\\',
+    '"',
+    ':',
+    'token',
+    'token ',
+    'token=',
+    'token="',
+    'token=\\',
+    'token=:',
+    'key-',
+    '://',
+    '://a:',
+    '-----BEGIN ',
+  ],
+  ...['eyJ', 'eyJ-', '--user ', 'user add -a ', '"data":{', 'A_KEY=/', 'token=xxxxx', '-----END '],
+])('takes linear time for a long line of %j', (piece) => {
+  const startedMs = performance.now();
+  for (const start of ['', 'token=', 'token="', '-----BEGIN ']) redact(start + piece.repeat(200_000 / piece.length));
+  // Quadratic time would be minutes.
+  expect(performance.now() - startedMs).toBeLessThan(5_000);
+});
