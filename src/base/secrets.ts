@@ -26,7 +26,7 @@ const places = [
 
 const quote = String.raw`\\{0,7}["'“”‘’]`;
 const separators = [
-  String.raw`,?\s{0,40}(?:${quote})?value(?:${quote})?:\s{0,40}`, // a variable of a pod
+  String.raw`,?(?:\s|\\{0,4}[nr]){0,40}(?:${quote})?value(?:${quote})?:\s{0,40}`, // a variable of a pod, also with escaped newlines
   String.raw`(?<=--[\w-]{1,60}(?:${quote})?)(?:,\s{0,40}|\s{1,40}[-\\]\s{1,40})`, // a list of arguments
   String.raw`[^\S\n]{0,40}(?:=>|:[=-](?! )|[=:])(?: [|>][+-]?\s{1,40})?[^\S\n]{0,40}`,
   String.raw`(?<=user) add(?: -\S{1,40}){0,3} |[^\S\n]{1,40}|(?<=\s-u)`,

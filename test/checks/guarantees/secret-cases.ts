@@ -41,6 +41,7 @@ export const positions = [
   ...['postgres://root:a%u/%u@db/kine', 'https://10.0.0.1/?a=1&access_token=%u', 'https://10.0.0.1/?key=%u&a=1'],
   ...['https://discovery.etcd.io/%u', '{"name":"ETCD_ROOT_PASSWORD","value":"%p"}', '{Name:DB_PASSWORD,Value:%u,}'],
   ...['- name: ETCD_ROOT_PASSWORD\n  value: %w', '{"kind":"Secret","data":{"a":"%u","b":"%u"}}'],
+  String.raw`name: ETCD_ROOT_PASSWORD\n  value: %w`,
   ...['client-key-data: %u', 'tls.key: LS0tLS1CRUdJTiBSU0EgqzjA+qzj/A==', 'eyJhbGciOiJqzj.eyJ1c2Vyqzj.qzjSig'],
   ...['-----BEGIN EC PRIVATE KEY-----\nMHcCAQEqzj+A\nqzj/Aw==\n-----END EC PRIVATE KEY-----'],
   ...[
