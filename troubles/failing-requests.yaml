@@ -28,12 +28,11 @@ caused-by:
     ]
 rule:
   title: Requests complete
-  threshold: less than {shareMin} of the calls of each gRPC method fail, and none hang
-  warns: The check warns if at least {shareMin} of the calls of one gRPC method, or of Raft proposals, fail. It also warns if requests hang or health probes fail.
+  threshold: no gRPC method keeps failing, less than {shareMin} of Raft proposals fail, and no request hangs
+  warns: The check warns if requests of one gRPC method keep failing, whatever their share of the traffic, or if at least {shareMin} of Raft proposals fail. It also warns if requests hang or health probes fail.
   limits:
     countMin: 5
     shareMin: 0.05
-    canceledShareMin: 0.2
     # Requests that wait from the first scrape to the last. A single one counts after singleHangMs.
     hangingMin: 3
     singleHangMs: 2500

@@ -4,16 +4,23 @@ remedy: Find the error in the client's log, and pass it to "bench explain".
 effect: none
 rule:
   title: etcd accepts reads, lease requests and logins
-  threshold: less than {shareMin} of the calls of each gRPC method are rejected with one status code
-  warns: The check warns if etcd rejects at least {shareMin} of the calls of one gRPC method with the same status code. It also warns if such rejections reach a rate of {perSecMin}.
+  threshold: no gRPC method is rejected with one status code for {sustainedMs} or longer
+  warns: The check warns if etcd keeps rejecting requests of one gRPC method with the same status code for {sustainedMs}, whatever their share of the traffic. It also warns if watches, lease keep-alives or TLS handshakes keep failing.
   limits:
-    # During the check.
+    # Errors are sustained if they occur in this many intervals of the sample, and still do after sustainedMs.
+    intervalsMin: 3
+    sustainedMs: 4000
+    # The sample ends once the other errors have paused for this long.
+    quietMs: 5000
+    sampleMsMax: 15000
+    # For rejected watches, if other watches are open.
+    watchesPerSecMin: 2
+    # Without the sample: this many errors, and either this share of the method's calls or this rate.
     countMin: 5
-    shareMin: 0.2
+    shareMin: 0.05
+    canceledShareMin: 0.2
     perSecMin: 20
-    # Since startup, if at least one was rejected during the check.
-    chronicCountMin: 20
   source: own; etcd's gRPC status codes
   effect: slow
-  evidence: 'etcd rejects {method} requests on {members} {reason} ({code}): {counts}'
+  evidence: 'etcd rejects {method} requests on {members} {reason}[ ({code})]: {counts}'
 examples: []

@@ -50,6 +50,7 @@ export interface CheckJudgement {
   readonly trouble?: TroubleId | undefined;
   /** See Finding. */
   readonly isOver?: boolean;
+  readonly failuresPerSec?: number;
   /** Null if another check provides the remedy. */
   readonly remedy?: string | null | undefined;
   /** Shell commands, to be run in this order. */
@@ -87,6 +88,8 @@ export interface Finding extends Required<Pick<Rule, 'id' | 'title' | 'threshold
    * The check passes on current measurements and is well within its threshold, so an earlier finding can be cleared.
    */
   readonly isOver?: true;
+  /** How many requests or connections of other clients fail per second, if the check has measured that. */
+  readonly failuresPerSec?: number;
   /** See Rule. */
   readonly isHistory?: true;
 }
@@ -179,6 +182,7 @@ export function findingOf(rule: Rule, { status, evidence, members, ...judgement 
     ...(trouble && { trouble }),
     ...(members && { members: members.map(({ name }) => name) }),
     ...(judgement.isOver === true && { isOver: true }),
+    ...(judgement.failuresPerSec ? { failuresPerSec: judgement.failuresPerSec } : {}),
     ...(rule['is-history'] && { isHistory: true }),
   };
 }

@@ -122,6 +122,8 @@ export interface MemberEvidence {
   readonly metrics: Seen<MetricsEvidence>;
   /** The raw scrapes from which `metrics` is computed, oldest first. Absent without `metrics`, and before bundle format 5. */
   readonly scrapes?: readonly ScrapeArtifact[];
+  /** Later scrapes, reduced to the counters of failed requests (error-sample.ts). Absent if none were needed, and with `--every`. */
+  readonly errorSample?: readonly ScrapeArtifact[];
   /** Absent if its command line does not show them. */
   readonly flags?: MemberFlags;
   /** From its peer port, if it answers no client. */

@@ -29,6 +29,7 @@ import type {
 } from './cluster-evidence.ts';
 import { gatherHistory } from './cluster-history.ts';
 import { type KeyMark, keyMarksAt } from './distribution-marks.ts';
+import { withErrorSample } from './error-sample.ts';
 import { type FollowUpOptions, inspect, type InspectionOptions, withFollowUps } from './follow-ups.ts';
 import { type Host, localHost, timeOn } from './host.ts';
 import { gatherKeySets } from './key-sets.ts';
@@ -137,7 +138,8 @@ async function gatherOnce(options: GatherOptions): Promise<ClusterEvidence> {
     ownCertificates,
     command,
   };
-  return options.followUp === undefined ? evidence : withFollowUps(evidence, surveyed, options.followUp);
+  if (options.followUp === undefined) return evidence;
+  return withFollowUps({ ...evidence, members: await withErrorSample(surveyed) }, surveyed, options.followUp);
 }
 
 /** With its /metrics page. */

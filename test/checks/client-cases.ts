@@ -127,7 +127,7 @@ export const clientCases: readonly ClientCase[] = [
       { method: 'Put', code: 'InvalidArgument', count: 4_000 },
       { method: 'Put', code: 'OK', count: 6_000 },
     ),
-    facts: /puts as invalid: 4,000 of 10,000 since/,
+    facts: /Put .*InvalidArgument.: 4,000 of 10,000 since/,
   },
   {
     what: 'members advertise 0.0.0.0 to clients',
@@ -139,7 +139,7 @@ export const clientCases: readonly ClientCase[] = [
     what: 'transactions are too long',
     says: { refusals: 'warn' },
     evidence: refusing(90_000, { method: 'Txn', code: 'InvalidArgument', count: 9_000 }),
-    facts: /transactions as invalid: 9,000 of 90,000 since/,
+    facts: /Txn .*InvalidArgument.: 9,000 of 90,000 since/,
   },
   {
     what: 'somebody mistyped a transaction last year, and watchers of Kubernetes were refused',

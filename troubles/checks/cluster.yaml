@@ -149,13 +149,14 @@ history-kept:
 
 refusals:
   title: etcd accepts client writes
-  threshold: less than {invalidShareMin} rejected as invalid, and less than {otherShareMin} for other reasons
-  warns: 'The check warns if etcd rejects too many writes. The limit depends on the reason: {invalidShareMin} of writes for invalid requests, {busyShareMin} for overload (too many pending requests), and {otherShareMin} for all other reasons.'
+  threshold: no sustained rejections; since startup, less than {invalidShareMin} rejected as invalid, and less than {otherShareMin} for other reasons
+  warns: The check warns if etcd keeps rejecting writes. It also warns if, since startup, etcd has rejected {invalidShareMin} of writes as invalid or {otherShareMin} for another reason, unless that has evidently stopped.
   limits:
     invalidShareMin: 0.05
     otherShareMin: 0.2
-    # For writes that are rejected because too many are pending.
-    busyShareMin: 0.05
+    # Fewer or rarer rejections since startup may be old typing errors.
+    countMin: 20
+    perSecMin: 0.01
   source: own; etcd's gRPC status codes
   trouble: refused-writes
   effect: slow

@@ -24,28 +24,6 @@ bulkReads:
   lately: '{member} sent {bytes} in the few seconds of this check'
   found: 'clients repeatedly read large ranges: {members}'
 
-rejections:
-  passed: '{rejected} of {all} writes were rejected since startup'
-  found: 'etcd rejects {requests} {reason}: {rejected} of {all} {isLong|since startup|during this check}'
-  # By gRPC method.
-  requests:
-    Txn: transactions
-    Put: puts
-    DeleteRange: deletes
-  reason:
-    invalid: as invalid
-    denied: because the user has no write permission for the keys
-    token: because the auth token is expired or unknown
-    lease: because the lease has expired or was revoked
-    busy: because too many requests are pending
-  remedy:
-    invalid: 'Check the client''s log for the error. The most common is "request is too large" (above 1.5 MiB): split the value, or raise --max-request-bytes on every member. "user name is empty" means that the client must authenticate.'
-    invalidTransaction: 'Check the client''s log for the error. The most common is "too many operations in txn request": split the transaction, or raise --max-txn-ops (128 by default) on every member. Other causes are a request above 1.5 MiB (--max-request-bytes), a duplicate key in a transaction, and a client that has not authenticated.'
-    denied: Find the client that logs "permission denied". Grant its role access to these keys, or stop the client.
-    token: Make the client authenticate again when it gets "invalid auth token", as the official clients do.
-    lease: Make the client renew its lease in time, and grant a new one after "requested lease not found".
-    busy: "Reduce the clients' write concurrency, and check the disks: etcd rejects writes when 5,000 entries are waiting to be applied."
-
 connections:
   passed: '{share} of the file descriptors for clients are in use'
   full: '{member} has {open} of {limit} file descriptors open, mostly for connections, and accepts at most {accepted} connections'

@@ -47,9 +47,11 @@ longRead:
 slowRequests:
   large: 'large range reads[ under {prefix}] slow down {member}: its log shows {count} recent ones, with responses of {responseBytes} that took up to {slowestMs}'
   most: '{share} of the slow requests in the log of {member} are {isRead|reads|writes}[ under {prefix}], which took up to {slowestMs}'
+  many: '{member} has counted {count} slow requests[, and logged {logged} in the last hour]. Its server log lists them ("took too long").'
 
 leases:
   attached: '{count} of {sampled} sampled leases have keys[ under {prefix}], and a TTL of {ttlMs}'
   unused: '{count} of {sampled} sampled leases have no keys, and a TTL of {ttlMs}'
 
 soleClient: the only client of {member} is {who}
+soleCaller: the only client that stays connected is {who}

@@ -17,6 +17,8 @@ writes:
   CORRUPT: Writes are rejected; reads work, and may be wrong.
   unknown: Whether writes work is unknown.
 
+failingClients: Requests of other clients fail at a rate of {perSec}.
+
 members:
   serving: '{serving} {serving|serves|serve} clients[; {notServing} {notServing|does|do} not]'
   notServing: '{notServing} cannot serve clients'

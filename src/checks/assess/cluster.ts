@@ -28,6 +28,7 @@ import { metricFindings } from '../rules/metrics.ts';
 import { clientAccess } from '../rules/network/listener-checks.ts';
 import { clusterSignals } from '../rules/observations.ts';
 import { producers } from '../rules/producers.ts';
+import { slowRequestNotes } from '../rules/requests/slow-requests.ts';
 import { resourceClues, withHostStops } from '../rules/resources/clues.ts';
 import { cpu, tellsCpu } from '../rules/resources/cpu-headroom.ts';
 import { disagreementTable } from '../rules/setup/declared-state.ts';
@@ -54,7 +55,8 @@ export function assessCluster(
   const settled = withoutWaiting(evidence);
   const { stops, clues, logs, foreign } = gatherClues(evidence, beside);
   const live = liveFindings(evidence, settled, profile);
-  const produced = producers.flatMap((producer) => producer.findings(settled, live, beside));
+  const earlier = [...live, ...clues.flatMap(({ finding }) => finding ?? [])];
+  const produced = producers.flatMap((producer) => producer.findings(settled, earlier, beside));
   // What was measured on the members themselves replaces the host's check with the same id.
   const ofHost = hostChecks.filter(({ id }) => !produced.some((finding) => finding.id === id));
   const measured = [
@@ -80,7 +82,11 @@ export function assessCluster(
     checkedAt: evidence.checkedAt,
     causes,
     findings,
-    notes: [...(fails ? [] : clientAccess(evidence, beside)), ...upgradeNotes(evidence)],
+    notes: [
+      ...(fails ? [] : clientAccess(evidence, beside)),
+      ...upgradeNotes(evidence),
+      ...slowRequestNotes(evidence, beside),
+    ],
     names: evidence.members.map(({ name }) => name),
     blocks: [
       ...leads(evidence, causes, beside.local),

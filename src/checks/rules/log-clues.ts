@@ -25,6 +25,7 @@ import { effectOf } from '../log/cause.ts';
 import { describeWarning, errorCause, ongoingWarnings, provenBy } from '../log/errors.ts';
 import { callerAt, certificateWords } from '../log/refusals.ts';
 import { restartLoopOf } from '../log/restart-loop.ts';
+import { rateOfLines, recentEntries } from './recent-lines.ts';
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
@@ -209,7 +210,10 @@ export class Logs {
     if (lines !== null && sum(lines, ({ count }) => count) < repeatedLinesMin) return null;
     const times = lines?.flatMap(({ fromMs, toMs }) => [fromMs, toMs]) ?? [msOf(cause.from), msOf(cause.to)];
     const fails = deniesService(effectOf(cause.trouble)) && maxOf(times) - minOf(times) >= persistentMs;
-    return findingFor({ ...cause, members }, fails ? 'fail' : 'warn');
+    const finding = findingFor({ ...cause, members }, fails ? 'fail' : 'warn');
+    return lines?.[0]?.kind === 'refused-connection'
+      ? { ...finding, failuresPerSec: rateOfLines(lines).perSec }
+      : finding;
   }
 
   /** The recent lines, since the last start, of a problem that a log reports from the first line on. Null if its finder has thresholds of its own. */
@@ -380,16 +384,4 @@ export function foreignCrashes(
   if (members.length === 0 || !beside.story?.fatalLines?.length) return [];
   const [finding] = logFindings(assessLogs({ ...beside.story, members }));
   return finding ? [{ ...finding, id: 'log-of-other-server', status: 'warn', members: [] }] : [];
-}
-
-/** Times without a zone are UTC, as in a container, or local time. */
-export function recentEntries(
-  log: MemberLog,
-  checkedAt: string,
-  beside: MemberArtifacts,
-  withinMs: number,
-): readonly LogEntry[] {
-  const zones = log.zoneMinutes === null ? [0, beside.zoneMinutes ?? 0] : [0];
-  const checkedMs = Date.parse(checkedAt);
-  return log.entries.filter(({ toMs }) => zones.some((zone) => Math.abs(checkedMs - toMs + zone * 60_000) < withinMs));
 }

@@ -5,7 +5,7 @@ import type { Finding } from '../check.ts';
 import type { Measurement } from '../diagnosis/causes.ts';
 
 export interface Producer {
-  /** `earlier` has the findings of the basic checks. Evidence of an older version yields no finding, not even a skipped one. */
+  /** `earlier` has the findings of the basic checks and the logs. Evidence of an older version yields no finding, not even a skipped one. */
   findings(evidence: ClusterEvidence, earlier: readonly Finding[], beside: MemberArtifacts): readonly Finding[];
   /** By check id. */
   readonly refinements?: Readonly<Record<string, Refinement>>;

@@ -34,7 +34,7 @@ export function rateOf(member: MemberEvidence, counter: string, labels?: Labels)
 const cache = new WeakMap<ScrapeArtifact, Exposition>();
 
 /** Oldest first. Empty without metrics, and in bundles before format 5. */
-export function scrapesOf({ scrapes = [] }: MemberEvidence): readonly Exposition[] {
+export function scrapesOf({ scrapes = [] }: Pick<MemberEvidence, 'scrapes'>): readonly Exposition[] {
   return scrapes.map((scrape) => {
     if (!cache.has(scrape)) cache.set(scrape, parseExposition(scrape.text, scrape.atMs));
     return cache.get(scrape)!;

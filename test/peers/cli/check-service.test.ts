@@ -198,7 +198,7 @@ describe.concurrent.each(cases([etcd35], [etcd34, etcd35]))('etcd $version', (re
           const success = Array.from({ length: 129 }, (_, i) => put(i));
           for (let i = 0; i < 60; i++) await client.unary(KV.Txn, { success }).catch(() => {});
           expect(await troubles('--endpoints', url)).toEqual({
-            refusals: 'etcd rejects transactions as invalid: 60 of 60 since startup',
+            refusals: expect.stringMatching(/Txn .*InvalidArgument.: 60 of 60 since/) as string,
           });
           for (let i = 0; i < 15; i++)
             await client.unary(KV.Put, { key: utf8(`large/${i}`), value: new Uint8Array(1e6) });

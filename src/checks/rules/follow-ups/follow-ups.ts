@@ -7,6 +7,7 @@ import { whoWords } from '../clients/clients.ts';
 import { clientTroubles } from '../clients/heavy-client.ts';
 import { floodLimits } from '../clients/traffic.ts';
 import type { Producer, Refinement } from '../producer.ts';
+import { rpcFailures } from '../requests/rpc-failures.ts';
 import { slowRequestFindings } from '../requests/slow-requests.ts';
 import { longReadFindings } from '../space/long-read.ts';
 import { wasFollowedUp } from './remarks.ts';
@@ -69,6 +70,14 @@ const watchers: Refinement = (evidence, finding) => {
   return withDetail(finding, text.soleClient({ member, who: whoWords(client, evidence) }));
 };
 
+/** Metrics do not say who fails, so only a sole client is named. */
+const failingClients: Refinement = (evidence, finding) => {
+  const affected = rpcFailures(evidence.members).flatMap(({ members }) => members.map(({ id }) => id));
+  const clients = evidence.clients?.value?.clients.filter(({ member }) => affected.includes(member)) ?? [];
+  const [who, other] = new Set(clients.map((client) => whoWords(client, evidence)));
+  return { ...withDetail(finding, who && !other ? text.soleCaller({ who }) : null), quotesEvidence: true };
+};
+
 const leases: Refinement = ({ leaseSample = [] }, finding) => {
   const uses = leaseSample.map(({ attached }) => attached?.prefix ?? null);
   const prefix = uses.find((use) => uses.filter((other) => other === use).length >= uses.length / 2);
@@ -88,6 +97,8 @@ export const followUps: Producer = {
     'heavy-writer': heavyWriter,
     watchers,
     leases,
+    refusals: failingClients,
+    'rejected-requests': failingClients,
     'large-reads': (evidence, finding) => ({
       impact: finding.evidence,
       shares: { ...loadShares(cpuSignals(evidence)), 'bulk-reads': 1 },

@@ -10,6 +10,8 @@ import { rateOf, scrapesOf } from '../../view/scrape-window.ts';
 import { floodLimits, overloadIds } from '../clients/traffic.ts';
 import { clusterChecks } from '../cluster-checks.ts';
 import { metricFindings } from '../metrics.ts';
+import { rpcFailures } from '../requests/rpc-failures.ts';
+import { checkOf } from '../requests/rpc-rejections.ts';
 import { cpu } from '../resources/cpu-headroom.ts';
 import { resources } from '../resources/resources.ts';
 import { longReads } from '../space/long-read.ts';
@@ -60,11 +62,16 @@ function wantedKinds(evidence: ClusterEvidence, findings: readonly Finding[]): r
   const quota = Math.min(...members.map((member) => quotaOf(member) ?? Infinity));
   const dataBytes = Math.min(...members.map((member) => statusOf(member)?.dbSizeInUseBytes ?? Infinity));
   const isFilled = isFull && (quota === Infinity || dataBytes >= dataShareMin * quota);
+  const hasLocalFailures = rpcFailures(members).some(
+    (each) => checkOf(each) !== 'failing-requests' && each.members.some((member) => member.resources),
+  );
   const wanted: Readonly<Record<FollowUpKind, boolean>> = {
     traffic: !traffic && ((isFilled && writes > 0) || (has(...overloadIds) && floodShare >= floodShareMin)),
     clients:
       !clients &&
-      (has('bulk-reads', 'slow-watchers', 'watchers') || longReads(evidence).some(({ reader }) => reader === 'backup')),
+      (has('bulk-reads', 'slow-watchers', 'watchers') ||
+        hasLocalFailures ||
+        longReads(evidence).some(({ reader }) => reader === 'backup')),
     leases: has('leases') && most(({ metrics }) => metrics.value?.use.leases ?? 0) <= listedLeasesMax,
     contents: !contents && isFilled,
   };

@@ -5,7 +5,7 @@ import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/obstacles.gen.ts';
 import { findingOf } from '../../check.ts';
 import { fullShares } from '../../diagnosis/causes.ts';
-import { recentEntries } from '../log-clues.ts';
+import { recentEntries } from '../recent-lines.ts';
 import type { Producer } from '../producer.ts';
 
 /** Peers of another cluster retry several times per second. */

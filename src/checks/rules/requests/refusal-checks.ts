@@ -1,112 +1,82 @@
-/**
- * Writes that etcd rejects. Its metrics count them by gRPC code, not by message, so one code covers several reasons.
- *
- * rpc-errors.ts covers all other methods and codes.
- */
+/** Writes that etcd rejects. Unlike other errors, they also count if they were frequent since startup: each is a lost update. */
 import { sum } from '../../../base/sum.ts';
 import type { CallsEvidence } from '../../../collect/cluster-evidence.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
-import type { TroubleId } from '../../../troubles/table.gen.ts';
-import { text } from '../../../troubles/text/clients.gen.ts';
-import { text as rpc } from '../../../troubles/text/rpc.gen.ts';
-import { allOf, check } from '../../check.ts';
+import { text } from '../../../troubles/text/rpc.gen.ts';
+import { check } from '../../check.ts';
 import { isOutOfSpace } from '../../view/quota.ts';
 import { type ClusterCheck, services } from '../needs.ts';
-
-interface Reason {
-  readonly code: string;
-  readonly id: keyof typeof rejections.reason;
-  readonly trouble: TroubleId;
-  /** A smaller share of all calls is normal. Default: `otherShareMin`. */
-  readonly shareMin?: number;
-  /** Rejections from before this check may be over, as after a full quota. */
-  readonly onlyLately?: boolean;
-}
+import { isFrequent, type RpcFailure, rpcFailures } from './rpc-failures.ts';
+import { checkOf, judgeRejections, perSecOf, rejectionOf } from './rpc-rejections.ts';
 
 const { limits } = clusterRules.refusals;
-const { rejections } = text;
-
-const reasons: readonly Reason[] = [
-  { code: 'InvalidArgument', id: 'invalid', trouble: 'refused-writes', shareMin: limits.invalidShareMin },
-  { code: 'PermissionDenied', id: 'denied', trouble: 'permission-denied' },
-  { code: 'Unauthenticated', id: 'token', trouble: 'old-token' },
-  { code: 'NotFound', id: 'lease', trouble: 'lease-gone' },
-  {
-    code: 'ResourceExhausted',
-    id: 'busy',
-    trouble: 'too-many-requests',
-    shareMin: limits.busyShareMin,
-    onlyLately: true,
-  },
-];
-
-export function isWriteRefusal({ method, code }: Call): boolean {
-  return Object.hasOwn(rejections.requests, method) && reasons.some((reason) => reason.code === code);
-}
-
-/** Since startup. Fewer or rarer rejections may be old typing errors. */
-const countMin = 20;
-const perSecMin = 0.01;
-/** During the check. */
-const latelyMin = 3;
+const { quietMs } = clusterRules['rejected-requests'].limits;
 
 export const refusals: ClusterCheck = check({
   ...clusterRules.refusals,
   needs: services,
-  judge: (all, { alarms }) => {
-    const total = all.flatMap(([, { sinceStart }]) => sinceStart.writes);
-    const looks = all.flatMap(([{ metrics }]) => metrics.value?.lately ?? []);
-    const lately = (looks.length > 0 ? looks : all.flatMap(([, service]) => service.lately)).flatMap(
-      ({ writes }) => writes,
-    );
-    const perSecOf = (call: Call): number =>
-      sum(all, ([, { sinceStart, seconds }]) => countOf(sinceStart.writes, call) / seconds);
-    const isFull = isOutOfSpace({ alarms });
-    const troubles = reasons.flatMap(({ shareMin = limits.otherShareMin, ...reason }) =>
-      Object.entries(rejections.requests).flatMap(([method, requests]) => {
-        const call = { method, code: reason.code };
-        if (isFull && reason.code === 'ResourceExhausted') return []; // reported by the alarms check
-        const isNow = countOf(lately, call) >= latelyMin && shareOf(lately, call) >= shareMin;
-        // If the problem persisted, this many writes would include a rejection.
-        const isOver = looks.length > 0 && countOf(lately, call) === 0 && countOf(lately, { method }) >= 3 / shareMin;
-        const isLong =
-          !isOver &&
-          reason.onlyLately !== true &&
-          countOf(total, call) >= countMin &&
-          shareOf(total, call) >= shareMin &&
-          perSecOf(call) >= perSecMin;
-        if (!isNow && !isLong) return [];
-        const calls = isLong ? total : lately;
-        const [rejected, sent] = [countOf(calls, call), countOf(calls, { method })];
-        const seen = rejections.found({ requests, reason: rejections.reason[reason.id], rejected, all: sent, isLong });
-        const remedy =
-          rejections.remedy[method === 'Txn' && reason.id === 'invalid' ? 'invalidTransaction' : reason.id];
-        return [{ trouble: reason.trouble, seen, remedy }];
-      }),
-    );
-    const isCalm = looks.length > 0 && lately.length > 0 && lately.every(isAccepted);
-    const rejected = sum(total, ({ code, count }) => (code === 'OK' ? 0 : count));
-    const passed = rejections.passed({ rejected, all: sum(total, ({ count }) => count) });
+  judge: (all, evidence) => {
+    const { members } = evidence;
+    const isSampled = all.every(([{ errorSample }]) => errorSample !== undefined);
+    const looksOf = ({ metrics }: (typeof members)[number]) => metrics.value?.lately ?? [];
+    const lately = all.map(([member]) => ({
+      member,
+      writes: looksOf(member).flatMap(({ writes }) => writes),
+      seconds: sum(looksOf(member), ({ seconds }) => seconds),
+    }));
+    const total = all.map(([member, { sinceStart, seconds }]) => ({ member, writes: sinceStart.writes, seconds }));
+    // With --every, `lately` also covers the time between two checks.
+    const now = [
+      ...rpcFailures(members.filter(({ errorSample }) => errorSample)),
+      ...failuresIn(lately.filter(({ member }) => !member.errorSample)).filter(isFrequent),
+    ]
+      .filter((failure) => checkOf(failure) === 'refusals')
+      .filter(({ code }) => code !== 'ResourceExhausted' || !isOutOfSpace(evidence)); // reported by the alarms check
+    const chronic = failuresIn(total).filter((failure) => {
+      const { method, code, failed, calls } = failure;
+      const shareMin = code === 'InvalidArgument' ? limits.invalidShareMin : limits.otherShareMin;
+      const isChronic =
+        failed >= limits.countMin && failed / calls >= shareMin && perSecOf([failure]) >= limits.perSecMin;
+      // If the problem persisted, this many writes, or a sample of this length, would include a rejection.
+      const isAbsent = countOf(lately, { method, code }) === 0 && countOf(lately, { method }) >= 3 / shareMin;
+      const isPast = isSampled && failed < calls && perSecOf([failure]) * quietMs >= 1e3;
+      const isKnown = code === 'ResourceExhausted' || now.some((each) => each.method === method && each.code === code);
+      return checkOf(failure) === 'refusals' && isChronic && !isAbsent && !isPast && !isKnown;
+    });
+    const isCalm = countOf(lately, {}) === countOf(lately, { code: 'OK' });
     const blind = all.flatMap(([member, { uncounted }]) => (uncounted === undefined ? [] : [member]));
-    if (troubles.length === 0 && blind.length > 0)
-      return { status: 'skip', evidence: rpc.uncounted({ members: blind }), isOver: lately.every(isAccepted) };
-    return { ...allOf(troubles, passed), isOver: troubles.length === 0 && isCalm };
+    const isPass = now.length + chronic.length === 0;
+    if (isPass && blind.length > 0)
+      return { status: 'skip', evidence: text.uncounted({ members: blind }), isOver: isCalm };
+    const calls = countOf(total, {});
+    const passed = text.rejected.writesPassed({ failed: calls - countOf(total, { code: 'OK' }), calls });
+    const rejections = [
+      ...now.map((each) => rejectionOf(each)),
+      ...chronic.map((each) => rejectionOf(each, { isSinceStart: true })),
+    ];
+    return { ...judgeRejections(rejections, passed), isOver: isPass && isCalm && countOf(lately, {}) > 0 };
   },
 });
 
-type Call = Pick<CallsEvidence, 'method' | 'code'>;
-type Calls = readonly CallsEvidence[];
-
-function isAccepted({ code }: Call): boolean {
-  return code === 'OK';
+/** The writes of one member in a period. */
+interface Period {
+  readonly member: RpcFailure['members'][number];
+  readonly writes: readonly CallsEvidence[];
+  readonly seconds: number;
 }
 
-function countOf(calls: Calls, { method, code }: Partial<Call>): number {
-  const counted = calls.filter((call) => call.method === method && (code === undefined || call.code === code));
-  return sum(counted, ({ count }) => count);
+function failuresIn(periods: readonly Period[]): readonly RpcFailure[] {
+  const series = new Map(periods.flatMap(({ writes }) => writes).map((call) => [`${call.method} ${call.code}`, call]));
+  return [...series.values()].map(({ method, code }) => {
+    const affected = periods.filter((period) => countOf([period], { method, code }) > 0);
+    const [failed, calls] = [countOf(periods, { method, code }), countOf(periods, { method })];
+    const ms = Math.max(...affected.map(({ seconds }) => seconds * 1e3));
+    return { method, code, members: affected.map(({ member }) => member), failed, calls, ms };
+  });
 }
 
-/** Of all calls of its method. */
-function shareOf(calls: Calls, call: Call): number {
-  return countOf(calls, call) / Math.max(1, countOf(calls, { method: call.method }));
+function countOf(periods: readonly Period[], { method, code }: Partial<CallsEvidence>): number {
+  const matches = (call: CallsEvidence): boolean =>
+    call.method === (method ?? call.method) && call.code === (code ?? call.code);
+  return sum(periods.flatMap(({ writes }) => writes).filter(matches), ({ count }) => count);
 }

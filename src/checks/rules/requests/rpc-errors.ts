@@ -1,14 +1,14 @@
 /** Which errors occur now? Findings from the error counters that rose between the scrapes of a check. */
-import { sum } from '../../../base/sum.ts';
 import { statusOf } from '../../../collect/cluster-evidence.ts';
 import type { Rule } from '../../../troubles/rule.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/rpc.gen.ts';
-import { about, allOf, type CheckJudgement, type Finding, findingOf, isFound } from '../../check.ts';
-import { increase, type ScrapeWindow, windowOf } from '../../view/scrape-window.ts';
+import { about, type CheckJudgement, type Finding, findingOf, isFound } from '../../check.ts';
+import { type ScrapeWindow, windowOf } from '../../view/scrape-window.ts';
 import type { Producer, Refinement } from '../producer.ts';
+import { rejectedConnections } from './rejected-connections.ts';
 import { type RpcFailure, rpcFailures } from './rpc-failures.ts';
-import { failedApplies, isRejection, rejections } from './rpc-rejections.ts';
+import { checkOf, clausesMax, judgeRejections, perSecOf, type Rejection, rejectionOf } from './rpc-rejections.ts';
 import { failedCalls, memberErrors, peerErrors, type ServerError } from './server-errors.ts';
 
 /** If one of these checks finds a problem, requests and Raft messages fail as a matter of course. */
@@ -22,19 +22,24 @@ const outages = [
   'alarms',
   'corruption',
 ];
-/** A finding has at most this many clauses. */
-const clausesMax = 3;
 
 /** One observation for the whole finding, or it would join the unrelated causes of several members into one. */
 const asOne: Refinement = (_, { members = [] }) => ({ members: members.slice(0, 1) });
 
 export const rpcErrors: Producer = {
-  findings: ({ members }, earlier) => {
+  findings: (evidence, earlier, beside) => {
+    const { members } = evidence;
     const windows = members.flatMap((member) => windowOf(member) ?? []);
     if (windows.length === 0) return [];
-    const failures = rpcFailures(windows);
-    const rejected = findingOf(clusterRules['rejected-requests'], judgeRejections(windows, failures, earlier));
-    if (outages.some((id) => isFound(earlier, id))) return [rejected];
+    const failures = rpcFailures(members);
+    const isOutage = outages.some((id) => isFound(earlier, id));
+    // During an outage the rejected callers may be members, which the diagnosis of the logs reports.
+    const connections = isOutage ? [] : rejectedConnections(evidence, earlier, beside);
+    const rejected = findingOf(
+      clusterRules['rejected-requests'],
+      rejectedRequests(windows, failures, connections, earlier),
+    );
+    if (isOutage) return [rejected];
     const responding = members.filter((member) => statusOf(member) !== null);
     const ofPeers = windows.flatMap((window) => peerErrors(window, responding));
     const peers = members.length === 1 ? null : symptomOf(clusterRules['peer-errors'], ofPeers, text.peer.passed);
@@ -43,25 +48,23 @@ export const rpcErrors: Producer = {
   refinements: { 'failing-requests': asOne, 'peer-errors': asOne },
 };
 
-function judgeRejections(
+function rejectedRequests(
   windows: readonly ScrapeWindow[],
   failures: readonly RpcFailure[],
+  connections: readonly Rejection[],
   earlier: readonly Finding[],
 ): CheckJudgement {
   const hasAlarm = isFound(earlier, 'alarms');
-  const rejected = failures.filter(isRejection).filter(({ code }) => !hasAlarm || code !== 'ResourceExhausted');
-  const blind = windows.filter(({ member }) => member.metrics.value?.service?.uncounted !== undefined);
-  const isReported = hasAlarm || isFound(earlier, 'refusals');
-  const problems = [...rejections(rejected), ...(blind.length === 0 || isReported ? [] : failedApplies(blind[0]!))];
-  if (problems.length === 0 && blind.length > 0)
-    return { status: 'skip', evidence: text.uncounted({ members: blind.map(({ member }) => member) }), isOver: true };
-  const counts = text.counts.now({
-    failed: sum(rejected, ({ failed }) => failed),
-    calls: sum(windows, (window) => increase(window, 'grpc_server_handled_total')),
-    ms: windows[0]!.ms,
-  });
-  const judgement = allOf(problems.slice(0, clausesMax), text.rejected.passed({ counts }));
-  return { ...judgement, isOver: problems.length === 0 && rejected.length === 0 };
+  const isCounted = (method: string): boolean =>
+    failures.some((each) => each.method === method && each.code !== 'uncounted');
+  const isReported = ({ method, code }: RpcFailure): boolean =>
+    code === 'uncounted' ? hasAlarm || isCounted(method) : hasAlarm && code === 'ResourceExhausted';
+  const calls = failures.filter((each) => checkOf(each) === 'rejected-requests' && !isReported(each));
+  const rejected = [...calls.map((each) => rejectionOf(each)), ...connections];
+  const blind = windows.map(({ member }) => member).filter(({ metrics }) => metrics.value?.service?.uncounted);
+  if (rejected.length === 0 && blind.length > 0)
+    return { status: 'skip', evidence: text.uncounted({ members: blind }), isOver: true };
+  return { ...judgeRejections(rejected, text.rejected.passed), isOver: rejected.length === 0 };
 }
 
 /** Null if the `reads` check already reports that requests fail. */
@@ -80,8 +83,9 @@ function failingRequests(
     return findingOf(rule, { status: 'warn', evidence, members, ...about('defragmentation') });
   }
   if (isFound(earlier, 'reads')) return null;
-  const errors = [...failedCalls(failures.filter((each) => !isRejection(each))), ...windows.flatMap(memberErrors)];
-  return symptomOf(rule, errors, text.failed.passed);
+  const failed = failures.filter((each) => checkOf(each) === 'failing-requests');
+  const finding = symptomOf(rule, [...failedCalls(failed), ...windows.flatMap(memberErrors)], text.failed.passed);
+  return failed.length === 0 ? finding : { ...finding, failuresPerSec: perSecOf(failed) };
 }
 
 function symptomOf(rule: Rule, errors: readonly ServerError[], passed: string): Finding {

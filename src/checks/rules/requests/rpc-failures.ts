@@ -1,73 +1,130 @@
-/** Counts the gRPC calls that failed or hung during a check, by method and status code. */
+/**
+ * The one rule for failing clients: errors of any method and status code count if they are sustained, whatever their share of the
+ * traffic. Without the longer sample that shows this, as with `--every`, they count if they are frequent.
+ */
 import { sum } from '../../../base/sum.ts';
 import type { MemberEvidence } from '../../../collect/cluster-evidence.ts';
-import { increase, type ScrapeWindow } from '../../view/scrape-window.ts';
+import { blockingMethods, errorCounts, isName, isSustained, risesIn } from '../../../collect/error-sample.ts';
+import type { Exposition, Labels } from '../../../metrics/exposition.ts';
+import { clusterRules } from '../../../troubles/rules.gen.ts';
+import { increase, scrapesOf, type ScrapeWindow, windowOf } from '../../view/scrape-window.ts';
 
 export interface RpcFailure {
   readonly method: string;
+  /** As in `errorCounts`, except that a watch stream is `compacted` or `rejected`. */
   readonly code: string;
   readonly members: readonly MemberEvidence[];
-  /** During the check, on all members together. `calls` includes the successful ones. */
+  /** On all members together. `calls` includes the successful ones. */
   readonly failed: number;
   readonly calls: number;
   readonly ms: number;
-  readonly sinceStart: { readonly failed: number; readonly calls: number };
 }
 
 const handled = 'grpc_server_handled_total';
+const sent = 'grpc_server_msg_sent_total';
+const { limits } = clusterRules['rejected-requests'];
 
-/** These wait for as long as another client holds the lock or leads the election. */
-const blockingMethods = ['Lock', 'Campaign'];
 /** These take seconds on a large database. */
 const longMethods = ['Defragment', 'Compact', 'Hash', 'HashKV', 'MoveLeader'];
-/** How a healthy stream or a blocking call ends: the client cancels it or disconnects. Which code etcd counts depends on its version. */
-const disconnectCodes = ['Canceled', 'DeadlineExceeded', 'Unavailable', 'Unknown'];
-
-const expectedFailures = [
-  'Compact OutOfRange', // another kube-apiserver has compacted first
-  'Authenticate FailedPrecondition', // authentication is disabled, and the client continues without it
-  'MemberPromote FailedPrecondition', // kubeadm and k3s retry until the learner has caught up
-  'Leader Unknown', // nobody leads that election at the moment
-];
-
 /** The check makes these calls itself, and a user without the root role is denied most of them. */
 const ownMethods = ['Status', 'MemberList', 'Alarm', 'HashKV', 'Downgrade'];
 /** More than the check sends to one member, for each method. */
 const ownCallsMax = 50;
 
-/** The most frequent first. Without the failures that are normal, or that the check may have caused. */
-export function rpcFailures(windows: readonly ScrapeWindow[]): readonly RpcFailure[] {
-  const series = new Map(windows.flatMap(failingSeries).map((each) => [`${each.method} ${each.code}`, each]));
-  const failures = [...series.values()].map(({ method, code }): RpcFailure => {
-    const [ofMethod, ofCode] = [{ grpc_method: method }, { grpc_method: method, grpc_code: code }];
-    const failedAt = (window: ScrapeWindow): number => {
-      const count = increase(window, handled, ofCode);
-      return mayBeOwn(method, window.member) && count <= ownCallsMax ? 0 : count;
-    };
-    return {
-      method,
-      code,
-      members: windows.filter((window) => failedAt(window) > 0).map(({ member }) => member),
-      failed: sum(windows, failedAt),
-      calls: sum(windows, (window) => increase(window, handled, ofMethod)),
-      ms: Math.max(...windows.map(({ ms }) => ms)),
-      sinceStart: {
-        failed: sum(windows, ({ last }) => last.sum(handled, ofCode) ?? 0),
-        calls: sum(windows, ({ last }) => last.sum(handled, ofMethod) ?? 0),
-      },
-    };
+type Sample = ScrapeWindow & { readonly scrapes: readonly Exposition[] };
+
+/** The most frequent first. */
+export function rpcFailures(members: readonly MemberEvidence[]): readonly RpcFailure[] {
+  const samples = members.flatMap((member): Sample[] => {
+    const scrapes = scrapesOf({ scrapes: member.errorSample ?? [] });
+    const [first, last] = [scrapes[0], scrapes.at(-1)];
+    return first && last ? [{ member, scrapes, first, last, ms: last.readMs - first.readMs }] : [];
   });
-  return failures.filter(({ failed }) => failed > 0).sort((a, b) => b.failed - a.failed);
+  const unsampled = members.flatMap((member) => (member.errorSample ? [] : (windowOf(member) ?? [])));
+  const failures = [...sustainedFailures(samples), ...frequentFailures(unsampled)];
+  return failures.toSorted((a, b) => b.failed - a.failed);
 }
 
-function failingSeries({ last }: ScrapeWindow): readonly Pick<RpcFailure, 'method' | 'code'>[] {
-  return last.samples(handled).flatMap(({ labels, value }) => {
-    const { grpc_method: method = '', grpc_code: code = '', grpc_type: type } = labels;
-    const staysOpen = type !== 'unary' || blockingMethods.includes(method);
-    const isNormal =
-      code === 'OK' || (staysOpen && disconnectCodes.includes(code)) || expectedFailures.includes(`${method} ${code}`);
-    return value > 0 && !isNormal && isName(method) && isName(code) ? [{ method, code }] : [];
+function sustainedFailures(samples: readonly Sample[]): readonly RpcFailure[] {
+  const rises = [...risesIn(samples.map(({ scrapes }) => scrapes))];
+  return rises.flatMap(([series, risesMs]) => {
+    if (!isSustained(risesMs)) return [];
+    const failure = failureOf(series, samples);
+    if (failure.code === 'closed') return failedWatches(failure, samples);
+    // Members are not scraped at the same instant, so a few keep-alives may be counted on one side only.
+    const hasLeader = samples.some(({ member }) => member.later?.leaderId === member.id);
+    if (failure.code === 'expired' && (!hasLeader || failure.failed < failure.calls * limits.shareMin)) return [];
+    // "etcdctl endpoint health" reads a key that it may not read, takes the rejection for good health, and lists the alarms.
+    const probes = series === 'Range PermissionDenied' ? total(samples, handled, 'Alarm') : 0;
+    return failure.failed - probes >= limits.intervalsMin ? [failure] : [];
   });
+}
+
+function frequentFailures(windows: readonly ScrapeWindow[]): readonly RpcFailure[] {
+  return [...new Set(windows.flatMap(({ last }) => [...errorCounts(last).keys()]))]
+    .map((series) => failureOf(series, windows))
+    .filter(
+      ({ method, failed, members }) => failed > ownCallsMax * members.filter((each) => mayBeOwn(method, each)).length,
+    )
+    .filter(
+      (failure) =>
+        failure.code !== 'closed' && failure.code !== 'expired' && (isFrequent(failure) || isChronic(failure, windows)),
+    );
+}
+
+export function isFrequent({ code, failed, calls, ms }: RpcFailure): boolean {
+  // Clients also cancel requests that they no longer need.
+  const shareMin = code === 'Canceled' ? limits.canceledShareMin : limits.shareMin;
+  return failed >= limits.countMin && (failed / calls >= shareMin || failed / (ms / 1e3) >= limits.perSecMin);
+}
+
+/** A slow client fails only once or twice between two scrapes. Denied reads may be health probes, and API servers race to compact. */
+function isChronic({ method, code }: RpcFailure, windows: readonly ScrapeWindow[]): boolean {
+  const countOf = (labels: Labels): number =>
+    sum(windows, ({ last }) => last.sum(handled, { grpc_method: method, ...labels }) ?? 0);
+  const { countMin, otherShareMin } = clusterRules.refusals.limits;
+  return (
+    method !== 'Range' &&
+    method !== 'Compact' &&
+    countOf({ grpc_code: code }) >= Math.max(countMin, otherShareMin * countOf({}))
+  );
+}
+
+function failureOf(series: string, windows: readonly ScrapeWindow[]): RpcFailure {
+  const [method = '', code = ''] = series.split(' ');
+  const failedAt = ({ first, last }: ScrapeWindow): number =>
+    (errorCounts(last).get(series) ?? 0) - (errorCounts(first).get(series) ?? 0);
+  const members = windows.filter((window) => failedAt(window) > 0).map(({ member }) => member);
+  // Every member applies every write.
+  const isReplicated = code === 'uncounted' && method !== 'Range';
+  const failed = isReplicated ? Math.max(...windows.map(failedAt)) : sum(windows, failedAt);
+  const calls = code === 'uncounted' ? 0 : total(windows, code === 'expired' ? sent : handled, method);
+  return { method, code, members, failed, calls, ms: Math.max(...windows.map(({ ms }) => ms)) };
+}
+
+function total(windows: readonly ScrapeWindow[], counter: string, method: string): number {
+  return sum(windows, (window) => increase(window, counter, { grpc_method: method }));
+}
+
+/**
+ * etcd reports a failed watch inside its stream, and counts the same status code as for a healthy one. But a watch of a compacted
+ * revision gets a second response without events, and a rejected watch never shows in the number of watchers.
+ */
+function failedWatches(closed: RpcFailure, all: readonly Sample[]): readonly RpcFailure[] {
+  const samples = all.filter(({ member }) => closed.members.includes(member));
+  const events = sum(samples, (sample) => increase(sample, 'etcd_debugging_mvcc_events_total'));
+  const responsesPerStream = (total(samples, sent, 'Watch') - events) / closed.failed;
+  // Many more responses are progress notifications.
+  if (responsesPerStream > 1.6 && responsesPerStream <= 3) return [{ ...closed, code: 'compacted' }];
+  const watchers = samples.map(({ scrapes }) =>
+    scrapes.map((each) => each.value('etcd_debugging_mvcc_watcher_total') ?? 0),
+  );
+  const isIdle = watchers.flat().every((count) => count === 0);
+  if (watchers.some((counts) => new Set(counts).size > 1) || (isIdle && events > 0)) return [];
+  // A steady number may also be short watches that follow each other, and without authentication etcd rarely rejects one.
+  const hasUsers = samples.some(({ last }) => (last.value('etcd_debugging_auth_revision') ?? 0) > 1);
+  const perSecMin = !hasUsers ? limits.perSecMin : isIdle ? 0 : limits.watchesPerSecMin;
+  return closed.failed / (closed.ms / 1e3) >= perSecMin ? [{ ...closed, code: 'rejected' }] : [];
 }
 
 function mayBeOwn(method: string, { reads, isLearner }: MemberEvidence): boolean {
@@ -86,9 +143,4 @@ export function hangingCalls({ first, last }: ScrapeWindow): readonly { method: 
     const count = value - (last.sum(handled, labels) ?? 0);
     return count > 0 && isName(method) ? [{ method, count }] : [];
   });
-}
-
-/** Labels end up in the report, and a bundle may come from anywhere. */
-function isName(label: string): boolean {
-  return /^\w{1,40}$/.test(label);
 }

@@ -1,14 +1,16 @@
 /** Requests that etcd rejects because of what the client has sent. The metrics have only the status code, which covers several errors. */
+import { sum } from '../../../base/sum.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
-import { type TroubleId, troubles } from '../../../troubles/table.gen.ts';
+import type { TroubleId } from '../../../troubles/table.gen.ts';
 import { template } from '../../../troubles/template.ts';
 import { text } from '../../../troubles/text/rpc.gen.ts';
-import type { Problem } from '../../check.ts';
-import { increase, type ScrapeWindow } from '../../view/scrape-window.ts';
-import { isWriteRefusal } from './refusal-checks.ts';
+import { allOf, type CheckJudgement, type Problem } from '../../check.ts';
 import type { RpcFailure } from './rpc-failures.ts';
 
 const rule = clusterRules['rejected-requests'];
+/** A finding has at most this many clauses. */
+export const clausesMax = 3;
+const writes = /^(Put|Txn|DeleteRange)$/;
 
 interface Meaning {
   readonly code: string;
@@ -23,62 +25,61 @@ interface Meaning {
 const meanings: readonly Meaning[] = [
   { code: 'OutOfRange', method: /^LeaseGrant$/, reason: 'ttl' },
   { code: 'OutOfRange', reason: 'revision', trouble: 'compacted-revision' },
-  { code: 'NotFound', method: /^Lease/, reason: 'lease', trouble: 'lease-gone' },
+  { code: 'NotFound', method: /^(Lease|Put|Txn|Lock|Campaign)/, reason: 'lease', trouble: 'lease-gone' },
   { code: 'NotFound', reason: 'missing' },
   { code: 'InvalidArgument', method: /^Authenticate$/, reason: 'password', trouble: 'login-refused' },
+  { code: 'InvalidArgument', method: /^Txn$/, reason: 'invalidTransaction', trouble: 'refused-writes' },
+  { code: 'InvalidArgument', method: writes, reason: 'invalidWrite', trouble: 'refused-writes' },
   { code: 'InvalidArgument', reason: 'invalid' },
   { code: 'Unauthenticated', reason: 'token', trouble: 'old-token' },
   { code: 'PermissionDenied', reason: 'denied', trouble: 'permission-denied' },
+  { code: 'ResourceExhausted', method: writes, reason: 'exhausted', trouble: 'too-many-requests' },
   { code: 'ResourceExhausted', reason: 'exhausted' },
   { code: 'FailedPrecondition', method: /^LeaseGrant$/, reason: 'leaseExists' },
   { code: 'FailedPrecondition', reason: 'state' },
   { code: 'Unimplemented', reason: 'unimplemented' },
+  { code: 'compacted', reason: 'compactedWatch', trouble: 'compacted-revision' },
+  { code: 'rejected', reason: 'rejectedWatch' },
+  { code: 'expired', reason: 'lease', trouble: 'lease-gone' },
+  { code: 'uncounted', reason: 'uncounted' },
 ];
 
-export function isRejection({ code }: RpcFailure): boolean {
-  return meanings.some((meaning) => meaning.code === code);
+type Call = Pick<RpcFailure, 'method' | 'code'>;
+
+function meaningOf({ method, code }: Call): Meaning | undefined {
+  return meanings.find((each) => each.code === code && each.method?.test(method) !== false);
 }
 
-/** Leaves out the writes that the `refusals` check reports. */
-export function rejections(failures: readonly RpcFailure[]): readonly Problem[] {
-  return failures.flatMap((failure) => {
-    const { method, code, members, sinceStart } = failure;
-    const meaning = meanings.find((each) => each.code === code && each.method?.test(method) !== false);
-    const isNow = isFrequent(failure);
-    if (meaning === undefined || isWriteRefusal(failure) || !(isNow || isChronic(failure))) return [];
-    const { reason, trouble = rule.trouble } = meaning;
-    const counts = isNow ? text.counts.now(failure) : text.counts.sinceStart(sinceStart);
-    const seen = template<string>(rule.evidence)({
-      method,
-      code,
-      members,
-      counts,
-      reason: text.rejected.reason[reason],
-    });
-    return [{ trouble, seen, remedy: text.rejected.remedy[reason] }];
+/** The check that reports these errors. */
+export function checkOf(call: Call): 'refusals' | 'rejected-requests' | 'failing-requests' {
+  if (meaningOf(call) === undefined) return 'failing-requests';
+  return writes.test(call.method) && call.code !== 'uncounted' ? 'refusals' : 'rejected-requests';
+}
+
+export function perSecOf(failures: readonly RpcFailure[]): number {
+  return sum(failures, ({ failed, ms }) => (failed * 1e3) / ms);
+}
+
+export function countsOf(failure: RpcFailure): string {
+  return text.counts.now({ ...failure, calls: failure.calls || null, perSec: perSecOf([failure]) });
+}
+
+/** `perSec` is 0 if the problem was not seen during the check. */
+export type Rejection = Problem & { readonly perSec: number };
+
+/** `failure` must not belong to `failing-requests`. */
+export function rejectionOf(failure: RpcFailure, { isSinceStart = false } = {}): Rejection {
+  const { method, code, members } = failure;
+  const { reason, trouble = rule.trouble } = meaningOf(failure)!;
+  const counts = isSinceStart ? text.counts.sinceStart(failure) : countsOf(failure);
+  const facts = { method, members, counts, reason: text.rejected.reason[reason] };
+  const seen = template<keyof typeof facts, 'code'>(rule.evidence)({
+    ...facts,
+    code: /^[A-Z]/.test(code) ? code : null,
   });
+  return { trouble, seen, remedy: text.rejected.remedy[reason], perSec: isSinceStart ? 0 : perSecOf([failure]) };
 }
 
-function isFrequent({ failed, calls, ms }: Pick<RpcFailure, 'failed' | 'calls' | 'ms'>): boolean {
-  const { countMin, shareMin, perSecMin } = rule.limits;
-  return failed >= countMin && (failed / calls >= shareMin || failed / (ms / 1e3) >= perSecMin);
-}
-
-/** A slow client fails only once or twice during a check. */
-function isChronic({ method, code, sinceStart: { failed, calls } }: RpcFailure): boolean {
-  // "etcdctl endpoint health" reads a key that it may not read, and takes the rejection for good health.
-  const mayBeProbe = method === 'Range' && code !== 'OutOfRange';
-  return !mayBeProbe && failed >= rule.limits.chronicCountMin && failed / calls >= rule.limits.shareMin;
-}
-
-/** For a member whose gRPC counters miss requests. Every member applies every write, so one is enough. */
-export function failedApplies(window: ScrapeWindow): readonly Problem[] {
-  const applies = 'etcd_server_apply_duration_seconds_count';
-  return ['Put', 'Txn', 'DeleteRange'].flatMap((op) => {
-    const failed = increase(window, applies, { op, success: 'false' });
-    const counts = { failed, calls: increase(window, applies, { op }), ms: window.ms };
-    if (!isFrequent(counts)) return [];
-    const seen = text.rejected.atApply({ method: op, counts: text.counts.now(counts) });
-    return [{ seen, remedy: troubles['rejected-requests'].remedy }];
-  });
+export function judgeRejections(all: readonly Rejection[], passed: string): CheckJudgement {
+  return { ...allOf(all.slice(0, clausesMax), passed), failuresPerSec: sum(all, ({ perSec }) => perSec) };
 }

@@ -5,6 +5,7 @@ import { template } from '../../../troubles/template.ts';
 import { text } from '../../../troubles/text/rpc.gen.ts';
 import { increase, type ScrapeWindow } from '../../view/scrape-window.ts';
 import { hangingCalls, type RpcFailure } from './rpc-failures.ts';
+import { countsOf } from './rpc-rejections.ts';
 
 export interface ServerError {
   readonly seen: string;
@@ -15,13 +16,10 @@ const { limits, evidence } = clusterRules['failing-requests'];
 const meanings: Readonly<Record<string, string>> = text.failed.meaning;
 
 export function failedCalls(failures: readonly RpcFailure[]): readonly ServerError[] {
-  return failures.flatMap((failure) => {
-    const { method, code, members, failed, calls } = failure;
-    // Clients also cancel requests that they no longer need.
-    const shareMin = code === 'Canceled' ? limits.canceledShareMin : limits.shareMin;
-    if (failed < limits.countMin || failed / calls < shareMin) return [];
-    const facts = { method, code, members, meaning: meanings[code], counts: text.counts.now(failure) };
-    return [{ seen: template<'method' | 'code' | 'members' | 'counts', 'meaning'>(evidence)(facts), members }];
+  return failures.map((failure) => {
+    const { method, code, members } = failure;
+    const facts = { method, code, members, meaning: meanings[code], counts: countsOf(failure) };
+    return { seen: template<'method' | 'code' | 'members' | 'counts', 'meaning'>(evidence)(facts), members };
   });
 }
 

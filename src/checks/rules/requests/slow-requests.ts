@@ -8,11 +8,14 @@ import type { LogEntry } from '../../../logs/process-log.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/follow-ups.gen.ts';
 import { type Finding, findingOf, isFound } from '../../check.ts';
-import { recentEntries } from '../log-clues.ts';
+import { scrapesOf } from '../../view/scrape-window.ts';
+import { recentEntries } from '../recent-lines.ts';
 
 const rule = clusterRules['large-reads'];
 const { countMin, responseBytesMin } = rule.limits;
 const recentMs = 60_000;
+const hourMs = 3_600_000;
+const manyMin = 1_000;
 const symptomIds = ['slow-applies', 'bulk-reads', 'cpu'];
 
 /** The slow requests of one method under one prefix. */
@@ -48,6 +51,20 @@ export function slowRequestFindings(
   const all = groups.filter(({ member }) => member === main.member);
   const share = main.count / sum(all, ({ count }) => count);
   return share < 0.5 ? [] : [findingOf(rule, { status: 'pass', evidence: text.slowRequests.most({ ...main, share }) })];
+}
+
+/** No warning, because `slow-applies` judges the present. */
+export function slowRequestNotes({ members, checkedAt }: ClusterEvidence, beside: MemberArtifacts): readonly string[] {
+  const logs = sortLogs(beside.story?.members ?? [], members).own;
+  return members.flatMap((member) => {
+    const entries = logs.flatMap((log) =>
+      log.name === member.name ? recentEntries(log, checkedAt, beside, hourMs) : [],
+    );
+    const logged = sum(entries, ({ kind, count }) => (kind === 'slow-request' ? count : 0));
+    const counted = scrapesOf(member).at(-1)?.sum('etcd_server_slow_apply_total') ?? 0;
+    const count = Math.max(counted, logged);
+    return count < manyMin ? [] : text.slowRequests.many({ member, count, logged: logged || null });
+  });
 }
 
 function groupsOf(member: string, entries: readonly LogEntry[]): readonly RequestGroup[] {

@@ -1,0 +1,117 @@
+/**
+ * Samples the counters of failed client requests for long enough to tell a sustained rate from a burst. The check sends no gRPC
+ * request meanwhile, so every error in the sample belongs to another client.
+ */
+import { sum } from '../base/sum.ts';
+import { type Exposition, parseExposition } from '../metrics/exposition.ts';
+import { clusterRules } from '../troubles/rules.gen.ts';
+import type { Surveyed } from './ask-members.ts';
+import type { MemberEvidence, ScrapeArtifact } from './cluster-evidence.ts';
+import type { Scrape } from './member-witnesses.ts';
+import { samplingPause } from './sampling-pause.ts';
+import { uncountedIn } from './service-counts.ts';
+
+const { intervalsMin, sustainedMs, quietMs, sampleMsMax } = clusterRules['rejected-requests'].limits;
+const pauseMs = 500;
+const sampledLines =
+  /^(grpc_server_(handled|started|msg_sent)|etcd_server_(client_requests|(apply|range)_duration_seconds_count)|etcd_debugging_(auth_revision|mvcc_(events|watcher)_total)).* (?!0$)\S+$|^etcd_debugging_lease_renewed.*/gm;
+
+/** These wait for as long as another client holds the lock or leads the election. */
+export const blockingMethods = ['Lock', 'Campaign'];
+/** How a healthy stream or a blocking call ends: the client cancels it or disconnects. Which code etcd counts depends on its version. */
+const disconnectCodes = ['OK', 'Canceled', 'DeadlineExceeded', 'Unavailable', 'Unknown'];
+const expectedFailures = [
+  'HashKV OutOfRange', // a check asks for a revision that this member does not have
+  'Authenticate FailedPrecondition', // authentication is disabled, and the client continues without it
+  'MemberPromote FailedPrecondition', // kubeadm and k3s retry until the learner has caught up
+  'Leader Unknown', // nobody leads that election at the moment
+];
+
+/**
+ * A member's errors since startup, by `METHOD CODE`. Failures without a gRPC status code have one in lower case: `closed` for
+ * watch streams, which healthy clients close too, `expired` for keep-alives, and `uncounted` where the gRPC counters miss requests.
+ */
+export function errorCounts(scrape: Exposition): ReadonlyMap<string, number> {
+  const counts = new Map<string, number>();
+  const add = (series: string, count: number | null): unknown =>
+    count && counts.set(series, count + (counts.get(series) ?? 0));
+  for (const { labels, value } of scrape.samples('grpc_server_handled_total')) {
+    const { grpc_method: method = '', grpc_code: code = '', grpc_type: type } = labels;
+    const isDisconnect = (type !== 'unary' || blockingMethods.includes(method)) && disconnectCodes.includes(code);
+    const isNormal = code === 'OK' || isDisconnect || expectedFailures.includes(`${method} ${code}`);
+    if (method === 'Watch' && isDisconnect) add('Watch closed', value);
+    else if (!isNormal && isName(method) && isName(code)) add(`${method} ${code}`, value);
+  }
+  // Any member responds to a keep-alive, but only the leader renews the lease. So only the cluster's sum has a meaning.
+  const responses = scrape.sum('grpc_server_msg_sent_total', { grpc_method: 'LeaseKeepAlive' }) ?? 0;
+  add('LeaseKeepAlive expired', responses - (scrape.value('etcd_debugging_lease_renewed_total') ?? responses));
+  if (uncountedIn(scrape) === 0) return counts;
+  add('Range uncounted', scrape.sum('etcd_server_range_duration_seconds_count', { success: 'false' }));
+  for (const { labels, value } of scrape.samples('etcd_server_apply_duration_seconds_count'))
+    if (labels['success'] === 'false' && isName(labels['op'] ?? '')) add(`${labels['op']!} uncounted`, value);
+  return counts;
+}
+
+/** Labels end up in the report, and a bundle may come from anywhere. */
+export function isName(label: string): boolean {
+  return /^\w{1,40}$/.test(label);
+}
+
+/** When each series rose, in milliseconds after the first scrape. `samples` has equally many scrapes of each member. */
+export function risesIn(samples: readonly (readonly Exposition[])[]): ReadonlyMap<string, readonly number[]> {
+  const rises = new Map<string, number[]>();
+  const counts = samples.map((scrapes) => scrapes.map(errorCounts));
+  for (const series of new Set(counts.flat().flatMap((each) => [...each.keys()]))) {
+    const totalAt = (i: number): number => sum(counts, (own) => own[i]?.get(series) ?? 0);
+    const times = samples[0]!.map((_, i) => elapsedMs(samples, i));
+    rises.set(
+      series,
+      times.filter((_, i) => i > 0 && totalAt(i) > totalAt(i - 1)),
+    );
+  }
+  return rises;
+}
+
+function elapsedMs(samples: readonly (readonly Exposition[])[], at: number): number {
+  return Math.max(...samples.map((scrapes) => (scrapes.at(at)?.readMs ?? 0) - scrapes[0]!.readMs));
+}
+
+export function isSustained(risesMs: readonly number[]): boolean {
+  return risesMs.length >= intervalsMin && risesMs.at(-1)! >= sustainedMs;
+}
+
+/** `all` starts with each member's first scrape of the check, since which a series may have been quiet already. */
+function isDecided(all: readonly (readonly Exposition[])[]): boolean {
+  const samples = all.map((scrapes) => scrapes.slice(1));
+  const [rises, ms] = [risesIn(samples), elapsedMs(all, -1)];
+  const isOpen = ([series, risesMs]: readonly [string, readonly number[]]): boolean =>
+    !isSustained(rises.get(series) ?? []) && ms - (risesMs.at(-1) ?? 0) <= quietMs;
+  return elapsedMs(samples, -1) >= sampleMsMax || ![...risesIn(all)].some(isOpen);
+}
+
+/** Samples until each series is either sustained or quiet. Takes no time if no client has ever failed, or during an outage. */
+export async function withErrorSample({ known, members, metrics }: Surveyed): Promise<readonly MemberEvidence[]> {
+  const hasErrors = members.some(({ scrapes }) => scrapes && errorCounts(reduced(scrapes.at(-1)!)).size > 0);
+  if (!hasErrors || members.some(({ later }) => later?.leaderId === null)) return members;
+  const taken = members.map(({ scrapes = [] }) => scrapes.slice(0, 1).map(reduced));
+  const complete = (): readonly Scrape[][] => taken.filter(({ length }) => length > 0);
+  for (let round = 0; round * pauseMs <= sampleMsMax; round++) {
+    const scraping = known.map(async (member, i) => {
+      const scrape = taken[i]!.length === 0 ? null : (await metrics.scrape(member)).value;
+      // The members' scrapes must stay aligned, so a member that misses one is left out.
+      taken[i] = scrape === null ? [] : [...taken[i]!, reduced(scrape.artifact)];
+    });
+    await Promise.all(scraping);
+    if (isDecided(complete())) break;
+    await samplingPause(pauseMs);
+  }
+  return members.map((member, i) => {
+    const errorSample = taken[i]!.slice(1).map(({ artifact }) => artifact);
+    return errorSample.length < 2 ? member : { ...member, errorSample };
+  });
+}
+
+function reduced({ atMs, text: full }: ScrapeArtifact): Scrape {
+  const text = `${full.match(sampledLines)?.join('\n') ?? ''}\n`;
+  return Object.assign(parseExposition(text, atMs), { artifact: { atMs, text } });
+}
