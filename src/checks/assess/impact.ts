@@ -1,5 +1,6 @@
 /** Whether writes work, which members serve, and how many more may fail. No diagnosis is needed for that, and none can change it. */
 import { sentences } from '../../base/figures.ts';
+import { sum } from '../../base/sum.ts';
 import { alarmOf, type Availability, availabilityOf } from '../../collect/availability.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { Evidence } from '../../collect/evidence.ts';
@@ -151,6 +152,7 @@ function describe(availability: Availability, findings: readonly Finding[]): Imp
     ...(serving.length === 0 && notServing.length > 0 ? [text.members.notServing({ notServing })] : []),
     ...(unverified.length > 0 ? [text.members.unverified({ count: unverified.length })] : []),
   ];
+  const perSec = sum(findings, ({ failuresPerSec = 0 }) => failuresPerSec);
   const margin =
     failures === null ? text.margin.unknown : failures > 0 ? text.margin.left({ failures }) : text.margin.none;
   return {
@@ -159,6 +161,7 @@ function describe(availability: Availability, findings: readonly Finding[]): Imp
     failuresTolerated: failures,
     words: sentences(
       text.writes[writes === 'work' ? caveatOf(findings) : writes],
+      writes === 'work' && perSec > 0 && text.failingClients({ perSec }),
       writes !== 'no-quorum-here' && members.length > 0 && `${members.join('; ')}.`,
       serving.length > 0 && margin,
     ),
