@@ -169,3 +169,42 @@ it.each([
   const later = { ...healthy.members[0]!.later!, revision: 900_000 };
   expect(causesOf(clusterWith(series, { later }))).toEqual(causes);
 });
+
+describe('in a sample of 6 s', () => {
+  /** Each series moves evenly from its first value to its second. */
+  const sampled = (series: readonly Series[]): ClusterEvidence => {
+    const errorSample = Array.from({ length: 13 }, (_, i) => ({
+      atMs: i * 500,
+      text: series.map(([name, from, to]) => `${name} ${Math.floor(from + ((to - from) * i) / 12)}\n`).join(''),
+    }));
+    return clusterWith([], { errorSample });
+  };
+  const sent = (method: string, count: number): Series => [`grpc_server_msg_sent_total{${labelsOf(method)}}`, 0, count];
+  const watches = (closed: number, responses: number) => [
+    handled('Watch', 'Canceled', closed),
+    sent('Watch', responses),
+  ];
+  const watchers = (from: number, to: number): Series => ['etcd_debugging_mvcc_watcher_total', from, to];
+  const events = (count: number): Series => ['etcd_debugging_mvcc_events_total', 0, count];
+  const users: Series = ['etcd_debugging_auth_revision', 8, 8];
+
+  it.each<readonly [string, readonly Series[], string | null]>([
+    ['compacted watches beside a busy one', [...watches(6, 112), events(100), watchers(1, 1)], 'compacted-revision'],
+    ['denied watches beside an open one', [...watches(30, 30), users, watchers(1, 1)], 'rejected-requests'],
+    ['short watches without authentication', watches(30, 30), null],
+    ['short watches that are seen open', [...watches(30, 30), users, watchers(0, 3)], null],
+    ['short watches that each get an event', [...watches(30, 60), users, events(30)], null],
+    ['the progress notifications of an API server', [...watches(6, 80), watchers(60, 60)], null],
+    ['etcdctl endpoint health', [handled('Range', 'PermissionDenied', 6), handled('Alarm', 'OK', 6)], null],
+  ])('%s', (_, series, trouble) => {
+    expect(causesOf(sampled(series))).toEqual(trouble === null ? [] : [`rejected-requests ${trouble}`]);
+  });
+});
+
+it.each([
+  [999, 0],
+  [60_000, 1],
+])('%i slow applies since startup get %i notes', (count, notes) => {
+  const verdict = judgeCluster(clusterWith([['etcd_server_slow_apply_total', count, count]]));
+  expect(verdict.notes).toHaveLength(judgeCluster(healthy).notes.length + notes);
+});
