@@ -2,7 +2,7 @@ told: the container's user cannot write to the data volume
 cause: data-permission
 why: Bitnami's image runs as UID 1001, but a new volume usually belongs to root.
 check: '"ls -ldn" on the directory of the volume shows another owner.'
-remedy: Give UID 1001, or the runAsUser that you have set, write access to the volume. In Kubernetes, set securityContext.fsGroup in the pod. If the volume ignores fsGroup, as hostPath does, set volumePermissions.enabled=true in the Helm chart. With Docker, run "chown -R 1001" on the mounted directory.
+remedy: Give UID 1001, or the runAsUser that you have set, write access to the volume. In Kubernetes, set securityContext.fsGroup in the pod. If the volume ignores fsGroup, as hostPath does, set volumePermissions.enabled=true in the Helm chart.
 effect: does-not-start
 self-explanatory: true
 log:
