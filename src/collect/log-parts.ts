@@ -5,7 +5,8 @@
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import { builtFile } from '../base/files.ts';
-import { type LogStory, LogStoryReader, type StoryPart, takeLines } from '../logs/story.ts';
+import { type LogStory, LogStoryReader, type StoryPart } from '../logs/story.ts';
+import { takeLines } from '../logs/take-lines.ts';
 import { Unwrapper } from '../logs/wrappings.ts';
 
 /** Takes the next part of a file, which ends with a line. */

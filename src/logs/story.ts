@@ -3,7 +3,6 @@
  * closely are one entry, so that a log of any length needs little memory.
  */
 import { maxOf } from '../base/extremes.ts';
-import { isAscii } from 'node:buffer';
 import { sum } from '../base/sum.ts';
 import { isLastWord, troublesEndedBy } from '../troubles/find-trouble.ts';
 import { type EtcdLine, noFields, readEtcdLine } from './etcd-line.ts';
@@ -14,6 +13,7 @@ import { readOutsideMessage } from './outside-messages.ts';
 import { entryOf, type Life, type LogEntry, ProcessLog, type ProcessPart } from './process-log.ts';
 import { isTrace, readTrace } from './request-traces.ts';
 import { isStaticPod, type Runner, runnerIn } from './runners.ts';
+import { takeLines } from './take-lines.ts';
 import type { Stamp } from './timestamps.ts';
 import { isUnclear, readUnclear } from './unknown-messages.ts';
 import { type Unwrapped, Unwrapper } from './wrappings.ts';
@@ -276,28 +276,6 @@ export function readPart(part: Uint8Array, origin: string, savedMs: number): Sto
   const unwrapper = new Unwrapper(savedMs);
   takeLines(part, reader.file(origin, savedMs, unwrapper));
   return unwrapper.isOpen ? null : reader.part;
-}
-
-const beyondAscii = /[\x80-\xff]/g;
-
-/** Of UTF-8. Nearly all lines have only ASCII: only the others are decoded, because that makes strings that are slow to read. */
-export function takeLines(part: Uint8Array, take: (line: string) => void): void {
-  const bytes = Buffer.from(part.buffer, part.byteOffset, part.length);
-  const text = bytes.toString('latin1');
-  const letterFrom = (from: number): number => {
-    beyondAscii.lastIndex = from;
-    return beyondAscii.exec(text)?.index ?? Infinity;
-  };
-  let letterAt = isAscii(bytes) ? Infinity : letterFrom(0);
-  for (let from = 0; from < text.length;) {
-    const found = text.indexOf('\n', from);
-    const end = found === -1 ? text.length : found;
-    if (letterAt < end) {
-      take(bytes.toString('utf8', from, end));
-      letterAt = letterFrom(end);
-    } else take(text.slice(from, end));
-    from = end + 1;
-  }
 }
 
 /** For a process that ended early, and has not written its id. A crash loop has tens of thousands of them. */
