@@ -38,6 +38,9 @@ unchecked:
   metrics:
     area: 'disk latency, quota and clients[ on {members}]'
     remedy: 'The metrics could not be read ({why}). To check disk latency, quota and clients, pass --metrics-url with the URL at which each member serves metrics (see its --listen-metrics-urls or --listen-client-http-urls). If a member serves metrics only on localhost, run "bench check --endpoints local" on that member''s host. Alternatively, pass --prometheus URL to check the disks and the quota from the last week of Prometheus data.'
+  errors:
+    area: some errors of clients
+    remedy: 'Some errors of clients on {members} cannot be seen, because etcd 3.6.0 to 3.6.5 count the requests of only one client listener. Upgrade to 3.6.6 or later.'
   alarms:
     area: alarms
     remedy: 'The alarm list could not be read ({why}). {isTimeout|Repeat the check when the cluster responds faster|If authentication is enabled, pass --user root}.'

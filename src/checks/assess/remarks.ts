@@ -124,6 +124,9 @@ export function uncheckedAreas(
       remedy: remedy({ why: status.code === 'password-withheld' ? status.missing : unread.missing! }),
     });
   }
+  const uncounted = started.filter((member) => member.metrics.value?.service?.uncounted !== undefined);
+  if (uncounted.length > 0)
+    areas.push({ area: text.unchecked.errors.area, remedy: text.unchecked.errors.remedy({ members: uncounted }) });
   if (alarms.missing !== null) {
     const remedy = text.unchecked.alarms.remedy({ why: alarms.missing, isTimeout: alarms.code === 'timeout' });
     areas.push({ area: text.unchecked.alarms.area, remedy });
