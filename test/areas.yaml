@@ -58,6 +58,9 @@ areas:
     tests:
       - unit
       - integration
+  guarantees:
+    tests:
+      - mutations/guarantees
   simulation:
     seeds: 500
     tests:
