@@ -7,7 +7,7 @@ import type { Evidence } from '../../src/collect/evidence.ts';
 import { clusterRules } from '../../src/troubles/rules.gen.ts';
 import { troubles } from '../../src/troubles/table.gen.ts';
 import { text } from '../../src/troubles/text/advice.gen.ts';
-import { healthy, newStatus, withAll } from './cluster-cases.ts';
+import { healthy, newStatus, withAll, withDown } from './cluster-cases.ts';
 
 const { quorumFirst, missingFlag, nothingLeft } = text.unworkable;
 const onHost = { id: 'a1', name: 'infra1', startedAt: null, log: null, certificates: [] };
@@ -19,6 +19,12 @@ const situations = {
   local: { cluster: healthy, local },
   single: { cluster: { ...healthy, members: healthy.members.slice(0, 1) }, local },
   old: { cluster: withAll(() => newStatus({ version: '3.4.23' })) },
+  'old, with one member down': {
+    cluster: withDown(
+      withAll(() => newStatus({ version: '3.4.23' })),
+      0,
+    ),
+  },
   'without quorum': { cluster: withAll(() => newStatus({ leaderId: null })) },
 } satisfies Record<string, Evidence>;
 
@@ -52,10 +58,17 @@ it.each<[keyof typeof situations, string, string?]>([
   ['remote', onItsHost],
   ['local', onItsHost, 'infra2'],
   ['remote', newFlag],
+  ['remote', 'Remove the flag. "bench check --config FILE" lists all such flags.'],
+  ['old', 'Run "other-tool --listen-client-http-urls".'],
   ['local', 'Check the network between the members.'],
   ['remote', troubles['alarm-left'].remedy],
 ])('%s: keeps "%s"', (situation, remedy, member) => {
   expect(filtered(situation, remedy, member).remedy).toBe(remedy);
+});
+
+it('does not assume that a member which is down has the version of the others', () => {
+  expect(filtered('old, with one member down', newFlag, 'infra1').remedy).toBe(newFlag);
+  expect(filtered('old, with one member down', newFlag, 'infra2').remedy).not.toBe(newFlag);
 });
 
 it('withholds a procedure that begins with a request for which there is no quorum', () => {

@@ -85,8 +85,11 @@ function withoutRepeatedCheck(step: string, of: Evidence, { members }: Problem):
 }
 
 /** A flag that the problem itself names is in use, and an upgrade is advised about the flags of the next version. */
-function withoutMissingFlag(step: string, { cluster, upgrade }: Evidence, { evidence }: Problem): string {
-  const versions = cluster && !upgrade ? memberVersions(cluster) : [];
+function withoutMissingFlag(step: string, { cluster, upgrade }: Evidence, { members, evidence }: Problem): string {
+  const affected = cluster?.members.filter(({ name }) => members.length === 0 || members.includes(name)) ?? [];
+  // A member that is down may have been upgraded already.
+  const isKnown = !upgrade && affected.every(({ status }) => status.value !== null);
+  const versions = isKnown ? memberVersions({ members: affected }) : [];
   const isMissing = (flag: string): boolean => {
     const known = etcdFlags.get(flag.slice(2));
     if (known === undefined || evidence.includes(flag) || versions.length === 0) return false;
@@ -95,7 +98,11 @@ function withoutMissingFlag(step: string, { cluster, upgrade }: Evidence, { evid
       return release !== null && !hasFlag(release, known, patchOf(version));
     });
   };
-  const flag = step.match(/--[a-z][a-z\d-]+/g)?.find(isMissing);
+  // A quoted command has the flags of its own program.
+  const flag = step
+    .replace(/"[^"]*"/g, '')
+    .match(/--[a-z]+-[a-z\d-]+/g)
+    ?.find(isMissing);
   return flag === undefined ? step : text.unworkable.missingFlag({ flag, versions });
 }
 
