@@ -60,8 +60,9 @@ export async function findLocalCluster(
   if (server !== null) return demandReadable(host, server, named);
   const kine = await kineSocketOn(host);
   if (kine !== null) throw kineFailure(kine);
+  const remedy = 'run the command as root on a member or a control plane node, or use --endpoints URL';
   throw new Failure('LOCAL', '--endpoints local found no etcd member or Kubernetes control plane on this host', {
-    remedy: 'run the command as root on a member or a control plane node, or use --endpoints URL',
+    remedy: isForCheck ? `${remedy}; if its etcd has exited, check its log with "bench check FILE"` : remedy,
   });
 }
 
