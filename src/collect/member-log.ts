@@ -21,7 +21,7 @@ export interface LogHints {
   readonly files: readonly string[];
   /** Else it is on stderr. */
   readonly isOnStdout: boolean;
-  /** What starts it, if it does not run: a unit of systemd, or a static pod. */
+  /** What starts it: a unit of systemd, or a static pod. */
   readonly unit: string | null;
   readonly isStaticPod: boolean;
 }
@@ -46,8 +46,12 @@ export async function logPlaceOf(hints: LogHints, host: Host): Promise<Seen<LogP
   const { pid, files, isOnStdout, unit, isStaticPod } = hints;
   const [file] = files;
   if (file !== undefined) return found({ shown: ownPath(file), files: [file] });
-  if (pid !== null) return placeOfProcess(host, pid, `/proc/${pid}/fd/${isOnStdout ? 1 : 2}`);
-  if (isStaticPod) return placeOfPod(host, /^(kube-system|openshift-etcd)_etcd-(?!manager-|guard-)/);
+  const ofProcess = pid === null ? null : await placeOfProcess(host, pid, `/proc/${pid}/fd/${isOnStdout ? 1 : 2}`);
+  if (ofProcess?.value) return ofProcess;
+  // The cgroup of a process does not show its pod with every runtime, or from inside another container.
+  const ofPod = isStaticPod ? await placeOfPod(host, /^(kube-system|openshift-etcd)_etcd-(?!manager-|guard-)/) : null;
+  const place = ofPod?.value ? ofPod : (ofProcess ?? ofPod);
+  if (place !== null) return place;
   return unit === null ? unseen('the location of the server log is unknown') : found(journalOf('-u', unit));
 }
 

@@ -41,6 +41,9 @@ unchecked:
   errors:
     area: some errors of clients
     remedy: 'Some errors of clients on {members} cannot be seen, because etcd 3.6.0 to 3.6.5 count the requests of only one client listener. Upgrade to 3.6.6 or later.'
+  handshakes:
+    area: rejected TLS connections
+    remedy: Only the server log shows clients whose TLS handshakes fail.
   alarms:
     area: alarms
     remedy: 'The alarm list could not be read ({why}). {isTimeout|Repeat the check when the cluster responds faster|If authentication is enabled, pass --user root}.'

@@ -109,7 +109,7 @@ export interface Unchecked {
 export function uncheckedAreas(
   { members, alarms }: ClusterEvidence,
   findings: readonly Finding[],
-  { kube }: MemberArtifacts,
+  { kube, local }: MemberArtifacts,
 ): Unchecked[] {
   const areas: Unchecked[] = [];
   const { metrics, hashes } = text.unchecked;
@@ -127,6 +127,8 @@ export function uncheckedAreas(
   const uncounted = started.filter((member) => member.metrics.value?.service?.uncounted !== undefined);
   if (uncounted.length > 0)
     areas.push({ area: text.unchecked.errors.area, remedy: text.unchecked.errors.remedy({ members: uncounted }) });
+  const hasTls = started.some(({ clientUrls }) => clientUrls.some((url) => url.startsWith('https:')));
+  if (hasTls && local?.members.some(({ log }) => log?.missing)) areas.push(text.unchecked.handshakes);
   if (alarms.missing !== null) {
     const remedy = text.unchecked.alarms.remedy({ why: alarms.missing, isTimeout: alarms.code === 'timeout' });
     areas.push({ area: text.unchecked.alarms.area, remedy });

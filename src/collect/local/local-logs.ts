@@ -62,7 +62,14 @@ function isNamed(log: MemberLog): boolean {
   );
 }
 
-export async function hintsOf({ host, settings, launch: { file }, pid, pathOf }: LocalMember): Promise<LogHints> {
+export async function hintsOf({
+  host,
+  settings,
+  launch: { file },
+  declared = [],
+  pid,
+  pathOf,
+}: LocalMember): Promise<LogHints> {
   const outputs = listOf(settings, 'log-outputs').filter(
     (each) => !/^(default|(\/dev\/)?std(err|out)|systemd\/journal)$/.test(each),
   );
@@ -70,7 +77,7 @@ export async function hintsOf({ host, settings, launch: { file }, pid, pathOf }:
   const redirected = isUnit
     ? /^Standard(?:Error|Output)=(?:file|append|truncate):(\/.*)$/m.exec(await host.read(file))
     : null;
-  const isStaticPod = /^\/etc\/kubernetes\/|\/rke2\//.test(file);
+  const isStaticPod = [{ file }, ...declared].some((each) => /^\/etc\/kubernetes\/|\/rke2\//.test(each.file));
   return {
     pid,
     isStaticPod,

@@ -8,6 +8,7 @@ import { promisify } from 'node:util';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { CombinedDocument } from '../../../src/checks/evidence/document.ts';
 import { troubles } from '../../../src/troubles/table.gen.ts';
+import { text as diagnosis } from '../../../src/troubles/text/diagnosis.gen.ts';
 import { main } from '../../tools/bench.ts';
 import { TestCa } from '../../tools/certificates.ts';
 import { etcd34, etcd37 } from '../../tools/releases.ts';
@@ -214,6 +215,27 @@ describe.skipIf(isRefused)(`--endpoints local${isRefused ? ': unshare is refused
       /^Using https:\/\/127\.0\.0\.1:2379 with client certificate \S+healthcheck-client\.crt \(source: the etcd process on this host\)\n/,
     );
     expect(text).toMatch(/: 1 member of etcd 3\.7\.4, default leads/);
+  });
+
+  it.each([
+    [
+      'finds clients without TLS in the log of a pod that no cgroup names',
+      '/var/log/pods/kube-system_etcd-n_8c3f/etcd',
+    ],
+    ['does not call a member healthy if its log cannot show such clients', '/var/log/elsewhere'],
+  ])('%s', async (_, logs) => {
+    await leaveKubeadm();
+    const { verdict, meaning, causes } = await checkAfter(`
+      mkdir -p ${logs}; ${etcd37.etcd} ${kubeadm} 2>&1 | cat >${logs}/0.log &
+      seen ${logs}/0.log 'ready to serve'
+      for i in $(seq 100); do curl -s --noproxy '*' http://127.0.0.1:2379/version >/dev/null; sleep 0.3; done &
+      sleep 6`);
+    const isFound = causes.some(({ trouble }) => trouble === 'no-tls');
+    const isAdmitted = meaning.includes(diagnosis.unchecked.handshakes.area);
+    expect({ isFound, isAdmitted }, verdict).toEqual({
+      isFound: logs.includes('pods'),
+      isAdmitted: !logs.includes('pods'),
+    });
   });
 
   it('names the member that is down, by its manifest', async () => {
