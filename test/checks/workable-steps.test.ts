@@ -72,10 +72,10 @@ it('does not assume that a member which is down has the version of the others', 
 });
 
 it('withholds a procedure that begins with a request for which there is no quorum', () => {
-  const commands = ['# On any member:', 'etcdctl --endpoints https://infra1:2379 member remove a2'];
+  const commands = ['etcdctl --endpoints https://infra1:2379 member remove a2'];
   expect(filtered('remote', 'Remove it.', 'infra2', commands).commands).toEqual(commands);
   expect(filtered('without quorum', 'Remove it.', 'infra2', commands).commands).toEqual([]);
-  const recovery = ['etcd --force-new-cluster', ...commands];
+  const recovery = ['# on infra1: start etcd', ...commands];
   expect(filtered('without quorum', 'Recover.', 'infra2', recovery).commands).toEqual(recovery);
 });
 

@@ -3,7 +3,6 @@
  * cluster at hand. A step is one sentence, and the commands and flags that it names show what it needs.
  */
 import { sentences } from '../../base/figures.ts';
-import { isComment } from '../../base/shell-line.ts';
 import type { Evidence } from '../../collect/evidence.ts';
 import { hasMajority } from '../../collect/member-state.ts';
 import { etcdFlags } from '../../flags/flag-table.ts';
@@ -27,8 +26,8 @@ const filters: readonly Filter[] = [withoutRepeatedCheck, withoutMissingFlag, wi
 export function withWorkableSteps(answer: Answer, of: Evidence): Answer {
   const ofFinding = (finding: Finding): Finding => {
     const { members = [], evidence, remedy, commands } = finding;
-    const first = commands.find((line) => !isComment(line)) ?? '';
-    const isBlocked = lacksQuorum(of) && needsQuorum.test(first);
+    // Any earlier line, even a manual step in a comment, may bring the quorum back.
+    const isBlocked = lacksQuorum(of) && needsQuorum.test(commands[0] ?? '');
     const steps = remedy && workable(remedy, of, { members, evidence });
     return { ...finding, remedy: steps, ...(isBlocked && { commands: [], fix: undefined }) };
   };
@@ -58,8 +57,9 @@ function workable(advice: string, of: Evidence, problem: Problem): string {
 const needsQuorum =
   /etcdctl\b[^"]*\b(member (add|remove|update|promote)|alarm disarm|compact|move-leader|user|role)\b|bench fix (space|defrag|replace)/;
 
+/** A step may be meant for a separate cluster that has a quorum of its own. */
 function lacksQuorum({ cluster }: Evidence): boolean {
-  return cluster !== undefined && !hasMajority(cluster);
+  return cluster !== undefined && !hasMajority(cluster) && cluster.outsiders.length === 0;
 }
 
 /** A check that is a whole step, or the last clause of one. */
