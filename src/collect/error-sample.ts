@@ -7,6 +7,7 @@ import { type Exposition, parseExposition } from '../metrics/exposition.ts';
 import { clusterRules } from '../troubles/rules.gen.ts';
 import type { Surveyed } from './ask-members.ts';
 import type { MemberEvidence, ScrapeArtifact } from './cluster-evidence.ts';
+import { memberState } from './member-state.ts';
 import type { Scrape } from './member-witnesses.ts';
 import { samplingPause } from './sampling-pause.ts';
 import { uncountedIn } from './service-counts.ts';
@@ -92,7 +93,9 @@ function isDecided(all: readonly (readonly Exposition[])[]): boolean {
 /** Samples until each series is either sustained or quiet. Takes no time if no client has ever failed, or during an outage. */
 export async function withErrorSample({ known, members, metrics }: Surveyed): Promise<readonly MemberEvidence[]> {
   const hasErrors = members.some(({ scrapes }) => scrapes && errorCounts(reduced(scrapes.at(-1)!)).size > 0);
-  if (!hasErrors || members.some(({ later }) => later?.leaderId === null)) return members;
+  const isOut = (member: MemberEvidence): boolean =>
+    member.later?.leaderId === null || memberState(member, { members }) === 'down';
+  if (!hasErrors || members.some(isOut)) return members;
   const taken = members.map(({ scrapes = [] }) => scrapes.slice(0, 1).map(reduced));
   const complete = (): readonly Scrape[][] => taken.filter(({ length }) => length > 0);
   for (let round = 0; round * pauseMs <= sampleMsMax; round++) {
