@@ -51,9 +51,11 @@ describe.each(cases([etcd37], [etcd34, etcd35, etcd36, etcd37]))('etcd $version'
     expect(failuresIn(await checkDuring({ shortWatch: 100, liveLease: 200 }, 'healthy'))).toEqual([]);
   });
 
-  it('the rejected requests of a check without credentials are no finding', async () => {
-    const { stdout } = await bench('check', '--json', '--endpoints', members[0]!.url, '--user', 'app:example');
-    const { findings = [] } = JSON.parse(stdout) as Partial<CheckVerdict>;
+  it('the rejected requests of a check without the root role are no finding', async () => {
+    const { code, stdout } = await bench('check', '--json', '--endpoints', members[0]!.url, '--user', 'app:example');
+    // 3.6.4 allows only root to read the status, so the check does not start.
+    if (release === etcd36) return expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
+    const { findings } = JSON.parse(stdout) as CheckVerdict;
     expect(findings.filter(({ failuresPerSec }) => failuresPerSec !== undefined)).toEqual([]);
   });
 
