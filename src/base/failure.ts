@@ -55,6 +55,11 @@ export class Failure extends Error {
     const text = this.remedy === null ? message : `${message}; ${this.remedy}`;
     return text.replace(/\s*\n\s*/g, ' ');
   }
+
+  /** What is printed below `line`, indented. */
+  get details(): readonly string[] {
+    return [];
+  }
 }
 
 /** Independent failures, so that the user can fix all of them before the next attempt. The first one sets the exit code. */
@@ -65,6 +70,10 @@ export class FailureList extends Failure {
     const { code, exitCode } = failures[0]!;
     super(code, `${failures.length} problems prevent the run:`, { exitCode });
     this.failures = failures;
+  }
+
+  override get details(): readonly string[] {
+    return this.failures.map(({ line }, i) => `${i + 1}. ${line}`);
   }
 }
 

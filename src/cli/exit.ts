@@ -1,5 +1,5 @@
 /** Ends every command: prints an error as one line on stderr, and ends the process with the exit code. */
-import { bugExitCode, ExitCode, Failure, FailureList, messageOf, systemCodeOf } from '../base/failure.ts';
+import { bugExitCode, ExitCode, Failure, messageOf, systemCodeOf } from '../base/failure.ts';
 import { redact } from '../base/secrets.ts';
 import { printable } from '../report/text.ts';
 import { internalError, type Interrupts } from './interrupts.ts';
@@ -50,8 +50,7 @@ async function leave(code: number): Promise<never> {
 function reportThrown(thrown: unknown): number {
   if (thrown instanceof Failure) {
     printLine(thrown.line);
-    if (thrown instanceof FailureList)
-      for (const [i, { line }] of thrown.failures.entries()) process.stderr.write(`  ${i + 1}. ${printable(line)}\n`);
+    for (const line of thrown.details) process.stderr.write(`  ${printable(line)}\n`);
     return thrown.exitCode;
   }
   if (systemCodeOf(thrown) === 'EMFILE') {

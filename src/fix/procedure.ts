@@ -11,6 +11,7 @@ import { quorumStateOf } from '../collect/member-state.ts';
 import { text } from '../troubles/text/fix.gen.ts';
 import { text as newerText } from '../troubles/text/newer-version.gen.ts';
 import type { FixedCluster } from './fixed-cluster.ts';
+import { refuse, Refused } from './refusal.ts';
 import type { RepairHosts } from './ssh/hosts.ts';
 
 export interface Procedure {
@@ -60,13 +61,14 @@ export function stuck(why: string, remedy: string): Failure {
 
 /** A refusal of a later step, when earlier ones have changed something. */
 export function afterChange(thrown: unknown): unknown {
+  if (thrown instanceof Refused) return new Refused(thrown.refusal, ExitCode.fail);
   return thrown instanceof Failure && thrown.code === 'FIX_REFUSED'
     ? stuck(thrown.message, thrown.remedy ?? '')
     : thrown;
 }
 
 export function onlyRoot(error: string): Failure {
-  return refused(text.rootOnly({ error }), text.rootOnlyRemedy);
+  return refuse('root-only', { error });
 }
 
 /** Throws a Failure if this user lacks access that the steps need. Otherwise the repair would fail halfway. */

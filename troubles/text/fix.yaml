@@ -5,8 +5,6 @@ noLocalSpace: '{directory} has too little space for a copy of the data[, because
 noLocalSpaceRemedy: set XDG_STATE_HOME to a directory with more free space
 runAgainLater: run this again later
 blockedRemedy: '{remedy}. Then run this again'
-rootOnly: 'this requires the root user of etcd: {error}'
-rootOnlyRemedy: use --user root
 withheldRemedy: 'list all members: --endpoints {urls}'
 noQuorum: '{alive} of {voters} members {alive|is|are} running{hasLeader||, and there is no leader}: nothing can be changed'
 noQuorumRemedy: stop any member whose data was lost or rolled back, and then start the others; "bench check --endpoints ..." reports what is wrong with them

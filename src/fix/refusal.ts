@@ -1,0 +1,74 @@
+/** Why `bench fix` does not go on. Every refusal is an entry of troubles/text/refusals.yaml. */
+import { ExitCode, Failure } from '../base/failure.ts';
+import { redact } from '../base/secrets.ts';
+import { text as controller } from '../troubles/text/refusals-controller.gen.ts';
+import { text as replacement } from '../troubles/text/refusals-replacement.gen.ts';
+import { text } from '../troubles/text/refusals.gen.ts';
+
+const table = { ...text, ...controller, ...replacement };
+
+export type RefusalId = keyof typeof table;
+
+export interface Refusal {
+  readonly id: RefusalId;
+  readonly reason: string;
+  readonly remedy: string;
+  /** The next command on the way to a healthy cluster, or empty. */
+  readonly command: string;
+  /** The other obstacles, so that the user can remove all of them before the next attempt. */
+  readonly others?: readonly Refusal[];
+  /** Set if time may remove the obstacle. */
+  readonly awaits?: 'election' | 'member';
+}
+
+type Template = string | ((facts: never) => string);
+type FactsOf<Entry, Part extends string> =
+  Entry extends Record<Part, (facts: infer Values) => string> ? Values : object;
+
+/** The values of all placeholders in an entry. */
+export type Facts<Id extends RefusalId> = FactsOf<(typeof table)[Id], 'reason'> &
+  FactsOf<(typeof table)[Id], 'remedy'> &
+  FactsOf<(typeof table)[Id], 'command'>;
+
+type Arguments<Id extends RefusalId> = object extends Facts<Id> ? [facts?: Facts<Id>] : [facts: Facts<Id>];
+
+export function refusal<Id extends RefusalId>(id: Id, ...[facts]: Arguments<Id>): Refusal {
+  const entry: { readonly reason: Template; readonly remedy: Template; readonly command?: Template } = table[id];
+  const render = (part: Template = ''): string => (typeof part === 'string' ? part : part((facts ?? {}) as never));
+  return { id, reason: render(entry.reason), remedy: render(entry.remedy), command: render(entry.command) };
+}
+
+export function isRefusal(value: object): value is Refusal {
+  return 'reason' in value;
+}
+
+/** Joins obstacles into one refusal, in their order. Null if there is none. */
+export function allOf(obstacles: readonly (Refusal | null)[]): Refusal | null {
+  const [first, ...others] = obstacles.flatMap((each) => (each ? listOf(each) : []));
+  return first ? { ...first, others } : null;
+}
+
+export function listOf({ others = [], ...first }: Refusal): readonly Refusal[] {
+  return [first, ...others];
+}
+
+/** Exits with 2 before anything was changed, and with 1 afterwards. */
+export class Refused extends Failure {
+  readonly refusal: Refusal;
+
+  constructor(obstacles: Refusal, exitCode: ExitCode = ExitCode.usage) {
+    const code = exitCode === ExitCode.usage ? 'FIX_REFUSED' : 'FIX_STUCK';
+    super(code, obstacles.reason, { exitCode, remedy: `${obstacles.remedy} [${obstacles.id}]` });
+    this.refusal = obstacles;
+  }
+
+  override get details(): readonly string[] {
+    const all = listOf(this.refusal);
+    const commands = all.flatMap(({ command }) => (command === '' ? [] : redact(command)));
+    return [...all.slice(1).map((each) => `also: ${new Refused(each).line}`), ...commands.slice(0, 1)];
+  }
+}
+
+export function refuse<Id extends RefusalId>(id: Id, ...facts: Arguments<Id>): Refused {
+  return new Refused(refusal(id, ...facts));
+}

@@ -1,0 +1,4 @@
+placeholder-b:
+  manual: x
+  reason: x
+  remedy: x

@@ -1,0 +1,4 @@
+placeholder-a:
+  manual: x
+  reason: x
+  remedy: x
