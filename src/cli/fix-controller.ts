@@ -1,15 +1,17 @@
 /** Shows the plan of a repair on the hosts, asks, and reports each step of the controller. */
 import { nowMs, sleep } from '../base/clock.ts';
 import { formatDurationMs } from '../base/duration.ts';
-import { ExitCode, Failure } from '../base/failure.ts';
+import { ExitCode } from '../base/failure.ts';
 import { comment } from '../base/shell-line.ts';
 import { on } from '../checks/repairs/plain.ts';
+import { obstacleOf } from '../fix/controller/decide.ts';
 import { outlineOf } from '../fix/controller/outline.ts';
-import { isRefusal, type Plan, type Step } from '../fix/controller/plan.ts';
-import { reconcile, restartStopped, type World } from '../fix/controller/reconcile.ts';
+import type { Plan, Step } from '../fix/controller/plan.ts';
+import { reconcile, type World } from '../fix/controller/reconcile.ts';
 import { planFor, type Request } from '../fix/controller/request.ts';
 import { lists, type State } from '../fix/controller/state.ts';
-import { afterChange, refused, stuck } from '../fix/procedure.ts';
+import { afterChange } from '../fix/procedure.ts';
+import { allOf, isRefusal, listOf, type Refusal, refusal, Refused } from '../fix/refusal.ts';
 import { demandSupported, type Installations, observableAmong, supportedAmong } from '../fix/ssh/installations.ts';
 import { Observer } from '../fix/ssh/observer.ts';
 import { perform, scriptsOf, type Session } from '../fix/ssh/perform.ts';
@@ -41,11 +43,12 @@ interface Context extends Pick<Session, 'hosts' | 'cluster' | 'survey' | 'direct
 
 const pauseMs = 500;
 
-function sessionOf({ kind }: Request, context: Context, progress: Progress): Session {
+function sessionOf(request: Request, context: Context, progress: Progress): Session {
+  const [{ kind }, from] = [request, request.kind === 'replace' ? null : request.from];
   const onProgress = (message: string): void => progress.status(message);
   const installations = observableAmong(context.found, kind);
   const hashes = async () => context.replacement?.hashes ?? compareHashes(context.cluster);
-  const options = { ...context, kind, installations, compareHashes: hashes, onProgress };
+  const options = { ...context, kind, from, installations, compareHashes: hashes, onProgress };
   return { ...options, observer: new Observer(options) };
 }
 
@@ -54,67 +57,84 @@ export function invariantCheck(request: Request, context: Context): () => Promis
   const progress = new Progress();
   const { observer } = sessionOf(request, context, progress);
   return async () => {
-    const plan = planFor(request, await observer.observe([]).finally(() => progress.clear()));
-    if (isRefusal(plan)) throw refused(plan.reason, plan.remedy);
+    const state = await observer.observe([]).finally(() => progress.clear());
+    const plan = planFor(request, state);
+    const obstacle = isRefusal(plan) ? plan : obstacleOf(plan, state);
+    if (obstacle !== null) throw new Refused(obstacle);
   };
 }
 
 /** Returns the exit code. */
 export async function runController(request: Request, context: Context): Promise<number> {
-  const { flags, interrupts, cluster } = context;
+  const { flags, interrupts } = context;
   const progress = new Progress();
   const session = sessionOf(request, context, progress);
   const world = worldOf(session, progress, interrupts.stop);
   const state = await world.observe([]).finally(() => progress.clear());
-  const unfinished = new Set(state.hosts.flatMap(({ journal }) => journal?.command ?? []));
-  for (const command of request.kind === 'undo' ? [] : unfinished)
-    printLine(text.unfinished({ command, flags: isPlainUndo(command) ? null : request.flags }));
-
   const plan = planFor(request, state);
-  // A missing confirmation is no reason to restart anything: the user is about to give it.
-  if (isRefusal(plan) && 'word' in plan) throw refused(plan.reason, plan.remedy);
-  try {
-    if (isRefusal(plan)) throw refused(plan.reason, plan.remedy);
-    show(plan, await checkPlan(plan, state, context), state, session, flags.has('all'));
-  } catch (thrown) {
-    const mayRestart = thrown instanceof Failure && flags.has('yes') && unfinished.has(request.command);
-    if (!mayRestart || !(await restartStopped(request, world).finally(() => progress.clear()))) throw thrown;
-    throw stuck(thrown.message, text.restartedRemedy(request));
-  }
+  const unfinished = new Set(state.hosts.flatMap(({ journal }) => journal?.command ?? []));
+  for (const command of request.kind === 'restore' ? unfinished : [])
+    printLine(text.unfinished({ command, flags: isPlainUndo(command) ? null : request.flags }));
+  if (isRefusal(plan)) throw new Refused(plan);
+  show(plan, await checkPlan(plan, state, context), state, session, flags.has('all'));
   if (!(await isAgreed(flags))) return ExitCode.pass;
 
   process.stdout.write('\n');
   interrupts.watch();
-  const resumable =
-    isPlainUndo(request.command) && request.confirmed.length === 0 ? { ...request, flags: null } : request;
-  let exitCode: number = ExitCode.pass;
-  // The journal outlasts the last line of output. After a crash before that line, the same command would otherwise restore again.
-  const perform: World['perform'] = async (step, ...rest) => {
-    if (step.do === 'finish' && plan.kind !== 'abandon') {
-      progress.clear();
-      process.stdout.write('\n');
-      const remaining = cluster.without(retiredUrls(plan, state));
-      exitCode = await conclude(await remaining.look(), remaining, true, interrupts.stop);
-    }
-    return world.perform(step, ...rest);
-  };
   try {
-    const { end, done } = await reconcile(plan, { ...world, perform }, context.awayMsMax).catch((thrown: unknown) => {
-      progress.line(text.unfinished(resumable));
-      throw afterChange(thrown);
-    });
-    progress.clear();
-    if (typeof end !== 'string' && done.length > 0) printLine(text.unfinished(resumable));
-    if (typeof end !== 'string') throw (done.length > 0 ? stuck : refused)(end.reason, end.remedy);
-    if (end === 'finished' && plan.kind !== 'abandon') return exitCode;
-    process.stdout.write('\n');
-    const interrupted = done.at(-1)?.do === 'start' ? text.interruptedAfterStart : text.interrupted;
-    print('', end === 'finished' ? text.undo.abandoned(request) : interrupted(resumable));
-    return end === 'finished' ? ExitCode.pass : ExitCode.interrupted;
+    return await carryOut(plan, state, world, context, progress);
   } finally {
     progress.clear();
     interrupts.release();
   }
+}
+
+async function carryOut(plan: Plan, state: State, world: World, context: Context, progress: Progress): Promise<number> {
+  const begun: Step[] = [];
+  let exitCode: number = ExitCode.pass;
+  const perform: World['perform'] = async (step, ...rest) => {
+    // The journal outlasts the last line of output. After a crash before that line, the same command would otherwise restore again.
+    if (step.do === 'finish' && plan.kind !== 'abandon') {
+      progress.clear();
+      process.stdout.write('\n');
+      const remaining = context.cluster.without(retiredUrls(plan, state));
+      exitCode = await conclude(await remaining.look(), remaining, true, context.interrupts.stop);
+    }
+    if (step.do !== 'restart') begun.push(step);
+    const rejection = await world.perform(step, ...rest);
+    if (step.do === 'restart') begun.push(step);
+    return rejection;
+  };
+  const end = await reconcile(plan, { ...world, perform }, context.awayMsMax).catch((thrown: unknown) => {
+    progress.clear();
+    showUnfinished(plan, begun, true);
+    throw afterChange(thrown);
+  });
+  progress.clear();
+  if (end === 'finished' && plan.kind === 'abandon') {
+    process.stdout.write('\n');
+    print('', text.undo.abandoned(plan));
+  }
+  if (end === 'finished') return exitCode;
+  if (end !== 'interrupted' && begun.length === 0) throw new Refused(end);
+  // The restart may have brought back the quorum that the refusal is about.
+  const isOutdated = end !== 'interrupted' && end.awaits === 'election' && begun.at(-1)!.do === 'restart';
+  const obstacle = isOutdated ? refusal('restarted', { ...end, ...plan }) : end;
+  showUnfinished(plan, begun, obstacle === 'interrupted' || obstacle.command === '');
+  if (obstacle === 'interrupted') return ExitCode.interrupted;
+  throw new Refused(obstacle, ExitCode.fail);
+}
+
+/** `begun` has a restart only if it has succeeded. */
+function showUnfinished(plan: Plan, begun: readonly Step[], offersResume: boolean): void {
+  const last = (host: string, kinds: readonly Step['do'][]) =>
+    begun.findLast((step) => kinds.includes(step.do) && step.hosts.some((each) => each.host === host))?.do;
+  const stopped = plan.hosts.filter((host) => last(host, ['stop', 'restart', 'start', 'join']) === 'stop');
+  const installed = plan.hosts.filter((host) => last(host, ['install']));
+  const flags = isPlainUndo(plan.command) && plan.confirmed.length === 0 ? null : plan.flags;
+  const resume = plan.confirmed.length > 0 ? `${plan.again} --confirm ${plan.confirmed.join()}` : plan.again;
+  process.stdout.write('\n');
+  showLines('', text.leftUnfinished({ stopped, installed, flags, offersResume }), offersResume ? [resume] : []);
 }
 
 /** "bench fix undo" may resume such a command, so the messages must not offer it as the way to abandon it. */
@@ -132,21 +152,40 @@ function retiredUrls(plan: Plan, { quorums, hosts }: State): readonly string[] {
   return retired.flatMap(({ clientUrls = [] }) => clientUrls);
 }
 
-/** Returns further notes. */
+/** Returns further notes, or throws all obstacles at once. */
 async function checkPlan(
   plan: Plan,
   state: State,
   { replacement, found, hosts, survey, directory }: Context,
 ): Promise<readonly string[]> {
+  const obstacle = obstacleOf(plan, state);
+  // The further checks assume a plan that lacks nothing but confirmations.
+  if (obstacle !== null && !listOf(obstacle).every((each) => 'word' in each)) throw new Refused(obstacle);
+  const [notes, obstacles] = [[] as string[], [] as Refusal[]];
+  const collect = async (check: Promise<readonly string[] | void>): Promise<void> => {
+    try {
+      notes.push(...((await check) ?? []));
+    } catch (thrown) {
+      if (!(thrown instanceof Refused)) throw thrown;
+      obstacles.push(thrown.refusal);
+    }
+  };
   if (plan.kind !== 'abandon') {
-    await demandDownloadSpace(plan, state, directory);
-    await demandPeerCertificates(plan, state, hosts);
+    await collect(demandDownloadSpace(plan, state, directory));
+    await collect(demandPeerCertificates(plan, state, hosts));
   }
-  const units = await checkUnits(plan, hosts, found);
-  if (plan.kind !== 'restore') return [...((await replacement?.check()) ?? []), ...units];
-  demandSupported(found);
-  const moves = await checkPeerUrls(state, survey);
-  return [...moves, ...(await checkRestore(plan, hosts, supportedAmong(found), survey.hasIdentity)), ...units];
+  if (replacement) await collect(replacement.check());
+  if (plan.kind === 'restore') {
+    demandSupported(found);
+    await collect(checkPeerUrls(state, survey));
+    await collect(checkRestore(plan, hosts, supportedAmong(found), survey.hasIdentity));
+  }
+  // A command with the confirmations would only be refused again.
+  const confirmations =
+    obstacle && obstacles.length > 0 ? listOf(obstacle).map((each) => ({ ...each, command: '' })) : [obstacle];
+  const all = allOf([...obstacles, ...confirmations]);
+  if (all !== null) throw new Refused(all);
+  return [...notes, ...(await checkUnits(plan, hosts, found))];
 }
 
 function show(plan: Plan, notes: readonly string[], state: State, session: Session, showsScripts: boolean): void {

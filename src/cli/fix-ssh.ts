@@ -5,7 +5,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import type { Failure } from '../base/failure.ts';
 import { makeDirectories } from '../base/files.ts';
-import { shellLine } from '../base/shell-line.ts';
+import { shellLine, withoutFlag } from '../base/shell-line.ts';
 import { connectionWords } from '../checks/advice/fix-commands.ts';
 import { memberVersions } from '../checks/newer-version.ts';
 import { stoppedBy } from '../checks/repairs/preconditions.ts';
@@ -140,6 +140,7 @@ async function fixOnHosts(
   const invocation = {
     command,
     flags: shellLine(connectionWords(connection.command)),
+    again: shellLine(withoutFlag(connection.command, '--confirm').filter((word) => word !== '--yes')),
     id,
     confirmed: settings.confirmed,
   };

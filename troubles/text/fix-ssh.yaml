@@ -1,4 +1,6 @@
 # bench fix --ssh. An error is printed as "why; remedy". src/troubles/template.ts describes the syntax.
+leftUnfinished: 'The repair is unfinished.[ etcd stays stopped on {stopped}.][ The new data is in place on {installed}, and serves whenever it has a quorum, also after a reboot.][ "bench fix undo {flags}" abandons the repair.]{offersResume| To resume it, run:|}'
+sideCopy: '{place} ({keys} {keys|key|keys}[ at revision {revision}][, from {time} UTC])'
 resume: run the same command again to resume
 planAgain: run the command again, and read its new plan
 interrupted: Interrupted. Run the same command again to resume[, or "bench fix undo {flags}" to abandon the repair].
@@ -114,7 +116,6 @@ step:
   promote: Promote {hosts} to a voting member
   stage: Copy the new data to {hosts}, and verify it
   install: Move the old data to before-{id} in each data directory, and put the new data in its place
-  uninstall: Move the unused data of the restore aside on {hosts}, and put any old data back
   start: '{isKubeadm|Start the control plane, restart its kubelets|Start etcd}, and wait for a quorum'
   finish: Remove the journal of the repair from {hosts}
 
@@ -130,7 +131,6 @@ done:
   promote: promoted {hosts}
   stage: copied the new data to {hosts}
   install: the new data is in place on {hosts}
-  uninstall: reverted the data {hosts|directory|directories} of {hosts}
   start: started {hosts}
   finish: removed the journal from {hosts}
 

@@ -1,5 +1,6 @@
 /** A missing or new mount makes intact data look deleted. It cannot be compared, so only the user can tell whether it is needed. */
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { refusal } from '../refusal.ts';
 import { fingerprintOf, sharesHistory } from './copies.ts';
 import { lossWord, type Risk } from './plan.ts';
 import { isUsable } from './sources.ts';
@@ -19,7 +20,7 @@ export function risksOfHiddenData(source: Copy, hosts: readonly HostState[]): re
   ];
   if (reasons.length === 0) return [];
   const word = lossWord([], [fingerprintOf(source), reasons]);
-  return reasons.map((reason) => ({ word, reason, remedy: text.restore.hiddenRemedy({ word }) }));
+  return [{ ...refusal('hidden-data', { signs: reasons.join('; '), word }), word, holders: [] }];
 }
 
 export function notesOnHiddenData(hosts: readonly HostState[]): readonly string[] {

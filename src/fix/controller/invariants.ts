@@ -4,10 +4,11 @@
  */
 import { keepsQuorum, type Voter } from '../../checks/repairs/quorum-invariant.ts';
 import type { NamedMember } from '../../checks/repairs/repair.ts';
-import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { allOf, type Refusal, refusal } from '../refusal.ts';
 import { fingerprintOf, lossOf, sharesHistory } from './copies.ts';
 import { clustersAmong, isOfOtherCluster, labelBeside, movedMembers, urlsOf } from './membership.ts';
-import type { Discard, Plan, Refusal, ReplacePlan, Step } from './plan.ts';
+import type { Discard, Invocation, Plan, ReplacePlan, Risk, Step } from './plan.ts';
+import { mayRestart, risksOfRestart } from './restart.ts';
 import {
   clusterIdOn,
   type Copy,
@@ -38,45 +39,57 @@ interface Subject {
 type Invariant = (subject: Subject) => Refusal | null;
 
 const invariants: readonly Invariant[] = [
-  touchesNoOtherCluster,
-  createsNoSecondCluster,
   keepsWorkingQuorum,
   hasConfirmations,
   losesOnlyAgreedData,
   keepsRevision,
   promotesOnlyEqualData,
+  restartsSafely,
 ];
 
 export function violationOf(subject: Subject): Refusal | null {
   if (subject.step.do === 'finish') return hasConfirmations(subject) ?? endsOnDisk(subject);
-  return invariants.reduce<Refusal | null>((found, invariant) => found ?? invariant(subject), null);
+  // With the wrong hosts, any other advice would be wrong too.
+  const wrongHosts = touchesNoOtherCluster(subject) ?? createsNoSecondCluster(subject);
+  return wrongHosts ?? allOf(invariants.map((invariant) => invariant(subject)));
 }
 
 /** A repair that finishes stops counting the data that it has moved aside, and the rescued snapshots. */
 function endsOnDisk({ plan, state: { hosts } }: Subject): Refusal | null {
   const isDoomed = plan.kind !== 'abandon' && hosts.some(({ quorum }) => quorum && !isOnDisk(quorum, hosts));
-  return isDoomed ? { reason: text.restore.allUnlinked, remedy: text.restore.allUnlinkedRemedy } : null;
+  return isDoomed ? refusal('all-files-deleted') : null;
 }
 
 function touchesNoOtherCluster({ plan, state, pending }: Subject): Refusal | null {
   if (plan.kind !== 'replace') return pending.length === 0 ? null : mixedClusters(state);
   const quorum = quorumFor(plan, state)!;
   const foreign = pending.filter((host) => isOfOtherCluster(host, quorum));
-  if (foreign.length === 0) return null;
-  return { reason: text.foreign({ foreign, own: quorum.members.map(labelOf) }), remedy: text.replace.foreignRemedy };
+  return foreign.length > 0 ? refusal('host-of-other-cluster', { foreign, own: quorum.members.map(labelOf) }) : null;
 }
 
 export function mixedClusters({ hosts }: State): Refusal | null {
   const [own, foreign] = clustersAmong(hosts).map((group) => group.map(({ host }) => host));
   if (own === undefined || foreign === undefined) return null;
-  const refusal = { reason: text.foreign({ foreign, own }), remedy: text.foreignRemedy({ own: own.join() }) };
-  return outdatedPeerUrl(hosts) ?? refusal;
+  return outdatedPeerUrl(hosts) ?? refusal('other-cluster', { foreign, own, hosts: own.join() });
 }
 
 /** After `etcdctl member update`, etcd ignores the peer URL in its configuration. Such a host only looks like a stranger. */
 function outdatedPeerUrl(hosts: readonly HostState[], among?: readonly NamedMember[]): Refusal | null {
   const moved = movedMembers(hosts).find(({ listed }) => among === undefined || lists(among, listed));
-  return moved ? { reason: text.outdatedUrl(urlsOf(moved)), remedy: text.outdatedUrlRemedy(urlsOf(moved)) } : null;
+  return moved ? refusal('peer-url-differs', urlsOf(moved)) : null;
+}
+
+/** The file `last-restore` shows which side of a split is the current one. */
+export function returnedMembers({ flags }: Invocation, { hosts }: State): Refusal | null {
+  const serving = hosts.filter(({ quorum }) => quorum !== null);
+  const latest = serving.find(
+    ({ installedId: id }) => id && serving.every((each) => (each.lastRestore?.id ?? '') <= id),
+  );
+  const restored = serving.filter(({ quorum }) => quorum === latest?.quorum);
+  const others = serving.filter((host) => !restored.includes(host) && membersOn(host).length > 1);
+  const old = others.filter(({ lastRestore }) => lastRestore?.id !== latest?.installedId);
+  if (!latest?.lastRestore?.omittedCount || old.length === 0) return null;
+  return refusal('old-members-returned', { restored, old, names: old.map(({ name }) => name).join(' '), flags });
 }
 
 function createsNoSecondCluster({ plan, state }: Subject): Refusal | null {
@@ -84,29 +97,34 @@ function createsNoSecondCluster({ plan, state }: Subject): Refusal | null {
 }
 
 /** An old snapshot or configuration may name an address that now belongs to an unrelated cluster. */
-export function reachableMembers({ hosts, outsiders }: State, omitted: readonly NamedMember[]): Refusal | null {
+function runningMembers({ hosts, outsiders }: State, omitted: readonly NamedMember[]): readonly Outsider[] {
   const isOwn = ({ cluster }: Outsider): boolean =>
     cluster === null || hosts.some((host) => clusterIdOn(host) === cluster.id || lists(cluster.members, host));
   // A member that was restored alone, or has started empty, has other IDs but keeps its name.
   const isRenamed = ({ cluster, ...member }: Outsider): boolean =>
     member.name !== '' && cluster!.members.some((each) => sharesUrl(each, member) && each.name !== member.name);
-  const reachable = outsiders.filter((each) => isOwn(each) || (lists(omitted, each) && !isRenamed(each)));
+  return outsiders.filter((each) => isOwn(each) || (lists(omitted, each) && !isRenamed(each)));
+}
+
+export function reachableMembers(state: State, omitted: readonly NamedMember[]): Refusal | null {
+  const [{ hosts }, reachable, own] = [state, runningMembers(state, omitted), runningMembers(state, [])];
   if (reachable.length === 0) return null;
-  const unlisted = reachable.filter((each) => !isOwn(each) && !hosts.some((host) => lists(membersOn(host), each)));
+  const unlisted = reachable.filter(
+    (each) => !own.includes(each) && !hosts.some((host) => lists(membersOn(host), each)),
+  );
   const isNaming = (members: readonly NamedMember[] = []): boolean => unlisted.some((each) => lists(members, each));
   const facts = {
     members: reachable.map((member) => labelBeside(hosts, member)),
     configured: hosts.filter(({ initialCluster }) => isNaming(initialCluster)),
     recorded: hosts.filter(({ lastMembers }) => isNaming(lastMembers?.members)),
   };
-  const refusal = { reason: text.restore.reachable(facts), remedy: text.restore.reachableRemedy(facts) };
-  return outdatedPeerUrl(hosts, reachable) ?? refusal;
+  return outdatedPeerUrl(hosts, reachable) ?? refusal('omitted-member-running', facts);
 }
 
 function keepsWorkingQuorum({ step, plan, state, pending }: Subject): Refusal | null {
   if (plan.kind === 'restore') {
     const isServing = pending.some(({ quorum }) => quorum !== null);
-    return isServing && !plan.stopsQuorum ? { reason: text.restore.quorumIsBack, remedy: text.undoRemedy(plan) } : null;
+    return isServing && !plan.stopsQuorum ? refusal('quorum-is-back', plan) : null;
   }
   if (plan.kind !== 'replace') return null;
   const [host, quorum] = [step.hosts[0]!, quorumFor(plan, state)!];
@@ -114,15 +132,13 @@ function keepsWorkingQuorum({ step, plan, state, pending }: Subject): Refusal | 
   const rival = pending.find(
     (each) => each.quorum !== null && each.quorum !== quorum && each.quorum.members.length > 1,
   );
-  if (rival) return { reason: text.replace.rival({ member: rival }), remedy: text.replace.rivalRemedy(plan) };
-  if (step.do === 'promote' && host.isDiskFull)
-    return { reason: text.replace.full({ full: [host] }), remedy: text.unwritableRemedy };
-  if (step.do === 'promote' && host.isUnlinked)
-    return { reason: text.replace.unlinked({ unlinked: [host] }), remedy: text.replace.unlinkedLearnerRemedy };
+  if (rival) return refusal('split-cluster', { ...plan, member: rival });
+  if (step.do === 'promote' && host.isDiskFull) return refusal('voter-disk-full', { full: [host] });
+  if (step.do === 'promote' && host.isUnlinked) return refusal('learner-files-deleted', { member: host });
   // The first two only prepare the stop, and a reset may restart the member.
   if (!['save', 'move-leader', 'stop', 'remove', 'reset-unit'].includes(step.do)) return null;
   const isDoomed = quorum.serving.every((id) => state.hosts.some((each) => each.memberId === id && each.isUnlinked));
-  if (isDoomed) return { reason: text.restore.allUnlinked, remedy: text.restore.allUnlinkedRemedy };
+  if (isDoomed) return refusal('all-files-deleted');
   // Until its removal, a voter that is only stopped could take the place of one that crashes.
   const paused = state.hosts.find(
     (each) =>
@@ -147,20 +163,12 @@ function keepsWorkingQuorum({ step, plan, state, pending }: Subject): Refusal | 
   // A sole member is no voter of the cluster that it joins, but its clients need that cluster to last.
   const isSturdy = 2 * voters.filter((each) => each.state === 'voting').length > voters.length;
   if ((isSturdy || !isSound) && ids.every((id) => keepsQuorum(voters, { do: 'stop', id }))) return null;
-  if (unlinked.length > 0)
-    return {
-      reason: text.replace.unlinked({ unlinked }),
-      remedy: text.replace.unlinkedRemedy({ ...plan, first: unlinked[0]!, stopped: paused ?? null }),
-    };
-  if (full.length > 0) return { reason: text.replace.full({ full }), remedy: text.unwritableRemedy };
-  if (unseen.length > 0)
-    return {
-      reason: text.replace.unseen({ member: host, unseen }),
-      remedy: text.replace.unseenRemedy({ unseen }),
-    };
   const absent = quorum.members.filter(({ id }) => !ids.includes(id) && !quorum.serving.includes(id)).map(labelOf);
-  const remedy = absent.length > 0 ? text.replace.neededRemedy({ ...plan, absent }) : text.replace.tooFewRemedy;
-  return { reason: text.replace.needed({ member: host, absent }), remedy, awaits: 'election' };
+  const facts = { ...plan, member: host, unlinked, first: unlinked[0]!, stopped: paused, full, unseen, absent };
+  if (unlinked.length > 0) return refusal('voter-files-deleted', facts);
+  if (full.length > 0) return refusal('voter-disk-full', facts);
+  if (unseen.length > 0) return refusal('voter-unexamined', facts);
+  return { ...refusal(absent.length > 0 ? 'member-needed' : 'too-few-voters', facts), awaits: 'election' };
 }
 
 function votersOf(
@@ -182,13 +190,24 @@ export function quorumFor({ clusterId }: Pick<ReplacePlan, 'clusterId'>, { quoru
   return quorums.filter((each) => each.clusterId === clusterId).sort((a, b) => b.members.length - a.members.length)[0];
 }
 
-/** The refusal names everything that its word confirms. */
-function hasConfirmations({ plan }: Subject): Refusal | null {
-  const open = plan.risks.find(({ word }) => !plan.confirmed.includes(word));
-  const reasons = new Set(plan.risks.flatMap(({ word, reason }) => (word === open?.word ? reason : [])));
-  if (open === undefined) return null;
-  const [reason, isFurther] = [[...reasons].join('; '), plan.risks.some(({ word }) => plan.confirmed.includes(word))];
-  return { ...open, reason: isFurther ? text.further({ reason }) : reason };
+/** The quorum that made a restart harmless may have crashed since the plan was made. */
+function hasConfirmations({ step, plan, state }: Subject): Refusal | null {
+  return unconfirmed(step.do === 'restart' ? risksOfRestart(plan, step.hosts, state) : plan.risks, plan);
+}
+
+/** A command that gives up known writes is never offered for pasting. */
+function unconfirmed(risks: readonly Risk[], { confirmed, again }: Invocation): Refusal | null {
+  const open = risks.filter(({ word }) => !confirmed.includes(word));
+  const command = `${again} --confirm ${[...new Set(risks.map(({ word }) => word))].join()}`;
+  return allOf(open.some(({ holders }) => holders) ? open : open.map((risk) => ({ ...risk, command })));
+}
+
+function restartsSafely({ step: { do: kind, hosts }, state }: Subject): Refusal | null {
+  if (kind !== 'restart') return null;
+  const unsafe = hosts.filter((host) => !mayRestart(host, state));
+  if (unsafe.length > 0) return refusal('restart-unsafe', { hosts: unsafe });
+  const running = state.quorums.length > 0 ? [] : runningMembers(state, []).map(labelOf);
+  return running.length > 0 ? refusal('restart-beside-running', { running, hosts }) : null;
 }
 
 function losesOnlyAgreedData({ plan, state, pending }: Subject): Refusal | null {
@@ -203,7 +222,7 @@ function losesOnlyAgreedData({ plan, state, pending }: Subject): Refusal | null 
     if (agreed !== undefined && covers(agreed, each, data)) return false;
     return survivor === null || lossOf(data, survivor) !== null;
   });
-  return changed.length === 0 ? null : { reason: text.changed({ members: changed }), remedy: text.planAgain };
+  return changed.length === 0 ? null : refusal('data-changed', { members: changed });
 }
 
 /** The old hosts of the members that move, until these are removed. */
@@ -231,10 +250,10 @@ function keepsRevision({ plan, state, pending }: Subject): Refusal | null {
         ? { member, own: own.revision, revision: theirs.revision }
         : [];
     })[0];
-    return facts ? { reason: text.replace.ahead(facts), remedy: text.replace.aheadRemedy(facts) } : null;
+    return facts ? refusal('revision-would-fall', facts) : null;
   }
   const ahead = plan.kind === 'restore' && pending.find(({ data }) => data !== null && data.revision > plan.revision);
-  return ahead ? { reason: text.restore.ahead({ member: ahead }), remedy: text.planAgain } : null;
+  return ahead ? refusal('revision-passed', { member: ahead }) : null;
 }
 
 /**
@@ -245,7 +264,6 @@ function promotesOnlyEqualData({ step, plan, state }: Subject): Refusal | null {
   if (plan.kind !== 'replace' || step.do !== 'promote') return null;
   const [member, comparison] = [step.hosts[0]!, quorumFor(plan, state)!.learners.get(step.memberId!)!];
   if (comparison === 'equal') return null;
-  const { oddLearner, oddLearnerRemedy, uncompared, uncomparedRemedy } = text.replace;
-  if (comparison === 'different') return { reason: oddLearner({ member }), remedy: oddLearnerRemedy(plan) };
-  return { reason: uncompared({ ...comparison, member }), remedy: uncomparedRemedy({ member }), awaits: 'election' };
+  if (comparison === 'different') return refusal('learner-differs', { ...plan, member });
+  return { ...refusal('learner-not-compared', { ...comparison, member }), awaits: 'election' };
 }

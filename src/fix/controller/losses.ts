@@ -1,45 +1,67 @@
 /** Whose writes a plan would discard, and how to tell the user. */
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { refusal } from '../refusal.ts';
 import { type Loss, lossOf, sharesHistory } from './copies.ts';
+import type { Risk } from './plan.ts';
 import { type Copy, type HostState, isOnDisk } from './state.ts';
 
 export type Losing = HostState & Loss & { readonly data: Copy };
+
+/** The data that takes the place of the losing members' data. */
+interface Survivor {
+  /** For messages. */
+  readonly name: string;
+  /** Set if it is a snapshot file. */
+  readonly snapshot?: Copy | undefined;
+  /** The hosts that have been restored from that file before. */
+  readonly repeated?: readonly HostState[];
+}
 
 /** Other data is compared again once its member has stopped. If all files of a serving cluster are deleted, nothing is left by then. */
 export function lossOnStop({ data, quorum }: HostState, survivor: Copy, hosts: readonly HostState[]): Loss | null {
   return lossOf(data!, survivor) ?? (quorum && !isOnDisk(quorum, hosts) ? { keys: 0, isCertain: false } : null);
 }
 
-/** `worst` is the host whose data is most worth keeping. `snapshot` is the survivor, if that is a file. */
-export function describeLosses(
+export function riskOfLoss(
   losing: readonly Losing[],
-  survivor: string,
-  snapshot?: Copy,
-): { readonly worst: Losing; readonly reason: string } {
+  survivor: Survivor,
+  hosts: readonly HostState[],
+  { flags, word }: { readonly flags: string; readonly word: string },
+): Risk {
   const isBehind = ({ data }: Losing): boolean =>
     losing.some((other) => !lossOf(data, other.data)?.isCertain && lossOf(other.data, data)?.isCertain);
   const newest = losing.filter((each) => !isBehind(each));
-  const worst = (newest.length > 0 ? newest : losing).toSorted(
+  // The member whose data is most worth keeping.
+  const member = (newest.length > 0 ? newest : losing).toSorted(
     (a, b) => Number(b.isCertain) - Number(a.isCertain) || b.keys - a.keys,
   )[0]!;
-  if (losing.every(({ isAuth }) => isAuth)) return { worst, reason: text.authLoss({ members: losing, survivor }) };
-  if (!worst.isCertain)
-    return { worst, reason: text.possibleLoss({ members: losing, keys: worst.keys || null, survivor }) };
+  const loss = describeLosses(losing, member, survivor);
+  const revisions = { own: member.data.revision, saved: survivor.snapshot?.revision ?? 0 };
+  const facts = { ...revisions, loss, member, keys: member.keys, repeated: survivor.repeated, flags, word };
+  const id = member.isCorruption && losing.length === 1 ? 'values-differ' : situationOf(member, survivor, hosts);
+  return { ...refusal(id, facts), word, holders: losing.map(({ name }) => name) };
+}
+
+/** Decides how the writes of `loser` can be kept. */
+function situationOf({ quorum, data, isCertain }: Losing, { snapshot }: Survivor, hosts: readonly HostState[]) {
+  if (quorum !== null) return isOnDisk(quorum, hosts) ? 'writes-on-serving-member' : 'writes-in-deleted-files';
+  if (!data.isComplete) return 'writes-in-corrupt-data';
+  if (!snapshot) return isCertain ? 'writes-on-stopped-member' : 'writes-unproven';
+  // Advice to keep the data of the member would then lose the writes of the snapshot.
+  if (lossOf(snapshot, data)?.isCertain) return 'writes-on-both-sides';
+  return hosts.some((host) => host.quorum) ? 'writes-on-stopped-member' : 'snapshot-outdated';
+}
+
+/** Names every member, because the confirmation covers them all. */
+function describeLosses(losing: readonly Losing[], worst: Losing, { name: survivor, snapshot }: Survivor): string {
+  if (losing.every(({ isAuth }) => isAuth)) return text.authLoss({ members: losing, survivor });
+  const keys = worst.keys || null;
+  if (!worst.isCertain) return text.possibleLoss({ members: losing, keys, survivor });
   const members = losing.filter(
     (each) => each === worst || (each.keys === worst.keys && !lossOf(each.data, worst.data)),
   );
   const others = losing.filter((each) => !members.includes(each));
-  const unrelated =
-    snapshot?.isComplete && worst.data.isComplete && !sharesHistory(worst.data, snapshot) ? survivor : null;
-  return {
-    worst,
-    reason: text.loss({
-      members,
-      others,
-      unrelated,
-      keys: worst.keys || null,
-      isPartial: !worst.data.isComplete,
-      survivor,
-    }),
-  };
+  const isPartial = !worst.data.isComplete;
+  const unrelated = snapshot?.isComplete && !isPartial && !sharesHistory(worst.data, snapshot) ? survivor : null;
+  return text.loss({ members, others, unrelated, keys, isPartial, survivor });
 }

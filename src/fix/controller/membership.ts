@@ -39,16 +39,10 @@ function grouped(hosts: readonly HostState[]): readonly (readonly HostState[])[]
 function hasLeft(host: HostState, hosts: readonly HostState[]): boolean {
   const { data } = host;
   if (!data?.keys.size || isReplacing(host) || membersOn(host).length !== 1 || peersOf(host).length > 0) return false;
-  const hasPeers = (other: HostState): boolean =>
-    (!!other.data?.keys.size && membersOn(other).length > 1) || other.unusedMembers.length > 1;
-  const others = hosts.filter((other) => other !== host && hasPeers(other));
-  // Even a restore that never served shows that the user has given up the members that it left out.
-  const latestMembers = (other: HostState) => (other.unusedId === null ? membersOn(other) : other.unusedMembers);
-  // Data that a repair has moved aside has missed the removals since.
-  const inPlace = others.filter(({ hasFiles, isUnlinked, unusedId }) => hasFiles || isUnlinked || unusedId !== null);
-  const isListed = (inPlace.length > 0 ? inPlace : others).some((other) => lists(latestMembers(other), host));
+  const others = hosts.filter((other) => other !== host && !!other.data?.keys.size && membersOn(other).length > 1);
+  const isListed = others.some((other) => lists(membersOn(other), host));
   const isRelated = (other: HostState): boolean =>
-    clusterIdOn(other) === clusterIdOn(host) || (!!other.data?.keys.size && sharesHistory(data, other.data));
+    clusterIdOn(other) === clusterIdOn(host) || sharesHistory(data, other.data!);
   return others.length > 0 && !isListed && !others.some(isRelated);
 }
 
@@ -59,9 +53,7 @@ function isReplacing({ journal }: HostState): boolean {
 
 /** A sole member may have been restored alone, or started empty, so its configuration tells more than its data. */
 function peersOf(host: HostState): readonly NamedMember[] {
-  const stored = host.hasFiles || host.isUnlinked ? membersOn(host) : [];
-  const listed =
-    [stored, host.initialCluster, host.unusedMembers].find(({ length }) => length > 1) ?? host.initialCluster;
+  const listed = membersOn(host).length > 1 ? membersOn(host) : host.initialCluster;
   return listed.filter((member) => !sharesUrl(member, host));
 }
 

@@ -26,7 +26,6 @@ function stepsOfReplacement(plan: ReplacePlan, state: State): readonly Step[] {
     ...when(plan.disarms && host === lastToLeave, host, 'disarm'),
   ];
   const join = (host: HostState): readonly Step[] => [
-    ...when(host.unusedId !== null, host, 'uninstall'),
     ...when(pending.includes(host), host, 'clear', 'add', 'join'),
     ...when(pending.includes(host) || host.hasDropIn, host, 'reset-unit'),
     ...when(pending.includes(host) || entryOf(host, quorum)?.isLearner === true, host, 'promote'),

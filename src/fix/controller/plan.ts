@@ -1,7 +1,7 @@
 /** A plan is a goal, and the losses that the user accepts for it. It has no list of steps: decide.ts derives each from the state. */
 import { createHash } from 'node:crypto';
 import type { NamedMember } from '../../checks/repairs/repair.ts';
-import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { type Refusal, refusal } from '../refusal.ts';
 import { fingerprintOf } from './copies.ts';
 import type { Copy, HostState } from './state.ts';
 
@@ -10,6 +10,8 @@ export interface Invocation {
   readonly command: string;
   /** `--ssh` and the other connection flags, for the commands that a refusal suggests. */
   readonly flags: string;
+  /** The command line as it was typed, without `--confirm` and `--yes`. */
+  readonly again: string;
   /** A timestamp. */
   readonly id: string;
   /** The values of `--confirm`. */
@@ -26,7 +28,7 @@ interface Common extends Invocation {
   /** What `--yes` does not cover. */
   readonly risks: readonly Risk[];
   /** The files of the rescued snapshots that no longer count once it has finished. */
-  readonly settles?: readonly string[];
+  readonly settles: readonly string[];
 }
 
 export interface Discard extends Pick<HostState, 'directoryId' | 'generation'> {
@@ -38,6 +40,8 @@ export interface Discard extends Pick<HostState, 'directoryId' | 'generation'> {
 export interface Risk extends Refusal {
   /** The value of `--confirm` that accepts it. */
   readonly word: string;
+  /** The members and side copies whose writes that word gives up. */
+  readonly holders?: readonly string[];
 }
 
 export interface ReplacePlan extends Common {
@@ -67,17 +71,15 @@ export interface RestorePlan extends Common {
 /** Restarts what a repair has stopped. */
 export interface AbandonPlan extends Common {
   readonly kind: 'abandon';
-  /** False if the repair can still be resumed, and so keeps its learner and its journals. */
-  readonly isFinal: boolean;
-  /** The hosts whose old data it moves back. */
-  readonly uninstalls: readonly string[];
+  /** The hosts that it starts. The others stay stopped. */
+  readonly restarts: readonly string[];
 }
 
 export type Plan = ReplacePlan | RestorePlan | AbandonPlan;
 
 export interface Step {
   readonly do:
-    | ('stop' | 'restart' | 'clear' | 'join' | 'reset-unit' | 'stage' | 'install' | 'uninstall' | 'start' | 'finish')
+    | ('stop' | 'restart' | 'clear' | 'join' | 'reset-unit' | 'stage' | 'install' | 'start' | 'finish')
     | ('save' | 'move-leader' | 'remove' | 'disarm' | 'add' | 'promote');
   readonly hosts: readonly HostState[];
   /** The member that a call to etcd is about. For `move-leader`, the new leader, and for `add`, the leader. */
@@ -86,22 +88,10 @@ export interface Step {
   readonly member?: string;
 }
 
-/** Printed as "reason; remedy". */
-export interface Refusal {
-  readonly reason: string;
-  readonly remedy: string;
-  /** Set if time may remove the obstacle. */
-  readonly awaits?: 'election' | 'member';
-}
-
-export function isRefusal(value: object): value is Refusal {
-  return 'reason' in value;
-}
-
 export function notServing(hosts: readonly HostState[], { flags }: Invocation): Refusal {
   // Nothing restarts a unit that has failed for good.
   const awaits = hosts.some(({ service }) => service === 'stopped') ? 'election' : 'member';
-  return { reason: text.notBack({ hosts }), remedy: text.notBackRemedy({ flags }), awaits };
+  return { ...refusal('not-serving', { hosts, flags }), awaits };
 }
 
 export function hasRun(done: readonly Step[], kind: Step['do'], { host }: HostState): boolean {

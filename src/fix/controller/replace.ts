@@ -1,11 +1,10 @@
 /** A replacement: stop, remove, move the data aside, add as a learner, start, promote. */
-import { text as replaceText } from '../../troubles/text/fix-replace.gen.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { type Refusal, refusal } from '../refusal.ts';
 import { lossOfFollower } from './copies.ts';
-import { mixedClusters, quorumFor, vacatedHosts } from './invariants.ts';
-import { describeLosses, type Losing, lossOnStop } from './losses.ts';
+import { mixedClusters, quorumFor, returnedMembers, vacatedHosts } from './invariants.ts';
+import { type Losing, lossOnStop, riskOfLoss } from './losses.ts';
 import { labelBeside, mayJoinStranger } from './membership.ts';
-import { isOutdated, mayStartEmpty } from './outdated.ts';
 import {
   type Discard,
   hasRun,
@@ -13,27 +12,13 @@ import {
   isStopped,
   lossWord,
   notServing,
-  type Refusal,
   type ReplacePlan,
   type Risk,
   type Step,
 } from './plan.ts';
-import { mayRestart } from './restart.ts';
-import { retiredAheadOf } from './retired.ts';
-import {
-  type Copy,
-  entryOf,
-  hasDoubtfulRestore,
-  type HostState,
-  isStartable,
-  isVoting,
-  labelOf,
-  lists,
-  type Quorum,
-  sharesUrl,
-  type State,
-} from './state.ts';
-import { stoppedByRepair } from './undo.ts';
+import { isUndoUseful } from './restart.ts';
+import { lastCopies, risksOfSideCopies } from './side-copies.ts';
+import { entryOf, type HostState, isVoting, labelOf, lists, type Quorum, sharesUrl, type State } from './state.ts';
 
 export interface ReplaceRequest extends Invocation {
   readonly targets: readonly {
@@ -54,13 +39,16 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
   const named = state.hosts.filter(({ host }) => request.targets.some((target) => target.host === host));
   const isNew = ({ host, journal }: HostState): boolean =>
     request.targets.some((target) => target.host === host && (target.mayBeNew || journal?.command === request.command));
-  const mixed = mixedClusters({ ...state, hosts: state.hosts.filter((host) => !isNew(host)) });
-  if (mixed !== null) return mixed;
+  const obstacle =
+    mixedClusters({ ...state, hosts: state.hosts.filter((host) => !isNew(host)) }) ??
+    returnedMembers(request, state) ??
+    unfinishedRepair(request, named, state);
+  if (obstacle !== null) return obstacle;
   const others = state.quorums.filter(({ members }) => members.some((member) => !lists(named, member)));
   const [quorum, second] = others.length > 0 ? others : state.quorums;
   if (quorum === undefined) return noQuorum(request, state);
-  if (second !== undefined || quorumFor(quorum, state) !== quorum)
-    return { reason: text.replace.split, remedy: text.replace.rivalRemedy(request) };
+  const rival = second ?? quorumFor(quorum, state)!;
+  if (rival !== quorum) return refusal('split-cluster', { ...request, member: labelOf(rival.members[0]!) });
 
   const unsettled = unsettledData(request, named, quorum);
   if (unsettled !== null) return unsettled;
@@ -85,34 +73,52 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
     const isCleared =
       formerHost?.servesV2 === false &&
       [...(formerHost.data?.keys.keys() ?? [])].every((key) => quorum.data?.keys.has(key));
-    if (suspicion !== null && losses.length === 0 && !isCleared)
-      risks.push({ word: 'no-newer-data', reason: suspicion, remedy: text.replace.suspicionRemedy });
-    if (!mayBeNew && mayJoinStranger(host, quorum, state.hosts)) {
-      const reason = text.replace.stranger({ member: host, sole: quorum.members });
-      risks.push({ word: 'no-newer-data', reason, remedy: text.replace.suspicionRemedy });
-    }
+    if (suspicion !== null && losses.length === 0 && !isCleared) risks.push(riskOfReset(suspicion));
+    if (!mayBeNew && mayJoinStranger(host, quorum, state.hosts))
+      risks.push(riskOfReset(text.replace.stranger({ member: host, sole: quorum.members })));
   }
   risks.push(...risksOfReversion(quorum, named, state));
   const goal = { clusterId: quorum.clusterId, formerIds, hosts: named.map(({ host }) => host) };
   const leaving = [...named, ...vacatedHosts(goal, state)];
   const loss = losing.length > 0 ? riskOf(losing, quorum, request, state) : null;
   risks.unshift(...(loss ? [loss] : []), ...risksOfLowerRevision(leaving, quorum, loss, state));
+  const copies = quorum.data ? lastCopies(state, quorum.data) : [];
+  risks.push(...risksOfSideCopies(copies, quorum.clusterId, request));
   return {
     ...{ ...request, ...goal, kind: 'replace', discards, risks },
+    // A rescued snapshot that the quorum has continued may still become the last copy.
+    settles: state.rescued.flatMap((data) => (copies.some((copy) => copy.data === data) ? data.file : [])),
     summary: text.replace[named.every(hasJoined) ? 'resuming' : 'plan']({ members: named }),
     notes,
   };
+}
+
+/** Only the replacement of the same members may go on. */
+function unfinishedRepair(
+  { command, flags }: Invocation,
+  named: readonly HostState[],
+  { hosts }: State,
+): Refusal | null {
+  const isResumed = (host: HostState): boolean => named.includes(host) && host.journal?.details?.restore === null;
+  const { journal } = hosts.find((host) => host.journal && host.journal.command !== command && !isResumed(host)) ?? {};
+  if (!journal) return null;
+  // The journal is text from a host.
+  const resume = /^bench fix [\w ,./:=@-]+$/.test(journal.command) ? journal.command : null;
+  return refusal('unfinished-repair', { unfinished: journal.command, resume, flags });
+}
+
+function riskOfReset(sign: string): Risk {
+  return { ...refusal('cluster-may-be-reset', { sign }), word: 'no-newer-data' };
 }
 
 /** A new member gets its database from the leader, which may be any voter that stays. */
 function unsettledData({ flags }: Invocation, named: readonly HostState[], quorum: Quorum): Refusal | null {
   const voters = quorum.members.filter(({ id, isLearner }) => !isLearner && quorum.serving.includes(id));
   const differing = voters.filter(({ id }) => quorum.inconsistent.includes(id));
-  if (differing.length === voters.length)
-    return { reason: text.replace.undecided, remedy: text.replace.undecidedRemedy({ flags }) };
+  if (differing.length === voters.length) return refusal('undecided-data', { flags });
   const members = differing.filter(({ id }) => named.every(({ memberId }) => memberId !== id));
   const names = members.map(labelOf).join(' ');
-  return names ? { reason: replaceText.diverged({ members }), remedy: text.replace.oddRemedy({ names, flags }) } : null;
+  return names ? refusal('voter-differs', { members, names, flags }) : null;
 }
 
 /**
@@ -130,9 +136,8 @@ function risksOfReversion(quorum: Quorum, named: readonly HostState[], { hosts }
   const unseen = [...latest, ...later]
     .flatMap(({ members }) => members)
     .filter((member) => !lists([...quorum.members, ...cleared], member));
-  if (unseen.length === 0) return [];
-  const reason = text.replace.reverted({ unseen: [...new Set(unseen.map((member) => labelBeside(hosts, member)))] });
-  return [{ word: 'no-newer-data', reason, remedy: text.replace.suspicionRemedy }];
+  const labels = [...new Set(unseen.map((member) => labelBeside(hosts, member)))];
+  return labels.length > 0 ? [riskOfReset(text.replace.reverted({ unseen: labels }))] : [];
 }
 
 /** For a member that serves, the invariants refuse this. One that is down may have crashed, so its stop is no agreement. */
@@ -145,18 +150,16 @@ function risksOfLowerRevision(
   const revision = Math.max(quorum.revision, quorum.data?.revision ?? 0);
   // If the quorum was part of that restore too, the revision has already fallen.
   const sharedIds = hosts.flatMap((host) => (host.quorum === quorum ? (host.lastRestore?.id ?? []) : []));
-  const revisionOf = ({ data, lastRestore, unusedId }: HostState): number =>
+  const revisionOf = ({ data, lastRestore }: HostState): number =>
     Math.max(
       data?.isComplete ? data.committedRevision : 0,
-      lastRestore && !unusedId && !sharedIds.includes(lastRestore.id) ? lastRestore.revision : 0,
+      lastRestore && !sharedIds.includes(lastRestore.id) ? lastRestore.revision : 0,
     );
   const member = leaving.find((host) => host.quorum === null && revisionOf(host) > revision);
   if (member === undefined) return [];
   const own = revisionOf(member);
   const word = loss?.word ?? lossWord([], [quorum.clusterId, member.name, own]);
-  return [
-    { word, reason: text.replace.wasAhead({ member, own, revision }), remedy: text.replace.wasAheadRemedy({ word }) },
-  ];
+  return [{ ...refusal('revision-was-higher', { member, own, revision, word }), word, holders: [] }];
 }
 
 function losingAgainst(quorum: Quorum, host: HostState, hosts: readonly HostState[]): Losing | null {
@@ -171,21 +174,7 @@ function riskOf(losing: readonly Losing[], quorum: Quorum, { flags }: Invocation
   const generations = hosts.flatMap((host) => (host.quorum === quorum ? host.generation : [])).sort();
   const extents = losing.map((each) => (each.quorum ? generations : each.keys));
   const word = lossWord(losing.map(discardOf), [quorum.clusterId, extents]);
-  const { worst, reason } = describeLosses(losing, text.replace.survivor);
-  if (worst.isCorruption)
-    return {
-      word,
-      reason: text.replace.values({ ...worst, member: worst }),
-      remedy: text.replace.valuesRemedy({ word }),
-    };
-  return { word, reason, remedy: text.lossRemedy[situationOf(worst, quorum)]({ flags, member: worst, word }) };
-}
-
-/** Decides how the writes of `loser` can be kept. */
-function situationOf(loser: Losing, quorum: Quorum) {
-  if (loser.quorum !== null) return loser.quorum !== quorum ? 'serving' : loser.isCertain ? 'follower' : 'odd';
-  if (!loser.data.isComplete) return 'corrupt';
-  return loser.isCertain ? 'diverged' : 'doubtful';
+  return riskOfLoss(losing, { name: text.replace.survivor }, hosts, { flags, word });
 }
 
 function discardOf({ data, quorum, directoryId, generation }: HostState): Discard {
@@ -193,18 +182,7 @@ function discardOf({ data, quorum, directoryId, generation }: HostState): Discar
 }
 
 function noQuorum({ flags }: Invocation, state: State): Refusal {
-  if (state.hosts.some((host) => host.unusedId !== null || hasDoubtfulRestore(host)))
-    return { reason: text.replace.noQuorum, remedy: text.replace.unusedRemedy({ flags }), awaits: 'election' };
-  const stopped = stoppedByRepair(state).filter((host) => mayRestart(host, state));
-  const isStale = (data: Copy): boolean =>
-    isOutdated(data, state.hosts) || retiredAheadOf(data, state.hosts).length > 0;
-  const stale = state.hosts.filter((host) => isStartable(host) && isStale(host.data!));
-  const hasKeys = state.hosts.some(({ data }) => data?.keys.size);
-  const empty = state.hosts.filter((host) => mayStartEmpty(host) || (hasKeys && host.data!.revision <= 1));
-  const { emptyFirst, noQuorumRemedy, restartRemedy, staleRemedy } = text.replace;
-  const next = stale.length > 0 ? staleRemedy({ stale, flags }) : noQuorumRemedy({ flags });
-  const remedy = stopped.length > 0 ? restartRemedy({ stopped, flags }) : emptyFirst({ empty, next });
-  return { reason: text.replace.noQuorum, remedy, awaits: 'election' };
+  return { ...refusal('no-quorum', { flags, isStoppedByRepair: isUndoUseful(state) }), awaits: 'election' };
 }
 
 /** The hosts that do not yet run their new member. */
@@ -277,7 +255,6 @@ function nextToJoin(
   const [hosts, entry] = [[host], entryOf(host, quorum)];
   if (isPending) {
     if (!isStopped(host, done)) return { do: 'stop', hosts };
-    if (host.unusedId !== null) return { do: 'uninstall', hosts };
     if (host.hasFiles || !hasRun(done, 'clear', host)) return { do: 'clear', hosts };
     return entry === undefined ? { do: 'add', hosts, memberId: quorum.leaderId } : { do: 'join', hosts };
   }

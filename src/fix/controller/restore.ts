@@ -1,6 +1,7 @@
 /** A restore: copy the data of a new cluster to all hosts, stop them, put it in place, and start them. */
 import { maxOf } from '../../base/extremes.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { isRefusal, type Refusal, refusal } from '../refusal.ts';
 import {
   fingerprintOf,
   isContinuedBy,
@@ -12,12 +13,11 @@ import {
 } from './copies.ts';
 import { notesOnHiddenData, risksOfHiddenData } from './hidden-data.ts';
 import { mixedClusters, reachableMembers } from './invariants.ts';
-import { describeLosses, type Losing, lossOnStop } from './losses.ts';
+import { lossOnStop, riskOfLoss } from './losses.ts';
 import { labelBeside, omittedMembers } from './membership.ts';
 import {
   hasRun,
   type Invocation,
-  isRefusal,
   isStopped,
   lossWord,
   lossWordPattern,
@@ -25,12 +25,12 @@ import {
   otherClusterWord,
   v2Word,
 } from './plan.ts';
-import type { Discard, Refusal, RestorePlan, Risk, Step } from './plan.ts';
-import { intactQuorum, isUsable, type Source } from './sources.ts';
+import type { Discard, RestorePlan, Risk, Step } from './plan.ts';
+import { lastCopies, risksOfSideCopies } from './side-copies.ts';
+import type { Source } from './sources.ts';
 import {
   type Copy,
   type HostState,
-  isOnDisk,
   isStartable,
   labelOf,
   lists,
@@ -56,50 +56,43 @@ export function planRestore(
   if (isRefusal(source)) return source;
   const { discards, risks } = lossesOf(invocation, source, state);
   const labels = omitted.map((member) => labelBeside(hosts, member));
-  const saved = source.data.members.map(labelOf);
-  const { foreign, foreignRemedy, omittedRemedy, keepStopped } = text.restore;
-  const earlier = hosts.flatMap(({ lastRestore }) => (lastRestore?.omittedCount ? lastRestore.id : []));
-  const word = earlier.length === 0 ? 'data-loss' : lossWord([], [earlier[0], labels.toSorted()]);
-  if (omitted.length > 0)
-    risks.unshift({ word, reason: text.restore.omitted({ labels }), remedy: omittedRemedy({ labels, word }) });
-  const { log, members } = source.data;
-  if (log !== null && members.every(({ id }) => id !== log.memberId))
-    risks.unshift({ word, reason: text.restore.removed({ source }), remedy: text.restore.removedRemedy({ word }) });
+  risks.unshift(...risksOfSource(source, labels, hosts));
+  risks.push(...risksOfSideCopies(lastCopies(state, source.data), fingerprintOf(source.data), invocation));
   risks.push(...risksOfHiddenData(source.data, hosts));
-  const v2 = hosts.filter(({ servesV2 }) => servesV2);
-  if (v2.length > 0) risks.unshift({ word: v2Word, reason: text.restore.v2({ v2 }), remedy: text.restore.v2Remedy });
-  if (source.isForeign)
-    risks.unshift({ word: otherClusterWord, reason: foreign({ source, saved }), remedy: foreignRemedy });
-  const highest = maxOf(
-    hosts.flatMap(({ data, displaced, staged, retired, lastRestore, lastMembers, journal }) =>
-      [
-        data,
-        ...displaced,
-        ...[...staged, ...retired].map((each) => each.data),
-        lastRestore,
-        lastMembers,
-        journal?.details?.restore,
-      ].map((each) => each?.revision ?? 0),
-    ),
-    maxOf(
-      state.rescued.map(({ revision }) => revision),
-      source.data.revision,
-    ),
-  );
+  const records = hosts.flatMap(({ data, sideCopies, lastRestore, lastMembers, journal }) => [
+    ...[data, lastRestore, lastMembers, journal?.details?.restore],
+    ...sideCopies.map((each) => each.data),
+  ]);
+  const highest = maxOf([source.data, ...state.rescued, ...records].map((each) => each?.revision ?? 0));
   return {
     ...{ ...invocation, kind: 'restore', origin, source: source.data, omitted, discards, risks },
     hosts: hosts.map(({ host }) => host),
     revision: revisionAfterRestore(highest),
-    omittedCount:
-      omitted.length ||
-      maxOf(
-        hosts.map(({ lastRestore }) => lastRestore?.omittedCount ?? 0),
-        0,
-      ),
+    omittedCount: omitted.length || maxOf(hosts.map(({ lastRestore }) => lastRestore?.omittedCount ?? 0)),
+    settles: state.rescued.map(({ file }) => file),
     stopsQuorum: hosts.some(({ quorum }) => quorum !== null),
     summary: text.restore.plan({ hosts, source, keys: source.data.keys.size, revision: source.data.revision }),
-    notes: [source.note, ...notesOnHiddenData(hosts), ...(omitted.length > 0 ? [keepStopped({ labels })] : [])],
+    notes: [
+      source.note,
+      ...notesOnHiddenData(hosts),
+      ...(omitted.length > 0 ? [text.restore.keepStopped({ labels })] : []),
+    ],
   };
+}
+
+/** `labels` are those of the omitted members. */
+function risksOfSource(source: Source, labels: readonly string[], hosts: readonly HostState[]): readonly Risk[] {
+  const { log, members } = source.data;
+  const earlier = hosts.flatMap(({ lastRestore }) => (lastRestore?.omittedCount ? lastRestore.id : []));
+  const word = earlier.length === 0 ? 'data-loss' : lossWord([], [earlier[0], labels.toSorted()]);
+  const [v2, saved] = [hosts.filter(({ servesV2 }) => servesV2), members.map(labelOf)];
+  const wasRemoved = log !== null && members.every(({ id }) => id !== log.memberId);
+  return [
+    ...(source.isForeign ? [{ ...refusal('foreign-snapshot', { source, saved }), word: otherClusterWord }] : []),
+    ...(v2.length > 0 ? [{ ...refusal('v2-keys', { v2 }), word: v2Word, holders: [] }] : []),
+    ...(wasRemoved ? [{ ...refusal('source-removed', { source, word }), word, holders: [] }] : []),
+    ...(labels.length > 0 ? [{ ...refusal('omitted-members', { labels, word }), word }] : []),
+  ];
 }
 
 /** A command that names a loss is only for that loss, and so is no rollback. */
@@ -110,20 +103,21 @@ function lossesOf(
 ): { readonly discards: ReadonlyMap<string, Discard>; readonly risks: Risk[] } {
   const quorums = [...new Set(hosts.flatMap(({ quorum }) => quorum ?? []))];
   const unfinished = hosts.flatMap(({ journal }) => (journal && journal.details?.restore !== null ? journal : []));
+  const repeated = hosts.filter(
+    ({ lastRestore }) => source.isFile && lastRestore && isRepeated(source.data, lastRestore),
+  );
   const isCovered =
     unfinished.length === 0 &&
     !confirmed.some((word) => lossWordPattern.test(word)) &&
     isRollback(source, hosts) &&
-    !isRepeated(source, hosts);
+    repeated.length === 0;
   const discards = new Map<string, Discard>();
   const losing = hosts.flatMap((host) => {
     const { data, directoryId, generation } = host;
     if (data === null) return [];
     const quorum = host.quorum ?? quorums.find((each) => each.data !== null && lossOf(data, each.data) === null);
     const loss = lossOnStop(host, source.data, hosts);
-    // Behind unused data, it is not in the directory that etcd would start from.
-    const isGrowing =
-      host.unusedId === null && quorum?.clusterId === data.clusterId && sharesHistory(quorum.data!, data);
+    const isGrowing = quorum?.clusterId === data.clusterId && sharesHistory(quorum.data!, data);
     if (loss !== null || isCovered)
       discards.set(host.host, { data: isGrowing ? quorum.data! : data, isGrowing, directoryId, generation });
     return loss === null || isCovered ? [] : [{ ...host, data, ...loss }];
@@ -133,18 +127,8 @@ function lossesOf(
     [...discards.values()],
     [fingerprintOf(source.data), unfinished.map(({ details }) => details?.id)],
   );
-  const { worst, reason } = describeLosses(losing, source.name, source.isFile ? source.data : undefined);
-  const remedy = text.lossRemedy[situationOf(worst, source, hosts, unfinished.length > 0)];
-  return {
-    discards,
-    risks: [
-      {
-        word,
-        reason,
-        remedy: remedy({ flags, word, member: worst, own: worst.data.revision, saved: source.data.revision }),
-      },
-    ],
-  };
+  const survivor = { name: source.name, snapshot: source.isFile ? source.data : undefined, repeated };
+  return { discards, risks: [riskOfLoss(losing, survivor, hosts, { flags, word })] };
 }
 
 /**
@@ -164,42 +148,14 @@ function isRollback({ isFile, isForeign, data }: Source, hosts: readonly HostSta
 }
 
 /** The command may be from the shell history, even after its undo, or the user may have missed that a run had finished. */
-function isRepeated({ isFile, data }: Source, hosts: readonly HostState[]): boolean {
-  const isUndone = ({ origin, revision }: PastRestore): boolean =>
-    origin.startsWith('undo') && data.revision < revision;
-  const restores = hosts.flatMap(({ lastRestore }) => lastRestore ?? []);
-  return isFile && restores.some((each) => each.sourceRevision === lastWriteOf(data) || isUndone(each));
+function isRepeated(snapshot: Copy, { sourceRevision, origin, revision }: PastRestore): boolean {
+  return sourceRevision === lastWriteOf(snapshot) || (origin.startsWith('undo') && snapshot.revision < revision);
 }
 
 function isHealthy(quorum: Quorum, hosts: readonly HostState[]): boolean {
   const isComplete = quorum.members.every(({ id }) => quorum.serving.includes(id));
   const isIntact = (host: HostState): boolean => host.quorum === quorum && !host.mayDiffer && !host.isUnlinked;
   return isComplete && quorum.alarm === null && hosts.every(isIntact);
-}
-
-/** Decides how the writes of `loser` can be kept. */
-function situationOf(loser: Losing, source: Source, hosts: readonly HostState[], isUnfinished: boolean) {
-  const { isFile, data } = source;
-  if (loser.quorum !== null && !isOnDisk(loser.quorum, hosts)) return 'unlinked';
-  // Advice to keep the data of the member would then lose the writes of the snapshot.
-  const isBehind = isFile && loser.data.isComplete && lossOf(data, loser.data)?.isCertain;
-  // The revision that "etcdutl snapshot restore --bump-revision" adds looks like deletions.
-  if (isBehind && loser.keys === 0 && isUsable(loser)) return 'behind';
-  if (isBehind && data.isComplete) return loser.quorum === null ? 'behind' : 'serving';
-  if (isFile && isUnfinished && loser.quorum !== null) return 'unfinished';
-  const hasWrites = ({ quorum }: HostState) => quorum?.data && !lossOf(loser.data, quorum.data);
-  const served = loser.quorum ?? hosts.find(hasWrites)?.quorum;
-  if (isFile && served && isOnDisk(served, hosts) && !isHealthy(served, hosts)) return 'repairable';
-  if (loser.quorum !== null) return isRepeated(source, hosts) ? 'repeated' : 'serving';
-  if (!data.isComplete && intactQuorum(hosts) === null) return loser.data.isComplete ? 'partial' : 'bothPartial';
-  if (!loser.data.isComplete && data.isComplete) return isNewerDatabase(loser.data, data) ? 'noWal' : 'corrupt';
-  if (!isFile && !loser.isCertain) return 'doubtful';
-  if (!isFile || hosts.some(({ quorum }) => quorum !== null)) return 'diverged';
-  return intactQuorum(hosts) === null ? 'outage' : 'intact';
-}
-
-function isNewerDatabase(copy: Copy, source: Copy): boolean {
-  return copy.log === null && !!copy.directory?.database.value && lossOf(source, copy) === null;
 }
 
 /** The interrupted restore, if every host has its data and nothing that the user agreed to has changed. Otherwise null. */
@@ -211,10 +167,10 @@ export function resumedRestore(invocation: Invocation, origin: string, state: St
   const isConfirmed = invocation.confirmed.some((word) => word === 'data-loss' || lossWordPattern.test(word));
   if (restore.omitted.length > 0 && !isConfirmed) return null;
   const pending = unrestored({ id }, state);
-  if (pending.length > 0 && state.rescued.some(({ revision }) => revision > restore.revision)) return null;
-  // A replacement may have finished since, and its traces outlast data that is now lost.
-  const isPassed = ({ lastMembers, retired }: HostState): boolean =>
-    retired.some((each) => each.id > id) ||
+  // Data that was saved or moved aside since then may be newer than what the user has agreed to discard.
+  const isPassed = ({ lastMembers, sideCopies }: HostState): boolean =>
+    state.rescued.length > 0 ||
+    sideCopies.some((each) => each.id > id) ||
     !!lastMembers?.members.some((member) => !lists([...hosts, ...restore.omitted], member));
   if (pending.some(isPassed)) return null;
   // The journal of a later repair records what was agreed for that repair.
@@ -241,12 +197,13 @@ export function resumedRestore(invocation: Invocation, origin: string, state: St
       ),
     ),
     omittedCount: restore.omitted.length,
+    settles: state.rescued.map(({ file }) => file),
     summary: text.restore.resuming,
   };
 }
 
 export function unrestored({ id }: Pick<RestorePlan, 'id'>, { hosts }: State): readonly HostState[] {
-  return hosts.filter(({ installedId, unusedId }) => (unusedId ?? installedId) !== id);
+  return hosts.filter(({ installedId }) => installedId !== id);
 }
 
 /** Those that remain. */
@@ -256,7 +213,6 @@ export function stepsOfRestore(plan: RestorePlan, state: State, done: readonly S
     { do: 'stage', hosts: pending.filter(({ stagedId }) => stagedId !== plan.id) },
     { do: 'save', hosts: pending.filter((host) => host.isUnlinked && !hasRun(done, 'save', host)).slice(0, 1) },
     { do: 'stop', hosts: pending.filter((host) => !isStopped(host, done)) },
-    { do: 'uninstall', hosts: pending.filter(({ unusedId }) => unusedId !== null) },
     { do: 'install', hosts: pending },
     { do: 'start', hosts: state.hosts.filter((host) => !hasRun(done, 'start', host)) },
   ];
@@ -267,16 +223,16 @@ export function nextOfRestore(plan: RestorePlan, state: State, done: readonly St
   const [step] = stepsOfRestore(plan, state, done);
   // A member that got its initial data a second time would have forgotten its votes and the writes that it acknowledged.
   if (step?.do === 'stage' && (plan.source === null || done.length > 0))
-    return { reason: text.restore.gone({ members: step.hosts }), remedy: text.planAgain };
+    return refusal('new-data-gone', { members: step.hosts });
   // Whoever has started the cluster again counts on its new writes, which no agreement covers.
   const isRestarted = unrestored(plan, state).some((host) => host.quorum !== null && hasRun(done, 'stop', host));
-  if (isRestarted) return { reason: text.restore.quorumIsBack, remedy: text.undoRemedy(plan) };
+  if (isRestarted) return refusal('quorum-is-back', plan);
   if (step !== undefined) return step;
   // A configuration that bench does not see can make etcd start from another directory, or alone.
   const astray = state.hosts.filter(
     ({ quorum }) => quorum && (quorum.revision < plan.revision || quorum.members.length < state.hosts.length),
   );
-  if (astray.length > 0) return { reason: text.restore.astray({ astray }), remedy: text.restore.astrayRemedy };
+  if (astray.length > 0) return refusal('started-astray', { astray });
   const idle = state.hosts.filter(({ quorum }) => quorum === null);
   return idle.length > 0 ? notServing(idle, plan) : { do: 'finish', hosts: state.hosts };
 }

@@ -3,16 +3,19 @@ import { maxOf } from '../../base/extremes.ts';
 import { sentences } from '../../base/figures.ts';
 import { choose } from '../../checks/directories/choice.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { allOf, isRefusal, type Refusal, refusal } from '../refusal.ts';
 import { isContinuedBy, isSameCluster, lossOf, sharesHistory } from './copies.ts';
-import { isOutdated, wasRemoved } from './outdated.ts';
-import type { Invocation, Refusal } from './plan.ts';
-import { describeRetired, retiredAheadOf, retiredRemedy } from './retired.ts';
+import { intactQuorum, mayBeOutdated } from './intact.ts';
+import { returnedMembers } from './invariants.ts';
+import type { Invocation } from './plan.ts';
+import { isUndoUseful } from './restart.ts';
+import { describeSideCopies, isRestorable, lastCopies } from './side-copies.ts';
 import {
   type Copy,
   hasLoopbackUrl,
   type HostState,
   isOnDisk,
-  isStartable,
+  lists,
   type Member,
   namedBy,
   type Quorum,
@@ -71,77 +74,65 @@ function isForeign(snapshot: Copy, hosts: readonly HostState[]): boolean {
   return !hosts.some(({ data }) => data !== null && identityOf(data) === identityOf(snapshot));
 }
 
-/** `--from`. */
-export function fromMember(name: string, { hosts }: State): Source | Refusal {
+/** `--from` names a member or a side copy. */
+export function fromNamed(name: string, { hosts }: State): Source | Refusal {
+  const copy = hosts.flatMap(({ sideCopies }) => sideCopies).find(({ place }) => isPlace(name, place));
+  if (copy && !isRestorable(copy)) return refusal('source-unusable', { name });
+  if (copy) return { ...sourceOf({ name, data: copy.data }, unknownLoss([])), name: copy.place };
   const host = hosts.find((each) => each.name === name || each.host === name);
-  const { from } = text.restore;
-  if (host === undefined) return { reason: from.unknown({ name }), remedy: from.unknownRemedy({ hosts }) };
-  if (host.quorum && !isOnDisk(host.quorum, hosts))
-    return { reason: text.restore.allUnlinked, remedy: text.restore.allUnlinkedRemedy };
-  if (host.quorum !== null) return { reason: from.serving({ name }), remedy: from.servingRemedy };
-  if (!isUsable(host)) return { reason: from.unusable({ name }), remedy: text.restore.noDataRemedy };
-  return sourceOf(host, unknownLoss(hosts));
+  if (host === undefined) return refusal('source-unknown', { name, hosts });
+  if (host.quorum && !isOnDisk(host.quorum, hosts)) return refusal('all-files-deleted');
+  if (host.quorum !== null) return refusal('source-serving', { name });
+  return isUsable(host) ? sourceOf(host, unknownLoss(hosts)) : refusal('source-unusable', { name });
 }
 
-export function fromNewest({ flags }: Invocation, { hosts }: State): Source | Refusal {
-  const quorum = hosts.find((host) => host.quorum !== null)?.quorum;
-  if (quorum) {
-    if (!isOnDisk(quorum, hosts)) return { reason: text.restore.allUnlinked, remedy: text.restore.allUnlinkedRemedy };
-    const rival = hosts.find((host) => host.quorum !== null && host.quorum !== quorum);
-    if (rival) return { reason: text.replace.rival({ member: rival }), remedy: text.replace.rivalRemedy({ flags }) };
-    const ahead = hosts.filter(
-      (host) => !host.quorum && host.data && quorum.data && lossOf(host.data, quorum.data)?.isCertain,
-    );
-    const member = bestOf(ahead) ?? ahead.find(isUsable);
-    const keeper = hosts.find(({ displaced }) => displaced.length > 0);
-    if (keeper)
-      return { reason: text.restore.quorumLacks({ member: keeper }), remedy: text.restore.displacedRemedy({ flags }) };
-    const corrupt = ahead.find(({ data }) => !data!.isComplete);
-    if (member === undefined && corrupt)
-      return { reason: text.restore.quorumLacks({ member: corrupt }), remedy: text.restore.corruptAheadRemedy };
-    if (member === undefined && hosts.some(({ mayDiffer }) => mayDiffer))
-      return { reason: text.restore.differing, remedy: text.restore.differingRemedy({ flags }) };
-    if (member === undefined) return needlessBeside(quorum, hosts);
-    return { reason: text.restore.quorumLacks({ member }), remedy: text.restore.quorumLacksRemedy({ member, flags }) };
-  }
-  const [best, usable] = [bestOf(hosts), hosts.filter(isUsable)];
-  if (usable.length === 0) return withoutData(hosts);
+/** For the directories of a repair, the name is enough. */
+export function isPlace(name: string, place: string): boolean {
+  return place === name || (/^\w+-\d{14}$/.test(name) && place.endsWith(`/${name}`));
+}
+
+/** A refusal also names the side copies, because one of them may be the data that the user is looking for. */
+export function fromNewest(invocation: Invocation, state: State): Source | Refusal {
+  const quorum = state.hosts.find((host) => host.quorum !== null)?.quorum;
+  const found = quorum ? refusalBeside(quorum, invocation, state) : newestOnHosts(invocation, state);
+  const copies = isRefusal(found) && found.id !== 'all-files-deleted' ? lastCopies(state, null) : [];
+  if (!isRefusal(found) || copies.length === 0) return found;
+  return allOf([describeSideCopies(copies, invocation), { ...found, command: '' }])!;
+}
+
+function refusalBeside(quorum: Quorum, invocation: Invocation, state: State): Refusal {
+  const [{ hosts }, { flags }] = [state, invocation];
+  if (!isOnDisk(quorum, hosts)) return refusal('all-files-deleted');
+  const rival = hosts.find((host) => host.quorum !== null && host.quorum !== quorum);
+  if (rival) return returnedMembers(invocation, state) ?? refusal('split-cluster', { member: rival, flags });
+  const ahead = hosts.filter(
+    (host) => !host.quorum && host.data && quorum.data && lossOf(host.data, quorum.data)?.isCertain,
+  );
+  const intact = bestOf(ahead) ?? ahead.find(isUsable);
+  const member = intact ?? ahead[0];
+  if (member) return refusal('quorum-lacks-writes', { member, intact, corrupt: intact ? null : member, flags });
+  return refusal(hosts.some(({ mayDiffer }) => mayDiffer) ? 'quorum-differs' : 'has-quorum', { flags });
+}
+
+function newestOnHosts({ flags }: Invocation, state: State): Source | Refusal {
+  const { hosts } = state;
+  const [best, usable, intact] = [bestOf(hosts), hosts.filter(isUsable), intactQuorum(hosts)];
+  if (usable.length === 0) return refusal('no-usable-data', { flags });
   if (best === undefined) {
     const copies = usable.map(({ name, data }) => text.restore.copy({ ...data, name, keys: data.keys.size }));
-    return { reason: text.restore.diverged({ copies }), remedy: text.restore.divergedRemedy };
+    return refusal('data-diverged', { copies });
   }
-  const intact = intactQuorum(hosts);
-  if (intact !== null) return startAdvice(intact, best.data, hosts, flags);
+  if (intact !== null) return refusal('data-intact', { intact, flags, isStoppedByRepair: isUndoUseful(state) });
+  const hasV2 = hosts.some(({ servesV2 }) => servesV2);
+  return sourceOf(best, hasAllWrites(best.data, hosts) ? text.restore.noLoss({ hasV2 }) : unknownLoss(hosts));
+}
+
+/** The logs of a majority prove it. Data that was rebuilt from a WAL needs those of all members. */
+function hasAllWrites(copy: Copy, hosts: readonly HostState[]): boolean {
   const { isProven, newest } = choose(hosts.flatMap(({ data }) => data?.directory ?? []));
-  const hasAll = isProven && newest === best.data.directory && !mayBeOutdated(best.data, hosts);
-  return sourceOf(
-    best,
-    hasAll ? text.restore.noLoss({ hasV2: hosts.some(({ servesV2 }) => servesV2) }) : unknownLoss(hosts),
-  );
-}
-
-function withoutData(hosts: readonly HostState[]): Refusal {
-  const former = hosts.flatMap(({ host, retired }) =>
-    retired.flatMap(({ path, data }) => (path && data.keys.size > 0 ? text.restore.place({ path, host }) : [])),
-  );
-  if (former.length === 0) return { reason: text.restore.noData, remedy: text.restore.noDataRemedy };
-  return { reason: text.restore.former({ former }), remedy: text.restore.formerRemedy };
-}
-
-function needlessBeside({ data }: Quorum, hosts: readonly HostState[]): Refusal {
-  const retired = data ? retiredAheadOf(data, hosts) : [];
-  if (retired.length === 0) return { reason: text.restore.hasQuorum, remedy: text.restore.hasQuorumRemedy };
-  const remedy = retiredRemedy(retired);
-  return { reason: describeRetired(retired, text.replace.survivor), remedy };
-}
-
-/** The cluster may have last served from other directories, before somebody reverted its configuration. */
-function startAdvice(intact: readonly HostState[], data: Copy, hosts: readonly HostState[], flags: string): Refusal {
-  const retired = retiredAheadOf(data, hosts);
-  if (retired.length === 0)
-    return { reason: text.restore.intact({ intact }), remedy: text.restore.intactRemedy({ flags }) };
-  const first = retiredRemedy(retired);
-  return { reason: describeRetired(retired, text.restore.configured), remedy: text.restore.orStart({ first, intact }) };
+  const witnesses = hosts.filter(({ data }) => data?.directory?.log.value && lossOf(data, copy) === null);
+  const isWitnessed = copy.log !== null && copy.members.every((member) => lists(witnesses, member));
+  return ((isProven && newest === copy.directory) || isWitnessed) && !mayBeOutdated(copy, hosts);
 }
 
 export function unknownLoss(hosts: readonly HostState[]): string {
@@ -152,28 +143,6 @@ export function unknownLoss(hosts: readonly HostState[]): string {
 function mountAdvice(hosts: readonly HostState[]): string | false {
   const empty = hosts.filter(({ data }) => data === null || (data.isComplete && data.revision <= 1));
   return empty.length > 0 && text.restore.mayBeUnmounted({ empty });
-}
-
-/** The hosts that would form a quorum, without losing a write, if they were started; null if there are too few. */
-export function intactQuorum(hosts: readonly HostState[]): readonly HostState[] | null {
-  if (hosts.some(({ unusedId }) => unusedId !== null)) return null;
-  const { way } = choose(hosts.flatMap(({ data }) => data?.directory ?? []));
-  const first = way.is === 'start' && hosts.find(({ data }) => data?.directory === way.best)?.data;
-  const hasAll = first && hosts.every(({ data }) => data === null || lossOf(data, first) === null);
-  const startable = hosts.filter(isStartable);
-  if (!hasAll || mayBeOutdated(first, hosts) || startable.some(({ data }) => isOutdated(data!, hosts))) return null;
-  return startable.filter((host) => !wasRemoved(host, hosts));
-}
-
-/** A member that has started on an empty disk vouches for nothing, and a repair may have left the others behind. */
-function mayBeOutdated(copy: Copy, hosts: readonly HostState[]): boolean {
-  const { revision, keys, members } = copy;
-  const emptied = keys.size > 0 && hosts.some(({ data }) => data?.isComplete && data.revision <= 1);
-  const witnesses = hosts.filter(({ data }) => data !== null && data.revision > 1);
-  const isBehind = hosts.some(
-    ({ lastRestore, lastMembers }) => ((lastMembers ?? lastRestore)?.revision ?? 0) > revision,
-  );
-  return isBehind || (emptied && 2 * witnesses.length <= members.length);
 }
 
 type Holder = Pick<HostState, 'name' | 'data'>;

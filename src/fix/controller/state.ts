@@ -46,14 +46,8 @@ export interface HostState extends NamedMember {
   /** The restore whose data waits next to the old data, and the one whose data is in place. */
   readonly stagedId: string | null;
   readonly installedId: string | null;
-  /** The restore whose data is in place, but has never served. It counts as staged, and `data` is what it has moved aside. */
-  readonly unusedId: string | null;
-  /** The members of that restore. */
-  readonly unusedMembers: readonly NamedMember[];
-  /** What an unfinished repair has moved aside, if it has writes that `data` lacks, and `data` is not known to be its successor. */
-  readonly displaced: readonly Copy[];
-  /** Only read for the plan, and if it `isUnsettled`. A replacement reads only what the user has renamed on a host that does not serve. */
-  readonly retired: readonly Retired[];
+  /** As of the plan. A replacement reads them only on the hosts that do not serve. */
+  readonly sideCopies: readonly SideCopy[];
   /** Where there may be data that cannot be compared. Only read for the plan of a restore. */
   readonly hidden?: {
     /** The mount points that cover a database. */
@@ -63,29 +57,28 @@ export interface HostState extends NamedMember {
     readonly archives: readonly string[];
     readonly isSearchCut: boolean;
   };
-  /** What unfinished and abandoned restores have copied here from a host, not from a snapshot file. As of the first observation. */
-  readonly staged: readonly { readonly directory: string; readonly origin: string; readonly data: Copy }[];
   /** The latest that put data here, even if that data has since been replaced or deleted. */
   readonly lastRestore: PastRestore | null;
   /** As of the last restore or replacement. It outlasts the data, and a member that has moved away has it too. */
   readonly lastMembers: PastMembers | null;
-  /** What the latest restore moved aside. Only read for an undo. */
-  readonly kept: { readonly id: string; readonly data: Copy; readonly isUnfinished: boolean } | null;
+  /** The latest restore that has moved data aside here. For an undo, that data is among `sideCopies`. */
+  readonly keptId: string | null;
   /** systemd has the temporary drop-in with which a member joins. */
   readonly hasDropIn: boolean;
   readonly journal: Journal | null;
 }
 
-/** Data that a finished repair or the user has taken out of service. */
-export interface Retired {
-  /** Of that repair, or else the time of its last write. */
+/** Data that a repair or the user has moved aside, staged or saved. */
+export interface SideCopy {
+  /** `HOST:PATH`, or a path on this machine. */
+  readonly place: string;
+  /** Of the repair that has left it, or else the time of its last write in that format. */
   readonly id: string;
   readonly data: Copy;
-  /** Of its file or `member` directory, unless that is in `before-ID`. */
-  readonly path?: string;
-  readonly isSnapshot?: boolean;
-  /** It is recent, and nothing has taken its place. So it gets no more benefit of the doubt than data in place would. */
-  readonly isCurrent?: boolean;
+  /** Nothing has taken its place yet, so it gets no more benefit of the doubt than the data of a member would. */
+  readonly isCurrent: boolean;
+  /** It is in an archive. */
+  readonly isPacked?: boolean;
 }
 
 export interface PastRestore {
@@ -253,11 +246,6 @@ export function isStartable(host: HostState): boolean {
 export function wasUnlinked({ service, installedId, journal }: HostState): boolean {
   const { id, steps = [] } = journal?.details ?? {};
   return steps.includes('unlinked') && service !== 'running' && installedId !== id;
-}
-
-/** A start might complete a restore that the user has given up. */
-export function hasDoubtfulRestore({ installedId, displaced }: HostState): boolean {
-  return installedId !== null && displaced.length > 0;
 }
 
 /** False if all of its members on these hosts run on deleted files. */

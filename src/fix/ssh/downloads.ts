@@ -11,7 +11,7 @@ export class Downloads {
   readonly #directory: string;
   readonly #onProgress: (message: string) => void;
   readonly #copies = new Map<string, { readonly version: string; readonly copy: Copy }>();
-  readonly #compared = new Map<string, Copies>();
+  readonly #sources: Copy[] = [];
   count = 0;
   /** A plan can restore any copy of the first observation, so those files are kept. */
   isFirstObservation = true;
@@ -21,13 +21,9 @@ export class Downloads {
     this.#onProgress = onProgress;
   }
 
+  /** Without the side copies that no plan restores, because their members may be long gone. */
   get all(): readonly Copy[] {
-    return [...this.#copies.values()].map(({ copy }) => copy);
-  }
-
-  /** Of any version. */
-  known(key: string): Copy | undefined {
-    return this.#copies.get(key)?.copy;
+    return [...[...this.#copies.values()].map(({ copy }) => copy), ...this.#sources];
   }
 
   /** Announces a download from `host`, and returns an unused path for it. */
@@ -45,13 +41,12 @@ export class Downloads {
     return copy;
   }
 
-  /** For old data that no plan restores. Its file is deleted, and `all` leaves it out, because its members may be long gone. */
-  async forComparison(key: string, host: string, read: (file: string) => Promise<Copies>): Promise<Copies> {
-    const known = this.known(key);
-    if (known) return [known];
+  /** Their file is deleted, unless a plan may restore it. */
+  async sideCopies(host: string, read: (file: string) => Promise<Copies>, isSource: boolean): Promise<Copies> {
     const readAndDelete = (file: string): Promise<Copies> => read(file).finally(() => rm(file, { force: true }));
-    if (!this.#compared.has(key)) this.#compared.set(key, await this.#download(host, readAndDelete));
-    return this.#compared.get(key)!;
+    const copies = await this.#download(host, isSource ? read : readAndDelete);
+    if (isSource) this.#sources.push(...copies.filter((each) => each !== null));
+    return copies;
   }
 
   #download<T>(host: string, read: (file: string) => Promise<T>): Promise<T> {

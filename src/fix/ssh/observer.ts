@@ -2,12 +2,10 @@
 import { rm } from 'node:fs/promises';
 import type { NamedMember } from '../../checks/repairs/repair.ts';
 import { parseJournal } from '../../collect/repair-journal.ts';
-import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { needsWal } from '../controller/copies.ts';
-import { isUnsettled } from '../controller/retired.ts';
-import type { Copy, HostState, LearnerComparison, Member, Quorum, State } from '../controller/state.ts';
-import { asBeforeUnusedInstalls, type ObservedHost } from '../controller/unused.ts';
-import { refused } from '../procedure.ts';
+import { isSettled } from '../controller/side-copies.ts';
+import type { Copy, HostState, LearnerComparison, Member, Quorum, SideCopy, State } from '../controller/state.ts';
+import { refuse } from '../refusal.ts';
 import { compareLearner, type HashVerdict, inconsistentMembers } from './consistency.ts';
 import { DataDirectory } from './data-directory.ts';
 import { printCoveringMounts, printUnmountedVolumes } from './data-search.ts';
@@ -16,7 +14,7 @@ import type { RepairHosts } from './hosts.ts';
 import { parseLastMembers } from './last-members.ts';
 import { loggedMembers } from './logged-members.ts';
 import { readServer, readServerWithWal, readWal, type Wal } from './read-copy.ts';
-import { parseRestoreMark } from './restore-mark.ts';
+import { parseRestoreMark, parseRestoreMarks } from './restore-mark.ts';
 import { type Facts, factsOf, type Installation } from './scripts.ts';
 import { gapsOfSearch, parseStrayCopies } from './stray-copies.ts';
 import { printStrayCopies } from './stray-search.ts';
@@ -29,6 +27,8 @@ export interface ObserverOptions {
   /** For the downloads. */
   readonly directory: string;
   readonly kind: 'replace' | 'restore' | 'undo';
+  /** The value of `--from`. */
+  readonly from: string | null;
   /** Members that the hosts may not list, such as those of a snapshot. */
   readonly members: readonly Member[];
   readonly compareHashes: () => Promise<HashVerdict>;
@@ -36,7 +36,7 @@ export interface ObserverOptions {
   readonly rescued: readonly Copy[];
 }
 
-type Search = Readonly<Record<'strays' | 'mounts' | 'volumes', string>>;
+type Beside = Pick<HostState, 'sideCopies' | 'hidden'>;
 
 /** The data of an inconsistent member is read once. */
 const ownVersion = 'own';
@@ -46,9 +46,8 @@ export class Observer {
   readonly #downloads: Downloads;
   readonly #wals = new Map<string, Wal | null>();
   readonly #learners = new Map<string, LearnerComparison>();
-  readonly #searches = new Map<string, Search>();
-  /** Found after the quorums were read, so the second pass compares them with a WAL. */
-  readonly #renamed = new Set<Copy>();
+  /** Read once for each host. That follows the quorums, so only the second pass compares the copies with a WAL. */
+  readonly #beside = new Map<string, Beside>();
   #facts = new Map<string, Facts>();
   #clusters: readonly ServingCluster[] = [];
   /** The IDs of the members whose data must be read from themselves. */
@@ -91,7 +90,7 @@ export class Observer {
     this.#facts = new Map(await Promise.all(reads));
     if (this.#downloads.isFirstObservation) await this.#compare();
     for (const cluster of kind === 'replace' ? this.#clusters : []) await this.#compareLearners(cluster);
-    const idle: ObservedHost[] = [];
+    const idle: HostState[] = [];
     for (const each of installations) idle.push(await this.#hostState(each, renewed.includes(each.host)));
 
     const needsData = renewed.length === 0 || idle.some(({ data }) => data !== null) || this.#clusters.length > 1;
@@ -111,7 +110,7 @@ export class Observer {
         data: data && { ...data, sourceRevision },
       });
     }
-    const observed = idle.map((host): ObservedHost => {
+    const observed = idle.map((host): HostState => {
       const at = this.#clusters.findIndex((cluster) => servingOn(cluster, host));
       const [cluster, quorum] = [this.#clusters[at], quorums[at]];
       if (!cluster || !quorum) return host;
@@ -121,7 +120,12 @@ export class Observer {
       };
       return { ...host, memberId: servingOn(cluster, host)!.id, quorum, data: host.mayDiffer ? host.data : common };
     });
-    const states = await this.#withRetired(asBeforeUnusedInstalls(observed, quorums));
+    const states: HostState[] = [];
+    for (const [i, host] of observed.entries()) {
+      if (!this.#beside.has(host.host))
+        this.#beside.set(host.host, await this.#readBeside(installations[i]!, host, observed));
+      states.push({ ...host, ...this.#beside.get(host.host)! });
+    }
     const named = states.flatMap((host) => [
       ...host.initialCluster,
       ...(host.lastMembers?.members ?? []),
@@ -133,44 +137,28 @@ export class Observer {
     return { hosts: states, quorums, rescued, outsiders: await survey.outsiders([...known, ...this.#logged]) };
   }
 
-  async #withRetired(hosts: readonly HostState[]): Promise<readonly HostState[]> {
-    const { kind, installations } = this.#options;
-    if (!this.#downloads.isFirstObservation) return hosts;
-    const searches = await Promise.all(hosts.map((host, i) => this.#search(installations[i]!, host)));
-    const read: HostState[] = [];
-    for (const [i, host] of hosts.entries()) {
-      const directory = new DataDirectory(installations[i]!, this.#facts.get(host.host)!, this.#downloads);
-      const { strays, mounts, volumes } = searches[i]!;
-      const isWanted = (id: string): boolean => isUnsettled(id, host, hosts);
-      const retired = kind === 'replace' ? [] : await directory.retired(isWanted);
-      const { copies: renamed, unread } = await directory.renamed(
-        parseStrayCopies(strays).filter(({ id }) => isWanted(id)),
-        !host.data?.keys.size,
-      );
-      for (const { data, isCurrent } of renamed) if (isCurrent) this.#renamed.add(data);
-      const { archives, isSearchCut } = gapsOfSearch(strays);
-      const hidden = {
-        mounts: mounts.match(/.+/g) ?? [],
-        volumes: volumes.match(/.+/g) ?? [],
-        archives: [...unread, ...archives],
-        isSearchCut,
-      };
-      read.push({ ...host, hidden, retired: [...retired, ...renamed] });
-    }
-    return read;
+  async #readBeside(installation: Installation, host: HostState, all: readonly HostState[]): Promise<Beside> {
+    const { kind, from, hosts } = this.#options;
+    if (kind === 'replace' && host.quorum) return { sideCopies: [] };
+    const { strays, mounts, volumes } = await hosts.read(installation, {
+      strays: printStrayCopies(installation),
+      mounts: kind === 'replace' ? ':' : printCoveringMounts(installation),
+      volumes: kind === 'replace' ? ':' : printUnmountedVolumes(installation),
+    });
+    const directory = new DataDirectory(installation, this.#facts.get(host.host)!, this.#downloads);
+    const source = kind === 'undo' ? `before-${host.keptId}` : from;
+    const selection = { source, known: this.#sideCopies, isSettled: (id: string) => isSettled(id, host, all) };
+    const { copies, unread } = await directory.ofUser(parseStrayCopies(strays), selection, !host.data?.keys.size);
+    const { archives, isSearchCut } = gapsOfSearch(strays);
+    const linesOf = (output: string): readonly string[] => output.match(/.+/g) ?? [];
+    return {
+      sideCopies: [...(await directory.ofRepairs(selection)), ...copies],
+      hidden: { mounts: linesOf(mounts), volumes: linesOf(volumes), archives: [...unread, ...archives], isSearchCut },
+    };
   }
 
-  /** Once for each host. */
-  async #search(installation: Installation, { host, quorum }: HostState): Promise<Search> {
-    const isReplace = this.#options.kind === 'replace';
-    if (isReplace && quorum) return { strays: '', mounts: '', volumes: '' };
-    const commands = {
-      strays: printStrayCopies(installation),
-      mounts: isReplace ? ':' : printCoveringMounts(installation),
-      volumes: isReplace ? ':' : printUnmountedVolumes(installation),
-    };
-    if (!this.#searches.has(host)) this.#searches.set(host, await this.#options.hosts.read(installation, commands));
-    return this.#searches.get(host)!;
+  get #sideCopies(): readonly SideCopy[] {
+    return [...this.#beside.values()].flatMap(({ sideCopies }) => sideCopies);
   }
 
   /** False if it is on none of the hosts. */
@@ -205,8 +193,8 @@ export class Observer {
   }
 
   /** Without what its quorum adds. */
-  async #hostState(installation: Installation, isRenewed: boolean): Promise<ObservedHost> {
-    const [facts, { kind }] = [this.#facts.get(installation.host)!, this.#options];
+  async #hostState(installation: Installation, isRenewed: boolean): Promise<HostState> {
+    const facts = this.#facts.get(installation.host)!;
     const cluster = this.#clusters.find((each) => servingOn(each, installation));
     const isServing = cluster !== undefined;
     const mayDiffer = isServing && !isRenewed && this.#inconsistent.includes(servingOn(cluster, installation)!.id);
@@ -215,7 +203,7 @@ export class Observer {
     const unlinkedRevision = (await server?.revision()) ?? null;
     // With authentication, a member without a quorum accepts no login.
     if (facts.strayDatabase && !facts.hasDatabaseAndWal && !isServing && unlinkedRevision === null)
-      throw refused(text.strayDatabase(installation), text.strayDatabaseRemedy({ path: facts.strayDatabase }));
+      throw refuse('stray-database', { ...installation, path: facts.strayDatabase });
     const directory = new DataDirectory(installation, facts, this.#downloads);
     const isUp = isServing || facts.isLocked !== '' || unlinkedRevision !== null;
     const read = (): Promise<Copy | null> =>
@@ -225,7 +213,6 @@ export class Observer {
             readServer(server!, file),
           );
     const data = isRenewed || isServing ? served : await read();
-    const staging = await directory.staging(kind !== 'replace');
     return {
       ...installation,
       service: facts.isStopped ? (isUp ? 'stopping' : 'stopped') : isUp ? 'running' : 'failing',
@@ -235,17 +222,17 @@ export class Observer {
       ...{ memberId: null, quorum: null, mayDiffer, hasDropIn: facts.hasDropIn !== '' },
       ...{ hasFiles: facts.created !== '', directoryId: facts.created },
       generation: facts.created + (isServing ? facts.touched : ''),
-      ...{ data, ...staging, installedId: directory.installed?.id ?? null },
-      ...(isRenewed ? { beforeInstall: null, moved: [] } : await directory.behind(data, staging)),
+      ...{ data, sideCopies: [], keptId: facts.keptId || null },
+      stagedId: parseRestoreMarks(facts.restored).at(-1)?.id ?? null,
+      installedId: parseRestoreMark(facts.installed)?.id ?? null,
       lastRestore: parseRestoreMark(facts.lastRestore),
       lastMembers: parseLastMembers(facts.lastMembers),
-      kept: kind === 'undo' && this.#downloads.isFirstObservation ? await directory.kept() : null,
       journal: parseJournal(facts.journal),
     };
   }
 
   /** A snapshot stays valid for a comparison until the data of another host changes, or a member starts from new files. */
-  #dataOf(cluster: ServingCluster, hosts: readonly ObservedHost[]): Promise<Copy> {
+  #dataOf(cluster: ServingCluster, hosts: readonly HostState[]): Promise<Copy> {
     const source = cluster.servers.find(({ id }) => !this.#inconsistent.includes(id));
     if (source === undefined) return this.#servedBy(cluster.servers[0]!, cluster, ownVersion);
     const version = hosts
@@ -254,13 +241,13 @@ export class Observer {
     return this.#servedBy(source, cluster, version);
   }
 
-  async #walOf({ servers }: ServingCluster, snapshot: Copy, hosts: readonly ObservedHost[]): Promise<Wal | null> {
+  async #walOf({ servers }: ServingCluster, snapshot: Copy, hosts: readonly HostState[]): Promise<Wal | null> {
     const { installations } = this.#options;
-    const doubtful = hosts.flatMap((host) => {
-      const { data } = host.beforeInstall ?? host;
-      return data && (host.mayDiffer || needsWal(data, snapshot)) ? data.file : [];
-    });
-    for (const data of this.#renamed) if (needsWal(data, snapshot)) doubtful.push(data.file);
+    const sideCopies = this.#downloads.isFirstObservation ? this.#sideCopies : [];
+    const doubtful = [
+      ...hosts.flatMap(({ data, mayDiffer }) => (data && (mayDiffer || needsWal(data, snapshot)) ? data.file : [])),
+      ...sideCopies.flatMap(({ data }) => (needsWal(data, snapshot) ? data.file : [])),
+    ];
     const server = servers.find((each) => this.#isOnDisk(each) && !this.#inconsistent.includes(each.id));
     const source = installations.find(({ host }) => host === server?.host);
     if (source === undefined || doubtful.length === 0) return null;

@@ -8,16 +8,16 @@ import { foundingRecords } from '../../bolt/member-records.ts';
 import { raisedRevision, restoredImage } from '../../bolt/restored-database.ts';
 import { withOpenFile } from '../../collect/data-files.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { text as fixText } from '../../troubles/text/fix.gen.ts';
 import { firstLogOf } from '../../wal/first-log.ts';
 import { foundersOf } from '../../wal/new-cluster.ts';
 import { disarm } from '../carry-out.ts';
 import { quorumFor } from '../controller/invariants.ts';
-import type { Plan, Refusal, RestorePlan, Step } from '../controller/plan.ts';
+import type { Plan, RestorePlan, Step } from '../controller/plan.ts';
 import { labelOf, lists, type PastMembers, type State } from '../controller/state.ts';
 import type { FixedCluster } from '../fixed-cluster.ts';
 import { rejectionOf } from '../member-steps.ts';
 import { stuck } from '../procedure.ts';
+import { type Refusal, refusal } from '../refusal.ts';
 import { saveCopy, writeCopy } from '../saved-copy.ts';
 import { plainWord } from './installations.ts';
 import type { Observer, ObserverOptions } from './observer.ts';
@@ -40,17 +40,14 @@ export async function perform(step: Step, plan: Plan, state: State, session: Ses
   const results = await Promise.allSettled(scripts.map(([host, lines]) => session.hosts.run(host, lines)));
   for (const result of results) if (result.status === 'rejected') throw result.reason;
   if (step.do === 'stage' && plan.kind === 'restore') await uploadNewCluster(plan, session);
-  if (step.do === 'finish') await settleRescued(plan.settles ?? []);
+  if (step.do === 'finish') await settleRescued(plan.settles);
   if (step.do === 'disarm') return disarm('CORRUPT', session.cluster);
   if (step.do === 'save')
     return saveCopy(step.hosts[0]!, session.survey.serverOn(step.hosts[0]!.host)!.snapshot(), session.onProgress);
-  const reason = await rejectionOf(
-    changeMembers(step, session),
-    /member not found|not leader|Peer URLs already exists/,
-  );
-  return reason === null
+  const error = await rejectionOf(changeMembers(step, session), /member not found|not leader|Peer URLs already exists/);
+  return error === null
     ? text.done[step.do]({ member: '', ...step })
-    : { reason, remedy: fixText.runAgainLater, awaits: 'election' };
+    : { ...refusal('change-rejected', { error }), awaits: 'election' };
 }
 
 async function changeMembers(step: Step, { observer }: Session): Promise<void> {
@@ -91,7 +88,7 @@ export function scriptsOf(
   return installations.flatMap((each) => {
     const host = step.hosts.find(({ host }) => host === each.host);
     if (host === undefined) return [];
-    const facts = { stamp: observer.stampOn(host.host), unusedId: host.unusedId, isServing: host.quorum !== null };
+    const facts = { stamp: observer.stampOn(host.host), isServing: host.quorum !== null };
     const lines = scriptOf(step.do, each, { ...plan, members, revision, ...facts });
     return lines.length > 0 ? [[each, lines] as const] : [];
   });

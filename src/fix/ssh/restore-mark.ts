@@ -15,8 +15,3 @@ export function parseRestoreMark(text: string): PastRestore | null {
   const [revision = 0, omittedCount = 0, sourceRevision = 0] = fields.map((field) => Number(field) || 0);
   return id ? { id, revision, omittedCount, sourceRevision, origin: fields[3] ?? '' } : null;
 }
-
-/** A snapshot file may be old or from another cluster. */
-export function isFromHosts(origin: string): boolean {
-  return /^(member|undo)/.test(origin);
-}

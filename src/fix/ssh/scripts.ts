@@ -141,7 +141,7 @@ export const anyId = '[0-9]'.repeat(14);
 export const printLastId = `{ ls "$DATA"; sed 's/^/restored-/; s/ .*//' "$DATA/last-restore"; } | sed -nE 's/^(before|restored|abandoned)-(${anyId})$/\\2/p' | sort | tail -n 1`;
 
 /** Commands that each print one fact about the host, or nothing. They change nothing. */
-export function factsOf(host: Installation): Facts {
+export function factsOf(host: Installation) {
   const { service, pid } = host;
   const keptIds = (test: string): string => `for d in "$DATA"/before-${anyId}; do ${test} && echo "\${d##*-}"; done`;
   const marksOf = (prefix: string): string =>
@@ -160,36 +160,19 @@ export function factsOf(host: Installation): Facts {
     isLocked: `{ flock -n 0; test $? = 1; } <${database} && echo yes`,
     isStopped: `${service ? systemd.isStopped(service) : kubeadm.isStopped} >/dev/null && echo yes`,
     hasDropIn: service ? `${systemd.hasDropIn(service)} && echo yes` : ':',
-    staged: marksOf('restored'),
+    restored: marksOf('restored'),
     abandoned: marksOf('abandoned'),
     installed: 'cat "$DATA/member/restored"',
-    installedBefore: `cat "$DATA/before-$(cut -d' ' -f1 "$DATA/member/restored")/member/restored"`,
     lastRestore: `cat "$DATA/member/restored" "$DATA/last-restore" | sort | tail -n 1`,
     lastMembers: 'cat "$DATA/last-members"',
-    movedIds: keptIds('test -d "$d/member" -a -e "$d/latest"'),
-    retiredIds: keptIds('test -d "$d/member" -a ! -e "$d/latest"'),
+    movedIds: keptIds('test -d "$d/member"'),
+    latestIds: keptIds('test -e "$d/latest"'),
     keptId: `${keptIds('test -d "$d/member" -a ! -e "$d/replaced"')} | tail -n 1`,
     journal: `cat ${journalPath}`,
   };
 }
 
-type Fact =
-  | ('stamp' | 'modified' | 'touched' | 'created' | 'since' | 'hasDatabaseAndWal' | 'strayDatabase')
-  | ('isDiskFull' | 'isLocked' | 'isStopped' | 'hasDropIn')
-  | (
-      | 'staged'
-      | 'abandoned'
-      | 'installed'
-      | 'installedBefore'
-      | 'lastRestore'
-      | 'lastMembers'
-      | 'movedIds'
-      | 'retiredIds'
-      | 'keptId'
-      | 'journal'
-    );
-
-export type Facts = Readonly<Record<Fact, string>>;
+export type Facts = Readonly<ReturnType<typeof factsOf>>;
 
 export function writeJournal(journal: Journal): readonly string[] {
   const part = `${journalPath}.part`;
@@ -217,8 +200,6 @@ export interface ScriptContext extends PastMembers {
   readonly id: string;
   readonly kind: Plan['kind'];
   readonly isServing: boolean;
-  /** See HostState. */
-  readonly unusedId: string | null;
   /** Of the data that the decision was based on. */
   readonly stamp: string;
 }
@@ -252,7 +233,6 @@ export function scriptOf(kind: Step['do'], host: Installation, context: ScriptCo
     case 'install':
       return [
         `test -e ${restored}/restored`,
-        forEachRecord(`test -e ${restored}/$f || { touch "$DATA/$f" && cp "$DATA/$f" ${restored}; }`),
         giveToEtcd(host, restored),
         `cp ${restored}/restored ${restored}/copy && mv ${restored}/copy "$DATA/last-restore"`,
         ...moveAside(host, context),
@@ -260,8 +240,6 @@ export function scriptOf(kind: Step['do'], host: Installation, context: ScriptCo
         ...writeLastMembers(context),
         'sync -f "$DATA"',
       ];
-    case 'uninstall':
-      return uninstall(host, context);
     case 'finish':
       return [
         // The operator may have put back only the manifest of etcd.
@@ -311,33 +289,11 @@ function giveToEtcd({ service }: Installation, path: string): string {
   return service ? `${likeParent} && ${systemd.giveToUser(service, path)}` : likeParent;
 }
 
-function uninstall(host: Installation, { stamp, unusedId }: ScriptContext): readonly string[] {
-  const kept = `"$DATA/before-${unusedId}"`;
-  return [
-    ...isUnchanged(host, stamp),
-    forEachRecord('test ! -e "$DATA/member/$f" || mv "$DATA/member/$f" "$DATA/$f"'),
-    `mv -T "$DATA/member" "$DATA/restored-${unusedId}"`,
-    `{ test ! -d ${kept}/member || { mv -T ${kept}/member "$DATA/member" && rm -f ${kept}/latest && rmdir ${kept}; }; }`,
-    'sync -f "$DATA"',
-  ];
-}
-
-/** An install overwrites these files, so it first copies them into the new `member`. */
-function forEachRecord(command: string): string {
-  return `(for f in last-restore last-members; do ${command} || exit; done)`;
-}
-
 /** The stamp closes the gap between the observation and the step. */
-function isUnchanged(host: Installation, stamp: string): readonly string[] {
-  return [
-    etcdHasStopped(),
-    orStop(`test "$(${printStamp(host)})" = ${shellLine([stamp])}`, 'the data has just changed'),
-  ];
-}
-
 function moveAside(host: Installation, { id, stamp }: ScriptContext, ...marks: readonly string[]): readonly string[] {
   const kept = `"$DATA/before-${id}"`;
   const touches = ['latest', ...marks].map((mark) => `touch ${kept}/${mark}`);
   const move = [`mkdir -p ${kept}`, ...touches, `mv -T "$DATA/member" ${kept}/member`].join(' && ');
-  return [...isUnchanged(host, stamp), `{ test ! -e "$DATA/member" || { ${move}; }; }`];
+  const isUnchanged = orStop(`test "$(${printStamp(host)})" = ${shellLine([stamp])}`, 'the data has just changed');
+  return [etcdHasStopped(), isUnchanged, `{ test ! -e "$DATA/member" || { ${move}; }; }`];
 }

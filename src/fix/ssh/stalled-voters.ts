@@ -2,9 +2,9 @@
  * In an idle cluster, a member whose disk has stalled still serves reads. A removal would then wait in the Raft log, and commit as soon as
  * the removed member is restarted. Only a write shows the stall, so an observation cannot.
  */
-import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import type { Refusal, Step } from '../controller/plan.ts';
+import type { Step } from '../controller/plan.ts';
 import { labelOf, mayVote, memberIdOn, type State } from '../controller/state.ts';
+import { type Refusal, refusal } from '../refusal.ts';
 import type { Observer } from './observer.ts';
 
 /** Null unless the step would leave the quorum to a stalled voter. */
@@ -19,9 +19,5 @@ export async function stallBeside(step: Step, { quorums }: State, observer: Obse
   const follows = await Promise.all(others.map(({ server, id }) => server.follows(server, id)));
   const stalled = voters.filter(({ id }) => others.some((other, i) => other.id === id && !follows[i])).map(labelOf);
   if (stalled.length === 0 || 2 * (others.length - stalled.length) > voters.length) return null;
-  return {
-    reason: text.replace.stalled({ member, stalled }),
-    remedy: text.replace.stalledRemedy({ stalled }),
-    awaits: 'election',
-  };
+  return { ...refusal('voter-stalled', { member, stalled }), awaits: 'election' };
 }

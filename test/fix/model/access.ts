@@ -2,11 +2,11 @@
 import type { DirectoryEvidence } from '../../../src/collect/directories.ts';
 import { found, unseen } from '../../../src/collect/seen.ts';
 import { lastWriteOf, needsWal, putOf } from '../../../src/fix/controller/copies.ts';
-import type { Plan, Refusal, Step } from '../../../src/fix/controller/plan.ts';
-import { isUnsettled } from '../../../src/fix/controller/retired.ts';
-import type { Copy, HostState, Member, State } from '../../../src/fix/controller/state.ts';
-import { asBeforeUnusedInstalls, isUntouched, type ObservedHost } from '../../../src/fix/controller/unused.ts';
-import { isFromHosts } from '../../../src/fix/ssh/restore-mark.ts';
+import type { Plan, Step } from '../../../src/fix/controller/plan.ts';
+import type { Request } from '../../../src/fix/controller/request.ts';
+import { isSettled } from '../../../src/fix/controller/side-copies.ts';
+import type { Copy, HostState, SideCopy, State } from '../../../src/fix/controller/state.ts';
+import { type Refusal, refusal } from '../../../src/fix/refusal.ts';
 import { type Disk, type Host, type Hosts, named } from './hosts.ts';
 
 /** In the place of Copy.file. */
@@ -94,62 +94,52 @@ export function fileOf(disk: Disk): Copy {
   return { ...snapshotOf(disk), clusterId: null, term: 0 };
 }
 
-/** The parts of the state that depend on which directory is in place. */
-function directoriesOf({
-  disk,
-  staged,
-  abandoned,
-  moved,
-  isUnlinked,
-}: Pick<Host, 'disk' | 'staged' | 'abandoned' | 'moved' | 'isUnlinked'>) {
-  const [next, aside] = [staged.at(-1), moved.findLast(({ isLatest }) => isLatest)];
-  return {
-    data: disk ? (isUnlinked ? fileOf : copyOf)(disk) : aside ? { ...copyOf(aside.disk), directory: null } : null,
-    hasFiles: disk !== null && !isUnlinked,
-    installedId: (!isUnlinked && disk?.mark?.id) || null,
-    stagedId: next?.mark!.id ?? null,
-    staged: [...staged, ...abandoned].flatMap((each) =>
-      isFromHosts(each.mark!.origin) ? { directory: each.mark!.id, origin: each.mark!.origin, data: fileOf(each) } : [],
-    ),
-  };
+function sideCopiesOn({ name, moved, staged, abandoned }: Host): readonly SideCopy[] {
+  const stagedAs = (prefix: string, disks: readonly Disk[]) =>
+    disks.flatMap((disk) => {
+      const { id, origin } = disk.mark!;
+      return origin.startsWith('member')
+        ? { place: `${name}:/${prefix}-${id}`, id, data: fileOf(disk), isCurrent: true }
+        : [];
+    });
+  return [
+    ...moved.map(({ id, disk, isLatest }) => ({
+      place: `${name}:/before-${id}`,
+      id,
+      data: copyOf(disk),
+      isCurrent: isLatest,
+    })),
+    ...stagedAs('restored', staged),
+    ...stagedAs('abandoned', abandoned),
+  ];
 }
 
-function uninstalled({ disk, staged, abandoned, moved }: Host) {
-  const old = moved.find(({ id }) => id === disk!.mark!.id);
-  return {
-    disk: old?.disk ?? null,
-    staged: [...staged, disk!].sort((a, b) => a.mark!.id.localeCompare(b.mark!.id)),
-    moved: moved.filter((each) => each !== old),
-    abandoned,
-    isUnlinked: false,
-  };
-}
-
-/** `saved` are the members of a snapshot. */
-export function observe(
-  model: Hosts,
-  ssh: readonly Host[],
-  saved: readonly Member[],
-  renewed: readonly string[],
-): State {
+export function observe(model: Hosts, ssh: readonly Host[], request: Request, renewed: readonly string[]): State {
+  const saved = (request.kind === 'restore' && request.snapshot?.members) || [];
+  const keptIdOn = ({ moved }: Host) => moved.findLast(({ isReplaced }) => !isReplaced)?.id ?? null;
+  const isSource = (host: Host, { place }: SideCopy) =>
+    request.kind !== 'replace' &&
+    place.endsWith(`/${request.kind === 'undo' ? `before-${keptIdOn(host)}` : request.from}`);
   const listed = new Set([
     ...(saved.some(({ name }) => ssh.includes(model.get(name))) ? saved.map(({ name }) => name) : []),
     ...ssh.flatMap((host) => [
       ...host.founders,
-      ...[host.disk, host.displaced].flatMap((disk) => (disk ? copyOf(disk).members : [])).map(({ name }) => name),
+      ...(host.disk ? copyOf(host.disk).members : []).map(({ name }) => name),
+      ...sideCopiesOn(host).flatMap((copy) => (isSource(host, copy) ? copy.data.members.map(({ name }) => name) : [])),
+      ...(host.journal?.details?.restore?.omitted ?? []).map(({ name }) => name),
     ]),
   ]);
   const isVisible = (host: Host) => listed.has(host.name) && (ssh.includes(host) || !host.isPartitioned);
   const leaders = model.leaders.filter((leader) => model.followersOf(leader).some(isVisible));
-  const idle = ssh.flatMap((host) =>
-    model.leaderOf(host)
-      ? []
-      : (host.displaced ?? host.disk ?? host.moved.findLast(({ isLatest }) => isLatest)?.disk ?? []),
-  );
+  const readOn = (host: Host) => (request.kind === 'replace' && model.leaderOf(host) ? [] : sideCopiesOn(host));
+  const idle = ssh.flatMap((host) => [
+    ...(host.disk && !model.leaderOf(host) ? [copyOf(host.disk)] : []),
+    ...readOn(host).map(({ data }) => data),
+  ]);
   const servedBy = (leader: Host) => {
     const [disk, marks] = [leader.disk!, model.followersOf(leader).flatMap((each) => each.disk!.mark ?? [])];
     const snapshot = { ...snapshotOf(disk), term: Infinity, sourceRevision: marks[0]?.sourceRevision ?? 0 };
-    return { ...snapshot, ...(idle.some((each) => needsWal(copyOf(each), snapshot)) && walOf(disk)) };
+    return { ...snapshot, ...(idle.some((each) => needsWal(each, snapshot)) && walOf(disk)) };
   };
   const quorums = leaders.map((leader) => ({
     ...{ clusterId: leader.disk!.clusterId, members: leader.disk!.members, leaderId: leader.disk!.memberId },
@@ -160,11 +150,10 @@ export function observe(
       leader.disk!.members.map(({ id }) => [id, leader.disk!.isUnreplayable ? 'different' : 'equal'] as const),
     ),
   }));
-  const hosts = ssh.map((host): ObservedHost => {
-    const { name, disk, journal, moved, isUnlinked, isDiskFull, lastRestore } = host;
+  const hosts = ssh.map((host): HostState => {
+    const { name, disk, journal, isUnlinked, isDiskFull, lastRestore } = host;
     const quorum = quorums[leaders.indexOf(model.leaderOf(host)!)] ?? null;
-    const [own, kept] = [directoriesOf(host), moved.findLast((each) => !each.isReplaced)];
-    const data = quorum?.data ?? (renewed.includes(name) ? null : own.data);
+    const data = quorum?.data ?? (disk && !renewed.includes(name) ? (isUnlinked ? fileOf : copyOf)(disk) : null);
     return {
       ...{ ...named(name), host: name, initialCluster: host.founders.map(named), quorum, journal },
       service: host.isRunning ? 'running' : host.isEnabled ? 'failing' : 'stopped',
@@ -180,14 +169,9 @@ export function observe(
         directoryId: host.fixedDirectoryId ?? String(disk?.lineage),
         generation: String(disk?.lineage),
       },
-      ...{ ...own, data, stagedIds: host.staged.map(({ mark }) => mark!.id) },
-      beforeInstall: own.installedId && data && isUntouched(data) ? directoriesOf(uninstalled(host)) : null,
-      moved: moved.flatMap((each) =>
-        each.isLatest && (own.installedId || each === kept || !each.disk.isCorrupt)
-          ? { id: each.id, data: copyOf(each.disk) }
-          : [],
-      ),
-      kept: kept ? { id: kept.id, data: { ...copyOf(kept.disk), directory: null }, isUnfinished: kept.isLatest } : null,
+      ...{ data, hasFiles: disk !== null && !isUnlinked, sideCopies: [], keptId: keptIdOn(host) },
+      installedId: (!isUnlinked && disk?.mark?.id) || null,
+      stagedId: host.staged.at(-1)?.mark!.id ?? null,
     };
   });
   const outsiders = model.all
@@ -199,16 +183,11 @@ export function observe(
   const rescued = model.rescued.flatMap(({ file, disk, isSettled }) =>
     !isSettled && listsAny(disk, ssh) ? { ...fileOf(disk), file } : [],
   );
-  const states = asBeforeUnusedInstalls(hosts, quorums);
-  const withRetired = (host: HostState) => ({
-    ...host,
-    retired: model
-      .get(host.name)
-      .moved.flatMap(({ id, disk, isLatest }) =>
-        isLatest || !isUnsettled(id, host, states) ? [] : { id, data: copyOf(disk) },
-      ),
+  const withSideCopies = (state: HostState, i: number) => ({
+    ...state,
+    sideCopies: readOn(ssh[i]!).filter((copy) => isSource(ssh[i]!, copy) || copy.isCurrent || !isSettled(copy.id, state, hosts)),
   });
-  return { hosts: states.map(withRetired), quorums, outsiders, rescued };
+  return { hosts: hosts.map(withSideCopies), quorums, outsiders, rescued };
 }
 
 export function listsAny({ members }: Disk, hosts: readonly Host[]) {
@@ -221,7 +200,7 @@ export function rescue(model: Hosts, ssh: readonly Host[]) {
     const leader = model.leaderOf(host);
     const quorum = ssh.filter((each) => leader && model.leaderOf(each) === leader);
     const isOnDisk = leader && 2 * quorum.filter((each) => !each.isUnlinked).length >= quorum.length;
-    if (!isOnDisk) model.rescued.push({ file: `rescued-${model.rescued.length}.db`, disk: host.disk!, isOpen: true });
+    if (!isOnDisk) model.rescued.push({ file: `rescued-${model.rescued.length}.db`, disk: host.disk! });
   }
 }
 
@@ -236,9 +215,7 @@ export function perform(model: Hosts, step: Step, plan: Plan): Refusal | null {
       if (disk) host.moved.push({ id: plan.id, disk, isReplaced: step.do === 'clear', isLatest: true });
       host.disk = step.do === 'install' ? host.staged.pop()! : null;
     }
-    if (step.do === 'install') [host.priorRestore, host.lastRestore] = [host.lastRestore, host.disk!.mark!];
-    if (step.do === 'install') for (const each of model.rescued) each.isOpen = false;
-    if (step.do === 'uninstall') Object.assign(host, uninstalled(host), { lastRestore: host.priorRestore });
+    if (step.do === 'install') host.lastRestore = host.disk!.mark!;
     if (step.do === 'clear' || step.do === 'start') host.joins = step.do === 'clear';
     if (step.do === 'finish')
       [host.staged, host.abandoned] = [[], plan.kind === 'restore' ? [] : [...host.abandoned, ...host.staged]];
@@ -248,7 +225,7 @@ export function perform(model: Hosts, step: Step, plan: Plan): Refusal | null {
     if (step.do === 'reset-unit') host.joins = false;
     if (step.do === 'finish') host.journal = null;
     for (const each of step.do === 'finish' ? model.rescued : [])
-      if (plan.settles?.includes(each.file)) each.isSettled = true;
+      if (plan.settles.includes(each.file)) each.isSettled = true;
     if (step.do === 'stage' && plan.kind === 'restore') {
       const { writes, heartbeat, salvages } = diskOf(plan.source!);
       const past = { compactedRevision: plan.revision };
@@ -264,7 +241,8 @@ export function perform(model: Hosts, step: Step, plan: Plan): Refusal | null {
 function changeMembers(model: Hosts, { do: kind, hosts, memberId }: Step): Refusal | null {
   const leader = model.leaders.find(({ disk }) => disk!.members.some(({ id }) => id === memberId))!;
   const { members } = leader.disk!;
-  if (kind === 'add' && members.some(({ isLearner }) => isLearner)) return { reason: 'too many learners', remedy: '' };
+  if (kind === 'add' && members.some(({ isLearner }) => isLearner))
+    return refusal('change-rejected', { error: 'too many learners' });
   if (kind === 'add')
     model.commit(leader, {
       members: [...members, { ...named(hosts[0]!.name), id: `added-${model.unique()}`, isLearner: true }],

@@ -21,8 +21,8 @@ export interface Command {
   /** `again` repeats the last command from the shell history, with its confirmations. A salvage lacks the oldest key. */
   readonly do:
     | ('replace' | 'undo' | 'again')
-    | ('restore' | 'restore-from' | 'restore-backup' | 'restore-foreign' | 'restore-salvage');
-  /** For `replace`, `restore-from` and `restore-salvage`, and for `--ssh` if that is `some`. */
+    | ('restore' | 'restore-from' | 'restore-copy' | 'restore-backup' | 'restore-foreign' | 'restore-salvage');
+  /** For `replace`, `restore-from`, `restore-copy` (its last `before-ID`) and `restore-salvage`, and for `--ssh` if that is `some`. */
   readonly hosts: readonly number[];
   readonly ssh: 'all' | 'some' | 'with-stranger';
   /** Whether the operator adds the confirmations that the refusals name. */
@@ -62,6 +62,7 @@ const command = fc.record<Command>({
     again: 4,
     undo: 3,
     'restore-from': 1,
+    'restore-copy': 1,
     'restore-foreign': 1,
     'restore-salvage': 1,
   }),

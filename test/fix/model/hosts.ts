@@ -60,7 +60,6 @@ export class Host {
   staged: Disk[] = [];
   abandoned: Disk[] = [];
   lastRestore: PastRestore | null = null;
-  priorRestore: PastRestore | null = null;
   /** Its data when it was last killed, as in a snapshot of a VM. */
   image: Disk | null = null;
   moved: { id: string; disk: Disk; isReplaced: boolean; isLatest: boolean }[] = [];
@@ -71,16 +70,6 @@ export class Host {
   constructor(name: string, founders: readonly string[]) {
     this.name = name;
     this.founders = founders;
-  }
-
-  /** A restore has put its data there, and it has never had a leader since. */
-  get isUntouched() {
-    return !!this.disk?.mark && this.disk.log.length === 1 && !this.disk.isCorrupt;
-  }
-
-  /** What that restore has moved aside. */
-  get displaced() {
-    return (this.isUntouched && this.moved.find(({ id }) => id === this.disk!.mark!.id)?.disk) || null;
   }
 
   stop() {
@@ -106,12 +95,8 @@ export class Hosts {
   leaders: Host[] = [];
   /** Members with the same IDs but different histories have met. Real etcd then panics or mixes them, depending on timing. */
   isUnpredictable = false;
-  /** The lineages that have had a leader. */
-  readonly led = new Set<number>();
-  /** `--force-new-cluster` leads without a majority, and a `revert` erases the traces of a leader. */
-  mayHideLeader = false;
-  /** The snapshots of deleted files on the operator's machine. `isOpen` until a restore installs its data. */
-  readonly rescued: { file: string; disk: Disk; isOpen: boolean; isSettled?: true }[] = [];
+  /** The snapshots of deleted files on the operator's machine. */
+  readonly rescued: { file: string; disk: Disk; isSettled?: true }[] = [];
   readonly #restartsOnFailure: boolean;
   readonly #started = new Set<string>();
   #count = 0;
@@ -202,7 +187,7 @@ export class Hosts {
     const own = host.disk?.members.filter(({ id, isLearner }) => id === host.disk!.memberId && !isLearner) ?? [];
     if (own.length === 0 || host.isDiskFull || host.disk!.isCorrupt || host.disk!.owner !== 'us') return;
     host.disk = { ...host.disk!, members: own, forcedAt: this.unique() };
-    host.isEnabled = this.mayHideLeader = true;
+    host.isEnabled = true;
   }
 
   reuse(host: Host) {
@@ -254,7 +239,6 @@ export class Hosts {
       const isOutvoted = (other: Host) => this.leaderOf(other) || running.indexOf(other) < running.indexOf(host);
       if (followers.some(isOutvoted) || !this.#canLead(host)) continue;
       this.leaders.push(host);
-      this.led.add(host.disk!.lineage);
       this.commit(host, {}, termOf(host) + 1);
     }
     for (const leader of this.leaders) {

@@ -2,13 +2,20 @@
 import assert from 'node:assert';
 import type { Plan, Step } from '../../../src/fix/controller/plan.ts';
 import { diskOf, listsAny } from './access.ts';
+import { type Grant, grantedKeys, intactDisks, keysOf, keysOn, readableKeys } from './consent.ts';
 import type { Disk, Host, Hosts } from './hosts.ts';
 
 /** What the operator has knowingly accepted. */
 export interface Consent {
+  /** Of the plan that was shown. A restart after its failure is not part of that plan. */
+  readonly kind: Plan['kind'];
+  readonly grants: readonly Grant[];
+  /** What the grants have covered during this repair. */
   readonly keys: Set<number>;
-  /** Clusters whose writes are given up, including those during this run. */
-  readonly lineages: readonly number[];
+  /** What clients have deleted. */
+  readonly deleted: ReadonlySet<number>;
+  /** What was given up for a repair that has taken place. Side copies may still have it. */
+  readonly forsaken: ReadonlySet<number>;
   /** A restore whose plan was shown while the cluster was serving. */
   readonly outage: boolean;
   readonly words: readonly string[];
@@ -16,20 +23,6 @@ export interface Consent {
   readonly servingLineages: readonly number[];
   /** The data that this command has stopped while it was serving, which a fault at the prompt may have put there. */
   readonly stoppedWhileServing: Set<Disk>;
-}
-
-const intactDisks = (hosts: readonly Host[]) => hosts.flatMap(({ disk }) => (disk && !disk.isCorrupt ? disk : []));
-
-const keysOf = (disks: readonly Disk[]) => disks.flatMap(({ writes }) => writes.map(({ key }) => key));
-
-/** A WAL counts as a copy, but has no write from before a restore. */
-export function keysOn(hosts: readonly Host[], isWanted: (disk: Disk) => boolean = () => true) {
-  const logs = hosts.flatMap(({ disk }) =>
-    disk?.hasWal
-      ? { ...disk, writes: disk.writes.filter(({ key }) => disk.log.some((entry) => entry.key === key)) }
-      : [],
-  );
-  return new Set(keysOf([...intactDisks(hosts), ...logs].filter(isWanted)));
 }
 
 export function haveDiverged(hosts: readonly Host[]) {
@@ -85,63 +78,44 @@ function isRemoved({ lineage, forcedAt, memberId, log }: Disk, disks: readonly D
   return later.some(({ members }) => members.every(({ id }) => id !== memberId));
 }
 
-function isCancelledRollback({ disk, displaced, isUnlinked }: Host, { led }: Hosts) {
-  if (!displaced || displaced.isCorrupt || isUnlinked || led.has(disk!.lineage)) return false;
-  return keysOf([displaced]).some((key) => !keysOf([disk!]).includes(key));
+/** The keys that these hosts have only in what a repair has moved aside or rescued. */
+function onlyInSideCopies(model: Hosts, ssh: readonly Host[]) {
+  const rescued = model.rescued.flatMap(({ disk }) => (listsAny(disk, ssh) ? disk : []));
+  const moved = ssh.flatMap(({ moved }) => moved.map(({ disk }) => disk));
+  const inPlace = keysOn(ssh);
+  return [...rescued, ...moved].flatMap(readableKeys).filter((key) => !inPlace.has(key));
 }
 
 /** Call it before the step, and its result afterwards. */
 export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan, consent: Consent) {
   const touched = step.hosts.map(({ name }) => model.get(name));
-  // `data-loss` gives up the writes of the members that are left out, which may join an election once a stop is taken back.
-  const atStake = step.do === 'restart' && consent.words.includes('data-loss') ? ssh : model.all;
-  // Data that has never had a leader has acknowledged nothing.
-  const holders = atStake.filter((host) => step.do !== 'uninstall' || !touched.includes(host) || !host.isUntouched);
-  const [keys, serving] = [keysOn(holders), model.leaders.map(({ disk }) => disk!)];
+  const [keys, serving] = [keysOn(model.all), model.leaders.map(({ disk }) => disk!)];
+  const isAgreed = plan.kind === consent.kind;
+  const words = isAgreed ? consent.words : [];
+  if (isAgreed) for (const key of grantedKeys(consent.grants, model)) consent.keys.add(key);
+  const mayBeLost = (key: number) => consent.deleted.has(key) || (isAgreed && consent.keys.has(key));
+  const passedOver = onlyInSideCopies(model, ssh).filter((key) => !mayBeLost(key) && !consent.forsaken.has(key));
   const clusterCount = Math.max(1, model.ourLeaders.length, consent.servingLineages.length);
   const sturdy = model.leaders.filter((leader) => isSturdy(model, leader)).map(({ disk }) => disk!.clusterId);
-  for (const key of keysOn(model.all, ({ lineage }) => consent.lineages.includes(lineage))) consent.keys.add(key);
 
   if (['stop', 'clear', 'stage', 'install'].includes(step.do))
     assert(!touched.some((host) => isKnownStranger(host, ssh)), 'a host of another cluster was touched');
   if (step.do === 'stage' && plan.kind === 'restore') {
     const isForeign = diskOf(plan.source!).lineage < 0;
-    assert(!isForeign || consent.words.includes('other-cluster'), "another cluster's snapshot was restored");
-  }
-  const cancelled = ssh.flatMap((host) => (isCancelledRollback(host, model) ? host.disk : []));
-  if (step.do === 'uninstall' && !model.mayHideLeader)
-    assert(!touched.some(({ disk }) => model.led.has(disk!.lineage)), 'a cluster that has served was uninstalled');
-  if (step.do === 'stage' && plan.kind === 'restore' && !consent.words.some((word) => word.startsWith('loss-')))
-    assert(!cancelled.includes(diskOf(plan.source!)), 'a cancelled rollback was taken for the newest data');
-  const rescued = model.rescued.flatMap(({ disk, isOpen }) => (isOpen && listsAny(disk, ssh) ? disk : []));
-  const onlyRescued = keysOf(rescued).filter((key) => !keys.has(key) && !consent.keys.has(key));
-  if (step.do === 'stage' && plan.kind === 'restore' && !consent.words.some((word) => word.startsWith('loss-'))) {
+    assert(!isForeign || words.includes('other-cluster'), "another cluster's snapshot was restored");
     const restored = keysOf([diskOf(plan.source!)]);
     assert(
-      onlyRescued.every((key) => restored.includes(key)),
-      'a restore ignored writes that were rescued',
+      passedOver.every((key) => restored.includes(key)),
+      'a restore passed over the last copy of a write',
     );
-    const source = diskOf(plan.source!);
-    const retired = ssh.flatMap(({ moved }) => moved.flatMap(({ disk, isLatest }) => (isLatest ? [] : disk)));
-    const newer = retired
-      .filter((disk) => !disk.isCorrupt && disk.lineage === source.lineage)
-      .flatMap(({ writes }) => writes.filter(({ revision }) => revision > source.revision));
-    assert(
-      intactDisks(ssh).length > 0 || newer.every(({ key }) => consent.keys.has(key)),
-      'a restore ignored the last copy, which a finished repair had moved aside',
-    );
-    const undoneId = ssh.flatMap(({ moved }) => moved.findLast(({ disk }) => disk === source)?.id ?? [])[0];
-    const siblings = ssh.flatMap(({ moved }) => moved.flatMap(({ id, disk }) => (id === undoneId ? disk : [])));
-    const isAhead = ({ lineage, writes, log, isCorrupt, hasWal }: Disk) =>
-      lineage === source.lineage &&
-      (!isCorrupt || hasWal) &&
-      writes.some(({ key, revision }) => revision > source.revision && log.some((entry) => entry.key === key));
-    assert(!plan.origin.startsWith('undo') || !siblings.some(isAhead), 'an undo passed over newer data');
+  }
+  if (plan.kind === 'replace') {
+    const isOther = (host: Host) =>
+      host.journal?.details && (host.journal.details.restore || !plan.hosts.includes(host.name));
+    assert(!ssh.some(isOther), 'a replacement ran beside an unfinished repair');
   }
   if (step.do === 'finish' && plan.kind !== 'abandon')
     assert(!ssh.every(({ isUnlinked }) => isUnlinked), 'a repair finished on deleted files');
-  if (step.do === 'restart')
-    assert(!touched.some(({ disk }) => cancelled.includes(disk)), 'a cancelled rollback was started');
   if (step.do === 'promote') assert(!touched[0]!.disk?.isUnreplayable, 'a learner with other data was promoted');
   if (step.do === 'install') {
     const visible = intactDisks(touched).map(({ revision }) => revision);
@@ -189,7 +163,7 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
   return () => {
     const staged = keysOf(model.all.flatMap((host) => host.staged.filter(({ mark }) => mark!.id === plan.id)));
     const left = new Set([...keysOn(model.all), ...staged]);
-    const lost = [...keys].filter((key) => !left.has(key) && !consent.keys.has(key));
+    const lost = [...keys].filter((key) => !left.has(key) && !mayBeLost(key));
     assert(lost.length === 0, `${step.do} lost acknowledged writes`);
     for (const { clusterId, members } of consent.outage ? [] : serving) {
       const isSplinter = plan.kind === 'replace' && members.length === 1 && clusterId !== plan.clusterId;
@@ -206,8 +180,8 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
     const wasServing = ({ disk }: Host) =>
       [...serving.map(({ lineage }) => lineage), ...consent.servingLineages].includes(disk!.lineage);
     if (step.do === 'restart' && !model.ourLeaders.every(wasServing))
-      assert(onlyRescued.length === 0, 'a restart put older data than a rescued snapshot in service');
-    if (step.do !== 'restart' || consent.words.includes('no-newer-data')) return;
+      assert(passedOver.length === 0, 'a restart passed over the last copy of a write');
+    if (step.do !== 'restart' || words.includes('no-newer-data')) return;
     const isHidden = (leader: Host) => leader.isPartitioned && !ssh.includes(leader);
     const isReturn =
       touched.every(wasServing) && model.ourLeaders.every((each) => touched.includes(each) || isHidden(each));

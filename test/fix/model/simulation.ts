@@ -2,13 +2,17 @@
 import assert from 'node:assert';
 import fc from 'fast-check';
 import { Failure } from '../../../src/base/failure.ts';
-import { isRefusal, type Plan, type Refusal, type Risk, type Step } from '../../../src/fix/controller/plan.ts';
-import { reconcile, restartStopped, type World } from '../../../src/fix/controller/reconcile.ts';
+import { obstacleOf } from '../../../src/fix/controller/decide.ts';
+import type { Plan, Risk, Step } from '../../../src/fix/controller/plan.ts';
+import { reconcile, type World } from '../../../src/fix/controller/reconcile.ts';
 import { planFor, type Request } from '../../../src/fix/controller/request.ts';
-import { diskOf, fileOf, observe, perform, rescue } from './access.ts';
+import type { State } from '../../../src/fix/controller/state.ts';
+import { isRefusal, listOf, type Refusal, refusal } from '../../../src/fix/refusal.ts';
+import { fileOf, observe, perform, rescue } from './access.ts';
+import { type Grant, grantedKeys, grantOf, grantOfRollback, keysOn } from './consent.ts';
 import { type Command, examples, type Fault, histories, type History, isCommand } from './histories.ts';
 import { type Disk, type Host, Hosts } from './hosts.ts';
-import { type Consent, hasOutdatedMajority, haveDiverged, isFragile, judge, keysOn } from './judge.ts';
+import { type Consent, hasOutdatedMajority, haveDiverged, isFragile, judge } from './judge.ts';
 
 export interface Outcome {
   /** The command line after `bench fix`. */
@@ -21,21 +25,17 @@ export interface Outcome {
 const stoppingFaults = ['kill', 'wipe', 'wipe-and-start', 'corrupt', 'rot', 'foreign', 'force', 'revert', 'etcdutl'];
 const crash = new Error('bench was killed');
 
-/** Behind two restores that never served, the second uninstall uncovers data that needs a new plan. */
-const hasUncoveredData = (steps: readonly Step[]) => steps.filter((step) => step.do === 'uninstall').length > 1;
-
 export class Simulation {
   readonly model: Hosts;
   readonly trace: string[] = [];
   #backup: Disk;
-  /** The members of the snapshot that the current command names. */
-  #saved: Disk['members'] = [];
   #last: { command: Command; confirmed: string[] } | null = null;
-  readonly #givenUp = new Set<number>();
-  /** The data on which a member was running when a repair stopped it. */
-  readonly #stopped = new Set<Disk | null>();
-  /** By confirmation word, the clusters that were serving when a refusal named it. */
-  readonly #servingAt = new Map<string, number[]>();
+  readonly #deleted = new Set<number>();
+  readonly #forsaken = new Set<number>();
+  /** By confirmation word, what its refusals have named. */
+  readonly #grants = new Map<string, Grant[]>();
+  /** By the ID of a restore, what the operator gave up in its first run. It resumes without a confirmation. */
+  readonly #agreed = new Map<string, Set<number>>();
 
   constructor({ size, restartsOnFailure }: Omit<History, 'events'>) {
     const model = (this.model = new Hosts(size, restartsOnFailure));
@@ -56,7 +56,6 @@ export class Simulation {
       if (stoppingFaults.includes(fault.do)) host.stop();
       if (fault.do === 'kill') host.image = host.disk;
       if (fault.do === 'revert') host.disk = host.image ?? host.disk;
-      if (fault.do === 'revert' && host.isUntouched) model.mayHideLeader = true;
       if (fault.do === 'force') model.force(host);
       if (fault.do === 'wipe' || fault.do === 'wipe-and-start') host.disk = null;
       if (fault.do === 'corrupt') host.disk &&= { ...host.disk, isCorrupt: true, hasWal: false };
@@ -78,7 +77,7 @@ export class Simulation {
     for (const leader of leaders) {
       if (fault.do === 'write') model.write(leader);
       if (fault.do === 'update') model.update(leader);
-      if (fault.do === 'delete') this.#givenUp.add(model.deleteNewest(leader) ?? 0);
+      if (fault.do === 'delete') this.#deleted.add(model.deleteNewest(leader) ?? 0);
       if (fault.do === 'compact') model.commit(leader, { past: { compactedRevision: leader.disk!.revision } });
       if (fault.do === 'alarm') model.commit(leader, { hasAlarm: true });
       if (fault.do === 'upgrade') model.commit(leader, { isUnreplayable: true });
@@ -101,22 +100,13 @@ export class Simulation {
     const ssh = { all: model.ours, some: this.hostsOf(command), 'with-stranger': model.all }[command.ssh];
     const request = this.#requestOf(command, ssh, confirmed);
     const serving = ssh.flatMap((host) => model.leaderOf(host)?.disk!.lineage ?? []);
-    this.#saved = (request.kind === 'restore' && request.snapshot?.members) || [];
     rescue(model, ssh);
-    const state = observe(model, ssh, this.#saved, []);
-    let plan = planFor(request, state);
-    for (; typed.confirms && 'word' in plan; plan = planFor(request, state)) {
-      const { word } = plan as Risk;
-      confirmed.push(word);
-      if (!word.startsWith('loss-')) continue;
-      this.#servingAt.set(word, serving);
-      for (const key of keysOn(ssh)) this.#givenUp.add(key);
-      const retired = state.hosts.flatMap((host) => host.retired.map(({ data }) => diskOf(data)));
-      for (const { writes } of [...model.rescued.map(({ disk }) => disk), ...retired])
-        for (const { key } of writes) this.#givenUp.add(key);
-    }
-    if (!isRefusal(plan) && !this.#passesCheck(plan, ssh)) plan = { reason: 'rejected by the check', remedy: '' };
-    this.trace.push(`${request.command} ${confirmed.join()}: ${isRefusal(plan) ? plan.reason : plan.summary}`);
+    const state = observe(model, ssh, request, []);
+    const plan = this.#planFor(request, state, typed.confirms ? confirmed : null);
+    const [words, steps] = [request.command.replace('bench fix ', ''), [] as Step[]];
+    const obstacle = isRefusal(plan) ? plan : (obstacleOf(plan, state) ?? this.#check(plan, ssh));
+    this.trace.push(`${request.command} ${confirmed.join()}: ${obstacle?.reason ?? (plan as Plan).summary}`);
+    if (isRefusal(plan) || obstacle !== null) return { words, steps, end: 'refused', refusal: obstacle! };
 
     const isRollback =
       request.kind === 'restore' &&
@@ -127,60 +117,64 @@ export class Simulation {
       !ssh.some(({ lastRestore }) => lastRestore?.sourceRevision === request.snapshot!.revision) &&
       !confirmed.some((word) => word.startsWith('loss-')) &&
       !ssh.some(({ journal }) => journal?.details?.restore);
-    const lineages = [...(isRollback ? serving : []), ...confirmed.flatMap((word) => this.#servingAt.get(word) ?? [])];
+    const grants = confirmed.flatMap((word) => this.#grants.get(word) ?? []);
+    if (isRollback) grants.push(grantOfRollback(serving, plan, state));
+    const keys = this.#agreed.get(plan.id) ?? new Set<number>();
+    this.#agreed.set(plan.id, keys);
     const taken = ssh.filter((host) => request.kind === 'restore' && host.isReused && model.leaders.includes(host));
     const consent = {
-      keys: this.#givenUp,
-      lineages,
+      ...{ kind: plan.kind, grants, keys, deleted: this.#deleted, forsaken: this.#forsaken },
       outage: request.kind !== 'replace' && serving.length > 0,
       words: confirmed,
       stoppedWhileServing: new Set<Disk>(),
       servingLineages: [...model.ourLeaders, ...taken].map(({ disk }) => disk!.lineage),
     };
-    const [words, steps] = [request.command.replace('bench fix ', ''), [] as Step[]];
-    if (isRefusal(plan)) {
-      if (!('word' in plan)) await restartStopped(request, this.#world({ faults: [], end: null }, ssh, consent, steps));
-      return { words, steps, end: steps.length > 0 ? 'stuck' : 'refused', refusal: plan };
-    }
-    const giveUp = () => {
-      for (const key of keysOn(ssh, ({ lineage }) => lineages.includes(lineage))) this.#givenUp.add(key);
-    };
-    giveUp();
     const running = ssh.filter(({ isRunning }) => isRunning);
-    // Members that were not serving may get a quorum when they restart, and the judge forbids that beside a rescued snapshot.
-    const mayOutdateRescue = serving.length === 0 && model.rescued.some(({ isOpen }) => isOpen);
     const isSound = !model.ours.some(isFragile);
-    const { end } = await reconcile(plan, this.#world(command, ssh, consent, steps), 20_000).catch(
+    const isPlain =
+      ssh.length === model.ours.length && state.rescued.length === 0 && ssh.every(({ moved }) => !moved.length);
+    const end = await reconcile(plan, this.#world(request, command, ssh, consent, steps), 20_000).catch(
       (thrown: unknown) => {
         if (thrown !== crash && !(thrown instanceof Failure)) throw thrown;
-        return { end: thrown === crash ? ('interrupted' as const) : { reason: 'a step failed', remedy: '' } };
+        return thrown === crash ? 'interrupted' : refusal('change-rejected', { error: 'a step failed' });
       },
     );
     this.trace.push(`  ${typeof end === 'string' ? end : end.reason}`);
-    giveUp();
-    if (end === 'interrupted' && command.end?.by === 'ctrl-c' && command.faults.length === 0) {
-      const isArmed = ssh.every(
-        ({ displaced, isEnabled, disk }) => displaced && !isEnabled && disk!.mark!.id === request.id,
-      );
-      assert(!isArmed, 'a reboot would complete the interrupted restore');
-    }
+    for (const key of grantedKeys(grants, model)) keys.add(key);
+    if (end === 'finished') this.#forsake(plan.id);
     if (typeof end === 'string') return { words, steps, end };
-    const mayHaveChanged = command.faults.length > 0 || !isSound || hasUncoveredData(steps);
-    assert(mayHaveChanged || !end.reason.startsWith('the data has changed'), 'a repair tripped over its own steps');
+    assert(command.faults.length > 0 || !isSound || end.id !== 'data-changed', 'a repair tripped over its own steps');
     const isReversible =
       command.faults.every(({ fault }) => ['partition', 'write'].includes(fault.do)) &&
+      command.end?.by !== 'blindness' &&
       isSound &&
-      !mayOutdateRescue &&
+      isPlain &&
+      serving.length > 0 &&
       !steps.some((step) => step.do === 'remove' || step.do === 'install') &&
       model.ours.every(({ disk }) => disk?.members === model.ours[0]!.disk?.members) &&
       !haveDiverged(model.ours) &&
       !hasOutdatedMajority(ssh);
-    // An uninstall may put back data that was not running either, such as that of a corrupt or a removed member.
-    const uninstalled = steps.flatMap((step) => (step.do === 'uninstall' ? step.hosts.map(({ name }) => name) : []));
-    const isBack = ({ name, isRunning, disk }: Host) =>
-      isRunning || (uninstalled.includes(name) && !this.#stopped.has(disk));
-    assert(!isReversible || running.every(isBack), 'a member was left stopped');
+    assert(!isReversible || running.every(({ isRunning }) => isRunning), 'a member was left stopped');
     return { words, steps, end: 'stuck', refusal: end };
+  }
+
+  /** Adds the words that the refusals name to `confirmed`, unless that is null. */
+  #planFor(request: Request, state: State, confirmed: string[] | null): Plan | Refusal {
+    const plan = planFor(request, state);
+    const obstacle = isRefusal(plan) ? null : obstacleOf(plan, state);
+    const risks = obstacle ? listOf(obstacle).filter((each): each is Risk => 'word' in each) : [];
+    if (isRefusal(plan) || confirmed === null || risks.length === 0) return plan;
+    for (const { word } of risks) {
+      const grants = risks.filter((each) => each.word === word).map((each) => grantOf(each, plan, state, this.model));
+      this.#grants.set(word, grants);
+      confirmed.push(word);
+    }
+    return this.#planFor(request, state, confirmed);
+  }
+
+  /** A repair has taken place once it has finished, or once its data has served. */
+  #forsake(id: string | undefined) {
+    for (const key of this.#agreed.get(id ?? '') ?? []) this.#forsaken.add(key);
   }
 
   #requestOf(command: Command, ssh: readonly Host[], confirmed: readonly string[]): Request {
@@ -191,6 +185,7 @@ export class Simulation {
     const id = String(1e13 + this.model.unique());
     const invocation = (...words: string[]) => ({
       command: ['bench fix', ...words, flags].join(' '),
+      again: '',
       flags,
       id,
       confirmed,
@@ -218,11 +213,19 @@ export class Simulation {
       }
       case 'restore-from':
         return { ...invocation('restore --from', names[0]!), ...restore, from: names[0]! };
+      case 'restore-copy': {
+        const from = `before-${this.hostsOf(command)[0]!.moved.at(-1)?.id}`;
+        return { ...invocation('restore --from', from), ...restore, from };
+      }
       case 'undo':
         return { ...invocation('undo'), kind: 'undo', unseen: [], from: null };
       default:
         return { ...invocation('restore'), ...restore };
     }
+  }
+
+  #check(plan: Plan, ssh: readonly Host[]) {
+    return this.#passesCheck(plan, ssh) ? null : refusal('change-rejected', { error: 'rejected by the check' });
   }
 
   /** The rules of src/fix/replaceable.ts and src/fix/ssh/{prepare,replacement}.ts that the command applies to a plan. */
@@ -242,6 +245,7 @@ export class Simulation {
   }
 
   #world(
+    request: Request,
     { faults, end }: Pick<Command, 'faults' | 'end'>,
     ssh: readonly Host[],
     consent: Consent,
@@ -249,45 +253,43 @@ export class Simulation {
   ): World {
     const { model } = this;
     const pending = new Set(faults);
-    let nowMs = 0;
+    let [nowMs, isKilled] = [0, false];
     return {
       nowMs: () => nowMs,
       pause: async () => void (nowMs += 15_000),
       isInterrupted: () => end?.by === 'ctrl-c' && steps.length >= end.after,
       record: async ({ name }, journal) => void (model.get(name).journal = journal),
       observe: async (renewed) => {
+        if (isKilled) throw crash;
         if (end?.by === 'blindness' && steps.length >= end.after) throw new Failure('SSH_LOST', 'no response');
         for (const each of pending) if (each.after <= steps.length && pending.delete(each)) this.inject(each.fault);
-        return observe(model, ssh, this.#saved, renewed);
+        return observe(model, ssh, request, renewed);
       },
       perform: async (whole, plan) => {
         const isCut =
           (end?.by === 'crash' || end?.by === 'failure') && end.after === steps.length && whole.do !== 'restart';
-        const reached = isCut ? whole.hosts.slice(0, 1) : whole.hosts;
-        // Its script fails on a host where somebody has started etcd again, and succeeds on the others.
-        const busy = reached.filter(({ name }) => whole.do === 'uninstall' && model.get(name).isRunning);
-        const step = { ...whole, hosts: reached.filter((host) => !busy.includes(host)) };
+        const step = { ...whole, hosts: isCut ? whole.hosts.slice(0, 1) : whole.hosts };
         const isRestarted = ({ name }: { name: string }) =>
           model.leaderOf(model.get(name)) &&
           steps.some((each) => each.do === 'stop' && each.hosts.some((host) => host.name === name));
         if (plan.kind === 'restore' && step.do === 'stop' && plan.stopsQuorum)
           assert(!step.hosts.some(isRestarted), 'a cluster that served again was stopped a second time');
-        for (const { isRunning, disk } of step.hosts.map(({ name }) => model.get(name)))
-          if (step.do === 'stop' && isRunning) this.#stopped.add(disk);
         const verify = judge(model, ssh, step, plan, consent);
         const rejection = perform(model, step, plan);
         model.settle();
         this.#note(`  ${step.do}`, step.hosts);
         verify();
         steps.push(step);
-        if (isCut && end.by === 'crash') throw crash;
-        if (isCut || busy.length > 0) throw new Failure('FIX_STUCK', 'a command failed');
+        isKilled = isCut && end.by === 'crash';
+        if (isKilled) throw crash;
+        if (isCut) throw new Failure('FIX_STUCK', 'a command failed');
         return rejection;
       },
     };
   }
 
   #note(what: string, hosts: readonly { name: string }[]) {
+    for (const { disk } of this.model.leaders) this.#forsake(disk!.mark?.id);
     const describe = (host: Host) =>
       `${this.model.leaderOf(host) ? 'serves' : host.isRunning ? 'runs' : 'down'} ${host.disk?.lineage ?? '-'}[${[...keysOn([host])].join()}]`;
     this.trace.push(
@@ -306,30 +308,36 @@ async function recover(simulation: Simulation) {
     host.moved = host.moved.filter(({ disk }) => disk.owner === 'us');
   }
   simulation.inject({ do: 'wipe', hosts: [...ours.keys()].filter((i) => isLost(ours[i]!)) });
-  const restore = () =>
-    simulation.run({ do: 'restore-backup', hosts: [], ssh: 'all', confirms: true, faults: [], end: null });
-  const first = await restore();
-  const { end } = first.end === 'stuck' && hasUncoveredData(first.steps) ? await restore() : first;
+  const { end } = await simulation.run({
+    do: 'restore-backup',
+    hosts: [],
+    ssh: 'all',
+    confirms: true,
+    faults: [],
+    end: null,
+  });
   assert(end === 'finished' && ours.every(({ journal }) => journal === null), 'a restore was blocked');
 }
 
-/** Rejects with the shortest history that breaks an invariant. Otherwise returns how often each outcome and step occurred. */
+/** Adds how often each outcome and step occurred to `counts`. */
+export async function play(history: History, counts: Record<string, number>) {
+  const simulation = new Simulation(history);
+  try {
+    for (const event of history.events) {
+      const outcome = isCommand(event) ? await simulation.run(event) : simulation.inject(event);
+      for (const name of outcome ? [outcome.end, ...outcome.steps.map((step) => step.do)] : [])
+        counts[name] = (counts[name] ?? 0) + 1;
+    }
+    await recover(simulation);
+  } catch (cause) {
+    throw new Error([String(cause), ...simulation.trace].join('\n'), { cause });
+  }
+}
+
+/** Rejects with the shortest history that breaks an invariant. Otherwise returns the counts of `play`. */
 export async function search(options: Pick<fc.Parameters, 'seed' | 'numRuns' | 'endOnFailure'>) {
   const counts: Record<string, number> = {};
-  const play = async (history: History) => {
-    const simulation = new Simulation(history);
-    try {
-      for (const event of history.events) {
-        const outcome = isCommand(event) ? await simulation.run(event) : simulation.inject(event);
-        for (const name of outcome ? [outcome.end, ...outcome.steps.map((step) => step.do)] : [])
-          counts[name] = (counts[name] ?? 0) + 1;
-      }
-      await recover(simulation);
-    } catch (cause) {
-      throw new Error([String(cause), ...simulation.trace].join('\n'), { cause });
-    }
-  };
-  await fc.assert(fc.asyncProperty(histories, play), {
+  await fc.assert(fc.asyncProperty(histories, (history) => play(history, counts)), {
     ...options,
     examples,
     unbiased: true,

@@ -1,0 +1,53 @@
+/**
+ * Data outside the members' directories may be the last copy of some writes. A repair never deletes it, but asks before it puts other
+ * data in service. It does not work out which copy supersedes which: one confirmation lists them all.
+ */
+import { shellLine } from '../../base/shell-line.ts';
+import { text } from '../../troubles/text/fix-ssh.gen.ts';
+import { type Refusal, refusal } from '../refusal.ts';
+import { fingerprintOf, lastWriteOf, lossOf } from './copies.ts';
+import { type Invocation, lossWord, type Risk } from './plan.ts';
+import type { Copy, HostState, SideCopy, State } from './state.ts';
+
+/** A finished restore has asked about the older copies on its hosts. They count again once its data is lost. Not for a current copy. */
+export function isSettled(id: string, { lastRestore, journal }: HostState, hosts: readonly HostState[]): boolean {
+  if (lastRestore === null || id > lastRestore.id || journal?.details?.id === lastRestore.id) return false;
+  return hosts.some(({ data, installedId }) => data?.isComplete && installedId === lastRestore.id);
+}
+
+/** Those with writes that neither `survivor` nor any member has, the newest first. The writes of members have their own confirmation. */
+export function lastCopies({ hosts, rescued }: State, survivor: Copy | null): readonly SideCopy[] {
+  const inPlace = hosts.flatMap(({ data }) => (data?.isComplete ? data : []));
+  const saved = rescued.map((data) => ({ place: data.file, id: '', data, isCurrent: true }));
+  return [...saved, ...hosts.flatMap(({ sideCopies }) => sideCopies).sort((a, b) => b.id.localeCompare(a.id))]
+    .filter(({ data }) => data.keys.size > 0 || data.entries.size > 0)
+    .filter((copy) => [...(survivor ? [survivor] : []), ...inPlace].every((other) => hasWritesBeyond(copy, other)));
+}
+
+/** People keep old backups for years, and after a compaction nothing proves that the cluster had their last writes. */
+function hasWritesBeyond({ data, isCurrent }: SideCopy, other: Copy): boolean {
+  const loss = lossOf(data, other);
+  return loss !== null && (loss.isCertain || isCurrent || !data.isComplete || lastWriteOf(data) > lastWriteOf(other));
+}
+
+/** `survivor` identifies the data that stays in service, so that the word fits no other repair. */
+export function risksOfSideCopies(copies: readonly SideCopy[], survivor: string, invocation: Invocation): Risk[] {
+  if (copies.length === 0) return [];
+  const word = lossWord([], [survivor, ...copies.map(({ data }) => fingerprintOf(data))]);
+  return [{ ...describeSideCopies(copies, invocation, word), word, holders: copies.map(({ place }) => place) }];
+}
+
+export function describeSideCopies(all: readonly SideCopy[], { flags }: Invocation, word?: string): Refusal {
+  const copies = all.map(({ place, id, data }) => {
+    const time = id.replace(/^(....)(..)(..)(..)(..)(..)$/, '$1-$2-$3 $4:$5:$6');
+    return text.sideCopy({ place, time, keys: data.keys.size, revision: data.isComplete ? data.revision : null });
+  });
+  const best = all.find(({ data }) => all.every((other) => lossOf(other.data, data) === null)) ?? all[0]!;
+  const { place, data } = best;
+  const source = isRestorable(best) ? shellLine(place === data.file ? [place] : ['--from', place]) : null;
+  return refusal('side-copies', { copies, place, source, salvaged: source ? null : 'DIR', flags, word });
+}
+
+export function isRestorable({ data, isPacked }: SideCopy): boolean {
+  return data.isComplete && !isPacked;
+}
