@@ -5,13 +5,18 @@ const inFile = (name: string, bugs: readonly (readonly [what: string, good: stri
   bugs.map(([what, good, bad]): PlantedBug => ({ what, good, bad, file: `controller/${name}.ts` }));
 
 const invariants = [
-  ...['touchesNoOtherCluster', 'createsNoSecondCluster', 'keepsWorkingQuorum'],
-  ...['hasConfirmations', 'losesOnlyAgreedData', 'keepsRevision', 'promotesOnlyEqualData'],
+  ...['keepsWorkingQuorum', 'hasConfirmations', 'losesOnlyAgreedData'],
+  ...['keepsRevision', 'promotesOnlyEqualData', 'restartsSafely'],
 ];
 
 export const repairBugs = [
   ...inFile('invariants', [
     ...invariants.map((name) => [`${name} is not checked`, `  ${name},\n`, ''] as const),
+    ['touchesNoOtherCluster is not checked', 'touchesNoOtherCluster(subject) ?? ', ''],
+    ['createsNoSecondCluster is not checked', ' ?? createsNoSecondCluster(subject)', ''],
+    ['a restart relies on a quorum that has crashed since the plan', "step.do === 'restart' ?", 'false ?'],
+    ['a member is restarted beside a running one that is out of sight', 'running.length > 0 ?', 'false ?'],
+    ['a restart goes ahead although the data has changed since the plan', 'unsafe.length > 0', 'false'],
     ['a repair finishes on deleted files', ' ?? endsOnDisk(subject)', ''],
     ['a restore stops a quorum that has returned', 'isServing && !plan.stopsQuorum', 'false'],
     ['a replacement stops a member of a second quorum', 'if (rival)', 'if (false)'],
@@ -29,29 +34,34 @@ export const repairBugs = [
     ['a member outside --ssh counts toward the quorum', ', ...unseen]', ']'],
   ]),
   ...inFile('restart', [
-    ['a corrupt member is restarted', ' || !isStartable(host)', ''],
-    ['a member is restarted under a leader that lacks its writes', 'lossOf(own, quorum.data) !== null', 'false'],
-    ['a member that serves alone is restarted beside the quorum', '&& lists(own.members, host))', '&& false)'],
-    ['a member is restarted beside another cluster', 'quorums.length > 0 ||', ''],
+    ['a corrupt member is restarted', '!isStartable(host) || ', ''],
+    ['a member is restarted under a leader that lacks its writes', 'lossOf(host.data!, quorum.data) === null', 'true'],
+    ['a member that serves alone is restarted beside the quorum', ' && membersOn(host).length > 1', ''],
     [
-      'a member is restarted beside deleted files that have other writes',
-      'return !other.isUnlinked ||',
-      'return true ||',
+      'a member is restarted beside another cluster',
+      'quorum.members.some(({ id }) => id === memberIdOn(host))',
+      'true',
     ],
-    ['a member is restarted beside stopped ones with another log', '!hasOtherLog(host, data, other) &&', ''],
-    ['a member is restarted beside a quorum with another log', 'return hasPeer ||', 'return true ||'],
-    ['a member that was removed is restarted', ' || wasRemoved(host, hosts)', ''],
-    ['the stop of a removed member is taken back', ' && !wasRemoved(host, hosts)', ''],
-    ['a restore by hand is started beside a member that is out of sight', 'data.term === 1 &&', 'false &&'],
-    ['an outdated majority is restarted', ' || isOutdated(data, hosts)', ''],
-    ['a corrupt database prevents every restart', '!theirs?.isComplete ||', '!theirs ||'],
+    ['a member is restarted beside another log', 'haveOtherLogs(host, other)', 'false'],
+    ['any member is restarted without a quorum', 'intactQuorum(hosts)?.includes(host) ?? false', 'true'],
+    ['members are restarted beside one that is out of sight', 'if (unseen.length > 0)', 'if (false)'],
+    ['older data than a side copy is restarted', 'lastCopies(state, null)', '[]'],
   ]),
-  ...inFile('replace', [['a learner is promoted unseen', 'if (host.quorum !== quorum) return', 'if (false) return']]),
+  ...inFile('intact', [
+    ['a member is restarted beside deleted files that have other writes', 'data && lossOf(data, first)', 'false'],
+    ['a member that was removed is restarted', 'first.members.some(({ id }) => id === memberIdOn(host)) &&', ''],
+    ['an outdated majority is restarted', 'isOutvoted(host.data!, hosts) || ', ''],
+    ['a corrupt database prevents every restart', '!other.data?.isComplete', '!other.data'],
+  ]),
+  ...inFile('replace', [
+    ['a learner is promoted unseen', 'if (host.quorum !== quorum) return', 'if (false) return'],
+    ['a replacement runs beside an unfinished repair', 'if (!journal) return null;', 'return null;'],
+  ]),
   ...inFile('restore', [
-    ['an agreement does not outlast an uninstall', 'host.unusedId === null && quorum', 'quorum'],
-    ['--yes repeats a rollback', '!isRepeated(source, hosts)', 'true'],
+    ['a restore ignores the side copies', 'lastCopies(state, source.data)', '[]'],
+    ['--yes repeats a rollback', 'repeated.length === 0', 'true'],
     ['a rollback stops a cluster that somebody has started again', 'if (isRestarted)', 'if (false)'],
-    ['--yes covers a foreign snapshot', 'if (source.isForeign)', 'if (false)'],
+    ['--yes covers a foreign snapshot', '...(source.isForeign ?', '...(false ?'],
     ['--yes covers a loss while a member is down', 'isHealthy(quorum, hosts) &&', ''],
     ['--yes covers a loss during an alarm', ' && quorum.alarm === null', ''],
     ['--yes covers a loss while a host is left out', 'return isComplete &&', 'return'],
@@ -76,48 +86,28 @@ export const repairBugs = [
   ]),
   ...inFile('membership', [
     ['a reinstalled host counts as a member', 'hasLeft(host, hosts));', 'false);'],
-    ['unused data does not tie its host to a cluster', ', host.unusedMembers]', ']'],
-    ['a reinstalled host counts as a member beside unused data', ' || other.unusedMembers.length > 1', ''],
-    ['data that was moved aside vouches for a reinstalled host', 'inPlace.length > 0', 'false'],
     ['an empty host joins two clusters', 'peersOf(host).length > 0)].map', 'true)].map'],
   ]),
-  ...inFile('undo', [
-    ['members are restarted beside one that is out of sight', 'unseen.length === 0 ||', 'true ||'],
-    ['a host that was emptied during an undo is restarted', 'host.installedId !== null &&', ''],
-  ]),
-  ...inFile('unused', [
-    ['unused data counts as that of the cluster', 'isComplete && term === 1', 'false'],
-    ['data counts as unused although lost members may have served it', ' && !mayHaveServed(observed, hosts)', ''],
-  ]),
-  ...inFile('moved-aside', [
-    ['a restore ignores the data behind one that may not have served', 'if (survivor === null)', 'if (true)'],
-    ['an undo passes over newer data that is corrupt', 'copy && lossOf(copy', 'copy?.isComplete && lossOf(copy'],
-  ]),
-  ...inFile('retired', [
-    ['a restore ignores the last copy, which a finished repair has left', 'if (survivor === null)', 'if (true)'],
-  ]),
-  ...inFile('stranded', [
-    ['staged data keeps a cluster stopped that was serving', '({ ...host, staged: [] })', 'host'],
-    ['older data than a rescued snapshot is restarted', 'return wasInService &&', 'return !isFile && wasInService &&'],
-  ]),
-  ...inFile('decide', [
-    ['a restart relies on a quorum that has crashed since the plan', "step.do === 'restart'", 'false'],
-    ['a restart relies on a lost quorum to vouch for unseen members', ', ...risksOfRestart(plan, recorded, state)', ''],
-  ]),
-  ...inFile('rescued', [
+  ...inFile('side-copies', [
+    ['a restore ignores a rescued snapshot', '[...saved, ', '['],
     [
-      'a restore ignores a rescued snapshot',
-      '!isIn([survivor, ...state.hosts.map((host) => host.data)], data)',
-      'false',
+      'a restore settles a copy even if its own data is lost',
+      'data?.isComplete && installedId === lastRestore.id',
+      'true',
     ],
+    ['a restore settles later copies', 'id > lastRestore.id || ', ''],
   ]),
   ...inFile('plan', [
     ['a confirmation fits any loss', 'JSON.stringify(facts)', "''"],
     ['a confirmation fits a new cluster with the old ID', '[data.clusterId, generation]', 'data.clusterId'],
   ]),
   ...inFile('reconcile', [
-    ['stopped members stay stopped', "if (typeof end === 'string')", 'if (true)'],
-    ['Ctrl-C leaves unused data in place', "done.at(-1)?.do === 'install'", 'false'],
-    ['a failed observation prevents the restart', "last?.step.do === 'stop'", 'false'],
+    ['stopped members stay stopped', "if (typeof end !== 'string')", 'if (false)'],
+    [
+      'a restart after a failure bypasses the invariants',
+      'state, pending: [] }) !== null',
+      'state, pending: [] }) === 0',
+    ],
+    ['a restart after a failure uses the confirmations of the repair', ' confirmed: [],', ''],
   ]),
 ];
