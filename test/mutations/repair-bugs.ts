@@ -95,6 +95,7 @@ export const repairBugs = [
       'data?.isComplete && installedId === lastRestore.id',
       'true',
     ],
+    ['a rescued snapshot stays settled after the restored data is lost', ' || !isIntact', ''],
     ['a restore settles later copies', 'id > lastRestore.id || ', ''],
   ]),
   ...inFile('plan', [

@@ -27,8 +27,6 @@ interface Common extends Invocation {
   readonly discards: ReadonlyMap<string, Discard>;
   /** What `--yes` does not cover. */
   readonly risks: readonly Risk[];
-  /** The files of the rescued snapshots that no longer count once it has finished. */
-  readonly settles: readonly string[];
 }
 
 export interface Discard extends Pick<HostState, 'directoryId' | 'generation'> {

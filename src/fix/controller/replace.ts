@@ -82,12 +82,9 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
   const leaving = [...named, ...vacatedHosts(goal, state)];
   const loss = losing.length > 0 ? riskOf(losing, quorum, request, state) : null;
   risks.unshift(...(loss ? [loss] : []), ...risksOfLowerRevision(leaving, quorum, loss, state));
-  const copies = quorum.data ? lastCopies(state, quorum.data) : [];
-  risks.push(...risksOfSideCopies(copies, quorum.clusterId, request));
+  if (quorum.data) risks.push(...risksOfSideCopies(lastCopies(state, quorum.data), quorum.clusterId, request));
   return {
     ...{ ...request, ...goal, kind: 'replace', discards, risks },
-    // A rescued snapshot that the quorum has continued may still become the last copy.
-    settles: state.rescued.flatMap((data) => (copies.some((copy) => copy.data === data) ? data.file : [])),
     summary: text.replace[named.every(hasJoined) ? 'resuming' : 'plan']({ members: named }),
     notes,
   };

@@ -69,7 +69,6 @@ export function planRestore(
     hosts: hosts.map(({ host }) => host),
     revision: revisionAfterRestore(highest),
     omittedCount: omitted.length || maxOf(hosts.map(({ lastRestore }) => lastRestore?.omittedCount ?? 0)),
-    settles: state.rescued.map(({ file }) => file),
     stopsQuorum: hosts.some(({ quorum }) => quorum !== null),
     summary: text.restore.plan({ hosts, source, keys: source.data.keys.size, revision: source.data.revision }),
     notes: [
@@ -169,7 +168,7 @@ export function resumedRestore(invocation: Invocation, origin: string, state: St
   const pending = unrestored({ id }, state);
   // Data that was saved or moved aside since then may be newer than what the user has agreed to discard.
   const isPassed = ({ lastMembers, sideCopies }: HostState): boolean =>
-    state.rescued.length > 0 ||
+    state.rescued.some(({ isSettled }) => !isSettled) ||
     sideCopies.some((each) => each.id > id) ||
     !!lastMembers?.members.some((member) => !lists([...hosts, ...restore.omitted], member));
   if (pending.some(isPassed)) return null;
@@ -197,7 +196,6 @@ export function resumedRestore(invocation: Invocation, origin: string, state: St
       ),
     ),
     omittedCount: restore.omitted.length,
-    settles: state.rescued.map(({ file }) => file),
     summary: text.restore.resuming,
   };
 }

@@ -18,7 +18,10 @@ export function isSettled(id: string, { lastRestore, journal }: HostState, hosts
 /** Those with writes that neither `survivor` nor any member has, the newest first. The writes of members have their own confirmation. */
 export function lastCopies({ hosts, rescued }: State, survivor: Copy | null): readonly SideCopy[] {
   const inPlace = hosts.flatMap(({ data }) => (data?.isComplete ? data : []));
-  const saved = rescued.map((data) => ({ place: data.file, id: '', data, isCurrent: true }));
+  const isIntact = hosts.some((host) => isSettled('', host, hosts));
+  const saved = rescued
+    .filter((each) => !each.isSettled || !isIntact)
+    .map((data) => ({ place: data.file, id: '', data, isCurrent: true }));
   return [...saved, ...hosts.flatMap(({ sideCopies }) => sideCopies).sort((a, b) => b.id.localeCompare(a.id))]
     .filter(({ data }) => data.keys.size > 0 || data.entries.size > 0)
     .filter((copy) => [...(survivor ? [survivor] : []), ...inPlace].every((other) => hasWritesBeyond(copy, other)));

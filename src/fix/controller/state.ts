@@ -10,8 +10,8 @@ export interface State {
   readonly quorums: readonly Quorum[];
   /** Listed members that are on none of the hosts, and accept connections. */
   readonly outsiders: readonly Outsider[];
-  /** Snapshots on this machine of members that ran on deleted files, until a repair has settled them. */
-  readonly rescued: readonly Copy[];
+  /** Snapshots on this machine of members that ran on deleted files. `isSettled` once a restore has asked about one. */
+  readonly rescued: readonly (Copy & { readonly isSettled: boolean })[];
 }
 
 /** The name and the peer URLs are those of its configuration. */

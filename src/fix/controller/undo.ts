@@ -74,7 +74,7 @@ function planAbandonment(invocation: Invocation, state: State): AbandonPlan {
   const unseen = [...new Set(members)].filter((member) => state.hosts.every(({ name }) => name !== member));
   const next = state.quorums.length > 0 ? `replace ${left.map(({ name }) => name).join(' ')}` : 'restore';
   return {
-    ...{ ...invocation, kind: 'abandon', discards: new Map(), settles: [] },
+    ...{ ...invocation, kind: 'abandon', discards: new Map() },
     risks: risksOfRestart(invocation, restarts, state),
     hosts: hosts.map(({ host }) => host),
     restarts: restarts.map(({ host }) => host),

@@ -33,7 +33,7 @@ export interface ObserverOptions {
   readonly members: readonly Member[];
   readonly compareHashes: () => Promise<HashVerdict>;
   readonly onProgress: (message: string) => void;
-  readonly rescued: readonly Copy[];
+  readonly rescued: State['rescued'];
 }
 
 type Beside = Pick<HostState, 'sideCopies' | 'hidden'>;

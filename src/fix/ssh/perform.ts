@@ -40,7 +40,7 @@ export async function perform(step: Step, plan: Plan, state: State, session: Ses
   const results = await Promise.allSettled(scripts.map(([host, lines]) => session.hosts.run(host, lines)));
   for (const result of results) if (result.status === 'rejected') throw result.reason;
   if (step.do === 'stage' && plan.kind === 'restore') await uploadNewCluster(plan, session);
-  if (step.do === 'finish') await settleRescued(plan.settles);
+  if (step.do === 'finish' && plan.kind === 'restore') await settleRescued(state.rescued);
   if (step.do === 'disarm') return disarm('CORRUPT', session.cluster);
   if (step.do === 'save')
     return saveCopy(step.hosts[0]!, session.survey.serverOn(step.hosts[0]!.host)!.snapshot(), session.onProgress);

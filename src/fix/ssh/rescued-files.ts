@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { valueOf } from '../../collect/settings.ts';
 import type { Site } from '../../collect/ssh/sites.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { type Copy, hasLoopbackUrl, sharesUrl } from '../controller/state.ts';
+import { type Copy, hasLoopbackUrl, sharesUrl, type State } from '../controller/state.ts';
 import type { RepairHosts } from './hosts.ts';
 import { readSnapshotFile } from './read-copy.ts';
 import { peerUrlsOn } from './survey.ts';
@@ -15,7 +15,7 @@ export interface RescueDirectory {
   readonly warn: (line: string) => void;
 }
 
-/** An empty file beside a snapshot that a finished repair has restored or discarded. */
+/** An empty file beside a snapshot that a finished restore has restored or discarded. */
 const settledSuffix = '.settled';
 
 /** Two repairs have the same ID if the clock of this machine is behind that of the last one. */
@@ -31,17 +31,17 @@ async function hostnameOf(hosts: RepairHosts, host: string): Promise<string> {
   return (await hosts.attempt(host, ['uname -n'])).output.replace(/[^\w.-]/g, '_');
 }
 
-/** The snapshots of these hosts that are not settled. */
-export async function readRescued({ directory, hosts, warn }: RescueDirectory): Promise<readonly Copy[]> {
+/** The snapshots of these hosts. */
+export async function readRescued({ directory, hosts, warn }: RescueDirectory): Promise<State['rescued']> {
   const names = (await readdir(directory)).sort();
-  const found: Copy[] = [];
-  for (const name of names.filter((each) => !names.includes(each + settledSuffix))) {
+  const found = [];
+  for (const name of names) {
     const [path, hostname] = [join(directory, name), /^rescued-\d+-\d+-(.*)\.db$/.exec(name)?.[1]];
     if (hostname === undefined) continue;
     const data = await readSnapshotFile(path).catch(() => warn(text.unreadableRescue({ path })));
     if (!data) continue;
     const matches = await Promise.all(hosts.sites.map((site) => isOfSite(data, hostname, site, hosts)));
-    if (matches.includes(true)) found.push(data);
+    if (matches.includes(true)) found.push({ ...data, isSettled: names.includes(name + settledSuffix) });
   }
   return found;
 }
@@ -53,6 +53,6 @@ async function isOfSite({ members }: Copy, hostname: string, site: Site, hosts: 
 }
 
 /** If that fails, the next repair only asks again. */
-export async function settleRescued(files: readonly string[]): Promise<void> {
-  await Promise.allSettled(files.map((file) => writeFile(file + settledSuffix, '')));
+export async function settleRescued(copies: readonly Copy[]): Promise<void> {
+  await Promise.allSettled(copies.map(({ file }) => writeFile(file + settledSuffix, '')));
 }

@@ -181,11 +181,13 @@ export function observe(model: Hosts, ssh: readonly Host[], request: Request, re
       cluster: isPartitioned ? null : { id: disk!.clusterId, members: disk!.members },
     }));
   const rescued = model.rescued.flatMap(({ file, disk, isSettled }) =>
-    !isSettled && listsAny(disk, ssh) ? { ...fileOf(disk), file } : [],
+    listsAny(disk, ssh) ? { ...fileOf(disk), file, isSettled } : [],
   );
   const withSideCopies = (state: HostState, i: number) => ({
     ...state,
-    sideCopies: readOn(ssh[i]!).filter((copy) => isSource(ssh[i]!, copy) || copy.isCurrent || !isSettled(copy.id, state, hosts)),
+    sideCopies: readOn(ssh[i]!).filter(
+      (copy) => isSource(ssh[i]!, copy) || copy.isCurrent || !isSettled(copy.id, state, hosts),
+    ),
   });
   return { hosts: hosts.map(withSideCopies), quorums, outsiders, rescued };
 }
@@ -200,7 +202,8 @@ export function rescue(model: Hosts, ssh: readonly Host[]) {
     const leader = model.leaderOf(host);
     const quorum = ssh.filter((each) => leader && model.leaderOf(each) === leader);
     const isOnDisk = leader && 2 * quorum.filter((each) => !each.isUnlinked).length >= quorum.length;
-    if (!isOnDisk) model.rescued.push({ file: `rescued-${model.rescued.length}.db`, disk: host.disk! });
+    if (!isOnDisk)
+      model.rescued.push({ file: `rescued-${model.rescued.length}.db`, disk: host.disk!, isSettled: false });
   }
 }
 
@@ -224,8 +227,8 @@ export function perform(model: Hosts, step: Step, plan: Plan): Refusal | null {
       for (const each of host.moved) each.isLatest = false;
     if (step.do === 'reset-unit') host.joins = false;
     if (step.do === 'finish') host.journal = null;
-    for (const each of step.do === 'finish' ? model.rescued : [])
-      if (plan.settles.includes(each.file)) each.isSettled = true;
+    for (const each of step.do === 'finish' && plan.kind === 'restore' ? model.rescued : [])
+      if (listsAny(each.disk, [host])) each.isSettled = true;
     if (step.do === 'stage' && plan.kind === 'restore') {
       const { writes, heartbeat, salvages } = diskOf(plan.source!);
       const past = { compactedRevision: plan.revision };

@@ -96,7 +96,7 @@ export class Hosts {
   /** Members with the same IDs but different histories have met. Real etcd then panics or mixes them, depending on timing. */
   isUnpredictable = false;
   /** The snapshots of deleted files on the operator's machine. */
-  readonly rescued: { file: string; disk: Disk; isSettled?: true }[] = [];
+  readonly rescued: { file: string; disk: Disk; isSettled: boolean }[] = [];
   readonly #restartsOnFailure: boolean;
   readonly #started = new Set<string>();
   #count = 0;

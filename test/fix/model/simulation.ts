@@ -337,11 +337,14 @@ export async function play(history: History, counts: Record<string, number>) {
 /** Rejects with the shortest history that breaks an invariant. Otherwise returns the counts of `play`. */
 export async function search(options: Pick<fc.Parameters, 'seed' | 'numRuns' | 'endOnFailure'>) {
   const counts: Record<string, number> = {};
-  await fc.assert(fc.asyncProperty(histories, (history) => play(history, counts)), {
-    ...options,
-    examples,
-    unbiased: true,
-    includeErrorInReport: true,
-  });
+  await fc.assert(
+    fc.asyncProperty(histories, (history) => play(history, counts)),
+    {
+      ...options,
+      examples,
+      unbiased: true,
+      includeErrorInReport: true,
+    },
+  );
   return counts;
 }
