@@ -92,7 +92,7 @@ export const repairBugs = [
     ['a restore ignores a rescued snapshot', '[...saved, ', '['],
     [
       'a restore settles a copy even if its own data is lost',
-      'data?.isComplete && installedId === lastRestore.id',
+      'installedId === lastRestore.id && data?.isComplete && data.term > 1',
       'true',
     ],
     ['a rescued snapshot stays settled after the restored data is lost', ' || !isIntact', ''],

@@ -9,10 +9,11 @@ import { fingerprintOf, lastWriteOf, lossOf } from './copies.ts';
 import { type Invocation, lossWord, type Risk } from './plan.ts';
 import type { Copy, HostState, SideCopy, State } from './state.ts';
 
-/** A finished restore has asked about the older copies on its hosts. They count again once its data is lost. Not for a current copy. */
-export function isSettled(id: string, { lastRestore, journal }: HostState, hosts: readonly HostState[]): boolean {
-  if (lastRestore === null || id > lastRestore.id || journal?.details?.id === lastRestore.id) return false;
-  return hosts.some(({ data, installedId }) => data?.isComplete && installedId === lastRestore.id);
+/** A restore whose data has served has asked about the older copies on its hosts. They count again once that data is lost. */
+export function isSettled(id: string, { lastRestore }: HostState, hosts: readonly HostState[]): boolean {
+  if (lastRestore === null || id > lastRestore.id) return false;
+  // The log of a restore is in term 1, and the first leader begins a new term.
+  return hosts.some(({ data, installedId }) => installedId === lastRestore.id && data?.isComplete && data.term > 1);
 }
 
 /** Those with writes that neither `survivor` nor any member has, the newest first. The writes of members have their own confirmation. */
