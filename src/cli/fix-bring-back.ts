@@ -15,7 +15,8 @@ import { WriteQuota } from '../fix/bring-back/quota.ts';
 import { Recovery } from '../fix/bring-back/recovery.ts';
 import { demandSameCluster, historyOf } from '../fix/bring-back/sources.ts';
 import { failureOf } from '../fix/fixed-cluster.ts';
-import { afterChange, demandAccess, demandKnownVersions, demandMajority, refused } from '../fix/procedure.ts';
+import { afterChange, demandAccess, demandKnownVersions, demandMajority } from '../fix/procedure.ts';
+import { refuse } from '../fix/refusal.ts';
 import { findBackup } from '../fix/saved-cluster.ts';
 import { printable, textTable } from '../report/text.ts';
 import { clusterFrom } from './fix-cluster.ts';
@@ -68,7 +69,7 @@ export async function bringBackCommand(request: Request, interrupts: Interrupts)
     return code === ExitCode.pass && isMissed && flags.has('yes') ? ExitCode.fail : code;
   } catch (thrown) {
     throw isCompaction(thrown)
-      ? refused('the requested revision has just been compacted', 'use --from SNAPSHOT')
+      ? refuse('not-in-history', { reason: 'the requested revision has just been compacted' })
       : failureOf(thrown);
   } finally {
     progress.clear();

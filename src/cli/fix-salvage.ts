@@ -7,7 +7,7 @@ import { shellLine } from '../base/shell-line.ts';
 import { checkFolderOf } from '../bench/result/run-directory.ts';
 import { dataDirectoryAt } from '../collect/directories.ts';
 import { prefixOf, shownPrefix } from '../collect/prefix-tallies.ts';
-import { refused } from '../fix/procedure.ts';
+import { refuse } from '../fix/refusal.ts';
 import { isInDataDirectory, withSalvage } from '../fix/salvage-directory.ts';
 import { writeAtomically } from '../fix/saved-copy.ts';
 import { tableLines } from '../report/answer-text.ts';
@@ -28,16 +28,16 @@ export async function fixSalvage(path: string, flags: TypedFlags, interrupts: In
   const directory = dataDirectoryAt(path) ?? path;
   const out = flags.text('out');
   const includesDeleted = flags.has('include-deleted');
-  if (out === null) throw refused(text.noOutput, text.outputRemedy);
-  if (await lstat(out).catch(() => null)) throw refused(text.exists({ out }), text.outputRemedy);
+  if (out === null) throw refuse('bad-output', { reason: text.noOutput });
+  if (await lstat(out).catch(() => null)) throw refuse('bad-output', { reason: text.exists({ out }) });
   if (await isInDataDirectory(out, directory, flags.text('wal-dir')))
-    throw refused(text.inside({ out }), text.outputRemedy);
+    throw refuse('bad-output', { reason: text.inside({ out }) });
   await checkFolderOf(out);
   const progress = new Progress();
   progress.status(text.reading({ directory }));
   const result = await withSalvage(directory, flags.text('wal-dir'), async (found) => {
-    if (found.keys.length === 0) throw refused(text.nothing({ directory }), text.nothingRemedy);
-    if (found.authentication === 'unknown' && !flags.has('without-auth')) throw refused(text.noAuth, text.noAuthRemedy);
+    if (found.keys.length === 0) throw refuse('nothing-to-salvage', { directory });
+    if (found.authentication === 'unknown' && !flags.has('without-auth')) throw refuse('users-lost');
     interrupts.watch();
     const onProgress = (bytes: number): void => {
       if (interrupts.stop.aborted) throw interrupted();
@@ -48,7 +48,7 @@ export async function fixSalvage(path: string, flags: TypedFlags, interrupts: In
     } catch (thrown) {
       throw thrown instanceof Failure
         ? thrown
-        : refused(text.unwritable({ out, reason: systemReason(thrown) }), text.outputRemedy);
+        : refuse('bad-output', { reason: text.unwritable({ out, reason: systemReason(thrown) }) });
     } finally {
       interrupts.release();
     }

@@ -21,7 +21,8 @@ import { quorumStateOf } from '../collect/member-state.ts';
 import { text } from '../troubles/text/fix.gen.ts';
 import type { FixedCluster } from './fixed-cluster.ts';
 import { addMember, awaitHand, moveLeader, promoteMember, removeMember } from './member-steps.ts';
-import { blocked, demandMajority, refused, type StepContext, stuck } from './procedure.ts';
+import { blocked, demandMajority, type StepContext, stuck } from './procedure.ts';
+import { refuse } from './refusal.ts';
 import { saveCopy } from './saved-copy.ts';
 import { awaitUpgrade } from './upgrade-step.ts';
 
@@ -70,7 +71,7 @@ async function checkPreconditions(
     const flags = each.confirmations
       .map((answer) => text.confirmFlag({ answer, condition: confirmations[answer] }))
       .reduce((first, second) => text.confirmFlags({ first, second }));
-    throw refused(text.unconfirmed(each), text.unconfirmedRemedy({ flags }));
+    throw refuse('needs-confirmation', { ...each, flags });
   }
   return null;
 }

@@ -18,7 +18,8 @@ import { PageCheck } from '../collect/page-check.ts';
 import { peerListAt, revisionAtPeer } from '../collect/peer-port.ts';
 import { type Answer, type Place, ServerCalls } from '../collect/server-calls.ts';
 import { text } from '../troubles/text/fix.gen.ts';
-import { onlyRoot, refused, stuck } from './procedure.ts';
+import { onlyRoot, stuck } from './procedure.ts';
+import { refuse } from './refusal.ts';
 import { pageStateOf } from './saved-copy.ts';
 
 /** After a defragmentation, a member has to apply the Raft entries that it missed. */
@@ -88,9 +89,7 @@ export class FixedCluster {
   /** Throws a Failure if a voter that the quorum needs was found to have a corrupt page. */
   demandIntactPages({ members }: ClusterEvidence): void {
     const corrupt = members.filter(({ id }) => this.#pages.stateOf(id) === 'corrupt');
-    if (corrupt.length === 0) return;
-    const remedy = members.length === 1 ? text.cluster.corruptSoleRemedy : text.cluster.corruptPageRemedy({ corrupt });
-    throw refused(text.cluster.corruptPage({ corrupt }), remedy);
+    if (corrupt.length > 0) throw refuse(members.length === 1 ? 'sole-member-corrupt' : 'corrupt-page', { corrupt });
   }
 
   /** The same, after a check of those that `look` has not hashed because they are large or alone. */

@@ -7,7 +7,8 @@ import { bytesOf, copyFiles, type DataFile, filesOf } from '../collect/data-file
 import { roomUnder } from '../metrics/disk-room.ts';
 import { commitWholeLog, readWholeLog } from '../wal/whole-log.ts';
 import { text } from '../troubles/text/restore.gen.ts';
-import { refused, stuck } from './procedure.ts';
+import { stuck } from './procedure.ts';
+import { refuse } from './refusal.ts';
 
 export interface ForcedCopy {
   readonly directory: string;
@@ -24,8 +25,7 @@ export async function planCopy(directory: string, to: string): Promise<ForcedCop
   const copy = { directory, files: await filesOf(directory), to };
   const [neededBytes, room] = [bytesOf(copy) + spareBytes, await roomUnder(to)];
   if (room === null || room.freeBytes >= neededBytes) return copy;
-  const why = text.copy.noSpace({ directory, neededBytes, target: room.directory, freeBytes: room.freeBytes });
-  throw refused(why, text.copy.noSpaceRemedy);
+  throw refuse('no-space-for-copy', { directory, neededBytes, target: room.directory, freeBytes: room.freeBytes });
 }
 
 /** It has another name until it is complete and synced. False if it was interrupted: then nothing is left. */

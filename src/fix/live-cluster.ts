@@ -10,9 +10,8 @@ import { localHost } from '../collect/host.ts';
 import { hasMajority } from '../collect/member-state.ts';
 import { endpointsOf } from '../collect/metrics-routes.ts';
 import { probeUrl } from '../collect/network/url-fault.ts';
-import { text } from '../troubles/text/restore.gen.ts';
 import { otherClusterWord } from './controller/plan.ts';
-import { refused } from './procedure.ts';
+import { refuse } from './refusal.ts';
 import type { SavedCluster } from './saved-cluster.ts';
 
 export interface LiveCluster {
@@ -70,18 +69,18 @@ export async function demandRestorable(source: Source, live: LiveCluster): Promi
   if (await isStopped(voters, live)) return;
   const known = voters.filter((voter) => live.voters?.some((each) => sharePeerUrl(voter, each)) ?? true);
   if (voters.length > 0 && known.length === 0 && !live.confirmed.includes(otherClusterWord))
-    throw refused(text.live.foreign({ path, voters }), text.live.foreignRemedy);
+    throw refuse('foreign-snapshot', { path, voters });
   if (mayLoseWrites(source, live) && !live.confirmed.includes('data-loss')) throw refusalOfLoss(source, live);
   if (hasOwnList || live.voters === null || (known.length === voters.length && known.length === live.voters.length))
     return;
   const flag = shellLine([`--initial-cluster=${clusterList(live.voters)}`]);
-  throw refused(text.live.otherMembers({ path }), text.live.otherMembersRemedy({ flag }));
+  throw refuse('members-changed', { path, flag });
 }
 
 /** Members that start on old data can outvote those that run, or form a second cluster beside them. */
 export async function demandStartable(path: string, members: readonly Advertised[], live: LiveCluster): Promise<void> {
   if (isEmpty(live) || live.confirmed.includes('data-loss') || (await isStopped(members, live))) return;
-  throw refused(text.live.running({ path, responds: live.voters !== null }), text.live.runningRemedy);
+  throw refuse('still-running', { path, responds: live.voters !== null });
 }
 
 type Advertised = Pick<MemberEvidence, 'clientUrls'>;
@@ -114,9 +113,8 @@ function isEmpty({ revision }: LiveCluster): boolean {
 }
 
 function refusalOfLoss({ path, revision }: Source, live: LiveCluster): Failure {
-  const { newer, repairRemedy, recoverRemedy, unproven, unprovenRemedy } = text.live;
-  if (live.isHealthy || live.revision <= revision) return refused(unproven({ path }), unprovenRemedy);
-  return refused(newer({ path, own: revision, ...live }), live.hasQuorum ? repairRemedy : recoverRemedy(live));
+  if (live.isHealthy || live.revision <= revision) return refuse('writes-not-compared', { path });
+  return refuse(live.hasQuorum ? 'cluster-is-newer' : 'member-is-newer', { path, own: revision, ...live });
 }
 
 export function revisionsBehind(revision: number, live: LiveCluster | null | undefined): number {

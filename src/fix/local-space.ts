@@ -1,8 +1,7 @@
 /** bench may run on the host of a member. etcd exits if its disk fills up even for a moment, so no copy may take the last of it. */
 import { statfs } from 'node:fs/promises';
 import { systemCodeOf } from '../base/failure.ts';
-import { text } from '../troubles/text/fix.gen.ts';
-import { refused } from './procedure.ts';
+import { refuse } from './refusal.ts';
 
 /** For a few WAL segments of 64 MB, and for the growth of the database. */
 const reserveBytesMax = 256 * 2 ** 20;
@@ -12,14 +11,13 @@ const checkEveryBytes = 4 * 2 ** 20;
 export async function demandLocalSpace(directory: string, bytes: number): Promise<void> {
   const { bavail, blocks, bsize } = await statfs(directory);
   const reserveBytes = Math.min(reserveBytesMax, (blocks * bsize) / 2);
-  if (bavail * bsize - bytes < reserveBytes)
-    throw refused(text.noLocalSpace({ directory, reserveBytes }), text.noLocalSpaceRemedy);
+  if (bavail * bsize - bytes < reserveBytes) throw refuse('local-disk-full', { directory, reserveBytes });
 }
 
 /** For a write that has no reserve, or that another process has overtaken. */
 export function rethrowAsNoSpace(directory: string, thrown: unknown): never {
   if (systemCodeOf(thrown) !== 'ENOSPC' && systemCodeOf(thrown) !== 'EDQUOT') throw thrown;
-  throw refused(text.noLocalSpace({ directory, reserveBytes: null }), text.noLocalSpaceRemedy);
+  throw refuse('local-disk-full', { directory });
 }
 
 /** Passes on the chunks of a file in `directory` for as long as they fit. */

@@ -9,9 +9,8 @@ import { lastOf, writesAfter } from '../checks/directories/logs.ts';
 import { apartWords, faultOf, labelOf } from '../checks/directories/words.ts';
 import { revisionOf } from '../collect/backup.ts';
 import type { DirectoryEvidence } from '../collect/directories.ts';
-import { text } from '../troubles/text/restore.gen.ts';
 import { lossOf } from './controller/copies.ts';
-import { refused } from './procedure.ts';
+import { refuse } from './refusal.ts';
 import { withSalvage } from './salvage-directory.ts';
 import { sha256Of } from './saved-copy.ts';
 import { readSnapshotFile, walIn } from './ssh/read-copy.ts';
@@ -43,11 +42,10 @@ export async function demandNewest(
   const label = (each: DirectoryEvidence): string => labelOf(directories, each);
   if (renamed.length > 0) throw refusalForRenamed(renamed, ahead.map(label));
   if (ahead.length > 0) {
-    const { corruptAhead, corruptAheadRemedy } = text.directories;
     const first = ahead.find(({ log }) => log.value) ?? ahead[0]!;
     const command = shellLine(['bench', 'fix', 'salvage', first.path, '--out', 'salvaged.db']);
     const others = ahead.filter((each) => each !== first).map(label);
-    throw refused(corruptAhead({ label: label(first), others }), corruptAheadRemedy({ command, others }));
+    throw refuse('corrupt-but-newer', { label: label(first), others, command });
   }
   return directories.filter((each) => !unread.includes(each));
 }
@@ -70,7 +68,7 @@ async function demandOneHistory(
     const loss = copy && (copy.index <= chosen.index ? lossOf(copy, chosen) : lossOf(chosen, copy));
     if (!loss?.isCertain) continue;
     const reason = apartWords(directories, { is: 'apart', why: 'histories', two: [best, other] });
-    throw refused(reason, text.directories.divergedRemedy);
+    throw refuse('directories-diverged', { reason });
   }
   return unread;
 }
@@ -128,10 +126,7 @@ async function newerCopiesIn(directory: string, revision: number, index: number)
 }
 
 function refusalForRenamed(copies: readonly RenamedCopy[], corrupt: readonly string[]): Failure {
-  const { copyAhead, copyAheadRemedy, copyUnread, copyUnreadRemedy } = text.directories;
   const [first, ...rest] = copies.toSorted((a, b) => b.revision - a.revision);
   const facts = { file: first!.file, others: [...rest.map(({ file }) => file), ...corrupt] };
-  return first!.revision > 0
-    ? refused(copyAhead(facts), copyAheadRemedy)
-    : refused(copyUnread(facts), copyUnreadRemedy);
+  return refuse(first!.revision > 0 ? 'newer-copy' : 'unread-copy', facts);
 }

@@ -8,8 +8,6 @@ import type { Blocker, Unknown } from '../checks/repairs/preconditions.ts';
 import type { RepairStep } from '../checks/repairs/repair.ts';
 import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import { quorumStateOf } from '../collect/member-state.ts';
-import { text } from '../troubles/text/fix.gen.ts';
-import { text as newerText } from '../troubles/text/newer-version.gen.ts';
 import type { FixedCluster } from './fixed-cluster.ts';
 import { refuse, Refused } from './refusal.ts';
 import type { RepairHosts } from './ssh/hosts.ts';
@@ -50,8 +48,19 @@ export function refused(why: string, remedy: string): Failure {
   return new Failure('FIX_REFUSED', why, { exitCode: ExitCode.usage, remedy });
 }
 
-export function blocked({ reason, remedy }: Blocker): Failure {
-  return refused(reason, text.blockedRemedy({ remedy }));
+const blockerIds = {
+  'spare-voter': 'no-spare-voter',
+  successor: 'successor-down',
+  'learner-limit': 'too-many-learners',
+  forced: 'forced-member',
+  'caught-up': 'member-behind',
+  'no-snapshot': 'backup-running',
+  'disk-space': 'no-defrag-space',
+} as const;
+
+/** The refusal for a precondition that `bench check` evaluates too. */
+export function blocked(blocker: Blocker): Refused {
+  return refuse(blockerIds[blocker.id], blocker);
 }
 
 /** A step did not reach its goal. */
@@ -77,19 +86,18 @@ export function demandAccess({ members }: ClusterEvidence): void {
   const withheld = members.find(({ status }) => status.code === 'password-withheld')?.status.missing;
   if (!withheld) return;
   const urls = members.flatMap(({ endpoint }) => endpoint ?? []);
-  throw refused(withheld, text.withheldRemedy({ urls: urls.join(',') }));
+  throw refuse('password-withheld', { reason: withheld, urls: urls.join(',') });
 }
 
 /** Throws a Failure for an etcd that is newer than bench knows: no test has run the procedures on it. */
 export function demandKnownVersions(versions: readonly MaybeVersion[]): void {
   const fact = describeNewer(versions);
-  if (fact !== null) throw refused(newerText.refusal({ fact }), newerText.refusalRemedy);
+  if (fact !== null) throw refuse('version-too-new', { fact });
 }
 
 /** Throws a Failure unless the cluster has a quorum and a leader. */
 export function demandMajority(evidence: ClusterEvidence): void {
   const { voters, alive, majority, leader } = quorumStateOf(evidence);
   if (leader !== null && alive.length >= majority) return;
-  const why = text.noQuorum({ alive: alive.length, voters: voters.length, hasLeader: leader !== null });
-  throw refused(why, text.noQuorumRemedy);
+  throw refuse('no-leader', { alive: alive.length, voters: voters.length, hasLeader: leader !== null });
 }

@@ -9,7 +9,8 @@ import { memberState } from '../collect/member-state.ts';
 import { unseen } from '../collect/seen.ts';
 import { text } from '../troubles/text/fix-replace.gen.ts';
 import { text as repairs } from '../troubles/text/repairs.gen.ts';
-import { demandMajority, type Procedure, refused } from './procedure.ts';
+import { demandMajority, type Procedure } from './procedure.ts';
+import { refuse } from './refusal.ts';
 import { demandReplaceable } from './replaceable.ts';
 
 /**
@@ -63,8 +64,8 @@ export function demandStoppedMovers(evidence: ClusterEvidence, targets: readonly
   if (member === undefined) return;
   demandReplaceable(evidence, [member]);
   const { id, name, ownName, peerUrls } = targets.find((each) => each.id === member.id)!;
-  const why = text.moved({ member: name, actual: member.peerUrls, peerUrls });
-  throw refused(why, text.movedRemedy({ id, name: ownName ?? name, leads: member.status.value!.leaderId === id }));
+  const [actual, leads] = [member.peerUrls, member.status.value!.leaderId === id];
+  throw refuse('running-elsewhere', { member: name, actual, peerUrls, id, name: ownName ?? name, leads });
 }
 
 /** A stand-in for a member that is not in the member list. */
@@ -85,7 +86,7 @@ export function findTargets(
   wanted: readonly string[],
   peerUrls: readonly string[],
 ): readonly MemberEvidence[] {
-  if (peerUrls.length > 0 && wanted.length > 1) throw refused(text.severalUrls, text.severalUrlsRemedy);
+  if (peerUrls.length > 0 && wanted.length > 1) throw refuse('ambiguous-peer-urls');
   const targets = wanted.map((word) => {
     const [, name, url] = /^(.*?)=(\w+:\/\/.*)$/.exec(word) ?? [];
     if (name === undefined || url === undefined) return targetFor(evidence, word, peerUrls);
@@ -94,15 +95,14 @@ export function findTargets(
   const isTwice = (target: MemberEvidence, at: number): boolean =>
     !isRemoved(target) && targets.findIndex(({ id }) => id === target.id) !== at;
   const twice = targets.find(isTwice);
-  if (twice !== undefined) throw refused(text.twice({ member: twice }), text.twiceRemedy);
+  if (twice !== undefined) throw refuse('duplicate-member', { member: twice });
   return targets;
 }
 
 function targetFor(evidence: ClusterEvidence, wanted: string, peerUrls: readonly string[]): MemberEvidence {
   const member = findMember(evidence, wanted, peerUrls);
   if (member === null && peerUrls.length > 0) return removedMember(wanted, peerUrls);
-  if (member === null)
-    throw refused(text.unknown({ wanted, members: evidence.members }), text.unknownRemedy({ wanted }));
+  if (member === null) throw refuse('unknown-member', { wanted, members: evidence.members });
   const [shown, name] = member.clientUrls.length > 0 ? [member.name, member.ownName ?? member.name] : [wanted, wanted];
   const hasMoved = peerUrls.length > 0 && !hasOneOf(member, peerUrls);
   return { ...member, name: shown, ownName: name, peerUrls: hasMoved ? peerUrls : member.peerUrls };
@@ -113,10 +113,10 @@ function findMember({ members }: ClusterEvidence, wanted: string, peerUrls: read
   const named = members.filter(({ name, ownName, id }) => [name, ownName, id].includes(wanted));
   const [found, other] = members.filter((each) => hasOneOf(each, [wanted, ...peerUrls]));
   if (found?.clientUrls.length && named.length > 0 && !named.includes(found))
-    throw refused(text.otherUrl({ wanted, found }), text.otherUrlRemedy({ wanted }));
+    throw refuse('peer-url-taken', { wanted, found });
   if (found !== undefined && other === undefined) return found;
   const ids = named.map(({ id, peerUrls: [url] }) => `${id} (${url ?? ''})`);
-  if (ids.length > 1) throw refused(text.ambiguous({ count: ids.length, wanted }), text.ambiguousRemedy({ ids }));
+  if (ids.length > 1) throw refuse('ambiguous-member', { count: ids.length, wanted, ids });
   const nameless = members.filter(({ clientUrls }) => clientUrls.length === 0);
   return named[0] ?? (peerUrls.length === 0 && nameless.length === 1 ? nameless[0]! : null);
 }

@@ -9,7 +9,7 @@ import { restartedPeers } from '../checks/view/restarted-peers.ts';
 import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
 import { memberState, quorumStateOf } from '../collect/member-state.ts';
 import { text } from '../troubles/text/fix-replace.gen.ts';
-import { refused } from './procedure.ts';
+import { refuse } from './refusal.ts';
 
 /** Throws a Failure unless the other members are connected, form a quorum, and have the right data. Unlisted targets are only added. */
 export function demandReplaceable(evidence: ClusterEvidence, targets: readonly MemberEvidence[]): void {
@@ -23,18 +23,13 @@ function demandOthers(evidence: ClusterEvidence, members: readonly MemberEvidenc
   const { voters, alive } = quorumStateOf(evidence);
   const down = awayBeside(evidence, members);
   const partitioned = down.filter((each) => alive.includes(each));
-  if (partitioned.length > 0) throw refused(text.partitioned({ partitioned }), text.partitionedRemedy({ partitioned }));
+  if (partitioned.length > 0) throw refuse('voters-partitioned', { partitioned });
   const warning = down.some((each) => restartedPeers(evidence, each).length > 0) ? text.othersRestarted : null;
-  if (down.length > 0)
-    throw refused(
-      text.othersDown({ down: whoWords(down), count: down.length }),
-      text.othersDownRemedy({ down, warning }),
-    );
+  if (down.length > 0) throw refuse('voters-down', { who: whoWords(down), down, warning });
   const member = members.find((each) => alive.includes(each));
   // Learners among the targets become voters before a running member is removed.
   if (member === undefined || new Set([...voters, ...members]).size > 2) return;
-  if (voters.length === 1) throw refused(text.onlyMember({ member }), text.onlyMemberRemedy);
-  throw refused(text.twoMembers({ member }), text.twoMembersRemedy);
+  throw refuse(voters.length === 1 ? 'sole-member' : 'two-members', { member });
 }
 
 /** bench must still reach the cluster after the removal. */
@@ -42,16 +37,16 @@ function demandEndpoint(evidence: ClusterEvidence, members: readonly MemberEvide
   const only = members.find((member) => isOnlyEndpoint(evidence, member));
   if (only === undefined) return;
   const other = quorumStateOf(evidence).alive.find((each) => !members.includes(each));
-  throw refused(text.onlyEndpoint({ member: only }), text.onlyEndpointRemedy({ other: other?.clientUrls[0] ?? other }));
+  throw refuse('only-endpoint', { member: only, other: other?.clientUrls[0] ?? other });
 }
 
 function demandData(evidence: ClusterEvidence, members: readonly MemberEvidence[]): void {
   const { agreeing, odd, differing } = compareData(evidence);
-  if (odd.length === 0 && differing.length > 0) throw refused(differenceWords(evidence), text.undecidedRemedy);
+  if (odd.length === 0 && differing.length > 0) throw refuse('no-data-majority', { reason: differenceWords(evidence) });
   const hidden = members.find(
     (member) => !member.isLearner && memberState(member, evidence) === 'unreached' && !agreeing.includes(member),
   );
-  if (hidden !== undefined) throw refused(text.unreachable({ member: hidden }), text.unreachableRemedy({ itsData }));
+  if (hidden !== undefined) throw refuse('member-unreachable', { member: hidden, itsData });
   const left = odd.filter((each) => !members.includes(each));
-  if (left.length > 0) throw refused(text.diverged({ members: left }), text.divergedRemedy({ members: left }));
+  if (left.length > 0) throw refuse('member-diverged', { members: left });
 }

@@ -30,7 +30,8 @@ import { text } from '../troubles/text/restore.gen.ts';
 import { type ForcedCopy, planCopy } from './forced-copy.ts';
 import { demandRestorable, demandStartable, revisionsBehind } from './live-cluster.ts';
 import { checksumsOf, databaseOf, demandNewest } from './newer-data.ts';
-import { demandKnownVersions, refused } from './procedure.ts';
+import { demandKnownVersions } from './procedure.ts';
+import { refuse } from './refusal.ts';
 import { restoreInstructions, type RestoreRequest, timeOf, typedMembers } from './restore.ts';
 import { stepsByDistribution } from './restore-steps.ts';
 import { savedCluster } from './saved-cluster.ts';
@@ -58,10 +59,10 @@ export async function wayBack(paths: readonly string[], request: Request): Promi
   demandKnownVersions(directories.map(({ database }) => database.value?.storageVersion));
   const choice = choose(directories);
   const { way } = choice;
-  if (way.is === 'apart') throw refused(apartWords(directories, way), text.directories.divergedRemedy);
+  if (way.is === 'apart') throw refuse('directories-diverged', { reason: apartWords(directories, way) });
   if (way.is === 'none') {
     const faults = directories.map((each) => text.unusable({ file: each.path, reason: faultOf(each)! }));
-    throw refused(faults.join('. '), text.directories.corruptRemedy);
+    throw refuse('directories-corrupt', { reason: faults.join('. ') });
   }
   const compared = request.acceptsLoss ? directories : await demandNewest(directories, choice, way.best);
   const found = { ...choice, directories, compared };
@@ -74,7 +75,7 @@ export async function wayBack(paths: readonly string[], request: Request): Promi
   const needsWal = lackOf(way.best, way.best, true) !== null || way.best.database.value.hasCorruptMeta === true;
   // If the WAL has no more than the database, a restore of that loses nothing, and needs no copy.
   if (!needsWal && (way.is === 'force' || directories.length === 1)) return fromDatabase(found, way.best, request);
-  if (running !== undefined) throw refused(text.directories.inUse(running), text.directories.inUseRemedy);
+  if (running !== undefined) throw refuse('directory-in-use', running);
   return fromLog(found, way.best, request);
 }
 

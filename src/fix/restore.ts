@@ -13,7 +13,8 @@ import { isLocked } from '../collect/data-files.ts';
 import { dataDirectoryAt } from '../collect/directories.ts';
 import { text } from '../troubles/text/restore.gen.ts';
 import { demandRestorable, type LiveCluster, revisionsBehind } from './live-cluster.ts';
-import { demandKnownVersions, refused } from './procedure.ts';
+import { demandKnownVersions } from './procedure.ts';
+import { refuse } from './refusal.ts';
 import { type Restore, stepsByDistribution } from './restore-steps.ts';
 import { findBackup, type SavedCluster, savedCluster } from './saved-cluster.ts';
 import { sha256Of } from './saved-copy.ts';
@@ -94,11 +95,10 @@ export async function restorableBackup(path: string): Promise<BackupEvidence> {
   const backup = await findBackup(path);
   demandKnownVersions([backup.storageVersion]);
   const { file, keys } = backup;
-  const unusable = (reason: string, remedy: string): Error => refused(text.unusable({ file, reason }), remedy);
-  if (backup.damage !== null) throw unusable(backup.damage, text.useSnapshot);
-  if (keys === 0) throw unusable(text.empty, text.emptyRemedy);
+  if (backup.damage !== null) throw refuse('snapshot-corrupt', { file, reason: backup.damage });
+  if (keys === 0) throw refuse('snapshot-empty', { file });
   if (backup.packing !== null)
-    throw unusable(text.packed, text.packedRemedy({ unpack: unpackCommands(backup)[0] ?? text.unpack }));
+    throw refuse('snapshot-compressed', { file, unpack: unpackCommands(backup)[0] ?? text.unpack });
   if (file !== path) await demandHighestRevision(backup, path);
   return backup;
 }
@@ -107,17 +107,13 @@ export async function restorableBackup(path: string): Promise<BackupEvidence> {
 async function demandHighestRevision({ file, revision }: BackupEvidence, folder: string): Promise<void> {
   // The database of a running or corrupt member may be newer too.
   if (dataDirectoryAt(folder) !== null && !(await isBareDirectory(folder)))
-    throw refused(
-      text.snapshotInDirectory({ folder, file }),
-      text.snapshotInDirectoryRemedy({ member: join(folder, 'member') }),
-    );
+    throw refuse('ambiguous-directory', { folder, file, member: join(folder, 'member') });
   const highest = { other: file, otherRevision: revision ?? 0 };
   for (const other of (await filesByAge(folder)).filter((each) => !each.endsWith('.part'))) {
     const otherRevision = await revisionOf(other);
     if (otherRevision > highest.otherRevision) Object.assign(highest, { other, otherRevision });
   }
-  if (highest.other !== file)
-    throw refused(text.notHighest({ ...highest, file, revision: revision ?? 0 }), text.notHighestRemedy);
+  if (highest.other !== file) throw refuse('ambiguous-snapshot', { ...highest, file, revision: revision ?? 0 });
 }
 
 /** For names of folders and clusters. */
@@ -139,7 +135,7 @@ function knownMembers(file: string, { voters, learners, missing, isVoteKnown }: 
   const unknown = Array.from({ length: Math.max(missing, known.length === 0 ? 1 : 0) }, () => `${unnamed}=URL`);
   const list = [...known, ...unknown].join(',');
   const command = shellLine(['bench', 'fix', 'restore', file, `--initial-cluster=${list}`]);
-  throw refused(text.unknownMembers({ file }), text.unknownMembersRemedy({ command }));
+  throw refuse('no-member-list', { file, command });
 }
 
 export function typedMembers(list: string): readonly NamedMember[] {
@@ -147,7 +143,7 @@ export function typedMembers(list: string): readonly NamedMember[] {
   for (const part of list.split(',')) {
     const [, name = '', url = ''] = /^([^=]+)=(https?:\/\/[^/\s]+:\d+)\/?$/.exec(part.trim()) ?? [];
     if (url === '' || /^NAME(-\d+)?$/.test(name) || [...urls.values()].flat().includes(url))
-      throw refused(text.badMember({ entry: part }), text.badMemberRemedy);
+      throw refuse('bad-initial-cluster', { entry: part });
     urls.set(name, [...(urls.get(name) ?? []), url]);
   }
   return [...urls].map(([name, peerUrls]) => ({ name, peerUrls }));

@@ -6,7 +6,8 @@ import { quorumStateOf } from '../collect/member-state.ts';
 import { text } from '../troubles/text/fix-replace.gen.ts';
 import { lists } from './controller/state.ts';
 import type { FixedCluster } from './fixed-cluster.ts';
-import { demandMajority, refused } from './procedure.ts';
+import { demandMajority } from './procedure.ts';
+import { refuse } from './refusal.ts';
 
 const hashMsMax = 30_000;
 
@@ -29,7 +30,7 @@ export async function examineTargets(
     const isForeign = peer?.isOfOtherCluster && (peer.members.length > 1 || !isListedThere);
     // `--force-new-cluster` keeps the cluster ID, and the members that it has dropped may still have a quorum.
     const hasOwnPeers = !isListedThere && peer?.members.some((each) => !lists([member, ...evidence.members], each));
-    if (isForeign || hasOwnPeers) throw refused(text.foreign(member), text.foreignRemedy);
+    if (isForeign || hasOwnPeers) throw refuse('foreign-peer', member);
 
     const own = (outsider?.status ?? listed?.status.value)?.revision ?? peer?.revision ?? null;
     // Read afterwards, so that a follower is not ahead merely because clients write.
@@ -42,7 +43,7 @@ export async function examineTargets(
     else if (own > revision) reason = text.ahead({ member, own, revision });
     else if (listed && (await hasOwnHistory(listed, evidence, cluster))) reason = text.ownHistory({ member, own });
     else continue;
-    if (!confirmed.includes('data-loss')) throw refused(reason, text.ownWritesRemedy({ member }));
+    if (!confirmed.includes('data-loss')) throw refuse('member-has-writes', { reason, member });
     notes.push(text.confirmed({ reason }));
   }
   return unseen.length > 0 ? [text.unseenData({ unseen }), ...notes] : notes;

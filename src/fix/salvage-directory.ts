@@ -5,8 +5,8 @@ import { systemCodeOf, systemReason } from '../base/failure.ts';
 import { isHeld } from '../collect/data-files.ts';
 import { type DirectoryEvidence, gatherDirectory } from '../collect/directories.ts';
 import { type Salvage, salvage } from '../salvage/salvage.ts';
-import { text } from '../troubles/text/salvage.gen.ts';
-import { demandKnownVersions, refused } from './procedure.ts';
+import { demandKnownVersions } from './procedure.ts';
+import { refuse } from './refusal.ts';
 
 /** The database stays open during `use`. `checked` saves a second check of the directory. */
 export async function withSalvage<T>(
@@ -17,13 +17,13 @@ export async function withSalvage<T>(
 ): Promise<T> {
   const unreadable = (thrown: unknown): never => {
     if (systemCodeOf(thrown) === null) throw thrown;
-    throw refused(text.unreadable({ directory, reason: systemReason(thrown) }), text.unreadableRemedy);
+    throw refuse('directory-unreadable', { directory, reason: systemReason(thrown) });
   };
   const file = await open(join(directory, 'member/snap/db')).catch((thrown: unknown) =>
     systemCodeOf(thrown) === 'ENOENT' ? null : unreadable(thrown),
   );
   try {
-    if (file !== null && (await isHeld(directory))) throw refused(text.inUse({ directory }), text.inUseRemedy);
+    if (file !== null && (await isHeld(directory))) throw refuse('etcd-running', { directory });
     const sizeBytes = (await file?.stat())?.size ?? 0;
     const wal = walDirectory ?? join(directory, 'member/wal');
     const { log, database } = checked ?? (await gatherDirectory(directory, wal).catch(unreadable));

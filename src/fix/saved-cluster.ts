@@ -13,7 +13,7 @@ import type { NamedMember } from '../checks/repairs/repair.ts';
 import { text } from '../troubles/text/restore.gen.ts';
 import { clusterVersionIn } from '../bolt/stored-versions.ts';
 import type { Member } from './controller/state.ts';
-import { refused } from './procedure.ts';
+import { refuse } from './refusal.ts';
 
 export interface SavedCluster {
   /** `3.5`: the release without its patch. Null if it is not in there, as in snapshots of `bench node`. */
@@ -36,9 +36,9 @@ export interface SavedCluster {
 export async function findBackup(path: string): Promise<BackupEvidence> {
   const { value, missing } = await gatherBackup(path).catch((thrown: unknown) => {
     if (!(thrown instanceof Failure)) throw thrown;
-    throw refused(text.unreadable({ path, reason: systemReason(thrown.cause ?? thrown) }), text.useSnapshot);
+    throw refuse('no-snapshot', { reason: text.unreadable({ path, reason: systemReason(thrown.cause ?? thrown) }) });
   });
-  if (value === null) throw refused(missing, text.useSnapshot);
+  if (value === null) throw refuse('no-snapshot', { reason: missing });
   return value;
 }
 

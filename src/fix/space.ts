@@ -8,12 +8,12 @@ import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import { quorumStateOf } from '../collect/member-state.ts';
 import { text } from '../troubles/text/fix.gen.ts';
 import { defragmentNotes } from './defragment.ts';
-import { blocked, demandMajority, type Procedure, refused, stuck } from './procedure.ts';
+import { blocked, demandMajority, type Procedure, stuck } from './procedure.ts';
+import { refuse } from './refusal.ts';
 
 export function spaceProcedure(evidence: ClusterEvidence): Procedure {
   demandMajority(evidence);
-  if (evidence.alarms.value?.some(({ name }) => name === 'CORRUPT') === true)
-    throw refused(text.space.corrupt, text.space.corruptRemedy);
+  if (evidence.alarms.value?.some(({ name }) => name === 'CORRUPT') === true) throw refuse('corrupt-alarm');
   const isRejecting = isOutOfSpace(evidence);
   const share = shareOf(evidence);
   if (!isRejecting && share < quotaShareWarn) return { words: text.space.nothing({ share }), steps: [], notes: [] };

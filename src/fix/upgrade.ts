@@ -1,4 +1,6 @@
 /** `bench fix upgrade`: a rolling upgrade. The operator replaces the binaries; bench says when, and monitors the cluster. */
+import { shellLine } from '../base/shell-line.ts';
+import { connectionWords } from '../checks/advice/fix-commands.ts';
 import type { Finding } from '../checks/check.ts';
 import { isKubernetes } from '../checks/repairs/distribution.ts';
 import { forcedBlocker } from '../checks/repairs/preconditions.ts';
@@ -12,7 +14,8 @@ import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import { quorumStateOf } from '../collect/member-state.ts';
 import { text } from '../troubles/text/fix-upgrade.gen.ts';
 import { text as fixText } from '../troubles/text/fix.gen.ts';
-import { blocked, demandMajority, type Procedure, refused } from './procedure.ts';
+import { blocked, demandMajority, type Procedure } from './procedure.ts';
+import { refuse } from './refusal.ts';
 
 /** The configuration changes together with the binary, so it does not block the upgrade. */
 const changedOnTheWay = 'upgrade-settings';
@@ -27,7 +30,7 @@ export function upgradeProcedure(subject: UpgradeSubject): Procedure {
   );
   if (obstacles.length > 0) {
     const reasons = obstacles.map((finding) => finding.evidence).join('; ');
-    throw refused(text.blocked({ reasons }), text.blockedRemedy({ to }));
+    throw refuse('upgrade-blocked', { reasons, to, flags: shellLine(connectionWords(evidence.command)) });
   }
   const left = membersLeft(evidence, to);
   // Their peers may still reach them: the members of k0s serve clients only on their own hosts.

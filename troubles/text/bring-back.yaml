@@ -3,34 +3,15 @@ revision: revision {revision}
 fileAtRevision: '{file} at revision {revision}'
 
 snapshot:
-  corrupt: '{file} is corrupt: {damage}'
-  corruptRemedy: use another snapshot
-  packed: '{file} cannot be read: {unread}'
-  packedRemedy: unpack it first
-  noRevision: '{file} has revisions {oldest} to {newest}, but not {revision}'
-  noRevisionRemedy: pass one of these to --rev
-  otherUid: '{file} is from another cluster: its kube-system namespace has a different UID'
-  otherMembers: '{file} is from another cluster: none of its members ({peerUrls}) belongs to this one'
-  otherClusterRemedy: check --from and --endpoints
+  otherUid: its kube-system namespace has a different UID
+  otherMembers: none of its members ({peerUrls}) belongs to this one
 
 history:
   noSource: neither --from nor --rev is given
   unavailable: revision {revision} {isCompacted|is compacted|does not exist yet}
   noDeletion: '{problem}: the cluster has revisions {oldest} to {newest}, and no deletion of {subject} was found in them'
-  noDeletionRemedy: use --from SNAPSHOT
   lastWithObject: '{problem}: the last revision with {subject} is {revision}'
   lastWithKeys: '{problem}: the last revision with {keys} deleted {keys|key|keys} below {subject} is {revision}'
-  lastRemedy: use --rev {revision} before it is compacted, or --from SNAPSHOT
-
-subject:
-  noKeys: '{past} has no key below {subject}'
-  noObject: '{past} has no {subject}'
-  missingRemedy: check the name, or use an older snapshot or revision
-  namespaceRemedy: check the name; a namespaced object is KIND/NAMESPACE/NAME
-  ambiguous: 'several objects have this name: {keys}'
-  ambiguousRemedy: write the kind as KIND.GROUP
-  tooLarge: the selected keys and values exceed {limitBytes}
-  tooLargeRemedy: restore them in parts, with longer prefixes
 
 quota:
   alarm: 'the cluster rejects writes: the NOSPACE alarm is raised'
@@ -38,8 +19,6 @@ quota:
   noSizeRemedy: run this again
   wouldNotFit: 'it would not fit the quota: the keys need about {neededBytes}, and {usage}'
   stopped: 'writes were stopped to avoid a NOSPACE alarm: {usage}'
-  # "bench fix space" compacts the history that --rev reads.
-  remedy: raise --quota-backend-bytes, or save a snapshot, run "bench fix space", and run this again with --from SNAPSHOT
   unreachable: '{name} is unreachable, so its database size is not watched.'
   assumed: '{name} does not report its quota: assuming {quotaBytes}.'
   assumedToFit: '{name} does not report its quota: assuming that the keys fit.'

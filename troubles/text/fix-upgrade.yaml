@@ -1,6 +1,4 @@
 # What `bench fix upgrade` says. An error is printed as "why; remedy".
-blocked: 'the upgrade cannot start: {reasons}'
-blockedRemedy: follow the advice of "bench check --upgrade-to {to} --endpoints ..."
 nothing: All {allReachable||reachable }members run {to}.[ {note}]
 plan: '{members} will be upgraded from etcd {versions} to {to}.'
 

@@ -1,23 +1,12 @@
 # What `bench fix` says about its plans and steps. An error is printed as "why; remedy".
 runAgain: run this again
 beforeRestart: Before a restart, check that the configuration has no --force-new-cluster, and that --data-dir has not changed.
-noLocalSpace: '{directory} has too little space for a copy of the data[, because {reserveBytes} must stay free]'
-noLocalSpaceRemedy: set XDG_STATE_HOME to a directory with more free space
 runAgainLater: run this again later
-blockedRemedy: '{remedy}. Then run this again'
-withheldRemedy: 'list all members: --endpoints {urls}'
-noQuorum: '{alive} of {voters} members {alive|is|are} running{hasLeader||, and there is no leader}: nothing can be changed'
-noQuorumRemedy: stop any member whose data was lost or rolled back, and then start the others; "bench check --endpoints ..." reports what is wrong with them
-unconfirmed: 'bench cannot check this itself: {check}'
-unconfirmedRemedy: run this again with {flags}
 confirmFlag: --confirm {answer} if {condition}
 confirmFlags: '{first}, or with {second}'
 
 cluster:
   rejected: 'etcd rejected the request: {error}'
-  corruptPage: the database of {corrupt} has a corrupt page that can crash etcd at any read, and the quorum cannot spare a member
-  corruptPageRemedy: bring back any absent member whose data is intact, and then replace {corrupt}; otherwise stop the clients, save a snapshot of an intact member, and restore it
-  corruptSoleRemedy: do not restart it; stop the clients, copy its data directory, and run "bench fix salvage DIR --out FILE"
   checkingPages: checking a snapshot of {member} for corrupt pages
   noLeader: the cluster has no leader
   noLeaderRemedy: wait for the election, and run this again
@@ -86,8 +75,6 @@ defrag:
     file{isFragile|, restart etcd there (this version crashes at its next read or write)|}, and run this again
 
 space:
-  corrupt: the CORRUPT alarm is raised, and etcd rejects compaction until it is disarmed
-  corruptRemedy: follow the advice of "bench check --endpoints ...", and then run this again
   nothing: 'Nothing to do: {share} of the quota is in use.'
   plan: '{share} of the quota is in use{isRejecting|, and all puts are rejected|}.'
   compaction: Compaction removes old revisions, not keys. Watches and reads at a compacted revision fail, and must be retried at a newer one.

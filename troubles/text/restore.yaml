@@ -1,35 +1,11 @@
 # What `bench fix restore` says. Steps are printed with their line breaks; an error is printed as "why; remedy".
 unreadable: '{path} cannot be read: {reason}'
 unusable: '{file} cannot be restored: {reason}'
-useSnapshot: pass a file written by "etcdctl snapshot save"
-notHighest: '{file} (revision {revision}) is the newest file, but {other} has revision {otherRevision}'
-notHighestRemedy: pass the file that you want to restore
-snapshotInDirectory: '{folder} is a data directory, and also contains the snapshot {file}'
-snapshotInDirectoryRemedy: pass {member} for the data of the member, or the name of the snapshot
 unseenRevision: 'warning: the revision at --endpoints could not be read, so these steps may restore a lower one'
-empty: it has no keys
-emptyRemedy: pass a snapshot of the cluster that has the data
-packed: it is compressed or archived
-packedRemedy: '{unpack}, and pass the resulting file'
 unpack: unpack it with the tool that created it
-unknownMembers: '{file} has no reliable member list'
-unknownMembersRemedy: 'list all members of the new cluster, with the --name and --initial-advertise-peer-urls of their hosts: {command}'
-badMember: --initial-cluster has "{entry}"
-badMemberRemedy: 'list the name and peer URL of each member once: infra0=http://10.0.0.5:2380,infra1=http://10.0.0.6:2380'
 
 live:
   healthy: The cluster at --endpoints is healthy, at revision {revision}, and a restore discards its data. Save a snapshot of it first.
-  running: etcd {responds|still runs at --endpoints|may still run on another member}, and may have writes that {path} lacks
-  runningRemedy: if that cluster works, leave the other members stopped and replace them; otherwise stop it, and pass its data directories too; to discard such writes, add --confirm data-loss
-  unproven: the members may have writes that {path} lacks, and bench cannot compare them from here
-  unprovenRemedy: use --ssh, which compares the data, or stop the members and pass their data directories; to discard such writes, add --confirm data-loss
-  foreign: '{path} seems to be from another cluster: none of its members ({voters}) has a peer URL of the cluster at --endpoints'
-  foreignRemedy: check the file; to migrate that data here, add --confirm other-cluster
-  newer: '{newest} has revision {revision}, but {path} only {own}, so a restore would discard writes'
-  repairRemedy: the cluster has a quorum, so follow "bench check" instead; to discard these writes, add --confirm data-loss
-  recoverRemedy: to keep them, stop {newest} and pass its data directory instead, or use --ssh; to discard them, add --confirm data-loss
-  otherMembers: '{path} lists other members than the cluster at --endpoints, so its steps would name the wrong hosts'
-  otherMembersRemedy: 'list the members of the new cluster; the present ones are {flag}'
 
 snapshot:
   intact: '{file} is intact: {bytes}[, {keys} {keys|key|keys}], up to revision {revision}. Any later writes will be lost.'
@@ -46,16 +22,6 @@ snapshot:
   addChecksum: "A distribution's restore requires the checksum. Write a copy that has one:"
 
 directories:
-  divergedRemedy: keep all the directories, and pass only those that your clients used last
-  corruptRemedy: do not start etcd on this data, keep a copy of it, and pass the directories of the other members or a file written by "etcdctl snapshot save"; if there are none, run "bench fix salvage DIR --out FILE"
-  corruptAhead: '{label} is not intact, but may have writes that this restore would lose[, and so may {others}]'
-  corruptAheadRemedy: to keep them, run "{command}", and restore that file[ unless a salvage of {others} has more]; to discard them, add --confirm data-loss
-  copyUnread: '{file} was moved aside, and may have writes that the best data directory lacks[, and so may {others}]'
-  copyUnreadRemedy: if that is your latest data, copy its files to etcd's layout (DIR/member/snap/db and DIR/member/wal/*.wal), and run "bench fix salvage DIR --out FILE"; otherwise add --confirm data-loss
-  copyAhead: '{file} has a higher revision than the best data directory[, and {others} may have later writes too]'
-  copyAheadRemedy: if that is your latest data, rename it back, or pass that snapshot; otherwise add --confirm data-loss
-  inUse: '{path} is in use by a running etcd'
-  inUseRemedy: stop that etcd first, or save a snapshot of it
   startOne: 'Start {labels} as it is: it has {reach}. {caveat}.'
   startQuorum: 'Start {labels} as they are, while etcd is stopped on any other member: they are {able} of {voters} members, which is a quorum. {caveat}.'
   noRestore: No restore is needed, and --force-new-cluster can drop writes.
@@ -78,8 +44,6 @@ copy:
     committed.[ --force-new-cluster alone would drop {dropped} {dropped|write|writes}.] Writes that were never acknowledged to a client may therefore take effect.
   target: bench writes that copy to {to} ({bytes}), and prints the steps. {directory} is not changed.
   done: 'The copy is complete. Move {folder} to {member} if that is another host, and restrict access to it, because it contains all keys.'
-  noSpace: a copy of {directory} needs {neededBytes}, and {target} has {freeBytes} free
-  noSpaceRemedy: run bench in a directory with more free space
   changed: '{directory} changed while it was being copied'
   changedRemedy: stop its etcd, and run this again
   failed: 'cannot copy {directory} to {to}: {reason}'

@@ -3,15 +3,6 @@ noOutput: bench fix salvage needs --out
 exists: '{out} already exists'
 inside: '{out} is inside the data directory or the WAL directory'
 unwritable: '{out} cannot be written: {reason}'
-outputRemedy: pass the path of a new file to --out, preferably on another disk
-unreadable: '{directory} cannot be read: {reason}'
-unreadableRemedy: pass the --data-dir of etcd, as root; after an I/O error, copy the files with ddrescue first
-inUse: etcd is running on {directory}
-inUseRemedy: stop it first, because it overwrites free pages that may still contain keys
-nothing: no etcd keys were found in {directory}
-nothingRemedy: pass the directory that contains member/snap/db or member/wal, or restore a backup
-noAuth: the users and roles are lost, and authentication may have been enabled
-noAuthRemedy: add --without-auth to write a snapshot that every client can read and change
 
 reading: reading {directory}
 writing: 'writing the snapshot: {bytes}'

@@ -7,7 +7,7 @@ import { BoltFile } from '../../bolt/bolt-file.ts';
 import { keptRevisions, liveRecords } from '../../bolt/live-keys.ts';
 import type { Client } from '../../client/client.ts';
 import { text } from '../../troubles/text/bring-back.gen.ts';
-import { refused } from '../procedure.ts';
+import { refuse } from '../refusal.ts';
 
 export interface KeyStore {
   /** Those that begin with one of the prefixes, of which none begins with another. */
@@ -76,15 +76,14 @@ export async function* pagesBelow(client: Client, prefix: string, revision: numb
 /** At its newest revision if `wanted` is null. Throws a Failure if it is corrupt, or does not have that revision. */
 export async function snapshotAt(backup: BackupEvidence, wanted: number | null): Promise<Past> {
   const { file, damage, unread } = backup;
-  if (damage !== null) throw refused(text.snapshot.corrupt({ file, damage }), text.snapshot.corruptRemedy);
-  if (unread !== null) throw refused(text.snapshot.packed({ file, unread }), text.snapshot.packedRemedy);
+  if (damage !== null) throw refuse('source-unreadable', { file, reason: damage, isCorrupt: true });
+  if (unread !== null) throw refuse('source-unreadable', { file, reason: unread, isCorrupt: false });
   const opened = <T>(use: (database: BoltFile) => T): Promise<T> =>
     databaseOf(backup, (source) => use(BoltFile.open(source)!));
   const { oldest, newest } = await opened(keptRevisions);
   const revision = wanted ?? newest;
   const facts = { file, revision: String(revision), oldest: String(oldest), newest: String(newest) };
-  if (revision < oldest || revision > newest)
-    throw refused(text.snapshot.noRevision(facts), text.snapshot.noRevisionRemedy);
+  if (revision < oldest || revision > newest) throw refuse('revision-not-in-snapshot', facts);
   const each = (isWanted: (key: string) => boolean, take: (kv: KeyValue) => void): Promise<void> =>
     opened((database) => {
       for (const record of liveRecords(database, (key) => isWanted(keyText(key)), revision))
@@ -113,8 +112,7 @@ class Values {
 
   add(kv: KeyValue): void {
     this.#bytes += kv.key.length + kv.value.length;
-    if (this.#bytes > readBytesMax)
-      throw refused(text.subject.tooLarge({ limitBytes: readBytesMax }), text.subject.tooLargeRemedy);
+    if (this.#bytes > readBytesMax) throw refuse('selection-too-large', { limitBytes: readBytesMax });
     this.all.push(kv);
   }
 }

@@ -16,14 +16,13 @@ import { isOutOfSpace, quotaOf } from '../../checks/view/quota.ts';
 import type { Client } from '../../client/client.ts';
 import { text } from '../../troubles/text/bring-back.gen.ts';
 import type { FixedCluster } from '../fixed-cluster.ts';
-import { refused, stuck } from '../procedure.ts';
+import { afterChange, stuck } from '../procedure.ts';
+import { refuse } from '../refusal.ts';
 import type { Lost } from './plan.ts';
 import { bytesOf } from './put-back.ts';
 
 /** How long a batch waits for the members to commit the earlier ones. */
 const commitMsMax = 3_000;
-const { remedy } = text.quota;
-
 export class WriteQuota {
   /** What the guard cannot see. */
   readonly notes: readonly string[];
@@ -34,7 +33,7 @@ export class WriteQuota {
 
   /** Starts polling all reachable members. Throws a Failure if the keys are not expected to fit. */
   static async open(cluster: FixedCluster, evidence: ClusterEvidence, lost: readonly Lost[]): Promise<WriteQuota> {
-    if (isOutOfSpace(evidence)) throw refused(text.quota.alarm, remedy);
+    if (isOutOfSpace(evidence)) throw refuse('quota-full', { reason: text.quota.alarm });
     const attempts = evidence.members.map(async (member) => {
       const caller = member.status.value === null ? null : await cluster.clientOf(member).catch(() => null);
       const status = (await caller?.unary(Maintenance.Status, {}).catch(() => null)) ?? null;
@@ -53,7 +52,7 @@ export class WriteQuota {
     if (quota.#guard.fits(neededBytes)) return quota;
     quota.close();
     const usage = quota.#guard.describe(quota.#written);
-    throw refused(text.quota.wouldNotFit({ neededBytes, usage }), remedy);
+    throw refuse('quota-full', { reason: text.quota.wouldNotFit({ neededBytes, usage }) });
   }
 
   private constructor(
@@ -72,7 +71,10 @@ export class WriteQuota {
   async within<T>(batch: readonly Lost[], stop: AbortSignal, write: () => Promise<T>): Promise<T | null> {
     const [bytes, untilMs] = [storedBytesOf(batch), nowMs() + commitMsMax];
     while (this.#guard.allowance(this.#written) < bytes) {
-      if (nowMs() > untilMs) throw stuck(text.quota.stopped({ usage: this.#guard.describe(this.#written) }), remedy);
+      if (nowMs() > untilMs) {
+        const reason = text.quota.stopped({ usage: this.#guard.describe(this.#written) });
+        throw afterChange(refuse('quota-full', { reason }));
+      }
       await sleep(pollMs, stop);
       if (stop.aborted) return null;
     }

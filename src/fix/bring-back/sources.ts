@@ -5,7 +5,7 @@ import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import { isOfOthers } from '../../checks/backup/backup-checks.ts';
 import type { Client } from '../../client/client.ts';
 import { text } from '../../troubles/text/bring-back.gen.ts';
-import { refused } from '../procedure.ts';
+import { refuse } from '../refusal.ts';
 import { clusterAt, type KeyStore, type Past } from './key-store.ts';
 import { lastRevisionWith, revisionsOf } from './last-revision.ts';
 import { usualRoots } from './object-keys.ts';
@@ -15,18 +15,15 @@ export async function historyOf(client: Client, subject: string, revision: numbe
   const revisions = await revisionsOf(client);
   const { oldest, newest } = revisions;
   if (revision !== null && revision >= oldest && revision <= newest) return clusterAt(client, revision);
-  const { noSource, unavailable, noDeletion, noDeletionRemedy, lastWithObject, lastWithKeys, lastRemedy } =
-    text.history;
+  const { noSource, unavailable, noDeletion, lastWithObject, lastWithKeys } = text.history;
   const problem =
     revision === null ? noSource : unavailable({ revision: String(revision), isCompacted: revision < oldest });
   const last = await lastRevisionWith(subject, client, revisions);
-  if (last === null)
-    throw refused(noDeletion({ problem, subject, oldest: String(oldest), newest: String(newest) }), noDeletionRemedy);
+  const range = { oldest: String(oldest), newest: String(newest) };
+  if (last === null) throw refuse('not-in-history', { reason: noDeletion({ problem, subject, ...range }) });
   const facts = { problem, subject, revision: String(last.revision) };
-  throw refused(
-    last.keys === null ? lastWithObject(facts) : lastWithKeys({ ...facts, keys: last.keys }),
-    lastRemedy(facts),
-  );
+  const reason = last.keys === null ? lastWithObject(facts) : lastWithKeys({ ...facts, keys: last.keys });
+  throw refuse('needs-revision', { ...facts, reason });
 }
 
 /** Throws a Failure for a snapshot of another cluster. The UID of kube-system survives any change of the etcd members. */
@@ -34,12 +31,12 @@ export async function demandSameCluster(
   { backup, past }: { readonly backup: BackupEvidence; readonly past: Past },
   { evidence, now }: { readonly evidence: ClusterEvidence; readonly now: KeyStore },
 ): Promise<void> {
-  const { otherUid, otherMembers, otherClusterRemedy } = text.snapshot;
+  const [{ file, peerUrls }, { otherUid, otherMembers }] = [backup, text.snapshot];
   const uid = await kubernetesUid(now);
   const savedUid = uid === null ? null : await kubernetesUid(past);
-  if (savedUid !== null && savedUid !== uid) throw refused(otherUid(backup), otherClusterRemedy);
+  if (savedUid !== null && savedUid !== uid) throw refuse('foreign-source', { file, reason: otherUid });
   if (savedUid === null && isOfOthers(backup, evidence.members))
-    throw refused(otherMembers({ file: backup.file, peerUrls: backup.peerUrls! }), otherClusterRemedy);
+    throw refuse('foreign-source', { file, reason: otherMembers({ peerUrls: peerUrls! }) });
 }
 
 async function kubernetesUid(store: KeyStore): Promise<string | null> {

@@ -3,8 +3,7 @@ import type { KeyValue } from '../../api/gen/mvccpb/kv.ts';
 import { objectIn } from '../../api/kubernetes-object.ts';
 import { utf8 } from '../../base/bytes.ts';
 import { groupBy } from '../../base/group-by.ts';
-import { text } from '../../troubles/text/bring-back.gen.ts';
-import { refused } from '../procedure.ts';
+import { refuse } from '../refusal.ts';
 import { type KeyStore, keyText, type Past } from './key-store.ts';
 import { isOfKind, type ObjectKey, type ObjectName, objectKeyOf, usualRoots } from './object-keys.ts';
 
@@ -28,11 +27,11 @@ export async function select(subject: string, past: Past, now: KeyStore): Promis
   if (below.length > 0) return { count: below.length, lacking: await past.read(await lackingOf(below, prefixes, now)) };
   const name = objectNameIn(subject);
   const objects = name === null ? [] : await objectKeysIn(past);
-  const { noKeys, noObject, missingRemedy, namespaceRemedy } = text.subject;
-  if (name === null || objects.length === 0) throw refused(noKeys({ past, subject }), missingRemedy);
+  if (name === null || objects.length === 0)
+    throw refuse('no-such-key', { past, subject, isPrefix: true, mayNeedNamespace: false });
   const named = namedAmong(objects, name);
   if (named === null)
-    throw refused(noObject({ past, subject }), name.namespace === '' ? namespaceRemedy : missingRemedy);
+    throw refuse('no-such-key', { past, subject, isPrefix: false, mayNeedNamespace: name.namespace === '' });
   const lacking = new Set(await lackingOf(keysOf(objects), rootPrefixes, now));
   const isLacking = ({ key }: KeyValue): boolean => lacking.has(keyText(key));
   if (named.resource === 'namespaces') {
@@ -64,7 +63,7 @@ function namedAmong(objects: readonly ObjectKey[], { kind, namespace, name }: Ob
   if (builtIn.length === 1 && !kind.includes('.')) return builtIn[0]!;
   const custom = found.filter((each) => !builtIn.includes(each));
   if (custom.length === 1 && kind.includes('.')) return custom[0]!;
-  throw refused(text.subject.ambiguous({ keys: keysOf(found) }), text.subject.ambiguousRemedy);
+  throw refuse('ambiguous-kind', { keys: keysOf(found) });
 }
 
 function keysOf(objects: readonly ObjectKey[]): readonly string[] {

@@ -5,9 +5,8 @@ import { entriesOf } from '../../archive/entries.ts';
 import type { Entry, Unreadable } from '../../archive/entry.ts';
 import { shellLine } from '../../base/shell-line.ts';
 import { download } from '../../collect/ssh/transfer.ts';
-import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { whileSpaceLasts } from '../local-space.ts';
-import { refused } from '../procedure.ts';
+import { refuse } from '../refusal.ts';
 
 const dataFile = /\/(?:(db|[\da-f-]+\.snap(?:\.db)?)|([\da-f-]+\.wal)(?:[._~-][^/]*)?)$/;
 
@@ -22,7 +21,7 @@ export function downloadFiles(host: string, directory: string, words: string, to
     to,
     ({ path }) => placeOf(path),
     ({ why }) => {
-      throw refused(text.failed({ host, output: why }), text.resume);
+      throw refuse('download-failed', { host, output: why });
     },
   );
 }

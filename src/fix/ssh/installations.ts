@@ -10,7 +10,7 @@ import { runnerOfPath } from '../../logs/runners.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import type { Request } from '../controller/request.ts';
 import { sharesUrl } from '../controller/state.ts';
-import { refused } from '../procedure.ts';
+import { allOf, type Refusal, refusal, refuse, Refused } from '../refusal.ts';
 import { misaddressedAmong } from './addresses.ts';
 import type { RepairHosts } from './hosts.ts';
 import { parseMember } from './last-members.ts';
@@ -32,7 +32,8 @@ export const plainWord = /^[\w.:/@[\]-]+$/;
 /** Why bench cannot run the steps on a host. */
 export interface Obstacle {
   readonly reason: string;
-  /** Set for a fault to correct, as opposed to a setup that needs the manual steps. */
+  /** Both are set for a fault to correct, as opposed to a setup that needs the manual steps. */
+  readonly refusal?: Refusal;
   readonly remedy?: string;
   /** Set if etcd would not restart as it runs now. */
   readonly untilRestart?: Installation;
@@ -40,6 +41,10 @@ export interface Obstacle {
   readonly isForced?: true;
   /** Set if its data can be read all the same. */
   readonly readable?: Installation;
+}
+
+function fault(cause: Refusal): Obstacle {
+  return { reason: cause.reason, remedy: cause.remedy, refusal: cause };
 }
 
 /** By ssh destination. */
@@ -51,11 +56,7 @@ export async function findInstallations(hosts: RepairHosts): Promise<Installatio
     const found = await installationOn(hosts, site);
     const installation = 'host' in found ? found : found.readable;
     const resolution = misaddressed.get(site.name);
-    if (installation === undefined || resolution === undefined) return found;
-    return {
-      reason: text.misaddressed({ ...installation, ...resolution }),
-      remedy: text.misaddressedRemedy(resolution),
-    };
+    return installation && resolution ? fault(refusal('wrong-address', { ...installation, ...resolution })) : found;
   };
   return new Map(await Promise.all(hosts.sites.map(async (site) => [site.name, await examine(site)] as const)));
 }
@@ -75,9 +76,7 @@ async function installationOn(
   const runner = runnerOfPath(['data-dir', 'cert-file'].map((flag) => valueOf(settings, flag)).join()) ?? 'kubeadm';
   if (!ofKubeadm.isDone && unit === undefined) {
     const hasExited = pid !== null && cgroup === '';
-    return hasExited
-      ? { reason: text.exited({ host }), remedy: text.planAgain }
-      : { reason: text.unsupported.unknown({ host }) };
+    return hasExited ? fault(refusal('etcd-exited', { host })) : { reason: text.unsupported.unknown({ host }) };
   }
   if (runner !== 'kubeadm' && runner !== 'static-pod') return { reason: text.unsupported.vendor({ host, runner }) };
   const walDirectory = valueOf(settings, 'wal-dir');
@@ -103,7 +102,7 @@ async function installationOn(
     quotaBytes: quotaIn(next),
   };
   const ready = await hosts.attempt(host, withData(installation, isReady(installation)));
-  if (!ready.isDone) return { reason: text.unsupported.precondition({ host, ...ready }), remedy: text.faultRemedy };
+  if (!ready.isDone) return fault(refusal('host-not-ready', { host, ...ready }));
   const pending = await pendingChangeOn(hosts, etcd, next, installation);
   return pending ? { ...pending, untilRestart: installation } : ((await misfitOn(hosts, installation)) ?? installation);
 }
@@ -129,14 +128,11 @@ async function pendingChangeOn(
 ): Promise<Obstacle | null> {
   const { host, service } = installation;
   if (isOn(next, 'force-new-cluster') || (service && (await hosts.attempt(host, [forcesNewCluster(service)])).isDone))
-    return { reason: text.pending.forced(installation), remedy: text.pending.forcedRemedy, isForced: true };
+    return { ...fault(refusal('force-new-cluster', { host })), isForced: true };
   const flag = identityFlags.find(
     (name) => isKnown(next, name) && valueOf(next, name) !== valueOf(etcd.settings, name),
   );
-  if (flag !== undefined) {
-    const remedy = flag === 'initial-advertise-peer-urls' ? text.pending.apply : text.pending.revert;
-    return { reason: text.pending.flag({ ...installation, flag }), remedy };
-  }
+  if (flag) return fault(refusal('config-changed', { host, flag, mayRestart: flag === 'initial-advertise-peer-urls' }));
   // etcd has ignored that flag since its first start, so a migration to TLS works without it.
   const uses = (scheme: string, name: string): boolean => listOf(next, name).some((url) => url.startsWith(scheme));
   if (
@@ -144,10 +140,10 @@ async function pendingChangeOn(
     uses('https:', 'listen-peer-urls') &&
     !uses('http:', 'listen-peer-urls')
   )
-    return { reason: text.plainPeerUrl(installation), remedy: text.plainPeerUrlRemedy };
+    return fault(refusal('plain-peer-url', installation));
   if (etcd.pid === null) return null;
   const { isDone } = await hosts.attempt(host, withData(installation, [hasNoOtherDatabase(etcd.pid)]));
-  return isDone ? null : { reason: text.pending.database(installation), remedy: text.pending.revert };
+  return isDone ? null : fault(refusal('database-replaced', installation));
 }
 
 function quotaIn(settings: Settings): number {
@@ -172,7 +168,7 @@ export function demandOneEtcd(sites: readonly Site[], goesByName: boolean): void
     const names = new Set(members.map(({ settings }) => valueOf(settings, 'name')));
     if (members.length <= (goesByName ? names.size : 1)) continue;
     const ports = members.map(({ settings }) => clientPortsOf(settings)[0]!);
-    throw refused(text.severalEtcds({ host, ports }), text.severalEtcdsRemedy);
+    throw refuse('several-etcds', { host, ports });
   }
 }
 
@@ -181,10 +177,11 @@ export function pendingAmong(found: Installations): readonly Obstacle[] {
 }
 
 export function demandSupported(found: Installations): void {
-  const obstacle = [...found.values()].find((each) => 'reason' in each);
-  if (obstacle !== undefined) throw refused(obstacle.reason, obstacle.remedy ?? text.restore.printRemedy);
+  const obstacles = [...found.values()].filter((each) => 'reason' in each);
+  const all = allOf(obstacles.map((each) => each.refusal ?? refusal('unsupported-setup', each)));
+  if (all !== null) throw new Refused(all);
   const hosts = supportedAmong(found);
   const isTwin = (host: Installation): boolean =>
     hosts.some((other) => other !== host && (other.name === host.name || sharesUrl(other, host)));
-  if (hosts.some(isTwin)) throw refused(text.restore.twins, text.restore.printRemedy);
+  if (hosts.some(isTwin)) throw refuse('duplicate-hosts');
 }

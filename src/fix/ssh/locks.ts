@@ -3,7 +3,8 @@ import { orAborted } from '../../base/clock.ts';
 import { shellLine } from '../../base/shell-line.ts';
 import type { RemoteShell } from '../../collect/ssh/remote-shell.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
-import { refused, stuck } from '../procedure.ts';
+import { stuck } from '../procedure.ts';
+import { refuse } from '../refusal.ts';
 
 /** A host releases the lock when the connection closes, or when it has heard nothing for this long. */
 const lockSeconds = 300;
@@ -29,8 +30,8 @@ export async function lockHost(host: string, shell: RemoteShell): Promise<() => 
       onEnd: () => {
         clearInterval(renewal);
         if (output.startsWith('locked')) onUnlocked();
-        else if (output === '') reject(refused(text.locked({ host }), text.lockedRemedy({ ms: lockSeconds * 1e3 })));
-        else reject(refused(text.failed({ host, output: output.trim() }), text.needsRoot));
+        else if (output === '') reject(refuse('host-locked', { host, ms: lockSeconds * 1e3 }));
+        else reject(refuse('lock-failed', { host, output: output.trim() }));
       },
     });
     const renewal = setInterval(() => void job.write(Buffer.from('.')).catch(() => {}), renewalMs).unref();

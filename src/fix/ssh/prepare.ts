@@ -18,7 +18,7 @@ import type { Snapshot } from '../controller/sources.ts';
 import type { State } from '../controller/state.ts';
 import type { FixedCluster } from '../fixed-cluster.ts';
 import { demandLocalSpace } from '../local-space.ts';
-import { refused } from '../procedure.ts';
+import { refuse } from '../refusal.ts';
 import { restorableBackup, timeOf } from '../restore.ts';
 import { withSalvage } from '../salvage-directory.ts';
 import { savedCluster } from '../saved-cluster.ts';
@@ -75,10 +75,10 @@ export async function checkRestore(
 ): Promise<readonly string[]> {
   if (source === null) return [];
   const { keyMarks, hasUsers } = await savedCluster(source.file);
-  if (hasUsers && !hasIdentity) throw refused(text.restore.needsUser, text.restore.needsUserRemedy);
+  if (hasUsers && !hasIdentity) throw refuse('needs-user');
   const runner = whoHas({ members, keys: keyMarks, certificates: [] });
   if (runner.every(isVendor))
-    throw refused(text.unsupported.vendor({ host: members, runner }), text.restore.printRemedy);
+    throw refuse('unsupported-setup', { reason: text.unsupported.vendor({ host: members, runner }) });
   const { size } = await stat(source.file);
   await demandSpace(hosts, members, size);
   // No refusal, because a cluster that rejects writes is better than none.
@@ -96,7 +96,7 @@ export async function checkPeerUrls({ hosts }: State, survey: Survey): Promise<r
     const { host, listed } = moved;
     if (await survey.isAddressOf(host.host, host)) continue;
     if (host.quorum !== null || (await survey.isAddressOf(host.host, listed)))
-      throw refused(text.outdatedUrl(urlsOf(moved)), text.outdatedUrlRemedy(urlsOf(moved)));
+      throw refuse('peer-url-mismatch', urlsOf(moved));
   }
   return movedMembers(hosts).map((moved) => text.restore.moved(urlsOf(moved)));
 }
@@ -108,7 +108,7 @@ export async function demandPeerCertificates(plan: Plan, { hosts }: State, { sit
   for (const { name, host, etcds } of sites.filter((site) => peerUrlsOn(site).join().includes('https:'))) {
     const files = await certificatesOf(etcds[0], false);
     const expired = files.find(({ of, validTo }) => of.startsWith('--peer') && Date.parse(validTo) < timeOn(host));
-    if (expired) throw refused(text.expired({ ...expired, host: name }), text.expiredRemedy);
+    if (expired) throw refuse('certificate-expired', { ...expired, host: name });
   }
 }
 
@@ -148,7 +148,7 @@ export async function demandSpace(
 ): Promise<void> {
   for (const member of members) {
     const facts = { ...member, freeBytes: await hosts.freeBytes(member), neededBytes: databaseBytes + walBytes };
-    if (facts.freeBytes < facts.neededBytes) throw refused(text.noSpace(facts), text.noSpaceRemedy);
+    if (facts.freeBytes < facts.neededBytes) throw refuse('host-disk-full', facts);
   }
 }
 
@@ -156,6 +156,6 @@ export async function demandSpace(
 export async function demandWritable(hosts: RepairHosts, installations: readonly Installation[]): Promise<void> {
   for (const each of installations) {
     const { paths } = await hosts.read(each, { paths: printIfDenied(each) });
-    if (paths !== '') throw refused(text.denied({ ...each, paths: paths.split('\n') }), text.deniedRemedy);
+    if (paths !== '') throw refuse('data-not-writable', { ...each, paths: paths.split('\n') });
   }
 }
