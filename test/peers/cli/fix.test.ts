@@ -127,7 +127,7 @@ it('replaces a member that has lost its data', async () => {
     await client.unary(KV.Put, { key: utf8('a'), value });
     const lost = members[2]!;
     const alone = await bench('fix', 'replace', lost.name, '--endpoints', lost.url, '--yes');
-    expect(alone).toMatchObject({ code: 2, stderr: expect.stringContaining(`lists only ${lost.name}`) as string });
+    expect(alone).toMatchObject({ code: 2, stderr: expect.stringContaining('[only-endpoint]') as string });
     await lost.kill();
     rmSync(lost.dataDir, { recursive: true });
     const run = start(['fix', 'replace', lost.name, '--endpoints', members[0]!.url, '--yes']);
@@ -150,7 +150,7 @@ it('replaces a member that has lost its data', async () => {
     for (const procedure of [['space'], ['defrag'], ['replace', lost.name]]) {
       const refused = await bench('fix', ...procedure, '--endpoints', members[0]!.url, '--yes');
       expect(refused.code).toBe(2);
-      expect(refused.stderr).toMatch(/^bench: 1 of 3 members .* no leader: nothing can be changed/);
+      expect(refused.stderr).toMatch(/^bench: 1 of 3 members .* no leader: .*\[no-leader\]/);
     }
   });
 });

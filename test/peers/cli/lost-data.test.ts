@@ -46,7 +46,7 @@ async function expectKept({ site, keeper, access }: Scene, first: RegExp): Promi
   expect(said).not.toMatch(/member remove|fix replace|move away|descriptor/);
   const refused = await start(['fix', 'replace', keeper.name, ...access, '--yes'], { cwd: site.folder }).ended;
   expect(refused).toMatchObject({ code: 2, stdout: '' });
-  expect(refused.stderr).toMatch(/do not remove any member/);
+  expect(refused.stderr).toContain('[no-data-majority]');
   expect(refused.stderr).not.toMatch(/fix replace/);
   return verdict;
 }

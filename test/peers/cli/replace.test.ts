@@ -74,7 +74,7 @@ cluster('five members of 3.4', etcd34, 5, (of) => {
       for (const name of ['infra1', 'infra3']) {
         const alone = await bench('fix', 'replace', name, ...endpoints, '--yes');
         expect(alone.code).toBe(2);
-        expect(alone.stderr).toMatch(/ down, and etcd may reject a new member .* add infra.* to this command/);
+        expect(alone.stderr).toMatch(/ add infra.* to this command.*\[voters-down\]/);
       }
       let words = ['infra3', 'infra4', 'infra1'];
       for (const until of [/^1\. removed/m, /^\d\. added/m]) {
@@ -110,7 +110,7 @@ describe.concurrent.each(cases([etcd37], [etcd34, etcd35Late, etcd36, etcd37]))(
       expect(troubles.filter(({ id }) => ['members', 'leader', 'quorum-margin'].includes(id))).toEqual([]);
       for (const procedure of [['space'], ['defrag'], ['replace', 'infra2']]) {
         const refused = await bench('fix', ...procedure, '--endpoints', urls, '--user', 'poor:secret', '--yes');
-        expect(refused).toMatchObject({ code: 2, stderr: expect.stringContaining('--user root') as string });
+        expect(refused).toMatchObject({ code: 2, stderr: expect.stringContaining('[root-only]') as string });
       }
       const ended = await replace(patient, ['infra2', '--endpoints', urls, '--user', 'root:secret']);
       expect(ended, ended.stderr).toMatchObject({ code: 0 });
@@ -269,7 +269,7 @@ cluster('members of 3.6', etcd36, 3, (of) => {
     await patient.member('infra2').stop(true);
     await patient.restart('infra2', ['--name=infra1']);
     const { peerUrl } = patient.member('infra2');
-    expect((await bench('fix', 'replace', 'infra1', ...all)).stderr).toContain('2 members are called infra1');
+    expect((await bench('fix', 'replace', 'infra1', ...all)).stderr).toContain('[ambiguous-member]');
     const plan = await bench('fix', 'replace', await patient.idOf('infra2'), ...all);
     expect(plan.stdout).toContain(`By hand, on infra1@${new URL(peerUrl).host}:`);
     await patient.member('infra2').stop(true);

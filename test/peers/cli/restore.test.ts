@@ -72,7 +72,7 @@ describe.concurrent('what is printed for a restore', () => {
       const { stderr, code } = await bench('fix', 'restore', file);
       expect({ stderr, code }).toEqual({ stderr: expect.stringContaining(`NAME=${peerUrl}`) as string, code: 2 });
       const [, list] = / (--initial-cluster=\S+)$/m.exec(stderr)!;
-      expect((await bench('fix', 'restore', file, list!)).stderr).toContain('--initial-cluster has "NAME=');
+      expect((await bench('fix', 'restore', file, list!)).stderr).toContain('[bad-initial-cluster]');
       rmSync(dataDir, { recursive: true }); // its disk is lost
       await site.follow(await restoring(file, list!.replace('NAME', name)));
       await expect(site.keys()).rejects.toThrow('user name is empty');

@@ -183,7 +183,7 @@ describe.each([etcd35, etcd36, etcd37])('etcd $version', (release) => {
     rmSync(path('member/snap/db'));
     symlinkSync(path('member/snap'), join(cluster.folder, 'link'));
     expect(await run(join(cluster.folder, 'link/db'), '--without-auth')).toMatchObject({ code: 2 });
-    expect((await run(fromWal)).stderr).toContain('--without-auth');
+    expect((await run(fromWal)).stderr).toContain('[users-lost]');
     expect(await run(fromWal, '--without-auth')).toMatchObject({ code: 1 });
     for (const file of [whole, fromWal]) {
       const plan = await bench('fix', 'restore', file, '--initial-cluster=a=http://127.0.0.1:1');
@@ -204,7 +204,7 @@ describe.each([etcd35, etcd36, etcd37])('etcd $version', (release) => {
     for (const words of ['put /late x', 'user add root:secret', 'auth enable'])
       execFileSync(release.etcdctl, [`--endpoints=${cluster.endpoints}`, ...words.split(' ')], { stdio: 'pipe' });
     const snapshot = join(cluster.folder, 'auth.db');
-    expect((await bench('fix', 'salvage', path(''), '--out', snapshot)).stderr).toContain('etcd is running');
+    expect((await bench('fix', 'salvage', path(''), '--out', snapshot)).stderr).toContain('[etcd-running]');
     await cluster.members[0]!.kill();
     writeFileSync(path('member/snap/db'), before);
     const { stdout } = await bench('fix', 'salvage', path(''), '--out', snapshot, '--json');

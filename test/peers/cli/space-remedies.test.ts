@@ -186,7 +186,7 @@ describe.concurrent.each(cases([etcd37], [etcd34, etcd35, etcd36, etcd37]))(
       expect(troubles['alarms']!.evidence).toBe(
         'the CORRUPT alarm names no member, and there is nothing to compare: infra0 is the only member',
       );
-      expect(await benchOn(patient, 'fix', 'space')).toMatch(/^bench: the CORRUPT alarm is raised/);
+      expect(await benchOn(patient, 'fix', 'space')).toContain('[corrupt-alarm]');
       const [save, , disarm] = troubles['alarms']!.commands;
       await patient.run([save!.replace('infra0.db', join(folder, 'infra0.db')), disarm!]);
       await patient.put('b', 'x');

@@ -145,7 +145,7 @@ describe('bench fix upgrade', { timeout: 300_000 }, () => {
     expect([code, guide.named]).toEqual([1, [member.name]]);
 
     const again = await new Guide(cluster.endpoints).started.ended;
-    expect(flat(again.stderr)).toMatch(new RegExp(`upgrade cannot start: .*${member.name}`));
+    expect(flat(again.stderr)).toMatch(new RegExp(`${member.name}.*\\[upgrade-blocked\\] bench check --upgrade-to `));
     await cluster.start(member, etcd35Late, calm);
     await eventually(() => cluster.etcdctl(['put', 'back', 'x'], member.url));
   });

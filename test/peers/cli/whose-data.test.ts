@@ -150,7 +150,7 @@ it.concurrent('two of three are started as they are; with one left, the others j
     expect(readdirSync(site.folder)).toEqual([]);
     for (const member of await Promise.all([a.restart(), b.restart()])) site.replace(member);
     expect(await missingAt(site.first, first)).toEqual([]);
-    expect((await bench('fix', 'restore', a.dataDir, c.dataDir)).stderr).toContain('in use by a running etcd');
+    expect((await bench('fix', 'restore', a.dataDir, c.dataDir)).stderr).toContain('[directory-in-use]');
 
     site.replace(await c.restart());
     const acknowledged = await killUnderLoad(site, 1_500, 0);
