@@ -1,0 +1,29 @@
+/** Generates the table of docs/refusals.md, and keeps the table of refusals in step with the code. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { root } from '../tools/bench.ts';
+import { expectGeneratedSection, markdownTable } from './generated-section.ts';
+
+function readAll(directory: string, pattern: RegExp): readonly string[] {
+  const names = readdirSync(join(root, directory), { recursive: true, encoding: 'utf8' });
+  return names.filter((name) => pattern.test(name)).map((name) => readFileSync(join(root, directory, name), 'utf8'));
+}
+
+const entries = readAll('troubles/text', /^refusals.*\.yaml$/)
+  .flatMap((yaml) => Object.entries(parse(yaml) as Record<string, { readonly manual: string }>))
+  .sort(([a], [b]) => (a < b ? -1 : 1));
+const ids = entries.map(([id]) => id);
+
+it('declares each id once', () => expect(ids).toEqual([...new Set(ids)]));
+
+it('declares only ids that the code uses', () => {
+  const code = [...readAll('src/fix', /\.ts$/), ...readAll('src/cli', /^fix-.*\.ts$/)].join('\n');
+  expect(ids.filter((id) => !code.includes(`'${id}'`))).toEqual([]);
+});
+
+it('lists every refusal', async () => {
+  const rows = entries.map(([id, { manual }]) => [`\`${id}\``, manual]);
+  await expectGeneratedSection('docs/refusals.md', 'refusals', markdownTable(['Id', 'Cause and remedy'], rows));
+});
