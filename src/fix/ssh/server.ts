@@ -6,7 +6,7 @@ import { messageOf } from '../../base/failure.ts';
 import { targetFailure } from '../../client/control.ts';
 import type { User } from '../../client/token-source.ts';
 import { readOnce } from '../../collect/member-reads.ts';
-import { type Answer, type Place, ServerCalls } from '../../collect/server-calls.ts';
+import { type Answer, type Place, type ServerCaller, ServerCalls } from '../../collect/server-calls.ts';
 import { failureOf, streamSnapshot } from '../fixed-cluster.ts';
 import { demandKnownVersions } from '../procedure.ts';
 
@@ -17,6 +17,7 @@ const pollMs = 100;
 export class Server {
   readonly #place: Place;
   readonly #calls: ServerCalls;
+  #hasTimedOut = false;
 
   constructor(place: Place, user: User | null) {
     this.#place = place;
@@ -27,7 +28,12 @@ export class Server {
   async ifServing(): Promise<Answer | null> {
     // etcd checks the user and the CORRUPT alarm only after the quorum has confirmed the read. A token could only delay it.
     const anonymous = { ...this.#place, isTrusted: false };
-    const read = await this.#calls.at(anonymous, (server) => readOnce(server, false, readMsMax)).catch(() => null);
+    const ask = <T>(use: (server: ServerCaller) => Promise<T>) => this.#calls.at(anonymous, use).catch(() => null);
+    const reading = ask((server) => readOnce(server, false, readMsMax));
+    // The first read outlasts an election. After that, a member that still has no leader is not waited for.
+    if (this.#hasTimedOut && (await ask((server) => server.unary(Maintenance.Status, {})))?.leader === 0n) return null;
+    const read = await reading;
+    this.#hasTimedOut = read?.outcome === 'late';
     if (read === null || read.outcome === 'late') return null;
     if (read.outcome === 'failed' && !read.why?.includes('corrupt cluster')) return null;
     await this.#calls.login([this.#place]);

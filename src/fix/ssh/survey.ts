@@ -5,7 +5,7 @@ import type { NamedMember } from '../../checks/repairs/repair.ts';
 import { withSocket } from '../../client/dial.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
 import { isLocal } from '../../collect/ask-servers.ts';
-import type { Host } from '../../collect/host.ts';
+import { type Host, localHost } from '../../collect/host.ts';
 import { hasAddress } from '../../collect/member-hosts.ts';
 import { endpointsOf } from '../../collect/metrics-routes.ts';
 import { type PeerList, peerListAt, unverified } from '../../collect/peer-port.ts';
@@ -15,6 +15,7 @@ import type { ClientRoute } from '../../collect/sources/cluster.ts';
 import { clientUrlsOf } from '../../collect/sources/ssh.ts';
 import type { Site } from '../../collect/ssh/sites.ts';
 import { lists, type Member, type Outsider, type Quorum, sharesUrl } from '../controller/state.ts';
+import { withShortRetries } from '../dead-addresses.ts';
 import { Server } from './server.ts';
 
 export interface Serving {
@@ -34,6 +35,7 @@ type Voter = Serving & { readonly answer: Answer };
 export class Survey {
   readonly #sites: readonly Site[];
   readonly #route: ClientRoute;
+  readonly #here = withShortRetries(localHost);
   /** Kept for their tokens. */
   readonly #servers = new Map<string, Server>();
 
@@ -98,11 +100,11 @@ export class Survey {
 
   /** On this machine's network, the address may belong to anything. So no password is sent, and the list must name a host or `member`. */
   async #listFromHere(member: NamedMember, [peer, ...clients]: readonly Endpoint[]): Promise<PeerList | null> {
-    const { tls } = this.#route;
+    const route = { tls: this.#route.tls, host: this.#here };
     const lists = await Promise.all([
-      isLocal(peer!) ? null : peerListAt({ endpoint: peer!, tls }),
+      isLocal(peer!) ? null : peerListAt({ ...route, endpoint: peer! }),
       ...clients.map((endpoint) =>
-        new ServerCalls(null).identify({ endpoint, tls, isTrusted: false }).then(
+        new ServerCalls(null).identify({ ...route, endpoint, isTrusted: false }).then(
           ({ clusterId, list }) => list && { clusterId, members: list },
           () => null,
         ),
