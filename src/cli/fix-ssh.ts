@@ -14,6 +14,7 @@ import type { ClientRoute } from '../collect/sources/cluster.ts';
 import { hostNamesIn, routeOverSsh, withSites } from '../collect/sources/ssh.ts';
 import type { Request } from '../fix/controller/request.ts';
 import { lists } from '../fix/controller/state.ts';
+import { withShortRetriesOn } from '../fix/dead-addresses.ts';
 import { defragProcedure } from '../fix/defragment.ts';
 import { FixedCluster } from '../fix/fixed-cluster.ts';
 import { demandAccess, demandKnownVersions, type Procedure, refused } from '../fix/procedure.ts';
@@ -60,7 +61,8 @@ export function fixOverSsh(typed: Typed, options: Options, interrupts: Interrupt
   return withSites(
     { ...access, survivesCtrlC: true },
     { user: () => readUser(flags, process.env) },
-    async (sites, gaps, given) => {
+    async (reached, gaps, given) => {
+      const sites = withShortRetriesOn(reached);
       for (const gap of kind === 'restore' ? [] : gaps) printLine(`warning: ${describeGap(gap)}`);
       const hosts = new RepairHosts(sites);
       return hosts.whileLocked(async () => {
