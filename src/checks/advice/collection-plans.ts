@@ -17,8 +17,10 @@ export interface CollectionPlan {
 
 const status = 'endpoint status --cluster -w json';
 const kernelLog = 'sudo dmesg -T';
-/** kubeadm, k3s and RKE2 serve metrics on this port without TLS. */
-const metrics = 'curl -sS http://127.0.0.1:2381/metrics';
+/** kubeadm, k3s and RKE2 serve metrics on this port without TLS: at 127.0.0.1, or at ::1 in an IPv6 cluster. */
+const metrics = 'curl -sS http://localhost:2381/metrics';
+/** etcdctl uses the one that responds. In its container, `localhost` may lack an IPv6 address. */
+const loopbacks = "--endpoints '127.0.0.1:2379,[::1]:2379'";
 const { controlPlane } = text.hosts;
 
 const journal = (unit: string): string => `sudo journalctl -u ${unit} -n 20000 --no-pager`;
@@ -32,7 +34,7 @@ function inContainer(
   request = status,
 ): string {
   const exec = `sudo ${crictl} exec "$(sudo ${crictl} ps -q --name '^etcd$')"`;
-  return `${exec} etcdctl --cacert ${ca} --cert ${certificate} --key ${key} ${request}`;
+  return `${exec} etcdctl ${loopbacks} --cacert ${ca} --cert ${certificate} --key ${key} ${request}`;
 }
 
 const kubeadm: CollectionPlan = {
