@@ -5,6 +5,7 @@ import { dirname, join, resolve } from 'node:path';
 import { Failure } from '../../base/failure.ts';
 import { writesAfter } from '../../checks/directories/logs.ts';
 import { isVendor } from '../../checks/repairs/distribution.ts';
+import { hasApiServer } from '../../checks/repairs/distributions/kubeadm.ts';
 import { isDisabled } from '../../checks/repairs/distributions/systemd.ts';
 import { walSegmentBytes } from '../../checks/repairs/repair.ts';
 import { whoHas } from '../../checks/repairs/who-runs-it.ts';
@@ -83,10 +84,13 @@ export async function checkRestore(
   await demandSpace(hosts, members, size);
   // No refusal, because a cluster that rejects writes is better than none.
   const small = members.filter(({ quotaBytes }) => quotaBytes <= size);
+  const found = await Promise.all(members.map(({ host }) => hosts.attempt(host, [hasApiServer])));
+  const stopsApiServers =
+    members[0]!.service === null && found.every(({ isDone }) => isDone) && !keyMarks.includes('external');
   return [
     ...(small.length > 0 ? [text.restore.smallQuota({ hosts: small })] : []),
     ...(hasUsers ? [text.restore.passwords] : []),
-    text.restore.clients[members[0]!.service === null ? 'kubeadm' : keyMarks.length > 0 ? 'kubernetes' : 'other'],
+    text.restore.clients[stopsApiServers ? 'kubeadm' : keyMarks.length > 0 ? 'kubernetes' : 'other'],
   ];
 }
 

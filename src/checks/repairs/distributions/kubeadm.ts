@@ -69,10 +69,16 @@ export const hasNoCopies = orStop(
   `move these copies out of ${manifests}`,
 );
 
-const etcdIsHealthy = waitUntil(
-  'curl -fs "http://127.0.0.1:2381/health?exclude=NOSPACE" >/dev/null',
-  'etcd is not healthy',
-);
+/** For use in double quotes. If the advertise address is IPv6, kubeadm's etcd listens on `::1` instead of 127.0.0.1. */
+function loopback(port: number, directory: string): string {
+  return `$(grep -qF "//[::1]:${port}" ${directory}/etcd.yaml && echo "[::1]" || echo 127.0.0.1):${port}`;
+}
+
+/** `directory` has the manifest. */
+function etcdIsHealthy(directory: string): string {
+  const url = `http://${loopback(2381, directory)}/health?exclude=NOSPACE`;
+  return waitUntil(`curl -fgs "${url}" >/dev/null`, 'etcd is not healthy');
+}
 
 /** Within one item of `volumes`, in whichever order its fields are. */
 const hostPathOfData =
@@ -123,6 +129,9 @@ function manifestHas(pattern: string): string {
 export function isNode(name: string): string {
   return orStop(manifestHas(`--name=${name.replace(/[^\w-]/g, '\\$&')}$`), `this host does not run the member ${name}`);
 }
+
+/** Fails in kubeadm's external topology, where the hosts of etcd run no other part of the control plane. */
+export const hasApiServer = `test -e ${manifests}/kube-apiserver.yaml -o -e ${stopped}/kube-apiserver.yaml`;
 
 /** Prints the data directory, wherever the manifest is. */
 export const printDataDirectory = `${printManifest} | awk '${hostPathOfData}'`;
@@ -216,14 +225,14 @@ export function forcedSnapshotKubeadm(folder: string, snapshot: string): readonl
     String.raw`-e 's/^    - etcd$/&\n    - --force-new-cluster/'`,
     `-e "s|path: $DATA\\$|path: $PWD/${folder}|"`,
   ];
-  const save = `${withoutClientSettings} bench ctl --endpoints=https://127.0.0.1:2379 --cacert=${ca} --cert=${certificate} --key=${key} snapshot save ${snapshot}`;
+  const save = `${withoutClientSettings} bench ctl --endpoints="https://${loopback(2379, stopped)}" --cacert=${ca} --cert=${certificate} --key=${key} snapshot save ${snapshot}`;
   return [
     ...[isStopped, hasNoWalDirectory, findData, `test -d ${folder}/member`],
     `sed ${edits.join(' ')} ${stopped}/etcd.yaml >${stopped}/${pod}`,
     orStop(`grep -q ${folder} ${stopped}/${pod}`, 'the manifest has no etcd-data volume'),
     `mv ${stopped}/${pod} ${manifests}`,
     `stop_recovery() { rm ${manifests}/${pod} && ${restartKubelet} && ${killControlPlane}; }`,
-    `( trap stop_recovery EXIT; trap exit INT TERM; ${etcdIsHealthy} && ${save} )`,
+    `( trap stop_recovery EXIT; trap exit INT TERM; ${etcdIsHealthy(stopped)} && ${save} )`,
     etcdHasStopped(folder, waitSeconds),
   ];
 }
@@ -240,6 +249,6 @@ export function renewCertificates(waits: boolean): readonly string[] {
     ...removeManifests,
     killControlPlane,
     ...startControlPlane,
-    ...(waits ? [etcdIsHealthy] : []),
+    ...(waits ? [etcdIsHealthy(manifests)] : []),
   ];
 }
