@@ -69,7 +69,7 @@ export async function demandRestorable(source: Source, live: LiveCluster): Promi
   if (await isStopped(voters, live)) return;
   const known = voters.filter((voter) => live.voters?.some((each) => sharePeerUrl(voter, each)) ?? true);
   if (voters.length > 0 && known.length === 0 && !live.confirmed.includes(otherClusterWord))
-    throw refuse('foreign-snapshot', { path, voters });
+    throw refuse('wrong-cluster', { path, voters });
   if (mayLoseWrites(source, live) && !live.confirmed.includes('data-loss')) throw refusalOfLoss(source, live);
   if (hasOwnList || live.voters === null || (known.length === voters.length && known.length === live.voters.length))
     return;

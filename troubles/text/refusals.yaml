@@ -254,7 +254,7 @@ bad-initial-cluster:
   remedy: 'list the name and peer URL of each member once: infra0=http://10.0.0.5:2380,infra1=http://10.0.0.6:2380'
 
 # bench fix restore: the cluster at --endpoints
-foreign-snapshot:
+wrong-cluster:
   manual: The snapshot seems to be from another cluster than the one at `--endpoints`. Check the file. To migrate its data, add `--confirm other-cluster`.
   reason: '{path} seems to be from another cluster: none of its members ({voters}) has a peer URL of the cluster at --endpoints'
   remedy: check the file; to migrate that data here, add --confirm other-cluster
