@@ -7,6 +7,7 @@ import type { CertificateEvidence } from './cluster-evidence.ts';
 import type { KubeEvidence } from './kube/kube-evidence.ts';
 import type { UnappliedSetting } from './local/declared.ts';
 import type { DisplacedEtcd } from './local/displaced.ts';
+import type { PartialRestore } from './local/partial-restore.ts';
 import type { StartupEvidence } from './network/startup-evidence.ts';
 import type { Obstacle } from './obstacles.ts';
 import type { ProcessDrift } from './process-drift.ts';
@@ -89,8 +90,15 @@ export interface LocalMemberEvidence {
   readonly unlistedPeers?: readonly UnlistedPeer[];
   /** No endpoint responds, and the check had no client certificate to present. */
   readonly lacksClientCertificate?: boolean;
-  /** The command in the repair journal of its host. The host supplies this text, so it is never offered as a command. */
+  /** The command in the repair journal of its host. The host supplies this text, so it is untrusted. */
   readonly unfinishedRepair?: string;
+  /** Only if its data is from a restore over ssh that left out members. */
+  readonly partialRestore?: PartialRestore;
+}
+
+/** Whether this etcd could take the place of a member: it is not listed, does not run, and has no data. */
+export function isSpare({ id, exit }: LocalMemberEvidence): boolean {
+  return id === null && exit?.isEmpty === true;
 }
 
 export interface CertificateFile {

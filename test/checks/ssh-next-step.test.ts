@@ -6,7 +6,7 @@ import { assessCluster } from '../../src/checks/assess/cluster.ts';
 import { judgeEvidence } from '../../src/checks/evidence/judge.ts';
 import { forOthers } from '../../src/checks/evidence/redaction.ts';
 import type { Evidence } from '../../src/collect/evidence.ts';
-import type { LocalMemberEvidence } from '../../src/collect/member-artifacts.ts';
+import type { HostGap, LocalMemberEvidence } from '../../src/collect/member-artifacts.ts';
 import { readBundle } from '../../src/library/read-bundle.ts';
 import { summarizeCheck } from '../../src/report/check-summary.ts';
 
@@ -71,6 +71,33 @@ describe('a lost quorum', () => {
   });
 });
 
+describe('an outage with hosts that are gone', () => {
+  const lost = recorded('missing-directory-h2-h3');
+  const without = (names: readonly string[], kind: HostGap['kind'], evidence = lost): Evidence => {
+    const { local, config, ssh } = evidence as Required<Evidence>;
+    const isLeft = (_: unknown, i: number) => !names.includes(local.members[i]!.name);
+    return {
+      ...evidence,
+      local: { ...local, members: local.members.filter(isLeft) },
+      config: { ...config, configurations: config.configurations.filter(isLeft) },
+      ssh: { ...ssh, hosts: ssh.hosts.filter(isLeft), gaps: names.map((host) => ({ host, kind })) },
+    };
+  };
+
+  it.for([
+    [['h3'], 'bench fix restore --ssh h1,h2'],
+    [['h2', 'h3'], 'bench fix restore --ssh h1'],
+  ] as const)('leads to a restore without %j', ([names, command]) => {
+    expect(summaryOf(without(names, 'unreachable')).commands).toEqual([command]);
+  });
+
+  it('leads to no restore if a host only lacks sudo, or if most members still run', () => {
+    expect(summaryOf(without(['h3'], 'no-sudo')).commands.join()).not.toContain('fix restore');
+    const running = withMember(lost, 'h2', { startedAt: '2020-01-01T00:00:00Z' });
+    expect(summaryOf(without(['h3'], 'unreachable', running)).commands.join()).not.toContain('fix restore');
+  });
+});
+
 describe('the only checked host, whose member is down', () => {
   const all = recorded('unknown-flag-cp1-cp2-cp3');
   const only = (i: number): Evidence => ({
@@ -112,8 +139,22 @@ describe('an unfinished repair', () => {
     ['unknown-flag-cp1-cp2-cp3', 'FAIL'],
   ] as const)('is the next step in %s', ([name, word]) => {
     const summary = summaryOf(interrupted(name));
-    expect(summary).toMatchObject({ word, commands: ['bench fix undo --ssh cp1,cp2,cp3'] });
-    expect(summary.advice.join()).toContain(unfinishedRepair);
+    expect(summary).toMatchObject({ word, commands: [unfinishedRepair] });
+    expect(summary.advice.join()).toContain('bench fix undo --ssh cp1,cp2,cp3');
+  });
+
+  it.for([
+    ['bench fix replace cp2=https://10.0.0.4:2380 --ssh cp1,cp2', true],
+    ['bench fix undo --from cp1 --ssh cp1,cp2,cp3', true],
+    ['bench fix restore old.db --yes --ssh cp1,cp2,cp3', false],
+    ['bench fix restore --confirm=data-loss --ssh cp1', false],
+    ['bench fix restore $(id) --ssh cp1,cp2,cp3', false],
+    ['bench fix restore --ssh cp1,cp2,cp3;id', false],
+    ['bench fix restore --ssh cp1,elsewhere', false],
+    ['id; bench fix restore --ssh cp1', false],
+  ] as const)('offers the journaled "%s": %s', ([command, isOffered]) => {
+    const evidence = withMember(recorded('unknown-flag-cp2'), 'cp2', { unfinishedRepair: command });
+    expect(summaryOf(evidence).commands).toEqual(isOffered ? [command] : []);
   });
 
   it('stays visible below the failure of another member', () => {

@@ -30,7 +30,7 @@ beforeEach(async () => {
 
 it('voids the agreement to a rollback when the cluster has served again', async () => {
   await interrupted('restore backup.db', /stopped h1/);
-  expect((await startBench('check --ssh h1,h2,h3').ended).stdout).toContain('bench fix undo');
+  expect((await startBench('check --ssh h1,h2,h3').ended).stdout).toMatch(/^ +bench fix restore backup.db --ssh/m);
   run(members, 'start');
   await untilServing();
   etcdctl('h1', 'put key newest');

@@ -5,7 +5,7 @@ failing: writes fail
 writes:
   work: Writes work.
   displaced: 'Clients reach the wrong etcd, which accepts their writes. In its cluster:'
-  split: 'Writes are accepted, but by separate clusters. In this one:'
+  split: 'Writes are accepted, but by separate clusters. In one of them:'
   diverged: Writes are accepted, but reads may return wrong data.
   notAccepting: Writes work, but new connections to the affected members may fail.
   rejecting: The cluster commits writes, but rejects some requests.

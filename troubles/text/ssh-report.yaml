@@ -2,13 +2,21 @@
 title: Hosts
 onHost: 'on {host}: {evidence}'
 runOn: 'Run as root on {hosts}:'
-restore: Delete nothing, and check that the data volumes are mounted. If the data remains unusable, rebuild the cluster from the newest data that is left. The plan says what would be lost.
+restore: Delete nothing, and check that the data volumes are mounted. If the data remains unusable, rebuild the cluster from the newest data that is left. The command shows its plan, and asks before it changes anything.
 restoreUnlessStarts: Delete nothing.[ Stop etcd on {empty}, whose data is unusable.] Run this command before you start etcd on {members}. It reads every data directory, and names the members that are safe to start, or shows a plan to rebuild the cluster.
+restoreWithout: 'Bring {hosts} back if you can: {hosts|it|they} may have the newest writes, or still serve behind a network partition.[ Stop etcd on {empty}, whose data is unusable.][ Do not start etcd on {members} yet.] If {hosts|that host is|those hosts are} lost, make sure that {hosts|it stays|they stay} off, and rebuild the cluster from the newest data that is left:'
+restoreBackup: 'No checked host has etcd data, so do not start etcd yet.[ Bring {hosts} back if you can.] If there should be data, check that the data volumes are mounted. Otherwise restore a snapshot, with its path in place of BACKUP. Without that argument, the command searches the hosts for other copies of the data.'
+newHost: 'If the {members|host|hosts} of {members} can come back, start etcd there on its own data. To replace a lost host, install and configure etcd on a new one, but do not start it. Then repeat this check with the new host in --ssh instead of the lost one, which prints the command.'
+move: 'If the {members|host|hosts} of {members} {members|is|are} lost, keep {members|it|them} off, and move {members} to the empty {members|host|hosts} {hosts}:'
+
+oldMembers:
+  found: '{current} {current|is|are} the current cluster: it was restored without {old}, which still {old|has|have} the old data'
+  remedy: 'Send clients only to {current}.[ Stop etcd on {running} first.] This command adds {old} to the current cluster, and asks before it discards a write:'
 
 unfinished:
   found: 'a repair is unfinished on {hosts}: "{command}"'
   down: '{members} {members|is|are} down, and {found}'
-  remedy: 'Unless the repair is still running, run "{command}" again to resume it. To abandon it and restart what it stopped, run:'
+  remedy: 'Unless the repair is still running, resume it with the same command. "{undo}" abandons it instead, which leaves the original problem.'
 
 gaps:
   unreachable: '{host} was not checked: {why}'

@@ -3,6 +3,7 @@ import { formatList } from '../../base/figures.ts';
 import { comment, isComment, shellLine, withFlag } from '../../base/shell-line.ts';
 import { valueOf } from '../../bench/guards/cleanup.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
+import type { SshEvidence } from '../../collect/member-artifacts.ts';
 import { hasMajority, memberState, quorumStateOf } from '../../collect/member-state.ts';
 import { text } from '../../troubles/text/members.gen.ts';
 import type { Finding, Fix } from '../check.ts';
@@ -35,6 +36,13 @@ export function withFix(fix: Fix | undefined, commands: readonly string[] = []):
 /** `bench fix` with the connection of this command. */
 export function fixLine(words: readonly string[], command: readonly string[]): string {
   return shellLine(['bench', 'fix', ...words, ...connectionWords(command)]);
+}
+
+/** `bench fix` without the unreachable hosts: a restore rejects them, and any other repair would wait for them. */
+export function sshFixLine(words: readonly string[], { command, hosts, gaps }: SshEvidence): string {
+  const reached = new Set([...hosts, ...gaps.flatMap(({ kind, host }) => (kind === 'unreachable' ? [] : host))]);
+  const isComplete = gaps.every(({ kind }) => kind !== 'unreachable');
+  return fixLine(words, isComplete ? command : withFlag(command, '--ssh', [...reached].sort().join()));
 }
 
 export function connectionWords(command: readonly string[]): readonly string[] {

@@ -8,11 +8,12 @@ import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { HostEvidence } from '../../collect/host-facts.ts';
 import {
   describeGap,
+  isSpare,
   type LocalMemberEvidence,
   type MemberArtifacts,
   type SshEvidence,
 } from '../../collect/member-artifacts.ts';
-import { hasMajority } from '../../collect/member-state.ts';
+import { hasMajority, memberState, runs } from '../../collect/member-state.ts';
 import { listOf, valueOf } from '../../collect/settings.ts';
 import { runnerOfPath } from '../../logs/runners.ts';
 import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
@@ -21,8 +22,9 @@ import type { Block, Cause, Remarks } from '../answer.ts';
 import type { Assessment } from '../assessment.ts';
 import type { Finding } from '../check.ts';
 import { hostChecks } from '../machine/machine-checks.ts';
+import { clusterList } from '../repairs/initial-cluster.ts';
 import { addressOf } from '../repairs/plain.ts';
-import { fixLine } from './fix-commands.ts';
+import { guidedReplacement, mayReplace, sshFixLine } from './fix-commands.ts';
 import { isOfData } from './plan.ts';
 
 interface Checked extends MemberArtifacts {
@@ -37,9 +39,9 @@ type OverSsh = Checked & { readonly ssh: SshEvidence };
 export function withHostNames(answer: Assessment, { ssh, ...rest }: Checked): Assessment {
   if (ssh === undefined) return answer;
   const checked = { ...rest, ssh };
-  const restore = restoreAdvice(answer.causes, checked);
+  const advice = restoreAdvice(answer.causes, checked) ?? moveAdvice(checked);
   const findings = answer.findings.map((finding) =>
-    finding.id === restore?.id ? { ...finding, ...restore } : namedFinding(finding, answer.causes, checked),
+    finding.id === advice?.id ? { ...finding, ...advice } : namedFinding(finding, answer.causes, checked),
   );
   const blocks = [...hostRemarks(checked), ...answer.blocks.map((block) => namedBlock(block, checked))];
   const names = [...(answer.names ?? []), ...ssh.hosts, ...ssh.gaps.map(({ host }) => host)];
@@ -66,20 +68,19 @@ function namedFinding(finding: Finding, causes: readonly Cause[], checked: OverS
     const repaired = reasons.filter((reason) => reason.commands?.includes(command)).map(({ member }) => member);
     return repaired.length > 0 ? hostsOf(repaired, checked) : checked.ssh.hosts.slice(0, 1);
   };
-  const fix = finding.fix?.words && { ...finding.fix, command: fixLine(finding.fix.words, checked.ssh.command) };
+  const fix = finding.fix?.words && { ...finding.fix, command: sshFixLine(finding.fix.words, checked.ssh) };
   return { ...finding, fix, commands: withHeadings(commands, placeOf) };
 }
 
+type Advice = Pick<Finding, 'id' | 'remedy' | 'fix' | 'commands'>;
+
 /** For the finding about the lost members, if the others are too few for a quorum. `bench fix restore` verifies that on their files. */
-function restoreAdvice(
-  causes: readonly Cause[],
-  checked: OverSsh,
-): Pick<Finding, 'id' | 'remedy' | 'fix' | 'commands'> | null {
-  const { cluster, local } = checked;
+function restoreAdvice(causes: readonly Cause[], checked: OverSsh): Advice | null {
+  const { cluster, local, ssh } = checked;
   const command = restoreCommand(checked);
   if (command === null || (cluster && hasMajority(cluster))) return null;
   const reasons = causes.flatMap((cause) => cause.reasons ?? []);
-  const voters = (local?.members ?? []).flatMap((member) => {
+  const examined = (local?.members ?? []).flatMap((member) => {
     const listed = cluster?.members.find(({ id }) => id === member.id);
     if (listed?.isLearner) return [];
     // In a crash loop, the member may have had no process when it was dialed, and a new one when its host was examined.
@@ -87,21 +88,60 @@ function restoreAdvice(
     const problems = reasons.filter((reason) => reason.member === member.name).map(({ id }) => id);
     return { name: member.name, loss: lossOf(member, problems, isDown && !listed?.status.value) };
   });
+  const voters = [...examined, ...unreachableVoters(checked)];
   const lost = voters.filter(({ loss }) => loss !== null);
   const cause = causes.find(({ members }) => lost.some(({ name }) => members.includes(name))) ?? causes[0];
   if (cause === undefined || lost.length === 0 || lost.length < voters.length / 2) return null;
   const members = lost.filter(({ loss }) => loss === 'unknown').map(({ name }) => name);
   const empty = lost.filter(({ loss }) => loss === 'data').map(({ name }) => name);
-  const remedy = empty.length < voters.length / 2 ? text.restoreUnlessStarts({ members, empty }) : text.restore;
-  const caution = mayHaveUnknownPeers(checked) && text.peersBeforeRestore({ host: checked.ssh.hosts[0]! });
+  const hosts = ssh.gaps.map(({ host }) => host);
+  let remedy = empty.length < voters.length / 2 ? text.restoreUnlessStarts({ members, empty }) : text.restore;
+  if (hosts.length > 0) remedy = text.restoreWithout({ hosts, members, empty });
+  if (needsBackup(checked)) remedy = text.restoreBackup({ hosts });
+  const caution = mayHaveUnknownPeers(checked) && text.peersBeforeRestore({ host: ssh.hosts[0]! });
   return { id: cause.id, remedy: sentences(caution, remedy), fix: undefined, commands: [command] };
 }
 
-/** Null unless `bench fix restore --ssh` can read the data of all members. */
+/** Without a member list, every unreachable host counts as a voter. */
+function unreachableVoters(checked: OverSsh): readonly { readonly name: string; readonly loss: 'host' | null }[] {
+  const { cluster, ssh } = checked;
+  if (cluster === null) return ssh.gaps.map(({ host }) => ({ name: host, loss: 'host' }));
+  const voters = listedWithoutHost(checked).filter(({ isLearner }) => !isLearner);
+  return voters.map((member) => ({ name: member.name, loss: runs(member, cluster) ? null : 'host' }));
+}
+
+function listedWithoutHost(checked: Checked): ClusterEvidence['members'] {
+  const unchecked = uncheckedMembers(checked).map(({ name }) => name);
+  return checked.cluster?.members.filter(({ name }) => unchecked.includes(name)) ?? [];
+}
+
+/** Null unless `bench fix restore --ssh` can read the data of all members, except those whose hosts are unreachable. */
 export function restoreCommand(checked: Checked): string | null {
   const { ssh } = checked;
-  const isComplete = ssh?.gaps.length === 0 && uncheckedMembers(checked).length === 0;
-  return isComplete && !isOfVendor(checked) ? fixLine(['restore'], ssh.command) : null;
+  if (!ssh?.gaps.every(({ kind }) => kind === 'unreachable') || isOfVendor(checked)) return null;
+  const words = needsBackup(checked) ? ['restore', 'BACKUP'] : ['restore'];
+  return uncheckedMembers(checked).length <= ssh.gaps.length ? sshFixLine(words, ssh) : null;
+}
+
+function needsBackup({ local }: Checked): boolean {
+  return local?.members.every(({ exit }) => exit?.isEmpty) === true;
+}
+
+/** For the members that are down beside a quorum, if a host is unreachable or a spare one is named. */
+function moveAdvice(checked: OverSsh): Advice | null {
+  const { cluster, config, local, ssh } = checked;
+  const spares = config?.configurations.filter((_, i) => local?.members[i] && isSpare(local.members[i])) ?? [];
+  if (cluster === null || (spares.length === 0 && ssh.gaps.every(({ kind }) => kind !== 'unreachable'))) return null;
+  const members = listedWithoutHost(checked).filter((member) => memberState(member, cluster) === 'down');
+  const isSafe = members.length > 0 && members.every((member) => mayReplace(cluster, member));
+  const [, ...names] = (isSafe && guidedReplacement(cluster, ...members)?.words) || [];
+  if (names.length === 0) return null;
+  const advice = { id: 'members', remedy: text.newHost({ members }), fix: undefined, commands: [] };
+  if (spares.length !== names.length) return advice;
+  const peerUrls = spares.map((settings) => listOf(settings, 'initial-advertise-peer-urls'));
+  const words = names.map((name, i) => clusterList([{ name, peerUrls: peerUrls[i]! }]));
+  const hosts = local!.members.filter(isSpare).map(({ host }) => host!);
+  return { ...advice, remedy: text.move({ members, hosts }), commands: [sshFixLine(['replace', ...words], ssh)] };
 }
 
 function dialedAtMs({ cluster, config }: Checked): number {

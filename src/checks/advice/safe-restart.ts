@@ -24,7 +24,7 @@ function withNote(answer: Assessment, note: string): Assessment {
 
 /** Once a member without its data runs, only a comparison of the data directories can tell it from the others. */
 function withStaleVotes(answer: Assessment, of: Evidence): Assessment {
-  const command = restoreCommandOf(of);
+  const command = of.ssh?.gaps.length === 0 ? restoreCommandOf(of) : null;
   return command === null
     ? withWaitingMembers(answer, of)
     : withCaution(answer, text.checkBeforeStart({ command }), null);

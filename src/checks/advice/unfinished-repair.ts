@@ -1,13 +1,14 @@
 /** Reports the journals that `bench fix --ssh` has left on the hosts of members. */
 import { groupBy } from '../../base/group-by.ts';
-import type { MemberArtifacts } from '../../collect/member-artifacts.ts';
+import { withFlag } from '../../base/shell-line.ts';
+import type { MemberArtifacts, SshEvidence } from '../../collect/member-artifacts.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/ssh-report.gen.ts';
 import type { Cause } from '../answer.ts';
 import type { Assessment } from '../assessment.ts';
 import { findingOf } from '../check.ts';
 import { diagnoseFindings } from '../diagnosis/causes.ts';
-import { fixLine } from './fix-commands.ts';
+import { fixLine, sshFixLine } from './fix-commands.ts';
 
 /** The repair comes first if it may have stopped a member, and otherwise first among the warnings. */
 export function withUnfinishedRepair(answer: Assessment, { local, ssh }: MemberArtifacts): Assessment {
@@ -23,8 +24,8 @@ export function withUnfinishedRepair(answer: Assessment, { local, ssh }: MemberA
     evidence: isUrgent ? text.unfinished.down({ members: down, found }) : found,
     members,
     ...(ssh && {
-      remedy: text.unfinished.remedy({ command: (down[0] ?? members[0]!).unfinishedRepair! }),
-      commands: [fixLine(['undo'], ssh.command)],
+      remedy: text.unfinished.remedy({ undo: sshFixLine(['undo'], ssh) }),
+      commands: resumingCommand((down[0] ?? members[0]!).unfinishedRepair!, ssh),
     }),
   });
   const isWorse = ({ explains }: Cause): boolean =>
@@ -35,4 +36,16 @@ export function withUnfinishedRepair(answer: Assessment, { local, ssh }: MemberA
     ...diagnoseFindings([finding]).causes,
   );
   return { ...answer, causes, findings: [...answer.findings, finding] };
+}
+
+/** No argument is a flag or needs quotes. */
+const journaled =
+  /^bench fix ((?:replace|restore|undo)(?: (?:--from )?[\w./][\w@%+=:,./-]*)*)(?: --etcd-port \d+)? --ssh (\S+)$/;
+
+/** A host supplies the journal, so its command is offered only if it has the usual form, and only hosts that the user has named. */
+function resumingCommand(command: string, ssh: SshEvidence): readonly string[] {
+  const [, words, hosts = ''] = journaled.exec(command) ?? [];
+  const named = [...ssh.hosts, ...ssh.gaps.map(({ host }) => host)];
+  if (words === undefined || hosts.split(',').some((host) => !named.includes(host))) return [];
+  return [fixLine(words.split(' '), withFlag(ssh.command, '--ssh', hosts))];
 }

@@ -2,6 +2,7 @@
 import { type Artifact, backupIn, type Evidence, type EvidenceWith, has } from '../../collect/evidence.ts';
 import { found } from '../../collect/seen.ts';
 import { withNewerVersions } from '../advice/newer-version.ts';
+import { withOldMembers } from '../advice/old-members.ts';
 import { withHostNames } from '../advice/over-ssh.ts';
 import { withRestartWarning } from '../advice/safe-restart.ts';
 import { withUnfinishedRepair } from '../advice/unfinished-repair.ts';
@@ -82,7 +83,8 @@ export function judgeEvidence(of: Evidence, profile: Profile = profiles.etcd): A
     if (part !== null) for (const artifact of each.covers) delete remaining[artifact];
     return part ?? [];
   });
-  const all = withRestartWarning(combine(parts), of);
+  const combined = combine(parts);
+  const all = (of.upgrade ? null : withOldMembers(combined, of)) ?? withRestartWarning(combined, of);
   const reported = of.kube ? (of.ssh ? withAccessReport : withKubeReport)(all, of.kube) : all;
   const members = of.cluster ? null : reconstructedCluster(of);
   const impact = impactOf(of, members, reported.findings);

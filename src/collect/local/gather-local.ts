@@ -28,6 +28,7 @@ import { displacedBy } from './displaced.ts';
 import { accessTo, apiServer } from './local-cluster.ts';
 import { hintsOf, readLog } from './local-logs.ts';
 import { afterExit, fromNode, lasting, type LocalMember } from './local-members.ts';
+import { partialRestoreOf } from './partial-restore.ts';
 import { requirementsOf } from './requirements.ts';
 
 export interface LocalOptions {
@@ -63,13 +64,14 @@ export async function gatherLocal(
     const unlisted = running && member && cluster ? await unlistedPeers(host, running, cluster) : [];
     const present = await afterExit(etcd);
     const startedMs = etcd.pid === null || present !== etcd ? null : await startOf(etcd.pid, host);
-    const [obstacles, log, certificates, drift, nestedData, displaced] = await Promise.all([
+    const [obstacles, log, certificates, drift, nestedData, displaced, partialRestore] = await Promise.all([
       requirementsOf(present).then((requirements) => (requirements === null ? [] : findObstacles(host, requirements))),
       readsLogs ? readLog(present, name, stories) : null,
       certificatesOf(present, etcd === asked),
       startedMs === null ? null : driftOf({ ...startedWith(etcd, member, cluster), startedMs }, host),
       nestedDataOf(present),
       startedMs === null ? [] : displacedBy(etcd),
+      host.remote ? partialRestoreOf(present) : null,
     ]);
     const unapplied = unappliedSettings(etcd.settings, etcd.declared ?? []);
     members.push({
@@ -87,6 +89,7 @@ export async function gatherLocal(
       ...(unlisted.length > 0 && { unlistedPeers: unlisted }),
       ...(cluster === null && !hasClientCertificate && { lacksClientCertificate: true }),
       ...(journal && { unfinishedRepair: printable(journal.command, commandCharsMax) }),
+      ...(partialRestore && { partialRestore }),
     });
   }
   const others = await Promise.all(all.filter((each) => !own.includes(each)).map(({ etcd }) => otherEtcd(etcd)));

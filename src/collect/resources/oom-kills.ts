@@ -78,6 +78,7 @@ export async function exitOf(host: Host, member: StoppedMember): Promise<ExitEvi
     podKills,
     limit: limit && { ...limit, file: printable(limit.file) },
     databaseBytes,
+    ...(idleSeconds === null && { isEmpty: true }),
     ...(member.isStaticPod && (await hasCgroupMismatch(host)) && { hasCgroupMismatch: true }),
   };
 }

@@ -61,6 +61,8 @@ export interface ExitEvidence {
   /** The memory limit in its manifest or unit. */
   readonly limit: { readonly bytes: number; readonly file: string } | null;
   readonly databaseBytes: number | null;
+  /** It has neither a database nor a WAL. */
+  readonly isEmpty?: boolean;
   /** It is a static pod, and the files of the kubelet and containerd declare different cgroup drivers. */
   readonly hasCgroupMismatch?: boolean;
 }

@@ -12,7 +12,7 @@ import type { Credentials } from '../kube/client-credentials.ts';
 import { askPeers } from '../local/ask-peers.ts';
 import { gatherLocal } from '../local/gather-local.ts';
 import { namedTlsFlags } from '../local/local-cluster.ts';
-import { describeGap, type HostGap, type MemberArtifacts } from '../member-artifacts.ts';
+import { describeGap, type HostGap, isSpare, type MemberArtifacts } from '../member-artifacts.ts';
 import { joinHosts } from '../member-hosts.ts';
 import { MetricsFinder } from '../metrics-finder.ts';
 import { joinHostArtifacts } from '../ssh/join-hosts.ts';
@@ -182,12 +182,17 @@ export async function routeOverSsh(
   };
 }
 
-/** An etcd whose configuration names a member is not rejected: if it runs as a separate cluster, that is a finding. */
+/**
+ * An etcd whose configuration names a member is not rejected: if it runs as a separate cluster, that is a finding. Neither is an empty
+ * one that names no peers, while a member does not respond: it may be meant to replace that member.
+ */
 function rejectOtherClusters(sites: Sites, artifacts: readonly MemberArtifacts[], { members }: ClusterEvidence): void {
   const listed = members.flatMap(({ peerUrls }) => urlsOf({ clientURLs: [...peerUrls] }));
   const isForeign = (site: Site, i: number): boolean => {
     const peers = peerUrlsOf(site.etcds[0]);
     const isMember = artifacts[i]!.local!.members.some(({ id }) => id !== null);
+    const isAlone = new Set(peers).size === 1 && artifacts[i]!.local!.members.every(isSpare);
+    if (isAlone && members.some(({ status }) => status.value === null)) return false;
     return !isMember && (isRunning(site) || peers.length > 0) && !peers.some((url) => listed.includes(url));
   };
   const foreign = sites.filter(isForeign).map(({ name }) => name);

@@ -33,7 +33,8 @@ function describe(local: LocalMemberEvidence, cluster: ClusterEvidence, beside: 
   const members = cluster.members.map(({ name }) => name);
   // The hosts of former members may serve an unrelated cluster by now.
   const foreign = unlisted.filter((peer) => peer.isInOtherCluster && (peer.listsLocal || members.length === 1));
-  const silent = unlisted.filter((peer) => peer.isInOtherCluster === null);
+  // After a restore without them, the silent peers are stopped or lost.
+  const silent = local.partialRestore ? [] : unlisted.filter((peer) => peer.isInOtherCluster === null);
   const peers = foreign.length > 0 ? foreign : logsMismatch(local, cluster, beside) ? silent : [];
   return peers.length === 0
     ? null

@@ -1,0 +1,24 @@
+/** Reads what `bench fix restore --ssh` has recorded in a data directory. src/fix/ssh/scripts.ts describes the files. */
+import { join } from 'node:path';
+import { printable } from '../saved/saved-records.ts';
+import { valueOf } from '../settings.ts';
+import type { LocalMember } from './local-members.ts';
+
+/** A restore that left out members. */
+export interface PartialRestore {
+  /** The revision at which the restored cluster began. A later restore has a higher one. */
+  readonly revision: number;
+  /** The names of the members after that restore, or after a later replacement. */
+  readonly members: readonly string[];
+}
+
+const nameCharsMax = 100;
+
+/** Null unless the member's present data is from such a restore. */
+export async function partialRestoreOf({ host, settings, pathOf }: LocalMember): Promise<PartialRestore | null> {
+  const read = (name: string): Promise<string> => host.read(join(pathOf(valueOf(settings, 'data-dir')), name));
+  const [, revision] = /^\d{14} (\d+) [1-9]/.exec(await read('member/restored')) ?? [];
+  if (revision === undefined) return null;
+  const names = (await read('last-members')).match(/(?<=[ ,])[^=]+(?==)/g) ?? [];
+  return { revision: Number(revision), members: names.map((name) => printable(name, nameCharsMax)) };
+}
