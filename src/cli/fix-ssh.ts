@@ -3,20 +3,20 @@ import { createHash } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import type { Failure } from '../base/failure.ts';
 import { makeDirectories } from '../base/files.ts';
 import { shellLine } from '../base/shell-line.ts';
-import { connectionWords } from '../checks/advice/fix-commands.ts';
+import { connectionWords, sshFixLine } from '../checks/advice/fix-commands.ts';
 import { memberVersions } from '../checks/newer-version.ts';
 import { stoppedBy } from '../checks/repairs/preconditions.ts';
-import { describeGap, type HostGap } from '../collect/member-artifacts.ts';
+import { describeGap, type HostGap, type SshEvidence } from '../collect/member-artifacts.ts';
 import type { ClientRoute } from '../collect/sources/cluster.ts';
 import { hostNamesIn, routeOverSsh, withSites } from '../collect/sources/ssh.ts';
 import type { Request } from '../fix/controller/request.ts';
 import { lists } from '../fix/controller/state.ts';
 import { defragProcedure } from '../fix/defragment.ts';
 import { FixedCluster } from '../fix/fixed-cluster.ts';
-import { demandAccess, demandKnownVersions, type Procedure, refused } from '../fix/procedure.ts';
+import { demandAccess, demandKnownVersions, type Procedure } from '../fix/procedure.ts';
+import { allOf, refusal, refuse, Refused } from '../fix/refusal.ts';
 import { spaceProcedure } from '../fix/space.ts';
 import { RepairHosts } from '../fix/ssh/hosts.ts';
 import {
@@ -91,8 +91,7 @@ async function fixThroughApi(
     const { found, unlinked, rescue } = await examineHosts(settings.hosts, route);
     await demandWritable(settings.hosts, rescue.installations);
     if (unlinked.length === 0) return pendingAmong(found);
-    const remedy = text.defragmentsUnlinkedRemedy({ flags: shellLine(connectionWords(command)) });
-    throw refused(text.defragmentsUnlinked({ unlinked }), remedy);
+    throw refuse('defrag-on-deleted-files', { unlinked, flags: shellLine(connectionWords(command)) });
   };
   const pending = await findPending();
   const evidence = await settings.cluster.look();
@@ -108,7 +107,7 @@ async function fixThroughApi(
 }
 
 function demandRestartable({ steps }: Procedure, [pending]: readonly Obstacle[]): void {
-  if (pending && steps.some(stoppedBy)) throw refused(text.pending.restart, pending.remedy!);
+  if (pending && steps.some(stoppedBy)) throw refuse('unsafe-restart', { remedy: pending.remedy! });
 }
 
 /** `replace`, `restore` and `undo`. */
@@ -125,7 +124,8 @@ async function fixOnHosts(
   const directory = scratchDirectory(command);
   const { found, rescue } = await examineHosts(hosts, route);
   const { id, survey } = rescue;
-  if (kind === 'restore' && gaps.length > 0) throw refusalOf(gaps[0]!);
+  const ssh = { hosts: hosts.sites.map(({ name }) => name), gaps, command: connection.command };
+  if (kind === 'restore') demandAllHosts(ssh, [kind, ...subjects, ...(from === null ? [] : ['--from', from])]);
 
   const evidence = kind === 'replace' ? await settings.cluster.hashingAll().lookIfReachable() : null;
   if (evidence !== null) {
@@ -133,7 +133,9 @@ async function fixOnHosts(
     settings.cluster.demandIntactPages(evidence);
   }
   const replacement =
-    kind === 'replace' ? await replacementOf({ ...settings, wanted: subjects }, evidence, hosts, found, survey) : null;
+    kind === 'replace'
+      ? await replacementOf({ ...settings, wanted: subjects, ssh }, evidence, hosts, found, survey)
+      : null;
   if (kind === 'restore' || (kind === 'undo' && supportedAmong(found).length === 0)) demandSupported(found);
 
   const snapshot = kind === 'restore' && subjects.length > 0 ? await openSnapshot(subjects[0]!, directory) : null;
@@ -187,9 +189,18 @@ function commandOf({ flags, positional }: Typed): string {
   ]);
 }
 
-function refusalOf(gap: HostGap): Failure {
-  const hasNoEtcd = gap.kind === 'no-etcd' || gap.kind === 'other-port';
-  return refused(describeGap(gap), text.restore[hasNoEtcd ? 'noEtcdRemedy' : 'gapRemedy']);
+/** `words` repeat the restore. */
+function demandAllHosts(ssh: SshEvidence, words: readonly string[]): void {
+  const unreachable = ssh.gaps.filter(({ kind }) => kind === 'unreachable');
+  const obstacles = ssh.gaps
+    .filter((gap) => !unreachable.includes(gap))
+    .map((gap) => {
+      const hasNoEtcd = gap.kind === 'no-etcd' || gap.kind === 'other-port';
+      return refusal(hasNoEtcd ? 'no-etcd-on-host' : 'inaccessible-host', { gap: describeGap(gap) });
+    });
+  const [hosts, why] = [unreachable.map(({ host }) => host), unreachable[0]?.why];
+  if (why) obstacles.push(refusal('unreachable-hosts', { hosts, why, command: sshFixLine(words, ssh) }));
+  if (obstacles.length > 0) throw new Refused(allOf(obstacles)!);
 }
 
 function stateDirectory(): string {

@@ -75,7 +75,7 @@ it('does not restore with an outdated peer address from the configuration', asyn
   expect(await refused('restore backup.db')).toContain('http://192.0.2.12:2380, which is not an address');
 });
 
-it('asks before it moves a member whose data it has not read, whatever the state of its host', async () => {
+it('asks about the unread data of a member that moves, unless its host is dead', async () => {
   const move = await prepareMove();
   etcdctl('h1', 'put key newer');
   restoreByHand(['h1', 'h2'], '--initial-cluster-token other');
@@ -83,12 +83,10 @@ it('asks before it moves a member whose data it has not read, whatever the state
   await untilServing(['h1', 'h2']);
   expect(await refused(move, ['h1', 'h2', 'h4'])).toContain('--confirm data-loss');
   run(['h3'], 'kill', 'partition');
-  expect(await refused(move, ['h1', 'h2', 'h4'])).toContain('--confirm data-loss');
+  expect(await refused(move, ['h1', 'h2', 'h4'])).toContain('--confirm no-newer-data');
   change('h3', `echo 'none ${data} xfs' >>/etc/fstab`, "sed -i '$d' /etc/fstab");
   expect(await refused(move, [...members, 'h4'])).toMatch(/not mounted.*--confirm data-loss/);
-  expect(await done(`${move} --confirm data-loss --confirm no-newer-data`, ['h1', 'h2', 'h4'])).toContain(
-    'moves to h4',
-  );
+  expect(await done(`${move} --confirm no-newer-data`, ['h1', 'h2', 'h4'])).toContain('moves to h4');
 });
 
 it('advises stopping a member for its move only if the quorum can do without it', async () => {

@@ -1,6 +1,6 @@
 /** From the arguments of `bench fix replace --ssh` to a request of the controller, or to the manual steps. */
 import { maxOf } from '../../base/extremes.ts';
-import { isOnlyEndpoint } from '../../checks/advice/fix-commands.ts';
+import { isOnlyEndpoint, sshFixLine } from '../../checks/advice/fix-commands.ts';
 import { isVendor } from '../../checks/repairs/distribution.ts';
 import { clusterList } from '../../checks/repairs/initial-cluster.ts';
 import { mayHaveOnlyCopy } from '../../checks/repairs/only-copy.ts';
@@ -10,7 +10,8 @@ import { whoRuns } from '../../checks/repairs/who-runs-it.ts';
 import { compareData, isCorrupt } from '../../checks/view/data-comparison.ts';
 import { isOutOfSpace } from '../../checks/view/quota.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
-import { hasMajority, runs } from '../../collect/member-state.ts';
+import type { SshEvidence } from '../../collect/member-artifacts.ts';
+import { hasMajority, isDisplaced, memberState, runs } from '../../collect/member-state.ts';
 import type { Site } from '../../collect/ssh/sites.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { text as repairs } from '../../troubles/text/repairs.gen.ts';
@@ -19,14 +20,15 @@ import type { ReplaceRequest } from '../controller/replace.ts';
 import { lists, sharesUrl } from '../controller/state.ts';
 import type { FixedCluster } from '../fixed-cluster.ts';
 import { blocked, demandAccess, type Procedure, refused } from '../procedure.ts';
+import { type Refusal, refusal, refuse, Refused } from '../refusal.ts';
 import { demandStoppedMovers, findTargets, replaceProcedure, runningMovers } from '../replace.ts';
 import { demandReplaceable } from '../replaceable.ts';
 import { examineTargets } from '../running-targets.ts';
 import { type HashVerdict, hashVerdictOf } from './consistency.ts';
 import type { RepairHosts } from './hosts.ts';
-import { type Installations, type Obstacle, observableAmong, plainWord } from './installations.ts';
+import { type Installations, type Obstacle, observableAmong, plainWord, supportedAmong } from './installations.ts';
 import { demandSpace } from './prepare.ts';
-import { hasFragileFiles, type Installation } from './scripts.ts';
+import { hasFragileFiles, type Installation, withData } from './scripts.ts';
 import { peerUrlsOn, type Survey } from './survey.ts';
 
 export interface Replacement extends Pick<ReplaceRequest, 'targets' | 'risks' | 'disarms'> {
@@ -39,11 +41,12 @@ export interface Replacement extends Pick<ReplaceRequest, 'targets' | 'risks' | 
 
 interface Arguments extends Readonly<Record<'wanted' | 'peerUrls' | 'confirmed', readonly string[]>> {
   readonly cluster: FixedCluster;
+  readonly ssh: SshEvidence;
 }
 
 /** Without a quorum there are no targets, and the controller refuses. */
 export async function replacementOf(
-  { wanted, peerUrls, confirmed, cluster }: Arguments,
+  { wanted, peerUrls, confirmed, cluster, ssh }: Arguments,
   evidence: ClusterEvidence | null,
   hosts: RepairHosts,
   found: Installations,
@@ -51,24 +54,20 @@ export async function replacementOf(
 ): Promise<Replacement> {
   if (evidence === null || !hasMajority(evidence)) {
     const check = (): never => {
-      throw refused(text.replace.unseenQuorum, text.replace.onlyHostRemedy);
+      throw refuse('quorum-not-seen');
     };
     return { targets: [], risks: [], hashes: hashVerdictOf(null), manual: null, disarms: false, check };
   }
   demandAccess(evidence);
   for (const each of found.values()) if ('isForced' in each) throw refused(each.reason, each.remedy!);
-  // A member that has been removed is known only to its host.
-  const words = wanted.map((word) => {
-    const host = observableAmong(found, 'replace').find(({ name }) => name === word);
-    const isListed = evidence.members.some(({ name }) => name === word);
-    return host && !isListed && peerUrls.length === 0 ? clusterList([host], host) : word;
-  });
+  const words = wordsFor(wanted, peerUrls, evidence, hosts, found);
   const members = findTargets(evidence, words, peerUrls);
   for (const mover of runningMovers(evidence, members)) await demandStoppable(mover, evidence, hosts, survey);
   demandStoppedMovers(evidence, members);
   const runner = whoRuns(evidence);
   const vendor = runner.every(isVendor) && text.unsupported.vendor({ host: hosts.sites, runner });
   const places = vendor ? [] : members.map((member) => placeOf(member, evidence, hosts.sites, found));
+  if (!vendor) await demandNewAddresses(members, evidence, hosts, found, { wanted, ssh });
   const targets = places.flatMap(({ target }, i) =>
     target ? { ...target, mayBeNew: peerUrls.length > 0 || wanted[i]!.includes('=') } : [],
   );
@@ -79,7 +78,7 @@ export async function replacementOf(
     const unobserved = members.filter((member) => !lists(targets, member));
     const notes = await examineTargets(unobserved, evidence, cluster, confirmed);
     const open = risks.find(({ word }) => !confirmed.includes(word));
-    if (open) throw refused(open.reason, open.remedy);
+    if (open) throw new Refused(open);
     await demandSoundPeers(hosts, members, evidence);
     const joining = targets.filter((each) => lists(members, each));
     await demandCapacity(hosts, joining, evidence);
@@ -106,12 +105,60 @@ export async function replacementOf(
   };
 }
 
+/** Completes the arguments of `findTargets` with what the hosts show. */
+function wordsFor(
+  wanted: readonly string[],
+  peerUrls: readonly string[],
+  evidence: ClusterEvidence,
+  { sites }: RepairHosts,
+  found: Installations,
+): readonly string[] {
+  // A member that has been removed is known only to its host.
+  const words = wanted.map((word) => {
+    const host = observableAmong(found, 'replace').find(({ name }) => name === word);
+    const isListed = evidence.members.some(({ name }) => name === word);
+    return host && !isListed && peerUrls.length === 0 ? clusterList([host], host) : word;
+  });
+  // A learner that never started has no data, and etcd accepts no second one. So the first new member takes its place.
+  const targets = findTargets(evidence, words, peerUrls);
+  const at = targets.findIndex((target) => target.id === '' && lists(supportedAmong(found), target));
+  const learner = evidence.members.find((each) => each.isLearner && memberState(each, evidence) === 'unstarted');
+  if (at === -1 || !learner || siteOf(learner, sites) || lists(targets, learner)) return words;
+  return words.with(at, clusterList([{ name: learner.id, peerUrls: targets[at]!.peerUrls }]));
+}
+
+/** An unreachable host or a new one in `--ssh` suggests that a host is lost, and the manual steps would wait for it forever. */
+async function demandNewAddresses(
+  targets: readonly MemberEvidence[],
+  evidence: ClusterEvidence,
+  hosts: RepairHosts,
+  found: Installations,
+  { wanted, ssh }: Pick<Arguments, 'wanted' | 'ssh'>,
+): Promise<void> {
+  const members = targets.filter((target) => !siteOf(target, hosts.sites));
+  const unlisted = observableAmong(found, 'replace').filter((host) => !lists(evidence.members, host));
+  if (members.length === 0 || (unlisted.length === 0 && ssh.gaps.every(({ kind }) => kind !== 'unreachable'))) return;
+  const spares: Installation[] = [];
+  for (const host of unlisted.filter((each) => !lists(targets, each)))
+    if ((await hosts.attempt(host.host, withData(host, ['test ! -e "$DATA/member"']))).isDone) spares.push(host);
+  const words = targets.map((target, i) => {
+    const spare = spares[members.indexOf(target)];
+    return spare ? clusterList([{ name: target.name, peerUrls: spare.peerUrls }]) : wanted[i]!;
+  });
+  const command = spares.length === members.length ? sshFixLine(['replace', ...words], ssh) : null;
+  throw refuse('new-address-needed', { members, peerUrls: members.flatMap((each) => each.peerUrls), command });
+}
+
+function siteOf(member: MemberEvidence, sites: readonly Site[]): Site | undefined {
+  return sites.find((site) => sharesUrl(member, { peerUrls: peerUrlsOn(site) }));
+}
+
 interface Place {
   /** Null if none of its hosts can be observed. */
   readonly target: (Installation & Omit<ReplaceRequest['targets'][number], 'mayBeNew'>) | null;
   /** Why the user has to run the steps. */
   readonly obstacle: string | null;
-  /** Set if it does not serve in the cluster, and its data cannot be read. */
+  /** Set if it does not serve in the cluster, and its data cannot be read. A move away from a dead host touches no such data. */
   readonly unread: MemberEvidence | null;
 }
 
@@ -123,23 +170,22 @@ function placeOf(
   found: Installations,
 ): Place {
   const site = sites.find((each) => peerUrlsOn(each).join() === member.peerUrls.join());
-  const notNamed = text.unsupported.notNamed({ ...member, member });
   // The manual steps would begin by removing it.
-  if (site === undefined && statusOf(member) !== null) throw refused(notNamed, text.replace.notNamedRemedy);
+  if (site === undefined && statusOf(member) !== null) throw refuse('host-not-named', { ...member, member });
   const isPlain = evidence.members
     .flatMap((each) => [each.name, ...each.peerUrls])
     .every((word) => plainWord.test(word));
-  const setup = site && isPlain ? found.get(site.name)! : { reason: notNamed };
+  const setup = site && isPlain ? found.get(site.name)! : { reason: text.unsupported.notNamed({ ...member, member }) };
   if ('remedy' in setup) throw refused(setup.reason, setup.remedy);
 
   const [listed, observable] = [evidence.members.find(({ id }) => id === member.id), observableAmong(found, 'replace')];
   const formerHost = listed && observable.find((each) => sharesUrl(each, listed));
   // If it moves to a host that cannot be observed, the invariants still apply to the one that it leaves.
   const host = observable.find((each) => each.host === site?.name) ?? formerHost;
-  if (host && listed && isOnlyEndpoint(evidence, listed))
-    throw refused(text.replace.onlyHost({ member }), text.replace.onlyHostRemedy);
+  if (host && listed && isOnlyEndpoint(evidence, listed)) throw refuse('only-host', { member });
   const suspicion = listed && mayHaveOnlyCopy(evidence, listed) ? text.replace.suspicion({ member }) : null;
-  const isUnread = listed ? !formerHost && statusOf(listed) === null : site === undefined;
+  const leavesDeadHost = host && listed && !siteOf(listed, sites) && !isDisplaced(listed, evidence);
+  const isUnread = listed ? !formerHost && statusOf(listed) === null && !leavesDeadHost : site === undefined;
   return {
     target: host ? { ...host, formerId: member.id || null, suspicion } : null,
     obstacle: 'reason' in setup ? setup.reason : null,
@@ -148,13 +194,12 @@ function placeOf(
 }
 
 /** Whatever the reason why its data cannot be read, the quorum may have been restored or reverted without these members. */
-function unreadRisk(members: readonly MemberEvidence[], sites: readonly Site[], found: Installations): Risk {
+function unreadRisk(members: readonly MemberEvidence[], sites: readonly Site[], found: Installations): Risk & Refusal {
   const member = members[0]!;
-  const site = sites.find((each) => sharesUrl(member, { peerUrls: peerUrlsOn(each) }));
-  const obstacle = site && (found.get(site.name) as Obstacle);
-  const first = obstacle?.remedy ?? text.replace[obstacle ? 'compareRemedy' : 'accessRemedy']({ member });
-  const reason = text.replace.unread({ members, reason: obstacle?.reason ?? null });
-  return { word: 'data-loss', reason, remedy: text.replace.unreadRemedy({ first }) };
+  const site = siteOf(member, sites);
+  if (site === undefined) return { ...refusal('omitted-host-data', { members, member }), word: 'data-loss' };
+  const { reason, remedy } = found.get(site.name) as Obstacle;
+  return { ...refusal('unreadable-data', { members, reason, first: remedy }), word: 'data-loss' };
 }
 
 async function demandCapacity(
@@ -167,8 +212,7 @@ async function demandCapacity(
   await demandSpace(hosts, targets, databaseBytes + walSegmentBytes);
   // Even a learner raises the NOSPACE alarm, which stops the writes of the whole cluster.
   const small = targets.find(({ quotaBytes }) => quotaBytes <= databaseBytes);
-  if (small && !isOutOfSpace(evidence))
-    throw refused(text.smallQuota({ ...small, databaseBytes }), text.smallQuotaRemedy);
+  if (small && !isOutOfSpace(evidence)) throw refuse('small-quota', { ...small, databaseBytes });
 }
 
 /** The user is about to be told to stop this member, so what the controller checks before its own stop applies here too. */
@@ -181,13 +225,11 @@ async function demandStoppable(
   await demandSoundPeers(hosts, [member], evidence);
   demandReplaceable(evidence, [member]);
   const peers = evidence.members.filter((each) => each !== member && !each.isLearner);
-  const hostOf = (peer: MemberEvidence) => hosts.sites.find((site) => sharesUrl(peer, { peerUrls: peerUrlsOn(site) }));
-  const unseen = peers.filter((peer) => !hostOf(peer));
-  if (unseen.length > 0) throw refused(text.replace.unseen({ member, unseen }), text.replace.unseenRemedy({ unseen }));
+  const unseen = peers.filter((peer) => !siteOf(peer, hosts.sites));
+  if (unseen.length > 0) throw refuse('unexamined-peers', { member, unseen });
   for (const peer of peers) {
-    const [server, stalled] = [survey.serverOn(hostOf(peer)!.name), [peer]];
-    if (await server?.follows(server, peer.id)) continue;
-    throw refused(text.replace.stalled({ member, stalled }), text.replace.stalledRemedy({ stalled }));
+    const server = survey.serverOn(siteOf(peer, hosts.sites)!.name);
+    if (!(await server?.follows(server, peer.id))) throw refuse('stalled-peer', { member, peer });
   }
 }
 
@@ -204,5 +246,5 @@ async function demandSoundPeers(
     if (!isTarget && pid !== null && (await hosts.attempt(site.name, [hasFragileFiles(pid)])).isDone)
       fragile.push(site);
   }
-  if (fragile.length > 0) throw refused(text.replace.fragile({ fragile }), text.replace.fragileRemedy);
+  if (fragile.length > 0) throw refuse('fragile-peers', { fragile });
 }
