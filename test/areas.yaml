@@ -178,6 +178,10 @@ areas:
     etcd: [3.7.4]
     tests:
       - hosts/host-lists
+  ssh-outages:
+    etcd: [3.7.4]
+    tests:
+      - hosts/outages
   ssh-undo:
     etcd: [3.7.4]
     tests:
