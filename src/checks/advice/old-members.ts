@@ -10,7 +10,7 @@ import { diagnoseFindings } from '../diagnosis/causes.ts';
 import { sshFixLine } from './fix-commands.ts';
 
 /** These checks see two clusters, but not which is current, so their advice may favour the old one. */
-const splitSymptoms = ['members', 'outsiders', 'separate-cluster'];
+const splitSymptoms = ['members', 'outsiders', 'separate-cluster', 'log-other-cluster', 'declared-state'];
 
 /** Null if there are no such members. Otherwise they are the first cause, and their symptoms have no advice of their own. */
 export function withOldMembers(answer: Assessment, { cluster, local, ssh }: Evidence): Assessment | null {
