@@ -5,11 +5,12 @@ import { ExitCode } from '../base/failure.ts';
 import { comment } from '../base/shell-line.ts';
 import { on } from '../checks/repairs/plain.ts';
 import { obstacleOf } from '../fix/controller/decide.ts';
+import { quorumFor } from '../fix/controller/invariants.ts';
 import { outlineOf } from '../fix/controller/outline.ts';
 import type { Plan, Step } from '../fix/controller/plan.ts';
 import { reconcile, type World } from '../fix/controller/reconcile.ts';
 import { planFor, type Request } from '../fix/controller/request.ts';
-import { lists, type State } from '../fix/controller/state.ts';
+import { lists, membersOn, sharesUrl, type State } from '../fix/controller/state.ts';
 import { afterChange } from '../fix/procedure.ts';
 import { allOf, isRefusal, listOf, type Refusal, refusal, Refused } from '../fix/refusal.ts';
 import { demandSupported, type Installations, observableAmong, supportedAmong } from '../fix/ssh/installations.ts';
@@ -120,6 +121,7 @@ async function carryOut(plan: Plan, state: State, world: World, context: Context
   // The restart may have brought back the quorum that the refusal is about.
   const isOutdated = end !== 'interrupted' && end.awaits === 'election' && begun.at(-1)!.do === 'restart';
   const obstacle = isOutdated ? refusal('restarted', { ...end, ...plan }) : end;
+  if (end === 'interrupted') print('', text.interrupted);
   showUnfinished(plan, begun, obstacle === 'interrupted' || obstacle.command === '');
   if (obstacle === 'interrupted') return ExitCode.interrupted;
   throw new Refused(obstacle, ExitCode.fail);
@@ -142,13 +144,15 @@ function isPlainUndo(command: string): boolean {
   return command.startsWith('bench fix undo') && !command.includes(' --from ');
 }
 
-/** The client URLs of the members that move to another host. */
-function retiredUrls(plan: Plan, { quorums, hosts }: State): readonly string[] {
+/** The client URLs of the members that move to another host, and of former members that still await their replacement. */
+function retiredUrls(plan: Plan, state: State): readonly string[] {
   if (plan.kind !== 'replace') return [];
-  const [ids, targets] = [[...plan.formerIds.values()], hosts.filter(({ host }) => plan.hosts.includes(host))];
-  const retired = quorums
-    .flatMap(({ members }) => members)
-    .filter((each) => ids.includes(each.id) && !lists(targets, each));
+  const [{ members }, ids] = [quorumFor(plan, state)!, [...plan.formerIds.values()]];
+  const targets = state.hosts.filter(({ host }) => plan.hosts.includes(host));
+  const former = state.hosts.flatMap((host) =>
+    host.service === 'stopped' && !lists(members, host) ? membersOn(host).filter((each) => sharesUrl(each, host)) : [],
+  );
+  const retired = [...members.filter(({ id }) => ids.includes(id)), ...former].filter((each) => !lists(targets, each));
   return retired.flatMap(({ clientUrls = [] }) => clientUrls);
 }
 

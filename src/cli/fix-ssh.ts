@@ -109,7 +109,7 @@ async function fixThroughApi(
 }
 
 function demandRestartable({ steps }: Procedure, [pending]: readonly Obstacle[]): void {
-  if (pending && steps.some(stoppedBy)) throw refuse('unsafe-restart', { remedy: pending.remedy! });
+  if (pending && steps.some(stoppedBy)) throw refuse('unsafe-restart', pending.refusal!);
 }
 
 /** `replace`, `restore` and `undo`. */

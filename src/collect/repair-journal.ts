@@ -29,7 +29,7 @@ const details = z.object({
 export type JournalDetails = Readonly<z.infer<typeof details>>;
 
 export interface Journal {
-  /** Such as `bench fix replace h2 --ssh h1,h2,h3`. It is only displayed and compared. */
+  /** Such as `bench fix replace h2 --ssh h1,h2,h3`. A host supplies it, so it is never run. */
   readonly command: string;
   /** Null for any other format than 2. */
   readonly details: JournalDetails | null;
@@ -48,4 +48,16 @@ export function parseJournal(text: string): Journal | null {
 
 export function formatJournal(journal: Journal): string {
   return `${journal.command}\n${JSON.stringify(journal.details)}`;
+}
+
+/** No argument is a flag or needs quotes. */
+const usualCommand =
+  /^bench fix ((?:replace|restore|undo)(?: (?:--from )?[\w./][\w@%+=:,./-]*)*)(?: --etcd-port \d+)? --ssh (\S+)$/;
+
+/** The words after `bench fix` in the command of a journal, and its hosts. Null unless those words are safe to offer to the user. */
+export function partsOf(
+  command: string,
+): { readonly words: readonly string[]; readonly hosts: readonly string[] } | null {
+  const [, words, hosts] = usualCommand.exec(command) ?? [];
+  return words === undefined ? null : { words: words.split(' '), hosts: hosts!.split(',') };
 }

@@ -43,11 +43,6 @@ export interface StepContext {
   readonly stop: AbortSignal;
 }
 
-/** Before anything was changed. */
-export function refused(why: string, remedy: string): Failure {
-  return new Failure('FIX_REFUSED', why, { exitCode: ExitCode.usage, remedy });
-}
-
 const blockerIds = {
   'spare-voter': 'no-spare-voter',
   successor: 'successor-down',
@@ -70,10 +65,7 @@ export function stuck(why: string, remedy: string): Failure {
 
 /** A refusal of a later step, when earlier ones have changed something. */
 export function afterChange(thrown: unknown): unknown {
-  if (thrown instanceof Refused) return new Refused(thrown.refusal, ExitCode.fail);
-  return thrown instanceof Failure && thrown.code === 'FIX_REFUSED'
-    ? stuck(thrown.message, thrown.remedy ?? '')
-    : thrown;
+  return thrown instanceof Refused ? new Refused(thrown.refusal, ExitCode.fail) : thrown;
 }
 
 export function onlyRoot(error: string): Failure {

@@ -1,11 +1,7 @@
 /** Why `bench fix` does not go on. Every refusal is an entry of troubles/text/refusals.yaml. */
 import { ExitCode, Failure } from '../base/failure.ts';
 import { redact } from '../base/secrets.ts';
-import { text as controller } from '../troubles/text/refusals-controller.gen.ts';
-import { text as replacement } from '../troubles/text/refusals-replacement.gen.ts';
-import { text } from '../troubles/text/refusals.gen.ts';
-
-const table = { ...text, ...controller, ...replacement };
+import { text as table } from '../troubles/text/refusals.gen.ts';
 
 export type RefusalId = keyof typeof table;
 

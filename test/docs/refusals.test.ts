@@ -11,12 +11,12 @@ function readAll(directory: string, pattern: RegExp): readonly string[] {
   return names.filter((name) => pattern.test(name)).map((name) => readFileSync(join(root, directory, name), 'utf8'));
 }
 
-const entries = readAll('troubles/text', /^refusals.*\.yaml$/)
-  .flatMap((yaml) => Object.entries(parse(yaml) as Record<string, { readonly manual: string }>))
-  .sort(([a], [b]) => (a < b ? -1 : 1));
+const table = parse(readFileSync(join(root, 'troubles/text/refusals.yaml'), 'utf8')) as Record<
+  string,
+  { manual: string }
+>;
+const entries = Object.entries(table).sort(([a], [b]) => (a < b ? -1 : 1));
 const ids = entries.map(([id]) => id);
-
-it('declares each id once', () => expect(ids).toEqual([...new Set(ids)]));
 
 it('declares only ids that the code uses', () => {
   const code = [...readAll('src/fix', /\.ts$/), ...readAll('src/cli', /^fix-.*\.ts$/)].join('\n');

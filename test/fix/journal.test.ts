@@ -2,9 +2,13 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { formatJournal, parseJournal } from '../../src/collect/repair-journal.ts';
-import { formatLastMembers, parseLastMembers } from '../../src/fix/ssh/last-members.ts';
+import {
+  formatLastMembers,
+  formatRestoreMark,
+  parseLastMembers,
+  parseRestoreMark,
+} from '../../src/collect/repair-marks.ts';
 import { readSnapshotFile } from '../../src/fix/ssh/read-copy.ts';
-import { formatRestoreMark, parseRestoreMark } from '../../src/fix/ssh/restore-mark.ts';
 
 const golden = (format: number | string, kind = 'journals') =>
   readFileSync(new URL(`../golden/${kind}/${format}.txt`, import.meta.url), 'utf8');

@@ -8,7 +8,7 @@ import { expect, it } from 'vitest';
 import { text } from '../../src/troubles/text/fix-ssh.gen.ts';
 import { type Command, type Fault, histories, isCommand } from '../fix/model/histories.ts';
 import { updatesPerKey } from '../fix/model/hosts.ts';
-import { keysOn } from '../fix/model/judge.ts';
+import { keysOn } from '../fix/model/consent.ts';
 import { type Outcome, Simulation } from '../fix/model/simulation.ts';
 import { members, on, startBench, useLab } from './lab.ts';
 import { etcdctl, install, run } from './systemd-cluster.ts';

@@ -7,7 +7,6 @@ faultTolerance: Until all members have caught up, the cluster has reduced fault 
 resume: 'To resume after an interrupt: bench fix replace {members} --endpoints ...'
 removed: the member has been removed
 
-diverged: the data of {members} differs from that of the majority
 separate: '{member} is running outside this cluster, at revision {own}, and may have writes that this cluster lacks'
 ahead: '{member} has revision {own}, but the cluster only {revision}, so it has writes that the cluster lacks'
 ownHistory: '{member} has other data at revision {own} than the cluster had then, so it may have writes that the cluster lacks'

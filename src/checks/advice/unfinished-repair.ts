@@ -2,6 +2,7 @@
 import { groupBy } from '../../base/group-by.ts';
 import { withFlag } from '../../base/shell-line.ts';
 import type { MemberArtifacts, SshEvidence } from '../../collect/member-artifacts.ts';
+import { partsOf } from '../../collect/repair-journal.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/ssh-report.gen.ts';
 import type { Cause } from '../answer.ts';
@@ -38,14 +39,10 @@ export function withUnfinishedRepair(answer: Assessment, { local, ssh }: MemberA
   return { ...answer, causes, findings: [...answer.findings, finding] };
 }
 
-/** No argument is a flag or needs quotes. */
-const journaled =
-  /^bench fix ((?:replace|restore|undo)(?: (?:--from )?[\w./][\w@%+=:,./-]*)*)(?: --etcd-port \d+)? --ssh (\S+)$/;
-
 /** A host supplies the journal, so its command is offered only if it has the usual form, and only hosts that the user has named. */
 function resumingCommand(command: string, ssh: SshEvidence): readonly string[] {
-  const [, words, hosts = ''] = journaled.exec(command) ?? [];
+  const parts = partsOf(command);
   const named = [...ssh.hosts, ...ssh.gaps.map(({ host }) => host)];
-  if (words === undefined || hosts.split(',').some((host) => !named.includes(host))) return [];
-  return [fixLine(words.split(' '), withFlag(ssh.command, '--ssh', hosts))];
+  if (parts === null || parts.hosts.some((host) => !named.includes(host))) return [];
+  return [fixLine(parts.words, withFlag(ssh.command, '--ssh', parts.hosts.join()))];
 }

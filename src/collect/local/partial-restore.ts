@@ -1,5 +1,6 @@
 /** Reads what `bench fix restore --ssh` has recorded in a data directory. src/fix/ssh/scripts.ts describes the files. */
 import { join } from 'node:path';
+import { parseLastMembers, parseRestoreMark } from '../repair-marks.ts';
 import { printable } from '../saved/saved-records.ts';
 import { valueOf } from '../settings.ts';
 import type { LocalMember } from './local-members.ts';
@@ -17,8 +18,8 @@ const nameCharsMax = 100;
 /** Null unless the member's present data is from such a restore. */
 export async function partialRestoreOf({ host, settings, pathOf }: LocalMember): Promise<PartialRestore | null> {
   const read = (name: string): Promise<string> => host.read(join(pathOf(valueOf(settings, 'data-dir')), name));
-  const [, revision] = /^\d{14} (\d+) [1-9]/.exec(await read('member/restored')) ?? [];
-  if (revision === undefined) return null;
-  const names = (await read('last-members')).match(/(?<=[ ,])[^=]+(?==)/g) ?? [];
-  return { revision: Number(revision), members: names.map((name) => printable(name, nameCharsMax)) };
+  const mark = parseRestoreMark(await read('member/restored'));
+  if (!mark?.omittedCount) return null;
+  const { members = [] } = parseLastMembers(await read('last-members')) ?? {};
+  return { revision: mark.revision, members: members.map(({ name }) => printable(name, nameCharsMax)) };
 }

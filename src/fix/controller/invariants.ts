@@ -76,7 +76,7 @@ export function mixedClusters({ hosts }: State): Refusal | null {
 /** After `etcdctl member update`, etcd ignores the peer URL in its configuration. Such a host only looks like a stranger. */
 function outdatedPeerUrl(hosts: readonly HostState[], among?: readonly NamedMember[]): Refusal | null {
   const moved = movedMembers(hosts).find(({ listed }) => among === undefined || lists(among, listed));
-  return moved ? refusal('peer-url-differs', urlsOf(moved)) : null;
+  return moved ? refusal('peer-url-mismatch', urlsOf(moved)) : null;
 }
 
 /** The file `last-restore` shows which side of a split is the current one. */

@@ -1,4 +1,5 @@
 /** A replacement: stop, remove, move the data aside, add as a learner, start, promote. */
+import { partsOf } from '../../collect/repair-journal.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { type Refusal, refusal } from '../refusal.ts';
 import { lossOfFollower } from './copies.ts';
@@ -99,9 +100,11 @@ function unfinishedRepair(
   const isResumed = (host: HostState): boolean => named.includes(host) && host.journal?.details?.restore === null;
   const { journal } = hosts.find((host) => host.journal && host.journal.command !== command && !isResumed(host)) ?? {};
   if (!journal) return null;
-  // The journal is text from a host.
-  const resume = /^bench fix [\w ,./:=@-]+$/.test(journal.command) ? journal.command : null;
-  return refusal('unfinished-repair', { unfinished: journal.command, resume, flags });
+  return refusal('unfinished-repair', {
+    unfinished: journal.command,
+    words: partsOf(journal.command)?.words.join(' '),
+    flags,
+  });
 }
 
 function riskOfReset(sign: string): Risk {
@@ -239,7 +242,12 @@ function nextToLeave(host: HostState, plan: ReplacePlan, quorum: Quorum, done: r
 
 export function removalOf(host: HostState, { formerIds }: ReplacePlan, { members }: Quorum): Step {
   const member = members.find(({ id }) => id === formerIds.get(host.host))!;
-  return { do: 'remove', hosts: [host], memberId: member.id, member: member.name || host.name };
+  return {
+    do: 'remove',
+    hosts: [host],
+    memberId: member.id,
+    member: member.name || (sharesUrl(member, host) ? host.name : labelOf(member)),
+  };
 }
 
 function nextToJoin(

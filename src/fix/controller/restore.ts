@@ -1,5 +1,6 @@
 /** A restore: copy the data of a new cluster to all hosts, stop them, put it in place, and start them. */
 import { maxOf } from '../../base/extremes.ts';
+import type { PastRestore } from '../../collect/repair-marks.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { isRefusal, type Refusal, refusal } from '../refusal.ts';
 import {
@@ -36,7 +37,6 @@ import {
   lists,
   memberIdOn,
   membersOn,
-  type PastRestore,
   type Quorum,
   type State,
 } from './state.ts';

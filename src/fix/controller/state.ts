@@ -3,6 +3,7 @@ import { canStart } from '../../checks/directories/choice.ts';
 import type { NamedMember } from '../../checks/repairs/repair.ts';
 import type { DirectoryEvidence, LogEvidence } from '../../collect/directories.ts';
 import type { Journal } from '../../collect/repair-journal.ts';
+import type { PastMembers, PastRestore } from '../../collect/repair-marks.ts';
 
 export interface State {
   readonly hosts: readonly HostState[];
@@ -79,23 +80,6 @@ export interface SideCopy {
   readonly isCurrent: boolean;
   /** It is in an archive. */
   readonly isPacked?: boolean;
-}
-
-export interface PastRestore {
-  readonly id: string;
-  /** At which the restored cluster started. */
-  readonly revision: number;
-  /** The last write of the data that was restored. */
-  readonly sourceRevision: number;
-  /** The first word of the origin in its journal, which a later repair overwrites. */
-  readonly origin: string;
-  /** How many members it, or else an earlier restore, left out. If any, the shell history may have its `--confirm data-loss`. */
-  readonly omittedCount: number;
-}
-
-export interface PastMembers {
-  readonly revision: number;
-  readonly members: readonly NamedMember[];
 }
 
 export interface Member extends NamedMember {

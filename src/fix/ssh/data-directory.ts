@@ -1,10 +1,10 @@
 /** The copies of the data on one host: the one in place, and the side copies. scripts.ts describes the layout. */
 import { posix } from 'node:path';
+import { parseRestoreMark, parseRestoreMarks } from '../../collect/repair-marks.ts';
 import { isPlace } from '../controller/sources.ts';
 import { type Copy, lists, type SideCopy } from '../controller/state.ts';
 import type { Downloads } from './downloads.ts';
 import { nullIfCorrupt, readDatabase, readDirectory } from './read-copy.ts';
-import { parseRestoreMark, parseRestoreMarks } from './restore-mark.ts';
 import type { Facts, Installation } from './scripts.ts';
 import { readStrayCopies, type StrayCopy } from './stray-copies.ts';
 

@@ -4,6 +4,7 @@ import { defaultQuotaBytes } from '../../api/quota.ts';
 import { isNode, printDataDirectory } from '../../checks/repairs/distributions/kubeadm.ts';
 import { forcesNewCluster } from '../../checks/repairs/distributions/systemd.ts';
 import { clientPortsOf, configuredMembers, type LocalMember } from '../../collect/local/local-members.ts';
+import { parseMember } from '../../collect/repair-marks.ts';
 import { isKnown, isOn, listOf, settingOf, type Settings, valueOf } from '../../collect/settings.ts';
 import { advertisedUrlOf, type Site } from '../../collect/ssh/sites.ts';
 import { runnerOfPath } from '../../logs/runners.ts';
@@ -13,7 +14,6 @@ import { sharesUrl } from '../controller/state.ts';
 import { allOf, type Refusal, refusal, refuse, Refused } from '../refusal.ts';
 import { misaddressedAmong } from './addresses.ts';
 import type { RepairHosts } from './hosts.ts';
-import { parseMember } from './last-members.ts';
 import {
   hasNoOtherDatabase,
   type Installation,
@@ -32,9 +32,8 @@ export const plainWord = /^[\w.:/@[\]-]+$/;
 /** Why bench cannot run the steps on a host. */
 export interface Obstacle {
   readonly reason: string;
-  /** Both are set for a fault to correct, as opposed to a setup that needs the manual steps. */
+  /** Set for a fault to correct, as opposed to a setup that needs the manual steps. */
   readonly refusal?: Refusal;
-  readonly remedy?: string;
   /** Set if etcd would not restart as it runs now. */
   readonly untilRestart?: Installation;
   /** Its next start would drop any member that has joined. */
@@ -44,7 +43,7 @@ export interface Obstacle {
 }
 
 function fault(cause: Refusal): Obstacle {
-  return { reason: cause.reason, remedy: cause.remedy, refusal: cause };
+  return { reason: cause.reason, refusal: cause };
 }
 
 /** By ssh destination. */

@@ -2,6 +2,7 @@
 import { rm } from 'node:fs/promises';
 import type { NamedMember } from '../../checks/repairs/repair.ts';
 import { parseJournal } from '../../collect/repair-journal.ts';
+import { parseLastMembers, parseRestoreMark, parseRestoreMarks } from '../../collect/repair-marks.ts';
 import { needsWal } from '../controller/copies.ts';
 import { isSettled } from '../controller/side-copies.ts';
 import type { Copy, HostState, LearnerComparison, Member, Quorum, SideCopy, State } from '../controller/state.ts';
@@ -11,10 +12,8 @@ import { DataDirectory } from './data-directory.ts';
 import { printCoveringMounts, printUnmountedVolumes } from './data-search.ts';
 import { Downloads } from './downloads.ts';
 import type { RepairHosts } from './hosts.ts';
-import { parseLastMembers } from './last-members.ts';
 import { loggedMembers } from './logged-members.ts';
 import { readServer, readServerWithWal, readWal, type Wal } from './read-copy.ts';
-import { parseRestoreMark, parseRestoreMarks } from './restore-mark.ts';
 import { type Facts, factsOf, type Installation } from './scripts.ts';
 import { gapsOfSearch, parseStrayCopies } from './stray-copies.ts';
 import { printStrayCopies } from './stray-search.ts';

@@ -19,8 +19,8 @@ import type { Risk } from '../controller/plan.ts';
 import type { ReplaceRequest } from '../controller/replace.ts';
 import { lists, sharesUrl } from '../controller/state.ts';
 import type { FixedCluster } from '../fixed-cluster.ts';
-import { blocked, demandAccess, type Procedure, refused } from '../procedure.ts';
-import { type Refusal, refusal, refuse, Refused } from '../refusal.ts';
+import { blocked, demandAccess, type Procedure } from '../procedure.ts';
+import { refusal, refuse, Refused } from '../refusal.ts';
 import { demandStoppedMovers, findTargets, replaceProcedure, runningMovers } from '../replace.ts';
 import { demandReplaceable } from '../replaceable.ts';
 import { examineTargets } from '../running-targets.ts';
@@ -59,7 +59,7 @@ export async function replacementOf(
     return { targets: [], risks: [], hashes: hashVerdictOf(null), manual: null, disarms: false, check };
   }
   demandAccess(evidence);
-  for (const each of found.values()) if ('isForced' in each) throw refused(each.reason, each.remedy!);
+  for (const each of found.values()) if ('isForced' in each) throw new Refused(each.refusal!);
   const words = wordsFor(wanted, peerUrls, evidence, hosts, found);
   const members = findTargets(evidence, words, peerUrls);
   for (const mover of runningMovers(evidence, members)) await demandStoppable(mover, evidence, hosts, survey);
@@ -176,7 +176,7 @@ function placeOf(
     .flatMap((each) => [each.name, ...each.peerUrls])
     .every((word) => plainWord.test(word));
   const setup = site && isPlain ? found.get(site.name)! : { reason: text.unsupported.notNamed({ ...member, member }) };
-  if ('remedy' in setup) throw refused(setup.reason, setup.remedy);
+  if ('refusal' in setup) throw new Refused(setup.refusal);
 
   const [listed, observable] = [evidence.members.find(({ id }) => id === member.id), observableAmong(found, 'replace')];
   const formerHost = listed && observable.find((each) => sharesUrl(each, listed));
@@ -194,12 +194,12 @@ function placeOf(
 }
 
 /** Whatever the reason why its data cannot be read, the quorum may have been restored or reverted without these members. */
-function unreadRisk(members: readonly MemberEvidence[], sites: readonly Site[], found: Installations): Risk & Refusal {
+function unreadRisk(members: readonly MemberEvidence[], sites: readonly Site[], found: Installations): Risk {
   const member = members[0]!;
   const site = siteOf(member, sites);
   if (site === undefined) return { ...refusal('omitted-host-data', { members, member }), word: 'data-loss' };
-  const { reason, remedy } = found.get(site.name) as Obstacle;
-  return { ...refusal('unreadable-data', { members, reason, first: remedy }), word: 'data-loss' };
+  const { reason, refusal: fault } = found.get(site.name) as Obstacle;
+  return { ...refusal('unreadable-data', { members, reason, first: fault?.remedy }), word: 'data-loss' };
 }
 
 async function demandCapacity(
@@ -226,10 +226,10 @@ async function demandStoppable(
   demandReplaceable(evidence, [member]);
   const peers = evidence.members.filter((each) => each !== member && !each.isLearner);
   const unseen = peers.filter((peer) => !siteOf(peer, hosts.sites));
-  if (unseen.length > 0) throw refuse('unexamined-peers', { member, unseen });
+  if (unseen.length > 0) throw refuse('voter-unexamined', { member, unseen });
   for (const peer of peers) {
     const server = survey.serverOn(siteOf(peer, hosts.sites)!.name);
-    if (!(await server?.follows(server, peer.id))) throw refuse('stalled-peer', { member, peer });
+    if (!(await server?.follows(server, peer.id))) throw refuse('voter-stalled', { member, stalled: peer });
   }
 }
 

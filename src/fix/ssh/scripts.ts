@@ -2,9 +2,9 @@
  * What `bench fix --ssh` runs on the hosts of kubeadm and systemd. Each script is one `&&` chain that can be repeated after an
  * interruption at any point, and none deletes a member's data. `$DATA` is the data directory:
  *
- *   member              the data of etcd; after a restore, with the file `restored` (restore-mark.ts)
+ *   member              the data of etcd; after a restore, with the file `restored` (collect/repair-marks.ts)
  *   last-restore        a copy of that file, which outlasts `member`
- *   last-members        the members after the last restore or replacement (last-members.ts)
+ *   last-members        the members after the last restore or replacement
  *   restored-ID         the next `member`, which is complete once it has that file
  *   abandoned-ID        the same after another repair; it may become the last copy of some writes, so it keeps that file until a
  *                       restore finishes
@@ -19,11 +19,10 @@ import { areVolumesMounted, etcdHasStopped } from '../../checks/repairs/host-com
 import { clusterList } from '../../checks/repairs/initial-cluster.ts';
 import { type NamedMember, walSegmentBytes } from '../../checks/repairs/repair.ts';
 import { formatJournal, type Journal, journalPath } from '../../collect/repair-journal.ts';
+import { formatLastMembers, formatRestoreMark, type PastMembers } from '../../collect/repair-marks.ts';
 import { lastWriteOf } from '../controller/copies.ts';
 import type { Plan, RestorePlan, Step } from '../controller/plan.ts';
-import { labelOf, type PastMembers, sharesUrl } from '../controller/state.ts';
-import { formatLastMembers } from './last-members.ts';
-import { formatRestoreMark } from './restore-mark.ts';
+import { labelOf, sharesUrl } from '../controller/state.ts';
 
 /** How etcd is installed on a host. */
 export interface Installation extends NamedMember {

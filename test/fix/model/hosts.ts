@@ -4,7 +4,8 @@
  * test/hosts/replay.ts compares it with real etcd.
  */
 import type { Journal } from '../../../src/collect/repair-journal.ts';
-import type { Member, PastRestore } from '../../../src/fix/controller/state.ts';
+import type { PastRestore } from '../../../src/collect/repair-marks.ts';
+import type { Member } from '../../../src/fix/controller/state.ts';
 
 export interface Write {
   readonly key: number;
