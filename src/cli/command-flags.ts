@@ -601,7 +601,7 @@ export const fixSubcommandFlags = {
     {
       name: 'from',
       value: 'MEMBER',
-      help: 'With --ssh: restore the data of this member, even if the others have a quorum or different data. Also takes a directory that a refusal names.',
+      help: 'With --ssh: restore the data of this member, even if the others have a quorum or different data. Also takes a copy that a refusal names, as HOST:PATH.',
     },
     yes,
     confirm,

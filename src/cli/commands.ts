@@ -79,7 +79,7 @@ const fixSubcommands: readonly HelpTopic[] = [
     summary: 'Abandon an unfinished repair, or undo the last restore',
     description: [
       'Abandon an unfinished repair over ssh, and restart the members that it stopped where that is safe.',
-      'If no repair is unfinished, return to the data that the last restore moved aside. If clients have written since that restore, the command needs a confirmation.',
+      'If a restore has put its data in place, return to the data that it moved aside. If clients have written since that restore, the command needs a confirmation.',
     ],
     flags: fixSubcommandFlags.undo,
     examples: [['bench fix undo --ssh cp1,cp2,cp3', 'Show the plan, and ask before applying it']],
