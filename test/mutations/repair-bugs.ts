@@ -109,6 +109,6 @@ export const repairBugs = [
       'state, pending: [] }) !== null',
       'state, pending: [] }) === 0',
     ],
-    ['a restart after a failure uses the confirmations of the repair', ' confirmed: [],', ''],
+    ['a failure restarts what an earlier run has stopped', 'isUnchanged(host) && ', ''],
   ]),
 ];

@@ -234,7 +234,20 @@ export const histories = fc.record<History>({
     .map((parts) => parts.flat()),
 });
 
+const undo: Command = { ...plainly, do: 'undo', hosts: [0, 1] };
+const failedAtStop: Command = { ...interruptedRollback, end: { after: 1, by: 'failure' } };
+
 const complete: readonly History['events'][] = [
+  // A restore that leaves out a member fails. Its confirmation was not for a restart.
+  [on('kill', 2), { ...failedAtStop, hosts: [0, 1], ssh: 'some' }],
+  // A restore fails beside the members that an earlier run has stopped.
+  [interruptedRollback, on('start', 0), { ...failedAtStop, do: 'restore-from' }],
+  // At the prompt of an undo, a stopped member becomes corrupt.
+  [interruptedRollback, { ...undo, faults: atPrompt(on('corrupt', 0)) }],
+  // At the prompt of an undo, the quorum loses a member that is out of sight.
+  [interruptedReplacement, { ...undo, ssh: 'some', faults: atPrompt(on('kill', 2)) }],
+  // An undo leaves out a member that is running.
+  [interruptedRollback, on('start', 2), { ...undo, ssh: 'some' }],
   // An undo on two hosts, beside a third that was restored alone and has become unreachable.
   [
     interruptedRollback,

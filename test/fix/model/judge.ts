@@ -21,6 +21,7 @@ export interface Consent {
   readonly words: readonly string[];
   /** Our clusters that were serving when the command began. A restart may bring them back, whatever is beside them. */
   readonly servingLineages: readonly number[];
+  readonly stopped: Set<Host>;
   /** The data that this command has stopped while it was serving, which a fault at the prompt may have put there. */
   readonly stoppedWhileServing: Set<Disk>;
 }
@@ -138,6 +139,7 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
   }
   if (step.do === 'stop')
     for (const host of touched) if (model.leaderOf(host)) consent.stoppedWhileServing.add(host.disk!);
+  if (step.do === 'stop') for (const host of touched) if (host.isEnabled) consent.stopped.add(host);
   if (step.do === 'start') {
     const others = intactDisks(model.ours.filter((host) => host.isRunning && !ssh.includes(host)));
     // A host whose configuration names no peer may have no trace of them left.
@@ -146,6 +148,17 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
     assert(!isBeside, 'a second cluster was created beside a reachable member');
   }
   if (step.do === 'restart') {
+    assert(isAgreed || touched.every((host) => consent.stopped.has(host)), 'restarted what this run had not stopped');
+    const voters = intactDisks(touched).flatMap(({ members }) => members.filter(({ isLearner }) => !isLearner));
+    const unexamined = model.ours.filter(
+      (host) => !ssh.includes(host) && voters.some(({ name }) => name === host.name),
+    );
+    const isVouchedFor = ({ isRunning, disk }: Host) =>
+      words.includes('no-newer-data') && !(isRunning && disk!.lineage === touched[0]!.disk?.lineage);
+    assert(
+      serving.some(({ owner }) => owner === 'us') || unexamined.every(isVouchedFor),
+      'restarted beside an unexamined voter',
+    );
     assert(intactDisks(touched).length === touched.length, 'started without intact data');
     assert(!touched.some((host) => isRemoved(host.disk!, intactDisks(ssh))), 'started a member that was removed');
     assert(!touched.some((host) => completesOutdatedMajority(host, touched, ssh)), 'started an outdated majority');

@@ -126,6 +126,7 @@ export class Simulation {
       ...{ kind: plan.kind, grants, keys, deleted: this.#deleted, forsaken: this.#forsaken },
       outage: request.kind !== 'replace' && serving.length > 0,
       words: confirmed,
+      stopped: new Set<Host>(),
       stoppedWhileServing: new Set<Disk>(),
       servingLineages: [...model.ourLeaders, ...taken].map(({ disk }) => disk!.lineage),
     };
