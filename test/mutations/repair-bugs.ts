@@ -67,7 +67,7 @@ export const repairBugs = [
     ['--yes covers a loss while a host is left out', 'return isComplete &&', 'return'],
     ['--yes covers a loss while files are deleted', ' && !host.isUnlinked', ''],
     ['--yes renews a void agreement', 'unfinished.length === 0 &&', ''],
-    ['the confirmation of one loss becomes a rollback', '=> lossWordPattern.test(word)', '=> false'],
+    ['the confirmation of one loss becomes a rollback', '!namesLoss && ', ''],
     ['a restore resumes on changed data', 'agreedOn(host) === fingerprintOf(host.data)', 'true'],
     ['a restore resumes on the agreement of another repair', 'journal?.details?.id === id ?', 'journal?.details ?'],
   ]),

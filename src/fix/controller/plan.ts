@@ -38,7 +38,7 @@ export interface Discard extends Pick<HostState, 'directoryId' | 'generation'> {
 export interface Risk extends Refusal {
   /** The value of `--confirm` that accepts it. */
   readonly word: string;
-  /** The members and side copies whose writes that word gives up. */
+  /** Set if that word gives up data: the members and side copies that are known to have it. */
   readonly holders?: readonly string[];
 }
 

@@ -54,11 +54,15 @@ export function planRestore(
   const obstacle = mixedClusters(state) ?? reachableMembers(state, omitted);
   if (obstacle !== null) return obstacle;
   if (isRefusal(source)) return source;
-  const { discards, risks } = lossesOf(invocation, source, state);
   const labels = omitted.map((member) => labelBeside(hosts, member));
-  risks.unshift(...risksOfSource(source, labels, hosts));
-  risks.push(...risksOfSideCopies(lastCopies(state, source.data), fingerprintOf(source.data), invocation));
-  risks.push(...risksOfHiddenData(source.data, hosts));
+  const passedOver = [
+    ...risksOfSideCopies(lastCopies(state, source.data), fingerprintOf(source.data), invocation),
+    ...risksOfHiddenData(source.data, hosts),
+  ];
+  // A command that names a loss is only for that loss, and so is no rollback.
+  const namesLoss = passedOver.length > 0 || invocation.confirmed.some((word) => lossWordPattern.test(word));
+  const { discards, losses } = lossesOf(invocation, source, hosts, namesLoss);
+  const risks = [...risksOfSource(source, labels, hosts), ...losses, ...passedOver];
   const records = hosts.flatMap(({ data, sideCopies, lastRestore, lastMembers, journal }) => [
     ...[data, lastRestore, lastMembers, journal?.details?.restore],
     ...sideCopies.map((each) => each.data),
@@ -94,22 +98,18 @@ function risksOfSource(source: Source, labels: readonly string[], hosts: readonl
   ];
 }
 
-/** A command that names a loss is only for that loss, and so is no rollback. */
 function lossesOf(
-  { flags, confirmed }: Invocation,
+  { flags }: Invocation,
   source: Source,
-  { hosts }: State,
-): { readonly discards: ReadonlyMap<string, Discard>; readonly risks: Risk[] } {
+  hosts: readonly HostState[],
+  namesLoss: boolean,
+): { readonly discards: ReadonlyMap<string, Discard>; readonly losses: readonly Risk[] } {
   const quorums = [...new Set(hosts.flatMap(({ quorum }) => quorum ?? []))];
   const unfinished = hosts.flatMap(({ journal }) => (journal && journal.details?.restore !== null ? journal : []));
   const repeated = hosts.filter(
     ({ lastRestore }) => source.isFile && lastRestore && isRepeated(source.data, lastRestore),
   );
-  const isCovered =
-    unfinished.length === 0 &&
-    !confirmed.some((word) => lossWordPattern.test(word)) &&
-    isRollback(source, hosts) &&
-    repeated.length === 0;
+  const isCovered = unfinished.length === 0 && !namesLoss && isRollback(source, hosts) && repeated.length === 0;
   const discards = new Map<string, Discard>();
   const losing = hosts.flatMap((host) => {
     const { data, directoryId, generation } = host;
@@ -121,13 +121,13 @@ function lossesOf(
       discards.set(host.host, { data: isGrowing ? quorum.data! : data, isGrowing, directoryId, generation });
     return loss === null || isCovered ? [] : [{ ...host, data, ...loss }];
   });
-  if (losing.length === 0) return { discards, risks: [] };
+  if (losing.length === 0) return { discards, losses: [] };
   const word = lossWord(
     [...discards.values()],
     [fingerprintOf(source.data), unfinished.map(({ details }) => details?.id)],
   );
   const survivor = { name: source.name, snapshot: source.isFile ? source.data : undefined, repeated };
-  return { discards, risks: [riskOfLoss(losing, survivor, hosts, { flags, word })] };
+  return { discards, losses: [riskOfLoss(losing, survivor, hosts, { flags, word })] };
 }
 
 /**
