@@ -23,7 +23,6 @@ export const repairBugs = [
     ['a replacement stops a member that the quorum needs', "keepsQuorum(voters, { do: 'stop', id })", 'true'],
     ['an agreement covers later data', 'fingerprintOf(agreed) === fingerprintOf(data)', 'true'],
     ['an agreement covers old data that was put back', '!isSwapped && ', ''],
-    ['an agreement ends when its data is moved aside', 'host.hasFiles && host.directoryId', 'host.directoryId'],
     ['a rollback covers a new cluster with the old ID', ' && sharesHistory(agreed, data)', ''],
     ['a replacement lowers the revision of a sole member', 'own.revision > theirs.revision', 'false'],
     ['a member with deleted files counts toward the quorum', '[...unlinked, ', '['],

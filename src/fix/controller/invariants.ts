@@ -237,7 +237,7 @@ export function vacatedHosts(
 function covers({ data: agreed, isGrowing, directoryId }: Discard, host: HostState, data: Copy): boolean {
   if (!isGrowing) return fingerprintOf(agreed) === fingerprintOf(data);
   // By its keys, old data that somebody has put back can pass for a later state of a restored or an empty cluster.
-  const isSwapped = host.hasFiles && host.directoryId !== directoryId;
+  const isSwapped = host.directoryId !== directoryId;
   return !isSwapped && agreed.clusterId === data.clusterId && sharesHistory(agreed, data);
 }
 

@@ -246,6 +246,14 @@ const complete: readonly History['events'][] = [
   [interruptedRollback, { ...undo, faults: atPrompt(on('corrupt', 0)) }],
   // At the prompt of an undo, the quorum loses a member that is out of sight.
   [interruptedReplacement, { ...undo, ssh: 'some', faults: atPrompt(on('kill', 2)) }],
+  // A cluster of one is to join another, whose disk is full.
+  [on('force', 1), on('force', 0), on('fill', 1), { ...plainly, do: 'replace', hosts: [0] }],
+  // A replacement leaves out the host of a voter whose disk is full.
+  [on('fill', 2), { ...plainly, do: 'replace', hosts: [0, 1], ssh: 'some' }],
+  // The database of a member that a replacement has stopped becomes corrupt.
+  [interruptedReplacement, on('rot', 0), undo],
+  // Only a member on deleted files has a write that the stopped majority has lost.
+  [...reverted, on('update'), on('update'), interruptedRollback, on('start', 0), on('unlink', 0), undo],
   // An undo leaves out a member that is running.
   [interruptedRollback, on('start', 2), { ...undo, ssh: 'some' }],
   // An undo on two hosts, beside a third that was restored alone and has become unreachable.
