@@ -5,7 +5,7 @@
 import { shellLine } from '../../base/shell-line.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { type Refusal, refusal } from '../refusal.ts';
-import { fingerprintOf, lastWriteOf, lossOf } from './copies.ts';
+import { fingerprintOf, isContinuedBy, lastWriteOf, lossOf } from './copies.ts';
 import { type Invocation, lossWord, type Risk } from './plan.ts';
 import type { Copy, HostState, SideCopy, State } from './state.ts';
 
@@ -29,9 +29,14 @@ export function lastCopies({ hosts, rescued }: State, survivor: Copy | null): re
 }
 
 /** People keep old backups for years, and after a compaction nothing proves that the cluster had their last writes. */
-function hasWritesBeyond({ data, isCurrent }: SideCopy, other: Copy): boolean {
-  const loss = lossOf(data, other);
-  return loss !== null && (loss.isCertain || isCurrent || !data.isComplete || lastWriteOf(data) > lastWriteOf(other));
+function hasWritesBeyond({ place, id, data, isCurrent }: SideCopy, other: Copy): boolean {
+  const [loss, last] = [lossOf(data, other), lastWriteOf(data)];
+  // After a restore, the IDs differ, so a deleted key looks lost. The repair that added this member back has compared its data.
+  const wasRestored =
+    place.endsWith(`/before-${id}`) && last <= (other.sourceRevision ?? 0) && isContinuedBy(data, other);
+  return (
+    loss !== null && ((loss.isCertain && !wasRestored) || isCurrent || !data.isComplete || last > lastWriteOf(other))
+  );
 }
 
 /** `survivor` identifies the data that stays in service, so that the word fits no other repair. */
