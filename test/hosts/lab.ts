@@ -1,7 +1,7 @@
 /** Drives the ssh hosts of lab.sh. A fault lasts until the end of its test. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished } from 'vitest';
 import type { RunResult } from '../../src/bench/result/result.ts';
@@ -22,6 +22,7 @@ export function useLab({ systemd = false, h3 }: { systemd?: boolean; h3?: 'vm' |
     // All hosts see this directory. Anywhere else, a restore would take the files of the laptop for copies on the hosts.
     lab = mkdtempSync('/tmp/hosts-');
     stop = await startUntilStopped(['up', lab, ...(systemd ? ['systemd'] : []), ...(h3 ? [h3] : [])]);
+    if (systemd && !h3) for (const host of [...members, 'h4']) hideUserFiles(host);
   });
   afterAll(() => stop());
 }
@@ -54,7 +55,7 @@ export function startRun(args: string, laptop?: Laptop) {
 }
 
 /** Starts `bench` on the laptop, in a process group of its own. Only the laptop has etcd. */
-export function startBench(args: string, { node = process.execPath, env: more }: Laptop = {}) {
+export function startBench(args: string | readonly string[], { node = process.execPath, env: more }: Laptop = {}) {
   const program = [script, 'on', lab, 'laptop', 'setsid', 'sh', '-c', 'echo $$ >bench; exec "$@"', 'sh'];
   const env = {
     ...process.env,
@@ -63,7 +64,8 @@ export function startBench(args: string, { node = process.execPath, env: more }:
     ...mirrorVariables(inLab('mirror'), inLab('cache')),
     ...more,
   };
-  const { child, ended } = start([node, main, ...args.split(' ')], { program, env });
+  const words = typeof args === 'string' ? args.split(' ') : args;
+  const { child, ended } = start([node, main, ...words], { program, env });
   let [stdout, stderr] = ['', ''];
   child.stdout!.on('data', (chunk) => (stdout += chunk));
   child.stderr!.on('data', (chunk) => (stderr += chunk));
@@ -136,13 +138,15 @@ export function change(host: string, command: string, undo: string) {
   onTestFinished(() => void on(host, undo));
 }
 
-/** Hides the top-level directories of this machine that a host does not need, such as /home. */
-export function hideUserFiles(host: string) {
+/**
+ * Hides the top-level directories of this machine that a host does not need, such as /home. Every repair would search them for copies of
+ * the data, which is slow, and would find the databases in test/golden.
+ */
+function hideUserFiles(host: string) {
   const isNeeded = (name: string) =>
     /^(s?bin|dev|etc|lib.*|mnt|proc|run|sys|tmp|usr|var)$/.test(name) || etcd37.etcd.startsWith(`/${name}/`);
-  for (const entry of readdirSync('/', { withFileTypes: true }))
-    if (entry.isDirectory() && !isNeeded(entry.name))
-      change(host, `mount -t tmpfs none '/${entry.name}'`, `umount '/${entry.name}'`);
+  const hidden = readdirSync('/', { withFileTypes: true }).filter((each) => each.isDirectory() && !isNeeded(each.name));
+  on(host, hidden.map(({ name }) => `mount -t tmpfs none '/${name}'`).join('\n'));
 }
 
 function limit(host: string, file: string, value: string, unlimited: string) {
@@ -172,7 +176,8 @@ export function limitDisk(host: string, directory: string, perSecond: number, un
 
 /** Adds latency without limiting the rate, which a cgroup cannot do. */
 export function delayFsyncs(host: string, ms: number) {
-  const [restart, calls] = [`${script} restart_sshd ${lab}`, 'fsync,fdatasync'];
+  copyFileSync(script, inLab('lab.sh')); // the host may not see the repository
+  const [restart, calls] = [`${inLab('lab.sh')} restart_sshd ${lab}`, 'fsync,fdatasync'];
   const strace = `strace -f --seccomp-bpf -o /dev/null -e ${calls} -e inject=${calls}:delay_enter=${Math.round(1e3 * ms)}`;
   change(host, `${restart} ${strace}`, restart);
 }
