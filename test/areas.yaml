@@ -212,10 +212,10 @@ areas:
     etcd: [3.7.4]
     tests:
       - hosts/hidden-faults
-  ssh-unused:
+  ssh-installed:
     etcd: [3.7.4]
     tests:
-      - hosts/unused
+      - hosts/installed
   replay-37:
     etcd: [3.7.4]
     tests:

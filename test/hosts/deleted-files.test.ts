@@ -1,7 +1,8 @@
 /** `bench fix --ssh` where etcd still runs on data files that were deleted. */
 import { beforeEach, expect, it } from 'vitest';
 import { configure, fillDisk, heartbeats, installWithBackup, restoreByHand, restoreFiles } from './by-hand.ts';
-import { change, hideUserFiles, members, on, useLab } from './lab.ts';
+import { change, members, on, useLab } from './lab.ts';
+import { copiesIn, restoreCopy } from './side-copies.ts';
 import {
   confirmationIn,
   data,
@@ -51,22 +52,22 @@ it('keeps the reserve while a quorum has its files', async () => {
   run(['h3'], 'partition');
   unlink(['h3']);
   await untilServing(['h1']);
-  expect(await refused('replace h3')).toContain('must stay free');
+  expect(await refused('replace h3')).toContain('[local-disk-full]');
   expect(on('laptop', 'find state -type f')).toBe('');
 });
 
 it('saves the last copy before it refuses a host that it cannot reach', async () => {
   unlink(members);
   const refusal = await refused('restore', [...members, 'h4']);
-  expect(refusal).toContain('check the name of the host');
+  expect(refusal).toContain('[no-etcd-on-host]');
   rescuedIn(refusal);
 });
 
 it('points to the rescued snapshot after the crash, instead of restoring older data', async () => {
   const path = await crashAfterRescue();
-  for (const words of ['restore', 'restore --from h3', 'restore backup.db'])
-    expect(await refused(words)).toContain(`to keep them, run "bench fix restore ${path} --ssh`);
-  await done(`restore ${path}`);
+  for (const words of ['restore --from h3', 'restore backup.db'])
+    expect(copiesIn(await refused(words))).toEqual([path]);
+  await restoreCopy(await refused('restore'));
   expect(values()).toBe('newer');
 });
 
@@ -76,14 +77,14 @@ it('asks before a replacement settles for a quorum that lacks the rescued writes
   run(members, 'kill', 'wipe');
   run(['h1', 'h2'], 'start');
   await untilServing(['h1', 'h2']);
-  expect(await refused('replace h3')).toContain(`to keep them, run "bench fix restore ${path} --ssh`);
+  expect(copiesIn(await refused('replace h3'))).toEqual([path]);
 });
 
 it('keeps the data of a member whose files were restored by hand while it runs', async () => {
   etcdctl('h1', 'put key newer');
   run(['h2', 'h3'], 'kill', 'wipe');
   restoreFiles(['h1']);
-  expect(await refused('restore backup.db')).toContain('h1 has writes that backup.db lacks');
+  expect(await refused('restore backup.db')).toMatch(/h1 has writes that backup.db lacks.*\[snapshot-outdated]/);
   await done('restore');
   expect(values()).toBe('newer');
 });
@@ -91,7 +92,7 @@ it('keeps the data of a member whose files were restored by hand while it runs',
 it('does not count on members whose files were restored by hand while they serve', async () => {
   etcdctl('h1', 'put key newer');
   restoreFiles(['h1', 'h2']);
-  expect(await refused('replace h3')).toContain('the quorum cannot count on');
+  expect(await refused('replace h3')).toContain('[voter-files-deleted]');
   restoreFiles(['h3']);
   const refusal = await refused('restore backup.db');
   rescuedIn(refusal);
@@ -109,21 +110,22 @@ it('replaces two members whose files were replaced with older ones while they se
 it('does not stop a voter on deleted files while the disk of another is full', async () => {
   unlink(['h2']);
   fillDisk('h3');
-  expect(await refused('replace h2')).toContain('a data volume of h3 is full');
+  expect(await refused('replace h2')).toMatch(/ of h3 .*\[voter-disk-full]/);
 });
 
-it('restarts the members after a failed restore, although a rescued snapshot has other writes', async () => {
+it('asks about a rescued snapshot before it restarts the members after a failed restore', async () => {
   etcdctl('h1', 'put later x');
   unlink(members);
-  rescuedIn(await refused('restore'));
+  const path = rescuedIn(await refused('restore'));
   restoreByHand(members);
   run(members, 'start');
   await untilServing();
   const restore = fix(`restore backup.db --yes ${confirmationIn(await refused('restore backup.db'))}`);
-  await expectExit(
-    1,
-    restore.meanwhileAt(/\d\. stopped/, () => on('h2', `rm -r ${data}/restored-*`)),
-  );
+  const ended = restore.meanwhileAt(/\d\. stopped/, () => on('h2', `rm -r ${data}/restored-*`));
+  expect(await expectExit(1, ended)).toContain('etcd stays stopped on h1, h2 and h3');
+  const refusal = await refused('undo');
+  expect(copiesIn(refusal)).toEqual([path]);
+  await done(`undo ${confirmationIn(refusal)}`);
   await untilServing();
 });
 
@@ -131,7 +133,7 @@ it('does not advise starting members that were restored by hand from an older ba
   etcdctl('h1', 'put later x');
   etcdctl('h1', 'snapshot save newer.db');
   restoreByHand(members, '--initial-cluster-token new --bump-revision 1000000000 --mark-compacted');
-  expect(await refused('restore newer.db')).toContain('also lacks writes that the snapshot has');
+  expect(await refused('restore newer.db')).toContain('[writes-on-both-sides]');
 });
 
 it('asks about a rescued snapshot before it resumes a rollback', async () => {
@@ -142,13 +144,11 @@ it('asks about a rescued snapshot before it resumes a rollback', async () => {
   unlink(members);
   const path = rescuedIn(await refused('restore backup.db'));
   run(members, 'kill', 'wipe');
-  expect(await refused('restore backup.db')).toContain(`to keep them, run "bench fix restore ${path} --ssh`);
+  expect(copiesIn(await refused('restore backup.db'))).toEqual([path]);
 });
 
 it('tells apart two clusters that have the default peer URL', async () => {
   for (const host of ['h1', 'h4']) {
-    // Databases on this machine may have that URL too, as those in test/golden do.
-    hideUserFiles(host);
     await install([host]);
     run([host], 'kill', 'wipe');
     on(host, "sed -i 's|//[0-9.]*:2380|//localhost:2380|' /etc/systemd/system/etcd.service; systemctl daemon-reload");
@@ -162,7 +162,7 @@ it('tells apart two clusters that have the default peer URL', async () => {
   await done('restore h4.db', ['h4']);
   expect(await refused('restore h1.db', ['h1'])).toContain(path);
   on('laptop', `rm ${path}`);
-  expect(await refused('restore h4.db', ['h1'])).toContain('--confirm other-cluster');
+  expect(await refused('restore h4.db', ['h1'])).toContain('[foreign-snapshot]');
 });
 
 it('saves the last copy on a host whose configuration it refuses', async () => {
@@ -170,23 +170,22 @@ it('saves the last copy on a host whose configuration it refuses', async () => {
   unlink(['h2']);
   configure('$a ETCD_FORCE_NEW_CLUSTER=true');
   const refusal = await refused('restore');
-  expect(refusal).toContain('remove that flag');
+  expect(refusal).toContain('[force-new-cluster]');
   rescuedIn(refusal);
 });
 
-it('asks about a rescued snapshot behind a compaction, without advising its restore', async () => {
+it('asks about a rescued snapshot behind a compaction', async () => {
   etcdctl('h1', 'put later x');
   unlink(members);
-  rescuedIn(await refused('restore'));
+  const path = rescuedIn(await refused('restore'));
   restoreByHand(members);
   run(members, 'start');
   await untilServing();
   heartbeats('h1');
   etcdctl('h1', `compact ${revision()} --physical`);
   const refusal = await refused('replace h3');
-  expect(refusal).toContain('check that the cluster has had those writes');
+  expect(copiesIn(refusal)).toEqual([path]);
   await done(`replace h3 ${confirmationIn(refusal)}`);
-  await expectExit(0, fix('replace h2').ended);
 });
 
 it('asks once about a rescued snapshot of an earlier cluster at the same addresses', async () => {
@@ -195,7 +194,7 @@ it('asks once about a rescued snapshot of an earlier cluster at the same address
   await untilServing();
   for (const words of ['put key second', 'snapshot save second.db']) etcdctl('h1', words);
   const refusal = await refused('restore second.db');
-  expect(refusal).toContain(path);
+  expect(copiesIn(refusal)).toEqual([path]);
   await done(`restore second.db ${confirmationIn(refusal)}`);
   await done('restore second.db');
   expect(values()).toBe('second');
@@ -210,7 +209,7 @@ it('asks about a rescued snapshot only until a restore has discarded it', async 
 it('saves the last copy instead of defragmenting it', async () => {
   unlink(members);
   const refusal = await refused('defrag');
-  expect(refusal).toContain('could crash etcd');
+  expect(refusal).toContain('[defrag-on-deleted-files]');
   run(members, 'kill', 'wipe');
   await done(`restore ${rescuedIn(refusal)}`);
   expect(values()).toBe('saved');

@@ -1,7 +1,8 @@
 /** `bench fix --ssh` when an old or staged copy may have become the newest data. */
 import { beforeEach, expect, it } from 'vitest';
 import { heartbeats, installWithBackup, restoreByHand, saveImages } from './by-hand.ts';
-import { change, members, on, startBench, useLab } from './lab.ts';
+import { change, members, on, useLab } from './lab.ts';
+import { copiesIn, restoreCopy } from './side-copies.ts';
 import {
   confirmationIn,
   data,
@@ -24,12 +25,10 @@ it.for(['corrupt', 'wipe'] as const)('names newer data that a replacement has le
   await done('replace h2');
   run(members, 'kill', fault, 'start');
   if (fault === 'wipe') await untilServing();
-  expect(await refused('restore')).toContain('before-');
-  expect(await refused('restore backup.db')).toMatch(/before-\d+ in the data directory on h2 may have the last copy/);
-  on('laptop', 'rm -rf old salvaged.db');
-  on('h2', `cp -r ${data}/before-* old`);
-  await expectExit(0, startBench('fix salvage old --out salvaged.db --yes').ended);
-  await done('restore salvaged.db');
+  const [place, refusal] = [`h2:${on('h2', `ls -d ${data}/before-*`)}`, await refused('restore')];
+  expect(copiesIn(refusal)).toEqual([place]);
+  expect(copiesIn(await refused('restore backup.db'))).toEqual([place]);
+  await restoreCopy(refusal);
   expect(values()).toBe('newer');
 });
 
@@ -41,10 +40,9 @@ it.for([
   run(members, 'kill');
   change('h1', `mv ${from} '${to}'`, `rm -r '${to}'`);
   run(members, 'wipe');
-  expect(await refused('restore backup.db')).toContain(`${member} on h1 may have the last copy`);
-  on('h1', `rm -rf old salvaged.db; mkdir old; cp -r '${member}' old/member`);
-  await expectExit(0, startBench('fix salvage old --out salvaged.db --yes').ended);
-  await done('restore salvaged.db');
+  const refusal = await refused('restore backup.db');
+  expect(copiesIn(refusal)).toEqual([`h1:${member}`]);
+  await restoreCopy(refusal);
   expect(values()).toBe('newer');
 });
 
@@ -60,7 +58,10 @@ it.for([
   run(members, 'kill');
   on('h1', `lab=$PWD; cd ${data}; ${script}`);
   run(['h2', 'h3'], 'wipe');
-  expect(await refused('restore backup.db')).toContain(`${data}/${place} on h1 may have the last copy`);
+  const refusal = await refused('restore backup.db');
+  expect(copiesIn(refusal)).toEqual([`h1:${data}/${place}`]);
+  await restoreCopy(refusal);
+  expect(values()).toBe('newer');
 });
 
 it('names a newer copy next to the data directories before it advises a start', async () => {
@@ -69,7 +70,11 @@ it('names a newer copy next to the data directories before it advises a start', 
   run(members, 'kill');
   change('h1', `cp -a ${data} ${data}-new`, `rm -r ${data}-new`);
   for (const host of members) on(host, `rm -r ${data}; mv /mnt/b/image ${data}`);
-  expect(await refused('restore')).toMatch(/etcd-new\/member on h1 may have the last copy.*otherwise start etcd on h1/);
+  const refusal = await refused('restore');
+  expect(copiesIn(refusal)).toEqual([`h1:${data}-new/member`]);
+  expect(refusal).toMatch(/\[side-copies].*\[data-intact]/);
+  await restoreCopy(refusal);
+  expect(values()).toBe('newer');
 });
 
 it('names a corrupt directory that the user has moved aside, if only its WAL has newer writes', async () => {
@@ -78,7 +83,7 @@ it('names a corrupt directory that the user has moved aside, if only its WAL has
   run(members, 'kill');
   on('h1', `truncate -s 100 ${data}/member/snap/db; mv ${data}/member ${data}/member.bak`);
   run(members, 'wipe');
-  expect(await refused('restore backup.db')).toContain('member.bak on h1 may have the last copy');
+  expect(copiesIn(await refused('restore backup.db'))).toContain(`h1:${data}/member.bak`);
 });
 
 it('does not ask about an old copy that the user has kept', async () => {
@@ -100,7 +105,7 @@ it('names the data of a replacement after an empty cluster has passed its revisi
   for (let i = 0; i < 3; i++) heartbeats('h1');
   await done('replace h2');
   const directory = on('h2', `ls ${data} | grep -m 1 before`);
-  expect(await refused('restore backup.db')).toContain(`${directory} in the data directory on h2`);
+  expect(copiesIn(await refused('restore backup.db'))).toContain(`h2:${data}/${directory}`);
 });
 
 it('does not ask about the old data of members that were added back after a restore', async () => {
@@ -111,7 +116,9 @@ it('does not ask about the old data of members that were added back after a rest
   etcdctl('h1', 'del job');
   heartbeats('h1');
   etcdctl('h1', `compact ${revision()} --physical`);
-  expect(await refused('restore')).toContain('needs no restore');
+  const refusal = await refused('restore');
+  expect(refusal).toContain('[has-quorum]');
+  expect(refusal).not.toContain('[side-copies]');
   run(['h2', 'h3'], 'kill', 'wipe');
   await done('restore');
 });
@@ -125,7 +132,9 @@ it.for(['undo', 'restore backup.db'])('finds the last copy that a restore has st
   if (words === 'undo') await done(words);
   else await expectExit(130, fix(`${words} --yes ${confirmationIn(await refused(words))}`).ctrlCAt(/copied the new/));
   run(['h1'], 'kill', 'wipe');
-  await done('restore');
+  const refusal = await refused('restore');
+  expect(copiesIn(refusal).join()).toMatch(/^h1:\S+\/(restored|abandoned)-\d+$/);
+  await restoreCopy(refusal);
   expect(values()).toBe('newer');
 });
 
@@ -136,8 +145,9 @@ it('offers the staged copy beside an old backup that was restored by hand with a
   run(['h1'], 'kill', 'wipe');
   on('h1', `rm ${data}/restored-*/snap/db`);
   restoreByHand(['h2'], '--bump-revision 1000000000 --mark-compacted');
-  const words = /restore --from restored-\d+/.exec(await refused('restore'))![0];
-  await done(`${words} ${confirmationIn(await refused(words))}`);
+  const refusal = await refused('restore');
+  expect(copiesIn(refusal).join()).toMatch(/^h3:\S+\/restored-\d+$/);
+  await restoreCopy(refusal, 0, confirmationIn(await restoreCopy(refusal, 2)));
   expect(etcdctl('h1', 'get other --print-value-only')).toBe('newer');
 });
 
@@ -152,7 +162,7 @@ it('does not extend a rollback to newer data that a colleague puts back meanwhil
     run(members, 'kill');
     for (const host of members) on(host, `rm -r ${data}/member; tar -C ${data} -xf ${host}.image`);
   });
-  expect(await expectExit(1, ended)).toContain('the data has changed since the plan was made');
+  expect(await expectExit(1, ended)).toContain('[data-changed]');
   run(members, 'start');
   await untilServing();
   expect(values()).toBe('newer');

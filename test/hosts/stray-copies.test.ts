@@ -2,6 +2,7 @@
 import { beforeEach, expect, it } from 'vitest';
 import { heartbeats, installWithBackup, restoreByHand, saveImages } from './by-hand.ts';
 import { change, members, on, startBench, useLab } from './lab.ts';
+import { copiesIn, restoreCopy } from './side-copies.ts';
 import { data, done, etcdctl, expectExit, refused, revision, run, untilServing, values } from './systemd-cluster.ts';
 
 useLab({ systemd: true });
@@ -35,14 +36,14 @@ it.for([
   heartbeats('h1');
   on('h1', `systemctl stop etcd; cd ${data}/member; ${script}`);
   run(['h2', 'h3'], 'kill', 'wipe');
-  expect(await refused('restore backup.db')).toContain(`${name} on h1 may have the last copy`);
+  expect(copiesIn(await refused('restore backup.db'))).toContainEqual(expect.stringMatching(`^h1:.*/${name}$`));
 });
 
 it('asks about later writes in a folder of backups', async () => {
   heartbeats('h1');
   change('h1', `mkdir /var/tmp/backup; systemctl stop etcd; mv ${data} /var/tmp/backup/old`, 'rm -r /var/tmp/backup');
   run(members, 'kill', 'wipe');
-  expect(await refused('restore backup.db')).toContain('/var/tmp/backup/old/member on h1 may have the last copy');
+  expect(copiesIn(await refused('restore backup.db'))).toEqual(['h1:/var/tmp/backup/old/member']);
 });
 
 it('leads to a newer snapshot on a host, and does not ask about older or unreadable backups', async () => {
@@ -50,9 +51,10 @@ it('leads to a newer snapshot on a host, and does not ask about older or unreada
   const older = 'cp backup.db /mnt/b/copy; tar -cz backup.db | head -c 400 >/mnt/b/copy/cut.tgz';
   on('h1', `mkdir /mnt/b/copy; cp newer.db /mnt/b/copy/hourly; ${older}`);
   run(members, 'kill', 'wipe');
-  expect(await refused('restore backup.db')).toMatch(/copy\/hourly on h1 may have the last copy.*copy that snapshot/);
+  const refusal = await refused('restore backup.db');
+  expect(copiesIn(refusal)).toEqual(['h1:/mnt/b/copy/hourly']);
   on('h1', 'cp backup.db /mnt/b/copy/etcd.db.gpg');
-  expect(await done('restore newer.db')).toContain('etcd.db.gpg on h1 could not be examined');
+  expect(await restoreCopy(refusal)).toContain('etcd.db.gpg on h1 could not be examined');
   expect(values()).toBe('newer');
 });
 
@@ -65,7 +67,7 @@ it('compares every copy in an archive, and not only the one with the highest rev
   for (const words of ['put key newer', 'snapshot save second.db']) etcdctl('h1', words);
   on('h1', 'cp second.db /mnt/b/copy; cd /mnt/b/copy; tar -cf all.tar --remove-files *.db');
   run(members, 'kill', 'wipe');
-  expect(await refused('restore backup.db')).toMatch(/all.tar on h1 may have .* and so may \S+all.tar on h1/);
+  expect(copiesIn(await refused('restore backup.db'))).toEqual(Array(2).fill('h1:/mnt/b/copy/all.tar'));
 });
 
 it('mentions an archive that cannot be unpacked', async () => {
@@ -83,7 +85,7 @@ it('names every copy that a confirmation covers, the latest first', async () => 
   etcdctl('h2', 'put key newer');
   on('h2', `systemctl stop etcd; mv ${data}/member ${data}/member.bak`);
   run(members, 'kill', 'wipe');
-  expect(await refused('restore backup.db')).toMatch(/member.bak on h2 may have .* and so may \S+unwanted on h1/);
+  expect(copiesIn(await refused('restore backup.db'))).toEqual([`h2:${data}/member.bak`, 'h1:/mnt/b/copy/unwanted']);
 });
 
 it('finds the last good snapshot behind those of an emptied cluster', async () => {
@@ -93,7 +95,7 @@ it('finds the last good snapshot behind those of an emptied cluster', async () =
   await untilServing();
   etcdctl('h1', 'snapshot save empty.db');
   on('h1', 'for hour in 1 2 3 4; do cp empty.db /mnt/b/copy/$hour.db; done');
-  expect(await refused('restore backup.db')).toContain('good.db on h1 may have the last copy');
+  expect(copiesIn(await refused('restore backup.db'))).toEqual(['h1:/mnt/b/copy/good.db']);
 });
 
 it.for(['put late x', 'put key newer'])(
@@ -107,7 +109,7 @@ it.for(['put late x', 'put key newer'])(
     await done('restore --confirm data-loss', ['h1']);
     for (const each of ['put key a', 'put key b']) etcdctl('h1', each);
     etcdctl('h1', `compact --physical ${revision()}`);
-    expect(await refused('replace h2 h3')).toContain('member.old on h2 may have the last copy');
+    expect(copiesIn(await refused('replace h2 h3'))).toEqual([`h2:${data}/member.old`]);
   },
 );
 
@@ -120,7 +122,7 @@ it('asks about the renamed data of a cluster that has formed after a restore', a
   etcdctl('h2', 'put late x');
   on('h2', `systemctl stop etcd; mv ${data}/member ${data}/member.old`);
   run(['h3'], 'kill', 'wipe');
-  expect(await refused('restore')).toContain('member.old on h2 may have the last copy');
+  expect(copiesIn(await refused('restore'))).toEqual([`h2:${data}/member.old`]);
 });
 
 it.for([':', 'truncate -s 100 member.bak/snap/db'])('replaces a member after a rename and "%s"', async (script) => {
@@ -141,7 +143,7 @@ it.for([':', 'truncate -s 100 member.bak/snap/db'])(
     await revert();
     for (const words of ['put key a', 'put key b']) etcdctl('h2', words);
     etcdctl('h2', `compact --physical ${revision('h2')}`);
-    expect(await refused('replace h1')).toContain('member.bak on h1 may have the last copy');
+    expect(copiesIn(await refused('replace h1'))).toEqual([`h1:${data}/member.bak`]);
   },
 );
 
@@ -154,7 +156,7 @@ it.for(['mv member member.bak; mkdir -p member/snap', 'mv member/wal{,.bak}'])(
     run(members, 'kill');
     on('h2', `cd ${data}; truncate -s 100 member/snap/db; ${script}`);
     for (const host of ['h1', 'h2']) on(host, `rm -rf ${host}.copy; cp -r ${data} ${host}.copy`);
-    expect(await expectExit(2, startBench('fix restore h1.copy h2.copy').ended)).toMatch(/\.bak\S+ was moved aside/);
+    expect(await expectExit(2, startBench('fix restore h1.copy h2.copy').ended)).toMatch(/\.bak\S+ .*\[unread-copy]/);
   },
 );
 
@@ -164,7 +166,8 @@ it('does not advise starting members that were rolled back, beside newer data th
   run(members, 'kill');
   for (const host of ['h2', 'h3']) on(host, `rm -r ${data}; mv /mnt/b/image ${data}`);
   on('h1', `mv ${data}/member ${data}/member.bak`);
-  expect(await refused('replace h1')).toMatch(/h2 and h3.*bench fix restore/);
+  expect(await refused('replace h1')).toContain('[no-quorum] bench fix restore');
+  expect(copiesIn(await refused('restore'))).toEqual([`h1:${data}/member.bak`]);
 });
 
 it('names every corrupt directory that is ahead, and prefers the one with an intact WAL', async () => {
@@ -180,4 +183,5 @@ it('names every corrupt directory that is ahead, and prefers the one with an int
   for (const host of members) on(host, `rm -rf ${host}.copy; cp -r ${data} ${host}.copy`);
   const refusal = await expectExit(2, startBench('fix restore h1.copy h2.copy h3.copy').ended);
   expect(refusal).toMatch(/and so may .*h2.*bench fix salvage h3.copy/);
+  expect(refusal).toContain('[corrupt-but-newer]');
 });

@@ -2,6 +2,7 @@
 import { beforeEach, expect, it, vi } from 'vitest';
 import { corrupt, heartbeats, installWithBackup, restoreByHand } from './by-hand.ts';
 import { members, on, startBench, useLab } from './lab.ts';
+import { copiesIn } from './side-copies.ts';
 import {
   confirmationIn,
   data,
@@ -33,8 +34,8 @@ it('asks before it returns to a stale copy beside newer ones that are corrupt', 
   run(members, 'kill');
   for (const host of ['h1', 'h3']) on(host, `truncate -s 100 ${data}/member/wal/*.wal`);
   await done(`restore backup.db ${confirmationIn(await refused('restore backup.db'))}`);
-  const [, directory, host] = /copy (before-\d+) in the data directory from (h\d)/.exec(await refused('undo'))!;
-  on(host!, `rm -rf old salvaged.db; cp -r ${data}/${directory} old`);
+  const [host, directory] = copiesIn(await refused('undo'))[0]!.split(':');
+  on(host!, `rm -rf old salvaged.db; cp -r ${directory} old`);
   await expectExit(1, startBench('fix salvage old --out salvaged.db').ended);
   await done('restore salvaged.db');
   expect(values()).toBe('newer');
@@ -45,7 +46,7 @@ it('gives up a rollback if a colleague starts the cluster that it has stopped', 
     run(members, 'start');
     etcdctl('h1', '--dial-timeout 30s --command-timeout 30s put key newer');
   });
-  expect(await expectExit(1, ended)).toContain('the cluster has regained its quorum');
+  expect(await expectExit(1, ended)).toContain('[quorum-is-back]');
   expect(values()).toBe('newer');
 });
 
@@ -66,7 +67,7 @@ it.for([false, true])(
     expect(await expectExit(1, startBench('fix salvage old --out salvaged.db').ended)).toContain('--include-deleted');
     const refusal = await refused('restore salvaged.db');
     if (hasIntact) {
-      expect(refusal).toMatch(/\(33 keys\).*--from h2/);
+      expect(refusal).toMatch(/\(33 keys\).*\[writes-on-both-sides]/);
       await done(`restore --from h2 ${confirmationIn(await refused('restore --from h2'))}`);
       await expectExit(0, startBench('fix bring-back late --from salvaged.db --endpoints 192.0.2.1:2379 --yes').ended);
       expect(values()).toBe('saved');
@@ -75,10 +76,11 @@ it.for([false, true])(
   },
 );
 
-it('warns of an emptied member before it advises a start', async () => {
+it('advises no start of an emptied member', async () => {
   run(members, 'kill');
   run(['h2'], 'wipe');
-  expect(await refused('replace h2', ['h2', 'h3'])).toContain('first stop etcd on h2');
+  expect(await refused('replace h2', ['h2', 'h3'])).toContain('[no-quorum] bench fix restore');
+  expect(await refused('restore')).toMatch(/the data of h1 and h3 .*\[data-intact]/);
 });
 
 it('resumes a replacement after clients have deleted the newest keys of the member', async () => {
@@ -119,7 +121,7 @@ it('neither restarts a stale member nor advises that, if an emptied one would vo
   etcdctl('h1', 'put key newer');
   run(['h1', 'h3'], 'kill');
   run(['h3'], 'wipe');
-  expect(await refused('replace h2')).toContain('keep etcd stopped on h2');
+  expect(await refused('replace h2')).toContain('[no-quorum] bench fix restore');
   expect(await done('undo')).toContain('h2 stays stopped');
   await done('restore');
   expect(values()).toBe('newer');
@@ -131,7 +133,7 @@ it('asks before it returns to an old copy that has missed a deletion', async () 
   await untilServing(['h1']);
   etcdctl('h1', 'del token');
   await done(`restore backup.db ${confirmationIn(await refused('restore backup.db'))}`);
-  expect(await refused('undo --from h3')).toMatch(/h1 and h2 have writes/);
+  expect(copiesIn(await refused('undo --from h3')).join()).toMatch(/^h1:\S+before-\d+,h2:\S+before-\d+$/);
 });
 
 it('returns to the member that was serving, not to two that an earlier restore had left out', async () => {
@@ -143,23 +145,27 @@ it('returns to the member that was serving, not to two that an earlier restore h
   etcdctl('h1', 'put key newer');
   const rollBack = async () => fix(`restore backup.db ${confirmationIn(await refused('restore backup.db'))} --yes`);
   await expectExit(130, (await rollBack()).ctrlCAt(/stopped h1/));
-  expect(await done('undo')).toContain('restarted h1 ');
-  await untilServing(['h1']);
+  expect(await done('undo')).toContain('h1 stays stopped');
+  expect(await refused('restore')).toContain('[data-diverged]');
   await expectExit(0, (await rollBack()).ended);
-  expect(await refused('undo')).toMatch(/run "bench fix undo --from h[23] /);
-  expect(await refused('undo --from h2')).toMatch(/h1 has writes that .* on h2 lacks/);
-  await done(`undo ${confirmationIn(await refused('undo'))}`);
+  expect(copiesIn(await refused('undo --from h2')).join()).toMatch(/^h1:\S+before-\d+$/);
+  const refusal = await refused('undo');
+  expect(copiesIn(refusal).join()).toMatch(/^h2:\S+before-\d+,h3:\S+before-\d+$/);
+  await done(`undo ${confirmationIn(refusal)}`);
   expect(values()).toBe('newer');
 });
 
-it('restarts the members of a cluster whose restore was undone by hand', async () => {
+it('restores the members of a cluster whose restore was undone by hand, instead of lowering its revision', async () => {
   await done('restore backup.db');
   run(members, 'kill', 'wipe');
   for (const host of members) on(host, `mv ${data}/before-*/member ${data}`);
   run(members, 'start');
   await untilServing();
   await expectExit(130, fix('restore backup.db --yes').ctrlCAt(/stopped h1/));
-  expect(await done('undo')).toContain('restarted h1, h2 and h3');
+  expect(await done('undo')).toContain('h1, h2 and h3 stay stopped');
+  await done('restore');
+  expect(values()).toBe('saved');
+  expect(revision()).toBeGreaterThan(2e9);
 });
 
 it('does not advise starting members whose data is older than the last restore', async () => {
@@ -215,7 +221,7 @@ it('asks before it repeats a rollback that has finished, or was undone', async (
   await done('restore backup.db');
   etcdctl('h1', 'put key newer');
   const confirmation = confirmationIn(await refused('undo'));
-  expect(await refused('restore backup.db')).toContain('this restore has already run');
+  expect(await refused('restore backup.db')).toMatch(/has already run.*\[writes-on-serving-member]/);
   await done(`undo ${confirmation}`);
   etcdctl('h1', 'put key newer');
   confirmationIn(await refused('restore backup.db'));
@@ -240,5 +246,5 @@ it('asks before an undo discards a new password', async () => {
   changePassword('second');
   await done('restore backup.db');
   changePassword('third');
-  expect(await refused('undo')).toContain('changes to users or roles');
+  expect(await refused('undo')).toMatch(/users or roles.*\[writes-on-serving-member]/);
 });

@@ -2,6 +2,7 @@
 import { beforeEach, expect, it, vi } from 'vitest';
 import { installWithBackup } from './by-hand.ts';
 import { change, members, on, useLab } from './lab.ts';
+import { copiesIn, restoreCopy } from './side-copies.ts';
 import {
   confirmationIn,
   data,
@@ -20,6 +21,7 @@ useLab({ systemd: true });
 beforeEach(installWithBackup);
 
 const installed = /new data is in place/;
+const oldData = () => members.map((host) => `${host}:${on(host, `ls -d ${data}/before-*`)}`);
 
 async function killAfterInstall(words: string, hosts = members) {
   expect((await fix(`${words} --yes`, hosts).killAt(installed)).stdout).not.toContain('started');
@@ -28,52 +30,51 @@ async function killAfterInstall(words: string, hosts = members) {
 it('remembers whom an interrupted restore has left out, for its undo and for its resumption', async () => {
   run(['h2', 'h3'], 'kill');
   await killAfterInstall('restore --confirm data-loss', ['h1']);
-  for (const words of ['restore', 'restore backup.db'])
-    expect(await refused(words, ['h1'])).toMatch(/h. and h. are not on these hosts/);
+  for (const words of ['undo', 'restore backup.db'])
+    expect(await refused(words, ['h1'])).toMatch(/h. and h. .*\[omitted-members]/);
   run(['h2', 'h3'], 'start');
   await untilServing(['h2', 'h3']);
   const id = /^(\w+), started, h1,/m.exec(etcdctl('h2', 'member list'))![1];
   await vi.waitFor(() => etcdctl('h2', `member remove ${id}`), 30_000);
-  expect(await refused('restore', ['h1'])).toContain('are running but not on');
-  expect(await done('undo', ['h1'])).toContain('h1 stays stopped');
+  expect(await refused('restore', ['h1'])).toContain('[omitted-member-running]');
+  expect(await refused('undo', ['h1'])).toContain('[omitted-member-running]');
+  expect(await done('undo')).toContain('h1 stays stopped');
 });
 
-it('moves the old data back after Ctrl-C, so that a reboot does not complete a rollback', async () => {
+it('resumes a rollback that was interrupted after its install', async () => {
   etcdctl('h1', 'put key newer');
   await expectExit(130, fix('restore backup.db --yes').ctrlCAt(installed));
-  expect(on('h1', `cat ${data}/last-*`)).toBe('');
-  run(members, 'start');
-  await untilServing();
-  expect(values()).toBe('newer');
-});
-
-it.for(['ctrlCAt', 'killAt'] as const)('resumes a rollback after %s its install', async (signalAt) => {
-  etcdctl('h1', 'put key newer');
-  await fix('restore backup.db --yes')[signalAt](installed);
   expect(await done('restore backup.db')).toContain('Resume the interrupted restore');
   expect(values()).toBe('saved');
   await done('undo');
   expect(values()).toBe('newer');
 });
 
-it.for(['restore', 'restore --from h1', 'undo'])(
-  '%s keeps the writes behind a rollback that never served',
-  async (words) => {
-    etcdctl('h1', 'put key newer');
-    await killAfterInstall('restore backup.db');
-    run(['h2'], 'start');
-    await done(words);
-    await untilServing();
-    expect(values()).toBe('newer');
-  },
-);
+it('undoes a rollback that was interrupted after its install', async () => {
+  etcdctl('h1', 'put key newer');
+  await expectExit(130, fix('restore backup.db --yes').ctrlCAt(installed));
+  run(['h2'], 'start');
+  await done('undo');
+  expect(values()).toBe('newer');
+});
 
-it('does not move the old data back once the new data has served on other hosts', async () => {
+it('does not take the data of a rollback that never served for the newest', async () => {
+  etcdctl('h1', 'put key newer');
+  await killAfterInstall('restore backup.db');
+  expect(await refused('replace h1')).toContain('[unfinished-repair] bench fix restore');
+  expect(copiesIn(await refused('restore --from h1'))).toEqual(oldData());
+  const refusal = await refused('restore');
+  expect(copiesIn(refusal)).toEqual(oldData());
+  await restoreCopy(refusal);
+  expect(values()).toBe('newer');
+});
+
+it('does not return to the old data once the new data has served on other hosts', async () => {
   await killAfterInstall('restore backup.db');
   run(['h1', 'h2'], 'start');
   await untilServing(['h1', 'h2']);
   etcdctl('h1', 'put key newest');
-  expect(await refused('undo', ['h3'])).toContain('are running but not on');
+  expect(await refused('undo', ['h3'])).toContain('[omitted-member-running]');
   expect(await done('undo')).toContain('restarted h3');
   await untilServing();
   expect(values()).toBe('newest');
@@ -89,17 +90,6 @@ it('keeps the restored data of a member that never started, if those that served
   expect(values()).toBe('saved');
 });
 
-it('keeps the displaced data in view behind a second unused restore', async () => {
-  etcdctl('h1', 'put key newer');
-  await killAfterInstall('restore backup.db');
-  expect(await refused('replace h1')).toContain('a start would complete the unfinished restore');
-  for (const host of ['h1', 'h2']) on(host, `rm -r ${data}/* /var/lib/quorumbench-repair`);
-  await killAfterInstall('undo');
-  expect(await refused('restore backup.db')).toContain('may have writes that no member has any more');
-  await done('restore');
-  expect(values()).toBe('newer');
-});
-
 it('keeps the new data in place if the old data has been deleted', async () => {
   await killAfterInstall('restore backup.db');
   for (const host of members) on(host, `rm -r ${data}/before-*`);
@@ -108,22 +98,15 @@ it('keeps the new data in place if the old data has been deleted', async () => {
   expect(values()).toBe('saved');
 });
 
-it('moves the old data back when the restore after a crashed one gets Ctrl-C', async () => {
-  etcdctl('h1', 'put key newer');
-  await killAfterInstall('restore backup.db');
-  await expectExit(130, fix('restore --yes').ctrlCAt(/copied the new data/));
-  run(members, 'start');
-  await untilServing();
-  expect(values()).toBe('newer');
-});
-
 it('does not start a cancelled rollback when the same command is refused for another snapshot', async () => {
   for (const words of ['put key newer', 'snapshot save newer.db']) etcdctl('h1', words);
   await killAfterInstall('restore backup.db');
   on('laptop', 'mv newer.db backup.db');
   change('h3', `fallocate -l $(($(stat -f -c '%a * %S' ${data}) - 2 ** 26)) /mnt/a/filler`, 'rm /mnt/a/filler');
-  expect(await expectExit(1, fix('restore backup.db --yes').ended)).toContain('has tried to restart');
-  await untilServing();
+  expect(await refused('restore backup.db')).toContain('[host-disk-full]');
+  for (const host of members) expect(on(host, 'systemctl is-active etcd || true')).not.toMatch(/^activ/);
+  on('h3', 'truncate -s 0 /mnt/a/filler');
+  await done('restore backup.db');
   expect(values()).toBe('newer');
 });
 
@@ -133,20 +116,8 @@ it('returns to the data from before a cancelled rollback, although an empty clus
   run(members, 'wipe', 'start');
   await untilServing();
   etcdctl('h1', 'put stray write');
-  expect(await refused('restore')).toContain('run "bench fix undo');
-  expect(await refused('restore backup.db')).toContain('in the data that an unfinished repair has moved aside');
+  for (const words of ['restore', 'restore backup.db']) expect(copiesIn(await refused(words))).toEqual(oldData());
   await done(`undo ${confirmationIn(await refused('undo'))}`);
-  expect(values()).toBe('newer');
-});
-
-it('returns to the newest data after a cancelled undo on a stale member', async () => {
-  run(['h3'], 'kill');
-  etcdctl('h1', 'put key newer');
-  await done(`restore backup.db ${confirmationIn(await refused('restore backup.db'))}`);
-  run(members, 'kill');
-  await killAfterInstall('undo --confirm data-loss', ['h3']);
-  await done('undo');
-  await done('undo');
   expect(values()).toBe('newer');
 });
 
@@ -167,4 +138,30 @@ it('remembers the revision of an unfinished restore whose data directories have 
   for (const host of members) on(host, `rm -r ${data}/*`);
   await done('restore backup.db');
   expect(revision()).toBeGreaterThan(2e9);
+});
+
+it.for([
+  ['stop', 'restore backup.db', 'saved'],
+  ['stop', 'undo', 'newer'],
+  ['install', 'restore backup.db', 'saved'],
+  ['install', 'undo', 'newer'],
+] as const)('ends a restore that version 1.0.0 has left after its %s with "%s"', async ([step, words, value]) => {
+  // The journal has fingerprints of exactly these writes.
+  for (const each of ['del a', 'del b', 'snapshot save backup.db', 'put key newer']) etcdctl('h1', each);
+  if (step === 'install') await killAfterInstall('restore backup.db');
+  else await expectExit(130, fix('restore backup.db --yes').ctrlCAt(/\d\. stopped/));
+  const id = /\d{14}/.exec(on('h1', `ls ${data}`))![0];
+  const steps = step === 'install' ? '"stage","stop","install"' : '"stage","stop"';
+  const journal = `bench fix restore backup.db --ssh h1,h2,h3
+{"format":2,"id":"${id}","steps":[${steps}],"discards":"5826cbb158a20288:13:177231591","restore":{"origin":"snapshot :12:67484280","revision":2000000000,"members":["h1","h2","h3"],"omitted":[]}}`;
+  const mark = `echo ${id} 2000000000 0 12 snapshot`;
+  const files =
+    step === 'install'
+      ? `${mark} | tee member/restored >last-restore; touch member/last-{restore,members}`
+      : `${mark} >restored-${id}/restored`;
+  for (const host of members) on(host, `echo '${journal}' >/var/lib/quorumbench-repair; cd ${data}; ${files}`);
+  const output = await done(words);
+  if (words !== 'undo') expect(output).toContain('Resume the interrupted restore');
+  await untilServing();
+  expect(values()).toBe(value);
 });
