@@ -522,7 +522,7 @@ writes-unproven:
 writes-on-both-sides:
   manual: The snapshot and a member each have writes that the other lacks. Choose one, and add the missing keys of the other with `bench fix bring-back`.
   reason: '{loss}'
-  remedy: '{member} also lacks writes that the snapshot has, so either choice can lose some, and "bench fix bring-back" can add missing keys later; if the snapshot (revision {saved}) is the data that you need, and not that of {member} (revision {own}), add --confirm {word}'
+  remedy: '{member} also lacks writes that the snapshot has, so either choice can lose some, and "bench fix bring-back" can add missing keys later; if the snapshot (revision {saved}) is the data that you need, and not that of {member} (revision {own}), add --confirm {word}; otherwise run "bench fix restore --from {member} {flags}"'
 writes-in-corrupt-data:
   manual: Only a corrupt data directory has some writes. Salvage a copy of it, or confirm the `loss-ID`.
   reason: '{loss}'

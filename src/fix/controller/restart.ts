@@ -44,7 +44,8 @@ export function stoppedByRepair({ hosts }: State): readonly HostState[] {
   });
 }
 
-/** Whether `bench fix undo` would restart any member. */
+/** Whether `bench fix undo` would restart any member. After an install, it would restore the old data instead. */
 export function isUndoUseful(state: State): boolean {
+  if (state.hosts.some(({ installedId, journal }) => installedId === journal?.details?.id)) return false;
   return stoppedByRepair(state).some((host) => mayRestart(host, state));
 }

@@ -164,7 +164,8 @@ export function resumedRestore(invocation: Invocation, origin: string, state: St
   if (!id || restore?.origin !== origin || restore.members.join() !== hosts.map(({ name }) => name).join()) return null;
   // Nothing here shows whether the members that it left out have served since, so the user must still vouch for them.
   const isConfirmed = invocation.confirmed.some((word) => word === 'data-loss' || lossWordPattern.test(word));
-  if (restore.omitted.length > 0 && !isConfirmed) return null;
+  const [labels, word] = [isConfirmed ? [] : restore.omitted.map(labelOf), 'data-loss'];
+  if (labels.length > 0 && origin.startsWith('undo')) return null;
   const pending = unrestored({ id }, state);
   // Data that was saved or moved aside since then may be newer than what the user has agreed to discard.
   const isPassed = ({ lastMembers, sideCopies }: HostState): boolean =>
@@ -188,7 +189,8 @@ export function resumedRestore(invocation: Invocation, origin: string, state: St
     memberLists.every((list) => list.length === hosts.length && list.some((each) => each.id === memberIdOn(host)));
   if (!pending.every(isUnchanged) || !used.every(canServe)) return null;
   return {
-    ...{ ...invocation, ...restore, kind: 'restore', id, source: null, stopsQuorum: false, risks: [], notes: [] },
+    ...{ ...invocation, ...restore, kind: 'restore', id, source: null, stopsQuorum: false, notes: [] },
+    risks: labels.length > 0 ? [{ ...refusal('omitted-members', { labels, word }), word }] : [],
     hosts: hosts.map(({ host }) => host),
     discards: new Map(
       pending.flatMap(({ host, data, directoryId, generation }) =>
