@@ -42,7 +42,7 @@ it('does not trust the hash that etcd has cached at a compaction', async () => {
   overwrite('saved', 'SAVED');
   expect(values()).toBe('SAVED,saved');
   for (const hosts of [members, ['h2', 'h3']])
-    expect(await refused('replace h2', hosts)).toContain('the data of h1 differs from that of the majority');
+    expect(await refused('replace h2', hosts)).toMatch(/ h1 .*\[(member-diverged|voter-differs)\]/);
   await done(`replace h1 ${confirmationIn(await refused('replace h1'))}`);
   expect(values()).toBe('saved');
 });
@@ -80,10 +80,10 @@ it('sees the keys of a member that has followed a new cluster, behind a compacti
   await untilServing(['h2']);
   for (let i = 0; i < 3; i++) heartbeats('h2');
   compactAll('h2');
-  expect(await refused('replace h1')).toContain('h1 has writes that the running cluster lacks');
+  expect(await refused('replace h1')).toMatch(/h1 has writes .*\[writes-on-stopped-member\]/);
   run(['h2', 'h3'], 'kill');
   run(['h3'], 'wipe');
-  expect(await refused('restore')).toContain('has all writes of the others; choose the data to keep with --from');
+  expect(await refused('restore')).toContain('[data-diverged]');
 });
 
 /** Starts h1, which has deleted a key, beside peers that were rolled back to before the deletion. */
@@ -102,7 +102,7 @@ it('sees a deletion that only a serving member has, behind a compaction', async 
   await returnWithDeletion('h2'); // both histories are then in the same term, so h1 serves again
   await untilServing();
   expect(values()).toBe(',saved');
-  expect(await refused('replace h1')).toContain('h1 has writes that the running cluster lacks');
+  expect(await refused('replace h1')).toMatch(/h1 has writes .*\[writes-on-serving-member\]/);
 });
 
 it('sees a deletion that only the former leader has, which runs without serving, and replaces it once it is stopped', async () => {
@@ -112,8 +112,8 @@ it('sees a deletion that only the former leader has, which runs without serving,
   await returnWithDeletion('h1');
   await vi.waitFor(() => on('laptop', `curl -fs ${url('h1', 2380)}/members`), 30_000);
   const refusal = await refused('replace h1');
-  expect(refusal).toContain('h1 has writes that the running cluster lacks');
-  expect(await refused(`replace h1 ${confirmationIn(refusal)}`)).toMatch(/h1 is running but .*stop the member/);
+  expect(refusal).toMatch(/h1 has writes .*\[writes-on-stopped-member\]/);
+  expect(await refused(`replace h1 ${confirmationIn(refusal)}`)).toContain('[member-unreachable]');
   on('h1', 'systemctl stop etcd');
   await done(`replace h1 ${confirmationIn(await refused('replace h1'))}`);
   expect(values()).toBe('saved');
@@ -155,18 +155,20 @@ it('compares the members of a database that is too large for a check to hash', a
   on('laptop', 'head -c 1400000 /dev/zero >large');
   for (let i = 0; i < 80; i++) etcdctl('h1', `put large${i} <large`);
   await corrupt('h1', 's/saved/SAVED/g');
-  expect(await refused('replace h2')).toContain('the data of h1 differs from that of the majority');
+  expect(await refused('replace h2')).toMatch(/ h1 .*\[(member-diverged|voter-differs)\]/);
 });
 
-it('restarts the quorum that a cancelled restore has stopped, beside a member with other data', async () => {
+it('does not restart the quorum that a cancelled restore has stopped, beside a member with other data', async () => {
   run(members, 'kill');
   run(['h2', 'h3'], 'wipe', 'start');
   await untilServing(['h2', 'h3']);
   etcdctl('h2', 'put key new');
   const confirmation = confirmationIn(await refused('restore --from h1'));
   await expectExit(130, fix(`restore --from h1 --yes ${confirmation}`).ctrlCAt(/\d\. stopped/));
-  expect(await done('undo')).toContain('restarted h2 and h3');
-  await vi.waitFor(() => expect(values(['h2', 'h3'])).toBe('new'), 30_000);
+  expect(await done('undo')).toMatch(/h2 and h3 stay stopped.*bench fix restore/);
+  expect(await refused('restore')).toContain('[data-diverged]');
+  await done(`restore --from h2 ${confirmationIn(await refused('restore --from h2'))}`);
+  expect(values()).toBe('new');
 });
 
 it('counts the copy that an interrupted undo has staged, once its source is lost', async () => {
@@ -176,8 +178,9 @@ it('counts the copy that an interrupted undo has staged, once its source is lost
   await done(`restore backup.db ${confirmationIn(await refused('restore backup.db'))}`);
   await fix('undo --yes').killAt(/\d\. stopped/);
   on('h1', `rm -r ${data}/*`);
-  expect(await refused('restore backup.db')).toContain('may have writes that no member has any more');
-  await done('restore');
+  expect(await refused('restore backup.db')).toContain('[side-copies]');
+  const [, copy] = /bench fix restore (--from \S+).*\[side-copies\]/.exec(await refused('restore'))!;
+  await done(`restore ${copy}`);
   expect(values()).toBe('newer');
 });
 

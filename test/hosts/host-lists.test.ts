@@ -20,6 +20,10 @@ import {
 useLab({ systemd: true });
 beforeEach(installWithBackup);
 
+const movedH3 = `h3 at ${url('h4', 2380)}`;
+const omitted = (member: string) => new RegExp(`${member} is not .*\\[omitted-members\\]`);
+const running = (member: string) => new RegExp(`${member} is running .*\\[omitted-member-running\\]`);
+
 it('does not take a new host for the member whose name it has', async () => {
   await install(['h4']);
   run([...members, 'h4'], 'kill');
@@ -29,7 +33,7 @@ it('does not take a new host for the member whose name it has', async () => {
     'h4',
     `sed -i 's|--name h4|--name h1|; s|h4=\\S*|${cluster}|' /etc/systemd/system/etcd.service; systemctl daemon-reload`,
   );
-  expect(await refused('restore', ['h2', 'h3', 'h4'])).toContain('--confirm data-loss');
+  expect(await refused('restore', ['h2', 'h3', 'h4'])).toContain('--confirm data-loss [omitted-members]');
 });
 
 it('names an outdated peer URL, instead of calling its member a stranger', async () => {
@@ -38,15 +42,15 @@ it('names an outdated peer URL, instead of calling its member a stranger', async
   configure('/LISTEN_PEER/s/2380/2390/');
   run(['h2'], 'kill', 'start');
   await untilServing();
-  expect(await refused('restore backup.db')).toContain('correct its --initial-advertise-peer-urls');
+  expect(await refused('restore backup.db')).toContain('[peer-url-mismatch]');
 });
 
 it('takes neither a stopped host of another cluster, nor a running member whose host is not named', async () => {
-  expect(await refused(`replace h2=${url('h3', 2380)}`)).toContain('belongs to h3, not to h2');
-  expect(await refused('replace h3', ['h1', 'h2'])).toContain('add its host to --ssh');
+  expect(await refused(`replace h2=${url('h3', 2380)}`)).toMatch(/h3, not to h2.*\[peer-url-taken\]/);
+  expect(await refused('replace h3', ['h1', 'h2'])).toContain('[host-not-named]');
   await install(['h4']);
   run(['h3', 'h4'], 'kill');
-  expect(await refused(`replace h3=${url('h4', 2380)}`, ['h1', 'h2', 'h4'])).toContain('not in the same cluster');
+  expect(await refused(`replace h3=${url('h4', 2380)}`, ['h1', 'h2', 'h4'])).toContain('[host-of-other-cluster]');
 });
 
 it('does not take back a former member that has become a cluster of its own', async () => {
@@ -59,20 +63,20 @@ it('does not take back a former member that has become a cluster of its own', as
   etcdctl('h4', 'put other x');
   run(hosts, 'kill');
   run(['h2', 'h3'], 'wipe');
-  expect(await refused('restore', hosts)).toContain('etcd on h4 is not in the same cluster');
+  expect(await refused('restore', hosts)).toMatch(/etcd on h4 is not .*\[other-cluster\]/);
 });
 
 it('asks before emptied members join a reinstalled host that their configuration still names', async () => {
   run(['h1', 'h2'], 'kill', 'corrupt');
   await install(['h3']);
-  expect(await refused('replace h1 h2')).toContain('h3 is a cluster of its own');
+  expect(await refused('replace h1 h2')).toMatch(/h3 is a cluster of its own.*\[cluster-may-be-reset\]/);
 });
 
 it('does not restore with an outdated peer address from the configuration', async () => {
   configure('s/2\\.2:2380,/2.12:2380,/; /ADVERTISE_PEER/s/2\\.2:/2.12:/');
   on('h2', 'systemctl restart etcd');
   await untilServing();
-  expect(await refused('restore backup.db')).toContain('http://192.0.2.12:2380, which is not an address');
+  expect(await refused('restore backup.db')).toMatch(/192.0.2.12:2380.*\[wrong-address\]/);
 });
 
 it('asks about the unread data of a member that moves, unless its host is dead', async () => {
@@ -81,21 +85,21 @@ it('asks about the unread data of a member that moves, unless its host is dead',
   restoreByHand(['h1', 'h2'], '--initial-cluster-token other');
   run(['h1', 'h2'], 'start');
   await untilServing(['h1', 'h2']);
-  expect(await refused(move, ['h1', 'h2', 'h4'])).toContain('--confirm data-loss');
+  expect(await refused(move, ['h1', 'h2', 'h4'])).toContain('--confirm data-loss [omitted-host-data]');
   run(['h3'], 'kill', 'partition');
-  expect(await refused(move, ['h1', 'h2', 'h4'])).toContain('--confirm no-newer-data');
+  expect(await refused(move, ['h1', 'h2', 'h4'])).toContain('--confirm no-newer-data [cluster-may-be-reset]');
   change('h3', `echo 'none ${data} xfs' >>/etc/fstab`, "sed -i '$d' /etc/fstab");
-  expect(await refused(move, [...members, 'h4'])).toMatch(/not mounted.*--confirm data-loss/);
+  expect(await refused(move, [...members, 'h4'])).toMatch(/not mounted.*--confirm data-loss \[unreadable-data\]/);
   expect(await done(`${move} --confirm no-newer-data`, ['h1', 'h2', 'h4'])).toContain('moves to h4');
 });
 
 it('advises stopping a member for its move only if the quorum can do without it', async () => {
   const [move, hosts] = [await prepareMove(), [...members, 'h4']];
   lead('h3');
-  expect(await refused(move, hosts)).toContain('first transfer its leadership');
+  expect(await refused(move, hosts)).toMatch(/move-leader.*\[running-elsewhere\]/);
   lead('h1');
-  expect(await refused(move, hosts)).toContain('stop etcd there first');
-  expect(await refused(move, ['h2', 'h3', 'h4'])).toContain('depend on h1, which could not be examined');
+  expect(await refused(move, hosts)).toMatch(/stop etcd there.*\[running-elsewhere\]/);
+  expect(await refused(move, ['h2', 'h3', 'h4'])).toMatch(/depend on h1.*\[voter-unexamined\]/);
   run(['h2'], 'kill');
   await untilServing(['h1']);
   expect(await refused(move, hosts)).not.toContain('stop etcd');
@@ -105,7 +109,7 @@ it('does not advise that stop while the disk of another member is frozen', async
   const move = await prepareMove();
   lead('h1');
   change('h2', 'fsfreeze -f /mnt/a', 'fsfreeze -u /mnt/a');
-  expect(await refused(move, [...members, 'h4'])).not.toContain('to move it');
+  expect(await refused(move, [...members, 'h4'])).not.toContain('[running-elsewhere]');
 });
 
 it('does not take a host with a copy of the configuration or the data of a member for that member', async () => {
@@ -122,12 +126,12 @@ it('does not take a host with a copy of the configuration or the data of a membe
   run(members, 'kill');
   run(['h2', 'h3'], 'wipe');
   const hosts = ['h2', 'h3', 'h4'];
-  expect(await refused('restore', hosts)).toContain('h1 is not on these hosts');
+  expect(await refused('restore', hosts)).toMatch(omitted('h1'));
   on(
     'h4',
     `sed -i '/advertise-peer/s/2\\.4:/2.1:/; s/h4/h1/' /etc/systemd/system/etcd.service; systemctl daemon-reload`,
   );
-  expect(await refused('restore', hosts)).toContain('which is not an address of that host');
+  expect(await refused('restore', hosts)).toContain('[wrong-address]');
 });
 
 it.for(['127.0.1.1', '192.0.2.4'])('recognizes a clone that resolves the name of the original to %s', async (own) => {
@@ -139,14 +143,14 @@ it.for(['127.0.1.1', '192.0.2.4'])('recognizes a clone that resolves the name of
     change(host, `cp /etc/hosts /mnt/b/hosts; echo ${entry} >>/etc/hosts`, 'cat /mnt/b/hosts >/etc/hosts');
   }
   on('h4', `sed -i '/advertise-peer/s/192.0.2.4/etcd3/' /etc/systemd/system/etcd.service; systemctl daemon-reload`);
-  expect(await refused('restore backup.db', hosts)).toContain('which is not an address of that host');
+  expect(await refused('restore backup.db', hosts)).toContain('[wrong-address]');
 });
 
 it('goes by the configuration too if only a minority still has a member list', async () => {
   run(members, 'kill');
   run(['h1', 'h2'], 'wipe');
   configure(`s|h3=${url('h3', 2380)}|h4=${url('h4', 2380)}|`);
-  expect(await refused('restore')).toContain('h4 is not on these hosts');
+  expect(await refused('restore')).toMatch(omitted('h4'));
 });
 
 it('asks before it restores from a member that was removed', async () => {
@@ -155,7 +159,7 @@ it('asks before it restores from a member that was removed', async () => {
   await sleep(500); // for the entry to reach the WAL
   run(members, 'kill');
   run(['h1', 'h2'], 'wipe');
-  expect(await refused('restore')).toContain('a member that was removed');
+  expect(await refused('restore')).toContain('[source-removed]');
 });
 
 it('does not let the long log of a stale member hide who has joined since a restore by etcdutl', async () => {
@@ -171,7 +175,7 @@ it('does not let the long log of a stale member hide who has joined since a rest
   etcdctl('h1', `member update ${id} --peer-urls ${url('h4', 2380)}`);
   etcdctl('h1', 'put key newest');
   run(['h1', 'h2'], 'kill');
-  expect(await refused('restore --from h3')).toContain(`h3 at ${url('h4', 2380)} is not on these hosts`);
+  expect(await refused('restore --from h3')).toMatch(omitted(movedH3));
 });
 
 it('tells how to forget a retired host that only an old configuration names, and that runs another etcd', async () => {
@@ -202,7 +206,7 @@ it('remembers the new hosts of a restore, although a member that it left out has
   await done('restore backup.db --confirm data-loss', hosts);
   run(hosts, 'kill');
   run(['h1', 'h2'], 'wipe');
-  expect(await refused('restore')).toContain('h4 is not on these hosts');
+  expect(await refused('restore')).toMatch(omitted('h4'));
 });
 
 it('names the host that a member has moved to, when the old members have a quorum of older data', async () => {
@@ -216,19 +220,19 @@ it('names the host that a member has moved to, when the old members have a quoru
   run(['h1', 'h2', 'h4'], 'kill');
   run(['h1'], 'wipe');
   on('h2', `rm -r ${data}; mv /mnt/b/image ${data}`);
-  expect(await refused('restore')).toContain(`h3 at ${url('h4', 2380)} is not on these hosts`);
+  expect(await refused('restore')).toMatch(omitted(movedH3));
   run(['h2', 'h3'], 'start');
   await untilServing(['h2', 'h3']);
-  expect(await refused('replace h1')).toContain(`h3 at ${url('h4', 2380)} was a member`);
+  expect(await refused('replace h1')).toContain(`${movedH3} was a member`);
   for (let i = 0; i < 2; i++) heartbeats('h2');
-  expect(await refused('replace h1')).toContain('--confirm no-newer-data');
+  expect(await refused('replace h1')).toContain('--confirm no-newer-data [cluster-may-be-reset]');
 });
 
 it('sees a member that was restored alone, although only this machine can reach it', async () => {
   run(['h2', 'h3'], 'kill');
   await done('restore --confirm data-loss', ['h1']);
   on('h2', `nft 'table ip cut { chain o { type filter hook output priority 0; ip daddr 192.0.2.1 drop; }; }'`);
-  expect(await refused('restore --confirm data-loss', ['h2'])).toContain('h1 is running but not on these hosts');
+  expect(await refused('restore --confirm data-loss', ['h2'])).toMatch(running('h1'));
 });
 
 it('remembers where a member has moved, although its old host still has data', async () => {
@@ -237,30 +241,31 @@ it('remembers where a member has moved, although its old host still has data', a
   await done(move, [...members, 'h4']);
   for (const words of ['put key newer', 'snapshot save backup.db']) etcdctl('h1', words);
   run(['h1', 'h2'], 'kill', 'wipe');
-  const moved = `h3 at ${url('h4', 2380)} is`;
-  expect(await refused('restore')).toContain(`${moved} running but not on these hosts`);
+  expect(await refused('restore')).toMatch(running(movedH3));
   await install(['h4']);
   on('h4', `sed -i 's/h4/h3/' /etc/systemd/system/etcd.service; systemctl daemon-reload; systemctl restart etcd`);
-  expect(await refused('restore --confirm data-loss')).toContain(`${moved} running`);
+  expect(await refused('restore --confirm data-loss')).toMatch(running(movedH3));
   run(['h4'], 'kill');
   run(['h1', 'h2'], 'start');
   await untilServing(['h1', 'h2']);
   heartbeats('h1');
-  expect(await refused('restore --from h3')).toContain(`${moved} not on these hosts`);
+  expect(await refused('restore --from h3')).toMatch(omitted(movedH3));
   run(['h1', 'h2'], 'kill', 'wipe');
   for (const host of members) on(host, `rm ${data}/last-members`);
-  expect(await refused('restore backup.db')).toContain('--confirm data-loss');
+  expect(await refused('restore backup.db')).toContain('--confirm data-loss [omitted-members]');
 });
 
-it('does not resume a rollback without the host that a member has moved to since', async () => {
+it('moves a member only once a rollback is abandoned, and then does not repeat it without the new host', async () => {
   const move = await prepareMove();
   await expectExit(130, fix('restore backup.db --yes').ctrlCAt(/copied the new data/));
   run(['h3'], 'kill', 'corrupt');
   await untilServing(['h1']);
+  expect(await refused(move, [...members, 'h4'])).toContain('[unfinished-repair]');
+  await done('undo');
   await done(move, [...members, 'h4']);
   run([...members, 'h4'], 'kill');
   run(['h1', 'h2'], 'corrupt');
-  expect(await refused('restore backup.db')).toContain(`h3 at ${url('h4', 2380)} is not on these hosts`);
+  expect(await refused('restore backup.db')).toMatch(omitted(movedH3));
 });
 
 it('forgets a learner that an undo has removed before it got any data', async () => {
@@ -282,7 +287,7 @@ it('does not take the snapshot of an earlier cluster at one of the addresses for
   for (const words of ['put key staging', 'snapshot save staging.db']) etcdctl('h1', words);
   await install();
   run(members, 'kill', 'wipe');
-  expect(await refused('restore staging.db')).toContain('--confirm other-cluster');
+  expect(await refused('restore staging.db')).toContain('--confirm other-cluster [foreign-snapshot]');
 });
 
 it('moves a member off a frozen disk', async () => {
@@ -304,7 +309,7 @@ it('does not take a clone with the same cluster ID for a member', async () => {
   etcdctl('h4', `member update ${etcdctl('h4', 'member list').split(',')[0]} --peer-urls ${url('h4', 2380)}`);
   on('h4', 'systemctl restart etcd');
   run(['h2', 'h3'], 'wipe');
-  expect(await refused('restore --from h1', [...members, 'h4'])).toMatch(/h4 is not in the same cluster/);
+  expect(await refused('restore --from h1', [...members, 'h4'])).toMatch(/etcd on h4 is not .*\[other-cluster\]/);
 });
 
 it('does not advise stopping an unrelated etcd that has got the address of a lost member', async () => {
@@ -314,7 +319,7 @@ it('does not advise stopping an unrelated etcd that has got the address of a los
   run(['h3'], 'start');
   await untilServing(['h3']);
   run(['h2'], 'wipe');
-  expect(await refused('restore', ['h1', 'h2'])).toContain('--confirm data-loss');
+  expect(await refused('restore', ['h1', 'h2'])).toContain('--confirm data-loss [omitted-members]');
 });
 
 it('finds the running members that only the server log of a first member names', async () => {
@@ -323,5 +328,5 @@ it('finds the running members that only the server log of a first member names',
   await install();
   run(['h1'], 'kill', 'wipe');
   on('h1', "sed -i 's|,h2=\\S*||' /etc/systemd/system/etcd.service; systemctl daemon-reload");
-  expect(await refused('restore alone.db', ['h1'])).toContain('would create a second cluster');
+  expect(await refused('restore alone.db', ['h1'])).toContain('[omitted-member-running]');
 });

@@ -23,6 +23,12 @@ useLab({ systemd: true });
 
 const interrupted = (words: string, after: RegExp) => expectExit(130, fix(`${words} --yes`).ctrlCAt(after));
 
+/** Runs the command that the refusal of a plain restore names. */
+async function restoreSideCopy() {
+  const refusal = await refused('restore');
+  await done(/(restore --from \S+).*\[side-copies\]/.exec(refusal)?.[1] ?? expect.fail(refusal));
+}
+
 beforeEach(async () => {
   await install();
   for (const words of ['put key saved', 'snapshot save backup.db', 'put key newer']) etcdctl('h1', words);
@@ -34,7 +40,7 @@ it('voids the agreement to a rollback when the cluster has served again', async 
   run(members, 'start');
   await untilServing();
   etcdctl('h1', 'put key newest');
-  expect(await refused('restore backup.db')).toContain('writes that backup.db lacks');
+  expect(await refused('restore backup.db')).toContain('[writes-on-serving-member]');
   etcdctl('h1', 'snapshot save backup.db');
   await done('restore backup.db');
   expect(values()).toBe('newest');
@@ -46,7 +52,7 @@ it('does not resume a rollback over the writes of a quorum that came and went', 
   await untilServing();
   etcdctl('h1', 'put key newest');
   run(members, 'kill');
-  expect(await refused('restore backup.db')).toContain('writes that backup.db lacks');
+  expect(await refused('restore backup.db')).toContain('[snapshot-outdated]');
   run(members, 'start');
   await untilServing();
   expect(values()).toBe('newest');
@@ -73,7 +79,7 @@ it('keeps the only good member, although an empty cluster has its IDs, its key a
   run(['h2', 'h3'], 'wipe', 'start');
   await untilServing(['h2']);
   for (const words of ['put key default', 'put key default', 'put other x']) etcdctl('h2', words);
-  expect(await refused('replace h1')).toContain('restore --from h1');
+  expect(await refused('replace h1')).toMatch(/restore --from h1 .*\[writes-on-stopped-member\]/);
   await done(`restore --from h1 ${confirmationIn(await refused('restore --from h1'))}`);
   expect(values()).toBe('newer');
 });
@@ -81,26 +87,27 @@ it('keeps the only good member, although an empty cluster has its IDs, its key a
 it('leaves the host of another cluster alone, and migrates its snapshot only on request', async () => {
   await install(['h4']);
   for (const words of ['put key staging', 'snapshot save staging.db']) etcdctl('h4', words);
-  for (const words of ['restore backup.db', 'replace h4=http://192.0.2.4:2380'])
-    expect(await refused(words, [...members, 'h4'])).toContain('not in the same cluster');
-  expect(await refused('restore staging.db')).toContain('--confirm other-cluster');
+  expect(await refused('restore backup.db', [...members, 'h4'])).toContain('[other-cluster]');
+  expect(await refused(`replace h4=${url('h4', 2380)}`, [...members, 'h4'])).toContain('[host-of-other-cluster]');
+  expect(await refused('restore staging.db')).toContain('--confirm other-cluster [foreign-snapshot]');
   await done('restore staging.db --confirm other-cluster');
   expect(values([...members, 'h4'])).toBe('staging');
 });
 
-it('restarts the member that it stopped, when the quorum has come to need it', async () => {
+it('leads to the restart of a member that an earlier run has stopped, when the quorum has come to need it', async () => {
   await interrupted('replace h2', /stopped h2/);
   run(['h3'], 'kill');
-  expect(await expectExit(1, fix('replace h2 --yes').ended)).toContain('restarted h2');
+  expect(await refused('replace h2')).toContain('[no-quorum] bench fix undo');
+  expect(await done('undo')).toContain('restarted h2');
   await untilServing(['h1', 'h2']);
-  expect(await refused('replace h2')).toContain('would lose its quorum');
+  expect(await refused('replace h2')).toContain('[member-needed]');
   await done('replace h3');
   expect(values()).toBe('newer');
 });
 
 it('keeps the quorum while a new member cannot join', async () => {
   run(['h2', 'h3'], 'kill');
-  expect(await refused('restore', ['h1'])).toContain('--confirm data-loss');
+  expect(await refused('restore', ['h1'])).toContain('--confirm data-loss [omitted-members]');
   await done('restore --confirm data-loss', ['h1']);
   run(['h3'], 'partition');
   await interrupted('replace h3', /started h3/);
@@ -117,15 +124,15 @@ it('plans again after a journal of format 1, with a missing directory and one th
   on('h2', `rm -r ${data}`);
   on('h3', `chown root ${data}; chmod 770 ${data}`);
   change('h2', `echo '/dev/none ${data} ext4 defaults' >/etc/fstab`, ': >/etc/fstab');
-  expect(await refused('restore')).toContain('is not mounted');
+  expect(await refused('restore')).toMatch(/is not mounted.*\[host-not-ready\]/);
   on('h2', `: >/etc/fstab; echo Where=${data} >/etc/systemd/system/etcd-data.mount`);
-  expect(await refused('restore')).toContain('is not mounted');
+  expect(await refused('restore')).toMatch(/is not mounted.*\[host-not-ready\]/);
   on('h2', 'rm /etc/systemd/system/etcd-data.mount');
   expect(await done('restore')).toContain('is unfinished');
   expect(values()).toBe('newer');
 });
 
-it('restarts the other members when it loses a host in the middle of a rollback', async () => {
+it('leaves the other members stopped until an undo when it loses a host in the middle of a rollback', async () => {
   const { ended } = fix('restore backup.db --yes');
   await expect
     .poll(() => on('h3', 'cat /var/lib/quorumbench-repair 2>&1 || true'), { timeout: 60_000 })
@@ -133,7 +140,7 @@ it('restarts the other members when it loses a host in the middle of a rollback'
   await expect.poll(() => on('h1', 'systemctl is-active etcd || true'), { timeout: 60_000 }).not.toBe('active');
   on('h3', 'pkill -KILL -u ops sshd');
   expect(await expectExit(6, ended)).toContain('bench fix undo');
-  await untilServing(['h1', 'h2']);
+  expect(on('h1', 'systemctl is-active etcd || true')).not.toBe('active');
   await done('undo');
   await untilServing();
   expect(values()).toBe('newer');
@@ -151,7 +158,7 @@ it('saves the data of a cluster on deleted files even when it refuses, and does 
   for (const host of members) on(host, `rm ${data}/member/snap/db ${data}/member/wal/*.wal`);
   confirmationIn(await refused('restore backup.db'));
   const [, saved] = /saved as (\S+)/.exec(await refused('restore'))!;
-  expect(await refused(`restore ${saved}`)).toContain('may have writes');
+  expect(await refused(`restore ${saved}`)).toContain('[writes-in-deleted-files]');
   run(members, 'kill', 'wipe');
   await done(`restore ${saved}`);
   expect(values()).toBe('newer');
@@ -164,20 +171,20 @@ it('leaves staged data on disk if a cluster that lacks its writes has begun to s
   run(members, 'start');
   await untilServing();
   for (const value of ['saved', 'a', 'b', 'c']) etcdctl('h1', `put key ${value}`);
-  expect(await done('undo')).toContain('stays on disk as abandoned-');
+  await done('undo');
   expect(on('h1', `grep -c newer ${data}/abandoned-*/snap/db`)).not.toBe('0');
+  expect(await refused('replace h2')).toMatch(/abandoned-.*\[side-copies\]/);
 });
 
 it('keeps the staged data of a restore whose source has been lost since', async () => {
   run(['h2', 'h3'], 'kill', 'wipe');
   await interrupted('restore', /copied the new data/);
   run(['h1'], 'kill', 'wipe');
-  expect(await refused('undo')).toContain('that no member has');
-  for (const host of members) on(host, 'rm /var/lib/quorumbench-repair'); // a second attempt would overwrite it
-  expect(await refused('restore backup.db')).toContain('that no member has');
+  await done('undo');
+  expect(await refused('restore backup.db')).toContain('[side-copies]');
   run(members, 'start');
   await untilServing();
-  expect(await done('restore')).toContain('an unfinished restore has copied to restored-');
+  await restoreSideCopy();
   expect(values()).toBe('newer');
 });
 
@@ -202,13 +209,13 @@ it('undoes a rollback although the upload of an earlier undo was cut short', asy
 it('rolls back with --yes only while the cluster is healthy, and only to its own past', async () => {
   run(['h3'], 'kill');
   await untilServing(['h1']);
-  expect(await refused('restore backup.db')).toContain('repair the cluster without a restore');
-  expect(await refused('restore backup.db --confirm data-loss', ['h1', 'h2'])).toContain('without a restore');
+  expect(await refused('restore backup.db')).toContain('[writes-on-serving-member]');
+  expect(await refused('restore backup.db --confirm data-loss', ['h1', 'h2'])).toContain('[writes-on-serving-member]');
   run(['h3'], 'start');
   await untilServing();
   const alarm = { action: 'ACTIVATE', memberID: '1', alarm: 'NOSPACE' };
   on('laptop', `curl -sf --noproxy '*' -d '${JSON.stringify(alarm)}' ${url('h1', 2379)}/v3/maintenance/alarm`);
-  expect(await refused('restore backup.db')).toContain('repair the cluster without a restore');
+  expect(await refused('restore backup.db')).toContain('[writes-on-serving-member]');
 
   await install();
   for (const words of ['put key saved', 'put other x', 'put other y']) etcdctl('h1', words);
@@ -231,7 +238,7 @@ it('does not restore a second time after a crash in the final check', async () =
 
 it.for(['member', 'member/wal'])('does not count on a member whose %s has been deleted', async (path) => {
   on('h2', `rm -r ${data}/${path}`);
-  expect(await refused('replace h1')).toMatch(/replace h2 .* first|h2 is down/);
+  expect(await refused('replace h1')).toMatch(/h2.*\[(voter-files-deleted|member-needed|voters-down)\]/);
 });
 
 it('sees running members that only this machine can reach', async () => {
@@ -240,7 +247,7 @@ it('sees running members that only this machine can reach', async () => {
     "nft 'table ip cut { chain i { type filter hook input priority 0; ip saddr { 192.0.2.2, 192.0.2.3 } drop; }; }'",
   );
   await untilServing(['h2']);
-  expect(await refused('restore --confirm data-loss', ['h1'])).toContain('would create a second cluster');
+  expect(await refused('restore --confirm data-loss', ['h1'])).toContain('[omitted-member-running]');
 });
 
 it('undoes a restore although a compaction has left a doubt about a member that was down', async () => {
@@ -251,7 +258,7 @@ it('undoes a restore although a compaction has left a doubt about a member that 
   for (const words of ['del job', 'put key newest']) etcdctl('h1', words);
   etcdctl('h1', `compact ${revision()} --physical`);
   const refusal = await refused('restore backup.db');
-  expect(refusal).toContain('repair the cluster without a restore');
+  expect(refusal).toContain('[writes-on-serving-member]');
   const rollback = `restore backup.db ${confirmationIn(refusal)}`;
   await interrupted(rollback, /stopped h1/);
   expect(await done('undo')).toContain('restarted h1 and h2');
@@ -275,8 +282,8 @@ it('finds the last copy behind a learner that never caught up', async () => {
   await interrupted('replace h2', /added h2/);
   run(['h1', 'h3'], 'kill', 'wipe');
   on('h2', `install -d -o guest ${data}/member/snap; touch ${data}/member/snap/db`);
-  confirmationIn(await refused('restore backup.db'));
-  await done('restore');
+  expect(await refused('restore backup.db')).toContain('[side-copies]');
+  await restoreSideCopy();
   expect(values()).toBe('newer');
 });
 
@@ -294,14 +301,14 @@ it('remembers across a restore that the last write was a deletion', async () => 
   run(['h2', 'h3'], 'kill', 'wipe');
   await done('restore');
   run(['h2', 'h3'], 'kill');
-  expect(await refused('restore backup.db')).toContain('writes that backup.db lacks');
+  expect(await refused('restore backup.db')).toContain('[snapshot-outdated]');
 });
 
 it('asks before it restarts the old quorum while it cannot examine a member', async () => {
   await expectExit(130, fix('restore backup.db --yes').ctrlCAt(/stopped h1/));
   on('h2', 'echo ETCD_FORCE_NEW_CLUSTER=true >>/etc/etcd.conf');
   for (const hosts of [members, ['h1', 'h3']])
-    expect(await refused('undo', hosts)).toContain('h2 could not be examined');
+    expect(await refused('undo', hosts)).toMatch(/h2 could not be examined.*\[restart-unexamined\]/);
   await done('undo --confirm no-newer-data');
   await untilServing(['h1', 'h3']);
   expect(values(['h1', 'h3'])).toBe('newer');

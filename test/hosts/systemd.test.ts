@@ -28,8 +28,8 @@ it('changes nothing without confirmation, and rejects a restore that is needless
   const before = state();
   const { stdout, stderr } = await fix('restore first.db').ended;
   expect(stdout, stderr).toContain('Nothing was changed');
-  expect((await fix('restore --yes').ended).stderr).toContain('has a quorum');
-  expect((await fix('restore first.db --yes', ['h1']).ended).stderr).toContain('would create a second cluster');
+  expect((await fix('restore --yes').ended).stderr).toContain('[has-quorum]');
+  expect((await fix('restore first.db --yes', ['h1']).ended).stderr).toContain('[omitted-member-running]');
   expect(state()).toEqual(before);
 });
 
@@ -39,7 +39,7 @@ it('recovers a lost quorum, keeps other repairs out, and resumes after a dropped
   const first = fix('restore --yes');
   await expect.poll(() => on('h3', 'ls /var/lib'), { timeout: 60_000 }).toContain('quorumbench-repair');
   const pid = on('laptop', 'pkill -STOP -P $(<bench); cat bench');
-  expect((await fix('defrag').ended).stderr).toContain('another repair is running');
+  expect((await fix('defrag').ended).stderr).toContain('[host-locked]');
   on('laptop', `pkill -KILL -P ${pid}`);
   expect((await first.ended).code).not.toBe(0);
   await expectDone(fix('restore --yes'));
