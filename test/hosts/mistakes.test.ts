@@ -173,7 +173,7 @@ it('leaves staged data on disk if a cluster that lacks its writes has begun to s
   for (const value of ['saved', 'a', 'b', 'c']) etcdctl('h1', `put key ${value}`);
   await done('undo');
   expect(on('h1', `grep -c newer ${data}/abandoned-*/snap/db`)).not.toBe('0');
-  expect(await refused('replace h2')).toMatch(/abandoned-.*\[side-copies\]/);
+  expect(await refused('restore')).toMatch(/abandoned-.*\[side-copies\]/);
 });
 
 it('keeps the staged data of a restore whose source has been lost since', async () => {
