@@ -37,7 +37,7 @@ export class DataDirectory {
     return { ...copy, revision: Math.max(copy.revision, revision), sourceRevision };
   }
 
-  /** What repairs have moved aside or staged. A staged snapshot file or undo is left out, because it has another original. */
+  /** What repairs have moved aside or staged. A staged snapshot file is left out, because its original is not on the hosts. */
   async ofRepairs(selection: Selection): Promise<readonly SideCopy[]> {
     const [{ host, dataDirectory }, { movedIds, latestIds }] = [this.#installation, this.#facts];
     const copies: SideCopy[] = [];
@@ -52,7 +52,8 @@ export class DataDirectory {
       for (const { id, origin, sourceRevision } of parseRestoreMarks(this.#facts[prefix])) {
         const path = posix.join(dataDirectory, `${prefix}-${id}`);
         const read = async (file: string) => [await readDatabase(host, `${path}/snap/db`, file).catch(nullIfCorrupt)];
-        const isNew = origin === 'member' && !selection.known.some(({ place }) => isPlace(`${prefix}-${id}`, place));
+        const isKnown = selection.known.some(({ place }) => isPlace(`${prefix}-${id}`, place));
+        const isNew = ['member', 'undo'].includes(origin) && !isKnown;
         const [data] = isNew ? await this.#read(`${host}:${path}`, false, selection.source, read) : [];
         if (data) copies.push({ place: `${host}:${path}`, id, data: { ...data, sourceRevision }, isCurrent: true });
       }

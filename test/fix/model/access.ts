@@ -98,7 +98,7 @@ function sideCopiesOn({ name, moved, staged, abandoned }: Host): readonly SideCo
   const stagedAs = (prefix: string, disks: readonly Disk[]) =>
     disks.flatMap((disk) => {
       const { id, origin } = disk.mark!;
-      return origin.startsWith('member')
+      return /^(member|undo)/.test(origin)
         ? { place: `${name}:/${prefix}-${id}`, id, data: fileOf(disk), isCurrent: true }
         : [];
     });
