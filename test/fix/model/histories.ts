@@ -202,6 +202,8 @@ const openings = fc.constantFrom<History['events']>(
   ],
   // A rollback was interrupted when it had stopped the cluster.
   [interruptedRollback],
+  // Then it was undone.
+  [interruptedRollback, { ...plainly, do: 'undo', hosts: [0] }],
   // bench was killed between the install and the start.
   [killedAfterInstall],
   // Then two members were started, and served.
