@@ -516,7 +516,7 @@ writes-on-stopped-member:
   reason: '{loss}'
   remedy: to go on with the data of {member} instead, run "bench fix restore --from {member} {flags}"; to discard them, add --confirm {word}
 writes-unproven:
-  manual: After a compaction, nothing proves that the others had the last writes of a member. Confirm the `loss-ID`, unless they have been rolled back.
+  manual: Nothing proves that the others had the last writes of a member, as after a compaction. Confirm the `loss-ID`, unless they have been rolled back.
   reason: '{loss}'
   remedy: unless the other members have lost or rolled back their data, add --confirm {word}; if they have, run "bench fix restore --from {member} {flags}"
 writes-on-both-sides:

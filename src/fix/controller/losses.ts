@@ -3,7 +3,7 @@ import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { refusal } from '../refusal.ts';
 import { type Loss, lossOf, sharesHistory } from './copies.ts';
 import type { Risk } from './plan.ts';
-import { type Copy, type HostState, isOnDisk } from './state.ts';
+import { type Copy, type HostState, isOnDisk, type Quorum } from './state.ts';
 
 export type Losing = HostState & Loss & { readonly data: Copy };
 
@@ -11,6 +11,8 @@ export type Losing = HostState & Loss & { readonly data: Copy };
 interface Survivor {
   /** For messages. */
   readonly name: string;
+  /** Set if it is a running cluster. */
+  readonly cluster?: Quorum;
   /** Set if it is a snapshot file. */
   readonly snapshot?: Copy | undefined;
   /** The hosts that have been restored from that file before. */
@@ -43,12 +45,14 @@ export function riskOfLoss(
 }
 
 /** Decides how the writes of `loser` can be kept. */
-function situationOf({ quorum, data, isCertain }: Losing, { snapshot }: Survivor, hosts: readonly HostState[]) {
+function situationOf({ quorum, data, isCertain }: Losing, survivor: Survivor, hosts: readonly HostState[]) {
+  // Such a follower is usually corrupt, so a restore of its snapshot would spread the damage.
+  if (quorum === survivor.cluster && !isCertain) return 'writes-unproven';
   if (quorum !== null) return isOnDisk(quorum, hosts) ? 'writes-on-serving-member' : 'writes-in-deleted-files';
   if (!data.isComplete) return 'writes-in-corrupt-data';
-  if (!snapshot) return isCertain ? 'writes-on-stopped-member' : 'writes-unproven';
+  if (!survivor.snapshot) return isCertain ? 'writes-on-stopped-member' : 'writes-unproven';
   // Advice to keep the data of the member would then lose the writes of the snapshot.
-  if (lossOf(snapshot, data)?.isCertain) return 'writes-on-both-sides';
+  if (lossOf(survivor.snapshot, data)?.isCertain) return 'writes-on-both-sides';
   return hosts.some((host) => host.quorum) ? 'writes-on-stopped-member' : 'snapshot-outdated';
 }
 

@@ -174,7 +174,7 @@ function riskOf(losing: readonly Losing[], quorum: Quorum, { flags }: Invocation
   const generations = hosts.flatMap((host) => (host.quorum === quorum ? host.generation : [])).sort();
   const extents = losing.map((each) => (each.quorum ? generations : each.keys));
   const word = lossWord(losing.map(discardOf), [quorum.clusterId, extents]);
-  return riskOfLoss(losing, { name: text.replace.survivor }, hosts, { flags, word });
+  return riskOfLoss(losing, { name: text.replace.survivor, cluster: quorum }, hosts, { flags, word });
 }
 
 function discardOf({ data, quorum, directoryId, generation }: HostState): Discard {
