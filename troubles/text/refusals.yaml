@@ -467,7 +467,7 @@ unfinished-repair:
 no-quorum:
   manual: A replacement needs a quorum. `bench fix restore` tells whether it is enough to start the members.
   reason: the cluster has no quorum, so no member can be replaced
-  remedy: get the quorum back first
+  remedy: get the quorum back first, but keep etcd stopped on any member whose data was lost or rolled back, because its vote can discard writes
   command: bench fix {isStoppedByRepair|undo|restore} {flags}
 member-needed:
   manual: The cluster would lose its quorum without the member. Repair the absent members first.
