@@ -48,9 +48,9 @@ it.for(['ssh', 'etcdutl'])('asks about the keys that a salvage lacked, after its
   await untilServing(pair);
   expect(etcdctl('h1', 'get old11')).toBe('');
   for (const words of ['put key newer', 'defrag', 'snapshot save later.db']) etcdctl('h1', words);
-  expect(await refused('replace h3')).toContain('h3 has writes that the running cluster lacks');
+  expect(await refused('replace h3')).toMatch(/h3 has writes.*\[writes-on-stopped-member\]/);
   run(pair, 'kill', 'wipe');
-  expect(await refused('restore later.db')).toContain('h3 has writes that later.db lacks');
+  expect(await refused('restore later.db')).toMatch(/h3 has writes that later\.db lacks.*\[writes-on-both-sides\]/);
 });
 
 /** Stops all members. Afterwards h1 and h2 have writes that h3 lacks, but no WAL. */
@@ -81,7 +81,7 @@ it('names the members whose database is ahead of a quorum that has lost its WALs
     run([host], 'heal');
     await untilServing(['h3']);
   }
-  expect(await refused('restore')).toMatch(/lack writes that h[12] has.*bench fix salvage/);
+  expect(await refused('restore')).toMatch(/lack writes that h[12] has.*bench fix salvage.*\[quorum-lacks-writes\]/);
 });
 
 it('names them too if they have elected a leader before the member with a WAL starts', async () => {
@@ -90,7 +90,9 @@ it('names them too if they have elected a leader before the member with a WAL st
   await startUntil(pair, `grep -s 'elected leader' /var/log/etcd.log`);
   await startUntil(['h3'], hasStarted('h3'));
   // The log of h3 is ahead of the leader's, so the next election decides whether there is a quorum.
-  expect(await refused('restore')).toMatch(/(h1 (has|and h2 have) writes|writes that h[12] has).*bench fix salvage/);
+  expect(await refused('restore')).toMatch(
+    /(h1 (has|and h2 have) writes|writes that h[12] has).*bench fix salvage.*\[(writes-in-corrupt-data|quorum-lacks-writes)\]/,
+  );
 });
 
 it('names them too if they cannot bootstrap again, because the member with a WAL started first', async () => {
@@ -99,7 +101,7 @@ it('names them too if they cannot bootstrap again, because the member with a WAL
   await startUntil(pair, 'systemctl is-failed etcd');
   // h2 has fewer keys if it was killed before its backend commit.
   expect(await refused('restore')).toMatch(
-    /(h1 and h2 have writes that the data of h3 lacks|h1 has writes that the data of h3 lacks.*as does h2).*bench fix salvage/,
+    /(h1 and h2 have writes that the data of h3 lacks|h1 has writes that the data of h3 lacks.*as does h2).*\[writes-in-corrupt-data\]/,
   );
 });
 
@@ -112,7 +114,8 @@ it('does not stop a serving member that is ahead of peers which were restored by
   run(['h3'], 'heal');
   await untilServing();
   expect(await expectExit(1, startBench('check --ssh h1,h2,h3').ended)).toContain('newer or only on h3');
-  for (const words of ['replace h3', 'restore']) expect(await refused(words)).toContain('members serve different data');
+  expect(await refused('replace h3')).toContain('[undecided-data]');
+  expect(await refused('restore')).toContain('[quorum-differs]');
   await untilServing();
 });
 
@@ -140,7 +143,7 @@ it('goes by the readable part of a WAL if the database is lost', async () => {
   run(['h2', 'h3'], 'wipe');
   on('h2', `rm -r ${data}/before-*`);
   on('h1', damage);
-  expect(await refused('restore backup.db')).toMatch(/h1 may have writes.*bench fix salvage/);
+  expect(await refused('restore backup.db')).toMatch(/h1 may have writes.*\[writes-in-corrupt-data\]/);
 });
 
 it('restores a copied directory with its WAL, and not the older snapshot in it', async () => {
@@ -159,7 +162,7 @@ it('restores a copied directory with its WAL, and not the older snapshot in it',
   await done('restore copied/member.bak');
   expect(values()).toBe('newer');
   on('h1', 'truncate -s 100 old/member/snap/db');
-  expect(await refused('restore old')).toContain('also contains the snapshot');
+  expect(await refused('restore old')).toContain('[ambiguous-directory]');
 });
 
 it('asks about a member whose only own writes have deleted every key', async () => {
@@ -169,7 +172,7 @@ it('asks about a member whose only own writes have deleted every key', async () 
   on('h1', 'systemctl stop etcd');
   await revert();
   heartbeats('h2');
-  expect(await refused('replace h1')).toContain('h1 has writes that the running cluster lacks');
+  expect(await refused('replace h1')).toMatch(/h1 has writes.*\[writes-on-stopped-member\]/);
 });
 
 it('asks before it restores a lagging member while the volumes of the others are not mounted', async () => {
@@ -181,7 +184,7 @@ it('asks before it restores a lagging member while the volumes of the others are
   const mount = `systemctl stop etcd; rm -rf ${data}; umount /mnt/b/held; mount --move /mnt/b/held /mnt/a; rmdir /mnt/b/held`;
   for (const host of pair) change(host, unmount, mount);
   const refusal = await refused('restore');
-  expect(refusal).toMatch(/h1 and h2 have no data.*not mounted/);
+  expect(refusal).toMatch(/h1 and h2 have no data.*\[hidden-data\]/);
   await done(`restore ${confirmationIn(refusal)}`);
 });
 
@@ -191,6 +194,6 @@ it('asks about a renamed member directory before it adds that host to an empty c
   run(pair, 'wipe', 'start');
   await untilServing(pair);
   const refusal = await refused('replace h3');
-  expect(refusal).toContain('member.bak on h3 may have the last copy');
+  expect(refusal).toMatch(/h3:\S+\/member\.bak .*\[side-copies\]/);
   await done(`replace h3 ${confirmationIn(refusal)}`);
 });

@@ -84,7 +84,7 @@ it('does not advise emptying the last member of a restored cluster', async () =>
   await untilServing(['h2', 'h3']);
   etcdctl('h2', 'put key anew');
   expect(await bench(1, 'check --ssh h1,h2,h3')).toContain('Do not empty that server');
-  expect(await refused('replace h1')).toContain('h1 has writes that the running cluster lacks');
+  expect(await refused('replace h1')).toMatch(/h1 has writes.*\[writes-on-stopped-member\]/);
 });
 
 it('does not advise restoring an outdated member instead of a newer snapshot', async () => {
@@ -95,7 +95,9 @@ it('does not advise restoring an outdated member instead of a newer snapshot', a
   heartbeats('h1');
   for (const words of ['compact --physical 20', 'snapshot save backup.db']) etcdctl('h1', words);
   run(['h1', 'h2'], 'kill', 'wipe');
-  expect(await refused('restore backup.db')).toMatch(/h3 also lacks writes .*revision 20.*revision 11/);
+  expect(await refused('restore backup.db')).toMatch(
+    /h3 also lacks writes .*revision 20.*revision 11.*\[writes-on-both-sides\]/,
+  );
 });
 
 it('advises no restart for a larger quota after a change of --data-dir', async () => {
@@ -106,7 +108,7 @@ it('advises no restart for a larger quota after a change of --data-dir', async (
   await untilServing();
   expect(await bench(0, 'fix space --ssh h1,h2,h3')).toContain('start etcd again');
   configure(`s|${data}|/mnt/b/etcd|`);
-  expect(await refused('space')).toMatch(/--data-dir has changed .*needs a restart/);
+  expect(await refused('space')).toMatch(/--data-dir has changed.*\[unsafe-restart\]/);
 });
 
 it('points to hidden data before it restores a cluster that has started empty', async () => {
@@ -126,7 +128,7 @@ it.for([data, '/mnt/a'])('asks about the data beneath a new mount at %s, and lea
   run(members, 'start');
   await untilServing();
   const refusal = await refused('restore backup.db');
-  expect(refusal).toContain(`the mount at ${path} on h1 hides a database`);
+  expect(refusal).toMatch(new RegExp(`the mount at ${path} on h1 .*\\[hidden-data\\]`));
   expect(on('h1', `stat -f -c %T ${data}`)).toContain('tmpfs');
   await bench(0, `fix restore backup.db --ssh h1,h2,h3 --yes ${/--confirm loss-\w+/.exec(refusal)![0]}`);
 });
@@ -147,13 +149,13 @@ it('asks about a volume that was mounted by hand, after etcd has started without
   reconfigure(`s|${data}|${path}|`);
   run(members, 'start');
   await untilServing();
-  expect(await refused('restore backup.db')).toContain(`${device} on h1 is not mounted`);
+  expect(await refused('restore backup.db')).toMatch(new RegExp(`${device} on h1 .*\\[hidden-data\\]`));
 });
 
 it('notices a volume that is not mounted inside the data directory', async () => {
   await crashWithLag();
   change('h1', `echo 'none ${data}/member xfs' >>/etc/fstab`, "sed -i '$d' /etc/fstab");
-  expect(await refused('restore')).toContain('is not mounted');
+  expect(await refused('restore')).toMatch(/is not mounted.*\[host-not-ready\]/);
 });
 
 it('does not take an empty quorum for the newest data beside a corrupt directory', async () => {
@@ -163,7 +165,9 @@ it('does not take an empty quorum for the newest data beside a corrupt directory
   await untilServing(['h2', 'h3']);
   run(members, 'kill');
   for (const host of members) on(host, `rm -rf ${host}.copy; cp -r ${data} ${host}.copy`);
-  expect(await bench(2, 'fix restore h1.copy h2.copy h3.copy')).toContain('bench fix salvage h1.copy');
+  expect(await bench(2, 'fix restore h1.copy h2.copy h3.copy')).toMatch(
+    /\[corrupt-but-newer\] bench fix salvage h1\.copy/,
+  );
 });
 
 it.for(['rm member/wal/*', 'truncate -s 100 member/snap/db'])(
@@ -186,7 +190,7 @@ it('compares the keys of a directory without a WAL with those of a quorum that w
   await revert();
   for (let i = 0; i < 5; i++) etcdctl('h2', 'del missing');
   stopAndCopy();
-  expect(await bench(2, 'fix restore h1.copy h2.copy h3.copy')).toContain('have diverged');
+  expect(await bench(2, 'fix restore h1.copy h2.copy h3.copy')).toContain('[directories-diverged]');
 });
 
 it('counts no member that has started on an emptied directory toward a quorum', async () => {
@@ -197,14 +201,12 @@ it('counts no member that has started on an emptied directory toward a quorum', 
   on('h1', `mv ${data}/member ${data}/member.bak`);
   run(['h1'], 'start');
   await vi.waitFor(() => on('laptop', `curl -fs ${url('h1', 2380)}/members | grep h3`), 30_000);
-  expect(await refused('replace h1', ['h1', 'h3'])).toContain('first stop etcd on h1');
+  expect(await refused('replace h1', ['h1', 'h3'])).toMatch(/keep etcd stopped .*\[no-quorum\]/);
   expect(await bench(6, 'check --ssh h1,h3')).toMatch(/Next (On h3: )?If the data of h1 was lost/);
   run(['h1'], 'kill');
   for (const host of members) on(host, `rm -rf ${host}.copy; cp -r ${data} ${host}.copy`);
   on('laptop', 'cp h2.copy/member/snap/db h3.copy/second.db');
-  expect(await bench(2, 'fix restore h1.copy h3.copy')).toMatch(
-    /member.bak\/snap\/db has a higher revision.*second.db/,
-  );
+  expect(await bench(2, 'fix restore h1.copy h3.copy')).toMatch(/member.bak\/snap\/db .*second.db.*\[newer-copy\]/);
   on('laptop', 'rm -r h1.copy/member.bak h3.copy/second.db');
   expect(await bench(0, 'fix restore h1.copy h3.copy')).toContain('Acknowledged writes may be missing');
   expect(await bench(0, 'fix restore h1.copy h2.copy h3.copy')).toContain('h2 (h2.copy) has the best data');
@@ -219,7 +221,7 @@ it.for(['put key newer', 'del key'])(
     on('h1', `truncate -s 100 ${data}/member/snap/db`);
     await revert();
     heartbeats('h2');
-    expect(await refused('replace h1')).toMatch(/h1 (has|may have) .*--confirm loss-/);
+    expect(await refused('replace h1')).toMatch(/h1 (has|may have) .*--confirm loss-.*\[writes-(on-stopped-member|unproven)\]/);
   },
 );
 
@@ -227,7 +229,7 @@ it.for([20, 140])('does not crash a single member of %i MiB that has a corrupt p
   await install(['h1']);
   fragment(megabytes);
   corruptUnreadPage();
-  expect(await bench(2, 'fix defrag --ssh h1 --yes')).toMatch(/has a corrupt page.*bench fix salvage/);
+  expect(await bench(2, 'fix defrag --ssh h1 --yes')).toContain('[sole-member-corrupt]');
   await startBench(`check --endpoints ${url('h1', 2379)}`).ended;
   expect(etcdctl('h1', 'get key19')).toContain('warm');
   expect(() => etcdctl('h1', 'endpoint hashkv')).toThrow();
@@ -248,7 +250,7 @@ it('does not crash a voter with a corrupt page while the quorum needs it', async
   corruptUnreadPage();
   expect(await bench(1, 'check --ssh h1,h2,h3')).toContain('the database of h1 has a corrupt page');
   for (const words of ['replace h3 --ssh h1,h2,h3', `defrag --endpoints ${url('h2', 2379)}`])
-    expect(await bench(2, `fix ${words}`)).toContain('the database of h1 has a corrupt page');
+    expect(await bench(2, `fix ${words}`)).toMatch(/database of h1 .*\[corrupt-page\]/);
   for (const words of ['put last x', 'snapshot save intact.db']) etcdctl('h2', words);
   await bench(0, 'fix restore intact.db --ssh h1,h2,h3 --yes');
   expect(etcdctl('h1', 'get key0')).toContain('cold');
@@ -260,7 +262,7 @@ it('asks about a renamed directory after peers that were rolled back have passed
   on('h1', `systemctl stop etcd; mv ${data}/member ${data}/member.bak`);
   await revert();
   heartbeats('h2');
-  expect(await refused('replace h1')).toContain('member.bak on h1 may have the last copy');
+  expect(await refused('replace h1')).toMatch(/h1:\S+\/member\.bak .*\[side-copies\]/);
 });
 
 it('leads to the newest data if only its WAL is missing', async () => {
@@ -268,7 +270,7 @@ it('leads to the newest data if only its WAL is missing', async () => {
   await untilServing(['h1', 'h2']);
   etcdctl('h1', 'put key newer');
   for (const host of ['h1', 'h2']) on(host, `sleep 1; systemctl stop etcd; rm -r ${data}/member/wal`);
-  expect(await refused('restore')).toContain('h1 has an intact database, but no usable WAL');
+  expect(await refused('restore')).toMatch(/directory of h1 .*\[writes-in-corrupt-data\]/);
   stopAndCopy();
   await startBench('fix salvage h1.copy --out no-wal.db').ended;
   await bench(0, 'fix restore no-wal.db --ssh h1,h2,h3 --yes');
@@ -281,14 +283,14 @@ it('does not dismiss a directory that has only a WAL', async () => {
   stopAndCopy();
   expect(await bench(2, 'fix restore h1.copy h3.copy')).toContain('create an empty member/snap');
   on('laptop', 'mkdir h1.copy/member/snap');
-  expect(await bench(2, 'fix restore h1.copy h3.copy')).toContain('bench fix salvage h1.copy');
+  expect(await bench(2, 'fix restore h1.copy h3.copy')).toMatch(/\[corrupt-but-newer\] bench fix salvage h1\.copy/);
 });
 
 it('finds the data on another volume after a change of --data-dir', async () => {
   await crashWithLag();
   reconfigure(`s|${data}|/mnt/b/copy|`);
-  expect(await refused('restore')).toContain(`there is data in ${data}/member on h1`);
-  expect(await refused('restore backup.db')).toMatch(/member on h[12] may have the last copy/);
+  expect(await refused('restore')).toMatch(new RegExp(`h1:${data}/member .*\\[side-copies\\]`));
+  expect(await refused('restore backup.db')).toMatch(/h[12]:\S+\/member .*\[side-copies\]/);
 });
 
 it.for([
@@ -302,7 +304,9 @@ it.for([
   run(members, 'kill');
   on('h1', `rm -rf newer; cp -r ${data} newer; ${damage}`);
   on('h3', `rm -rf stale; cp -r ${data} stale`);
-  expect(await bench(2, 'fix restore newer stale --yes')).toContain('bench fix salvage newer --out');
+  expect(await bench(2, 'fix restore newer stale --yes')).toMatch(
+    /\[corrupt-but-newer\] bench fix salvage newer --out/,
+  );
   expect(await bench(0, 'fix restore newer stale --yes --confirm data-loss')).toContain('snapshot restore');
 });
 
@@ -311,13 +315,13 @@ it('does not stop a voter that clients cannot reach, while the disk of another i
   fillDisk('h3');
   expect(await bench(0, `fix replace h2 --endpoints ${url('h1', 2379)}`)).toContain('Check first: on h1 and h3, df');
   drop('h2', 'tcp dport 2379');
-  expect(await refused('replace h2')).toContain('a data volume of h3 is full');
+  expect(await refused('replace h2')).toMatch(/of h3 .*\[voter-disk-full\]/);
 });
 
 it('does not stop a voter while another cannot create its next WAL segment', async () => {
   on('h3', `chmod 755 ${data}/member/wal; chown root ${data}/member/wal`);
-  expect(await refused('replace h2')).toContain('a data volume of h3 is full or not writable');
-  expect(await refused('defrag')).toContain(`etcd on h3 cannot write to ${data}/member/wal`);
+  expect(await refused('replace h2')).toMatch(/of h3 .*\[voter-disk-full\]/);
+  expect(await refused('defrag')).toMatch(new RegExp(`h3 .*${data}/member/wal.*\\[data-not-writable\\]`));
 });
 
 it('stops no member that could not reconnect over TLS', async () => {
@@ -334,7 +338,7 @@ it('stops no member that could not reconnect over TLS', async () => {
     on('h3', `echo '  ${flag}: /mnt/b/${file}' >>/etc/etcd.conf`);
   }
   reconfigure('/listen.peer/I s/http:/https:/');
-  expect(await refused('restore backup.db')).toContain('accepts peers only over https');
+  expect(await refused('restore backup.db')).toContain('[plain-peer-url]');
 
   reconfigure('s|http(://[0-9.]+:2380)|https\\1|g');
   run(members, 'start');
@@ -342,5 +346,5 @@ it('stops no member that could not reconnect over TLS', async () => {
   for (const words of ['put key saved', 'snapshot save backup.db']) etcdctl('h1', words);
   on('h2', 'openssl x509 -in peer.crt -signkey peer.key -days 0 -out /mnt/b/peer.crt 2>&1');
   for (const words of ['restore backup.db', 'replace h2'])
-    expect(await refused(words)).toContain('/mnt/b/peer.crt on h2 has expired');
+    expect(await refused(words)).toMatch(/\/mnt\/b\/peer\.crt on h2 .*\[certificate-expired\]/);
 });

@@ -46,14 +46,16 @@ async function upgradeAfterReversedGrant({ crashesH1 = false } = {}) {
 it('keeps a member that has a grant which another one has lost', async () => {
   await upgradeAfterReversedGrant({ crashesH1: true });
   expect(members.filter((host) => etcdctl(host, `role get app ${root}`).includes('[z, a)'))).toEqual(['h2', 'h3']);
-  expect(await expectExit(1, fix(`replace h2 ${root} --yes`).ended)).toContain('writes on h2 could be lost');
+  expect(await expectExit(1, fix(`replace h2 ${root} --yes`).ended)).toMatch(
+    /writes on h2 could be lost.*\[data-changed\]/,
+  );
   expect(etcdctl('h1', `member list ${root}`)).toMatch(/ h2, .*false/);
-  expect(await refused(`replace h2 ${root}`)).toContain('h2 has changes to users or roles');
+  expect(await refused(`replace h2 ${root}`)).toMatch(/h2 has changes to users or roles.*\[writes-on-stopped-member\]/);
 });
 
 it('does not promote a learner that rejects an old request, and restores instead', async () => {
   await upgradeAfterReversedGrant();
-  expect(await expectExit(1, fix(`replace h2 ${root} --yes`).ended)).toContain('h2 stays a learner, because replaying');
+  expect(await expectExit(1, fix(`replace h2 ${root} --yes`).ended)).toMatch(/h2 stays a learner.*\[learner-differs\]/);
   const withoutSsh = startBench(`fix replace h2 --endpoints 192.0.2.1:2379 ${root} --yes`);
   expect(await expectExit(1, withoutSsh.ended)).toContain('lacks writes that the leader has');
   expect(etcdctl('h1', `member list ${root}`)).toMatch(/ h2, .*true/);
@@ -77,7 +79,9 @@ it('tells how to go on if a learner of 3.5.1 rejects all tokens after a Raft sna
   addUsers();
   for (const words of ['auth enable', `snapshot save backup.db ${root}`]) etcdctl('h1', words);
   await done(`restore backup.db ${root}`);
-  expect(await expectExit(1, fix(`replace h2 ${root} --yes`).ended)).toContain('restart etcd on h2');
+  expect(await expectExit(1, fix(`replace h2 ${root} --yes`).ended)).toMatch(
+    /restart etcd on h2.*\[learner-not-compared\]/,
+  );
   on('h2', 'systemctl restart etcd');
   await done(`replace h2 ${root}`);
   expect(etcdctl('h2', `get key ${root}`)).toContain('saved');
@@ -136,7 +140,7 @@ it('does not take a cluster for down because the user may not read its status', 
   await install(members, { binary: etcd36.etcd });
   addUsers();
   etcdctl('h1', 'auth enable');
-  expect(await refused('restore --from h1 --user app:app')).toContain('root');
+  expect(await refused('restore --from h1 --user app:app')).toContain('[root-only]');
 });
 
 it('promotes a learner of 3.4, which sends no snapshot', async () => {

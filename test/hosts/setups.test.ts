@@ -42,10 +42,10 @@ it('sees the writes that a forced member lacks, although clients have only updat
   run(['h2'], 'start');
   await untilServing(['h2']);
   heartbeats('h2');
-  expect(await refused('restore backup.db')).toContain('remove that flag');
+  expect(await refused('restore backup.db')).toContain('[force-new-cluster]');
   configure('$d');
-  expect(await refused('replace h1 h3')).toContain('h1 and h3 have writes that the running cluster lacks (1 key)');
-  expect(await refused('restore')).toContain('restore --from h');
+  expect(await refused('replace h1 h3')).toMatch(/h1 and h3 have writes .*\(1 key\).*\[writes-on-stopped-member\]/);
+  expect(await refused('restore')).toMatch(/restore --from h.*\[quorum-lacks-writes\]/);
 });
 
 it('does not take the later revision of a stopped, forced member for newer data', async () => {
@@ -63,7 +63,7 @@ it('does not take the later revision of a stopped, forced member for newer data'
   for (let i = 0; i < 5; i++) etcdctl('h2', 'put key $RANDOM');
   await sleep(500); // for the database to be flushed
   run(['h2'], 'kill');
-  expect(await refused('restore')).toContain('--from MEMBER');
+  expect(await refused('restore')).toContain('[data-diverged]');
 });
 
 it('looks for the last write of a corrupt member in the WAL of a serving one', async () => {
@@ -99,20 +99,23 @@ it('tells keys that a reverted quorum never had from keys that it has deleted', 
   expect(await expectExit(0, fix('replace h1').ended)).toContain('Nothing was changed');
 
   await revert();
-  expect(await refused('replace h1')).toContain('h1 has writes that the running cluster lacks');
+  expect(await refused('replace h1')).toMatch(/h1 has writes.*\[writes-on-stopped-member\]/);
   etcdctl('h2', `compact ${/"Revision" : (\d+)/.exec(etcdctl('h2', 'get key -w fields'))![1]} --physical`);
-  expect(await refused('replace h1')).toContain('h1 has writes');
+  expect(await refused('replace h1')).toMatch(/h1 has writes.*\[writes-on-stopped-member\]/);
   run(['h2'], 'kill', 'wipe');
-  expect(await refused('restore')).toContain('has all writes of the others; choose the data to keep with --from');
+  expect(await refused('restore')).toContain('[data-diverged]');
 });
 
 it('asks about a serving member with another value, whichever side is corrupt', async () => {
   etcdctl('h1', 'put other original');
   await corrupt('h1', 's/saved/SAVED/g');
-  expect(await refused('restore backup.db')).toContain('repair the cluster without a restore');
-  await done(`replace h1 ${confirmationIn(await refused('replace h1'))}`);
+  expect(await refused('restore backup.db')).toContain('[writes-on-serving-member]');
+  const refusal = await refused('replace h1');
+  expect(refusal).toContain('[writes-unproven]');
+  await done(`replace h1 ${confirmationIn(refusal)}`);
+  expect(values()).toBe('saved');
   for (const host of ['h2', 'h3']) await corrupt(host, 's/original/ORIGINAL/g');
-  expect(await refused('replace h1')).toContain('1 key has another value on h1');
+  expect(await refused('replace h1')).toMatch(/1 key .* on h1 .*\[values-differ\]/);
 });
 
 it('lets no member join while a leader with a corrupt value could send it a snapshot', async () => {
@@ -129,7 +132,7 @@ it('lets no member join while a leader with a corrupt value could send it a snap
 it('returns the leadership to the only member that reaches both others', async () => {
   lead('h1');
   drop('h2', 'ip saddr 192.0.2.3');
-  expect(await expectExit(1, fix('replace h1 --yes').ended)).toContain('would lose its quorum without h1');
+  expect(await expectExit(1, fix('replace h1 --yes').ended)).toMatch(/without h1.*\[member-needed\]/);
   await untilServing();
 });
 
@@ -138,7 +141,7 @@ it('leaves free space on the disk that takes its downloads', async () => {
   for (let i = 0; i < 15; i++) etcdctl('h1', `put large${i} <large`);
   run(['h3'], 'kill');
   change('laptop', 'mkdir -p state; mount -t tmpfs -o size=120m tmpfs state', 'umount state');
-  expect(await refused('replace h3')).toContain('because 60 MiB must stay free');
+  expect(await refused('replace h3')).toMatch(/60 MiB.*\[local-disk-full\]/);
 });
 
 it('asks before it drops the keys of the v2 API', async () => {
@@ -146,7 +149,7 @@ it('asks before it drops the keys of the v2 API', async () => {
   configure('$a ETCD_ENABLE_V2=true');
   run(['h2'], 'kill', 'start');
   await untilServing();
-  expect(await refused('restore backup.db')).toContain('--confirm v2-data');
+  expect(await refused('restore backup.db')).toMatch(/--confirm v2-data.*\[v2-keys\]/);
 });
 
 it('sees --force-new-cluster in the environment of systemd', async () => {
@@ -155,15 +158,15 @@ it('sees --force-new-cluster in the environment of systemd', async () => {
     'systemctl set-environment ETCD_FORCE_NEW_CLUSTER=true',
     'systemctl unset-environment ETCD_FORCE_NEW_CLUSTER',
   );
-  expect(await refused('replace h1')).toContain('remove that flag');
+  expect(await refused('replace h1')).toContain('[force-new-cluster]');
 });
 
 it('does not restart a member from a configuration that has changed since its start', async () => {
   configure('$a ETCD_DATA_DIR=/mnt/b/etcd');
-  expect(await refused('restore backup.db')).toContain('--data-dir has changed');
+  expect(await refused('restore backup.db')).toMatch(/--data-dir .*\[config-changed\]/);
   configure('$d');
   on('h3', `cp -a ${data} /mnt/b/copy; sed -i 's|^data-dir:.*|data-dir: /mnt/b/copy|' /etc/etcd.conf`);
-  expect(await refused('replace h3')).toContain('runs on another database');
+  expect(await refused('replace h3')).toContain('[database-replaced]');
 });
 
 it('repairs only the etcd that was chosen, on hosts that run two', async () => {
@@ -177,7 +180,7 @@ it('repairs only the etcd that was chosen, on hosts that run two', async () => {
     events(host, 'put key event');
   }
   run(members, 'kill', 'corrupt');
-  expect(await refused('restore backup.db --confirm other-cluster')).toContain('--etcd-port');
+  expect(await refused('restore backup.db --confirm other-cluster')).toContain('[several-etcds]');
   await done('restore backup.db --etcd-port 2379');
   expect(values()).toBe('saved');
   for (const host of members) expect(events(host, 'get key --print-value-only')).toBe('event');
@@ -209,13 +212,15 @@ it('counts the WAL that began with a restore by etcdutl, although the snapshot h
   for (let i = 0; i < 3; i++) heartbeats('h1');
   etcdctl('h1', 'snapshot save backup.db');
   restoreByHand(members);
-  expect(await refused('restore')).toContain('is intact');
+  expect(await refused('restore')).toContain('[data-intact]');
   run(members, 'start');
   await untilServing();
   etcdctl('h1', 'put job new');
   run(members, 'kill');
   for (const host of members) on(host, `truncate -s 100 ${data}/member/snap/db`);
-  expect(await refused('restore backup.db')).toContain('may have writes that backup.db lacks');
+  expect(await refused('restore backup.db')).toMatch(
+    /may have writes that backup\.db lacks.*\[writes-in-corrupt-data\]/,
+  );
 });
 
 it('remembers the revision that it saw during a replacement', async () => {
@@ -225,7 +230,7 @@ it('remembers the revision that it saw during a replacement', async () => {
   await done('replace h2');
   run(members, 'kill', 'wipe');
   // In the old copy of h2, the bump looks like deletions. Without that copy, only `last-members` has the revision.
-  expect(await refused('restore backup.db')).toContain('on h2 may have the last copy');
+  expect(await refused('restore backup.db')).toMatch(/h2:\S+\/before-\d+.*\[side-copies\]/);
   on('h2', `rm -r ${data}/before-*`);
   await done('restore backup.db');
   expect(revision()).toBeGreaterThan(6e9);
@@ -236,11 +241,15 @@ it('does not lower the revision of a member that was restored alone', async () =
   await done('restore --confirm data-loss', ['h1']);
   run(['h2', 'h3'], 'start');
   await untilServing();
-  expect(await refused('replace h1')).toContain('would see the revision fall');
+  expect(await refused('replace h1')).toContain('[old-members-returned]');
+  // A restore by hand leaves no record of which side is the current one.
+  on('h1', `cd ${data}; mv last-restore /mnt/b/copy1; mv member/restored /mnt/b/copy2`);
+  expect(await refused('replace h1')).toContain('[revision-would-fall]');
+  on('h1', `cd ${data}; mv /mnt/b/copy1 last-restore; mv /mnt/b/copy2 member/restored`);
   run(['h1'], 'kill');
-  expect(await refused('replace h1')).toMatch(/would see the revision fall.*--confirm loss-/);
+  expect(await refused('replace h1')).toMatch(/--confirm loss-.*\[revision-was-higher\]/);
   on('h1', `mv ${data}/member ${data}/hidden`);
-  expect(await refused('replace h1')).toContain('h1 had revision 2,000,000,000');
+  expect(await refused('replace h1')).toMatch(/h1 had revision 2,000,000,000.*\[revision-was-higher\]/);
   on('h1', `mv ${data}/hidden ${data}/member`);
   run(['h1'], 'start');
   await untilServing();
@@ -260,7 +269,7 @@ it('asks for a user before it restores data with authentication enabled', async 
   for (const words of ['user add root:secret', 'auth enable']) etcdctl('h1', words);
   run(members, 'kill');
   run(['h2', 'h3'], 'wipe');
-  expect(await refused('restore')).toContain('add --user root');
+  expect(await refused('restore')).toContain('[needs-user]');
   await done('restore --user root:secret');
 });
 
@@ -269,13 +278,13 @@ it('does not stop a member on deleted files whose data it cannot read without a 
   run(['h2', 'h3'], 'kill', 'wipe');
   for (const mistake of ['mv member/snap/db member/db', 'rm member/db']) {
     on('h1', `cd ${data}; ${mistake}`);
-    expect(await refused('restore backup.db --user root:secret')).toMatch(/replaced or deleted.* copy \/proc\//);
+    expect(await refused('restore backup.db --user root:secret')).toMatch(/copy \/proc\/.*\[stray-database\]/);
   }
 });
 
 it('does not stop a healthy member while the disk of another is full', async () => {
   fillDisk('h3');
-  expect(await refused('replace h2')).toContain('a data volume of h3 is full');
+  expect(await refused('replace h2')).toMatch(/of h3 .*\[voter-disk-full\]/);
 });
 
 it.for([/The old data/, /stopped h2/])(
@@ -297,21 +306,21 @@ it('also looks at the volume of a separate WAL directory', async () => {
     `fallocate -l $(($(stat -f -c '%a * %S' /mnt/b) - 2 ** 25)) /mnt/b/filler`,
     'rm -r /mnt/b/{filler,etcd}',
   );
-  expect(await refused('replace h2')).toContain('a data volume of h3 is full');
+  expect(await refused('replace h2')).toMatch(/of h3 .*\[voter-disk-full\]/);
 });
 
 it('adds no member whose quota is below the size of the database', async () => {
   configure('$a ETCD_QUOTA_BACKEND_BYTES=10000');
-  expect(await refused('replace h2')).toContain('exceeds the quota of etcd on h2');
+  expect(await refused('replace h2')).toMatch(/on h2 .*\[small-quota\]/);
 });
 
 it('does not count on a host that it cannot examine', async () => {
-  expect(await refused('replace h1', ['h1', 'h2'])).toContain('would depend on h3');
+  expect(await refused('replace h1', ['h1', 'h2'])).toMatch(/depend on h3.*\[voter-unexamined\]/);
   configure('$a ETCD_NAME=other');
-  expect(await refused('replace h1')).toContain('would depend on h2');
+  expect(await refused('replace h1')).toMatch(/depend on h2.*\[voter-unexamined\]/);
   run(['h1'], 'kill');
   await untilServing(['h2']);
-  expect(await refused('replace h1')).toContain('would depend on h2');
+  expect(await refused('replace h1')).toMatch(/depend on h2.*\[voter-unexamined\]/);
 });
 
 it('compares the data of a member with a separate WAL directory before the manual steps', async () => {
@@ -328,7 +337,7 @@ it('compares the data of a member with a separate WAL directory before the manua
   await sleep(500); // for the commit index to reach the WAL
   run(['h2'], 'kill');
   await revert();
-  expect(await refused('replace h2', ['h1', 'h3'])).toContain('h2 may have writes that the cluster lacks');
+  expect(await refused('replace h2', ['h1', 'h3'])).toMatch(/h2 may have writes.*\[omitted-host-data\]/);
   const unread = fix('replace h2 --confirm data-loss', ['h1', 'h3']);
   expect(await expectExit(0, unread.ended)).toContain('Confirmed with --confirm data-loss');
   for (const member of ['h2', `h2=${url('h4', 2380)}`]) confirmationIn(await refused(`replace ${member}`));
@@ -340,7 +349,7 @@ it('adds no member to one whose next start would drop it again', async () => {
   configure('$a ETCD_FORCE_NEW_CLUSTER=true');
   run(['h2'], 'start');
   await untilServing(['h2']);
-  expect(await refused('replace h1')).toContain('remove that flag');
+  expect(await refused('replace h1')).toContain('[force-new-cluster]');
 });
 
 it('says so if a member will not start after a reboot', async () => {
@@ -359,7 +368,7 @@ it('tells the members apart although they advertise the same client URL', async 
   on('h1', `sed -i '${edit}' /etc/systemd/system/etcd.service; systemctl daemon-reload`);
   run(['h2', 'h3'], 'start');
   await untilServing(['h2', 'h3']);
-  expect(await refused('restore')).toContain('lack writes that h1 has');
+  expect(await refused('restore')).toMatch(/lack writes that h1 has.*\[quorum-lacks-writes\]/);
 });
 
 it('leaves a unit with a wrapper to the manual steps, and guards their quorum', async () => {
@@ -369,7 +378,7 @@ it('leaves a unit with a wrapper to the manual steps, and guards their quorum', 
   await untilServing();
   expect(await expectExit(0, fix('replace h2').ended)).toContain('By hand');
   on('h3', `rm ${data}/member/snap/db`);
-  expect(await refused('replace h2')).toContain('the quorum cannot count on that member');
+  expect(await refused('replace h2')).toContain('[fragile-peers]');
 });
 
 it('sees the updates of an old quorum that has served again after a restore', async () => {
@@ -381,13 +390,13 @@ it('sees the updates of an old quorum that has served again after a restore', as
   await untilServing(['h2']);
   etcdctl('h2', 'put key latest');
   run(['h2', 'h3'], 'kill');
-  expect(await refused('replace h2 h3')).toContain('writes that the running cluster lacks');
+  expect(await refused('replace h2 h3')).toContain('[writes-on-stopped-member]');
 });
 
 it('does not promote a learner whose database has been deleted', async () => {
   await expectExit(130, fix('replace h2 --yes').ctrlCAt(/started h2/));
   on('h2', `rm ${data}/member/snap/db`);
   const { stdout, stderr } = await fix('replace h2 --yes').ended;
-  expect(stderr).toContain('the data files of h2 have been deleted');
+  expect(stderr).toMatch(/of h2 .*\[learner-files-deleted\]/);
   expect(stdout).not.toContain('promoted');
 });

@@ -22,7 +22,7 @@ it('asks about a member that was forced into a cluster of its own, and has accep
   run(['h1', 'h3'], 'start');
   await untilServing();
   heartbeats('h1');
-  expect(await replace(2, 'h2 --yes', 'h1')).toContain('h2 is running outside this cluster');
+  expect(await replace(2, 'h2 --yes', 'h1')).toMatch(/h2 is running outside this cluster.*\[member-has-writes\]/);
   expect(await replace(0, 'h2 --confirm data-loss', 'h1')).toContain('Confirmed with --confirm data-loss');
 });
 
@@ -34,7 +34,9 @@ it('does not remove a running member that is ahead of the restored ones', async 
   await untilServing(['h2', 'h3']);
   run(['h1'], 'start');
   await vi.waitFor(() => on('laptop', `curl -fs ${url('h1', 2380)}/members`), 30_000);
-  expect(await replace(2, 'h1 --yes', 'h2')).toMatch(/h1 has revision 1[1-8], but the cluster only 10/);
+  expect(await replace(2, 'h1 --yes', 'h2')).toMatch(
+    /h1 has revision 1[1-8], but the cluster only 10.*\[member-has-writes\]/,
+  );
 });
 
 it('asks about a partitioned member only if its data has diverged', async () => {
@@ -45,21 +47,21 @@ it('asks about a partitioned member only if its data has diverged', async () => 
   heartbeats('h2');
   await replace(0, 'h1', 'h2');
   await revert();
-  expect(await replace(2, 'h1 --yes', 'h2')).toContain('h1 has other data at revision 11');
+  expect(await replace(2, 'h1 --yes', 'h2')).toMatch(/h1 has other data at revision 11.*\[member-has-writes\]/);
 });
 
 it('adds no member of another cluster', async () => {
   await install(['h4']);
-  expect(await replace(2, `h2=${url('h2', 2380)} --yes`, 'h4')).toContain('is a member of another cluster');
+  expect(await replace(2, `h2=${url('h2', 2380)} --yes`, 'h4')).toContain('[foreign-peer]');
   expect(etcdctl('h4', 'member list')).not.toContain(url('h2', 2380));
 });
 
 it('applies the same rules to a host that --ssh leaves out', async () => {
   await install(['h4']);
   const words = `replace h4=${url('h4', 2380)}`;
-  expect(await refused(`${words} --confirm data-loss`)).toContain('is a member of another cluster');
+  expect(await refused(`${words} --confirm data-loss`)).toContain('[foreign-peer]');
   run(['h4'], 'kill');
-  expect(await refused(words)).toMatch(/h4 may have writes.*--confirm data-loss/);
+  expect(await refused(words)).toMatch(/h4 may have writes.*--confirm data-loss.*\[omitted-host-data\]/);
 });
 
 it('takes no member from the quorum that a forced member has left', async () => {
@@ -68,7 +70,7 @@ it('takes no member from the quorum that a forced member has left', async () => 
   run(['h2'], 'start');
   await untilServing();
   heartbeats('h2');
-  expect(await replace(2, `h1=${url('h1', 2380)} --yes`, 'h2')).toContain('is a member of another cluster');
+  expect(await replace(2, `h1=${url('h1', 2380)} --yes`, 'h2')).toContain('[foreign-peer]');
 });
 
 it('warns about a member that is down only if the others have restarted', async () => {
@@ -86,8 +88,10 @@ it('warns about a member that is down only if the others have restarted', async 
   expect(await check()).toMatch(
     /Next Unless you know that the other members kept their data, .* "bench fix replace h1 --ssh HOSTS"/,
   );
-  expect(await replace(2, 'h3', 'h2')).toContain('a start can lose writes');
-  expect(await replace(2, 'h1 --yes', 'h2')).toMatch(/only h1 may have the last writes.*--confirm no-newer-data/);
+  expect(await replace(2, 'h3', 'h2')).toMatch(/a start can lose writes.*\[voters-down\]/);
+  expect(await replace(2, 'h1 --yes', 'h2')).toMatch(
+    /only h1 may have the last writes.*--confirm no-newer-data.*\[needs-confirmation\]/,
+  );
   expect(etcdctl('h2', 'member list')).toContain('started, h1');
 });
 
@@ -103,7 +107,9 @@ it('still asks after the member with the last writes was started beside the roll
   const isConnected = (host: string) => `curl -fs ${url(host, 2379)}/metrics | grep 'active_peers.*${id}'`;
   await vi.waitFor(() => on('laptop', ['h2', 'h3'].map(isConnected).join(' && ')), 30_000);
   run(['h1'], 'kill');
-  expect(await replace(2, 'h1 --yes', 'h2')).toMatch(/only h1 may have the last writes.*--confirm no-newer-data/);
+  expect(await replace(2, 'h1 --yes', 'h2')).toMatch(
+    /only h1 may have the last writes.*--confirm no-newer-data.*\[needs-confirmation\]/,
+  );
 });
 
 it('asks before it adds a member back to one that was forced into a cluster of its own', async () => {
@@ -115,7 +121,7 @@ it('asks before it adds a member back to one that was forced into a cluster of i
   run(['h2'], 'start');
   await untilServing(['h2']);
   const refusal = await replace(2, `h1=${url('h1', 2380)} --yes`, 'h2');
-  expect(refusal).toMatch(/only h1 may have the last writes.*--confirm no-newer-data/);
+  expect(refusal).toMatch(/only h1 may have the last writes.*--confirm no-newer-data.*\[needs-confirmation\]/);
   expect(etcdctl('h2', 'member list')).not.toContain(url('h1', 2380));
 });
 
@@ -127,18 +133,18 @@ it('prints the rollback of a healthy cluster, but asks about newer writes after 
   expect(await restore(0, 'backup.db')).toMatch(/^The cluster at --endpoints is healthy, at revision 11,/);
   run(['h3'], 'kill');
   await untilServing(['h1']);
-  expect(await restore(2, 'backup.db')).toContain('the cluster has a quorum, so follow "bench check"');
+  expect(await restore(2, 'backup.db')).toContain('[cluster-is-newer]');
   on('h3', `rm -rf stale; cp -r ${data} stale; chmod -R a+rX stale`);
   heartbeats('h1');
   run(['h2'], 'kill');
   for (const source of ['backup.db', 'stale', 'stale --initial-cluster h3=http://192.0.2.3:2380'])
-    expect(await restore(2, `${source} --yes`)).toMatch(/h1 has revision 19, .* stop h1 and pass its data directory/);
+    expect(await restore(2, `${source} --yes`)).toMatch(/h1 has revision 19, .*\[member-is-newer\]/);
   expect(await restore(0, 'backup.db --confirm data-loss')).toContain('Only on h3');
 });
 
 it('prints no restore for the hosts of another cluster, or of an outdated member list', async () => {
   await install(['h4']);
-  expect(await restore(2, 'backup.db', 'h4')).toContain('seems to be from another cluster');
+  expect(await restore(2, 'backup.db', 'h4')).toContain('[wrong-cluster]');
   const list = `--initial-cluster=h4=${url('h4', 2380)}`;
   const clone = await expectExit(0, startBench(`fix restore backup.db ${list}`).ended);
   expect(clone).toContain('stop etcd only on these hosts');
@@ -149,7 +155,7 @@ it('prints no restore for the hosts of another cluster, or of an outdated member
   const id = /^(\w+), started, h3,/m.exec(etcdctl('h1', 'member list'))![1];
   await vi.waitFor(() => etcdctl('h1', `member remove ${id}`), 30_000);
   await untilServing(['h1', 'h2']);
-  expect(await restore(2, 'backup.db')).toContain('lists other members than the cluster');
+  expect(await restore(2, 'backup.db')).toContain('[members-changed]');
   const alone = await restore(0, `backup.db --initial-cluster=h1=${url('h1', 2380)}`);
   expect(alone).toContain(`bench fix replace h2=${url('h2', 2380)} --endpoints`);
 });
@@ -158,7 +164,7 @@ it('asks about a printed restore, and empties no member, beside a cluster that h
   run(members, 'kill');
   run(['h2', 'h3'], 'wipe', 'start');
   await untilServing(['h2', 'h3']);
-  expect(await restore(2, 'backup.db', 'h2')).toContain('the members may have writes that backup.db lacks');
+  expect(await restore(2, 'backup.db', 'h2')).toContain('[writes-not-compared]');
   const { stdout } = await startBench(`check --endpoints ${members.map((host) => url(host, 2379)).join()}`).ended;
   expect(stdout.replace(/\s+/g, ' ')).toContain('Start h1 only if it has no data yet');
   expect(stdout).not.toContain('empty data');
@@ -168,7 +174,7 @@ it('advises no start or restore from data directories while another member runs'
   run(['h2', 'h3'], 'kill');
   for (const host of ['h2', 'h3'])
     on(host, `rm -rf ${host}.copy; cp -r ${data} ${host}.copy; chmod -R a+rX ${host}.copy`);
-  expect(await restore(2, 'h2.copy h3.copy')).toContain('etcd still runs at --endpoints');
+  expect(await restore(2, 'h2.copy h3.copy')).toContain('[still-running]');
   expect(await restore(2, 'h2.copy --yes')).toContain('--confirm data-loss');
   for (const source of ['h2.copy h3.copy', 'h2.copy --yes', 'backup.db'])
     expect(await restore(2, source, 'h2')).toContain('--confirm data-loss');
@@ -190,7 +196,7 @@ it('adds no member beside one that runs with --force-new-cluster', async () => {
   run(['h1'], 'start');
   await untilServing(['h1']);
   const refusal = await replace(2, `h2=${url('h2', 2380)} --yes --confirm no-newer-data`, 'h1');
-  expect(refusal).toContain('h1 runs with --force-new-cluster');
+  expect(refusal).toMatch(/h1 runs with.*\[forced-member\]/);
 });
 
 it('advises no upgrade of a member that still has --force-new-cluster', async () => {
@@ -199,7 +205,7 @@ it('advises no upgrade of a member that still has --force-new-cluster', async ()
   run(members, 'start');
   await untilServing();
   const upgrade = startBench(`fix upgrade --to 3.7.5 --endpoints ${url('h1', 2379)}`);
-  expect(await expectExit(2, upgrade.ended)).toContain('h1 runs with --force-new-cluster');
+  expect(await expectExit(2, upgrade.ended)).toMatch(/h1 runs with --force-new-cluster.*\[upgrade-blocked\]/);
 });
 
 it('prints a revision bump that passes a member which was restored alone', async () => {
