@@ -467,7 +467,7 @@ unfinished-repair:
 no-quorum:
   manual: A replacement needs a quorum. `bench fix restore` tells whether it is enough to start the members.
   reason: the cluster has no quorum, so no member can be replaced
-  remedy: get the quorum back first
+  remedy: get the quorum back first, but keep etcd stopped on any member whose data was lost or rolled back, because its vote can discard writes
   command: bench fix {isStoppedByRepair|undo|restore} {flags}
 member-needed:
   manual: The cluster would lose its quorum without the member. Repair the absent members first.
@@ -516,7 +516,7 @@ writes-on-stopped-member:
   reason: '{loss}'
   remedy: to go on with the data of {member} instead, run "bench fix restore --from {member} {flags}"; to discard them, add --confirm {word}
 writes-unproven:
-  manual: After a compaction, nothing proves that the others had the last writes of a member. Confirm the `loss-ID`, unless they have been rolled back.
+  manual: Nothing proves that the others had the last writes of a member, as after a compaction. Confirm the `loss-ID`, unless they have been rolled back.
   reason: '{loss}'
   remedy: unless the other members have lost or rolled back their data, add --confirm {word}; if they have, run "bench fix restore --from {member} {flags}"
 writes-on-both-sides:
