@@ -95,7 +95,7 @@ export const repairBugs = [
       'true',
     ],
     ['a rescued snapshot stays settled after the restored data is lost', ' || !isIntact', ''],
-    ['a restore settles later copies', 'id > lastRestore.id || ', ''],
+    ['a restore settles later copies', ' || id > lastRestore.id', ''],
   ]),
   ...inFile('plan', [
     ['a confirmation fits any loss', 'JSON.stringify(facts)', "''"],
