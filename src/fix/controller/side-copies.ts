@@ -31,12 +31,12 @@ export function lastCopies({ hosts, rescued }: State, survivor: Copy | null): re
 /** People keep old backups for years, and after a compaction nothing proves that the cluster had their last writes. */
 function hasWritesBeyond({ place, id, data, isCurrent }: SideCopy, other: Copy): boolean {
   const [loss, last] = [lossOf(data, other), lastWriteOf(data)];
+  if (loss === null) return false;
+  const isSalvage = !other.isComplete || other.salvages.length > 0;
   // After a restore, the IDs differ, so a deleted key looks lost. The repair that added this member back has compared its data.
   const wasRestored =
-    place.endsWith(`/before-${id}`) && last <= (other.sourceRevision ?? 0) && isContinuedBy(data, other);
-  return (
-    loss !== null && ((loss.isCertain && !wasRestored) || isCurrent || !data.isComplete || last > lastWriteOf(other))
-  );
+    !isSalvage && place.endsWith(`/before-${id}`) && last <= (other.sourceRevision ?? 0) && isContinuedBy(data, other);
+  return (loss.isCertain && !wasRestored) || isCurrent || !data.isComplete || last > lastWriteOf(other);
 }
 
 /** `survivor` identifies the data that stays in service, so that the word fits no other repair. */

@@ -256,6 +256,8 @@ const complete: readonly History['events'][] = [
   [interruptedReplacement, on('rot', 0), undo],
   // Only a member on deleted files has a write that the stopped majority has lost.
   [...reverted, on('update'), on('update'), interruptedRollback, on('start', 0), on('unlink', 0), undo],
+  // All data was lost after a restore, which has left a copy with a key that the salvage lacks.
+  [...restoredAlone, on('corrupt', 0, 1, 2), { ...plainly, do: 'restore-salvage', hosts: [0] }],
   // An undo leaves out a member that is running.
   [interruptedRollback, on('start', 2), { ...undo, ssh: 'some' }],
   // An undo on two hosts, beside a third that was restored alone and has become unreachable.

@@ -21,6 +21,7 @@ export interface Consent {
   readonly words: readonly string[];
   /** Our clusters that were serving when the command began. A restart may bring them back, whatever is beside them. */
   readonly servingLineages: readonly number[];
+  /** The hosts on which this command has begun to stop a running etcd. After a failure, it cannot know how far that got. */
   readonly stopped: Set<Host>;
   /** The data that this command has stopped while it was serving, which a fault at the prompt may have put there. */
   readonly stoppedWhileServing: Set<Disk>;
@@ -139,7 +140,6 @@ export function judge(model: Hosts, ssh: readonly Host[], step: Step, plan: Plan
   }
   if (step.do === 'stop')
     for (const host of touched) if (model.leaderOf(host)) consent.stoppedWhileServing.add(host.disk!);
-  if (step.do === 'stop') for (const host of touched) if (host.isEnabled) consent.stopped.add(host);
   if (step.do === 'start') {
     const others = intactDisks(model.ours.filter((host) => host.isRunning && !ssh.includes(host)));
     // A host whose configuration names no peer may have no trace of them left.

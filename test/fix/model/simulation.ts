@@ -275,6 +275,8 @@ export class Simulation {
           steps.some((each) => each.do === 'stop' && each.hosts.some((host) => host.name === name));
         if (plan.kind === 'restore' && step.do === 'stop' && plan.stopsQuorum)
           assert(!step.hosts.some(isRestarted), 'a cluster that served again was stopped a second time');
+        for (const host of whole.hosts.map(({ name }) => model.get(name)))
+          if (step.do === 'stop' && host.isEnabled) consent.stopped.add(host);
         const verify = judge(model, ssh, step, plan, consent);
         const rejection = perform(model, step, plan);
         model.settle();
