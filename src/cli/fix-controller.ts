@@ -114,7 +114,7 @@ async function carryOut(plan: Plan, state: State, world: World, context: Context
   progress.clear();
   if (end === 'finished' && plan.kind === 'abandon') {
     process.stdout.write('\n');
-    print('', text.undo.abandoned(plan));
+    showLines('', text.undo.abandoned, [plan.next]);
   }
   if (end === 'finished') return exitCode;
   if (end !== 'interrupted' && begun.length === 0) throw new Refused(end);

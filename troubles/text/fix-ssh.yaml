@@ -100,8 +100,8 @@ restore:
 
 undo:
   abandon: Abandon {commands}.
-  abandoned: The repair is abandoned. Run "bench check {flags}" to see the state of the cluster.
-  leftStopped: '{left} {left|stays|stay} stopped, because a start with the present data is not known to be safe. Afterwards, run "bench fix {next} {flags}".'
+  abandoned: 'The repair is abandoned. Next, run:'
+  leftStopped: '{left} {left|stays|stay} stopped, because a start with the present data is not known to be safe.'
   remainsOn: The restore may still be unfinished on {unseen}. Run this again with all hosts as soon as you can.
   staysRestored: The restored data stays in place. To return to the data from before the restore, run "bench fix undo {flags}" afterwards.
   source: the data in before-{id} on {member}

@@ -510,7 +510,7 @@ snapshot-outdated:
 writes-on-serving-member:
   manual: A serving member has writes that would be lost. The `loss-ID` also gives up its further writes, until a member restarts.
   reason: '{loss}'
-  remedy: '[this restore has already run on {repeated}, or has been undone; ]to keep them, follow "bench check {flags}", or stop the clients, save a snapshot of {member} and restore that file; to discard them and all further writes, add --confirm {word}'
+  remedy: '[this restore has already run on {repeated}, or has been undone; ]to keep them, follow "bench check {flags}", or stop the clients, save a snapshot of {member} and restore that file; to discard them and all further writes, add --confirm {word} ("bench fix bring-back" can add missing keys from that snapshot later)'
 writes-on-stopped-member:
   manual: A member that is down has writes that would be lost. Restore its data with `--from`, or confirm the `loss-ID`.
   reason: '{loss}'
@@ -612,7 +612,7 @@ quorum-lacks-writes:
 data-intact:
   manual: Enough members have intact data for a quorum. Start them instead of a restore.
   reason: the data of {intact} is intact, which is enough for a quorum
-  remedy: start or reconnect etcd there instead
+  remedy: '{isStoppedByRepair|a repair has stopped etcd there, so resume that repair with its original command, or abandon it|start or reconnect etcd there instead}'
   command: bench {isStoppedByRepair|fix undo|check} {flags}
 data-diverged:
   manual: No member has all writes of the others. Choose one with `--from`.

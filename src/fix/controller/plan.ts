@@ -71,6 +71,8 @@ export interface AbandonPlan extends Common {
   readonly kind: 'abandon';
   /** The hosts that it starts. The others stay stopped. */
   readonly restarts: readonly string[];
+  /** The command to run afterwards. */
+  readonly next: string;
 }
 
 export type Plan = ReplacePlan | RestorePlan | AbandonPlan;

@@ -49,7 +49,7 @@ async function takeBack(begun: readonly Step[], plan: Plan, world: World): Promi
   const state = await world.observe([]).catch(() => null);
   if (state === null) return;
   const step = returnOfLeadership(begun.at(-1)!, state) ?? restartOfStopped(begun, state);
-  const abandonment: AbandonPlan = { ...plan, kind: 'abandon', confirmed: [], risks: [], restarts: [] };
+  const abandonment: AbandonPlan = { ...plan, kind: 'abandon', confirmed: [], risks: [], restarts: [], next: '' };
   if (step.hosts.length === 0 || violationOf({ step, plan: abandonment, state, pending: [] }) !== null) return;
   // No Failure here may hide why the repair ended.
   await world.perform(step, abandonment, state).catch((thrown: unknown) => {

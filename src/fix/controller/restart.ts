@@ -4,8 +4,8 @@ import { lossOf } from './copies.ts';
 import { haveOtherLogs, intactQuorum } from './intact.ts';
 import { omittedMembers } from './membership.ts';
 import type { Invocation, Risk } from './plan.ts';
-import { lastCopies, risksOfSideCopies } from './side-copies.ts';
-import { type HostState, isStartable, labelOf, memberIdOn, membersOn, type State } from './state.ts';
+import { isSettled, lastCopies, risksOfSideCopies } from './side-copies.ts';
+import { type HostState, isStartable, labelOf, memberIdOn, membersOn, type SideCopy, type State } from './state.ts';
 
 /** It must either rejoin the only quorum, which has all its writes, or be part of a quorum that has all writes on the hosts. */
 export function mayRestart(host: HostState, { hosts, quorums }: State): boolean {
@@ -22,7 +22,11 @@ export function mayRestart(host: HostState, { hosts, quorums }: State): boolean 
 /** Without a quorum, the restart decides which data goes into service. */
 export function risksOfRestart(invocation: Invocation, hosts: readonly HostState[], state: State): readonly Risk[] {
   if (hosts.length === 0 || state.quorums.length > 0) return [];
-  const risks = risksOfSideCopies(lastCopies(state, null), 'restart', invocation);
+  // An undo reads and stages the data from before the last restore, which that restore has settled.
+  const isOfUndo = ({ place, isCurrent, id }: SideCopy): boolean =>
+    !isCurrent && (/\/restored-\d+$/.test(place) || state.hosts.every((host) => isSettled(id, host, state.hosts)));
+  const copies = lastCopies(state, null).filter((copy) => !isOfUndo(copy));
+  const risks = risksOfSideCopies(copies, 'restart', invocation);
   const members = omittedMembers(state.hosts, null).map(labelOf);
   // A sole member lists nobody, but the other hosts of the repair may have a cluster of their own.
   const others = hosts.flatMap(hostsOfRepair).filter((other) => state.hosts.every(({ host }) => host !== other));

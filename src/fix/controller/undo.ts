@@ -72,16 +72,17 @@ function planAbandonment(invocation: Invocation, state: State): AbandonPlan {
   const staysRestored = hosts.some(({ installedId, journal }) => installedId === journal!.details?.id);
   const members = hosts.flatMap(({ journal }) => journal!.details?.restore?.members ?? []);
   const unseen = [...new Set(members)].filter((member) => state.hosts.every(({ name }) => name !== member));
-  const next = state.quorums.length > 0 ? `replace ${left.map(({ name }) => name).join(' ')}` : 'restore';
+  const repair = state.quorums.length > 0 ? `replace ${left.map(({ name }) => name).join(' ')}` : 'restore';
   return {
     ...{ ...invocation, kind: 'abandon', discards: new Map() },
     risks: risksOfRestart(invocation, restarts, state),
     hosts: hosts.map(({ host }) => host),
+    next: `bench ${left.length > 0 ? `fix ${repair}` : 'check'} ${invocation.flags}`,
     restarts: restarts.map(({ host }) => host),
     summary: text.undo.abandon({ commands: [...new Set(hosts.map(({ journal }) => `"${journal!.command}"`))] }),
     notes: [
       ...(unseen.length > 0 ? [text.undo.remainsOn({ unseen })] : []),
-      ...(left.length > 0 ? [text.undo.leftStopped({ ...invocation, left, next })] : []),
+      ...(left.length > 0 ? [text.undo.leftStopped({ left })] : []),
       ...(staysRestored ? [text.undo.staysRestored(invocation)] : []),
     ],
   };

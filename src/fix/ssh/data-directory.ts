@@ -55,7 +55,13 @@ export class DataDirectory {
         const isKnown = selection.known.some(({ place }) => isPlace(`${prefix}-${id}`, place));
         const isNew = ['member', 'undo'].includes(origin) && !isKnown;
         const [data] = isNew ? await this.#read(`${host}:${path}`, false, selection.source, read) : [];
-        if (data) copies.push({ place: `${host}:${path}`, id, data: { ...data, sourceRevision }, isCurrent: true });
+        if (data)
+          copies.push({
+            place: `${host}:${path}`,
+            id,
+            data: { ...data, sourceRevision },
+            isCurrent: origin === 'member',
+          });
       }
     return copies;
   }

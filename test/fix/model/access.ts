@@ -99,7 +99,7 @@ function sideCopiesOn({ name, moved, staged, abandoned }: Host): readonly SideCo
     disks.flatMap((disk) => {
       const { id, origin } = disk.mark!;
       return /^(member|undo)/.test(origin)
-        ? { place: `${name}:/${prefix}-${id}`, id, data: fileOf(disk), isCurrent: true }
+        ? { place: `${name}:/${prefix}-${id}`, id, data: fileOf(disk), isCurrent: origin.startsWith('member') }
         : [];
     });
   return [
