@@ -100,11 +100,10 @@ function unfinishedRepair(
   const isResumed = (host: HostState): boolean => named.includes(host) && host.journal?.details?.restore === null;
   const { journal } = hosts.find((host) => host.journal && host.journal.command !== command && !isResumed(host)) ?? {};
   if (!journal) return null;
-  return refusal('unfinished-repair', {
-    unfinished: journal.command,
-    words: partsOf(journal.command)?.words.join(' '),
-    flags,
-  });
+  // If all its members vote, nothing is left to take back, and a resumption would stop one of them.
+  const isIdle = hosts.every((host) => host.journal === null || (host.quorum !== null && isVoting(host, host.quorum)));
+  const words = isIdle && !journal.details?.restore ? 'undo' : partsOf(journal.command)?.words.join(' ');
+  return refusal('unfinished-repair', { unfinished: journal.command, words, flags });
 }
 
 function riskOfReset(sign: string): Risk {

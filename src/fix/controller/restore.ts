@@ -90,8 +90,9 @@ function risksOfSource(source: Source, labels: readonly string[], hosts: readonl
   const word = earlier.length === 0 ? 'data-loss' : lossWord([], [earlier[0], labels.toSorted()]);
   const [v2, saved] = [hosts.filter(({ servesV2 }) => servesV2), members.map(labelOf)];
   const wasRemoved = log !== null && members.every(({ id }) => id !== log.memberId);
+  const foreign = { word: otherClusterWord, ...(hosts.some(({ data }) => data?.keys.size) && { holders: [] }) };
   return [
-    ...(source.isForeign ? [{ ...refusal('foreign-snapshot', { source, saved }), word: otherClusterWord }] : []),
+    ...(source.isForeign ? [{ ...refusal('foreign-snapshot', { source, saved }), ...foreign }] : []),
     ...(v2.length > 0 ? [{ ...refusal('v2-keys', { v2 }), word: v2Word, holders: [] }] : []),
     ...(wasRemoved ? [{ ...refusal('source-removed', { source, word }), word, holders: [] }] : []),
     ...(labels.length > 0 ? [{ ...refusal('omitted-members', { labels, word }), word }] : []),
