@@ -197,8 +197,11 @@ async function environmentOf(
       else found.push(variablesIn(text, file));
     }
   }
+  const unset = valuesOf(lines, 'Service', 'UnsetEnvironment').flatMap((value) => systemdWords(value, ' '));
+  const isUnset = ({ name, text }: Variable): boolean =>
+    unset.some((word) => [name, `${name}=${text}`].includes(word.text));
   return {
-    variables: merged(own, ...found.map(({ variables }) => variables)),
+    variables: merged(own, ...found.map(({ variables }) => variables)).filter((variable) => !isUnset(variable)),
     dropped: found.flatMap(({ dropped }) => dropped),
     missing,
   };

@@ -18,6 +18,10 @@ describe('a systemd unit', () => {
     ['ExecStart=/bin/sh -c "GOMAXPROCS=$(nproc) exec /usr/bin/etcd --name=\\"a\\""', '--name=a'],
     ['ExecStart=/usr/bin/etcd --name $N $MORE --data-dir /d', '--name --data-dir /d'],
     ['EnvironmentFile=/e*.env\nExecStart=/usr/bin/etcd', 'ETCD_A=2', { '/e1.env': 'ETCD_A=1', '/e2.env': 'ETCD_A=2' }],
+    [
+      'Environment=ETCD_A=1 ETCD_B=2 ETCD_C=3\nUnsetEnvironment=ETCD_A ETCD_B=2 ETCD_C=4\nExecStart=/usr/bin/etcd',
+      'ETCD_C=3',
+    ],
     ['EnvironmentFile=-/gone\nExecStart=/usr/bin/etcd', ''],
     ['ExecStart=/opt/start-kv.sh a', '--name a', { '/opt/start-kv.sh': '#!/bin/sh\nexec etcd --name "$1"' }],
   ])('with %j starts etcd with %j', async (lines, found, files) => {
