@@ -23,6 +23,7 @@ export const repairBugs = [
     ['a replacement stops a member that the quorum needs', "keepsQuorum(voters, { do: 'stop', id })", 'true'],
     ['an agreement covers later data', 'fingerprintOf(agreed) === fingerprintOf(data)', 'true'],
     ['an agreement covers old data that was put back', '!isSwapped && ', ''],
+    ['an agreement outlasts the data that it was compared with', ' && !hasLostWrites()', ''],
     ['a rollback covers a new cluster with the old ID', ' && sharesHistory(agreed, data)', ''],
     ['a replacement lowers the revision of a sole member', 'own.revision > theirs.revision', 'false'],
     ['a member with deleted files counts toward the quorum', '[...unlinked, ', '['],

@@ -214,12 +214,15 @@ function losesOnlyAgreedData({ plan, state, pending }: Subject): Refusal | null 
   const quorum = plan.kind === 'replace' ? quorumFor(plan, state) : undefined;
   const survivor = plan.kind === 'restore' ? plan.source : (quorum?.data ?? null);
   const vacated = plan.kind === 'replace' ? vacatedHosts(plan, state) : [];
+  // A cluster that has formed anew or gone back in time keeps its ID, but lacks more than the user has agreed to lose.
+  const hasLostWrites = (): boolean =>
+    plan.kind === 'replace' && !!(plan.compared && survivor && lossOf(plan.compared, survivor)?.isCertain);
   const changed = [...pending, ...vacated].filter((each) => {
     const { host, hasFiles, data, quorum: own } = each;
     if (own === quorum) return false; // compared once it has stopped
     if (data === null) return hasFiles;
     const agreed = plan.discards.get(host);
-    if (agreed !== undefined && covers(agreed, each, data)) return false;
+    if (agreed !== undefined && covers(agreed, each, data) && !hasLostWrites()) return false;
     return survivor === null || lossOf(data, survivor) !== null;
   });
   return changed.length === 0 ? null : refusal('data-changed', { members: changed });

@@ -78,7 +78,8 @@ function isListedBy(host: HostState, other: HostState): boolean {
   if (own.length > 0)
     return lists(theirs, host) && own.some((peer) => lists([...theirs, ...other.initialCluster], peer));
   // The first node of kubeadm names no peers. Once it has been removed, only the configuration of the others names it.
-  return lists(theirs, host) || (host.quorum === null && lists(other.initialCluster, host));
+  const isUsed = host.quorum !== null || (!!host.data?.isComplete && host.data.revision > 1);
+  return lists(theirs, host) || (!isUsed && lists(other.initialCluster, host));
 }
 
 /** Whether a host that joins `quorum` is taken from another cluster. */

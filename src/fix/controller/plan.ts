@@ -45,6 +45,8 @@ export interface Risk extends Refusal {
 export interface ReplacePlan extends Common {
   readonly kind: 'replace';
   readonly clusterId: string;
+  /** The data of that cluster when the losses were named. */
+  readonly compared: Copy | null;
   /** By host, the member to remove. */
   readonly formerIds: ReadonlyMap<string, string>;
   /** The removals end a CORRUPT alarm. */

@@ -85,7 +85,7 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
   risks.unshift(...(loss ? [loss] : []), ...risksOfLowerRevision(leaving, quorum, loss, state));
   if (quorum.data) risks.push(...risksOfSideCopies(lastCopies(state, quorum.data), quorum.clusterId, request));
   return {
-    ...{ ...request, ...goal, kind: 'replace', discards, risks },
+    ...{ ...request, ...goal, kind: 'replace', compared: quorum.data, discards, risks },
     summary: text.replace[named.every(hasJoined) ? 'resuming' : 'plan']({ members: named }),
     notes,
   };

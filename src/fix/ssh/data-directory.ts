@@ -67,7 +67,11 @@ export class DataDirectory {
   }
 
   /** What the user has moved aside, and the archives that cannot be read in full. `isEmptied` if the data directory has no keys. */
-  async ofUser(strays: readonly StrayCopy[], selection: Selection, isEmptied: boolean) {
+  async ofUser(
+    strays: readonly StrayCopy[],
+    selection: Selection,
+    isEmptied: boolean,
+  ): Promise<{ copies: SideCopy[]; unread: string[] }> {
     const [{ host, dataDirectory }, copies, unread] = [this.#installation, [] as SideCopy[], [] as string[]];
     for (const stray of strays) {
       const [{ id, kind, path, isRecent }, isPacked] = [stray, stray.kind === 'archive'];

@@ -140,7 +140,7 @@ export const anyId = '[0-9]'.repeat(14);
 export const printLastId = `{ ls "$DATA"; sed 's/^/restored-/; s/ .*//' "$DATA/last-restore"; } | sed -nE 's/^(before|restored|abandoned)-(${anyId})$/\\2/p' | sort | tail -n 1`;
 
 /** Commands that each print one fact about the host, or nothing. They change nothing. */
-export function factsOf(host: Installation) {
+export function factsOf(host: Installation): Facts {
   const { service, pid } = host;
   const keptIds = (test: string): string => `for d in "$DATA"/before-${anyId}; do ${test} && echo "\${d##*-}"; done`;
   const marksOf = (prefix: string): string =>
@@ -171,7 +171,12 @@ export function factsOf(host: Installation) {
   };
 }
 
-export type Facts = Readonly<ReturnType<typeof factsOf>>;
+type Fact =
+  | ('stamp' | 'modified' | 'touched' | 'created' | 'since' | 'hasDatabaseAndWal' | 'strayDatabase')
+  | ('isDiskFull' | 'isLocked' | 'isStopped' | 'hasDropIn' | 'journal')
+  | ('restored' | 'abandoned' | 'installed' | 'lastRestore' | 'lastMembers' | 'movedIds' | 'latestIds' | 'keptId');
+
+export type Facts = Readonly<Record<Fact, string>>;
 
 export function writeJournal(journal: Journal): readonly string[] {
   const part = `${journalPath}.part`;

@@ -258,6 +258,11 @@ const complete: readonly History['events'][] = [
   [...reverted, on('update'), on('update'), interruptedRollback, on('start', 0), on('unlink', 0), undo],
   // All data was lost after a restore, which has left a copy with a key that the salvage lacks.
   [...restoredAlone, on('corrupt', 0, 1, 2), { ...plainly, do: 'restore-salvage', hosts: [0] }],
+  // The user gives up one write of a member. During its replacement, the others lose all their data.
+  [
+    ...revertedMeanwhile,
+    { ...plainly, do: 'replace', hosts: [0], faults: [{ after: 2, fault: on('wipe-and-start', 1, 2) }] },
+  ],
   // An undo leaves out a member that is running.
   [interruptedRollback, on('start', 2), { ...undo, ssh: 'some' }],
   // An undo on two hosts, beside a third that was restored alone and has become unreachable.

@@ -121,6 +121,7 @@ export class Simulation {
     if (isRollback) grants.push(grantOfRollback(serving, plan, state));
     const keys = this.#agreed.get(plan.id) ?? new Set<number>();
     this.#agreed.set(plan.id, keys);
+    for (const key of grantedKeys(grants, model)) keys.add(key);
     const taken = ssh.filter((host) => request.kind === 'restore' && host.isReused && model.leaders.includes(host));
     const consent = {
       ...{ kind: plan.kind, grants, keys, deleted: this.#deleted, forsaken: this.#forsaken },
