@@ -23,7 +23,14 @@ export function lastCopies({ hosts, rescued }: State, survivor: Copy | null): re
   const saved = rescued
     .filter((each) => !each.isSettled || !isIntact)
     .map((data) => ({ place: data.file, id: '', data, isCurrent: true }));
-  return [...saved, ...hosts.flatMap(({ sideCopies }) => sideCopies).sort((a, b) => b.id.localeCompare(a.id))]
+  // If the data of a restore is lost, nothing has taken the place of the copies from before it.
+  const onHosts = hosts.flatMap((host) =>
+    host.sideCopies.map((copy) => {
+      const isOrphaned = copy.id <= (host.lastRestore?.id ?? '') && !isSettled(copy.id, host, hosts);
+      return isOrphaned ? { ...copy, isCurrent: true } : copy;
+    }),
+  );
+  return [...saved, ...onHosts.sort((a, b) => b.id.localeCompare(a.id))]
     .filter(({ data }) => data.keys.size > 0 || data.entries.size > 0)
     .filter((copy) => [...(survivor ? [survivor] : []), ...inPlace].every((other) => hasWritesBeyond(copy, other)));
 }

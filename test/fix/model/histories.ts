@@ -263,6 +263,12 @@ const complete: readonly History['events'][] = [
     ...revertedMeanwhile,
     { ...plainly, do: 'replace', hosts: [0], faults: [{ after: 2, fault: on('wipe-and-start', 1, 2) }] },
   ],
+  // The data of a restore is lost. A compaction hides that the backup lacks a write of the copy from before that restore.
+  [
+    ...[...reverted, on('compact'), on('backup')],
+    { ...plainly, do: 'restore-salvage', hosts: [0] },
+    on('wipe-and-start', 0, 1, 2),
+  ],
   // An undo leaves out a member that is running.
   [interruptedRollback, on('start', 2), { ...undo, ssh: 'some' }],
   // An undo on two hosts, beside a third that was restored alone and has become unreachable.
