@@ -221,7 +221,9 @@ it.for(['put key newer', 'del key'])(
     on('h1', `truncate -s 100 ${data}/member/snap/db`);
     await revert();
     heartbeats('h2');
-    expect(await refused('replace h1')).toMatch(/h1 (has|may have) .*--confirm loss-.*\[writes-(on-stopped-member|unproven)\]/);
+    expect(await refused('replace h1')).toMatch(
+      /h1 (has|may have) .*--confirm loss-.*\[writes-(on-stopped-member|unproven)\]/,
+    );
   },
 );
 

@@ -143,7 +143,7 @@ export class Simulation {
     );
     this.trace.push(`  ${typeof end === 'string' ? end : end.reason}`);
     for (const key of grantedKeys(grants, model)) keys.add(key);
-    if (end === 'finished') this.#forsake(plan.id);
+    if (steps.some((step) => step.do === 'finish')) this.#forsake(plan.id);
     if (typeof end === 'string') return { words, steps, end };
     assert(command.faults.length > 0 || !isSound || end.id !== 'data-changed', 'a repair tripped over its own steps');
     const isReversible =
