@@ -391,6 +391,21 @@ const complete: readonly History['events'][] = [
     on('reuse', 2),
     { ...plainly, do: 'restore-backup', hosts: [0] },
   ],
+  // Two members go back to an earlier state while a rollback has stopped the cluster. One of them runs on deleted files.
+  [...saveImages, interruptedRollback, on('revert', 1, 2), on('start', 2), on('unlink', 2), undo],
+  // Two members got a write during an unfinished rollback. The user gave it up only for a restore that never began.
+  [
+    ...[interruptedRollback, on('start', 1, 2), on('write'), on('kill', 1, 2)],
+    { ...plainly, do: 'restore-backup', hosts: [1, 2], ssh: 'some', end: { after: 0, by: 'ctrl-c' } },
+    { ...plainly, do: 'restore-backup', hosts: [0], confirms: false },
+  ],
+  // After a restore, a replacement has left the last copy of a write. One member still has an earlier state of the restored data.
+  [
+    ...[{ ...plainly, do: 'restore-backup', hosts: [0] } as const, on('kill', 0), on('start', 0), on('write')],
+    { ...plainly, do: 'replace', hosts: [1] },
+    ...[on('corrupt', 1, 2), on('revert', 0)],
+    { ...plainly, do: 'restore', hosts: [0] },
+  ],
   // A colleague starts the cluster that a rollback has stopped.
   [{ ...interruptedRollback, end: null, faults: [{ after: 2, fault: on('start', 0, 1, 2) }] }],
   // Another member is partitioned just after a replacement has stopped its own.
