@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeEach, expect, it } from 'vitest';
 import { change, members, on, startBench, useLab } from './lab.ts';
+import { restoreCopy } from './side-copies.ts';
 import {
   confirmationIn,
   data,
@@ -22,12 +23,6 @@ import {
 useLab({ systemd: true });
 
 const interrupted = (words: string, after: RegExp) => expectExit(130, fix(`${words} --yes`).ctrlCAt(after));
-
-/** Runs the command that the refusal of a plain restore names. */
-async function restoreSideCopy() {
-  const refusal = await refused('restore');
-  await done(/(restore --from \S+).*\[side-copies\]/.exec(refusal)?.[1] ?? expect.fail(refusal));
-}
 
 beforeEach(async () => {
   await install();
@@ -184,7 +179,7 @@ it('keeps the staged data of a restore whose source has been lost since', async 
   expect(await refused('restore backup.db')).toContain('[side-copies]');
   run(members, 'start');
   await untilServing();
-  await restoreSideCopy();
+  await restoreCopy(await refused('restore'));
   expect(values()).toBe('newer');
 });
 
@@ -283,7 +278,7 @@ it('finds the last copy behind a learner that never caught up', async () => {
   run(['h1', 'h3'], 'kill', 'wipe');
   on('h2', `install -d -o guest ${data}/member/snap; touch ${data}/member/snap/db`);
   expect(await refused('restore backup.db')).toContain('[side-copies]');
-  await restoreSideCopy();
+  await restoreCopy(await refused('restore'));
   expect(values()).toBe('newer');
 });
 

@@ -46,6 +46,20 @@ it('asks about later writes in a folder of backups', async () => {
   expect(copiesIn(await refused('restore backup.db'))).toEqual(['h1:/var/tmp/backup/old/member']);
 });
 
+it('asks before it goes on after a mount that hangs has ended the search', async () => {
+  // The process that holds the FUSE device never answers, like a dead NFS server.
+  const mount = 'exec 3<>/dev/fuse; mount -i -t fuse -o fd=3,rootmode=40000,user_id=0,group_id=0 hung /mnt/b/hung';
+  const hold = 'setsid sleep 600 </dev/null &>/dev/null & echo $! >hung.pid';
+  change('h1', `mkdir -p /mnt/b/hung; ${mount}; ${hold}`, 'kill $(<hung.pid); umount -lc /mnt/b/hung');
+  run(['h1'], 'kill', 'wipe');
+  await untilServing(['h2']);
+  expect(await refused('replace h1')).toContain('[search-timed-out]');
+  run(members, 'kill', 'wipe');
+  expect(await refused('restore backup.db')).toMatch(/ on h1;.*\[search-timed-out] bench fix restore .* no-newer-data/);
+  await done('restore backup.db --confirm no-newer-data');
+  expect(values()).toBe('saved');
+});
+
 it('leads to a newer snapshot on a host, and does not ask about older or unreadable backups', async () => {
   for (const words of ['put key newer', 'snapshot save newer.db']) etcdctl('h1', words);
   const older = 'cp backup.db /mnt/b/copy; tar -cz backup.db | head -c 400 >/mnt/b/copy/cut.tgz';

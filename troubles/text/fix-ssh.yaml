@@ -95,7 +95,6 @@ restore:
     other: Afterwards, restart the clients that cache keys.
   formerAddress: '{name} at {peerUrls}'
   unread: '{paths} on {name} could not be examined. If that is newer data, unpack it there first.'
-  searchCut: The search for other copies of the data timed out on {cut}.
   copy: '{name} ({keys} {keys|key|keys} at revision {revision})'
 
 undo:

@@ -543,6 +543,10 @@ hidden-data:
   manual: A missing or new mount may hide newer data. Correct the mounts, or confirm the `loss-ID`.
   reason: '{signs}'
   remedy: if that is your latest data, stop etcd there, correct the mounts, and run this again; otherwise add --confirm {word}
+search-timed-out:
+  manual: The search for other copies of the data did not finish, as on a mount that hangs. Look for them yourself, and confirm with `no-newer-data`.
+  reason: the search for other copies of the data timed out on {cut}
+  remedy: if nobody has left a newer copy there, add --confirm no-newer-data
 v2-keys:
   manual: A restore drops the keys of the v2 API. Export them, and confirm with `v2-data`.
   reason: 'etcd on {v2} serves the v2 API, whose keys a restore drops'

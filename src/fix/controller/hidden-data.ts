@@ -23,12 +23,15 @@ export function risksOfHiddenData(source: Copy, hosts: readonly HostState[]): re
   return [{ ...refusal('hidden-data', { signs: reasons.join('; '), word }), word, holders: [] }];
 }
 
-export function notesOnHiddenData(hosts: readonly HostState[]): readonly string[] {
+export function risksOfCutSearch(hosts: readonly HostState[]): readonly Risk[] {
   const cut = hosts.filter(({ hidden }) => hidden?.isSearchCut);
-  const unread = hosts.flatMap(({ name, hidden }) =>
+  return cut.length > 0 ? [{ ...refusal('search-timed-out', { cut }), word: 'no-newer-data' }] : [];
+}
+
+export function notesOnArchives(hosts: readonly HostState[]): readonly string[] {
+  return hosts.flatMap(({ name, hidden }) =>
     hidden?.archives.length ? text.restore.unread({ name, paths: hidden.archives }) : [],
   );
-  return cut.length > 0 ? [...unread, text.restore.searchCut({ cut })] : unread;
 }
 
 /**

@@ -3,6 +3,7 @@ import { partsOf } from '../../collect/repair-journal.ts';
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { type Refusal, refusal } from '../refusal.ts';
 import { lossOfFollower } from './copies.ts';
+import { notesOnArchives, risksOfCutSearch } from './hidden-data.ts';
 import { mixedClusters, quorumFor, returnedMembers, vacatedHosts } from './invariants.ts';
 import { type Losing, lossOnStop, riskOfLoss } from './losses.ts';
 import { labelBeside, mayJoinStranger } from './membership.ts';
@@ -57,7 +58,7 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
   const hasJoined = (host: HostState): boolean =>
     host.quorum === quorum && !host.mayDiffer && !!host.journal?.details?.steps.includes('join');
   const [formerIds, discards, risks] = [new Map<string, string>(), new Map<string, Discard>(), [...request.risks]];
-  const [losing, notes] = [[] as Losing[], [text.replace.oldData({ members: named })]];
+  const [losing, notes] = [[] as Losing[], [text.replace.oldData({ members: named }), ...notesOnArchives(state.hosts)]];
   for (const host of named.filter((each) => !hasJoined(each))) {
     const { formerId, suspicion, mayBeNew } = request.targets.find((target) => target.host === host.host)!;
     const former = entryOf(host, quorum) ?? quorum.members.find(({ id }) => id === formerId);
@@ -78,7 +79,7 @@ export function planReplacement(request: ReplaceRequest, state: State): ReplaceP
     if (!mayBeNew && mayJoinStranger(host, quorum, state.hosts))
       risks.push(riskOfReset(text.replace.stranger({ member: host, sole: quorum.members })));
   }
-  risks.push(...risksOfReversion(quorum, named, state));
+  risks.push(...risksOfReversion(quorum, named, state), ...risksOfCutSearch(state.hosts));
   const goal = { clusterId: quorum.clusterId, formerIds, hosts: named.map(({ host }) => host) };
   const leaving = [...named, ...vacatedHosts(goal, state)];
   const loss = losing.length > 0 ? riskOf(losing, quorum, request, state) : null;

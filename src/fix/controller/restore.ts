@@ -12,7 +12,7 @@ import {
   revisionAfterRestore,
   sharesHistory,
 } from './copies.ts';
-import { notesOnHiddenData, risksOfHiddenData } from './hidden-data.ts';
+import { notesOnArchives, risksOfCutSearch, risksOfHiddenData } from './hidden-data.ts';
 import { mixedClusters, reachableMembers } from './invariants.ts';
 import { lossOnStop, riskOfLoss } from './losses.ts';
 import { labelBeside, omittedMembers } from './membership.ts';
@@ -62,7 +62,7 @@ export function planRestore(
   // A command that names a loss is only for that loss, and so is no rollback.
   const namesLoss = passedOver.length > 0 || invocation.confirmed.some((word) => lossWordPattern.test(word));
   const { discards, losses } = lossesOf(invocation, source, hosts, namesLoss);
-  const risks = [...risksOfSource(source, labels, hosts), ...losses, ...passedOver];
+  const risks = [...risksOfSource(source, labels, hosts), ...losses, ...passedOver, ...risksOfCutSearch(hosts)];
   const records = hosts.flatMap(({ data, sideCopies, lastRestore, lastMembers, journal }) => [
     ...[data, lastRestore, lastMembers, journal?.details?.restore],
     ...sideCopies.map((each) => each.data),
@@ -77,7 +77,7 @@ export function planRestore(
     summary: text.restore.plan({ hosts, source, keys: source.data.keys.size, revision: source.data.revision }),
     notes: [
       source.note,
-      ...notesOnHiddenData(hosts),
+      ...notesOnArchives(hosts),
       ...(omitted.length > 0 ? [text.restore.keepStopped({ labels })] : []),
     ],
   };

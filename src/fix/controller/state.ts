@@ -49,7 +49,7 @@ export interface HostState extends NamedMember {
   readonly installedId: string | null;
   /** As of the plan. A replacement reads them only on the hosts that do not serve. */
   readonly sideCopies: readonly SideCopy[];
-  /** Where there may be data that cannot be compared. Only read for the plan of a restore. */
+  /** Where there may be data that cannot be compared. A replacement reads no mounts or volumes. */
   readonly hidden?: {
     /** The mount points that cover a database. */
     readonly mounts: readonly string[];
