@@ -97,6 +97,7 @@ export const repairBugs = [
     ],
     ['a rescued snapshot stays settled after the restored data is lost', ' || !isIntact', ''],
     ['a restore settles later copies', ' || id > lastRestore.id', ''],
+    ['a copy from before a restore counts as compared', "id > (lastRestore?.id ?? '')", 'true'],
   ]),
   ...inFile('plan', [
     ['a confirmation fits any loss', 'JSON.stringify(facts)', "''"],

@@ -30,19 +30,20 @@ export function lastCopies({ hosts, rescued }: State, survivor: Copy | null): re
       return isOrphaned ? { ...copy, isCurrent: true } : copy;
     }),
   );
+  const others = [...(survivor ? [survivor] : []), ...inPlace];
   return [...saved, ...onHosts.sort((a, b) => b.id.localeCompare(a.id))]
     .filter(({ data }) => data.keys.size > 0 || data.entries.size > 0)
-    .filter((copy) => [...(survivor ? [survivor] : []), ...inPlace].every((other) => hasWritesBeyond(copy, other)));
+    .filter((copy) => others.every((other) => hasWritesBeyond(copy, other, hosts)));
 }
 
 /** People keep old backups for years, and after a compaction nothing proves that the cluster had their last writes. */
-function hasWritesBeyond({ place, id, data, isCurrent }: SideCopy, other: Copy): boolean {
+function hasWritesBeyond({ place, id, data, isCurrent }: SideCopy, other: Copy, hosts: readonly HostState[]): boolean {
   const [loss, last] = [lossOf(data, other), lastWriteOf(data)];
   if (loss === null) return false;
   const isSalvage = !other.isComplete || other.salvages.length > 0;
   // After a restore, the IDs differ, so a deleted key looks lost. The repair that added this member back has compared its data.
-  const wasRestored =
-    !isSalvage && place.endsWith(`/before-${id}`) && last <= (other.sourceRevision ?? 0) && isContinuedBy(data, other);
+  const isAddedBack = place.endsWith(`/before-${id}`) && hosts.every(({ lastRestore }) => id > (lastRestore?.id ?? ''));
+  const wasRestored = isAddedBack && !isSalvage && last <= (other.sourceRevision ?? 0) && isContinuedBy(data, other);
   return (loss.isCertain && !wasRestored) || isCurrent || !data.isComplete || last > lastWriteOf(other);
 }
 

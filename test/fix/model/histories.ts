@@ -406,6 +406,14 @@ const complete: readonly History['events'][] = [
     ...[on('corrupt', 1, 2), on('revert', 0)],
     { ...plainly, do: 'restore', hosts: [0] },
   ],
+  // An unfinished replacement has moved a write aside. Another host was then restored alone, so that write looks deleted.
+  [
+    ...[...revertedMeanwhile, on('remove', 0)],
+    { ...plainly, do: 'replace', hosts: [0], end: { after: 5, by: 'crash' } },
+    { ...plainly, do: 'replace', hosts: [0, 1], faults: [{ after: 3, fault: on('remove', 0, 2) }] },
+    on('kill', 1, 2),
+    { ...plainly, do: 'restore', hosts: [1], ssh: 'some' },
+  ],
   // A colleague starts the cluster that a rollback has stopped.
   [{ ...interruptedRollback, end: null, faults: [{ after: 2, fault: on('start', 0, 1, 2) }] }],
   // Another member is partitioned just after a replacement has stopped its own.
