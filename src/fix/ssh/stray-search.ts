@@ -35,6 +35,7 @@ walk() {
   depth=$1; shift
   files=$(timeout ${secondsMax} find "$@" -xdev -maxdepth $depth \( ${isSkipped} \) -prune -o -type f -size +0 -size -17G -printf '%s %p\n')
   test $? != 124 || echo cut >&3
+  test -n "$files" || return
   {
     paths grep -aE '${dataNames}|${archiveNames}'
     paths awk '$1 >= 16384 && ($1 % 4096 == 0 || $1 % 4096 == 32)' | xargs -rd '\n' head -vc 20 |
