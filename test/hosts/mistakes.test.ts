@@ -296,7 +296,7 @@ it('remembers across a restore that the last write was a deletion', async () => 
   run(['h2', 'h3'], 'kill', 'wipe');
   await done('restore');
   run(['h2', 'h3'], 'kill');
-  expect(await refused('restore backup.db')).toContain('[snapshot-outdated]');
+  expect(await refused('restore backup.db')).toMatch(/writes that backup.db lacks.*\[writes-on-both-sides]/);
 });
 
 it('asks before it restarts the old quorum while it cannot examine a member', async () => {

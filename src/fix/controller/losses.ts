@@ -1,7 +1,7 @@
 /** Whose writes a plan would discard, and how to tell the user. */
 import { text } from '../../troubles/text/fix-ssh.gen.ts';
 import { refusal } from '../refusal.ts';
-import { type Loss, lossOf, sharesHistory } from './copies.ts';
+import { isContinuedBy, type Loss, lossOf, sharesHistory } from './copies.ts';
 import type { Risk } from './plan.ts';
 import { type Copy, type HostState, isOnDisk, type Quorum } from './state.ts';
 
@@ -19,9 +19,15 @@ interface Survivor {
   readonly repeated?: readonly HostState[];
 }
 
-/** Other data is compared again once its member has stopped. If all files of a serving cluster are deleted, nothing is left by then. */
+/**
+ * Other data is compared again once its member has stopped. If all files of a serving cluster are deleted, nothing is left by then. If it
+ * has another history under the same ID, its WAL will then show writes that its snapshot does not.
+ */
 export function lossOnStop({ data, quorum }: HostState, survivor: Copy, hosts: readonly HostState[]): Loss | null {
-  return lossOf(data!, survivor) ?? (quorum && !isOnDisk(quorum, hosts) ? { keys: 0, isCertain: false } : null);
+  const loss = lossOf(data!, survivor);
+  if (loss !== null || quorum === null) return loss;
+  const hasOtherHistory = quorum.clusterId === survivor.clusterId && !isContinuedBy(data!, survivor);
+  return hasOtherHistory || !isOnDisk(quorum, hosts) ? { keys: 0, isCertain: false } : null;
 }
 
 export function riskOfLoss(

@@ -414,6 +414,8 @@ const complete: readonly History['events'][] = [
     on('kill', 1, 2),
     { ...plainly, do: 'restore', hosts: [1], ssh: 'some' },
   ],
+  // After a restore, the cluster has formed anew under its first IDs. Only its WAL shows a key that it has deleted again.
+  [{ ...interruptedRollback, end: null }, on('wipe-and-start', 0, 1, 2), on('write'), on('delete'), undo],
   // A colleague starts the cluster that a rollback has stopped.
   [{ ...interruptedRollback, end: null, faults: [{ after: 2, fault: on('start', 0, 1, 2) }] }],
   // Another member is partitioned just after a replacement has stopped its own.
