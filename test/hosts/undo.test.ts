@@ -228,16 +228,16 @@ it('asks before it repeats a rollback that has finished, or was undone', async (
   expect(values()).toBe('newer');
 });
 
-it('restarts the old quorum beside a member that had been restored by hand under another cluster ID', async () => {
+it('leads to the newest data beside a member that had been restored by hand under another cluster ID', async () => {
   restoreByHand(['h3'], '--initial-cluster-token other');
   run(['h3'], 'start');
   await untilServing(['h1']);
   etcdctl('h1', 'put key newer');
   const confirmation = confirmationIn(await refused('restore backup.db'));
   await expectExit(130, fix(`restore backup.db --yes ${confirmation}`).ctrlCAt(/stopped h1/));
-  expect(await done('undo')).toContain('h3 stays stopped');
-  await untilServing(['h1', 'h2']);
-  expect(values(['h1', 'h2'])).toBe('newer');
+  expect(await done('undo')).toMatch(/h1, h2 and h3 stay stopped.* bench fix restore --ssh/);
+  await done('restore');
+  expect(values()).toBe('newer');
 });
 
 it('asks before an undo discards a new password', async () => {

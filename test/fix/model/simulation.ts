@@ -88,6 +88,8 @@ export class Simulation {
     if (fault.do === 'start' || fault.do === 'wipe-and-start')
       for (const host of this.hostsOf(fault)) host.isEnabled = true;
     model.settle();
+    // systemd starts a member again that has failed. One that comes up only during a repair is a fault of that command.
+    model.settle();
     this.#note(fault.do, this.hostsOf(fault));
   }
 
