@@ -276,10 +276,8 @@ export class Hosts {
 
   /** Null if etcd exits: "member has already been bootstrapped", or there is nothing to join. */
   #firstDisk(host: Host, lineage: number): Disk | null {
-    let hasUnawarePeer = false;
-    for (const { name: peer, disk } of this.#reachedBy(host)) {
+    for (const { disk } of this.#reachedBy(host)) {
       const entry = disk!.members.find(({ name }) => name === host.name);
-      hasUnawarePeer ||= entry === undefined && host.founders.includes(peer);
       if (entry === undefined) continue;
       // etcd asks only the first peer that responds. It then starts with its old ID, and panics or catches up.
       // A founder looks for the ID that it derives, which a restore or a replacement has changed.
