@@ -378,7 +378,7 @@ it('leaves a unit with a wrapper to the manual steps, and guards their quorum', 
   await untilServing();
   expect(await expectExit(0, fix('replace h2').ended)).toContain('By hand');
   on('h3', `rm ${data}/member/snap/db`);
-  expect(await refused('replace h2')).toContain('[fragile-peers]');
+  expect(await refused('replace h2')).toContain('[voter-files-deleted]');
 });
 
 it('sees the updates of an old quorum that has served again after a restore', async () => {
