@@ -33,10 +33,13 @@ export async function downloadArchive(
   to: string,
 ): Promise<{ directories: readonly string[]; isComplete: boolean }> {
   const directories = new Map<string, string>();
+  let isComplete = true;
   const place = ({ path: name, sizeBytes }: Entry): string | null => {
     const usual = placeOf(name);
     // A database consists of pages, to which a snapshot adds a SHA-256. The size of a compressed file is unknown.
     const mayBeDatabase = [0, 32].includes((sizeBytes ?? 0) % 4096) && !/\.tmp$|\.log\b[^/]*$/.test(name);
+    // An archive without its header is read as one plain file.
+    if (name === archiveOf(to) && !mayBeDatabase) isComplete = false;
     if (usual === null && !mayBeDatabase) return null;
     // `snap.bak` and `wal.bak` belong together, but renamed segments do not belong to the others.
     const copy =
@@ -46,10 +49,11 @@ export async function downloadArchive(
     if (!directories.has(copy)) directories.set(copy, String(directories.size));
     return join(directories.get(copy)!, usual ?? 'member/snap/db');
   };
-  let isComplete = true;
   await unpack(download(host, shellLine(['cat', path])), to, place, () => (isComplete = false));
   return { directories: Array.from(directories.values(), (name) => join(to, name)), isComplete };
 }
+
+const archiveOf = (directory: string): string => `${directory}.archive`;
 
 function placeOf(path: string): string | null {
   const [, snap, wal] = dataFile.exec(path) ?? [];
@@ -62,7 +66,7 @@ async function unpack(
   place: (entry: Entry) => string | null,
   onUnreadable: (unreadable: Unreadable) => void,
 ): Promise<void> {
-  const archive = `${to}.archive`;
+  const archive = archiveOf(to);
   await mkdir(join(to, 'member/snap'), { recursive: true });
   await writeFile(archive, whileSpaceLasts(to, chunks));
   for await (const entry of entriesOf(archive, { wants: () => true, onUnreadable, onBytes() {} })) {
