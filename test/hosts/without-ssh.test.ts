@@ -205,7 +205,7 @@ it('advises no upgrade of a member that still has --force-new-cluster', async ()
   run(members, 'start');
   await untilServing();
   const upgrade = startBench(`fix upgrade --to 3.7.5 --endpoints ${url('h1', 2379)}`);
-  expect(await expectExit(2, upgrade.ended)).toMatch(/h1 runs with --force-new-cluster.*\[upgrade-blocked\]/);
+  expect(await expectExit(2, upgrade.ended)).toMatch(/h1 runs with --force-new-cluster.*\[forced-member]/);
 });
 
 it('prints a revision bump that passes a member which was restored alone', async () => {
