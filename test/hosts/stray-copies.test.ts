@@ -49,8 +49,8 @@ it('asks about later writes in a folder of backups', async () => {
 it('asks before it goes on after a mount that hangs has ended the search', async () => {
   // The process that holds the FUSE device never answers, like a dead NFS server.
   const mount = 'exec 3<>/dev/fuse; mount -i -t fuse -o fd=3,rootmode=40000,user_id=0,group_id=0 hung /mnt/b/hung';
-  const hold = 'setsid sleep 600 </dev/null &>/dev/null & echo $! >hung.pid';
-  change('h1', `mkdir -p /mnt/b/hung; ${mount}; ${hold}`, 'kill $(<hung.pid); umount -lc /mnt/b/hung');
+  const hold = 'setsid sleep 600 </dev/null &>/dev/null & echo $! >/run/holder';
+  change('h1', `mkdir -p /mnt/b/hung; ${mount}; ${hold}`, 'kill $(</run/holder); umount -lc /mnt/b/hung');
   run(['h1'], 'kill', 'wipe');
   await untilServing(['h2']);
   expect(await refused('replace h1')).toContain('[search-timed-out]');
