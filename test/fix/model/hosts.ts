@@ -94,6 +94,8 @@ export class Hosts {
   readonly stranger: Host;
   readonly all: readonly Host[];
   leaders: Host[] = [];
+  /** Members with the same IDs but different histories have met. Real etcd then panics or mixes them, depending on timing. */
+  isUnpredictable = false;
   /** The snapshots of deleted files on the operator's machine. */
   readonly rescued: { file: string; disk: Disk; isSettled: boolean }[] = [];
   readonly #restartsOnFailure: boolean;
@@ -219,7 +221,10 @@ export class Hosts {
     const lineage = this.unique();
     const starting = this.all.filter((host) => host.isEnabled && !host.isRunning && !host.isDiskFull);
     for (const host of starting) host.isRunning = host.disk !== null && !host.disk.isCorrupt;
+    const resuming = starting.filter(({ isRunning }) => isRunning);
     for (const host of starting.filter(({ disk }) => disk === null)) {
+      // Peers that start at the same moment may not respond yet, and the member then starts with its old ID.
+      if (!host.joins && resuming.some(({ name }) => host.founders.includes(name))) this.isUnpredictable = true;
       host.disk = this.#firstDisk(host, lineage);
       host.isRunning = host.disk !== null;
     }
@@ -231,6 +236,7 @@ export class Hosts {
     const running = this.all.filter(({ isRunning }) => isRunning);
     for (const host of running.sort((a, b) => termOf(b) - termOf(a) || b.disk!.log.length - a.disk!.log.length)) {
       const followers = this.followersOf(host);
+      if (followers.some(({ disk }) => disk!.lineage !== host.disk!.lineage)) this.isUnpredictable = true;
       const isOutvoted = (other: Host) => this.leaderOf(other) || running.indexOf(other) < running.indexOf(host);
       if (followers.some(isOutvoted) || !this.#canLead(host)) continue;
       this.leaders.push(host);
@@ -276,10 +282,13 @@ export class Hosts {
 
   /** Null if etcd exits: "member has already been bootstrapped", or there is nothing to join. */
   #firstDisk(host: Host, lineage: number): Disk | null {
-    for (const { disk } of this.#reachedBy(host)) {
+    let hasUnawarePeer = false;
+    for (const { name: peer, disk } of this.#reachedBy(host)) {
       const entry = disk!.members.find(({ name }) => name === host.name);
+      hasUnawarePeer ||= entry === undefined && host.founders.includes(peer);
       if (entry === undefined) continue;
       // etcd asks only the first peer that responds. It then starts with its old ID, and panics or catches up.
+      if (hasUnawarePeer && !host.joins) this.isUnpredictable = true;
       // A founder looks for the ID that it derives, which a restore or a replacement has changed.
       const isRecognized = host.joins || entry.id === `first-${host.name}`;
       if (isRecognized && this.#started.has(`${disk!.lineage} ${entry.id}`)) return null;
