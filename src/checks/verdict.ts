@@ -272,6 +272,8 @@ export interface Dots {
 }
 
 export interface ThresholdFinding extends Finding {
+  /** For a table row: `p99`, `list pods p99`. Only for thresholds on one operation or on a server metric. */
+  readonly label?: string;
   /** The value and its limit as numbers, for the report. */
   readonly figure: Figure;
   /** The value without the generator's own delay, if that is much less. */
@@ -284,5 +286,5 @@ export interface Figure {
   readonly limit: number;
   /** `min`: must be above the limit; `max`: must not be above it. */
   readonly bound: 'min' | 'max';
-  readonly unit: 'ms' | 'perSec' | 'fraction';
+  readonly unit: 'ms' | 'perSec' | 'fraction' | 'count' | 'bytes';
 }

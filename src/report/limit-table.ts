@@ -1,8 +1,8 @@
 /** The numbers of one target, each next to its threshold. */
-import { formatDurationMs } from '../base/duration.ts';
-import { formatNumber, formatPerSecond, formatShare } from '../base/figures.ts';
+import { formatNumber, formatShare } from '../base/figures.ts';
 import type { TargetSummary } from '../bench/result/run-summary.ts';
 import type { Table } from '../checks/answer.ts';
+import { figureFormats } from '../checks/run/thresholds.ts';
 import type { Figure, TargetVerdict } from '../checks/verdict.ts';
 import { resultTable } from './answer-words.ts';
 import { duration, perSecond } from './words.ts';
@@ -17,7 +17,8 @@ interface Measure {
 }
 
 export function limitTable(summary: TargetSummary, { thresholds }: TargetVerdict): Table {
-  const rows = measuresOf(summary).flatMap(({ id, name, value, remark }) => {
+  const own = thresholds.flatMap(({ id, label }): Measure[] => (label === undefined ? [] : [{ id, name: label }]));
+  const rows = [...measuresOf(summary), ...own].flatMap(({ id, name, value, remark }) => {
     const threshold = thresholds.find((each) => each.id === id);
     if (threshold === undefined) return value === undefined ? [] : [[name, value, '', '', remark || '']];
     const { status, evidence, figure, withoutDelay } = threshold;
@@ -31,7 +32,7 @@ export function limitTable(summary: TargetSummary, { thresholds }: TargetVerdict
 }
 
 export function formatLimit({ unit, limit }: Figure): string {
-  return { ms: formatDurationMs, perSec: formatPerSecond, fraction: formatShare }[unit](limit);
+  return figureFormats[unit](limit);
 }
 
 function measuresOf(summary: TargetSummary): readonly Measure[] {

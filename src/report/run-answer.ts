@@ -104,7 +104,10 @@ export function figureTable(summaries: ReportInput['summaries'], details = detai
 function detailRows({ model, latency, service, phases, operations }: ReportInput['summaries'][number]): Table['rows'] {
   return [
     ...(model === 'closed' || latency.count === 0 ? [] : [['  service time', '', '', ...percentiles(service)]]),
-    ...[...phases, ...operations].map((part) => [`  ${operationLabel(part.name)}`, ...phaseCells(part)]),
+    ...[...phases, ...(operations.length > 1 ? operations : [])].map((part) => [
+      `  ${operationLabel(part.name)}`,
+      ...phaseCells(part),
+    ]),
   ];
 }
 

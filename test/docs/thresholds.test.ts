@@ -22,6 +22,10 @@ const examples: Readonly<Record<string, readonly string[]>> = {
   maxLatency: ['500ms', '2s'],
   maxStddev: ['100ms'],
   maxEventP99: ['200ms'],
+  maxFsyncP99: ['10ms'],
+  maxLeaderChanges: ['0'],
+  maxDatabaseSize: ['1GiB'],
+  operations: ['{put: {maxP99: 1s}}'],
 };
 
 /** A run without requests reveals how many samples the threshold needs. */
@@ -40,7 +44,8 @@ it('lists every threshold, with valid examples', async () => {
   expect(Object.keys(examples).sort()).toEqual(Object.keys(thresholds).sort());
   const rows = Object.entries(examples).map(([name, values]) => {
     const { id, samples } = values.map((value) => judgeEmptyRun(name, value))[0]!;
-    const needed = formatCount(samples, id.startsWith('event') ? 'event' : 'request');
+    const needed =
+      samples === 0 ? 'Metrics of every member' : formatCount(samples, id.startsWith('event') ? 'event' : 'request');
     const shown = values.map((value) => `\`${value}\``).join(', ');
     return [`\`${name}\``, shown, thresholds[name]!.description!, needed, `\`${id}\``];
   });

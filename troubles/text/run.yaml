@@ -109,6 +109,25 @@ thresholds:
     latency-max: slowest request
     latency-stddev: standard deviation
     event-latency-p99: event p99
+  ofOperation: '{name} of {operation}'
+  server:
+    title: '{name} up to {limit}'
+    threshold: up to {limit} ({setting})
+    summary: 'the {name} was {measured}, against a limit of {limit}'
+    summaryUnknown: 'the {name} is {measured}'
+    unknown: unknown (not every member reported it)
+  server-fsync-p99:
+    name: WAL fsync p99
+    why: Every write waits for a WAL fsync on a quorum of the members.
+    remedy: Check the members' disks for other writers, and for limits on their IOPS or bandwidth.
+  server-leader-changes:
+    name: leader change count
+    why: Writes stop during an election.
+    remedy: Find the elections in the report's timeline, and compare them with the disk and CPU metrics.
+  server-database-size:
+    name: database size
+    why: At its quota, etcd rejects all writes.
+    remedy: Compact more often, or store less data.
 
 drill:
   unfinished: the drill did not finish

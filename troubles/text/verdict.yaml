@@ -148,6 +148,7 @@ remedy:
   missingRounds: Find out from the output of the run why rounds are missing.
   idleHost: Repeat the run on an otherwise idle host.
   longer: Use a longer --duration.
+  needsMetrics: Make /metrics of every member reachable from this host, because a threshold needs the server's metrics.
   drill:
     defragmentation: A member serves no requests during a defragmentation. Move its clients to the other members first, and defragment one member at a time.
     election: Writes stop until a new leader is elected. To see whether that can be faster, run bench run timeouts.

@@ -134,6 +134,7 @@ export function serverSample(atMs: number, now: Exposition, before: Exposition |
   return {
     atMs,
     walFsyncP99Ms: before === null ? null : p99Ms(now.histogram(walFsync), before.histogram(walFsync)),
+    walFsyncs: before === null ? undefined : bucketsSince(now.histogram(walFsync), before.histogram(walFsync)),
     backendCommitP99Ms: before === null ? null : p99Ms(now.histogram(backendCommit), before.histogram(backendCommit)),
     peerRoundTripMs: before === null ? null : meanMs(peerRoundTrip, now, before),
     proposalsPending: now.value('etcd_server_proposals_pending'),
@@ -183,6 +184,15 @@ function meanMs(name: string, now: Exposition, before: Exposition): number | nul
   const since = (part: 'sum' | 'count'): number =>
     (now.sum(`${name}_${part}`) ?? 0) - (before.sum(`${name}_${part}`) ?? 0);
   return since('count') > 0 ? (since('sum') * 1e3) / since('count') : null;
+}
+
+function bucketsSince(now: Histogram | null, before: Histogram | null): ServerSample['walFsyncs'] {
+  if (now === null) return undefined;
+  const { bounds, cumulative } = histogramSince(before, now);
+  return bounds.flatMap((bound, i) => {
+    const [fromMs, count] = [(bounds[i - 1] ?? 0) * 1e3, cumulative[i]! - (cumulative[i - 1] ?? 0)];
+    return count === 0 ? [] : { fromMs, toMs: bound === Infinity ? fromMs : bound * 1e3, count };
+  });
 }
 
 function p99Ms(now: Histogram | null, before: Histogram | null): number | null {

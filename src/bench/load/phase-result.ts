@@ -80,11 +80,12 @@ export function mergeErrors(loads: readonly Pick<LaneReport, 'errors'>[]): Recor
 
 /** All lanes have the same rows. */
 export function mergeOperations(loads: readonly Pick<LaneReport, 'operations'>[]): OperationResult[] {
-  return (loads[0]?.operations ?? []).map(({ op, prefix }, row) => {
+  return (loads[0]?.operations ?? []).map(({ op, prefix, isList }, row) => {
     const parts = loads.map(({ operations }) => operations[row]!);
     return {
       op,
       ...(prefix !== undefined && { prefix }),
+      ...(isList && { isList }),
       completed: sum(parts, (part) => part.completed),
       errors: sum(parts, (part) => part.errors),
       ...conflictsOf(parts),

@@ -5,7 +5,7 @@
 import { assert } from '../../base/assert.ts';
 import { mixSeed } from '../../base/random.ts';
 import { concatBytes, utf8 } from '../../base/bytes.ts';
-import type { MixEntry, OperationKind } from '../workload/mix-schema.ts';
+import { type MixEntry, operationName, type OperationRow, rowOf } from '../workload/mix-schema.ts';
 import {
   movesKeys,
   type NamedKeys,
@@ -63,10 +63,9 @@ export class Plan {
     this.#turns = phase.mix.some(takesTurns) ? new Turns(phase.mix) : null;
     this.mix = new OperationMix(phase.mix);
     this.data = phase.mix.map((entry) => data.get(entry.prefix)!);
-    this.rows = rowsOf(phase.mix);
-    this.rowOf = phase.mix.map(({ op, prefix }) =>
-      this.rows.findIndex((row) => row.op === op && row.prefix === prefix),
-    );
+    const rows = new Map(phase.mix.map(rowOf).map((row) => [operationName(row), row]));
+    this.rows = [...rows.values()];
+    this.rowOf = phase.mix.map((entry) => [...rows.keys()].indexOf(operationName(rowOf(entry))));
     this.#operationSeed = mixSeed(seeds.seed, Stream.operation);
   }
 
@@ -90,21 +89,6 @@ export class Plan {
  */
 function hasOperation({ phases }: Workload, { name }: NamedKeys, is: (entry: MixEntry) => boolean): boolean {
   return phases.some(({ mix }) => mix.some((entry) => entry.prefix === name && is(entry)));
-}
-
-/** The requests of one operation on one of the prefixes. */
-export interface OperationRow {
-  readonly op: OperationKind;
-  /** Undefined for the keys of the workload itself. */
-  readonly prefix?: string | undefined;
-}
-
-/** In the order of the mix. */
-function rowsOf(mix: readonly MixEntry[]): readonly OperationRow[] {
-  const rows = new Map(
-    mix.map(({ op, prefix }) => [`${op} ${prefix}`, prefix === undefined ? { op } : { op, prefix }]),
-  );
-  return [...rows.values()];
 }
 
 /** The seed for the schedule of a phase, which the pacer needs too. */

@@ -5,7 +5,8 @@
 import { InTxn } from './operations/in-txn.ts';
 import { operationOf } from './operations/operations.ts';
 import type { Outcome, Requests } from './operations/operation.ts';
-import type { OperationRow, Plan } from './plan.ts';
+import type { OperationRow } from '../workload/mix-schema.ts';
+import type { Plan } from './plan.ts';
 
 export class RequestEncoder {
   /** The last encoded request: its method, its row in the results, and how many bytes it may add to a database. */

@@ -197,6 +197,8 @@ const operationResult = z.object({
   op: z.enum(operationKinds),
   /** The named prefix whose keys the operation uses; undefined for the workload's top-level keys. */
   prefix: text.optional(),
+  /** Set for ranges that return a whole prefix. Results of 1.0.0 count them with the other ranges. */
+  isList: z.literal(true).optional(),
   completed: number,
   errors: number,
   /** The number of retries because another client had changed the key. Undefined if there were none. */
@@ -326,6 +328,8 @@ const serverSample = z.object({
   atMs: number,
   walFsyncP99Ms: numberOrNull,
   backendCommitP99Ms: numberOrNull,
+  /** The WAL fsyncs since the previous sample, in the buckets that have any. The last bucket ends where it begins. */
+  walFsyncs: z.array(z.object(each(number, 'fromMs', 'toMs', 'count'))).optional(),
   /** The mean round trip to all peers since the last sample. etcd measures it every 30 s. */
   peerRoundTripMs: numberOrNull,
   /** The latency of the fastest of up to ten small probe requests, sent on a dedicated connection. Null without a network. */

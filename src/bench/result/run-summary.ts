@@ -7,6 +7,7 @@
 import { sum } from '../../base/sum.ts';
 import { type CurvePoint, type LatencySummary, mergeHistograms, percentileCurve } from '../measure/histogram.ts';
 import { known, largestKnown, meanRate, medianKnown, totalKnown } from '../measure/statistics.ts';
+import { operationName } from '../workload/mix-schema.ts';
 import { failedByEvent, hungByEvent } from './failed-by-event.ts';
 import { type Maintenance, notableMaintenance } from './maintenance.ts';
 import type { EncodedHistogram, OperationResult, PhaseResult, RoundResult, RunResult, ServerSeries } from './result.ts';
@@ -39,7 +40,6 @@ export interface TargetSummary {
   readonly achievedPerSec: number | null;
   /** The figures of each measured phase, if there are several: those of the whole may describe none. Else empty. */
   readonly phases: readonly PhaseSummary[];
-  /** The figures of each operation, if there are several. Else empty. */
   readonly operations: readonly OperationSummary[];
   /** The achieved rate without the time in which the generator was stopped, when a closed loop sends nothing. */
   readonly runningPerSec: number | null;
@@ -235,7 +235,6 @@ function summarizeOperations(byRound: readonly (readonly PhaseResult[])[]): read
     phases.flatMap(({ operations }) => operations.filter((operation) => operationName(operation) === name));
   const phases = byRound.flat();
   const names = new Set(phases.flatMap(({ operations }) => operations.map(operationName)));
-  if (names.size < 2) return [];
   return [...names].map((name) => {
     const parts = operationsOf(phases, name);
     const rates = byRound.map((round) =>
@@ -253,10 +252,6 @@ function summarizeOperations(byRound: readonly (readonly PhaseResult[])[]): read
       latency: mergeHistograms(parts.map(({ latency }) => latency)),
     };
   });
-}
-
-function operationName({ op, prefix }: OperationResult): string {
-  return prefix === undefined ? op : `${op} ${prefix}`;
 }
 
 /** The round whose rate is closest to that of all. */

@@ -4,6 +4,7 @@
  * median and a maximum.
  */
 import { maxOf } from '../../base/extremes.ts';
+import { groupBy } from '../../base/group-by.ts';
 import { sum } from '../../base/sum.ts';
 import { largestKnown, medianKnown, known, totalKnown } from '../measure/statistics.ts';
 import type { RoundResult, ServerResult, ServerSample, ServerSeries } from './result.ts';
@@ -21,6 +22,10 @@ export interface ServerSummary {
   /** The p99 between two scrapes, on the worst endpoint. */
   readonly walFsyncP99Ms: SeriesSummary | null;
   readonly backendCommitP99Ms: SeriesSummary | null;
+  /** The p99 of all WAL fsyncs of the worst member. Null for results of 1.0.0. */
+  readonly allFsyncsP99Ms: number | null;
+  /** The largest database of any member, including its free pages. */
+  readonly databaseBytes: number | null;
   /** Null if one round is unknown and the others had no changes. */
   readonly leaderChanges: number | null;
   /** In one of these scrapes a member had no leader. */
@@ -114,11 +119,32 @@ export function summarizeServer(rounds: readonly RoundResult[]): ServerSummary {
     rssBytes: largestKnown(servers.map((server) => server.rssBytes)),
     walFsyncP99Ms: worstSeries(windows, 'walFsyncP99Ms'),
     backendCommitP99Ms: worstSeries(windows, 'backendCommitP99Ms'),
+    allFsyncsP99Ms: largestKnown(byMember(rounds).map(fsyncP99Ms)),
+    databaseBytes: largestKnown(windows.flat().map((sample) => sample.dbSizeBytes)),
     leaderChanges: increase(rounds, 'leaderChangesTotal'),
     lostLeader: windows.some((window) => window.some((sample) => sample.hasLeader === false)),
     unavailable:
       servers.flatMap((server) => server.series).find((series) => series.unavailable !== null)?.unavailable ?? null,
   };
+}
+
+/** The measured samples of each member, over all rounds. */
+function byMember(rounds: readonly RoundResult[]): readonly (readonly ServerSample[])[] {
+  return (rounds[0]?.server.series ?? []).map((_, i) =>
+    rounds.flatMap((round) => whileMeasured(round.server.series[i]?.samples ?? [], round)),
+  );
+}
+
+/** Interpolated within its bucket, as Prometheus does. */
+function fsyncP99Ms(samples: readonly ServerSample[]): number | null {
+  const all = samples.flatMap(({ walFsyncs = [] }) => walFsyncs).sort((a, b) => a.fromMs - b.fromMs);
+  let rank = 0.99 * sum(all, ({ count }) => count);
+  for (const [fromMs, same] of groupBy(all, (bucket) => bucket.fromMs)) {
+    const count = sum(same, (bucket) => bucket.count);
+    if (rank <= count) return fromMs + ((same[0]!.toMs - fromMs) * rank) / count;
+    rank -= count;
+  }
+  return null;
 }
 
 /** The value from /proc if there is one. */

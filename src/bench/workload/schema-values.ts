@@ -8,7 +8,7 @@ z.config({ jitless: true });
 
 const durationMsMax = 7 * 24 * 3_600_000;
 const durationPattern = /^(\d+(\.\d*)?(ns|us|µs|ms|s|m|h))+$/;
-const sizePattern = /^\d+(\.\d+)?\s*(B|KiB|MiB)$/;
+const sizePattern = /^\d+(\.\d+)?\s*(B|KiB|MiB|GiB)$/;
 const sizePerSecondPattern = /^\d+(\.\d+)?\s*(B|KiB|MiB)\/s$/;
 
 type Wrong = z.core.$ZodRawIssue;
@@ -127,7 +127,7 @@ export function durationFrom(minMs: number, least: string): Measure {
 const toMs = (text: string): number => parseDurationMs(text) ?? NaN;
 
 /** In bytes. */
-function size(minBytes: number, maxBytes: number): z.ZodUnion<[z.ZodInt, Measure]> {
+export function size(minBytes: number, maxBytes: number): z.ZodUnion<[z.ZodInt, Measure]> {
   const wrong = mustBe(`a size from ${minBytes} to ${maxBytes} bytes, such as 256, 256B or 1KiB`);
   const inRange = (text: string): boolean => toBytes(text) >= minBytes && toBytes(text) <= maxBytes;
   const text = z
@@ -199,7 +199,7 @@ export interface SizePoint {
 
 /** The bytes of `256B`, `1KiB` or `1.5MiB`; NaN if it is not a whole number of bytes. */
 function toBytes(text: string): number {
-  const unit = text.includes('MiB') ? 1024 * 1024 : text.includes('KiB') ? 1024 : 1;
+  const unit = 1024 ** (1 + ['KiB', 'MiB', 'GiB'].findIndex((name) => text.includes(name)));
   const bytes = Number.parseFloat(text) * unit;
   return Number.isInteger(bytes) ? bytes : NaN;
 }

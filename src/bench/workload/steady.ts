@@ -23,7 +23,7 @@ export function steadyLoad(experiment: Experiment, durationMs: number): Experime
         ]
       : []),
     ...(Object.keys(ofSpeed).length > 0
-      ? ['the rate and latency thresholds, because each target is idle half of the time']
+      ? ['all thresholds except maxErrors, because each target is idle half of the time']
       : []),
   ];
   return {

@@ -2,7 +2,7 @@
 import { formatDurationMs } from '../../base/duration.ts';
 import { formatBytes } from '../../base/figures.ts';
 import { checkWatchers } from './watchers-schema.ts';
-import type { EntryFile } from './mix-schema.ts';
+import { type EntryFile, operationName, rowOf, selects } from './mix-schema.ts';
 import type { EventFile, PhaseFile, WorkloadFile } from './workload-schema.ts';
 import { keyDigits, leastBytes, movesKeys, type SizeSpec, zipfianCountMax } from './workload.ts';
 
@@ -29,6 +29,7 @@ export function brokenRules(file: WorkloadFile): Problem[] {
   }
   file.phases.forEach((phase, i) => checkPhase(file, phase, ['phases', i], report));
   checkMeasured(file, report);
+  checkOperationLimits(file, report);
   checkEvents(file, report);
   checkNetwork(file, report);
   checkGoal(file, report);
@@ -168,6 +169,19 @@ function checkMeasured({ phases, thresholds }: WorkloadFile, report: Report): vo
       ['thresholds', 'minRate'],
       'must be requests per second, not a percentage, because a phase with "model: closed" has no fixed rate',
     );
+  }
+}
+
+function checkOperationLimits({ phases, thresholds: { operations } }: WorkloadFile, report: Report): void {
+  if (operations === undefined) return;
+  const entries = phases.flatMap(({ warmUp, mix }) => (warmUp ? [] : mix));
+  const names = [...new Set(entries.map((entry) => operationName(rowOf(entry))))];
+  if (Object.keys(operations).length === 0) report(['thresholds', 'operations'], 'must name an operation');
+  for (const [selector, limits] of Object.entries(operations)) {
+    const path = ['thresholds', 'operations', selector];
+    if (!names.some((name) => selects(selector, name)))
+      report(path, `is not a measured operation: this workload has ${names.join(', ')}`);
+    if (Object.keys(limits).length === 0) report(path, 'needs a limit, such as maxP99');
   }
 }
 

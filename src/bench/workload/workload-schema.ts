@@ -18,6 +18,7 @@ import {
   named,
   onlyIfOn,
   orNull,
+  size,
   sizes,
   whole,
 } from './schema-values.ts';
@@ -171,6 +172,15 @@ interface MinRate {
   readonly minRateFraction?: number;
 }
 
+const latencyLimits = {
+  maxLatency: called('maxLatencyMs', latency.describe('Maximum latency of any request.')),
+  maxStddev: called('maxStddevMs', latency.describe('Maximum standard deviation of the request latency.')),
+  maxP50: called('maxP50Ms', latency.describe('Maximum median request latency.')),
+  maxP90: called('maxP90Ms', latency.describe('Maximum p90 request latency.')),
+  maxP99: called('maxP99Ms', latency.describe('Maximum p99 request latency.')),
+  maxP999: called('maxP999Ms', latency.describe('Maximum p99.9 request latency.')),
+};
+
 const thresholds = fields({
   minRate: z
     .union(
@@ -188,12 +198,7 @@ const thresholds = fields({
       'Throughput must exceed this number of requests per second, or this percentage of the requested rate. ' +
         'To require that all requests succeed, set maxErrors to 0.',
     ),
-  maxLatency: called('maxLatencyMs', latency.describe('Maximum latency of any request.')),
-  maxStddev: called('maxStddevMs', latency.describe('Maximum standard deviation of the request latency.')),
-  maxP50: called('maxP50Ms', latency.describe('Maximum median request latency.')),
-  maxP90: called('maxP90Ms', latency.describe('Maximum p90 request latency.')),
-  maxP99: called('maxP99Ms', latency.describe('Maximum p99 request latency.')),
-  maxP999: called('maxP999Ms', latency.describe('Maximum p99.9 request latency.')),
+  ...latencyLimits,
   maxEventP99: called(
     'maxEventP99Ms',
     latency.describe('Maximum p99 watch latency, from the scheduled time of a put until a watcher receives the event.'),
@@ -202,6 +207,18 @@ const thresholds = fields({
     'maxErrorFraction',
     share.optional().describe('Maximum fraction of requests that may fail. Defaults to 1%.'),
   ),
+  maxFsyncP99: called('maxFsyncP99Ms', latency.describe('Maximum p99 WAL fsync latency of any member.')),
+  maxLeaderChanges: whole(0, 1_000_000).optional().describe('Maximum number of leader changes, over all rounds.'),
+  maxDatabaseSize: called(
+    'maxDatabaseBytes',
+    size(1, 2 ** 50)
+      .optional()
+      .describe('Maximum database size of any member, including free pages.'),
+  ),
+  operations: z
+    .record(z.string(), fields(latencyLimits), mustBe('a mapping, such as {list: {maxP99: 1s}}'))
+    .optional()
+    .describe('Latency thresholds for single operations, by their names in the report.'),
 }).transform(({ minRate, ...rest }) => ({ ...rest, ...minRate }));
 
 const rounds = whole(1, 1_000);

@@ -11,7 +11,7 @@ import { meanRate } from '../../bench/measure/statistics.ts';
 import type { EncodedHistogram, PhaseResult, TimeBucket, Timeline } from '../../bench/result/result.ts';
 import { measuredPhases } from '../../bench/result/run-summary.ts';
 import { phasesOf, secondMs, type Span } from '../run/span.ts';
-import { type Broken, shareAboveLimit } from '../run/thresholds.ts';
+import { type Broken, isOfServer, requestsOf, shareAboveLimit } from '../run/thresholds.ts';
 import { behindMs, type Hindrance, lostMs, mostBetween } from './hindrances.ts';
 import { countAbove, countOf, isTimeout, type Load, type Trouble, troubleOf } from './trouble.ts';
 
@@ -24,12 +24,12 @@ const reachFactor = 3;
 export function isExcused(broken: Broken, load: Load, hindrances: readonly Hindrance[]): boolean {
   const { id, limit } = broken;
   if (broken.holdsWithoutSlip === true) return true;
-  if (hindrances.length === 0) return false;
+  if (hindrances.length === 0 || isOfServer(broken)) return false;
   if (id === 'rate') return unhinderedPerSec(load, hindrances) > limit;
   if (id === 'error-rate')
     return unhinderedErrors(load, hindrances) <= limit * (load.summary.completed + load.summary.errors);
   const areEvents = id.startsWith('event-');
-  const latency = areEvents ? load.summary.watch?.latency : load.summary.latency;
+  const latency = areEvents ? load.summary.watch?.latency : requestsOf(id, load.summary);
   if (latency === undefined) return false;
   const phases = hinderedPhases(load, hindrances, (phase) => (areEvents ? phase.events?.timeline : phase.timeline));
   if (id === 'latency-stddev') return unhinderedStddevMs(latency, phases) <= limit;

@@ -4,7 +4,7 @@ import type { PhaseResult, RoundResult, TimeBucket, Timeline } from '../../bench
 import { errorsByBucket, isUnsent, unsentMessage } from '../../bench/result/unsent.ts';
 import type { RunEvidence } from '../run/run-check.ts';
 import { overlaps, type Phase, phasesOf, secondMs, slotOf, type Span } from '../run/span.ts';
-import type { Breach } from '../run/thresholds.ts';
+import { type Breach, requestsOf } from '../run/thresholds.ts';
 
 /** Requests of one kind that waited at the same time. */
 export interface Trouble extends Span {
@@ -31,7 +31,9 @@ export function troubleOf({ rounds, summary, workload }: Load, breaches: readonl
   const lateMs = breaches
     .filter(({ id }) => id.startsWith('latency-'))
     // Requests far from the mean make a standard deviation large.
-    .map(({ id, limit }) => (id === 'latency-stddev' ? (summary.latency.summary.mean ?? 0) + limit : limit));
+    .map(({ id, limit }) =>
+      id.startsWith('latency-stddev') ? (requestsOf(id, summary).summary.mean ?? 0) + limit : limit,
+    );
   const rate = breaches.find(({ id }) => id === 'rate')?.limit ?? 0;
   const missing = rate === 0 ? [] : phases.flatMap((phase) => missingRequests(phase, rate));
   // Failed requests are also missing, and have more information.

@@ -9,7 +9,7 @@ import { crowdingBehind, generatorStops, type Hindrance, hindranceCause, neighbo
 import { lateWords, ranLate } from '../run/generator-checks.ts';
 import { areShortages, spoiltByOthers } from '../run/other-programs.ts';
 import type { RunEvidence } from '../run/run-check.ts';
-import { type Broken, errorFractionMax } from '../run/thresholds.ts';
+import { type Broken, errorFractionMax, isOfServer } from '../run/thresholds.ts';
 import type { RunCause } from '../verdict.ts';
 
 export interface Blame extends Diagnosis {
@@ -23,6 +23,16 @@ export interface Blame extends Diagnosis {
 
 /** `failed` is not empty. */
 export function blameFor(failed: readonly Broken[], evidence: RunEvidence): Blame {
+  const [ofServer, ofRequests] = [failed.filter(isOfServer), failed.filter((each) => !isOfServer(each))];
+  if (ofServer.length === 0) return blameForRequests(failed, evidence);
+  const blame = ofRequests.length > 0 ? blameForRequests(ofRequests, evidence) : null;
+  if (blame?.verdict === 'FAIL') return { ...blame, blamed: [...blame.blamed, ...ofServer] };
+  const condition = ofServer.some(({ id }) => id === 'server-database-size') ? null : spoiltByOthers(evidence, []);
+  if (condition === null) return { verdict: 'FAIL', blamed: ofServer, causes: [], why: [] };
+  return blame ?? { verdict: 'INCONCLUSIVE', blamed: [], causes: [], why: [text.during({ condition })] };
+}
+
+function blameForRequests(failed: readonly Broken[], evidence: RunEvidence): Blame {
   if (failed.every(({ holdsWithoutSlip }) => holdsWithoutSlip === true)) {
     if (failed.every(({ id }) => id.startsWith('event-')))
       return { ...blameGenerator(evidence), before: text.blame.eventsReadLate };

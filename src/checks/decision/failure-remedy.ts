@@ -3,6 +3,7 @@ import { runRules } from '../../troubles/rules.gen.ts';
 import { text as verdictText } from '../../troubles/text/verdict.gen.ts';
 import { describeWrongData, failedEvent } from '../run/drill-checks.ts';
 import { lacksParts } from '../run/parts-check.ts';
+import { isOfServer } from '../run/thresholds.ts';
 import { outstandingWords } from '../run/watch-checks.ts';
 import type { TargetVerdict } from '../verdict.ts';
 import { brokenOffBy, type TargetEvidence, tokenExpired } from './decision.ts';
@@ -25,7 +26,9 @@ export function failureRemedy({ verdict, findings }: TargetVerdict, evidence: Ta
   const isContended = findings.some(({ id, status }) => id === 'other-programs' && status === 'warn');
   if (verdict === 'INCONCLUSIVE') return missingEvidence(evidence, isContended);
   if (isContended) return runRules['other-programs'].remedy;
-  return verdict === 'INVALID' ? text.generatorLate : unknownCause(evidence);
+  if (verdict === 'INVALID') return text.generatorLate;
+  const missed = evidence.thresholds.find(({ finding, holds }) => holds === false && isOfServer(finding));
+  return missed?.finding.remedy ?? unknownCause(evidence);
 }
 
 function missingEvidence(evidence: TargetEvidence, isContended: boolean): string {
@@ -35,6 +38,7 @@ function missingEvidence(evidence: TargetEvidence, isContended: boolean): string
   if (rounds.some(({ upgrade }) => upgrade?.data === 'one-copy')) return text.allCopies;
   if (rounds.some(({ earlyEnd }) => earlyEnd?.reason === 'bound-used-up')) return text.writeLimit;
   if (summary.rounds < summary.roundsAsked) return text.missingRounds;
+  if (thresholds.some(({ finding, holds }) => holds === null && isOfServer(finding))) return text.needsMetrics;
   const isExcused = thresholds.some(({ holds }) => holds === false) || outstandingWords(rounds) !== null;
   return isExcused || (isContended && result.search !== undefined) ? text.idleHost : text.longer;
 }

@@ -91,11 +91,14 @@ export function requirementsOf(evidence: RunEvidence): Requirements | null {
 
 /** Few clients or a tight latency limit need faster fsyncs than etcd itself does. */
 function neededFsyncMs({ workload, summary }: RunEvidence): number {
-  const limitsMs = Object.entries(workload.thresholds).flatMap(([name, ms]) =>
-    name.endsWith('Ms') && typeof ms === 'number' ? ms : [],
-  );
+  const { maxFsyncP99Ms = Infinity, operations = {}, ...overall } = workload.thresholds;
+  const limitsMs = [overall, ...Object.values(operations)]
+    .flatMap((limits) => Object.entries(limits))
+    .flatMap(([name, ms]) => (name.endsWith('Ms') && typeof ms === 'number' ? ms : []));
   const forClientsMs = (1e3 * workload.clients) / (summary.offeredPerSec ?? 0) / syncsPerWrite;
-  return Number(Math.min(fsyncMsMax, forClientsMs, Math.min(...limitsMs) / fsyncsPerLatencyLimit).toPrecision(2));
+  return Number(
+    Math.min(fsyncMsMax, maxFsyncP99Ms, forClientsMs, Math.min(...limitsMs) / fsyncsPerLatencyLimit).toPrecision(2),
+  );
 }
 
 /**

@@ -3,15 +3,16 @@
  * also judged without the schedule slip of the load generator.
  */
 import { formatDurationMs } from '../../base/duration.ts';
-import { apartFrom, capital, formatNumber, formatPerSecond, formatShare } from '../../base/figures.ts';
+import { apartFrom, capital, formatBytes, formatNumber, formatPerSecond, formatShare } from '../../base/figures.ts';
 import { lowestEquivalentMs, mergeHistograms } from '../../bench/measure/histogram.ts';
 import type { EncodedHistogram } from '../../bench/result/result.ts';
 import type { TargetSummary } from '../../bench/result/run-summary.ts';
+import { selects } from '../../bench/workload/mix-schema.ts';
 import type { Thresholds } from '../../bench/workload/workload.ts';
 import type { Rule } from '../../troubles/rule.ts';
 import { text } from '../../troubles/text/run.gen.ts';
 import { findingOf } from '../check.ts';
-import type { ThresholdFinding } from '../verdict.ts';
+import type { Figure, ThresholdFinding } from '../verdict.ts';
 import { failedWords } from './request-checks.ts';
 
 /** With fewer than `samplesMin` samples, a percentile is only the largest value. */
@@ -27,6 +28,32 @@ const latencyRules = [
 
 type LatencyRule = (typeof latencyRules)[number];
 
+const serverRules = [
+  { key: 'maxFsyncP99Ms', id: 'server-fsync-p99', field: 'allFsyncsP99Ms', unit: 'ms' },
+  { key: 'maxLeaderChanges', id: 'server-leader-changes', field: 'leaderChanges', unit: 'count' },
+  { key: 'maxDatabaseBytes', id: 'server-database-size', field: 'databaseBytes', unit: 'bytes' },
+] as const;
+
+export const figureFormats: Readonly<Record<Figure['unit'], (value: number) => string>> = {
+  ms: formatDurationMs,
+  perSec: formatPerSecond,
+  fraction: formatShare,
+  count: formatNumber,
+  bytes: formatBytes,
+};
+
+/** Whether the threshold is about the server's own metrics, which no request or load generator explains. */
+export function isOfServer({ id }: Pick<Breach, 'id'>): boolean {
+  return id.startsWith('server-');
+}
+
+/** The requests that a latency threshold is about. The id of one for an operation is `latency-p99:list:pods`. */
+export function requestsOf(id: string, { latency, operations }: TargetSummary): EncodedHistogram {
+  const selector = id.split(':').slice(1).join(' ');
+  if (selector === '') return latency;
+  return mergeHistograms(operations.flatMap((each) => (selects(selector, each.name) ? each.latency : [])));
+}
+
 /** The result for one threshold. */
 export interface ThresholdOutcome {
   readonly finding: ThresholdFinding;
@@ -40,7 +67,7 @@ export interface ThresholdOutcome {
   readonly samplesMissing: number;
 }
 
-/** Judges the thresholds that the workload has, in the order rate, errors, latencies. */
+/** Judges the thresholds that the workload has, in the order rate, errors, latencies, operations, server metrics. */
 export function judgeThresholds(thresholds: Thresholds, summary: TargetSummary): readonly ThresholdOutcome[] {
   const outcomes: ThresholdOutcome[] = [];
   const requiredPerSec = requiredRate(thresholds, summary);
@@ -51,6 +78,15 @@ export function judgeThresholds(thresholds: Thresholds, summary: TargetSummary):
     if (limitMs === undefined) continue;
     if (rule.id === 'event-latency-p99') outcomes.push(judgeEvents(rule, limitMs, summary));
     else outcomes.push(judgeLatency(rule, limitMs, summary.latency, summary.fromRelease));
+  }
+  for (const [selector, limits] of Object.entries(thresholds.operations ?? {}))
+    for (const rule of latencyRules) {
+      const limitMs = rule.key === 'maxEventP99Ms' ? undefined : limits[rule.key];
+      if (limitMs !== undefined) outcomes.push(judgeOperation(rule, selector, limitMs, summary));
+    }
+  for (const rule of serverRules) {
+    const limit = thresholds[rule.key];
+    if (limit !== undefined) outcomes.push(judgeServer(rule, limit, summary));
   }
   return outcomes;
 }
@@ -78,7 +114,7 @@ export function brokenLimits(thresholds: Thresholds, summary: TargetSummary): re
 
 /** The share of the values that may be above the limit of a percentile, or of the slowest request. */
 export function shareAboveLimit(id: string): number {
-  const rule = latencyRules.find((each) => each.id === id);
+  const rule = latencyRules.find((each) => each.id === id.split(':')[0]);
   return rule?.field.startsWith('p') === true ? 1 / rule.samplesMin : 0;
 }
 
@@ -148,14 +184,57 @@ function judgeEvents(rule: LatencyRule, limitMs: number, { watch }: TargetSummar
   return judged.holds === false && prompt.count < latency.count / 10 ? { ...judged, holdsWithoutSlip: true } : judged;
 }
 
+/** The generator's delay is not recorded for each operation, so only a measured stall can excuse a miss. */
+function judgeOperation(
+  rule: LatencyRule,
+  selector: string,
+  limitMs: number,
+  summary: TargetSummary,
+): ThresholdOutcome {
+  const id = [rule.id, ...selector.split(' ')].join(':');
+  const label = text.thresholds.ofOperation({ name: text.thresholds.names[rule.id], operation: selector });
+  const requests = requestsOf(id, summary);
+  const judged = judgeLatency(rule, limitMs, requests, requests, label);
+  // The advice for a longer run counts all requests.
+  const samplesMissing = Math.ceil(
+    judged.samplesMissing * Math.max(1, summary.latency.count / Math.max(1, requests.count)),
+  );
+  return { ...judged, finding: { ...judged.finding, id, label }, samplesMissing };
+}
+
+/** A member without metrics may be the worst, so the others can only fail the threshold. */
+function judgeServer(
+  { key, id, field, unit }: (typeof serverRules)[number],
+  limit: number,
+  { server }: TargetSummary,
+): ThresholdOutcome {
+  const [{ name, ...advice }, wording, format] = [text.thresholds[id], text.thresholds.server, figureFormats[unit]];
+  const seen = server[field];
+  const measured = seen !== null && (seen > limit || server.unavailable === null) ? seen : null;
+  const evidence = measured === null ? wording.unknown : format(measured);
+  const values = { name, limit: format(limit), measured: evidence };
+  const setting = key.replace(/Ms$/, '').replace(/Bytes$/, 'Size');
+  const rule = {
+    ...advice,
+    id,
+    title: capital(wording.title(values)),
+    threshold: wording.threshold({ ...values, setting }),
+  };
+  const words = measured === null ? wording.summaryUnknown(values) : wording.summary(values);
+  const figure = { measured, limit, bound: 'max', unit } as const;
+  const judged = outcome(rule, measured === null ? null : measured <= limit, words, { evidence, figure });
+  return { ...judged, finding: { ...judged.finding, label: name }, samplesMissing: 0 };
+}
+
 /** `prompt` is the same latency without the generator's own delay. */
 function judgeLatency(
   { key, id, field, samplesMin }: LatencyRule,
   limitMs: number,
   { count, summary }: EncodedHistogram,
   prompt: EncodedHistogram,
+  name: string = text.thresholds.names[id],
 ): ThresholdOutcome {
-  const { latency, names } = text.thresholds;
+  const { latency } = text.thresholds;
   const measured = count < samplesMin ? null : summary[field];
   const within = (ms: number): boolean => (field.startsWith('p') ? lowestEquivalentMs(ms) : ms) <= limitMs;
   const holds = measured === null ? null : within(measured);
@@ -164,7 +243,7 @@ function judgeLatency(
   const format = holds === false ? apartFrom(limitMs, formatDurationMs, ' ms') : formatDurationMs;
   const unknown = count === 0 ? text.nothingMeasured : latency.tooFew({ count, needed: samplesMin });
   const evidence = measured === null ? unknown : format(measured);
-  const values = { name: names[id], limitMs, measured: evidence, field: key.replace(/Ms$/, '') };
+  const values = { name, limitMs, measured: evidence, field: key.replace(/Ms$/, '') };
   const why = id === 'event-latency-p99' ? latency.whyEvents : latency.why;
   const rule = { ...latency, id, why, title: capital(latency.title(values)), threshold: latency.threshold(values) };
   const figure = { measured, limit: limitMs, bound: 'max', unit: 'ms' } as const;

@@ -1,6 +1,6 @@
 /** The criterion of each run of a suite. The name of the step selects it. */
 import { formatDurationMs } from '../../base/duration.ts';
-import { formatPerSecond, formatShare } from '../../base/figures.ts';
+import { formatPerSecond } from '../../base/figures.ts';
 import { largestKnown, medianKnown } from '../../bench/measure/statistics.ts';
 import { hasCompacted, maintenanceOf } from '../../bench/result/maintenance.ts';
 import type { RoundResult, RunResult } from '../../bench/result/result.ts';
@@ -11,7 +11,7 @@ import { text as controlText } from '../../troubles/text/controls.gen.ts';
 import { text } from '../../troubles/text/suite.gen.ts';
 import { describeWrongData } from '../run/drill-checks.ts';
 import { leaderOf } from '../run/host-usage.ts';
-import { judgeThresholds } from '../run/thresholds.ts';
+import { figureFormats, judgeThresholds } from '../run/thresholds.ts';
 import { eventFaultWords } from '../run/watch-checks.ts';
 import { hasHeld, type RunVerdict, type TargetVerdict, type ThresholdFinding } from '../verdict.ts';
 import { decidingPart, judgeRun } from '../verdicts/run-verdict.ts';
@@ -84,8 +84,8 @@ export function stepCriterion(
   return kind === null ? otherStep(base, step, suite) : refiners[kind](base, step, suite);
 }
 
-const formats = { ms: formatDurationMs, perSec: formatPerSecond, fraction: formatShare };
 const labels: Readonly<Record<string, string>> = { ...controlText.measures, ...text.figure };
+const labelOf = ({ id, label }: ThresholdFinding): string => label ?? labels[id]!;
 
 /** A missed threshold comes first, and a latency before the others. */
 function keyThreshold({ target }: JudgedStep): ThresholdFinding | undefined {
@@ -100,9 +100,9 @@ function keyFigure(step: JudgedStep): Pick<Criterion, 'values' | 'measured' | 'l
     return { values: [formatPerSecond(achievedPerSec ?? 0)], measured: [achievedPerSec], limit: text.step.noLimit };
   const { measured, limit, unit } = threshold.figure;
   return {
-    values: [`${labels[threshold.id]} ${formats[unit](measured!)}`],
+    values: [`${labelOf(threshold)} ${figureFormats[unit](measured!)}`],
     measured: [measured],
-    limit: formats[unit](limit),
+    limit: figureFormats[unit](limit),
   };
 }
 
@@ -129,8 +129,8 @@ function leaders(base: Criterion, step: JudgedStep, { placement }: SuiteResult):
   const measured = placement.hosts.map((_, i) =>
     medianKnown(rounds.filter((round) => leaderOf(round) === i).map(valueIn)),
   );
-  const values = measured.map((value) => (value === null ? '–' : formats[threshold.figure.unit](value)));
-  const perLeader = { ...criterion, name: text.leaders.name({ figure: labels[threshold.id]! }), values, measured };
+  const values = measured.map((value) => (value === null ? '–' : figureFormats[threshold.figure.unit](value)));
+  const perLeader = { ...criterion, name: text.leaders.name({ figure: labelOf(threshold) }), values, measured };
   // The verdict of a run merges its rounds, which can hide one slow leader.
   const hosts = placement.hosts
     .filter((_, i) => threshold.figure.bound === 'max' && (measured[i] ?? 0) > threshold.figure.limit)

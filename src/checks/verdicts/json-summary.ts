@@ -105,7 +105,7 @@ function jsonTarget(summary: TargetSummary, verdict: string) {
     ...(phases.length > 0 && {
       phases: phases.map((phase) => ({ ...partOf(phase), offeredPerSec: rounded(phase.offeredPerSec, 1) })),
     }),
-    ...(operations.length > 0 && {
+    ...(operations.length > 1 && {
       operations: operations.map((operation) => ({ ...partOf(operation), conflicts: operation.conflicts })),
     }),
     generator: {

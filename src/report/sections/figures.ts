@@ -22,7 +22,7 @@ export function figuresSection({ result, summaries, curves, verdict }: ReportInp
 export function breakdownSection({ summaries }: ReportInput): Markup | null {
   const tables = [
     partsTable(summaries, 'phase', ({ phases }) => phases),
-    partsTable(summaries, 'operation', ({ operations }) => operations),
+    partsTable(summaries, 'operation', ({ operations }) => (operations.length > 1 ? operations : [])),
   ];
   return tables.every((each) => each === null) ? null : part('Phases and operations', tables);
 }

@@ -159,6 +159,7 @@ describe("etcd's metrics", () => {
     expect(serverSample(5, now, before)).toEqual({
       atMs: 5,
       walFsyncP99Ms: expect.closeTo(1.99, 6) as number,
+      walFsyncs: [{ fromMs: 1, toMs: 2, count: 100 }],
       backendCommitP99Ms: null,
       peerRoundTripMs: expect.closeTo(0.5, 6) as number,
       proposalsPending: 7,

@@ -196,7 +196,11 @@ it('operations on a prefix use its keys and values, after a preload of its own',
   expect([preloaded.length, new Set(preloaded).size, inNodes.length]).toEqual([29, 29, 9]);
 
   const { encoder } = encoderOf(workload);
-  expect(encoder.rows).toEqual([{ op: 'put' }, { op: 'put', prefix: 'nodes' }, { op: 'range', prefix: 'nodes' }]);
+  expect(encoder.rows).toEqual([
+    { op: 'put' },
+    { op: 'put', prefix: 'nodes' },
+    { op: 'range', prefix: 'nodes', isList: true },
+  ]);
   for (let i = 0; i < 100; i++) {
     const request = encoder.encode(i, 0);
     if (encoder.row === 2) {

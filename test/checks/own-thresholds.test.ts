@@ -1,0 +1,72 @@
+/** Thresholds for one operation, and on the server's metrics. */
+import { expect, it } from 'vitest';
+import type { ServerSample } from '../../src/bench/result/result.ts';
+import { parseWorkload } from '../../src/bench/workload/workload-file.ts';
+import { judgeRun } from '../../src/checks/verdicts/run-verdict.ts';
+import { histogram, run } from './run-cases.ts';
+
+const parse = (thresholds: string) =>
+  parseWorkload(
+    `clients: 10
+keys: { size: 32B }
+values: { size: 32B }
+prefixes: { pods: { keys: { size: 32B, count: 10 }, values: { size: 32B }, preload: 10 } }
+phases: [{ name: load, duration: 1m, mix: [{ op: range, prefix: pods, rate: 99 }, { op: range, prefix: pods, span: prefix, rate: 1 }] }]
+thresholds: ${thresholds}`,
+    'load.yaml',
+  ).thresholds;
+
+function judge(thresholds: string, changeSample = (_: number): Partial<ServerSample> => ({})) {
+  const row = (count: number, ms: number) => {
+    const latency = histogram(count, ms);
+    return { op: 'range', prefix: 'pods', completed: count, errors: 0, latency, service: latency } as const;
+  };
+  const result = run({
+    thresholds: parse(thresholds),
+    phase: { operations: [row(5_980, 2), { ...row(20, 900), isList: true }] },
+  });
+  const rounds = result.rounds.map((round) => {
+    const series = round.server.series.map((each) => ({
+      ...each,
+      samples: each.samples.map((sample, i) => ({ ...sample, ...changeSample(i) })),
+    }));
+    return { ...round, server: { ...round.server, series } };
+  });
+  const { verdict, targets } = judgeRun({ ...result, rounds });
+  return [verdict, ...targets[0]!.thresholds.map(({ id, status }) => `${id} ${status}`)];
+}
+
+it.each([
+  ['{ maxP99: 50ms, operations: { list: { maxP90: 500ms } } }', ['FAIL', 'latency-p99 pass', 'latency-p90:list fail']],
+  ['{ operations: { list pods: { maxLatency: 1s } } }', ['PASS', 'latency-max:list:pods pass']],
+  ['{ operations: { range: { maxLatency: 5ms } } }', ['PASS', 'latency-max:range pass']],
+  ['{ operations: { list: { maxP99: 1s } } }', ['INCONCLUSIVE', 'latency-p99:list skip']],
+])('judges %s', (thresholds, expected) => expect(judge(thresholds)).toEqual(expected));
+
+it.each([
+  ['{ operations: { put: { maxP99: 1s } } }', 'range pods, list pods'],
+  ['{ operations: { list: {} } }', 'maxP99'],
+  ['{ operations: {} }', 'operations'],
+])('rejects %s', (thresholds, hint) => expect(() => parse(thresholds)).toThrow(hint));
+
+it('takes the fsync p99 over the whole run, in which a few bad seconds count', () => {
+  const fsyncs = (fromMs: number) => ({ walFsyncs: [{ fromMs, toMs: 2 * fromMs, count: 100 }] });
+  expect(judge('{ maxFsyncP99: 10ms }', () => fsyncs(2))).toEqual(['PASS', 'server-fsync-p99 pass']);
+  expect(judge('{ maxFsyncP99: 10ms }', (i) => fsyncs(i % 10 === 0 ? 64 : 2))).toEqual([
+    'FAIL',
+    'server-fsync-p99 fail',
+  ]);
+});
+
+it('limits leader changes and the database size', () => {
+  const limits = '{ maxLeaderChanges: 0, maxDatabaseSize: 1MiB }';
+  expect(judge(limits, () => ({ leaderChangesTotal: 1, dbSizeBytes: 2 ** 20 }))[0]).toBe('PASS');
+  expect(judge(limits, (i) => ({ leaderChangesTotal: i < 20 ? 1 : 2, dbSizeBytes: 2 ** 20 + 1 }))).toEqual([
+    'FAIL',
+    'server-leader-changes fail',
+    'server-database-size fail',
+  ]);
+});
+
+it('does not pass without the metric', () =>
+  expect(judge('{ maxFsyncP99: 10ms }')).toEqual(['INCONCLUSIVE', 'server-fsync-p99 skip']));
