@@ -49,6 +49,9 @@ disk:
     unclear: 'Not sure yet whether a WAL on disk {disk} is worthwhile: {result}'
     small: 'A WAL on disk {disk} makes little difference: {result}'
     fails: 'With the WAL on disk {disk}, the workload misses its thresholds: {result}'
+  single: 'Put the data and the WAL on disk {disk}, which gives {result}'
+  noGain: 'two disks are not measurably better: {apart} gives {result}'
+  limit: '{variant} ran at the I/O limit of its cgroup ([{iops} IOPS][{bytes}/s], in {file}), so a higher limit may be enough'
   neighbour:
     higher: 'Another writer on the disk did not slow etcd down: {result}'
     lower: 'Give etcd a dedicated disk: sharing it with another writer gives {result}'

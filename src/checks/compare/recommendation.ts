@@ -64,7 +64,7 @@ function recommendBySpeed(result: Measured, figures: readonly VariantFigures[]):
   const { unsettled, ...recommendation } =
     recommendCheapest(figures) ??
     recommendForSlowMember(result, figures) ??
-    (onlyMembersDiffer(figures) ? recommendSize(result, figures) : recommendDisk(figures)) ??
+    (onlyMembersDiffer(figures) ? recommendSize(result, figures) : recommendDisk(result, figures)) ??
     recommendFastest(figures);
   if (unsettled.length === 0) return recommendation;
   if (figures.some(isTooShort)) return { ...recommendation, remedy: text.tooShort };
@@ -169,7 +169,7 @@ function sizeOf(each: VariantFigures): { readonly size: string; readonly toleran
  * Judges whether a separate disk for the WAL is worth it, or what another writer on the same disk costs. Null unless
  * the variants differ in one of these.
  */
-function recommendDisk(figures: readonly VariantFigures[]): Draft | null {
+function recommendDisk(result: Measured, figures: readonly VariantFigures[]): Draft | null {
   const base = figures.find(
     ({ variant }) => variant.data !== null && variant.wal === null && variant.neighbour === null,
   );
@@ -177,6 +177,20 @@ function recommendDisk(figures: readonly VariantFigures[]): Draft | null {
   const apart = figures.find(({ variant }) => variant.wal !== null);
   const judged = apart ?? figures.find(({ variant }) => variant.neighbour !== null);
   if (judged === undefined) return null;
+  const single = apart && singleDiskAsGoodAs(apart, base, figures);
+  if (single !== undefined) {
+    const values = { disk: single.variant.data!, result: compared(single, base), apart: apart!.variant };
+    return {
+      advice: text.disk.single(values),
+      details: [
+        text.disk.noGain({ ...values, result: compared(apart!, base) }),
+        ...describeIoLimit(result, base),
+        ...describeDisks(figures),
+      ],
+      unsettled: [],
+      ...tableOf(figures, base, single),
+    };
+  }
   // A small gain is not worth a disk.
   const speedup = speedupOf(judged, base, smallFactor);
   const outcome = apart !== undefined && !meetsThresholds(apart) ? 'fails' : speedup.effect;
@@ -188,11 +202,39 @@ function recommendDisk(figures: readonly VariantFigures[]): Draft | null {
     details: [
       ...(shouldMove ? [ways['move-wal']] : []), // first, because a full screen drops the last details
       ...others.map((each) => `${each.variant.name}: ${compared(each, base)}`),
+      ...describeIoLimit(result, base),
       ...describeDisks(figures),
     ],
     unsettled: outcome === 'unclear' ? [speedup] : [],
     ...tableOf(figures, base, shouldMove ? apart : outcome === 'lower' ? base : null),
   };
+}
+
+/** The variant with everything on the WAL's disk, if it beats `base`, and two disks are not measurably better. */
+function singleDiskAsGoodAs(
+  apart: VariantFigures,
+  base: VariantFigures,
+  figures: readonly VariantFigures[],
+): VariantFigures | undefined {
+  return figures.find((each) => {
+    const { data, wal, neighbour } = each.variant;
+    const isSingle = data?.name === apart.variant.wal!.name && wal === null && neighbour === null;
+    const isBetter = isSingle && meetsThresholds(each) && speedupOf(each, base, smallFactor).effect === 'higher';
+    return isBetter && speedupOf(apart, each, smallFactor).effect !== 'higher';
+  });
+}
+
+/** A limit counts as reached at this share of it. */
+const reachedShare = 0.9;
+
+/** A cgroup limit makes a good disk look slow. */
+function describeIoLimit({ rounds }: Measured, { variant }: VariantFigures): readonly string[] {
+  const members = rounds.flatMap(({ target, server }) => (target === variant.name ? server.series : []));
+  const limits = members.flatMap(({ process = [] }) => process.flatMap(({ ioLimit }) => ioLimit ?? []));
+  const reached = limits.find(({ used, max }) => used >= reachedShare * max);
+  if (reached === undefined) return [];
+  const { kind, max, file } = reached;
+  return [text.disk.limit({ variant, file, ...(kind.endsWith('iops') ? { iops: max } : { bytes: max }) })];
 }
 
 /**
