@@ -13,5 +13,6 @@ export function controlTables({ controls = [] }: RunVerdict): readonly Table[] {
     ...[p99Ms, maxMs].map(duration),
     passes ? 'met' : 'missed',
   ]);
-  return rows.length === 0 ? [] : [resultTable(title, [run, offered, served, 'p99', slowest, result], rows)];
+  const table = resultTable(title, [run, offered, served, 'p99', slowest, result], rows);
+  return rows.length === 0 ? [] : [{ ...table, minor: [offered] }];
 }

@@ -89,7 +89,7 @@ export const pageScriptSource = `'sha256-${createHash('sha256').update(pageScrip
  * Not inside the template of the page, because prettier would indent it, and the page's policy has the hash of these
  * bytes.
  */
-const script = trusted(`<script>${pageScript}</script>`);
+export const script = trusted(`<script>${pageScript}</script>`);
 
 /** A complete document, UTF-8. */
 export function renderHtml(input: ReportInput): string {
@@ -110,8 +110,9 @@ export function renderHtml(input: ReportInput): string {
         ${[...tables, ...controlTables(answer)].map((each) => answerTable(each, 'tight wraps'))} ${hostsSection(input)}
         ${answer.requirements !== undefined && requirementsSection(answer.requirements)}
         ${hasAdvice && nextSteps(input)} ${open} ${!hasAdvice && nextSteps(input)} ${hasLoad && contextLine(input)}
-        ${collapsed} ${result.pairs === undefined && findingsSection(input)} ${environmentSection(input)}
-        ${workloadSection(input)} ${commandSection(input)}
+        <div class="on-request">${collapsed}</div>
+        ${result.pairs === undefined && findingsSection(input)} ${environmentSection(input)} ${workloadSection(input)}
+        ${commandSection(input)}
       </main>
       ${colophon(input)} ${script}
     </body>

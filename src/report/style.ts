@@ -178,7 +178,8 @@ h2,h3,header{break-after:avoid}
 output,summary:not(.part>summary){display:none}
 .part>summary{list-style:none;padding:0}
 details::details-content{content-visibility:visible;block-size:auto}
-.own,.raw{display:none}
+.own,.raw,.on-request>.part:not([open]){display:none}
+.scroll{overflow:visible}.wraps td,.wraps td .below{white-space:normal}.wraps td .below{overflow-wrap:anywhere}
 footer{margin-top:30px}
 }`;
 

@@ -18,6 +18,7 @@ import type { Workload } from '../bench/workload/workload.ts';
 import type { Point } from './charts/line.ts';
 import type { TimeSpan } from './charts/time-chart.ts';
 import type { TimeMark } from './charts/time-marks.ts';
+import { spikeMarks } from './spike-marks.ts';
 
 /** What all charts of a timeline share. */
 export interface TimeFrame {
@@ -37,6 +38,10 @@ export function hasPreload({ preload, prefixes = {} }: Workload): boolean {
 export function timeFrame(round: RoundResult, curves: TargetCurves, isPreloaded = false): TimeFrame {
   const ends = round.phases.map((phase) => phase.offsetMs + Math.max(drawnMs(phase), phase.events?.elapsedMs ?? 0));
   const endMs = Math.max(1000, ...ends);
+  const events = eventMarks(
+    round.drill?.events ?? [],
+    curves.maintenance.filter(({ fromMs }) => fromMs < endMs),
+  );
   return {
     endSec: endMs / 1e3,
     warmUps: [
@@ -46,10 +51,7 @@ export function timeFrame(round: RoundResult, curves: TargetCurves, isPreloaded 
     stalls: (round.network?.stalls ?? [])
       .filter(({ fromMs }) => fromMs < endMs)
       .map(({ fromMs, toMs }) => [Math.max(0, fromMs) / 1e3, Math.min(toMs, endMs) / 1e3]),
-    events: eventMarks(
-      round.drill?.events ?? [],
-      curves.maintenance.filter(({ fromMs }) => fromMs < endMs),
-    ),
+    events: [...events, ...spikeMarks(whenDue(round), hasDueTimes(round), events)],
     leaderChanges: apart(curves.leaderChangesMs.filter((atMs) => atMs <= endMs)).map(leaderMark),
   };
 }
@@ -115,6 +117,21 @@ function apart(timesMs: readonly number[]): readonly number[] {
   return kept;
 }
 
+/** Whether the round has recorded when its requests were due. Otherwise the charts show when they ended. */
+export function hasDueTimes({ phases }: RoundResult): boolean {
+  return phases.every(({ dueTimeline }) => dueTimeline !== undefined);
+}
+
+/** The round for the charts of latency and failures, in which a stall then appears when it began. */
+export function whenDue(round: RoundResult): RoundResult {
+  const swap = <Timed extends Pick<PhaseResult, 'timeline' | 'dueTimeline'>>(each: Timed): Timed => ({
+    ...each,
+    timeline: each.dueTimeline ?? each.timeline,
+  });
+  const phases = round.phases.map((phase) => ({ ...swap(phase), events: phase.events && swap(phase.events) }));
+  return { ...round, phases };
+}
+
 type LatencyField = 'p50Ms' | 'p90Ms' | 'p99Ms' | 'maxMs';
 
 /** A latency of each bucket, such as its p99. */
@@ -143,7 +160,7 @@ export function peaks(round: RoundResult, points: readonly Point[]): readonly Po
   return [...steps.values()].map((step) => step.reduce((a, b) => ((b[1] ?? 0) > (a[1] ?? 0) ? b : a)));
 }
 
-/** A value of each bucket of watch events, by their arrival time. */
+/** A value of each bucket of watch events. */
 export function eventPoints(round: RoundResult, field: LatencyField): readonly Point[] {
   return round.phases.flatMap(({ offsetMs, events }) => {
     const { bucketMs = 0, buckets = [] } = events?.timeline ?? {};

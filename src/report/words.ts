@@ -136,7 +136,7 @@ function sharedDomain(hosts: readonly string[]): string {
 /** Short names for charts. Where they are not unique, it is the place in the tables: `3`. */
 export function shortLabels({ targets }: RunResult, summaries: readonly TargetSummary[]): readonly string[] {
   const names = targets.map(({ confirms }, i) =>
-    confirms === undefined ? shortened(summaries[i]!.label, targetNameMax) : 'once more',
+    confirms === undefined ? shortened(summaries[i]!.label, targetNameMax) : 'repeat',
   );
   return new Set(names).size === names.length ? names : names.map((_, i) => String(i + 1));
 }

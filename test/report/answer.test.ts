@@ -55,7 +55,7 @@ it('labels the automatic retry of a load', () => {
   const result = sampleResult('pass');
   const [target] = result.targets;
   const twice = { ...result, targets: [target!, { ...target!, name: 'etcd, once more', confirms: 'etcd' }] };
-  expect(shortLabels(twice, reportOf(twice).summaries)).toEqual(['etcd', 'once more']);
+  expect(shortLabels(twice, reportOf(twice).summaries)).toEqual(['etcd', 'repeat']);
 });
 
 it('names the run, if it has a name', () => {

@@ -4,7 +4,7 @@ import { tradeOffChart } from '../../src/report/charts/trade-off-chart.ts';
 
 const axes = { x: { title: 'puts per second', unit: 'count' }, y: { title: 'p99', unit: 'ms' } } as const;
 
-it('a name that would stand on the bar above it goes below its own', () => {
+it('puts each name at the height of its own bar, on a side that is free', () => {
   const point = { chosen: false, low: 100, high: 900, x: 500 };
   const { text } = tradeOffChart({
     ...axes,
@@ -13,7 +13,10 @@ it('a name that would stand on the bar above it goes below its own', () => {
       { ...point, name: 'lower', y: 92 },
     ],
   });
-  const heightOf = (name: string): number =>
-    Number(new RegExp(`translate\\([\\d.]+ ([\\d.]+)\\)"[^>]*>${name}<`).exec(text)![1]);
-  expect(heightOf('lower') - heightOf('upper')).toBeGreaterThan(40);
+  const placeOf = (name: string) =>
+    new RegExp(`translate\\(([\\d.]+) ([\\d.]+)\\)"[^>]*>${name}<`).exec(text)!.slice(1).map(Number);
+  const [upper, lower] = [placeOf('upper'), placeOf('lower')];
+  expect(lower[1]! - upper[1]!).toBeGreaterThan(0);
+  expect(lower[1]! - upper[1]!).toBeLessThan(13);
+  expect(upper[0]! - lower[0]!).toBeGreaterThan(500);
 });

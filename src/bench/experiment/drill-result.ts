@@ -89,12 +89,10 @@ export function longestPause(times: Float64Array, fromMs: number, toMs: number, 
   return longest;
 }
 
-/** The median latency of the requests that ended in this time. A short time counts with the seconds that it touches. */
-export function medianLatencyMs(
-  phases: readonly Pick<PhaseResult, 'offsetMs' | 'timeline'>[],
-  fromMs: number,
-  toMs: number,
-): number | null {
+type Timed = Pick<PhaseResult, 'offsetMs' | 'timeline' | 'dueTimeline'>;
+
+/** The median latency of the requests that were due in this time. A short time counts with the seconds that it touches. */
+export function medianLatencyMs(phases: readonly Timed[], fromMs: number, toMs: number): number | null {
   return (
     medianOfParts(phases, (partFromMs, partToMs) => partFromMs >= fromMs && partToMs <= toMs) ??
     medianOfParts(phases, (partFromMs, partToMs) => partToMs > fromMs && partFromMs <= toMs)
@@ -102,16 +100,13 @@ export function medianLatencyMs(
 }
 
 /**
- * The median of the medians of the timeline's buckets, each as often as it has requests: those that waited for the end of
- * a stop are in few buckets.
+ * The median of the medians of the timeline's buckets, each weighted by its requests.
  */
-function medianOfParts(
-  phases: readonly Pick<PhaseResult, 'offsetMs' | 'timeline'>[],
-  counts: (fromMs: number, toMs: number) => boolean,
-): number | null {
-  const parts = phases.flatMap(({ offsetMs, timeline: { bucketMs, buckets } }) =>
-    buckets.filter((_, i) => counts(offsetMs + i * bucketMs, offsetMs + (i + 1) * bucketMs)),
-  );
+function medianOfParts(phases: readonly Timed[], counts: (fromMs: number, toMs: number) => boolean): number | null {
+  const parts = phases.flatMap(({ offsetMs, timeline, dueTimeline }) => {
+    const { bucketMs, buckets } = dueTimeline ?? timeline;
+    return buckets.filter((_, i) => counts(offsetMs + i * bucketMs, offsetMs + (i + 1) * bucketMs));
+  });
   const known = parts
     .flatMap(({ p50Ms, completed, errors }) => (p50Ms === null ? [] : [{ p50Ms, count: completed + errors }]))
     .sort((a, b) => a.p50Ms - b.p50Ms);

@@ -6,7 +6,7 @@ import { mergeConnections, mergeFailures, mergeMembers } from './outage-records.
 import type { LanePhaseReport } from './lane-host.ts';
 import type { LaneReport } from './lane.ts';
 import { mergeHistograms } from '../measure/histogram.ts';
-import { mergeSeconds, mergeTimelines } from '../measure/timeline.ts';
+import { mergeDueTimelines, mergeSeconds, mergeTimelines } from '../measure/timeline.ts';
 import type { EncodedHistogram, GeneratorHealth, OperationResult, PhaseResult } from '../result/result.ts';
 import type { Phase } from '../workload/workload.ts';
 import type { EventData } from './watchers/event-times.ts';
@@ -58,6 +58,7 @@ export function phaseResult(phase: Phase, reports: readonly LanePhaseReport[], c
     fromRelease: mergeHistograms(loads.map((load) => load.fromRelease)),
     service: mergeHistograms(operations.map((operation) => operation.service)),
     timeline: mergeTimelines(loads.map((load) => load.timeline)),
+    ...mergeDueTimelines(loads),
     members: mergeMembers(loads.map((load) => load.members)),
     failures: mergeFailures(loads.map((load) => load.failures)),
     connections: mergeConnections(reports.map((report) => report.connections)),

@@ -37,6 +37,7 @@ export interface RecorderReport {
   readonly fromRelease: EncodedHistogram;
   readonly slip: EncodedHistogram | null;
   readonly timeline: TimelineData;
+  readonly dueTimeline?: TimelineData | undefined;
   readonly members: readonly MemberLoad[];
   readonly failures: readonly RequestFailure[];
   /** For how long in total the lane was stopped. */
@@ -57,6 +58,7 @@ export class PhaseRecorder {
   readonly failures: FailureRecorder = new FailureRecorder();
   stoodStillUs = 0;
   #seenUs = 0;
+  readonly #dueTimeline = new TimelineRecorder();
   readonly #standstills = new SecondSeries();
   readonly #slipMsMax = new SecondSeries();
   readonly #closed: boolean;
@@ -118,9 +120,11 @@ export class PhaseRecorder {
     if (code === Code.OK) {
       operation.completed++;
       this.timeline.completed(atUs, latencyUs);
+      this.#dueTimeline.completed(atUs - latencyUs, latencyUs);
     } else {
       operation.errors++;
       this.timeline.failed(atUs, counts ? latencyUs : null);
+      this.#dueTimeline.failed(atUs - latencyUs, counts ? latencyUs : null);
       if (!counts) return false;
     }
     operation.service.record(serviceUs);
@@ -141,6 +145,7 @@ export class PhaseRecorder {
     operation.errors++;
     this.#codes[Code.DeadlineExceeded]!++;
     this.timeline.failed(atUs, waited.latencyUs);
+    this.#dueTimeline.failed(atUs - waited.latencyUs, waited.latencyUs);
     operation.latency.record(waited.latencyUs);
     this.#meters?.ended(operation.kind, Code.DeadlineExceeded, waited.latencyUs, null);
     this.#fromRelease.record(waited.fromReleaseUs);
@@ -156,6 +161,7 @@ export class PhaseRecorder {
       fromRelease: this.#fromRelease.encode(),
       slip: this.#closed ? null : this.#slip.encode(),
       timeline: this.timeline.data(),
+      dueTimeline: this.#dueTimeline.data(),
       members: this.members.report(),
       failures: this.failures.report(),
       stoodStillUs: this.stoodStillUs,

@@ -11,7 +11,7 @@ export interface Timeline {
   readonly buckets: readonly TimeBucket[];
 }
 
-/** `offered` counts a request at its intended time, `completed` and the latency at its end. */
+/** `offered` counts a request at its intended time. The others count it at its end, or in a `dueTimeline` at that time too. */
 export interface TimeBucket {
   readonly offered: number;
   readonly completed: number;
@@ -134,6 +134,14 @@ export function mergeTimelines(lanes: readonly TimelineData[]): Timeline {
   const buckets: TimeBucket[] = [];
   for (let k = 0; k < used; k++) buckets.push(bucketOver(lanes, k, bucketUs));
   return { bucketMs: bucketUs / 1e3, buckets };
+}
+
+/** Lines of parts that 1.0.0 has written have no such timeline. */
+export function mergeDueTimelines(lanes: readonly { readonly dueTimeline?: TimelineData | undefined }[]): {
+  dueTimeline?: Timeline;
+} {
+  const all = lanes.flatMap(({ dueTimeline }) => dueTimeline ?? []);
+  return all.length === lanes.length ? { dueTimeline: mergeTimelines(all) } : {};
 }
 
 /** At least the width of the widest lane. Wider at low rates, because percentiles of a few replies say little. */

@@ -53,10 +53,12 @@ const timeline: z.ZodType<TimelineData> = z
   })
   .refine(isWhole, 'timeline');
 
+const timelines = { timeline, dueTimeline: timeline.optional() };
+
 const load: z.ZodType<LaneReport> = phase
   .pick({ planned: true, released: true, sent: true, completed: true, errors: true, requestBytes: true })
   .extend({
-    ...{ operations: phase.shape.operations, fromRelease: histogram, slip: scheduleSlip, timeline, seconds },
+    ...{ operations: phase.shape.operations, fromRelease: histogram, slip: scheduleSlip, ...timelines, seconds },
     ...{ members: phase.shape.members, failures: phase.shape.failures },
     ...{ plannedBytes: number, lastReplyUs: number, endUs: number, lastIntendedUs: number, stoodStillUs: number },
     scheduleUs: number.nullable(),
@@ -76,7 +78,7 @@ const phaseReports = z.object({
     .min(1)
     .max(lanesMax),
   context: z.object({ offsetMs: number, cpuUs: number, stealFraction, hostCpuFraction }),
-  events: z.object({ elapsedMs: number, prompt: histogram, delayed: histogram, timeline }).nullable(),
+  events: z.object({ elapsedMs: number, prompt: histogram, delayed: histogram, ...timelines }).nullable(),
 });
 
 export const partReport: z.ZodType<PartReport> = z

@@ -103,8 +103,10 @@ const phaseEvents = z.object({
   latency: histogram,
   /** Like `latency`, excluding events that the load generator read late for lack of CPU time. */
   prompt: histogram,
-  /** `completed` counts events. */
+  /** `completed` counts events, when they arrived. */
   timeline,
+  /** The same, at the scheduled time of their puts. Results of 1.0.0 lack it. */
+  dueTimeline: timeline.optional(),
 });
 export type PhaseEvents = Frozen<typeof phaseEvents>;
 
@@ -311,7 +313,10 @@ const phaseResult = z.object({
   fromRelease: histogram,
   /** From the send to the reply. Tools without a schedule report this value. */
   service: histogram,
+  /** Counts each request when it ended. */
   timeline,
+  /** Counts each request when it was due, and has no `offered`. Results of 1.0.0 lack it. */
+  dueTimeline: timeline.optional(),
   /** One for each endpoint, in the order of the target's endpoints. */
   members: z.array(memberLoad),
   /** The errors by message. At most 64; the last one counts all others. */

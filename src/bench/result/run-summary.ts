@@ -12,7 +12,7 @@ import { failedByEvent, hungByEvent } from './failed-by-event.ts';
 import { type Maintenance, notableMaintenance } from './maintenance.ts';
 import type { EncodedHistogram, OperationResult, PhaseResult, RoundResult, RunResult, ServerSeries } from './result.ts';
 import { targetLabels } from './target-labels.ts';
-import { countUnsent, errorsByBucket, type ErrorsByBucket } from './unsent.ts';
+import { countUnsent, type ErrorsByBucket, errorsWhenDue } from './unsent.ts';
 import { summarizeWatch, type WatchSummary } from './watch-summary.ts';
 import {
   increments,
@@ -135,7 +135,7 @@ export function curvesOf(result: RunResult, summary: TargetSummary, failed?: Rou
     leaderChangesMs: [...new Set(series.flatMap(namesLeader ? newLeaders : countedChanges))].sort((a, b) => a - b),
     members: round === undefined ? [] : summarizeMembers(round),
     maintenance: round === undefined ? [] : notableMaintenance(round, result.workload.maintenance ? 0 : undefined),
-    errors: round?.phases.map(errorsByBucket) ?? [],
+    errors: round?.phases.map(errorsWhenDue) ?? [],
     failedByEvent: round === undefined ? [] : failedByEvent(round, result.workload.requestTimeoutMs),
     hungByEvent: round === undefined ? [] : hungByEvent(round),
     latency: percentileCurve(summary.latency),

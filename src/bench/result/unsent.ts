@@ -34,6 +34,14 @@ export function errorsByBucket(phase: PhaseResult): ErrorsByBucket {
   return { unsent: takeFromEnd(due, countUnsent(phase)), failed };
 }
 
+/** The same for the buckets of `dueTimeline`, if the phase has one. */
+export function errorsWhenDue(phase: PhaseResult): ErrorsByBucket {
+  const errors = phase.dueTimeline?.buckets.map((bucket) => bucket.errors);
+  if (errors === undefined) return errorsByBucket(phase);
+  const unsent = takeFromEnd(errors, countUnsent(phase));
+  return { unsent, failed: errors.map((count, i) => count - unsent[i]!) };
+}
+
 /** How many of the last `total` items each count contains. */
 function takeFromEnd(counts: readonly number[], total: number): readonly number[] {
   let toSkip = sum(counts, Number) - total;

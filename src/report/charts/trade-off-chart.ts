@@ -9,11 +9,10 @@ import { chart, type Layout, layoutsFor, textWidth } from './svg.ts';
 const heightPx = 250;
 /** px around the plot, for the labels of the axes. */
 const margin = { top: 30, bottom: 44 } as const;
-/** Possible places of a name, in px below the top of its dot. The first free one is used. */
-const nameTops = [-18, 16, -34, 32, -50, 48] as const;
 const namePx = 13;
 /** Half the size of a dot, and of the end of a bar. */
 const dotPx = 5;
+const gapPx = 3;
 const labelOf: Readonly<Record<TradeOffAxis['unit'], (value: number) => string>> = {
   ms: latencyLabel,
   count: countLabel,
@@ -40,7 +39,7 @@ export function tradeOffChart(tradeOff: TradeOff): Markup {
         yAxis: { ...yAxis, ...named(y.title, 'end', 12) },
         series: [
           markSeries({ markLine: markLine(limit === undefined ? [] : [limitLine(limit)]) }),
-          ...points.flatMap((point, i) => pointSeries(point, names[i]!)),
+          ...points.flatMap((point, i) => pointSeries(point, names[i] ?? null)),
         ],
       };
     },
@@ -62,13 +61,13 @@ interface Box {
 }
 
 interface NamePlace {
-  readonly leftward: boolean;
-  /** Null if there is no room. The table has the name. */
-  readonly topPx: number | null;
+  /** Of its top left corner, from that of its dot. */
+  readonly leftPx: number;
+  readonly topPx: number;
 }
 
-/** For each point, a place where its name touches no dot, bar, axis or other name. */
-function placedNames(points: TradeOff['points'], { layout, right, top }: Scale): readonly NamePlace[] {
+/** For each point, a place next to it where its name touches nothing. Null if there is none: the table has the name. */
+function placedNames(points: TradeOff['points'], { layout, right, top }: Scale): readonly (NamePlace | null)[] {
   const across = (x: number): number => layout.left + (x / right) * (layout.width - layout.left - layout.right);
   const down = (y: number): number => margin.top + (1 - y / top) * (heightPx - margin.top - margin.bottom);
   const taken = points.map(({ x, y, low, high }): Box => ({
@@ -77,21 +76,25 @@ function placedNames(points: TradeOff['points'], { layout, right, top }: Scale):
     fromY: down(y) - dotPx,
     toY: down(y) + dotPx,
   }));
-  return points.map(({ name, x, y }) => {
-    const width = textWidth(name, text.fontSize);
-    const leftward = across(x) + dotPx + width > layout.width - layout.right;
-    const fromX = across(x) - dotPx + (leftward ? -2 - width : 8);
-    const boxAt = (topPx: number): Box => {
-      const fromY = down(y) - dotPx + topPx;
-      return { fromX, toX: fromX + width, fromY, toY: fromY + namePx };
-    };
-    const isFree = (topPx: number): boolean => {
-      const box = boxAt(topPx);
-      return box.toY < heightPx - margin.bottom && !taken.some((other) => touches(box, other));
-    };
-    const topPx = nameTops.find(isFree) ?? null;
-    if (topPx !== null) taken.push(boxAt(topPx));
-    return { leftward, topPx };
+  return points.map(({ name, x, y }, i) => {
+    const [width, own] = [textWidth(name, text.fontSize), taken[i]!];
+    const boxAt = (fromX: number, fromY: number): Box => ({ fromX, toX: fromX + width, fromY, toY: fromY + namePx });
+    const [middleX, middleY] = [across(x) - width / 2, down(y) - namePx / 2];
+    const box = [
+      boxAt(own.toX + gapPx, middleY),
+      boxAt(own.fromX - gapPx - width, middleY),
+      boxAt(middleX, own.fromY - gapPx - namePx),
+      boxAt(middleX, own.toY + gapPx),
+    ].find(
+      (each) =>
+        each.fromX > layout.left &&
+        each.toX < layout.width &&
+        each.toY < heightPx - margin.bottom &&
+        !taken.some((other) => touches(each, other)),
+    );
+    if (box === undefined) return null;
+    taken.push(box);
+    return { leftPx: box.fromX - across(x) + dotPx, topPx: box.fromY - own.fromY };
   });
 }
 
@@ -121,15 +124,15 @@ function named(name: string, nameLocation: 'end' | 'middle', nameGap: number): E
 
 function pointSeries(
   { name, chosen, x, y, low, high }: TradeOff['points'][number],
-  { leftward, topPx }: NamePlace,
+  place: NamePlace | null,
 ): EChartsCoreOption[] {
   const color = `var(${chosen ? '--c1' : '--axis'})`;
   const still = { silent: true, emphasis: { disabled: true }, itemStyle: { color } };
   const label = {
-    show: topPx !== null,
+    show: place !== null,
     formatter: () => name,
-    position: [leftward ? -2 : 8, topPx ?? 0],
-    align: leftward ? 'right' : 'left',
+    position: [place?.leftPx ?? 0, place?.topPx ?? 0],
+    align: 'left',
     ...text,
     color: 'var(--ink)',
     fontWeight: chosen ? 600 : 400,

@@ -8,6 +8,7 @@ import { statusIcon } from '../icons.ts';
 import { html, type Markup, prose } from '../markup.ts';
 import { num, type Section, table } from '../page-parts.ts';
 import type { ReportInput } from '../report-input.ts';
+import { hasDueTimes } from '../timeline-series.ts';
 import { duration, unknown } from '../words.ts';
 import { targetHeading } from './figures.ts';
 
@@ -17,7 +18,10 @@ export function drillSection({ result, summaries, curves, verdict }: ReportInput
   const ofTargets = curves.map((each, i) => {
     if (result.targets[i]?.confirms !== undefined) return null; // a confirmation has no events
     const drill = result.rounds[each.shownRound]?.drill ?? null;
-    const events = drill === null ? html`<p>The drill did not finish.</p>` : drillTable(drill, each);
+    const events =
+      drill === null
+        ? html`<p>The drill did not finish.</p>`
+        : drillTable(drill, each, hasDueTimes(result.rounds[each.shownRound]!));
     const { rounds } = summaries[i]!;
     const which =
       rounds > 1 &&
@@ -34,7 +38,12 @@ const columns = [
   ...[num('median latency', true), num('duration', true)],
 ];
 
-function drillTable({ events, quietP50Ms }: DrillResult, { failedByEvent, hungByEvent }: TargetCurves): Markup {
+/** Without due times, the saved medians count a request that hung during one event toward a later time. */
+function drillTable(
+  { events, quietP50Ms }: DrillResult,
+  { failedByEvent, hungByEvent }: TargetCurves,
+  isDue: boolean,
+): Markup {
   const rows = events.map(({ words, endpoint, fromMs, toMs, writesStoppedMs, p50Ms, error }, i) => [
     i + 1,
     formatClock(fromMs),
@@ -47,7 +56,8 @@ function drillTable({ events, quietP50Ms }: DrillResult, { failedByEvent, hungBy
     toMs === null ? unknown : formatDurationMs(toMs - fromMs),
   ]);
   const quiet = ['', '', 'normal operation', '', '', '', duration(quietP50Ms), ''];
-  return table(columns, [quiet, ...rows], 'tight wraps');
+  const note = !isDue && html`<p class="lead">In this result, the medians count each request when it ended.</p>`;
+  return html`${table(columns, isDue ? [quiet, ...rows] : rows, 'tight wraps')} ${note}`;
 }
 
 const dataChecks: readonly string[] = [

@@ -3,12 +3,13 @@ import { maxOf } from '../../base/extremes.ts';
 import { groupBy } from '../../base/group-by.ts';
 import type { RoundResult } from '../../bench/result/result.ts';
 import { bytesAxis, countLabel, latencyLabel, linearAxis, logAxis } from '../charts/axes.ts';
-import { type Line, type Point, withRoomForName } from '../charts/line.ts';
+import { type Limit, type Line, type Point, withRoomForName } from '../charts/line.ts';
 import { lineChart } from '../charts/time-chart.ts';
 import {
   bucketPoints,
   counterPoints,
   eventPoints,
+  hasDueTimes,
   hasValues,
   leadSpans,
   maintenanceColors,
@@ -19,6 +20,7 @@ import {
   serverPoints,
   startSec,
   valuesOf,
+  whenDue,
 } from '../timeline-series.ts';
 import { hostStrips } from './host-strips.ts';
 import { membersStrip } from './members-strip.ts';
@@ -36,12 +38,13 @@ import {
 
 export function stripsOf(input: StripInput): readonly Strip[] {
   const { round } = input;
+  const due = { ...input, round: whenDue(round) };
   const strips = [
-    latencyStrip(input),
+    latencyStrip(due),
     maintenanceStrip(input),
-    eventStrip(round),
+    eventStrip(due.round),
     throughputStrip(round),
-    failureStrip(input),
+    failureStrip(due),
     membersStrip(input),
     diskLatencyStrip(round, walFsync),
     diskLatencyStrip(round, backendCommit),
@@ -69,17 +72,18 @@ export function overlaidStrips(targets: readonly Overlaid[]): readonly Strip[] {
       .map(({ name, color, round }): Line => ({ name, color, points: of(round) }))
       .filter((line) => hasValues(line.points));
   const rates = linesOf((round) => ratePoints(round, (bucket) => bucket.completed, 'elapsedMs'));
-  const latencies = linesOf((round) => positive(peaks(round, bucketPoints(round, 'p99Ms'))));
-  const events = linesOf((round) => positive(eventPoints(round, 'p99Ms')));
+  const latencies = linesOf((round) => positive(peaks(round, bucketPoints(whenDue(round), 'p99Ms'))));
+  const events = linesOf((round) => positive(eventPoints(whenDue(round), 'p99Ms')));
   const syncs = linesOf((round) => positive(largest(serverPoints(round, (sample) => sample.walFsyncP99Ms))));
   const sizes = linesOf((round) => largest(serverPoints(round, (sample) => sample.dbSizeBytes)));
   const { max, cut } = rateScale(valuesIn(rates));
+  const when = timeShown(...targets.map(({ round }) => round));
   const logStrip = (words: Omit<StripHeading, 'format'>, lines: readonly Line[]): Strip | null => {
     const yAxis = logAxis(valuesIn(lines), latencyLabel);
     return lines.length === 0 ? null : lineStrip({ ...words, format: 'ms' }, { lines, yAxis, height: 160 });
   };
   const strips = [
-    logStrip({ id: 'latency', title: 'Latency', unit: 'peaks of the p99, log scale' }, latencies),
+    logStrip({ id: 'latency', title: 'Latency', unit: `peaks of the p99, ${when}, log scale` }, latencies),
     logStrip({ id: 'events', title: 'Watch event latency', unit: 'p99 over all watchers, log scale' }, events),
     lineStrip(
       { id: 'throughput', title: 'Throughput', unit: `requests per second${cut}`, format: 'rate' },
@@ -89,6 +93,32 @@ export function overlaidStrips(targets: readonly Overlaid[]): readonly Strip[] {
     bytesStrip({ id: 'database', title: 'Database size', unit: 'of the largest member' }, sizes),
   ];
   return strips.filter((strip) => strip !== null);
+}
+
+/** A small chart of the latency for each target, all with the same axis. */
+export function latencyMultiples(
+  targets: readonly Omit<Overlaid, 'color'>[],
+  limits: readonly Limit[],
+): readonly Strip[] {
+  const linesOf = (round: RoundResult): readonly Line[] => [
+    { name: 'max', points: positive(bucketPoints(round, 'maxMs')), color: '--pmax', width: 1.5 },
+    { name: 'p50', points: positive(percentilePoints(round, 'p50Ms')), color: '--p50', width: 1.5 },
+  ];
+  const all = targets.map(({ round }) => linesOf(whenDue(round)));
+  const yAxis = logAxis([...valuesIn(all.flat()), ...limits.map(withRoomForName)], latencyLabel);
+  return targets.map(({ name, round }, i) =>
+    lineStrip(
+      { id: 'latency', title: name, unit: `latency, ${timeShown(round)}, log scale`, format: 'ms' },
+      { lines: all[i]!, yAxis, limits, height: 150 },
+    ),
+  );
+}
+
+function timeShown(...rounds: readonly RoundResult[]): string {
+  if (rounds.every(hasDueTimes)) return 'plotted when each request was due';
+  return rounds.some(hasDueTimes)
+    ? 'plotted when requests were due, or ended in older results'
+    : 'plotted when each request ended';
 }
 
 function throughputStrip(round: RoundResult): Strip {
@@ -114,10 +144,10 @@ function failureStrip({ round, errors }: StripInput): Strip | null {
   };
   const [failed, unsent] = [lineOf('failed', 'failed', '--fail'), lineOf('never sent', 'unsent', '--c2')];
   const lines = [failed, unsent].filter(({ points }) => hasValues(points));
-  const heading = lines.includes(unsent)
-    ? { title: 'Unserved requests', unit: 'per second; unsent requests count when they were due' }
-    : { title: 'Failed requests', unit: 'per second' };
-  return rateStrip({ id: 'failures', ...heading }, lines);
+  const hasUnsent = lines.includes(unsent);
+  const exception = hasUnsent && !hasDueTimes(round) ? '; unsent requests count when they were due' : '';
+  const title = hasUnsent ? 'Unserved requests' : 'Failed requests';
+  return rateStrip({ id: 'failures', title, unit: `per second, ${timeShown(round)}${exception}` }, lines);
 }
 
 function latencyStrip({ round, limits }: StripInput): Strip {
@@ -132,7 +162,7 @@ function latencyStrip({ round, limits }: StripInput): Strip {
     {
       id: 'latency',
       title: 'Latency',
-      unit: `${open ? 'measured from the scheduled time of each request' : 'measured from the time a client was ready to send'}, log scale`,
+      unit: `${open ? 'from the scheduled time' : 'from the time a client was ready to send'}, ${timeShown(round)}, log scale`,
       format: 'ms',
     },
     {
@@ -181,7 +211,7 @@ function eventStrip(round: RoundResult): Strip | null {
     {
       id: 'events',
       title: 'Watch event latency',
-      unit: 'from the scheduled time of a put until a watcher receives its event, log scale',
+      unit: `from the scheduled time of a put until its event arrives, plotted ${hasDueTimes(round) ? 'when the put was due' : 'at the arrival'}, log scale`,
       format: 'ms',
     },
     { lines, yAxis: logAxis(values, latencyLabel) },

@@ -5,7 +5,7 @@
 import { formatBytes, formatList, formatNumber, roundNonZero } from '../../base/figures.ts';
 import type { RoundResult } from '../../bench/result/result.ts';
 import type { MemberSummary, SeriesSummary } from '../../bench/result/server-summary.ts';
-import { type Point, targetColor, targetColors, thinned } from '../charts/line.ts';
+import { type Point, targetColor, thinned } from '../charts/line.ts';
 import { type Layouts, layoutsFor } from '../charts/svg.ts';
 import type { TimePlace } from '../charts/time-chart.ts';
 import { html, jsonBlock, type Markup, type MarkupValue } from '../markup.ts';
@@ -15,7 +15,7 @@ import { hasPreload, serverPoints, timeFrame, type TimeFrame, valuesOf } from '.
 import { duration, memberNames, shortLabels, targetName, unknown } from '../words.ts';
 import { isRemote } from './host-strips.ts';
 import { latencyLimits, type Strip, type StripId } from './strip.ts';
-import { overlaidStrips, stripsOf } from './strips.ts';
+import { latencyMultiples, overlaidStrips, stripsOf } from './strips.ts';
 
 /** `key` is visible when the page opens, and `more` is collapsed. `scope` keeps the ids of `key` unique among several runs. */
 export function timelineSections(
@@ -35,7 +35,9 @@ export function timelineSections(
       more: more.length === 0 ? null : part('More charts', drawTimeline(more, first.frame, 'more'), memberTable(first)),
     };
   }
-  const overlaid = [legend(timelines), overlaidTimeline(input, timelines, `${scope}all`)];
+  // More than two lines tangle, and the events of a drill come at other times for each target.
+  const isOverlaid = timelines.length <= 2 && input.result.workload.events.length === 0;
+  const charts = isOverlaid ? overlaidTimeline(input, timelines, `${scope}all`) : multiples(input, timelines, scope);
   const separate = timelines.map(
     (each) =>
       html`<details class="own">
@@ -44,8 +46,6 @@ export function timelineSections(
         ${memberTable(each)}
       </details>`,
   );
-  // Lines that share a color cannot be read at a glance.
-  if (input.curves.length > targetColors.length) return { key: null, more: part('Timeline', overlaid, separate) };
   const ofCauses = timelines.map((each) => {
     const strips = causeStrips(input, each);
     return (
@@ -54,7 +54,10 @@ export function timelineSections(
         ${drawTimeline(strips, each.frame, `${scope}c${each.index}`)}`
     );
   });
-  return { key: openPart('Timeline', overlaid, ofCauses), more: part('Timeline of each target', separate) };
+  return {
+    key: openPart('Timeline', legend(timelines, isOverlaid), charts, ofCauses),
+    more: part('Timeline of each target', separate),
+  };
 }
 
 /** The round that is shown for one target. */
@@ -145,18 +148,31 @@ function overlaidTimeline({ result, summaries }: ReportInput, timelines: readonl
   return html`${drawTimeline(strips, frame, id)} ${notes}`;
 }
 
+/** A chart for each target, with its own marks. A confirmation runs for far longer, and so has its own time axis. */
+function multiples({ result }: ReportInput, timelines: readonly Timeline[], scope: string): readonly Markup[] {
+  const strips = latencyMultiples(
+    timelines.map(({ label: name, round }) => ({ name, round })),
+    latencyLimits(result.workload.thresholds),
+  );
+  const compared = timelines.filter(({ index }) => result.targets[index]!.confirms === undefined);
+  const endSec = Math.max(...compared.map(({ frame }) => frame.endSec));
+  return timelines.map((each, i) => {
+    const frame = compared.includes(each) ? { ...each.frame, endSec } : each.frame;
+    return html`${drawTimeline([strips[i]!], frame, `${scope}m${each.index}`)} ${missingNotes(each, `${each.label}: `)}`;
+  });
+}
+
 /** Explains only the marks that the charts have. */
-function legend(timelines: readonly Timeline[]): Markup {
+function legend(timelines: readonly Timeline[], isOverlaid = false): Markup {
   const has = (marks: 'warmUps' | 'events' | 'leaderChanges' | 'stalls'): boolean =>
     timelines.some(({ frame }) => frame[marks].length > 0);
-  const isOverlaid = timelines.length > 1;
   const isStable = !has('leaderChanges') && timelines.every((each) => hasStableLeader(each.round));
   const sentences = [
     ...describeRounds(timelines),
     has('warmUps') && 'Gray areas are excluded from the results.',
-    has('events') && 'Dashed lines mark drill events and maintenance.',
+    has('events') && 'Dashed lines mark drill events, maintenance and stalls.',
     has('leaderChanges') && `${isOverlaid ? "Vertical lines in a target's color" : 'Red lines'} mark leader changes.`,
-    isOverlaid && isStable && 'There was no leader change.',
+    timelines.length > 1 && isStable && 'There was no leader change.',
     has('stalls') && !isOverlaid && 'Yellow areas mark periods when all traffic between the members was blocked.',
   ];
   return html`<p class="lead">${sentences.filter((each) => each !== false).join(' ')}</p>`;

@@ -3,7 +3,7 @@
  * even if it comes after the end of that phase. Times are in µs on the monotonic clock.
  */
 import { type EncodedHistogram, LatencyRecorder, mergeHistograms } from '../../measure/histogram.ts';
-import { mergeTimelines, type TimelineData, TimelineRecorder } from '../../measure/timeline.ts';
+import { mergeDueTimelines, mergeTimelines, type TimelineData, TimelineRecorder } from '../../measure/timeline.ts';
 import type { HistogramMeter } from '../../../metrics/meters.ts';
 import type { Phase } from '../../workload/workload.ts';
 import type { PhaseEvents } from '../../result/result.ts';
@@ -70,6 +70,7 @@ export interface EventData {
   readonly prompt: EncodedHistogram;
   readonly delayed: EncodedHistogram;
   readonly timeline: TimelineData;
+  readonly dueTimeline?: TimelineData | undefined;
 }
 
 /** `seen` has one for each process. */
@@ -80,6 +81,7 @@ export function phaseEvents(seen: readonly EventData[]): PhaseEvents {
   return {
     ...{ count: latency.count, elapsedMs, latency, prompt },
     timeline: mergeTimelines(seen.map(({ timeline }) => timeline)),
+    ...mergeDueTimelines(seen),
   };
 }
 
@@ -88,6 +90,7 @@ class PhaseTimes {
   readonly #prompt = new LatencyRecorder();
   readonly #delayed = new LatencyRecorder();
   readonly #timeline = new TimelineRecorder();
+  readonly #dueTimeline = new TimelineRecorder();
   #lastUs: number;
 
   constructor(startUs: number) {
@@ -100,6 +103,7 @@ class PhaseTimes {
     if (delayed) this.#delayed.record(latencyUs);
     else this.#prompt.record(latencyUs);
     this.#timeline.completed(nowUs - this.startUs, latencyUs);
+    this.#dueTimeline.completed(dueUs - this.startUs, latencyUs);
     this.#lastUs = nowUs;
   }
 
@@ -108,6 +112,12 @@ class PhaseTimes {
     this.#prompt.free();
     this.#delayed.free();
     const elapsedMs = (this.#lastUs - this.startUs) / 1e3;
-    return { elapsedMs, prompt: prompt!, delayed: delayed!, timeline: this.#timeline.data() };
+    return {
+      elapsedMs,
+      prompt: prompt!,
+      delayed: delayed!,
+      timeline: this.#timeline.data(),
+      dueTimeline: this.#dueTimeline.data(),
+    };
   }
 }

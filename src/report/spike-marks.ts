@@ -1,0 +1,82 @@
+/** Labels the latency spikes during which something else was measured to be about as slow. */
+import { formatDurationMs } from '../base/duration.ts';
+import { median } from '../bench/measure/statistics.ts';
+import type { RoundResult } from '../bench/result/result.ts';
+import { measuredPhases } from '../bench/result/run-summary.ts';
+import type { TimeMark } from './charts/time-marks.ts';
+import { memberNames } from './words.ts';
+
+/** When the slowest request of a bucket waited. */
+interface Wait {
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly ms: number;
+}
+
+/** A spike is this many times as high as the usual slowest request, and at least `spikeMsMin`. */
+const spikeFactor = 5;
+const spikeMsMin = 50;
+/** More labels would not fit, and would then describe a steady condition rather than spikes. */
+const marksMax = 5;
+/** The servers and the load generator are sampled once per second. */
+const sampleMs = 1_000;
+
+/** `isDue` if the timelines count requests when they were due. Spikes at the `known` marks have their label already. */
+export function spikeMarks(round: RoundResult, isDue: boolean, known: readonly TimeMark[]): readonly TimeMark[] {
+  const [stalls, marks] = [stallsOf(round), [] as TimeMark[]];
+  for (const spike of spikesOf(round, isDue)) {
+    const isNear = ({ atSec }: TimeMark): boolean =>
+      1e3 * atSec > spike.fromMs - 2 * sampleMs - spike.ms && 1e3 * atSec < spike.toMs + sampleMs;
+    // The causes come before their effects in `stalls`.
+    const stall = stalls.find(
+      ({ fromMs, toMs, ms }) => ms >= spike.ms / 2 && fromMs < spike.toMs && toMs > spike.fromMs,
+    );
+    if (stall === undefined || [...known, ...marks].some(isNear)) continue;
+    const names = [`${stall.what}${stall.where}, ${formatDurationMs(stall.ms)}`, stall.what, ''];
+    if (marks.push({ atSec: spike.fromMs / 1e3, names, color: 'var(--c2)', dash: true, above: true }) === marksMax)
+      break;
+  }
+  return marks;
+}
+
+/** The highest first. */
+function spikesOf(round: RoundResult, isDue: boolean): readonly Wait[] {
+  const spikes = measuredPhases(round).flatMap(({ offsetMs, timeline: { bucketMs, buckets } }) => {
+    const limitMs = Math.max(spikeMsMin, spikeFactor * (median(buckets.flatMap(({ maxMs }) => maxMs ?? [])) ?? 0));
+    return buckets.flatMap(({ maxMs: ms }, i): Wait[] => {
+      if (ms === null || ms < limitMs) return [];
+      const fromMs = offsetMs + (i + 0.5) * bucketMs - (isDue ? 0 : ms);
+      return [{ fromMs, toMs: fromMs + ms + bucketMs / 2, ms }];
+    });
+  });
+  return spikes.sort((a, b) => b.ms - a.ms);
+}
+
+interface Stall extends Wait {
+  readonly what: string;
+  readonly where: string;
+}
+
+function stallsOf(round: RoundResult): readonly Stall[] {
+  const { series } = round.server;
+  const places = memberNames(series.map(({ endpoint }) => endpoint)).map((name) =>
+    series.length > 1 ? ` on ${name}` : '',
+  );
+  // A sample reports what has ended since the previous one.
+  const stall = (what: string, where: string, toMs: number, ms: number | null = 0): Stall[] =>
+    ms ? [{ what, where, ms, toMs, fromMs: toMs - sampleMs - ms }] : [];
+  const ofMembers = (what: string, field: 'walFsyncP99Ms' | 'backendCommitP99Ms'): Stall[] =>
+    series.flatMap(({ samples }, i) => samples.flatMap((each) => stall(what, places[i]!, each.atMs, each[field])));
+  return [
+    ...round.phases.flatMap(({ offsetMs, generator }) =>
+      generator.seconds.flatMap(({ stoodStillMs }, second) =>
+        stall('load generator stall', '', offsetMs + (second + 1) * sampleMs, stoodStillMs),
+      ),
+    ),
+    ...series.flatMap(({ host }, i) =>
+      (host?.samples ?? []).flatMap(({ atMs, pausedMs }) => stall('pause', places[i]!, atMs, pausedMs)),
+    ),
+    ...ofMembers('slow fsync', 'walFsyncP99Ms').sort((a, b) => b.ms - a.ms),
+    ...ofMembers('slow commit', 'backendCommitP99Ms').sort((a, b) => b.ms - a.ms),
+  ];
+}
