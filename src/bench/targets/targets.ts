@@ -110,6 +110,11 @@ function targetOf(text: string, named: Pick<Target, 'name' | 'variant'>, choice:
 export function serverOf(text: string): Pick<StartedTargetSpec, 'server' | 'members'> {
   const [, kind, count = '1', path = null] = /^(embedded|etcd)(?::(\d+))?(?:@(.+))?$/s.exec(text) ?? [];
   const members = Number(count);
+  const [, version, size] = /^(v?\d+\.\d+\.\d+):(\d)$/.exec(path ?? '') ?? [];
+  if (size !== undefined)
+    throw new Failure('TARGET', `--target has the cluster size after the version, in "${path}"`, {
+      remedy: `did you mean etcd:${size}@${version}?`,
+    });
   if (kind === undefined || (kind === 'embedded' && path !== null)) {
     throw new Failure('TARGET', `--target "${text}" is unknown`, {
       remedy:
