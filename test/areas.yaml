@@ -77,7 +77,7 @@ areas:
   suite:
     etcd: [3.7.4]
     tests:
-      - hosts/suite # 18 minutes, of which one full suite takes 12
+      - hosts/suite # 25 minutes, of which one full suite takes 17
   requirements:
     etcd: [3.7.4]
     tests:
@@ -144,6 +144,7 @@ areas:
       - peers/cli/secure
       - peers/cli/slow-disk
       - peers/cli/starved
+      - peers/cli/suite
       - peers/cli/terminal
   ssh-first-attempt:
     etcd: [3.6.4, 3.7.4]

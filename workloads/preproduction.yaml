@@ -41,6 +41,11 @@ steps:
     needs: load
     set: { shorten: 5m30s, rounds: 1 }
 
+  # Short trials of larger loads show when the hosts will be too small. --quick omits this step.
+  ceiling:
+    needs: compaction
+    duration: 5m
+
 quick:
   set:
     steps.hosts.duration: 2s

@@ -208,6 +208,16 @@ export const runFlags: readonly Flag[] = [
       help: 'Run the workload N times for each target or configuration being compared. If N is above 1, the report shows confidence intervals.',
     },
     {
+      name: 'dry-run',
+      value: null,
+      help: 'Print the steps and their total time, and run the preflight checks, but send no load.',
+    },
+    {
+      name: 'resume',
+      value: 'DIR',
+      help: 'Add this to the command of a suite, to run only its steps that are missing or were disturbed. DIR has the saved suite.',
+    },
+    {
       name: 'no-controls',
       value: null,
       help: 'Skip the control runs that confirm the bottleneck after a failed load or a search. They take up to two minutes.',

@@ -23,7 +23,7 @@ export async function reportSuite(
   directory: string,
   { json, junit, all }: Outputs,
 ): Promise<number> {
-  const verdict = judgeSuite(suite);
+  const verdict = judgeSuite(suite, directory);
   const document = suiteJson(verdict, directory);
   await saveFile(join(directory, 'summary.json'), `${JSON.stringify(document, null, 2)}\n`);
   if (junit !== null) await saveFile(junit, suiteJunit(verdict));
@@ -36,7 +36,20 @@ export async function reportSuite(
 
 /** Fields may be added, but never renamed or removed. */
 function suiteJson(
-  { verdict, exitCode, meaning, hosts, criteria, specification, notes, remedy, next }: SuiteVerdict,
+  {
+    verdict,
+    exitCode,
+    meaning,
+    hosts,
+    criteria,
+    specification,
+    purchase,
+    ceiling,
+    resumptions,
+    notes,
+    remedy,
+    next,
+  }: SuiteVerdict,
   directory: string,
 ) {
   return {
@@ -48,6 +61,9 @@ function suiteJson(
     hosts,
     criteria,
     specification,
+    purchase,
+    ceiling,
+    resumptions,
     untested: notes,
     directory,
   };
@@ -102,7 +118,7 @@ async function reportComparison(directories: readonly string[], out: string, { j
   if (!json) process.stdout.write(renderAnswer(answer, { width: textWidth(), all }));
   const { renderAnswerPage } = await import('../report/answer-html.ts');
   const document = {
-    outcome: answer.word,
+    outcome: answer.word ?? 'SAME',
     suites: sides.map(({ verdict }, i) => suiteJson(verdict, directories[i]!)),
     directory,
   };

@@ -1,5 +1,6 @@
 /** `bench run`, from its flags to its exit code. src/library/run has the sequence of a run. */
 import { tmpdir } from 'node:os';
+import { usage } from '../base/failure.ts';
 import type { ExperimentOutcome } from '../bench/experiment/experiment.ts';
 import type { ThreadPool } from '../bench/load/load-threads.ts';
 import type { Setup } from '../bench/remote/shell.ts';
@@ -26,10 +27,15 @@ export async function runCommand(given: Typed, interrupts: Interrupts, pool: Thr
   const request = await readRequest(typed);
   if (typed.positional.length > 1 || isSuite(request.source))
     return (await import('./run-suite.ts')).suiteCommand(typed, request, interrupts, pool);
+  if (typed.flags.has('resume')) throw usage('--resume applies only to a suite', 'remove it, to repeat this run');
   const [plan, { options }] = [await planRun(request), request];
   if (plan.placement?.kind === 'kubernetes' && typed.flags.has('manifest'))
     return printManifest(plan.placement, [plan]);
   const user = await readUser(typed.flags, process.env);
+  if (typed.flags.has('dry-run')) {
+    const { dryRun, stepsOfRun } = await import('./run-dry.ts');
+    return dryRun(stepsOfRun(plan), [plan], { command: request.command, json: options.json, user, interrupts });
+  }
   return withSession([plan], { user, interrupts }, async ({ defer, connect }) => {
     const { metrics, ...opened } = await open(plan, options, { user, defer, signal: interrupts.stop });
     const remote = await connect();

@@ -14,10 +14,15 @@ import { Progress } from './progress.ts';
 
 type Cleanup = () => Promise<void>;
 
+/** A local run does not need it. */
+const testbed = () => import('../library/run/testbed.ts');
+
 export interface Session {
   readonly defer: Setup['defer'];
   /** Sets up the hosts of `--ssh` or `--kube`; undefined without them. */
   readonly connect: () => Promise<RemoteRun | undefined>;
+  /** Only their preflight. Returns their names. */
+  readonly checkHosts: () => Promise<readonly string[]>;
 }
 
 /** All plans have the same targets and placement. Returns the exit code of `use`. */
@@ -34,14 +39,23 @@ export async function withSession(
   const download = () => downloadTargets(options.targets, options.upgrade?.to ?? [], signal);
   let remote: RemoteRun | undefined;
   const connect = async () => {
-    if (placement !== null) remote = await openHosts(placement, plans, { signal, defer });
+    if (placement !== null)
+      remote = await withSetup(placement, { signal, defer }, async (setup) =>
+        (await testbed()).openTestbed(placement, plans, setup),
+      );
     remote?.lost.addEventListener('abort', () => interrupts.note(connectionLost));
     return remote;
   };
+  const checkHosts = async () =>
+    placement === null
+      ? []
+      : withSetup(placement, { signal, defer }, async (setup) =>
+          (await testbed()).checkTestbed(placement, plans, setup),
+        );
   try {
     for (const plan of plans) await checkPlan(plan, { user, signal, download });
     // Whatever else went wrong follows from a lost host.
-    return await use({ defer, connect }).finally(() => remote?.lost.throwIfAborted());
+    return await use({ defer, connect, checkHosts }).finally(() => remote?.lost.throwIfAborted());
   } finally {
     await cleanUp(cleanups).finally(() => interrupts.release());
   }
@@ -56,12 +70,11 @@ async function cleanUp(cleanups: Cleanup[]): Promise<void> {
   }
 }
 
-async function openHosts(
+async function withSetup<T>(
   options: PlacementOptions,
-  plans: readonly RunPlan[],
   { signal, defer }: Pick<Setup, 'signal' | 'defer'>,
-): Promise<RemoteRun> {
-  const { openTestbed } = await import('../library/run/testbed.ts');
+  use: (setup: Setup) => Promise<T>,
+): Promise<T> {
   const progress = new Progress();
   defer(async () => progress.clear());
   const setup: Setup = {
@@ -75,14 +88,14 @@ async function openHosts(
         throw new Failure('NOT_CONFIRMED', statement, { remedy: 'add --yes to go ahead' });
     },
   };
-  const remote = await orAborted(openTestbed(options, plans, setup), signal).finally(() => progress.clear());
-  if (remote === null) throw interrupted();
-  return remote;
+  const found = await orAborted(use(setup), signal).finally(() => progress.clear());
+  if (found === null) throw interrupted();
+  return found;
 }
 
 /** For `--kube --manifest`. Returns the exit code. */
 export async function printManifest(options: KubeOptions, plans: readonly RunPlan[]): Promise<number> {
-  const { podPlanOf } = await import('../library/run/testbed.ts');
+  const { podPlanOf } = await testbed();
   const { podManifest } = await import('../bench/remote/pod-manifest.ts');
   process.stdout.write(podManifest(podPlanOf(options, plans)));
   return 0;

@@ -11,6 +11,9 @@ import { checkPlacementFlags, readGate, readPart } from './run-options.ts';
 
 /** Returns the exit code. */
 export async function startRun(typed: Typed, interrupts: Interrupts): Promise<number> {
+  const resumed = typed.flags.text('resume');
+  if (typed.positional.length === 0 && resumed !== null)
+    throw await (await import('./run-suite.ts')).missingCommand(resumed);
   if (typed.positional.length === 0) {
     process.stderr.write(await (await import('./help.ts')).workloadsHelp());
     return ExitCode.usage;
@@ -21,13 +24,14 @@ export async function startRun(typed: Typed, interrupts: Interrupts): Promise<nu
   if (['to', 'data', 'raft-snapshot'].some((name) => flags.has(name))) {
     const { checkUpgradeFlags, leavesNetwork, runInOwnNetwork } = await import('./run-upgrade.ts');
     checkUpgradeFlags(flags);
-    if (leavesNetwork(flags)) return runInOwnNetwork(typed, interrupts);
+    if (leavesNetwork(flags) && !flags.has('dry-run')) return runInOwnNetwork(typed, interrupts);
   }
   if (flags.has('manifest') && !flags.has('kube')) return (await import('./run-manifest.ts')).manifestCommand(typed);
   const part = readPart(flags, process.env);
   if (part !== null && flags.has('junit'))
     throw usage('--junit cannot be used with a single part, which has no verdict', 'pass it to "bench report -"');
-  if (part === null && flags.has('parts')) return (await import('./run-parts.ts')).runAllParts(typed, interrupts);
+  if (part === null && flags.has('parts') && !flags.has('dry-run'))
+    return (await import('./run-parts.ts')).runAllParts(typed, interrupts);
   const pool = part === null ? new ThreadPool() : new ThreadPool(lanesOfPart);
   pool.start();
   const { runCommand } = await import('./run-command.ts');

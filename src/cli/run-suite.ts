@@ -1,12 +1,16 @@
 /** `bench run` of a suite file, or of several workloads. */
-import { usage } from '../base/failure.ts';
+import { hostname } from 'node:os';
+import { type Failure, usage } from '../base/failure.ts';
 import { formatCount } from '../base/figures.ts';
+import { shellLine, withFlag } from '../base/shell-line.ts';
+import { sum } from '../base/sum.ts';
 import type { ThreadPool } from '../bench/load/load-threads.ts';
 import { dropIfEmpty, makeRunDirectory } from '../bench/result/run-directory.ts';
-import { writeSuite } from '../bench/result/saved-suite.ts';
+import { readSuite, writeSuite } from '../bench/result/saved-suite.ts';
 import type { SuiteResult } from '../bench/result/suite.ts';
 import { parseSuite, suiteOf } from '../bench/workload/suite-file.ts';
 import type { RunRequest } from '../library/run/request.ts';
+import { checkSameHosts, checkSamePlan, settledSteps } from '../library/run/resume.ts';
 import { planSuite, type SuitePlan } from '../library/run/suite-plan.ts';
 import { executeSuite } from '../library/run/suite.ts';
 import { runFlags } from './command-flags.ts';
@@ -15,7 +19,7 @@ import type { Interrupts } from './interrupts.ts';
 import { printLine, saved } from './output.ts';
 import { targetsWith } from './placement-options.ts';
 import { experimentEvents, Progress } from './progress.ts';
-import { reportSuite } from './report-suite.ts';
+import { reportSuite, suiteDirectory } from './report-suite.ts';
 import { saveResult } from './run-finish.ts';
 import { tellBeforehand } from './run-notices.ts';
 import type { FlagRequest } from './run-options.ts';
@@ -47,6 +51,8 @@ const otherFlags = [
   'all',
   'name',
   'target',
+  'dry-run',
+  'resume',
 ];
 
 /** Returns the exit code. */
@@ -59,22 +65,38 @@ export async function suiteCommand(
   const [plan, { options, placement }] = [await readSuitePlan(typed, request), request];
   const runs = plan.steps.flatMap(({ run }) => run ?? []);
   if (placement?.kind === 'kubernetes' && typed.flags.has('manifest')) return printManifest(placement, runs);
+  const resumed = await readResumed(typed.flags.text('resume'), plan);
+  const settled = resumed ? settledSteps(resumed.suite) : [];
+  const steps = plan.steps.filter(({ name }) => !settled.includes(name));
+  if (typed.flags.has('dry-run'))
+    return (await import('./run-dry.ts')).dryRun(steps, runs, {
+      command: request.command,
+      json: options.json,
+      user: null,
+      interrupts,
+    });
+  if (resumed && steps.length === 0) return reportSuite(resumed.suite, resumed.directory, options);
   const terminal = new Progress();
   const events = experimentEvents(terminal, options.json);
   return withSession(runs, { user: null, interrupts }, async ({ defer, connect }) => {
     const startedAt = new Date();
-    const directory = await makeRunDirectory(options.out, plan.suite.name, startedAt);
+    const directory = resumed?.directory ?? (await makeRunDirectory(options.out, plan.suite.name, startedAt));
     defer(() => dropIfEmpty(directory));
-    events.log.info(announcement(plan));
+    events.log.info(announcement(steps, plan.load));
     const context = { user: null, startedAt, directory, pool, remote: await connect() };
+    if (resumed) checkSameHosts(resumed.suite, context.remote?.survey, hostname());
     await tellBeforehand({ options, remote: context.remote }, typed.flags.variables, events.log, interrupts);
     const save = {
       run: saveResult,
       suite: (result: SuiteResult) => saved('suite.json', writeSuite(directory, result)),
     };
-    const result = await executeSuite(plan, context, { meters: undefined, events, interrupts }, save).finally(() =>
-      terminal.clear(),
-    );
+    const result = await executeSuite(
+      plan,
+      context,
+      { meters: undefined, events, interrupts },
+      save,
+      resumed?.suite,
+    ).finally(() => terminal.clear());
     const exitCode = await reportSuite(result, directory, options);
     if (result.failure !== null) printLine(result.failure.words);
     return exitCode;
@@ -108,7 +130,31 @@ export function readSuitePlan({ positional, flags }: Typed, request: RunRequest)
   });
 }
 
-function announcement({ steps, load, estimatedMs }: SuitePlan): string {
-  const time = estimatedMs === null ? '' : `, in about ${formatCount(Math.ceil(estimatedMs / 60_000), 'minute')}`;
+/** Null without `--resume`. Throws a Failure unless the saved suite is the planned one. */
+async function readResumed(path: string | null, plan: SuitePlan) {
+  if (path === null) return null;
+  const resumed = await readSaved(path);
+  checkSamePlan(resumed.suite, plan);
+  return resumed;
+}
+
+async function readSaved(path: string): Promise<{ readonly directory: string; readonly suite: SuiteResult }> {
+  const directory = await suiteDirectory(path);
+  if (directory === null) throw usage(`--resume: ${path} has no suite.json`, 'pass the directory of a saved suite');
+  return { directory, suite: await readSuite(directory) };
+}
+
+/** For `--resume` alone. The saved command is only printed, because a file must not choose hosts and binaries. */
+export async function missingCommand(path: string): Promise<Failure> {
+  const { directory, suite } = await readSaved(path);
+  return usage(
+    '--resume needs the command of the suite',
+    `run: ${shellLine(withFlag(suite.command, '--resume', directory))}`,
+  );
+}
+
+function announcement(steps: SuitePlan['steps'], load: string | null): string {
+  const minutes = Math.ceil(sum(steps, ({ estimatedMs }) => estimatedMs) / 60_000);
+  const time = Number.isNaN(minutes) ? '' : `, in about ${formatCount(minutes, 'minute')}`;
   return `running ${formatCount(steps.length, 'step')}${load === null ? '' : ` for ${load}`}${time}; Ctrl-C gives the report so far`;
 }

@@ -24,7 +24,7 @@ export function renderSuite(suite: SuiteVerdict, { width, all }: AnswerTextOptio
   });
   const summary = {
     ...{ word, headline, names, evidence: facts, sizing: describeSpecification(suite) },
-    notes: all ? notes : notes.slice(0, word === 'PASS' ? 1 : 0),
+    notes: [...suite.resumptions, ...(all ? notes : notes.slice(0, word === 'PASS' ? 1 : 0))],
     advice: remedy === undefined ? [] : [remedy],
     commands: next === null ? [] : [next],
     details: ['', ...criteriaLines(suite)],
@@ -39,10 +39,18 @@ export function renderSuite(suite: SuiteVerdict, { width, all }: AnswerTextOptio
   }
 }
 
-export function describeSpecification({ specification }: SuiteVerdict): readonly string[] {
+export function describeSpecification(suite: SuiteVerdict): readonly string[] {
+  const { specification, purchase } = suite;
   if (specification === null) return [];
-  const flags = specification.flags.join(' ');
-  return [...describeHardware(specification), ...(flags === '' ? [] : [text.specification.flags({ flags })])];
+  return [
+    ...(purchase ? [text.purchase.order(purchase.buy)] : describeHardware(specification)),
+    ...describeFlags(suite),
+  ];
+}
+
+export function describeFlags({ specification }: SuiteVerdict): readonly string[] {
+  const flags = specification?.flags.join(' ');
+  return flags ? [text.specification.flags({ flags })] : [];
 }
 
 /** A value of the whole cluster spans the columns of the hosts. */

@@ -1,29 +1,23 @@
 /** Replays two suites that test/hosts/suite.test.ts saved. They are also the golden files of `suite.json` 1. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
+import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { summarizeTrips } from '../../src/bench/remote/link-probe.ts';
-import { readSuite } from '../../src/bench/result/saved-suite.ts';
+import type { Probe } from '../../src/bench/result/result.ts';
 import type { SuiteResult } from '../../src/bench/result/suite.ts';
 import { compareSuites } from '../../src/checks/suite/compare-suites.ts';
 import { judgeSuite } from '../../src/checks/suite/suite-verdict.ts';
+import { checkSameHosts, settledSteps } from '../../src/library/run/resume.ts';
 import { suiteJunit } from '../../src/report/junit.ts';
 import { renderSuitePage } from '../../src/report/suite-html.ts';
 import { renderSuite } from '../../src/report/suite-text.ts';
+import { openSavedSuite, purchaseFor, requirements } from '../tools/saved-suites.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'qb-suite-'));
 afterAll(() => rmSync(root, { recursive: true }));
 
-function open(name: string, edit = (json: string) => json) {
-  const json = gunzipSync(readFileSync(`test/golden/suites/${name}.json.gz`)).toString();
-  for (const [file, content] of Object.entries(JSON.parse(edit(json)) as object)) {
-    mkdirSync(dirname(join(root, name, file)), { recursive: true });
-    writeFileSync(join(root, name, file), JSON.stringify(content));
-  }
-  return readSuite(join(root, name));
-}
+const open = (name: string, edit?: (json: string) => string) => openSavedSuite(root, name, edit);
 
 const [pass, fail] = [await open('pass'), await open('fail')];
 const criterion = (suite: SuiteResult, id: string) => judgeSuite(suite).criteria.find((each) => each.id === id);
@@ -93,6 +87,61 @@ it('ranks two suites only if they ran the same load', () => {
   expect(compareSuites(side('A', pass), side('B', { ...fail, load: pass.load })).word).toBe('NOT SURE');
   const strict = { ...pass, limits: { ...pass.limits, 'fsync-p99': 0.01 }, binding: ['fsync-p99'] };
   expect(compareSuites(side('A', pass), side('B', strict)).word).toBe('WORSE');
+});
+
+it('heads two suites with different loads that both pass with PASS', () => {
+  const side = (name: string, suite: SuiteResult) => ({ name, suite, verdict: judgeSuite(suite) });
+  const answer = compareSuites(side('A', pass), side('B', { ...pass, isQuick: !pass.isQuick }));
+  expect([answer.verdict, answer.word]).toEqual(['PASS', undefined]);
+});
+
+it.each([100, 900, 5_000, 20_000])('recommends hosts that pass their own checks at %i/s', (neededPerSec) => {
+  const { cores, memoryGib, diskGib, writeIops, networkMegabits } = purchaseFor({ ...pass, neededPerSec }).buy;
+  const size = { cores, memoryBytes: 0.95 * memoryGib * 2 ** 30, freeBytes: 0.9 * diskGib * 2 ** 30 };
+  const cpuQuota = { cores, periods: 0, heldBack: 0 };
+  const hosts = pass.idle!.hosts.map((each) => ({ ...each, host: { ...each.host, ...size, cpuQuota } }));
+  const [findings] = judgeSuite({ ...pass, neededPerSec, idle: { ...pass.idle!, hosts } }).hostFindings;
+  const statuses = ['cores', 'memory', 'free-space', 'cpu-quota'].map(
+    (id) => findings!.find((each) => each.id === id)!.status,
+  );
+  expect(statuses).toEqual(Array(4).fill('pass'));
+  expect(writeIops).toBeGreaterThanOrEqual(requirements.recommended.writeIops);
+  expect(networkMegabits * 125e3).toBeGreaterThanOrEqual(requirements.recommended.networkBytesPerSec);
+});
+
+const trial = (value: number, holds: boolean, more = {}) => ({ value, holds, ...more }) as Probe;
+
+it.each([
+  ['a range', [trial(400, true), trial(800, false), trial(600, true)], { low: 600, high: 800 }],
+  ['no failure', [trial(400, true), trial(800, true)], { low: 800, high: null }],
+  ['a repeat that passed', [trial(400, false), trial(400, true)], { low: 400, high: null }],
+  ['a pass above a failure', [trial(400, false), trial(800, true)], { low: 200, high: 400 }],
+  ['a late generator', [trial(400, true), trial(800, false, { wasOnlyLate: true })], { low: 400, high: null }],
+  ['other processes', [trial(400, false, { othersTook: 'a build' })], null],
+])('reads the ceiling from %s', (_, probes, expected) => {
+  const steps = [...pass.steps, { name: 'ceiling', skipped: null }];
+  const { verdict, ceiling } = judgeSuite({
+    ...pass,
+    steps,
+    ceiling: { parameter: 'nodes', value: 200, trialMs: 20_000, probes },
+  });
+  expect([verdict, ceiling && { low: ceiling.low, high: ceiling.high }]).toEqual(['PASS', expected]);
+});
+
+it('resumes neither a failed step nor the idle test, but an interrupted step', () => {
+  expect(settledSteps(fail)).toEqual(expect.arrayContaining(['hosts', 'load']));
+  expect(judgeSuite(fail, 'saved').next).toBeNull();
+  const runs = new Map([...pass.runs, ['headroom', { ...pass.runs.get('headroom')!, interrupted: 'SIGINT' }]]);
+  const stopped = { ...pass, runs, interrupted: 'SIGINT' };
+  expect(pass.steps.filter(({ name }) => !settledSteps(stopped).includes(name))).toMatchObject([{ name: 'headroom' }]);
+  expect(judgeSuite(stopped, 'saved').next).toMatch(/ --resume saved$/);
+});
+
+it('resumes only on the same hardware', () => {
+  const survey = pass.placement!;
+  expect(() => checkSameHosts(pass, survey, '')).not.toThrow();
+  const hosts = survey.hosts.with(1, { ...survey.hosts[1]!, cores: 64 });
+  expect(() => checkSameHosts(pass, { ...survey, hosts }, '')).toThrow(/ h2$/);
 });
 
 it('keeps the names of hosts text', async () => {

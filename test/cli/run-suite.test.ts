@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { sum } from '../../src/base/sum.ts';
 import { measuredRate } from '../../src/bench/workload/workload.ts';
 import { runFlags } from '../../src/cli/command-flags.ts';
 import { parseWords } from '../../src/cli/flags.ts';
@@ -17,7 +18,7 @@ it.each([
 ])('plans %s as ordinary runs', async (flags, load) => {
   const suite = await plan(`preproduction --ssh a,b,c --target etcd ${flags}`);
   expect(suite.load).toBe(load);
-  expect(suite.estimatedMs).toBeLessThan(13 * 60_000);
+  expect(sum(suite.steps, (step) => step.estimatedMs)).toBeLessThan(18 * 60_000);
   for (const { command, workload, rounds } of suite.steps.flatMap(({ run }) => run ?? [])) {
     const alone = await planRun(await readRequest(typed(command.slice(command.indexOf('run') + 1))));
     expect(alone).toMatchObject({ workload, rounds, placement: { size: 3 } });
@@ -38,8 +39,24 @@ it.each([
 it("gives every step the server's flags, and only headroom a higher rate", async () => {
   const { steps } = await plan('preproduction --set load=m --rate 200 --set flags.election-timeout=2000');
   const loads = steps.flatMap(({ run }) => run?.workload ?? []);
-  expect(loads.map(({ flags }) => flags?.['election-timeout'])).toEqual(Array(5).fill('2000'));
-  expect(loads.map(measuredRate)).toEqual([200, 200, 100, 300, 200]);
+  expect(loads.map(({ flags }) => flags?.['election-timeout'])).toEqual(Array(6).fill('2000'));
+  expect(loads.map(measuredRate)).toEqual([200, 200, 100, 300, 200, 200]);
+});
+
+it.each([
+  ['--set nodes=200', 400, 'nodes'],
+  ['--set load=m --set rateFactor=0.5', 2, 'rateFactor'],
+])('searches the ceiling of %s from the load itself', async (flags, doubled, name) => {
+  const { steps, neededPerSec } = await plan(`preproduction ${flags}`);
+  const { parameter } = steps.at(-1)!;
+  expect(parameter).toMatchObject({ name, value: doubled / 2 });
+  expect(measuredRate(parameter!.at(doubled / 2))).toBe(neededPerSec);
+  expect(measuredRate(parameter!.at(doubled)) / neededPerSec).toBeCloseTo(2, 0);
+});
+
+it('searches no ceiling with --quick, and runs a step of that name without a duration as a load', async () => {
+  expect((await plan('preproduction --quick')).steps.map(({ name }) => name)).not.toContain('ceiling');
+  expect((await plan('preproduction --set steps.ceiling={}')).steps.at(-1)).not.toHaveProperty('parameter');
 });
 
 it('makes a suite of several workloads', async () => {
@@ -58,10 +75,16 @@ it.each([
   ['--set limits.fsync=5ms', 'fsync-p99'],
   ['--set limit.fsync-p99=5ms', 'did you mean limits'],
   ['--set steps.headrom.set.rateFactor=2', 'no step "headrom"'],
+  ['--set steps.laod.set.shorten=5s', 'did you mean load?'],
+  ['--set steps.headroom.needs=laod', 'did you mean load?'],
+  ['--set laod=m', 'did you mean load?'],
+  ['--target etcd@3.7.4:3', 'did you mean etcd:3@3.7.4?'],
   ['--set load=m --set nodes=5', 'workload m has no parameter "nodes"'],
   ['--set binding=disk', 'must be one of'],
   ['--set steps.load.needs=headroom', 'an earlier run'],
-])('refuses %s', (flags, message) => expect(plan(`preproduction ${flags}`)).rejects.toThrow(message));
+])('refuses %s', (flags, message) =>
+  expect(plan(`preproduction ${flags}`)).rejects.toHaveProperty('line', expect.stringContaining(message)),
+);
 
 it('ignores no option of runWorkload', () => {
   expect(runFlagsOf({ ssh: ['a', 'b', 'c'], quick: true })).toEqual(['--quick', '--ssh=a,b,c']);

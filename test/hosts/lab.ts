@@ -108,7 +108,7 @@ export function startBench(args: string | readonly string[], { node = process.ex
 const childOf = (pid: number) => Number(execFileSync('pgrep', ['-oP', String(pid)]));
 
 type Files = {
-  'summary.json': Pick<SuiteVerdict, 'verdict' | 'criteria' | 'specification'>;
+  'summary.json': Pick<SuiteVerdict, 'verdict' | 'criteria' | 'specification' | 'purchase' | 'ceiling'>;
   'suite.json': SuiteDocument;
   'result.json': RunResult;
   'verdict.json': VerdictDocument;

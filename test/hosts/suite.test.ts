@@ -1,14 +1,28 @@
 /** `bench run preproduction` on three hosts. RECORD=DIR copies the results there. */
-import { cpSync } from 'node:fs';
+import { cpSync, existsSync, writeFileSync } from 'node:fs';
+import { release } from 'node:os';
 import { afterEach, expect, it } from 'vitest';
-import { change, drop, inLab, leftovers, limitDisk, limitMemory, run, shape, startRun, useLab } from './lab.ts';
+import {
+  change,
+  drop,
+  inLab,
+  leftovers,
+  limitDisk,
+  limitMemory,
+  members,
+  run,
+  shape,
+  startRun,
+  useLab,
+} from './lab.ts';
 
 useLab();
 
 const suite = 'preproduction --ssh h1,h2,h3 --dir /mnt/a';
 
 afterEach(() => {
-  if (process.env['RECORD']) cpSync(inLab('results'), process.env['RECORD'], { recursive: true });
+  if (process.env['RECORD'] && existsSync(inLab('results')))
+    cpSync(inLab('results'), process.env['RECORD'], { recursive: true });
 });
 
 async function runSuite(flags: string) {
@@ -63,11 +77,36 @@ it('reports the finished steps after Ctrl-C', async () => {
   expect([code, leftovers()]).toEqual([130, []]);
 });
 
-it('sizes memory and the quota in a full run', { timeout: 1_200_000 }, async () => {
+it('checks the hosts in a dry run, and leaves nothing there', async () => {
+  const { stdout, code } = await startRun(`${suite} --dry-run --json`).ended;
+  expect([code, JSON.parse(stdout).hosts, leftovers()]).toEqual([0, members, []]);
+  expect((await startRun('preproduction --ssh h1,h2,h3 --dir /proc --dry-run').ended).code).not.toBe(0);
+});
+
+it('identifies the hosts, and measures their links as far as it recommends', async () => {
+  // Without writes, the database has a steady state at once.
+  const phases = [{ name: 'load', duration: '21s', mix: [{ op: 'range', rate: 50 }] }];
+  const load = { clients: 10, keys: { size: 32, count: 10 }, values: { size: 32 }, preload: 10, phases };
+  writeFileSync(inLab('reads.yaml'), JSON.stringify({ ...load, thresholds: { maxP50: '1s' } }));
+  const steps = '{ hosts: { duration: 1s }, load: { set: { rounds: 1 } }, ceiling: { needs: load, duration: 40s } }';
+  writeFileSync(inLab('small.yaml'), `load: reads.yaml\nsteps: ${steps}`);
+  shape('h1', '300mbit');
+  const { read } = await run('small.yaml --ssh h1,h2,h3 --dir /mnt/a');
+  const { purchase, ceiling } = read('summary.json');
+  expect([purchase!.buy.networkMegabits, ceiling?.low]).toEqual([1_000, 2]);
+  expect(purchase!.has.networkMegabits).toBeGreaterThan(100);
+  expect(purchase!.has.networkMegabits).toBeLessThan(350);
+  expect(read('suite.json').placement!.hosts[0]!.identity).toMatchObject({
+    kernel: release(),
+    drives: [{ writeCache: expect.stringMatching(/^write /) }],
+  });
+});
+
+it('sizes memory and the quota in a full run', { timeout: 1_500_000 }, async () => {
   // A VM that drops idle pages from its cache fails the compaction step. bench then advises mlock, which root may use.
   change('laptop', "sed -i 's/^User guest/User root/' config", "sed -i 's/^User root/User guest/' config");
   const { text, specification } = await runSuite('--set nodes=200 --set flags.memory-mlock=true');
-  expect(text).toMatch(/^PASS h1, h2 and h3 are ready for 200 Kubernetes nodes/);
+  expect(text).toMatch(/^PASS h1, h2 and h3 are ready for 200 Kubernetes nodes.*; the limit is /);
   expect(specification!.recommended.memoryBytes).toBeGreaterThan(0);
   expect(specification!.flags).toContain('--quota-backend-bytes=2147483648');
 });

@@ -108,7 +108,7 @@ it('runs every step of a suite in the same pods', async () => {
   const { stdout } = await start('laptop', suite, { timeoutMs: 500_000 }).exited;
   if (process.env['SHOW']) console.log(stdout);
   // The verdict depends on the CPU that the control plane leaves.
-  expect(stdout).toMatch(/cp1 +cp2 +cp3 +limit\n +fsync p99 +\d[^]*without cp\d[^]*writes stop for/);
+  expect(stdout).toMatch(/cp1 +cp2 +cp3 +limit\n +fsync p99 +\d[^]*without cp\d[^]*no writes for/);
   await untilClean();
 });
 

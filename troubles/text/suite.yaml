@@ -3,6 +3,8 @@ thisHost: this host
 load:
   nodes: '{nodes} Kubernetes {nodes|node|nodes}'
   workload: workload {name}
+  figures: 'bench sent {requests} requests per second[ ({readShare} reads)] from {clients} {clients|client|clients}[, with {watches} {watches|watch|watches}][, on {keys} stored keys ({storedBytes})][. The load assumes {assumed}]'
+  described: 'workload {name}: {description}'
   timed: '{name}[ (tested for {changedMs})]'
 headline:
   ready: '{hosts} {hosts|is|are} ready for {load}[, with {warnings} {warnings|warning|warnings}]'
@@ -15,6 +17,7 @@ headline:
 builtIn: the built-in server
 skipped:
   needs: the step {step} did not pass
+  failed: the suite had already failed
   stopped: the suite stopped before this step
   value: not measured
   problem: 'no result for "{name}", because {reason}'
@@ -68,13 +71,13 @@ member-down:
   problem: 'the load fails with one member down[, because {cause}]'
 compaction:
   name: compaction
-  value: '[took {tookMs}, ]{figure}'
+  value: '[took {tookMs}, ][slowest {slowestMs}; run ]{figure}'
   problem: 'the compaction step fails[, because {cause}]'
   quick: the load failed in the seconds around a compaction, which only the full suite can judge
   unseen: no member reported a compaction
 leader-loss:
   name: leader loss
-  value: writes stop for {stoppedMs}
+  value: 'no writes for {stoppedMs}, {failed} failed[, hung {slowestMs}]'
   problem: writes stop for {stoppedMs} after the leader is lost
   remedy: Run "bench run timeouts" on these hosts, which repeats the drill with several election timeouts.
   unseen: the drill did not measure a write outage
@@ -103,8 +106,51 @@ figure:
   latency-max: slowest
   error-rate: errors
 
+# For a reader who does not know etcd.
+explanation:
+  fsync-p99: how long the idle disk takes to save a write
+  peer-rtt-p99: the delay between the hosts
+  packet-loss: messages lost between the hosts
+  peer-bandwidth: the data rate between the hosts
+  host-checks: cores, memory, disk and system settings
+  load: the load, with each host as the leader in turn
+  member-down: the load, with the strongest host down
+  leader-loss: the outage when the leader crashes
+  headroom: the load at a higher rate
+  compaction: the load while etcd deletes old history
+  timeouts: whether etcd's default timeouts fit
+  storage: whether the data was on a real disk
+ceiling:
+  between: the limit is between {from} and {to}
+  atLeast: the limit is at least {to}
+resumed: 'the suite was resumed at {at}, to run the {steps|step|steps} {steps}'
+plan:
+  passed: 'PLAN  The preflight passed[ on {hosts}].[ The run takes about {time}.]'
+  confirmation: confirmation
+  unknown: unknown
+  next: 'Repeats and control runs after a failure take longer. To start, run:'
+purchase:
+  title: What to buy for each host
+  order: 'for each host, buy {cores} cores, {memoryGib} GiB of memory, {networkMegabits} Mbit/s of network, and a dedicated disk of {diskGib} GiB with {writeIops} IOPS, {diskMegabytes} MB/s and an fsync p99 of at most {fsyncP99Ms}'
+  controlPlane: 'if the Kubernetes control plane shares these hosts, add {isLeast|more than |}{cores} cores and {memoryGib} GiB (the size of a server in the RKE2 requirements; not tested here)'
+  method: '"etcd used" is the peak of the busiest member. "buy" adds margins, and is at least the size in the etcd hardware guide. The last column shows the weakest host, with its free disk space and idle fsync latency; ≥ marks a value whose limit was not reached'
+  cores: CPU (cores)
+  memoryGib: memory (GiB)
+  diskGib: disk size (GiB)
+  fsyncP99Ms: disk fsync p99 (ms, at most)
+  writeIops: disk writes (IOPS)
+  diskMegabytes: disk writes (MB/s)
+  networkMegabits: network (Mbit/s)
+machines:
+  volumes: 'volumes of {size} from {storageClass}, in context {context}, namespace {namespace}'
+  named: StorageClass {name}
+  default: the default StorageClass
+  drive: '[{model}, ]serial {serial}[, cache: {writeCache}]'
+  unknown: not reported
+
 specification:
   title: Specification for each member
+  minimum: Usage and minimum of each member
   flags: 'pass {flags} to etcd'
   none: none, because only a full suite that etcd passes, with a single load, can size the hosts
 untested:
@@ -112,11 +158,13 @@ untested:
   local: all members shared this host and its disk, so no network was tested
   builtIn: only a suite with etcd shows whether hosts are ready, because under heavy load the built-in server needs less CPU
   quick: quick checks miss rare stalls, and give no specification
+  ceiling: the limit comes from trials of seconds, without compactions or a member down, so run the suite with a larger load before you rely on it
   credits: a run this short cannot see a volume or a CPU run out of burst credits
   others: backups, defragmentation, upgrades, and the other processes that these hosts will run
 next:
   etcd: 'Test etcd itself:'
   full: 'Run the full suite:'
+  resume: 'To run only the steps that have no result:'
   soak: 'If a disk or CPU has burst credits, test it for two hours:'
 comparison:
   same: both suites have the verdict {verdict}

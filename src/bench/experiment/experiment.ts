@@ -18,6 +18,8 @@ export interface ExperimentSpec extends Pick<
   RoundSpec,
   'workload' | 'channel' | 'user' | 'parent' | 'load' | 'meters' | 'meeting'
 > {
+  /** What the command needs after these rounds, for the estimate of the remaining time. Null if that is unknown. */
+  readonly laterMs?: number | null;
   readonly targets: readonly Target[];
   readonly rounds: number;
   /** `--max-bytes`, for all rounds of each target together; null without it. */
@@ -117,17 +119,18 @@ const betweenMs = 3_000;
 
 /** Estimated from the past rounds, or before the first from the plan. Null if the length of a phase is unknown. */
 function timeLeftMs(
-  { targets, workload, rounds }: ExperimentSpec,
+  { targets, workload, rounds, laterMs = 0 }: ExperimentSpec,
   left: readonly Turn[],
   elapsedMs: number,
 ): number | null {
   const done = targets.length * rounds - left.length;
-  if (done > 0) return (elapsedMs / done) * left.length;
+  if (laterMs === null) return null;
+  if (done > 0) return (elapsedMs / done) * left.length + laterMs;
   const lengths = left.map(({ target }) => {
     const { phases } = targets[target]!.variant?.workload ?? workload;
     return phases.reduce((sum, { durationMs }) => sum + (durationMs ?? NaN), betweenMs);
   });
-  const plannedMs = lengths.reduce((sum, length) => sum + length, 0);
+  const plannedMs = lengths.reduce((sum, length) => sum + length, laterMs);
   return Number.isNaN(plannedMs) ? null : plannedMs;
 }
 
@@ -140,7 +143,10 @@ function runTurn(
   const target = spec.targets[turn.target]!;
   const name = target.kind === 'endpoints' && target.variant === null ? firstOf(target.name) : target.name;
   const left = turn.leftMs === null ? '' : `, ${formatDurationMs(Math.ceil(turn.leftMs / 1e4) * 1e4)} left`;
-  const title = spec.rounds * spec.targets.length === 1 ? name : `${name} ${turn.round + 1}/${spec.rounds}${left}`;
+  const title =
+    spec.rounds * spec.targets.length === 1
+      ? name + (spec.laterMs ? left : '')
+      : `${name} ${turn.round + 1}/${spec.rounds}${left}`;
   const label = `${fileNameOf(target.name)}-round-${turn.round + 1}`;
   const roundEvents: RoundEvents = {
     log: events.log,

@@ -54,6 +54,8 @@ export interface SearchSpec<Outcome> {
   /** What is tried first, and then doubled; null for a closed loop, whose rate no other one can exceed. */
   readonly first: number | null;
   readonly triesMax: number;
+  /** The search sends no full runs, and so only estimates the limit. */
+  readonly hasOnlyTrials?: boolean;
   /** Whether whole loads go beyond what the tries have held. Not on somebody's own cluster. */
   readonly climbs: boolean;
   /** The nearest value that can be tried. */
@@ -135,7 +137,7 @@ export async function searchHighest<Outcome>(spec: SearchSpec<Outcome>): Promise
   const tried = await narrowByTries(spec, sender);
   const { probes } = sender;
   if (tried.last.judged === null) return found(tried.last, { probes });
-  const goesOn = tried.held !== null || spec.first === null;
+  const goesOn = !spec.hasOnlyTrials && (tried.held !== null || spec.first === null);
   const { held, last, high } = goesOn ? await narrowByWholeLoads(spec, sender, tried) : tried;
   const { othersTook, notTried } = high;
   if (last.judged === null) return found(last, { probes });

@@ -21,6 +21,7 @@ import { thisHost } from '../targets/member-host.ts';
 import { startNeighbour } from '../targets/neighbour.ts';
 import { cleanEnvironment } from '../targets/server-process.ts';
 import { servesReads } from '../targets/serves-reads.ts';
+import { identify } from './host-identity.ts';
 import { monitorHost } from './host-monitor.ts';
 import { memoryDirectory, probeActivity, probeCore } from './host-probe.ts';
 import { answerProbes, probeBandwidth, probeLink, probeRoundTrip, probeStalls, probeSteadily } from './link-probe.ts';
@@ -29,7 +30,7 @@ import { spawnInAgent } from './remote-server.ts';
 export type Agent = typeof agent;
 
 export const agent = {
-  ...{ facts, environment, firstLineOf, append, decompress },
+  ...{ facts, identify, environment, firstLineOf, append, decompress },
   ...{ describeDisk, mounts, measureDisk, answerProbes, probeLink, probeBandwidth, probeStalls },
   ...{ refuseFullDisks, spawn: spawnInAgent, servesReads, monitorHost, startNeighbour },
   ...{ probeRoundTrip, probeSteadily, probeCore, probeActivity, memoryDirectory, testHost },

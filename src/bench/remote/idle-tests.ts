@@ -5,12 +5,8 @@ import { peerBytesPerSecMin } from '../workload/suite.ts';
 import { listen } from './survey-network.ts';
 import type { Testbed } from './testbed.ts';
 
-export async function testIdleHosts(
-  { members, ports, disks }: Testbed,
-  durationMs: number,
-  signal: AbortSignal,
-): Promise<IdleTests> {
-  const hosts: HostTest[] = [];
+export async function testIdleHosts(testbed: Testbed, durationMs: number, signal: AbortSignal): Promise<IdleTests> {
+  const [{ members, ports, disks }, hosts] = [testbed, [] as HostTest[]];
   // One at a time, because hosts may share their storage.
   for (const { agent, inspected } of members) {
     if (signal.aborted) return { hosts, links: [] };
@@ -25,16 +21,28 @@ export async function testIdleHosts(
       ...(await agent.probeSteadily(address, ports.peerPort, durationMs, signal)),
     })),
   );
+  const links = await Promise.all(probes).finally(() => Promise.allSettled(closers.map((close) => close())));
+  return { hosts, links: await probeLinks(testbed, links, peerBytesPerSecMin, signal) };
+}
+
+/** Measures the bandwidth of each link, but no further than `wanted`, because others may use the network. */
+export async function probeLinks(
+  { members, ports }: Testbed,
+  links: readonly LinkTest[],
+  wanted: number,
+  signal: AbortSignal,
+): Promise<LinkTest[]> {
+  const closers = await Promise.all(members.map((host) => listen(host, ports.peerPort)));
   const bandwidth = async (from: number, to: number): Promise<number> =>
-    signal.aborted ? 0 : members[from]!.agent.probeBandwidth(members[to]!.address, ports.peerPort, peerBytesPerSecMin);
+    signal.aborted ? 0 : members[from]!.agent.probeBandwidth(members[to]!.address, ports.peerPort, wanted);
   try {
-    const links: LinkTest[] = [];
+    const probed: LinkTest[] = [];
     // One at a time, because the links of a host share its interface.
-    for (const link of await Promise.all(probes)) {
-      const [a, b] = link.ends;
-      links.push({ ...link, bytesPerSec: Math.min(await bandwidth(a, b), await bandwidth(b, a)) });
+    for (const link of links) {
+      const [a, b] = link.ends as [number, number];
+      probed.push({ ...link, bytesPerSec: Math.min(await bandwidth(a, b), await bandwidth(b, a)) });
     }
-    return { hosts, links };
+    return probed;
   } finally {
     await Promise.allSettled(closers.map((close) => close()));
   }

@@ -19,6 +19,8 @@ const rights = ['create jobs', 'get jobs', 'patch jobs', 'delete jobs', 'list po
 
 export interface Preflight {
   readonly plan: PodPlan;
+  /** With the name of the default class, if it is known. */
+  readonly storageClasses: readonly string[];
   /** The run's StorageClasses that are known to keep their volumes. */
   readonly retaining: readonly string[];
 }
@@ -68,7 +70,11 @@ export async function podPreflight(asked: PodPlan, namespace: Namespace, setup: 
     warn(`${plan.members} members may have to share ${formatCount(memberNodes.length, 'eligible node')}`);
   if (nodes === null && plan.nodeSelector !== null)
     warn('cannot list the nodes, so the members tolerate every NoSchedule taint, and may start on a cordoned node');
-  return { plan, retaining: used.flatMap((each) => (each?.reclaimPolicy === 'Retain' ? each.metadata.name : [])) };
+  return {
+    plan,
+    storageClasses: withClassNames.storageClasses,
+    retaining: used.flatMap((each) => (each?.reclaimPolicy === 'Retain' ? each.metadata.name : [])),
+  };
 }
 
 const machines: Readonly<Record<string, string>> = { amd64: 'x86_64', arm64: 'aarch64' };

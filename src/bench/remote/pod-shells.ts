@@ -31,9 +31,10 @@ export async function openPodShells(asked: PodPlan, options: KubectlOptions, set
     const namespace = await Namespace.open(options, asked.namespace);
     const preflight = await podPreflight(asked, namespace, setup);
     await setup.confirm(describe(preflight, namespace));
-    const { plan } = preflight;
+    const { plan, storageClasses } = preflight;
+    const volumes = { context: namespace.context, namespace: namespace.name, storageClasses, size: plan.volumeSize };
     await createJobs(plan, namespace, setup);
-    return shellsIn(await untilRunning(plan, namespace, setup), plan, namespace);
+    return { ...shellsIn(await untilRunning(plan, namespace, setup), plan, namespace), volumes };
   } catch (thrown) {
     if (!(thrown instanceof KubectlError)) throw thrown;
     throw new Failure('KUBE', `kubectl: ${thrown.message}`, { exitCode: ExitCode.unreachable });

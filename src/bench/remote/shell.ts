@@ -1,5 +1,6 @@
 /** All that ssh and Kubernetes provide to a run: a POSIX shell on each host. preflight.ts and deploy-agent.ts do the rest. */
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
+import type { VolumeSurvey } from '../result/placement.ts';
 
 export interface Shell {
   /** A valid hostname, unique among the members. */
@@ -16,6 +17,7 @@ export interface Shells {
   readonly members: readonly Shell[];
   /** It may be a member. Null if the survey chooses. */
   readonly generator: Shell | null;
+  readonly volumes?: VolumeSurvey;
 }
 
 export type Ports = Record<'clientPort' | 'peerPort', number>;

@@ -23,6 +23,7 @@ export async function surveyHosts(testbed: Testbed, signal: AbortSignal): Promis
       memoryBytes,
       machine,
       disks,
+      identity: await host.agent.identify(host.address, host.inspected.disks[0]!.own),
       ...(untested && { untested }),
     };
   });

@@ -21,6 +21,18 @@ const diskSurvey = z.object({
 });
 export type DiskSurvey = z.output<typeof diskSurvey>;
 
+const textOrNull = text.nullable();
+
+const hostIdentity = z.object({
+  cpuModel: textOrNull,
+  kernel: text,
+  /** The speed that the interface has negotiated. */
+  linkMegabits: number.nullable(),
+  /** Those under the first directory. `writeCache` is "write back" or "write through". */
+  drives: z.array(z.object({ model: textOrNull, serial: textOrNull, writeCache: textOrNull })).readonly(),
+});
+export type HostIdentity = z.output<typeof hostIdentity>;
+
 const hostSurvey = z.object({
   /** The ssh host, or the pod's node. */
   name: text,
@@ -31,6 +43,8 @@ const hostSurvey = z.object({
   /** Hosts with the same number share a kernel. The load generator's is 0. */
   machine: number,
   disks: z.array(diskSurvey).readonly(),
+  /** Results of 1.0.0 lack it. */
+  identity: hostIdentity.optional(),
   /** Another disk, which may be the one for etcd. */
   untested: z.object({ directory: text, device: text }).optional(),
 });
@@ -60,8 +74,14 @@ const pathLimit = z.object({
 });
 export type PathLimit = z.output<typeof pathLimit>;
 
+/** A class is '' if it is the default one, and the user may not list the classes. */
+const volumeSurvey = z.object({ context: text, namespace: text, storageClasses: z.array(text).readonly(), size: text });
+export type VolumeSurvey = z.output<typeof volumeSurvey>;
+
 export const placementSurvey = z.object({
   kind: z.enum(['ssh', 'kubernetes']),
+  /** Only with `--kube`. */
+  volumes: volumeSurvey.optional(),
   /** The load generator's host; null for the one on which the command ran. */
   generator: text.nullable(),
   pathLimit: pathLimit.optional(),

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { broken, parseObject, readBounded, readResult, shapeFault, upgradeDocument } from './result-file.ts';
 import type { RunResult } from './result.ts';
 import { writeFileWhole } from './run-directory.ts';
-import { suiteDocument, suiteFormatVersion, type SuiteResult } from './suite.ts';
+import { isRun, suiteDocument, suiteFormatVersion, type SuiteResult } from './suite.ts';
 
 export function writeSuite(directory: string, suite: SuiteResult): Promise<void> {
   return writeFileWhole(join(directory, 'suite.json'), `${JSON.stringify(suiteDocument.parse(suite))}\n`);
@@ -17,6 +17,6 @@ export async function readSuite(directory: string): Promise<SuiteResult> {
   if (data === undefined) throw broken(path, shapeFault(error));
   const runs = new Map<string, RunResult>();
   for (const { name, skipped } of data.steps)
-    if (skipped === null && name !== 'hosts') runs.set(name, await readResult(join(directory, name)));
+    if (skipped === null && isRun(data, name)) runs.set(name, await readResult(join(directory, name)));
   return { ...data, runs };
 }

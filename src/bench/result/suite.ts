@@ -38,10 +38,19 @@ export type LinkTest = z.output<typeof linkTest>;
 const idleTests = z.object({ hosts: z.array(hostTest), links: z.array(linkTest) });
 export type IdleTests = z.output<typeof idleTests>;
 
+/** The trials of the step `ceiling`. `value` is that of the load itself. */
+const ceilingSearch = z.object({
+  ...{ parameter: text, value: number, trialMs: number },
+  probes: runResult.shape.search.unwrap().shape.probes.readonly(),
+});
+export type CeilingSearch = z.output<typeof ceilingSearch>;
+
+/** 1.0.0 wrote none of the optional fields. */
 export const suiteDocument = z.object({
   formatVersion: number,
   tool: runResult.shape.tool,
   name: text,
+  description: text.optional(),
   /** From `--name`. */
   label: text.nullable(),
   startedAt: text,
@@ -61,12 +70,23 @@ export const suiteDocument = z.object({
   placement: placementSurvey.nullable(),
   /** The outcome of the step `hosts`. */
   idle: idleTests.nullable(),
+  /** The links again, as far as the hardware that the report recommends. */
+  fullLinks: z.object({ wantedBytesPerSec: number, links: z.array(linkTest) }).optional(),
+  /** Present if the step `ceiling` is a search, and null until it has run. */
+  ceiling: ceilingSearch.nullable().optional(),
+  /** Each `--resume`, and the steps that it ran. */
+  resumptions: z.array(z.object({ at: text, steps: z.array(text) })).optional(),
   /** `skipped` says why a step has no outcome. */
   steps: z.array(z.object({ name: text.regex(stepName, 'valid name'), skipped: text.nullable() })).min(1),
   interrupted: text.nullable(),
   failure: z.object({ words: text, exitCode: number }).nullable(),
 });
 export type SuiteDocument = z.output<typeof suiteDocument>;
+
+/** Whether the step has a run directory, once it has run. */
+export function isRun({ ceiling }: SuiteDocument, step: string): boolean {
+  return step !== 'hosts' && (step !== 'ceiling' || ceiling === undefined);
+}
 
 export interface SuiteResult extends SuiteDocument {
   /** By the name of the step. */

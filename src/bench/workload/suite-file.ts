@@ -3,6 +3,7 @@ import { basename } from 'node:path';
 import { z } from 'zod';
 import { usage } from '../../base/failure.ts';
 import { formatList } from '../../base/figures.ts';
+import { nearestWords } from '../../base/nearest-words.ts';
 import { readPasted } from '../../base/text-file.ts';
 import { called, choice, durationFrom, fields, mustBe, named } from './schema-values.ts';
 import { defaultLimits, type LimitId, stepName } from './suite.ts';
@@ -13,6 +14,9 @@ import { share } from './workload-schema.ts';
 import { problemsOf, Source } from './yaml-source.ts';
 
 const stepsMax = 32;
+
+/** The fields that `--set` changes in the suite itself. All others are those of its load. */
+export const suiteFields = ['load', 'limits', 'binding', 'steps'];
 
 const settings = z.record(z.string(), z.unknown(), mustBe('a mapping of field paths to values')).default({});
 const workload = z.string(mustBe('the name or path of a workload')).optional();
@@ -83,9 +87,22 @@ function checkFlags({ steps, quick }: Unchecked, given: OverrideTexts): void {
   const names = Object.keys(steps ?? {});
   for (const setting of given.set) {
     const name = /^steps\.([\w-]+)\./.exec(setting)?.[1];
-    if (name !== undefined && !names.includes(name))
-      throw usage(`--set: this suite has no step "${name}"`, `its steps are ${formatList(names)}`);
+    if (name === undefined || names.includes(name)) continue;
+    throw usage(
+      `--set: this suite has no step "${name}"`,
+      `${suggestion(name, names)}its steps are ${formatList(names)}`,
+    );
   }
+}
+
+function suggestion(typed: string, names: readonly string[]): string {
+  const [near] = nearestWords(typed, names, 1);
+  return near === undefined ? '' : `did you mean ${near}? `;
+}
+
+/** A step `ceiling` with a duration searches for the limit of the load. Without one, it is an ordinary run, as in 1.0.0. */
+export function isCeiling(name: string, { durationMs }: StepFile): boolean {
+  return name === 'ceiling' && durationMs !== undefined;
 }
 
 function* stepProblems({ steps, load }: SuiteFile): Iterable<Problem> {
@@ -97,10 +114,15 @@ function* stepProblems({ steps, load }: SuiteFile): Iterable<Problem> {
   for (const [i, name] of runs.entries()) {
     const [{ workload = load, needs, durationMs }, path] = [steps[name]!, ['steps', name]];
     if (workload === undefined) yield { path, message: 'needs a workload, because the suite has no load' };
-    if (durationMs !== undefined)
-      yield { path: [...path, 'duration'], message: 'applies only to "hosts": use set.shorten' };
+    if (isCeiling(name, steps[name]!) && (workload !== load || needs === undefined))
+      yield { path, message: 'searches the load of the suite, so it must have "needs", and no workload of its own' };
+    if (durationMs !== undefined && name !== 'ceiling')
+      yield { path: [...path, 'duration'], message: 'applies only to "hosts" and "ceiling": use set.shorten' };
     if (needs !== undefined && !runs.slice(0, i).includes(needs))
-      yield { path: [...path, 'needs'], message: 'must name an earlier run' };
+      yield {
+        path: [...path, 'needs'],
+        message: `must name an earlier run: ${suggestion(needs, runs.slice(0, i))}the steps run in the order of the file`,
+      };
   }
 }
 

@@ -10,7 +10,8 @@ export type Parameter = NonNullable<RateSearch['parameter']>;
 
 /** `2.4 times this load` for `speed`, `2,300 nodes`, `podsPerSec=20` */
 export function valueWords({ name }: Pick<Parameter, 'name'>, value: number): string {
-  if (name === 'speed') return value === 1 ? text.parameter.thisLoad : text.parameter.multiple({ value });
+  if (name === 'speed' || name === 'rateFactor')
+    return value === 1 ? text.parameter.thisLoad : text.parameter.multiple({ value });
   return /^[a-z]+s$/.test(name) ? `${formatNumber(value)} ${name}` : `${name}=${value}`;
 }
 
@@ -34,10 +35,10 @@ export function unitWords(parameter: Parameter, at: Workload, twice: Workload): 
   return text.parameter.unit({ value, parts, fixedRate: rest < 0.5 ? null : rest, name: parameter.name });
 }
 
-function keysOf(workload: Workload): number {
+export function keysOf(workload: Workload): number {
   return sum(prefixesOf(workload), ({ preload }) => preload);
 }
 
-function bytesOf(workload: Workload): number {
+export function bytesOf(workload: Workload): number {
   return sum(prefixesOf(workload), ({ preload, values }) => preload * plannedBytesOf(values));
 }

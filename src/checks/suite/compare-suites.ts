@@ -16,6 +16,8 @@ export function compareSuites(first: NamedSuite, second: NamedSuite): Answer {
   const [firstVerdict, secondVerdict] = [first.verdict.verdict, second.verdict.verdict];
   const isAlike = setupOf(first) === setupOf(second);
   const isDecided = isAlike && sides.every(({ verdict }) => ['PASS', 'FAIL'].includes(verdict.verdict));
+  const ranking = firstVerdict === secondVerdict ? 'SAME' : secondVerdict === 'PASS' ? 'BETTER' : 'WORSE';
+  const word = isDecided ? ranking : 'NOT SURE';
   const rows = [
     ...groupBy(
       sides.flatMap(({ verdict }) => verdict.criteria),
@@ -30,13 +32,8 @@ export function compareSuites(first: NamedSuite, second: NamedSuite): Answer {
   ]);
   return {
     ...{ verdict: null, exitCode: 0, checkedAt: null, causes: [], findings: [], notes: [], next: null },
-    word: !isDecided
-      ? 'NOT SURE'
-      : firstVerdict === secondVerdict
-        ? 'SAME'
-        : secondVerdict === 'PASS'
-          ? 'BETTER'
-          : 'WORSE',
+    // Suites with different loads have no ranking, but two passes are still good news.
+    ...(!isAlike && firstVerdict === 'PASS' && secondVerdict === 'PASS' ? { verdict: 'PASS' } : { word }),
     meaning:
       firstVerdict === secondVerdict
         ? wording.same({ verdict: firstVerdict })

@@ -156,15 +156,27 @@ function memberDown(base: Criterion, step: JudgedStep, { placement }: SuiteResul
 function compaction(base: Criterion, step: JudgedStep, { isQuick }: SuiteResult): Criterion {
   const [{ value, problem, unseen, quick }, { rounds }] = [text.compaction, step.result];
   if (base.status === 'pass' && !rounds.some(hasCompacted)) return notMeasured(base.id, base.name, unseen);
-  const longest = rounds.flatMap(maintenanceOf).find(({ kind }) => kind === 'compaction');
-  const criterion = { ...base, values: [value({ figure: base.values[0]!, tookMs: longest?.tookMs })] };
+  const [longest] = rounds.flatMap(longestCompaction).sort((a, b) => b.tookMs - a.tookMs);
+  const criterion = { ...base, values: [value({ figure: base.values[0]!, ...longest })] };
   // A compaction scans all keys, so it takes a far larger share of a quick run than of real life.
   if (isQuick && base.problem && eventFaultWords(rounds) === null)
     return { ...criterion, status: 'warn', problem: { ...base.problem, summary: quick, remedy: null } };
   return withSummary(criterion, problem({ cause: causeOf(step) }));
 }
 
-function leaderLoss(base: Criterion, { result }: JudgedStep, suite: SuiteResult): Criterion {
+/** With the slowest request that ended during it, which the percentiles of a whole run hide. */
+function longestCompaction(
+  round: RoundResult,
+): readonly { readonly tookMs: number; readonly slowestMs: number | null }[] {
+  const longest = maintenanceOf(round).find(({ kind }) => kind === 'compaction');
+  if (longest === undefined) return [];
+  const during = round.phases.flatMap(({ offsetMs, timeline: { bucketMs, buckets } }) =>
+    buckets.filter((_, i) => offsetMs + (i + 1) * bucketMs > longest.fromMs && offsetMs + i * bucketMs < longest.toMs),
+  );
+  return [{ tookMs: longest.tookMs, slowestMs: largestKnown(during.map(({ maxMs }) => maxMs)) }];
+}
+
+function leaderLoss(base: Criterion, { result, summary }: JudgedStep, suite: SuiteResult): Criterion {
   if (base.status !== 'pass') return base;
   const [{ value, problem, remedy, unseen }, limitMs] = [text['leader-loss'], suite.limits['leader-loss']];
   const events = result.rounds.flatMap(({ drill }) => drill?.events ?? []).filter(({ role }) => role === 'leader');
@@ -173,7 +185,11 @@ function leaderLoss(base: Criterion, { result }: JudgedStep, suite: SuiteResult)
   const shortfall = { summary: problem({ stoppedMs }), hosts: [], evidence: [], remedy };
   return {
     ...advisory(suite, base.id, stoppedMs > limitMs ? shortfall : null),
-    ...{ name: base.name, values: [value({ stoppedMs })], measured: [stoppedMs] },
+    ...{
+      name: base.name,
+      values: [value({ stoppedMs, failed: summary.errors, slowestMs: summary.latency.summary.max })],
+      measured: [stoppedMs],
+    },
     ...{ limit: formatDurationMs(limitMs), source: sourceOfLimit(suite, 'leader-loss') },
   };
 }

@@ -2,7 +2,9 @@
 import type { Answer } from '../answer.ts';
 import type { Finding } from '../check.ts';
 import type { Requirements } from '../verdict.ts';
+import type { Ceiling } from './ceiling.ts';
 import type { Criterion } from './criterion.ts';
+import type { Purchase } from './purchase.ts';
 import type { TestedLoad } from './tested-loads.ts';
 
 export interface SuiteVerdict extends Answer {
@@ -14,6 +16,13 @@ export interface SuiteVerdict extends Answer {
   /** The id of the criterion that the headline is about. */
   readonly deciding: string | null;
   readonly hostFindings: readonly (readonly Finding[])[];
-  /** Only if etcd passed, with a single load. */
+  /** A sentence for each `--resume`. */
+  readonly resumptions: readonly string[];
+  /** Only of a pass. */
+  readonly ceiling: Ceiling | null;
+  /** The requests of the load, in words. Empty unless the steps sent a single load. */
+  readonly scope: readonly string[];
+  /** These two only if etcd passed, with a single load. */
   readonly specification: (Requirements & { readonly flags: readonly string[] }) | null;
+  readonly purchase: Purchase | null;
 }

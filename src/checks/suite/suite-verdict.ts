@@ -1,17 +1,21 @@
 /** The verdict of a suite: a pure function of its saved documents. A criterion without a result never passes. */
 import { ExitCode } from '../../base/failure.ts';
-import { formatList } from '../../base/figures.ts';
+import { formatList, formatNumber, sentences } from '../../base/figures.ts';
 import { shellLine, withFlag } from '../../base/shell-line.ts';
-import type { SuiteResult } from '../../bench/result/suite.ts';
+import { isRun, type SuiteResult } from '../../bench/result/suite.ts';
 import { text } from '../../troubles/text/suite.gen.ts';
 import type { Answer } from '../answer.ts';
 import { describeMissingDirectory } from '../compare/host-setup.ts';
+import { valueWords } from '../compare/parameter.ts';
 import { etcdDefaults } from '../compare/timeout-figures.ts';
+import { hasHeld } from '../verdict.ts';
+import { type Ceiling, ceilingOf } from './ceiling.ts';
 import { type Criterion, hostNames, type Shortfall } from './criterion.ts';
 import { hostCriteria, hostFindings, storageCriteria } from './host-criteria.ts';
+import { purchaseOf } from './purchase.ts';
 import { type JudgedStep, judgeStep, stepCriterion } from './step-criteria.ts';
 import type { SuiteVerdict } from './suite-answer.ts';
-import { type TestedLoad, testedLoads } from './tested-loads.ts';
+import { describeLoad, type TestedLoad, testedLoads } from './tested-loads.ts';
 import { timeoutsCriterion } from './timeouts-criterion.ts';
 
 const exitCodes = {
@@ -22,7 +26,8 @@ const exitCodes = {
   INTERRUPTED: ExitCode.interrupted,
 };
 
-export function judgeSuite(suite: SuiteResult): SuiteVerdict {
+/** With the `directory` of the suite, the advice can be to resume it. */
+export function judgeSuite(suite: SuiteResult, directory?: string): SuiteVerdict {
   const steps = [...suite.runs].map(([name, result]) => judgeStep(name, result));
   const criteria = criteriaOf(suite, steps);
   const failed = criteria.filter(({ status }) => status === 'fail');
@@ -46,16 +51,55 @@ export function judgeSuite(suite: SuiteResult): SuiteVerdict {
   const loads = loadsWith(verdict, steps);
   const deciding = verdict === 'FAIL' || (verdict === 'INCONCLUSIVE' && !suite.failure) ? worst : undefined;
   const hosts = hostNames(suite);
+  const sized = verdict === 'PASS' && loads.length === 1 ? sizedStep(steps) : undefined;
+  const ceiling = verdict === 'PASS' && suite.ceiling ? ceilingOf(suite.ceiling) : null;
+  const headline = headlineOf(
+    suite,
+    { verdict, criteria, loads },
+    deciding?.problem?.summary ?? suite.failure?.words ?? '',
+  );
+  const advice =
+    verdict === 'PASS' ? adviceAfterPass(suite, criteria) : adviceAfterFailure(deciding?.problem, criteria);
+  const isResumable = directory !== undefined && mayResume(suite, verdict, steps);
   return {
-    ...{ verdict, hosts, criteria, loads, deciding: deciding?.id ?? null, hostFindings: hostFindings(suite) },
+    ...{ verdict, hosts, criteria, loads, ceiling, deciding: deciding?.id ?? null, hostFindings: hostFindings(suite) },
     ...{ checkedAt: suite.startedAt, causes: [], findings: [], blocks: [], names: [...hosts, 'fsync'] },
     exitCode: suite.failure?.exitCode ?? exitCodes[verdict],
-    meaning: headlineOf(suite, { verdict, criteria, loads }, deciding?.problem?.summary ?? suite.failure?.words ?? ''),
+    meaning: ceiling === null ? headline : `${headline}; ${describeCeiling(ceiling)}`,
     facts: deciding?.problem?.evidence ?? [],
-    notes: untested(suite),
-    specification: verdict === 'PASS' && loads.length === 1 ? specificationOf(steps, criteria) : null,
-    ...(verdict === 'PASS' ? adviceAfterPass(suite, criteria) : adviceAfterFailure(deciding?.problem, criteria)),
+    notes: untested(suite, ceiling),
+    resumptions: describeResumptions(suite),
+    scope: loads.length === 1 ? describeLoad(steps) : [],
+    specification: sized ? specificationOf(sized, steps, criteria) : null,
+    purchase: sized ? purchaseOf(suite, sized, sized.verdict.requirements!) : null,
+    ...advice,
+    ...(isResumable && {
+      remedy: sentences(advice.remedy !== text.skipped.remedy && (advice.remedy ?? null), text.next.resume),
+      next: shellLine(withFlag(suite.command, '--resume', directory)),
+    }),
   };
+}
+
+/** Whether a step is missing or undecided. */
+function mayResume(
+  { steps, failure }: SuiteResult,
+  verdict: SuiteVerdict['verdict'],
+  judged: readonly JudgedStep[],
+): boolean {
+  if (verdict !== 'INCONCLUSIVE') return verdict === 'INTERRUPTED';
+  const isUndecided = judged.some((step) => !hasHeld(step.verdict.verdict));
+  return failure !== null || isUndecided || steps.some(({ skipped }) => skipped === text.skipped.stopped);
+}
+
+function describeCeiling({ parameter, low, high }: Ceiling): string {
+  const [from, to] = [formatNumber(low), valueWords({ name: parameter }, high ?? low)];
+  return high === null ? text.ceiling.atLeast({ to }) : text.ceiling.between({ from, to });
+}
+
+function describeResumptions({ resumptions = [] }: SuiteResult): readonly string[] {
+  return resumptions.flatMap(({ at, steps }) =>
+    steps.length === 0 ? [] : text.resumed({ at: `${at.slice(0, 16).replace('T', ' ')} UTC`, steps }),
+  );
 }
 
 /** A pass names only loads that passed. Searches and comparisons have no single load. */
@@ -71,7 +115,9 @@ function criteriaOf(suite: SuiteResult, steps: readonly JudgedStep[]): readonly 
   const ofSteps = suite.steps.flatMap((step) =>
     step.name === 'hosts'
       ? hostCriteria(suite, step.skipped, differences)
-      : stepCriterion(suite, step, judged(step.name)),
+      : isRun(suite, step.name)
+        ? stepCriterion(suite, step, judged(step.name))
+        : [],
   );
   const hasTimeouts = hasSteps(suite, 'hosts', 'load') && !hasSteps(suite, 'timeouts');
   return [...storageCriteria(suite), ...ofSteps, ...(hasTimeouts ? [timeoutsCriterion(suite, steps)] : [])];
@@ -116,19 +162,32 @@ function headlineOf(
 }
 
 /** The most important first. */
-function untested({ placement, isEtcd, isQuick }: SuiteResult): readonly string[] {
-  const applies = { local: placement === null, builtIn: !isEtcd, quick: isQuick, credits: true, others: true };
+function untested({ placement, isEtcd, isQuick }: SuiteResult, ceiling: Ceiling | null): readonly string[] {
+  const applies = {
+    local: placement === null,
+    builtIn: !isEtcd,
+    quick: isQuick,
+    ceiling: ceiling !== null,
+    credits: true,
+    others: true,
+  };
   const gaps = (Object.keys(applies) as (keyof typeof applies)[]).filter((gap) => applies[gap]);
   return [...describeMissingDirectory(placement?.hosts ?? []), ...gaps.map((gap) => text.untested[gap])];
 }
 
-function specificationOf(steps: readonly JudgedStep[], criteria: readonly Criterion[]): SuiteVerdict['specification'] {
+function sizedStep(steps: readonly JudgedStep[]): JudgedStep | undefined {
   const sized = steps.filter(
     ({ name, verdict, result }) =>
       verdict.requirements && !result.search && !['headroom', 'member-down'].includes(name),
   );
-  const step = sized.find(({ name }) => name === 'compaction') ?? sized[0];
-  if (step === undefined) return null;
+  return sized.find(({ name }) => name === 'compaction') ?? sized[0];
+}
+
+function specificationOf(
+  step: JudgedStep,
+  steps: readonly JudgedStep[],
+  criteria: readonly Criterion[],
+): SuiteVerdict['specification'] {
   const requirements = step.verdict.requirements!;
   const quotaBytes = requirements.recommended.databaseBytes;
   const keepsTimeouts =

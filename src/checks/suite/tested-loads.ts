@@ -1,9 +1,12 @@
 /** The loads that a suite may name. They come from its steps, because any step can replace or change the `load` of the file. */
 import { basename } from 'node:path';
 import { groupBy } from '../../base/group-by.ts';
+import { sum } from '../../base/sum.ts';
 import type { RunResult } from '../../bench/result/result.ts';
 import { measuredMs } from '../../bench/workload/shortened.ts';
+import { measuredRate } from '../../bench/workload/workload.ts';
 import { text } from '../../troubles/text/suite.gen.ts';
+import { bytesOf, keysOf } from '../compare/parameter.ts';
 import { loadChanges, workloadName } from '../decision/workload-name.ts';
 
 /** A step, as planned or as it ran. */
@@ -48,4 +51,31 @@ function loadOf({ workload, workloadFile, overrides }: StepLoad): TestedLoad {
     key: [workloadFile, ...changes].join(' '),
     changedMs: isChanged ? measuredMs(workload) : null,
   };
+}
+
+/** What the load asked of the cluster, for a reader who does not know the workload. Empty if no step sent it. */
+export function describeLoad(
+  steps: readonly { readonly name: string; readonly result: RunResult }[],
+): readonly string[] {
+  const workload = steps.find(({ name, result }) => testedLoads([{ ...result, name }]).length > 0)?.result.workload;
+  if (workload === undefined) return [];
+  const { description, parameters = {}, clients, watchers, phases } = workload;
+  const mix = phases.flatMap((phase) => (phase.warmUp ? [] : phase.mix));
+  const readShare = sum(mix, ({ op, weight }) => (op === 'range' ? weight : 0)) / sum(mix, ({ weight }) => weight);
+  const figures = {
+    requests: Math.round(measuredRate(workload)),
+    readShare: Math.round(100 * readShare) / 100 || null,
+    clients,
+    watches: watchers ? watchers.count * (watchers.prefixes?.length ?? 1) : null,
+    keys: keysOf(workload) || null,
+    storedBytes: bytesOf(workload),
+    assumed:
+      Object.entries(parameters)
+        .map(([name, value]) => `${name}=${value}`)
+        .join(', ') || null,
+  };
+  return [
+    ...(description ? [text.load.described({ name: workload.name, description })] : []),
+    text.load.figures(figures),
+  ];
 }

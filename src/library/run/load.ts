@@ -16,7 +16,7 @@ import type { ClusterStalls } from '../../bench/result/cluster-stalls.ts';
 import type { PlacementSurvey } from '../../bench/result/placement.ts';
 import type { IdleProbes } from '../../bench/result/controls.ts';
 import type { Environment, RateSearch, RunResult } from '../../bench/result/result.ts';
-import type { IdleTests } from '../../bench/result/suite.ts';
+import type { IdleTests, LinkTest } from '../../bench/result/suite.ts';
 import { localPlacement } from '../../bench/targets/local-placement.ts';
 import type { Placement } from '../../bench/targets/placement.ts';
 import type { Target } from '../../bench/targets/target.ts';
@@ -63,6 +63,8 @@ export interface Run extends RunContext, Pick<RunRequest, 'options' | 'command'>
   readonly targets: readonly Target[];
   /** The other settings of the workload file. */
   readonly experiment?: Experiment | undefined;
+  /** The estimate for the later steps of a suite; null if there is none. */
+  readonly laterMs?: number | null;
   /** The rounds for each target. */
   readonly rounds: number;
 }
@@ -77,6 +79,7 @@ export interface RemoteRun {
   /** Prepares the host of this member to send a load. */
   runBeside(member: number): Promise<typeof runExperiment>;
   testIdle(durationMs: number, signal: AbortSignal): Promise<IdleTests>;
+  probeLinks(links: readonly LinkTest[], bytesPerSec: number, signal: AbortSignal): Promise<LinkTest[]>;
   probeIdle(bytesPerSec: number, signal: AbortSignal): Promise<IdleProbes>;
 }
 
@@ -112,6 +115,7 @@ export function specOf(run: Run, meters: RunMeters | undefined): ExperimentSpec 
     parent: options.prefix,
     maxBytes: options.maxBytes,
     meeting: part?.meeting,
+    laterMs: run.laterMs === null ? null : (run.laterMs ?? 0) + (run.experiment?.confirmMs ?? 0),
     load: async (spec, loadEvents, signal) => {
       const sent = await (await loading).runLoad(spec, loadEvents, signal, run.pool);
       part?.reports.push(...(sent.reports ?? []));

@@ -41,7 +41,7 @@ function tries(watchers: Watchers): Send {
 }
 
 /** A later load would log the same start of the servers. */
-function withoutNews({ events, ...others }: Watchers): Watchers {
+export function withoutNews({ events, ...others }: Watchers): Watchers {
   return { ...others, events: { ...events, log: { ...events.log, info: () => {} } } };
 }
 

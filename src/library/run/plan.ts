@@ -10,7 +10,7 @@ import { chooseTargets } from '../../bench/targets/targets.ts';
 import { withoutCompaction } from '../../bench/workload/compaction.ts';
 import { isUpgrade } from '../../bench/workload/upgrade-event.ts';
 import { parseExperiment } from '../../bench/workload/workload-file.ts';
-import { type Disk, type Experiment, networkOf } from '../../bench/workload/workload.ts';
+import { type Disk, type Experiment, networkOf, type Workload } from '../../bench/workload/workload.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
 import type { User } from '../../client/token-source.ts';
 import { makeTestDirectory } from '../../collect/host-test.ts';
@@ -26,6 +26,8 @@ export type RunPlan = Omit<Run, keyof RunContext> & {
   readonly experiment: Experiment;
   /** Null for local members. Otherwise the experiment and its targets are provisional, until `placeOn` replaces them. */
   readonly placement: PlacementOptions | null;
+  /** The workload with more overrides. Throws a Failure if it does not accept them. */
+  workloadWith(set: readonly string[]): Workload;
   placeOn(remote: RemoteRun): Pick<Run, 'experiment' | 'targets'>;
 };
 
@@ -47,6 +49,7 @@ export async function planRun(request: RunRequest): Promise<RunPlan> {
   const stalls = stallsFrom === null ? undefined : await (await import('./stalls.ts')).readStalls(stallsFrom, asked);
   return {
     ...{ options, experiment: asked, workload: asked.workload, parameter, stalls, targets, command, placement },
+    workloadWith: (set) => readWith(set).workload,
     placeOn: (remote) => {
       const experiment = readWith([], remote.survey.hosts[0]!.disks);
       return { experiment, targets: targetsOf(experiment, options, remote) };
@@ -145,7 +148,11 @@ export async function checkPlan(
   if (options.dataDirectory !== null) await rmdir(await makeTestDirectory(options.dataDirectory));
   await download();
   for (const target of targets) await target.check();
-  if (targets.length === 1) return;
+  if (targets.length > 1) await checkEndpoints(options, user, signal);
+}
+
+/** Throws a Failure unless every cluster of `--endpoints` accepts a connection and the login. */
+export async function checkEndpoints(options: RunOptions, user: User | null, signal: AbortSignal): Promise<void> {
   try {
     for (const endpoints of clustersOf(options))
       await (await openControl(endpoints, channelOf(options), user, signal)).close();

@@ -23,7 +23,7 @@ import { FailedLoads } from './failed-loads.ts';
 import { generatorCpus, type Run } from './load.ts';
 import { type RateFound, searchOn, type Send, withinBytes } from './search.ts';
 
-const tryMs = 20_000;
+export const tryMs = 20_000;
 const triesMax = 12;
 
 export interface SearchedParameter {
@@ -87,7 +87,7 @@ export async function searchParameter(
     loadAt: (at, durationMs) => shortened(parameter.at(at!), durationMs),
     lengthAt: () => tryMs,
     measure: withinBytes(run, send),
-    judge: (outcome, at) => judge(outcome, { value: at!, workload: run.workload }, generatorCpus(run)),
+    judge: (outcome, at) => judgeTrial(outcome, { value: at!, workload: run.workload }, generatorCpus(run)),
     refusal: (thrown) => (thrown instanceof Failure && thrown.code !== 'INTERRUPTED' ? messageOf(thrown) : null),
     onProbe: (probe, outcome, load) => {
       failed.add(probe, outcome, withDefaultLimits(load));
@@ -144,7 +144,7 @@ function ifValid<T>(compute: () => T): T | null {
 }
 
 /** Two digits, or a whole number where the workload takes no other. */
-function nearest({ at }: SearchedParameter, wanted: number): number {
+export function nearest({ at }: SearchedParameter, wanted: number): number {
   const value = twoDigits(wanted);
   return ifValid(() => at(value)) === null ? Math.round(value) : value;
 }
@@ -162,7 +162,7 @@ interface Tried {
 /** Ends of which the target is the reason. */
 const endsByTarget: ReadonlySet<string> = new Set(['server-ended', 'connections-lost', 'preload-failed']);
 
-function judge(outcome: ExperimentOutcome, { value, workload }: Tried, cpuCount: number): Judged | null {
+export function judgeTrial(outcome: ExperimentOutcome, { value, workload }: Tried, cpuCount: number): Judged | null {
   const [round] = outcome.rounds;
   const [summary] = summarizeRun({ ...outcome, roundsAsked: 1 });
   if (outcome.failure !== null || round === undefined || summary === undefined) return null;
@@ -191,7 +191,7 @@ function judge(outcome: ExperimentOutcome, { value, workload }: Tried, cpuCount:
 }
 
 /** `2,000 nodes: p99 43 ms, holds`, `4,000 nodes once more: p99 812 ms, limit 100 ms` */
-function probeWords(parameter: SearchedParameter, { value = 0, p99Ms, broken, again, confirms }: Probe): string {
+export function probeWords(parameter: SearchedParameter, { value = 0, p99Ms, broken, again, confirms }: Probe): string {
   const which = confirms === true ? ', full run' : again === true ? ', repeated' : '';
   const p99 = p99Ms === null ? 'no response' : `p99 ${formatDurationMs(p99Ms)}, passed`;
   return `${valueWords(parameter, value)}${which}: ${broken ?? p99}`;

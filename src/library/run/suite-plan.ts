@@ -1,12 +1,12 @@
 /** Plans every step of a suite as an ordinary run, so that a mistake shows before the first load. */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { usage } from '../../base/failure.ts';
+import { messageOf, usage } from '../../base/failure.ts';
 import { formatList } from '../../base/figures.ts';
-import { sum } from '../../base/sum.ts';
+import { nearestWords } from '../../base/nearest-words.ts';
 import type { SuiteDocument } from '../../bench/result/suite.ts';
 import { isDue, measuredMs } from '../../bench/workload/shortened.ts';
-import type { StepFile, Suite } from '../../bench/workload/suite-file.ts';
+import { isCeiling, type StepFile, type Suite, suiteFields } from '../../bench/workload/suite-file.ts';
 import {
   laterFields,
   parseExperiment,
@@ -18,8 +18,10 @@ import {
 import { noOverrides, type OverrideTexts } from '../../bench/workload/workload-overrides.ts';
 import { type Experiment, measuredRate, type Workload } from '../../bench/workload/workload.ts';
 import { testedLoads } from '../../checks/suite/tested-loads.ts';
+import { estimateRunMs } from './estimate.ts';
 import { planRun, type RunPlan } from './plan.ts';
 import { overridesAsGiven, type RunRequest } from './request.ts';
+import type { SearchedParameter } from './search-parameter.ts';
 
 export interface SuiteRequest extends RunRequest {
   /** The part of `command` that selects the hosts and the server. */
@@ -30,14 +32,16 @@ export interface SuitePlan extends Pick<SuiteDocument, 'load' | 'neededPerSec'> 
   readonly suite: Suite;
   readonly request: SuiteRequest;
   readonly steps: readonly PlannedStep[];
-  /** Without repeats and control runs. Null if a step is a search, or ends after a number of requests. */
-  readonly estimatedMs: number | null;
 }
 
 export interface PlannedStep extends StepFile {
   readonly name: string;
   /** Null for `hosts`. */
   readonly run: RunPlan | null;
+  /** Only for the search of the step `ceiling`. */
+  readonly parameter?: SearchedParameter;
+  /** NaN if it is unknown. */
+  readonly estimatedMs: number;
 }
 
 /** Throws a Failure for the first mistake. */
@@ -45,21 +49,42 @@ export async function planSuite(suite: Suite, request: SuiteRequest): Promise<Su
   const load = suite.load === undefined ? null : await readLoad(suite, suite.load, request);
   const steps: PlannedStep[] = [];
   for (const [name, step] of Object.entries(suite.steps)) {
+    if (isCeiling(name, step) && request.options.overrides.quick) continue;
     const own = step.workload && {
       source: await readWorkloadText(locate(step.workload, request)),
       overrides: load ? { ...noOverrides, set: load.serverFlags } : suite.overrides,
     };
-    steps.push({ ...step, name, run: name === 'hosts' ? null : await planStep(name, step, own || load!, request) });
+    const run = name === 'hosts' ? null : await planStep(name, step, own || load!, request);
+    // The hosts test each disk in turn, and then the links.
+    const estimatedMs = run
+      ? (step.durationMs ?? estimateRunMs(run))
+      : ((request.placement?.size ?? 0) + 1) * step.durationMs!;
+    steps.push({
+      ...step,
+      name,
+      run,
+      estimatedMs,
+      ...(isCeiling(name, step) && { parameter: growingParameter(suite, run!) }),
+    });
   }
   const rates = steps.map(({ run }) => (run && isFixedLoad(run.experiment) ? measuredRate(run.workload) : 0));
-  const estimatedMs = sum(steps, (step) => estimateMs(step, request.placement?.size ?? 0)) || null;
   const neededPerSec = rates.find(Boolean) ?? 0;
-  return { suite, request, steps, estimatedMs, neededPerSec, load: load && describeLoads(steps) };
+  return { suite, request, steps, neededPerSec, load: load && describeLoads(steps) };
+}
+
+/** The first parameter of the suite that its load has, such as `nodes`. Otherwise the rate grows. */
+function growingParameter({ parameters }: Suite, run: RunPlan): SearchedParameter {
+  const own = run.workload.parameters ?? {};
+  const name = Object.keys(parameters).find((each) => (own[each] ?? 0) > 0);
+  if (name !== undefined) return { name, value: own[name]!, at: (value) => run.workloadWith([`${name}=${value}`]) };
+  // The user may have set that factor too, which an override replaces.
+  const given = measuredRate(run.workload) / measuredRate(run.workloadWith(['rateFactor=1']));
+  return { name: 'rateFactor', value: 1, at: (value) => run.workloadWith([`rateFactor=${given * value}`]) };
 }
 
 function describeLoads(steps: readonly PlannedStep[]): string | null {
-  const planned = steps.flatMap(({ name, run }) => {
-    if (run === null || !isFixedLoad(run.experiment)) return [];
+  const planned = steps.flatMap(({ name, run, parameter }) => {
+    if (run === null || parameter !== undefined || !isFixedLoad(run.experiment)) return [];
     const { workloadFile, overrides } = run.options;
     return { name, workload: run.workload, workloadFile, overrides: overridesAsGiven(overrides) };
   });
@@ -88,7 +113,7 @@ async function readLoad(
   const isSet = (name: string) => given.set.some((each) => each.replace(/^parameters\./, '').startsWith(`${name}=`));
   const unused = Object.keys(parameters).find((name) => isSet(name) && !source.text.includes(name));
   if (unused) throw usage(`workload ${file} has no parameter "${unused}"`, `remove --set ${unused}, or --set load`);
-  const experiment = parseExperiment(source.text, source.path, given);
+  const experiment = parseLoad(source, given);
   const { workload } = experiment;
   if (!isFixedLoad(experiment) || Object.keys(workload.thresholds).length === 0)
     throw usage(
@@ -103,6 +128,17 @@ async function readLoad(
   const overrides = { ...given, set: [...(isOwn ? defaults.map(formatSetting) : []), ...given.set] };
   const serverFlags = workload.flags ? [formatSetting(['flags', workload.flags])] : [];
   return { source, overrides, serverFlags };
+}
+
+/** A misspelled field of the suite, as in `--set laod=m`, reaches the load. */
+function parseLoad({ text, path }: WorkloadText, given: OverrideTexts): Experiment {
+  try {
+    return parseExperiment(text, path, given);
+  } catch (thrown) {
+    const [, typed = ''] = /^--set (\w+)\b.* is not a known field/s.exec(messageOf(thrown)) ?? [];
+    const [meant] = nearestWords(typed, suiteFields, 1);
+    throw meant === undefined ? thrown : usage(`--set: this suite has no field "${typed}"`, `did you mean ${meant}?`);
+  }
 }
 
 function isFixedLoad({ workload, variants, goal }: Experiment): boolean {
@@ -154,14 +190,4 @@ function impliedSettings(name: string, workload: Workload): object {
 
 function formatSetting([path, value]: [string, unknown]): string {
   return `${path}=${typeof value === 'string' ? value : JSON.stringify(value)}`;
-}
-
-/** To start, preload and stop a cluster. */
-const clusterMs = 7_000;
-
-/** NaN if it is unknown. */
-function estimateMs({ run, durationMs = 0 }: PlannedStep, remoteHosts: number): number {
-  if (run === null) return (remoteHosts + 1) * durationMs;
-  const loadMs = run.experiment.goal ? NaN : sum(run.workload.phases, (phase) => phase.durationMs ?? NaN);
-  return run.rounds * run.targets.length * (loadMs + clusterMs) + (run.experiment.confirmMs ?? 0);
 }

@@ -1,19 +1,24 @@
 /** Runs the steps of a suite. A missed threshold does not stop it. An interrupt or an error does, and keeps the finished steps. */
-import { mkdir, rm } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { mkdir, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { Failure } from '../../base/failure.ts';
 import { runningBuild } from '../../base/files.ts';
+import { sum } from '../../base/sum.ts';
 import type { RunResult } from '../../bench/result/result.ts';
 import { dropIfEmpty } from '../../bench/result/run-directory.ts';
 import { type IdleTests, type SuiteDocument, suiteFormatVersion, type SuiteResult } from '../../bench/result/suite.ts';
+import { judgeSuite } from '../../checks/suite/suite-verdict.ts';
 import { hasHeld } from '../../checks/verdict.ts';
 import { judgeRun } from '../../checks/verdicts/run-verdict.ts';
 import { diskWindows, makeTestDirectory, testHost, withDirectory } from '../../collect/host-test.ts';
 import { text } from '../../troubles/text/suite.gen.ts';
+import { searchCeiling } from './ceiling.ts';
 import { execute, type Save } from './execute.ts';
-import type { RunContext, Watchers } from './load.ts';
+import type { Run, RunContext, Watchers } from './load.ts';
 import type { RunPlan } from './plan.ts';
 import type { RunOptions } from './request.ts';
+import { settledSteps } from './resume.ts';
 import type { PlannedStep, SuitePlan } from './suite-plan.ts';
 
 interface Savers {
@@ -22,27 +27,43 @@ interface Savers {
   readonly suite: (result: SuiteResult) => Promise<unknown>;
 }
 
+/** With `saved`, it runs only the steps that have no outcome there. */
 export async function executeSuite(
   plan: SuitePlan,
   context: RunContext,
   watchers: Watchers,
   save: Savers,
+  saved?: SuiteResult,
 ): Promise<SuiteResult> {
   const { events, interrupts } = watchers;
-  const runs = new Map<string, RunResult>();
-  const result = { ...emptyResult(plan, context), runs };
+  const settled = saved ? settledSteps(saved) : [];
+  const runs = new Map([...(saved?.runs ?? [])].filter(([name]) => settled.includes(name)));
+  const result = { ...(saved ? resumed(saved, settled, context) : emptyResult(plan, context)), runs };
   for (const [i, step] of plan.steps.entries()) {
+    if (settled.includes(step.name)) continue;
+    const later = plan.steps.slice(i + 1).filter(({ name }) => !settled.includes(name));
+    const laterMs = sum(later, ({ estimatedMs }) => estimatedMs);
     const outcome = result.steps[i]!;
     try {
       if (step.needs !== undefined && !hasPassed(runs.get(step.needs))) {
         outcome.skipped = text.skipped.needs({ step: step.needs });
+      } else if (step.parameter !== undefined && judgeSuite(result).verdict === 'FAIL') {
+        outcome.skipped = text.skipped.failed;
       } else {
         events.log.info(`step ${i + 1} of ${plan.steps.length}: ${step.name}`);
-        if (step.run === null) result.idle = await testIdle(step, plan, context, interrupts.stop);
-        else runs.set(step.name, await runStep(step, step.run, runs, { context, watchers, save: save.run }));
+        result.resumptions?.at(-1)!.steps.push(step.name);
+        const run = step.run && { ...placed(step.run, context), laterMs: Number.isNaN(laterMs) ? null : laterMs };
+        if (run === null) result.idle = await testIdle(step, plan, context, interrupts.stop);
+        else if (step.parameter === undefined)
+          runs.set(step.name, await runStep(step, run, runs, { watchers, save: save.run }));
+        else {
+          const search = { parameter: step.parameter, budgetMs: step.durationMs!, passed: runs.get(step.needs!)! };
+          result.ceiling = await searchCeiling(run, search, watchers);
+        }
         outcome.skipped = null;
         result.failure = runs.get(step.name)?.failure ?? null;
       }
+      if (later.length === 0 && interrupts.reason === null) await probeFullLinks(result, context, interrupts.stop);
     } catch (thrown) {
       if (!(thrown instanceof Failure) && !interrupts.stop.aborted) throw thrown;
       if (thrown instanceof Failure && !interrupts.stop.aborted)
@@ -64,14 +85,36 @@ function emptyResult(
     formatVersion: suiteFormatVersion,
     tool: runningBuild(),
     ...{ name: suite.name, label: options.name, limits: suite.limits, binding: suite.binding },
+    description: suite.description,
     ...{ command, testbedFlags, load, neededPerSec, idle: null, interrupted: null, failure: null },
     startedAt: startedAt.toISOString(),
     endedAt: startedAt.toISOString(),
     isQuick: options.overrides.quick,
     isEtcd: steps.some(({ run }) => run?.targets[0]!.kind === 'etcd'),
     placement: remote?.survey ?? null,
+    ...(steps.some(({ parameter }) => parameter) && { ceiling: null }),
     steps: steps.map(({ name }) => ({ name, skipped: text.skipped.stopped })),
   };
+}
+
+function resumed(saved: SuiteResult, settled: readonly string[], { startedAt }: RunContext): SuiteDocument {
+  return {
+    ...{ ...saved, interrupted: null, failure: null },
+    steps: saved.steps.map(({ name }) => ({ name, skipped: settled.includes(name) ? null : text.skipped.stopped })),
+    resumptions: [...(saved.resumptions ?? []), { at: startedAt.toISOString(), steps: [] }],
+  };
+}
+
+/** Ethernet and TCP headers take 6 % of a link, and one connection may not get all of the rest. */
+const payloadShare = 0.9;
+
+/** Only the loads show which network is needed, so this comes last. */
+async function probeFullLinks(suite: SuiteResult, { remote }: RunContext, signal: AbortSignal): Promise<void> {
+  const megabits = judgeSuite(suite).purchase?.buy.networkMegabits;
+  if (remote === undefined || megabits === undefined || !suite.idle?.links.length) return;
+  const wantedBytesPerSec = payloadShare * megabits * 125e3;
+  const links = await remote.probeLinks(suite.idle.links, wantedBytesPerSec, signal);
+  if (!signal.aborted) suite.fullLinks = { wantedBytesPerSec, links };
 }
 
 function hasPassed(result: RunResult | undefined): boolean {
@@ -103,22 +146,23 @@ async function testThisHost(
   }
 }
 
+function placed(plan: RunPlan, context: RunContext): Run {
+  return { ...plan, ...(context.remote && plan.placeOn(context.remote)), ...context, startedAt: new Date() };
+}
+
 async function runStep(
   { name }: PlannedStep,
-  plan: RunPlan,
+  run: Run,
   earlier: ReadonlyMap<string, RunResult>,
-  { context, watchers, save }: { readonly context: RunContext; readonly watchers: Watchers; readonly save: Save },
+  { watchers, save }: { readonly watchers: Watchers; readonly save: Save },
 ): Promise<RunResult> {
-  const directory = join(context.directory, name);
+  const directory = join(run.directory, name);
+  // A step that is repeated keeps the result that decided nothing.
+  if (existsSync(directory)) await rename(directory, `${directory}.before-${run.startedAt.getTime()}`);
   await mkdir(directory);
   // One proven cause is enough, and a lack of headroom only warns.
   const runsControls =
-    plan.options.runsControls && name !== 'headroom' && ![...earlier.values()].some(({ controls }) => controls);
-  const placed = {
-    ...plan,
-    ...(context.remote && plan.placeOn(context.remote)),
-    options: { ...plan.options, runsControls },
-  };
-  const run = { ...placed, ...context, directory, startedAt: new Date() };
-  return (await execute(run, watchers, save).finally(() => dropIfEmpty(directory))).result;
+    run.options.runsControls && name !== 'headroom' && ![...earlier.values()].some(({ controls }) => controls);
+  const executed = execute({ ...run, directory, options: { ...run.options, runsControls } }, watchers, save);
+  return (await executed.finally(() => dropIfEmpty(directory))).result;
 }

@@ -8,7 +8,7 @@ import { smallestBytes } from '../../bench/plan/planned-bytes.ts';
 import { versionIn } from '../../bench/releases/release.ts';
 import { diskBytesMin } from '../../bench/remote/directory-obstacles.ts';
 import { probeIdle } from '../../bench/remote/idle-probes.ts';
-import { testIdleHosts } from '../../bench/remote/idle-tests.ts';
+import { probeLinks, testIdleHosts } from '../../bench/remote/idle-tests.ts';
 import { installDependencies, installServers } from '../../bench/remote/install-server.ts';
 import { localNetwork, pathNeeds } from '../../bench/remote/load-path.ts';
 import { Obstacles } from '../../bench/remote/obstacles.ts';
@@ -18,7 +18,7 @@ import { openPodShells } from '../../bench/remote/pod-shells.ts';
 import { type Needs, type Preflight, runPreflight } from '../../bench/remote/preflight.ts';
 import { runExperimentOn } from '../../bench/remote/remote-experiment.ts';
 import { RemotePlacement } from '../../bench/remote/remote-placement.ts';
-import type { Setup } from '../../bench/remote/shell.ts';
+import type { Setup, Shells } from '../../bench/remote/shell.ts';
 import { openSshShells } from '../../bench/remote/ssh-shells.ts';
 import { surveyHosts } from '../../bench/remote/survey-hosts.ts';
 import { surveyNetwork } from '../../bench/remote/survey-network.ts';
@@ -54,6 +54,7 @@ export async function openTestbed(
   if (options.isDefaultDisk) checkDefaultDisk(hosts, setup);
   const survey = {
     kind: options.kind,
+    ...(preflight.volumes && { volumes: preflight.volumes }),
     generator: generator?.name ?? null,
     ...(pathLimit && { pathLimit }),
     hosts,
@@ -71,12 +72,23 @@ export async function openTestbed(
       return runExperimentOn.bind(null, host);
     },
     testIdle: (...args) => testIdleHosts(testbed, ...args),
+    probeLinks: (...args) => probeLinks(testbed, ...args),
     probeIdle: (...args) => probeIdle(testbed, ...args),
     generator: generator && {
       environment: await generator.agent.environment(),
       runExperiment: (...args) => runExperimentOn(generator, ...args),
     },
   };
+}
+
+/** The preflight alone, which uploads and measures nothing. Returns the names of the members' hosts. */
+export async function checkTestbed(
+  options: PlacementOptions,
+  plans: readonly RunPlan[],
+  setup: Setup,
+): Promise<readonly string[]> {
+  const { members } = await checkHosts(options, plans, needsOf(options, plans), setup);
+  return members.map(({ name }) => name);
 }
 
 /** With a disk that seems to be meant for etcd, the default directory would test the wrong one. */
@@ -118,7 +130,7 @@ async function checkHosts(
   plans: readonly RunPlan[],
   needs: Needs,
   setup: Setup,
-): Promise<Preflight> {
+): Promise<Preflight & Pick<Shells, 'volumes'>> {
   // A mistyped path needs no login and no pod.
   for (const server of needs.servers)
     if (server.path !== null && versionIn(server.path) === null) await findLocalServer(server);
@@ -130,7 +142,7 @@ async function checkHosts(
   const preflight = await runPreflight(shells, needs, obstacles, setup);
   if (options.kind === 'ssh') await obstacles.attempt(confirmSharing(preflight.hosts, setup));
   obstacles.throwIfAny();
-  return preflight;
+  return { ...preflight, ...(shells.volumes && { volumes: shells.volumes }) };
 }
 
 async function confirmSharing(

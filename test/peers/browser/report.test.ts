@@ -5,15 +5,21 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { chromium, type Browser, type BrowserContextOptions, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { judgeSuite } from '../../../src/checks/suite/suite-verdict.ts';
 import { renderHtml } from '../../../src/report/html.ts';
+import { renderSuitePage } from '../../../src/report/suite-html.ts';
 import { comparedTimeouts, quiet } from '../../tools/compared-timeouts.ts';
 import { lostMemberResult } from '../../tools/sample-cluster.ts';
 import { compared, searchedNodes } from '../../tools/sample-comparisons.ts';
 import { hostileResult, reportOf, sampleReport } from '../../tools/sample-report.ts';
 import { scenarios } from '../../tools/sample-result.ts';
+import { openSavedSuite, purchaseFor } from '../../tools/saved-suites.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'report-'));
 const names = [...scenarios, 'lost-member', 'timeouts', 'search', 'searches', 'hostile'] as const;
+const suites = ['pass', 'fail'];
+/** A4 without the page's margins, in CSS pixels. */
+const paper = { width: 695, height: 1016 };
 const wide: BrowserContextOptions = { viewport: { width: 1180, height: 900 } };
 const phone: BrowserContextOptions = { viewport: { width: 390, height: 900 } };
 let browser: Browser;
@@ -25,6 +31,14 @@ beforeAll(async () => {
   save('search', renderHtml(reportOf(searchedNodes(2_000))));
   save('searches', renderHtml(reportOf(compared(searchedNodes(2_000), searchedNodes(1_000)))));
   save('hostile', renderHtml(reportOf(hostileResult())));
+  for (const name of suites) {
+    const suite = await openSavedSuite(folder, name);
+    const steps = new Map([...suite.runs].map(([step, result]) => [step, reportOf(result)]));
+    save(
+      `suite-${name}`,
+      renderSuitePage(suite, { ...judgeSuite(suite), purchase: name === 'pass' ? purchaseFor(suite) : null }, steps),
+    );
+  }
   browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: ['--no-sandbox'] });
 });
 
@@ -80,7 +94,7 @@ interface Contrast {
 }
 
 /** Runs one of the scripts beside this file in the page. */
-async function measured<T>(page: Page, script: 'drawings' | 'contrast'): Promise<T> {
+async function measured<T>(page: Page, script: 'drawings' | 'contrast' | 'clipped'): Promise<T> {
   return page.evaluate<T>(readFileSync(join(import.meta.dirname, `${script}.mjs`), 'utf8'));
 }
 
@@ -98,10 +112,12 @@ async function expectToFit(page: Page, widthPx: number): Promise<void> {
     expect(drawing.lines, drawing.label).toBeGreaterThan(0);
   }
   expect(await page.evaluate<number>('document.documentElement.scrollWidth')).toBeLessThanOrEqual(widthPx);
+  expect(await measured(page, 'clipped')).toEqual([]);
+  expect((await page.locator('.verdict h1').boundingBox())!.y).toBeLessThan(400);
 }
 
 /** One page for all of it: to open one takes longer than to look at it. */
-describe.each(names)('the report of %s', (name) => {
+describe.each([...names, ...suites.map((name) => `suite-${name}`)])('the report of %s', (name) => {
   it('asks for nothing but itself, keeps charts in their boxes, and has text of enough contrast', async () => {
     await open(name, wide, async ({ page, requests, complaints }) => {
       await page.mouse.move(600, 500);
@@ -117,12 +133,16 @@ describe.each(names)('the report of %s', (name) => {
     });
   });
 
-  it('fits a phone, with the whole answer and every command', () =>
+  it('fits a phone and A4, with the whole answer and every command', () =>
     open(name, phone, async ({ page }) => {
       await expectToFit(page, 390);
-      const cut =
-        "[...document.querySelectorAll('.scroll:has(.wraps), pre')].filter((each) => each.scrollWidth > each.clientWidth + 1).map((each) => each.textContent)";
-      expect(await page.evaluate<readonly string[]>(cut)).toEqual([]);
+      await page.setViewportSize(paper);
+      await page.emulateMedia({ media: 'print' });
+      expect(await measured(page, 'clipped')).toEqual([]);
+      const sheets = await page
+        .locator('.sheet')
+        .evaluateAll((all) => all.map((each) => each.getBoundingClientRect().bottom));
+      expect(sheets.filter((bottom) => bottom > paper.height)).toEqual([]);
     }));
 });
 
@@ -145,6 +165,10 @@ it('measures what it says it measures', async () => {
       '<div class="chart"><svg width="300" height="50"><text x="9" y="20">one</text><text x="12" y="22">two</text></svg></div>',
     );
     expect(await measured<readonly Drawing[]>(page, 'drawings')).toMatchObject([{ touching: ['one on two'] }]);
+    await page.setContent(
+      '<pre style="width:20px;overflow:hidden">a long command</pre><h1 style="width:200vw">PASS</h1>',
+    );
+    expect(await measured(page, 'clipped')).toEqual(['a long command', 'PASS']);
   });
 });
 

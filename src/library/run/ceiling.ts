@@ -1,0 +1,77 @@
+/** The step `ceiling` of a suite: short trials of ever larger loads, within a time limit. It estimates, and never fails the suite. */
+import { nowMs } from '../../base/clock.ts';
+import { Failure } from '../../base/failure.ts';
+import { searchHighest } from '../../bench/experiment/search.ts';
+import type { Probe, RunResult } from '../../bench/result/result.ts';
+import { summarizeRun } from '../../bench/result/run-summary.ts';
+import type { CeilingSearch } from '../../bench/result/suite.ts';
+import { measuredMs, shortened } from '../../bench/workload/shortened.ts';
+import { generatorCpus, type Run, sendLoad, type Watchers } from './load.ts';
+import { withoutNews } from './measure.ts';
+import { judgeTrial, nearest, probeWords, type SearchedParameter, tryMs } from './search-parameter.ts';
+import { searchOn } from './search.ts';
+
+/** Nobody buys for more growth, and the preload alone would take minutes. */
+const factorMax = 16;
+/** Nobody has asked for an overload, so a trial must not come near an OOM kill. */
+const memoryShareMax = 0.5;
+const trialsMax = 12;
+
+/** `passed` is an earlier step with the load itself. */
+export async function searchCeiling(
+  run: Run,
+  {
+    parameter,
+    budgetMs,
+    passed,
+  }: { readonly parameter: SearchedParameter; readonly budgetMs: number; readonly passed: RunResult },
+  watchers: Watchers,
+): Promise<CeilingSearch> {
+  const [{ name, value }, { log }] = [parameter, watchers.events];
+  const [endMs, highest, probes] = [nowMs() + budgetMs, value * safeFactor(passed), [] as Probe[]];
+  const trialMs = Math.min(tryMs, measuredMs(run.workload));
+  let [trial, last] = [value, { value, ms: trialMs }];
+  const outOfBounds = new Failure('SEARCH', 'the search has reached its limit');
+  await searchHighest({
+    ...searchOn(run, log, String),
+    first: nearest(parameter, 2 * value),
+    triesMax: trialsMax,
+    hasOnlyTrials: true,
+    isFloor: (at) => at <= value,
+    near: (wanted) => nearest(parameter, wanted),
+    loadAt: (at) => shortened(parameter.at(at!), tryMs),
+    lengthAt: () => tryMs,
+    onNext: (next) => void (trial = next.value!),
+    measure: async (workload) => {
+      // The preload and the wait for a backlog grow with the load.
+      const [startMs, expectedMs] = [nowMs(), trialMs + (last.ms - trialMs) * Math.max(1, trial / last.value)];
+      if (trial > highest || startMs + expectedMs > endMs) throw outOfBounds;
+      const outcome = await sendLoad({ ...run, workload, rounds: 1, laterMs: null }, withoutNews(watchers));
+      last = { value: trial, ms: nowMs() - startMs };
+      return outcome;
+    },
+    judge: (outcome, at) => judgeTrial(outcome, { value: at!, workload: run.workload }, generatorCpus(run)),
+    refusal: () => null,
+    onProbe: (probe) => {
+      probes.push(probe);
+      log.info(probeWords(parameter, probe));
+    },
+  }).catch((thrown: unknown) => {
+    // A load that does not fit the quota or the disk ends the search too.
+    if (!(thrown instanceof Failure)) throw thrown;
+    if (thrown !== outOfBounds && !watchers.interrupts.stop.aborted)
+      log.info(`the search ends here: ${thrown.message}`);
+  });
+  run.remote?.lost.throwIfAborted();
+  watchers.interrupts.stop.throwIfAborted();
+  return { parameter: name, value, trialMs, probes };
+}
+
+/** Memory grows at most in proportion to the load. Local members share their host. */
+function safeFactor(passed: RunResult): number {
+  const { placement, endpoints } = passed.targets[0]!;
+  const memoryBytes = placement
+    ? Math.min(...placement.hosts.map((host) => host.memoryBytes))
+    : passed.environment.memoryBytes / endpoints.length;
+  return Math.min(factorMax, (memoryShareMax * memoryBytes) / (summarizeRun(passed)[0]!.server.rssBytes ?? 0));
+}
