@@ -1,8 +1,8 @@
 /** The numbers of one target, each next to its threshold. */
+import { figureFormats } from '../base/figure-formats.ts';
 import { formatNumber, formatShare } from '../base/figures.ts';
 import type { TargetSummary } from '../bench/result/run-summary.ts';
 import type { Table } from '../checks/answer.ts';
-import { figureFormats } from '../checks/run/thresholds.ts';
 import type { Figure, TargetVerdict } from '../checks/verdict.ts';
 import { resultTable } from './answer-words.ts';
 import { duration, perSecond } from './words.ts';

@@ -1,8 +1,6 @@
 /** Labels the latency spikes during which something else was measured to be about as slow. */
 import { formatDurationMs } from '../base/duration.ts';
-import { median } from '../bench/measure/statistics.ts';
 import type { RoundResult } from '../bench/result/result.ts';
-import { measuredPhases } from '../bench/result/run-summary.ts';
 import type { TimeMark } from './charts/time-marks.ts';
 import { memberNames } from './words.ts';
 
@@ -41,14 +39,17 @@ export function spikeMarks(round: RoundResult, isDue: boolean, known: readonly T
 
 /** The highest first. */
 function spikesOf(round: RoundResult, isDue: boolean): readonly Wait[] {
-  const spikes = measuredPhases(round).flatMap(({ offsetMs, timeline: { bucketMs, buckets } }) => {
-    const limitMs = Math.max(spikeMsMin, spikeFactor * (median(buckets.flatMap(({ maxMs }) => maxMs ?? [])) ?? 0));
-    return buckets.flatMap(({ maxMs: ms }, i): Wait[] => {
-      if (ms === null || ms < limitMs) return [];
-      const fromMs = offsetMs + (i + 0.5) * bucketMs - (isDue ? 0 : ms);
-      return [{ fromMs, toMs: fromMs + ms + bucketMs / 2, ms }];
+  const spikes = round.phases
+    .filter(({ warmUp }) => !warmUp)
+    .flatMap(({ offsetMs, timeline: { bucketMs, buckets } }) => {
+      const rising = buckets.flatMap(({ maxMs }) => maxMs ?? []).sort((a, b) => a - b);
+      const limitMs = Math.max(spikeMsMin, spikeFactor * (rising[rising.length >> 1] ?? 0));
+      return buckets.flatMap(({ maxMs: ms }, i): Wait[] => {
+        if (ms === null || ms < limitMs) return [];
+        const fromMs = offsetMs + (i + 0.5) * bucketMs - (isDue ? 0 : ms);
+        return [{ fromMs, toMs: fromMs + ms + bucketMs / 2, ms }];
+      });
     });
-  });
   return spikes.sort((a, b) => b.ms - a.ms);
 }
 

@@ -1,12 +1,11 @@
 /** A suite as one HTML file, for a reader who was not there. The first printed page has all that a signature needs. */
 import { describeBuild } from '../base/build.ts';
 import { formatDurationMs } from '../base/duration.ts';
+import { ExitCode } from '../base/failure.ts';
 import { formatList } from '../base/figures.ts';
 import { shellLine } from '../base/shell-line.ts';
 import type { SuiteResult } from '../bench/result/suite.ts';
-import type { Purchase } from '../checks/suite/purchase.ts';
-import type { SuiteVerdict } from '../checks/suite/suite-answer.ts';
-import { hasHeld } from '../checks/verdict.ts';
+import type { Purchase, SuiteVerdict } from '../checks/suite/suite-answer.ts';
 import { text } from '../troubles/text/suite.gen.ts';
 import { findingTable, verdictSection } from './answer-html.ts';
 import { sentence } from './answer-words.ts';
@@ -136,5 +135,5 @@ function stepSection(name: string, input: ReportInput): Markup {
     ${tables.map((each) => answerTable(each, 'tight wraps'))} ${timelineSections(input, `${name}-`).key}
     ${commandLine(shellLine(result.command))}
   </div>`;
-  return (hasHeld(verdict.verdict) ? part : openPart)(`Step: ${name}`, content);
+  return (verdict.exitCode === ExitCode.pass ? part : openPart)(`Step: ${name}`, content);
 }

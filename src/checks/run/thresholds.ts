@@ -3,7 +3,8 @@
  * also judged without the schedule slip of the load generator.
  */
 import { formatDurationMs } from '../../base/duration.ts';
-import { apartFrom, capital, formatBytes, formatNumber, formatPerSecond, formatShare } from '../../base/figures.ts';
+import { figureFormats } from '../../base/figure-formats.ts';
+import { apartFrom, capital, formatNumber, formatPerSecond, formatShare } from '../../base/figures.ts';
 import { lowestEquivalentMs, mergeHistograms } from '../../bench/measure/histogram.ts';
 import type { EncodedHistogram } from '../../bench/result/result.ts';
 import type { TargetSummary } from '../../bench/result/run-summary.ts';
@@ -12,7 +13,7 @@ import type { Thresholds } from '../../bench/workload/workload.ts';
 import type { Rule } from '../../troubles/rule.ts';
 import { text } from '../../troubles/text/run.gen.ts';
 import { findingOf } from '../check.ts';
-import type { Figure, ThresholdFinding } from '../verdict.ts';
+import type { ThresholdFinding } from '../verdict.ts';
 import { failedWords } from './request-checks.ts';
 
 /** With fewer than `samplesMin` samples, a percentile is only the largest value. */
@@ -33,14 +34,6 @@ const serverRules = [
   { key: 'maxLeaderChanges', id: 'server-leader-changes', field: 'leaderChanges', unit: 'count' },
   { key: 'maxDatabaseBytes', id: 'server-database-size', field: 'databaseBytes', unit: 'bytes' },
 ] as const;
-
-export const figureFormats: Readonly<Record<Figure['unit'], (value: number) => string>> = {
-  ms: formatDurationMs,
-  perSec: formatPerSecond,
-  fraction: formatShare,
-  count: formatNumber,
-  bytes: formatBytes,
-};
 
 /** Whether the threshold is about the server's own metrics, which no request or load generator explains. */
 export function isOfServer({ id }: Pick<Breach, 'id'>): boolean {

@@ -6,22 +6,7 @@ import type { SuiteResult } from '../../bench/result/suite.ts';
 import { loadClasses, loadClassFor, medianWindow } from '../../collect/machine-evidence.ts';
 import type { Requirements } from '../verdict.ts';
 import type { JudgedStep } from './step-criteria.ts';
-
-export type Quantity =
-  'cores' | 'memoryGib' | 'diskGib' | 'fsyncP99Ms' | 'writeIops' | 'diskMegabytes' | 'networkMegabits';
-
-export interface Purchase {
-  /** By the busiest member, at its peak. */
-  readonly used: Readonly<Record<Quantity, number | null>>;
-  /** For each host. It is enough for `Requirements.recommended`, and for the host checks. */
-  readonly buy: Readonly<Record<Quantity, number>>;
-  /** The weakest of the tested hosts. */
-  readonly has: Readonly<Record<Quantity, number | null>>;
-  /** The values of `has` that were not measured up to their limit. */
-  readonly lowerBounds: readonly Quantity[];
-  /** What the other processes of a Kubernetes control plane need on the same host. Null for other loads. */
-  readonly controlPlane: { readonly cores: number; readonly memoryGib: number; readonly isLeast: boolean } | null;
-}
+import type { Purchase } from './suite-answer.ts';
 
 const [gib, megabit] = [2 ** 30, 125e3];
 

@@ -1,5 +1,6 @@
 /** The criterion of each run of a suite. The name of the step selects it. */
 import { formatDurationMs } from '../../base/duration.ts';
+import { figureFormats } from '../../base/figure-formats.ts';
 import { formatPerSecond } from '../../base/figures.ts';
 import { largestKnown, medianKnown } from '../../bench/measure/statistics.ts';
 import { hasCompacted, maintenanceOf } from '../../bench/result/maintenance.ts';
@@ -11,7 +12,7 @@ import { text as controlText } from '../../troubles/text/controls.gen.ts';
 import { text } from '../../troubles/text/suite.gen.ts';
 import { describeWrongData } from '../run/drill-checks.ts';
 import { leaderOf } from '../run/host-usage.ts';
-import { figureFormats, judgeThresholds } from '../run/thresholds.ts';
+import { judgeThresholds } from '../run/thresholds.ts';
 import { eventFaultWords } from '../run/watch-checks.ts';
 import { hasHeld, type RunVerdict, type TargetVerdict, type ThresholdFinding } from '../verdict.ts';
 import { decidingPart, judgeRun } from '../verdicts/run-verdict.ts';

@@ -4,7 +4,6 @@ import type { Finding } from '../check.ts';
 import type { Requirements } from '../verdict.ts';
 import type { Ceiling } from './ceiling.ts';
 import type { Criterion } from './criterion.ts';
-import type { Purchase } from './purchase.ts';
 import type { TestedLoad } from './tested-loads.ts';
 
 export interface SuiteVerdict extends Answer {
@@ -25,4 +24,20 @@ export interface SuiteVerdict extends Answer {
   /** These two only if etcd passed, with a single load. */
   readonly specification: (Requirements & { readonly flags: readonly string[] }) | null;
   readonly purchase: Purchase | null;
+}
+
+export type Quantity =
+  'cores' | 'memoryGib' | 'diskGib' | 'fsyncP99Ms' | 'writeIops' | 'diskMegabytes' | 'networkMegabits';
+
+export interface Purchase {
+  /** By the busiest member, at its peak. */
+  readonly used: Readonly<Record<Quantity, number | null>>;
+  /** For each host. It is enough for `Requirements.recommended`, and for the host checks. */
+  readonly buy: Readonly<Record<Quantity, number>>;
+  /** The weakest of the tested hosts. */
+  readonly has: Readonly<Record<Quantity, number | null>>;
+  /** The values of `has` that were not measured up to their limit. */
+  readonly lowerBounds: readonly Quantity[];
+  /** What the other processes of a Kubernetes control plane need on the same host. Null for other loads. */
+  readonly controlPlane: { readonly cores: number; readonly memoryGib: number; readonly isLeast: boolean } | null;
 }

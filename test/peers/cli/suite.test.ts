@@ -27,16 +27,18 @@ beforeAll(async () => {
 });
 afterAll(() => folder.remove());
 
+const parse = (json: string) =>
+  JSON.parse(json) as { estimatedMs: number; ceiling: { low: number }; resumptions: unknown };
 const out = () => join(folder.path, 'out');
 const run = (...more: string[]) => bench('run', join(folder.path, 'suite.yaml'), '--out', out(), '--json', ...more);
 
 it('plans a suite and a run with a confirmation, and saves nothing', async () => {
   const planned = await run('--dry-run');
-  expect(JSON.parse(planned.stdout)).toMatchObject({
+  expect(parse(planned.stdout)).toMatchObject({
     steps: [{ name: 'first' }, { name: 'second' }, { name: 'ceiling', estimatedMs: 15_000 }],
   });
   const timeouts = await bench('run', 'timeouts', '--target', 'embedded:3', '--dry-run', '--json', '--out', out());
-  expect(JSON.parse(timeouts.stdout).estimatedMs / 60_000).toBeCloseTo(20, 0);
+  expect(parse(timeouts.stdout).estimatedMs / 60_000).toBeCloseTo(20, 0);
   expect([planned.code, timeouts.code, await readdir(out()).catch(() => [])]).toEqual([0, 0, []]);
 });
 
@@ -45,20 +47,17 @@ it('fails a dry run with the exit code of its preflight', async () => {
 });
 
 it('finds a ceiling, and repeats only the step that has no result', async () => {
-  const summary = JSON.parse((await run()).stdout);
+  const summary = parse((await run()).stdout);
   expect(summary).toMatchObject({ verdict: 'PASS', ceiling: { parameter: 'rateFactor', high: null } });
   expect(summary.ceiling.low).toBeGreaterThanOrEqual(2);
   const directory = await onlyRun(out());
   const read = (name: string) => readFile(join(directory, name), 'utf8');
   const [first, second] = [await read('first/result.json'), await read('second/result.json')];
-  await writeFile(
-    join(directory, 'second/result.json'),
-    JSON.stringify({ ...JSON.parse(second), interrupted: 'SIGINT' }),
-  );
+  await writeFile(join(directory, 'second/result.json'), JSON.stringify({ ...parse(second), interrupted: 'SIGINT' }));
 
   expect((await run('--resume', directory, '--rate', '10')).code).toBe(2);
-  const resumed = JSON.parse((await run('--resume', directory)).stdout);
+  const resumed = parse((await run('--resume', directory)).stdout);
   expect(resumed).toMatchObject({ verdict: 'PASS', ceiling: summary.ceiling, directory });
-  expect(JSON.parse(await read('suite.json')).resumptions).toMatchObject([{ steps: ['second'] }]);
+  expect(parse(await read('suite.json')).resumptions).toMatchObject([{ steps: ['second'] }]);
   expect(await read('first/result.json')).toBe(first);
 });

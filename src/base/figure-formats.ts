@@ -1,0 +1,11 @@
+/** The format of each unit that a threshold can have. */
+import { formatDurationMs } from './duration.ts';
+import { formatBytes, formatNumber, formatPerSecond, formatShare } from './figures.ts';
+
+export const figureFormats = {
+  ms: formatDurationMs,
+  perSec: formatPerSecond,
+  fraction: formatShare,
+  count: formatNumber,
+  bytes: formatBytes,
+};
