@@ -16,7 +16,7 @@ thresholds: ${thresholds}`,
     'load.yaml',
   ).thresholds;
 
-function judge(thresholds: string, changeSample = (_: number): Partial<ServerSample> => ({})) {
+function judge(thresholds: string, changeSample: (i: number) => Partial<ServerSample> = () => ({})) {
   const row = (count: number, ms: number) => {
     const latency = histogram(count, ms);
     return { op: 'range', prefix: 'pods', completed: count, errors: 0, latency, service: latency } as const;

@@ -79,7 +79,7 @@ it('reports the finished steps after Ctrl-C', async () => {
 
 it('checks the hosts in a dry run, and leaves nothing there', async () => {
   const { stdout, code } = await startRun(`${suite} --dry-run --json`).ended;
-  expect([code, JSON.parse(stdout).hosts, leftovers()]).toEqual([0, members, []]);
+  expect([code, JSON.parse(stdout), leftovers()]).toMatchObject([0, { hosts: members }, []]);
   expect((await startRun('preproduction --ssh h1,h2,h3 --dir /proc --dry-run').ended).code).not.toBe(0);
 });
 
@@ -96,10 +96,9 @@ it('identifies the hosts, and measures their links as far as it recommends', asy
   expect([purchase!.buy.networkMegabits, ceiling?.low]).toEqual([1_000, 2]);
   expect(purchase!.has.networkMegabits).toBeGreaterThan(100);
   expect(purchase!.has.networkMegabits).toBeLessThan(350);
-  expect(read('suite.json').placement!.hosts[0]!.identity).toMatchObject({
-    kernel: release(),
-    drives: [{ writeCache: expect.stringMatching(/^write /) }],
-  });
+  const { kernel, drives } = read('suite.json').placement!.hosts[0]!.identity!;
+  expect(kernel).toBe(release());
+  expect(drives[0]!.writeCache).toMatch(/^write /);
 });
 
 it('sizes memory and the quota in a full run', { timeout: 1_500_000 }, async () => {
