@@ -18,7 +18,7 @@ import type {
   OperationResult,
   RequestFailure,
 } from '../result/result.ts';
-import type { OperationRow } from '../workload/mix-schema.ts';
+import type { OperationRow } from '../workload/operation-rows.ts';
 import { FailureRecorder, hasHung, MemberRecorder } from './outage-records.ts';
 
 /** A lane reads the clock at least this often. */

@@ -5,7 +5,8 @@
 import { assert } from '../../base/assert.ts';
 import { mixSeed } from '../../base/random.ts';
 import { concatBytes, utf8 } from '../../base/bytes.ts';
-import { type MixEntry, operationName, type OperationRow, rowOf } from '../workload/mix-schema.ts';
+import type { MixEntry } from '../workload/mix-schema.ts';
+import { operationName, type OperationRow, rowOf } from '../workload/operation-rows.ts';
 import {
   movesKeys,
   type NamedKeys,

@@ -5,7 +5,7 @@
 import { InTxn } from './operations/in-txn.ts';
 import { operationOf } from './operations/operations.ts';
 import type { Outcome, Requests } from './operations/operation.ts';
-import type { OperationRow } from '../workload/mix-schema.ts';
+import type { OperationRow } from '../workload/operation-rows.ts';
 import type { Plan } from './plan.ts';
 
 export class RequestEncoder {

@@ -7,7 +7,7 @@
 import { sum } from '../../base/sum.ts';
 import { type CurvePoint, type LatencySummary, mergeHistograms, percentileCurve } from '../measure/histogram.ts';
 import { known, largestKnown, meanRate, medianKnown, totalKnown } from '../measure/statistics.ts';
-import { operationName } from '../workload/mix-schema.ts';
+import { operationName } from '../workload/operation-rows.ts';
 import { failedByEvent, hungByEvent } from './failed-by-event.ts';
 import { type Maintenance, notableMaintenance } from './maintenance.ts';
 import type { EncodedHistogram, OperationResult, PhaseResult, RoundResult, RunResult, ServerSeries } from './result.ts';

@@ -2,7 +2,8 @@
 import { formatDurationMs } from '../../base/duration.ts';
 import { formatBytes } from '../../base/figures.ts';
 import { checkWatchers } from './watchers-schema.ts';
-import { type EntryFile, operationName, rowOf, selects } from './mix-schema.ts';
+import type { EntryFile } from './mix-schema.ts';
+import { operationName, rowOf, selects } from './operation-rows.ts';
 import type { EventFile, PhaseFile, WorkloadFile } from './workload-schema.ts';
 import { keyDigits, leastBytes, movesKeys, type SizeSpec, zipfianCountMax } from './workload.ts';
 

@@ -8,7 +8,7 @@ import { apartFrom, capital, formatNumber, formatPerSecond, formatShare } from '
 import { lowestEquivalentMs, mergeHistograms } from '../../bench/measure/histogram.ts';
 import type { EncodedHistogram } from '../../bench/result/result.ts';
 import type { TargetSummary } from '../../bench/result/run-summary.ts';
-import { selects } from '../../bench/workload/mix-schema.ts';
+import { selects } from '../../bench/workload/operation-rows.ts';
 import type { Thresholds } from '../../bench/workload/workload.ts';
 import type { Rule } from '../../troubles/rule.ts';
 import { text } from '../../troubles/text/run.gen.ts';

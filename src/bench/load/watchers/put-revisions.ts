@@ -1,6 +1,6 @@
 /** The revisions of the puts that servers have acknowledged to one lane, for each watched prefix. */
 import { ReplyReader } from '../../../api/hot/reply-reader.ts';
-import type { OperationRow } from '../../workload/mix-schema.ts';
+import type { OperationRow } from '../../workload/operation-rows.ts';
 import type { Watchers } from '../../workload/workload.ts';
 import { type RevisionBits, RevisionSet } from './revision-set.ts';
 
