@@ -109,3 +109,8 @@ it('recognizes one host under two names', async () => {
   const { stderr } = await attempt(light.replace('h1,h2,h3', 'h1,h4,192.0.2.4'));
   expect(stderr).toContain('192.0.2.4 and h4: these are the same host');
 });
+
+it('does not take a slow .bashrc for a firewall', async () => {
+  change('h1', "echo 'sleep 5' >/etc/bash.bashrc", ': >/etc/bash.bashrc');
+  expect((await attempt(`${light} --dry-run`)).code).toBe(0);
+});

@@ -63,11 +63,12 @@ async function findFreePorts(
   return isFree ? spare : first;
 }
 
+/** Under sshd, bash reads .bashrc even for one command. A slow one would look like a firewall. */
 async function knockOnAll(from: InspectedHost, members: readonly InspectedHost[], ports: Ports) {
   const targets = members.flatMap((to) => Object.values(ports).map((port) => ({ from, to, port })));
   const results = await from.session.run(`
     knock() {
-      error=$(LC_ALL=C timeout ${connectMsMax / 1e3} bash -c ': <"/dev/tcp/$0/$1"' "$2" $3 2>&1)
+      error=$(LC_ALL=C timeout ${connectMsMax / 1e3} bash --norc -c ': <"/dev/tcp/$0/$1"' "$2" $3 2>&1)
       case $? in 0) echo $1 open ;; 124) echo $1 no response ;; 1) echo $1 "\${error##*: }" ;; esac
     }
     ${targets.map(({ to, port }, i) => `knock ${i} ${quote(to.address)} ${port} &`).join(' ')} wait`);
