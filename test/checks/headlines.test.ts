@@ -60,6 +60,11 @@ const cases: Readonly<Record<string, Case>> = {
     headline: 'MEASURED Move the WAL to disk b, which gives 2 times the throughput',
     never: '--rounds',
   },
+  'disk-placement: the second disk alone is as fast as both': {
+    result: () => comparison('disk-placement', [steady, doubled, doubled], { disks: ['a', 'b'] }),
+    headline: 'MEASURED Put the data and the WAL on disk b, which gives 2 times the throughput',
+    never: 'Move the WAL',
+  },
   'disk-placement: the interval includes a large gain': {
     result: () => walOnB(perhapsFaster),
     headline: 'MEASURED Not sure yet whether a WAL on disk b is worthwhile: 1.28 times the throughput',
