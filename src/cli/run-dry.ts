@@ -19,6 +19,8 @@ export interface DryStep {
   readonly run: RunPlan | null;
   /** NaN if it is unknown. */
   readonly estimatedMs: number;
+  /** What the step searches for, in as many trials as it needs. */
+  readonly parameter?: RunPlan['parameter'];
 }
 
 interface DryRun extends Pick<RunRequest, 'command'> {
@@ -51,7 +53,7 @@ export async function dryRun(
     throw thrown;
   });
   if (json) {
-    const listed = steps.map(({ name, run, estimatedMs }) => ({ name, rounds: run?.rounds ?? null, estimatedMs }));
+    const listed = steps.map((step) => ({ name: step.name, rounds: roundsOf(step), estimatedMs: step.estimatedMs }));
     process.stdout.write(`${JSON.stringify({ preflight: 'pass', hosts, steps: listed, estimatedMs })}\n`); // NaN becomes null
     return ExitCode.pass;
   }
@@ -76,16 +78,20 @@ async function checkAll(
 }
 
 function tableOf(steps: readonly DryStep[]): string {
-  const rows = steps.map(({ name, run, estimatedMs }) => [
-    `  ${name}`,
-    run?.workload.name ?? '',
-    String(run?.rounds ?? ''),
-    roughly(estimatedMs) ?? text.plan.unknown,
+  const rows = steps.map((step) => [
+    `  ${step.name}`,
+    step.run?.workload.name ?? '',
+    String(roundsOf(step) ?? ''),
+    roughly(step.estimatedMs) ?? text.plan.unknown,
   ]);
   const columns = ['  step', 'workload', 'rounds', 'time'].map(
     (title, i) => ({ title, align: i < 2 ? 'left' : 'right' }) as const,
   );
   return textTable(columns, rows).join('\n');
+}
+
+function roundsOf({ run, parameter }: DryStep): number | null {
+  return run === null || parameter !== undefined ? null : run.rounds;
 }
 
 function roughly(ms: number): string | null {

@@ -17,14 +17,16 @@ const factorMax = 16;
 const memoryShareMax = 0.5;
 const trialsMax = 12;
 
-/** `passed` is an earlier step with the load itself. */
+interface CeilingStep {
+  readonly parameter: SearchedParameter;
+  readonly budgetMs: number;
+  /** An earlier step with the load itself. */
+  readonly passed: RunResult;
+}
+
 export async function searchCeiling(
   run: Run,
-  {
-    parameter,
-    budgetMs,
-    passed,
-  }: { readonly parameter: SearchedParameter; readonly budgetMs: number; readonly passed: RunResult },
+  { parameter, budgetMs, passed }: CeilingStep,
   watchers: Watchers,
 ): Promise<CeilingSearch> {
   const [{ name, value }, { log }] = [parameter, watchers.events];
