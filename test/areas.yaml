@@ -77,7 +77,11 @@ areas:
   suite:
     etcd: [3.7.4]
     tests:
-      - hosts/suite # 25 minutes, of which one full suite takes 17
+      - hosts/suite
+  purchase:
+    etcd: [3.7.4]
+    tests:
+      - hosts/purchase # two full suites, of 17 minutes each
   requirements:
     etcd: [3.7.4]
     tests:

@@ -19,7 +19,7 @@ import { variantTable } from './run-answer.ts';
 import { timelineSections } from './sections/timeline.ts';
 import { pageHead } from './style.ts';
 import { criteriaTable, machineTable, purchaseTable } from './suite-sheet.ts';
-import { describeFlags, describeSpecification } from './suite-text.ts';
+import { describeFlags, describeSpecification, describeUnsized } from './suite-text.ts';
 import { minute } from './words.ts';
 
 const style = `
@@ -116,6 +116,7 @@ function bulletList(lines: readonly string[], names: readonly string[]): Markup 
 function purchaseSection(purchase: Purchase, verdict: SuiteVerdict): Markup {
   const { controlPlane } = purchase;
   const lines = [
+    ...describeUnsized(purchase),
     ...(controlPlane ? [text.purchase.controlPlane(controlPlane)] : []),
     ...describeFlags(verdict),
     text.purchase.method,

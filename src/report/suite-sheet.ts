@@ -10,13 +10,13 @@ import { html, type Markup } from './markup.ts';
 import { num, table } from './page-parts.ts';
 import { unknown } from './words.ts';
 
-export function purchaseTable({ used, buy, has, lowerBounds }: Purchase): Markup {
+export function purchaseTable({ used, buy, unsized, has, lowerBounds }: Purchase): Markup {
   const format = (value: number | null): string =>
     value === null ? unknown : formatNumber(Number(value.toPrecision(3)));
   const rows = (Object.keys(buy) as Quantity[]).map((quantity) => [
     text.purchase[quantity],
     format(used[quantity]),
-    html`<b>${formatNumber(buy[quantity])}</b>`,
+    html`<b>${unsized.includes(quantity) && '≥ '}${formatNumber(buy[quantity])}</b>`,
     `${has[quantity] !== null && lowerBounds.includes(quantity) ? '≥ ' : ''}${format(has[quantity])}`,
   ]);
   return table(['', num('etcd used'), num('buy'), num('these hosts have')], rows, 'tight wraps purchase');

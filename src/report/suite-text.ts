@@ -1,5 +1,5 @@
 /** What the terminal shows of a suite. */
-import type { SuiteVerdict } from '../checks/suite/suite-answer.ts';
+import type { Purchase, SuiteVerdict } from '../checks/suite/suite-answer.ts';
 import { text } from '../troubles/text/suite.gen.ts';
 import type { AnswerTextOptions } from './answer-text.ts';
 import { sentence } from './answer-words.ts';
@@ -43,9 +43,15 @@ export function describeSpecification(suite: SuiteVerdict): readonly string[] {
   const { specification, purchase } = suite;
   if (specification === null) return [];
   return [
-    ...(purchase ? [text.purchase.order(purchase.buy)] : describeHardware(specification)),
+    ...(purchase ? [text.purchase.order(purchase.buy), ...describeUnsized(purchase)] : describeHardware(specification)),
     ...describeFlags(suite),
   ];
+}
+
+export function describeUnsized({ unsized }: Purchase): readonly string[] {
+  const { growing, unmeasured } = text.purchase;
+  const others = unsized.flatMap((each) => (each === 'memoryGib' || each === 'diskGib' ? [] : text.purchase[each]));
+  return [...(unsized.includes('memoryGib') ? [growing] : []), ...(others.length > 0 ? [unmeasured({ others })] : [])];
 }
 
 export function describeFlags({ specification }: SuiteVerdict): readonly string[] {

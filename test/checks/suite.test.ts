@@ -109,6 +109,16 @@ it.each([100, 900, 5_000, 20_000])('recommends hosts that pass their own checks 
   expect(networkMegabits * 125e3).toBeGreaterThanOrEqual(requirements.recommended.networkBytesPerSec);
 });
 
+it('marks the sizes that the run could not recommend', () => {
+  expect(purchaseFor(pass).unsized).toEqual([]);
+  const purchase = purchaseFor(pass, { memoryBytes: null, databaseBytes: null, writeIops: null });
+  expect(purchase).toMatchObject({
+    unsized: ['memoryGib', 'diskGib', 'writeIops'],
+    buy: { memoryGib: 8, diskGib: 20 },
+  });
+  expect(renderSuitePage(pass, { ...judgeSuite(pass), purchase }, new Map()).match(/<b>≥ /g)).toHaveLength(3);
+});
+
 const trial = (value: number, holds: boolean, more = {}) => ({ value, holds, ...more }) as Probe;
 
 it.each([

@@ -5,6 +5,7 @@
 #   lab.sh on DIR HOST COMMAND...  run COMMAND as root on h1 to h4 (192.0.2.1 to 4), or on laptop
 #
 # Each host has its own boot ID, processes, cgroups, /var/tmp and two loop devices, /mnt/a and /mnt/b. It has neither Node.js nor etcd.
+# LAB_DISK_GIB is the size of each loop device (4).
 # The feature `systemd` makes it PID 1 of each host. `vm` or `arm64` makes h3 an emulated host: see test/vm/hosts.sh.
 set -euo pipefail
 self=$(realpath "$0")
@@ -32,7 +33,7 @@ init() {
   for path in /mnt /run /var/tmp; do mount -t tmpfs tmpfs $path; done
   cat /proc/sys/kernel/random/uuid >/run/boot_id && mount --bind /run/boot_id /proc/sys/kernel/random/boot_id
   for disk in a b; do
-    truncate --size=4G "$lab/$1.$disk" && mkfs.ext4 -qF -E lazy_journal_init=1 "$lab/$1.$disk"
+    truncate --size="${LAB_DISK_GIB:-4}G" "$lab/$1.$disk" && mkfs.ext4 -qF -E lazy_journal_init=1 "$lab/$1.$disk"
     mkdir /mnt/$disk && mount -o loop,noinit_itable "$lab/$1.$disk" /mnt/$disk
     rmdir /mnt/$disk/lost+found && chmod 1777 /mnt/$disk
   done

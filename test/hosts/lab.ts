@@ -16,20 +16,23 @@ export const members = ['h1', 'h2', 'h3'];
 const script = join(import.meta.dirname, 'lab.sh');
 let lab = '';
 
-export function useLab({ systemd = false, h3 }: { systemd?: boolean; h3?: 'vm' | 'arm64' } = {}) {
+type Options = { systemd?: boolean; h3?: 'vm' | 'arm64'; diskGib?: number };
+
+export function useLab({ systemd = false, h3, diskGib = 4 }: Options = {}) {
   let stop = async () => {};
   beforeAll(async () => {
     // All hosts see this directory. Anywhere else, a restore would take the files of the laptop for copies on the hosts.
     lab = mkdtempSync('/tmp/hosts-');
-    stop = await startUntilStopped(['up', lab, ...(systemd ? ['systemd'] : []), ...(h3 ? [h3] : [])]);
+    const features = [...(systemd ? ['systemd'] : []), ...(h3 ? [h3] : [])];
+    stop = await startUntilStopped(['up', lab, ...features], { LAB_DISK_GIB: String(diskGib) });
     if (systemd && !h3) for (const host of [...members, 'h4']) hideUserFiles(host);
   });
   afterAll(() => stop());
 }
 
 /** For a command that prints "ready", and exits when its stdin closes. */
-async function startUntilStopped(args: string[]) {
-  const child = spawn(script, args, { detached: true });
+async function startUntilStopped(args: string[], env: NodeJS.ProcessEnv = {}) {
+  const child = spawn(script, args, { detached: true, env: { ...process.env, ...env } });
   const exited = once(child, 'exit');
   let stderr = '';
   child.stderr.on('data', (chunk) => (stderr += chunk));

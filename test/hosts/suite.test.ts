@@ -100,12 +100,3 @@ it('identifies the hosts, and measures their links as far as it recommends', asy
   expect(kernel).toBe(release());
   expect(drives[0]!.writeCache).toMatch(/^write /);
 });
-
-it('sizes memory and the quota in a full run', { timeout: 1_500_000 }, async () => {
-  // A VM that drops idle pages from its cache fails the compaction step. bench then advises mlock, which root may use.
-  change('laptop', "sed -i 's/^User guest/User root/' config", "sed -i 's/^User root/User guest/' config");
-  const { text, specification } = await runSuite('--set nodes=200 --set flags.memory-mlock=true');
-  expect(text).toMatch(/^PASS h1, h2 and h3 are ready for 200 Kubernetes nodes.*; the limit is /);
-  expect(specification!.recommended.memoryBytes).toBeGreaterThan(0);
-  expect(specification!.flags).toContain('--quota-backend-bytes=2147483648');
-});

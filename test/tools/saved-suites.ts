@@ -6,6 +6,7 @@ import { readSuite } from '../../src/bench/result/saved-suite.ts';
 import type { SuiteResult } from '../../src/bench/result/suite.ts';
 import { purchaseOf } from '../../src/checks/suite/purchase.ts';
 import { judgeStep } from '../../src/checks/suite/step-criteria.ts';
+import type { Requirements } from '../../src/checks/verdict.ts';
 
 /** Unpacks it below `root`. */
 export function openSavedSuite(root: string, name: string, edit = (json: string) => json) {
@@ -26,5 +27,7 @@ export const requirements = {
   },
 };
 
-export const purchaseFor = (suite: SuiteResult) =>
-  purchaseOf(suite, judgeStep('load', suite.runs.get('load')!), requirements)!;
+export function purchaseFor(suite: SuiteResult, changes: Partial<Requirements['recommended']> = {}) {
+  const recommended = { ...requirements.recommended, ...changes };
+  return purchaseOf(suite, judgeStep('load', suite.runs.get('load')!), { ...requirements, recommended });
+}

@@ -132,8 +132,10 @@ plan:
 purchase:
   title: What to buy for each host
   order: 'for each host, buy {cores} cores, {memoryGib} GiB of memory, {networkMegabits} Mbit/s of network, and a dedicated disk of {diskGib} GiB with {writeIops} IOPS, {diskMegabytes} MB/s and an fsync p99 of at most {fsyncP99Ms}'
+  growing: the memory and the disk size are only minimums, because the database did not reach a steady size
+  unmeasured: 'this run could not size {others}, so {others|that value is a minimum|those values are minimums}'
   controlPlane: 'if the Kubernetes control plane shares these hosts, add {isLeast|more than |}{cores} cores and {memoryGib} GiB (the size of a server in the RKE2 requirements; not tested here)'
-  method: '"etcd used" is the peak of the busiest member. "buy" adds margins, and is at least the size in the etcd hardware guide. The last column shows the weakest host, with its free disk space and idle fsync latency; ≥ marks a value whose limit was not reached'
+  method: '"etcd used" is the peak of the busiest member. "buy" adds margins, and is at least the size in the etcd hardware guide. The last column shows the weakest host, with its free disk space and idle fsync latency; ≥ marks a lower bound'
   cores: CPU (cores)
   memoryGib: memory (GiB)
   diskGib: disk size (GiB)

@@ -1,12 +1,12 @@
 /** What etcd used, what to buy, and what the tested hosts have. docs/sizing.md explains the method. */
-import { maxOf } from '../../base/extremes.ts';
+import { minOf } from '../../base/extremes.ts';
 import { largestKnown } from '../../bench/measure/statistics.ts';
 import type { Resource } from '../../bench/result/member-usage.ts';
 import type { SuiteResult } from '../../bench/result/suite.ts';
 import { loadClasses, loadClassFor, medianWindow } from '../../collect/machine-evidence.ts';
 import type { Requirements } from '../verdict.ts';
 import type { JudgedStep } from './step-criteria.ts';
-import type { Purchase } from './suite-answer.ts';
+import type { Purchase, Quantity } from './suite-answer.ts';
 
 const [gib, megabit] = [2 ** 30, 125e3];
 
@@ -24,6 +24,20 @@ const sizes = {
 const systemGib = 1;
 /** The database, its copy during a defragmentation, a snapshot, and the WAL. */
 const quotasPerDisk = 4;
+/** The host checks demand the guide's rate of sequential fsyncs. On ext4, each can take a write, two journal writes and a flush. */
+const writesPerSync = 4;
+
+/** The resource behind each quantity, and the quantity's unit. */
+const peaks = {
+  cores: ['cores', 1],
+  memoryGib: ['memoryBytes', gib],
+  diskGib: ['databaseBytes', gib],
+  writeIops: ['writeIops', 1],
+  diskMegabytes: ['diskBytesPerSec', 1e6],
+  networkMegabits: ['networkBytesPerSec', megabit],
+} as const satisfies Partial<Record<Quantity, readonly [Resource, number]>>;
+
+type Member = Requirements['members'][number];
 
 /** RKE2's requirements for a server, by the number of agents: https://docs.rke2.io/install/requirements. */
 const controlPlanes = [
@@ -32,41 +46,53 @@ const controlPlanes = [
   { nodes: 1_300, cores: 8, memoryGib: 16 },
 ] as const;
 
-/** Null unless the database had a steady state, without which memory and the disk have no size. */
 export function purchaseOf(
   suite: SuiteResult,
   step: JudgedStep,
   { members, recommended }: Pick<Requirements, 'members' | 'recommended'>,
-): Purchase | null {
+): Purchase {
   const { cores, memoryBytes, databaseBytes, writeIops, diskBytesPerSec, networkBytesPerSec, fsyncMs } = recommended;
-  if (memoryBytes === null || databaseBytes === null) return null;
-  const peak = (resource: Resource, unit = 1): number | null =>
-    largestKnown(members.map(({ used }) => used[resource] && used[resource].peak / unit));
+  const peak = (quantity: keyof typeof peaks) => largestKnown(members.map((member) => peakOf(member, quantity)));
   const guide = loadClasses[loadClassFor(suite.neededPerSec)];
-  const used = {
-    cores: peak('cores'),
-    memoryGib: peak('memoryBytes', gib),
-    diskGib: peak('databaseBytes', gib),
-    fsyncP99Ms: step.summary.server.allFsyncsP99Ms,
-    writeIops: peak('writeIops'),
-    diskMegabytes: peak('diskBytesPerSec', 1e6),
-    networkMegabits: peak('networkBytesPerSec', megabit),
+  const unsized: Quantity[] = [];
+  /** A quantity without a recommendation gets at least its peak. */
+  const size = (quantity: keyof typeof sizes, need: number | null, floor = 0): number => {
+    if (need === null) unsized.push(quantity);
+    return orderable(quantity, Math.max(floor, need ?? peak(quantity) ?? 0));
   };
-  const buy = {
-    cores: orderable('cores', cores, guide.cores),
-    memoryGib: orderable('memoryGib', memoryBytes / gib + systemGib, guide.memoryGb),
-    diskGib: orderable('diskGib', (quotasPerDisk * databaseBytes) / gib),
-    fsyncP99Ms: fsyncMs,
-    // Without an estimate for this file system, the peak gets the same factor for bursts.
-    writeIops: orderable('writeIops', writeIops ?? 3 * (used.writeIops ?? 0), 4 * guide.syncsPerSec),
-    diskMegabytes: orderable('diskMegabytes', (diskBytesPerSec ?? 0) / 1e6),
-    networkMegabits: orderable('networkMegabits', (networkBytesPerSec ?? 0) / megabit),
+  return {
+    used: {
+      cores: peak('cores'),
+      memoryGib: peak('memoryGib'),
+      diskGib: peak('diskGib'),
+      fsyncP99Ms: step.summary.server.allFsyncsP99Ms,
+      writeIops: peak('writeIops'),
+      diskMegabytes: peak('diskMegabytes'),
+      networkMegabits: peak('networkMegabits'),
+    },
+    buy: {
+      cores: size('cores', cores, guide.cores),
+      memoryGib: size('memoryGib', memoryBytes && memoryBytes / gib + systemGib, guide.memoryGb),
+      diskGib: size('diskGib', databaseBytes && (quotasPerDisk * databaseBytes) / gib),
+      fsyncP99Ms: fsyncMs,
+      writeIops: size('writeIops', writeIops, writesPerSync * guide.syncsPerSec),
+      diskMegabytes: size('diskMegabytes', diskBytesPerSec && diskBytesPerSec / 1e6),
+      networkMegabits: size('networkMegabits', networkBytesPerSec && networkBytesPerSec / megabit),
+    },
+    unsized,
+    ...testedHosts(suite, members),
+    controlPlane: controlPlaneFor(step),
   };
-  return { used, buy, ...testedHosts(suite, used), controlPlane: controlPlaneFor(step) };
 }
 
-function orderable(quantity: keyof typeof sizes, ...needs: readonly number[]): number {
-  const [need, all] = [maxOf(needs), sizes[quantity]];
+function peakOf(member: Member | undefined, quantity: keyof typeof peaks): number | null {
+  const [resource, unit] = peaks[quantity];
+  const level = member?.used[resource];
+  return level ? level.peak / unit : null;
+}
+
+function orderable(quantity: keyof typeof sizes, need: number): number {
+  const all = sizes[quantity];
   let size: number = all.find((each) => each >= need) ?? all.at(-1)!;
   while (size < need) size *= 2;
   return size;
@@ -74,38 +100,36 @@ function orderable(quantity: keyof typeof sizes, ...needs: readonly number[]): n
 
 function testedHosts(
   { placement, idle, fullLinks }: SuiteResult,
-  used: Purchase['used'],
+  members: readonly Member[],
 ): Pick<Purchase, 'has' | 'lowerBounds'> {
   const tests = idle?.hosts ?? [];
-  const hosts = placement?.hosts ?? tests.map(({ host }) => host);
-  const least = (values: readonly (number | null | undefined)[], unit = 1): number | null =>
-    values.length === 0 || values.some((value) => typeof value !== 'number')
-      ? null
-      : Math.min(...(values as number[])) / unit;
-  const network = least(
-    (fullLinks?.links ?? []).map(({ bytesPerSec }) => bytesPerSec),
-    megabit,
+  const hosts: readonly Record<'cores' | 'memoryBytes', number>[] = placement?.hosts ?? tests.map(({ host }) => host);
+  const network = least(fullLinks?.links ?? [], ({ bytesPerSec }) =>
+    bytesPerSec === undefined ? null : bytesPerSec / megabit,
   );
   const probed = (fullLinks?.wantedBytesPerSec ?? Infinity) / megabit;
+  const isFaster = network !== null && network >= probed;
   return {
     has: {
-      cores: least(hosts.map(({ cores }) => cores)),
-      memoryGib: least(
-        hosts.map(({ memoryBytes }) => memoryBytes),
-        gib,
-      ),
-      diskGib: least(
-        tests.map(({ host }) => host.freeBytes),
-        gib,
-      ),
+      cores: least(hosts, ({ cores }) => cores),
+      memoryGib: least(hosts, ({ memoryBytes }) => memoryBytes / gib),
+      diskGib: least(tests, ({ host }) => host.freeBytes && host.freeBytes / gib),
       fsyncP99Ms: largestKnown(tests.map((test) => medianWindow(test).p99Ms)),
       // Each fsync of the idle test is at least one write.
-      writeIops: least(tests.map((test) => Math.max(medianWindow(test).syncsPerSec, used.writeIops ?? 0))),
-      diskMegabytes: null,
-      networkMegabits: network && Math.min(network, probed),
+      writeIops: least(tests, (test, i) =>
+        Math.max(medianWindow(test).syncsPerSec, peakOf(members[i], 'writeIops') ?? 0),
+      ),
+      diskMegabytes: least(members, (member) => peakOf(member, 'diskMegabytes')),
+      networkMegabits: isFaster ? probed : network,
     },
-    lowerBounds: network !== null && network >= probed ? ['writeIops', 'networkMegabits'] : ['writeIops'],
+    lowerBounds: ['writeIops', 'diskMegabytes', ...(isFaster ? (['networkMegabits'] as const) : [])],
   };
+}
+
+/** Null unless every item has a value. */
+function least<T>(items: readonly T[], valueOf: (item: T, index: number) => number | null): number | null {
+  const values = items.map(valueOf);
+  return values.length > 0 && values.every((value) => value !== null) ? minOf(values) : null;
 }
 
 function controlPlaneFor({ result: { workload } }: JudgedStep): Purchase['controlPlane'] {

@@ -34,6 +34,8 @@ export interface Purchase {
   readonly used: Readonly<Record<Quantity, number | null>>;
   /** For each host. It is enough for `Requirements.recommended`, and for the host checks. */
   readonly buy: Readonly<Record<Quantity, number>>;
+  /** The values of `buy` that are only minimums, because the run gave no recommendation for them. */
+  readonly unsized: readonly Quantity[];
   /** The weakest of the tested hosts. */
   readonly has: Readonly<Record<Quantity, number | null>>;
   /** The values of `has` that were not measured up to their limit. */
