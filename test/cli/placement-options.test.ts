@@ -32,6 +32,7 @@ it.each([
   ['timeouts --kube --set network.rtt=2ms', 'simulates a network'],
   ['upgrade --ssh a,b,c', 'rehearses an upgrade'],
   ['leader-loss --endpoints 127.0.0.1:1', 'injects faults, which needs a cluster that bench starts'],
+  ['timeouts --target etcd', 'needs a multi-member cluster'],
   ['leader-loss --ssh a', 'needs 3 members'],
   ['cluster-size --ssh a,b,c', 'needs 5 members'],
   ['capacity --kube --storage-class a --storage-class b', 'cannot also compare'],

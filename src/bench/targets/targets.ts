@@ -44,15 +44,7 @@ export function chooseTargets(choice: TargetChoice): Target[] {
   const typed = isDefault ? [choice.isDrill ? 'embedded:3' : 'embedded'] : choice.targets;
   const count = running.length + typed.length;
   if (count > targetsMax) throw new Failure('TARGET', `${count} targets: at most ${targetsMax} are allowed`);
-  const alone = choice.isDrill ? typed.find((text) => !/^\w+:(?!1\b)\d/.test(text)) : undefined;
-  if (alone !== undefined)
-    throw new Failure(
-      'TARGET',
-      `--target "${alone}": a workload with events or a simulated network needs a multi-member cluster`,
-      {
-        remedy: `use --target ${alone.replace(/^(\w+)(:1\b)?/, '$1:3')}`,
-      },
-    );
+  if (choice.isDrill) refuseSingleMember(typed);
   return [
     ...choice.clusters.map(
       (endpoints, index) => new EndpointsTarget(endpoints, uniqueName(running, index), choice.metrics),
@@ -61,10 +53,18 @@ export function chooseTargets(choice: TargetChoice): Target[] {
   ];
 }
 
+function refuseSingleMember(typed: readonly string[]): void {
+  const alone = typed.find((text) => !/^\w+:(?!1\b)\d/.test(text));
+  if (alone === undefined) return;
+  const message = `--target "${alone}": a workload with events or a simulated network needs a multi-member cluster`;
+  throw new Failure('TARGET', message, { remedy: `use --target ${alone.replace(/^(\w+)(:1\b)?/, '$1:3')}` });
+}
+
 function variantTargets(choice: TargetChoice): Target[] {
   const { clusters, variants } = choice;
   const typed = [...clusters.map(nameOf), ...choice.targets];
   if (typed.length === 0) typed.push('embedded:3');
+  if (choice.isDrill && variants.every(({ members }) => !members)) refuseSingleMember(choice.targets);
   if (typed.length === 1 && clusters.length === 0 && choice.isMatrix !== true)
     return variants.map((variant) => targetOf(typed[0]!, { name: variant.name, variant }, choice));
   refuseUnfitMatrix(choice, typed);
