@@ -1,6 +1,8 @@
 /** Labels the latency spikes during which something else was measured to be about as slow. */
 import { formatDurationMs } from '../base/duration.ts';
-import type { RoundResult } from '../bench/result/result.ts';
+import { medianKnown } from '../bench/measure/statistics.ts';
+import type { HostSeries, RoundResult } from '../bench/result/result.ts';
+import type { Outage } from '../checks/run/outages.ts';
 import type { TimeMark } from './charts/time-marks.ts';
 import { memberNames } from './words.ts';
 
@@ -20,8 +22,13 @@ const marksMax = 5;
 const sampleMs = 1_000;
 
 /** `isDue` if the timelines count requests when they were due. Spikes at the `known` marks have their label already. */
-export function spikeMarks(round: RoundResult, isDue: boolean, known: readonly TimeMark[]): readonly TimeMark[] {
-  const [stalls, marks] = [stallsOf(round), [] as TimeMark[]];
+export function spikeMarks(
+  round: RoundResult,
+  isDue: boolean,
+  known: readonly TimeMark[],
+  outages: readonly Outage[] = [],
+): readonly TimeMark[] {
+  const [stalls, marks, labelled] = [stallsOf(round, outages), [] as TimeMark[], new Set<Stall>()];
   for (const spike of spikesOf(round, isDue)) {
     const isNear = ({ atSec }: TimeMark): boolean =>
       1e3 * atSec > spike.fromMs - 2 * sampleMs - spike.ms && 1e3 * atSec < spike.toMs + sampleMs;
@@ -29,7 +36,9 @@ export function spikeMarks(round: RoundResult, isDue: boolean, known: readonly T
     const stall = stalls.find(
       ({ fromMs, toMs, ms }) => ms >= spike.ms / 2 && fromMs < spike.toMs && toMs > spike.fromMs,
     );
-    if (stall === undefined || [...known, ...marks].some(isNear)) continue;
+    if (stall === undefined || labelled.has(stall)) continue;
+    labelled.add(stall);
+    if ([...known, ...marks].some(isNear)) continue;
     const names = [`${stall.what}${stall.where}, ${formatDurationMs(stall.ms)}`, stall.what, ''];
     if (marks.push({ atSec: spike.fromMs / 1e3, names, color: 'var(--c2)', dash: true, above: true }) === marksMax)
       break;
@@ -58,7 +67,31 @@ interface Stall extends Wait {
   readonly where: string;
 }
 
-function stallsOf(round: RoundResult): readonly Stall[] {
+const outageNames: Readonly<Record<Outage['kind'], string>> = {
+  down: 'member down',
+  restarted: 'member restarted',
+  silent: 'member unresponsive',
+  cut: 'connections closed',
+};
+
+/** The busy share of a host's CPUs from which requests queue for them, and the cores that others must have used then. */
+const crowded = { busyShare: 0.95, otherCores: 0.5 };
+
+/** The periods in which other processes filled the CPUs. None if these were full most of the time. */
+function crowdedTimes({ samples }: HostSeries, where: string): readonly Stall[] {
+  if ((medianKnown(samples.map(({ cpuFraction }) => cpuFraction)) ?? 1) >= crowded.busyShare) return [];
+  const periods: Stall[] = [];
+  for (const [i, { atMs: toMs, cpuFraction, otherCores }] of samples.entries()) {
+    if ((cpuFraction ?? 0) < crowded.busyShare || (otherCores ?? 0) < crowded.otherCores) continue;
+    const sinceMs = samples[i - 1]?.atMs ?? toMs - sampleMs;
+    // The period may have begun late in the previous sample.
+    const fromMs = periods.at(-1)?.toMs === sinceMs ? periods.pop()!.fromMs : sinceMs - sampleMs;
+    periods.push({ what: 'other processes filled the CPUs', where, fromMs, toMs, ms: toMs - fromMs });
+  }
+  return periods;
+}
+
+function stallsOf(round: RoundResult, outages: readonly Outage[]): readonly Stall[] {
   const { series } = round.server;
   const places = memberNames(series.map(({ endpoint }) => endpoint)).map((name) =>
     series.length > 1 ? ` on ${name}` : '',
@@ -68,7 +101,10 @@ function stallsOf(round: RoundResult): readonly Stall[] {
     ms ? [{ what, where, ms, toMs, fromMs: toMs - sampleMs - ms }] : [];
   const ofMembers = (what: string, field: 'walFsyncP99Ms' | 'backendCommitP99Ms'): Stall[] =>
     series.flatMap(({ samples }, i) => samples.flatMap((each) => stall(what, places[i]!, each.atMs, each[field])));
+  const placeOf = (endpoint: string): string => places[series.findIndex((each) => each.endpoint === endpoint)] ?? '';
   return [
+    ...crowdedTimes(round.host, series.some(({ host }) => host) ? ' of the load generator' : ''),
+    ...series.flatMap(({ host }, i) => (host ? crowdedTimes(host, places[i]!) : [])),
     ...round.phases.flatMap(({ offsetMs, generator }) =>
       generator.seconds.flatMap(({ stoodStillMs }, second) =>
         stall('load generator stall', '', offsetMs + (second + 1) * sampleMs, stoodStillMs),
@@ -79,5 +115,8 @@ function stallsOf(round: RoundResult): readonly Stall[] {
     ),
     ...ofMembers('slow fsync', 'walFsyncP99Ms').sort((a, b) => b.ms - a.ms),
     ...ofMembers('slow commit', 'backendCommitP99Ms').sort((a, b) => b.ms - a.ms),
+    ...outages.map(({ kind, endpoint, fromMs, toMs }) => {
+      return { what: outageNames[kind], where: placeOf(endpoint), fromMs, toMs, ms: toMs - fromMs };
+    }),
   ];
 }

@@ -15,6 +15,7 @@ import type {
 import type { TargetCurves } from '../bench/result/run-summary.ts';
 import type { Counter } from '../bench/result/server-summary.ts';
 import type { Workload } from '../bench/workload/workload.ts';
+import type { Outage } from '../checks/run/outages.ts';
 import type { Point } from './charts/line.ts';
 import type { TimeSpan } from './charts/time-chart.ts';
 import type { TimeMark } from './charts/time-marks.ts';
@@ -35,7 +36,12 @@ export function hasPreload({ preload, prefixes = {} }: Workload): boolean {
   return preload > 0 || Object.values(prefixes).some((keys) => keys.preload > 0);
 }
 
-export function timeFrame(round: RoundResult, curves: TargetCurves, isPreloaded = false): TimeFrame {
+export function timeFrame(
+  round: RoundResult,
+  curves: TargetCurves,
+  isPreloaded = false,
+  outages: readonly Outage[] = [],
+): TimeFrame {
   const ends = round.phases.map((phase) => phase.offsetMs + Math.max(drawnMs(phase), phase.events?.elapsedMs ?? 0));
   const endMs = Math.max(1000, ...ends);
   const events = eventMarks(
@@ -51,7 +57,7 @@ export function timeFrame(round: RoundResult, curves: TargetCurves, isPreloaded 
     stalls: (round.network?.stalls ?? [])
       .filter(({ fromMs }) => fromMs < endMs)
       .map(({ fromMs, toMs }) => [Math.max(0, fromMs) / 1e3, Math.min(toMs, endMs) / 1e3]),
-    events: [...events, ...spikeMarks(whenDue(round), hasDueTimes(round), events)],
+    events: [...events, ...spikeMarks(whenDue(round), hasDueTimes(round), events, outages)],
     leaderChanges: apart(curves.leaderChangesMs.filter((atMs) => atMs <= endMs)).map(leaderMark),
   };
 }
@@ -76,9 +82,17 @@ function eventMarks(events: readonly EventResult[], maintenance: TargetCurves['m
     return eventMark({ ...event, words: event.words + took }, i);
   });
   const others = maintenance.filter((each) => !started.includes(each)).map(maintenanceMark);
+  const ends = events.flatMap(({ action, toMs }, i) =>
+    toMs !== null && lastingActions.includes(action)
+      ? { ...dashed, atSec: toMs / 1e3, names: [`end of ${i + 1}`, ''] }
+      : [],
+  );
   // Marks get labels in this order, so the longest operations have one.
-  return [...ofDrill, ...(others.length > maintenanceMarksMax ? [] : others)];
+  return [...ofDrill, ...ends, ...(others.length > maintenanceMarksMax ? [] : others)];
 }
+
+/** Their effect lasts as long as they do. The end of the others shows in the chart of the members. */
+const lastingActions: readonly string[] = ['list', 'neighbour', 'cut', 'slow'];
 
 /** More lines would hide the charts. The maintenance chart has every operation. */
 const maintenanceMarksMax = 50;

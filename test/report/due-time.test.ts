@@ -46,3 +46,21 @@ it.each([
   const marks = spikeMarks(whenDue({ ...round, server: { ...round.server, series } }), true, []);
   expect(marks.map(({ atSec }) => Math.floor(atSec))).toEqual(seconds);
 });
+
+it('labels a spike with the member that did not respond', () => {
+  const { endpoint } = round.server.series[0]!;
+  const outage = { round: 0, endpoint, kind: 'silent', led: true, fromMs: 10_000, toMs: 15_000 } as const;
+  expect(spikeMarks(whenDue(round), true, [], [outage]).map(({ atSec }) => Math.floor(atSec))).toEqual([10]);
+});
+
+it.each([
+  ['for those seconds', (second: number) => second >= 10 && second < 15, [10]],
+  ['throughout, which explains no spike', () => true, []],
+])('labels a spike if other processes filled the CPUs %s', (_, isFull, seconds) => {
+  const samples = Array.from({ length: 30 }, (_sample, second) => ({
+    ...round.host.samples[0]!,
+    ...{ atMs: 1e3 * (second + 1), cpuFraction: isFull(second) ? 1 : 0.3, otherCores: isFull(second) ? 1.5 : 0 },
+  }));
+  const marks = spikeMarks(whenDue({ ...round, host: { ...round.host, samples } }), true, []);
+  expect(marks.map(({ atSec }) => Math.floor(atSec))).toEqual(seconds);
+});

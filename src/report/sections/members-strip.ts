@@ -33,7 +33,7 @@ export function membersStrip({ round, outages }: StripInput): Strip | null {
   return {
     id: 'members',
     title: 'Members',
-    unit: `requests per second served by each member, on a scale up to ${formatNumber(max)}${cut}; thick line: the leader${anyFailed ? '; red: failed requests' : ''}`,
+    unit: `requests per second served by each member, on a scale up to ${formatNumber(max)}${cut}; thick line: the leader${anyFailed ? '; red: failures, when they were returned' : ''}`,
     format: 'rate',
     lines: lanes.map(({ answered }) => answered),
     draw: (place) => laneChart(place, { lanes, max: max * 1.05 }),

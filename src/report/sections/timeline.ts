@@ -78,7 +78,7 @@ function timelineOf({ result, summaries, curves, outages }: ReportInput, index: 
   const { shownRound, isWorstRound, members, errors, maintenance } = curves[index]!;
   const round = result.rounds[shownRound];
   if (round === undefined || round.phases.length === 0) return null;
-  const frame = timeFrame(round, curves[index]!, hasPreload(result.workload));
+  const frame = timeFrame(round, curves[index]!, hasPreload(result.workload), outages[shownRound]);
   const strips = stripsOf({
     round,
     errors,
