@@ -68,7 +68,7 @@ export function requirementsSection(requirements: Requirements): Markup {
   return openPart(
     text.title,
     html`<p>${paragraph(describeRequirements(requirements))}</p>`,
-    answerTable(requirementsTable(requirements)),
+    answerTable(requirementsTable(requirements), 'tight'),
     html`<p class="lead">${paragraph(describeMethod(requirements))}</p>`,
   );
 }

@@ -156,7 +156,7 @@ section{margin-top:48px}
 .stack tr{display:grid;grid-template-columns:32px minmax(0,1fr);border-top:1px solid var(--hairline);padding:10px 0}
 .stack td{border:0;padding:2px 0;grid-column:2}.stack td.state{grid-column:1;grid-row:1}
 .stack td.num{text-align:left}
-.minor{display:none}.wraps td,.wraps td .below{white-space:normal}.wraps td .below{overflow-wrap:anywhere}.tight th,.tight td{padding-right:10px;font-size:14px}.tight th{white-space:normal}.tight th small{display:none}
+.minor{display:none}.wraps td,.wraps td .below{white-space:normal}.wraps td .below{overflow-wrap:anywhere}.tight th,.tight td{padding-right:6px;font-size:13px}.tight th{white-space:normal}.tight th small{display:none}
 .strip output{width:100%;margin:0;white-space:normal}
 }`;
 
@@ -179,7 +179,7 @@ output,summary:not(.part>summary){display:none}
 .part>summary{list-style:none;padding:0}
 details::details-content{content-visibility:visible;block-size:auto}
 .own,.raw,.on-request>.part:not([open]){display:none}
-.scroll{overflow:visible}.wraps td,.wraps td .below{white-space:normal}.wraps td .below{overflow-wrap:anywhere}
+.scroll{overflow:visible}.side-by-side th,.side-by-side td,.wraps td,.wraps td .below{white-space:normal}.wraps td .below{overflow-wrap:anywhere}
 footer{margin-top:30px}
 }`;
 

@@ -101,7 +101,7 @@ export function targetName(name: string): string {
 /** Characters of a member's name: charts have no room for more. */
 const memberNameMax = 12;
 /** Of a target's, which stands at the end of fewer lines. */
-const targetNameMax = 14;
+const targetNameMax = 16;
 
 /**
  * Members by the part of their endpoints in which they differ: `10.0.0.5` of `https://10.0.0.5:2379`, `:2381` when all are on
