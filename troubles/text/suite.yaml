@@ -115,13 +115,13 @@ explanation:
   host-checks: cores, memory, disk and system settings
   load: the load, with each host as the leader in turn
   member-down: the load, with the strongest host down
-  leader-loss: the outage when the leader crashes
+  leader-loss: the time without writes when the leader crashes
   headroom: the load at a higher rate
-  compaction: the load while etcd deletes old history
+  compaction: the whole run, in which etcd deletes old history
   timeouts: whether etcd's default timeouts fit
   storage: whether the data was on a real disk
 ceiling:
-  between: the limit is between {from} and {to}
+  between: in short trials, the limit is between {from} and {to}
   atLeast: the limit is at least {to}
 resumed: 'the suite was resumed at {at}, to run the {steps|step|steps} {steps}'
 plan:
@@ -135,7 +135,7 @@ purchase:
   growing: the memory and the disk size are only minimums, because the database did not reach a steady size
   unmeasured: 'this run could not size {others}, so {others|that value is a minimum|those values are minimums}'
   controlPlane: 'if the Kubernetes control plane shares these hosts, add {isLeast|more than |}{cores} cores and {memoryGib} GiB (the size of a server in the RKE2 requirements; not tested here)'
-  method: '"etcd used" is the peak of the busiest member. "buy" adds margins, and is at least the size in the etcd hardware guide. The last column shows the weakest host, with its free disk space and idle fsync latency; ≥ marks a lower bound'
+  method: '"etcd used" is the peak of the busiest member. "buy" adds margins, and is at least the size in the etcd hardware guide, so smaller hosts can pass. The last column shows the weakest host, with its free disk space and idle fsync latency; ≥ marks a lower bound'
   cores: CPU (cores)
   memoryGib: memory (GiB)
   diskGib: disk size (GiB)
