@@ -62,19 +62,24 @@ export async function createHostSampler(directory: string | null): Promise<HostS
   return new ProcSampler(directory === null ? null : await deviceUnder(directory));
 }
 
-class ProcSampler implements HostSampler {
+type Read = (path: string) => string | Promise<string>;
+
+export class ProcSampler implements HostSampler {
   readonly source = '/proc';
   readonly intervalMs = 1_000;
   readonly #device: string | null;
+  readonly #read: Read;
   #before: HostReading | null = null;
   #beforeMs = 0;
 
-  constructor(device: string | null) {
+  /** `device` is `major:minor`. `read` may reach another host. */
+  constructor(device: string | null, read: Read = readProc) {
+    this.#read = read;
     this.#device = device;
   }
 
   async sample(atMs: number): Promise<HostSample> {
-    const reading = readHost(this.#device);
+    const reading = await readHost(this.#device, this.#read);
     const sample = sampleBetween(this.#before, reading, { atMs, elapsedMs: atMs - this.#beforeMs });
     this.#before = reading;
     this.#beforeMs = atMs;
@@ -130,14 +135,20 @@ function share(before: number | undefined | null, after: number | undefined | nu
   return value === null ? null : Math.min(1, value);
 }
 
-function readHost(device: string | null): HostReading {
+const hostFiles = ['stat', 'meminfo', 'pressure/cpu', 'pressure/io', 'net/dev', 'net/snmp', 'net/netstat'];
+
+/** Asks for all files at once, so that a remote host gets one request. */
+async function readHost(device: string | null, read: Read): Promise<HostReading> {
+  const paths = [...hostFiles, ...(device === null ? [] : ['diskstats'])].map((name) => `/proc/${name}`);
+  const texts = await Promise.all(paths.map(async (path) => read(path)));
+  const textOf = (path: string): string => texts[paths.indexOf(path)]!;
   return {
-    cpu: parseCpuTimes(readProc('/proc/stat')),
-    memoryAvailableBytes: parseMemoryAvailable(readProc('/proc/meminfo')),
-    cpuPressureUs: parsePressureUs(readProc('/proc/pressure/cpu')),
-    ioPressureUs: parsePressureUs(readProc('/proc/pressure/io')),
-    network: readNetwork(),
-    disk: device === null ? null : parseDiskTimes(readProc('/proc/diskstats'), device),
+    cpu: parseCpuTimes(textOf('/proc/stat')),
+    memoryAvailableBytes: parseMemoryAvailable(textOf('/proc/meminfo')),
+    cpuPressureUs: parsePressureUs(textOf('/proc/pressure/cpu')),
+    ioPressureUs: parsePressureUs(textOf('/proc/pressure/io')),
+    network: readNetwork(textOf),
+    disk: device === null ? null : parseDiskTimes(textOf('/proc/diskstats'), device),
   };
 }
 

@@ -247,3 +247,9 @@ export function parseNetworkBytes(netstat: string, field: string): number | null
   const value = values?.[names?.indexOf(field) ?? -1];
   return value === undefined ? null : Number(value);
 }
+
+/** From the `stat` and `io` of a process. Null if it has exited. */
+export function parsePaging(stat: string, io: string): Record<'majorFaultsTotal' | 'readBytesTotal', number> | null {
+  if (stat === '') return null;
+  return { majorFaultsTotal: parseStatFields(stat).field(12), readBytesTotal: parseCounter(io, 'read_bytes') };
+}

@@ -9,13 +9,12 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import type { CpuReading } from './other-cpu.ts';
 import {
   parseChildFaults,
-  parseCounter,
   parseCpuTimes,
+  parsePaging,
   parseParentPid,
   parseProcessCpuSeconds,
   parseProcessName,
   parseStartTicks,
-  parseStatFields,
   parseWrittenBytes,
 } from './proc-texts.ts';
 
@@ -216,10 +215,8 @@ export function readCpu(ownPids: readonly number[]): CpuReading {
 }
 
 /** Null without /proc, or if the process has exited. */
-export function readPaging(pid: number): Record<'majorFaultsTotal' | 'readBytesTotal', number> | null {
-  const [stat, io] = [readProc(`/proc/${pid}/stat`), readProc(`/proc/${pid}/io`)];
-  if (stat === '') return null;
-  return { majorFaultsTotal: parseStatFields(stat).field(12), readBytesTotal: parseCounter(io, 'read_bytes') };
+export function readPaging(pid: number): ReturnType<typeof parsePaging> {
+  return parsePaging(readProc(`/proc/${pid}/stat`), readProc(`/proc/${pid}/io`));
 }
 
 function processIds(): readonly string[] {

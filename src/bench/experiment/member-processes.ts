@@ -1,7 +1,7 @@
-/** Measures the processes of members on this host. Metrics show neither page faults nor cgroup limits. */
+/** Measures the processes of members. Metrics show neither page faults nor cgroup limits. */
 import { nowMs } from '../../base/clock.ts';
 import { maxOf } from '../../base/extremes.ts';
-import { localHost as host } from '../../collect/host.ts';
+import { type Host, localHost } from '../../collect/host.ts';
 import { etcdAt, hasStartedAt, localEtcds } from '../../collect/local-etcds.ts';
 import { cgroupsOf } from '../../collect/resources/cgroups.ts';
 import { meterCpu } from '../../collect/resources/cpu.ts';
@@ -15,6 +15,8 @@ import type { RunningTarget } from '../targets/target.ts';
 
 export interface MemberProcess {
   readonly pid: number;
+  /** Default: this host. */
+  readonly host?: Host;
   /** It listens at the endpoint itself, with no proxy or tunnel in between. */
   readonly isDirect: boolean;
 }
@@ -25,12 +27,12 @@ export async function findMemberProcesses(
   scrapes: readonly (Exposition | null)[],
 ): Promise<readonly (MemberProcess | null)[]> {
   if (pids.length === endpoints.length) return pids.map((pid) => ({ pid, isDirect: true }));
-  const etcds = sharesHost && remote === undefined ? await localEtcds(host) : [];
+  const etcds = sharesHost && remote === undefined ? await localEtcds(localHost) : [];
   const found = endpoints.map(async (endpoint, i) => {
-    const listener = etcds.length === 0 ? null : (await etcdAt(endpoint, etcds, host)).value;
+    const listener = etcds.length === 0 ? null : (await etcdAt(endpoint, etcds, localHost)).value;
     if (listener !== null) return { pid: listener.pid, isDirect: true };
     const startedAtSeconds = scrapes[i]?.value('process_start_time_seconds') ?? null;
-    const matches = await Promise.all(etcds.map(({ pid }) => hasStartedAt(pid, startedAtSeconds, host)));
+    const matches = await Promise.all(etcds.map(({ pid }) => hasStartedAt(pid, startedAtSeconds, localHost)));
     const candidates = etcds.filter((_, at) => matches[at]);
     return candidates.length === 1 ? { pid: candidates[0]!.pid, isDirect: false } : null;
   });
@@ -48,7 +50,7 @@ export class ProcessMeters {
   }
 
   begin(): void {
-    this.#running = this.processes.map(async (member) => member && meterProcess(member.pid));
+    this.#running = this.processes.map(async (member) => member && meterProcess(member));
   }
 
   end(): void {
@@ -71,7 +73,7 @@ export class ProcessMeters {
 /** Returns the usage since the start, on the monotonic clock. Null without /proc, or if the process has exited. */
 type ProcessMeter = () => Promise<ProcessUsage | null>;
 
-async function meterProcess(pid: number): Promise<ProcessMeter> {
+async function meterProcess({ pid, host = localHost }: MemberProcess): Promise<ProcessMeter> {
   const target = { host, pid, cgroups: await cgroupsOf(host, pid) };
   const fromMs = nowMs();
   const [threadsBefore, cpuMeter, ioMeter, memoryMeter] = await Promise.all([

@@ -9,8 +9,8 @@ import { DiskGuard, remoteReserve } from '../targets/disk-guard.ts';
 import type { HostMonitor, HostRecording } from '../targets/member-host.ts';
 
 /** Ten hours. Later samples are dropped. */
-const samplesMax = 36_000;
-const programsKept = 3;
+export const samplesMax = 36_000;
+export const programsKept = 3;
 
 /** The disk of the first directory is sampled. `clockAheadMs` is relative to the load generator. */
 export async function monitorHost(
@@ -42,16 +42,18 @@ export async function monitorHost(
       clearInterval(timer);
       pauses.stop();
       const zeroMs = zeroUnixMs + clockAheadMs - toUnixMs(0);
-      const sinceZero = <T extends { readonly atMs: number }>(all: readonly T[]): T[] =>
-        all.map((each) => ({ ...each, atMs: Math.round(each.atMs - zeroMs) })).filter(({ atMs }) => atMs >= 0);
       const { programs, all: others } = otherPrograms.finish(nowMs(), programsKept);
       return {
-        host: { source: sampler.source, samples: sinceZero(samples), programs, others },
+        host: { source: sampler.source, samples: sinceZero(samples, zeroMs), programs, others },
         process: (await meters.finish(zeroMs)).flat(),
-        paging: sinceZero(paging),
+        paging: sinceZero(paging, zeroMs),
       };
     },
   };
+}
+
+export function sinceZero<T extends { readonly atMs: number }>(all: readonly T[], zeroMs: number): T[] {
+  return all.map((each) => ({ ...each, atMs: Math.round(each.atMs - zeroMs) })).filter(({ atMs }) => atMs >= 0);
 }
 
 /** Not a round number, so that it does not keep step with a periodic pause. */

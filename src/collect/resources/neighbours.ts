@@ -30,7 +30,9 @@ export type ProcessTable = ReadonlyMap<string, ProcessSample>;
 const processesMax = 4_096;
 const batchSize = 64;
 
-export async function sampleProcesses(host: Host): Promise<ProcessTable> {
+const readsAndWrites = ['read_bytes', 'write_bytes'];
+
+export async function sampleProcesses(host: Host, ioCounters = readsAndWrites): Promise<ProcessTable> {
   const pids = (await processIds(host)).slice(-processesMax);
   const table = new Map<string, ProcessSample>();
   const add = async (pid: number): Promise<void> => {
@@ -38,7 +40,7 @@ export async function sampleProcesses(host: Host): Promise<ProcessTable> {
     const { field } = parseStatFields(stat);
     // Kernel threads have no address space. They write back the data of others.
     if (field(23) === 0) return;
-    const ioBytes = await ioBytesOf(host, pid);
+    const ioBytes = await ioBytesOf(host, pid, ioCounters);
     table.set(`${pid} ${field(22)}`, {
       ...{ pid, parent: field(4), name: parseProcessName(stat) ?? '', lastCpu: field(39), residentPages: field(24) },
       cpuSeconds: sum([14, 15, 16, 17], field) / ticksPerSec,
@@ -50,9 +52,9 @@ export async function sampleProcesses(host: Host): Promise<ProcessTable> {
   return table;
 }
 
-export async function ioBytesOf(host: Host, pid: number): Promise<number> {
+export async function ioBytesOf(host: Host, pid: number, counters = readsAndWrites): Promise<number> {
   const io = await host.read(`/proc/${pid}/io`);
-  return parseCounter(io, 'read_bytes') + parseCounter(io, 'write_bytes');
+  return sum(counters, (name) => parseCounter(io, name));
 }
 
 /** The last sample of each process, with its counters as rates per second. */
