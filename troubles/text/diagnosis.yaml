@@ -56,7 +56,7 @@ causes:
   certificateRejected: '{member} is partitioned because its certificate {fault}'
   corrupt: '{isKnown|the data of|members have different data}[ {members} differs from that of the other members], and etcd has rejected all writes since it detected the difference; reads continue, and may be wrong'
   cpu: 'requests are slow: {evidence}'
-  slowDisk: 'writes are slow: a WAL fsync takes {ms} on {members}[ (the {role})]'
+  slowDisk: 'writes are slow: a WAL fsync takes {ms} on {members}[ (the {role})][, while clients write {bytes}/s]'
   slowFollowerDisk: 'writes will be slow if another member fails: a WAL fsync takes {ms} on {members}'
   elections: the leader changes often as a result
 
@@ -81,6 +81,7 @@ space:
   compactAndFindWriter: compact and defragment it, and find the client that writes the most
 
 disk:
+  flooded: Clients write {bytes}/s, which may be all that the disks can take. Find their keys with "bench check --traffic", and slow those clients down before you replace a disk.
   walFsync: a WAL fsync
   backendCommit: a backend commit
   onMember: '{ms} on {member}'

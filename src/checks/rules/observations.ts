@@ -12,6 +12,7 @@ import { compareData, isCorrupt } from '../view/data-comparison.ts';
 import { latencies } from './disk/latency.ts';
 import { stateWords, unstartedVoters } from './member-words.ts';
 import type { Refinement } from './producer.ts';
+import { floodBytesPerSec } from './clients/traffic.ts';
 import { producers } from './producers.ts';
 import { isOnSlowestLink } from './resources/harm.ts';
 import { spaceSignals } from './space/quota-cause.ts';
@@ -116,6 +117,7 @@ const refinements: Readonly<Record<string, Refinement>> = {
     // A write waits for the leader and the fastest quorum.
     if (!leads && slow.length <= voters.length / 2) return { summary: text.causes.slowFollowerDisk({ ms, members }) };
     const role = leads && slow.length === 1 && voters.length > 1 ? text.cluster.roles.leader : null;
-    return { summary: text.causes.slowDisk({ ms, members, role }) };
+    const bytes = slow.length >= voters.length ? floodBytesPerSec(evidence) : null;
+    return { summary: text.causes.slowDisk({ ms, members, role, bytes }) };
   },
 };

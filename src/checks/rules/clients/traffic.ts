@@ -10,6 +10,7 @@ import { text } from '../../../troubles/text/traffic.gen.ts';
 import type { CheckTraffic } from '../../check-verdict.ts';
 import { check, type CheckJudgement, type Finding, isFound } from '../../check.ts';
 import { quotaOf } from '../../view/quota.ts';
+import { rateOf } from '../../view/scrape-window.ts';
 import { wasFollowedUp } from '../follow-ups/remarks.ts';
 import type { ClusterCheck } from '../needs.ts';
 import { resourceOf } from '../space/contents.ts';
@@ -126,6 +127,13 @@ const heavyWritesPerSec = 50;
 const heavyBytesPerSec = 1024 * 1024;
 /** A follow-up was not asked who writes the most, so it only reports a load well above that of a usual Kubernetes cluster. */
 export const floodLimits = { writesPerSec: 1_000, bytesPerSec: 5 * 1024 * 1024 } as const;
+
+/** The bytes per second that clients put, if that is a flood. Unlike a sample of the writes, this needs no healthy member. */
+export function floodBytesPerSec({ members }: ClusterEvidence): number | null {
+  const bytes = Math.max(0, ...members.map((member) => rateOf(member, 'etcd_debugging_mvcc_total_put_size_in_bytes')));
+  return bytes >= floodLimits.bytesPerSec ? bytes : null;
+}
+
 /** Findings that such a load can cause. */
 export const overloadIds = ['wal-fsync-latency', 'backend-commit-latency', 'cpu', 'slow-applies'];
 /** If the quota would last longer without any compaction, the current writes are not what fills it. */

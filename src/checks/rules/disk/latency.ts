@@ -21,6 +21,7 @@ import { about, check, type CheckJudgement, warnIf } from '../../check.ts';
 import { type Limit, limitedBy, type Profile } from '../../profiles.ts';
 import { describeCpuPressure, waitsPerSyncMax } from '../../view/cpu-pressure.ts';
 import { stallingMembers } from '../../view/network-state.ts';
+import { floodBytesPerSec } from '../clients/traffic.ts';
 import { type ClusterCheck, inMetrics, type Told } from '../needs.ts';
 
 type Kind = 'walFsync' | 'backendCommit';
@@ -64,7 +65,10 @@ function latencyCheck(rule: Rule, limit: Limit, of: Kind): ClusterCheck {
       const waits = slow.flatMap(
         ([member, { surelyMs }]) => describeCpuWait(member, surelyMs - limit.ms, cluster) ?? [],
       );
-      if (waits.length < slow.length) return { status: 'warn', members, evidence };
+      // Every member stores every write, so a flood does not explain a single slow disk.
+      const bytes = slow.length === all.length ? floodBytesPerSec(cluster) : null;
+      if (waits.length < slow.length)
+        return { status: 'warn', members, evidence, ...(bytes !== null && { remedy: text.disk.flooded({ bytes }) }) };
       return { status: 'warn', members, evidence: [evidence, waits[0]!].join('; '), ...about('slow-sync') };
     },
   });
