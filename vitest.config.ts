@@ -30,7 +30,7 @@ const integration = [
     'sim',
     'wire/{attacks,foreign}',
   ].flatMap(folder),
-  'test/cli/{report-parts,run}.test.ts',
+  'test/cli/{guard,report-parts,run}.test.ts',
   'test/collect/{contents-sample,kubectl,metrics-finder}.test.ts',
   'test/logs/read-logs.test.ts',
   'test/metrics/{host-sampler,program-meter}.test.ts',

@@ -4,7 +4,7 @@ remedy: Give etcd more memory, or find out what else uses the host's memory.
 effect: ends
 run:
   says: '{who} ran out of memory'
-  remedy: Stop other processes, or use a host with more memory.
+  remedy: If etcd has a memory limit, raise it. Otherwise, stop other processes, or use a host with more memory.
 log:
   errors:
     - 'cannot allocate memory'

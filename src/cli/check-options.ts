@@ -9,18 +9,12 @@ import { targetOf } from '../collect/upgrade-route.ts';
 import { newestRelease, releases } from '../flags/releases.ts';
 import { text as newerText } from '../troubles/text/newer-version.gen.ts';
 import { text } from '../troubles/text/upgrade.gen.ts';
-import { endpointOnlyFlags, loginFlags, readConnection } from './connection-options.ts';
+import { endpointOnlyFlags, loginFlags, readConnection, readKube } from './connection-options.ts';
 import type { Typed, TypedFlags } from './flags.ts';
 import { prometheusLoginFlags, repeatingCommand } from './repeating-command.ts';
 
 export function readRequest(typed: Typed): CheckRequest {
   const { flags, positional, words } = typed;
-  const kube = {
-    context: flags.text('context'),
-    kubeconfig: flags.text('kubeconfig'),
-    namespace: flags.text('namespace'),
-    selector: flags.text('selector'),
-  };
   const prometheus = {
     address: flags.text('prometheus')!,
     tokenFile: flags.text('prometheus-token-file'),
@@ -38,7 +32,7 @@ export function readRequest(typed: Typed): CheckRequest {
     backups: flags.all('backup'),
     ssh: flags.has('ssh') ? flags.all('ssh') : null,
     etcdPort: flags.text('etcd-port'),
-    kube: flags.has('kube') ? kube : null,
+    kube: readKube(flags),
     prometheus: flags.has('prometheus') ? prometheus : null,
     upgradeTo: flags.has('upgrade-to') ? readTarget(typed, 'upgrade-to') : null,
     hashAll: flags.has('hash'),

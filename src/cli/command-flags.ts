@@ -88,7 +88,7 @@ export const runFlags: readonly Flag[] = [
     {
       name: 'ssh',
       value: 'HOSTS',
-      help: 'Start one temporary member on each of these comma-separated hosts, through your ssh. Nothing needs to be installed there.',
+      help: 'Start one temporary member on each of these comma-separated hosts, through your ssh. Nothing needs to be installed there. With --endpoints: the hosts of those members, which bench only reads.',
     },
     {
       name: 'dir',
@@ -108,10 +108,11 @@ export const runFlags: readonly Flag[] = [
     {
       name: 'kube',
       value: null,
-      help: 'Start the members and the load generator as temporary pods, through your kubectl or oc.',
+      help: 'Start the members and the load generator as temporary pods, through your kubectl or oc. With --endpoints: find the pods of those members, which bench only reads.',
     },
     ...kubeconfigFlags,
     { name: 'namespace', short: 'n', value: 'NAME', help: 'With --kube: the namespace for the pods. Short form: -n.' },
+    { name: 'selector', value: 'LABELS', help: 'With --kube and --endpoints: a label selector for the etcd pods.' },
     {
       name: 'storage-class',
       value: 'NAME',
@@ -158,7 +159,7 @@ export const runFlags: readonly Flag[] = [
     {
       name: 'yes',
       value: null,
-      help: 'Do not ask before creating pods, or before using a host that already runs etcd.',
+      help: 'Do not ask before creating pods, using a host that already runs etcd, or sending a heavy load to a cluster that is in use.',
     },
   ]),
   ...accessFlags,
@@ -173,6 +174,15 @@ export const runFlags: readonly Flag[] = [
       value: 'SIZE',
       help: 'Maximum amount of data to write, such as 500MB or 2GiB. If the workload runs several times (--rounds), each run gets an equal share of this limit.',
     },
+  ]),
+  ...group("Protect the cluster's other clients", [
+    {
+      name: 'guard',
+      value: 'auto|on|off',
+      help: 'Stop the load if a canary client suffers, the leader changes, or a member drops out. Default: auto, which guards a cluster that has keys or watchers of others.',
+    },
+    { name: 'guard-latency', value: 'TIME', help: "The canary's latency limit. Default: 500ms." },
+    { name: 'guard-lease', value: 'TIME', help: "The TTL of the canary's lease. Default: 10s." },
   ]),
   ...group('Override the workload', [
     { name: 'duration', value: 'TIME', help: 'Duration of each phase except warm-up, such as 30s or 2m.' },
@@ -582,7 +592,23 @@ const overSsh = [
 
 /** The flags that apply to each subcommand of `bench fix`. */
 export const fixSubcommandFlags = {
-  space: [...group(repair, [yes, confirm, ...overSsh]), ...connectionFlags],
+  space: [
+    ...group(repair, [
+      { name: 'shrink', value: null, help: 'Discard all history and defragment, even if the quota is far from full.' },
+      yes,
+      confirm,
+      ...overSsh,
+    ]),
+    ...connectionFlags,
+  ],
+  leftovers: [
+    ...group(repair, [
+      { name: 'prefix', value: 'KEY', help: 'The --prefix of the dead runs. Default: /quorumbench/.' },
+      yes,
+      ...overSsh.filter(({ name }) => name !== 'all'),
+    ]),
+    ...connectionFlags,
+  ],
   defrag: [...group(repair, [yes, confirm, ...overSsh]), ...connectionFlags],
   replace: [
     ...group(repair, [

@@ -40,6 +40,17 @@ const fixSubcommands: readonly HelpTopic[] = [
     pages: ['docs/full-quota.md', 'docs/fix.md'],
   },
   {
+    name: 'leftovers',
+    usage: 'fix leftovers --endpoints URL [flags]',
+    summary: 'Delete the keys and leases of benchmark runs that were killed',
+    description: [
+      'Delete the keys and revoke the leases of benchmark runs that were killed before their cleanup. The keys of a run that is still alive, and all other keys, stay.',
+    ],
+    flags: fixSubcommandFlags.leftovers,
+    examples: [['bench fix leftovers --endpoints https://10.0.0.5:2379', 'Show the plan, and ask before applying it']],
+    pages: ['docs/benchmark-cluster.md'],
+  },
+  {
     name: 'replace',
     usage: 'fix replace <member>… --endpoints URL [flags]',
     summary: 'Replace a member that has lost its data or its host',

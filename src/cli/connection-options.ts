@@ -13,6 +13,7 @@ import { parseEndpoints } from '../client/endpoint.ts';
 import type { User } from '../client/token-source.ts';
 import { type Connection, readAccess } from '../collect/connection.ts';
 import type { LocalMember } from '../collect/local/local-members.ts';
+import type { CheckRequest } from '../collect/sources/request.ts';
 import { type NamedFile, readCredential } from '../collect/tls-files.ts';
 import { variableOf } from '../ctl/flags.ts';
 import { parseGoBool } from '../flags/go-values.ts';
@@ -198,4 +199,15 @@ function askPassword(name: string): Promise<string> {
     lines.close();
     process.stderr.write('\n');
   });
+}
+
+/** Null without `--kube`. */
+export function readKube(flags: TypedFlags): CheckRequest['kube'] {
+  if (!flags.has('kube')) return null;
+  return {
+    context: flags.text('context'),
+    kubeconfig: flags.text('kubeconfig'),
+    namespace: flags.text('namespace'),
+    selector: flags.text('selector'),
+  };
 }

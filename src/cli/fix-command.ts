@@ -24,21 +24,23 @@ import type { Typed, TypedFlags } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
 import { Progress } from './progress.ts';
 
-const procedures = ['space', 'defrag', 'replace', 'restore', 'undo', 'salvage', 'bring-back', 'upgrade'];
+const procedures = ['space', 'defrag', 'leftovers', 'replace', 'restore', 'undo', 'salvage', 'bring-back', 'upgrade'];
 const subjectsOf: Readonly<Record<string, string>> = {
   replace: 'one or more member names',
   restore: 'a snapshot file or data directories',
   salvage: 'one data directory',
   'bring-back': 'one key prefix, or one Kubernetes object such as namespace/demo',
 };
+const repairs = ['space', 'defrag', 'replace', 'restore', 'undo'];
 /** Flags that only these procedures take. */
 const ownFlags: Readonly<Record<string, readonly string[]>> = {
   to: ['upgrade'],
   json: ['bring-back', 'salvage'],
   distribution: ['restore'],
-  ...Object.fromEntries(
-    ['confirm', 'ssh', 'etcd-port', 'all'].map((name) => [name, ['space', 'defrag', 'replace', 'restore', 'undo']]),
-  ),
+  shrink: ['space'],
+  prefix: ['leftovers'],
+  ...Object.fromEntries(['confirm', 'all'].map((name) => [name, repairs])),
+  ...Object.fromEntries(['ssh', 'etcd-port'].map((name) => [name, [...repairs, 'leftovers']])),
   ...Object.fromEntries(['out', 'wal-dir', 'include-deleted', 'without-auth'].map((name) => [name, ['salvage']])),
   wait: ['upgrade', 'bring-back'],
   from: ['restore', 'undo', 'bring-back'],
@@ -70,9 +72,11 @@ export async function fixCommand(typed: Typed, interrupts: Interrupts): Promise<
   const to = procedure === 'upgrade' ? readTarget(given, 'to') : null;
   const awayMsMax = waitIn(given.flags);
   const confirmed = confirmationsIn(given.flags);
+  const other = ['endpoints', 'initial-cluster', 'distribution'].find((name) => typed.flags.has(name));
+  if (given.flags.has('ssh') && other !== undefined)
+    throw usage(`--${other} cannot be combined with --ssh`, 'omit one of them');
+  if (procedure === 'leftovers') return (await import('./fix-leftovers.ts')).fixLeftovers(given, interrupts);
   if (given.flags.has('ssh')) {
-    const other = ['endpoints', 'initial-cluster', 'distribution'].find((name) => typed.flags.has(name));
-    if (other !== undefined) throw usage(`--${other} cannot be combined with --ssh`, 'omit one of them');
     const { fixOverSsh } = await import('./fix-ssh.ts');
     const options = { awayMsMax, confirmed, peerUrls: peerUrlsIn(given.flags) };
     return withChildPrograms(interrupts, () => fixOverSsh(given, options, interrupts));
@@ -91,7 +95,7 @@ export async function fixCommand(typed: Typed, interrupts: Interrupts): Promise<
     to !== null
       ? upgradeProcedure(await inspectForUpgrade(to, evidence, { cluster, local: given.local }, new Progress()))
       : procedure === 'space'
-        ? spaceProcedure(evidence)
+        ? spaceProcedure(evidence, given.flags.has('shrink'))
         : procedure === 'defrag'
           ? defragProcedure(evidence)
           : replaceProcedure(evidence, subjects, peerUrlsIn(given.flags));

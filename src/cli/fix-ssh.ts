@@ -5,7 +5,8 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { makeDirectories } from '../base/files.ts';
 import { shellLine, withoutFlag } from '../base/shell-line.ts';
-import { connectionWords, sshFixLine } from '../checks/advice/fix-commands.ts';
+import { sshFixLine } from '../checks/advice/fix-commands.ts';
+import { connectionWords } from '../checks/fix-line.ts';
 import { memberVersions } from '../checks/newer-version.ts';
 import { stoppedBy } from '../checks/repairs/preconditions.ts';
 import { describeGap, type HostGap, type SshEvidence } from '../collect/member-artifacts.ts';
@@ -102,7 +103,7 @@ async function fixThroughApi(
   settings.cluster.demandIntactPages(evidence);
   // Even without a plan, the advice for a full quota is a restart with a larger one.
   for (const obstacle of pending) printLine(text.pending.warning(obstacle));
-  const plan = (kind === 'space' ? spaceProcedure : defragProcedure)(evidence);
+  const plan = kind === 'space' ? spaceProcedure(evidence, flags.has('shrink')) : defragProcedure(evidence);
   demandRestartable(plan, pending);
   const recheck = async (next: Procedure): Promise<void> => demandRestartable(next, await findPending());
   return offer(plan, evidence, { ...settings, recheck }, flags, interrupts);

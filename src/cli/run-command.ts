@@ -10,7 +10,8 @@ import { execute, type Save } from '../library/run/execute.ts';
 import { channelOf, type Run } from '../library/run/load.ts';
 import { measure } from '../library/run/measure.ts';
 import { planRun, type RunPlan } from '../library/run/plan.ts';
-import { readUser, withNamedCluster } from './connection-options.ts';
+import { withChildPrograms } from './check-remote.ts';
+import { readConnection, readKube, readUser, withNamedCluster } from './connection-options.ts';
 import type { Typed } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
 import { printLine, tellWaiting } from './output.ts';
@@ -18,7 +19,7 @@ import { readPlacement } from './placement-options.ts';
 import { experimentEvents, Progress } from './progress.ts';
 import { repeatingCommand } from './repeating-command.ts';
 import { tellBeforehand, tellLeftovers } from './run-notices.ts';
-import { type FlagRequest, readRunOptions, type RunFlags } from './run-options.ts';
+import { type FlagRequest, namesLiveHosts, readRunOptions, type RunFlags } from './run-options.ts';
 import { printManifest, withSession } from './run-session.ts';
 
 /** `pool` has the threads for the load. Returns the exit code. */
@@ -28,6 +29,19 @@ export async function runCommand(given: Typed, interrupts: Interrupts, pool: Thr
   if (typed.positional.length > 1 || isSuite(request.source))
     return (await import('./run-suite.ts')).suiteCommand(typed, request, interrupts, pool);
   if (typed.flags.has('resume')) throw usage('--resume applies only to a suite', 'remove it, to repeat this run');
+  if (!namesLiveHosts(typed.flags)) return runRequest(typed, request, interrupts, pool);
+  await planRun(request); // a mistake needs no login
+  const { withLiveHosts } = await import('../library/run/live-hosts.ts');
+  const hosts = { ssh: typed.flags.all('ssh'), kube: readKube(typed.flags), tls: readConnection(typed.flags).tls };
+  const warn = (line: string): void => printLine(`warning: ${line}`);
+  return withChildPrograms(interrupts, () =>
+    withLiveHosts(hosts, request.options.cluster!, warn, (cluster) =>
+      runRequest(typed, { ...request, options: { ...request.options, cluster } }, interrupts, pool),
+    ),
+  );
+}
+
+async function runRequest(typed: Typed, request: FlagRequest, interrupts: Interrupts, pool: ThreadPool) {
   const [plan, { options }] = [await planRun(request), request];
   if (plan.placement?.kind === 'kubernetes' && typed.flags.has('manifest'))
     return printManifest(plan.placement, [plan]);
@@ -42,7 +56,12 @@ export async function runCommand(given: Typed, interrupts: Interrupts, pool: Thr
     const run = { ...plan, ...opened, ...(remote && plan.placeOn(remote)), remote, user, pool };
     const terminal = new Progress();
     // What a pod prints has a limit, and shall be what it has measured.
-    const events = experimentEvents(terminal, options.json || (run.part !== undefined && !process.stderr.isTTY));
+    const shown = experimentEvents(terminal, options.json || (run.part !== undefined && !process.stderr.isTTY));
+    const shared = options.cluster && (await import('./run-shared.ts'));
+    const events = {
+      ...shown,
+      ...(shared && { onCluster: shared.introduceClusters(run, typed.flags.has('yes'), terminal, shown.log) }),
+    };
     const onOutcome = (outcome: ExperimentOutcome): void => tellLeftovers(outcome, typed.words);
     const watchers = { meters: await metrics?.serve(run), events, interrupts, onOutcome };
     await tellBeforehand(run, typed.flags.variables, events.log, interrupts);
@@ -67,7 +86,8 @@ export async function readRequest({ positional, flags, words }: Typed): Promise<
   const source = await readWorkloadText(given.workloadFile);
   // A suite on other hosts decides whether they are ready for etcd.
   const server = positional.length > 1 || isSuite(source) ? 'etcd' : 'embedded';
-  const placement = flags.has('ssh') || flags.has('kube') ? readPlacement(flags, server) : null;
+  const startsMembers = (flags.has('ssh') || flags.has('kube')) && !namesLiveHosts(flags);
+  const placement = startsMembers ? readPlacement(flags, server) : null;
   const options = { ...given, ...(placement && { targets: placement.targets }) };
   return { options, placement, source, command: repeatingCommand(words, process.env['npm_command']) };
 }

@@ -1,7 +1,8 @@
 /** Reads and checks the flags of `bench run`. */
 import { assert } from '../base/assert.ts';
-import { parseDurationMs } from '../base/duration.ts';
+import { formatDurationMs, parseDurationMs } from '../base/duration.ts';
 import { Failure, usage } from '../base/failure.ts';
+import { defaultGuard, type GuardSettings } from '../bench/guards/guard-settings.ts';
 import { partsMax } from '../bench/parts/parts-rules.ts';
 import { turnsMsMax } from '../bench/workload/steady.ts';
 import { namesWorkload } from '../bench/workload/workload-file.ts';
@@ -55,6 +56,7 @@ export async function readRunOptions(positional: readonly string[], flags: Typed
     transport: transportName(flags.text('transport') ?? defaultOptions.transport),
     prefix: flags.text('prefix'),
     maxBytes: maxBytes === null ? null : byteSize('--max-bytes', maxBytes),
+    guard: readGuard(flags),
     rounds: rounds === null ? null : wholeNumber('--rounds', rounds, { min: 1, max: 1000 }),
     runsControls: !flags.has('no-controls'),
     overrides: readOverrides(flags),
@@ -94,8 +96,35 @@ export function readPart(flags: TypedFlags, environment: NodeJS.ProcessEnv): Par
   return { part, parts, runId };
 }
 
+/** etcd grants no shorter lease with its default timeouts. */
+const guardMsMin = { 'guard-latency': 1, 'guard-lease': 2_000 };
+
+function readGuard(flags: TypedFlags): GuardSettings {
+  const stray = ['guard', ...Object.keys(guardMsMin)].find((name) => flags.has(name));
+  if (stray !== undefined && !flags.has('endpoints'))
+    throw usage(`--${stray} needs --endpoints`, 'a cluster that bench starts has no other clients');
+  const mode = flags.text('guard') ?? defaultGuard.mode;
+  if (mode !== 'auto' && mode !== 'on' && mode !== 'off') throw badValue('--guard', mode, 'auto, on or off');
+  const limit = (name: keyof typeof guardMsMin): number | null => {
+    const text = flags.text(name);
+    const ms = text === null ? null : (parseDurationMs(text) ?? NaN);
+    if (ms === null || ms >= guardMsMin[name]) return ms;
+    throw badValue(`--${name}`, text!, `a duration of at least ${formatDurationMs(guardMsMin[name])}`);
+  };
+  return {
+    mode,
+    latencyMs: limit('guard-latency') ?? defaultGuard.latencyMs,
+    leaseMs: limit('guard-lease') ?? defaultGuard.leaseMs,
+  };
+}
+
+/** Whether `--ssh` or `--kube` names the hosts of a running cluster, and not those on which to start one. */
+export function namesLiveHosts(flags: TypedFlags): boolean {
+  return (flags.has('ssh') || flags.has('kube')) && (flags.has('endpoints') || flags.has('discovery-srv'));
+}
+
 const placementFlags = {
-  ssh: ['addresses', 'load-from', 'port', 'node', 'yes'],
+  ssh: ['addresses', 'load-from', 'port', 'node'],
   kube: [
     'context',
     'kubeconfig',
@@ -108,9 +137,17 @@ const placementFlags = {
     'load-resources',
     'port',
     'node',
-    'yes',
   ],
 };
+/** These describe members that bench starts. */
+const startingFlags = [
+  ...Object.values(placementFlags).flat(),
+  'target',
+  'disk',
+  'manifest',
+  'image',
+  'run-as-user',
+].filter((name) => !['context', 'kubeconfig', 'namespace'].includes(name));
 const localOnly = [
   'endpoints',
   'discovery-srv',
@@ -131,7 +168,14 @@ const conflicts = {
 
 /** Throws a Failure for a flag that needs `--ssh` or `--kube`, or does not work with them. */
 export function checkPlacementFlags(flags: TypedFlags): void {
+  const isLive = namesLiveHosts(flags);
+  const starting = isLive ? startingFlags.find((name) => flags.has(name)) : undefined;
+  if (starting !== undefined)
+    throw usage(`--${starting} cannot be used with --endpoints`, 'omit --endpoints to start temporary members');
+  if (flags.has('selector') && !(isLive && flags.has('kube')))
+    throw new Failure('USAGE', '--selector needs --kube and --endpoints');
   for (const name of flags.names) {
+    if (isLive && ['endpoints', 'discovery-srv'].includes(name)) continue;
     const needed = Object.entries(placementFlags).flatMap(([owner, own]) => (own.includes(name) ? owner : []));
     if (needed.length > 0 && !needed.some((owner) => flags.has(owner)))
       throw new Failure('USAGE', `--${name} needs --${needed.join(' or --')}`);

@@ -72,14 +72,12 @@ export async function countKeys(caller: Caller, prefix: Uint8Array): Promise<num
   return count;
 }
 
-/** One key that starts with `prefix`, and not with the longer prefix `except`, as text; null if there is none. */
-export async function anyKey(caller: Caller, prefix: Uint8Array, except?: Uint8Array): Promise<string | null> {
-  const end = prefixEnd(prefix);
-  const ranges = [
-    [prefix, except ?? end] as const,
-    ...(except === undefined ? [] : [[prefixEnd(except), end] as const]),
-  ];
-  for (const [key, range_end] of ranges) {
+/** One key that starts with `prefix`, and with none of the longer prefixes `except`, as text; null if there is none. */
+export async function anyKey(caller: Caller, prefix: Uint8Array, except: Uint8Array[] = []): Promise<string | null> {
+  const gaps = except.toSorted((a, b) => Buffer.compare(a, b));
+  const starts = [prefix, ...gaps.map(prefixEnd)];
+  for (const [i, range_end] of [...gaps, prefixEnd(prefix)].entries()) {
+    const key = starts[i]!;
     const { kvs } = await caller.unary(KV.Range, { key, range_end, limit: 1, keys_only: true });
     if (kvs[0] !== undefined) return utf8Text(kvs[0].key);
   }

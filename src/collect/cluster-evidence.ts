@@ -8,6 +8,7 @@ import { clusterRules } from '../troubles/rules.gen.ts';
 import type { BackupEvidence } from './backup.ts';
 import type { ClientsEvidence } from './client-tallies.ts';
 import type { ContentsEvidence } from './contents.ts';
+import type { DeadRun } from './dead-runs.ts';
 import type { KeyMark } from './distribution-marks.ts';
 import type { FollowUpEvidence } from './follow-ups.ts';
 import type { HistoryEvidence } from './history-evidence.ts';
@@ -36,6 +37,8 @@ export interface ClusterEvidence {
   readonly downgrade?: Seen<{ readonly to: string | null }>;
   /** Keys that say which Kubernetes runs it. Bundles of older releases do not have it. */
   readonly keyMarks?: Seen<readonly KeyMark[]>;
+  /** Killed runs of bench whose keys are still there. Absent if there are none, or if the user may not read them. */
+  readonly deadRuns?: readonly DeadRun[];
   /** Absent with `--every`, in `bench fix`, and in older bundles. */
   readonly network?: NetworkEvidence;
   /** From `--prometheus`; null without it. */

@@ -28,6 +28,7 @@ import type {
   OutsiderEvidence,
 } from './cluster-evidence.ts';
 import { gatherHistory } from './cluster-history.ts';
+import { type DeadRun, defaultParent, findDeadRuns } from './dead-runs.ts';
 import { type KeyMark, keyMarksAt } from './distribution-marks.ts';
 import { withErrorSample } from './error-sample.ts';
 import { type FollowUpOptions, inspect, type InspectionOptions, withFollowUps } from './follow-ups.ts';
@@ -112,10 +113,11 @@ async function gatherOnce(options: GatherOptions): Promise<ClusterEvidence> {
   ]);
   const members = await withResources(answered);
   const surveyed = { ...around, known, members };
-  const [alarms, downgrade, keyMarks] = await Promise.all([
+  const [alarms, downgrade, keyMarks, deadRuns] = await Promise.all([
     repeated === undefined ? alarmsOf(firstAlarms, surveyed) : found(alarmsIn(asked.answers)),
     downgradeOf(surveyed),
     keyMarksOf(surveyed),
+    repeated === undefined ? deadRunsOf(surveyed) : [],
   ]);
   const evidence: ClusterEvidence = {
     checkedAt: new Date(timeOn(host)).toISOString(),
@@ -130,6 +132,7 @@ async function gatherOnce(options: GatherOptions): Promise<ClusterEvidence> {
     alarms,
     downgrade,
     keyMarks,
+    ...(deadRuns.length > 0 && { deadRuns }),
     ...(probing && { network: await probing }),
     history: prometheus ? await gatherHistory(prometheus, members) : null,
     backup,
@@ -244,6 +247,12 @@ async function keyMarksOf({ known, members, calls }: Surveyed): Promise<Seen<rea
   if (voter === undefined) return unseen('no voting member responds');
   const keys = members[at]!.metrics.value?.use.keys ?? null;
   return calls.onMember(voter.ids, voter.places, (member) => keyMarksAt(member, keys)).catch(failed);
+}
+
+async function deadRunsOf({ known, members, calls }: Surveyed): Promise<readonly DeadRun[]> {
+  const able = known[ableMember(members)];
+  const find = async (member: ServerCaller) => found(await findDeadRuns(member, defaultParent, true));
+  return (able && (await calls.onMember(able.ids, able.places, find).catch(failed)).value) ?? [];
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Frees space in a database at or near its quota. If the last hour of history does not fit, that is compacted too. */
 import { defragmented } from '../checks/repairs/defragmentation.ts';
 import { spareVoter, stoppedBy } from '../checks/repairs/preconditions.ts';
-import { planSpace, restOfHistory } from '../checks/repairs/space.ts';
+import { planShrinking, planSpace, restOfHistory } from '../checks/repairs/space.ts';
 import { liveDataRemedy } from '../checks/rules/space/space-remedies.ts';
 import { isOutOfSpace, quotaShareOf, quotaShareWarn } from '../checks/view/quota.ts';
 import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
@@ -11,15 +11,17 @@ import { defragmentNotes } from './defragment.ts';
 import { blocked, demandMajority, type Procedure, stuck } from './procedure.ts';
 import { refuse } from './refusal.ts';
 
-export function spaceProcedure(evidence: ClusterEvidence): Procedure {
+/** With `shrinks`, a database far below its quota loses all its history and unused space too. */
+export function spaceProcedure(evidence: ClusterEvidence, shrinks = false): Procedure {
   demandMajority(evidence);
   if (evidence.alarms.value?.some(({ name }) => name === 'CORRUPT') === true) throw refuse('corrupt-alarm');
   const isRejecting = isOutOfSpace(evidence);
   const share = shareOf(evidence);
-  if (!isRejecting && share < quotaShareWarn) return { words: text.space.nothing({ share }), steps: [], notes: [] };
+  const isNearQuota = isRejecting || share >= quotaShareWarn;
+  if (!isNearQuota && !shrinks) return { words: text.space.nothing({ share }), steps: [], notes: [] };
   const blocker = spareVoter({ evidence });
   if (blocker !== null) throw blocked(blocker);
-  const steps = planSpace(evidence);
+  const steps = isNearQuota ? planSpace(evidence, shrinks ? 0 : undefined) : planShrinking(evidence);
   if (steps.length === 0) throw fullOfLiveData(evidence);
   const compacts = steps.some((step) => step.do === 'compact');
   const keepsHistory = restOfHistory(evidence, steps) !== null;

@@ -1,6 +1,6 @@
 /** `bench fix upgrade`: a rolling upgrade. The operator replaces the binaries; bench says when, and monitors the cluster. */
 import { shellLine } from '../base/shell-line.ts';
-import { connectionWords } from '../checks/advice/fix-commands.ts';
+import { connectionWords } from '../checks/fix-line.ts';
 import type { Finding } from '../checks/check.ts';
 import { isKubernetes } from '../checks/repairs/distribution.ts';
 import { forcedBlocker } from '../checks/repairs/preconditions.ts';

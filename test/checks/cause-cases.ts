@@ -42,7 +42,13 @@ export function runWith(scene: Scene): RunResult {
   const members = urls.map((endpoint): MemberLoad => {
     const none = each(() => 0);
     const waitedMs = each(() => 33 * replyMs);
-    return { endpoint, sent: each(() => 33), completed: each(() => 33), failed: none, waitedMs };
+    const silences = scene.phase?.connections?.filter(
+      (event) => event.endpoint === endpoint && event.kind === 'silent',
+    );
+    const isSilent = (second: number) =>
+      silences?.some(({ fromMs, toMs }) => fromMs <= second * 1e3 && (second + 1) * 1e3 <= toMs);
+    const completed = each((second) => (isSilent(second) ? 0 : 33));
+    return { endpoint, sent: each(() => 33), completed, failed: none, waitedMs };
   });
   const phase: PhaseResult = {
     ...round!.phases[1]!,

@@ -35,6 +35,13 @@ describe('the cause', () => {
     expect(causes).toMatchObject([{ id: 'leader-changes', confidence: 'unknown' }]);
   });
 
+  it('is not the silence of a member that went on completing requests', () => {
+    const silence = { endpoint: 'http://a:2379', connections: 2, words: '', fromMs: 7_100, toMs: 9_900 };
+    const { members } = runWith({}).rounds[0]!.phases[0]!;
+    const { causes } = judged({ late, phase: { members, connections: [{ ...silence, kind: 'silent' }] } });
+    expect(causes.map(({ id }) => id)).not.toContain('member-silent');
+  });
+
   it('is a paused leader, also if it serves its metrics again before its clients', () => {
     const silence = { endpoint: 'http://a:2379', connections: 2, words: '', fromMs: 7_100, toMs: 9_900 };
     const result = runWith({

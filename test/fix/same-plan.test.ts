@@ -36,7 +36,7 @@ const cases: readonly { readonly what: string; readonly evidence: ClusterEvidenc
 ];
 
 const procedures: Readonly<Record<string, (evidence: ClusterEvidence, words: readonly string[]) => Procedure>> = {
-  space: spaceProcedure,
+  space: (evidence) => spaceProcedure(evidence),
   defrag: defragProcedure,
   replace: (evidence, words) => replaceProcedure(evidence, words, []),
 };

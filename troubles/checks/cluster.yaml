@@ -138,6 +138,14 @@ fragmentation:
   source: etcd-mixin (etcdDatabaseHighFragmentationRatio)
   trouble: fragmentation
 
+dead-runs:
+  title: No benchmark has left keys behind
+  threshold: no killed run of bench under /quorumbench/
+  warns: The check warns if a run of `bench` was killed before it had deleted its keys. It does not look under another `--prefix`.
+  source: quorumbench
+  why: The keys use up the quota, and no compaction removes them.
+  remedy: Delete the keys and leases of those runs. All other keys stay.
+
 history-kept:
   title: Old revisions are compacted
   threshold: compacted at least once in {keptRevisionsMin} revisions

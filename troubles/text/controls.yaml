@@ -52,7 +52,7 @@ disk:
     remedy: Find those processes with "sudo iotop -o"[ on {hosts}]. Stop them, or keep them off the disk of etcd.
   written: the disk wrote {totalBytes}/s[ ({names})] for a load of {loadBytes}/s
   busyWhileIdle: the disk was {busyShare} busy[ ({names})] while no member was running
-  ruleOutThrottling: "First rule out CPU throttling, which looks the same from here: run bench check --endpoints local on the member's host during the load."
+  ruleOutThrottling: "From here, a slow disk looks like CPU throttling or a lack of memory. Measure the members' hosts with --ssh, which only reads from them."
   ruleOutCpu: The CPUs were busy, which also prolongs fsyncs. Test the disk alone with bench check --no-load on that host.
 
 cpu:
@@ -119,6 +119,7 @@ path:
 
 clients:
   cause: '{host} used {cores} cores, while other clients {traffic}'
+  outwrote: other clients wrote {othersBytes}/s, and this load {ownBytes}/s
   loggedIn: logged in {logins} times per second
   wrote: sent it {receivedBytes}/s
   read: received {sentBytes}/s from it

@@ -75,7 +75,7 @@ defrag:
     file{isFragile|, restart etcd there (this version crashes at its next read or write)|}, and run this again
 
 space:
-  nothing: 'Nothing to do: {share} of the quota is in use.'
+  nothing: 'Nothing to do: {share} of the quota is in use. To discard the history and shrink the database anyway, add --shrink.'
   plan: '{share} of the quota is in use{isRejecting|, and all puts are rejected|}.'
   compaction: Compaction removes old revisions, not keys. Watches and reads at a compacted revision fail, and must be retried at a newer one.
   neverCompacted: >-

@@ -43,6 +43,9 @@ pageFaults:
 cpuLimit:
   cause: '{member} was throttled in {throttledShare} of the scheduler periods, at its CPU limit of {cores} {cores|core|cores}'
   remedy: Raise or remove the CPU limit in {file}.
+containerLimit:
+  cause: '{member} used {used} cores, at its CPU limit of {cores}'
+  remedy: Raise or remove resources.limits.cpu of the etcd container.
 ioLimit:
   iops: '{member} used {used} of the {max} {isWrite|write|read} IOPS that its cgroup allows'
   bandwidth: '{member} {isWrite|wrote|read} {usedBytes}/s, and its cgroup allows {maxBytes}/s'

@@ -2,7 +2,7 @@
 server:
   builtIn: the built-in server
   etcd: 'etcd[ {version}]'
-  cluster: 'the cluster ({endpoints} endpoints)'
+  cluster: 'the cluster[ ({endpoints} endpoints)]'
   endpoint: 'the server at {name}'
   tested: '{server}[ on {hosts}]'
   thisHost: this host
@@ -19,6 +19,7 @@ load:
   INTERRUPTED: this run was interrupted
   CLEANUP FAILED: 'keys written by this run may remain in {tested}'
 ceiling: '{server} sustains only {achieved} of {offered} {arePuts|puts|requests}/s[ on {hosts}]{etcdFails|, and etcd would probably fail too|}[: {problem}]'
+onlySymptom: '{symptom}, but the cause was not found'
 onlyBuiltIn: '{server} sustains workload {workload}, but etcd would probably fail on this host[ (a test of only {shortMs})]'
 # By the id of the cause.
 problems:
@@ -155,5 +156,6 @@ remedy:
     other: See in the HTML report which event the failed or slow requests followed.
   unknown:
     noMetrics: 'The cause was not found, because the server metrics could not be read. Make /metrics reachable from this host, so that bench can measure fsync latency and leader changes.'
-    cluster: "The cause was not found. Next, measure the members' hosts: run bench check on each member while this workload runs."
+    cluster: "The cause was not found. Next, measure the members' hosts: repeat the run with --ssh, which only reads from them."
+    hosts: 'The cause was not found. Next, run bench check with the same --ssh or --kube, which also reads the server logs.'
     started: 'The cause was not found. Next, check whether a lighter load fails too, and search the server logs in the run directory for "took too long".'

@@ -92,8 +92,17 @@ function probeOf(rounds: readonly RoundResult[], ratePerSec: number | null, goal
   const p99Ms = latencyOf(rounds).p99;
   const errorFraction = completed + failed === 0 ? 1 : failed / (completed + failed);
   const keepsUp = ratePerSec === null || achievedPerSec >= achievedShareMin * ratePerSec;
-  const holds = keepsUp && p99Ms !== null && p99Ms <= goal.p99Ms && errorFraction <= goal.errorFraction;
-  return { ratePerSec, achievedPerSec, p99Ms, errorFraction, holds, busy: busyParts(rounds) };
+  const broken = rounds.find(({ earlyEnd }) => earlyEnd !== null)?.earlyEnd?.words;
+  const holds = !broken && keepsUp && p99Ms !== null && p99Ms <= goal.p99Ms && errorFraction <= goal.errorFraction;
+  return {
+    ratePerSec,
+    achievedPerSec,
+    p99Ms,
+    errorFraction,
+    holds,
+    ...(broken && { broken }),
+    busy: busyParts(rounds),
+  };
 }
 
 /** What was busy in the measured phases of the rounds. */

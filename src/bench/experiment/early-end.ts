@@ -36,9 +36,10 @@ export function logEarlyEnd(
 
 export async function faultsOf(
   running: RunningTarget,
-  { diskFull, fullMember }: RoundWatch,
+  { diskFull, fullMember, oomKilled }: RoundWatch,
 ): Promise<readonly ServerFault[]> {
-  const faults = await running.faults();
+  const killed = oomKilled.map((endpoint) => ({ endpoint, kind: 'no-memory', words: 'OOM-killed' }) as const);
+  const faults = [...(await running.faults()), ...killed];
   if (!diskFull.aborted || faults.length > 0) return faults;
   return [{ endpoint: running.endpoints[fullMember]!.url, kind: 'disk-full', words: String(diskFull.reason) }];
 }

@@ -11,12 +11,12 @@ import { interrupted } from '../../client/control.ts';
 import type { LoadProgress } from '../load/load-spec.ts';
 import type { Pair, RoundResult, RunFailure, TargetInfo } from '../result/result.ts';
 import { fileNameOf } from '../result/run-directory.ts';
-import type { Log, Target } from '../targets/target.ts';
+import type { Target } from '../targets/target.ts';
 import { type RoundEvents, type RoundSpec, runRound } from './round.ts';
 
 export interface ExperimentSpec extends Pick<
   RoundSpec,
-  'workload' | 'channel' | 'user' | 'parent' | 'load' | 'meters' | 'meeting'
+  'workload' | 'channel' | 'user' | 'parent' | 'load' | 'meters' | 'meeting' | 'guard'
 > {
   /** What the command needs after these rounds, for the estimate of the remaining time. Null if that is unknown. */
   readonly laterMs?: number | null;
@@ -28,8 +28,7 @@ export interface ExperimentSpec extends Pick<
   readonly directory: string;
 }
 
-export interface ExperimentEvents {
-  readonly log: Log;
+export interface ExperimentEvents extends Pick<RoundEvents, 'log' | 'onCluster'> {
   /** `title` names the target and the round. */
   onProgress(title: string, progress: LoadProgress): void;
   onCleanup(title: string, keysRemoved: number): void;
@@ -83,6 +82,7 @@ export async function runExperiment(
       failure = outcome.failure === null ? null : failureOf(outcome.failure, spec, turn);
       // A user's database keeps its size, so another round would only use up what is left.
       if (target.kind === 'endpoints' && outcome.result.earlyEnd?.reason === 'quota-used-up') break;
+      if (outcome.result.earlyEnd?.reason === 'guard') break;
     } catch (thrown) {
       if (!(thrown instanceof Failure)) throw thrown;
       if (target.variant !== null && target.kind !== 'endpoints' && !signals.stop.aborted) {
@@ -150,6 +150,7 @@ function runTurn(
   const label = `${fileNameOf(target.name)}-round-${turn.round + 1}`;
   const roundEvents: RoundEvents = {
     log: events.log,
+    onCluster: events.onCluster,
     onProgress: (progress) => events.onProgress(title, progress),
     onCleanup: (keysRemoved) => events.onCleanup(title, keysRemoved),
   };

@@ -11,6 +11,7 @@ import { endpointOf, isLocal, urlsOf } from '../../collect/ask-servers.ts';
 import { MetricsFinder } from '../../collect/metrics-finder.ts';
 import { hex, ServerCalls } from '../../collect/server-calls.ts';
 import { type Caller, type FullStatus, type MemberCaller, unanswered } from '../../client/control.ts';
+import type { WatchedMember } from '../guards/canary.ts';
 import { QuotaGuard, reportedQuota, withAssumedQuotas } from '../guards/quota-guard.ts';
 import { largestRecordBytes } from '../plan/planned-bytes.ts';
 import type { Workload } from '../workload/workload.ts';
@@ -43,6 +44,8 @@ interface Found {
 const findMsMax = 1_000;
 
 export class RoundQuota {
+  /** The voting members that `--endpoints` omits. */
+  readonly omitted: WatchedMember[] = [];
   readonly #clients: Client[] = [];
 
   /** Returns the guard, and a warning for each thing that it cannot see. */
@@ -99,6 +102,7 @@ export class RoundQuota {
         const limit = AbortSignal.any([signal, AbortSignal.timeout(findMsMax)]);
         const status = await caller.unary(Maintenance.Status, {}, { signal: limit }).catch(() => null);
         if (status?.header?.member_id !== member.ID) return null;
+        if (!status.isLearner) this.omitted.push({ client: caller, endpoint });
         const scrape = await metrics.scrape({ id: hex(member.ID), places: [{ endpoint, tls }], listed: member });
         return { name: endpoint.url, caller, status, quotaBytes: reportedQuota(status, quotaMetric(scrape.value)) };
       });

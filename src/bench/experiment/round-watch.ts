@@ -36,7 +36,8 @@ export interface Watched {
 interface Watching {
   readonly running: RunningTarget;
   readonly disks: DiskGuard;
-  readonly monitors: readonly HostMonitor[];
+  readonly monitors: readonly (HostMonitor | null)[];
+  readonly hadWatchers: boolean;
   readonly processes: readonly (MemberProcess | null)[];
   readonly quotas: readonly (number | null)[];
   /** The CPU limit of bench and its servers; null without one. */
@@ -52,7 +53,11 @@ export class RoundWatch {
   readonly quotas: readonly (number | null)[];
   /** Aborts when a disk of the servers is nearly full. */
   readonly diskFull: AbortSignal;
-  readonly #monitors: readonly HostMonitor[];
+  /** Whether other clients were watching before the load. */
+  readonly hadWatchers: boolean;
+  readonly #monitors: readonly (HostMonitor | null)[];
+  /** The endpoints of a user's members that the OOM killer has ended. `finish` fills it. */
+  readonly oomKilled: string[] = [];
   readonly #scraper: ServerScraper;
   readonly #cpu: CpuMeter;
   readonly #usage: ProcessMeters;
@@ -67,6 +72,9 @@ export class RoundWatch {
   #timers: readonly NodeJS.Timeout[] = [];
   #startMs = 0;
   #zeroMs: number | null = null;
+  #preloadMs: number | null = null;
+  #metersAllPhases = false;
+  #isMetering = false;
 
   /**
    * Scrapes once, so that the quota is known before the first put. `directory` is on the disk to watch. Of several parts of a
@@ -99,7 +107,9 @@ export class RoundWatch {
     return new RoundWatch(scraper, host, {
       running,
       disks,
-      monitors: (await running.remote?.monitor()) ?? [],
+      monitors: await (running.remote?.monitor() ??
+        Promise.all((running.hosts ?? []).map(async (each) => each?.monitor() ?? null))),
+      hadWatchers: first.some((scrape) => (scrape?.value('etcd_debugging_mvcc_watcher_total') ?? 0) > 0),
       processes: await findMemberProcesses(running, first),
       quotas: first.map(quotaMetric),
       limitCores: cpuQuota?.cores ?? null,
@@ -116,7 +126,8 @@ export class RoundWatch {
     this.#usage = new ProcessMeters(about.processes);
     this.#disks = about.disks;
     this.#monitors = about.monitors;
-    this.diskFull = AbortSignal.any([about.disks.full, ...about.monitors.map(({ diskFull }) => diskFull)]);
+    this.diskFull = AbortSignal.any([about.disks.full, ...about.monitors.flatMap((each) => each?.diskFull ?? [])]);
+    this.hadWatchers = about.hadWatchers;
     this.#measured = about.measured;
     this.#scrapes = about.scrapes;
     // Parts that one command has started on this machine are the load, and not other programs.
@@ -134,7 +145,7 @@ export class RoundWatch {
 
   /** The index of a member on the disk that is nearly full. */
   get fullMember(): number {
-    const remote = this.#monitors.findIndex(({ diskFull }) => diskFull.aborted);
+    const remote = this.#monitors.findIndex((each) => each?.diskFull.aborted);
     return Math.max(0, remote);
   }
 
@@ -149,29 +160,45 @@ export class RoundWatch {
     ];
   }
 
+  /** A guard may stop the load in the preload or the warm-up, which is then the measured phase. */
+  meterAllPhases(): void {
+    this.#metersAllPhases = true;
+  }
+
+  preloadStart(startMs: number): void {
+    this.#preloadMs = startMs;
+    if (this.#metersAllPhases) this.#beginMeters();
+  }
+
   phaseStart(index: number, startMs: number): void {
     this.#zeroMs ??= startMs;
-    if (this.#measured[index] !== true) return;
-    this.#cpu.begin();
-    this.#usage.begin();
-    for (const monitor of this.#monitors) monitor.phaseStart();
+    if (this.#measured[index] === true) this.#cpu.begin();
+    if (this.#measured[index] === true || this.#metersAllPhases) this.#beginMeters();
   }
 
   phaseEnd(index: number): void {
-    if (this.#measured[index] !== true) return;
-    this.#cpu.end();
+    if (this.#measured[index] === true) this.#cpu.end();
+    if (!this.#isMetering) return;
+    this.#isMetering = false;
     this.#usage.end();
-    for (const monitor of this.#monitors) monitor.phaseEnd();
+    for (const monitor of this.#monitors) monitor?.phaseEnd();
+  }
+
+  #beginMeters(): void {
+    this.#isMetering = true;
+    this.#usage.begin();
+    for (const monitor of this.#monitors) monitor?.phaseStart();
   }
 
   /** Call it after the load, with the measured phases. */
   async finish(phases: readonly PhaseResult[]): Promise<Watched> {
     for (const timer of this.#timers) clearInterval(timer);
     // The offset of the first phase counts from the load's own start.
-    const zeroMs = this.#zeroMs === null ? this.#startMs : this.#zeroMs - (phases[0]?.offsetMs ?? 0);
+    const firstMs = this.#zeroMs ?? (phases.length > 0 ? this.#preloadMs : null);
+    const zeroMs = firstMs === null ? this.#startMs : firstMs - (phases[0]?.offsetMs ?? 0);
     const cpu = await this.#cpu.perOperation(phases.filter((phase) => !phase.warmUp));
     const { programs, all: others } = this.#programs.finish(nowMs(), programsKept);
-    const series = await this.#series(zeroMs);
+    const series = (await this.#series(zeroMs)).map((each) => withoutWarmUps(each, phases));
     const hostSamples = this.#hostSamples.map((sample) => ({ ...sample, atMs: Math.round(sample.atMs - zeroMs) }));
     return {
       zeroMs,
@@ -189,8 +216,11 @@ export class RoundWatch {
   async #series(zeroMs: number): Promise<readonly ServerSeries[]> {
     const scraped = (await this.#scraper.finish(zeroMs)).map(withoutPast);
     const usages = await this.#usage.finish(zeroMs);
-    const recordings = await Promise.all(this.#monitors.map((each) => each.finish(toUnixMs(zeroMs)).catch(() => null)));
+    const recordings = await Promise.all(
+      this.#monitors.map(async (each) => each?.finish(toUnixMs(zeroMs)).catch(() => null)),
+    );
     return scraped.map((series, i) => {
+      if (recordings[i]?.wasOomKilled) this.oomKilled.push(series.endpoint);
       if (recordings[i]) return withRecording(series, recordings[i]);
       return usages[i]?.length ? { ...series, process: usages[i] } : series;
     });
@@ -206,13 +236,19 @@ export class RoundWatch {
 }
 
 /** Each scrape gets the latest paging counters, which the member's host samples on its own schedule. */
-function withRecording(series: ServerSeries, { paging, ...recording }: HostRecording): ServerSeries {
+function withRecording(series: ServerSeries, { paging, wasOomKilled: _, ...recording }: HostRecording): ServerSeries {
   let latest = 0;
   const samples = series.samples.map((sample) => {
     while ((paging[latest + 1]?.atMs ?? Infinity) <= sample.atMs) latest++;
     return { ...paging[latest], ...sample };
   });
   return { ...series, ...recording, samples };
+}
+
+function withoutWarmUps(series: ServerSeries, phases: readonly PhaseResult[]): ServerSeries {
+  const fromMs = phases.find(({ warmUp }) => !warmUp)?.offsetMs ?? Infinity;
+  const process = series.process?.filter((usage) => (usage.fromMs + usage.toMs) / 2 > fromMs);
+  return process === undefined ? series : { ...series, process };
 }
 
 /** Removes samples from before the round, which were only needed for differences. */

@@ -8,8 +8,10 @@ import { nowMs, toUnixMs } from '../../base/clock.ts';
 import { formatDurationMs } from '../../base/duration.ts';
 import type { Failure } from '../../base/failure.ts';
 import type { ChannelSettings } from '../../client/channel.ts';
-import { hasLeases, removeKeys, revokeLeases } from '../guards/cleanup.ts';
-import { type FullStatus, interrupted, targetFailure } from '../../client/control.ts';
+import { defaultParent, findDeadRuns } from '../../collect/dead-runs.ts';
+import { text as guardText } from '../../troubles/text/guard.gen.ts';
+import { defaultGuard, type GuardSettings } from '../guards/guard-settings.ts';
+import { type FullStatus, interrupted, targetFailure, unanswered } from '../../client/control.ts';
 import type { User } from '../../client/token-source.ts';
 import { type Control, openControl } from '../guards/control-clients.ts';
 import { type LoadEvents, type LoadOutcome, loadPart, type LoadProgress, type LoadSpec } from '../load/load-spec.ts';
@@ -25,13 +27,15 @@ import { earlyEndOf, faultsOf, generatorFailure, logEarlyEnd, type Sent } from '
 import { makeLeader } from './event-actions.ts';
 import { History } from './history.ts';
 import { maintain } from './periodic-maintenance.ts';
+import { cleanUp, patienceMs } from './round-cleanup.ts';
+import { type ClusterNews, hasForeignKeys, RoundGuard } from './round-cluster.ts';
 import { RoundQuota } from './round-quota.ts';
 import { scrapeRoutes } from './scrape-routes.ts';
 import { announce, targetInfo } from './target-info.ts';
 import { RoundWatch } from './round-watch.ts';
 import type { Log, RunningTarget, StartContext, Target } from '../targets/target.ts';
 import type { Meeting } from '../parts/meeting.ts';
-import { longestKeyBytes, networkOf, type Workload } from '../workload/workload.ts';
+import { networkOf, type Workload } from '../workload/workload.ts';
 
 /** `runLoad` of load.ts, whose module is loaded when the first round begins. */
 export type Load = (spec: LoadSpec, events: LoadEvents, signal: AbortSignal) => Promise<LoadOutcome>;
@@ -46,6 +50,7 @@ export interface RoundSpec {
   /** `--prefix`; null for the default. */
   readonly parent: string | null;
   readonly maxBytes: number | null;
+  readonly guard?: GuardSettings | undefined;
   readonly load: Load;
   /** The counters for `/metrics`; undefined if it is not served. */
   readonly meters?: RunMeters | undefined;
@@ -59,6 +64,8 @@ export interface RoundSpec {
 
 export interface RoundEvents {
   readonly log: Log;
+  /** Called before the first write to a user's cluster. It may refuse the round with a Failure. */
+  readonly onCluster?: ((news: ClusterNews) => Promise<void>) | undefined;
   onProgress(progress: LoadProgress): void;
   onCleanup(keysRemoved: number): void;
 }
@@ -123,12 +130,35 @@ interface Driven {
 }
 
 async function driveRound(spec: RoundSpec, events: RoundEvents, driven: Driven): Promise<Omit<RoundOutcome, 'info'>> {
+  const prepared = await prepare(spec, events, driven);
+  try {
+    await prepared.guard?.start(spec.context.signal);
+    return await measureRound(spec, events, driven, prepared);
+  } finally {
+    await prepared.guard?.close(spec.abandon);
+  }
+}
+
+async function measureRound(
+  spec: RoundSpec,
+  events: RoundEvents,
+  driven: Driven,
+  prepared: Prepared,
+): Promise<Omit<RoundOutcome, 'info'>> {
   const { running, control, startedAt } = driven;
-  const prepared = await prepare(spec, driven);
-  const { plan } = prepared;
+  const { plan, guard } = prepared;
+  const canary = guard?.canary ?? null;
   const sent = await sendLoad(spec, events, driven, prepared);
+  if (canary?.tripped.aborted) events.log.info(guardText.recovering);
+  const guarded = await canary?.finish(spec.context.signal);
   const seen = await afterLoad(spec, driven, prepared, sent);
-  const cleanup = running.disposable ? await dropServer(running) : await cleanUp(spec, events, control, plan, sent);
+  const job = {
+    prefix: plan.prefix,
+    outcome: sent.outcome,
+    canary,
+    onProgress: (keys: number) => events.onCleanup(keys),
+  };
+  const cleanup = running.disposable ? await dropServer(running) : await cleanUp(spec, control, job);
   const { outcome, watched } = sent;
   const result: RoundResult = {
     round: spec.round,
@@ -140,6 +170,7 @@ async function driveRound(spec: RoundSpec, events: RoundEvents, driven: Driven):
     host: watched.host,
     cleanup,
     ...(outcome?.watch && { watch: outcome.watch }),
+    ...(guarded && { guard: guarded }),
     ...seen,
   };
   return { result, failure: seen.earlyEnd?.reason === 'server-ended' ? null : sent.failure };
@@ -151,12 +182,14 @@ interface Prepared {
   readonly watch: RoundWatch;
   readonly drill: Drill | null;
   readonly quotaGuard: QuotaGuard | undefined;
+  /** Null for a server that bench has started. */
+  readonly guard: RoundGuard | null;
   /** Ends the load when the server ends, and before it fills a disk. */
   readonly signal: AbortSignal;
 }
 
 /** Throws a Failure if the load would do harm. */
-async function prepare(spec: RoundSpec, driven: Driven): Promise<Prepared> {
+async function prepare(spec: RoundSpec, events: RoundEvents, driven: Driven): Promise<Prepared> {
   const { running, control } = driven;
   const { workload, channel, context, meeting } = spec;
   const { signal } = context;
@@ -184,7 +217,27 @@ async function prepare(spec: RoundSpec, driven: Driven): Promise<Prepared> {
     token: control.token,
   };
   const loadSignal = AbortSignal.any([signal, running.end, watch.diskFull]);
-  return { target, plan, watch, drill: drillOf(spec, driven, plan), quotaGuard, signal: loadSignal };
+  const guard = running.disposable ? null : await guardOf(spec, events, driven, { plan, watch, target });
+  return { target, plan, watch, guard, drill: drillOf(spec, driven, plan), quotaGuard, signal: loadSignal };
+}
+
+async function guardOf(
+  { guard: settings = defaultGuard, parent, meeting, context: { signal } }: RoundSpec,
+  events: RoundEvents,
+  { running: { endpoints, hosts }, control, quota: { omitted } }: Driven,
+  { plan: { prefix, stem }, watch, target: { absent } }: Pick<Prepared, 'plan' | 'watch' | 'target'>,
+): Promise<RoundGuard> {
+  const cluster = control.cluster(signal);
+  const isShared = watch.hadWatchers || (await hasForeignKeys(cluster, parent));
+  const isGuarded = settings.mode === 'auto' ? isShared : settings.mode === 'on';
+  const dead = (await findDeadRuns(cluster, parent ?? defaultParent).catch(unanswered)) ?? [];
+  const route = { endpoints: endpoints.map(({ url }) => url), hosts: hosts?.map((host) => host?.name ?? null) };
+  await events.onCluster?.({ ...route, stem, isShared, isGuarded, dead });
+  if (isGuarded) watch.meterAllPhases();
+  return new RoundGuard({
+    ...{ settings, isGuarded, prefix, omitted, part: meeting?.part ?? 1, client: control.newClient() },
+    endpoints: endpoints.filter((_, place) => !absent.includes(place)),
+  });
 }
 
 /** Undefined for a server that bench has started, and for a load that only reads. */
@@ -277,7 +330,7 @@ async function sendLoad(
   spec: RoundSpec,
   events: RoundEvents,
   { control }: Driven,
-  { target, plan, watch, drill, quotaGuard, signal }: Prepared,
+  { target, plan, watch, drill, quotaGuard, guard, signal }: Prepared,
 ): Promise<Sent> {
   const { meeting, workload } = spec;
   const load: LoadSpec = {
@@ -299,10 +352,12 @@ async function sendLoad(
       drill?.begin(startMs);
       if (workload.maintenance) void maintain(workload.maintenance, load, events.log, loadEnd.signal);
     },
+    onPreloadStart: (startMs) => watch.preloadStart(startMs),
     onPhaseEnd: (index) => watch.phaseEnd(index),
     enough: drill?.enough,
     turns: spec.turns,
     quota: quotaGuard,
+    guard: guard?.canary ?? undefined,
     findLeader: () => control.leader(),
     renewToken: () => control.renewToken(),
     ...(meeting && { together: (index) => meeting.together(index, patienceMs(workload, index - 1)) }),
@@ -318,40 +373,6 @@ async function sendLoad(
       failure: targetFailure(thrown) ?? generatorFailure(thrown),
     };
   }
-}
-
-/** How long after its own end of a phase a part waits for the others: their last requests may time out. */
-function patienceMs({ phases, requestTimeoutMs }: Workload, index: number): number {
-  const isTimed = index >= 0 && phases[index]?.durationMs !== null;
-  return requestTimeoutMs + (isTimed ? 10_000 : 300_000);
-}
-
-async function cleanUp(
-  spec: RoundSpec,
-  events: RoundEvents,
-  control: Control,
-  plan: RoundPlan,
-  { outcome }: Sent,
-): Promise<CleanupResult> {
-  const { meeting, workload } = spec;
-  const last = workload.phases.length - 1;
-  if (meeting !== undefined && !(await meeting.leave(patienceMs(workload, last), spec.abandon)))
-    return { keysRemoved: 0, keysLeft: null, tookMs: 0, error: null }; // another part removes them
-  const cluster = control.cluster(spec.abandon);
-  const keys = await removeKeys(cluster, {
-    prefix: plan.prefix,
-    keyBytesMax: utf8(plan.prefix).length + longestKeyBytes(spec.workload),
-    unanswered:
-      meeting !== undefined ||
-      outcome === null ||
-      outcome.earlyEnd !== null ||
-      outcome.phases.some(({ errors }) => Object.keys(errors).length > 0),
-    signal: spec.abandon,
-    onProgress: (keysRemoved) => events.onCleanup(keysRemoved),
-  });
-  await meeting?.remove();
-  if (!hasLeases(spec.workload)) return keys;
-  return { ...keys, leasesLeft: await revokeLeases(cluster, plan.prefix, spec.abandon) };
 }
 
 /** Stops a server of ours, which removes all its data with it. */

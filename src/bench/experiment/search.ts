@@ -68,6 +68,8 @@ export interface SearchSpec<Outcome> {
   readonly measure: (load: Workload) => Promise<Outcome>;
   /** Null ends the search, after an interrupt or a failure. */
   readonly judge: (outcome: Outcome, value: number | null) => Judged | null;
+  /** Whether the load was stopped to protect others. It is then not tried again. */
+  readonly wasStopped?: (outcome: Outcome) => boolean;
   /** What other programs took of the machine, if they may have decided the outcome; else null. */
   readonly disturbedBy: (outcome: Outcome) => string | null;
   /** Why a value cannot be tried, from what `loadAt` or `measure` has thrown; null to end the search with it. */
@@ -265,7 +267,7 @@ class Sender<Outcome> {
    */
   async try(value: number | null, left: Left, isCold: boolean): Promise<Sent<Outcome>> {
     const sent = await this.#send(value, left, {});
-    if (value === null || sent.judged === null) return sent;
+    if (value === null || sent.judged === null || this.#spec.wasStopped?.(sent.outcome)) return sent;
     const { probe, hadBadMoment } = sent.judged;
     const isInDoubt = isCold || hadBadMoment || probe.othersTook !== undefined;
     return probe.holds || !isInDoubt ? sent : this.#send(value, left, { again: true });

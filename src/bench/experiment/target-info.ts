@@ -16,6 +16,7 @@ export function targetInfo(target: Target, running: RunningTarget, channel: Chan
     storage: running.storage,
     sharesHost: running.sharesHost,
     ...(running.remote && { placement: running.remote.survey }),
+    ...(running.hosts && { hosts: running.hosts.map((host) => host?.name ?? null) }),
   };
 }
 

@@ -60,6 +60,7 @@ export async function runInTurns(
           { ...spec, round: 0, target, context, turns, abandon: signals.abandon },
           {
             log: events.log,
+            onCluster: events.onCluster,
             onProgress: (load) => side === 1 && load.warmUp && events.onProgress('both', load),
             onCleanup: (keys) => events.onCleanup(target.name, keys),
           },

@@ -38,6 +38,8 @@ export interface CleanupJob {
   readonly unanswered: boolean;
   /** Aborts when the user does not want to wait. */
   readonly signal: AbortSignal;
+  /** Resolves when the cluster can take the next delete. */
+  readonly pace?: (() => Promise<unknown>) | undefined;
   /** Called from time to time, with the number of removed keys. */
   onProgress(keysRemoved: number): void;
 }
@@ -124,6 +126,7 @@ class Cleanup {
     for (let i = 0; i < kvs.length && !this.outOfTime; i += deleteKeysMax) {
       const last = kvs[Math.min(i + deleteKeysMax, kvs.length) - 1]!;
       next = keyAfter(last.key);
+      await this.#job.pace?.();
       const { deleted } = await this.#caller.unary(KV.DeleteRange, { key: kvs[i]!.key, range_end: next });
       this.keysRemoved += deleted;
       if (deleted > 0) this.#lastRemovalMs = nowMs();

@@ -24,6 +24,8 @@ export interface Control {
   renewToken(): Promise<string | null>;
   /** The endpoint of the current leader, as its place; null if there is none. */
   leader(): Promise<number | null>;
+  /** A client with connections of its own, which the caller closes. */
+  newClient(): Client;
   close(): Promise<void>;
 }
 
@@ -64,6 +66,7 @@ export async function openControl(
           url: endpoint.url,
           unary: (method, request) => client.unary(method, request, { endpoint, signal }),
         })),
+      newClient: open,
       token: tokenOf(metadata),
       renewToken: async () => tokenOf(await client.renewMetadata()),
       leader: async () => {

@@ -21,6 +21,7 @@ import {
   type MemberStatus,
 } from '../../client/control.ts';
 import { defaultQuotaBytes } from '../../api/quota.ts';
+import { defaultParent, registryOf, withSlash } from '../../collect/dead-runs.ts';
 import { quotaBound, type WriteBound } from '../load/load-spec.ts';
 import { openFilesMax } from '../../metrics/process-metrics.ts';
 import { isUnbounded, plannedBytes } from '../plan/planned-bytes.ts';
@@ -53,6 +54,8 @@ export interface TargetFacts {
 
 export interface RoundPlan {
   readonly prefix: string;
+  /** The start of `prefix` that all rounds of this process share. */
+  readonly stem: string;
   readonly bound: WriteBound | null;
   readonly version: string | null;
   readonly dbSizeBytes: number;
@@ -60,6 +63,8 @@ export interface RoundPlan {
 
 /** Etcd and `bench node` keep so many of their open files for themselves, and accept connections for the rest. */
 const serverFiles = 150;
+
+const processId = randomBytes(4).toString('hex');
 
 /** The checks that do not need the target. */
 export function checkGuards(guards: Guards): void {
@@ -104,12 +109,13 @@ export async function preflight(guards: Guards, cluster: Caller, facts: TargetFa
   refuseUnhealthy(facts.members);
   const { runId } = guards;
   const parent = guards.parent ?? defaultParent;
-  const prefix = roundPrefix(parent, runId ?? randomBytes(8).toString('hex'));
-  const meeting = runId === undefined ? undefined : utf8(meetingPath(guards.parent, runId));
+  const prefix = roundPrefix(parent, runId ?? processId + randomBytes(4).toString('hex'));
+  const stem = runId === undefined ? withSlash(parent) + processId : prefix;
+  const bookkeeping = [registryOf(parent), ...(runId === undefined ? [] : [meetingPath(guards.parent, runId)])];
   const [alarms, foreign, ours] = await Promise.all([
     activeAlarms(cluster),
     // A parent that the user gives must be empty, because it could be the prefix of an application.
-    guards.parent === null ? null : anyKey(cluster, utf8(parent), meeting),
+    guards.parent === null ? null : anyKey(cluster, utf8(parent), bookkeeping.map(utf8)),
     anyKey(cluster, utf8(prefix)),
   ]);
   refuseAlarms(alarms);
@@ -118,7 +124,7 @@ export async function preflight(guards: Guards, cluster: Caller, facts: TargetFa
   const dbSizeBytes = Math.max(...facts.members.map((member) => member.dbSizeBytes));
   const headroom = facts.headroomBytes ?? Math.max(0, (facts.quotaBytes ?? defaultQuotaBytes) - dbSizeBytes);
   const bound = boundOf(guards, utf8(prefix).length, headroom);
-  return { prefix, bound, version: facts.members[0]?.version ?? null, dbSizeBytes };
+  return { prefix, stem, bound, version: facts.members[0]?.version ?? null, dbSizeBytes };
 }
 
 /**
@@ -232,11 +238,10 @@ function refuseAlarms(alarms: readonly Alarm[]): void {
 function notEmpty(prefix: string, key: string): Failure {
   const shown = key.length > 80 ? `${key.slice(0, 80)}…` : key;
   return new Failure('PREFIX', `the prefix "${prefix}" is not empty: it contains ${JSON.stringify(shown)}`, {
-    remedy: 'choose another --prefix, or omit the flag',
+    remedy:
+      'choose another --prefix, or omit the flag; if a killed run has left these keys, run "bench fix leftovers" with this --prefix',
   });
 }
-
-const defaultParent = '/quorumbench/';
 
 /** A longer prefix is a mistake, although etcd would accept it. */
 const parentBytesMax = 512;
@@ -256,7 +261,7 @@ export function checkParent(parent: string): void {
  * two runs share it, and everything below it can be deleted. `random` is hexadecimal.
  */
 export function roundPrefix(parent: string, random: string): string {
-  return `${parent.endsWith('/') ? parent : `${parent}/`}${random}/`;
+  return `${withSlash(parent)}${random}/`;
 }
 
 /** Where the parts of a load meet (parts/meeting.ts). `parent` is null for the default. */

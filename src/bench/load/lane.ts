@@ -1,5 +1,6 @@
 /**
  * One phase on one lane: releases requests when they are due, passes them to clients, and ends after the last reply.
+ * It is one state machine:
  *
  *   plan --due--> released --a client is free--> sent --answer--> recorded, and the client is free again
  *                    |  (this wait counts as latency of the server, not as slip of the generator)
@@ -243,7 +244,7 @@ export class LaneRun {
     const schedules = this.#phase.schedules;
     if (schedules === null) return;
     let budget = sendsPerTurnMax;
-    while (this.#waiting > 0 && budget-- > 0) {
+    while (this.#waiting > 0 && !this.#isAtLimit() && budget-- > 0) {
       const client = this.#clients.take(nowUs);
       if (client < 0) return;
       const intendedUs = this.#phase.startUs + schedules.sent.timeUs(this.#sendIndex);
@@ -260,11 +261,15 @@ export class LaneRun {
       if (nowUs >= this.#scheduleEndUs() || this.#sendIndex >= (this.#phase.count ?? Infinity)) {
         return this.#endSchedule(nowUs);
       }
-      if (this.#awaitsBatch() || !this.#send(this.#clients.take(nowUs), nowUs, nowUs)) return;
+      if (this.#isAtLimit() || this.#awaitsBatch() || !this.#send(this.#clients.take(nowUs), nowUs, nowUs)) return;
       this.#recorder.timeline.offered(nowUs - this.#phase.startUs);
       this.#released++;
       this.#lastIntendedUs = nowUs - this.#phase.startUs;
     }
+  }
+
+  #isAtLimit(): boolean {
+    return this.#clients.busy >= this.#setup.counters.clientsMax;
   }
 
   #awaitsBatch(): boolean {

@@ -8,7 +8,7 @@ import { plannedRequests } from '../plan/planned-bytes.ts';
 import type { Phase, Workload } from '../workload/workload.ts';
 import type { LoadProgress, WrittenBytes } from './load-spec.ts';
 
-const Word = { wake: 0, completed: 1, errors: 2, connectionsReady: 3 } as const;
+const Word = { wake: 0, completed: 1, errors: 2, connectionsReady: 3, clientsMax: 4 } as const;
 export const wakeIndex: number = Word.wake;
 /** Doubles, in the second half of the words before the histogram. */
 const Bytes = { sent: 0, acknowledged: 1, cleanup: 2, sentMax: 3 } as const;
@@ -35,7 +35,9 @@ export class LaneCounters {
     this.#counters = new Uint32Array(buffer, 0, histogramStart);
     this.#latency = new Uint32Array(buffer, 4 * histogramStart, logLinearSize);
     this.#bytes = new Float64Array(buffer, 4 * bytesStart, 4);
-    if (shared === undefined) this.limitSentBytes(Infinity);
+    if (shared !== undefined) return;
+    this.limitSentBytes(Infinity);
+    this.clientsMax = Infinity;
   }
 
   /** Counts a write that is about to be sent. Returns false, and counts nothing, if it exceeds the limit. */
@@ -59,6 +61,15 @@ export class LaneCounters {
   /** Called by the main thread. The lane enforces the limit itself, so a busy main thread cannot cause an overshoot. */
   limitSentBytes(total: number): void {
     this.#bytes[Bytes.sentMax] = total;
+  }
+
+  /** How many clients of the lane may have a request at a time. The main thread sets it for the guard. */
+  get clientsMax(): number {
+    return this.#counters[Word.clientsMax]!;
+  }
+
+  set clientsMax(count: number) {
+    this.#counters[Word.clientsMax] = Math.min(count, 2 ** 30);
   }
 
   /** `latencyUs` is null if the request does not count in the latency. */

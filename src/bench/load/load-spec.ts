@@ -38,6 +38,23 @@ export interface QuotaLimit {
   describe(written: WrittenBytes): string;
 }
 
+export type LoadStage = 'preload' | 'warm-up' | 'measured';
+
+export interface Pacing {
+  /** The clients of the workload. */
+  readonly clients: number;
+  /** Lets at most so many of them send at a time. */
+  limit(clients: number): void;
+}
+
+/** Protects the other clients of a user's cluster (guards/canary.ts). */
+export interface LoadGuard {
+  /** Aborts when the load must stop, with the reason in words. */
+  readonly tripped: AbortSignal;
+  /** Called before each phase. */
+  pace(stage: LoadStage, pacing: Pacing): void;
+}
+
 /** The share of one machine in a load that several send together. All have the same number of lanes. */
 export interface LoadPart {
   /** From 0. */
@@ -94,6 +111,7 @@ export interface LoadEvents {
   onProgress(progress: LoadProgress): void;
   /** `startMs` is the first intended time of the phase on the monotonic clock. */
   onPhaseStart(index: number, startMs: number): void;
+  onPreloadStart?(startMs: number): void;
   onPhaseEnd(index: number, endMs: number): void;
   /** Ends the load as if its plan had ended. */
   readonly enough?: AbortSignal | undefined;
@@ -103,6 +121,7 @@ export interface LoadEvents {
   readonly turns?: TurnTaker | undefined;
   /** Only for a load that writes to a user's cluster. */
   readonly quota?: QuotaLimit | undefined;
+  readonly guard?: LoadGuard | undefined;
   /** Returns the place of the current leader's endpoint; null if there is none. */
   findLeader(): Promise<number | null>;
   /** Returns a new token, after a server has refused the last one. */

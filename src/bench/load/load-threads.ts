@@ -77,6 +77,11 @@ export class LoadThreads {
     this.counters.forEach((lane, i) => lane.limitSentBytes(lanes[i]!.sent + share));
   }
 
+  /** Every lane keeps at least one client. */
+  limitClients(clients: number): void {
+    for (const lane of this.counters) lane.clientsMax = Math.ceil(clients / this.counters.length);
+  }
+
   /** Ends the current phase, and waits for replies up to `graceMs` or their time-out. */
   stop(graceMs: number): void {
     this.#stopPacer();

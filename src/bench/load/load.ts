@@ -101,7 +101,9 @@ class Load {
     const leaderWatch = leader === null ? undefined : setInterval(() => void this.#followLeader(), leaderWatchMs);
     let watched: WatchReport | null = null;
     this.#signal.addEventListener('abort', onAbort);
-    const { enough } = this.#events;
+    const { enough, guard } = this.#events;
+    const onTripped = (): void => this.#stop({ reason: 'guard', words: String(guard?.tripped.reason) });
+    guard?.tripped.addEventListener('abort', onTripped);
     const onEnough = (): void => this.#threads.stop(Infinity);
     enough?.addEventListener('abort', onEnough);
     const stopQuotaWatch = this.#watchQuota();
@@ -111,7 +113,8 @@ class Load {
         if (index === 0 && this.#earlyEnd === null) await this.#watchKeys();
         if (this.#earlyEnd === null && enough?.aborted !== true) await this.#phase(index);
       }
-      if (!this.#signal.aborted) watched = (await this.#watchers?.finish(this.#revisions)) ?? null;
+      if (!this.#signal.aborted && !this.#isStoppedByGuard)
+        watched = (await this.#watchers?.finish(this.#revisions)) ?? null;
     } finally {
       stopQuotaWatch?.();
       await this.#watchers?.close();
@@ -119,6 +122,7 @@ class Load {
       clearInterval(leaderWatch);
       this.#signal.removeEventListener('abort', onAbort);
       enough?.removeEventListener('abort', onEnough);
+      guard?.tripped.removeEventListener('abort', onTripped);
     }
     const phases = this.#results.map((phase, i) => {
       const seen = watched?.phases[i];
@@ -132,6 +136,10 @@ class Load {
       ...(this.#spec.part !== undefined && { reports }),
     };
     return watched === null ? outcome : { ...outcome, watch: watched.result };
+  }
+
+  get #isStoppedByGuard(): boolean {
+    return this.#earlyEnd?.reason === 'guard';
   }
 
   #watchQuota(): (() => void) | undefined {
@@ -179,7 +187,12 @@ class Load {
     const { phase } = phaseAt(this.#spec.workload, index);
     await this.#host.sample(nowMs());
     if (this.#earlyEnd !== null || this.#events.enough?.aborted === true) return null;
+    this.#events.guard?.pace(index < 0 ? 'preload' : phase.warmUp ? 'warm-up' : 'measured', {
+      clients: this.#spec.workload.clients,
+      limit: (clients) => this.#threads.limitClients(clients / (this.#spec.part?.parts ?? 1)),
+    });
     const startMs = nowMs() + startDelayMs;
+    if (index < 0) this.#events.onPreloadStart?.(startMs);
     this.#meter.startPhase(index, startMs);
     if (index >= 0 && (slice?.fromUs ?? 0) === 0) {
       this.#events.onPhaseStart(index, startMs);
@@ -191,7 +204,10 @@ class Load {
     const { user, system } = process.cpuUsage(before);
     const { stealFraction, cpuFraction } = await this.#host.sample(nowMs());
     this.#account(index, reports);
-    if (index < 0) return null;
+    // If the guard stops the load this early, the preload or the warm-up is the only measurement.
+    const isOnly =
+      this.#isStoppedByGuard && this.#spec.part === undefined && this.#results.every(({ warmUp }) => warmUp);
+    if (index < 0 && !isOnly) return null;
     for (const { load } of reports) load.revisions?.forEach((bits, i) => (this.#revisions[i] ??= []).push(bits));
     const context = {
       offsetMs: startMs - this.#startMs,
@@ -201,7 +217,7 @@ class Load {
     };
     if (this.#spec.part !== undefined) this.#reports.push({ lanes: reports.map(withoutPuts), context });
     this.#acknowledged.push(reports.flatMap(({ load }) => load.acknowledged ?? []));
-    return phaseResult(phase, reports, context);
+    return phaseResult(isOnly ? { ...phase, warmUp: false } : phase, reports, context);
   }
 
   #account(index: number, reports: readonly LanePhaseReport[]): void {

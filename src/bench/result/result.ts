@@ -14,6 +14,7 @@ import { operationKinds } from '../plan/operations/operations.ts';
 import { clusterActions, memberActions, type Goal, type Variant, type Workload } from '../workload/workload.ts';
 import { clusterStalls } from './cluster-stalls.ts';
 import { control, idleProbes } from './controls.ts';
+import { guardResult } from './guard.ts';
 import { placementSurvey } from './placement.ts';
 import { processUsage } from './process-usage.ts';
 import { upgradeResult } from './upgrade-result.ts';
@@ -183,6 +184,8 @@ const targetInfo = z.object({
   sharesHost: flag,
   /** Only with `--ssh` or `--kube`. The endpoints then have the names of these hosts, not their addresses. */
   placement: placementSurvey.optional(),
+  /** With `--ssh` or `--kube` beside `--endpoints`: the host or pod of each endpoint, or null if it is not among them. */
+  hosts: z.array(textOrNull).optional(),
   /** The variant of this target, if the workload compares variants. */
   variant: variant.optional(),
   /**
@@ -440,8 +443,10 @@ const serverSeries = z.object({
   failures: z.array(scrapeFailure),
   /** For each measured phase. Only if bench can see the process. */
   process: z.array(processUsage).optional(),
-  /** Only for a member that bench has started on another host. */
+  /** Only with `--ssh` or `--kube`. */
   host: hostSeries.optional(),
+  /** The CPU limit in the pod's spec. Only with `--kube` beside `--endpoints`, where the process is not visible. */
+  containerCores: number.optional(),
 });
 export type ServerSeries = Frozen<typeof serverSeries>;
 
@@ -466,6 +471,8 @@ const cleanupResult = z.object({
   keysLeft: numberOrNull,
   /** Only for workloads with leases; null if unknown. Remaining leases expire by themselves. */
   leasesLeft: numberOrNull.optional(),
+  /** The largest database of a user's cluster, after the removal. */
+  dbSizeBytes: numberOrNull.optional(),
   tookMs: number,
   error: textOrNull,
 });
@@ -589,6 +596,7 @@ const earlyEnd = z.object({
     'failure',
     'quota-used-up',
     'bound-used-up',
+    'guard',
     'interrupted',
   ]),
   words: text,
@@ -631,6 +639,8 @@ const roundResult = z.object({
   network: networkResult.optional(),
   /** Operating system errors and exit reasons of the servers that bench started. Missing if there were none. */
   faults: z.array(serverFault).optional(),
+  /** Only if a guard protected the other clients of the cluster. */
+  guard: guardResult.optional(),
   /** Only if several hosts generated the load. */
   parts: z.array(loadPart).optional(),
   /** Null if the round ran to the end of its plan. */
@@ -684,7 +694,7 @@ const probe = z.object({
   ratePerSec: numberOrNull,
   /** The value of the parameter that was searched. */
   value: number.optional(),
-  /** The first threshold that was exceeded, such as `p99 812 ms, limit 100 ms`. Only in a parameter search. */
+  /** The first threshold that was exceeded, such as `p99 812 ms, limit 100 ms`. In a rate search, only why the guard stopped it. */
   broken: text.optional(),
   achievedPerSec: number,
   p99Ms: numberOrNull,
@@ -721,6 +731,8 @@ const rateSearch = z.object({
   notTheLimit: z.object({ driver: textOrNull }).optional(),
   /** Why no higher value was tried, if the target is not the reason. */
   notTried: text.optional(),
+  /** The largest database of a user's cluster, before the first load and after the last. */
+  dbSizeBytes: z.tuple([numberOrNull, numberOrNull]).optional(),
   /** In the order in which the rates were tried. */
   probes: z.array(probe),
   /** The resources that other processes used, if that ended the search. */

@@ -2,8 +2,7 @@
 import { rm } from 'node:fs/promises';
 import type { TlsSettings } from '../../client/channel.ts';
 import type { PlacementSurvey } from '../result/placement.ts';
-import type { HostSeries, ServerSample } from '../result/result.ts';
-import type { ProcessUsage } from '../result/process-usage.ts';
+import type { ServerSample, ServerSeries } from '../result/result.ts';
 import { type ChildCommand, type ServerProcess, spawnServer } from './server-process.ts';
 import { servesReads } from './serves-reads.ts';
 
@@ -31,6 +30,12 @@ export interface RemoteMembers {
   monitor(): Promise<readonly HostMonitor[]>;
 }
 
+/** The host of a member that bench has not started. */
+export interface LiveHost {
+  readonly name: string;
+  monitor(): Promise<HostMonitor>;
+}
+
 /** Samples one member and its host, and keeps the samples there until the load has ended. */
 export interface HostMonitor {
   /** See `DiskGuard.full`. */
@@ -42,8 +47,8 @@ export interface HostMonitor {
   finish(zeroUnixMs: number): Promise<HostRecording>;
 }
 
-export interface HostRecording {
-  readonly host: HostSeries;
-  readonly process: readonly ProcessUsage[];
+export interface HostRecording extends Pick<ServerSeries, 'host' | 'process' | 'containerCores'> {
   readonly paging: readonly Pick<ServerSample, 'atMs' | 'majorFaultsTotal' | 'readBytesTotal'>[];
+  /** Only for a member that bench has not started, and whose exit it therefore does not see. */
+  readonly wasOomKilled?: boolean;
 }

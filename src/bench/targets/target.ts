@@ -9,7 +9,7 @@ import type { MetricsFinder } from '../../collect/metrics-finder.ts';
 import type { Leadership, ServerFault, Storage, TargetInfo } from '../result/result.ts';
 import type { UpgradeFault, UpgradeResult, UpgradeStage } from '../result/upgrade-result.ts';
 import type { NetworkPlan, Variant } from '../workload/workload.ts';
-import type { RemoteMembers } from './member-host.ts';
+import type { LiveHost, RemoteMembers } from './member-host.ts';
 import type { PeerNetwork } from './peer-network.ts';
 import type { ServerKind } from './server-kind.ts';
 
@@ -99,6 +99,8 @@ export interface RunningTarget {
   readonly directories: readonly string[];
   /** Only for members that bench has started on other hosts. */
   readonly remote?: RemoteMembers | undefined;
+  /** Only for a user's cluster whose hosts are known. One for each endpoint. */
+  readonly hosts?: readonly (LiveHost | null)[] | undefined;
   /** From the server logs, with times since `zeroUnixMs`. Null without logs. */
   leadership(zeroUnixMs: number): Promise<Leadership | null>;
   faults(): Promise<readonly ServerFault[]>;

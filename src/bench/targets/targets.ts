@@ -9,6 +9,7 @@ import { Failure } from '../../base/failure.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
 import type { MetricsFinder } from '../../collect/metrics-finder.ts';
 import { localPlacement } from './local-placement.ts';
+import type { LiveHost } from './member-host.ts';
 import type { Placement } from './placement.ts';
 import { membersMax } from './started-cluster.ts';
 import { StartedTarget, type StartedTargetSpec } from './started-target.ts';
@@ -18,13 +19,18 @@ import { networkOf, type Variant } from '../workload/workload.ts';
 /** More targets are a mistake, because a round would take a day. */
 const targetsMax = 16;
 
-export interface TargetChoice {
+/** What is known about clusters that run already. */
+interface LiveAccess {
+  readonly metrics?: MetricsFinder | undefined;
+  /** By the URL of the endpoint. */
+  readonly hosts?: ReadonlyMap<string, LiveHost> | undefined;
+}
+
+export interface TargetChoice extends LiveAccess {
   /** As typed. Empty for the default. */
   readonly targets: readonly string[];
   /** The endpoints of each cluster that runs already. */
   readonly clusters: readonly (readonly Endpoint[])[];
-  /** Finds the metrics of those clusters. */
-  readonly metrics?: MetricsFinder | undefined;
   /** The variants of the workload. Each is a target. */
   readonly variants: readonly Variant[];
   readonly isMatrix?: boolean | undefined;
@@ -46,9 +52,7 @@ export function chooseTargets(choice: TargetChoice): Target[] {
   if (count > targetsMax) throw new Failure('TARGET', `${count} targets: at most ${targetsMax} are allowed`);
   if (choice.isDrill) refuseSingleMember(typed);
   return [
-    ...choice.clusters.map(
-      (endpoints, index) => new EndpointsTarget(endpoints, uniqueName(running, index), choice.metrics),
-    ),
+    ...choice.clusters.map((endpoints, index) => new EndpointsTarget(endpoints, uniqueName(running, index), choice)),
     ...typed.map((text, index) => targetOf(text, { name: uniqueName(typed, index), variant: null }, choice)),
   ];
 }
@@ -75,7 +79,7 @@ function variantTargets(choice: TargetChoice): Target[] {
       const name = typed.length === 1 ? load.name : `${load.name} on ${cell.target}`;
       const variant = { ...load, name, cell };
       return clusters[i]
-        ? new EndpointsTarget(clusters[i], name, choice.metrics, variant)
+        ? new EndpointsTarget(clusters[i], name, choice, variant)
         : targetOf(text, { name, variant }, choice);
     }),
   );
@@ -152,16 +156,16 @@ export class EndpointsTarget implements Target {
   readonly variant: Variant | null;
   readonly name: string;
   readonly #endpoints: readonly Endpoint[];
-  readonly #metrics: MetricsFinder | undefined;
+  readonly #access: LiveAccess;
 
   constructor(
     endpoints: readonly Endpoint[],
     name = nameOf(endpoints),
-    metrics?: MetricsFinder,
+    access: LiveAccess = {},
     variant: Variant | null = null,
   ) {
     this.variant = variant;
-    this.#metrics = metrics;
+    this.#access = access;
     this.#endpoints = endpoints;
     this.name = name;
   }
@@ -169,10 +173,12 @@ export class EndpointsTarget implements Target {
   async check(): Promise<void> {}
 
   async start(): Promise<RunningTarget> {
+    const { metrics, hosts } = this.#access;
     return {
       endpoints: this.#endpoints,
       tls: null,
-      metrics: this.#metrics,
+      metrics,
+      hosts: hosts && this.#endpoints.map(({ url }) => hosts.get(url) ?? null),
       serverCommand: null,
       storage: null,
       sharesHost: this.#endpoints.some(isOnThisHost),

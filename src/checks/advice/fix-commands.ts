@@ -7,6 +7,7 @@ import type { SshEvidence } from '../../collect/member-artifacts.ts';
 import { hasMajority, memberState, quorumStateOf } from '../../collect/member-state.ts';
 import { text } from '../../troubles/text/members.gen.ts';
 import type { Finding, Fix } from '../check.ts';
+import { fixLine } from '../fix-line.ts';
 import { blockerOf } from '../repairs/preconditions.ts';
 import { connectionOf, endpointsBeside, printSteps } from '../repairs/print-steps.ts';
 import { keepsQuorum } from '../repairs/quorum-invariant.ts';
@@ -33,11 +34,6 @@ export function withFix(fix: Fix | undefined, commands: readonly string[] = []):
   return { fix, commands: [...(fix ? [comment(text.hints.guided(fix))] : []), ...commands] };
 }
 
-/** `bench fix` with the connection of this command. */
-export function fixLine(words: readonly string[], command: readonly string[]): string {
-  return shellLine(['bench', 'fix', ...words, ...connectionWords(command)]);
-}
-
 /** `bench fix` without the unreachable hosts: a restore rejects them, and any other repair would wait for them. */
 export function sshFixLine(words: readonly string[], { command, hosts, gaps }: SshEvidence): string {
   const reached = new Set([...hosts, ...gaps.flatMap(({ kind, host }) => (kind === 'unreachable' ? [] : host))]);
@@ -45,28 +41,10 @@ export function sshFixLine(words: readonly string[], { command, hosts, gaps }: S
   return fixLine(words, isComplete ? command : withFlag(command, '--ssh', [...reached].sort().join()));
 }
 
-export function connectionWords(command: readonly string[]): readonly string[] {
-  return command.filter((word, at) => {
-    const flag = word.startsWith('--') ? word.replace(/=.*$/s, '') : command[at - 1]!;
-    return word === '--insecure-skip-tls-verify' || connectionFlags.has(flag);
-  });
-}
-
 /** Repeats the check with one more flag. */
 export function recheckLine({ command, userCommand = command }: ClusterEvidence, flag: string): string {
   return shellLine([...userCommand.filter((word) => word !== flag), flag]);
 }
-
-const connectionFlags: ReadonlySet<string> = new Set([
-  '--endpoints',
-  '--ssh',
-  '--etcd-port',
-  '--cacert',
-  '--cert',
-  '--key',
-  '--user',
-  '--metrics-url',
-]);
 
 /** Undefined unless the other members are running and have equal data. A learner would come back as a voter. */
 export function guidedReplacement(evidence: ClusterEvidence, ...members: readonly MemberEvidence[]): Fix | undefined {

@@ -8,7 +8,7 @@ import type { Assessment } from '../assessment.ts';
 import { awayBeside } from '../repairs/votes.ts';
 import { compareData } from '../view/data-comparison.ts';
 import { restartedPeers } from '../view/restarted-peers.ts';
-import { fixLine } from './fix-commands.ts';
+import { fixLine } from '../fix-line.ts';
 import { isDataProblem, lacksDatabase, restoreCommand } from './over-ssh.ts';
 
 export function withRestartWarning(assessment: Assessment, of: Evidence): Assessment {

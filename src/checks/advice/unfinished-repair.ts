@@ -9,7 +9,8 @@ import type { Cause } from '../answer.ts';
 import type { Assessment } from '../assessment.ts';
 import { findingOf } from '../check.ts';
 import { diagnoseFindings } from '../diagnosis/causes.ts';
-import { fixLine, sshFixLine } from './fix-commands.ts';
+import { sshFixLine } from './fix-commands.ts';
+import { fixLine } from '../fix-line.ts';
 
 /** The repair comes first if it may have stopped a member, and otherwise first among the warnings. */
 export function withUnfinishedRepair(answer: Assessment, { local, ssh }: MemberArtifacts): Assessment {

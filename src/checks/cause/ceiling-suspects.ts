@@ -23,6 +23,8 @@ interface Bottleneck extends Pick<Suspect, 'id' | 'words' | 'remedy' | 'headline
 
 /** A cgroup limit applies to periods of 100 ms, so it delays bursts long before the mean reaches it. */
 const limiting = 0.6;
+/** Health probes run in the container too, and use a part of its CPU limit. */
+const containerShareMin = 0.8;
 /** The network can be the bottleneck if it takes this share of the response time. */
 const networkShareMin = 0.5;
 /** Above this share of the response time on the network, lifting another limit gains little. */
@@ -33,7 +35,12 @@ const pagingAtLimit = 0.1;
 /** Limits of CPU, I/O and memory. They outrank silent members and slow fsyncs, which they cause. */
 export function reachedLimits(context: CauseContext): readonly Suspect[] {
   return suspects(context, (ceiling) => {
-    const finders = [cpuLimit, ioLimit, (member: MemberUsage) => memory(context, ceiling, member, limiting)];
+    const finders = [
+      cpuLimit,
+      containerLimit,
+      ioLimit,
+      (member: MemberUsage) => memory(context, ceiling, member, limiting),
+    ];
     const [first, second] = finders.flatMap((find) => amongMembers(ceiling, find).slice(0, 1)).sort(mostUtilizedFirst);
     if (first === undefined) return [];
     if (first.utilization <= saturated && networkShare(context, ceiling) >= networkShareDominant) return [];
@@ -87,6 +94,14 @@ function cpuLimit({ name: member, process }: MemberUsage): Bottleneck | null {
   if (!limit || limit.throttledShare < limiting) return null;
   const [words, remedy] = [text.cpuLimit.cause({ member, ...limit }), text.cpuLimit.remedy(limit)];
   return { id: 'cpu-quota', utilization: limit.throttledShare, words, remedy };
+}
+
+/** The kubelet samples a container's throttling too rarely for a short load, so this compares etcd's own CPU time with the limit. */
+function containerLimit({ name: member, containerCores: cores, perSec }: MemberUsage): Bottleneck | null {
+  const used = perSec('cpuSecondsTotal');
+  if (cores === undefined || used < containerShareMin * cores) return null;
+  const [words, remedy] = [text.containerLimit.cause({ member, used, cores }), text.containerLimit.remedy];
+  return { id: 'cpu-quota', utilization: Math.min(1, used / cores), words, remedy };
 }
 
 function ioLimit({ name: member, process }: MemberUsage): Bottleneck | null {
@@ -173,7 +188,8 @@ function singleThread({ name: member, process, perSec }: MemberUsage): Bottlenec
 function disk(context: CauseContext, { meanMs }: Ceiling, member: MemberUsage): Bottleneck | null {
   const { host } = member;
   if (volatileStorage(context.target) !== null || diskWriters(context) !== null) return null;
-  const isCpuFull = (context.target.sharesHost || context.target.placement) && (host('cpuFraction') ?? 0) >= saturated;
+  const { sharesHost, placement, hosts } = context.target;
+  const isCpuFull = (sharesHost || placement || hosts) && (host('cpuFraction') ?? 0) >= saturated;
   if (isCpuFull && fsyncMs(member) <= fullHostWaitMs) return null;
   const isWalSlow = fsyncMs(member) >= Math.max(fsyncMsMin, meanMs / syncsPerWrite);
   const walShare = isWalSlow ? member.perSec('walFsyncSecondsTotal') : 0;

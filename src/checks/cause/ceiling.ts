@@ -28,6 +28,7 @@ export interface MemberUsage {
   /** It led or served clients. Any other member delays requests only if the quorum needs it. */
   readonly isOnRequestPath: boolean;
   readonly process: ProcessUsage | undefined;
+  readonly containerCores: number | undefined;
   readonly samples: readonly ServerSample[];
   /** As `Ceiling.host`, but of its own host if that was sampled. */
   readonly host: Ceiling['host'];
@@ -39,7 +40,7 @@ export function ceilingsOf(context: CauseContext): readonly Ceiling[] {
   const late = context.trouble.filter(isLate);
   return context.rounds.flatMap((round) =>
     phasesOf([round]).flatMap((phase) => {
-      const span = shortfallOf(phase, late);
+      const span = shortfallOf(phase, late, round.earlyEnd?.reason === 'guard' ? guardedEndSeconds : longEndSeconds);
       return span === null ? [] : ceilingOf(context, round, phase, span);
     }),
   );
@@ -48,15 +49,17 @@ export function ceilingsOf(context: CauseContext): readonly Ceiling[] {
 /** The share of its seconds in which a sustained shortfall shows. */
 const sustainedShare = 0.7;
 const longEndSeconds = 15;
+/** The guard ends every shortfall after this time. */
+const guardedEndSeconds = 2;
 const catchUpRatio = 1.1;
 
 /** The whole phase, or a long end of it: a ramp, or a growing database, reaches its ceiling late. */
-function shortfallOf(phase: Phase, late: readonly Trouble[]): Span | null {
+function shortfallOf(phase: Phase, late: readonly Trouble[], endSeconds: number): Span | null {
   const seconds = Array.from({ length: Math.ceil(phase.scheduledMs / secondMs) }, (_, i) => slotOf(phase, i));
   const bad = seconds.filter((second) => overlaps(second, late));
   if (bad.length === 0 || isCatchingUp(phase, bad)) return null;
   const secondsSinceFirst = seconds.length - seconds.indexOf(bad[0]!);
-  if (bad.length < sustainedShare * Math.max(secondsSinceFirst, Math.min(seconds.length, longEndSeconds))) return null;
+  if (bad.length < sustainedShare * Math.max(secondsSinceFirst, Math.min(seconds.length, endSeconds))) return null;
   return { ...bad[0]!, toMs: phase.offsetMs + Math.max(phase.elapsedMs, phase.scheduledMs) };
 }
 
@@ -79,21 +82,24 @@ function ceilingOf(context: CauseContext, round: RoundResult, phase: Phase, span
     const within = withSpans(span.round, series.samples).filter(([, time]) => isWithin(time));
     return (field) => medianKnown(within.map(([sample]) => sample[field] ?? null));
   };
-  const members = round.server.series.map(({ endpoint, samples, process, host = round.host }): MemberUsage => {
-    const sent = sum(phase.members.find((each) => each.endpoint === endpoint)?.sent ?? [], Number);
-    const rates = (counter: Counter): number[] =>
-      counterSteps(samples, counter)
-        .filter(isWithin)
-        .map(({ fromMs, toMs, by }) => (by * secondMs) / (toMs - fromMs));
-    return {
-      endpoint,
-      name: memberName(context, endpoint),
-      isOnRequestPath: sent > 0 || samples.some(({ isLeader }) => isLeader !== false),
-      process: process?.findLast(({ fromMs }) => fromMs < (span.fromMs + span.toMs) / 2),
-      samples,
-      host: typical(host),
-      perSec: (counter) => median(rates(counter)) ?? 0,
-    };
-  });
+  const members = round.server.series.map(
+    ({ endpoint, samples, process, containerCores, host = round.host }): MemberUsage => {
+      const sent = sum(phase.members.find((each) => each.endpoint === endpoint)?.sent ?? [], Number);
+      const rates = (counter: Counter): number[] =>
+        counterSteps(samples, counter)
+          .filter(isWithin)
+          .map(({ fromMs, toMs, by }) => (by * secondMs) / (toMs - fromMs));
+      return {
+        endpoint,
+        name: memberName(context, endpoint),
+        isOnRequestPath: sent > 0 || samples.some(({ isLeader }) => isLeader !== false),
+        process: process?.findLast(({ fromMs }) => fromMs < (span.fromMs + span.toMs) / 2),
+        containerCores,
+        samples,
+        host: typical(host),
+        perSec: (counter) => median(rates(counter)) ?? 0,
+      };
+    },
+  );
   return { phase, span, meanMs: phase.service.summary.mean ?? 0, members, host: typical(round.host) };
 }

@@ -2,7 +2,8 @@
 import { sum } from '../../base/sum.ts';
 import { measuredPhases } from '../../bench/result/run-summary.ts';
 import { text } from '../../troubles/text/controls.gen.ts';
-import { hostName, type HostUsage, offeredBytesPerSec, ratio } from '../run/host-usage.ts';
+import { foreignBytes } from '../run/foreign-traffic.ts';
+import { hostName, type HostUsage, offeredBytesPerSec, outlierFactor, ratio } from '../run/host-usage.ts';
 import { type CauseContext, hostsOf, isRecurring, lasting, type Suspect } from './suspect.ts';
 
 /** bcrypt, at etcd's default cost. */
@@ -31,6 +32,14 @@ export function otherClients(context: CauseContext): readonly Suspect[] {
     traffic,
   };
   return [lasting(context, 'other-clients', affected, { ...text.clients[kind], cause: text.clients.cause }, values)];
+}
+
+/** Writers that send far more than the load fill the disks without using much CPU. A slow disk is then their effect. */
+export function heavyWriters(context: CauseContext): readonly Suspect[] {
+  const bytes = context.target.kind === 'endpoints' ? foreignBytes(context.worst) : null;
+  if (bytes === null || bytes.others < Math.max(bytesPerSecMin, outlierFactor * bytes.own)) return [];
+  const values = { hosts: [], othersBytes: bytes.others, ownBytes: bytes.own };
+  return [lasting(context, 'other-clients', [], { ...text.clients.requests, cause: text.clients.outwrote }, values)];
 }
 
 function foreignTraffic({ worst, workload }: CauseContext, { perSec, index }: HostUsage) {

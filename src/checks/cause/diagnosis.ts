@@ -16,7 +16,7 @@ import { worstRound } from '../run/worst-round.ts';
 import { lastingCause, type RunCause } from '../verdict.ts';
 import { reachedLimits, saturatedResources } from './ceiling-suspects.ts';
 import { ceilingsOf } from './ceiling.ts';
-import { otherClients } from './client-suspects.ts';
+import { heavyWriters, otherClients } from './client-suspects.ts';
 import { effectsOf } from './control-effects.ts';
 import { confirmedDisk, diskCauses, refineDisk } from './disk-suspects.ts';
 import { heldUpBy } from './excuse.ts';
@@ -38,7 +38,7 @@ import {
 import { maintenanceSuspects, snapshots } from './maintenance-suspects.ts';
 import { memberSuspects, networkStalls } from './member-suspects.ts';
 import { pageFaults } from './memory-suspects.ts';
-import { isConfirmed, isRefuted, proofOf } from './proof.ts';
+import { isConfirmed, isRefuted, proofOf, resourceOf } from './proof.ts';
 import { refusalSuspects } from './refusals.ts';
 import { fullHost, slowDisk, slowLocalWal, standstill, stolenCpu } from './resource-suspects.ts';
 import { type CauseContext, isLate, type Suspect, typicalWaitMs } from './suspect.ts';
@@ -105,11 +105,14 @@ const measuredSuspectsOf: typeof suspectsOf = [
   confirmedPath,
 ];
 
+const vague: readonly string[] = ['overload', 'member-slow'];
+
 /** What any overload produces. Other causes, such as a full disk or an exhausted cgroup limit, need no further proof. */
 const needProof: readonly string[] = [
   ...diskCauses,
-  ...['host-cpu', 'server-cpu', 'single-thread', 'network', 'peer-latency', 'clients', 'overload', 'slow-watchers'],
-  ...['member-slow', 'member-silent', 'member-cut', 'leader-changes', 'quorum-lost'],
+  ...vague,
+  ...['host-cpu', 'server-cpu', 'single-thread', 'network', 'peer-latency', 'clients', 'slow-watchers'],
+  ...['member-silent', 'member-cut', 'leader-changes', 'quorum-lost'],
 ];
 
 /** Explains why the server does not keep these thresholds. */
@@ -134,6 +137,9 @@ export function investigate(evidence: RunEvidence, breaches: readonly Breach[]):
   const finders = breaches.every(({ id }) => id.startsWith('event-')) ? eventSuspectsOf : suspectsOf;
   const suspects = finders.flatMap((find) => find(context)).map((each) => refineDisk(each, context));
   const plain = causesOf(context, suspects);
+  const writers = plain.every(({ id }) => resourceOf(id) === 'disk' || vague.includes(id)) ? heavyWriters(context) : [];
+  if (writers.length > 0 && context.trouble.some(isLate))
+    return { context, causes: causesOf(context, writers), hypotheses: null };
   const hasExited = suspects.some(({ id }) => problems[id] === 'member-down');
   if (hasExited || !context.trouble.some(isLate) || plain.some(({ id }) => !needProof.includes(id)))
     return { context, causes: plain, hypotheses: null };

@@ -90,7 +90,10 @@ function foreignIo({ worst, controls, target }: CauseContext, { index, host, mea
   const total = mean('diskWriteBytesPerSec');
   const own = amplification.bytes * offeredBytesPerSec(worst) + amplification.fsyncBytes * perSec('walFsyncsTotal');
   const hosts = target.placement?.hosts ?? [];
-  const sharers = sum(hosts, ({ machine }) => Number(machine === hosts[index]!.machine));
+  const sharers = Math.max(
+    1,
+    sum(hosts, ({ machine }) => Number(machine === hosts[index]!.machine)),
+  );
   const names = host?.programs.filter(({ writtenBytesPerSec }) => (writtenBytesPerSec ?? 0) > total / 4);
   const busyShare = controls?.probes?.hosts[index]?.diskBusyShare ?? 0;
   if (total >= 1.5 * sharers * own + foreignBytesMin)

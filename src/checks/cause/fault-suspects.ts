@@ -1,11 +1,11 @@
 /** Suspects for operating system errors, such as a full disk, and for servers that exited. */
-import type { RoundResult, ServerFault } from '../../bench/result/result.ts';
+import type { ServerFault } from '../../bench/result/result.ts';
 import type { TroubleId } from '../../troubles/table.gen.ts';
 import { tellOfRun } from '../../troubles/tell.ts';
 import { text } from '../../troubles/text/run-causes.gen.ts';
 import { lastingCause, type RunCause } from '../verdict.ts';
 import { isRefusal } from './refusals.ts';
-import { concerns, type CauseContext, type Suspect } from './suspect.ts';
+import { concerns, type CauseContext, liveName, type Suspect } from './suspect.ts';
 
 const troubleOf: Readonly<Record<ServerFault['kind'], TroubleId>> = {
   'disk-full': 'disk-full',
@@ -24,19 +24,19 @@ const troubleOf: Readonly<Record<ServerFault['kind'], TroubleId>> = {
 };
 
 /** Null if there was no operating system error, and no server exited by itself. */
-export function faultCause(rounds: readonly RoundResult[]): RunCause | null {
-  const [fault] = faultSuspects({ rounds });
+export function faultCause(evidence: Pick<CauseContext, 'rounds' | 'target'>): RunCause | null {
+  const [fault] = faultSuspects(evidence);
   return fault === undefined ? null : lastingCause(fault.id, fault.member, fault);
 }
 
-export function faultSuspects({ rounds }: Pick<CauseContext, 'rounds'>): readonly Suspect[] {
+export function faultSuspects({ rounds, target }: Pick<CauseContext, 'rounds' | 'target'>): readonly Suspect[] {
   const faults = rounds.flatMap((round) => round.faults ?? []);
   return faults.map((fault) => ({
     id: fault.kind,
     member: fault.endpoint,
     spans: [],
     explains: (trouble) => !isRefusal(trouble) && concerns(trouble, { endpoint: fault.endpoint, led: false }),
-    words: faultSentence(fault, rounds[0]?.server.series.length === 1 ? text.server : fault.endpoint),
+    words: faultSentence(fault, rounds[0]?.server.series.length === 1 ? text.server : liveName(target, fault.endpoint)),
     remedy: text.fault.remedy({ remedy: tellOfRun(troubleOf[fault.kind]).remedy, log: fault.log }),
   }));
 }

@@ -7,7 +7,7 @@ import { describeOutage, type Outage, unexplainedOutages } from '../run/outages.
 import { overlaps, sharedMs, type Span, whenWords } from '../run/span.ts';
 import { slowNetwork } from './load-suspects.ts';
 import { isRefusal } from './refusals.ts';
-import { type CauseContext, concerns, shortage, type Suspect, waitedDuring } from './suspect.ts';
+import { type CauseContext, concerns, liveName, shortage, type Suspect, waitedDuring } from './suspect.ts';
 import type { Trouble } from './trouble.ts';
 
 /** etcd times out a proposal after 5 s and two election timeouts. */
@@ -36,7 +36,7 @@ export function blockedDuring(trouble: Trouble, spans: readonly Span[]): boolean
 
 function unavailableMember(context: CauseContext, outage: Outage): Suspect {
   const { endpoint, led, kind } = outage;
-  const isAlone = context.target.endpoints.length === 1;
+  const [isAlone, name] = [context.target.endpoints.length === 1, liveName(context.target, endpoint)];
   const role = text.roles[isAlone ? 'server' : led ? 'leader' : 'member'];
   const remedy = text.outageRemedies[kind === 'down' && context.target.kind !== 'endpoints' ? 'startedByBench' : kind];
   return {
@@ -45,8 +45,8 @@ function unavailableMember(context: CauseContext, outage: Outage): Suspect {
     spans: [outage],
     isSymptom: kind === 'silent' || undefined,
     explains: (trouble) => concerns(trouble, outage) && blockedDuring(trouble, [withTimeouts(context, outage)]),
-    words: describeOutage(outage, context.rounds, role(outage)),
-    remedy: remedy({ member: isAlone ? text.server : endpoint }),
+    words: describeOutage(outage, context.rounds, role({ endpoint: name })),
+    remedy: remedy({ member: isAlone ? text.server : name }),
   };
 }
 

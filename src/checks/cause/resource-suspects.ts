@@ -10,7 +10,7 @@ import { diskWriters } from '../run/other-programs.ts';
 import { type DiskFigure, diskFigures, volatileStorage } from '../run/server-checks.ts';
 import { describePeriod, overlaps, samplesOf, secondMs, sharedMs, type Span, withSpans } from '../run/span.ts';
 import { fullHostWaitMs } from './hindrances.ts';
-import { type CauseContext, mayHaveLed, shortage, type Shortage, type Suspect } from './suspect.ts';
+import { type CauseContext, liveName, mayHaveLed, shortage, type Shortage, type Suspect } from './suspect.ts';
 import { generatorDelays } from './trouble.ts';
 
 /** Bench itself was paused: by a signal, by the host, or by its garbage collection. */
@@ -114,7 +114,7 @@ function slowWrites(context: CauseContext, endpoint: string, figure: DiskFigure,
       return ms <= limitMs || ms < (overlaps(span, saturated) ? fullHostWaitMs : floorMs) ? [] : span;
     });
   });
-  const member = target.endpoints.length === 1 ? null : endpoint;
+  const member = target.endpoints.length === 1 ? null : liveName(target, endpoint);
   const writers = diskWriters(context);
   return shortage(context, slow, {
     id: writers === null ? rule.id : 'other-writers',

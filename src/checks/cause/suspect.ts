@@ -67,7 +67,12 @@ export function mayHaveLed({ rounds }: CauseContext, endpoint: string): boolean 
 }
 
 export function memberName({ target }: CauseContext, endpoint: string): string {
-  return target.endpoints.length === 1 ? text.server : text.roles.member({ endpoint });
+  return target.endpoints.length === 1 ? text.server : text.roles.member({ endpoint: liveName(target, endpoint) });
+}
+
+/** The host or pod of a user's member, or else its endpoint. */
+export function liveName({ hosts, endpoints }: CauseContext['target'], endpoint: string): string {
+  return hosts?.[endpoints.indexOf(endpoint)] ?? endpoint;
 }
 
 /** The names of these members, unless that singles out no host. */

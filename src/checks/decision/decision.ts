@@ -6,6 +6,7 @@
  *   3. the generator broke               INVALID
  *   4. an upgrade failed, or the server exited   FAIL, or INCONCLUSIVE when bench stopped the load before a disk was full
  *   5. a write or an event is lost, or out of order   FAIL
+ *      the guard stopped the load        FAIL
  *   6. nothing measured, token expired, a search that did not end   INCONCLUSIVE
  *   7. planned requests never sent       INVALID
  *   8. a threshold fails, or events do not come   FAIL, or INVALID when the generator was late or stalled,
@@ -20,10 +21,12 @@ import { formatList } from '../../base/figures.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { carriedOf } from '../../bench/result/carried.ts';
 import type { CleanupResult, EarlyEnd, RunResult } from '../../bench/result/result.ts';
+import { measuredPhases } from '../../bench/result/run-summary.ts';
 import { doingWords } from '../../bench/workload/workload.ts';
 import { text as drillText } from '../../troubles/text/drill.gen.ts';
+import { text as guardText } from '../../troubles/text/guard.gen.ts';
 import { text } from '../../troubles/text/verdict.gen.ts';
-import { diagnoseGenerator, type Diagnosis } from '../cause/diagnosis.ts';
+import { diagnose, diagnoseGenerator, type Diagnosis } from '../cause/diagnosis.ts';
 import { faultCause } from '../cause/fault-suspects.ts';
 import type { Finding } from '../check.ts';
 import { describeWrongData, drillsOf, failedEvent, isAfterLoad } from '../run/drill-checks.ts';
@@ -68,7 +71,7 @@ export function decide(evidence: TargetEvidence): Decided & Pick<TargetVerdict, 
     ...earlyEnds(evidence),
     ...lostRounds(evidence),
     ...missingParts(evidence),
-    ...factAbout('error-rate', failedWords(evidence.summary)),
+    ...factAbout('error-rate', wasStoppedByGuard(evidence.rounds) ? null : failedWords(evidence.summary)),
   ].filter(({ about }) => !reported.has(about));
   const found = [...decided.found, ...others];
   return { ...decided, found: found.map(({ words }) => words), evidence: summarize({ ...decided, found }, evidence) };
@@ -87,7 +90,7 @@ function summarize({ verdict, found, why, causes }: Decision, evidence: TargetEv
   const reasons = isExplained ? [...causes.map(({ words }) => words), ...causes[0]!.proof] : why;
   const facts = found.filter((fact) => !isInTable(fact)).map(({ words }) => words);
   if (hasHeld(verdict) && workload.events.length === 0) return [...facts, ...describeHeadroom(evidence)];
-  return verdict === 'FAIL' ? [...reasons, ...facts] : [...facts, ...reasons];
+  return verdict === 'FAIL' && !wasStoppedByGuard(evidence.rounds) ? [...reasons, ...facts] : [...facts, ...reasons];
 }
 
 function interrupted(evidence: TargetEvidence): Decision | null {
@@ -139,6 +142,7 @@ function judged(evidence: TargetEvidence): Decision {
     rehearsed(evidence) ??
     serverDied(evidence) ??
     lostData(evidence) ??
+    guardStopped(evidence) ??
     unmeasured(evidence) ??
     tokenRejected(evidence) ??
     unfinishedSearch(evidence) ??
@@ -171,13 +175,13 @@ function serverDied(evidence: TargetEvidence): Decision | null {
 /** Bench stopped the load itself, so unsent requests do not count against the server. */
 function filledDisk(evidence: TargetEvidence): Decision | null {
   const why = brokenOffBy(evidence.rounds);
-  if (why?.reason !== 'failure' || faultCause(evidence.rounds)?.id !== 'disk-full') return null;
+  if (why?.reason !== 'failure' || faultCause(evidence)?.id !== 'disk-full') return null;
   return withHostFault('INCONCLUSIVE', earlyEnds(evidence), evidence);
 }
 
 /** Adds the resource that the operating system denied the server, if known. */
 function withHostFault(verdict: VerdictWord, found: readonly Fact[], evidence: TargetEvidence): Decision {
-  const cause = faultCause(evidence.rounds);
+  const cause = faultCause(evidence);
   return decision(verdict, found, cause === null ? {} : explainedBy(cause));
 }
 
@@ -185,6 +189,10 @@ function withHostFault(verdict: VerdictWord, found: readonly Fact[], evidence: T
 export function brokenOffBy(rounds: TargetEvidence['rounds']): EarlyEnd | null {
   const ends = endsOf(rounds).filter(({ reason }) => reason !== 'bound-used-up' && reason !== 'interrupted');
   return ends.find(({ reason }) => reason === 'server-ended') ?? ends[0] ?? null;
+}
+
+export function wasStoppedByGuard(rounds: TargetEvidence['rounds']): boolean {
+  return endsOf(rounds).some(({ reason }) => reason === 'guard');
 }
 
 /** In the order of the rounds. */
@@ -197,6 +205,23 @@ function lostData({ rounds }: TargetEvidence): Decision | null {
   if (lost !== null) return decision('FAIL', [lost]);
   const fault = eventFaultWords(rounds);
   return fault === null ? null : decision('FAIL', [fault], { causes: [eventFaultCause(rounds)] });
+}
+
+/** The stop cancels requests and cuts the schedule short, so only the latency and the rate need a cause. */
+function guardStopped(evidence: TargetEvidence): Decision | null {
+  const round = evidence.rounds.find(({ earlyEnd }) => earlyEnd?.reason === 'guard');
+  if (round === undefined) return null;
+  const { words: reason } = round.earlyEnd!;
+  const index = evidence.workload.phases.findIndex(({ name }) => name === round.phases.at(-1)?.name);
+  const phase = index < 0 ? guardText.preload : evidence.workload.phases[index]!.warmUp ? guardText.warmUp : null;
+  const late = { id: 'latency-max', limit: round.guard?.latencyMs ?? 0 };
+  const breaches = [
+    late,
+    ...brokenLimits(evidence.workload.thresholds, evidence.summary).filter(({ id }) => id === 'rate'),
+  ];
+  const diagnosis = measuredPhases(round).length > 0 ? diagnose(evidence, breaches) : {};
+  const found = [{ about: reason, words: guardText.stopped({ phase, reason }) }];
+  return decision('FAIL', found, diagnosis);
 }
 
 /** INCONCLUSIVE if an event did not happen as planned, or if a member did not come back. */

@@ -21,7 +21,7 @@ export function failureRemedy({ verdict, findings }: TargetVerdict, evidence: Ta
   if (end === 'generator-broke') return text.generatorCrashed;
   if (end === 'quota-used-up') return text.quota;
   if (end === 'failure' || result.failure !== null) return text.fixError;
-  if (end !== undefined) return text.serverLost({ isStarted });
+  if (end !== undefined && end !== 'guard') return text.serverLost({ isStarted });
   if (tokenExpired(evidence)) return text.token;
   const isContended = findings.some(({ id, status }) => id === 'other-programs' && status === 'warn');
   if (verdict === 'INCONCLUSIVE') return missingEvidence(evidence, isContended);
@@ -48,5 +48,6 @@ function unknownCause(evidence: TargetEvidence): string {
   const { workload, summary, target } = evidence;
   if (workload.events.length > 0) return text.drill[kindOfWorstEvent(evidence)];
   if (summary.server.unavailable !== null) return text.unknown.noMetrics;
-  return target.kind === 'endpoints' ? text.unknown.cluster : text.unknown.started;
+  if (target.kind !== 'endpoints') return text.unknown.started;
+  return target.hosts ? text.unknown.hosts : text.unknown.cluster;
 }

@@ -7,9 +7,10 @@ import type { TargetSummary } from '../../bench/result/run-summary.ts';
 import type { Phase, SizeSpec, Workload } from '../../bench/workload/workload.ts';
 import type { Finding } from '../check.ts';
 import type { RunCause, TargetVerdict, VerdictWord } from '../verdict.ts';
-import type { TargetEvidence } from './decision.ts';
+import { type TargetEvidence, wasStoppedByGuard } from './decision.ts';
 import { drillProblem } from './drill-answer.ts';
 import { estimateForEtcd, etcdTargetFor, etcdWouldFail } from './etcd-estimate.ts';
+import { describeFootprint } from './footprint.ts';
 import { upgradeMeaning, upgradeNotes } from './upgrade-answer.ts';
 import { workloadName } from './workload-name.ts';
 import { drillsOf } from '../run/drill-checks.ts';
@@ -17,6 +18,7 @@ import { machineWords } from '../run/parts-check.ts';
 import { storageWords, volatileStorage } from '../run/server-checks.ts';
 import { closeThresholds, failsRate, requiredRate } from '../run/thresholds.ts';
 import type { Value } from '../../troubles/template.ts';
+import { text as guardText } from '../../troubles/text/guard.gen.ts';
 import { text } from '../../troubles/text/verdict.gen.ts';
 
 /** `etcd 3.4.23 on this host`. */
@@ -30,8 +32,10 @@ function serverOf({ target, summary }: TargetEvidence): { readonly server: strin
   const hosts = placement?.hosts ?? text.server.thisHost;
   if (kind === 'embedded') return { server: text.server.builtIn, hosts };
   if (kind === 'etcd') return { server: text.server.etcd({ version: summary.server.version }), hosts };
-  if (endpoints.length > 1) return { server: text.server.cluster({ endpoints: endpoints.length }), hosts: null };
-  return { server: text.server.endpoint({ name }), hosts: null };
+  const live = target.hosts?.every((host) => host !== null) ? target.hosts : null;
+  if (endpoints.length > 1)
+    return { server: text.server.cluster({ endpoints: live ? null : endpoints.length }), hosts: live };
+  return { server: text.server.endpoint({ name }), hosts: live };
 }
 
 /** The disk of the data, the hosts that sent the load, and whether the server was on one of them. */
@@ -72,22 +76,29 @@ export function meaningOf(
 
 function failureHeadline(causes: readonly RunCause[], evidence: TargetEvidence): string {
   const { workload, thresholds, summary } = evidence;
-  const etcdFails = etcdWouldFail(evidence);
+  const [etcdFails, wasStopped] = [etcdWouldFail(evidence), wasStoppedByGuard(evidence.rounds)];
   const values = {
     ...serverOf(evidence),
     // The estimate is always about this host, and must fit on the first line.
     ...(etcdFails && { hosts: null }),
     etcdFails,
     workload: workloadName(workload, evidence.result.overrides),
-    problem: causes[0]?.headline,
+    problem: problemOf(causes[0], evidence) ?? (wasStopped ? guardText.problem : undefined),
   };
   const [achieved, offered] = [Math.round(summary.achievedPerSec ?? 0), Math.round(summary.offeredPerSec ?? 0)];
   // The mean of a ramp, or of several phases, is not a rate that the server sustains.
   const isSteady = summary.phases.length === 0 && workload.phases.every((phase) => phase.warmUp || hasFixedRate(phase));
   const isCapped = causes[0]?.isCeiling === true && failsRate(thresholds) && isSteady && achieved < offered;
-  return isCapped
+  return isCapped && !wasStopped
     ? text.ceiling({ ...values, achieved, offered, arePuts: isLoadOfCheckPerf(workload) })
     : text.load.FAIL(values);
+}
+
+/** Without the hosts, a symptom must not read like a cause. */
+function problemOf(cause: RunCause | undefined, { target }: TargetEvidence): string | undefined {
+  const isBlind = target.kind === 'endpoints' && !target.sharesHost && target.hosts === undefined;
+  const isSymptom = isBlind && cause?.basis === 'unknown' && cause.id !== 'overload';
+  return isSymptom ? text.onlySymptom({ symptom: cause.headline }) : cause?.headline;
 }
 
 function hasFixedRate({ arrival }: Phase): boolean {
@@ -110,8 +121,12 @@ export function meaningOfAll(verdict: VerdictWord, targets: readonly { readonly 
   return allFailed ? text.allFailed : text.several[verdict];
 }
 
-/** None for verdicts that say nothing about the target. */
 export function notesOf(verdict: VerdictWord, evidence: TargetEvidence): readonly string[] {
+  return [...describeFootprint(evidence), ...reliabilityNotes(verdict, evidence)];
+}
+
+/** None for verdicts that say nothing about the target. */
+function reliabilityNotes(verdict: VerdictWord, evidence: TargetEvidence): readonly string[] {
   if (evidence.rounds.some(({ upgrade }) => upgrade !== undefined)) return upgradeNotes(evidence);
   if (verdict !== 'PASS' && verdict !== 'MEASURED' && verdict !== 'FAIL') return [];
   const [target, reason] = [etcdTargetFor(evidence), evidence.summary.server.unavailable];

@@ -8,8 +8,9 @@ import type { Phase, Workload } from '../../bench/workload/workload.ts';
 import { fellBehind, ranLate } from '../run/generator-checks.ts';
 import { failsRate } from '../run/thresholds.ts';
 import type { Recommendation, RunCause, VerdictWord } from '../verdict.ts';
-import { brokenOffBy, isUnclean, type TargetEvidence, tokenExpired } from './decision.ts';
+import { brokenOffBy, isUnclean, type TargetEvidence, tokenExpired, wasStoppedByGuard } from './decision.ts';
 import { etcdTargetFor } from './etcd-estimate.ts';
+import { shrinkCommand } from './footprint.ts';
 import { isLoadOfCheckPerf } from './meaning.ts';
 
 /** The next heavier load for each load of check perf. */
@@ -56,12 +57,13 @@ function suggest(verdict: VerdictWord, evidence: TargetEvidence, causes: readonl
     case 'PASS':
     case 'MEASURED':
       return (
+        shrinkCommand(evidence) ??
         againstEtcd(evidence) ??
         searchCommand(evidence) ??
         otherWorkload(evidence, heavier[shippedLoad(evidence) ?? ''])
       );
     case 'FAIL':
-      return afterFail(evidence, causes[0]?.id ?? null);
+      return withHosts(evidence, causes[0]) ?? afterFail(evidence, causes[0]?.id ?? null);
     case 'INVALID':
       return afterInvalid(evidence);
     case 'INCONCLUSIVE':
@@ -96,6 +98,16 @@ function searchCommand({ result, target, workload, rounds }: TargetEvidence): st
   const isOurs = target.kind !== 'endpoints' && rounds.every(({ parts }) => parts === undefined);
   const hasThresholds = Object.keys(workload.thresholds).length > 0;
   return isPlain && isOurs && hasThresholds ? shellLine([...result.command, '--search', parameter]) : null;
+}
+
+/** Metrics show neither limits nor other processes. The hosts of the endpoints are the best guess for the ssh destinations. */
+function withHosts({ target, result, rounds }: TargetEvidence, cause: RunCause | undefined): string | null {
+  const isBlind = target.kind === 'endpoints' && !target.sharesHost && target.hosts === undefined;
+  const isAlone = result.targets.length === 1 && rounds.every(({ parts }) => parts === undefined);
+  const hasEnded = brokenOffBy(rounds) !== null && !wasStoppedByGuard(rounds);
+  if (!isBlind || !isAlone || hasEnded || (cause?.basis ?? 'unknown') !== 'unknown') return null;
+  const hosts = target.endpoints.map((url) => new URL(url).hostname.replace(/^\[|]$/g, ''));
+  return shellLine(withFlag(result.command, '--ssh', [...new Set(hosts)].join()));
 }
 
 /** A command that shows more about the cause, or avoids it. */

@@ -43,6 +43,12 @@ export function planSpace(
   return [...compaction, ...defragmentSteps(evidence, members), ...learnerSteps(members), ...disarm];
 }
 
+/** A member that would barely shrink is skipped when its turn comes. */
+export function planShrinking(evidence: ClusterEvidence): readonly RepairStep[] {
+  const members = answering(evidence);
+  return [...planCompaction(evidence, 0), ...defragmentSteps(evidence, members), ...learnerSteps(members)];
+}
+
 /** If the last hour is what fills the quota, keeping it would bring the alarm back within a few writes. */
 function mayBeFullOfHistory(evidence: ClusterEvidence): boolean {
   return isOutOfSpace(evidence) && !answering(evidence).every(hasUnusedSpace);

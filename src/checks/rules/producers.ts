@@ -9,6 +9,7 @@ import { declaredState } from './setup/declared-state.ts';
 import { drift } from './setup/drift.ts';
 import { flags } from './setup/flags.ts';
 import { tlsFiles } from './setup/obstacles.ts';
+import { deadRuns } from './space/dead-runs.ts';
 
 export const producers: readonly Producer[] = [
   resources,
@@ -20,4 +21,5 @@ export const producers: readonly Producer[] = [
   tlsFiles,
   separateCluster,
   declaredState,
+  deadRuns,
 ];

@@ -116,8 +116,8 @@ export function weakLeaderRound(rounds: readonly RoundResult[]): RoundResult | u
 }
 
 /** `h2` for a remote member, or else the endpoint. */
-export function hostName({ placement, endpoints }: TargetInfo, index: number): string {
-  return placement?.hosts[index]?.name ?? endpoints[index] ?? '';
+export function hostName({ placement, hosts, endpoints }: TargetInfo, index: number): string {
+  return placement?.hosts[index]?.name ?? hosts?.[index] ?? endpoints[index] ?? '';
 }
 
 /** The host with the highest value, among remote members and the load generator. Its name is null if there is only one. */

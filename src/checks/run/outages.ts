@@ -6,7 +6,7 @@ import { sum } from '../../base/sum.ts';
 import { maintenanceOf } from '../../bench/result/maintenance.ts';
 import type { RoundResult, ServerSample, ServerSeries } from '../../bench/result/result.ts';
 import { text } from '../../troubles/text/run.gen.ts';
-import { samplesOf, sharedMs, type Span, whenWords } from './span.ts';
+import { samplesOf, secondMs, sharedMs, type Span, whenWords } from './span.ts';
 
 export interface Outage extends Span {
   readonly endpoint: string;
@@ -105,6 +105,7 @@ function outageOf(signs: readonly Sign[], round: RoundResult, endpoint: string):
   const after = samples.find(({ atMs }) => atMs >= toMs);
   const silent = isSilence(signs);
   const seen = { round: round.round, endpoint, fromMs, toMs, led: before?.isLeader === true };
+  if (silent && keptServing(round, seen)) return null;
   if (after === undefined) {
     const refused = signs.some(({ kind }) => kind === 'refused');
     return { ...seen, kind: silent ? 'silent' : samples.length > 0 || refused ? 'down' : 'cut' };
@@ -120,6 +121,22 @@ function outageOf(signs: readonly Sign[], round: RoundResult, endpoint: string):
   const isMissed = (!noneDue && !waitedForDisk(round, seen)) || skippedScrape(samples, round.host.samples, seen);
   if (isMissed || signs.some((sign) => sign.of === 'scrape')) return { ...seen, kind: 'silent' };
   return signs.some(({ kind }) => kind === 'lost') ? { ...seen, kind: 'cut' } : null;
+}
+
+/** A member that answered every read of the canary within this time was slow, and not silent. */
+const canaryAnswerMsMax = 3_000;
+
+/** A throttled member misses scrapes and keep-alives, but still answers requests. */
+function keptServing({ phases, earlyEnd, guard }: RoundResult, outage: Omit<Outage, 'kind'>): boolean {
+  // A load that the guard stops may be too short for the counts per second.
+  if (earlyEnd?.reason === 'guard' && (guard?.during?.maxMs ?? Infinity) < canaryAnswerMsMax) return true;
+  const served = phases.flatMap(({ members, offsetMs }) =>
+    (members.find(({ endpoint }) => endpoint === outage.endpoint)?.completed ?? []).flatMap((count, second) => {
+      const fromMs = offsetMs + second * secondMs;
+      return fromMs >= outage.fromMs && fromMs + secondMs <= outage.toMs ? [count > 0] : [];
+    }),
+  );
+  return served.length > 0 && served.filter(Boolean).length > served.length / 2;
 }
 
 /**

@@ -136,7 +136,8 @@ export function failsRate(outcomes: readonly ThresholdOutcome[]): boolean {
 /** The smallest rate in requests per second; null without a threshold. */
 export function requiredRate({ minRatePerSec, minRateFraction }: Thresholds, summary: TargetSummary): number | null {
   // The share applies to the offered rate, which can differ from the rate in the file.
-  if (minRateFraction !== undefined) return minRateFraction * (summary.offeredPerSec ?? 0);
+  if (minRateFraction !== undefined)
+    return summary.model === 'closed' ? null : minRateFraction * (summary.offeredPerSec ?? 0);
   return minRatePerSec ?? null;
 }
 

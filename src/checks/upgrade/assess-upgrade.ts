@@ -2,7 +2,8 @@
 import { assert } from '../../base/assert.ts';
 import { isAt, versionOf } from '../../collect/upgrade-route.ts';
 import { text } from '../../troubles/text/upgrade.gen.ts';
-import { fixLine, withPasswordHint } from '../advice/fix-commands.ts';
+import { withPasswordHint } from '../advice/fix-commands.ts';
+import { fixLine } from '../fix-line.ts';
 import type { Cause } from '../answer.ts';
 import type { Assessment, Verdict } from '../assessment.ts';
 import { type Finding, hasStatus, judgeAll } from '../check.ts';

@@ -62,7 +62,7 @@ export function hasLimits(pod: FoundPod): boolean {
 }
 
 /** Of the container, or else of the whole pod. */
-function limitOf({ object }: FoundPod, resource: 'cpu' | 'memory'): number | null {
+export function limitOf({ object }: FoundPod, resource: 'cpu' | 'memory'): number | null {
   const field = `resources.limits.${resource}`;
   const limit = textAt(serverSpecOf(object), field) ?? textAt(object, `spec.${field}`);
   return kubernetesQuantity(limit ?? '') || null;

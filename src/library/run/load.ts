@@ -114,6 +114,7 @@ export function specOf(run: Run, meters: RunMeters | undefined): ExperimentSpec 
     channel: channelOf(options),
     parent: options.prefix,
     maxBytes: options.maxBytes,
+    guard: options.guard,
     meeting: part?.meeting,
     laterMs: run.laterMs === null ? null : (run.laterMs ?? 0) + (run.experiment?.confirmMs ?? 0),
     load: async (spec, loadEvents, signal) => {

@@ -12,11 +12,7 @@ export type Measured = { readonly outcome: ExperimentOutcome } & Partial<
 >;
 
 export async function measure(run: Run, watchers: Watchers): Promise<Measured> {
-  const { parameter, experiment } = run;
-  const { log } = watchers.events;
-  if (experiment?.goal) return (await import('./search.ts')).search(run, experiment.goal, log, tries(watchers));
-  if (parameter !== undefined)
-    return (await import('./search-parameter.ts')).searchParameter(run, parameter, log, tries(watchers));
+  if (run.experiment?.goal || run.parameter !== undefined) return search(run, watchers);
   const outcome = await sendPlanned(run, watchers);
   watchers.onOutcome?.(outcome);
   return { outcome };
@@ -32,12 +28,20 @@ async function sendPlanned(run: Run, watchers: Watchers): Promise<ExperimentOutc
   return repeated(outcome, run, watchers.events.log, () => sendLoad(run, withoutNews(watchers)));
 }
 
-function tries(watchers: Watchers): Send {
-  return async (run, isFirst) => {
-    const outcome = await sendLoad(run, isFirst ? watchers : withoutNews(watchers));
+async function search(run: Run, watchers: Watchers): Promise<Measured> {
+  const { log } = watchers.events;
+  const dbSizeBytes: [number | null, number | null] = [null, null];
+  const send: Send = async (load, isFirst) => {
+    const outcome = await sendLoad(load, isFirst ? watchers : withoutNews(watchers));
     watchers.onOutcome?.(outcome);
+    dbSizeBytes[0] ??= outcome.rounds[0]?.server.dbSizeBytesBefore ?? null;
+    dbSizeBytes[1] = outcome.rounds.at(-1)?.cleanup.dbSizeBytes ?? dbSizeBytes[1];
     return outcome;
   };
+  const found = run.experiment?.goal
+    ? await (await import('./search.ts')).search(run, run.experiment.goal, log, send)
+    : await (await import('./search-parameter.ts')).searchParameter(run, run.parameter!, log, send);
+  return run.options.cluster === null ? found : { ...found, search: { ...found.search, dbSizeBytes } };
 }
 
 /** A later load would log the same start of the servers. */

@@ -110,11 +110,12 @@ function targetsOf(
 ): readonly Target[] {
   const isDrill = networkOf(workload) !== null || workload.events.length > 0 || workload.memberDown === true;
   const clusters = clustersOf(options);
-  const metrics = options.cluster?.metrics;
+  const { metrics, hosts } = options.cluster ?? {};
   return chooseTargets({
     targets: options.targets,
     clusters,
     metrics,
+    hosts,
     variants,
     isMatrix,
     isDrill,

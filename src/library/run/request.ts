@@ -1,7 +1,9 @@
 /** What a run is asked to do. The command line and the steps of a suite both produce this. */
+import { defaultGuard, type GuardSettings } from '../../bench/guards/guard-settings.ts';
 import type { PodOptions } from '../../bench/remote/pod-manifest.ts';
 import type { SshHosts } from '../../bench/remote/ssh-shells.ts';
 import type { Testbed } from '../../bench/remote/testbed.ts';
+import type { LiveHost } from '../../bench/targets/member-host.ts';
 import type { WorkloadText } from '../../bench/workload/workload-file.ts';
 import { noOverrides, type OverrideTexts } from '../../bench/workload/workload-overrides.ts';
 import type { TransportName } from '../../client/channel.ts';
@@ -32,6 +34,7 @@ export interface RunOptions {
   readonly transport: TransportName;
   readonly prefix: string | null;
   readonly maxBytes: number | null;
+  readonly guard: GuardSettings;
   /** Null for the number of the workload, or one. */
   readonly rounds: number | null;
   readonly runsControls: boolean;
@@ -72,12 +75,14 @@ export interface PartOption {
 export const defaultOptions: Omit<RunOptions, 'workloadFile'> = {
   ...{ targets: [], disks: [], dataDirectory: null, cluster: null, transport: 'wire', prefix: null, maxBytes: null },
   ...{ rounds: null, runsControls: true, overrides: noOverrides, out: 'results', name: null },
-  ...{ search: null, stallsFrom: null, gate: null, part: null, upgrade: null },
+  ...{ search: null, stallsFrom: null, gate: null, part: null, upgrade: null, guard: defaultGuard },
 };
 
 export interface NamedAccess extends ClusterAccess {
   /** Those of each further `--endpoints`, which `bench run` compares. */
   readonly others: readonly (readonly Endpoint[])[];
+  /** From `--ssh`, by the URL of the endpoint. */
+  readonly hosts?: ReadonlyMap<string, LiveHost>;
 }
 
 export type PlacementOptions = Pick<Testbed, 'disks' | 'ports'> & {

@@ -21,7 +21,7 @@ import { badMoment, hinderedWords } from '../../checks/decision/bad-moment.ts';
 import { brokenLimits, errorFractionMax } from '../../checks/run/thresholds.ts';
 import { FailedLoads } from './failed-loads.ts';
 import { generatorCpus, type Run } from './load.ts';
-import { type RateFound, searchOn, type Send, withinBytes } from './search.ts';
+import { isProbe, type RateFound, searchOn, type Send, withinBytes } from './search.ts';
 
 export const tryMs = 20_000;
 const triesMax = 12;
@@ -167,7 +167,7 @@ export function judgeTrial(outcome: ExperimentOutcome, { value, workload }: Trie
   const [summary] = summarizeRun({ ...outcome, roundsAsked: 1 });
   if (outcome.failure !== null || round === undefined || summary === undefined) return null;
   const { earlyEnd } = round;
-  if (earlyEnd !== null && !endsByTarget.has(earlyEnd.reason)) return null;
+  if (!isProbe(round) && !endsByTarget.has(earlyEnd!.reason)) return null;
   const { thresholds } = withDefaultLimits(workload);
   const broken = brokenLimits(thresholds, summary);
   const load = { rounds: outcome.rounds, summary, workload: { ...workload, thresholds } };

@@ -10,7 +10,7 @@ import type { ExperimentOutcome } from '../../bench/experiment/experiment.ts';
 import { type SearchSpec, wholeLoadsMax } from '../../bench/experiment/search.ts';
 import { plannedBytes } from '../../bench/plan/planned-bytes.ts';
 import { slowedByOthers } from '../../bench/result/other-users.ts';
-import type { Probe } from '../../bench/result/result.ts';
+import type { Probe, RoundResult } from '../../bench/result/result.ts';
 import type { Log } from '../../bench/targets/target.ts';
 import type { Goal, Workload } from '../../bench/workload/workload.ts';
 import { FailedLoads } from './failed-loads.ts';
@@ -33,8 +33,7 @@ export async function search(run: Run, goal: Goal, log: Log, send: Send): Promis
     workload: run.workload,
     goal,
     measure: withinBytes(run, send),
-    roundsOf: ({ rounds, failure }) =>
-      failure === null && rounds.length > 0 && rounds.every(({ earlyEnd }) => earlyEnd === null) ? rounds : null,
+    roundsOf: ({ rounds, failure }) => (failure === null && rounds.length > 0 && rounds.every(isProbe) ? rounds : null),
     onProbe: (probe, ...load) => {
       failed.add(probe, ...load);
       log.info(probeWords(probe, goal));
@@ -47,7 +46,14 @@ export async function search(run: Run, goal: Goal, log: Log, send: Send): Promis
   };
 }
 
-type OnTarget = 'climbs' | 'disturbedBy' | 'refusal' | 'usedUp' | 'nowMs' | 'onNext';
+/** A load that the guard has stopped is a failed probe. The search ends if the cluster has not recovered, or if a member has exited. */
+export function isProbe({ earlyEnd, guard, faults, phases }: RoundResult): boolean {
+  const hasExited =
+    faults !== undefined || phases.some(({ connections }) => connections.some(({ kind }) => kind === 'refused'));
+  return earlyEnd === null || (earlyEnd.reason === 'guard' && guard?.recoveryMs !== null && !hasExited);
+}
+
+type OnTarget = 'climbs' | 'wasStopped' | 'disturbedBy' | 'refusal' | 'usedUp' | 'nowMs' | 'onNext';
 
 /** What both searches do in the same way. `nameOf` has the words for a value. */
 export function searchOn(
@@ -58,6 +64,7 @@ export function searchOn(
   let isFirst = true;
   return {
     climbs: run.targets[0]!.kind !== 'endpoints',
+    wasStopped: ({ rounds: [round] }) => round?.earlyEnd?.reason === 'guard',
     disturbedBy: ({ rounds: [round], targets: [target] }) =>
       round === undefined || target === undefined ? null : slowedByOthers(round, target, generatorCpus(run)),
     refusal: (thrown) => (thrown instanceof Failure && thrown.code === 'HEADROOM' ? messageOf(thrown) : null),
@@ -105,5 +112,6 @@ function probeWords(probe: Probe, goal: Goal): string {
   const what = confirms === true ? `${rate}, full run` : again === true ? `${rate}, repeated` : rate;
   const p99 = p99Ms === null ? 'no response' : `p99 ${apartFrom(goal.p99Ms, formatDurationMs, ' ms')(p99Ms)}`;
   const failed = errorFraction === 0 ? '' : `, ${formatShare(errorFraction)} failed`;
+  if (probe.broken !== undefined) return `${what}: stopped, because ${probe.broken}`;
   return `${what}: ${p99}${failed}, ${holds ? '' : 'not '}within the goal`;
 }

@@ -1,0 +1,62 @@
+/** Removes the keys, the leases and the marker of a round from a user's cluster. */
+import { utf8 } from '../../base/bytes.ts';
+import { memberStatus } from '../../client/control.ts';
+import type { Canary } from '../guards/canary.ts';
+import { hasLeases, removeKeys, revokeLeases } from '../guards/cleanup.ts';
+import type { Control } from '../guards/control-clients.ts';
+import { removeStartedMarker } from '../guards/run-marker.ts';
+import type { LoadOutcome } from '../load/load-spec.ts';
+import { largestKnown } from '../measure/statistics.ts';
+import type { Meeting } from '../parts/meeting.ts';
+import type { CleanupResult } from '../result/result.ts';
+import { longestKeyBytes, type Workload } from '../workload/workload.ts';
+
+interface Round {
+  readonly workload: Workload;
+  readonly meeting?: Meeting | undefined;
+  readonly abandon: AbortSignal;
+}
+
+interface Written {
+  readonly prefix: string;
+  readonly outcome: LoadOutcome | null;
+  readonly canary: Canary | null;
+  readonly onProgress: (keysRemoved: number) => void;
+}
+
+/** A member that is down must not delay the result. */
+const sizeMsMax = 1_000;
+
+export async function cleanUp(
+  { workload, meeting, abandon }: Round,
+  control: Control,
+  { prefix, outcome, canary, onProgress }: Written,
+): Promise<CleanupResult> {
+  const last = workload.phases.length - 1;
+  if (meeting !== undefined && !(await meeting.leave(patienceMs(workload, last), abandon)))
+    return { keysRemoved: 0, keysLeft: null, tookMs: 0, error: null }; // another part removes them
+  const cluster = control.cluster(abandon);
+  const keys = await removeKeys(cluster, {
+    ...{ prefix, onProgress, signal: abandon },
+    keyBytesMax: utf8(prefix).length + longestKeyBytes(workload),
+    unanswered:
+      meeting !== undefined ||
+      outcome === null ||
+      outcome.earlyEnd !== null ||
+      outcome.phases.some(({ errors }) => Object.keys(errors).length > 0),
+    pace: canary ? () => canary.paceCleanup(abandon) : undefined,
+  });
+  await meeting?.remove();
+  const leases = hasLeases(workload) && { leasesLeft: await revokeLeases(cluster, prefix, abandon) };
+  if (keys.error !== null) return { ...keys, ...leases };
+  await removeStartedMarker(cluster, prefix);
+  const members = control.members(AbortSignal.any([abandon, AbortSignal.timeout(sizeMsMax)]));
+  const statuses = await Promise.all(members.map((member) => memberStatus(member).catch(() => null)));
+  return { ...keys, ...leases, dbSizeBytes: largestKnown(statuses.map((status) => status?.dbSizeBytes ?? null)) };
+}
+
+/** How long after its own end of a phase a part waits for the others: their last requests may time out. */
+export function patienceMs({ phases, requestTimeoutMs }: Workload, index: number): number {
+  const isTimed = index >= 0 && phases[index]?.durationMs !== null;
+  return requestTimeoutMs + (isTimed ? 10_000 : 300_000);
+}

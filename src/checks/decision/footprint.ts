@@ -1,0 +1,65 @@
+/** What a run did to a user's cluster: to its other clients, and to its database. */
+import { maxOf } from '../../base/extremes.ts';
+import { largestKnown } from '../../bench/measure/statistics.ts';
+import { text as guardText } from '../../troubles/text/guard.gen.ts';
+import { runFixLine } from '../fix-line.ts';
+import { foreignRequests } from '../run/foreign-traffic.ts';
+import { worstRound } from '../run/worst-round.ts';
+import type { TargetEvidence } from './decision.ts';
+
+const text = guardText.footprint;
+
+/** Less is not worth a compaction and a pause of each member. */
+const shrinkBytesMin = 16 * 2 ** 20;
+/** Other clients matter from this share of the load's requests, and above the canary's own rate. */
+const others = { shareMin: 0.25, perSecMin: 50 };
+
+export function describeFootprint(evidence: TargetEvidence): readonly string[] {
+  if (evidence.target.kind !== 'endpoints' || evidence.rounds.length === 0) return [];
+  const growth = growthOf(evidence);
+  const grew = growth && `${text.growth(growth)}${isWorthShrinking(evidence) ? `; ${text.shrink}` : ''}`;
+  return [...describeCanary(evidence), ...(grew ? [grew] : []), ...describeOthers(evidence)];
+}
+
+/** Null unless the run has left much unused space. A search has a next step of its own. */
+export function shrinkCommand(evidence: TargetEvidence): string | null {
+  return isWorthShrinking(evidence) && evidence.result.search === undefined
+    ? runFixLine(['space', '--shrink'], evidence.result.command, evidence.target)
+    : null;
+}
+
+function describeCanary({ rounds, result }: TargetEvidence): readonly string[] {
+  const guards = rounds.flatMap(({ guard }) => guard ?? []);
+  const [first] = guards;
+  if (first === undefined) return [];
+  const worst = (field: 'medianMs' | 'maxMs') => largestKnown(guards.map(({ during }) => during?.[field] ?? null));
+  // In a parameter search, `broken` also names thresholds.
+  const stops = result.search?.probes.filter(({ value, broken }) => value === undefined && broken).length ?? 0;
+  return [
+    ...(stops > 0 ? [text.stops({ stops })] : []),
+    ...(maxOf(guards.map(({ leasesLost }) => leasesLost)) > 0 ? [text.leaseLost(first)] : []),
+    ...(guards.some(({ recoveryMs }) => recoveryMs === null) ? [text.notRecovered] : []),
+    text.canary({ beforeMs: first.beforeMs, medianMs: worst('medianMs'), maxMs: worst('maxMs') }),
+  ];
+}
+
+/** A search keeps only one of its loads, so it records the sizes itself. */
+function growthOf({ rounds, result }: TargetEvidence): Readonly<Record<'fromBytes' | 'toBytes', number>> | null {
+  const [fromBytes, toBytes] = result.search?.dbSizeBytes ?? [
+    rounds[0]?.server.dbSizeBytesBefore,
+    rounds.at(-1)?.cleanup.dbSizeBytes,
+  ];
+  return fromBytes && toBytes && toBytes > fromBytes ? { fromBytes, toBytes } : null;
+}
+
+function isWorthShrinking(evidence: TargetEvidence): boolean {
+  const growth = growthOf(evidence);
+  return growth !== null && growth.toBytes - growth.fromBytes >= shrinkBytesMin;
+}
+
+function describeOthers(evidence: TargetEvidence): readonly string[] {
+  const found = foreignRequests(worstRound(evidence));
+  const matters =
+    found !== null && found.reads + found.writes >= Math.max(others.perSecMin, others.shareMin * found.own);
+  return matters ? [text.others(found)] : [];
+}

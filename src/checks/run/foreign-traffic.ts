@@ -1,0 +1,63 @@
+/** The traffic of a cluster's other clients: what its members counted, less what the load sent. */
+import { sum } from '../../base/sum.ts';
+import type { RoundResult } from '../../bench/result/result.ts';
+import { measuredPhases } from '../../bench/result/run-summary.ts';
+import { type Counter, counterSteps } from '../../bench/result/server-summary.ts';
+
+/** An upper bound of the canary's requests per second: its puts, and its reads from each member. */
+const canaryPerSec = 5;
+/** These send one request, which etcd counts under the same name. */
+const plainOperations: readonly string[] = ['put', 'range', 'delete'];
+
+/** Per second. Null without metrics, and if the load's own requests cannot be counted exactly. */
+export function foreignRequests(round: RoundResult): Readonly<Record<'reads' | 'writes' | 'own', number>> | null {
+  const operations = round.phases.flatMap((phase) => phase.operations);
+  if (!operations.every(({ op }) => plainOperations.includes(op))) return null;
+  const [reads, writes] = [counted(round, 'readsTotal'), counted(round, 'writesTotal')];
+  if (reads === null || writes === null) return null;
+  const sent = reads.ownShare * sum(round.phases, (phase) => phase.sent);
+  const ownReads = reads.ownShare * sum(operations, ({ op, completed }) => (op === 'range' ? completed : 0));
+  const canary = round.guard ? canaryPerSec : 0;
+  const rate = (count: number, less = 0): number => Math.max(0, Math.round(count / reads.seconds - less));
+  return {
+    reads: rate(reads.count - (ownReads && sent), canary * round.server.series.length),
+    writes: rate(writes.count - (sent - ownReads), canary),
+    own: rate(sent),
+  };
+}
+
+/** The bytes per second that the members received from other clients, and from the load. Null without metrics. */
+export function foreignBytes(round: RoundResult): Readonly<Record<'others' | 'own', number>> | null {
+  const received = counted(round, 'requestBytesTotal');
+  if (received === null) return null;
+  const own = received.ownShare * sum(round.phases, ({ requestBytes }) => requestBytes);
+  return { others: Math.max(0, received.count - own) / received.seconds, own: own / received.seconds };
+}
+
+/**
+ * The increase since the first scrape in a phase, and the share of the load that had not been completed by then. The requests of a
+ * preload, or of other parts, are not in `phases`.
+ */
+function counted(
+  round: RoundResult,
+  counter: Counter,
+): Readonly<Record<'count' | 'seconds' | 'ownShare', number>> | null {
+  if (round.parts !== undefined || measuredPhases(round).length === 0) return null;
+  const steps = round.server.series.map(({ samples }) =>
+    counterSteps(samples, counter).filter(({ fromMs }) => fromMs >= round.phases[0]!.offsetMs),
+  );
+  const seconds = Math.max(0, ...steps.map((each) => sum(each, ({ fromMs, toMs }) => toMs - fromMs))) / 1e3;
+  if (seconds < 1) return null;
+  const firstMs = Math.min(...steps.map(([first]) => first?.fromMs ?? Infinity));
+  const earlier = round.phases.flatMap(({ offsetMs, timeline: { bucketMs, buckets } }) =>
+    buckets.filter((_, i) => offsetMs + (i + 1) * bucketMs <= firstMs),
+  );
+  const ownShare =
+    1 -
+    sum(earlier, ({ completed }) => completed) /
+      Math.max(
+        1,
+        sum(round.phases, ({ sent }) => sent),
+      );
+  return { count: sum(steps.flat(), ({ by }) => by), seconds, ownShare };
+}

@@ -1,0 +1,51 @@
+/**
+ * The markers that a run of `bench` keeps in a user's cluster, and the runs that they show to be dead:
+ *
+ *   PARENT/ID/…                 the keys of the load
+ *   PARENT/.runs/ID/started     exists until those keys are deleted
+ *   PARENT/.runs/ID/alive-PART  is attached to a lease, which the run keeps alive
+ *
+ * Keys without a `started` marker are never taken for leftovers, whatever their names.
+ */
+import { KV } from '../api/methods.ts';
+import { prefixEnd, utf8, utf8Text } from '../base/bytes.ts';
+import type { Caller } from '../client/control.ts';
+
+export const defaultParent = '/quorumbench/';
+
+/** One check reports at most so many markers. The others show after these have been removed. */
+const markersMax = 200;
+
+export interface DeadRun {
+  readonly prefix: string;
+  readonly keys: number;
+}
+
+export function withSlash(parent: string): string {
+  return parent.endsWith('/') ? parent : `${parent}/`;
+}
+
+export function registryOf(parent: string): string {
+  return `${withSlash(parent)}.runs/`;
+}
+
+/** `prefix` is PARENT/ID/. */
+export function markersOf(prefix: string): string {
+  return prefix.replace(/[^/]+\/$/, '.runs/$&');
+}
+
+/** `serializable` reads need no leader, but may miss the latest markers. */
+export async function findDeadRuns(caller: Caller, parent: string, serializable = false): Promise<readonly DeadRun[]> {
+  const below = (prefix: string) => ({ key: utf8(prefix), range_end: prefixEnd(utf8(prefix)), serializable });
+  const registry = registryOf(parent);
+  const { kvs } = await caller.unary(KV.Range, { ...below(registry), keys_only: true, limit: markersMax });
+  const names = kvs.map(({ key }) => utf8Text(key).slice(registry.length));
+  // "alive" sorts before "started", so the limit cannot hide it.
+  const ids = names
+    .flatMap((name) => /^([\w.-]+)\/started$/.exec(name)?.[1] ?? [])
+    .filter((id) => !names.some((name) => name.startsWith(`${id}/alive-`)));
+  const dead: DeadRun[] = [];
+  for (const prefix of ids.map((id) => `${withSlash(parent)}${id}/`))
+    dead.push({ prefix, keys: (await caller.unary(KV.Range, { ...below(prefix), count_only: true })).count });
+  return dead;
+}
