@@ -82,6 +82,15 @@ areas:
     etcd: [3.7.4]
     tests:
       - hosts/purchase # two full suites, of 17 minutes each
+  live:
+    etcd: [3.7.4]
+    tests:
+      - hosts/live
+      - hosts/live-overhead
+  live-harm:
+    etcd: [3.7.4]
+    tests:
+      - hosts/live-harm
   requirements:
     etcd: [3.7.4]
     tests:
@@ -292,6 +301,7 @@ areas:
   kube-run:
     etcd: [3.6.4]
     tests:
+      - kubernetes/live
       - kubernetes/run
   kube-repair:
     etcd: [3.6.4]

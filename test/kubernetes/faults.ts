@@ -35,9 +35,9 @@ export function misspelledFlag(...members: readonly NodeName[]): Fault {
   return editedManifest(members, 's/--snapshot-count/--snapshot-cuont/');
 }
 
-export function throttled(node: NodeName): Fault {
+export function throttled(node: NodeName, limit = '20m'): Fault {
   return async (during) => {
-    await limited(node, 'cpu', '20m')(during);
+    await limited(node, 'cpu', limit)(during);
     // The other members would keep the slow round trips in their histograms, and a later test would find them.
     await Promise.all(nodes.filter((other) => other !== node).map((other) => withEtcdStopped(other, '')));
   };
