@@ -11,7 +11,7 @@ table:
 rate:
   sustains: '{tested} sustains {isLeast|at least |}{rate} with a p99 of up to {goalMs}[ (p99 {p99} in the full run)]'
   noneFound: 'No rate was found at which {tested} keeps its p99 below {goalMs} for a full run; the last rate tested was {rate}[ (p99 {p99})]'
-  unknown: an unknown rate
+  brokeOff: 'The search ended without a rate, because {tested} failed under the unthrottled load[: {problem}]'
   maximum: 'unthrottled throughput is {achievedPerSec}'
 littleHeadroom: 'little headroom ({thresholds}): plan for half of this rate'
 parameter:

@@ -33,19 +33,27 @@ export function capacityAdvice(
 type Searched = Side & { readonly search: RateSearch; readonly sizing: Sizing };
 
 function rateAdvice({ search, sizing, summary, judged }: Searched, { thresholds }: Workload): Recommendation {
-  const { verdict, tested } = judged;
+  const { verdict, tested, causes } = judged;
   const { held, isLeast } = carriedOf(search);
   const hasResult = verdict === (held === null ? 'FAIL' : 'PASS');
   const p99 = summary.latency.summary.p99 === null ? null : formatP99(summary.latency.summary.p99, search);
-  const rate = summary.offeredPerSec === null ? text.rate.unknown : formatPerSecond(summary.offeredPerSec);
-  const values = { tested, isLeast, rate, goalMs: search.goal.p99Ms, p99 };
+  const rate = summary.offeredPerSec;
+  const problem = causes.find(({ basis }) => basis !== 'unknown')?.headline;
+  const result =
+    rate === null
+      ? text.rate.brokeOff({ tested, problem })
+      : text.rate[verdict === 'PASS' ? 'sustains' : 'noneFound']({
+          ...{ tested, isLeast, p99 },
+          rate: formatPerSecond(rate),
+          goalMs: search.goal.p99Ms,
+        });
   // By its nature, the highest rate that meets a goal has little headroom.
   const close = closeThresholds(judgeThresholds(thresholds, summary), summary).map(({ words }) => words);
   const warning = verdict === 'PASS' && close.length > 0 ? text.littleHeadroom({ thresholds: close.join(', ') }) : null;
   const [unthrottled] = search.probes;
   const maximum = unthrottled === undefined ? null : text.rate.maximum(unthrottled);
   return {
-    advice: hasResult ? text.rate[verdict === 'PASS' ? 'sustains' : 'noneFound'](values) : sizing.headline,
+    advice: hasResult ? result : sizing.headline,
     details: [warning, sizing.limit, ...(sizing.proof ?? []), sizing.range, sizing.help, maximum].filter(
       (words) => words !== null,
     ),
