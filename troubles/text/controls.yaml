@@ -96,6 +96,7 @@ narrow:
   headline: '{link} has too little bandwidth'
   cause: '{link} carries {carried} Mbit/s, and this load needs up to {needed} Mbit/s'
   remedy: Check {link} for a low speed ("ethtool") or a rate limit ("tc qdisc", the switch, the instance type). Add bandwidth only if "iperf3 -P 8" is as slow.
+capped: '{link} sent a constant {carried} Mbit/s and retransmitted {resentShare} of its segments, and this load needs up to {needed} Mbit/s'
 longPath:
   headline: TCP throughput on {link} is too low
   cause: 'one connection on {link} carries {carried} Mbit/s at a round trip of {roundTripMs}, and this load needs up to {needed} Mbit/s'

@@ -34,7 +34,7 @@ problems:
   other-writers: other processes keep the disk busy
   page-faults: page faults delay requests[ on {hosts}]
   network: the network is slow[ ({hosts})]
-  peer-latency: the round trip between the members is too long
+  peer-latency: the round trip between the members is too long[ for {hosts}]
   network-stall: the simulated network stalled
   clients: the workload has too few clients
   overload: the server is saturated, but the bottleneck was not found

@@ -228,12 +228,21 @@ function peerLatency(context: CauseContext, { members, meanMs, phase }: Ceiling)
   const utilization = (roundTripMs * trips) / phase.completed / meanMs;
   if (members.length < 2 || !(utilization >= networkShareMin) || roundTripMs > meanMs) return [];
   const found = { id: 'peer-latency', utilization, words: text.peerLatency.cause({ roundTripMs, meanMs }) };
-  if (!isSimulated && surveyedMs === undefined)
-    return members.some((each) => serverCpu(context, each))
-      ? []
-      : [{ ...found, ...text.peerLatency.reported, isSymptom: true }];
   const remedy = text.peerLatency.remedy({ isSimulated, clients: queued ? workload.clients : null });
-  return [{ ...found, remedy, test: { kind: 'alone' } }];
+  if (isSimulated || surveyedMs !== undefined) return [{ ...found, remedy, test: { kind: 'alone' } }];
+  if (members.some((each) => serverCpu(context, each))) return [];
+  const wasSlowWhileIdle = (context.worst.guard?.beforeMs ?? 0) >= roundTripMs;
+  return wasSlowWhileIdle && members.every(({ process }) => process)
+    ? [{ ...found, remedy, affected: distantMembers(members) }]
+    : [{ ...found, ...text.peerLatency.reported, isSymptom: true }];
+}
+
+/** Each member reports its mean over all peers. If one of three is far away, its mean is twice that of the others. */
+function distantMembers(members: readonly MemberUsage[]): readonly string[] {
+  const means = members.map(({ samples }) => medianKnown(samples.map(({ peerRoundTripMs }) => peerRoundTripMs)));
+  const isDistant = (at: number): boolean =>
+    means.every((ms, i) => i === at || 1.5 * (ms ?? Infinity) <= (means[at] ?? 0));
+  return members.filter((_, at) => isDistant(at)).map(({ endpoint }) => endpoint);
 }
 
 /** The share of the response time that requests spend on the network. */

@@ -2,7 +2,7 @@
 import { sum } from '../../base/sum.ts';
 import { measuredPhases } from '../../bench/result/run-summary.ts';
 import { text } from '../../troubles/text/controls.gen.ts';
-import { foreignBytes } from '../run/foreign-traffic.ts';
+import { canaryPerSec, foreignBytes } from '../run/foreign-traffic.ts';
 import { hostName, type HostUsage, offeredBytesPerSec, outlierFactor, ratio } from '../run/host-usage.ts';
 import { type CauseContext, hostsOf, isRecurring, lasting, type Suspect } from './suspect.ts';
 
@@ -42,7 +42,7 @@ export function heavyWriters(context: CauseContext): readonly Suspect[] {
   return [lasting(context, 'other-clients', [], { ...text.clients.requests, cause: text.clients.outwrote }, values)];
 }
 
-function foreignTraffic({ worst, workload }: CauseContext, { perSec, index }: HostUsage) {
+function foreignTraffic({ worst, workload, members }: CauseContext, { perSec, index }: HostUsage) {
   const requests = (traffic: string) => ({ kind: 'requests', traffic }) as const;
   const logins = perSec('loginsTotal');
   if (logins * loginCpuSeconds >= perSec('cpuSecondsTotal') / 4)
@@ -58,11 +58,15 @@ function foreignTraffic({ worst, workload }: CauseContext, { perSec, index }: Ho
     1e3 * sent,
     sum(phases, ({ elapsedMs }) => elapsedMs),
   );
-  const [reads, sentBytes] = [perSec('readsTotal'), perSec('responseBytesTotal')];
+  const [reads, sentBytes] = [perSec('readsTotal') - (worst.guard ? canaryPerSec : 0), perSec('responseBytesTotal')];
   if (arePuts && sentBytes >= bytesPerSecMin) return requests(text.clients.read({ sentBytes }));
   const others = reads + perSec('writesTotal') - own;
-  // Reads that scan many keys can be few, and return little.
-  const scans = arePuts && reads >= 1 && perSec('cpuSecondsTotal') >= coresMin + own * putCpuSecondsMax;
+  // Reads that scan many keys can be few, and return little. Every member applies every put, so the others show what those cost.
+  const putCores = Math.min(
+    own * putCpuSecondsMax,
+    ...members.map((each) => outlierFactor * each.perSec('cpuSecondsTotal') || Infinity),
+  );
+  const scans = arePuts && reads >= 1 && perSec('cpuSecondsTotal') >= coresMin + putCores;
   if (others >= Math.max(100, 3 * own)) return requests(text.clients.sent({ others, own }));
   return scans ? requests(text.clients.scanned({ reads })) : null;
 }

@@ -1,6 +1,9 @@
 /** Suspects that were measured on the network: packet loss, long round trips, and too little bandwidth. */
+import { maxOf } from '../../base/extremes.ts';
+import { known } from '../../bench/measure/statistics.ts';
 import type { LinkProbe } from '../../bench/result/controls.ts';
 import type { HostSeries, RoundResult } from '../../bench/result/result.ts';
+import { whileMeasured } from '../../bench/result/server-summary.ts';
 import { text } from '../../troubles/text/controls.gen.ts';
 import { helped } from './control-effects.ts';
 import { weakMember } from './host-suspects.ts';
@@ -15,6 +18,8 @@ const roundTripsMax = 6;
 const roundTripMsMin = 5;
 /** A link that is fuller than this queues bursts. */
 const utilizationMax = 0.7;
+/** Under a rate limit, most seconds carry this share of the best one. */
+const cappedShareMin = 0.97;
 
 /** Loss and delay also lower the measured bandwidth, so that comes last. */
 export function linkSuspects(context: CauseContext): readonly Suspect[] {
@@ -65,15 +70,35 @@ function packetLoss(context: CauseContext): readonly Suspect[] {
   return onLink(context, 'packet-loss', locate(context, links), text.loss, { ...links[0]!, resentShare });
 }
 
-/** Without probes, or if they missed an intermittent fault. The host that retransmits need not be the one that drops. */
+/**
+ * Without probes, or if they missed an intermittent fault. The host that retransmits need not be the one that drops, unless
+ * it is the only one: the others send to the same receivers.
+ */
 function retransmissions(context: CauseContext): readonly Suspect[] {
   const { members, worst, target } = context;
   const [ofGenerator = 0, ...shares] = [worst, ...members].map(({ host }) => retransmitShare(host, worst));
   const resentShare = Math.max(ofGenerator, ...shares);
   if (resentShare < 2 * lossShareMin || (target.sharesHost && !target.placement)) return [];
-  const weak = members.filter(({ index }) => index === weakMember(context));
+  const resending = [ofGenerator, ...shares].filter((share) => share >= lossShareMin);
+  const areAllSeen = members.length > 2 && members.every(({ host }) => host);
+  const sole = areAllSeen && resending.length === 1 ? members[shares.indexOf(resentShare)] : undefined;
+  const cap = sole ? sendingCap(sole.host!, worst) : null;
+  if (cap !== null) {
+    const values = { resentShare, carried: megabits(cap), needed: megabits(neededBytesPerSec(worst)) };
+    const wording = { ...text.narrow, cause: text.capped };
+    return onLink(context, 'network-bandwidth', { members: [sole!], isPath: false }, wording, values);
+  }
+  const weak = members.filter(({ index }) => index === (sole?.index ?? weakMember(context)));
   const isPath = weak.length === 0 && shares.every((share) => share < resentShare / 2);
   return onLink(context, 'packet-loss', { members: weak, isPath }, text.loss, { resentShare });
+}
+
+/** The bytes per second that a host sent, if a rate limit kept them constant and below the need. Random loss makes them vary. */
+function sendingCap({ samples }: HostSeries, round: RoundResult): number | null {
+  const rates = known(whileMeasured(samples, round).map(({ sentBytesPerSec = null }) => sentBytesPerSec));
+  const most = maxOf(rates, 0);
+  const capped = rates.filter((rate) => rate >= cappedShareMin * most);
+  return capped.length >= Math.max(2, rates.length / 2) && most < neededBytesPerSec(round) ? most : null;
 }
 
 function delayedLinks(context: CauseContext): readonly LinkProbe[] {

@@ -5,7 +5,7 @@ import { measuredPhases } from '../../bench/result/run-summary.ts';
 import { type Counter, counterSteps } from '../../bench/result/server-summary.ts';
 
 /** An upper bound of the canary's requests per second: its puts, and its reads from each member. */
-const canaryPerSec = 5;
+export const canaryPerSec = 5;
 /** These send one request, which etcd counts under the same name. */
 const plainOperations: readonly string[] = ['put', 'range', 'delete'];
 
