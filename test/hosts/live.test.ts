@@ -52,12 +52,20 @@ it('lets an empty cluster be driven to failure, and obeys --guard', async () => 
   expect(await endOf(' --guard on')).toBe('guard');
 });
 
+it('ends a search once a member has been OOM-killed', async () => {
+  startCluster();
+  members.forEach(faults['too little memory']);
+  const { read } = await run(`capacity --max-bytes 500MB ${live} --ssh h1,h2,h3`);
+  expect(read('result.json').search?.probes).toEqual([]);
+  expect(read('verdict.json')).toMatchObject({ verdict: 'FAIL', targets: [{ causes: [{ id: 'no-memory' }] }] });
+});
+
 it('reports the growth, with a command that reclaims it', async () => {
   startCluster();
-  const { read, code } = await run(`s ${live} --duration 5s --set values.size=32KiB --set thresholds.maxLatency=2s`);
+  const { read, code } = await run(`s ${live} --duration 20s --set values.size=32KiB --set thresholds.maxLatency=2s`);
   const [{ server, cleanup, guard }] = read('result.json').rounds as [RoundResult];
   expect([code, guard?.leasesLost]).toEqual([0, 0]);
-  expect(cleanup.dbSizeBytes! - server.dbSizeBytesBefore!).toBeGreaterThan(20e6);
+  expect(cleanup.dbSizeBytes! - server.dbSizeBytesBefore!).toBeGreaterThan(100 * 2 ** 20);
   expect((await startBench(`${read('verdict.json').next!.replace(/^bench /, '')} --yes`).ended).code).toBe(0);
   const sizes = etcdctl('endpoint status -w fields').match(/(?<="DBSize" : )\d+/g)!;
   expect(sizes.map((size) => Number(size) < 1e6)).toEqual([true, true, true]);

@@ -6,7 +6,7 @@ stop:
   election: the cluster held a leader election
 stopped: 'the guard stopped the load[ in {phase}] to protect other clients, because {reason}'
 recovering: the guard has stopped the load; waiting for the cluster to recover
-problem: the guard stopped the load
+problem: other clients suffered, but the cause was not found
 preload: the preload
 warmUp: the warm-up
 start:
@@ -17,6 +17,7 @@ ask:
   declined: the run was not confirmed
 footprint:
   canary: "a canary's latency was {beforeMs} before the load[, and {medianMs} during it (slowest {maxMs})]"
+  wasSlow: the cluster was already slow without the load
   stops: 'the guard stopped {stops} of the loads, because other clients suffered'
   leaseLost: the canary lost its lease of {leaseMs}, so other clients may have lost theirs
   notRecovered: the cluster had not recovered when the run ended; run bench check

@@ -49,5 +49,5 @@ function unknownCause(evidence: TargetEvidence): string {
   if (workload.events.length > 0) return text.drill[kindOfWorstEvent(evidence)];
   if (summary.server.unavailable !== null) return text.unknown.noMetrics;
   if (target.kind !== 'endpoints') return text.unknown.started;
-  return target.hosts ? text.unknown.hosts : text.unknown.cluster;
+  return target.hosts?.includes(null) === false ? text.unknown.hosts : text.unknown.cluster;
 }

@@ -10,20 +10,23 @@ import type { TargetEvidence } from './decision.ts';
 const text = guardText.footprint;
 
 /** Less is not worth a compaction and a pause of each member. */
-const shrinkBytesMin = 16 * 2 ** 20;
+const shrinkBytesMin = { toMention: 16 * 2 ** 20, toAdvise: 100 * 2 ** 20 };
+/** A healthy cluster answers the canary in a few milliseconds, or in tens across regions. */
+const idleMsMax = 150;
 /** Other clients matter from this share of the load's requests, and above the canary's own rate. */
 const others = { shareMin: 0.25, perSecMin: 50 };
 
 export function describeFootprint(evidence: TargetEvidence): readonly string[] {
   if (evidence.target.kind !== 'endpoints' || evidence.rounds.length === 0) return [];
   const growth = growthOf(evidence);
-  const grew = growth && `${text.growth(growth)}${isWorthShrinking(evidence) ? `; ${text.shrink}` : ''}`;
+  const grew =
+    growth && `${text.growth(growth)}${hasGrownBy(shrinkBytesMin.toMention, evidence) ? `; ${text.shrink}` : ''}`;
   return [...describeCanary(evidence), ...(grew ? [grew] : []), ...describeOthers(evidence)];
 }
 
 /** Null unless the run has left much unused space. A search has a next step of its own. */
 export function shrinkCommand(evidence: TargetEvidence): string | null {
-  return isWorthShrinking(evidence) && evidence.result.search === undefined
+  return hasGrownBy(shrinkBytesMin.toAdvise, evidence) && evidence.result.search === undefined
     ? runFixLine(['space', '--shrink'], evidence.result.command, evidence.target)
     : null;
 }
@@ -39,6 +42,7 @@ function describeCanary({ rounds, result }: TargetEvidence): readonly string[] {
     ...(stops > 0 ? [text.stops({ stops })] : []),
     ...(maxOf(guards.map(({ leasesLost }) => leasesLost)) > 0 ? [text.leaseLost(first)] : []),
     ...(guards.some(({ recoveryMs }) => recoveryMs === null) ? [text.notRecovered] : []),
+    ...(first.beforeMs > idleMsMax ? [text.wasSlow] : []),
     text.canary({ beforeMs: first.beforeMs, medianMs: worst('medianMs'), maxMs: worst('maxMs') }),
   ];
 }
@@ -52,9 +56,9 @@ function growthOf({ rounds, result }: TargetEvidence): Readonly<Record<'fromByte
   return fromBytes && toBytes && toBytes > fromBytes ? { fromBytes, toBytes } : null;
 }
 
-function isWorthShrinking(evidence: TargetEvidence): boolean {
+function hasGrownBy(bytes: number, evidence: TargetEvidence): boolean {
   const growth = growthOf(evidence);
-  return growth !== null && growth.toBytes - growth.fromBytes >= shrinkBytesMin;
+  return growth !== null && growth.toBytes - growth.fromBytes >= bytes;
 }
 
 function describeOthers(evidence: TargetEvidence): readonly string[] {

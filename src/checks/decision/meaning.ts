@@ -15,6 +15,7 @@ import { upgradeMeaning, upgradeNotes } from './upgrade-answer.ts';
 import { workloadName } from './workload-name.ts';
 import { drillsOf } from '../run/drill-checks.ts';
 import { machineWords } from '../run/parts-check.ts';
+import { lacksHosts } from '../run/host-usage.ts';
 import { storageWords, volatileStorage } from '../run/server-checks.ts';
 import { closeThresholds, failsRate, requiredRate } from '../run/thresholds.ts';
 import type { Value } from '../../troubles/template.ts';
@@ -95,9 +96,8 @@ function failureHeadline(causes: readonly RunCause[], evidence: TargetEvidence):
 }
 
 /** Without the hosts, a symptom must not read like a cause. */
-function problemOf(cause: RunCause | undefined, { target }: TargetEvidence): string | undefined {
-  const isBlind = target.kind === 'endpoints' && !target.sharesHost && target.hosts === undefined;
-  const isSymptom = isBlind && cause?.basis === 'unknown' && cause.id !== 'overload';
+function problemOf(cause: RunCause | undefined, { target, rounds }: TargetEvidence): string | undefined {
+  const isSymptom = lacksHosts(target, rounds) && cause?.basis === 'unknown' && cause.id !== 'overload';
   return isSymptom ? text.onlySymptom({ symptom: cause.headline }) : cause?.headline;
 }
 

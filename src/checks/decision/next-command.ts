@@ -6,6 +6,7 @@ import type { RunResult } from '../../bench/result/result.ts';
 import { measuredPhases } from '../../bench/result/run-summary.ts';
 import type { Phase, Workload } from '../../bench/workload/workload.ts';
 import { fellBehind, ranLate } from '../run/generator-checks.ts';
+import { lacksHosts } from '../run/host-usage.ts';
 import { failsRate } from '../run/thresholds.ts';
 import type { Recommendation, RunCause, VerdictWord } from '../verdict.ts';
 import { brokenOffBy, isUnclean, type TargetEvidence, tokenExpired, wasStoppedByGuard } from './decision.ts';
@@ -102,11 +103,11 @@ function searchCommand({ result, target, workload, rounds }: TargetEvidence): st
 
 /** Metrics show neither limits nor other processes. The hosts of the endpoints are the best guess for the ssh destinations. */
 function withHosts({ target, result, rounds }: TargetEvidence, cause: RunCause | undefined): string | null {
-  const isBlind = target.kind === 'endpoints' && !target.sharesHost && target.hosts === undefined;
+  const isBlind = lacksHosts(target, rounds) && !result.command.includes('--kube');
   const isAlone = result.targets.length === 1 && rounds.every(({ parts }) => parts === undefined);
   const hasEnded = brokenOffBy(rounds) !== null && !wasStoppedByGuard(rounds);
   if (!isBlind || !isAlone || hasEnded || (cause?.basis ?? 'unknown') !== 'unknown') return null;
-  const hosts = target.endpoints.map((url) => new URL(url).hostname.replace(/^\[|]$/g, ''));
+  const hosts = target.endpoints.map((url, i) => target.hosts?.[i] ?? new URL(url).hostname.replace(/^\[|]$/g, ''));
   return shellLine(withFlag(result.command, '--ssh', [...new Set(hosts)].join()));
 }
 

@@ -120,6 +120,12 @@ export function hostName({ placement, hosts, endpoints }: TargetInfo, index: num
   return placement?.hosts[index]?.name ?? hosts?.[index] ?? endpoints[index] ?? '';
 }
 
+/** Whether the host of a user's member was not measured, so that a limit or another process may have gone unseen. */
+export function lacksHosts({ kind, sharesHost, hosts }: TargetInfo, rounds: readonly RoundResult[]): boolean {
+  const isUnseen = ({ server }: RoundResult): boolean => server.series.some(({ host }) => host === undefined);
+  return kind === 'endpoints' && !sharesHost && (hosts === undefined || rounds.some(isUnseen));
+}
+
 /** The host with the highest value, among remote members and the load generator. Its name is null if there is only one. */
 export function worstHost(
   { rounds, target }: RunEvidence,

@@ -1,0 +1,35 @@
+/** Replays runs with `--endpoints` against etcd 3.7.4 on lab hosts, each with one injected fault. */
+import { readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import { expect, it } from 'vitest';
+import { parseResult } from '../../src/bench/result/result-file.ts';
+import { judgeRun } from '../../src/checks/verdicts/run-verdict.ts';
+
+function recorded(name: string) {
+  const file = new URL(`../golden/live/${name}.json.gz`, import.meta.url);
+  return parseResult(gunzipSync(readFileSync(file)).toString(), name);
+}
+
+it.each([
+  ['distant-leader', 'peer-latency', 'h1'],
+  ['narrow-link', 'network-bandwidth', 'h3'],
+  ['heavy-readers', 'other-clients', 'h1'],
+  ['heavy-readers-without-hosts', 'other-clients', 'http://192.0.2.1:2379'],
+])('%s has the cause %s on %s', (name, id, host) => {
+  const { meaning, targets } = judgeRun(recorded(name));
+  expect(targets[0]!.causes[0]).toMatchObject({ id, hosts: [host], basis: 'measured' });
+  expect(meaning).toContain(targets[0]!.causes[0]!.headline);
+});
+
+it('takes retransmissions at a varying rate for packet loss', () => {
+  let second = 0;
+  const vary = (key: string, value: number) => (key === 'sentBytesPerSec' ? value / (1 + (second++ % 3)) : value);
+  const result = parseResult(JSON.stringify(recorded('narrow-link'), vary), 'varying');
+  expect(judgeRun(result).targets[0]!.causes[0]).toMatchObject({ id: 'packet-loss', hosts: ['h3'] });
+});
+
+it('asks for the hosts that --ssh has left out', () => {
+  const { targets, next } = judgeRun(recorded('cpu-limit-on-another-host'));
+  expect(targets[0]!.causes[0]?.basis).toBe('unknown');
+  expect(next).toContain('--ssh h1,192.0.2.2,192.0.2.3');
+});
