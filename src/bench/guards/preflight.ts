@@ -220,10 +220,13 @@ function refuseLearners(members: readonly MemberStatus[]): void {
 }
 
 function refuseUnhealthy(members: readonly MemberStatus[]): void {
-  if (members.every((member) => member.leaderId !== 0n)) return;
-  throw new Failure('NO_LEADER', 'the target has no leader', {
+  const lost = members.filter((member) => member.leaderId === 0n).map(({ url }) => url);
+  if (lost.length === 0) return;
+  const problem =
+    lost.length === members.length ? 'the target has no leader' : `no leader is known to ${lost.join(' and ')}`;
+  throw new Failure('NO_LEADER', problem, {
     exitCode: ExitCode.unreachable,
-    remedy: 'check the members with etcdctl endpoint status',
+    remedy: 'run bench check with the same --endpoints',
   });
 }
 
