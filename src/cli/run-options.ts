@@ -109,7 +109,7 @@ function readGuard(flags: TypedFlags): GuardSettings {
     const text = flags.text(name);
     const ms = text === null ? null : (parseDurationMs(text) ?? NaN);
     if (ms === null || ms >= guardMsMin[name]) return ms;
-    throw badValue(`--${name}`, text!, `a duration of at least ${formatDurationMs(guardMsMin[name])}`);
+    throw badValue(`--${name}`, text!, `a duration with a unit, of at least ${formatDurationMs(guardMsMin[name])}`);
   };
   return {
     mode,
