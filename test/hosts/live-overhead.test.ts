@@ -8,7 +8,7 @@ useLab();
 
 it.each([
   ['m --duration 4s', 'p99'],
-  ['put-max --duration 4s --set clients=50', 'throughput'],
+  ['put-max --duration 4s --set clients=50 --set connections=10 --set values.size=64 --max-bytes 100MB', 'throughput'],
 ] as const)('in ten pairs of %s', async (load, figure) => {
   startCluster();
   const values = { on: [] as number[], off: [] as number[] };
