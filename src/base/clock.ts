@@ -30,6 +30,16 @@ export function sleep(ms: number, signal?: AbortSignal): Promise<void> {
   });
 }
 
+/**
+ * Aborts with `signal`, or after `ms`. `AbortSignal.any` cannot be given an `AbortSignal.timeout`: Node 20 holds that only weakly,
+ * so it never fires after a garbage collection.
+ */
+export function withTimeout(signal: AbortSignal, ms: number): AbortSignal {
+  const timeout = new AbortController();
+  setTimeout(() => timeout.abort(new DOMException('The operation timed out', 'TimeoutError')), ms).unref();
+  return AbortSignal.any([signal, timeout.signal]);
+}
+
 /** Resolves when `signal` aborts. */
 export function untilAborted(signal: AbortSignal): Promise<null> {
   return new Promise((resolve) => {

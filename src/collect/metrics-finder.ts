@@ -5,7 +5,7 @@
  * Promises: a scrape counts only if it has the member's `etcd_server_id`. A guessed port where no etcd responds gets one GET in the
  * life of the finder, without credentials: on kops, 2381 is a peer port.
  */
-import { nowMs } from '../base/clock.ts';
+import { nowMs, withTimeout } from '../base/clock.ts';
 import type { Dial } from '../client/dial.ts';
 import type { Endpoint } from '../client/endpoint.ts';
 import { isLocal } from './ask-servers.ts';
@@ -130,8 +130,7 @@ export class MetricsFinder {
     const key = keyOf({ ...route, host });
     const earlier = this.#guesses.get(key);
     if (earlier !== undefined) return (await earlier) ?? scrapeAt({ ...route, host });
-    const dial: Dial = (address, signal) =>
-      host.dial(address, AbortSignal.any([signal, AbortSignal.timeout(timeoutVia(host, guessConnectMs))]));
+    const dial: Dial = (address, signal) => host.dial(address, withTimeout(signal, timeoutVia(host, guessConnectMs)));
     const scraping = scrapeAt({ ...route, host: { ...host, dial } });
     this.#guesses.set(key, scraping.then(missOf));
     return scraping;

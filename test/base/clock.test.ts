@@ -1,7 +1,9 @@
 /** Waiting for something or for an interrupt, whichever comes first. */
 import { getEventListeners } from 'node:events';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { expect, it } from 'vitest';
-import { orAborted, sleep } from '../../src/base/clock.ts';
+import { orAborted, sleep, withTimeout } from '../../src/base/clock.ts';
 
 it('whoever waits in a loop leaves no listeners at the signal', async () => {
   const { signal } = new AbortController();
@@ -17,4 +19,12 @@ it('an interrupt ends the wait, also one that came before', async () => {
   interrupt.abort();
   expect(await waiting).toBeNull();
   expect(await orAborted(new Promise(() => {}), interrupt.signal)).toBeNull();
+});
+
+it('a timeout survives a garbage collection', async () => {
+  const signal = withTimeout(new AbortController().signal, 200);
+  await sleep(1);
+  setFlagsFromString('--expose-gc');
+  runInNewContext('gc()');
+  await expect.poll(() => signal.aborted, { timeout: 5_000 }).toBe(true);
 });

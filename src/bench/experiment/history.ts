@@ -8,7 +8,7 @@
 import { KV } from '../../api/methods.ts';
 import type { KeyValue } from '../../api/gen/mvccpb/kv.ts';
 import { prefixEnd, utf8, utf8Text } from '../../base/bytes.ts';
-import { nowMs, nowUs, sleep } from '../../base/clock.ts';
+import { nowMs, nowUs, sleep, withTimeout } from '../../base/clock.ts';
 import { messageOf } from '../../base/failure.ts';
 import { ConnectFailure } from '../../client/connect-failure.ts';
 import { wasNotSent } from '../../client/retry-policy.ts';
@@ -80,7 +80,7 @@ export class History {
     const wrote = isWrite ? ++this.#written : null;
     const call: Call = { key, wrote, calledUs: this.#timeUs(), returnedUs: null, found: null, version: null };
     this.#calls.push(call);
-    const member = this.#control.members(AbortSignal.any([this.#signal, AbortSignal.timeout(timeoutMs)]))[place]!;
+    const member = this.#control.members(withTimeout(this.#signal, timeoutMs))[place]!;
     const name = utf8(`${this.#prefix}${key}`);
     const answer =
       wrote === null

@@ -1,5 +1,6 @@
 /** Removes the keys, the leases and the marker of a round from a user's cluster. */
 import { utf8 } from '../../base/bytes.ts';
+import { withTimeout } from '../../base/clock.ts';
 import { memberStatus } from '../../client/control.ts';
 import type { Canary } from '../guards/canary.ts';
 import { hasLeases, removeKeys, revokeLeases } from '../guards/cleanup.ts';
@@ -50,7 +51,7 @@ export async function cleanUp(
   const leases = hasLeases(workload) && { leasesLeft: await revokeLeases(cluster, prefix, abandon) };
   if (keys.error !== null) return { ...keys, ...leases };
   await removeStartedMarker(cluster, prefix);
-  const members = control.members(AbortSignal.any([abandon, AbortSignal.timeout(sizeMsMax)]));
+  const members = control.members(withTimeout(abandon, sizeMsMax));
   const statuses = await Promise.all(members.map((member) => memberStatus(member).catch(() => null)));
   return { ...keys, ...leases, dbSizeBytes: largestKnown(statuses.map((status) => status?.dbSizeBytes ?? null)) };
 }

@@ -1,7 +1,7 @@
 /** What a round on a user's cluster does for the cluster's other clients: it marks its keys, and may guard its load. */
 import { KV } from '../../api/methods.ts';
 import { prefixEnd, utf8 } from '../../base/bytes.ts';
-import { sleep } from '../../base/clock.ts';
+import { sleep, withTimeout } from '../../base/clock.ts';
 import type { Client } from '../../client/client.ts';
 import { type Caller, unanswered } from '../../client/control.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
@@ -65,7 +65,7 @@ export class RoundGuard {
   async #keepAlive(): Promise<void> {
     const [{ signal }, pauseMs] = [this.#closed, Math.ceil(this.#request.settings.leaseMs / 5)];
     for (await sleep(pauseMs, signal); !signal.aborted; await sleep(pauseMs, signal))
-      await this.#marker.renew(AbortSignal.any([signal, AbortSignal.timeout(2 * pauseMs)])).catch(unanswered);
+      await this.#marker.renew(withTimeout(signal, 2 * pauseMs)).catch(unanswered);
   }
 }
 

@@ -2,6 +2,7 @@
 import type { Member } from '../../api/gen/etcdserverpb/cluster.ts';
 import type { StatusResponse } from '../../api/gen/etcdserverpb/maintenance.ts';
 import { Cluster, Maintenance } from '../../api/methods.ts';
+import { withTimeout } from '../../base/clock.ts';
 import { formatBytes } from '../../base/figures.ts';
 import type { TlsSettings } from '../../client/channel.ts';
 import type { Client } from '../../client/client.ts';
@@ -99,7 +100,7 @@ export class RoundQuota {
         const isTrusted = !isLocal(endpoint) && (endpoint.secure || !named.some((each) => each.endpoint.secure));
         const caller = new ServerCalls(user).client({ endpoint, tls, isTrusted });
         this.#clients.push(caller);
-        const limit = AbortSignal.any([signal, AbortSignal.timeout(findMsMax)]);
+        const limit = withTimeout(signal, findMsMax);
         const status = await caller.unary(Maintenance.Status, {}, { signal: limit }).catch(() => null);
         if (status?.header?.member_id !== member.ID) return null;
         if (!status.isLearner) this.omitted.push({ client: caller, endpoint });

@@ -5,7 +5,7 @@
  * A stop alone would come too late: on a slow disk, the first puts of 1,000 clients stall the cluster for longer than a lease lasts.
  */
 import { KV } from '../../api/methods.ts';
-import { nowMs, sleep } from '../../base/clock.ts';
+import { nowMs, sleep, withTimeout } from '../../base/clock.ts';
 import { maxOf } from '../../base/extremes.ts';
 import type { Client } from '../../client/client.ts';
 import { unanswered } from '../../client/control.ts';
@@ -147,7 +147,7 @@ export class Canary implements LoadGuard {
   /** Without a load, a member that has not answered its last read gets less time, so that it does not delay the cleanup. */
   async #probe(): Promise<{ readonly ms: number; readonly isAnswered: boolean }> {
     const [startMs, timeoutMs] = [nowMs(), Math.max(probeTimeoutMs, Math.ceil(this.#limits.latencyMs))];
-    const within = (ms: number): AbortSignal => AbortSignal.any([this.#closed.signal, AbortSignal.timeout(ms)]);
+    const within = (ms: number): AbortSignal => withTimeout(this.#closed.signal, ms);
     const readMs = (member: WatchedMember): number =>
       this.#load === null && this.#silent.has(member) ? Math.ceil(this.#limits.latencyMs) : timeoutMs;
     const reads = this.#members.map((member) => this.#read(member, within(readMs(member))));
