@@ -15,6 +15,7 @@ it.each([
   ['narrow-link', 'network-bandwidth', 'h3'],
   ['heavy-readers', 'other-clients', 'h1'],
   ['heavy-readers-without-hosts', 'other-clients', 'http://192.0.2.1:2379'],
+  ['early-restart-without-hosts', 'member-restarted', 'http://192.0.2.1:2379'],
 ])('%s has the cause %s on %s', (name, id, host) => {
   const { meaning, targets } = judgeRun(recorded(name));
   expect(targets[0]!.causes[0]).toMatchObject({ id, hosts: [host], basis: 'measured' });
@@ -28,8 +29,15 @@ it('takes retransmissions at a varying rate for packet loss', () => {
   expect(judgeRun(result).targets[0]!.causes[0]).toMatchObject({ id: 'packet-loss', hosts: ['h3'] });
 });
 
-it('asks for the hosts that --ssh has left out', () => {
-  const { targets, next } = judgeRun(recorded('cpu-limit-on-another-host'));
+it('advises no compaction for the growth that other clients have caused', () => {
+  expect(JSON.stringify(judgeRun(recorded('heavy-writers')))).not.toContain('--shrink');
+});
+
+it.each([
+  ['cpu-limit-on-another-host', 'h1,192.0.2.2,192.0.2.3'],
+  ['starved-member-without-hosts', '192.0.2.1,192.0.2.2,192.0.2.3'],
+])('%s has no known cause, and asks for the missing hosts', (name, hosts) => {
+  const { targets, next } = judgeRun(recorded(name));
   expect(targets[0]!.causes[0]?.basis).toBe('unknown');
-  expect(next).toContain('--ssh h1,192.0.2.2,192.0.2.3');
+  expect(next).toContain(`--ssh ${hosts}`);
 });

@@ -58,7 +58,7 @@ disk:
 cpu:
   cause: 'on {host}, {why}'
   stolen: other virtual machines took {stolenShare} of the CPU (steal)
-  taken: other processes[ ({names})] used {cores} cores[, and the member waited {delayMs} each time that it needed a CPU]
+  taken: other processes[ ({names})] used {cores} {cores|core|cores}[, and the member waited {delayMs} each time that it needed a CPU]
   starved: a busy thread got only {coreShare} of a core while no member was running
   cpu-steal:
     headline: other virtual machines take the CPUs[ of {hosts}]
@@ -119,7 +119,7 @@ path:
   remedy: Send the load from a host near the members, with "--load-from HOST".
 
 clients:
-  cause: '{host} used {cores} cores, while other clients {traffic}'
+  cause: '{host} used {cores} {cores|core|cores}, while other clients {traffic}'
   outwrote: other clients wrote {othersBytes}/s, and this load {ownBytes}/s
   loggedIn: logged in {logins} times per second
   wrote: sent it {receivedBytes}/s

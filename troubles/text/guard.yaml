@@ -6,7 +6,7 @@ stop:
   election: the cluster held a leader election
 stopped: 'the guard stopped the load[ in {phase}] to protect other clients, because {reason}'
 recovering: the guard has stopped the load; waiting for the cluster to recover
-problem: other clients suffered, but the cause was not found
+problem: requests were too slow, but the cause was not found
 preload: the preload
 warmUp: the warm-up
 start:

@@ -56,7 +56,7 @@ hostCpu:
   moreCores: Use a host with more cores.
   remedy: '{remedy} At {cpuMs} of CPU time per request, this load needs about {cores} cores for the {members|server|members together} (an estimate).'
 serverCpu:
-  cause: '{member} used {cores} cores, and can run on only {cpus} {cpus|CPU|CPUs}'
+  cause: '{member} used {cores} {cores|core|cores}, and can run on only {cpus} {cpus|CPU|CPUs}'
   remedy: Give the server more CPUs. If its host has more, check its CPU affinity and GOMAXPROCS.
   loadFrom: The load generator shares those CPUs. Send the load from another host, with `--load-from HOST`.
 sharedCpus:
@@ -100,6 +100,10 @@ slowNetwork:
   cause: 'the network between bench and {member} is slow: even the fastest probe request took {mostMs} {when}'
   remedy: Measure the round-trip time to the server with `ping`. If it is long only during the load, a link is full. Otherwise check the route, proxies and load balancers.
   loadFrom: Send the load from a host near the members, with `--load-from HOST`.
+slowProbes:
+  headline: '{member} responds slowly'
+  cause: '{member} also answered probe requests slowly, although they need no disk and no quorum'
+  remedy: From here, a slow network looks like a member without CPU time. Measure the members' hosts with --ssh, which only reads from them.
 slowMember:
   cause: '{endpoint} took {ms} per request on average, while the other members took at most {othersMs}'
   remedy: Compare the disk latency and CPU usage of {endpoint} with the other members.

@@ -3,7 +3,7 @@ import { maxOf } from '../../base/extremes.ts';
 import { fastNetworkMs } from '../../bench/result/server-summary.ts';
 import { runRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/run-causes.gen.ts';
-import { meanResponseMs } from '../run/host-usage.ts';
+import { lacksHosts, meanResponseMs } from '../run/host-usage.ts';
 import { clientLimit } from '../run/request-checks.ts';
 import { samplesOf, whenWords, withSpans } from '../run/span.ts';
 import { helped, isSame } from './control-effects.ts';
@@ -82,8 +82,15 @@ export function slowNetwork(context: CauseContext): readonly Suspect[] {
     probeTimes(context, endpoint).filter(({ waitMs }) => waitMs >= fastNetworkMs),
   );
   const slow = endpoints.flatMap((endpoint, i) => slowPath(probes[i]!, endpoint));
-  if (slow.length < endpoints.length) return slow;
+  if (slow.length < endpoints.length) return lacksHosts(context.target, context.rounds) ? slow.map(orStarved) : slow;
   return slowPath(probes.flat(), null).map((suspect) => ({ ...suspect, test: { kind: 'beside' } }));
+}
+
+/** A member that gets no CPU time also delays all probes, and only its host shows that. */
+function orStarved(suspect: Suspect): Suspect {
+  const { headline, cause, remedy } = text.slowProbes;
+  const member = suspect.member!;
+  return { ...suspect, isSymptom: true, headline: headline({ member }), words: cause({ member }), remedy };
 }
 
 /** False without probe requests: a server may speak only gRPC, and results of older versions have none. */

@@ -3,7 +3,7 @@ import { maxOf } from '../../base/extremes.ts';
 import { largestKnown } from '../../bench/measure/statistics.ts';
 import { text as guardText } from '../../troubles/text/guard.gen.ts';
 import { runFixLine } from '../fix-line.ts';
-import { foreignRequests } from '../run/foreign-traffic.ts';
+import { foreignBytes, foreignRequests } from '../run/foreign-traffic.ts';
 import { worstRound } from '../run/worst-round.ts';
 import type { TargetEvidence } from './decision.ts';
 
@@ -56,9 +56,11 @@ function growthOf({ rounds, result }: TargetEvidence): Readonly<Record<'fromByte
   return fromBytes && toBytes && toBytes > fromBytes ? { fromBytes, toBytes } : null;
 }
 
+/** The history that other clients have written is not ours to discard. */
 function hasGrownBy(bytes: number, evidence: TargetEvidence): boolean {
-  const growth = growthOf(evidence);
-  return growth !== null && growth.toBytes - growth.fromBytes >= bytes;
+  const [growth, written] = [growthOf(evidence), foreignBytes(worstRound(evidence))];
+  const isOwn = written === null || written.own >= written.others;
+  return growth !== null && isOwn && growth.toBytes - growth.fromBytes >= bytes;
 }
 
 function describeOthers(evidence: TargetEvidence): readonly string[] {

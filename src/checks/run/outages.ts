@@ -106,13 +106,14 @@ function outageOf(signs: readonly Sign[], round: RoundResult, endpoint: string):
   const silent = isSilence(signs);
   const seen = { round: round.round, endpoint, fromMs, toMs, led: before?.isLeader === true };
   if (silent && keptServing(round, seen)) return null;
-  if (after === undefined) {
-    const refused = signs.some(({ kind }) => kind === 'refused');
-    return { ...seen, kind: silent ? 'silent' : samples.length > 0 || refused ? 'down' : 'cut' };
-  }
+  const wasRefused = signs.some(({ kind }) => kind === 'refused');
+  if (after === undefined)
+    return { ...seen, kind: silent ? 'silent' : samples.length > 0 || wasRefused ? 'down' : 'cut' };
   // etcd closes its client connections first when it shuts down, so the old process can still answer the next scrape.
   const later = [after, ...samples.filter(({ atMs }) => atMs > after.atMs && atMs <= toMs + signGapMs)];
-  const restarted = before && later.find((sample) => isNewProcess(before, sample, silent));
+  const restarted = later.find((sample) =>
+    before ? isNewProcess(before, sample, silent) : wasRefused && hasStartedDuring(round, sample),
+  );
   if (restarted !== undefined) return { ...seen, toMs: restarted.atMs, kind: 'restarted' };
   if (!silent) return { ...seen, kind: 'cut' };
   // A short outage may have no failed scrape. The host samples of bench show whether a scrape was due in this time.
@@ -146,6 +147,14 @@ function keptServing({ phases, earlyEnd, guard }: RoundResult, outage: Omit<Outa
 function isNewProcess(before: ServerSample, after: ServerSample, wasSilent: boolean): boolean {
   const keptCounting = (after.walFsyncsTotal ?? -Infinity) >= (before.walFsyncsTotal ?? Infinity);
   return after.startedAtSeconds !== before.startedAtSeconds && !(wasSilent && keptCounting);
+}
+
+/** Linux derives a start time from the boot time, which it rounds down to a second. */
+const startErrorMs = 1_000;
+
+/** For an outage before the first scrape, when no earlier start time is known. */
+function hasStartedDuring({ startedAt }: RoundResult, { startedAtSeconds }: ServerSample): boolean {
+  return (startedAtSeconds ?? 0) * secondMs > Date.parse(startedAt) - startErrorMs;
 }
 
 /** The member was silent if its connections were lost only after a while, because bench itself closes them then. */
