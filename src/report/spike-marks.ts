@@ -1,6 +1,5 @@
 /** Labels the latency spikes during which something else was measured to be about as slow. */
 import { formatDurationMs } from '../base/duration.ts';
-import { medianKnown } from '../bench/measure/statistics.ts';
 import type { HostSeries, RoundResult } from '../bench/result/result.ts';
 import type { Outage } from '../checks/run/outages.ts';
 import type { TimeMark } from './charts/time-marks.ts';
@@ -79,7 +78,8 @@ const crowded = { busyShare: 0.95, otherCores: 0.5 };
 
 /** The periods in which other processes filled the CPUs. None if these were full most of the time. */
 function crowdedTimes({ samples }: HostSeries, where: string): readonly Stall[] {
-  if ((medianKnown(samples.map(({ cpuFraction }) => cpuFraction)) ?? 1) >= crowded.busyShare) return [];
+  const calm = samples.filter(({ cpuFraction }) => (cpuFraction ?? 1) < crowded.busyShare);
+  if (calm.length <= samples.length / 2) return [];
   const periods: Stall[] = [];
   for (const [i, { atMs: toMs, cpuFraction, otherCores }] of samples.entries()) {
     if ((cpuFraction ?? 0) < crowded.busyShare || (otherCores ?? 0) < crowded.otherCores) continue;
