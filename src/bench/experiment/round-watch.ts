@@ -220,9 +220,10 @@ export class RoundWatch {
       this.#monitors.map(async (each) => each?.finish(toUnixMs(zeroMs)).catch(() => null)),
     );
     return scraped.map((series, i) => {
-      if (recordings[i]?.wasOomKilled) this.oomKilled.push(series.endpoint);
-      if (recordings[i]) return withRecording(series, recordings[i]);
-      return usages[i]?.length ? { ...series, process: usages[i] } : series;
+      if (!recordings[i]) return usages[i]?.length ? { ...series, process: usages[i] } : series;
+      const { wasOomKilled, ...recording } = recordings[i];
+      if (wasOomKilled) this.oomKilled.push(series.endpoint);
+      return withRecording(series, recording);
     });
   }
 
@@ -236,7 +237,7 @@ export class RoundWatch {
 }
 
 /** Each scrape gets the latest paging counters, which the member's host samples on its own schedule. */
-function withRecording(series: ServerSeries, { paging, wasOomKilled: _, ...recording }: HostRecording): ServerSeries {
+function withRecording(series: ServerSeries, { paging, ...recording }: HostRecording): ServerSeries {
   let latest = 0;
   const samples = series.samples.map((sample) => {
     while ((paging[latest + 1]?.atMs ?? Infinity) <= sample.atMs) latest++;
