@@ -6,6 +6,7 @@ import { parseResult } from '../../src/bench/result/result-file.ts';
 import { oneLoad } from '../../src/bench/result/side-by-side.ts';
 import { judgeRun } from '../../src/checks/verdicts/run-verdict.ts';
 import { renderRun } from '../../src/report/run-text.ts';
+import { text } from '../../src/troubles/text/controls.gen.ts';
 import { reportOf } from '../tools/sample-report.ts';
 
 const folder = new URL('../golden/bottlenecks/', import.meta.url);
@@ -40,5 +41,5 @@ it('does not advise a faster disk for a CPU-throttled member on another host, be
     )
     .filter(({ id }) => /fsync|commit/.test(id));
   expect(causes).not.toEqual([]);
-  for (const { remedy } of causes) expect(remedy).toMatch(/^First rule out CPU throttling/);
+  for (const cause of causes) expect(cause).toMatchObject({ basis: 'unknown', remedy: text.disk.ruleOutThrottling });
 });
