@@ -205,7 +205,9 @@ async function setUp(load: Load, { onTestFinished }: TestContext) {
   /** A replay puts the pods first, which is no part of its load. */
   const replay = async (): Promise<Figures> => {
     const all = await original.during(async () => {
-      const { stdout, stderr } = await bench('run', file, '--endpoints', etcd.url, '--out', folder.path, '--json');
+      // The canary's requests are not part of the replay.
+      const flags = ['--endpoints', etcd.url, '--guard', 'off', '--out', folder.path, '--json'];
+      const { stdout, stderr } = await bench('run', file, ...flags);
       expect(stdout, stderr).not.toBe('');
       expect(JSON.parse(stdout), stdout).toMatchObject({ targets: [{ errors: 0 }] });
     });
