@@ -252,7 +252,8 @@ async function keyMarksOf({ known, members, calls }: Surveyed): Promise<Seen<rea
 async function deadRunsOf({ known, members, calls }: Surveyed): Promise<readonly DeadRun[]> {
   const able = known[ableMember(members)];
   const find = async (member: ServerCaller) => found(await findDeadRuns(member, defaultParent, true));
-  return (able && (await calls.onMember(able.ids, able.places, find).catch(failed)).value) ?? [];
+  const dead = able && (await calls.onMember(able.ids, able.places, find).catch(failed)).value;
+  return dead?.filter(({ keys }) => keys > 0) ?? [];
 }
 
 /**

@@ -12,7 +12,7 @@ async function nodeInUse() {
   await ctl('put', '/app/config', '1');
   const run = start(['run', 's', '--endpoints', node.url, '--guard-lease', '2s', '--out', results.path]);
   await expect.poll(async () => (await keys()).length, { timeout: 60_000 }).toBeGreaterThan(20);
-  return { node, results, run, keys };
+  return { node, results, run, keys, ctl };
 }
 
 it('stops the load when the server stalls, and still cleans up', async () => {
@@ -39,5 +39,15 @@ it('removes the keys of a run only after it has died', async () => {
   run.child.kill('SIGKILL');
   await expect.poll(async () => (await keys()).some((key) => key.includes('/alive-')), { timeout: 30_000 }).toBe(false);
   expect((await fix()).code).toBe(0);
+  expect(await keys()).toEqual(['/app/config']);
+});
+
+it('removes the marker of a dead run whose keys the user has deleted', async () => {
+  const { node, results, run, keys, ctl } = await nodeInUse();
+  run.child.kill('SIGKILL');
+  await expect.poll(async () => (await keys()).some((key) => key.includes('/alive-')), { timeout: 30_000 }).toBe(false);
+  await ctl('del', '/quorumbench/0', '/quorumbench/g');
+  const { stderr } = await bench('run', 's', '--duration', '1s', '--endpoints', node.url, '--out', results.path);
+  expect(stderr).not.toContain('leftovers');
   expect(await keys()).toEqual(['/app/config']);
 });

@@ -5,10 +5,10 @@ import { sleep, withTimeout } from '../../base/clock.ts';
 import type { Client } from '../../client/client.ts';
 import { type Caller, unanswered } from '../../client/control.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
-import { type DeadRun, defaultParent, withSlash } from '../../collect/dead-runs.ts';
+import { type DeadRun, defaultParent, findDeadRuns, withSlash } from '../../collect/dead-runs.ts';
 import { Canary, type WatchedMember } from '../guards/canary.ts';
 import type { GuardSettings } from '../guards/guard-settings.ts';
-import { RunMarker } from '../guards/run-marker.ts';
+import { removeStartedMarker, RunMarker } from '../guards/run-marker.ts';
 import type { TargetInfo } from '../result/result.ts';
 
 /** What a round has found out about a user's cluster before its first write. */
@@ -67,6 +67,13 @@ export class RoundGuard {
     for (await sleep(pauseMs, signal); !signal.aborted; await sleep(pauseMs, signal))
       await this.#marker.renew(withTimeout(signal, 2 * pauseMs)).catch(unanswered);
   }
+}
+
+/** The dead runs that have left keys. Removes the markers of those whose keys the user has already deleted. */
+export async function findLeftovers(cluster: Caller, parent: string | null): Promise<readonly DeadRun[]> {
+  const dead = (await findDeadRuns(cluster, parent ?? defaultParent).catch(unanswered)) ?? [];
+  for (const { prefix } of dead.filter(({ keys }) => keys === 0)) await removeStartedMarker(cluster, prefix);
+  return dead.filter(({ keys }) => keys > 0);
 }
 
 /** Whether any key is not a benchmark's. A cluster that does not say so, such as one with authentication, has other users. */

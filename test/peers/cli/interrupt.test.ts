@@ -110,12 +110,18 @@ async function keysBelow(prefix: string): Promise<number> {
   return (await client.unary(KV.Range, { key: utf8(prefix), range_end: end, count_only: true })).count;
 }
 
+/** The IDs of runs are hexadecimal, so this leaves out their markers. */
+async function loadKeys(): Promise<number> {
+  const range = { key: utf8('/quorumbench/0'), range_end: utf8('/quorumbench/g') };
+  return (await client.unary(KV.Range, { ...range, count_only: true })).count;
+}
+
 async function revision(): Promise<number> {
   return (await client.unary(KV.Range, { key: utf8('/canary') })).header!.revision;
 }
 
 async function firstPut(): Promise<void> {
-  await expect.poll(() => keysBelow('/quorumbench/'), { timeout: 30_000, interval: 10 }).toBeGreaterThan(0);
+  await expect.poll(loadKeys, { timeout: 30_000, interval: 10 }).toBeGreaterThan(0);
 }
 
 describe('at any moment', () => {
@@ -179,10 +185,10 @@ describe('a second interrupt', () => {
         /^bench: keys may be left under "\/quorumbench\/[0-9a-f]{16}\/" \(interrupted\); remove them with: env .* etcdctl /,
       );
       await resumeAndDrain(etcd, revision);
-      expect(await keysBelow('/quorumbench/')).toBeGreaterThan(0);
+      expect(await loadKeys()).toBeGreaterThan(0);
       const [, command] = /remove them with: (.*)$/.exec(line)!;
       execFileSync('sh', ['-c', command!], { env: { ...process.env, ETCDCTL_API: '3' } });
-      expect(await keysBelow('/quorumbench/')).toBe(0);
+      expect(await loadKeys()).toBe(0);
     } finally {
       process.kill(etcd.pid, 'SIGCONT');
     }

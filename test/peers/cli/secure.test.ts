@@ -78,7 +78,8 @@ describe('TLS', () => {
       const connection = [`--endpoints=${etcd.url}`, ...flags, '--command-timeout=30s'];
       return execFileSync('etcdctl', [...connection, 'get', ...args], { encoding: 'utf8', env });
     };
-    const aKey = (): string => get('--prefix', '/quorumbench/', '--limit=1', '--keys-only');
+    // The IDs of runs are hexadecimal, so this leaves out their markers.
+    const aKey = (): string => get('/quorumbench/0', '/quorumbench/g', '--limit=1', '--keys-only');
     const revision = (): number =>
       (JSON.parse(get('any', '-w', 'json')) as { header: { revision: number } }).header.revision;
     const putMax = [join(root, 'workloads/put-max.yaml'), '--max-bytes', '200MB'];
