@@ -238,10 +238,12 @@ function peerLatency(context: CauseContext, { members, meanMs, phase }: Ceiling)
 }
 
 /** Each member reports its mean over all peers. If one of three is far away, its mean is twice that of the others. */
+const distantFactor = 1.5;
+
 function distantMembers(members: readonly MemberUsage[]): readonly string[] {
   const means = members.map(({ samples }) => medianKnown(samples.map(({ peerRoundTripMs }) => peerRoundTripMs)));
   const isDistant = (at: number): boolean =>
-    means.every((ms, i) => i === at || 1.5 * (ms ?? Infinity) <= (means[at] ?? 0));
+    means.every((ms, i) => i === at || distantFactor * (ms ?? Infinity) <= (means[at] ?? 0));
   return members.filter((_, at) => isDistant(at)).map(({ endpoint }) => endpoint);
 }
 
