@@ -138,6 +138,14 @@ export interface Recommendation {
   readonly sizing?: Sizing;
 }
 
+/** One step of applying a recommendation. */
+export interface ApplyStep {
+  readonly id: string;
+  readonly text: string;
+  /** Lines for a file, or commands. They are printed verbatim. */
+  readonly lines: readonly string[];
+}
+
 /** The answer of a search, for somebody who buys machines by it. */
 export interface Sizing {
   /** Whether the value of the workload is carried. A search for a rate has none: `yes` if it has found one. */

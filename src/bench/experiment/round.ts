@@ -80,9 +80,9 @@ export interface RoundOutcome {
 export async function runRound(asked: RoundSpec, events: RoundEvents): Promise<RoundOutcome> {
   const startedAt = new Date().toISOString();
   const { workload } = asked;
-  const { flags, memberDown } = workload;
+  const { flags, env, memberDown } = workload;
   const plan = { network: networkOf(workload), dataBytes: smallestBytes(workload), tls: workload.tls === true };
-  const running = await asked.target.start({ ...asked.context, ...plan, flags, memberDown });
+  const running = await asked.target.start({ ...asked.context, ...plan, flags, env, memberDown });
   const spec = {
     ...asked,
     ...(running.tls === null ? {} : { channel: { ...asked.channel, tls: running.tls } }),

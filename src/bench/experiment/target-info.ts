@@ -13,6 +13,7 @@ export function targetInfo(target: Target, running: RunningTarget, channel: Chan
     endpoints: running.endpoints.map((endpoint) => endpoint.url),
     transport: channel.transport,
     serverCommand: running.serverCommand,
+    ...(target.kind === 'etcd' && { serverEnv: running.serverEnv }),
     storage: running.storage,
     sharesHost: running.sharesHost,
     ...(running.remote && { placement: running.remote.survey }),

@@ -1,6 +1,6 @@
 /**
  * Runs an experiment on the load generator's host, so that neither requests nor scrapes cross the ssh connection. This process
- * still starts the members and keeps their logs. The generator's host chooses no program, flag or path on any other host.
+ * still starts the members and keeps their logs. The generator's host chooses no program, flag, variable or path on any other host.
  */
 import type { ExperimentEvents, ExperimentOutcome, ExperimentSpec, Signals } from '../experiment/experiment.ts';
 import { fileNameOf } from '../result/run-directory.ts';
@@ -21,13 +21,13 @@ export function runExperimentOn(
   });
 }
 
-function exposeTarget(target: Target, { directory, workload: { flags } }: ExperimentSpec): Target {
+function exposeTarget(target: Target, { directory, workload: { flags, env } }: ExperimentSpec): Target {
   const { name, kind, variant } = target;
   return {
     ...{ name, kind, variant },
     check: () => target.check(),
     start: async (context) => {
-      const running = await target.start({ ...context, directory, flags, label: fileNameOf(context.label) });
+      const running = await target.start({ ...context, directory, flags, env, label: fileNameOf(context.label) });
       return { ...running, members: running.members && exposeMembers(running.members) };
     },
   };

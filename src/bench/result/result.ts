@@ -17,6 +17,7 @@ import { control, idleProbes } from './controls.ts';
 import { guardResult } from './guard.ts';
 import { placementSurvey } from './placement.ts';
 import { processUsage } from './process-usage.ts';
+import { serverConfig } from './server-config.ts';
 import { upgradeResult } from './upgrade-result.ts';
 
 export type { EncodedHistogram, LatencySummary, TimeBucket, Timeline };
@@ -62,7 +63,7 @@ const workload: z.ZodType<Workload> = z.object({
   network: group<NonNullable<Workload['network']>>().optional(),
   ...each(z.literal(true).optional(), 'tls', 'memberDown'),
   shortenedToMs: number.optional(),
-  flags: z.record(text, text).optional(),
+  ...each(z.record(text, text).optional(), 'flags', 'env'),
   maintenance: group<NonNullable<Workload['maintenance']>>().optional(),
   watchers: group<NonNullable<Workload['watchers']>>().optional(),
   phases: z.array(
@@ -85,6 +86,7 @@ const variant: z.ZodType<Variant> = z.object({
   cell: z.object(each(text, 'load', 'target')).optional(),
   members: numberOrNull,
   ...each(z.record(text, text), 'flags', 'set'),
+  env: z.record(text, text).optional(),
   ...each(disk.nullable(), 'data', 'wal'),
   memberDisks: z.array(disk).optional(),
   leader: number.optional(),
@@ -178,6 +180,8 @@ const targetInfo = z.object({
   transport: text,
   /** The command line of a server that bench started, without the binary's directory; null for other targets. */
   serverCommand: z.array(text).nullable(),
+  /** The Go variables of an etcd that bench started. In older results, etcd inherited them from the shell. */
+  serverEnv: z.record(text, text).optional(),
   /** The file system of the data directory of a server that bench has started; null if unknown. */
   storage: storage.nullable(),
   /** Whether the server runs on the generator's host. */
@@ -803,6 +807,8 @@ export const runResult = z.object({
   worseMax: z.number().optional(),
   /** Only for `bench run --fail-if-worse`. Each target has one round, which includes all its turns. */
   pairs: z.array(pair).optional(),
+  /** From `--config`. */
+  config: serverConfig.optional(),
   /** From `--stalls-from`. */
   stalls: clusterStalls.optional(),
   /** The signal that ended the run early, or null. */

@@ -5,6 +5,7 @@
 import { spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { messageOf } from '../../base/failure.ts';
+import { goVariables } from '../../flags/go-variables.ts';
 import { localHost } from '../../collect/host.ts';
 
 export interface ChildCommand {
@@ -61,10 +62,13 @@ function dieWithParent(): Promise<readonly string[]> {
 
 /**
  * Removes the variables with which the user's shell would change the measurement: etcd reads its flags from ETCD_*, and sends
- * peer traffic through HTTP_PROXY and HTTPS_PROXY (client/pkg/transport/transport.go).
+ * peer traffic through HTTP_PROXY and HTTPS_PROXY (client/pkg/transport/transport.go). Go variables come only
+ * from the workload or from `--config`, so that a result records them.
  */
 export function cleanEnvironment(environment: NodeJS.ProcessEnv, architecture = process.arch): NodeJS.ProcessEnv {
-  const kept = Object.entries(environment).filter(([name]) => !/^(ETCD(CTL)?_|HTTPS?_PROXY$)/i.test(name));
+  const kept = Object.entries(environment).filter(
+    ([name]) => !/^(ETCD(CTL)?_|HTTPS?_PROXY$)/i.test(name) && !goVariables.has(name),
+  );
   // On other architectures, etcd 3.4 needs this variable even for --version (etcdmain/etcd.go).
   if (architecture !== 'x64' && architecture !== 'ppc64') kept.push(['ETCD_UNSUPPORTED_ARCH', architecture]);
   return Object.fromEntries(kept);

@@ -1,7 +1,7 @@
 /**
  * Starts a cluster of one or more members, with a process for each, and waits until all are healthy.
  *
- * Promises: it stops only its own processes, which get no ETCD_* variables. The data of a disposable cluster are
+ * Promises: it stops only its own processes, which inherit no ETCD_* or Go variables. The data of a disposable cluster are
  * removed at its end, also if bench is killed and the server ends with its stdin. Logs stay.
  */
 import { existsSync } from 'node:fs';
@@ -44,6 +44,8 @@ export interface ClusterPlan {
   readonly disposable: boolean;
   /** More of etcd's flags, for every member. They override ours. */
   readonly flags: readonly string[];
+  /** The variables of the Go runtime, for every member. */
+  readonly env?: Readonly<Record<string, string>> | undefined;
   /** For clients and between members; they use http without it. */
   readonly tls?: ClusterTls | undefined;
   /** The path of a backup with which all members begin. Their data directories must be empty. */
@@ -125,6 +127,10 @@ export class StartedCluster implements MemberControls {
 
   get places(): readonly MemberPlace[] {
     return this.#plan.places;
+  }
+
+  get env(): Readonly<Record<string, string>> {
+    return this.#plan.env ?? {};
   }
 
   /** In the order of the places. */
@@ -237,7 +243,7 @@ export class StartedCluster implements MemberControls {
     const command = {
       program: kind.program,
       args: [...kind.firstArguments, ...this.#argumentsOf(place), ...flags],
-      environment: kind.endsWithStdin ? { BENCH_EXIT_WITH_STDIN: disposable ? place.dataDirectory : '1' } : {},
+      environment: kind.endsWithStdin ? { BENCH_EXIT_WITH_STDIN: disposable ? place.dataDirectory : '1' } : this.env,
       logPath: place.logPath,
       endsWithStdin: kind.endsWithStdin,
     };

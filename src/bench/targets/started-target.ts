@@ -75,7 +75,7 @@ export class StartedTarget implements Target {
         layout: this.#spec.layout,
         defer: (cleanup) => cleanups.push(cleanup),
       });
-      const plan = { ...site, kind, disposable: true, flags, onMemberEnd };
+      const plan = { ...site, kind, disposable: true, flags, env: { ...context.env, ...variant?.env }, onMemberEnd };
       return await runningCluster(await StartedCluster.start(plan, context.signal), site, afterStop);
     } catch (thrown) {
       await afterStop();
@@ -96,6 +96,7 @@ export async function runningCluster(
     ...location,
     tls: site.tls?.settings ?? null,
     serverCommand: cluster.commands[0]!,
+    serverEnv: cluster.env,
     leadership: async (zeroUnixMs) => {
       const zeroOn = (member: number): number => zeroUnixMs + (remote ? clockAheadMs(remote.survey, member) : 0);
       return readLeadership((await logs()).map((log, i) => ({ ...log, zeroUnixMs: zeroOn(i) })));

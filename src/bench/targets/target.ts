@@ -44,6 +44,8 @@ export interface StartContext {
   readonly memberDown?: true | undefined;
   /** etcd's flags without dashes. Those of a variant take precedence. */
   readonly flags?: Readonly<Record<string, string>> | undefined;
+  /** The variables of the Go runtime. Those of a variant take precedence. */
+  readonly env?: Readonly<Record<string, string>> | undefined;
 }
 
 /** What a drill can do to members. A place is the index of an endpoint. */
@@ -91,6 +93,8 @@ export interface RunningTarget {
   readonly metrics?: MetricsFinder | undefined;
   /** The command of the first member that bench has started; null for others. */
   readonly serverCommand: readonly string[] | null;
+  /** The Go variables of the members that bench has started. */
+  readonly serverEnv?: Readonly<Record<string, string>> | undefined;
   readonly storage: Storage | null;
   readonly sharesHost: boolean;
   /** The pids of the members that bench has started on this host, in the order of the endpoints. */

@@ -91,7 +91,10 @@ function refuseUnfitMatrix({ clusters, variants }: TargetChoice, [first, second,
     return members ?? data ?? wal ?? memberDisks ?? leader ?? neighbour ?? networkOf(workload) ?? workload.events[0];
   });
   const changesServers =
-    setups.some(Boolean) || variants.some(({ flags, workload }) => !isDeepStrictEqual(flags, { ...workload.flags }));
+    setups.some(Boolean) ||
+    variants.some(
+      ({ flags, env, workload }) => !isDeepStrictEqual([flags, env], [{ ...workload.flags }, workload.env]),
+    );
   if (clusters.length > 0 && (changesServers || variants.some(({ workload }) => workload.tls))) {
     const message = 'this workload compares servers that bench starts, so it cannot be used with --endpoints';
     throw new Failure('TARGET', message, { remedy: 'use --target etcd instead' });

@@ -10,6 +10,10 @@ export const clusterFields = {
     .record(z.string(), flagValue, mustBe('a mapping of etcd flags, such as {snapshot-count: 5000}'))
     .optional()
     .describe('etcd flags for every member, without the leading dashes. Requires a cluster started with --target.'),
+  env: z
+    .record(z.string(), flagValue, mustBe('a mapping of Go variables, such as {GOGC: 200}'))
+    .optional()
+    .describe('GOGC, GOMEMLIMIT, GOMAXPROCS or GODEBUG for every member. Requires etcd, started with --target.'),
   maintenance: fields({
     compact: called('compactMs', interval.describe('Time between two compactions of the key history.')),
     snapshot: called(

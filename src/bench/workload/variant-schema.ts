@@ -19,6 +19,10 @@ const settings = {
     .record(z.string(), oneOrMore(scalar), mustBe('a mapping of etcd flags, such as {heartbeat-interval: 50}'))
     .default({})
     .describe('etcd flags for every member, without the leading dashes.'),
+  env: z
+    .record(z.string(), oneOrMore(scalar), mustBe('a mapping of Go variables, such as {GOGC: [100, 400]}'))
+    .default({})
+    .describe('GOGC, GOMEMLIMIT, GOMAXPROCS or GODEBUG for every member.'),
   set: z
     .record(z.string(), z.unknown(), mustBe('a mapping of field paths to values, such as {values.size: 4KiB}'))
     .default({})

@@ -6,6 +6,7 @@ import { Failure } from '../../base/failure.ts';
 import { formatCount } from '../../base/figures.ts';
 import { nearestWords } from '../../base/nearest-words.ts';
 import { etcdFlags } from '../../flags/flag-table.ts';
+import { goVariables } from '../../flags/go-variables.ts';
 import type { Problem } from './workload-rules.ts';
 import type { VariantFile } from './variant-schema.ts';
 import type { Disk, Variant } from './workload.ts';
@@ -32,7 +33,7 @@ export interface VariantPlan extends Omit<Variant, 'workload' | 'set' | 'data' |
   readonly set: Readonly<Record<string, unknown>>;
 }
 
-/** The value of each field: `members`, `--heartbeat-interval`, `values.size`. */
+/** The value of each field: `members`, `--heartbeat-interval`, `GOGC`, `values.size`. */
 type Settings = ReadonlyMap<string, unknown>;
 
 /** `entries` are checked by the schema and by `variantProblems`. `disks` are the names of the given disks. */
@@ -80,17 +81,34 @@ export function variantProblems(entries: readonly VariantFile[]): readonly Probl
   return [{ path: ['variants', plans[twice]!.entry], message: `has the duplicate name "${names[twice]}"` }];
 }
 
-function entryProblems({ members, flags }: VariantFile, path: Problem['path']): readonly Problem[] {
+function entryProblems({ members, flags, env }: VariantFile, path: Problem['path']): readonly Problem[] {
   const even = listOf(members).find((count) => count % 2 === 0);
   const message = `must be odd, not ${even}: an even-sized cluster tolerates no more failures than one with a member fewer`;
-  return [...(even === undefined ? [] : [{ path: [...path, 'members'], message }]), ...flagProblems(flags, path)];
+  return [
+    ...(even === undefined ? [] : [{ path: [...path, 'members'], message }]),
+    ...serverProblems({ flags, env }, path),
+  ];
 }
 
-export function flagProblems(flags: VariantFile['flags'], path: Problem['path']): readonly Problem[] {
-  return Object.entries(flags).flatMap(([name, values]) => {
-    const fault = flagFault(name, listOf(values));
-    return fault === null ? [] : [{ path: [...path, 'flags', name], message: fault }];
-  });
+/** Checks the names and values of `flags` and `env`. */
+export function serverProblems(
+  settings: { readonly [Group in 'flags' | 'env']?: VariantFile[Group] | undefined },
+  path: Problem['path'],
+): readonly Problem[] {
+  return (['flags', 'env'] as const).flatMap((group) =>
+    Object.entries(settings[group] ?? {}).flatMap(([name, values]) => {
+      const fault = (group === 'flags' ? flagFault : variableFault)(name, listOf(values));
+      return fault === null ? [] : [{ path: [...path, group, name], message: fault }];
+    }),
+  );
+}
+
+function variableFault(name: string, values: readonly (string | number | boolean)[]): string | null {
+  const variable = goVariables.get(name);
+  if (variable === undefined)
+    return `must be one of ${[...goVariables.keys()].join(', ')}: etcd's own settings belong under "flags"`;
+  const wrong = values.find((value) => !variable.pattern.test(String(value)));
+  return wrong === undefined ? null : `must be ${variable.expected}, not "${String(wrong)}"`;
 }
 
 /** Checks settings for single members, which need the number of members. */
@@ -141,10 +159,10 @@ function combinations(entry: VariantFile, disks: readonly string[]): readonly Se
 
 type Choices = readonly (readonly [field: string, values: readonly unknown[]])[];
 
-type SettingsFile = Pick<VariantFile, 'members' | 'flags' | 'set' | 'data' | 'wal' | 'memberDisks' | 'leader'>;
+type SettingsFile = Pick<VariantFile, 'members' | 'flags' | 'env' | 'set' | 'data' | 'wal' | 'memberDisks' | 'leader'>;
 
 function choicesOf(settings: SettingsFile, disks: readonly string[]): Choices {
-  const { members, flags, set, data, wal, memberDisks, leader } = settings;
+  const { members, flags, env, set, data, wal, memberDisks, leader } = settings;
   const named = (word: DiskWord): DiskWord => (typeof word === 'number' ? (disks[word - 1] ?? word) : word);
   return [
     ...(data === undefined ? [] : [['data', listOf(data).map(named)] as const]),
@@ -153,7 +171,7 @@ function choicesOf(settings: SettingsFile, disks: readonly string[]): Choices {
     ...(memberDisks === undefined ? [] : [['memberDisks', [memberDisks.map(named)]] as const]),
     ...(leader === undefined ? [] : [['leader', listOf(leader)] as const]),
     ...Object.entries(flags).map(([name, values]) => [`--${name}`, listOf(values)] as const),
-    ...Object.entries(set).map(([path, values]) => [path, listOf(values)] as const),
+    ...Object.entries({ ...env, ...set }).map(([path, values]) => [path, listOf(values)] as const),
   ];
 }
 
@@ -172,6 +190,7 @@ function partsOf(settings: Settings): Omit<VariantPlan, 'name' | 'entry' | 'neig
   const { members = null, data = null, wal = null, memberDisks, leader, ...others } = Object.fromEntries(settings);
   const entries = Object.entries(others);
   const flags = entries.filter(([field]) => field.startsWith('--'));
+  const env = entries.filter(([field]) => goVariables.has(field));
   return {
     members: members as number | null,
     data: data as DiskWord | null,
@@ -179,7 +198,8 @@ function partsOf(settings: Settings): Omit<VariantPlan, 'name' | 'entry' | 'neig
     memberDisks: memberDisks as readonly DiskWord[] | undefined,
     leader: leader as number | undefined,
     flags: Object.fromEntries(flags.map(([field, value]) => [field.slice('--'.length), String(value)])),
-    set: Object.fromEntries(entries.filter(([field]) => !field.startsWith('--'))),
+    ...(env.length > 0 && { env: Object.fromEntries(env.map(([name, value]) => [name, String(value)])) }),
+    set: Object.fromEntries(entries.filter((entry) => !flags.includes(entry) && !env.includes(entry))),
   };
 }
 

@@ -23,7 +23,7 @@ import { computed, meantParameter, parameterProblems } from './parameters.ts';
 import { brokenRules } from './workload-rules.ts';
 import {
   type PlacedPlan,
-  flagProblems,
+  serverProblems,
   onEachDisk,
   placeOnDisks,
   usesDisks,
@@ -135,7 +135,7 @@ function hasSuiteFields(data: unknown): boolean {
 }
 
 /** Released workloads may have parameters with the names of later fields. */
-export const laterFields = ['rateFactor', 'shorten', 'memberDown'];
+export const laterFields = ['rateFactor', 'shorten', 'memberDown', 'env'];
 const reservedNames = Object.keys(workloadSchema.in.shape).filter((name) => !laterFields.includes(name));
 
 function check(document: unknown) {
@@ -149,12 +149,7 @@ function check(document: unknown) {
   const names = parameterProblems(file.parameters, reservedNames);
   return {
     file,
-    problems: [
-      ...names,
-      ...brokenRules(file),
-      ...flagProblems(file.flags ?? {}, []),
-      ...variantProblems(file.variants),
-    ],
+    problems: [...names, ...brokenRules(file), ...serverProblems(file, []), ...variantProblems(file.variants)],
   };
 }
 
@@ -179,6 +174,7 @@ function variantOf(
   return {
     ...plan,
     flags: { ...file.flags, ...plan.flags },
+    ...((file.env ?? plan.env) && { env: { ...file.env, ...plan.env } }),
     set: Object.fromEntries(texts) as Variant['set'],
     workload: workloadOf(file, name, overrides),
   };

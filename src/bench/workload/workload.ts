@@ -123,6 +123,9 @@ export interface Experiment {
   readonly goal: Goal | null;
 }
 
+/** etcd's flags without dashes, and the variables of the Go runtime. */
+export type ServerSettings = Readonly<Record<'flags' | 'env', Readonly<Record<string, string>>>>;
+
 /** A variant: how to start the servers, and the load for them. */
 export interface Variant {
   /** Unique within the run. */
@@ -133,6 +136,8 @@ export interface Variant {
   readonly members: number | null;
   /** etcd's flags without dashes, for every member. */
   readonly flags: Readonly<Record<string, string>>;
+  /** The variables of the Go runtime, for every member. Undefined if there are none. */
+  readonly env?: Readonly<Record<string, string>> | undefined;
   /** The workload fields that the variant overrides, by path. */
   readonly set: Readonly<Record<string, string>>;
   /** The disk for the data directory; null to use the run's directory. */

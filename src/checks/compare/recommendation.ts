@@ -77,8 +77,8 @@ function isUnclear({ effect }: Speedup): boolean {
 }
 
 function onlyMembersDiffer(figures: readonly VariantFigures[]): boolean {
-  const others = figures.map(({ variant: { flags, set, data, wal, neighbour } }) =>
-    JSON.stringify([flags, set, data, wal, neighbour]),
+  const others = figures.map(({ variant: { flags, env, set, data, wal, neighbour } }) =>
+    JSON.stringify([flags, env, set, data, wal, neighbour]),
   );
   return new Set(others).size === 1;
 }

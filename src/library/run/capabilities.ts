@@ -24,7 +24,7 @@ export const capabilities: readonly Capability[] = [
     isNeeded: ({ events }) => events.some(({ neighbour }) => neighbour),
   },
   { what: 'injects faults', isRemote: true, isNeeded: ({ events }) => events.length > 0 },
-  ...(['tls', 'flags', 'maintenance', 'memberDown'] as const).map((field) => ({
+  ...(['tls', 'flags', 'env', 'maintenance', 'memberDown'] as const).map((field) => ({
     what: `sets "${field}"`,
     isRemote: true,
     isNeeded: (workload: Workload) => workload[field] !== undefined,
