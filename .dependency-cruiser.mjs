@@ -19,7 +19,7 @@ const inOrder = (name, ...folders) =>
   }));
 
 const checkFolders = `
-  diagnosis run cause decision compare verdicts machine directories config suite view repairs advice log rules backup period assess upgrade evidence monitoring
+  diagnosis run cause decision compare tuning verdicts machine directories config suite view repairs advice log rules backup period assess upgrade evidence monitoring
 `.match(/\S+/g);
 
 export default {

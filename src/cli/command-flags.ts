@@ -100,7 +100,12 @@ export const runFlags: readonly Flag[] = [
       name: 'target',
       value: 'NAME',
       repeatable: true,
-      help: 'Server to start and benchmark: "embedded" (the built-in server), "etcd" (found in PATH), "etcd@3.6.4" (downloaded), or "etcd@/path/to/etcd". Use "etcd:3" for a three-member cluster. Repeat the flag to compare targets. Default: etcd for a suite with --ssh or --kube, and otherwise embedded.',
+      help: 'Server to start and benchmark: "embedded" (the built-in server), "etcd" (found in PATH), "etcd@3.6.4" (downloaded), or "etcd@/path/to/etcd". Use "etcd:3" for a three-member cluster. Repeat the flag to compare targets. Default: etcd with --config, or for a suite with --ssh or --kube, and otherwise embedded.',
+    },
+    {
+      name: 'config',
+      value: 'PATH',
+      help: 'Start the members with the performance and capacity settings of your own etcd. PATH is anything that "bench check --config" reads, such as a systemd unit or a Kubernetes manifest. Names, addresses, directories and credentials are never used.',
     },
     {
       ...endpoints,

@@ -58,7 +58,7 @@ function isHostAddress(address: string): boolean {
 
 /** `etcd@PATH` becomes `etcd:3@PATH`. */
 export function targetsWith(members: number, flags: TypedFlags, server: ServerChoice['kind']): readonly string[] {
-  const targets = flags.has('target') ? flags.all('target') : [server];
+  const targets = flags.has('target') ? flags.all('target') : [flags.has('config') ? 'etcd' : server];
   return targets.map((target) => target.replace(/^(etcd|embedded)(?=@|$)/, `$1:${members}`));
 }
 

@@ -25,6 +25,7 @@ const defaultSecret = 'etcd-client';
 /** Flags that mean nothing in a pod, and what to do instead. */
 const refused: Readonly<Record<string, string>> = {
   target: 'remove it: the pods send their load to --endpoints',
+  config: 'remove it: the pods send their load to --endpoints',
   disk: 'remove it: the pods send their load to --endpoints',
   rounds: 'run the Job again for each additional round',
   part: 'remove it: each pod gets its part number from the Job',

@@ -17,7 +17,7 @@ import {
 } from '../library/run/request.ts';
 import { readClusterAccess } from './connection-options.ts';
 import type { TypedFlags } from './flags.ts';
-import { type Outputs, readOutputs } from './output.ts';
+import { type Outputs, readOutputs, tellWaiting } from './output.ts';
 
 export interface RunFlags extends RunOptions, Outputs {
   /** Null without `--metrics-listen`. */
@@ -66,12 +66,22 @@ export async function readRunOptions(positional: readonly string[], flags: Typed
     ...(await readOutputs(flags)),
     search: flags.text('search'),
     stallsFrom: flags.text('stalls-from'),
+    config: await readConfigFlag(flags, workloadFile),
     gate: readGate(flags),
     part: readPart(flags, process.env),
     upgrade: flags.has('to')
       ? { to: flags.all('to'), data: flags.all('data'), forcesSnapshots: flags.has('raft-snapshot') }
       : null,
   };
+}
+
+async function readConfigFlag(flags: TypedFlags, workloadFile: string): Promise<RunOptions['config']> {
+  const path = flags.text('config');
+  if (path === null) return null;
+  if (path === '-' && workloadFile === '-')
+    throw usage('the workload and --config cannot both come from standard input', 'pass one of them as a file');
+  if (path === '-') tellWaiting('the configuration');
+  return (await import('../library/run/read-config.ts')).readServerConfig(path);
 }
 
 /**
@@ -168,6 +178,12 @@ const conflicts = {
 
 /** Throws a Failure for a flag that needs `--ssh` or `--kube`, or does not work with them. */
 export function checkPlacementFlags(flags: TypedFlags): void {
+  const live = ['endpoints', 'discovery-srv'].find((name) => flags.has(name));
+  if (live !== undefined && flags.has('config'))
+    throw usage(
+      `--config cannot be used with --${live}`,
+      `omit --${live} to start temporary members with these settings`,
+    );
   const isLive = namesLiveHosts(flags);
   const starting = isLive ? startingFlags.find((name) => flags.has(name)) : undefined;
   if (starting !== undefined)

@@ -3,13 +3,17 @@ import { orAborted } from '../base/clock.ts';
 import { Failure } from '../base/failure.ts';
 import { connectionLost } from '../base/rpc.ts';
 import type { Setup } from '../bench/remote/shell.ts';
+import { describeIgnoredVariables } from '../checks/decision/server-notes.ts';
 import type { User } from '../client/token-source.ts';
+import { settingWords } from '../flags/tuning-flags.ts';
 import type { RemoteRun } from '../library/run/load.ts';
 import { checkPlan, type RunPlan } from '../library/run/plan.ts';
 import type { KubeOptions, PlacementOptions } from '../library/run/request.ts';
+import { text } from '../troubles/text/run-config.gen.ts';
 import { downloadTargets } from './download-etcd.ts';
 import { interrupted, type Interrupts } from './interrupts.ts';
 import { isConfirmed } from './neighbours.ts';
+import { printLine } from './output.ts';
 import { Progress } from './progress.ts';
 
 type Cleanup = () => Promise<void>;
@@ -54,11 +58,21 @@ export async function withSession(
         );
   try {
     for (const plan of plans) await checkPlan(plan, { user, signal, download });
+    tellSettings(plans);
     // Whatever else went wrong follows from a lost host.
     return await use({ defer, connect, checkHosts }).finally(() => remote?.lost.throwIfAborted());
   } finally {
     await cleanUp(cleanups).finally(() => interrupts.release());
   }
+}
+
+/** Says what the members get from `--config`, and what has no effect on them. */
+function tellSettings(plans: readonly RunPlan[]): void {
+  const { config, options } = plans[0]!;
+  if (config && !('json' in options && options.json))
+    printLine(text.taken({ file: config.file, settings: settingWords(config).join(' ') }));
+  const warnings = plans.flatMap((plan) => [...(plan.config?.warnings ?? []), ...describeIgnoredVariables(plan)]);
+  for (const warning of new Set(warnings)) printLine(`warning: ${warning}`);
 }
 
 /** In reverse order, and each one even if another throws. */

@@ -149,19 +149,24 @@ function mayBeConfig(name: string): boolean {
 type Found = Pick<ConfigEvidence, 'configurations' | 'leftOut'>;
 
 /** Throws a Failure CONFIG for a file that starts no etcd. */
-export async function configurationsIn(bytes: Buffer, path: string, others = filesAround(path)): Promise<Found> {
+export async function configurationsIn(
+  bytes: Buffer,
+  path: string,
+  others = filesAround(path),
+  interpret = settingsOf,
+): Promise<Found> {
   const launches = await launchesIn(decodeText(bytes, path), path, others);
   requireParsed(launches);
   // Everything else takes them as plain ones.
   const shell = /^#![^\r\n]*(?=\r\n)/.exec(bytes.toString('latin1', 0, 200))?.[0];
   const text = `${shell} has a Windows line ending (CRLF), so Linux cannot find the interpreter and the script does not start`;
   const dropped = shell === undefined ? [] : [{ text, file: path, line: 1 }];
-  const configurations = launches.map((launch) => settingsOf({ ...launch, dropped: [...launch.dropped, ...dropped] }));
+  const configurations = launches.map((launch) => interpret({ ...launch, dropped: [...launch.dropped, ...dropped] }));
   return { configurations, leftOut: null };
 }
 
 /** Throws a Failure CONFIG if no file in the folder starts an etcd. */
-export async function configurationsBelow(folder: string): Promise<Found> {
+export async function configurationsBelow(folder: string, interpret = settingsOf): Promise<Found> {
   const { launches, leftOut } = await launchesBelow(folder);
   if (launches.length === 0) {
     throw new Failure('CONFIG', `no file in ${folder} starts etcd`, {
@@ -170,7 +175,7 @@ export async function configurationsBelow(folder: string): Promise<Found> {
   }
   requireParsed(launches);
   return {
-    configurations: launches.map((launch) => settingsOf(withUnreadVariables(launch, launches))),
+    configurations: launches.map((launch) => interpret(withUnreadVariables(launch, launches))),
     leftOut,
   };
 }

@@ -62,6 +62,8 @@ export interface Settings extends Omit<Launch, ReadParts | 'added'> {
   readonly added?: Launch['added'];
   /** Null if the file does not tell it: then a fault has to be one of all releases. */
   readonly release: Release | null;
+  /** Only for `bench run --config`. Evidence and bundles have no variables other than etcd's own. */
+  readonly goVariables?: readonly Variable[];
 }
 
 /** What etcd makes of what it is started with. */

@@ -64,7 +64,12 @@ export function renderSuitePage(
   // Whoever signs a pass should see its warnings. The first page has space for three.
   const facts = verdict.verdict === 'PASS' ? problems.slice(0, 3).map(({ summary }) => summary) : verdict.facts;
   const [first] = steps.values();
-  const tested = [...(description ? [`${name}: ${description}`] : []), ...scope, ...resumptions];
+  const tested = [
+    ...(description ? [`${name}: ${description}`] : []),
+    ...scope,
+    ...resumptions,
+    ...(verdict.serverNotes ?? []),
+  ];
   const machines = machineTable(suite, verdict);
   const sources = criteria.flatMap(({ name, source }) => (source === '' ? [] : `${name}: ${source}`));
   const page = html`<html lang="en">

@@ -24,7 +24,11 @@ export function renderSuite(suite: SuiteVerdict, { width, all }: AnswerTextOptio
   });
   const summary = {
     ...{ word, headline, names, evidence: facts, sizing: describeSpecification(suite) },
-    notes: [...suite.resumptions, ...(all ? notes : notes.slice(0, word === 'PASS' ? 1 : 0))],
+    notes: [
+      ...suite.resumptions,
+      ...(suite.serverNotes ?? []),
+      ...(all ? notes : notes.slice(0, word === 'PASS' ? 1 : 0)),
+    ],
     advice: remedy === undefined ? [] : [remedy],
     commands: next === null ? [] : [next],
     details: ['', ...criteriaLines(suite)],

@@ -91,7 +91,7 @@ overload:
   remedy: Lower the rate. This run does not show that other hardware would help.
 serverFlags:
   headline: '{flags|the flag|one of the flags} {flags} slows it down'
-  cause: the workload starts the members with {flags}
+  cause: the members were started with {flags}
   remedy: '{flags|Remove that flag|Remove those flags one at a time}, and run again.'
 lowOffer:
   cause: the workload sends only {offeredPerSec}

@@ -1,6 +1,14 @@
 /** What a result records of the file of `--config`. */
 import { z } from 'zod';
 
+/** Where the file sets a flag or a Go variable, and how. */
+const origin = z.object({
+  /** `file` is etcd's own YAML file. */
+  from: z.enum(['flag', 'variable', 'file']),
+  file: z.string(),
+  line: z.number().nullable(),
+});
+
 export const serverConfig = z.object({
   /** As typed. */
   file: z.string(),
@@ -11,6 +19,16 @@ export const serverConfig = z.object({
   env: z.record(z.string(), z.string()),
   /** The memory limit of the container or the unit; null if the file sets none. */
   memoryBytes: z.number().nullable(),
+  /** What starts etcd. `variables` is an environment file by itself, and `kubeadm` a ClusterConfiguration. */
+  form: z.enum(['unit', 'variables', 'pod', 'static-pod', 'compose', 'kubeadm', 'other']),
+  /** The settings that the file itself has, under the names that it uses. */
+  written: z.array(origin.extend({ name: z.string(), text: z.string() })),
+  /** Where most of etcd's settings are, and so where a new one belongs. */
+  home: origin,
+  /** The file that starts etcd, which differs from `file` if that is a directory. */
+  startFile: z.string(),
+  /** How the members differ from the file. */
+  warnings: z.array(z.string()),
 });
 
 export type ServerConfig = Readonly<z.output<typeof serverConfig>>;

@@ -115,7 +115,7 @@ export class CopiedTarget implements Target {
         context.tls || copies.some(({ hasUsers }) => hasUsers) || urls.some((url) => url.protocol === 'https:');
       const metrics = `http://127.0.0.1:${metricsPort}`;
       const plan: Prepared['plan'] = {
-        ...{ places, onMemberEnd: () => {} },
+        ...{ places, env: context.env, onMemberEnd: () => {} },
         tls: isSecure ? await clusterTls(certificates, urls.map(hostOf)) : undefined,
         flags: [
           ...(2 * bytes > quotaBytes ? [`--quota-backend-bytes=${2 * bytes}`] : []),

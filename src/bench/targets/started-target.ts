@@ -1,6 +1,7 @@
 /** Targets such as `--target etcd:3`: a new cluster for every round, with new directories and free ports. */
 import { Failure } from '../../base/failure.ts';
 import { connectionLost } from '../../base/rpc.ts';
+import { overrideFlags } from '../../flags/tuning-flags.ts';
 import { clockAheadMs } from '../result/placement.ts';
 import { readLeadership } from './member-logs.ts';
 import type { ClusterSite, ControlLayout, Placement } from './placement.ts';
@@ -57,7 +58,7 @@ export class StartedTarget implements Target {
     const { variant } = this;
     // An odd number of members, less one, has the same quorum as before.
     const members = (variant?.members ?? this.#spec.members) - (context.memberDown ? 1 : 0);
-    const flags = flagArguments({ ...context.flags, ...variant?.flags });
+    const flags = flagArguments(overrideFlags(context.flags, variant?.flags));
     const onMemberEnd: ClusterPlan['onMemberEnd'] = ({ name, host, clientPort }, how, why) => {
       const where = host === undefined ? `at :${clientPort}` : `on ${name}`;
       const words = why === null || why.words === '' ? '' : `: ${why.words}`;

@@ -93,7 +93,8 @@ class UpgradeTarget implements Target {
   }
 }
 
-async function releaseOf(kind: ServerKind, flag: string): Promise<Release> {
+/** Runs the program with `--version`. Throws a Failure UPGRADE. */
+export async function releaseOf(kind: ServerKind, flag: string): Promise<Release> {
   const options = { env: cleanEnvironment(process.env), timeout: versionTimeoutMs };
   const told = await promisify(execFile)(kind.program, [...kind.firstArguments, '--version'], options).catch(
     () => null,

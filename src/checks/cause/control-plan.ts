@@ -6,7 +6,7 @@ import { breachesOf, failedBaseline, isSame, noDisk } from './control-effects.ts
 import { investigate } from './diagnosis.ts';
 import { slowDisks } from './disk-suspects.ts';
 import { weakMember } from './host-suspects.ts';
-import { defaultFlags } from './load-suspects.ts';
+import { changedSettings, defaultFlags } from './load-suspects.ts';
 import type { CauseContext } from './suspect.ts';
 
 /** Two shorter loads differ too much by chance. */
@@ -57,7 +57,7 @@ function isPossible({ kind, member }: Control, { target, workload, queued }: Cau
   // Local members are interchangeable.
   if (member !== undefined && (placement === undefined || endpoints.length === 1)) return false;
   if (kind === 'no-disk') return volatileStorage(target) !== 'tmpfs';
-  if (kind === 'default-flags') return Object.keys(workload.flags ?? {}).length > 0;
+  if (kind === 'default-flags') return changedSettings(workload).length > 0;
   if (kind === 'alone') return endpoints.length > 1;
   if (kind === 'more-clients') return queued && workload.clients < clientsMax;
   // The pod of a member has no memory to spare for the load generator.

@@ -1,6 +1,9 @@
 /** Suspects in the load itself and in the network to the members. */
+import { defaultQuotaBytes } from '../../api/quota.ts';
 import { maxOf } from '../../base/extremes.ts';
 import { fastNetworkMs } from '../../bench/result/server-summary.ts';
+import type { Workload } from '../../bench/workload/workload.ts';
+import { settingWords } from '../../flags/tuning-flags.ts';
 import { runRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/run-causes.gen.ts';
 import { lacksHosts, meanResponseMs } from '../run/host-usage.ts';
@@ -50,9 +53,14 @@ function waitsForClient(trouble: Trouble): boolean {
 
 export const defaultFlags = { kind: 'default-flags' } as const;
 
+/** What that control run leaves out. `--config` always sets a quota, and etcd's default is no suspect. */
+export function changedSettings(workload: Workload): readonly string[] {
+  return settingWords(workload).filter((word) => word !== `--quota-backend-bytes=${defaultQuotaBytes}`);
+}
+
 export function confirmedFlags(context: CauseContext): readonly Suspect[] {
   if (!context.effects.some((each) => isSame(each.control, defaultFlags) && helped(each))) return [];
-  const flags = Object.entries(context.workload.flags ?? {}).map(([name, value]) => `--${name}=${value}`);
+  const flags = changedSettings(context.workload);
   return [{ ...lasting(context, 'server-flags', [], text.serverFlags, { flags }), test: defaultFlags }];
 }
 

@@ -11,6 +11,7 @@ import { type TargetEvidence, wasStoppedByGuard } from './decision.ts';
 import { drillProblem } from './drill-answer.ts';
 import { estimateForEtcd, etcdTargetFor, etcdWouldFail } from './etcd-estimate.ts';
 import { describeFootprint } from './footprint.ts';
+import { serverNotes } from './server-notes.ts';
 import { upgradeMeaning, upgradeNotes } from './upgrade-answer.ts';
 import { workloadName } from './workload-name.ts';
 import { drillsOf } from '../run/drill-checks.ts';
@@ -122,7 +123,7 @@ export function meaningOfAll(verdict: VerdictWord, targets: readonly { readonly 
 }
 
 export function notesOf(verdict: VerdictWord, evidence: TargetEvidence): readonly string[] {
-  return [...describeFootprint(evidence), ...reliabilityNotes(verdict, evidence)];
+  return [...serverNotes([evidence.result]), ...describeFootprint(evidence), ...reliabilityNotes(verdict, evidence)];
 }
 
 /** None for verdicts that say nothing about the target. */

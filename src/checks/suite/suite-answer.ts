@@ -15,6 +15,8 @@ export interface SuiteVerdict extends Answer {
   /** The id of the criterion that the headline is about. */
   readonly deciding: string | null;
   readonly hostFindings: readonly (readonly Finding[])[];
+  /** About the members' settings. Missing if there is nothing to say. */
+  readonly serverNotes?: readonly string[];
   /** A sentence for each `--resume`. */
   readonly resumptions: readonly string[];
   /** Only of a pass. */

@@ -8,6 +8,7 @@ import type { Answer } from '../answer.ts';
 import { describeMissingDirectory } from '../compare/host-setup.ts';
 import { valueWords } from '../compare/parameter.ts';
 import { etcdDefaults } from '../compare/timeout-figures.ts';
+import { serverNotes } from '../decision/server-notes.ts';
 import { hasHeld } from '../verdict.ts';
 import { type Ceiling, ceilingOf } from './ceiling.ts';
 import { type Criterion, hostNames, type Shortfall } from './criterion.ts';
@@ -60,6 +61,7 @@ export function judgeSuite(suite: SuiteResult, directory?: string): SuiteVerdict
   );
   const advice =
     verdict === 'PASS' ? adviceAfterPass(suite, criteria) : adviceAfterFailure(deciding?.problem, criteria);
+  const settings = serverNotes([...suite.runs.values()]);
   const isResumable = directory !== undefined && mayResume(suite, verdict, steps);
   return {
     ...{ verdict, hosts, criteria, loads, ceiling, deciding: deciding?.id ?? null, hostFindings: hostFindings(suite) },
@@ -68,6 +70,7 @@ export function judgeSuite(suite: SuiteResult, directory?: string): SuiteVerdict
     meaning: ceiling === null ? headline : `${headline}; ${describeCeiling(ceiling)}`,
     facts: deciding?.problem?.evidence ?? [],
     notes: untested(suite, ceiling),
+    ...(settings.length > 0 && { serverNotes: settings }),
     resumptions: describeResumptions(suite),
     scope: loads.length === 1 ? describeLoad(steps) : [],
     specification: sized ? specificationOf(sized, steps, criteria) : null,
@@ -190,6 +193,7 @@ function specificationOf(
 ): SuiteVerdict['specification'] {
   const requirements = step.verdict.requirements!;
   const quotaBytes = requirements.recommended.databaseBytes;
+  const outgrowsConfig = step.result.config && (quotaBytes ?? 0) > (requirements.quotaBytes ?? Infinity);
   const keepsTimeouts =
     criteria.some(({ id, status }) => id === 'timeouts' && status === 'pass') &&
     !steps.some(({ name }) => name === 'timeouts');
@@ -200,6 +204,7 @@ function specificationOf(
     }),
     ...(quotaBytes !== null && { 'quota-backend-bytes': quotaBytes }),
     ...step.result.workload.flags,
+    ...(outgrowsConfig && { 'quota-backend-bytes': quotaBytes }),
   };
   return { ...requirements, flags: Object.entries(flags).map(([name, value]) => `--${name}=${value}`) };
 }

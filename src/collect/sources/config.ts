@@ -3,28 +3,30 @@ import { stat } from 'node:fs/promises';
 import { Failure, systemCodeOf, systemReason } from '../../base/failure.ts';
 import { formatBytes } from '../../base/figures.ts';
 import { readStdin, readWhole } from '../../base/files.ts';
-import { configBytesMax, configurationsBelow, configurationsIn, noOtherFiles } from '../config-files.ts';
+import { configBytesMax, configurationsBelow, configurationsIn, filesAround, noOtherFiles } from '../config-files.ts';
 import type { Evidence } from '../evidence.ts';
-import type { ConfigEvidence } from '../settings.ts';
+import { type ConfigEvidence, settingsOf } from '../settings.ts';
 import type { CheckRequest } from './request.ts';
 
 export async function collect({ config }: CheckRequest): Promise<Evidence> {
   return { config: await readConfig(config!) };
 }
 
-export async function readConfig(path: string): Promise<ConfigEvidence> {
-  if (path === '-') return readPastedConfig();
+export async function readConfig(path: string, interpret = settingsOf): Promise<ConfigEvidence> {
+  if (path === '-') return readPastedConfig(interpret);
   const isFolder = (await stat(path).catch(() => null))?.isDirectory() === true;
   const found = isFolder
-    ? await configurationsBelow(path)
+    ? await configurationsBelow(path, interpret)
     : await configurationsIn(
         await contentOf(path, configBytesMax, 'pass only the part of the file that starts etcd'),
         path,
+        filesAround(path),
+        interpret,
       );
   return { checkedAt: new Date().toISOString(), name: path, ...found };
 }
 
-async function readPastedConfig(): Promise<ConfigEvidence> {
+async function readPastedConfig(interpret: typeof settingsOf): Promise<ConfigEvidence> {
   const name = 'standard input';
   const text = await readStdin(configBytesMax);
   if (text.length > configBytesMax) {
@@ -32,7 +34,7 @@ async function readPastedConfig(): Promise<ConfigEvidence> {
       remedy: 'pass only the part that starts etcd',
     });
   }
-  const found = await configurationsIn(Buffer.from(text), name, noOtherFiles);
+  const found = await configurationsIn(Buffer.from(text), name, noOtherFiles, interpret);
   return { checkedAt: new Date().toISOString(), name, ...found };
 }
 

@@ -60,3 +60,8 @@ export function fitToPlacement(experiment: Experiment, { kind, size }: Placement
     kind === 'ssh' ? `name ${needed} hosts in --ssh` : `use --target etcd:${needed}`,
   );
 }
+
+/** Whether the workload needs several members. */
+export function isDrill(workload: Workload): boolean {
+  return networkOf(workload) !== null || workload.events.length > 0 || workload.memberDown === true;
+}

@@ -82,7 +82,7 @@ async function runControl(control: Control, setup: Setup): Promise<ExtraLoad | n
   const [{ kind, member }, { run, failed, events }] = [control, setup];
   const workload = {
     ...setup.workload,
-    ...(kind === 'default-flags' && { flags: undefined }),
+    ...(kind === 'default-flags' && { flags: undefined, env: undefined }),
     ...(kind === 'alone' && { network: undefined }),
     ...(kind === 'more-clients' && { clients: clientsFactor * setup.workload.clients }),
   };

@@ -16,6 +16,7 @@ import type { ClusterStalls } from '../../bench/result/cluster-stalls.ts';
 import type { PlacementSurvey } from '../../bench/result/placement.ts';
 import type { IdleProbes } from '../../bench/result/controls.ts';
 import type { Environment, RateSearch, RunResult } from '../../bench/result/result.ts';
+import type { ServerConfig } from '../../bench/result/server-config.ts';
 import type { IdleTests, LinkTest } from '../../bench/result/suite.ts';
 import { localPlacement } from '../../bench/targets/local-placement.ts';
 import type { Placement } from '../../bench/targets/placement.ts';
@@ -58,6 +59,8 @@ export interface Run extends RunContext, Pick<RunRequest, 'options' | 'command'>
   readonly loadAt?: (value: number) => Workload;
   /** What `--search` looks for. */
   readonly parameter?: SearchedParameter | undefined;
+  /** From `--config`. The workload and its variants already have these settings. */
+  readonly config?: ServerConfig | undefined;
   /** From `--stalls-from`. */
   readonly stalls?: ClusterStalls | undefined;
   readonly targets: readonly Target[];

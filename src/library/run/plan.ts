@@ -10,12 +10,13 @@ import { chooseTargets } from '../../bench/targets/targets.ts';
 import { withoutCompaction } from '../../bench/workload/compaction.ts';
 import { isUpgrade } from '../../bench/workload/upgrade-event.ts';
 import { parseExperiment } from '../../bench/workload/workload-file.ts';
-import { type Disk, type Experiment, networkOf, type Workload } from '../../bench/workload/workload.ts';
+import type { Disk, Experiment, Workload } from '../../bench/workload/workload.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
 import type { User } from '../../client/token-source.ts';
 import { makeTestDirectory } from '../../collect/host-test.ts';
-import { fitToPlacement, requireCapabilities } from './capabilities.ts';
+import { fitToPlacement, isDrill, requireCapabilities } from './capabilities.ts';
 import { channelOf, placementOf, type RemoteRun, type Run, type RunContext } from './load.ts';
+import { planConfig, withConfig } from './plan-config.ts';
 import type { PlacementOptions, RunOptions, RunRequest } from './request.ts';
 import type { SearchedParameter } from './search-parameter.ts';
 
@@ -33,8 +34,10 @@ export type RunPlan = Omit<Run, keyof RunContext> & {
 
 /** Throws a Failure for the first mistake. */
 export async function planRun(request: RunRequest): Promise<RunPlan> {
-  const { options, placement, command } = request;
-  const readWith = await workloadReader(request);
+  const { placement, command } = request;
+  const readPlain = await workloadReader(request);
+  const { options, config } = await planConfig(request, () => readPlain([]));
+  const readWith: WorkloadReader = (set, disks) => withConfig(readPlain(set, disks), config);
   const { asked, targets } = await withTargets(readWith([]), options, command);
   const parameter = options.search === null ? undefined : await parameterOf(options.search, asked, readWith);
   if ((asked.goal !== null || parameter !== undefined) && targets.length > 1)
@@ -49,6 +52,7 @@ export async function planRun(request: RunRequest): Promise<RunPlan> {
   const stalls = stallsFrom === null ? undefined : await (await import('./stalls.ts')).readStalls(stallsFrom, asked);
   return {
     ...{ options, experiment: asked, workload: asked.workload, parameter, stalls, targets, command, placement },
+    config,
     workloadWith: (set) => readWith(set).workload,
     placeOn: (remote) => {
       const experiment = readWith([], remote.survey.hosts[0]!.disks);
@@ -108,7 +112,6 @@ function targetsOf(
   options: RunOptions,
   remote?: RemoteRun,
 ): readonly Target[] {
-  const isDrill = networkOf(workload) !== null || workload.events.length > 0 || workload.memberDown === true;
   const clusters = clustersOf(options);
   const { metrics, hosts } = options.cluster ?? {};
   return chooseTargets({
@@ -118,7 +121,7 @@ function targetsOf(
     hosts,
     variants,
     isMatrix,
-    isDrill,
+    isDrill: isDrill(workload),
     random: Math.random,
     placement: placementOf({ options, remote }),
   });

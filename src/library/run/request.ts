@@ -3,6 +3,7 @@ import { defaultGuard, type GuardSettings } from '../../bench/guards/guard-setti
 import type { PodOptions } from '../../bench/remote/pod-manifest.ts';
 import type { SshHosts } from '../../bench/remote/ssh-shells.ts';
 import type { Testbed } from '../../bench/remote/testbed.ts';
+import type { ServerConfig } from '../../bench/result/server-config.ts';
 import type { LiveHost } from '../../bench/targets/member-host.ts';
 import type { WorkloadText } from '../../bench/workload/workload-file.ts';
 import { noOverrides, type OverrideTexts } from '../../bench/workload/workload-overrides.ts';
@@ -46,6 +47,8 @@ export interface RunOptions {
   readonly search: string | null;
   /** The bundle of `--stalls-from`. */
   readonly stallsFrom: string | null;
+  /** The file of `--config`, as read. The plan has it as the members get it. */
+  readonly config: ServerConfig | null;
   /** Null without `--fail-if-worse`. */
   readonly gate: GateOptions | null;
   /** This process sends one part of the load; null if it sends all. */
@@ -75,7 +78,7 @@ export interface PartOption {
 export const defaultOptions: Omit<RunOptions, 'workloadFile'> = {
   ...{ targets: [], disks: [], dataDirectory: null, cluster: null, transport: 'wire', prefix: null, maxBytes: null },
   ...{ rounds: null, runsControls: true, overrides: noOverrides, out: 'results', name: null },
-  ...{ search: null, stallsFrom: null, gate: null, part: null, upgrade: null, guard: defaultGuard },
+  ...{ search: null, stallsFrom: null, config: null, gate: null, part: null, upgrade: null, guard: defaultGuard },
 };
 
 export interface NamedAccess extends ClusterAccess {

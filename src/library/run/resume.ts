@@ -29,11 +29,15 @@ export function checkSamePlan(saved: SuiteResult, { suite, steps, request }: Sui
   const changed = steps.filter(
     ({ name, run }) => saved.runs.has(name) && differs(saved.runs.get(name)!.workload, run?.workload),
   );
+  const [savedConfig, config] = [[...saved.runs.values()][0]?.config, steps.find(({ run }) => run)?.run?.config];
+  const isReconfigured =
+    saved.runs.size > 0 && differs([savedConfig?.flags, savedConfig?.env], [config?.flags, config?.env]);
   const differences = Object.entries({
     'its steps': differs([saved.name, savedNames, saved.isQuick], [suite.name, names, request.options.overrides.quick]),
     'its limits': differs([saved.limits, saved.binding], [suite.limits, suite.binding]),
     'the flags for its hosts or server': differs(withoutYes(saved.testbedFlags), withoutYes(request.testbedFlags)),
-    [`the load of ${formatList(changed.map(({ name }) => name))}`]: changed.length > 0,
+    'the settings of --config': isReconfigured,
+    [`the load of ${formatList(changed.map(({ name }) => name))}`]: changed.length > 0 && !isReconfigured,
   }).flatMap(([what, isDifferent]) => (isDifferent ? what : []));
   if (differences.length > 0) throw usage(`--resume: the saved suite differs in ${formatList(differences)}`, remedy);
 }

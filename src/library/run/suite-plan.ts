@@ -52,7 +52,7 @@ export async function planSuite(suite: Suite, request: SuiteRequest): Promise<Su
     if (isCeiling(name, step) && request.options.overrides.quick) continue;
     const own = step.workload && {
       source: await readWorkloadText(locate(step.workload, request)),
-      overrides: load ? { ...noOverrides, set: load.serverFlags } : suite.overrides,
+      overrides: load ? { ...noOverrides, set: load.serverSettings } : suite.overrides,
     };
     const run = name === 'hosts' ? null : await planStep(name, step, own || load!, request);
     // The hosts test each disk in turn, and then the links.
@@ -108,7 +108,7 @@ async function readLoad(
   { parameters, overrides: given }: Suite,
   file: string,
   request: RunRequest,
-): Promise<Load & { readonly serverFlags: readonly string[] }> {
+): Promise<Load & { readonly serverSettings: readonly string[] }> {
   const source = await readWorkloadText(locate(file, request));
   const isSet = (name: string) => given.set.some((each) => each.replace(/^parameters\./, '').startsWith(`${name}=`));
   const unused = Object.keys(parameters).find((name) => isSet(name) && !source.text.includes(name));
@@ -126,8 +126,10 @@ async function readLoad(
   // They are meant for the suite's own load, and must not shrink the user's.
   const isOwn = !request.options.overrides.set.includes(`load=${file}`) || shippedWorkloads.includes(file);
   const overrides = { ...given, set: [...(isOwn ? defaults.map(formatSetting) : []), ...given.set] };
-  const serverFlags = workload.flags ? [formatSetting(['flags', workload.flags])] : [];
-  return { source, overrides, serverFlags };
+  const serverSettings = (['flags', 'env'] as const).flatMap((group) =>
+    workload[group] ? formatSetting([group, workload[group]]) : [],
+  );
+  return { source, overrides, serverSettings };
 }
 
 /** A misspelled field of the suite, as in `--set laod=m`, reaches the load. */

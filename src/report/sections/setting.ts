@@ -5,6 +5,7 @@ import { formatBytes, formatCount, formatNumber, formatPerSecond } from '../../b
 import { shellLine } from '../../base/shell-line.ts';
 import type { RunResult, TargetInfo } from '../../bench/result/result.ts';
 import type { TargetSummary } from '../../bench/result/run-summary.ts';
+import type { ServerConfig } from '../../bench/result/server-config.ts';
 import type { MixEntry } from '../../bench/workload/mix-schema.ts';
 import type { NetworkPlan, Phase, SizeSpec, Workload } from '../../bench/workload/workload.ts';
 import { commandLine, commandWords, html, type Markup } from '../markup.ts';
@@ -16,6 +17,7 @@ export function environmentSection({ result, summaries }: ReportInput): Markup {
   const several = result.targets.length > 1;
   const parts = [
     ['Load generator host', machineFacts(result)] as const,
+    ...(result.config ? [['Settings from --config', configFacts(result.config)] as const] : []),
     ...result.targets.map((target, i) => {
       const title = `Target${several ? ` ${i + 1}` : ''}: ${targetName(target.name)}`;
       return [title, targetFacts(target, summaries[i])] as const;
@@ -74,6 +76,19 @@ function machineFacts({ environment, tool }: RunResult): readonly Fact[] {
   ];
 }
 
+function configFacts({ file, flags, env, warnings }: ServerConfig): readonly FactRow[] {
+  const words = [...assignments(flags).map((word) => `--${word}`), ...assignments(env)];
+  return [
+    ['file', file],
+    ['taken', commandWords(shellLine(words))],
+    ...warnings.map((line): Fact => ['warning', line]),
+  ];
+}
+
+function assignments(values: Readonly<Record<string, string>> = {}): readonly string[] {
+  return Object.entries(values).map(([name, value]) => `${name}=${value}`);
+}
+
 function targetFacts(target: TargetInfo, summary: TargetSummary | undefined): readonly FactRow[] {
   const facts: FactRow[] = [
     ['version', summary?.server.version ?? 'unknown'],
@@ -81,6 +96,8 @@ function targetFacts(target: TargetInfo, summary: TargetSummary | undefined): re
     ['transport', target.transport],
   ];
   if (target.serverCommand !== null) facts.push(['command', commandWords(shellLine(target.serverCommand))]);
+  const variables = assignments(target.serverEnv);
+  if (variables.length > 0) facts.push(['Go variables', commandWords(shellLine(variables))]);
   if (target.storage !== null) {
     facts.push(['data', `${target.storage.directory}: ${target.storage.fileSystem} on ${target.storage.device}`]);
   }

@@ -1,0 +1,45 @@
+/** What a summary says about the settings of the members that bench started. */
+import { defaultQuotaBytes } from '../../api/quota.ts';
+import { maxOf } from '../../base/extremes.ts';
+import type { RunResult } from '../../bench/result/result.ts';
+import type { Variant, Workload } from '../../bench/workload/workload.ts';
+import { settingWords } from '../../flags/tuning-flags.ts';
+import { text } from '../../troubles/text/run-config.gen.ts';
+
+/** For one run, or for the steps of a suite. */
+export function serverNotes(results: readonly RunResult[]): readonly string[] {
+  const databaseBytes = maxOf(results.flatMap(sizesUnderOurQuota), 0);
+  const notes = results.flatMap((result) => [...describeConfig(result), ...describeIgnoredVariables(result)]);
+  return [...(databaseBytes > defaultQuotaBytes ? [text.defaultQuota({ databaseBytes })] : []), ...new Set(notes)];
+}
+
+/** The database sizes of members that had the large quota of bench, because nothing else set one. */
+function sizesUnderOurQuota({ workload, targets, rounds }: RunResult): readonly number[] {
+  const unset = targets.filter(
+    ({ kind, variant }) => kind !== 'endpoints' && (variant ?? workload).flags?.['quota-backend-bytes'] === undefined,
+  );
+  return rounds
+    .filter(({ target }) => unset.some(({ name }) => name === target))
+    .flatMap(({ server }) => server.series.flatMap(({ samples }) => samples.map((each) => each.dbSizeBytes ?? 0)));
+}
+
+function describeConfig({ config, workload }: RunResult): readonly string[] {
+  if (config === undefined) return [];
+  const [taken, used] = [settingWords(config), settingWords(workload)];
+  const overridden = taken.filter((word) => !used.includes(word)).join(' ');
+  return [
+    text.taken({ file: config.file, settings: taken.join(' '), overridden, warnings: config.warnings.length || null }),
+  ];
+}
+
+interface Started {
+  readonly workload: Workload;
+  readonly targets: readonly { readonly kind: string; readonly variant?: Variant | null | undefined }[];
+}
+
+/** For a plan or a result. */
+export function describeIgnoredVariables({ workload, targets }: Started): readonly string[] {
+  const builtIn = targets.filter(({ kind }) => kind === 'embedded');
+  const names = new Set(builtIn.flatMap(({ variant }) => Object.keys({ ...workload.env, ...variant?.env })));
+  return names.size === 0 ? [] : [text.builtIn({ names: [...names] })];
+}
