@@ -1,0 +1,130 @@
+/** How to apply a change of settings to the user's own configuration, and how to undo it. It only returns text. */
+import { groupBy } from '../../base/group-by.ts';
+import type { ServerConfig } from '../../bench/result/server-config.ts';
+import type { ServerSettings } from '../../bench/workload/workload.ts';
+import { variableOf } from '../../config/launch.ts';
+import { etcdFlags } from '../../flags/flag-table.ts';
+import { parseGoDurationMs } from '../../flags/go-values.ts';
+import { isSameFlag, settingWords } from '../../flags/tuning-flags.ts';
+import { text } from '../../troubles/text/apply.gen.ts';
+import type { ApplyStep } from '../verdict.ts';
+
+type Written = ServerConfig['written'][number];
+
+/** A setting as it should be written, and the one that it replaces. */
+interface Edit extends Written {
+  readonly old: Written | undefined;
+}
+
+/** `change` has only the settings that change. */
+export function applySteps(
+  change: ServerSettings,
+  config: ServerConfig | undefined,
+  members: number,
+): readonly ApplyStep[] {
+  const words = settingWords(change);
+  if (words.length === 0) return [];
+  const rollOut = { id: 'roll-out', text: text.rollOut({ members, restart: restartOf(config) }), lines: [] };
+  if (config === undefined)
+    return [{ id: 'set', text: text.plain, lines: words }, rollOut, { id: 'roll-back', text: text.undo, lines: [] }];
+  const edits = editsOf(change, config);
+  const groups = groupBy(edits, ({ old, from, file }) => [old === undefined, from, file].join());
+  return [
+    ...[...groups.values()].map((group) => editStep(group, config)),
+    ...(config.form === 'static-pod' || config.form === 'kubeadm' ? [kubeadmStep(edits, config)] : []),
+    rollOut,
+    rollBackStep(edits, config),
+  ];
+}
+
+/** etcd does not start with a flag and its variable, or with both names of a flag. So a setting changes where it is now. */
+function editsOf({ flags, env }: ServerSettings, { written, home, startFile }: ServerConfig): readonly Edit[] {
+  const goHome = home.from === 'variable' ? home : ({ from: 'variable', file: startFile, line: null } as const);
+  return Object.entries({ ...flags, ...env }).map(([name, value]) => {
+    const old = written.find((each) => isSameFlag(each.name, name));
+    return { ...(old ?? (name in env ? goHome : home)), name, text: value, old };
+  });
+}
+
+function editStep(edits: readonly Edit[], config: ServerConfig): ApplyStep {
+  const { from, file, old } = edits[0]!;
+  const syntax = syntaxOf(edits[0]!, config);
+  const lines = edits.map((edit) => lineOf(edit, syntax));
+  const id = `${old ? 'replace' : 'add'}-${from}`;
+  if (old === undefined) return { id, text: text.add[syntax]({ file }), lines };
+  const settings = edits.map((edit) => text.place({ name: nameOf(edit.old!), line: edit.line?.toString() }));
+  return { id, text: text.replace({ file, settings }), lines };
+}
+
+type Syntax = keyof typeof text.add;
+
+function syntaxOf({ from, file }: Written, { form, startFile, home }: ServerConfig): Syntax {
+  if (from === 'file') return 'key';
+  if (form === 'kubeadm') return from === 'flag' ? 'extraArgs' : 'extraEnvs';
+  const isPod = form === 'pod' || form === 'static-pod';
+  if (from === 'flag') return isPod ? 'podFlag' : 'flag';
+  if (form === 'unit' && (file === startFile || /\.service\.d\//.test(file))) return 'unitVariable';
+  // etcd's YAML file cannot set Go variables.
+  if (form === 'other') return home.from === 'file' && home.file === file ? 'processVariable' : 'variable';
+  if (file !== startFile || form === 'variables') return 'variable';
+  return isPod ? 'podVariable' : 'composeVariable';
+}
+
+function lineOf(setting: Written, syntax: Syntax): string {
+  const [name, value] = [nameOf(setting), setting.text];
+  switch (syntax) {
+    case 'key': {
+      const ms = etcdFlags.get(setting.name)?.kind === 'duration' ? parseGoDurationMs(value) : null;
+      return `${name}: ${ms === null ? value : Math.round(ms * 1e6)}`;
+    }
+    case 'podFlag':
+      return `- ${name}=${value}`;
+    case 'extraArgs':
+    case 'extraEnvs':
+    case 'podVariable':
+      return `- {name: ${name.replace(/^--/, '')}, value: "${value}"}`;
+    case 'unitVariable':
+      return `Environment=${name}=${value}`;
+    case 'composeVariable':
+      return `${name}: "${value}"`;
+    case 'flag':
+    case 'variable':
+    case 'processVariable':
+      return `${name}=${value}`;
+  }
+}
+
+/** `--snapshot-count`, `ETCD_SNAPSHOT_COUNT`, `snapshot-count` or `GOGC`. */
+function nameOf({ name, from }: Written): string {
+  const flag = etcdFlags.get(name);
+  if (flag === undefined) return name;
+  return from === 'flag' ? `--${name}` : from === 'variable' ? variableOf(name) : (flag.key ?? name);
+}
+
+/** `kubeadm upgrade` writes the manifest anew, from the ClusterConfiguration in the cluster. */
+function kubeadmStep(edits: readonly Edit[], { form }: ServerConfig): ApplyStep {
+  const lines = (['extraArgs', 'extraEnvs'] as const).flatMap((key) => {
+    const own = edits.filter(({ from }) => (from === 'variable') === (key === 'extraEnvs'));
+    const items = own.map((edit) => lineOf(edit, key));
+    return items.length === 0 || form === 'kubeadm' ? [] : [`${key}:`, ...items];
+  });
+  return { id: 'kubeadm-config', text: text.kubeadm({ isManifest: form === 'static-pod' }), lines };
+}
+
+function restartOf(config: ServerConfig | undefined): string {
+  if (config?.form !== 'unit') return text.restart[config?.form ?? 'other'];
+  const unit = /([^/]+\.service)(\.d\/[^/]+)?$/.exec(config.startFile)?.[1] ?? 'etcd';
+  return text.restart.unit({ unit });
+}
+
+function rollBackStep(edits: readonly Edit[], { form }: ServerConfig): ApplyStep {
+  const oldValue = (old: Written): string => lineOf(old, old.from === 'file' ? 'key' : 'flag');
+  const restored = edits.flatMap(({ old }) => (old === undefined ? [] : oldValue(old)));
+  const removed = edits.filter(({ old }) => old === undefined).map(nameOf);
+  const actions = [
+    ...(restored.length > 0 ? [text.restore({ restored })] : []),
+    ...(removed.length > 0 ? [text.remove({ removed })] : []),
+  ].join(', ');
+  const isKubeadm = form === 'static-pod' || form === 'kubeadm';
+  return { id: 'roll-back', text: text.rollBack({ actions, isKubeadm }), lines: [] };
+}

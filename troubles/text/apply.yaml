@@ -1,0 +1,30 @@
+# How to apply a change of settings. src/troubles/template.ts describes the syntax.
+plain: 'Set these flags and environment variables on each member, in place of any current value:'
+undo: To roll back, restore the previous values, and restart in the same way.
+replace: 'In {file}, replace {settings} with:'
+place: '{name}[ (line {line})]'
+# By the syntax of the new lines.
+add:
+  key: 'Add to {file} (durations are in nanoseconds):'
+  flag: "In {file}, add to etcd's flags:"
+  variable: 'In {file}, add to the environment variables:'
+  unitVariable: 'In {file}, add to the Service section:'
+  processVariable: "Add to etcd's environment, such as with Environment= in its unit ({file} cannot set Go variables):"
+  podFlag: 'In {file}, add after the last flag of the etcd container:'
+  podVariable: 'In {file}, add under "env:" of the etcd container (create that key if it is missing):'
+  composeVariable: 'In {file}, add under "environment:" of each etcd service (in a list, write "- NAME=value"):'
+  extraArgs: 'In {file}, add under etcd.local.extraArgs (before v1beta4, write NAME: "value"):'
+  extraEnvs: 'In {file}, add under etcd.local.extraEnvs, which needs v1beta4:'
+kubeadm: 'So that "kubeadm upgrade" keeps the change, run "kubectl -n kube-system edit configmap kubeadm-config", and {isManifest|set this|make the same change} under etcd.local{isManifest| (in v1beta3, extraArgs is a map, and extraEnvs does not exist):|.}'
+rollOut: '{members|A single member is down while it restarts, so plan for downtime. After the change,|Change one member at a time, the leader last:} {restart}. Wait until "bench check" {members|passes|shows all members healthy before the next one}.'
+restart:
+  unit: 'run "systemctl daemon-reload && systemctl restart {unit}"'
+  variables: restart its service
+  static-pod: the kubelet restarts etcd when you save the manifest
+  pod: apply the manifest, and let Kubernetes replace the pod
+  compose: run "docker compose up -d SERVICE"
+  kubeadm: run "kubeadm init phase etcd local --config FILE" on its node
+  other: restart etcd
+rollBack: 'To roll back, {actions}, and restart in the same way.{isKubeadm| Revert the ConfigMap too. Keep no backup copy in /etc/kubernetes/manifests: the kubelet would run it.|}'
+restore: 'restore {restored}'
+remove: 'remove {removed}'
