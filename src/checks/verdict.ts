@@ -2,6 +2,8 @@
 import type { Control } from '../bench/result/controls.ts';
 import type { MemberUsage, Resource } from '../bench/result/member-usage.ts';
 import type { RatioInterval } from '../bench/measure/statistics.ts';
+import type { TuningGoal } from '../bench/workload/tuning-file.ts';
+import type { ServerSettings } from '../bench/workload/workload.ts';
 import type { Answer, Cause, Table } from './answer.ts';
 import type { Finding } from './check.ts';
 import type { HostComparison } from './compare/hosts.ts';
@@ -136,6 +138,28 @@ export interface Recommendation {
   readonly heatmap?: Heatmap;
   /** Only for a search. */
   readonly sizing?: Sizing;
+  /** Only for `bench run tune`. */
+  readonly tuning?: TuningOutcome;
+  /** How to apply the advice. */
+  readonly steps?: readonly ApplyStep[];
+}
+
+/** The result of `bench run tune`, for scripts. */
+export interface TuningOutcome {
+  /** `unfinished`: the run ended before it could tell. */
+  readonly outcome: 'change' | 'keep' | 'unfinished';
+  readonly goal: TuningGoal;
+  /** Only the settings that change; null unless the outcome is `change`. */
+  readonly change: ServerSettings | null;
+  /** The goal's metric in the confirmation, in ms, per second or in bytes. Null without a confirmation. */
+  readonly before: number | null;
+  readonly after: number | null;
+  /** The 98 % interval of `after / before`. */
+  readonly low: number | null;
+  readonly high: number | null;
+  readonly pairs: number;
+  /** The other metrics that the change makes worse. CPU time is in µs per request. */
+  readonly price: readonly { readonly metric: string; readonly before: number; readonly after: number }[];
 }
 
 /** One step of applying a recommendation. */
@@ -200,7 +224,7 @@ export interface Heatmap {
 
 export interface TradeOffAxis {
   readonly title: string;
-  readonly unit: 'ms' | 'count';
+  readonly unit: 'ms' | 'count' | 'ratio';
 }
 
 /** A chart of the variants: the gain and its cost. */
@@ -267,7 +291,7 @@ export interface Narrowing {
 export interface Dots {
   readonly title: string;
   readonly legend: string;
-  readonly unit: TradeOffAxis['unit'];
+  readonly unit: 'ms' | 'count';
   readonly rows: readonly {
     readonly name: string;
     /** Of its rounds, or of the whole loads that held in a search. */

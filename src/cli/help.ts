@@ -2,11 +2,14 @@
 import yargs from 'yargs';
 import { maxOf } from '../base/extremes.ts';
 import { parseSuite } from '../bench/workload/suite-file.ts';
+import { parseTuning } from '../bench/workload/tuning-file.ts';
 import {
   isSuite,
+  isTuning,
   parseWorkload,
   readWorkloadText,
   shippedSuites,
+  shippedTunings,
   shippedWorkloads,
   workloadGroups,
 } from '../bench/workload/workload-file.ts';
@@ -53,7 +56,10 @@ export async function commandHelp(topic: HelpTopic, width = terminalWidth()): Pr
     section('Usage', [`  bench ${usage}`]),
     section('Examples', exampleLines(examples, width)),
     name === 'run'
-      ? section('Built-in workloads', wrapText('  ', [...shippedSuites, ...shippedWorkloads].join(', '), width))
+      ? section(
+          'Built-in workloads',
+          wrapText('  ', [...shippedSuites, ...shippedTunings, ...shippedWorkloads].join(', '), width),
+        )
       : [],
     ...(subcommands === undefined
       ? [await flagLines([...topic.flags, ...commonFlags], width)]
@@ -69,9 +75,11 @@ export async function commandHelp(topic: HelpTopic, width = terminalWidth()): Pr
 export async function workloadsHelp(): Promise<string> {
   const widest = Math.max(...shippedWorkloads.map(({ length }) => length));
   const lineOf = async (name: string): Promise<string> => `  ${name.padEnd(widest)}  ${await descriptionOf(name)}\n`;
-  const groups = Object.entries({ 'Decide before production:': shippedSuites, ...workloadGroups }).map(
-    async ([question, names]) => `\n${question}\n${(await Promise.all(names.map(lineOf))).join('')}`,
-  );
+  const groups = Object.entries({
+    'Decide before production:': shippedSuites,
+    'Find better settings:': shippedTunings,
+    ...workloadGroups,
+  }).map(async ([question, names]) => `\n${question}\n${(await Promise.all(names.map(lineOf))).join('')}`);
   return (
     `bench run needs a workload: a YAML file, or one of these built-in workloads.\n${(await Promise.all(groups)).join('')}\n` +
     'Example: bench run s --target etcd\n'
@@ -80,6 +88,7 @@ export async function workloadsHelp(): Promise<string> {
 
 async function descriptionOf(name: string): Promise<string> {
   const source = await readWorkloadText(name);
+  if (isTuning(source)) return parseTuning(source, noOverrides).description;
   return (isSuite(source) ? parseSuite(source, noOverrides) : parseWorkload(source.text, source.path)).description;
 }
 

@@ -5,7 +5,7 @@ import type { ExperimentOutcome } from '../bench/experiment/experiment.ts';
 import type { ThreadPool } from '../bench/load/load-threads.ts';
 import type { Setup } from '../bench/remote/shell.ts';
 import { dropIfEmpty, makeRunDirectory } from '../bench/result/run-directory.ts';
-import { isSuite, readWorkloadText } from '../bench/workload/workload-file.ts';
+import { isSuite, isTuning, readWorkloadText } from '../bench/workload/workload-file.ts';
 import { execute, type Save } from '../library/run/execute.ts';
 import { channelOf, type Run } from '../library/run/load.ts';
 import { measure } from '../library/run/measure.ts';
@@ -29,6 +29,7 @@ export async function runCommand(given: Typed, interrupts: Interrupts, pool: Thr
   if (typed.positional.length > 1 || isSuite(request.source))
     return (await import('./run-suite.ts')).suiteCommand(typed, request, interrupts, pool);
   if (typed.flags.has('resume')) throw usage('--resume applies only to a suite', 'remove it, to repeat this run');
+  if (isTuning(request.source)) refuseFlagsOfTuning(typed);
   if (!namesLiveHosts(typed.flags)) return runRequest(typed, request, interrupts, pool);
   await planRun(request); // a mistake needs no login
   const { withLiveHosts } = await import('../library/run/live-hosts.ts');
@@ -42,7 +43,8 @@ export async function runCommand(given: Typed, interrupts: Interrupts, pool: Thr
 }
 
 async function runRequest(typed: Typed, request: FlagRequest, interrupts: Interrupts, pool: ThreadPool) {
-  const [plan, { options }] = [await planRun(request), request];
+  const planner = isTuning(request.source) ? (await import('../library/run/tune-plan.ts')).planTuning : planRun;
+  const [plan, { options }] = [await planner(request), request];
   if (plan.placement?.kind === 'kubernetes' && typed.flags.has('manifest'))
     return printManifest(plan.placement, [plan]);
   const user = await readUser(typed.flags, process.env);
@@ -79,13 +81,37 @@ async function runRequest(typed: Typed, request: FlagRequest, interrupts: Interr
   });
 }
 
+function refuseFlagsOfTuning({ flags }: Typed): void {
+  if (flags.has('endpoints') || flags.has('discovery-srv'))
+    throw usage(
+      'tune restarts etcd with other settings, so it cannot use a running cluster',
+      'pass the configuration of that cluster with --config',
+    );
+  const other = [
+    'rounds',
+    'duration',
+    'search',
+    'stalls-from',
+    'fail-if-worse',
+    'to',
+    'part',
+    'parts',
+    'metrics-listen',
+  ].find((name) => flags.has(name));
+  if (other !== undefined)
+    throw usage(
+      `--${other} cannot be used with tune`,
+      'remove it; --set within=10m and --set round=15s change the times',
+    );
+}
+
 /** Throws a Failure for the first mistake. */
 export async function readRequest({ positional, flags, words }: Typed): Promise<FlagRequest> {
   const given = await readRunOptions(positional, flags);
   if (given.workloadFile === '-') tellWaiting('the workload');
   const source = await readWorkloadText(given.workloadFile);
   // A suite on other hosts decides whether they are ready for etcd.
-  const server = positional.length > 1 || isSuite(source) ? 'etcd' : 'embedded';
+  const server = positional.length > 1 || isSuite(source) || isTuning(source) ? 'etcd' : 'embedded';
   const startsMembers = (flags.has('ssh') || flags.has('kube')) && !namesLiveHosts(flags);
   const placement = startsMembers ? readPlacement(flags, server) : null;
   const options = { ...given, ...(placement && { targets: placement.targets }) };

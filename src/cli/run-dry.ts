@@ -91,7 +91,7 @@ function tableOf(steps: readonly DryStep[]): string {
 }
 
 function roundsOf({ run, parameter }: DryStep): number | null {
-  return run === null || parameter !== undefined ? null : run.rounds;
+  return run === null || (parameter ?? run.tuningFile) !== undefined ? null : run.rounds;
 }
 
 function roughly(ms: number): string | null {

@@ -111,8 +111,8 @@ export function renderHtml(input: ReportInput): string {
         ${answer.requirements !== undefined && requirementsSection(answer.requirements)}
         ${hasAdvice && nextSteps(input)} ${open} ${!hasAdvice && nextSteps(input)} ${hasLoad && contextLine(input)}
         <div class="on-request">${collapsed}</div>
-        ${result.pairs === undefined && findingsSection(input)} ${environmentSection(input)} ${workloadSection(input)}
-        ${commandSection(input)}
+        ${(result.pairs ?? result.tuning) === undefined && findingsSection(input)} ${environmentSection(input)}
+        ${workloadSection(input)} ${commandSection(input)}
       </main>
       ${colophon(input)} ${script}
     </body>
@@ -139,7 +139,7 @@ function loadSections(input: ReportInput): Record<'open' | 'collapsed', readonly
   const { result, summaries, verdict } = input;
   if (result.pairs !== undefined) return { open: [], collapsed: [failuresSection(input), percentileSection(input)] };
   // Dozens of overlaid lines would show nothing.
-  if (verdict.recommendation?.heatmap)
+  if (verdict.recommendation?.heatmap || result.tuning)
     return { open: [], collapsed: [figuresSection(input, part), thresholdsSection(input), failuresSection(input)] };
   const timeline = timelineSections(input);
   // A table of variants, or of the stages of an upgrade, already has the numbers that matter.
@@ -177,7 +177,8 @@ function masthead(input: ReportInput): Markup {
   </div>`;
 }
 
-function targetNames({ result: { targets }, summaries }: ReportInput): string {
+function targetNames({ result: { targets, tuning }, summaries }: ReportInput): string {
+  if (tuning) return `etcd ${summaries[0]?.server.version ?? ''}`;
   const ofMatrix = unique(targets.flatMap(({ variant }) => variant?.cell?.target ?? []));
   if (ofMatrix.length > 0) return ofMatrix.map((name) => targetName(name)).join(', ');
   const variants = targets.filter(({ variant, confirms }) => variant !== undefined && confirms === undefined);

@@ -3,7 +3,7 @@ import { formatClock } from '../base/duration.ts';
 import { formatList, formatNumber } from '../base/figures.ts';
 import { groupBy } from '../base/group-by.ts';
 import type { Answer, Block, Table } from '../checks/answer.ts';
-import type { Recommendation, TargetVerdict } from '../checks/verdict.ts';
+import type { ApplyStep, Recommendation, TargetVerdict } from '../checks/verdict.ts';
 import { text as timeoutsText } from '../troubles/text/timeouts.gen.ts';
 import { text } from '../troubles/text/variants.gen.ts';
 import { resultTable } from './answer-words.ts';
@@ -34,7 +34,7 @@ export function wholeAnswerOf(input: ReportInput): Answer {
   const isNamed = targets.length > 1;
   const blocks: readonly Block[] =
     recommendation !== null
-      ? [variantTable(recommendation), sharedWarnings(targets)]
+      ? [...(recommendation.steps ?? []).map(stepBlock), variantTable(recommendation), sharedWarnings(targets)]
       : [
           ...stageTables(input),
           ...(hadLoad(input) ? [figureTable(summaries), maintenanceTable(input)] : []),
@@ -55,6 +55,10 @@ export function wholeAnswerOf(input: ReportInput): Answer {
       ...requirementsBlocks(answer),
     ],
   };
+}
+
+function stepBlock({ text: words, lines }: ApplyStep, index: number): Block {
+  return { kind: 'remarks', title: `step ${index + 1}`, lines: [words], commands: lines };
 }
 
 /** One note for each distinct setup. A note names its targets only if the setups differ. */

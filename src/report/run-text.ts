@@ -25,7 +25,9 @@ export function renderRun(input: ReportInput, { all, width }: AnswerTextOptions)
     subject !== null &&
     recommendation === null &&
     input.result.workload.events.length === 0;
-  return renderSummary(summaryOf(input), { width, height: isPlain ? heights.plain : heights.experiment });
+  // The evidence of a change includes its price, which must never be dropped.
+  const height = recommendation?.steps ? Infinity : isPlain ? heights.plain : heights.experiment;
+  return renderSummary(summaryOf(input), { width, height });
 }
 
 function summaryOf(input: ReportInput): Summary {
@@ -52,6 +54,7 @@ function summaryOf(input: ReportInput): Summary {
     ],
     advice: [run.remedy ?? help ?? cause?.remedy ?? []].flat(),
     commands: run.next === null ? [] : [run.next],
+    steps: run.recommendation?.steps,
     problems: [
       ...(run.placement?.warnings ?? []).map((evidence) => ({ status: 'warn' as const, evidence })),
       ...problemsOf(shown, run.facts).filter(({ id }) => !explained.includes(id)),

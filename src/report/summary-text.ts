@@ -1,5 +1,6 @@
 /** Lays out a result on one screen: the verdict, its evidence, one next step, and the numbers. */
 import type { Finding } from '../checks/check.ts';
+import type { ApplyStep } from '../checks/verdict.ts';
 import { sentence } from './answer-words.ts';
 import { printable, singleLine, wrapText } from './text.ts';
 
@@ -13,6 +14,7 @@ export interface Summary {
   readonly notes: readonly string[];
   readonly advice: readonly string[];
   readonly commands: readonly string[];
+  readonly steps?: readonly ApplyStep[] | undefined;
   /** Problems that the cause does not explain, and important checks that were skipped. */
   readonly problems: readonly OtherProblem[];
   /** Finished lines, such as those of tables. */
@@ -43,7 +45,7 @@ function linesOf(summary: Summary, width: number): readonly string[] {
     ...labelled('Sizing', sizing.flatMap(wrap)),
     ...labelled('Note', notes.flatMap(wrap)),
     // A command is not wrapped, so that it can be copied.
-    ...labelled('Next', [...advice.flatMap(wrap), ...commands.map(singleLine)]),
+    ...labelled('Next', [...advice.flatMap(wrap), ...commands.map(singleLine), ...stepLines(summary, width)]),
   ];
   const others = problems.flatMap((problem) =>
     labelled(problem.status, [...wrap(problem.evidence), ...(problem.commands ?? []).map(singleLine)]),
@@ -53,6 +55,13 @@ function linesOf(summary: Summary, width: number): readonly string[] {
     ...[explanation, others].flatMap((section) => (section.length === 0 ? [] : ['', ...section])),
     ...details,
   ];
+}
+
+function stepLines({ steps = [], names }: Summary, width: number): readonly string[] {
+  return steps.flatMap(({ text, lines }, i) => [
+    ...wrapText(`${i + 1}. `, sentence(text, names), width - indent.length),
+    ...lines.map((line) => `     ${singleLine(line)}`),
+  ]);
 }
 
 function labelled(label: string, lines: readonly string[]): readonly string[] {

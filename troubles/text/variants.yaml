@@ -66,3 +66,20 @@ slowMember:
   replaceForLeader: 'Give this member the same kind of disk as the others: any member can become the leader'
   lag: 'as a follower, the member lagged by {lag} Raft log entries, compared with {usual} when all members used the same disk; it needed {snapshots} {snapshots|snapshot|snapshots} to catch up'
   entries: '{median} (at most {max})'
+metric:
+  name:
+    latency: p99 latency
+    throughput: throughput
+    memory: peak memory
+    cpu: CPU time per request
+    stall: longest stall
+    compaction: compaction time
+  column:
+    latency: p99
+    throughput: rate
+    memory: memory
+    cpu: CPU/op
+    stall: stall
+    compaction: compaction
+  change: '{metric} {after} instead of {before}'
+  price: '{best} has a price: {price}'

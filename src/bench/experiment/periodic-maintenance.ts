@@ -44,6 +44,7 @@ export async function maintain(
     await sleep(Math.max(0, job.dueMs - nowMs()), signal);
     if (signal.aborted) break;
     job.dueMs = nowMs() + job.everyMs;
+    if (plan.once) jobs.splice(jobs.indexOf(job), 1);
     await job.run(client, signal).catch((thrown: unknown) => {
       if (!signal.aborted) log.warn(`a ${job.name} failed: ${messageOf(thrown)}`);
     });

@@ -13,6 +13,9 @@ export const missChance = 0.02;
 /** The precision of the mixture. Any value is valid; with this one differences of about the size of the noise are found soonest. */
 const precision = 1.5;
 
+/** With fewer pairs there is no interval, or one of more than nine standard deviations. */
+export const pairsMin = 7;
+
 export interface RatioSoFar extends RatioInterval {
   readonly pairs: number;
   /** The standard deviation of the logarithm of the ratio. */

@@ -3,6 +3,7 @@
  * show their cost: etcd acknowledges a compaction before it starts the work.
  */
 import { sum } from '../../base/sum.ts';
+import { largestKnown } from '../measure/statistics.ts';
 import type { RoundResult, ServerSample } from './result.ts';
 import { type CounterStep, increments } from './server-summary.ts';
 
@@ -51,6 +52,14 @@ export function notableMaintenance(round: RoundResult, tookMsMin = notableMs): r
     if (each.kind !== 'compaction' || overlapping.every(({ kind }) => kind !== each.kind)) kept.push(each);
   }
   return kept;
+}
+
+/** The latency of the slowest request meanwhile. Only as exact as the timeline's buckets. */
+export function slowestDuring({ fromMs, toMs }: Maintenance, { phases }: RoundResult): number | null {
+  const during = phases.flatMap(({ offsetMs, timeline: { bucketMs, buckets } }) =>
+    buckets.filter((_, i) => offsetMs + (i + 1) * bucketMs > fromMs && offsetMs + i * bucketMs <= toMs),
+  );
+  return largestKnown(during.map(({ maxMs }) => maxMs));
 }
 
 function overlap(a: Pick<Timing, 'fromMs' | 'toMs'>, b: Timing): boolean {

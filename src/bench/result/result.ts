@@ -18,6 +18,7 @@ import { guardResult } from './guard.ts';
 import { placementSurvey } from './placement.ts';
 import { processUsage } from './process-usage.ts';
 import { serverConfig } from './server-config.ts';
+import { tuning } from './tuning.ts';
 import { upgradeResult } from './upgrade-result.ts';
 
 export type { EncodedHistogram, LatencySummary, TimeBucket, Timeline };
@@ -807,6 +808,8 @@ export const runResult = z.object({
   worseMax: z.number().optional(),
   /** Only for `bench run --fail-if-worse`. Each target has one round, which includes all its turns. */
   pairs: z.array(pair).optional(),
+  /** Only for `bench run tune`. */
+  tuning: tuning.optional(),
   /** From `--config`. */
   config: serverConfig.optional(),
   /** From `--stalls-from`. */

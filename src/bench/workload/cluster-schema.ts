@@ -24,6 +24,7 @@ export const clusterFields = {
       'defragmentMs',
       interval.describe('Time between two defragmentations of all members, one member at a time.'),
     ),
+    once: onlyIfOn('Run each of these only once, after its interval.'),
   })
     .optional()
     .describe('Periodic maintenance during the load. Requires a cluster started with --target.'),

@@ -108,6 +108,10 @@ export function parseExperiment(
 function parse(text: string, path: string, overrides: OverrideTexts) {
   const source = new Source(readPasted(text).text, path);
   const data = source.data();
+  if (hasCandidates(data))
+    throw new Failure('WORKLOAD', `${path} tunes a load, but a single workload is needed here`, {
+      remedy: 'run it by itself',
+    });
   if (hasSuiteFields(data))
     throw new Failure('WORKLOAD', `${path} is a suite, but a single workload is needed here`, {
       remedy: 'run the suite by itself',
@@ -130,7 +134,16 @@ export function isSuite({ text, path }: WorkloadText): boolean {
   return /steps|^load:/m.test(text) && hasSuiteFields(new Source(readPasted(text).text, path).data());
 }
 
+export function isTuning({ text, path }: WorkloadText): boolean {
+  return text.includes('candidates') && hasCandidates(new Source(readPasted(text).text, path).data());
+}
+
+function hasCandidates(data: unknown): boolean {
+  return typeof data === 'object' && data !== null && 'candidates' in data && !('phases' in data);
+}
+
 function hasSuiteFields(data: unknown): boolean {
+  if (hasCandidates(data)) return false;
   return typeof data === 'object' && data !== null && ('steps' in data || 'load' in data) && !('phases' in data);
 }
 
@@ -234,7 +247,8 @@ export const workloadGroups: Readonly<Record<string, readonly string[]>> = {
 
 export const shippedWorkloads: readonly string[] = Object.values(workloadGroups).flat();
 export const shippedSuites: readonly string[] = ['preproduction'];
-const shipped = [...shippedWorkloads, ...shippedSuites];
+export const shippedTunings: readonly string[] = ['tune'];
+const shipped = [...shippedWorkloads, ...shippedSuites, ...shippedTunings];
 
 /** As opposed to a stray word on the command line. */
 export function namesWorkload(word: string): boolean {

@@ -58,12 +58,17 @@ export function ratioOf(paired: Paired): RatioSoFar | null {
   return ratioSoFar(valuesOf(paired).map(([before, after]) => after / before));
 }
 
-export function outcomeOf(ratio: RatioSoFar | null, paired: Paired): Outcome {
+export function outcomeOf(ratio: RatioSoFar | null, { workload, worseMax }: Paired): Outcome {
+  return outcomeWithin(ratio, figureOf(workload).moreIsBetter, worseMax);
+}
+
+/** The same for any metric. `worseMax` is a share. */
+export function outcomeWithin(ratio: RatioSoFar | null, moreIsBetter: boolean, worseMax: number): Outcome {
   if (ratio === null || ratio.low === null || ratio.high === null) return 'unclear';
-  const sign = figureOf(paired.workload).moreIsBetter ? -1 : 1;
+  const sign = moreIsBetter ? -1 : 1;
   const loss = (times: number): number => sign * Math.log(times);
   const ends = [loss(ratio.low), loss(ratio.high)];
-  const [least, most, limit] = [Math.min(...ends), Math.max(...ends), loss(edgeOf(paired))];
+  const [least, most, limit] = [Math.min(...ends), Math.max(...ends), loss(1 + sign * worseMax)];
   if (least > limit) return 'worse';
   if (most > limit) return 'unclear';
   if (loss(ratio.value) >= -limit) return 'same';

@@ -14,6 +14,7 @@ import {
   compareP99,
   describeDisks,
   describeOrder,
+  describePrice,
   describeRatio,
   fastestFirst,
   figuresOfVariants,
@@ -24,6 +25,7 @@ import {
   tableOf,
   thresholdTable,
   type VariantFigures,
+  withCosts,
 } from './variant-figures.ts';
 import { largestKnown, medianKnown, totalKnown } from '../../bench/measure/statistics.ts';
 import { summarizeMembers } from '../../bench/result/server-summary.ts';
@@ -105,7 +107,7 @@ export function needsFallback({ targets }: Measured, recommendation: Recommendat
 
 /** Recommends the variant that is faster than every other one that meets the thresholds. */
 function recommendFastest(figures: readonly VariantFigures[]): Draft {
-  const tableWith = (chosen: VariantFigures | null) => tableOf(figures, figures[0]!, chosen);
+  const tableWith = (chosen: VariantFigures | null) => withCosts(tableOf(figures, figures[0]!, chosen), figures);
   const [best, ...others] = figures.filter(meetsThresholds).sort(fastestFirst);
   if (best === undefined || others.length === 0) {
     const advice = best === undefined ? describeLeastBad(figures) : text.fastest.only({ best: best.variant });
@@ -117,7 +119,11 @@ function recommendFastest(figures: readonly VariantFigures[]): Draft {
   const say = text.fastest[effect === 'lower' ? 'contradictory' : effect];
   return {
     advice: say({ best: best.variant, other: other.variant, result: describeRatio(best, other, other.variant.name) }),
-    details: [...(effect === 'unclear' ? describeOrder(best, other) : []), compareP99(best, other)],
+    details: [
+      ...(effect === 'unclear' ? describeOrder(best, other) : []),
+      compareP99(best, other),
+      ...describePrice(best, other),
+    ],
     unsettled: rivals.filter(isUnclear),
     ...tableWith(effect === 'higher' ? best : null),
   };

@@ -9,11 +9,13 @@ import { brokenLimits } from '../run/thresholds.ts';
 import type { Recommendation, TradeOff } from '../verdict.ts';
 import { describeSeparation, doubtSeparation } from './differences.ts';
 import { type Effect, effectOf, roundsNeeded } from './effect.ts';
+import { describeChange, metricCell, metrics, priceOf } from './round-metrics.ts';
 import { formatCell } from './subject.ts';
 
 export interface VariantFigures {
   readonly variant: Variant;
   readonly summary: TargetSummary;
+  readonly rounds: Measured['rounds'];
   /** The rate of each round, by its number. */
   readonly rates: ReadonlyMap<number, number>;
   readonly p99s: ReadonlyMap<number, number>;
@@ -31,7 +33,7 @@ export function figuresOfVariants(result: Measured, summaries: readonly TargetSu
       new Map(rounds.flatMap((round) => ((of(round) ?? 0) > 0 ? [[round.round, of(round)!] as const] : [])));
     const rates = known((round) => rateOf([round]));
     const p99s = known((round) => latencyOf([round]).p99);
-    return [{ variant, summary: summaries[i]!, rates, p99s }];
+    return [{ variant, summary: summaries[i]!, rounds, rates, p99s }];
   });
 }
 
@@ -144,6 +146,25 @@ export function tableOf(
     })),
     tradeOff: rateAgainstLatency(figures, chosen),
   };
+}
+
+const costs = ['memory', 'cpu', 'stall'] as const;
+
+/** Adds what each variant costs the members. */
+export function withCosts(table: ReturnType<typeof tableOf>, figures: readonly VariantFigures[]): typeof table {
+  const known = costs.filter((id) => figures.some(({ rounds }) => rounds.some((round) => metrics[id].of(round))));
+  const cellsAt = (i: number): readonly string[] => known.map((id) => metricCell(id, figures[i]!.rounds));
+  return {
+    ...table,
+    columns: [...table.columns, ...known.map((id) => text.metric.column[id])],
+    rows: table.rows.map((row, i) => ({ ...row, cells: [...row.cells, ...cellsAt(i)] })),
+  };
+}
+
+/** The costs in which `best` is notably worse than `other`. Empty if there are none. */
+export function describePrice(best: VariantFigures, other: VariantFigures): readonly string[] {
+  const price = priceOf(other.rounds, best.rounds, costs).map(describeChange);
+  return price.length === 0 ? [] : [text.metric.price({ best: best.variant, price: price.join('; ') })];
 }
 
 /** For variants that only have to sustain a fixed rate, whose throughputs are not worth comparing. */

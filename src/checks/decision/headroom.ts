@@ -1,8 +1,6 @@
 /** The evidence for a run that passed: how much of the host it used, and what its maintenance cost. */
 import { groupBy } from '../../base/group-by.ts';
-import { largestKnown } from '../../bench/measure/statistics.ts';
-import { type Maintenance, notableMaintenance } from '../../bench/result/maintenance.ts';
-import type { RoundResult } from '../../bench/result/result.ts';
+import { notableMaintenance, slowestDuring } from '../../bench/result/maintenance.ts';
 import { text } from '../../troubles/text/verdict.gen.ts';
 import { describeCpuUsage } from '../run/generator-checks.ts';
 import type { RunEvidence } from '../run/run-check.ts';
@@ -26,12 +24,4 @@ export function describeMaintenance({ rounds }: Pick<RunEvidence, 'rounds'>): re
     const faults = majorFaults < notableFaults ? null : majorFaults;
     return text.maintenance({ kind, tookMs, slowestMs, count: all.length, faults });
   });
-}
-
-/** Only as exact as the timeline's buckets. */
-function slowestDuring({ fromMs, toMs }: Maintenance, { phases }: RoundResult): number | null {
-  const during = phases.flatMap(({ offsetMs, timeline: { bucketMs, buckets } }) =>
-    buckets.filter((_, i) => offsetMs + (i + 1) * bucketMs > fromMs && offsetMs + i * bucketMs <= toMs),
-  );
-  return largestKnown(during.map(({ maxMs }) => maxMs));
 }

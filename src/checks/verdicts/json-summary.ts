@@ -18,7 +18,7 @@ export interface JsonSummary extends Pick<
   /** `variant` is the recommended one, or the better one of saved runs. */
   readonly recommendation?: Pick<
     Recommendation,
-    'advice' | 'outcome' | 'details' | 'regression' | 'remedy' | 'sizing'
+    'advice' | 'outcome' | 'details' | 'regression' | 'remedy' | 'sizing' | 'tuning' | 'steps'
   > & {
     readonly variant: string | null;
   };
@@ -77,12 +77,15 @@ export function jsonSummary(
   };
 }
 
-function jsonRecommendation({ advice, rows, outcome, details, regression, remedy, sizing }: Recommendation) {
+function jsonRecommendation(recommendation: Recommendation) {
+  const { advice, rows, outcome, details, regression, remedy, sizing, tuning, steps } = recommendation;
   return {
     ...{ advice, variant: rows.find(({ chosen }) => chosen)?.name ?? null, ...(outcome && { outcome }), details },
     ...(regression && { regression }),
     ...(remedy !== undefined && { remedy }),
     ...(sizing && { sizing }),
+    ...(tuning && { tuning }),
+    ...(steps && { steps }),
   };
 }
 

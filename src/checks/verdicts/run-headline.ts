@@ -49,6 +49,7 @@ function advised(result: RunResult, judged: Judged, recommendation: Recommendati
   if (regression !== undefined && regression.pairs === undefined)
     return { meaning: regression.words, facts: [advice, ...details], notes };
   if (outcome !== undefined) return { word: outcomeWords[outcome], meaning: advice, facts: details, notes };
+  if (recommendation.tuning !== undefined) return { meaning: advice, facts: details, notes };
   const winner = targets.find(({ target }) =>
     recommendation.rows.some(({ name, chosen }) => chosen && name === target),
   );

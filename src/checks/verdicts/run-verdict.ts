@@ -51,6 +51,7 @@ import { spoiltByOthers } from '../run/other-programs.ts';
 import { loadOfParts } from '../run/parts-check.ts';
 import type { RunEvidence } from '../run/run-check.ts';
 import { judgeThresholds } from '../run/thresholds.ts';
+import { tuningAnswer } from '../tuning/tuning-answer.ts';
 import {
   type Dots,
   hasHeld,
@@ -101,8 +102,8 @@ export function judgeRun(result: RunResult, summaries: readonly TargetSummary[] 
   const comparison = again ? describeRepeat(evidence[0]!, targets, evidence[1]!) : (paired?.facts ?? []);
   const subject = targets.length === 1 || again ? targets.indexOf(serving[0]!) : null;
   const meaning = subject === null || word === 'INTERRUPTED' ? meaningOfAll(word, targets) : targets[subject]!.meaning;
-  // Saved runs and a gate ask only for the difference. Otherwise a run that did not pass needs advice about that first.
-  const isDifference = result.tookTurns === false || result.pairs !== undefined;
+  // Saved runs, a gate and tuning ask only for the difference. Otherwise a run that did not pass needs advice about that first.
+  const isDifference = result.tookTurns === false || (result.pairs ?? result.tuning) !== undefined;
   const hasAlternative = paired?.outcome === 'worse' || needsFallback(result, recommendation);
   const explainsFailure = recommendation?.noneHolds === true || (word === 'FAIL' && hasAlternative);
   const isCompared = isDifference || hasHeld(word) || explainsFailure;
@@ -167,7 +168,7 @@ function loadAtLimit({ limitLoad, controls, environment }: RunResult): RunEviden
 
 function pictureOf(result: RunResult, sides: readonly Side[]): Dots | null {
   const [first, second] = sides;
-  if (first === undefined || second === undefined) return null;
+  if (first === undefined || second === undefined || result.tuning !== undefined) return null;
   return dotsOf(result.tookTurns === false ? subjectOf(result, first) : subjectOfLoad(first.summary), sides);
 }
 
@@ -175,6 +176,7 @@ function pictureOf(result: RunResult, sides: readonly Side[]): Dots | null {
 function recommendationOf(result: RunResult, sides: readonly Side[]): Recommendation | null {
   if (result.tookTurns === false) return compareSavedRuns(result, sides);
   if (result.pairs !== undefined) return gateAnswer(result, sides);
+  if (result.tuning !== undefined) return tuningAnswer({ ...result, tuning: result.tuning });
   if (result.search !== undefined) {
     const limit = loadAtLimit(result);
     const diagnosis = limit && { ...diagnose(limit, breachesOf(limit)), offeredPerSec: limit.summary.offeredPerSec };
@@ -207,8 +209,8 @@ function gatherEvidence(result: RunResult, target: TargetInfo, summary: TargetSu
   const seen = { target, summary, rounds, workload, environment: result.environment, controls };
   if (hadNoLoad(rounds)) return { ...seen, result, thresholds: [], checked: judgeAll(upgradeChecks, seen) };
   const thresholds = judgeThresholds(workload.thresholds, summary);
-  // The checks take a load for one that never rests, and look for what made it slow. A gate asks only for the difference.
-  const checks = result.pairs === undefined ? checksFor(seen) : [];
+  // The checks take a load for one that never rests, and look for what made it slow. A gate and tuning ask only for the difference.
+  const checks = (result.pairs ?? result.tuning) === undefined ? checksFor(seen) : [];
   return { ...seen, result, thresholds, checked: judgeAll(checks, seen) };
 }
 
@@ -249,6 +251,8 @@ function deservesRemedy(finding: Finding, { verdict, causes }: Pick<TargetVerdic
 /** An interrupted run has no other verdict. */
 function wordOf(result: RunResult, serving: readonly TargetVerdict[], advice: Recommendation | null): VerdictWord {
   if (result.interrupted !== null) return 'INTERRUPTED';
+  // Candidates may fail, and short rounds never show that a load passes.
+  if (advice?.tuning) return advice.tuning.outcome === 'unfinished' ? 'INCONCLUSIVE' : 'MEASURED';
   const worst = [...exitCodes.keys()].find((word) => serving.some(({ verdict }) => verdict === word)) ?? 'INCONCLUSIVE';
   if (advice?.noneHolds !== true || !hasHeld(worst)) return worst;
   return advice.othersTook === undefined && advice.verdict !== 'INCONCLUSIVE' ? 'FAIL' : 'INCONCLUSIVE';

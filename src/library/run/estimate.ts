@@ -6,7 +6,16 @@ import type { RunPlan } from './plan.ts';
 const clusterMs = 7_000;
 
 /** NaN for a search or a gate, and for a load that ends after a number of requests. */
-export function estimateRunMs({ experiment, parameter, options, targets, workload, rounds }: RunPlan): number {
+export function estimateRunMs({
+  experiment,
+  parameter,
+  options,
+  targets,
+  workload,
+  rounds,
+  tuningFile,
+}: RunPlan): number {
+  if (tuningFile) return tuningFile.withinMs;
   if (experiment.goal !== null || parameter !== undefined || options.gate !== null) return NaN;
   const roundMs = sum(targets, ({ kind, variant }) => {
     const loadMs = sum((variant?.workload ?? workload).phases, (phase) => phase.durationMs ?? NaN);

@@ -61,6 +61,7 @@ export async function resultOf(run: Run, outcome: ExperimentOutcome, interrupted
     ...(pairs !== undefined && { pairs, worseMax: run.options.gate?.worseMax, ratios: [] }), // its pairs have the one ratio
     ...(run.search === undefined ? {} : { search: run.search }),
     ...(run.limitLoad && { limitLoad: run.limitLoad }),
+    ...(run.tuning && { tuning: run.tuning, ratios: [] }), // its targets ran in different rounds
     ...(run.config && { config: run.config }),
     ...(run.stalls && { stalls: run.stalls }),
     interrupted,

@@ -21,6 +21,7 @@ import type { IdleTests, LinkTest } from '../../bench/result/suite.ts';
 import { localPlacement } from '../../bench/targets/local-placement.ts';
 import type { Placement } from '../../bench/targets/placement.ts';
 import type { Target } from '../../bench/targets/target.ts';
+import type { TuningFile } from '../../bench/workload/tuning-file.ts';
 import type { Experiment, Workload } from '../../bench/workload/workload.ts';
 import type { ChannelSettings } from '../../client/channel.ts';
 import type { User } from '../../client/token-source.ts';
@@ -61,6 +62,9 @@ export interface Run extends RunContext, Pick<RunRequest, 'options' | 'command'>
   readonly parameter?: SearchedParameter | undefined;
   /** From `--config`. The workload and its variants already have these settings. */
   readonly config?: ServerConfig | undefined;
+  /** Only for `bench run tune`: its file, with the name of its load, and what it has tried. */
+  readonly tuningFile?: TuningFile | undefined;
+  readonly tuning?: RunResult['tuning'];
   /** From `--stalls-from`. */
   readonly stalls?: ClusterStalls | undefined;
   readonly targets: readonly Target[];

@@ -1,4 +1,4 @@
-/** Sends the loads that answer the question of a run: one load, a comparison, a search, or a gate. */
+/** Sends the loads that answer the question of a run: one load, a comparison, a search, a gate, or tuning. */
 import type { ExperimentOutcome } from '../../bench/experiment/experiment.ts';
 import type { LoadProgress } from '../../bench/load/load-spec.ts';
 import { chooseTargets } from '../../bench/targets/targets.ts';
@@ -8,11 +8,12 @@ import type { Send } from './search.ts';
 
 /** A search also has the load that it has found. */
 export type Measured = { readonly outcome: ExperimentOutcome } & Partial<
-  Pick<Run, 'workload' | 'search' | 'limitLoad' | 'loadAt'>
+  Pick<Run, 'workload' | 'search' | 'limitLoad' | 'loadAt' | 'tuning'>
 >;
 
 export async function measure(run: Run, watchers: Watchers): Promise<Measured> {
   if (run.experiment?.goal || run.parameter !== undefined) return search(run, watchers);
+  if (run.tuningFile) return (await import('./tune.ts')).tune(run, run.tuningFile, watchers);
   const outcome = await sendPlanned(run, watchers);
   watchers.onOutcome?.(outcome);
   return { outcome };

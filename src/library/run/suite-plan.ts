@@ -91,8 +91,8 @@ function describeLoads(steps: readonly PlannedStep[]): string | null {
   return formatList(testedLoads(planned).map(({ name }) => name)) || null;
 }
 
-/** A file next to the suite comes first, unless a flag names it. */
-function locate(workload: string, { source, options }: RunRequest): string {
+/** A file next to the one that names it comes first, unless a flag names it. */
+export function locate(workload: string, { source, options }: RunRequest): string {
   const path = join(dirname(source.path), workload);
   return /\.ya?ml$/.test(workload) && !options.overrides.set.includes(`load=${workload}`) && existsSync(path)
     ? path

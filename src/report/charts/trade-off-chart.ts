@@ -16,6 +16,7 @@ const gapPx = 3;
 const labelOf: Readonly<Record<TradeOffAxis['unit'], (value: number) => string>> = {
   ms: latencyLabel,
   count: countLabel,
+  ratio: (value) => `${countLabel(value)}×`,
 };
 
 /** `low` and `high` of a point are drawn as a bar along x. */
@@ -24,15 +25,29 @@ export function tradeOffChart(tradeOff: TradeOff): Markup {
   const said = points.map((point) => `${point.name}: ${labelOf[x.unit](point.x)}, ${labelOf[y.unit](point.y)}`);
   const right = Math.max(...points.map((point) => point.high ?? point.x), 0) || 1;
   const top = Math.max(...points.map((point) => point.y), limit?.value ?? 0) || 1;
+  const left = startOf(
+    x,
+    points.map((point) => point.low ?? point.x),
+  );
+  const bottom = startOf(
+    y,
+    points.map((point) => point.y),
+  );
   return chart({
     id: 'trade-off',
     label: `${x.title} against ${y.title}. ${said.join('; ')}`,
     layouts: layoutsFor([]),
     height: () => heightPx,
     option: (layout) => {
-      const xAxis = acrossAxis(layout, x, right);
-      const yAxis = linearAxis({ max: top * 1.1, format: labelOf[y.unit] });
-      const names = placedNames(points, { layout, right: Number(xAxis['max']), top: Number(yAxis['max']) });
+      const xAxis = acrossAxis(layout, x, left, right);
+      const yAxis = linearAxis({ min: bottom, max: top + (top - bottom) / 10, format: labelOf[y.unit] });
+      const names = placedNames(points, {
+        layout,
+        left,
+        bottom,
+        right: Number(xAxis['max']),
+        top: Number(yAxis['max']),
+      });
       return {
         grid: grid(layout, margin),
         xAxis,
@@ -46,9 +61,16 @@ export function tradeOffChart(tradeOff: TradeOff): Markup {
   });
 }
 
+/** Ratios lie around 1, so their axis starts a little below the smallest. */
+function startOf({ unit }: TradeOffAxis, values: readonly number[]): number {
+  return unit === 'ratio' ? Math.max(0, Math.floor(Math.min(...values) * 10 - 0.2) / 10) : 0;
+}
+
 interface Scale {
   readonly layout: Layout;
-  /** The largest values on the axes. */
+  /** The values at the ends of the axes. */
+  readonly left: number;
+  readonly bottom: number;
   readonly right: number;
   readonly top: number;
 }
@@ -67,9 +89,14 @@ interface NamePlace {
 }
 
 /** For each point, a place next to it where its name touches nothing. Null if there is none: the table has the name. */
-function placedNames(points: TradeOff['points'], { layout, right, top }: Scale): readonly (NamePlace | null)[] {
-  const across = (x: number): number => layout.left + (x / right) * (layout.width - layout.left - layout.right);
-  const down = (y: number): number => margin.top + (1 - y / top) * (heightPx - margin.top - margin.bottom);
+function placedNames(
+  points: TradeOff['points'],
+  { layout, left, right, bottom, top }: Scale,
+): readonly (NamePlace | null)[] {
+  const across = (x: number): number =>
+    layout.left + ((x - left) / (right - left)) * (layout.width - layout.left - layout.right);
+  const down = (y: number): number =>
+    margin.top + ((top - y) / (top - bottom)) * (heightPx - margin.top - margin.bottom);
   const taken = points.map(({ x, y, low, high }): Box => ({
     fromX: across(low ?? x) - dotPx,
     toX: across(high ?? x) + dotPx,
@@ -102,12 +129,12 @@ function touches(a: Box, b: Box): boolean {
   return a.fromX < b.toX && b.fromX < a.toX && a.fromY < b.toY && b.fromY < a.toY;
 }
 
-function acrossAxis(layout: Layout, { title, unit }: TradeOffAxis, right: number): EChartsCoreOption {
-  const step = niceStep(right / (layout.narrow ? 3 : 6));
+function acrossAxis(layout: Layout, { title, unit }: TradeOffAxis, left: number, right: number): EChartsCoreOption {
+  const step = niceStep((right - left) / (layout.narrow ? 3 : 6));
   return {
     type: 'value',
-    min: 0,
-    max: Math.ceil((right * 1.02) / step) * step,
+    min: left,
+    max: left + Math.ceil((right * 1.02 - left) / step) * step,
     interval: step,
     ...named(title, 'middle', 26),
     axisLine: { show: true, lineStyle: { color: 'var(--axis)' } },

@@ -76,11 +76,24 @@ const generatorChecks = new Set([
 /** The advice, followed by the suggested command. */
 export function nextSteps(input: ReportInput): Markup | null {
   const advice = adviceOf(input);
-  const { next } = input.verdict;
-  if (advice.length === 0 && next === null) return null;
+  const { next, recommendation, names } = input.verdict;
+  const steps = (recommendation?.steps ?? []).map(
+    ({ text, lines }) =>
+      html`<li>
+        <p>${flowingText(sentence(text, names))}</p>
+        ${lines.length > 0 && html`<pre>${lines.join('\n')}</pre>`}
+      </li>`,
+  );
+  if (advice.length + steps.length === 0 && next === null) return null;
   return html`<div class="next">
     <h2>What to do next</h2>
     ${advice.map((each) => html`<p>${flowingText(each)}</p>`)} ${next !== null && commandLine(next)}
+    ${
+      steps.length > 0 &&
+      html`<ol>
+        ${steps}
+      </ol>`
+    }
   </div>`;
 }
 

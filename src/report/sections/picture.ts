@@ -19,7 +19,7 @@ export function picture(input: ReportInput): Markup | null {
   if (map !== undefined) return titled(map.title, map.legend, heatmap(map));
   const tradeOff = verdict.recommendation?.tradeOff ?? null;
   // Variants of similar speed would overlap in a scatter plot, so they get a row each.
-  if (tradeOff?.x.unit === 'ms') return html`<figure class="strip">${tradeOffChart(tradeOff)}</figure>`;
+  if (tradeOff && tradeOff.x.unit !== 'count') return html`<figure class="strip">${tradeOffChart(tradeOff)}</figure>`;
   if (summaries.length > 1) return verdict.dots && dotPicture(verdict.dots);
   return result.search === undefined
     ? null

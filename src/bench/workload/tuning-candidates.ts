@@ -1,0 +1,70 @@
+/** Turns the candidates of a tuning file into changes that the measured etcd accepts, and that differ from the baseline. */
+import { isAtLeast } from '../../base/version.ts';
+import { isSameFlag, settingWords, spellFor } from '../../flags/tuning-flags.ts';
+import { type CandidateFile, memorySharePattern, type TuningFile } from './tuning-file.ts';
+import type { ServerSettings } from './workload.ts';
+
+export interface Candidate extends ServerSettings {
+  /** Its settings: `GOGC=400 GOMEMLIMIT=2048MiB`. */
+  readonly name: string;
+  /** Costs that a short round cannot show. */
+  readonly caveats: readonly string[];
+}
+
+export interface Baseline extends ServerSettings {
+  /** The version that runs, and the one that the user's file names. A change must suit both. */
+  readonly versions: readonly string[];
+  /** The memory that one member may use. */
+  readonly memoryBytes: number;
+}
+
+/** If no candidate differs from the baseline, they all remain, and the run measures only the noise. */
+export function candidatesFor(file: Pick<TuningFile, 'goal' | 'candidates'>, baseline: Baseline): readonly Candidate[] {
+  const fitting = file.candidates.flatMap((candidate) => {
+    const settings = candidate.goals.includes(file.goal) ? settingsFor(candidate, baseline) : null;
+    return settings === null ? [] : { ...candidate, ...settings };
+  });
+  const differing = fitting.flatMap((candidate) => {
+    const changed = (group: keyof ServerSettings) =>
+      Object.entries(candidate[group]).filter(([name, value]) => {
+        const current = baseline[group][name];
+        return current === undefined ? !candidate.ifSet : current !== value;
+      });
+    const [flags, env] = [changed('flags'), changed('env')];
+    if (flags.length + env.length === 0) return [];
+    return { ...candidate, flags: Object.fromEntries(flags), env: Object.fromEntries(env) };
+  });
+  const chosen = differing.length > 0 ? differing : fitting.filter(({ ifSet }) => !ifSet);
+  const named = chosen.map(({ flags, env, caveat }) => candidateOf({ flags, env }, caveat ? [caveat] : []));
+  return named.filter(({ name }, i) => named.findIndex((other) => other.name === name) === i);
+}
+
+/** One candidate with the settings of all. */
+export function combined(candidates: readonly Candidate[]): Candidate {
+  const merged = (group: keyof ServerSettings) =>
+    Object.fromEntries(candidates.flatMap((each) => Object.entries(each[group])));
+  const caveats = new Set(candidates.flatMap((each) => each.caveats));
+  return candidateOf({ flags: merged('flags'), env: merged('env') }, [...caveats]);
+}
+
+function candidateOf({ flags, env }: ServerSettings, caveats: readonly string[]): Candidate {
+  return { name: settingWords({ flags, env }).join(' '), flags, env, caveats };
+}
+
+/** Null if the candidate is not for these versions. */
+function settingsFor({ since, before, flags, env }: CandidateFile, baseline: Baseline): ServerSettings | null {
+  const isMeant = (version: string): boolean =>
+    (since === undefined || isAtLeast(version, since)) && (before === undefined || !isAtLeast(version, before));
+  const named = Object.entries(flags).flatMap(([name, value]) => {
+    // etcd 3.6 knows both names of a flag, and refuses to start with both.
+    const inUse = Object.keys(baseline.flags).find((other) => isSameFlag(name, other)) ?? name;
+    return Object.entries(spellFor(baseline.versions, inUse, value) ?? {});
+  });
+  if (!baseline.versions.every(isMeant) || named.length < Object.keys(flags).length) return null;
+  const { GOMEMLIMIT: limit = '' } = env;
+  const limitMiB = Math.floor((baseline.memoryBytes * Number.parseInt(limit)) / 100 / 2 ** 20);
+  return {
+    flags: Object.fromEntries(named),
+    env: memorySharePattern.test(limit) ? { ...env, GOMEMLIMIT: `${limitMiB}MiB` } : env,
+  };
+}

@@ -1,0 +1,96 @@
+/** The metrics by which two server configurations are compared, in rounds that ran next to each other. */
+import { formatDurationMs } from '../../base/duration.ts';
+import { formatBytes, formatPerSecond } from '../../base/figures.ts';
+import { geometricMean, largestKnown } from '../../bench/measure/statistics.ts';
+import { maintenanceOf, slowestDuring } from '../../bench/result/maintenance.ts';
+import type { RoundResult } from '../../bench/result/result.ts';
+import { latencyOf, rateOf } from '../../bench/result/run-summary.ts';
+import { serverCpuUsPerOp, whileMeasured } from '../../bench/result/server-summary.ts';
+import { text } from '../../troubles/text/variants.gen.ts';
+
+interface Metric {
+  readonly moreIsBetter?: true;
+  readonly format: (value: number) => string;
+  /** Null if the round does not show it. */
+  readonly of: (round: RoundResult) => number | null;
+}
+
+export const metricIds = ['latency', 'throughput', 'memory', 'cpu', 'stall', 'compaction'] as const;
+export type MetricId = (typeof metricIds)[number];
+
+export const metrics: Readonly<Record<MetricId, Metric>> = {
+  latency: { format: formatDurationMs, of: (round) => latencyOf([round]).p99 },
+  throughput: { format: formatPerSecond, of: (round) => rateOf([round]), moreIsBetter: true },
+  memory: { format: formatBytes, of: peakMemoryBytes },
+  cpu: { format: (us) => formatDurationMs(us / 1e3), of: ({ server }) => serverCpuUsPerOp(server) },
+  stall: { format: formatDurationMs, of: longestStallMs },
+  compaction: { format: formatDurationMs, of: compactionMs },
+};
+
+/** The resident memory of the largest member, which includes the mapped pages of its database. */
+function peakMemoryBytes(round: RoundResult): number | null {
+  const samples = round.server.series.flatMap(({ samples }) => whileMeasured(samples, round));
+  return largestKnown(samples.map(({ rssBytes }) => rssBytes));
+}
+
+/** The slowest request during a compaction or a snapshot. */
+function longestStallMs(round: RoundResult): number | null {
+  const work = maintenanceOf(round).filter(({ kind }) => kind !== 'defragmentation');
+  return largestKnown(work.map((each) => slowestDuring(each, round)));
+}
+
+function compactionMs(round: RoundResult): number | null {
+  return maintenanceOf(round).find(({ kind }) => kind === 'compaction')?.tookMs ?? null;
+}
+
+export interface MetricChange {
+  readonly id: MetricId;
+  /** Geometric means over the pairs of rounds. */
+  readonly before: number;
+  readonly after: number;
+  /** `[after, before]` for each pair. */
+  readonly pairs: readonly (readonly [number, number])[];
+  /** Above 1 if `after` is better: 2 for half the memory, and for twice the throughput. */
+  readonly gain: number;
+}
+
+/** Pairs the complete rounds with the same number. Null if no pair has this metric. */
+export function changeOf(
+  id: MetricId,
+  before: readonly RoundResult[],
+  after: readonly RoundResult[],
+): MetricChange | null {
+  const valueOf = (round: RoundResult | undefined) => (round?.earlyEnd === null ? metrics[id].of(round) : null);
+  const pairs = after.flatMap((round) => {
+    const [is, was] = [valueOf(round), valueOf(before.find((other) => other.round === round.round))];
+    return is && was ? [[is, was] as const] : [];
+  });
+  const [is, was] = [geometricMean(pairs.map(([a]) => a)), geometricMean(pairs.map(([, b]) => b))];
+  if (is === null || was === null) return null;
+  return { id, before: was, after: is, pairs, gain: metrics[id].moreIsBetter ? is / was : was / is };
+}
+
+/** Two clusters with the same settings differ by a few percent, so a smaller change is neither a gain nor a price. */
+export const notableShare = 0.05;
+
+/** Those of the metrics `ids` that are notably worse, the largest loss first. */
+export function priceOf(
+  before: readonly RoundResult[],
+  after: readonly RoundResult[],
+  ids: readonly MetricId[],
+): readonly MetricChange[] {
+  const changes = ids.flatMap((id) => changeOf(id, before, after) ?? []);
+  return changes.filter(({ gain }) => gain < 1 / (1 + notableShare)).sort((a, b) => a.gain - b.gain);
+}
+
+/** `peak memory 310 MiB instead of 180 MiB` */
+export function describeChange({ id, before, after }: MetricChange): string {
+  const { format } = metrics[id];
+  return text.metric.change({ metric: text.metric.name[id], before: format(before), after: format(after) });
+}
+
+/** A table cell with the geometric mean of the rounds. */
+export function metricCell(id: MetricId, rounds: readonly RoundResult[]): string {
+  const mean = changeOf(id, rounds, rounds)?.after;
+  return mean === undefined ? '–' : metrics[id].format(mean);
+}

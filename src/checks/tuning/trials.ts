@@ -1,0 +1,130 @@
+/**
+ * What the rounds of `bench run tune` show so far. The run asks after each pass, and the verdict at the end, so that both
+ * follow the same rules.
+ */
+import { type RatioSoFar, ratioSoFar } from '../../bench/measure/always-valid.ts';
+import { largestKnown, pairedRatio } from '../../bench/measure/statistics.ts';
+import type { RoundResult, RunResult } from '../../bench/result/result.ts';
+import { summarizeRun, type TargetSummary } from '../../bench/result/run-summary.ts';
+import { increments } from '../../bench/result/server-summary.ts';
+import { baselineName, confirmationOf, type Tuning } from '../../bench/result/tuning.ts';
+import type { Candidate } from '../../bench/workload/tuning-candidates.ts';
+import { text } from '../../troubles/text/tune.gen.ts';
+import { outcomeWithin } from '../compare/pairs.ts';
+import { changeOf, type MetricChange, metrics, notableShare } from '../compare/round-metrics.ts';
+import { brokenLimits, judgeThresholds } from '../run/thresholds.ts';
+import type { Outcome } from '../verdict.ts';
+
+export type Tuned = Pick<RunResult, 'targets' | 'rounds' | 'workload'> & { readonly tuning: Tuning };
+
+/** A candidate and the baseline, in the rounds that ran next to each other. */
+export interface Trial {
+  readonly candidate: Candidate;
+  readonly before: readonly RoundResult[];
+  readonly after: readonly RoundResult[];
+  /** Of the goal's metric. Null without a complete pair of rounds. */
+  readonly change: MetricChange | null;
+  /** Why the candidate must not be recommended, whatever it gains. */
+  readonly objection: Objection | null;
+}
+
+export interface Objection {
+  readonly id: 'failed' | 'memory' | 'elections' | 'threshold' | 'compaction';
+  readonly words: string;
+}
+
+/** The best first. */
+export function screenedTrials(tuned: Tuned): readonly Trial[] {
+  const trials = tuned.tuning.candidates.map((candidate) => trialOf(tuned, candidate, (name) => name));
+  return trials.sort((a, b) => (b.change?.gain ?? 0) - (a.change?.gain ?? 0));
+}
+
+export function isPromising({ change, objection }: Trial): boolean {
+  return objection === null && (change?.gain ?? 0) > 1 + notableShare;
+}
+
+/**
+ * The best candidate, and each further one whose gain is significant by itself. The confirmation tests them only together,
+ * so without that rule a useless setting could pass along with a good one.
+ */
+export function winnersOf(tuned: Tuned): readonly Candidate[] {
+  const winners: Candidate[] = [];
+  const namesOf = ({ flags, env }: Candidate): readonly string[] => Object.keys({ ...flags, ...env });
+  for (const { candidate, change } of screenedTrials(tuned).filter(isPromising)) {
+    const { low = null, high = null } = pairedRatio(change!.pairs) ?? {};
+    const isSignificant = low !== null && high !== null && (low > 1 || high < 1);
+    const overlaps = winners.flatMap(namesOf).some((name) => namesOf(candidate).includes(name));
+    if (winners.length === 0 || (isSignificant && !overlaps)) winners.push(candidate);
+  }
+  return winners;
+}
+
+export interface Confirmation extends Trial {
+  /** The finalist's value divided by the baseline's. */
+  readonly ratio: RatioSoFar | null;
+  readonly outcome: Outcome;
+}
+
+/** Null without a finalist. Its rounds are fresh, because the screening favours whatever was lucky in it. */
+export function confirmationSoFar(tuned: Tuned): Confirmation | null {
+  const { finalist, goal } = tuned.tuning;
+  if (finalist === undefined) return null;
+  const trial = trialOf(tuned, finalist, confirmationOf);
+  const ratio = ratioSoFar(trial.change?.pairs.map(([after, before]) => after / before) ?? []);
+  return { ...trial, ratio, outcome: outcomeWithin(ratio, metrics[goal].moreIsBetter === true, notableShare) };
+}
+
+function trialOf(tuned: Tuned, candidate: Candidate, targetOf: (name: string) => string): Trial {
+  const roundsOf = (name: string) => tuned.rounds.filter(({ target }) => target === targetOf(name));
+  const after = roundsOf(candidate.name).filter(({ earlyEnd }) => earlyEnd?.reason !== 'interrupted');
+  const before = roundsOf(baselineName).filter(({ round }) => after.some((other) => other.round === round));
+  const failure =
+    tuned.targets.find(({ name }) => name === targetOf(candidate.name))?.gaveUp ??
+    after.find(({ earlyEnd }) => earlyEnd !== null)?.earlyEnd?.words;
+  const objection: Objection | null =
+    failure === undefined
+      ? objectionTo(tuned, before, after)
+      : { id: 'failed', words: text.objection.failed({ reason: failure }) };
+  return { candidate, before, after, change: changeOf(tuned.tuning.goal, before, after), objection };
+}
+
+/** The rest is for the page cache, and for peaks that a short round does not have. */
+const memoryShareMax = 0.8;
+/** A threshold that the baseline misses too counts only if the candidate misses it by this factor more. */
+const tolerance = 1.1;
+
+function objectionTo(tuned: Tuned, before: readonly RoundResult[], after: readonly RoundResult[]): Objection | null {
+  if (before.length === 0) return null;
+  const [was, is] = [summaryOf(tuned, before), summaryOf(tuned, after)];
+  const peakOf = (rounds: readonly RoundResult[]): number => largestKnown(rounds.map(metrics.memory.of)) ?? 0;
+  const { memoryBytes } = tuned.tuning;
+  if (peakOf(after) > Math.max(peakOf(before), memoryShareMax * memoryBytes))
+    return { id: 'memory', words: text.objection.memory({ peakBytes: peakOf(after), memoryBytes }) };
+  if ((is.server.leaderChanges ?? 0) > (was.server.leaderChanges ?? 0))
+    return { id: 'elections', words: text.objection.elections };
+  const threshold = newlyBroken(tuned, was, is);
+  if (threshold !== undefined) return { id: 'threshold', words: text.objection.threshold({ threshold }) };
+  // Otherwise a candidate could win by postponing that work until after the round.
+  return after.every(hasFinishedCompaction) ? null : { id: 'compaction', words: text.objection.compaction };
+}
+
+function newlyBroken({ workload: { thresholds } }: Tuned, was: TargetSummary, is: TargetSummary): string | undefined {
+  const figureOf = (id: string, summary: TargetSummary) =>
+    judgeThresholds(thresholds, summary).find(({ finding }) => finding.id === id)?.finding.figure;
+  const brokenBefore = brokenLimits(thresholds, was).map(({ id }) => id);
+  return brokenLimits(thresholds, is).find(({ id }) => {
+    const [before, after] = [figureOf(id, was), figureOf(id, is)];
+    if (!brokenBefore.includes(id) || !before?.measured || !after?.measured) return true;
+    return (after.measured / before.measured) ** (after.bound === 'max' ? 1 : -1) > tolerance;
+  })?.words;
+}
+
+export function hasFinishedCompaction({ server }: RoundResult): boolean {
+  return server.series.every(({ samples }) => increments(samples, 'compactionsTotal').length > 0);
+}
+
+/** `rounds` are some of one target, and not empty. */
+export function summaryOf({ targets }: Pick<Tuned, 'targets'>, rounds: readonly RoundResult[]): TargetSummary {
+  const own = targets.filter(({ name }) => name === rounds[0]!.target);
+  return summarizeRun({ targets: own, rounds, roundsAsked: rounds.length })[0]!;
+}

@@ -1,0 +1,177 @@
+/** The result of `bench run tune`: a confirmed change with its price, or the advice to keep the settings. */
+import { formatNumber } from '../../base/figures.ts';
+import type { RoundResult, RunResult } from '../../bench/result/result.ts';
+import { baselineName } from '../../bench/result/tuning.ts';
+import { operationName, rowOf } from '../../bench/workload/operation-rows.ts';
+import { isDue, measuredMs } from '../../bench/workload/shortened.ts';
+import { text } from '../../troubles/text/tune.gen.ts';
+import { text as variants } from '../../troubles/text/variants.gen.ts';
+import { formatInterval } from '../compare/pairs.ts';
+import { changeOf, describeChange, metricCell, type MetricId, metricIds, priceOf } from '../compare/round-metrics.ts';
+import { brokenLimits } from '../run/thresholds.ts';
+import type { Recommendation, TradeOff, TuningOutcome } from '../verdict.ts';
+import { applySteps } from './apply-steps.ts';
+import { type Confirmation, confirmationSoFar, screenedTrials, summaryOf, type Trial, type Tuned } from './trials.ts';
+
+type TunedResult = RunResult & Tuned;
+
+interface Decided extends Pick<Recommendation, 'advice' | 'details' | 'remedy' | 'notes'> {
+  readonly outcome: TuningOutcome['outcome'];
+}
+
+export function tuningAnswer(result: TunedResult): Recommendation {
+  const [trials, confirmation] = [screenedTrials(result), confirmationSoFar(result)];
+  const { outcome, details, notes = [], ...decided } = decide(result, trials, confirmation);
+  const chosen = outcome === 'change' ? confirmation : null;
+  const change = chosen && { flags: chosen.candidate.flags, env: chosen.candidate.env };
+  const rejected = trials.flatMap(({ candidate, objection }) =>
+    objection === null ? [] : text.rejected({ candidate, objection: objection.words }),
+  );
+  const { goal } = result.tuning;
+  const { before = null, after = null } = confirmation?.change ?? {};
+  const { low = null, high = null, pairs = 0 } = confirmation?.ratio ?? {};
+  const price = chosen === null ? [] : priceOf(chosen.before, chosen.after, metricIds);
+  return {
+    ...decided,
+    details: [...details, ...rejected],
+    notes: [...missedThresholds(result, chosen), ...notes],
+    tuning: {
+      ...{ outcome, goal, change, before, after, low, high, pairs },
+      price: price.map((each) => ({ metric: each.id, before: each.before, after: each.after })),
+    },
+    ...(change && { steps: applySteps(change, result.config, result.targets[0]!.endpoints.length) }),
+    ...tableOf(result, trials, confirmation, chosen !== null),
+    tradeOff: gainAgainstCost(result, trials, confirmation, chosen !== null),
+  };
+}
+
+function decide(result: TunedResult, trials: readonly Trial[], confirmation: Confirmation | null): Decided {
+  const { tuning, interrupted, failure } = result;
+  const metric = variants.metric.name[tuning.goal];
+  const unfinished = (reason: string, remedy?: string): Decided => {
+    return {
+      outcome: 'unfinished',
+      advice: text.unfinished.advice({ reason }),
+      details: [],
+      ...(remedy && { remedy }),
+    };
+  };
+  if (interrupted !== null || failure !== null) return unfinished(failure?.words ?? text.unfinished.interrupted);
+  if (tuning.neededMs !== undefined) {
+    const remedy = text.unfinished.moreTime({ minutes: Math.ceil(tuning.neededMs / 60_000) });
+    return unfinished(text.unfinished.time({ withinMs: tuning.withinMs }), remedy);
+  }
+  if (confirmation !== null) return decideByConfirmation(result, confirmation);
+  const compared = trials.filter(({ change, objection }) => change !== null && objection?.id !== 'compaction');
+  if (compared.length === 0 && trials.some(({ objection }) => objection?.id === 'compaction'))
+    return unfinished(text.unfinished.compaction, text.unfinished.longerRound);
+  if (compared.length === 0) return unfinished(text.unfinished.nothingCompared, text.unfinished.readLogs);
+  const advice = text.keep.noGain({ count: trials.length, metric });
+  return { outcome: 'keep', advice, details: [], notes: [text.keep.smallGains] };
+}
+
+function decideByConfirmation(result: TunedResult, confirmation: Confirmation): Decided {
+  const { candidate, before, after, change, ratio, outcome, objection } = confirmation;
+  const { goal, load } = result.tuning;
+  const metric = variants.metric.name[goal];
+  const keep = (advice: string, details: readonly string[]): Decided => ({ outcome: 'keep', advice, details });
+  if (objection !== null) return keep(text.keep.objection({ candidate, objection: objection.words }), []);
+  if (change === null || ratio === null)
+    return {
+      outcome: 'unfinished',
+      advice: text.unfinished.advice({ reason: text.unfinished.nothingCompared }),
+      details: [],
+    };
+  const values = { candidate, metric, change: describeChange(change), interval: formatInterval(ratio) };
+  const evidence = text.evidence({ ...values, pairs: ratio.pairs, load, roundMs: measuredMs(result.workload) });
+  if (outcome === 'unclear')
+    return { ...keep(text.keep.unclear(values), [text.keep.measured(values), evidence]), remedy: text.keep.moreTime };
+  if (outcome !== 'better') return keep(text.keep.unconfirmed(values), [text.keep.measured(values), evidence]);
+  const price = priceOf(before, after, metricIds).map(describeChange);
+  return {
+    outcome: 'change',
+    advice: text.change.advice(values),
+    details: [price.length === 0 ? text.change.noPrice : text.change.price({ price: price.join('; ') }), evidence],
+    notes: [...candidate.caveats, text.change.shortRounds({ rare: rareOperations(result) })],
+  };
+}
+
+/** A gain must not hide that the load still fails. A closed loop saturates the server on purpose. */
+function missedThresholds(result: TunedResult, chosen: Trial | null): readonly string[] {
+  const rounds = chosen?.after ?? result.rounds.filter(({ target }) => target === baselineName);
+  if (rounds.length === 0) return [];
+  const summary = summaryOf(result, rounds);
+  const broken = brokenLimits(result.workload.thresholds, summary);
+  const missed = broken.filter(({ id }) => summary.model === 'open' || id === 'error-rate');
+  const thresholds = missed.map(({ words }) => words).join('; ');
+  return missed.length === 0 ? [] : [text.missed({ isChanged: chosen !== null, thresholds })];
+}
+
+function rareOperations({ workload }: TunedResult): readonly string[] {
+  const lists = workload.phases.flatMap((phase) =>
+    phase.mix.filter((entry) => !phase.warmUp && entry.op === 'range' && entry.pages === true && !isDue(entry, phase)),
+  );
+  return [...new Set(lists.map(rowOf).map(operationName))];
+}
+
+/** The screening in the order of its gains, and then the two sides of the confirmation. */
+function tableOf(
+  result: TunedResult,
+  trials: readonly Trial[],
+  confirmation: Confirmation | null,
+  isChosen: boolean,
+): Pick<Recommendation, 'title' | 'of' | 'columns' | 'rows'> {
+  const { goal } = result.tuning;
+  const shown = [...new Set<MetricId>([goal, 'latency', 'memory', 'cpu', 'stall'])];
+  const row = (name: string, rounds: readonly RoundResult[], trial?: Trial) => {
+    const ratio = trial?.change ? formatNumber(trial.change.after / trial.change.before) : '–';
+    const cells = [String(rounds.length), ratio, ...shown.map((id) => metricCell(id, rounds))];
+    return { name: name.replaceAll('experimental-', ''), chosen: isChosen && trial === confirmation, cells };
+  };
+  const baseline = result.rounds.filter(({ target }) => target === baselineName);
+  return {
+    title: text.table.title,
+    of: text.table.of,
+    columns: [text.table.rounds, text.table.ratio, ...shown.map((id) => variants.metric.column[id])],
+    rows: [
+      row(baselineName, baseline),
+      ...trials.map((trial) => row(trial.candidate.name, trial.after, trial)),
+      ...(confirmation === null
+        ? []
+        : [
+            row(text.table.baselineAgain, confirmation.before),
+            row(text.table.finalist, confirmation.after, confirmation),
+          ]),
+    ],
+  };
+}
+
+/** Memory is the usual price of speed, and CPU time the usual price of memory. */
+function gainAgainstCost(
+  { tuning: { goal } }: TunedResult,
+  trials: readonly Trial[],
+  confirmation: Confirmation | null,
+  isChosen: boolean,
+): TradeOff | null {
+  const cost = goal === 'memory' ? 'cpu' : 'memory';
+  const pointOf = ({ candidate, before, after, change }: Trial) => {
+    const price = changeOf(cost, before, after);
+    if (change === null || price === null) return [];
+    const name = candidate.name.replace(/--(experimental-)?/g, '');
+    return [{ name, chosen: false, x: change.after / change.before, low: null, high: null, y: 1 / price.gain }];
+  };
+  const { low = null, high = null } = confirmation?.ratio ?? {};
+  const finalist = (confirmation === null ? [] : pointOf(confirmation)).map((point) => {
+    return { ...point, name: text.table.finalist, chosen: isChosen, low, high };
+  });
+  const points = [...finalist, ...trials.flatMap(pointOf)];
+  if (points.length === 0) return null;
+  return {
+    x: {
+      title: text.chart.gain({ metric: variants.metric.name[goal], moreIsBetter: goal === 'throughput' }),
+      unit: 'ratio',
+    },
+    y: { title: text.chart.cost({ metric: variants.metric.name[cost] }), unit: 'ratio' },
+    points: [{ name: baselineName, chosen: !isChosen, x: 1, low: null, high: null, y: 1 }, ...points],
+  };
+}

@@ -1,0 +1,30 @@
+/** Plans `bench run tune` as an ordinary run of its load, which is the baseline. */
+import { usage } from '../../base/failure.ts';
+import { parseTuning } from '../../bench/workload/tuning-file.ts';
+import { tuningLoad } from '../../bench/workload/tuning-load.ts';
+import { readWorkloadText } from '../../bench/workload/workload-file.ts';
+import { planRun, type RunPlan } from './plan.ts';
+import type { RunRequest } from './request.ts';
+import { locate } from './suite-plan.ts';
+
+/** Throws a Failure for the first mistake. */
+export async function planTuning(request: RunRequest): Promise<RunPlan> {
+  const file = parseTuning(request.source, request.options.overrides);
+  const options = { ...request.options, runsControls: false };
+  if (options.targets.length === 0) options.targets = ['etcd:3'];
+  const source = await readWorkloadText(locate(file.load, request));
+  const plan = await planRun({ ...request, source, options: { ...options, overrides: file.overrides } });
+  const workload = tuningLoad(plan.experiment, file);
+  if (plan.targets.length > 1 || plan.targets[0]!.kind !== 'etcd')
+    throw usage(
+      'tune needs exactly one target, which must be etcd',
+      'use --target etcd:3, or a version such as etcd:3@3.6.4',
+    );
+  const experiment = { ...plan.experiment, workload };
+  return {
+    ...plan,
+    ...{ options, experiment, workload, rounds: 1 },
+    tuningFile: { ...file, load: plan.workload.name },
+    placeOn: (remote) => ({ ...plan.placeOn(remote), experiment }),
+  };
+}

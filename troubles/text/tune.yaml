@@ -1,0 +1,48 @@
+# The result and the progress of `bench run tune`. src/troubles/template.ts describes the syntax.
+change:
+  advice: 'Set {candidate}: {change}'
+  price: 'the price is {price}'
+  noPrice: 'no price was measured: latency, throughput, memory, CPU time and compaction are otherwise within 5 %, or better'
+  shortRounds: 'each round had a new cluster and one compaction, so compaction weighs more than in production, and a long-running member needs more memory[; no round included {rare}]'
+keep:
+  noGain: 'Keep your settings: {count|the candidate did not improve|no candidate improved} the {metric} by more than 5 % at an acceptable price'
+  smallGains: the screening has few rounds, so it can miss a gain that is smaller than the noise of these hosts
+  objection: 'Keep your settings: the best candidate, {candidate}, {objection}'
+  unconfirmed: 'Keep your settings: the best candidate, {candidate}, did not improve the {metric} in fresh rounds'
+  unclear: 'Keep your settings: the best candidate, {candidate}, showed no significant gain in the available time'
+  measured: 'it gave {change}'
+  moreTime: 'to detect a smaller gain, repeat the run on idle hosts, or with a longer --set within'
+evidence: 'the {metric} was {interval} that of the baseline (98 % interval), in {pairs} fresh {pairs|pair|pairs} of rounds, each with {roundMs} of workload {load}'
+missed: '{isChanged|even with this change|with your settings}, the load misses its thresholds: {thresholds}'
+rejected: '{candidate} is ruled out: it {objection}'
+objection:
+  failed: 'did not complete a round ({reason})'
+  memory: 'needed {peakBytes} of the {memoryBytes} of memory that a member has'
+  elections: had more leader changes than the baseline
+  threshold: 'missed a threshold of the load ({threshold})'
+  compaction: did not finish its compaction within a round
+unfinished:
+  advice: 'No recommendation: {reason}'
+  interrupted: the run was interrupted
+  time: 'the rounds of this load take too long to screen and confirm the candidates within {withinMs}'
+  moreTime: 'add --set within={minutes}m, or use a load that writes fewer keys before it starts'
+  compaction: no candidate finished its compaction within a round
+  longerRound: lengthen the rounds with --set round
+  nothingCompared: no candidate completed a round beside the baseline
+  readLogs: read the server logs in the run directory
+table:
+  title: Candidates
+  of: settings
+  rounds: rounds
+  ratio: ratio
+  baselineAgain: 'confirmation: baseline'
+  finalist: 'confirmation: best'
+chart:
+  gain: 'gain: {metric}, relative to the baseline ({moreIsBetter|higher|lower} is better)'
+  cost: 'cost: {metric}, relative to the baseline'
+progress:
+  start: 'tuning for {goal} with workload {load}, which takes at most {withinMs}'
+  screening: 'screening {count} {count|candidate|candidates} for etcd {version}'
+  confirming: 'confirming {candidate} in fresh rounds'
+  title: '{name}, round {round}, at most {minutes} min left'
+  pair: 'after {pairs} {pairs|pair|pairs}: {change} ({interval})'

@@ -1,0 +1,55 @@
+# Searches for etcd settings that are better than yours, for your load on your hosts. It screens the candidates below in
+# short rounds, combines the winners, and recommends them only if fresh rounds confirm the gain (docs/tune.md).
+#
+#   bench run tune --config /etc/kubernetes/manifests/etcd.yaml --ssh h1,h2,h3 --target etcd@3.6.4 --set nodes=500
+#   bench run tune --target etcd:3 --set load=recorded.yaml --set goal=memory
+#
+name: tune
+description: Searches for settings that improve latency, throughput or memory, and confirms the gain.
+
+load: kubernetes # or another steady workload, such as m or a file from `bench record`
+parameters:
+  nodes: 100
+
+goal: latency # or throughput, or memory
+within: 20m
+round: 8s # the measured time on each new cluster, which includes one compaction
+
+# Flags have their current names. For older versions, bench uses the "experimental-" name, or skips the candidate.
+candidates:
+  # Less frequent garbage collection. The limit keeps a large heap from exhausting the memory. etcd 3.5.8 is the first
+  # version that is built with Go 1.19, which added GOMEMLIMIT.
+  - env: { GOGC: 400, GOMEMLIMIT: 50% }
+    goals: [latency, throughput]
+    since: 3.5.8
+    caveat: &limit GOMEMLIMIT is half of the memory of a tested member, so scale it if yours have more or less
+  - env: { GOGC: 50 }
+    goals: [memory]
+
+  # A member keeps the Raft log in memory until its next snapshot. The default is 100000 before 3.6.
+  - flags: { snapshot-count: 10000 }
+    goals: [memory]
+    before: '3.6'
+    caveat: &snapshot a follower that falls behind needs a full snapshot sooner
+
+  # A compaction blocks writes during each batch, and pauses between two batches.
+  - flags: { compaction-batch-limit: 100 }
+    goals: [latency]
+  - flags: { compaction-sleep-interval: 50ms }
+    goals: [latency]
+
+  # The backend commits after this many operations, or after this time. The WAL makes writes durable, whatever these are.
+  - flags: { backend-batch-interval: 500ms, backend-batch-limit: 50000 }
+    goals: [latency, throughput]
+  - flags: { backend-batch-limit: 1000 }
+    goals: [latency]
+
+  # These undo your own settings, and run only if you have one of them.
+  - { ifSet: true, env: { GOGC: 100 } }
+  - { ifSet: true, env: { GOMEMLIMIT: 50% }, goals: [latency, throughput], since: 3.5.8, caveat: *limit }
+  - { ifSet: true, flags: { snapshot-count: 10000 }, caveat: *snapshot }
+  - { ifSet: true, flags: { compaction-batch-limit: 1000, compaction-sleep-interval: 10ms } }
+  - { ifSet: true, flags: { backend-batch-interval: 100ms, backend-batch-limit: 10000 } }
+
+quick:
+  set: { within: 8m, round: 5s }
