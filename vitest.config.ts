@@ -43,7 +43,7 @@ const integration = [
   'test/logs/{crash-loop,windows}.test.ts',
   'test/node/state/{compaction-crash,key-index/*}.test.ts',
   // These draw the charts of whole reports.
-  'test/checks/{close-thresholds,lost-rounds,compare/gate,compare/paired-rounds}.test.ts',
+  'test/checks/{close-thresholds,lost-rounds,compare/gate,compare/paired-rounds,tuning/tuning-answer}.test.ts',
   'test/report/{agreement,answer,matrix,overview,report,run-text,shown-round,soak}.test.ts',
   // These go through many recorded or random cases. `npm test` replays the recorded diagnoses once, in diagnoses.test.ts.
   'test/bottlenecks/replay.test.ts',

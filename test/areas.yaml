@@ -20,6 +20,7 @@ ci:
     - peers/cli/client-identity
     - peers/cli/prometheus-targets
     - peers/cli/monitor
+    - peers/cli/tune
     - peers/browser/report
     - peers/cli/slow-disk
     - hosts/run
@@ -129,6 +130,14 @@ areas:
     etcd: [3.5.1, 3.5.36, 3.6.4, 3.6.17, 3.7.1, 3.7.4]
     tests:
       - peers/bench/upgrade*
+  tune:
+    etcd: [3.5.36, 3.6.4, 3.7.4]
+    tests:
+      - peers/cli/tune
+  tune-noise:
+    etcd: [3.6.4]
+    tests:
+      - peers/cli/tune-noise
   server:
     etcd: [3.5.1, 3.6.4, 3.7.4]
     tests:
@@ -160,6 +169,10 @@ areas:
       - peers/cli/starved
       - peers/cli/suite
       - peers/cli/terminal
+  ssh-tune:
+    etcd: [3.7.4]
+    tests:
+      - hosts/tune
   ssh-first-attempt:
     etcd: [3.6.4, 3.7.4]
     tests:

@@ -163,6 +163,7 @@ export const commands: readonly Command[] = [
       ['bench run s --target etcd', 'Start etcd and run the small workload of "etcdctl check perf"'],
       ['bench run s --endpoints https://10.0.0.5:2379', 'Benchmark a running cluster'],
       ['bench run kubernetes --set nodes=1000 --target etcd:3', 'Test whether etcd sustains 1,000 Kubernetes nodes'],
+      ['bench run tune --config etcd.yaml', 'Search for better settings, and confirm their gain'],
       ['bench run timeouts --target etcd:3', 'Compare heartbeat intervals and election timeouts'],
       ['bench run capacity --target etcd', 'Find the highest throughput that meets a p99 latency limit'],
       ['bench run leader-loss --target etcd:3', 'Measure the outage when the leader fails'],

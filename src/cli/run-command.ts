@@ -15,7 +15,7 @@ import { readConnection, readKube, readUser, withNamedCluster } from './connecti
 import type { Typed } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
 import { printLine, tellWaiting } from './output.ts';
-import { readPlacement } from './placement-options.ts';
+import { readPlacement, targetsWith } from './placement-options.ts';
 import { experimentEvents, Progress } from './progress.ts';
 import { repeatingCommand } from './repeating-command.ts';
 import { tellBeforehand, tellLeftovers } from './run-notices.ts';
@@ -114,7 +114,8 @@ export async function readRequest({ positional, flags, words }: Typed): Promise<
   const server = positional.length > 1 || isSuite(source) || isTuning(source) ? 'etcd' : 'embedded';
   const startsMembers = (flags.has('ssh') || flags.has('kube')) && !namesLiveHosts(flags);
   const placement = startsMembers ? readPlacement(flags, server) : null;
-  const options = { ...given, ...(placement && { targets: placement.targets }) };
+  const targets = placement?.targets ?? (isTuning(source) ? targetsWith(3, flags, server) : given.targets);
+  const options = { ...given, targets };
   return { options, placement, source, command: repeatingCommand(words, process.env['npm_command']) };
 }
 

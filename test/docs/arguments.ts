@@ -3,10 +3,12 @@ import { execFileSync } from 'node:child_process';
 import { basename, join } from 'node:path';
 import { serverOf } from '../../src/bench/targets/targets.ts';
 import { parseSuite } from '../../src/bench/workload/suite-file.ts';
+import { parseTuning } from '../../src/bench/workload/tuning-file.ts';
 import {
   readExperiment,
   readWorkloadText,
   shippedSuites,
+  shippedTunings,
   shippedWorkloads,
 } from '../../src/bench/workload/workload-file.ts';
 import { explain } from '../../src/checks/advice/explain.ts';
@@ -50,6 +52,7 @@ async function checkRun({ positional: [workload], flags }: TypedWords, isInline:
   const isUsersFile = name === '-' || name.endsWith('.yaml');
   if (isUsersFile) return;
   if (shippedSuites.includes(name)) return void parseSuite(await readWorkloadText(name), readOverrides(flags));
+  if (shippedTunings.includes(name)) return void parseTuning(await readWorkloadText(name), readOverrides(flags));
   if (!shippedWorkloads.includes(name)) throw new Error('no such workload');
   if (isInline && !flags.has('set')) return;
   const disks = flags.all('disk').map((text) => {

@@ -126,7 +126,7 @@ function tableOf(
   const row = (name: string, rounds: readonly RoundResult[], trial?: Trial) => {
     const ratio = trial?.change ? formatNumber(trial.change.after / trial.change.before) : '–';
     const cells = [String(rounds.length), ratio, ...shown.map((id) => metricCell(id, rounds))];
-    return { name: name.replaceAll('experimental-', ''), chosen: isChosen && trial === confirmation, cells };
+    return { name: shortName(name), chosen: isChosen && trial === confirmation, cells };
   };
   const baseline = result.rounds.filter(({ target }) => target === baselineName);
   return {
@@ -146,6 +146,10 @@ function tableOf(
   };
 }
 
+function shortName(name: string): string {
+  return name.replace(/--(experimental-)?/g, '');
+}
+
 /** Memory is the usual price of speed, and CPU time the usual price of memory. */
 function gainAgainstCost(
   { tuning: { goal } }: TunedResult,
@@ -157,7 +161,7 @@ function gainAgainstCost(
   const pointOf = ({ candidate, before, after, change }: Trial) => {
     const price = changeOf(cost, before, after);
     if (change === null || price === null) return [];
-    const name = candidate.name.replace(/--(experimental-)?/g, '');
+    const name = shortName(candidate.name);
     return [{ name, chosen: false, x: change.after / change.before, low: null, high: null, y: 1 / price.gain }];
   };
   const { low = null, high = null } = confirmation?.ratio ?? {};

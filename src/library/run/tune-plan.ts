@@ -11,14 +11,13 @@ import { locate } from './suite-plan.ts';
 export async function planTuning(request: RunRequest): Promise<RunPlan> {
   const file = parseTuning(request.source, request.options.overrides);
   const options = { ...request.options, runsControls: false };
-  if (options.targets.length === 0) options.targets = ['etcd:3'];
   const source = await readWorkloadText(locate(file.load, request));
   const plan = await planRun({ ...request, source, options: { ...options, overrides: file.overrides } });
   const workload = tuningLoad(plan.experiment, file);
   if (plan.targets.length > 1 || plan.targets[0]!.kind !== 'etcd')
     throw usage(
       'tune needs exactly one target, which must be etcd',
-      'use --target etcd:3, or a version such as etcd:3@3.6.4',
+      'use --target etcd, or a version such as etcd@3.6.4',
     );
   const experiment = { ...plan.experiment, workload };
   return {

@@ -112,7 +112,7 @@ function versionsOf({ config }: Run, measured: string | null): readonly string[]
   if (measured !== null && named !== null && minorVersionOf(named) !== minorVersionOf(measured))
     throw usage(
       `${config!.file} starts etcd ${named}, but the target is etcd ${measured}`,
-      'settings do not carry over between minor versions: name yours in --target, as in etcd:3@3.6.4',
+      'settings do not carry over between minor versions: name yours in --target, as in etcd@3.6.4',
     );
   return [measured, named].filter((version) => version !== null);
 }

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import {
   nearestWorkload,
   shippedSuites,
+  shippedTunings,
   shippedWorkloads,
   parseExperiment,
   parseWorkload,
@@ -17,7 +18,7 @@ import { badOverrides, badWorkloads, goodWorkload, verdictOn } from './bad-workl
 
 const workloads = new URL('../../../workloads/', import.meta.url);
 const shipped = readdirSync(workloads).filter(
-  (name) => name.endsWith('.yaml') && !shippedSuites.includes(name.replace('.yaml', '')),
+  (name) => name.endsWith('.yaml') && ![...shippedSuites, ...shippedTunings].includes(name.replace('.yaml', '')),
 );
 
 const good = goodWorkload;

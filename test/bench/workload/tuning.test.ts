@@ -1,0 +1,107 @@
+/** The tuning file, its candidates for each version and baseline, and the load of a round. */
+import { describe, expect, it } from 'vitest';
+import { measuredMs } from '../../../src/bench/workload/shortened.ts';
+import { type Baseline, candidatesFor } from '../../../src/bench/workload/tuning-candidates.ts';
+import { parseTuning } from '../../../src/bench/workload/tuning-file.ts';
+import { tuningLoad } from '../../../src/bench/workload/tuning-load.ts';
+import { isSuite, isTuning, readExperiment, readWorkloadText } from '../../../src/bench/workload/workload-file.ts';
+import { noOverrides } from '../../../src/bench/workload/workload-overrides.ts';
+
+const source = await readWorkloadText('tune');
+const parse = (...set: string[]) => parseTuning(source, { ...noOverrides, set });
+
+function names(set: string[], baseline: Partial<Baseline> = {}) {
+  const defaults = { flags: {}, env: {}, versions: ['3.6.4'], memoryBytes: 2 ** 32 };
+  return candidatesFor(parse(...set), { ...defaults, ...baseline }).map(({ name }) => name);
+}
+
+describe('the tuning file', () => {
+  it('is neither a suite nor a workload', async () => {
+    expect([isTuning(source), isSuite(source)]).toEqual([true, false]);
+    await expect(readExperiment('tune')).rejects.toMatchObject({ code: 'WORKLOAD' });
+  });
+
+  it('keeps its own fields, and passes the others on to the load', () => {
+    expect(parse('goal=memory', 'nodes=500')).toMatchObject({
+      goal: 'memory',
+      withinMs: 1_200_000,
+      overrides: { set: ['nodes=100', 'nodes=500'] },
+    });
+  });
+
+  it('does not apply its parameters to another load', () => {
+    expect(parse('load=recorded.yaml').overrides.set).toEqual([]);
+  });
+
+  it.each([
+    '{flags: {unsafe-no-fsync: "true"}}',
+    '{flags: {election-timeout: 200}}',
+    '{flags: {GOGC: 200}}',
+    '{env: {GOGC: fast}}',
+    '{env: {GOMEMLIMIT: 4GB}}',
+    '{env: {GOMEMLIMIT: 150%}}',
+    '{goals: [memory]}',
+  ])('rejects the candidate %s', (candidate) => {
+    expect(() => parse(`candidates=[${candidate}]`)).toThrow(expect.objectContaining({ exitCode: 2 }));
+  });
+});
+
+describe('a candidate', () => {
+  const sleep = 'candidates=[{flags: {compaction-sleep-interval: 50ms}}]';
+
+  it.each([
+    [['3.7.4'], ['--compaction-sleep-interval=50ms']],
+    [['3.5.36'], ['--experimental-compaction-sleep-interval=50ms']],
+    [['3.5.1'], []],
+    [['3.5.36', '3.5.9'], []],
+  ])('has the flag name that all of the versions %j accept', (versions, expected) => {
+    expect(names([sleep], { versions })).toEqual(expected);
+  });
+
+  it('keeps the experimental name that a baseline of 3.6 uses', () => {
+    const flags = { 'experimental-compaction-sleep-interval': '1ms' };
+    expect(names([sleep], { flags })).toEqual(['--experimental-compaction-sleep-interval=50ms']);
+  });
+
+  it('raises GOGC only together with a memory limit, which needs etcd 3.5.8', () => {
+    expect(names(['goal=throughput'])).toContain('GOGC=400 GOMEMLIMIT=2048MiB');
+    expect(names(['goal=throughput'], { versions: ['3.5.1'] }).join()).not.toContain('GOGC');
+  });
+
+  it('with ifSet changes only what the baseline sets to another value', () => {
+    const undo = 'candidates=[{ifSet: true, flags: {backend-batch-interval: 100ms, backend-batch-limit: 10000}}]';
+    expect(names([undo], { flags: { 'backend-batch-limit': '1' } })).toEqual(['--backend-batch-limit=10000']);
+    expect(names([undo], { flags: { 'backend-batch-limit': '10000' } })).toEqual([]);
+    expect(names([undo])).toEqual([]);
+  });
+
+  it('that equals the baseline is skipped, unless all of them do', () => {
+    const env = { GOGC: '100' };
+    expect(names(['candidates=[{env: {GOGC: 100}}, {env: {GOGC: 200}}]'], { env })).toEqual(['GOGC=200']);
+    expect(names(['candidates=[{env: {GOGC: 100}}]'], { env })).toEqual(['GOGC=100']);
+  });
+});
+
+describe('the load of a round', () => {
+  it.each(['kubernetes', 'xl', 'mixed', 'put-max'])('%s lasts one round, and compacts once', async (load) => {
+    const workload = tuningLoad(await readExperiment(load), parse());
+    expect(measuredMs(workload)).toBeCloseTo(8_000);
+    expect(workload.maintenance).toEqual({ compactMs: 1_000, once: true });
+    expect(workload.phases.flatMap(({ mix }) => mix.map(({ op }) => op))).not.toContain('compact');
+  });
+
+  it('is a closed loop for throughput', async () => {
+    const { phases } = tuningLoad(await readExperiment('kubernetes'), parse('goal=throughput'));
+    expect(phases.map(({ arrival }) => arrival.model)).toEqual(['closed', 'closed']);
+  });
+
+  it.each([
+    ['leader-loss', 'latency'],
+    ['capacity', 'latency'],
+    ['cluster-size', 'latency'],
+    ['put-max', 'memory'],
+  ])('cannot be %s for the goal %s', async (load, goal) => {
+    const experiment = await readExperiment(load);
+    expect(() => tuningLoad(experiment, parse(`goal=${goal}`))).toThrow(expect.objectContaining({ exitCode: 2 }));
+  });
+});

@@ -1,0 +1,136 @@
+/** What `bench run tune` concludes from rounds with chosen measurements. */
+import { describe, expect, it } from 'vitest';
+import { baselineName, confirmationOf } from '../../../src/bench/result/tuning.ts';
+import { screenedTrials, winnersOf } from '../../../src/checks/tuning/trials.ts';
+import { documentOf, renderText, reportOf } from '../../tools/sample-report.ts';
+import { load, p99 } from '../../tools/simulated-runs.ts';
+
+const base = load('s');
+const MiB = 2 ** 20;
+const candidate = (name, env, flags = {}) => ({ name, env, flags, caveats: [] });
+const gc = candidate('GOGC=400', { GOGC: '400' });
+const otherGc = candidate('GOGC=200', { GOGC: '200' });
+const batch = candidate('--backend-batch-limit=1000', {}, { 'backend-batch-limit': '1000' });
+
+/** A round is its p99 in ms, or an object with more. */
+function roundOf(target, each, round) {
+  const { ms, rssBytes = 100 * MiB, compacts = true, elections = 0, ...more } = each.ms ? each : { ms: each };
+  const [first] = base.rounds;
+  const [member] = first.server.series;
+  const samples = [0, 1].map((i) => ({
+    ...member.samples[0],
+    ...{ atMs: 1_000 * (i + 1), rssBytes, compactionsTotal: compacts ? i : 0, leaderChangesTotal: i * elections },
+  }));
+  const server = { ...first.server, series: [{ ...member, samples }] };
+  return { ...first, round, target, server, phases: [{ ...first.phases[0], ...p99(ms) }], ...more };
+}
+
+function tuned(roundsByTarget, tuning = {}, more = {}) {
+  const entries = Object.entries(roundsByTarget);
+  const candidates = [gc, otherGc, batch].filter(({ name }) => name in roundsByTarget);
+  return {
+    ...base,
+    workload: { ...base.workload, thresholds: { maxP99Ms: 100 } },
+    targets: entries.map(([name]) => ({ ...base.targets[0], name })),
+    rounds: entries.flatMap(([name, rounds]) => rounds.map((each, i) => roundOf(name, each, i))),
+    tuning: { goal: 'latency', load: 's', withinMs: 1_200_000, memoryBytes: 1_000 * MiB, candidates, ...tuning },
+    ...more,
+  };
+}
+
+/** Eight rounds that differ by a few percent. */
+const around = (ms, more = {}, noise = [1, 1.02, 0.98, 1.01, 0.99, 1.03, 0.97, 1]) =>
+  noise.map((factor) => ({ ms: ms * factor, ...more }));
+const steady = (ms, more = {}) => around(ms, more, Array(8).fill(1));
+
+/** GOGC=400 has won the screening by far. */
+function confirmed(before, after, tuning = {}, more = {}) {
+  const confirmation = { [confirmationOf(baselineName)]: before, [confirmationOf(gc.name)]: after };
+  return tuned({ baseline: [20, 20], [gc.name]: [5, 5], ...confirmation }, { finalist: gc, ...tuning }, more);
+}
+
+const outcomeOf = (result) => documentOf(result).recommendation.tuning;
+
+describe('the confirmation', () => {
+  it('recommends a significant gain, with its price and the steps to apply it', () => {
+    const result = confirmed(steady(20), around(10, { rssBytes: 300 * MiB }));
+    const { verdict, exitCode, recommendation } = documentOf(result);
+    expect([verdict, exitCode]).toEqual(['MEASURED', 0]);
+    expect(recommendation.tuning).toMatchObject({
+      outcome: 'change',
+      change: { env: { GOGC: '400' }, flags: {} },
+      pairs: 8,
+      price: [{ metric: 'memory', before: expect.closeTo(100 * MiB), after: expect.closeTo(300 * MiB) }],
+    });
+    expect(recommendation.tuning.high).toBeLessThan(1);
+    expect(recommendation.steps.map(({ id }) => id)).toEqual(['set', 'roll-out', 'roll-back']);
+    expect(renderText(reportOf(result))).toContain('300 MiB');
+  });
+
+  it.each([
+    ['a gain of the screening that does not repeat', steady(20), around(20)],
+    ['a significant gain below 5 %', steady(20), steady(19.6)],
+    ['a mean gain whose interval includes none', steady(20), around(15, {}, [0.5, 2, 0.6, 1.7, 1, 0.5, 2, 1])],
+    ['a gain that needs nearly all memory', steady(20), around(10, { rssBytes: 900 * MiB })],
+    ['a gain with more elections', steady(20), around(10, { elections: 1 })],
+    ['a gain from postponing the compaction', steady(20), around(10, { compacts: false })],
+  ])('keeps the settings after %s', (_, before, after) => {
+    const { exitCode, recommendation } = documentOf(confirmed(before, after));
+    expect([exitCode, recommendation.steps]).toEqual([0, undefined]);
+    expect(recommendation.tuning).toMatchObject({ outcome: 'keep', change: null });
+  });
+
+  it.each([
+    ['within the thresholds', 20, 80, 'change'],
+    ['across a threshold', 80, 120, 'keep'],
+    ['at a threshold that the baseline misses as much', 120, 120, 'change'],
+    ['further beyond a threshold that the baseline misses', 120, 240, 'keep'],
+  ])('judges a saving of memory with a latency %s', (_, beforeMs, afterMs, outcome) => {
+    const result = confirmed(steady(beforeMs), steady(afterMs, { rssBytes: 50 * MiB }), { goal: 'memory' });
+    expect(outcomeOf(result).outcome).toBe(outcome);
+  });
+
+  it('says so if the load still misses a threshold', () => {
+    const notesAt = (ms) => documentOf(confirmed(steady(400), around(ms))).recommendation.notes.join();
+    expect(notesAt(200)).toContain('100 ms');
+    expect(notesAt(50)).not.toContain('100 ms');
+  });
+
+  it.each([
+    ['an interrupt', {}, { interrupted: 'SIGINT' }, 130],
+    ['too little time', { neededMs: 1_800_000 }, {}, 4],
+  ])('recommends nothing after %s', (_, tuning, more, exitCode) => {
+    const result = confirmed(steady(20), around(10), tuning, more);
+    expect([documentOf(result).exitCode, outcomeOf(result).outcome]).toEqual([exitCode, 'unfinished']);
+  });
+});
+
+describe('the screening', () => {
+  const baseline = [20, 20, 20];
+
+  it('combines significant gains in different settings', () => {
+    const result = tuned({
+      baseline,
+      [gc.name]: [10, 11, 10],
+      [otherGc.name]: [12, 13, 12],
+      [batch.name]: [15, 15, 16],
+    });
+    expect(winnersOf(result)).toEqual([gc, batch]);
+  });
+
+  it('does not add a setting whose gain may be noise', () => {
+    expect(winnersOf(tuned({ baseline, [gc.name]: [10, 11, 10], [batch.name]: [10, 24, 19] }))).toEqual([gc]);
+  });
+
+  it('rules out a candidate whose member crashed', () => {
+    const earlyEnd = { reason: 'server-ended', words: 'signal SIGKILL' };
+    const result = tuned({ baseline, [gc.name]: [10, { ms: 10, earlyEnd }], [batch.name]: [20, 20] });
+    expect(screenedTrials(result).map(({ objection }) => objection?.id)).toEqual(['failed', undefined]);
+    expect([winnersOf(result), outcomeOf(result).outcome]).toEqual([[], 'keep']);
+  });
+
+  it('does not advise keeping the settings if no candidate could finish a compaction', () => {
+    const result = tuned({ baseline, [gc.name]: [{ ms: 10, compacts: false }] });
+    expect(outcomeOf(result).outcome).toBe('unfinished');
+  });
+});

@@ -1,0 +1,85 @@
+/** `bench run tune` against real etcd. A full run also plants bad settings, which takes a few minutes each. */
+import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { bench, onlyRun, resultsFolder, serversBelow, start } from '../../tools/bench.ts';
+import { isFullRun } from '../../tools/cases.ts';
+import { etcd35Late, etcd36, etcd37 } from '../../tools/releases.ts';
+
+let out;
+beforeEach(async () => void (out = await resultsFolder()));
+afterEach(() => out.remove());
+
+const results = () => join(out.path, 'results');
+const tune = ({ etcd }, ...set) => [
+  ...['run', 'tune', '--target', `etcd:1@${etcd}`, '--out', results()],
+  ...['round=3s', ...set].flatMap((each) => ['--set', each]),
+];
+
+async function saved(name, lines) {
+  await writeFile(join(out.path, name), `${lines.join('\n')}\n`);
+  return join(out.path, name);
+}
+
+it('stops after one round if the time cannot suffice, and the saved result says the same', async () => {
+  const { code, stdout } = await bench(...tune(etcd36, 'load=s', 'within=20s'), '--json');
+  const { recommendation, directory } = JSON.parse(stdout);
+  expect([code, recommendation.tuning.outcome]).toEqual([4, 'unfinished']);
+  const { rounds, tuning } = JSON.parse(await readFile(join(directory, 'result.json'), 'utf8'));
+  expect(rounds.map(({ server }) => server.series[0].samples.at(-1).compactionsTotal)).toEqual([1]);
+  expect(tuning.neededMs).toBeGreaterThan(60_000);
+  expect(JSON.parse((await bench('report', directory, '--json')).stdout).recommendation).toEqual(recommendation);
+});
+
+it.each([
+  ['--target', 'embedded'],
+  ['--endpoints', 'http://127.0.0.1:1'],
+  ['--rounds', '3'],
+  ['--set', 'goal=speed'],
+])('refuses %s %s before it starts anything', async (...words) => {
+  const { code, stderr } = await bench('run', 'tune', '--out', results(), ...words);
+  expect([code, stderr.trim().split('\n').length, await readdir(out.path)]).toEqual([2, 1, []]);
+});
+
+if (isFullRun) {
+  it('leaves no server and no recommendation after Ctrl-C', async () => {
+    const { child, ended } = start([...tune(etcd36, 'load=s'), '--json']);
+    const logs = async () => (await readdir(await onlyRun(results()))).filter((name) => name.endsWith('.log')).length;
+    await expect.poll(logs, { timeout: 60_000 }).toBe(3);
+    child.kill('SIGINT');
+    const { code, stdout } = await ended;
+    expect([code, JSON.parse(stdout).recommendation.tuning.change]).toEqual([130, null]);
+    expect(serversBelow(out.path)).toEqual([]);
+  });
+
+  const unit = ['[Service]', 'Environment=GOGC=10', 'ExecStart=/usr/bin/etcd --data-dir /var/lib/etcd'];
+  const yaml = ['name: a', 'data-dir: /var/lib/etcd', 'backend-batch-limit: 1'];
+  const variables = ['ETCD_NAME=a', 'ETCD_DATA_DIR=/var/lib/etcd', 'ETCD_SNAPSHOT_COUNT=10000000'];
+
+  it.each([
+    ['GOGC', 100, etcd36, 'etcd.service', unit, ['load=m', 'goal=throughput']],
+    ['backend-batch-limit', 1_000, etcd37, 'etcd.yaml', yaml, ['load=m', 'goal=latency']],
+    [
+      'snapshot-count',
+      10_000,
+      etcd35Late,
+      'etcd.env',
+      variables,
+      ['load=l', 'rateFactor=0.5', 'round=8s', 'goal=memory'],
+    ],
+  ])(
+    'corrects a planted %s',
+    async (name, least, release, file, lines, set) => {
+      const config = await saved(file, lines);
+      const { code, stdout } = await bench(...tune(release, 'within=8m', ...set), '--config', config, '--json');
+      const { tuning, advice } = JSON.parse(stdout).recommendation;
+      console.log(advice, tuning);
+      expect([code, tuning.outcome]).toEqual([0, 'change']);
+      const value = Number({ ...tuning.change.flags, ...tuning.change.env }[name]);
+      expect(value).toBeGreaterThanOrEqual(least);
+      expect(value).toBeLessThanOrEqual(50_000);
+      expect(await readFile(config, 'utf8')).toBe(`${lines.join('\n')}\n`);
+    },
+    540_000,
+  );
+}
