@@ -92,7 +92,7 @@ function eventMarks(events: readonly EventResult[], maintenance: TargetCurves['m
 }
 
 /** Their effect lasts as long as they do. The end of the others shows in the chart of the members. */
-const lastingActions: readonly string[] = ['list', 'neighbour', 'cut', 'slow'];
+const lastingActions: readonly string[] = ['list', 'neighbour', 'cut', 'slow', 'stall-watch', 'replay-watch'];
 
 /** More lines would hide the charts. The maintenance chart has every operation. */
 const maintenanceMarksMax = 50;

@@ -16,6 +16,13 @@ event:
   writesContinued: '{doing} did not stop writes'
   unmeasured: 'the impact of {doing} was not measured'
   harmless: '{events} caused no errors, no write outage and no large rise in median latency'
+lag:
+  overall: 'while one watcher lagged, the slowest request took {duringMs}[, compared with {beforeMs} before]'
+  event: 'after {doing}, the watcher lagged for {laggedMs}[: {changes}]'
+  p50Ms: 'median latency {duringMs}[ ({beforeMs} before)]'
+  maxMs: 'slowest request {duringMs}[ ({beforeMs} before)]'
+  rssBytes: 'memory of that member {duringBytes}[ ({beforeBytes} before)]'
+  othersRssBytes: 'of the others up to {duringBytes}[ ({beforeBytes} before)]'
 rollingRestart:
   errors: 'clients are affected: requests fail[, writes stop for up to {stoppedMs}], and the slowest request takes {maxMs}'
   unnoticed: 'clients are not affected: no request fails, and the slowest takes {maxMs}'

@@ -143,6 +143,7 @@ remedy:
   token: "Authenticate with a client certificate, or set the server's --auth-token-ttl to more than the length of the run."
   generatorLate: 'Run bench on a host with idle cores, or lower the rate.'
   eventFailed: 'Find out why the event failed: read the server logs in the run directory.'
+  noLag: 'Give the watcher more to lag behind: raise --rate or values.size for "stall-watch", and preload for "replay-watch".'
   missingParts: Read the output of the load generators that did not report, and check that they can reach the cluster.
   allCopies: Pass --data once for each member of the cluster.
   writeLimit: 'Raise --max-bytes, or write smaller values, so that the load can finish.'

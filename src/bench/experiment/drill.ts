@@ -16,6 +16,7 @@ import {
   type ClusterAction,
   doneWords,
   type EventAction,
+  isWatchAction,
   type MemberRole,
   type PlannedEvent,
 } from '../workload/workload.ts';
@@ -198,7 +199,7 @@ export class Drill {
       const undo = await begin();
       await sleep(Math.max(0, fromMs + durationMs - nowMs()), signal);
       await undo();
-      if (endpoint !== null && durationMs > 0) log.info(`${endpoint} is running again`);
+      if (endpoint !== null && durationMs > 0 && !isWatchAction(action)) log.info(`${endpoint} is running again`);
       return { action, role, words, fromMs, endpoint, toMs: nowMs(), error: null };
     } catch (thrown) {
       const failure = targetFailure(thrown);

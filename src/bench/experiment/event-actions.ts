@@ -15,12 +15,13 @@ import type { Disturbance } from '../targets/peer-proxies.ts';
 import type { Log, MemberControls } from '../targets/target.ts';
 import { StatusError } from '../../wire/status.ts';
 import type { ClusterAction, MemberAction, PlannedEvent } from '../workload/workload.ts';
+import { replayHistory, startWatcher, stopReading } from './lagging-watcher.ts';
 
 export interface EventTools {
   readonly members: MemberControls;
   /** Null if no event needs it. */
   readonly network: PeerNetwork | null;
-  readonly control: Pick<Control, 'cluster' | 'members' | 'leader'>;
+  readonly control: Pick<Control, 'cluster' | 'members' | 'leader' | 'newClient'>;
   /** The prefix of all keys of the run. */
   readonly prefix: string;
   readonly log: Log;
@@ -61,6 +62,8 @@ export const memberActions: Readonly<
     return nothingToUndo;
   },
   wipe,
+  'stall-watch': ({ place }, tools) => startWatcher(stopReading, place, tools),
+  'replay-watch': ({ place }, tools) => startWatcher(replayHistory, place, tools),
 };
 
 export const clusterActions: Readonly<

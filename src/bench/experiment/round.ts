@@ -20,6 +20,7 @@ import { type Guards, leaderPlace, preflight, type RoundPlan, stateOfMembers } f
 import type { QuotaGuard } from '../guards/quota-guard.ts';
 import type { CleanupResult, NetworkResult, RoundResult, TargetInfo } from '../result/result.ts';
 import { examine } from './drill-result.ts';
+import { withWatcherLag } from './lag-result.ts';
 import { roundWithoutLoad, upgradeResultOf } from './upgrade-round.ts';
 import { Drill } from './drill.ts';
 import { earlyEndOf, faultsOf, generatorFailure, logEarlyEnd, type Sent } from './early-end.ts';
@@ -304,7 +305,8 @@ async function afterDrill(
   if (outcome === null || context.signal.aborted) return { drill: null };
   const { signal } = context;
   const callers = { cluster: control.cluster(signal), members: control.members(signal) };
-  const result = await examine({ workload, prefix, outcome, eventOutcomes, zeroMs: watched.zeroMs, ...callers });
+  const examined = await examine({ workload, prefix, outcome, eventOutcomes, zeroMs: watched.zeroMs, ...callers });
+  const result = { ...examined, events: withWatcherLag(examined.events, outcome.phases, watched.server.series) };
   return {
     drill: history === null ? result : { ...result, history },
     ...(rehearsed !== null && { upgrade: upgradeResultOf(rehearsed, outcome.phases, watched.zeroMs) }),

@@ -19,6 +19,7 @@ import { placementSurvey } from './placement.ts';
 import { processUsage } from './process-usage.ts';
 import { serverConfig } from './server-config.ts';
 import { upgradeResult } from './upgrade-result.ts';
+import { watcherLag } from './watcher-lag.ts';
 
 export type { EncodedHistogram, LatencySummary, TimeBucket, Timeline };
 
@@ -503,6 +504,8 @@ const eventResult = z.object({
   error: textOrNull,
   /** For a restart during an upgrade, the index of the upgrade stage. */
   stage: number.optional(),
+  /** Only for `stall-watch` and `replay-watch`, if the member's metrics show whether the watcher lagged. */
+  lag: watcherLag.optional(),
 });
 export type EventResult = Frozen<typeof eventResult>;
 

@@ -114,6 +114,17 @@ export const event = z.discriminatedUnion(
       ...when,
       member,
     }),
+    fields({
+      do: action('stall-watch', 'Watches all keys of the run on a member, and does not read the events.'),
+      ...away,
+    }),
+    fields({
+      do: action(
+        'replay-watch',
+        'Watches all keys of the run on a member, starting at the oldest revision. Use "preload" to create a long history.',
+      ),
+      ...away,
+    }),
     fields({ do: action('move-leader', 'Transfers leadership to the next member.'), ...when }),
     fields({ do: action('compact', 'Compacts the key history up to the current revision.'), ...when }),
     fields({

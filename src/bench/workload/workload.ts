@@ -155,13 +155,19 @@ export interface Variant {
   readonly workload: Workload;
 }
 
+/** The events that make a watcher lag. */
+const watchActions = ['stall-watch', 'replay-watch'] as const;
 /** `kill` is SIGKILL, `stop` SIGTERM, and `pause` SIGSTOP. */
-export const memberActions = ['kill', 'stop', 'pause', 'cut', 'slow', 'defragment', 'wipe'] as const;
+export const memberActions = ['kill', 'stop', 'pause', 'cut', 'slow', 'defragment', 'wipe', ...watchActions] as const;
 export const clusterActions = ['move-leader', 'compact', 'no-space', 'list', 'neighbour'] as const;
 export type MemberAction = (typeof memberActions)[number];
 export type ClusterAction = (typeof clusterActions)[number];
 export type EventAction = MemberAction | ClusterAction;
 export type MemberRole = 'leader' | 'follower';
+
+export function isWatchAction(action: EventAction): boolean {
+  return watchActions.some((each) => each === action);
+}
 
 /** A directory given with `--disk`, and its file system. */
 export interface Disk {
@@ -242,6 +248,8 @@ const words: Readonly<Record<EventAction, Words>> = {
   slow: { done: 'slowed', doing: 'slowing' },
   defragment: { done: 'defragmented', doing: 'defragmenting' },
   wipe: { done: 'wiped', doing: 'wiping' },
+  'stall-watch': { done: 'with a stalled watcher', doing: 'stalling a watcher on' },
+  'replay-watch': { done: 'with a watcher far behind', doing: 'starting a watcher far behind on' },
   'move-leader': { thing: 'leader', done: 'moved', doing: 'moving' },
   compact: { thing: 'keys', done: 'compacted', doing: 'compacting' },
   'no-space': { thing: 'quota', done: 'exhausted', doing: 'exhausting' },

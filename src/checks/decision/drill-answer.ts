@@ -3,13 +3,14 @@ import { sum } from '../../base/sum.ts';
 import { failedByEvent, hungByEvent } from '../../bench/result/failed-by-event.ts';
 import type { EventResult, PhaseResult } from '../../bench/result/result.ts';
 import { measuredPhases } from '../../bench/result/run-summary.ts';
-import { doingWords } from '../../bench/workload/workload.ts';
+import { doingWords, isWatchAction } from '../../bench/workload/workload.ts';
 import { text } from '../../troubles/text/drill.gen.ts';
 import { text as runText } from '../../troubles/text/run.gen.ts';
 import { describeWrongData, drillsOf, equalWords, isAfterLoad, loadEndMs, total } from '../run/drill-checks.ts';
 import type { RunEvidence } from '../run/run-check.ts';
 import { secondMs } from '../run/span.ts';
 import { describeMaintenance } from './headroom.ts';
+import { describeLagOverall, describeLags } from './lag-answer.ts';
 
 type Drilled = Pick<RunEvidence, 'rounds' | 'summary' | 'workload'>;
 
@@ -30,6 +31,7 @@ export function drillWords(evidence: Drilled): readonly string[] {
   const effects = effectsOf(evidence);
   return [
     ...(isComplete(evidence) ? overallImpact(evidence, [...effects.values()]) : []),
+    ...describeLags(evidence.rounds),
     ...impactOfEvents(effects, evidence),
     ...describeMaintenance(evidence),
     ...(lost === 0 && checked === acknowledged && checked > 0 ? [text.noWriteLost] : []),
@@ -94,6 +96,7 @@ function overallImpact(evidence: Drilled, effects: readonly Effect[]): readonly 
     const facts = { maxMs, stoppedMs };
     return [text.rollingRestart[impact](facts)];
   }
+  if (workload.events.every(({ action }) => isWatchAction(action))) return describeLagOverall(evidence.rounds);
   const sides = describePartition(evidence);
   if (sides.length === 0 && effects.filter((effect) => effect.stoppedMs >= stopMsMin).length < 2) return [];
   if (stoppedMs !== null) return [...sides, text.writesStopped({ stoppedMs, hang })];
@@ -159,10 +162,12 @@ const hungMsMin = 1_000;
 function impactOfEvents(effects: ReadonlyMap<string, Effect>, evidence: Drilled): readonly string[] {
   const harmless: string[] = [];
   const words = [...effects].flatMap(
-    ([doing, { stoppedMs, neverResumed, hadWrites, hungMs, failed, p50Ms, quietMs }]) => {
+    ([doing, { event, stoppedMs, neverResumed, hadWrites, hungMs, failed, p50Ms, quietMs }]) => {
       const failures = failed === 0 ? text.event.noFailures : text.event.failures({ failed });
       const hang = describeHang(hungMs, evidence);
       if (stoppedMs >= stopMsMin) return text.event.stoppedWrites({ doing, neverResumed, stoppedMs, hang, failures });
+      // `describeLags` states the latency.
+      if (event.lag !== undefined) return failed === 0 ? [] : text.event.impact({ doing, impact: failures });
       const known = p50Ms !== null && quietMs !== null;
       const impact = [...(hang === null || hungMs < hungMsMin ? [] : [hang]), ...(failed ? [failures] : [])];
       if (known && p50Ms > Math.max(slowerMin * quietMs, quietMs + slowerMsMin))

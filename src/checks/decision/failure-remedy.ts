@@ -33,7 +33,8 @@ export function failureRemedy({ verdict, findings }: TargetVerdict, evidence: Ta
 
 function missingEvidence(evidence: TargetEvidence, isContended: boolean): string {
   const { rounds, thresholds, summary, result } = evidence;
-  if (failedEvent(rounds) !== null) return text.eventFailed;
+  const failed = failedEvent(rounds);
+  if (failed !== null) return failed.lag?.laggedMs === 0 ? text.noLag : text.eventFailed;
   if (lacksParts(rounds)) return text.missingParts;
   if (rounds.some(({ upgrade }) => upgrade?.data === 'one-copy')) return text.allCopies;
   if (rounds.some(({ earlyEnd }) => earlyEnd?.reason === 'bound-used-up')) return text.writeLimit;

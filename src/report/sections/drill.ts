@@ -1,8 +1,9 @@
 /** The events of a drill, for how long writes stopped, and whether data were lost. */
 import { formatClock, formatDurationMs } from '../../base/duration.ts';
-import { formatNumber } from '../../base/figures.ts';
+import { formatBytes, formatNumber } from '../../base/figures.ts';
 import type { DrillResult } from '../../bench/result/result.ts';
 import type { TargetCurves } from '../../bench/result/run-summary.ts';
+import type { LagPeriod } from '../../bench/result/watcher-lag.ts';
 import type { TargetVerdict } from '../../checks/verdict.ts';
 import { statusIcon } from '../icons.ts';
 import { html, type Markup, prose } from '../markup.ts';
@@ -28,7 +29,13 @@ export function drillSection({ result, summaries, curves, verdict }: ReportInput
       html`<p class="lead">
         This table shows round ${result.rounds[each.shownRound]!.round + 1} of ${rounds}. The verdict covers all rounds.
       </p>`;
-    return [targetHeading(summaries, summaries[i]!), events, which, dataFindings(verdict.targets[i]!)];
+    return [
+      targetHeading(summaries, summaries[i]!),
+      events,
+      drill && lagTable(drill),
+      which,
+      dataFindings(verdict.targets[i]!),
+    ];
   });
   return section('Drill', html`<p class="lead">All acknowledged writes are read back after the load.</p>`, ofTargets);
 }
@@ -58,6 +65,33 @@ function drillTable(
   const quiet = ['', '', 'normal operation', '', '', '', duration(quietP50Ms), ''];
   const note = !isDue && html`<p class="lead">In this result, the medians count each request when it ended.</p>`;
   return html`${table(columns, isDue ? [quiet, ...rows] : rows, 'tight wraps')} ${note}`;
+}
+
+const lagColumns = [
+  ...['', 'period', num('median latency'), num('slowest request')],
+  ...[num(html`memory<small>watcher's member</small>`), num(html`memory<small>other members</small>`)],
+];
+
+/** Two rows for each watcher that lagged, with the number of its event. */
+function lagTable({ events }: DrillResult): Markup | null {
+  const rows = events.flatMap(({ words, lag }, i) =>
+    lag === undefined || lag.laggedMs === 0
+      ? []
+      : [
+          [i + 1, 'before the event', ...lagCells(lag.before)],
+          ['', `${words}, lagging for ${formatDurationMs(lag.laggedMs)}`, ...lagCells(lag.during)],
+        ],
+  );
+  if (rows.length === 0) return null;
+  return html`<p class="lead">
+      A watcher lags while its member reports it as slow. Memory is the peak resident set size of one member.
+    </p>
+    ${table(lagColumns, rows, 'tight wraps')}`;
+}
+
+function lagCells({ p50Ms, maxMs, rssBytes, othersRssBytes }: LagPeriod): readonly string[] {
+  const memory = [rssBytes, othersRssBytes].map((bytes) => (bytes === null ? unknown : formatBytes(bytes)));
+  return [duration(p50Ms), duration(maxMs), ...memory];
 }
 
 const dataChecks: readonly string[] = [

@@ -33,6 +33,7 @@ export type StripId =
   | 'throughput'
   | 'failures'
   | 'members'
+  | 'memory'
   | 'leader'
   | 'fsync'
   | 'commit'

@@ -275,7 +275,7 @@ function databaseStrip(round: RoundResult): Strip | null {
 
 function memoryStrip(round: RoundResult): Strip | null {
   const lines = perMember(round, 'RSS', '--c4', (sample) => sample.rssBytes);
-  return bytesStrip({ title: 'Server memory', unit: 'resident set size' }, lines);
+  return bytesStrip({ id: 'memory', title: 'Server memory', unit: 'resident set size' }, lines);
 }
 
 function bytesStrip(words: Omit<StripHeading, 'format'>, lines: readonly Line[]): Strip | null {

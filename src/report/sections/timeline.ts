@@ -117,7 +117,10 @@ function causeStrips({ verdict }: ReportInput, { index, strips }: Timeline): rea
 const memberCauses = ['member-down', 'member-restarted', 'member-silent', 'member-cut', 'member-slow', 'quorum-lost'];
 
 /** The charts of every run, and those that show a drill or an outage. */
-function keyStripIds({ result, verdict, curves, outages }: ReportInput, { strips }: Timeline): readonly StripId[] {
+function keyStripIds(
+  { result, verdict, curves, outages }: ReportInput,
+  { strips, round }: Timeline,
+): readonly StripId[] {
   const causes: readonly string[] = verdict.targets[0]?.causes.map(({ id }) => id) ?? [];
   const isAboutMembers =
     result.workload.events.length > 0 ||
@@ -125,7 +128,8 @@ function keyStripIds({ result, verdict, curves, outages }: ReportInput, { strips
     causes.some((id) => memberCauses.includes(id));
   // The chart of the members shows the leader too.
   const leader = isAboutMembers && strips.some(({ id }) => id === 'members') ? 'members' : 'leader';
-  return ['latency', 'maintenance', 'events', 'throughput', 'failures', 'fsync', 'database', leader];
+  const memory = round.drill?.events.some(({ lag }) => lag !== undefined) ? (['memory'] as const) : [];
+  return ['latency', 'maintenance', 'events', 'throughput', 'failures', 'fsync', 'database', ...memory, leader];
 }
 
 /** A line for each target. A leader change is marked in the color of its target. */
