@@ -24,6 +24,8 @@ ci:
     - peers/cli/slow-disk
     - hosts/run
     - kubernetes/laptop
+    # A drill.
+    - peers/bench/lagging-watcher
     # Durability.
     - peers/node/disk-failure
     - peers/node/durability

@@ -63,6 +63,16 @@ it('searches for the capacity', async () => {
   expect(read('result.json').search!.probes).toContainEqual(expect.objectContaining({ holds: true }));
 });
 
+it('makes watchers lag on a remote member', async () => {
+  const times = ['events[0].at=2s', 'events[0].for=4s', 'events[1].at=8s', 'events[1].for=3s'];
+  const sets = ['preload=20000', 'values.size=4KiB', ...times];
+  const { read } = await run(
+    `lagging-watcher --ssh h1,h2,h3 --target etcd --dir /mnt/a --duration 12s --set ${sets.join(' --set ')}`,
+  );
+  const lagged = { error: null, lag: { during: { rssBytes: expect.any(Number) as unknown } } };
+  expect(read('result.json').rounds[0]!.drill!.events).toMatchObject([lagged, lagged]);
+});
+
 it('kills, pauses and stops a leader of the built-in server, from another host', async () => {
   const { read } = await run('leader-loss --ssh h1,h2,h3 --load-from h4 --dir /mnt/a');
   const events = ['kill', 'pause', 'stop'].map((action) => ({

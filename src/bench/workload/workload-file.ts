@@ -227,7 +227,7 @@ export const workloadGroups: Readonly<Record<string, readonly string[]>> = {
   ],
   'Run a failure drill:': [
     ...['leader-loss', 'partition', 'slow-member'],
-    ...['slow-disk', 'list-storm', 'rolling-restart'],
+    ...['slow-disk', 'list-storm', 'lagging-watcher', 'rolling-restart'],
   ],
   'Rehearse an upgrade:': ['upgrade'],
 };
