@@ -20,6 +20,7 @@ import { processUsage } from './process-usage.ts';
 import { serverConfig } from './server-config.ts';
 import { tuning } from './tuning.ts';
 import { upgradeResult } from './upgrade-result.ts';
+import { watcherLag } from './watcher-lag.ts';
 
 export type { EncodedHistogram, LatencySummary, TimeBucket, Timeline };
 
@@ -504,6 +505,8 @@ const eventResult = z.object({
   error: textOrNull,
   /** For a restart during an upgrade, the index of the upgrade stage. */
   stage: number.optional(),
+  /** Only for `stall-watch` and `replay-watch`, if the member's metrics show whether the watcher lagged. */
+  lag: watcherLag.optional(),
 });
 export type EventResult = Frozen<typeof eventResult>;
 
