@@ -8,6 +8,7 @@ import { text } from '../../troubles/text/tune.gen.ts';
 import { text as variants } from '../../troubles/text/variants.gen.ts';
 import { formatInterval } from '../compare/pairs.ts';
 import { changeOf, describeChange, metricCell, type MetricId, metricIds, priceOf } from '../compare/round-metrics.ts';
+import { serverNotes } from '../decision/server-notes.ts';
 import { brokenLimits } from '../run/thresholds.ts';
 import type { Recommendation, TradeOff, TuningOutcome } from '../verdict.ts';
 import { applySteps } from './apply-steps.ts';
@@ -33,8 +34,8 @@ export function tuningAnswer(result: TunedResult): Recommendation {
   const price = chosen === null ? [] : priceOf(chosen.before, chosen.after, metricIds);
   return {
     ...decided,
-    details: [...details, ...rejected],
-    notes: [...missedThresholds(result, chosen), ...notes],
+    details: [...details, ...missedThresholds(result, chosen), ...rejected],
+    notes: [...notes, ...serverNotes([result])],
     tuning: {
       ...{ outcome, goal, change, before, after, low, high, pairs },
       price: price.map((each) => ({ metric: each.id, before: each.before, after: each.after })),

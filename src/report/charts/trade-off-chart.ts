@@ -25,14 +25,8 @@ export function tradeOffChart(tradeOff: TradeOff): Markup {
   const said = points.map((point) => `${point.name}: ${labelOf[x.unit](point.x)}, ${labelOf[y.unit](point.y)}`);
   const right = Math.max(...points.map((point) => point.high ?? point.x), 0) || 1;
   const top = Math.max(...points.map((point) => point.y), limit?.value ?? 0) || 1;
-  const left = startOf(
-    x,
-    points.map((point) => point.low ?? point.x),
-  );
-  const bottom = startOf(
-    y,
-    points.map((point) => point.y),
-  );
+  const [lows, heights] = [points.map((point) => point.low ?? point.x), points.map((point) => point.y)];
+  const [left, bottom] = [startOf(x, Math.min(...lows), right), startOf(y, Math.min(...heights), top)];
   return chart({
     id: 'trade-off',
     label: `${x.title} against ${y.title}. ${said.join('; ')}`,
@@ -62,8 +56,9 @@ export function tradeOffChart(tradeOff: TradeOff): Markup {
 }
 
 /** Ratios lie around 1, so their axis starts a little below the smallest. */
-function startOf({ unit }: TradeOffAxis, values: readonly number[]): number {
-  return unit === 'ratio' ? Math.max(0, Math.floor(Math.min(...values) * 10 - 0.2) / 10) : 0;
+function startOf({ unit }: TradeOffAxis, least: number, most: number): number {
+  const step = niceStep(Math.max(most - least, 0.1) / 2);
+  return unit === 'ratio' ? Math.floor((0.98 * least) / step) * step : 0;
 }
 
 interface Scale {

@@ -32,10 +32,12 @@ function facts({ result, summaries }: ReportInput): readonly (readonly [string, 
       'server version',
       summaries.map(({ server }, i) => (result.targets[i]?.kind === 'embedded' ? null : server.version)),
     ),
-    [
-      'measured',
-      `${measured.map(formatDurationMs).join(' to ')} in ${rounds(compared)}${compared.length > 1 ? ' each' : ''}`,
-    ],
+    // The table of a tuning has the rounds of each candidate.
+    ...known('measured', [
+      result.tuning
+        ? null
+        : `${measured.map(formatDurationMs).join(' to ')} in ${rounds(compared)}${compared.length > 1 ? ' each' : ''}`,
+    ]),
     ['load generator', generatorPlace(result)],
   ];
 }

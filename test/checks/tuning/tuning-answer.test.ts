@@ -91,9 +91,9 @@ describe('the confirmation', () => {
   });
 
   it('says so if the load still misses a threshold', () => {
-    const notesAt = (ms) => documentOf(confirmed(steady(400), around(ms))).recommendation.notes.join();
-    expect(notesAt(200)).toContain('100 ms');
-    expect(notesAt(50)).not.toContain('100 ms');
+    const detailsAt = (ms) => documentOf(confirmed(steady(400), around(ms))).recommendation.details.join();
+    expect(detailsAt(200)).toContain('100 ms');
+    expect(detailsAt(50)).not.toContain('100 ms');
   });
 
   it.each([
