@@ -22,13 +22,13 @@ export const serverConfig = z.object({
   /** What starts etcd. `variables` is an environment file by itself, and `kubeadm` a ClusterConfiguration. */
   form: z.enum(['unit', 'variables', 'pod', 'static-pod', 'compose', 'kubeadm', 'other']),
   /** The settings that the file itself has, under the names that it uses. */
-  written: z.array(origin.extend({ name: z.string(), text: z.string() })),
+  written: z.array(origin.extend({ name: z.string(), text: z.string() })).readonly(),
   /** Where most of etcd's settings are, and so where a new one belongs. */
   home: origin,
   /** The file that starts etcd, which differs from `file` if that is a directory. */
   startFile: z.string(),
   /** How the members differ from the file. */
-  warnings: z.array(z.string()),
+  warnings: z.array(z.string()).readonly(),
 });
 
 export type ServerConfig = Readonly<z.output<typeof serverConfig>>;
