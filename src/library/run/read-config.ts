@@ -48,6 +48,8 @@ function configOf(settings: Settings, path: string): ServerConfig {
   refuseInvalid(settings, path);
   const valuesOf = (all: readonly Setting[]) =>
     Object.fromEntries(all.filter((each) => !isOpen(each)).map((each) => [each.name, each.text]));
+  // An empty variable sets nothing, but etcd does not start with it and its flag.
+  const empty = settings.passedOver.filter(({ why, name }) => why === 'empty' && isTuningFlag(name));
   const own = settings.settings.filter(({ from }) => from !== 'added').map(originOf);
   const [largest] = [...groupBy(own, ({ from, file }) => `${from} ${file}`).values()].sort(
     (a, b) => b.length - a.length,
@@ -59,7 +61,7 @@ function configOf(settings: Settings, path: string): ServerConfig {
     env: valuesOf(variables),
     memoryBytes: limitsOf(settings).memoryBytes?.value ?? null,
     form: formOf(settings),
-    written: [...flags, ...variables]
+    written: [...flags, ...variables, ...empty]
       .filter(({ from }) => from !== 'added')
       .map((each) => ({ ...originOf(each), name: each.name, text: each.text })),
     home: largest?.at(-1) ?? { from: 'flag', file: settings.file, line: null },
@@ -78,7 +80,7 @@ function formOf({ format, deployment, unit }: Settings): ServerConfig['form'] {
   if (format === "kubeadm's ClusterConfiguration") return 'kubeadm';
   if (format === 'a file of ETCD_* variables') return 'variables';
   if (deployment?.compose) return 'compose';
-  if (deployment) return deployment.platform === 'kubernetes' ? 'pod' : 'other';
+  if (deployment) return deployment.platform === 'kubernetes' && !deployment.shell ? 'pod' : 'other';
   return unit ? 'unit' : 'other';
 }
 
@@ -90,7 +92,7 @@ function refuseInvalid(settings: Settings, path: string): void {
   const broken = settings.brokenFile ?? settings.rejected?.[0];
   if (broken) throw refusal(locationOf(broken) + text.broken);
   const missing = missingParts(settings);
-  if (missing.length > 0 && settings.settings.length + settings.goVariables!.length === 0)
+  if (missing.length > 0 && settings.settings.length === 0)
     throw refusal(text.empty.problem({ file: path, missing }), text.empty.remedy);
   const fault = certainFaults(settings).find(({ names }) => names.some(isTuningFlag));
   if (fault) throw refusal(locationOf(fault.at) + text.invalid({ setting: fault.at.text, expected: fault.wants }));
@@ -109,7 +111,7 @@ function certainFaults(settings: Settings) {
 }
 
 function missingParts({ partOf, unread }: Settings): readonly string[] {
-  return [...(partOf === null ? [] : [partOf]), ...unread];
+  return partOf === null || unread.some((each) => each.startsWith(partOf)) ? unread : [partOf, ...unread];
 }
 
 function warningsOf(settings: Settings, open: readonly Setting[], file: string): string[] {
