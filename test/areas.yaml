@@ -20,6 +20,7 @@ ci:
     - peers/cli/client-identity
     - peers/cli/prometheus-targets
     - peers/cli/monitor
+    - peers/cli/run-config
     - peers/browser/report
     - peers/cli/slow-disk
     - hosts/run
@@ -83,6 +84,12 @@ areas:
     etcd: [3.7.4]
     tests:
       - hosts/purchase # two full suites, of 17 minutes each
+  run-config:
+    etcd: [3.5.36, 3.6.4, 3.7.4]
+    tests:
+      - peers/cli/run-config
+      - hosts/run-config
+      - kubernetes/run-config
   live:
     etcd: [3.7.4]
     tests:
