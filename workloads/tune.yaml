@@ -32,24 +32,22 @@ candidates:
     before: '3.6'
     caveat: &snapshot a follower that falls behind needs a full snapshot sooner
 
-  # A compaction blocks writes during each batch, and pauses between two batches.
+  # A compaction blocks writes during each batch.
   - flags: { compaction-batch-limit: 100 }
     goals: [latency]
-  - flags: { compaction-sleep-interval: 50ms }
-    goals: [latency]
 
-  # The backend commits after this many operations, or after this time. The WAL makes writes durable, whatever these are.
-  - flags: { backend-batch-interval: 500ms, backend-batch-limit: 50000 }
+  # Fewer backend commits. The WAL makes writes durable, whatever this interval is.
+  - flags: { backend-batch-interval: 500ms }
     goals: [latency, throughput]
-  - flags: { backend-batch-limit: 1000 }
-    goals: [latency]
 
   # These undo your own settings, and run only if you have one of them.
   - { ifSet: true, env: { GOGC: 100 } }
   - { ifSet: true, env: { GOMEMLIMIT: 50% }, goals: [latency, throughput], since: 3.5.8, caveat: *limit }
   - { ifSet: true, flags: { snapshot-count: 10000 }, caveat: *snapshot }
-  - { ifSet: true, flags: { compaction-batch-limit: 1000, compaction-sleep-interval: 10ms } }
-  - { ifSet: true, flags: { backend-batch-interval: 100ms, backend-batch-limit: 10000 } }
+  - { ifSet: true, flags: { compaction-batch-limit: 1000 } }
+  - { ifSet: true, flags: { compaction-sleep-interval: 10ms } }
+  - { ifSet: true, flags: { backend-batch-limit: 10000 } }
+  - { ifSet: true, flags: { backend-batch-interval: 100ms } }
 
 quick:
   set: { within: 8m, round: 5s }

@@ -8,8 +8,8 @@ keep:
   noGain: 'Keep your settings: {count|the candidate did not improve|no candidate improved} the {metric} by more than 5 % at an acceptable price'
   smallGains: the screening has few rounds, so it can miss a gain that is smaller than the noise of these hosts
   objection: 'Keep your settings: the best candidate, {candidate}, {objection}'
-  unconfirmed: 'Keep your settings: the best candidate, {candidate}, did not improve the {metric} in fresh rounds'
-  unclear: 'Keep your settings: the best candidate, {candidate}, showed no significant gain in the available time'
+  unconfirmed: 'Keep your settings: the best candidate, {candidate}, did not improve the {metric} by more than 5 % in fresh rounds'
+  unclear: 'Keep your settings: the best candidate, {candidate}, showed a gain that these rounds cannot tell from noise'
   measured: 'it gave {change}'
   moreTime: 'to detect a smaller gain, repeat the run on idle hosts, or with a longer --set within'
 evidence: 'the {metric} was {interval} that of the baseline (98 % interval), in {pairs} fresh {pairs|pair|pairs} of rounds, each with {roundMs} of workload {load}'

@@ -29,9 +29,9 @@ export interface TimeoutFigures {
   readonly isRemote?: boolean;
 }
 
-/** A variant that does not set the election timeout runs with the default. */
+/** A timeout that all variants inherit, from the workload or from `--config`, is not compared. */
 export function comparesTimeouts(variants: readonly Variant[]): boolean {
-  return variants.some(({ flags }) => 'election-timeout' in flags);
+  return variants.some(({ flags, workload }) => flags['election-timeout'] !== workload.flags?.['election-timeout']);
 }
 
 /** Null if no variant sets the election timeout, or if the server logs cannot be read. */

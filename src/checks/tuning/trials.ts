@@ -2,7 +2,7 @@
  * What the rounds of `bench run tune` show so far. The run asks after each pass, and the verdict at the end, so that both
  * follow the same rules.
  */
-import { type RatioSoFar, ratioSoFar } from '../../bench/measure/always-valid.ts';
+import { pairsMin, pairsToTell, type RatioSoFar, ratioSoFar } from '../../bench/measure/always-valid.ts';
 import { largestKnown, pairedRatio } from '../../bench/measure/statistics.ts';
 import type { RoundResult, RunResult } from '../../bench/result/result.ts';
 import { summarizeRun, type TargetSummary } from '../../bench/result/run-summary.ts';
@@ -35,7 +35,7 @@ export interface Objection {
 
 /** The best first. */
 export function screenedTrials(tuned: Tuned): readonly Trial[] {
-  const trials = tuned.tuning.candidates.map((candidate) => trialOf(tuned, candidate, (name) => name));
+  const trials = tuned.tuning.candidates.map((candidate) => trialOf(tuned, candidate, 'screening'));
   return trials.sort((a, b) => (b.change?.gain ?? 0) - (a.change?.gain ?? 0));
 }
 
@@ -69,12 +69,21 @@ export interface Confirmation extends Trial {
 export function confirmationSoFar(tuned: Tuned): Confirmation | null {
   const { finalist, goal } = tuned.tuning;
   if (finalist === undefined) return null;
-  const trial = trialOf(tuned, finalist, confirmationOf);
+  const trial = trialOf(tuned, finalist, 'confirmation');
   const ratio = ratioSoFar(trial.change?.pairs.map(([after, before]) => after / before) ?? []);
   return { ...trial, ratio, outcome: outcomeWithin(ratio, metrics[goal].moreIsBetter === true, notableShare) };
 }
 
-function trialOf(tuned: Tuned, candidate: Candidate, targetOf: (name: string) => string): Trial {
+/** Whether even twice the affordable pairs would not confirm the gain so far. Stopping then causes no false recommendation. */
+export function isFutile({ change, ratio }: Confirmation, affordablePairs: number): boolean {
+  if (change === null || ratio === null || ratio.pairs < pairsMin) return false;
+  return change.gain <= 1 + notableShare || pairsToTell(ratio, 1, 2 * affordablePairs) === null;
+}
+
+type Stage = 'screening' | 'confirmation';
+
+function trialOf(tuned: Tuned, candidate: Candidate, stage: Stage): Trial {
+  const targetOf = (name: string): string => (stage === 'screening' ? name : confirmationOf(name));
   const roundsOf = (name: string) => tuned.rounds.filter(({ target }) => target === targetOf(name));
   const after = roundsOf(candidate.name).filter(({ earlyEnd }) => earlyEnd?.reason !== 'interrupted');
   const before = roundsOf(baselineName).filter(({ round }) => after.some((other) => other.round === round));
@@ -83,7 +92,7 @@ function trialOf(tuned: Tuned, candidate: Candidate, targetOf: (name: string) =>
     after.find(({ earlyEnd }) => earlyEnd !== null)?.earlyEnd?.words;
   const objection: Objection | null =
     failure === undefined
-      ? objectionTo(tuned, before, after)
+      ? objectionTo(tuned, { before, after }, stage)
       : { id: 'failed', words: text.objection.failed({ reason: failure }) };
   return { candidate, before, after, change: changeOf(tuned.tuning.goal, before, after), objection };
 }
@@ -93,7 +102,7 @@ const memoryShareMax = 0.8;
 /** A threshold that the baseline misses too counts only if the candidate misses it by this factor more. */
 const tolerance = 1.1;
 
-function objectionTo(tuned: Tuned, before: readonly RoundResult[], after: readonly RoundResult[]): Objection | null {
+function objectionTo(tuned: Tuned, { before, after }: Pick<Trial, 'before' | 'after'>, stage: Stage): Objection | null {
   if (before.length === 0) return null;
   const [was, is] = [summaryOf(tuned, before), summaryOf(tuned, after)];
   const peakOf = (rounds: readonly RoundResult[]): number => largestKnown(rounds.map(metrics.memory.of)) ?? 0;
@@ -103,7 +112,11 @@ function objectionTo(tuned: Tuned, before: readonly RoundResult[], after: readon
   if ((is.server.leaderChanges ?? 0) > (was.server.leaderChanges ?? 0))
     return { id: 'elections', words: text.objection.elections };
   const threshold = newlyBroken(tuned, was, is);
-  if (threshold !== undefined) return { id: 'threshold', words: text.objection.threshold({ threshold }) };
+  // In the few rounds of the screening, one stall of the disk would rule out a good candidate.
+  const isUsual = (): boolean =>
+    after.filter((round) => newlyBroken(tuned, was, summaryOf(tuned, [round]))).length > after.length / 2;
+  if (threshold !== undefined && (stage === 'confirmation' || isUsual()))
+    return { id: 'threshold', words: text.objection.threshold({ threshold }) };
   // Otherwise a candidate could win by postponing that work until after the round.
   return after.every(hasFinishedCompaction) ? null : { id: 'compaction', words: text.objection.compaction };
 }

@@ -7,7 +7,15 @@ import { isDue, measuredMs } from '../../bench/workload/shortened.ts';
 import { text } from '../../troubles/text/tune.gen.ts';
 import { text as variants } from '../../troubles/text/variants.gen.ts';
 import { formatInterval } from '../compare/pairs.ts';
-import { changeOf, describeChange, metricCell, type MetricId, metricIds, priceOf } from '../compare/round-metrics.ts';
+import {
+  changeOf,
+  describeChange,
+  metricCell,
+  type MetricId,
+  metricIds,
+  notableShare,
+  priceOf,
+} from '../compare/round-metrics.ts';
 import { serverNotes } from '../decision/server-notes.ts';
 import { brokenLimits } from '../run/thresholds.ts';
 import type { Recommendation, TradeOff, TuningOutcome } from '../verdict.ts';
@@ -85,7 +93,7 @@ function decideByConfirmation(result: TunedResult, confirmation: Confirmation): 
     };
   const values = { candidate, metric, change: describeChange(change), interval: formatInterval(ratio) };
   const evidence = text.evidence({ ...values, pairs: ratio.pairs, load, roundMs: measuredMs(result.workload) });
-  if (outcome === 'unclear')
+  if (outcome === 'unclear' && change.gain > 1 + notableShare)
     return { ...keep(text.keep.unclear(values), [text.keep.measured(values), evidence]), remedy: text.keep.moreTime };
   if (outcome !== 'better') return keep(text.keep.unconfirmed(values), [text.keep.measured(values), evidence]);
   const price = priceOf(before, after, metricIds).map(describeChange);

@@ -13,7 +13,14 @@ import { type Candidate, candidatesFor, combined } from '../../bench/workload/tu
 import type { TuningFile } from '../../bench/workload/tuning-file.ts';
 import { formatInterval } from '../../checks/compare/pairs.ts';
 import { describeChange } from '../../checks/compare/round-metrics.ts';
-import { confirmationSoFar, isPromising, screenedTrials, type Tuned, winnersOf } from '../../checks/tuning/trials.ts';
+import {
+  confirmationSoFar,
+  isFutile,
+  isPromising,
+  screenedTrials,
+  type Tuned,
+  winnersOf,
+} from '../../checks/tuning/trials.ts';
 import { text } from '../../troubles/text/tune.gen.ts';
 import type { Run, Watchers } from './load.ts';
 import { TuningRounds } from './tuning-rounds.ts';
@@ -87,13 +94,15 @@ async function confirm(rounds: TuningRounds, soFar: () => Tuned, report: (line: 
   });
   for (let pair = 0; rounds.left >= sides.length; pair++) {
     await rounds.send(sides, pair);
-    const { change, ratio, outcome, objection } = confirmationSoFar(soFar())!;
+    const confirmation = confirmationSoFar(soFar())!;
+    const { change, ratio, outcome, objection } = confirmation;
     if (change !== null && ratio !== null)
       report(
         text.progress.pair({ pairs: ratio.pairs, change: describeChange(change), interval: formatInterval(ratio) }),
       );
     // The other objections compare all rounds together, so more rounds may lift them.
     if (outcome !== 'unclear' || objection?.id === 'failed' || objection?.id === 'compaction') return;
+    if (isFutile(confirmation, pair + 1 + rounds.left / 2)) return;
   }
 }
 

@@ -1,7 +1,7 @@
 /** What `bench run tune` concludes from rounds with chosen measurements. */
 import { describe, expect, it } from 'vitest';
 import { baselineName, confirmationOf } from '../../../src/bench/result/tuning.ts';
-import { screenedTrials, winnersOf } from '../../../src/checks/tuning/trials.ts';
+import { confirmationSoFar, isFutile, screenedTrials, winnersOf } from '../../../src/checks/tuning/trials.ts';
 import { documentOf, renderText, reportOf } from '../../tools/sample-report.ts';
 import { load, p99 } from '../../tools/simulated-runs.ts';
 
@@ -90,6 +90,12 @@ describe('the confirmation', () => {
     expect(outcomeOf(result).outcome).toBe(outcome);
   });
 
+  it('is futile without a gain, or if the remaining time cannot settle it', () => {
+    const noisy = confirmationSoFar(confirmed(steady(20), around(15, {}, [0.5, 2, 0.6, 1.7, 1, 0.5, 2, 1])));
+    expect([isFutile(noisy, 10), isFutile(noisy, 100)]).toEqual([true, false]);
+    expect(isFutile(confirmationSoFar(confirmed(steady(20), around(21))), 100)).toBe(true);
+  });
+
   it('says so if the load still misses a threshold', () => {
     const detailsAt = (ms) => documentOf(confirmed(steady(400), around(ms))).recommendation.details.join();
     expect(detailsAt(200)).toContain('100 ms');
@@ -120,6 +126,11 @@ describe('the screening', () => {
 
   it('does not add a setting whose gain may be noise', () => {
     expect(winnersOf(tuned({ baseline, [gc.name]: [10, 11, 10], [batch.name]: [10, 24, 19] }))).toEqual([gc]);
+  });
+
+  it('rules out a candidate that usually misses a threshold, but not for one stall', () => {
+    const result = tuned({ baseline, [gc.name]: [5, 200, 5], [batch.name]: [200, 200, 5] });
+    expect(screenedTrials(result).map(({ objection }) => objection?.id)).toEqual([undefined, 'threshold']);
   });
 
   it('rules out a candidate whose member crashed', () => {
