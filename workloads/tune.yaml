@@ -15,7 +15,8 @@ goal: latency # or throughput, or memory
 within: 20m
 round: 8s # the measured time on each new cluster, which includes one compaction
 
-# Flags have their current names. For older versions, bench uses the "experimental-" name, or skips the candidate.
+# Flags have their current names. A version that lacks one skips the candidate, unless you already set its
+# "experimental-" predecessor.
 candidates:
   # Less frequent garbage collection. The limit keeps a large heap from exhausting the memory. etcd 3.5.8 is the first
   # version that is built with Go 1.19, which added GOMEMLIMIT.

@@ -7,9 +7,9 @@ useLab();
 it('corrects a GOGC that wastes the memory of remote members', async () => {
   const set = ['load=m', 'goal=memory', 'round=4s', 'within=8m', 'env.GOGC=2000'].map((each) => `--set ${each}`);
   const { read } = await run(`tune --ssh h1,h2,h3 --dir /mnt/a ${set.join(' ')}`);
-  const { tuning } = read('verdict.json').recommendation;
+  const tuning = read('verdict.json').recommendation!.tuning!;
   console.log(tuning);
   expect(tuning.outcome).toBe('change');
-  expect(Number(tuning.change.env.GOGC)).toBeLessThanOrEqual(100);
+  expect(Number(tuning.change!.env['GOGC'])).toBeLessThanOrEqual(100);
   expect(read('result.json').targets[0]).toMatchObject({ serverEnv: { GOGC: '2000' }, placement: { kind: 'ssh' } });
 });

@@ -3,6 +3,7 @@ change:
   advice: 'Set {candidate}: {change}'
   price: 'the price is {price}'
   noPrice: 'no price was measured: latency, throughput, memory, CPU time and compaction are otherwise within 5 %, or better'
+  flagNames: 'the flags have the names that etcd {version} knows, and another version may not start with them'
   shortRounds: 'each round had a new cluster and one compaction, so compaction weighs more than in production, and a long-running member needs more memory[; no round included {rare}]'
 keep:
   noGain: 'Keep your settings: {count|the candidate did not improve|no candidate improved} the {metric} by more than 5 % at an acceptable price'
@@ -12,7 +13,7 @@ keep:
   unclear: 'Keep your settings: the best candidate, {candidate}, showed a gain that these rounds cannot tell from noise'
   measured: 'it gave {change}'
   moreTime: 'to detect a smaller gain, repeat the run on idle hosts, or with a longer --set within'
-evidence: 'the {metric} was {interval} that of the baseline (98 % interval), in {pairs} fresh {pairs|pair|pairs} of rounds, each with {roundMs} of workload {load}'
+evidence: 'the {metric} was {interval} that of the baseline (98 % interval), in {pairs} fresh {pairs|pair|pairs} of rounds, each with {roundMs} of workload {load}[ on etcd {version}]'
 missed: '{isChanged|even with this change|with your settings}, the load misses its thresholds: {thresholds}'
 rejected: '{candidate} is ruled out: it {objection}'
 objection:

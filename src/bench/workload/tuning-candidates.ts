@@ -56,9 +56,9 @@ function settingsFor({ since, before, flags, env }: CandidateFile, baseline: Bas
   const isMeant = (version: string): boolean =>
     (since === undefined || isAtLeast(version, since)) && (before === undefined || !isAtLeast(version, before));
   const named = Object.entries(flags).flatMap(([name, value]) => {
-    // etcd 3.6 knows both names of a flag, and refuses to start with both.
+    // An experimental name is used only if the baseline has it, because etcd 3.7 does not start with such a flag.
     const inUse = Object.keys(baseline.flags).find((other) => isSameFlag(name, other)) ?? name;
-    return Object.entries(spellFor(baseline.versions, inUse, value) ?? {});
+    return spellFor(baseline.versions, inUse, value)?.[inUse] === undefined ? [] : [[inUse, value] as const];
   });
   if (!baseline.versions.every(isMeant) || named.length < Object.keys(flags).length) return null;
   const { GOMEMLIMIT: limit = '' } = env;

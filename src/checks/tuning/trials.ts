@@ -39,8 +39,16 @@ export function screenedTrials(tuned: Tuned): readonly Trial[] {
   return trials.sort((a, b) => (b.change?.gain ?? 0) - (a.change?.gain ?? 0));
 }
 
-export function isPromising({ change, objection }: Trial): boolean {
-  return objection === null && (change?.gain ?? 0) > 1 + notableShare;
+/** The 95 % interval of a trial's gain. With a single pair, it has no limits. */
+function gainRange({ pairs, id }: MetricChange): readonly [least: number, most: number] {
+  const { low, high } = pairedRatio(pairs)!;
+  if (low === null || high === null) return [0, Infinity];
+  return metrics[id].moreIsBetter ? [low, high] : [1 / high, 1 / low];
+}
+
+/** Whether more rounds could still show a notable gain. */
+export function mayWin({ change, objection }: Trial): boolean {
+  return objection === null && (change === null || gainRange(change)[1] > 1 + notableShare);
 }
 
 /**
@@ -50,9 +58,9 @@ export function isPromising({ change, objection }: Trial): boolean {
 export function winnersOf(tuned: Tuned): readonly Candidate[] {
   const winners: Candidate[] = [];
   const namesOf = ({ flags, env }: Candidate): readonly string[] => Object.keys({ ...flags, ...env });
-  for (const { candidate, change } of screenedTrials(tuned).filter(isPromising)) {
-    const { low = null, high = null } = pairedRatio(change!.pairs) ?? {};
-    const isSignificant = low !== null && high !== null && (low > 1 || high < 1);
+  for (const { candidate, change, objection } of screenedTrials(tuned)) {
+    if (objection !== null || change === null || change.gain <= 1 + notableShare) continue;
+    const isSignificant = gainRange(change)[0] > 1;
     const overlaps = winners.flatMap(namesOf).some((name) => namesOf(candidate).includes(name));
     if (winners.length === 0 || (isSignificant && !overlaps)) winners.push(candidate);
   }

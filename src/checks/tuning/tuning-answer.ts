@@ -82,6 +82,7 @@ function decide(result: TunedResult, trials: readonly Trial[], confirmation: Con
 function decideByConfirmation(result: TunedResult, confirmation: Confirmation): Decided {
   const { candidate, before, after, change, ratio, outcome, objection } = confirmation;
   const { goal, load } = result.tuning;
+  const { version } = result.rounds[0]!.server;
   const metric = variants.metric.name[goal];
   const keep = (advice: string, details: readonly string[]): Decided => ({ outcome: 'keep', advice, details });
   if (objection !== null) return keep(text.keep.objection({ candidate, objection: objection.words }), []);
@@ -92,16 +93,27 @@ function decideByConfirmation(result: TunedResult, confirmation: Confirmation): 
       details: [],
     };
   const values = { candidate, metric, change: describeChange(change), interval: formatInterval(ratio) };
-  const evidence = text.evidence({ ...values, pairs: ratio.pairs, load, roundMs: measuredMs(result.workload) });
+  const evidence = text.evidence({
+    ...values,
+    pairs: ratio.pairs,
+    load,
+    version,
+    roundMs: measuredMs(result.workload),
+  });
   if (outcome === 'unclear' && change.gain > 1 + notableShare)
     return { ...keep(text.keep.unclear(values), [text.keep.measured(values), evidence]), remedy: text.keep.moreTime };
   if (outcome !== 'better') return keep(text.keep.unconfirmed(values), [text.keep.measured(values), evidence]);
+  const isVersionOpen = version !== null && !result.config?.version && candidate.name.includes('compaction-');
   const price = priceOf(before, after, metricIds).map(describeChange);
   return {
     outcome: 'change',
     advice: text.change.advice(values),
     details: [price.length === 0 ? text.change.noPrice : text.change.price({ price: price.join('; ') }), evidence],
-    notes: [...candidate.caveats, text.change.shortRounds({ rare: rareOperations(result) })],
+    notes: [
+      ...(isVersionOpen ? [text.change.flagNames({ version })] : []),
+      ...candidate.caveats,
+      text.change.shortRounds({ rare: rareOperations(result) }),
+    ],
   };
 }
 

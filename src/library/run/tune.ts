@@ -16,7 +16,7 @@ import { describeChange } from '../../checks/compare/round-metrics.ts';
 import {
   confirmationSoFar,
   isFutile,
-  isPromising,
+  mayWin,
   screenedTrials,
   type Tuned,
   winnersOf,
@@ -27,7 +27,7 @@ import { TuningRounds } from './tuning-rounds.ts';
 
 const baseline: Candidate = { name: baselineName, flags: {}, env: {}, caveats: [] };
 
-/** One round is too noisy to drop a candidate. */
+/** One round is too noisy to rule out a candidate that completed it. */
 const passesForAll = 2;
 const passesMax = 5;
 /** The screening leaves time for this many pairs, which detect a gain of 1.3 times the noise of a pair. */
@@ -64,9 +64,9 @@ export async function tune(
     log.info(text.progress.confirming({ candidate: tuning.finalist! }));
     await confirm(rounds, soFar, log.info.bind(log));
   }
-  const confirmation = confirmationSoFar(soFar());
+  const last = confirmationSoFar(soFar());
   const isConfirmable =
-    confirmation !== null && (confirmation.objection !== null || confirmation.after.length >= pairsMin);
+    last !== null && (last.outcome !== 'unclear' || last.objection !== null || last.after.length >= pairsMin);
   const isScreened = candidates.every(({ name }) => rounds.outcome.targets.some((target) => target.name === name));
   return {
     outcome: rounds.outcome,
@@ -74,15 +74,15 @@ export async function tune(
   };
 }
 
-/** Further passes rank the candidates, and drop those without a gain. A single one needs no ranking. */
+/** Further passes rank the candidates, and drop those that cannot win. They end when all that remain are winners. */
 async function screen(rounds: TuningRounds, soFar: () => Tuned): Promise<void> {
   for (let pass = 1; pass < passesMax; pass++) {
     const isEarly = pass < passesForAll;
     const running = screenedTrials(soFar()).filter((trial) =>
-      isEarly ? trial.objection?.id !== 'failed' : isPromising(trial),
+      isEarly ? trial.objection?.id !== 'failed' : mayWin(trial),
     );
     const field = running.slice(0, Math.max(0, rounds.left - 2 * pairsReserved - 1));
-    if (field.length < (isEarly ? 1 : 2)) return;
+    if (field.length <= (isEarly ? 0 : winnersOf(soFar()).length)) return;
     await rounds.send([baseline, ...field.map(({ candidate }) => candidate)], pass);
   }
 }

@@ -51,16 +51,15 @@ describe('a candidate', () => {
 
   it.each([
     [['3.7.4'], ['--compaction-sleep-interval=50ms']],
-    [['3.5.36'], ['--experimental-compaction-sleep-interval=50ms']],
-    [['3.5.1'], []],
-    [['3.5.36', '3.5.9'], []],
-  ])('has the flag name that all of the versions %j accept', (versions, expected) => {
+    [['3.5.36'], []],
+  ])('never adds an experimental flag to the versions %j', (versions, expected) => {
     expect(names([sleep], { versions })).toEqual(expected);
   });
 
-  it('keeps the experimental name that a baseline of 3.6 uses', () => {
+  it('keeps the experimental name that the baseline uses, if all versions know it', () => {
     const flags = { 'experimental-compaction-sleep-interval': '1ms' };
     expect(names([sleep], { flags })).toEqual(['--experimental-compaction-sleep-interval=50ms']);
+    expect(names([sleep], { flags, versions: ['3.5.36', '3.5.9'] })).toEqual([]);
   });
 
   it('raises GOGC only together with a memory limit, which needs etcd 3.5.8', () => {

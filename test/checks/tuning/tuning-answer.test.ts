@@ -1,37 +1,53 @@
 /** What `bench run tune` concludes from rounds with chosen measurements. */
 import { describe, expect, it } from 'vitest';
+import type { RoundResult, RunResult } from '../../../src/bench/result/result.ts';
 import { baselineName, confirmationOf } from '../../../src/bench/result/tuning.ts';
-import { confirmationSoFar, isFutile, screenedTrials, winnersOf } from '../../../src/checks/tuning/trials.ts';
+import {
+  confirmationSoFar,
+  isFutile,
+  screenedTrials,
+  type Tuned,
+  winnersOf,
+} from '../../../src/checks/tuning/trials.ts';
 import { documentOf, renderText, reportOf } from '../../tools/sample-report.ts';
 import { load, p99 } from '../../tools/simulated-runs.ts';
 
 const base = load('s');
 const MiB = 2 ** 20;
-const candidate = (name, env, flags = {}) => ({ name, env, flags, caveats: [] });
+const candidate = (name: string, env: Record<string, string>, flags = {}) => ({ name, env, flags, caveats: [] });
 const gc = candidate('GOGC=400', { GOGC: '400' });
 const otherGc = candidate('GOGC=200', { GOGC: '200' });
 const batch = candidate('--backend-batch-limit=1000', {}, { 'backend-batch-limit': '1000' });
 
 /** A round is its p99 in ms, or an object with more. */
-function roundOf(target, each, round) {
-  const { ms, rssBytes = 100 * MiB, compacts = true, elections = 0, ...more } = each.ms ? each : { ms: each };
-  const [first] = base.rounds;
-  const [member] = first.server.series;
+type Round =
+  number | (Partial<RoundResult> & { ms: number; rssBytes?: number; compacts?: boolean; elections?: number });
+
+function roundOf(target: string, each: Round, round: number): RoundResult {
+  const {
+    ms,
+    rssBytes = 100 * MiB,
+    compacts = true,
+    elections = 0,
+    ...more
+  } = typeof each === 'number' ? { ms: each } : each;
+  const first = base.rounds[0]!;
+  const member = first.server.series[0]!;
   const samples = [0, 1].map((i) => ({
-    ...member.samples[0],
+    ...member.samples[0]!,
     ...{ atMs: 1_000 * (i + 1), rssBytes, compactionsTotal: compacts ? i : 0, leaderChangesTotal: i * elections },
   }));
   const server = { ...first.server, series: [{ ...member, samples }] };
-  return { ...first, round, target, server, phases: [{ ...first.phases[0], ...p99(ms) }], ...more };
+  return { ...first, round, target, server, phases: [{ ...first.phases[0]!, ...p99(ms) }], ...more };
 }
 
-function tuned(roundsByTarget, tuning = {}, more = {}) {
+function tuned(roundsByTarget: Record<string, Round[]>, tuning = {}, more = {}): RunResult & Tuned {
   const entries = Object.entries(roundsByTarget);
   const candidates = [gc, otherGc, batch].filter(({ name }) => name in roundsByTarget);
   return {
     ...base,
     workload: { ...base.workload, thresholds: { maxP99Ms: 100 } },
-    targets: entries.map(([name]) => ({ ...base.targets[0], name })),
+    targets: entries.map(([name]) => ({ ...base.targets[0]!, name })),
     rounds: entries.flatMap(([name, rounds]) => rounds.map((each, i) => roundOf(name, each, i))),
     tuning: { goal: 'latency', load: 's', withinMs: 1_200_000, memoryBytes: 1_000 * MiB, candidates, ...tuning },
     ...more,
@@ -39,31 +55,31 @@ function tuned(roundsByTarget, tuning = {}, more = {}) {
 }
 
 /** Eight rounds that differ by a few percent. */
-const around = (ms, more = {}, noise = [1, 1.02, 0.98, 1.01, 0.99, 1.03, 0.97, 1]) =>
+const around = (ms: number, more = {}, noise = [1, 1.02, 0.98, 1.01, 0.99, 1.03, 0.97, 1]) =>
   noise.map((factor) => ({ ms: ms * factor, ...more }));
-const steady = (ms, more = {}) => around(ms, more, Array(8).fill(1));
+const steady = (ms: number, more = {}) => around(ms, more, Array(8).fill(1));
 
 /** GOGC=400 has won the screening by far. */
-function confirmed(before, after, tuning = {}, more = {}) {
+function confirmed(before: Round[], after: Round[], tuning = {}, more = {}) {
   const confirmation = { [confirmationOf(baselineName)]: before, [confirmationOf(gc.name)]: after };
   return tuned({ baseline: [20, 20], [gc.name]: [5, 5], ...confirmation }, { finalist: gc, ...tuning }, more);
 }
 
-const outcomeOf = (result) => documentOf(result).recommendation.tuning;
+const outcomeOf = (result: RunResult) => documentOf(result).recommendation!.tuning!;
 
 describe('the confirmation', () => {
   it('recommends a significant gain, with its price and the steps to apply it', () => {
     const result = confirmed(steady(20), around(10, { rssBytes: 300 * MiB }));
     const { verdict, exitCode, recommendation } = documentOf(result);
     expect([verdict, exitCode]).toEqual(['MEASURED', 0]);
-    expect(recommendation.tuning).toMatchObject({
+    expect(recommendation!.tuning).toMatchObject({
       outcome: 'change',
       change: { env: { GOGC: '400' }, flags: {} },
       pairs: 8,
       price: [{ metric: 'memory', before: expect.closeTo(100 * MiB), after: expect.closeTo(300 * MiB) }],
     });
-    expect(recommendation.tuning.high).toBeLessThan(1);
-    expect(recommendation.steps.map(({ id }) => id)).toEqual(['set', 'roll-out', 'roll-back']);
+    expect(recommendation!.tuning!.high).toBeLessThan(1);
+    expect(recommendation!.steps!.map(({ id }) => id)).toEqual(['set', 'roll-out', 'roll-back']);
     expect(renderText(reportOf(result))).toContain('300 MiB');
   });
 
@@ -76,8 +92,8 @@ describe('the confirmation', () => {
     ['a gain from postponing the compaction', steady(20), around(10, { compacts: false })],
   ])('keeps the settings after %s', (_, before, after) => {
     const { exitCode, recommendation } = documentOf(confirmed(before, after));
-    expect([exitCode, recommendation.steps]).toEqual([0, undefined]);
-    expect(recommendation.tuning).toMatchObject({ outcome: 'keep', change: null });
+    expect([exitCode, recommendation!.steps]).toEqual([0, undefined]);
+    expect(recommendation!.tuning).toMatchObject({ outcome: 'keep', change: null });
   });
 
   it.each([
@@ -92,12 +108,12 @@ describe('the confirmation', () => {
 
   it('is futile without a gain, or if the remaining time cannot settle it', () => {
     const noisy = confirmationSoFar(confirmed(steady(20), around(15, {}, [0.5, 2, 0.6, 1.7, 1, 0.5, 2, 1])));
-    expect([isFutile(noisy, 10), isFutile(noisy, 100)]).toEqual([true, false]);
-    expect(isFutile(confirmationSoFar(confirmed(steady(20), around(21))), 100)).toBe(true);
+    expect([isFutile(noisy!, 10), isFutile(noisy!, 100)]).toEqual([true, false]);
+    expect(isFutile(confirmationSoFar(confirmed(steady(20), around(21)))!, 100)).toBe(true);
   });
 
   it('says so if the load still misses a threshold', () => {
-    const detailsAt = (ms) => documentOf(confirmed(steady(400), around(ms))).recommendation.details.join();
+    const detailsAt = (ms: number) => documentOf(confirmed(steady(400), around(ms))).recommendation!.details.join();
     expect(detailsAt(200)).toContain('100 ms');
     expect(detailsAt(50)).not.toContain('100 ms');
   });
@@ -133,8 +149,13 @@ describe('the screening', () => {
     expect(screenedTrials(result).map(({ objection }) => objection?.id)).toEqual([undefined, 'threshold']);
   });
 
+  it('goes on with a candidate whose loss may be noise, but not with one that clearly gains nothing', () => {
+    const result = tuned({ baseline, [gc.name]: [16, 26, 21], [batch.name]: [22, 22.1, 22] });
+    expect(screenedTrials(result).map(mayWin)).toEqual([true, false]);
+  });
+
   it('rules out a candidate whose member crashed', () => {
-    const earlyEnd = { reason: 'server-ended', words: 'signal SIGKILL' };
+    const earlyEnd = { reason: 'server-ended', words: 'signal SIGKILL' } as const;
     const result = tuned({ baseline, [gc.name]: [10, { ms: 10, earlyEnd }], [batch.name]: [20, 20] });
     expect(screenedTrials(result).map(({ objection }) => objection?.id)).toEqual(['failed', undefined]);
     expect([winnersOf(result), outcomeOf(result).outcome]).toEqual([[], 'keep']);

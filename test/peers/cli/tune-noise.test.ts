@@ -13,7 +13,7 @@ const settings = [
 
 it('recommends nothing in at least 19 of 20 runs whose candidates equal the baseline', async () => {
   const out = await resultsFolder();
-  const inSeries = async (lane) => {
+  const inSeries = async (lane: number) => {
     const found = [];
     for (let i = 0; i < 3 && 3 * lane + i < 20; i++) {
       const words = ['--target', `etcd:1@${etcd36.etcd}`, '--seed', String(100 * (3 * lane + i)), '--out', out.path];

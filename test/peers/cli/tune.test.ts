@@ -2,21 +2,23 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { readResult } from '../../../src/bench/result/result-file.ts';
+import { hasFinishedCompaction } from '../../../src/checks/tuning/trials.ts';
 import { bench, onlyRun, resultsFolder, serversBelow, start } from '../../tools/bench.ts';
 import { isFullRun } from '../../tools/cases.ts';
-import { etcd35Late, etcd36, etcd37 } from '../../tools/releases.ts';
+import { etcd35Late, etcd36, etcd37, type Release } from '../../tools/releases.ts';
 
-let out;
+let out: Awaited<ReturnType<typeof resultsFolder>>;
 beforeEach(async () => void (out = await resultsFolder()));
 afterEach(() => out.remove());
 
 const results = () => join(out.path, 'results');
-const tune = ({ etcd }, ...set) => [
+const tune = ({ etcd }: Release, ...set: string[]) => [
   ...['run', 'tune', '--target', `etcd:1@${etcd}`, '--out', results()],
   ...['round=3s', ...set].flatMap((each) => ['--set', each]),
 ];
 
-async function saved(name, lines) {
+async function saved(name: string, lines: string[]) {
   await writeFile(join(out.path, name), `${lines.join('\n')}\n`);
   return join(out.path, name);
 }
@@ -25,9 +27,9 @@ it('stops after one round if the time cannot suffice, and the saved result says 
   const { code, stdout } = await bench(...tune(etcd36, 'load=s', 'within=20s'), '--json');
   const { recommendation, directory } = JSON.parse(stdout);
   expect([code, recommendation.tuning.outcome]).toEqual([4, 'unfinished']);
-  const { rounds, tuning } = JSON.parse(await readFile(join(directory, 'result.json'), 'utf8'));
-  expect(rounds.map(({ server }) => server.series[0].samples.at(-1).compactionsTotal)).toEqual([1]);
-  expect(tuning.neededMs).toBeGreaterThan(60_000);
+  const { rounds, tuning } = await readResult(directory);
+  expect(rounds.map(hasFinishedCompaction)).toEqual([true]);
+  expect(tuning!.neededMs).toBeGreaterThan(60_000);
   expect(JSON.parse((await bench('report', directory, '--json')).stdout).recommendation).toEqual(recommendation);
 });
 
