@@ -2,8 +2,7 @@
 import type { Control } from '../bench/result/controls.ts';
 import type { MemberUsage, Resource } from '../bench/result/member-usage.ts';
 import type { RatioInterval } from '../bench/measure/statistics.ts';
-import type { TuningGoal } from '../bench/workload/tuning-file.ts';
-import type { ServerSettings } from '../bench/workload/workload.ts';
+import type { ServerSettings, TuningGoal } from '../bench/workload/workload.ts';
 import type { Answer, Cause, Table } from './answer.ts';
 import type { Finding } from './check.ts';
 import type { HostComparison } from './compare/hosts.ts';

@@ -6,15 +6,16 @@ change:
   flagNames: 'the flags have the names that etcd {version} knows, and another version may not start with them'
   shortRounds: 'each round had a new cluster and one compaction, so compaction weighs more than in production, and a long-running member needs more memory[; no round included {rare}]'
 keep:
-  noGain: 'Keep your settings: {count|the candidate did not improve|no candidate improved} the {metric} by more than 5 % at an acceptable price'
+  noGain: 'Keep your settings: {count|the candidate showed no|no candidate showed a} gain in {metric} at an acceptable price'
   smallGains: the screening has few rounds, so it can miss a gain that is smaller than the noise of these hosts
-  objection: 'Keep your settings: the best candidate, {candidate}, {objection}'
-  unconfirmed: 'Keep your settings: the best candidate, {candidate}, did not improve the {metric} by more than 5 % in fresh rounds'
-  unclear: 'Keep your settings: the best candidate, {candidate}, showed a gain that these rounds cannot tell from noise'
+  objection: 'Keep your settings: {candidate} gained in the screening, but {objection}'
+  unconfirmed: 'Keep your settings: fresh rounds did not confirm a gain from {candidate}'
+  unclear: 'Keep your settings: the gain from {candidate} is too small to tell from the noise of these hosts'
   measured: 'it gave {change}'
   moreTime: 'to detect a smaller gain, repeat the run on idle hosts, or with a longer --set within'
 evidence: 'the {metric} was {interval} that of the baseline (98 % interval), in {pairs} fresh {pairs|pair|pairs} of rounds, each with {roundMs} of workload {load}[ on etcd {version}]'
 missed: '{isChanged|even with this change|with your settings}, the load misses its thresholds: {thresholds}'
+unconfirmed: 'earlier in this run, fresh rounds did not confirm {candidates}'
 rejected: '{candidate} is ruled out: it {objection}'
 objection:
   failed: 'did not complete a round ({reason})'

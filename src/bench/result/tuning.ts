@@ -1,6 +1,6 @@
 /** What a result of `bench run tune` records besides its rounds. Each candidate is a target with the candidate's name. */
 import { z } from 'zod';
-import { goals } from '../workload/tuning-file.ts';
+import { tuningGoals } from '../workload/workload.ts';
 
 const [text, number] = [z.string(), z.number()];
 const settings = z.record(text, text);
@@ -16,15 +16,17 @@ export function confirmationOf(name: string): string {
 const candidate = z.object({ name: text, flags: settings, env: settings, caveats: z.array(text).readonly() });
 
 export const tuning = z.object({
-  goal: z.enum(goals),
+  goal: z.enum(tuningGoals),
   /** The name of the workload that each round sends. */
   load: text,
   withinMs: number,
   /** The memory that one member may use. */
   memoryBytes: number,
   candidates: z.array(candidate).readonly(),
-  /** The winners of the screening, combined. Missing if there were none. */
+  /** The winners of the screening, combined, in the last confirmation. Missing if there were none. */
   finalist: candidate.optional(),
+  /** The names of the winners whose earlier confirmation failed. */
+  unconfirmed: z.array(text).readonly().optional(),
   /** Set if the run stopped because `withinMs` was too short for any result: an estimate of the time that suffices. */
   neededMs: number.optional(),
 });

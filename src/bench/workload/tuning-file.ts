@@ -6,10 +6,8 @@ import { serverProblems } from './variants.ts';
 import type { WorkloadText } from './workload-file.ts';
 import { applyOverrides, noOverrides, type OverrideTexts } from './workload-overrides.ts';
 import type { Problem } from './workload-rules.ts';
+import { tuningGoals } from './workload.ts';
 import { problemsOf, Source } from './yaml-source.ts';
-
-export const goals = ['latency', 'throughput', 'memory'] as const;
-export type TuningGoal = (typeof goals)[number];
 
 /** No value of these makes an acknowledged write less durable, or an election more likely. */
 const tunable: readonly string[] = [
@@ -34,7 +32,7 @@ const version = z.coerce.string().regex(/^3\.\d+(\.\d+)?$/, wrongVersion);
 const candidate = fields({
   flags: settings,
   env: settings,
-  goals: z.array(choice(...goals), mustBe('a list of goals')).default([...goals]),
+  goals: z.array(choice(...tuningGoals), mustBe('a list of goals')).default([...tuningGoals]),
   since: version.optional(),
   before: version.optional(),
   ifSet: onlyIfOn('Try only those of these settings that the baseline sets to another value.'),
@@ -49,7 +47,7 @@ const tuningSchema = fields({
   description: z.string(mustBe('a string')).default(''),
   load: z.string(mustBe('the name or path of a workload')),
   parameters: z.record(z.string(), z.number(mustBe('a number')), mustBe('a mapping, such as {nodes: 100}')).default({}),
-  goal: choice(...goals).default('latency'),
+  goal: choice(...tuningGoals).default('latency'),
   within: called('withinMs', durationFrom(10_000, '10s').prefault('20m')),
   round: called('roundMs', durationFrom(3_000, '3s').prefault('8s')),
   candidates: z.array(candidate, wrongCandidates).min(1, wrongCandidates).max(candidatesMax, wrongCandidates),

@@ -126,6 +126,10 @@ export interface Experiment {
 /** etcd's flags without dashes, and the variables of the Go runtime. */
 export type ServerSettings = Readonly<Record<'flags' | 'env', Readonly<Record<string, string>>>>;
 
+/** What `bench run tune` can improve. */
+export const tuningGoals = ['latency', 'throughput', 'memory'] as const;
+export type TuningGoal = (typeof tuningGoals)[number];
+
 /** A variant: how to start the servers, and the load for them. */
 export interface Variant {
   /** Unique within the run. */

@@ -60,6 +60,7 @@ export function winnersOf(tuned: Tuned): readonly Candidate[] {
   const namesOf = ({ flags, env }: Candidate): readonly string[] => Object.keys({ ...flags, ...env });
   for (const { candidate, change, objection } of screenedTrials(tuned)) {
     if (objection !== null || change === null || change.gain <= 1 + notableShare) continue;
+    if (tuned.tuning.unconfirmed?.includes(candidate.name)) continue;
     const isSignificant = gainRange(change)[0] > 1;
     const overlaps = winners.flatMap(namesOf).some((name) => namesOf(candidate).includes(name));
     if (winners.length === 0 || (isSignificant && !overlaps)) winners.push(candidate);
@@ -83,9 +84,9 @@ export function confirmationSoFar(tuned: Tuned): Confirmation | null {
 }
 
 /** Whether even twice the affordable pairs would not confirm the gain so far. Stopping then causes no false recommendation. */
-export function isFutile({ change, ratio }: Confirmation, affordablePairs: number): boolean {
+export function isFutile({ change, ratio }: Confirmation, pairsLeft: number): boolean {
   if (change === null || ratio === null || ratio.pairs < pairsMin) return false;
-  return change.gain <= 1 + notableShare || pairsToTell(ratio, 1, 2 * affordablePairs) === null;
+  return change.gain <= 1 + notableShare || pairsToTell(ratio, 1, 2 * (ratio.pairs + pairsLeft)) === null;
 }
 
 type Stage = 'screening' | 'confirmation';

@@ -36,13 +36,14 @@ export function tuningAnswer(result: TunedResult): Recommendation {
   const rejected = trials.flatMap(({ candidate, objection }) =>
     objection === null ? [] : text.rejected({ candidate, objection: objection.words }),
   );
-  const { goal } = result.tuning;
+  const { goal, unconfirmed: candidates = [] } = result.tuning;
+  const earlier = candidates.length === 0 ? [] : [text.unconfirmed({ candidates })];
   const { before = null, after = null } = confirmation?.change ?? {};
   const { low = null, high = null, pairs = 0 } = confirmation?.ratio ?? {};
   const price = chosen === null ? [] : priceOf(chosen.before, chosen.after, metricIds);
   return {
     ...decided,
-    details: [...details, ...missedThresholds(result, chosen), ...rejected],
+    details: [...details, ...missedThresholds(result, chosen), ...earlier, ...rejected],
     notes: [...notes, ...serverNotes([result])],
     tuning: {
       ...{ outcome, goal, change, before, after, low, high, pairs },

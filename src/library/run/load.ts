@@ -108,6 +108,11 @@ export interface Watchers {
   readonly onOutcome?: (outcome: ExperimentOutcome) => void;
 }
 
+/** A later load would log the same start of the servers. */
+export function withoutNews({ events, ...others }: Watchers): Watchers {
+  return { ...others, events: { ...events, log: { ...events.log, info: () => {} } } };
+}
+
 /** Runs all rounds, without output about the result. */
 export function sendLoad(run: Run, { meters, events, interrupts }: Watchers): Promise<ExperimentOutcome> {
   return (run.remote?.generator?.runExperiment ?? runExperiment)(specOf(run, meters), events, interrupts);

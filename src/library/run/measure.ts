@@ -3,7 +3,7 @@ import type { ExperimentOutcome } from '../../bench/experiment/experiment.ts';
 import type { LoadProgress } from '../../bench/load/load-spec.ts';
 import { chooseTargets } from '../../bench/targets/targets.ts';
 import type { Variant } from '../../bench/workload/workload.ts';
-import { placementOf, type Run, sendLoad, type Watchers } from './load.ts';
+import { placementOf, type Run, sendLoad, type Watchers, withoutNews } from './load.ts';
 import type { Send } from './search.ts';
 
 /** A search also has the load that it has found. */
@@ -43,11 +43,6 @@ async function search(run: Run, watchers: Watchers): Promise<Measured> {
     ? await (await import('./search.ts')).search(run, run.experiment.goal, log, send)
     : await (await import('./search-parameter.ts')).searchParameter(run, run.parameter!, log, send);
   return run.options.cluster === null ? found : { ...found, search: { ...found.search, dbSizeBytes } };
-}
-
-/** A later load would log the same start of the servers. */
-export function withoutNews({ events, ...others }: Watchers): Watchers {
-  return { ...others, events: { ...events, log: { ...events.log, info: () => {} } } };
 }
 
 /** A load on one server that bench starts, unless `--rounds 1` says once. Somebody's own cluster gets no more load than was asked for. */

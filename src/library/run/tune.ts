@@ -9,6 +9,7 @@ import { minorVersionOf } from '../../base/version.ts';
 import type { ExperimentOutcome } from '../../bench/experiment/experiment.ts';
 import { pairsMin } from '../../bench/measure/always-valid.ts';
 import { baselineName, confirmationOf, type Tuning } from '../../bench/result/tuning.ts';
+import type { Log } from '../../bench/targets/target.ts';
 import { type Candidate, candidatesFor, combined } from '../../bench/workload/tuning-candidates.ts';
 import type { TuningFile } from '../../bench/workload/tuning-file.ts';
 import { formatInterval } from '../../checks/compare/pairs.ts';
@@ -47,63 +48,73 @@ export async function tune(
   const versions = versionsOf(run, rounds.outcome.rounds[0]!.server.version);
   const { flags = {}, env = {} } = run.workload;
   const candidates = candidatesFor(file, { flags, env, versions, memoryBytes });
+  if (candidates.length === 0)
+    throw usage(
+      `${run.options.workloadFile} has no candidate for the goal "${goal}" that suits this etcd and its settings`,
+      'choose another goal, or add a candidate',
+    );
   let tuning: Tuning = { goal, load, withinMs, memoryBytes, candidates };
-  const soFar = (): Tuned => ({ ...rounds.outcome, workload: run.workload, tuning });
-  const tooShort = (): Tuning => {
-    const roundsNeeded = (candidates.length + 1) * passesForAll + 2 * pairsReserved;
-    return { ...tuning, neededMs: Math.max(roundsNeeded * rounds.roundMs, 1.5 * withinMs) };
-  };
-  if (rounds.left < candidates.length + 2 * pairsMin) return { outcome: rounds.outcome, tuning: tooShort() };
-
-  log.info(text.progress.screening({ count: candidates.length, version: versions[0] ?? '' }));
-  await rounds.send(candidates, 0);
-  await screen(rounds, soFar);
-  const winners = winnersOf(soFar());
-  if (winners.length > 0 && rounds.left > 0) {
-    tuning = { ...tuning, finalist: combined(winners) };
-    log.info(text.progress.confirming({ candidate: tuning.finalist! }));
-    await confirm(rounds, soFar, log.info.bind(log));
+  if (rounds.left >= candidates.length + 2 * pairsMin) {
+    log.info(text.progress.screening({ count: candidates.length, version: versions[0] ?? '' }));
+    await rounds.send(candidates, 0);
+    await screen(rounds, tuning);
+    tuning = await confirmWinners(rounds, tuning, log);
   }
-  const last = confirmationSoFar(soFar());
-  const isConfirmable =
-    last !== null && (last.outcome !== 'unclear' || last.objection !== null || last.after.length >= pairsMin);
-  const isScreened = candidates.every(({ name }) => rounds.outcome.targets.some((target) => target.name === name));
-  return {
-    outcome: rounds.outcome,
-    tuning: isScreened && (winners.length === 0 || isConfirmable) ? tuning : tooShort(),
-  };
+  const roundsNeeded = (candidates.length + 1) * passesForAll + 2 * pairsReserved;
+  const neededMs = Math.max(roundsNeeded * rounds.roundMs, 1.5 * withinMs);
+  return { outcome: rounds.outcome, tuning: hasResult(rounds.soFar(tuning)) ? tuning : { ...tuning, neededMs } };
+}
+
+/** False if the time ran out before every candidate had a round, or before the confirmation could have an interval. */
+function hasResult(tuned: Tuned): boolean {
+  if (!tuned.tuning.candidates.every(({ name }) => tuned.targets.some((target) => target.name === name))) return false;
+  const last = confirmationSoFar(tuned);
+  if (last === null) return winnersOf(tuned).length === 0;
+  return last.outcome !== 'unclear' || last.objection !== null || last.after.length >= pairsMin;
 }
 
 /** Further passes rank the candidates, and drop those that cannot win. They end when all that remain are winners. */
-async function screen(rounds: TuningRounds, soFar: () => Tuned): Promise<void> {
+async function screen(rounds: TuningRounds, tuning: Tuning): Promise<void> {
   for (let pass = 1; pass < passesMax; pass++) {
     const isEarly = pass < passesForAll;
-    const running = screenedTrials(soFar()).filter((trial) =>
+    const running = screenedTrials(rounds.soFar(tuning)).filter((trial) =>
       isEarly ? trial.objection?.id !== 'failed' : mayWin(trial),
     );
     const field = running.slice(0, Math.max(0, rounds.left - 2 * pairsReserved - 1));
-    if (field.length <= (isEarly ? 0 : winnersOf(soFar()).length)) return;
+    if (field.length <= (isEarly ? 0 : winnersOf(rounds.soFar(tuning)).length)) return;
     await rounds.send([baseline, ...field.map(({ candidate }) => candidate)], pass);
   }
 }
 
-/** Its interval is valid after every pair, so it may stop at the first clear result. */
-async function confirm(rounds: TuningRounds, soFar: () => Tuned, report: (line: string) => void): Promise<void> {
-  const sides = [baseline, soFar().tuning.finalist!].map((side) => {
-    return { ...side, name: confirmationOf(side.name), confirms: side.name };
-  });
-  for (let pair = 0; rounds.left >= sides.length; pair++) {
+/** The best of the screening may have been lucky, so the runners-up follow while there is time. */
+async function confirmWinners(rounds: TuningRounds, before: Tuning, log: Log): Promise<Tuning> {
+  const winners = winnersOf(rounds.soFar(before));
+  if (winners.length === 0) return before;
+  const tuning = { ...before, finalist: combined(winners) };
+  if ((await confirm(rounds, tuning, log)) || rounds.left < 2 * pairsReserved) return tuning;
+  const next = { ...tuning, unconfirmed: [...(before.unconfirmed ?? []), ...winners.map(({ name }) => name)] };
+  return winnersOf(rounds.soFar(next)).length === 0 ? tuning : confirmWinners(rounds, next, log);
+}
+
+/** Returns whether the finalist is confirmed. The interval is valid after every pair, so the first clear result decides. */
+async function confirm(rounds: TuningRounds, tuning: Tuning, log: Log): Promise<boolean> {
+  const finalist = tuning.finalist!;
+  log.info(text.progress.confirming({ candidate: finalist }));
+  const sides = [baseline, finalist].map((side) => ({ ...side, name: confirmationOf(side.name), confirms: side.name }));
+  const earlierPairs = rounds.outcome.rounds.filter(({ target }) => target === sides[0]!.name).length;
+  for (let pair = earlierPairs; rounds.left >= sides.length; pair++) {
     await rounds.send(sides, pair);
-    const confirmation = confirmationSoFar(soFar())!;
+    const confirmation = confirmationSoFar(rounds.soFar(tuning))!;
     const { change, ratio, outcome, objection } = confirmation;
     if (change !== null && ratio !== null)
-      report(
+      log.info(
         text.progress.pair({ pairs: ratio.pairs, change: describeChange(change), interval: formatInterval(ratio) }),
       );
+    if (outcome !== 'unclear') return outcome === 'better' && objection === null;
     // The other objections compare all rounds together, so more rounds may lift them.
-    if (outcome !== 'unclear' || objection?.id === 'failed' || objection?.id === 'compaction') return;
-    if (isFutile(confirmation, pair + 1 + rounds.left / 2)) return;
+    if (objection?.id === 'failed' || objection?.id === 'compaction' || isFutile(confirmation, rounds.left / 2)) break;
   }
+  return false;
 }
 
 /** A member's share of its host, or the limit in the user's file if that is lower. */

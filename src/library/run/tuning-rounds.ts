@@ -3,14 +3,14 @@ import { Failure } from '../../base/failure.ts';
 import { type ExperimentOutcome, unseen } from '../../bench/experiment/experiment.ts';
 import type { LoadProgress } from '../../bench/load/load-spec.ts';
 import type { TargetInfo } from '../../bench/result/result.ts';
-import { baselineName } from '../../bench/result/tuning.ts';
+import { baselineName, type Tuning } from '../../bench/result/tuning.ts';
 import { chooseTargets } from '../../bench/targets/targets.ts';
 import type { Candidate } from '../../bench/workload/tuning-candidates.ts';
 import type { Variant } from '../../bench/workload/workload.ts';
+import type { Tuned } from '../../checks/tuning/trials.ts';
 import { overrideFlags } from '../../flags/tuning-flags.ts';
 import { text } from '../../troubles/text/tune.gen.ts';
-import { placementOf, type Run, sendLoad, specOf, type Watchers } from './load.ts';
-import { withoutNews } from './measure.ts';
+import { placementOf, type Run, sendLoad, specOf, type Watchers, withoutNews } from './load.ts';
 
 type Side = Candidate & Pick<TargetInfo, 'confirms'>;
 
@@ -39,6 +39,10 @@ export class TuningRounds {
   get left(): number {
     if (this.#watchers.interrupts.stop.aborted || this.outcome.failure !== null) return 0;
     return Math.max(0, Math.floor((this.#deadlineUnixMs - Date.now()) / this.roundMs));
+  }
+
+  soFar(tuning: Tuning): Tuned {
+    return { ...this.outcome, workload: this.#run.workload, tuning };
   }
 
   /** One round for each side. Odd passes run in reverse, so that a drift of the hosts favours none. */

@@ -4,9 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { candidatesFor } from '../../../src/bench/workload/tuning-candidates.ts';
-import { goals, parseTuning } from '../../../src/bench/workload/tuning-file.ts';
+import { parseTuning } from '../../../src/bench/workload/tuning-file.ts';
 import { readWorkloadText } from '../../../src/bench/workload/workload-file.ts';
 import { noOverrides } from '../../../src/bench/workload/workload-overrides.ts';
+import { tuningGoals } from '../../../src/bench/workload/workload.ts';
 import { assessConfig } from '../../../src/checks/config/assess-config.ts';
 import { applySteps } from '../../../src/checks/tuning/apply-steps.ts';
 import { readConfig } from '../../../src/collect/sources/config.ts';
@@ -28,7 +29,9 @@ it.each(['3.5.36', '3.6.4', '3.7.4'])('adds no finding to a manifest of etcd %s'
   const [path, manifest] = [join(directory, 'etcd.yaml'), forms['etcd.yaml']({ name: 'cp1' }, version)];
   const baseline = { flags: {}, env: {}, versions: [version], memoryBytes: 2 ** 32 };
   const changes = new Map(
-    goals.flatMap((goal) => candidatesFor({ goal, candidates }, baseline).map((each) => [each.name, each] as const)),
+    tuningGoals.flatMap((goal) =>
+      candidatesFor({ goal, candidates }, baseline).map((each) => [each.name, each] as const),
+    ),
   );
   expect(changes.size).toBeGreaterThan(7);
   writeFileSync(path, manifest);

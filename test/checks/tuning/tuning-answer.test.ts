@@ -5,6 +5,7 @@ import { baselineName, confirmationOf } from '../../../src/bench/result/tuning.t
 import {
   confirmationSoFar,
   isFutile,
+  mayWin,
   screenedTrials,
   type Tuned,
   winnersOf,
@@ -57,7 +58,7 @@ function tuned(roundsByTarget: Record<string, Round[]>, tuning = {}, more = {}):
 /** Eight rounds that differ by a few percent. */
 const around = (ms: number, more = {}, noise = [1, 1.02, 0.98, 1.01, 0.99, 1.03, 0.97, 1]) =>
   noise.map((factor) => ({ ms: ms * factor, ...more }));
-const steady = (ms: number, more = {}) => around(ms, more, Array(8).fill(1));
+const steady = (ms: number, more = {}) => around(ms, more, Array<number>(8).fill(1));
 
 /** GOGC=400 has won the screening by far. */
 function confirmed(before: Round[], after: Round[], tuning = {}, more = {}) {
@@ -76,8 +77,9 @@ describe('the confirmation', () => {
       outcome: 'change',
       change: { env: { GOGC: '400' }, flags: {} },
       pairs: 8,
-      price: [{ metric: 'memory', before: expect.closeTo(100 * MiB), after: expect.closeTo(300 * MiB) }],
+      price: [{ metric: 'memory' }],
     });
+    expect(recommendation!.tuning!.price[0]!.after / MiB).toBeCloseTo(300);
     expect(recommendation!.tuning!.high).toBeLessThan(1);
     expect(recommendation!.steps!.map(({ id }) => id)).toEqual(['set', 'roll-out', 'roll-back']);
     expect(renderText(reportOf(result))).toContain('300 MiB');
@@ -108,7 +110,7 @@ describe('the confirmation', () => {
 
   it('is futile without a gain, or if the remaining time cannot settle it', () => {
     const noisy = confirmationSoFar(confirmed(steady(20), around(15, {}, [0.5, 2, 0.6, 1.7, 1, 0.5, 2, 1])));
-    expect([isFutile(noisy!, 10), isFutile(noisy!, 100)]).toEqual([true, false]);
+    expect([isFutile(noisy!, 2), isFutile(noisy!, 100)]).toEqual([true, false]);
     expect(isFutile(confirmationSoFar(confirmed(steady(20), around(21)))!, 100)).toBe(true);
   });
 
@@ -138,6 +140,11 @@ describe('the screening', () => {
       [batch.name]: [15, 15, 16],
     });
     expect(winnersOf(result)).toEqual([gc, batch]);
+  });
+
+  it('chooses the runner-up once the best candidate was not confirmed', () => {
+    const rounds = { baseline, [gc.name]: [10, 11, 10], [batch.name]: [10, 24, 19] };
+    expect(winnersOf(tuned(rounds, { unconfirmed: [gc.name] }))).toEqual([batch]);
   });
 
   it('does not add a setting whose gain may be noise', () => {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { readResult } from '../../../src/bench/result/result-file.ts';
 import { hasFinishedCompaction } from '../../../src/checks/tuning/trials.ts';
+import type { JsonSummary } from '../../../src/checks/verdicts/json-summary.ts';
 import { bench, onlyRun, resultsFolder, serversBelow, start } from '../../tools/bench.ts';
 import { isFullRun } from '../../tools/cases.ts';
 import { etcd35Late, etcd36, etcd37, type Release } from '../../tools/releases.ts';
@@ -18,6 +19,8 @@ const tune = ({ etcd }: Release, ...set: string[]) => [
   ...['round=3s', ...set].flatMap((each) => ['--set', each]),
 ];
 
+const summaryIn = (stdout: string) => JSON.parse(stdout) as JsonSummary;
+
 async function saved(name: string, lines: string[]) {
   await writeFile(join(out.path, name), `${lines.join('\n')}\n`);
   return join(out.path, name);
@@ -25,12 +28,12 @@ async function saved(name: string, lines: string[]) {
 
 it('stops after one round if the time cannot suffice, and the saved result says the same', async () => {
   const { code, stdout } = await bench(...tune(etcd36, 'load=s', 'within=20s'), '--json');
-  const { recommendation, directory } = JSON.parse(stdout);
-  expect([code, recommendation.tuning.outcome]).toEqual([4, 'unfinished']);
+  const { recommendation, directory } = summaryIn(stdout);
+  expect([code, recommendation!.tuning!.outcome]).toEqual([4, 'unfinished']);
   const { rounds, tuning } = await readResult(directory);
   expect(rounds.map(hasFinishedCompaction)).toEqual([true]);
   expect(tuning!.neededMs).toBeGreaterThan(60_000);
-  expect(JSON.parse((await bench('report', directory, '--json')).stdout).recommendation).toEqual(recommendation);
+  expect(summaryIn((await bench('report', directory, '--json')).stdout).recommendation).toEqual(recommendation);
 });
 
 it.each([
@@ -50,7 +53,7 @@ if (isFullRun) {
     await expect.poll(logs, { timeout: 60_000 }).toBe(3);
     child.kill('SIGINT');
     const { code, stdout } = await ended;
-    expect([code, JSON.parse(stdout).recommendation.tuning.change]).toEqual([130, null]);
+    expect([code, summaryIn(stdout).recommendation!.tuning!.change]).toEqual([130, null]);
     expect(serversBelow(out.path)).toEqual([]);
   });
 
@@ -74,10 +77,10 @@ if (isFullRun) {
     async (name, least, release, file, lines, set) => {
       const config = await saved(file, lines);
       const { code, stdout } = await bench(...tune(release, 'within=8m', ...set), '--config', config, '--json');
-      const { tuning, advice } = JSON.parse(stdout).recommendation;
+      const { tuning, advice } = summaryIn(stdout).recommendation!;
       console.log(advice, tuning);
-      expect([code, tuning.outcome]).toEqual([0, 'change']);
-      const value = Number({ ...tuning.change.flags, ...tuning.change.env }[name]);
+      expect([code, tuning!.outcome]).toEqual([0, 'change']);
+      const value = Number({ ...tuning!.change!.flags, ...tuning!.change!.env }[name]);
       expect(value).toBeGreaterThanOrEqual(least);
       expect(value).toBeLessThanOrEqual(50_000);
       expect(await readFile(config, 'utf8')).toBe(`${lines.join('\n')}\n`);
