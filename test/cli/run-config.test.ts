@@ -19,7 +19,7 @@ import { readServerConfig } from '../../src/library/run/read-config.ts';
 import { defaultOptions, type RunOptions } from '../../src/library/run/request.ts';
 import { checkSamePlan } from '../../src/library/run/resume.ts';
 import { planSuite } from '../../src/library/run/suite-plan.ts';
-import { forms } from '../tools/config-forms.ts';
+import { edited, forms } from '../tools/config-forms.ts';
 import { sampleResult } from '../tools/sample-result.ts';
 import { openSavedSuite } from '../tools/saved-suites.ts';
 
@@ -228,7 +228,7 @@ describe('applySteps', () => {
         'etcd.env': 'ETCD_SNAPSHOT_COUNT=77\n',
       },
       edits: {
-        'replace-variable': ['ETCD_SNAPSHOT_COUNT=5000'],
+        'replace-variable': ['ETCD_SNAPSHOT_COUNT from 77 to 5000 (line 1)'],
         'add-variable': ['ETCD_BACKEND_BATCH_INTERVAL=10ms', 'GOGC=400'],
       },
     },
@@ -239,7 +239,7 @@ describe('applySteps', () => {
         'etcd.yml': forms['etcd.conf.yml'](count),
       },
       edits: {
-        'replace-file': ['snapshot-count: 5000'],
+        'replace-file': ['snapshot-count from 77 to 5000 (line 3)'],
         'add-file': ['backend-batch-interval: 10000000'],
         'add-variable': ['Environment=GOGC=400'],
       },
@@ -248,9 +248,9 @@ describe('applySteps', () => {
       form: 'a static pod',
       files: { 'etcd.yaml': forms['etcd.yaml'](count) },
       edits: {
-        'replace-flag': ['- --snapshot-count=5000'],
+        'replace-flag': ['--snapshot-count from 77 to 5000 (line 16)'],
         'add-flag': ['- --backend-batch-interval=10ms'],
-        'replace-variable': ['- {name: GOGC, value: "400"}'],
+        'replace-variable': ['GOGC from 100 to 400 (line 18)'],
         'kubeadm-config': ['extraArgs:', ...extraArgs, 'extraEnvs:', '- {name: GOGC, value: "400"}'],
       },
     },
@@ -263,34 +263,49 @@ describe('applySteps', () => {
       form: 'a Compose file',
       files: { 'compose.yaml': compose(77) },
       edits: {
-        'replace-flag': ['--snapshot-count=5000'],
+        'replace-flag': ['--snapshot-count from 77 to 5000 (line 4)'],
         'add-flag': ['--backend-batch-interval=10ms'],
         'add-variable': ['GOGC: "400"'],
       },
     },
   ])('prints the change for $form', async ({ files, edits }) => {
-    const steps = applySteps(change, await read(files), 3);
+    const steps = applySteps(change, await read(files));
     if (process.env['SHOW']) console.log(steps.flatMap(({ text, lines }) => [text, ...lines]).join('\n'));
     expect(Object.fromEntries(steps.map(({ id, lines }) => [id, lines]))).toEqual({
       ...edits,
       'roll-out': [],
+      restart: [],
       'roll-back': [],
     });
-    if (!('kubeadm.yaml' in files)) expect(steps.at(-1)!.text).toMatch(/count(=|: )77/i);
   });
 
-  it('replaces the old name of a flag', async () => {
+  it('changes the value of a flag under its old name', async () => {
     const config = await read(unit({ 'experimental-compaction-batch-limit': '9' }));
-    const [step] = applySteps({ flags: { 'compaction-batch-limit': '500' }, env: {} }, config, 1);
-    expect(step).toMatchObject({ id: 'replace-flag', lines: ['--compaction-batch-limit=500'] });
+    const [first, step] = applySteps({ flags: { 'compaction-batch-limit': '500' }, env: {} }, config);
+    expect([first!.id, step!.id]).toEqual(['roll-out', 'replace-flag']);
+    expect(step!.lines[0]).toMatch(/^--experimental-compaction-batch-limit from 9 to 500/);
+  });
+
+  it.each([
+    ['etcd.service', '[Service]\nEnvironment="GOGC=5" "GOMAXPROCS=5"\nExecStart=/usr/bin/etcd\n'],
+    [
+      'etcd.yaml',
+      forms['etcd.yaml']({ name: 'a' }).replace(
+        '- {name: GOGC, value: "100"}',
+        '- name: GOMAXPROCS\n      value: "5"\n    - name: GOGC\n      value: "5"',
+      ),
+    ],
+  ])('keeps the settings around a changed value in %s', async (name, content) => {
+    const steps = applySteps({ flags: {}, env: { GOGC: '400' } }, await read({ [name]: content }));
+    expect((await read({ [name]: edited(content, steps) })).env).toEqual({ GOGC: '400', GOMAXPROCS: '5' });
   });
 
   it('prints plain settings without a file, and nothing without a change', () => {
-    expect(applySteps(change, undefined, 1)[0]!.lines).toEqual([
+    expect(applySteps(change, undefined)[1]!.lines).toEqual([
       '--snapshot-count=5000',
       '--backend-batch-interval=10ms',
       'GOGC=400',
     ]);
-    expect(applySteps({ flags: {}, env: {} }, undefined, 1)).toEqual([]);
+    expect(applySteps({ flags: {}, env: {} }, undefined)).toEqual([]);
   });
 });

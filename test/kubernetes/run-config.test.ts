@@ -39,7 +39,7 @@ it('keeps the printed change through kubeadm upgrade node', async () => {
   const original = await mustRun('cp2', `cat ${manifest}`);
   const stored = await kubectl('cp1', ['get', ...configMap, '-o', 'jsonpath={.data.ClusterConfiguration}']);
   const change = { flags: { 'snapshot-count': '5000', 'backend-batch-interval': '20ms' }, env: { GOGC: '400' } };
-  const steps = applySteps(change, await configOf(original), 3);
+  const steps = applySteps(change, await configOf(original));
   onTestFinished(async () => {
     await saveClusterConfiguration(stored);
     await saveManifest(original);

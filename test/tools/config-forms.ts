@@ -48,9 +48,11 @@ export function edited(content: string, steps: readonly ApplyStep[]): string {
   const like = (at: number, line: string): string => /^ */.exec(lines[at]!)![0] + line;
   // Replacements name line numbers, which additions would shift.
   for (const step of steps.filter(({ id }) => id.startsWith('replace-')))
-    for (const [i, [, number]] of [...step.text.matchAll(/\(line (\d+)\)/g)].entries()) {
+    for (const line of step.lines) {
+      const [, name, before, after, number] = /^(\S+) from (\S+) to (\S+) \(line (\d+)\)$/.exec(line)!;
       const at = Number(number) - 1;
-      lines[at] = like(at, step.lines[i]!) + (lines[at]!.endsWith('\\') ? ' \\' : '');
+      const from = Math.max(0, lines[at]!.indexOf(name!));
+      lines[at] = lines[at]!.slice(0, from) + lines[at]!.slice(from).replace(before!, after!);
     }
   const isPod = content.includes('kind: Pod');
   for (const { id, lines: added } of steps.filter((step) => step.id.startsWith('add-'))) {

@@ -1,8 +1,8 @@
 # How to apply a change of settings. src/troubles/template.ts describes the syntax.
-plain: 'Set these flags and environment variables on each member, in place of any current value:'
-undo: To roll back, restore the previous values, and restart in the same way.
-replace: 'In {file}, replace {settings} with:'
-place: '{name}[ (line {line})]'
+rollOut: Take the next steps on one member at a time, the leader last. If the cluster has only one member, plan for downtime.
+plain: 'Set these flags and environment variables, in place of any current value:'
+replace: 'In {file}, change only {count|this value|these values}:'
+newValue: '{name} from {before} to {after}[ (line {line})]'
 # By the syntax of the new lines.
 add:
   key: 'Add to {file} (durations are in nanoseconds):'
@@ -15,8 +15,8 @@ add:
   composeVariable: 'In {file}, add under "environment:" of each etcd service (in a list, write "- NAME=value"):'
   extraArgs: 'In {file}, add under etcd.local.extraArgs (before v1beta4, write NAME: "value"):'
   extraEnvs: 'In {file}, add under etcd.local.extraEnvs, which needs v1beta4:'
-kubeadm: 'So that "kubeadm upgrade" keeps the change, run "kubectl -n kube-system edit configmap kubeadm-config", and {isManifest|set this|make the same change} under etcd.local{isManifest| (in v1beta3, extraArgs is a map, and extraEnvs does not exist):|.}'
-rollOut: '{members|A single member is down while it restarts, so plan for downtime. After the change,|Change one member at a time, the leader last:} {restart}. Wait until "bench check" {members|passes|shows all members healthy before the next one}.'
+kubeadm: 'So that "kubeadm upgrade" keeps the change, run "kubectl -n kube-system edit configmap kubeadm-config" once, and {isManifest|set this|make the same change} under etcd.local.{isManifest| Before v1beta4, extraArgs is a map, and variables must be added to the manifest again after each upgrade.|}'
+wait: '{restart}. Continue when "sudo bench check --endpoints local" shows that all members are healthy.'
 restart:
   unit: 'run "systemctl daemon-reload && systemctl restart {unit}"'
   variables: restart its service
@@ -25,6 +25,4 @@ restart:
   compose: run "docker compose up -d SERVICE"
   kubeadm: run "kubeadm init phase etcd local --config FILE" on its node
   other: restart etcd
-rollBack: 'To roll back, {actions}, and restart in the same way.{isKubeadm| Revert the ConfigMap too. Keep no backup copy in /etc/kubernetes/manifests: the kubelet would run it.|}'
-restore: 'restore {restored}'
-remove: 'remove {removed}'
+rollBack: 'To roll back, undo the edits in the same way.{isKubeadm| Revert the ConfigMap too. Keep no backup copy in /etc/kubernetes/manifests: the kubelet would run it.|}'

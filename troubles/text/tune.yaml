@@ -1,7 +1,7 @@
 # The result and the progress of `bench run tune`. src/troubles/template.ts describes the syntax.
 change:
   advice: 'Set {candidate}: {change}'
-  price: 'the price is {price}'
+  price: 'the estimated price: {price}'
   noPrice: 'no price was measured: latency, throughput, memory, CPU time and compaction are otherwise within 5 %, or better'
   flagNames: 'the flags have the names that etcd {version} knows, and another version may not start with them'
   shortRounds: 'each round had a new cluster and one compaction, so compaction weighs more than in production, and a long-running member needs more memory[; no round included {rare}]'
@@ -11,7 +11,7 @@ keep:
   objection: 'Keep your settings: {candidate} gained in the screening, but {objection}'
   unconfirmed: 'Keep your settings: fresh rounds did not confirm a gain from {candidate}'
   unclear: 'Keep your settings: the gain from {candidate} is too small to tell from the noise of these hosts'
-  measured: 'it gave {change}'
+  measured: 'measured: {change}'
   moreTime: 'to detect a smaller gain, repeat the run on idle hosts, or with a longer --set within'
 evidence: 'the {metric} was {interval} that of the baseline (98 % interval), in {pairs} fresh {pairs|pair|pairs} of rounds, each with {roundMs} of workload {load}[ on etcd {version}]'
 missed: '{isChanged|even with this change|with your settings}, the load misses its thresholds: {thresholds}'
@@ -27,7 +27,7 @@ unfinished:
   advice: 'No recommendation: {reason}'
   interrupted: the run was interrupted
   time: 'the rounds of this load take too long to screen and confirm the candidates within {withinMs}'
-  moreTime: 'add --set within={minutes}m, or use a load that writes fewer keys before it starts'
+  moreTime: 'add --set within={minutes}m, or use a load with a smaller preload'
   compaction: no candidate finished its compaction within a round
   longerRound: lengthen the rounds with --set round
   nothingCompared: no candidate completed a round beside the baseline

@@ -7,7 +7,7 @@ stalled:
 tooShort: 'the rounds had too few requests for a comparison: use a longer --duration'
 column:
   interval: 95 % interval
-  relative: 'vs. {base}'
+  relative: '{isP99|p99 |}vs. {base}'
   tolerates: tolerated failures
   lag: entries behind
   heartbeat: heartbeat

@@ -22,7 +22,7 @@ const candidatesMax = 32;
 const settings = z
   .record(
     z.string(),
-    z.union([z.string(), z.number()], mustBe('a single value')).transform(String),
+    z.union([z.string(), z.number(), z.boolean()], mustBe('a single value')).transform(String),
     mustBe('a mapping'),
   )
   .default({});

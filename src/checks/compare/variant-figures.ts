@@ -128,14 +128,14 @@ export function describeDisks(figures: readonly VariantFigures[]): readonly stri
   return [...disks.values()].map(text.disk.description);
 }
 
-/** The table and the chart of the variants. Their throughput is given relative to `base`. */
+/** The table and the chart of the variants. Their throughput, or their p99 at a fixed rate, is given relative to `base`. */
 export function tableOf(
   figures: readonly VariantFigures[],
   base: VariantFigures,
   chosen: VariantFigures | null,
   extra?: { readonly title: string; readonly cell: (each: VariantFigures) => string; readonly baseName?: string },
 ): Pick<Recommendation, 'columns' | 'rows' | 'tradeOff'> {
-  const relative = text.column.relative({ base: extra?.baseName ?? base.variant });
+  const relative = text.column.relative({ base: extra?.baseName ?? base.variant, isP99: isFixedRate(base) });
   const columns = [`${requestNoun(base.variant)}/s`, text.column.interval, 'p50', 'p99', relative];
   return {
     columns: extra ? [...columns, extra.title] : columns,
@@ -181,7 +181,8 @@ export function thresholdTable(figures: readonly VariantFigures[], chosen: Varia
 function cellsOf(each: VariantFigures, base: VariantFigures): readonly string[] {
   const { achievedPerSec, rounds, latency } = each.summary;
   const mean = each.rates.size < rounds ? null : meanRate(each);
-  const ratio = each === base ? null : ratioOf(each.rates, base.rates);
+  const metric = isFixedRate(base) ? 'p99s' : 'rates';
+  const ratio = each === base ? null : ratioOf(each[metric], base[metric]);
   return [
     formatCell(achievedPerSec, formatPerSecond),
     (mean && formatRange(mean)) ?? '–',

@@ -17,23 +17,19 @@ interface Edit extends Written {
 }
 
 /** `change` has only the settings that change. */
-export function applySteps(
-  change: ServerSettings,
-  config: ServerConfig | undefined,
-  members: number,
-): readonly ApplyStep[] {
+export function applySteps(change: ServerSettings, config: ServerConfig | undefined): readonly ApplyStep[] {
   const words = settingWords(change);
   if (words.length === 0) return [];
-  const rollOut = { id: 'roll-out', text: text.rollOut({ members, restart: restartOf(config) }), lines: [] };
-  if (config === undefined)
-    return [{ id: 'set', text: text.plain, lines: words }, rollOut, { id: 'roll-back', text: text.undo, lines: [] }];
-  const edits = editsOf(change, config);
-  const groups = groupBy(edits, ({ old, from, file }) => [old === undefined, from, file].join());
+  const edits = config === undefined ? [] : editsOf(change, config);
+  const groups = [...groupBy(edits, ({ old, from, file }) => [old === undefined, from, file].join()).values()];
+  const isKubeadm = config?.form === 'static-pod' || config?.form === 'kubeadm';
   return [
-    ...[...groups.values()].map((group) => editStep(group, config)),
-    ...(config.form === 'static-pod' || config.form === 'kubeadm' ? [kubeadmStep(edits, config)] : []),
-    rollOut,
-    rollBackStep(edits, config),
+    // This comes first, because saving a static pod's manifest already restarts etcd.
+    { id: 'roll-out', text: text.rollOut, lines: [] },
+    ...(config ? groups.map((group) => editStep(group, config)) : [{ id: 'set', text: text.plain, lines: words }]),
+    { id: 'restart', text: text.wait({ restart: restartOf(config) }), lines: [] },
+    ...(isKubeadm ? [kubeadmStep(edits, config)] : []),
+    { id: 'roll-back', text: text.rollBack({ isKubeadm }), lines: [] },
   ];
 }
 
@@ -49,11 +45,24 @@ function editsOf({ flags, env }: ServerSettings, { written, home, startFile }: S
 function editStep(edits: readonly Edit[], config: ServerConfig): ApplyStep {
   const { from, file, old } = edits[0]!;
   const syntax = syntaxOf(edits[0]!, config);
-  const lines = edits.map((edit) => lineOf(edit, syntax));
-  const id = `${old ? 'replace' : 'add'}-${from}`;
-  if (old === undefined) return { id, text: text.add[syntax]({ file }), lines };
-  const settings = edits.map((edit) => text.place({ name: nameOf(edit.old!), line: edit.line?.toString() }));
-  return { id, text: text.replace({ file, settings }), lines };
+  if (old === undefined)
+    return { id: `add-${from}`, text: text.add[syntax]({ file }), lines: edits.map((edit) => lineOf(edit, syntax)) };
+  // Whole lines cannot be replaced: a line may have several settings, and a setting may have several lines.
+  const lines = edits.map((edit) =>
+    text.newValue({
+      name: nameOf(edit.old!),
+      before: valueOf(edit.old!) || '""',
+      after: valueOf(edit),
+      line: edit.line?.toString(),
+    }),
+  );
+  return { id: `replace-${from}`, text: text.replace({ file, count: lines.length }), lines };
+}
+
+/** In etcd's YAML file, a duration is a number of nanoseconds. */
+function valueOf({ name, from, text: value }: Written): string {
+  const ms = from === 'file' && etcdFlags.get(name)?.kind === 'duration' ? parseGoDurationMs(value) : null;
+  return ms === null ? value : String(Math.round(ms * 1e6));
 }
 
 type Syntax = keyof typeof text.add;
@@ -71,12 +80,10 @@ function syntaxOf({ from, file }: Written, { form, startFile, home }: ServerConf
 }
 
 function lineOf(setting: Written, syntax: Syntax): string {
-  const [name, value] = [nameOf(setting), setting.text];
+  const [name, value] = [nameOf(setting), valueOf(setting)];
   switch (syntax) {
-    case 'key': {
-      const ms = etcdFlags.get(setting.name)?.kind === 'duration' ? parseGoDurationMs(value) : null;
-      return `${name}: ${ms === null ? value : Math.round(ms * 1e6)}`;
-    }
+    case 'key':
+      return `${name}: ${value}`;
     case 'podFlag':
       return `- ${name}=${value}`;
     case 'extraArgs':
@@ -115,16 +122,4 @@ function restartOf(config: ServerConfig | undefined): string {
   if (config?.form !== 'unit') return text.restart[config?.form ?? 'other'];
   const unit = /([^/]+\.service)(\.d\/[^/]+)?$/.exec(config.startFile)?.[1] ?? 'etcd';
   return text.restart.unit({ unit });
-}
-
-function rollBackStep(edits: readonly Edit[], { form }: ServerConfig): ApplyStep {
-  const oldValue = (old: Written): string => lineOf(old, old.from === 'file' ? 'key' : 'flag');
-  const restored = edits.flatMap(({ old }) => (old === undefined ? [] : oldValue(old)));
-  const removed = edits.filter(({ old }) => old === undefined).map(nameOf);
-  const actions = [
-    ...(restored.length > 0 ? [text.restore({ restored })] : []),
-    ...(removed.length > 0 ? [text.remove({ removed })] : []),
-  ].join(', ');
-  const isKubeadm = form === 'static-pod' || form === 'kubeadm';
-  return { id: 'roll-back', text: text.rollBack({ actions, isKubeadm }), lines: [] };
 }

@@ -40,7 +40,7 @@ export function tuningAnswer(result: TunedResult): Recommendation {
   const earlier = candidates.length === 0 ? [] : [text.unconfirmed({ candidates })];
   const { before = null, after = null } = confirmation?.change ?? {};
   const { low = null, high = null, pairs = 0 } = confirmation?.ratio ?? {};
-  const price = chosen === null ? [] : priceOf(chosen.before, chosen.after, metricIds);
+  const price = chosen === null ? [] : priceFor(result, chosen);
   return {
     ...decided,
     details: [...details, ...missedThresholds(result, chosen), ...earlier, ...rejected],
@@ -49,7 +49,7 @@ export function tuningAnswer(result: TunedResult): Recommendation {
       ...{ outcome, goal, change, before, after, low, high, pairs },
       price: price.map((each) => ({ metric: each.id, before: each.before, after: each.after })),
     },
-    ...(change && { steps: applySteps(change, result.config, result.targets[0]!.endpoints.length) }),
+    ...(change && { steps: applySteps(change, result.config) }),
     ...tableOf(result, trials, confirmation, chosen !== null),
     tradeOff: gainAgainstCost(result, trials, confirmation, chosen !== null),
   };
@@ -81,7 +81,7 @@ function decide(result: TunedResult, trials: readonly Trial[], confirmation: Con
 }
 
 function decideByConfirmation(result: TunedResult, confirmation: Confirmation): Decided {
-  const { candidate, before, after, change, ratio, outcome, objection } = confirmation;
+  const { candidate, change, ratio, outcome, objection } = confirmation;
   const { goal, load } = result.tuning;
   const { version } = result.rounds[0]!.server;
   const metric = variants.metric.name[goal];
@@ -105,7 +105,7 @@ function decideByConfirmation(result: TunedResult, confirmation: Confirmation): 
     return { ...keep(text.keep.unclear(values), [text.keep.measured(values), evidence]), remedy: text.keep.moreTime };
   if (outcome !== 'better') return keep(text.keep.unconfirmed(values), [text.keep.measured(values), evidence]);
   const isVersionOpen = version !== null && !result.config?.version && candidate.name.includes('compaction-');
-  const price = priceOf(before, after, metricIds).map(describeChange);
+  const price = priceFor(result, confirmation).map(describeChange);
   return {
     outcome: 'change',
     advice: text.change.advice(values),
@@ -116,6 +116,15 @@ function decideByConfirmation(result: TunedResult, confirmation: Confirmation): 
       text.change.shortRounds({ rare: rareOperations(result) }),
     ],
   };
+}
+
+/** With more throughput there is more history to compact, which is no cost of the setting. */
+function priceFor({ tuning }: TunedResult, { before, after }: Trial): ReturnType<typeof priceOf> {
+  return priceOf(
+    before,
+    after,
+    metricIds.filter((id) => id !== 'compaction' || tuning.goal !== 'throughput'),
+  );
 }
 
 /** A gain must not hide that the load still fails. A closed loop saturates the server on purpose. */

@@ -5,6 +5,7 @@
 import { roundNonZero } from '../../base/figures.ts';
 import type { EncodedHistogram, LatencySummary, Ratio, RunResult } from '../../bench/result/result.ts';
 import type { OperationSummary, PhaseSummary, TargetSummary } from '../../bench/result/run-summary.ts';
+import type { ServerConfig } from '../../bench/result/server-config.ts';
 import { type UpgradeSummary, upgradeSummary } from '../../bench/result/upgrade-summary.ts';
 import type { WatchSummary } from '../../bench/result/watch-summary.ts';
 import { decidingLoad } from '../decision/bad-moment.ts';
@@ -30,6 +31,8 @@ export interface JsonSummary extends Pick<
   readonly roundsAsked: number;
   /** The first target compared with each other one; empty with one target. */
   readonly ratio: readonly Ratio[];
+  /** What the members got from `--config`. */
+  readonly config?: Pick<ServerConfig, 'file' | 'flags' | 'env'>;
   /** The folder of the run. */
   readonly directory: string;
 }
@@ -60,7 +63,7 @@ export function jsonSummary(
       ...(upgrade && { upgrade: { ...upgrade, answers, causes } }),
     };
   });
-  const deciding = decidingLoad(result, document);
+  const [deciding, { config }] = [decidingLoad(result, document), result];
   // Scripts expect one entry for one target.
   const load = (place: number): JsonTarget => ({ ...targets[place]!, name: targets[0]!.name });
   return {
@@ -72,6 +75,7 @@ export function jsonSummary(
     ...(document.placement && { placement: document.placement }),
     ...(document.requirements && { requirements: document.requirements }),
     ...(document.controls && { controls: document.controls }),
+    ...(config && { config: { file: config.file, flags: config.flags, env: config.env } }),
     ratio: result.ratios,
     directory,
   };

@@ -47,7 +47,7 @@ import { requirementsOf } from '../decision/requirements.ts';
 import { trendsOf } from '../decision/trends.ts';
 import { stageTable } from '../decision/upgrade-answer.ts';
 import { checksFor, upgradeChecks } from '../run/index.ts';
-import { spoiltByOthers } from '../run/other-programs.ts';
+import { otherPrograms, spoiltByOthers } from '../run/other-programs.ts';
 import { loadOfParts } from '../run/parts-check.ts';
 import type { RunEvidence } from '../run/run-check.ts';
 import { judgeThresholds } from '../run/thresholds.ts';
@@ -209,8 +209,8 @@ function gatherEvidence(result: RunResult, target: TargetInfo, summary: TargetSu
   const seen = { target, summary, rounds, workload, environment: result.environment, controls };
   if (hadNoLoad(rounds)) return { ...seen, result, thresholds: [], checked: judgeAll(upgradeChecks, seen) };
   const thresholds = judgeThresholds(workload.thresholds, summary);
-  // The checks take a load for one that never rests, and look for what made it slow. A gate and tuning ask only for the difference.
-  const checks = (result.pairs ?? result.tuning) === undefined ? checksFor(seen) : [];
+  // The checks take a load for one that never rests, and look for what made it slow. A gate asks only for the difference.
+  const checks = result.tuning ? [otherPrograms] : result.pairs === undefined ? checksFor(seen) : [];
   return { ...seen, result, thresholds, checked: judgeAll(checks, seen) };
 }
 

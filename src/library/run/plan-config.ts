@@ -26,7 +26,7 @@ export async function planConfig(
 }
 
 /** Empty if the version is unknown, and for the built-in server, which accepts the flags of all versions. */
-async function versionOf(server: ServerChoice, isLocal: boolean): Promise<readonly string[]> {
+export async function versionOf(server: ServerChoice, isLocal: boolean): Promise<readonly string[]> {
   if (server.kind === 'embedded' || (server.path === null && !isLocal)) return [];
   const named = versionIn(server.path ?? '');
   if (named !== null) return [named];

@@ -1,8 +1,12 @@
 /** Plans `bench run tune` as an ordinary run of its load, which is the baseline. */
 import { usage } from '../../base/failure.ts';
+import { minorVersionOf, parseVersion } from '../../base/version.ts';
+import type { ServerConfig } from '../../bench/result/server-config.ts';
+import { serverOf } from '../../bench/targets/targets.ts';
 import { parseTuning } from '../../bench/workload/tuning-file.ts';
 import { tuningLoad } from '../../bench/workload/tuning-load.ts';
 import { readWorkloadText } from '../../bench/workload/workload-file.ts';
+import { versionOf } from './plan-config.ts';
 import { planRun, type RunPlan } from './plan.ts';
 import type { RunRequest } from './request.ts';
 import { locate } from './suite-plan.ts';
@@ -19,6 +23,10 @@ export async function planTuning(request: RunRequest): Promise<RunPlan> {
       'tune needs exactly one target, which must be etcd',
       'use --target etcd, or a version such as etcd@3.6.4',
     );
+  const [known = null] = plan.config
+    ? await versionOf(serverOf(options.targets[0]!).server, plan.placement === null)
+    : [];
+  versionsOf(plan.config, known);
   const experiment = { ...plan.experiment, workload };
   return {
     ...plan,
@@ -26,4 +34,18 @@ export async function planTuning(request: RunRequest): Promise<RunPlan> {
     tuningFile: { ...file, load: plan.workload.name },
     placeOn: (remote) => ({ ...plan.placeOn(remote), experiment }),
   };
+}
+
+/**
+ * The versions that a change must suit. Throws a Failure if the user's file is for another minor version, whose etcd might
+ * not start with the printed flags.
+ */
+export function versionsOf(config: ServerConfig | undefined, measured: string | null): readonly string[] {
+  const named = config?.version ?? null;
+  if (measured !== null && named !== null && minorVersionOf(named) !== minorVersionOf(measured))
+    throw usage(
+      `${config!.file} starts etcd ${named}, but the target is etcd ${measured}`,
+      `pass --target etcd@${parseVersion(named)?.patch === Infinity ? `${named}.PATCH` : named}`,
+    );
+  return [measured, named].filter((version) => version !== null);
 }

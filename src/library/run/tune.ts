@@ -5,7 +5,6 @@
  */
 import { totalmem } from 'node:os';
 import { usage } from '../../base/failure.ts';
-import { minorVersionOf } from '../../base/version.ts';
 import type { ExperimentOutcome } from '../../bench/experiment/experiment.ts';
 import { pairsMin } from '../../bench/measure/always-valid.ts';
 import { baselineName, confirmationOf, type Tuning } from '../../bench/result/tuning.ts';
@@ -24,6 +23,7 @@ import {
 } from '../../checks/tuning/trials.ts';
 import { text } from '../../troubles/text/tune.gen.ts';
 import type { Run, Watchers } from './load.ts';
+import { versionsOf } from './tune-plan.ts';
 import { TuningRounds } from './tuning-rounds.ts';
 
 const baseline: Candidate = { name: baselineName, flags: {}, env: {}, caveats: [] };
@@ -45,7 +45,7 @@ export async function tune(
   const rounds = new TuningRounds(run, watchers, withinMs);
   await rounds.send([baseline], 0);
   const memoryBytes = memberMemoryBytes(run, rounds.outcome.targets[0]!.endpoints.length);
-  const versions = versionsOf(run, rounds.outcome.rounds[0]!.server.version);
+  const versions = versionsOf(run.config, rounds.outcome.rounds[0]!.server.version);
   const { flags = {}, env = {} } = run.workload;
   const candidates = candidatesFor(file, { flags, env, versions, memoryBytes });
   if (candidates.length === 0)
@@ -124,15 +124,4 @@ function memberMemoryBytes({ remote, config }: Run, members: number): number {
     ({ machine, memoryBytes }) => memoryBytes / hosts.filter((other) => other.machine === machine).length,
   ) ?? [Math.min(totalmem(), process.constrainedMemory() || Infinity) / members];
   return Math.floor(Math.min(...shares, config?.memoryBytes ?? Infinity));
-}
-
-/** Throws a Failure if the user's file is for another minor version, whose etcd might not start with the printed flags. */
-function versionsOf({ config }: Run, measured: string | null): readonly string[] {
-  const named = minorVersionOf(config?.version) === null ? null : config!.version;
-  if (measured !== null && named !== null && minorVersionOf(named) !== minorVersionOf(measured))
-    throw usage(
-      `${config!.file} starts etcd ${named}, but the target is etcd ${measured}`,
-      'settings do not carry over between minor versions: name yours in --target, as in etcd@3.6.4',
-    );
-  return [measured, named].filter((version) => version !== null);
 }

@@ -34,7 +34,7 @@ describe('the tuning file', () => {
   });
 
   it.each([
-    '{flags: {unsafe-no-fsync: "true"}}',
+    '{flags: {unsafe-no-fsync: true}}',
     '{flags: {election-timeout: 200}}',
     '{flags: {GOGC: 200}}',
     '{env: {GOGC: fast}}',

@@ -38,7 +38,7 @@ it.each(['3.5.36', '3.6.4', '3.7.4'])('adds no finding to a manifest of etcd %s'
   const known = await problemsIn(path);
   for (const change of changes.values()) {
     writeFileSync(path, manifest);
-    followSteps(path, applySteps(change, await readServerConfig(path), 3));
+    followSteps(path, applySteps(change, await readServerConfig(path)));
     expect(await readServerConfig(path)).toMatchObject({ flags: change.flags, env: change.env });
     expect(known, change.name).toEqual(expect.arrayContaining(await problemsIn(path)));
   }

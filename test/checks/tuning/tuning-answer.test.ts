@@ -81,7 +81,7 @@ describe('the confirmation', () => {
     });
     expect(recommendation!.tuning!.price[0]!.after / MiB).toBeCloseTo(300);
     expect(recommendation!.tuning!.high).toBeLessThan(1);
-    expect(recommendation!.steps!.map(({ id }) => id)).toEqual(['set', 'roll-out', 'roll-back']);
+    expect(recommendation!.steps!.map(({ id }) => id)).toEqual(['roll-out', 'set', 'restart', 'roll-back']);
     expect(renderText(reportOf(result))).toContain('300 MiB');
   });
 

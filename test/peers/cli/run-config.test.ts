@@ -73,7 +73,7 @@ it.each(matrix)('etcd $version starts with the change to $name', async ({ etcd, 
     ...{ [`${prefix}compaction-batch-limit`]: '7', [`${prefix}compaction-sleep-interval`]: '300ms' },
   };
   const env: Record<string, string> = name === 'etcd.conf.yml' ? {} : { GOGC: '400', GOMEMLIMIT: '1GiB' };
-  followSteps(path, applySteps({ flags, env }, await readServerConfig(path), 1));
+  followSteps(path, applySteps({ flags, env }, await readServerConfig(path)));
   expect(known).toEqual(expect.arrayContaining([...(await problemsIn(path))]));
 
   const launch = launchOf(name, path);

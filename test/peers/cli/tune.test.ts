@@ -7,6 +7,7 @@ import { hasFinishedCompaction } from '../../../src/checks/tuning/trials.ts';
 import type { JsonSummary } from '../../../src/checks/verdicts/json-summary.ts';
 import { bench, onlyRun, resultsFolder, serversBelow, start } from '../../tools/bench.ts';
 import { isFullRun } from '../../tools/cases.ts';
+import { forms } from '../../tools/config-forms.ts';
 import { etcd35Late, etcd36, etcd37, type Release } from '../../tools/releases.ts';
 
 let out: Awaited<ReturnType<typeof resultsFolder>>;
@@ -44,6 +45,12 @@ it.each([
 ])('refuses %s %s before it starts anything', async (...words) => {
   const { code, stderr } = await bench('run', 'tune', '--out', results(), ...words);
   expect([code, stderr.trim().split('\n').length, await readdir(out.path)]).toEqual([2, 1, []]);
+});
+
+it('refuses the manifest of another minor version in a dry run, and names that version', async () => {
+  const config = await saved('etcd.yaml', [forms['etcd.yaml']({ name: 'cp1' }, '3.5.21')]);
+  const { code, stderr } = await bench(...tune(etcd36), '--config', config, '--dry-run');
+  expect([code, stderr]).toEqual([2, expect.stringContaining('--target etcd@3.5.21')]);
 });
 
 if (isFullRun) {
