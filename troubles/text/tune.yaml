@@ -2,7 +2,7 @@
 change:
   advice: 'Set {candidate}: {change}'
   price: 'the estimated price: {price}'
-  noPrice: 'no price was measured: latency, throughput, memory, CPU time and compaction are otherwise within 5 %, or better'
+  noPrice: 'no price was measured: no other metric became more than 5 % worse'
   flagNames: 'the flags have the names that etcd {version} knows, and another version may not start with them'
   shortRounds: 'each round had a new cluster and one compaction, so compaction weighs more than in production, and a long-running member needs more memory[; no round included {rare}]'
 keep:
