@@ -17,6 +17,11 @@ export interface DatedCause extends Cause {
   readonly sinceMs: number | null;
 }
 
+export interface CurrentCause extends Cause {
+  /** A failure, as opposed to a warning. */
+  readonly isFailing: boolean;
+}
+
 interface Known {
   readonly cause: DatedCause;
   readonly isFailing: boolean;
@@ -31,9 +36,9 @@ export class Changes {
   #known: readonly Known[] = [];
   #lookedMs: number | null = null;
 
-  /** All that were told and are not over. */
-  get causes(): readonly Cause[] {
-    return this.#known.map(({ cause }) => cause);
+  /** All causes that were reported and are not over. */
+  get current(): readonly CurrentCause[] {
+    return this.#known.map(({ cause, isFailing }) => ({ ...cause, isFailing }));
   }
 
   /** `nowMs` is the monotonic clock. */

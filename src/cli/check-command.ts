@@ -1,11 +1,17 @@
 /** `bench check`: collects evidence, judges it, and reports. */
 import { checkFolderOf } from '../bench/result/run-directory.ts';
-import { judgeEvidence } from '../checks/evidence/judge.ts';
-import { forOthers, withoutSecrets } from '../checks/evidence/redaction.ts';
+import { withoutSecrets } from '../checks/evidence/redaction.ts';
 import { profileNamed } from '../checks/profiles.ts';
 import { requestedSources } from '../collect/sources/index.ts';
 import { type Dialog, isLive } from '../collect/sources/request.ts';
-import { collectEvidence, contextFor, diagnoseEvidence, type Diagnosis, formatCheck } from '../library/pipeline.ts';
+import {
+  bundleOf,
+  collectEvidence,
+  contextFor,
+  diagnoseEvidence,
+  type Diagnosis,
+  formatCheck,
+} from '../library/pipeline.ts';
 import { text } from '../troubles/text/diagnosis.gen.ts';
 import { readRequest, resolveFiles, validateFlags } from './check-options.ts';
 import { withChildPrograms } from './check-remote.ts';
@@ -21,12 +27,22 @@ export async function checkCommand(typed: Typed, interrupts: Interrupts): Promis
   const given = await resolveFiles(typed);
   const unused = validateFlags(given);
   if (unused.length > 0) printLine(text.unusedFlags({ flags: unused.map((flag) => `--${flag}`) }));
-  const named = await withDiscovery({ ...given, flags: given.flags.without(unused) }, process.env);
+  return withSources({ ...given, flags: given.flags.without(unused) }, interrupts, (used) =>
+    withStandardInput(used, interrupts, (resolved) => check(resolved, interrupts)),
+  );
+}
+
+/** Completes the flags from DNS and the environment, and stops kubectl and ssh after `use`. */
+export async function withSources(
+  typed: Typed,
+  interrupts: Interrupts,
+  use: (completed: Typed) => Promise<number>,
+): Promise<number> {
+  const named = await withDiscovery(typed, process.env);
   const used = isLive(readRequest(named)) ? withEtcdctlVariables(named, process.env) : named;
-  const run = (): Promise<number> => withStandardInput(used, interrupts, (resolved) => check(resolved, interrupts));
-  if (!used.flags.has('kube') && !used.flags.has('ssh')) return run();
+  if (!used.flags.has('kube') && !used.flags.has('ssh')) return use(used);
   printVariables(used.flags);
-  return withChildPrograms(interrupts, run);
+  return withChildPrograms(interrupts, () => use(used));
 }
 
 async function check(given: Typed, interrupts: Interrupts): Promise<number> {
@@ -34,12 +50,12 @@ async function check(given: Typed, interrupts: Interrupts): Promise<number> {
   for (const file of ['bundle', 'html', 'junit'].flatMap((name) => flags.text(name) ?? [])) await checkFolderOf(file);
   const profile = profileNamed(flags.text('profile') ?? 'etcd');
   const [request, dialog] = [readRequest(given), terminalDialog(flags)];
-  if (flags.has('every')) {
-    const watch = request.kube
-      ? (await import('./check-kube-every.ts')).watchKube
-      : (await import('./check-every.ts')).watchEndpoints;
-    return watch({ request, profile, context: contextFor(dialog) }, flags, interrupts);
-  }
+  if (flags.has('every'))
+    return (await import('./check-watch.ts')).checkEvery(
+      { request, profile, context: contextFor(dialog) },
+      flags,
+      interrupts,
+    );
   const collected =
     requestedSources(request).length > 0
       ? await collectEvidence(request, dialog)
@@ -70,11 +86,7 @@ export function terminalDialog(flags: TypedFlags): Dialog {
 
 async function saveReports(diagnosis: Diagnosis, flags: TypedFlags): Promise<void> {
   const showsKeys = flags.has('show-keys');
-  if (flags.has('bundle')) {
-    const { writeBundle } = await import('../library/write-bundle.ts');
-    const shared = forOthers(diagnosis.evidence, showsKeys);
-    await saveFile(flags.text('bundle')!, writeBundle(shared, judgeEvidence(shared, diagnosis.profile)));
-  }
+  if (flags.has('bundle')) await saveFile(flags.text('bundle')!, await bundleOf(diagnosis, showsKeys));
   for (const format of ['html', 'junit'] as const)
     if (flags.has(format)) await saveFile(flags.text(format)!, await formatCheck(diagnosis, format, { showsKeys }));
 }

@@ -120,7 +120,7 @@ const conflicts: readonly Rule[] = [
   [['kube', 'ssh'], endpointFlags],
   [periodFlags, ['every']],
   [['upgrade-to'], ['try', 'prometheus']],
-  [['every'], ['ssh', paths, 'log', 'config', 'backup', 'upgrade-to', 'hash', ...scanFlags, 'html', 'bundle', 'junit']],
+  [['every'], [paths, 'log', 'config', 'backup', 'upgrade-to', 'hash', ...scanFlags, 'html', 'bundle', 'junit']],
 ];
 /** With `--kube`, if it only leads to a Prometheus Service. */
 const serviceConflicts: readonly Rule[] = [
@@ -154,7 +154,7 @@ export function validateFlags(typed: Typed): readonly string[] {
   requireCompanions(typed);
   const request = readRequest(typed);
   const rules = [...conflicts, ...(request.kube && !hasPods(request) ? serviceConflicts : [])];
-  if (request.kube) rules.push([['prometheus'], ['every']]);
+  if (request.kube) rules.push([['prometheus', 'ssh'], ['every']]);
   rejectConflicts(typed, rules);
   const login = firstGiven(typed, endpointOnlyFlags);
   if (login && request.upgradeTo && !isLive(request)) throw needs(login, 'endpoints');

@@ -348,6 +348,11 @@ export const runFlags: readonly Flag[] = [
     },
     { name: 'name', value: 'TEXT', help: 'Label for this run in reports and comparisons, such as before-upgrade.' },
     { name: 'json', value: null, help: 'Print the summary as one JSON object, without progress output.' },
+    {
+      name: 'json-lines',
+      value: null,
+      help: 'Like --json, but first print one JSON line per second with the progress, the load and the members.',
+    },
     details,
     junit,
     {
@@ -432,6 +437,25 @@ const profileWords = Object.entries(profiles)
   .map(([name, { help, fsync, commit }]) => `${name} (${help}: ${fsync.ms} and ${commit.ms} ms)`)
   .join(', ');
 
+const discoveryFlags = [
+  {
+    name: 'discovery-srv',
+    value: 'DOMAIN',
+    help: 'Find the endpoints in the DNS SRV records of this domain, instead of --endpoints. With a TLS flag, only the records for TLS are used.',
+  },
+  {
+    name: 'insecure-discovery',
+    value: 'false',
+    help: 'With --discovery-srv: use only servers that have a TLS certificate for the domain.',
+  },
+];
+
+const liveProfile = {
+  name: 'profile',
+  value: 'NAME',
+  help: `Limits for the p99 latency of WAL fsyncs and backend commits: ${profileWords}. A running cluster must also keep its mean within them. Default: etcd.`,
+};
+
 export const checkFlags: readonly Flag[] = [
   ...group('Check whether this host is ready for etcd (the default)', [
     {
@@ -459,16 +483,7 @@ export const checkFlags: readonly Flag[] = [
   ]),
   ...group('Diagnose a running cluster', [
     endpoints,
-    {
-      name: 'discovery-srv',
-      value: 'DOMAIN',
-      help: 'Find the endpoints in the DNS SRV records of this domain, instead of --endpoints. With a TLS flag, only the records for TLS are used.',
-    },
-    {
-      name: 'insecure-discovery',
-      value: 'false',
-      help: 'With --discovery-srv: use only servers that have a TLS certificate for the domain.',
-    },
+    ...discoveryFlags,
     {
       name: 'prometheus',
       value: 'URL',
@@ -575,13 +590,7 @@ export const checkFlags: readonly Flag[] = [
       help: 'With --every: serve the findings as Prometheus metrics at this address.',
     },
   ]),
-  ...group('Thresholds', [
-    {
-      name: 'profile',
-      value: 'NAME',
-      help: `Limits for the p99 latency of WAL fsyncs and backend commits: ${profileWords}. A running cluster must also keep its mean within them. Default: etcd.`,
-    },
-  ]),
+  ...group('Thresholds', [liveProfile]),
   ...group('Output', [
     {
       name: 'all',
@@ -601,6 +610,30 @@ export const checkFlags: readonly Flag[] = [
       value: null,
       help: 'With --log: do not redact key names and addresses in the --html and --bundle files.',
     },
+  ]),
+];
+
+export const topFlags: readonly Flag[] = [
+  ...group('Choose the cluster', [
+    endpoints,
+    ...discoveryFlags,
+    { name: 'ssh', value: 'HOSTS', help: 'Reach the members on these comma-separated hosts through your ssh.' },
+    etcdPort,
+    { name: 'kube', value: null, help: "Reach the control plane's etcd through your kubectl or oc." },
+    ...kubeconfigFlags,
+    ...podFlags,
+  ]),
+  ...accessFlags,
+  ...group('Output', [
+    { name: 'every', value: 'TIME', help: 'The interval between samples, at least 1s. Default: 2s.' },
+    { name: 'count', value: 'N', help: 'Print N plain tables or JSON lines, and exit.' },
+    { name: 'json', value: null, help: 'Print one JSON line per interval.' },
+    {
+      name: 'traffic',
+      value: null,
+      help: 'Also show the busiest key prefixes and clients, as the key t does. Requires read access to all keys.',
+    },
+    liveProfile,
   ]),
 ];
 

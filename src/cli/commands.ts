@@ -9,6 +9,7 @@ import {
   recordFlags,
   reportFlags,
   runFlags,
+  topFlags,
 } from './command-flags.ts';
 import type { Command, HelpTopic } from './flags.ts';
 
@@ -207,6 +208,23 @@ export const commands: readonly Command[] = [
       'docs/backups.md',
     ],
     run: async (typed, interrupts) => (await import('./check-command.ts')).checkCommand(typed, interrupts),
+  },
+  {
+    name: 'top',
+    usage: 'top --endpoints URL [flags]',
+    summary: 'Watch the members, load and problems of a cluster live',
+    description: [
+      'Show the members of a running cluster, their load and disk latency, the current findings of "bench check", and recent events. The command only reads.',
+      'Press t to show the busiest key prefixes and clients, b to save a support bundle, and q to quit. Outside a terminal, the command prints one table per interval.',
+    ],
+    flags: topFlags,
+    examples: [
+      ['bench top --endpoints local', "Watch the cluster of this host's etcd"],
+      ['bench top --ssh cp1,cp2,cp3', 'Watch a cluster through ssh'],
+      ['bench top --kube --every 10s --json', 'Print one JSON line every ten seconds'],
+    ],
+    pages: ['docs/top.md'],
+    run: async (typed, interrupts) => (await import('./top-command.ts')).topCommand(typed, interrupts),
   },
   {
     name: 'monitor',

@@ -46,7 +46,7 @@ export interface Outputs {
 export async function readOutputs(flags: TypedFlags): Promise<Outputs> {
   const junit = flags.text('junit');
   if (junit !== null) await checkFolderOf(junit);
-  return { json: flags.has('json'), all: flags.has('all'), junit };
+  return { json: flags.has('json') || flags.has('json-lines'), all: flags.has('all'), junit };
 }
 
 /** Writes a file about the answer. The answer is shown all the same if that fails: see `unsavedFailure`. */
@@ -77,6 +77,7 @@ export function unsavedFailure(): Failure | null {
 
 /** Resolves when all output has left the process, or when that is impossible. */
 export async function flushOutput(): Promise<void> {
+  overlay?.close();
   await Promise.all([flushed(process.stdout), flushed(process.stderr)]);
 }
 
@@ -118,9 +119,40 @@ export function textWidth(): number {
   return Math.min(columnsOf(process.stdout, 100), textWidthMax);
 }
 
+/** Whether the stream understands control sequences. Without TERM, nothing is known about the terminal (terminfo(5)). */
+export function isTerminal(stream: NodeJS.WriteStream): boolean {
+  return stream.isTTY === true && (process.env['TERM'] ?? 'dumb') !== 'dumb';
+}
+
+/** A live view that covers the terminal. */
+interface Overlay {
+  close(): void;
+  draw(): void;
+}
+
+let overlay: Overlay | null = null;
+
+export function setOverlay(open: Overlay | null): void {
+  overlay = open;
+}
+
+/** A live view steps aside for the text, so that it is still there when the view has closed. */
+export function writeError(text: string): void {
+  const open = overlay;
+  open?.close();
+  process.stderr.write(text);
+  open?.draw();
+}
+
+/** JSON.stringify escapes only the C0 controls, and a terminal also obeys DEL and the C1 controls. */
+export function writeJsonLine(document: object): void {
+  const escaped = (sign: string): string => `\\u00${sign.charCodeAt(0).toString(16)}`;
+  process.stdout.write(`${JSON.stringify(document).replace(/\p{Cc}/gu, escaped)}\n`);
+}
+
 /** The line of a failure or a warning: `bench: …`. */
 export function printLine(line: string): void {
-  process.stderr.write(`bench: ${printable(line)}\n`);
+  writeError(`bench: ${printable(line)}\n`);
 }
 
 /** For `-`: says what is read from standard input, if that is a terminal, where a command would seem to hang. */

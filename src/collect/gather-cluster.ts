@@ -74,6 +74,8 @@ export interface GatherOptions extends InspectionOptions {
   readonly logsInAtEach?: boolean;
   /** Of a check that is repeated: it has their login, asks for no hashes, and nothing that goes through etcd's log. */
   readonly repeated?: ServerCalls;
+  /** Called with the first responses, at least a second before the check ends. */
+  readonly onMembers?: (members: readonly Known[]) => void;
 }
 
 export async function gatherCluster(options: GatherOptions): Promise<ClusterEvidence> {
@@ -101,6 +103,7 @@ async function gatherOnce(options: GatherOptions): Promise<ClusterEvidence> {
   const known = cluster.members
     .map((member) => knownMember(member, cluster))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
+  options.onMembers?.(known);
   // Read first, so that the backup cannot be ahead of members that write on.
   const backup = options.backup ? await gatherBackup(options.backup) : null;
   const urls = new Set(cluster.members.flatMap(urlsOf));

@@ -5,9 +5,7 @@
 import { sum } from '../base/sum.ts';
 import type { Exposition } from '../metrics/exposition.ts';
 import type { ClusterEvidence, WorkEvidence } from './cluster-evidence.ts';
-import type { Witness } from './member-witnesses.ts';
 import { workSince } from './metrics-digest.ts';
-import type { MetricsFinder } from './metrics-finder.ts';
 import { found } from './seen.ts';
 
 /** Fewer are left for the next look: one that is slow or refused happens by chance. */
@@ -19,18 +17,14 @@ export class WatchedWork {
   readonly #bases = new Map<string, Exposition>();
   readonly #works = new Map<string, WorkEvidence>();
 
-  /** Costs each member one page. */
-  async look(members: readonly Witness[], metrics: MetricsFinder): Promise<void> {
-    const pages = await Promise.all(members.map((member) => metrics.scrape(member)));
-    this.forget();
-    for (const [i, { id }] of members.entries()) {
-      const { value: page } = pages[i]!;
-      const base = this.#bases.get(id);
-      if (page === null) continue;
-      const work = base === undefined ? null : workSince(base, page);
-      if (work !== null) this.#works.set(id, work);
-      if (work === null || !isTooLittle(work)) this.#bases.set(id, page);
-    }
+  /** `page` is null if the scrape has failed. */
+  add(id: string, page: Exposition | null): void {
+    this.#works.delete(id);
+    if (page === null) return;
+    const base = this.#bases.get(id);
+    const work = base === undefined ? null : workSince(base, page);
+    if (work !== null) this.#works.set(id, work);
+    if (work === null || !isTooLittle(work)) this.#bases.set(id, page);
   }
 
   /** The last look tells nothing about what comes next. */

@@ -6,7 +6,7 @@ import { redact } from '../base/secrets.ts';
 import type { Answer } from '../checks/answer.ts';
 import { documentOf } from '../checks/evidence/document.ts';
 import { judgeEvidence } from '../checks/evidence/judge.ts';
-import { withoutHotKeys, withoutSecrets } from '../checks/evidence/redaction.ts';
+import { forOthers, withoutHotKeys, withoutSecrets } from '../checks/evidence/redaction.ts';
 import type { Profile } from '../checks/profiles.ts';
 import { planFollowUps } from '../checks/rules/follow-ups/plan.ts';
 import type { Evidence } from '../collect/evidence.ts';
@@ -63,4 +63,9 @@ export async function formatCheck(
     default:
       return unreachable(format);
   }
+}
+
+export async function bundleOf({ evidence, profile }: Diagnosis, showsKeys = false): Promise<Buffer> {
+  const shared = forOthers(evidence, showsKeys);
+  return (await import('./write-bundle.ts')).writeBundle(shared, judgeEvidence(shared, profile));
 }

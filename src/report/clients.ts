@@ -12,13 +12,13 @@ import { textTable, wrapText } from './text.ts';
 const rowsMax = 12;
 
 export function clientLines(clients: CheckClients, width: number): string[] {
-  const { columns, rows } = tableOf(clients);
+  const { columns, rows } = clientTable(clients);
   const titles = columns.map((title, i) => ({ title, align: i < 2 ? 'left' : 'right' }) as const);
   return [...wrapText('', sentences(clients), width), ...(rows.length === 0 ? [] : ['', ...textTable(titles, rows)])];
 }
 
 export function clientSection(clients: CheckClients): Markup {
-  const table = tableOf(clients);
+  const table = clientTable(clients);
   return html`<section>
     <h2>${text.summary.title}</h2>
     <p class="lead">${prose(sentences(clients))}</p>
@@ -32,7 +32,7 @@ function sentences({ words, remedy, note, clients }: CheckClients): string {
 }
 
 /** Names the member only if there are several. */
-function tableOf({ clients }: CheckClients): Table {
+export function clientTable({ clients }: CheckClients): Table {
   const isOne = new Set(clients.map(({ member }) => member)).size < 2;
   const rows = clients
     .slice(0, rowsMax)

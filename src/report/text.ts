@@ -19,15 +19,24 @@ interface Column {
   readonly align: 'left' | 'right';
 }
 
-/** Columns are two spaces apart, and as wide as their longest cell. The last cell of a row may be longer. */
-export function textTable(columns: readonly Column[], rows: readonly (readonly string[])[]): string[] {
-  const lines = [columns.map((column) => column.title), ...rows];
+/**
+ * Columns are two spaces apart, and as wide as their longest cell. The last cell of a row may be longer. `widthOf` measures a text in
+ * terminal cells.
+ */
+export function textTable(
+  columns: readonly Column[],
+  rows: readonly (readonly string[])[],
+  widthOf = (text: string): number => text.length,
+): string[] {
+  const lines = [columns.map((column) => column.title), ...rows].map((line) => line.map(singleLine));
   const widths = columns.map(({ align }, i) =>
-    maxOf(lines.map((line) => (align === 'left' && i === line.length - 1 ? 0 : (line[i] ?? '').length))),
+    maxOf(lines.map((line) => (align === 'left' && i === line.length - 1 ? 0 : widthOf(line[i] ?? '')))),
   );
-  const cell = (text: string, i: number): string =>
-    columns[i]?.align === 'right' ? text.padStart(widths[i]!) : text.padEnd(widths[i]!);
-  return lines.map((line) => singleLine(line.map(cell).join('  ').trimEnd()));
+  const cell = (text: string, i: number): string => {
+    const padding = ' '.repeat(Math.max(0, (widths[i] ?? 0) - widthOf(text)));
+    return columns[i]?.align === 'right' ? padding + text : text + padding;
+  };
+  return lines.map((line) => line.map(cell).join('  ').trimEnd());
 }
 
 /** Wraps text to `width` characters. The first line begins with `prefix`, and the others are indented by its length. */

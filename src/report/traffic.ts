@@ -21,7 +21,7 @@ export function trafficLines(
   return [
     ...wrapText('', sentences(isNews ? traffic : { ...traffic, remedy: null }), width),
     ...(isNews ? traffic.commands.map((command) => `  ${command}`) : []),
-    ...tables(traffic).flatMap((table) => ['', ...textTable(titles(table), table.rows)]),
+    ...trafficTables(traffic).flatMap((table) => ['', ...textTable(titles(table), table.rows)]),
   ];
 }
 
@@ -29,7 +29,7 @@ export function trafficSection(traffic: CheckTraffic): Markup {
   return html`<section>
     <h2>${text.title}</h2>
     <p class="lead">${prose(sentences(traffic))}</p>
-    ${traffic.commands.map(commandLine)} ${tables(traffic).map((table) => answerTable(table))}
+    ${traffic.commands.map(commandLine)} ${trafficTables(traffic).map((table) => answerTable(table))}
   </section>`;
 }
 
@@ -37,7 +37,7 @@ function sentences({ words, remedy, note }: CheckTraffic): string {
   return [sentence(words), remedy, note].filter((each) => each !== null).join(' ');
 }
 
-function tables({ prefixes, keys }: CheckTraffic): readonly Table[] {
+export function trafficTables({ prefixes, keys }: CheckTraffic): readonly Table[] {
   const shown = prefixes
     .slice(0, rowsMax)
     .map((each) => [

@@ -4,6 +4,7 @@ import { nowMs } from '../../src/base/clock.ts';
 import { Failure } from '../../src/base/failure.ts';
 import type { Answer } from '../../src/checks/answer.ts';
 import type { Finding } from '../../src/checks/check.ts';
+import { profiles } from '../../src/checks/profiles.ts';
 import { watchCluster } from '../../src/cli/check-watch.ts';
 import { Interrupts } from '../../src/cli/interrupts.ts';
 import { Progress } from '../../src/cli/progress.ts';
@@ -39,7 +40,7 @@ async function watched(
     check: async () => {
       const result = results[Math.min(checks++, results.length - 1)]!;
       if (result instanceof Failure) throw result;
-      return Promise.resolve(result);
+      return Promise.resolve({ evidence: {}, profile: profiles.etcd, answer: result });
     },
     look: () => {
       const answer = answers[Math.min(looks++, answers.length - 1)]!;

@@ -101,7 +101,7 @@ async function makeUnique(wanted: string): Promise<string> {
 }
 
 /** The basic format of ISO 8601, because some systems allow no colons in file names. */
-function compactTime(time: Date): string {
+export function compactTime(time: Date): string {
   return time.toISOString().replace(/[-:]/g, '').replace(/\.\d+/, '');
 }
 

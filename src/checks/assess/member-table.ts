@@ -14,7 +14,6 @@ import type { ObservedMember, ReportedCluster } from '../view/reported-cluster.t
 const unknown = '–';
 
 export function memberTable(evidence: ClusterEvidence, profile: Profile): Table {
-  const { leader } = quorumStateOf(evidence);
   return {
     kind: 'table',
     title: text.cluster.table,
@@ -22,13 +21,16 @@ export function memberTable(evidence: ClusterEvidence, profile: Profile): Table 
     columns: ['member', 'role', 'version', 'database', 'in use', 'revision', 'fsync mean', 'commit mean'],
     rows: evidence.members.map((member) => [
       member.name,
-      text.cluster.roles[member === leader && runs(member, evidence) ? 'leader' : roleOf(member, evidence)],
+      text.cluster.roles[roleOf(member, evidence)],
       ...figuresOf(member, profile),
     ]),
   };
 }
 
-function roleOf(member: MemberEvidence, evidence: ClusterEvidence): keyof typeof text.cluster.roles {
+export type Role = keyof typeof text.cluster.roles;
+
+export function roleOf(member: MemberEvidence, evidence: ClusterEvidence): Role {
+  if (member === quorumStateOf(evidence).leader && runs(member, evidence)) return 'leader';
   const state = memberState(member, evidence);
   if (waitsForSnapshot(member, evidence)) return 'waiting';
   if (isDisplaced(member, evidence)) return 'displaced';

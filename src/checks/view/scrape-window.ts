@@ -1,5 +1,6 @@
 /** A member's metrics between the first and the last scrape of a check. */
 import type { MemberEvidence, ScrapeArtifact } from '../../collect/cluster-evidence.ts';
+import { hasRestarted } from '../../collect/member-figures.ts';
 import { type Exposition, type Labels, parseExposition } from '../../metrics/exposition.ts';
 
 export interface ScrapeWindow {
@@ -14,10 +15,7 @@ export function windowOf(member: MemberEvidence): ScrapeWindow | null {
   const scrapes = scrapesOf(member);
   if (scrapes.length < 2) return null;
   const [first, last] = [scrapes[0]!, scrapes.at(-1)!];
-  const startOf = (scrape: Exposition): number => scrape.value('process_start_time_seconds') ?? 0;
-  // The start time is derived from the kernel's boot time, which jitters by a second.
-  const hasRestarted = Math.abs(startOf(last) - startOf(first)) > 1;
-  return hasRestarted ? null : { member, first, last, ms: last.readMs - first.readMs };
+  return hasRestarted(first, last) ? null : { member, first, last, ms: last.readMs - first.readMs };
 }
 
 /** A series appears with its first event, so a missing one counts as zero. */

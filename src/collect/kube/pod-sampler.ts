@@ -7,19 +7,27 @@ interface Sampled {
   readonly prober: PodProber;
   /** The last two samples. */
   samples: readonly PortProbe[];
+  /** A pod that hangs gets no second request. */
+  underWay?: Promise<PortProbe>;
 }
 
 export class PodSampler {
   /** By `instanceOf`. */
   readonly #pods = new Map<string, Sampled>();
 
-  /** One scrape of each pod, preceded by that of the previous sample. */
-  sample(session: KubeSession, pods: readonly FoundPod[]): Promise<readonly PortProbe[]> {
-    return this.#each(session, pods, async (sampled) => {
-      const sample = await sampled.prober.sample(session);
+  /** One scrape of each pod, preceded by that of the previous sample. `onSample` does not wait for the other pods. */
+  sample(
+    session: KubeSession,
+    pods: readonly FoundPod[],
+    onSample?: (pod: FoundPod, sample: PortProbe) => void,
+  ): Promise<readonly PortProbe[]> {
+    const take = async (sampled: Sampled, pod: FoundPod): Promise<PortProbe> => {
+      const sample = await sampled.prober.sample(session).finally(() => delete sampled.underWay);
+      onSample?.(pod, sample);
       sampled.samples = [...sampled.samples.slice(-1), sample];
       return since(sampled.samples.at(-2), sample);
-    });
+    };
+    return this.#each(session, pods, (sampled, pod) => (sampled.underWay ??= take(sampled, pod)));
   }
 
   /** A full probe. Its scrapes span the last interval too, so that it confirms what a sample has shown. */
@@ -35,7 +43,7 @@ export class PodSampler {
   #each(
     { kubectl }: KubeSession,
     pods: readonly FoundPod[],
-    read: (sampled: Sampled) => Promise<PortProbe>,
+    read: (sampled: Sampled, pod: FoundPod) => Promise<PortProbe>,
   ): Promise<readonly PortProbe[]> {
     const instances = pods.map(instanceOf);
     for (const [instance, { prober }] of this.#pods) {
@@ -47,7 +55,7 @@ export class PodSampler {
       pods.map((pod, i) => {
         const sampled = this.#pods.get(instances[i]!) ?? { prober: new PodProber(kubectl, pod), samples: [] };
         this.#pods.set(instances[i]!, sampled);
-        return read(sampled);
+        return read(sampled, pod);
       }),
     );
   }

@@ -26,6 +26,7 @@ export interface ClientRoute extends ClusterAccess, Partial<Pick<ClientAccess, '
   readonly host: Host;
   /** Keeps the login of a repeated check, which sends no probes and follows nothing up. */
   readonly repeated?: ServerCalls;
+  readonly onMembers?: NonNullable<GatherOptions['onMembers']>;
 }
 
 /** Throws a Failure if no endpoint responds. */

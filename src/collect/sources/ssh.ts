@@ -12,7 +12,7 @@ import type { Credentials } from '../kube/client-credentials.ts';
 import { askPeers } from '../local/ask-peers.ts';
 import { gatherLocal } from '../local/gather-local.ts';
 import { namedTlsFlags } from '../local/local-cluster.ts';
-import { describeGap, type HostGap, isSpare, type MemberArtifacts } from '../member-artifacts.ts';
+import { describeGap, type HostGap, isSpare, type MemberArtifacts, type SshEvidence } from '../member-artifacts.ts';
 import { joinHosts } from '../member-hosts.ts';
 import { MetricsFinder } from '../metrics-finder.ts';
 import { joinHostArtifacts } from '../ssh/join-hosts.ts';
@@ -34,12 +34,16 @@ export function collect(request: CheckRequest, context: SourceContext): Promise<
       const { command, ...route } = await routeOverSsh(sites, request, given, urls);
       return askCluster(route, { ...request, command }, context).catch((thrown: unknown) => silenceOf(thrown, route));
     });
-    const limited = sites.flatMap(({ name, host }): HostGap[] =>
-      host.remote.isRoot ? [] : [{ host: name, kind: 'not-root' }],
-    );
-    const ssh = { hosts: sites.map(({ name }) => name), gaps: [...gaps, ...limited], command: request.command };
+    const ssh = sshEvidenceOf(sites, gaps, request);
     return { ...live, ...(await examineHosts(sites, live.cluster ?? null, given)), ssh };
   });
+}
+
+export function sshEvidenceOf(sites: Sites, gaps: readonly HostGap[], { command }: CheckRequest): SshEvidence {
+  const limited = sites.flatMap(({ name, host }): HostGap[] =>
+    host.remote.isRoot ? [] : [{ host: name, kind: 'not-root' }],
+  );
+  return { hosts: sites.map(({ name }) => name), gaps: [...gaps, ...limited], command };
 }
 
 /** Keeps the hosts of `--ssh` connected during `use`. */
@@ -48,31 +52,21 @@ export async function withSites<T>(
     ssh,
     etcdPort,
     tls,
-    survivesCtrlC,
+    survivesCtrlC = false,
   }: Pick<CheckRequest, 'ssh' | 'etcdPort' | 'tls'> & { readonly survivesCtrlC?: boolean },
   dialog: Pick<Dialog, 'user'>,
   use: (sites: Sites, gaps: readonly HostGap[], given: Given) => Promise<T>,
 ): Promise<T> {
   const names = hostNamesIn(ssh!);
   const given = { tls: await readTlsFiles(tls), user: await dialog.user() };
-  const named = namedTlsFlags((flag) => tls[flag] !== null);
   const connections: SshHost[] = [];
-  const survey = async (name: string): Promise<Site | HostGap> => {
-    const connection = await connectSsh(name, survivesCtrlC).catch((thrown: unknown) => {
-      if (thrown instanceof Failure && names.length > 1) return thrown;
-      throw thrown;
-    });
-    if (connection instanceof Failure) return { host: name, kind: 'unreachable', why: connection.line };
+  const connect = async (name: string): Promise<SshHost> => {
+    const connection = await connectSsh(name, { survivesCtrlC });
     connections.push(connection);
-    return surveyHost(name, connection, named, etcdPort);
+    return connection;
   };
   const [result] = await Promise.allSettled([
-    Promise.all(names.map(survey)).then((surveyed) => {
-      const gaps = surveyed.filter((each) => 'kind' in each);
-      const [first, ...others] = arrangeSites(surveyed.filter((each) => 'etcds' in each));
-      if (first === undefined) throw noUsableHost(gaps);
-      return use([first, ...others], gaps, given);
-    }),
+    surveySites(names, { etcdPort, tls }, connect).then(({ sites, gaps }) => use(sites, gaps, given)),
   ]);
   // After a connection is lost, every member behind it looks as if it were down.
   const [lost] = connections.flatMap((connection) => connection.lost() ?? []);
@@ -80,6 +74,28 @@ export async function withSites<T>(
   if (lost !== undefined) throw lost;
   if (result.status === 'rejected') throw result.reason;
   return result.value;
+}
+
+/** Finds the etcds on the hosts. Throws a Failure if no host is usable. */
+export async function surveySites(
+  names: readonly string[],
+  { etcdPort, tls }: Pick<CheckRequest, 'etcdPort' | 'tls'>,
+  connect: (name: string) => Promise<SshHost>,
+): Promise<{ readonly sites: Sites; readonly gaps: readonly HostGap[] }> {
+  const named = namedTlsFlags((flag) => tls[flag] !== null);
+  const survey = async (name: string): Promise<Site | HostGap> => {
+    const connection = await connect(name).catch((thrown: unknown) => {
+      if (thrown instanceof Failure && names.length > 1) return thrown;
+      throw thrown;
+    });
+    if (connection instanceof Failure) return { host: name, kind: 'unreachable', why: connection.line };
+    return surveyHost(name, connection, named, etcdPort);
+  };
+  const surveyed = await Promise.all(names.map(survey));
+  const gaps = surveyed.filter((each) => 'kind' in each);
+  const [first, ...others] = arrangeSites(surveyed.filter((each) => 'etcds' in each));
+  if (first === undefined) throw noUsableHost(gaps);
+  return { sites: [first, ...others], gaps };
 }
 
 export function hostNamesIn(lists: readonly string[]): readonly string[] {

@@ -16,6 +16,13 @@ export interface Login {
   readonly lastError: () => string;
 }
 
+export interface LoginOptions {
+  readonly sudo?: boolean;
+  readonly survivesCtrlC?: boolean;
+  /** False for a login in the background, whose prompt for a passphrase would compete with a live view for the terminal. */
+  readonly mayPrompt?: boolean;
+}
+
 /** Long enough to type a passphrase or to touch a security key. */
 const loginMsMax = 120_000;
 const keptCharsMax = 64 * 1_024;
@@ -56,7 +63,7 @@ const ignoringCtrlC = ['sh', '-c', 'trap "" INT; exec "$@"', 'sh'];
 export async function logIn(
   destination: string,
   controlPath: string | null,
-  { sudo = true, survivesCtrlC = false } = {},
+  { sudo = true, survivesCtrlC = false, mayPrompt = true }: LoginOptions = {},
 ): Promise<Login> {
   if (!validDestination.test(destination))
     throw new Failure('SSH_DESTINATION', `${JSON.stringify(destination)} is not an ssh destination`, {
@@ -67,6 +74,7 @@ export async function logIn(
   const options = [
     ...fixedOptions,
     ...conditionalOptions.flatMap(([line, option]) => (line.test(configuration) ? option : [])),
+    ...(mayPrompt ? [] : ['BatchMode=yes']),
     `ControlMaster=${controlPath === null ? 'no' : 'yes'}`,
   ];
   const control = controlPath === null ? [] : ['-S', controlPath.replaceAll('%', '%%')];

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { Failure } from '../../base/failure.ts';
 import type { Host } from '../host.ts';
 import { Forwarding } from './forwarding.ts';
-import { inTurn, type Login, logIn } from './login.ts';
+import { inTurn, type Login, logIn, type LoginOptions } from './login.ts';
 import { remoteDial } from './remote-dial.ts';
 import { remoteFiles } from './remote-files.ts';
 import { resolveName, runProgram } from './remote-programs.ts';
@@ -28,8 +28,8 @@ const utilities = ['head', 'tail', 'dd', 'stat', 'readlink'];
 const startMsMax = 30_000;
 
 /** `destination` is `[user@]host`, or an alias from the ssh configuration. Throws a Failure if there is no login. */
-export async function connectSsh(destination: string, survivesCtrlC = false): Promise<SshHost> {
-  const { login, forwarding } = await inTurn(() => logInWithForwarding(destination, survivesCtrlC));
+export async function connectSsh(destination: string, options: LoginOptions = {}): Promise<SshHost> {
+  const { login, forwarding } = await inTurn(() => logInWithForwarding(destination, options));
   const shell = new RemoteShell(login);
   const close = (): Promise<void> => {
     const closing = shell.close();
@@ -59,15 +59,15 @@ export async function connectSsh(destination: string, survivesCtrlC = false): Pr
 /** The control socket is deleted as soon as we are connected to it, so that nothing is left even after SIGKILL. */
 async function logInWithForwarding(
   destination: string,
-  survivesCtrlC: boolean,
+  options: LoginOptions,
 ): Promise<{ login: Login; forwarding: Forwarding | null }> {
   const directory = controlDirectory();
-  if (directory === null) return { login: await logIn(destination, null, { survivesCtrlC }), forwarding: null };
+  if (directory === null) return { login: await logIn(destination, null, options), forwarding: null };
   const remove = (): void => rmSync(directory, { recursive: true, force: true });
   process.once('exit', remove);
   try {
     const path = join(directory, 'control');
-    return { login: await logIn(destination, path, { survivesCtrlC }), forwarding: await Forwarding.attach(path) };
+    return { login: await logIn(destination, path, options), forwarding: await Forwarding.attach(path) };
   } finally {
     process.off('exit', remove);
     remove();

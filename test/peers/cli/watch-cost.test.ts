@@ -11,10 +11,9 @@ import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { Maintenance } from '../../../src/api/methods.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
+import { MemberSampler } from '../../../src/collect/member-sampler.ts';
 import { MetricsFinder } from '../../../src/collect/metrics-finder.ts';
-import { quickLook } from '../../../src/collect/quick-look.ts';
 import { type Place, ServerCalls } from '../../../src/collect/server-calls.ts';
-import { WatchedWork } from '../../../src/collect/watched-work.ts';
 import { parseProcessCpuSeconds } from '../../../src/metrics/proc-texts.ts';
 import { TestCa } from '../../tools/certificates.ts';
 import { discard } from '../../tools/cluster.ts';
@@ -89,9 +88,9 @@ async function settledRaftIndexes(): Promise<unknown[]> {
 }
 
 it('costs a member less CPU for a sample than for two scrapes, and writes nothing', async () => {
-  const [work, finder] = [new WatchedWork(), new MetricsFinder()];
-  const witnesses = await Promise.all(
-    places.map(async (place) => ({ id: (await calls.identify(place)).memberId, places: [place] })),
+  const [sampler, metrics] = [new MemberSampler(calls, () => {}), new MetricsFinder()];
+  const sampled = await Promise.all(
+    places.map(async (place) => ({ id: (await calls.identify(place)).memberId, place, metrics })),
   );
   const indexes = await settledRaftIndexes();
   expect(await plainScrape(places[0]!)).toContain('etcd_server_id');
@@ -99,10 +98,7 @@ it('costs a member less CPU for a sample than for two scrapes, and writes nothin
   const states = new Set<string>();
   let [samplesMs, scrapesMs] = [0, 0];
   for (let round = 0; round < rounds; round++) {
-    samplesMs += await costMs(async () => {
-      await work.look(witnesses, finder);
-      states.add(await quickLook(places, calls));
-    });
+    samplesMs += await costMs(async () => states.add(await sampler.sample(sampled)));
     scrapesMs += await costMs(() => Promise.all(places.map(plainScrape)));
   }
   const ratio = samplesMs / scrapesMs;

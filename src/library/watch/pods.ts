@@ -1,38 +1,27 @@
-/** `bench check --kube --every`. Between full checks it lists the pods and scrapes each member. Only a login writes to the Raft log. */
-import { ExitCode, Failure } from '../base/failure.ts';
-import type { Answer } from '../checks/answer.ts';
-import { judgeEvidence } from '../checks/evidence/judge.ts';
-import { withoutSecrets } from '../checks/evidence/redaction.ts';
-import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
-import { gatherApiServer } from '../collect/kube/api-server.ts';
-import { type ClientAccess, openClientAccess } from '../collect/kube/client-access.ts';
-import type { Credentials } from '../collect/kube/client-credentials.ts';
-import type { FoundPod, KubeSession } from '../collect/kube/etcd-pods.ts';
-import { gatherPods } from '../collect/kube/gather-pods.ts';
-import { Kubectl } from '../collect/kube/kubectl.ts';
-import type { PortProbe } from '../collect/kube/pod-probe.ts';
-import { instanceOf, PodSampler, stateIn } from '../collect/kube/pod-sampler.ts';
-import type { MemberArtifacts } from '../collect/member-artifacts.ts';
-import { artifactsOf, findPods, needsPodCheck, type PodsEvidence, podsEvidenceOf } from '../collect/sources/kube.ts';
-import { readTlsFiles } from '../collect/tls-files.ts';
-import { type RepeatedCheck, watchAsClient } from './check-every.ts';
-import { type Look, watchCluster, type Watched, watchOptionsOf } from './check-watch.ts';
-import type { TypedFlags } from './flags.ts';
-import type { Interrupts } from './interrupts.ts';
+/** A continuous check with `--kube`. Between full checks it lists the pods and scrapes each member. Only a login writes to the Raft log. */
+import { ExitCode, Failure } from '../../base/failure.ts';
+import { judgeEvidence } from '../../checks/evidence/judge.ts';
+import { withoutSecrets } from '../../checks/evidence/redaction.ts';
+import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
+import { gatherApiServer } from '../../collect/kube/api-server.ts';
+import { type ClientAccess, openClientAccess } from '../../collect/kube/client-access.ts';
+import type { Credentials } from '../../collect/kube/client-credentials.ts';
+import type { FoundPod, KubeSession } from '../../collect/kube/etcd-pods.ts';
+import { gatherPods } from '../../collect/kube/gather-pods.ts';
+import { Kubectl } from '../../collect/kube/kubectl.ts';
+import type { PortProbe } from '../../collect/kube/pod-probe.ts';
+import { instanceOf, PodSampler, stateIn } from '../../collect/kube/pod-sampler.ts';
+import type { MemberArtifacts } from '../../collect/member-artifacts.ts';
+import { artifactsOf, findPods, needsPodCheck, type PodsEvidence, podsEvidenceOf } from '../../collect/sources/kube.ts';
+import { readTlsFiles } from '../../collect/tls-files.ts';
+import { parseExposition } from '../../metrics/exposition.ts';
+import { diagnoseEvidence, type Diagnosis } from '../pipeline.ts';
+import { watchAsClient } from './client.ts';
+import type { Look, RepeatedCheck, Watched } from './watched.ts';
 
-export async function watchKube(check: RepeatedCheck, flags: TypedFlags, interrupts: Interrupts): Promise<number> {
-  const options = await watchOptionsOf(flags);
-  let watched: WatchedPods | undefined;
-  try {
-    const given = { tls: await readTlsFiles(check.request.tls), user: await check.context.user() };
-    watched = new WatchedPods(await Kubectl.open(check.request.kube!), given, check);
-    return await watchCluster(watched, options, interrupts);
-  } catch (thrown) {
-    await options.metrics?.close();
-    throw thrown;
-  } finally {
-    watched?.close();
-  }
+export async function watchPods(check: RepeatedCheck): Promise<Watched> {
+  const given = { tls: await readTlsFiles(check.request.tls), user: await check.context.user() };
+  return new WatchedPods(await Kubectl.open(check.request.kube!), given, check);
 }
 
 interface Client {
@@ -52,6 +41,9 @@ class WatchedPods implements Watched {
   /** The last full check without client credentials. */
   #last: PodsEvidence | null = null;
   #pods: readonly FoundPod[] = [];
+  #listing: Promise<readonly FoundPod[] | null> | null = null;
+  /** The last check has probed the pods, because it had no client. */
+  #samplesPods = false;
 
   constructor(kubectl: Kubectl, given: Credentials, options: RepeatedCheck) {
     this.#kubectl = kubectl;
@@ -59,7 +51,7 @@ class WatchedPods implements Watched {
     this.#options = options;
   }
 
-  check(): Promise<Answer> {
+  check(): Promise<Diagnosis> {
     return this.#check().catch((thrown: unknown) => {
       // A login that expires during the watch says nothing about etcd.
       if (!(thrown instanceof Failure) || thrown.code !== 'KUBE_LOGIN') throw thrown;
@@ -67,7 +59,7 @@ class WatchedPods implements Watched {
     });
   }
 
-  async #check(): Promise<Answer> {
+  async #check(): Promise<Diagnosis> {
     const session = this.#newSession();
     const pods = await findPods(session, this.#options.request.kube!);
     if (pods.length === 0) return this.#checkApiServer(session);
@@ -77,25 +69,35 @@ class WatchedPods implements Watched {
     return (this.#client && (await this.#checkAsClient(session, this.#client))) ?? this.#checkPods(session, pods);
   }
 
-  async #checkPods(session: KubeSession, pods: readonly FoundPod[]): Promise<Answer> {
+  async #checkPods(session: KubeSession, pods: readonly FoundPod[]): Promise<Diagnosis> {
+    this.#samplesPods = true;
     const probes = await this.#sampler.probe(session, pods);
     const gathered = await gatherPods(session, pods, { probes, isRepeated: true });
     const evidence = withoutSecrets(podsEvidenceOf(gathered)) as PodsEvidence;
-    const answer = judgeEvidence(evidence, this.#options.profile);
+    const diagnosis = diagnoseEvidence(evidence, this.#options.profile);
     // Otherwise all earlier problems would seem resolved.
-    if (answer.verdict === 'INCONCLUSIVE' && probes.every(({ port }) => port === 'unknown')) throw noTunnel();
+    if (diagnosis.answer.verdict === 'INCONCLUSIVE' && probes.every(({ port }) => port === 'unknown')) throw noTunnel();
     this.#last = evidence;
-    return answer;
+    return diagnosis;
+  }
+
+  traffic(timeMs: number): Promise<Diagnosis> {
+    if (this.#client !== null) return this.#client.watched.traffic(timeMs);
+    throw new Failure('KUBE_PODS', "it needs a client connection, and kubectl cannot provide this etcd's credentials");
   }
 
   async look(): Promise<Look> {
     const session = this.#newSession();
-    const pods = await findPods(session, this.#options.request.kube!).catch((thrown: unknown) => {
-      if (thrown instanceof Failure) return null;
-      throw thrown;
-    });
+    // kubectl may take longer than the interval.
+    this.#listing ??= findPods(session, this.#options.request.kube!)
+      .catch((thrown: unknown) => {
+        if (thrown instanceof Failure) return null;
+        throw thrown;
+      })
+      .finally(() => (this.#listing = null));
+    const [pods, ofClient] = await Promise.all([this.#listing, this.#client?.watched.look()]);
     if (pods === null) return { seen: 'unreachable', answer: null };
-    const { seen, answer } = await (this.#client?.watched.look() ?? this.#sample(session, pods));
+    const { seen, answer } = ofClient ?? (await this.#sample(session, pods));
     return { seen: [...pods.map((pod) => `${instanceOf(pod)} ${pod.state.isReady}`), seen].join('\n'), answer };
   }
 
@@ -105,7 +107,7 @@ class WatchedPods implements Watched {
   }
 
   /** Null if the pods have to be checked without a client. */
-  async #checkAsClient(session: KubeSession, { watched, access }: Client): Promise<Answer | null> {
+  async #checkAsClient(session: KubeSession, { watched, access }: Client): Promise<Diagnosis | null> {
     try {
       return await watched.check();
     } catch (thrown) {
@@ -116,16 +118,21 @@ class WatchedPods implements Watched {
   }
 
   async #sample(session: KubeSession, pods: readonly FoundPod[]): Promise<Look> {
-    const samples = await this.#sampler.sample(session, pods);
+    if (!this.#samplesPods) return { seen: '', answer: null };
+    const { board } = this.#options;
+    board?.list(pods.map(({ name, state }) => ({ id: name, name: state.memberName ?? name })));
+    const samples = await this.#sampler.sample(session, pods, ({ name }, { scrapes: [scrape] }) =>
+      board?.add({ id: name, page: scrape ? parseExposition(scrape.text, scrape.atMs!) : null }),
+    );
     const answer = this.#last && judgeEvidence(withSamples(this.#last, pods, samples), this.#options.profile);
     return { seen: samples.map(stateIn).join('\n'), answer };
   }
 
-  async #checkApiServer(session: KubeSession): Promise<Answer> {
+  async #checkApiServer(session: KubeSession): Promise<Diagnosis> {
     // The API server's metrics would make the problems of the pods seem resolved.
     if (this.#pods.length > 0)
       throw new Failure('KUBE_PODS', 'the etcd pods can no longer be listed', { exitCode: ExitCode.unreachable });
-    return judgeEvidence(withoutSecrets({ apiServer: await gatherApiServer(session) }), this.#options.profile);
+    return diagnoseEvidence(withoutSecrets({ apiServer: await gatherApiServer(session) }), this.#options.profile);
   }
 
   async #connect(session: KubeSession, instances: string): Promise<void> {
@@ -134,6 +141,7 @@ class WatchedPods implements Watched {
     if (access === null) return;
     this.#sampler.close();
     this.#last = null;
+    this.#samplesPods = false;
     const beside = async ({ members }: ClusterEvidence): Promise<MemberArtifacts> =>
       artifactsOf(
         await gatherPods(this.#newSession(), this.#pods, { members: Promise.resolve(members), isRepeated: true }),

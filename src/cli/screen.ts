@@ -1,0 +1,98 @@
+/**
+ * Draws frames on the terminal's alternate screen, which survives resizing and leaves nothing behind.
+ *
+ * Promises: the terminal is restored by `close`, on exit and on Ctrl-Z. A message to stderr goes to the normal screen, where it stays.
+ */
+import { readFileSync } from 'node:fs';
+import { styleText } from 'node:util';
+import ansi from 'ansi-escapes';
+import { asAscii, clipped } from '../report/live/layout.ts';
+import type { Line, Size } from '../report/live/words.ts';
+import { columnsOf, setOverlay } from './output.ts';
+
+const ctrlZ = '\x1a';
+
+export class Screen {
+  readonly #stream: NodeJS.WriteStream;
+  readonly #render: (size: Size) => readonly Line[];
+  readonly #onKey: ((key: string) => void) | undefined;
+  #isOpen = false;
+
+  /** With `onKey`, the screen reads single keys from stdin, including Ctrl-C. */
+  constructor(stream: NodeJS.WriteStream, render: (size: Size) => readonly Line[], onKey?: (key: string) => void) {
+    this.#stream = stream;
+    this.#render = render;
+    this.#onKey = process.stdin.isTTY ? onKey : undefined;
+  }
+
+  /** Opens the screen if necessary. A background job draws nothing, because the terminal belongs to the shell. */
+  readonly draw = (): void => {
+    // A terminal that has stopped reading must not make the frames pile up.
+    if (this.#stream.writableNeedDrain) return;
+    if (!this.#isOpen && !isInForeground()) return;
+    if (!this.#isOpen) this.#open();
+    // Terminals differ in where they leave the cursor after the last column, so that one stays empty.
+    const size = { columns: columnsOf(this.#stream, 80) - 1, rows: this.#stream.rows > 0 ? this.#stream.rows : 24 };
+    const hasColors = this.#stream.hasColors();
+    const lines = this.#render(size)
+      .slice(0, size.rows)
+      .map(({ text, tone }) => {
+        const shown = inLocale(clipped(text, size.columns));
+        return (tone && hasColors ? styleText(tone, shown, { validateStream: false }) : shown) + ansi.eraseEndLine;
+      });
+    this.#stream.write(ansi.cursorTo(0, 0) + lines.join('\r\n') + ansi.eraseDown);
+  };
+
+  readonly close = (): void => {
+    if (!this.#isOpen) return;
+    this.#isOpen = false;
+    setOverlay(null);
+    this.#stream.off('resize', this.draw).write(ansi.exitAlternativeScreen + ansi.cursorShow);
+    process.off('SIGTSTP', this.#onStop);
+    if (this.#onKey) process.stdin.off('data', this.#onData).setRawMode(false).pause();
+  };
+
+  #open(): void {
+    this.#isOpen = true;
+    setOverlay(this);
+    this.#stream.on('resize', this.draw).write(ansi.enterAlternativeScreen + ansi.cursorHide);
+    process.on('SIGTSTP', this.#onStop);
+    // A terminal that was closed fails to read, and sends SIGHUP.
+    if (this.#onKey && process.stdin.listenerCount('error') === 0) process.stdin.on('error', () => {});
+    if (this.#onKey) process.stdin.setRawMode(true).on('data', this.#onData).resume();
+  }
+
+  readonly #onStop = (): void => this.#suspend(process.pid);
+
+  readonly #onData = (data: Buffer): void => {
+    const keys = data.toString();
+    // The escape sequence of a function key may end in the letter of a command.
+    if (keys.startsWith('\x1b')) return;
+    // In raw mode the terminal sends no signal. The whole process group has to stop, or the shell would keep waiting for npx.
+    for (const key of keys) key === ctrlZ ? this.#suspend(0) : this.#onKey?.(key);
+  };
+
+  /** Without the listener that `close` removes, the signal stops this process until `fg` or `bg`. */
+  #suspend(pid: number): void {
+    this.close();
+    process.kill(pid, 'SIGTSTP');
+    this.draw();
+  }
+}
+
+/** By the precedence of POSIX. Without any of these variables, the locale is C. */
+export function inLocale(line: string): string {
+  const { LC_ALL, LC_CTYPE, LANG } = process.env;
+  return /utf-?8/i.test(LC_ALL || LC_CTYPE || LANG || '') ? line : asAscii(line);
+}
+
+/** Compares the fields `pgrp` and `tpgid` of proc(5). Without /proc, or without a controlling terminal, this is assumed. */
+function isInForeground(): boolean {
+  try {
+    const stat = readFileSync('/proc/self/stat', 'latin1');
+    const [, , group, , , foreground] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+    return foreground === group || foreground === '-1';
+  } catch {
+    return true;
+  }
+}

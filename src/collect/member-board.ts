@@ -1,0 +1,113 @@
+/** The latest figures of each member, for `bench top` and for a run. It collects nothing itself, and its size is bounded. */
+import { nowMs } from '../base/clock.ts';
+import type { Exposition } from '../metrics/exposition.ts';
+import { hasRestarted, levelsOf, type MemberSample, ratesBetween, unknownRates } from './member-figures.ts';
+import type { MemberEvent, MemberLevels, MemberRates, MemberRow } from './member-row.ts';
+import { uncountedIn } from './service-counts.ts';
+
+const historyLength = 8;
+
+interface Tracked {
+  name: string;
+  levels: MemberLevels;
+  history: readonly MemberRates[];
+  /** The scrape from which the next rates are computed. */
+  base: Exposition | null;
+  gap: MemberRow['gap'];
+  /** On the monotonic clock. */
+  respondedMs: number | null;
+  hasFailed: boolean;
+}
+
+export class MemberBoard {
+  /** Called when the members are first known. */
+  onList = (): void => {};
+  readonly #intervalMs: number;
+  readonly #onEvent: (event: MemberEvent) => void;
+  #members = new Map<string, Tracked>();
+  /** By name, with the time at which a member last reported it. */
+  readonly #alarms = new Map<string, number>();
+
+  constructor(intervalMs: number, onEvent: (event: MemberEvent) => void = () => {}) {
+    this.#intervalMs = intervalMs;
+    this.#onEvent = onEvent;
+  }
+
+  /** Sets the members and their order. Those that were already known keep their figures. */
+  list(members: readonly { readonly id: string; readonly name: string }[]): void {
+    if (this.#members.size === 0) this.onList();
+    const unseen = { history: [], base: null, gap: null, respondedMs: null, hasFailed: false };
+    this.#members = new Map(
+      members.map(({ id, name }) => [
+        id,
+        { levels: levelsOf({ id, page: null }), ...unseen, ...this.#members.get(id), name },
+      ]),
+    );
+  }
+
+  add(sample: MemberSample, atMs = nowMs()): void {
+    const member = this.#members.get(sample.id);
+    if (member === undefined) return;
+    const { page, status, alarms } = sample;
+    this.#addRates(member, page);
+    const hasFailed = page === null && status === undefined;
+    if (hasFailed && !member.hasFailed && member.respondedMs !== null)
+      this.#onEvent({ id: 'silent', member: member.name });
+    member.hasFailed = hasFailed;
+    if (hasFailed) return;
+    const [levels, before] = [levelsOf(sample), member.levels.role];
+    if (before !== null && levels.role !== before && (levels.role === 'leader' || levels.role === 'leaderless'))
+      this.#onEvent({ id: levels.role, member: member.name });
+    if (alarms !== undefined) this.#addAlarms(member, alarms, atMs);
+    member.levels = levels;
+    member.gap = page === null ? 'no-metrics' : uncountedIn(page) > 0 ? 'uncounted' : null;
+    member.respondedMs = atMs;
+  }
+
+  rows(atMs = nowMs()): readonly MemberRow[] {
+    const rows = [...this.#members].map(([id, { name, levels, history, gap, respondedMs, hasFailed }]) => {
+      const ageMs = respondedMs === null ? null : atMs - respondedMs;
+      // A member that hangs fails its sample only after several seconds.
+      const isStale = hasFailed || ageMs === null || ageMs > 1.4 * this.#intervalMs;
+      const current = isStale ? { ...unknownRates, role: null } : (history.at(-1) ?? unknownRates);
+      return { id, name, isStale, ageMs, ...levels, ...current, behind: null, gap, history };
+    });
+    const fresh = rows.filter(({ isStale, appliedIndex }) => !isStale && appliedIndex !== null);
+    return rows.map((row) => ({ ...row, behind: fresh.includes(row) ? lagOf(row, fresh) : null }));
+  }
+
+  #addRates(member: Tracked, page: Exposition | null): void {
+    const { base } = member;
+    const isRestart = base !== null && page !== null && hasRestarted(base, page);
+    if (isRestart) this.#onEvent({ id: 'restart', member: member.name });
+    const isComparable = base !== null && page !== null && !isRestart;
+    // A check takes extra samples, and rates over a fraction of the interval would be mostly noise.
+    if (isComparable && page.readMs - base.readMs < this.#intervalMs / 2) return;
+    const rates = isComparable ? ratesBetween(base, page) : unknownRates;
+    member.history = [...member.history, rates].slice(-historyLength);
+    member.base = page ?? base;
+  }
+
+  /** Members apply an alarm at slightly different times, so it has cleared only once none has reported it for a while. */
+  #addAlarms({ name: member }: Tracked, alarms: readonly string[], atMs: number): void {
+    for (const alarm of alarms) {
+      if (!this.#alarms.has(alarm)) this.#onEvent({ id: 'alarm', member, alarm });
+      this.#alarms.set(alarm, atMs);
+    }
+    for (const [alarm, reportedMs] of this.#alarms) {
+      if (atMs - reportedMs < 1.4 * this.#intervalMs) continue;
+      this.#alarms.delete(alarm);
+      this.#onEvent({ id: 'disarm', member, alarm });
+    }
+  }
+}
+
+/** Members are not sampled at the same instant. What another member applied after this sample is no lag. */
+function lagOf(row: MemberRow, all: readonly MemberRow[]): number | null {
+  if (row.appliedPerSec === null && row.gap !== 'no-metrics') return null;
+  const lags = all.map((other) => {
+    const laterSeconds = Math.max(0, row.ageMs! - other.ageMs!) / 1e3;
+    return Math.floor(other.appliedIndex! - (other.appliedPerSec ?? 0) * laterSeconds - row.appliedIndex!);
+  });
+  return Math.max(0, ...lags);
+}

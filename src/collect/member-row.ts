@@ -1,0 +1,48 @@
+/** What the live views show of a member, as plain data. Null always means unknown. */
+
+export type SampledRole = 'leader' | 'follower' | 'learner' | 'leaderless';
+
+/** The values of one sample. */
+export interface MemberLevels {
+  readonly role: SampledRole | null;
+  readonly version: string | null;
+  readonly databaseBytes: number | null;
+  readonly quotaBytes: number | null;
+  readonly appliedIndex: number | null;
+  readonly memoryBytes: number | null;
+}
+
+/** The values between two samples. */
+export interface MemberRates {
+  readonly writesPerSec: number | null;
+  readonly readsPerSec: number | null;
+  readonly errorsPerSec: number | null;
+  /** Raft entries that the member applied, whichever member received the request. */
+  readonly appliedPerSec: number | null;
+  /** Also null if there was no fsync. */
+  readonly fsyncP99Ms: number | null;
+  readonly cpuCores: number | null;
+}
+
+/** A stale row keeps the levels of the member's last response, but has no role and no rates. */
+export interface MemberRow extends MemberLevels, MemberRates {
+  readonly id: string;
+  readonly name: string;
+  readonly isStale: boolean;
+  /** The time since its last response. */
+  readonly ageMs: number | null;
+  /** At least this many Raft entries that another member has applied. */
+  readonly behind: number | null;
+  /** Why a member that responds has no request rates: it serves no metrics, or they miss some listeners. */
+  readonly gap: 'no-metrics' | 'uncounted' | null;
+  /** Oldest first. */
+  readonly history: readonly Pick<MemberRates, 'writesPerSec' | 'fsyncP99Ms'>[];
+}
+
+/** What changed between two samples of a member. */
+export interface MemberEvent {
+  readonly id: 'leader' | 'leaderless' | 'silent' | 'restart' | 'alarm' | 'disarm';
+  readonly member: string;
+  /** `NOSPACE` or `CORRUPT`. */
+  readonly alarm?: string;
+}

@@ -1,0 +1,135 @@
+/** The schedule of a continuous check: a cheap sample at every interval, and a full check when a sample shows a change. */
+import { nowMs, orAborted, sleep } from '../../base/clock.ts';
+import { ExitCode, Failure } from '../../base/failure.ts';
+import type { Answer, Cause } from '../../checks/answer.ts';
+import { type Change, Changes, type CurrentCause } from '../../checks/changes.ts';
+import type { Diagnosis } from '../pipeline.ts';
+import type { Look, Watched } from './watched.ts';
+
+export interface Schedule {
+  readonly everyMs: number;
+  /** The time between full checks while nothing is wrong. They find what no sample shows, such as a certificate that expires. */
+  readonly calmMs: number;
+}
+
+type Before = Pick<Answer, 'causes' | 'findings'>;
+type Judged = Pick<Answer, 'verdict' | 'exitCode' | 'meaning' | 'causes' | 'findings' | 'names' | 'newerVersions'>;
+
+export interface WatchState {
+  readonly answer: Judged;
+  /** Also has the latency problems that are absent from `answer`, but are not known to be over. */
+  readonly current: readonly CurrentCause[];
+  /** The last full check; null if no member responded to it. */
+  readonly diagnosis: Diagnosis | null;
+  /** When that check began, on the monotonic clock. */
+  readonly checkedMs: number;
+}
+
+export interface WatchListener {
+  /** Called at every interval, also during a full check. It waits at most half an interval for a member that hangs. */
+  onSample?(): void;
+  /** A sample has shown a change, so the last state is out of date until the next one. `answer` is that of the sample. */
+  onDoubt?(answer: Answer | null): void;
+  onState(state: WatchState, change: Change): void | Promise<void>;
+}
+
+type Checked = Omit<WatchState, 'current'>;
+type Source = Pick<Watched, 'check' | 'look'>;
+
+/** The time between full checks while something is wrong: at each sample of `--every 30s`, although timers are not exact. */
+export const troubledMs = 29_000;
+const checksMax = 3;
+/** The id of the cause while no member responds. */
+export const unreachable = 'unreachable';
+
+/** Runs until `stop`. Returns the last state, or null if the first check had not ended. */
+export async function keepChecking(
+  source: Source,
+  schedule: Schedule,
+  listener: WatchListener,
+  stop: AbortSignal,
+): Promise<WatchState | null> {
+  // Ctrl-Z lets the requests under way time out, so a check that it interrupts has to be repeated.
+  let resumptions = 0;
+  const onResume = (): void => void resumptions++;
+  const cluster: Source = {
+    check: () => source.check(),
+    look: () => source.look().then(({ seen, answer }) => ({ seen: `${resumptions}\n${seen}`, answer })),
+  };
+  // Samples keep their pace during a full check, which can take many seconds if a member hangs.
+  let deliver = (_look: Promise<Look>): void => {};
+  const timer = setInterval(() => {
+    const look = cluster.look();
+    deliver(look);
+    void Promise.race([look, sleep(schedule.everyMs / 2, stop)]).then(() => stop.aborted || listener.onSample?.());
+  }, schedule.everyMs);
+  process.on('SIGCONT', onResume);
+  try {
+    const nextLook = (): Promise<Look> => new Promise((resolve) => (deliver = resolve));
+    return await follow({ ...cluster, nextLook }, schedule, listener, stop);
+  } finally {
+    clearInterval(timer);
+    process.off('SIGCONT', onResume);
+  }
+}
+
+/** Ctrl-C also stops kubectl, so whatever ends after `stop` is discarded: it would report a failure of the cluster. */
+async function follow(
+  cluster: Source & { nextLook(): Promise<Look> },
+  { calmMs }: Schedule,
+  listener: WatchListener,
+  stop: AbortSignal,
+): Promise<WatchState | null> {
+  const changes = new Changes();
+  let checked = await orAborted(checkOnce(cluster, null), stop);
+  if (checked === null) return null;
+  /** Null at first, so that the first sample leads to another check, for what changed during the first one. */
+  let seen: string | null = null;
+  for (;;) {
+    const change = changes.next(checked.answer, nowMs());
+    const state: WatchState = { ...checked, current: changes.current };
+    await listener.onState(state, change);
+    const look = await orAborted(cluster.nextLook(), stop);
+    if (look === null) return state;
+    const isNews = look.answer?.causes.some(({ id }) => !state.current.some((known) => known.id === id)) ?? false;
+    if (isNews || (seen !== null && look.seen !== seen)) listener.onDoubt?.(look.answer);
+    const isDue = nowMs() - state.checkedMs >= (state.current.length === 0 ? calmMs : troubledMs);
+    if (isNews || look.seen !== seen || isDue) {
+      const before = { causes: state.current, findings: state.answer.findings };
+      const steady = await orAborted(checkUntilSteady(cluster, before, look.seen), stop);
+      if (steady === null) return state;
+      [checked, seen] = steady;
+    } else if (state.diagnosis !== null) checked = { ...state, answer: look.answer ?? state.answer };
+  }
+}
+
+/** A check during which something happens sees half of it, and is repeated. Also returns the sample that preceded the last check. */
+async function checkUntilSteady(cluster: Source, before: Before, seen: string): Promise<[Checked, seen: string]> {
+  for (let checks = 1; ; checks++) {
+    const checked = await checkOnce(cluster, before);
+    const { seen: now } = await cluster.look();
+    if (now === seen || checks === checksMax || checked.diagnosis === null) return [checked, seen];
+    seen = now;
+  }
+}
+
+/**
+ * An unreachable cluster is a state too, in which the problems of `before` are not known to be over. `before` is null for the first
+ * check, at which a rejected login ends the command.
+ */
+async function checkOnce(cluster: Source, before: Before | null): Promise<Checked> {
+  const checkedMs = nowMs();
+  try {
+    const diagnosis = await cluster.check();
+    return { answer: diagnosis.answer, diagnosis, checkedMs };
+  } catch (thrown) {
+    if (!(thrown instanceof Failure)) throw thrown;
+    const { message: words, exitCode } = thrown;
+    const verdict = exitCode === ExitCode.inconclusive ? 'INCONCLUSIVE' : 'FAIL';
+    if (before === null && verdict === 'FAIL' && exitCode !== ExitCode.unreachable) throw thrown;
+    const cause: Cause = { id: unreachable, members: [], words, remedy: null, explains: [], confidence: 'unknown' };
+    const causes = [cause, ...(before?.causes ?? []).filter(({ id }) => id !== unreachable)];
+    const answer = { verdict, exitCode, meaning: words, causes, findings: before?.findings ?? [], names: [] } as const;
+    return { answer, diagnosis: null, checkedMs };
+  }
+}

@@ -1,0 +1,134 @@
+/** Turns what a continuous check reports into the frames of `bench top`. It judges nothing itself. */
+import { nowMs } from '../../base/clock.ts';
+import type { Answer, Impact } from '../../checks/answer.ts';
+import { impactOf } from '../../checks/assess/impact.ts';
+import { type Role, roleOf } from '../../checks/assess/member-table.ts';
+import type { Change } from '../../checks/changes.ts';
+import { reconstructedCluster } from '../../checks/evidence/judge.ts';
+import { withUniqueNames } from '../../checks/view/unique-names.ts';
+import { MemberBoard } from '../../collect/member-board.ts';
+import type { MemberEvent, MemberRow } from '../../collect/member-row.ts';
+import type { ShownMember } from '../../report/live/member-lines.ts';
+import type { Entry, TopFrame, Traffic } from '../../report/live/top-frame.ts';
+import { endWords } from '../../report/live/words.ts';
+import { text } from '../../troubles/text/live.gen.ts';
+import { unreachable, type WatchState } from './loop.ts';
+
+/** More than fit on a screen. */
+const eventsMax = 100;
+
+interface CheckedMember {
+  readonly id: string;
+  readonly name: string;
+  readonly role: Role;
+  readonly hasResponded: boolean;
+}
+
+export class TopState {
+  readonly board: MemberBoard;
+  traffic: Traffic | null = null;
+  readonly #source: string;
+  #state: WatchState | null = null;
+  #impact: Impact | null = null;
+  #members: readonly CheckedMember[] = [];
+  #findings: readonly Entry[] = [];
+  /** What a sample has measured, until a full check has found its cause. Null while the last check is up to date. */
+  #symptoms: readonly Entry[] | null = null;
+  #events: readonly Entry[] = [];
+
+  constructor(source: string, everyMs: number) {
+    this.#source = source;
+    this.board = new MemberBoard(everyMs, (event) => this.addEvent(event.id, eventWords(event), [event.member]));
+  }
+
+  /** Null before the first check has ended. */
+  get state(): WatchState | null {
+    return this.#state;
+  }
+
+  addEvent(id: string, words: string, members: readonly string[] = []): void {
+    this.#events = [{ atMs: Date.now(), id, members, words }, ...this.#events].slice(0, eventsMax);
+  }
+
+  forgetEvents(): void {
+    this.#events = [];
+  }
+
+  /** The causes of a sample rest on the host data of an earlier check, so only its measurements are shown. */
+  doubt(sampled: Answer | null): void {
+    const known = this.#state?.current.flatMap(({ explains }) => explains) ?? [];
+    const news = sampled?.causes.flatMap(({ explains }) => explains).filter((id) => !known.includes(id)) ?? [];
+    this.#symptoms = (sampled?.findings ?? []).flatMap(({ id, status, members = [], evidence: words }) =>
+      news.includes(id) && (status === 'warn' || status === 'fail')
+        ? { atMs: Date.now(), id, status, members, words }
+        : [],
+    );
+  }
+
+  update(state: WatchState, { ended }: Change): void {
+    if (state.diagnosis !== this.#state?.diagnosis) this.#read(state);
+    for (const cause of ended) this.addEvent('resolved', endWords(cause, nowMs()), cause.members);
+    const earlier = [...this.#findings, ...(this.#symptoms ?? [])];
+    this.#findings = state.current.map(({ id, explains, members, words, isFailing }) => ({
+      atMs: earlier.find((entry) => entry.id === id || explains.includes(entry.id))?.atMs ?? Date.now(),
+      status: isFailing || (id === unreachable && state.answer.verdict === 'FAIL') ? 'fail' : 'warn',
+      ...{ id, members, words },
+    }));
+    this.#state = state;
+    this.#symptoms = null;
+  }
+
+  frame(): TopFrame {
+    const findings = [...this.#findings, ...(this.#symptoms ?? [])];
+    const rows = this.board.rows();
+    const members = rows.map((row) => this.#shown(row, findings));
+    const shown = {
+      atMs: Date.now(),
+      source: this.#source,
+      members,
+      findings,
+      events: this.#events,
+      traffic: this.traffic,
+    };
+    if (this.#state === null) return { ...shown, verdict: 'CHECKING', meaning: text.connecting, impact: null };
+    // A member that hangs keeps its sample waiting for seconds, in which the last verdict must not stand.
+    const isOutdated = this.#symptoms !== null || rows.some((row) => row.isStale && this.#checked(row)?.hasResponded);
+    if (isOutdated) return { ...shown, verdict: 'CHECKING', meaning: text.checking, impact: null };
+    const { verdict, meaning } = this.#state.answer;
+    // A slow disk is not over just because nobody writes.
+    const isLingering = verdict === 'PASS' && findings.length > 0;
+    return { ...shown, verdict: isLingering ? 'WARNING' : verdict, meaning, impact: this.#impact };
+  }
+
+  #read({ diagnosis }: WatchState): void {
+    [this.#impact, this.#members] = [null, []];
+    if (diagnosis === null) return;
+    const { evidence, answer } = diagnosis;
+    const reported = evidence.cluster ? null : reconstructedCluster(evidence);
+    const found = evidence.cluster ?? reported?.evidence;
+    if (found === undefined) return;
+    const cluster = withUniqueNames(found);
+    this.#impact = impactOf(evidence, reported, answer.findings);
+    this.#members = cluster.members.map((member) => ({
+      ...{ id: member.id, name: member.name, role: roleOf(member, cluster) },
+      hasResponded: (member.status.value ?? member.metrics.value) !== null,
+    }));
+  }
+
+  /** Without a client, the rows are those of pods, which do not have the members' ids. */
+  #checked({ id, name }: MemberRow): CheckedMember | undefined {
+    return this.#members.find((member) => member.id === id) ?? this.#members.find((member) => member.name === name);
+  }
+
+  #shown(row: MemberRow, findings: readonly Entry[]): ShownMember {
+    const checked = this.#checked(row);
+    const name = checked?.name ?? row.name;
+    const statuses = findings.flatMap(({ members, status }) => (members.includes(name) ? status : []));
+    const role = row.isStale && checked?.hasResponded === false ? checked.role : row.role;
+    return { ...row, name, role, tone: statuses.includes('fail') ? 'red' : statuses[0] && 'yellow' };
+  }
+}
+
+function eventWords({ id, member, alarm = '' }: MemberEvent): string {
+  return text.events[id]({ member, alarm });
+}

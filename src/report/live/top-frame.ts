@@ -1,0 +1,156 @@
+/** One frame of `bench top`: as a screen, as plain text or as a JSON line. */
+import { maxOf } from '../../base/extremes.ts';
+import { sentences } from '../../base/figures.ts';
+import type { Answer, Impact, Table } from '../../checks/answer.ts';
+import type { CheckClients, CheckTraffic } from '../../checks/check-verdict.ts';
+import { text as impactText } from '../../troubles/text/impact.gen.ts';
+import { text } from '../../troubles/text/live.gen.ts';
+import { capitalized, sentence } from '../answer-words.ts';
+import { clientTable } from '../clients.ts';
+import { textTable, wrapText } from '../text.ts';
+import { trafficTables } from '../traffic.ts';
+import { justified, limited, widthOf } from './layout.ts';
+import { memberFields, memberLines, type ShownMember } from './member-lines.ts';
+import { blank, type Line, type Size, timeOfDay } from './words.ts';
+
+/** A current finding, which has a status, or an event. */
+export interface Entry {
+  /** In Unix time. For a finding, when it was first seen. */
+  readonly atMs: number;
+  readonly id: string;
+  readonly status?: 'warn' | 'fail';
+  readonly members: readonly string[];
+  readonly words: string;
+}
+
+/** A sample of the traffic, or the sentence that stands in for it. */
+export type Traffic =
+  | string
+  | { readonly atMs: number; readonly writes: CheckTraffic | undefined; readonly clients: CheckClients | undefined };
+
+export interface TopFrame {
+  readonly atMs: number;
+  /** How the user has named the cluster. */
+  readonly source: string;
+  /** `CHECKING` before the first check, and whenever the last one is out of date. */
+  readonly verdict: Answer['verdict'] | 'CHECKING';
+  /** The summary of the check, or what it is waiting for. */
+  readonly meaning: string;
+  readonly impact: Impact | null;
+  readonly members: readonly ShownMember[];
+  readonly findings: readonly Entry[];
+  /** Newest first. */
+  readonly events: readonly Entry[];
+  /** Null unless the user has asked for it. */
+  readonly traffic: Traffic | null;
+}
+
+const tones: Readonly<Record<string, Line['tone']>> = { FAIL: 'red', fail: 'red', WARNING: 'yellow', warn: 'yellow' };
+/** The table of members leaves this many lines for findings and events, if it can. */
+const entryRowsMin = 6;
+
+/** Fills `size`. Findings come before the traffic, and events get the lines that are left. */
+export function topScreen(frame: TopFrame, { columns, rows }: Size): readonly Line[] {
+  const head = headLines(frame, columns);
+  const tableRows = frame.traffic === null ? rows - head.length - entryRowsMin - 3 : 0;
+  const above = [...head, ...memberLines(frame.members, { columns, rows: tableRows }), blank];
+  const room = Math.max(0, rows - above.length - 1);
+  const findings = findingLines(frame, columns, room);
+  const traffic = trafficLines(frame.traffic, room - findings.length);
+  const events = frame.events.flatMap((event) => entryLines(event, frame, columns));
+  const body = [...above, ...findings, ...traffic, ...(traffic.length > 0 ? [blank] : []), ...events];
+  const keys = text.keys({ showsTraffic: frame.traffic !== null });
+  const footer = frame.findings.length === 0 ? keys : justified(keys, text.next, columns);
+  return [...Array.from({ length: rows - 1 }, (_, i) => body[i] ?? blank), { text: footer, tone: 'dim' }];
+}
+
+/** For a log or a pipe, in which nothing is cut. */
+export function topText(frame: TopFrame): readonly Line[] {
+  return [
+    ...headLines(frame, Infinity),
+    ...memberLines(frame.members, { columns: Infinity, rows: Infinity }),
+    blank,
+    ...findingLines(frame, Infinity, Infinity),
+    ...frame.events.flatMap((event) => entryLines(event, frame, Infinity)),
+    ...trafficLines(frame.traffic, Infinity),
+    blank,
+  ];
+}
+
+export function topDocument({ atMs, verdict, meaning, impact, members, findings, events, traffic }: TopFrame): object {
+  const dated = <T extends { readonly atMs: number }>({ atMs: ms, ...fields }: T) => ({
+    at: new Date(ms).toISOString(),
+    ...fields,
+  });
+  return dated({
+    ...{ atMs, verdict, meaning, impact },
+    members: members.map(memberFields),
+    findings: findings.map(dated),
+    events: events.map(dated),
+    ...(traffic !== null && { traffic: typeof traffic === 'string' ? { words: traffic } : dated(traffic) }),
+  });
+}
+
+/** The verdict, and what it means for clients. The rows already show which members serve. */
+export function headline({ verdict, meaning, impact }: TopFrame): string {
+  if (impact === null) return `${verdict}  ${sentence(meaning)}`;
+  const [writes = ''] = impact.words.split(/(?<=\.) /);
+  const { failuresTolerated: failures } = impact;
+  const margin = failures === 0 ? impactText.margin.none : failures !== null && impactText.margin.left({ failures });
+  return `${verdict}  ${sentences(writes, impact.writes === 'work' && margin)}`;
+}
+
+function headLines(frame: TopFrame, columns: number): readonly Line[] {
+  const { source, members } = frame;
+  const rates = members.flatMap(({ appliedPerSec }) => appliedPerSec ?? []);
+  const versions = [...new Set(members.flatMap(({ version }) => version ?? []))].sort();
+  const cluster = text.cluster({
+    count: members.length,
+    versions,
+    appliedPerSec: rates.length > 0 ? maxOf(rates) : null,
+  });
+  return [
+    { text: justified(headline(frame), timeOfDay(frame.atMs), columns), tone: tones[frame.verdict ?? ''] ?? 'bold' },
+    { text: members.length === 0 ? source : `${cluster} (${source})`, tone: 'dim' },
+  ];
+}
+
+/** If the full texts do not fit, each finding gets one line. */
+function findingLines(frame: TopFrame, columns: number, room: number): readonly Line[] {
+  const { findings, impact, meaning } = frame;
+  // The summary names the areas that could not be checked.
+  if (findings.length === 0)
+    return impact ? wrapText('', sentence(meaning), columns).map((line) => ({ text: line })) : [];
+  const wrapped = findings.flatMap((finding) => entryLines(finding, frame, columns));
+  return wrapped.length <= room
+    ? wrapped
+    : limited(
+        findings.flatMap((finding) => entryLines(finding, frame, Infinity)),
+        room,
+      );
+}
+
+function entryLines({ atMs, status, words }: Entry, { members }: TopFrame, columns: number): readonly Line[] {
+  const names = members.map(({ name }) => name);
+  const prefix = `${timeOfDay(atMs)}  ${(status ?? '').padEnd(4)}  `;
+  return wrapText(prefix, capitalized(words, names), columns).map((line) => ({
+    text: line,
+    tone: tones[status ?? ''],
+  }));
+}
+
+/** The prefixes and the clients share the room equally, each with its busiest rows. */
+function trafficLines(traffic: Traffic | null, room: number): readonly Line[] {
+  if (traffic === null) return [];
+  if (typeof traffic === 'string') return [blank, { text: traffic }];
+  const { atMs, writes, clients } = traffic;
+  const section = (words: string, table: Table | undefined, textColumns: number): readonly Line[] => {
+    if (table === undefined || table.rows.length === 0) return [{ text: `${timeOfDay(atMs)}  ${sentence(words)}` }];
+    const columns = table.columns.map((title, i) => ({ title, align: i < textColumns ? 'left' : 'right' }) as const);
+    const lines = textTable(columns, table.rows, widthOf);
+    return lines.map((line, i) => ({ text: line, tone: i === 0 ? 'bold' : undefined }));
+  };
+  const ofClients = clients ? limited(section(clients.words, clientTable(clients), 2), Math.floor(room / 2) - 1) : [];
+  const ofWrites = writes ? section(writes.words, trafficTables(writes)[0], 1) : [];
+  return [blank, ...limited(ofWrites, room - ofClients.length - 2), blank, ...ofClients];
+}
