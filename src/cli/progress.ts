@@ -1,6 +1,6 @@
 /**
- * Shows the progress of a run on stderr: in a terminal one line, which is redrawn; otherwise a new line every few
- * seconds. A narrow terminal shows only the figures. At the end the line is cleared.
+ * Shows progress on stderr: in a terminal one line, which is redrawn; otherwise a new line every few seconds. A narrow terminal shows
+ * only the figures. At the end the line is cleared. In a terminal, `bench run` has a whole screen instead (run-view.ts).
  */
 import { nowMs as monotonicMs } from '../base/clock.ts';
 import { formatDurationMs } from '../base/duration.ts';
@@ -8,7 +8,8 @@ import { formatCount, formatPerSecond, roundNonZero } from '../base/figures.ts';
 import type { ExperimentEvents } from '../bench/experiment/experiment.ts';
 import type { LoadProgress } from '../bench/load/load-spec.ts';
 import type { Log } from '../bench/targets/target.ts';
-import { columnsOf, quietLog } from './output.ts';
+import type { TypedFlags } from './flags.ts';
+import { columnsOf, isTerminal, quietLog, writeError } from './output.ts';
 
 /** How often a terminal is redrawn, and how often a log gets a line. */
 const redrawMs = 200;
@@ -26,13 +27,12 @@ export interface ProgressSink {
 }
 
 export function stderrSink(): ProgressSink {
-  const { TERM = 'dumb' } = process.env; // without TERM nothing is known about the terminal (terminfo(5))
   return {
-    redraws: process.stderr.isTTY === true && TERM !== 'dumb',
+    redraws: isTerminal(process.stderr),
     get columns() {
       return columnsOf(process.stderr, 80);
     },
-    write: (text) => void process.stderr.write(text),
+    write: writeError,
   };
 }
 
@@ -54,7 +54,7 @@ export class Progress {
     if (nowMs - this.#lastMs < (this.#sink.redraws ? redrawMs : lineMs)) return;
     this.#lastMs = nowMs;
     if (this.#sink.redraws) this.#redraw(lineOf(title, progress, this.#sink.columns - 1));
-    else this.#sink.write(`${title}  ${describe(progress)}\n`);
+    else this.#sink.write(`${title}  ${describe(progress)}${timeLeftWords(progress)}\n`);
   }
 
   /** A line that stays, above the bar. */
@@ -92,6 +92,10 @@ export function describe(progress: LoadProgress): string {
   return parts.join('  ');
 }
 
+function timeLeftWords({ leftMs = null }: LoadProgress): string {
+  return leftMs === null ? '' : `  ${formatDurationMs(Math.max(1, Math.ceil(leftMs / 1e4)) * 1e4)} left`;
+}
+
 /** Title, bar and figures in at most `width` characters, as long as the figures fit. */
 function lineOf(title: string, progress: LoadProgress, width: number): string {
   const figures = describe(progress);
@@ -107,8 +111,18 @@ function bar(fraction: number, cells: number): string {
   return `[${'█'.repeat(full)}${'·'.repeat(cells - full)}]`;
 }
 
+export type RunProgress = Pick<Progress, 'update' | 'line' | 'status' | 'clear'>;
+
+/** The output of `bench run` until its summary. `isQuiet` leaves only the warnings, unless the user asked for JSON lines. */
+export async function runProgress(flags: TypedFlags, isQuiet: boolean) {
+  const isJson = flags.has('json-lines');
+  const hasView = isJson || (!isQuiet && isTerminal(process.stderr));
+  const terminal: RunProgress = hasView ? new (await import('./run-view.ts')).RunView(isJson) : new Progress();
+  return { terminal, events: experimentEvents(terminal, isQuiet && !isJson) };
+}
+
 /** The callbacks for progress and log lines. */
-export function experimentEvents(progress: Progress, quiet: boolean): ExperimentEvents {
+export function experimentEvents(progress: RunProgress, quiet: boolean): ExperimentEvents {
   if (quiet) return { log: quietLog, onProgress: () => {}, onCleanup: () => {} };
   const log: Log = {
     info: (line) => progress.line(line),

@@ -16,7 +16,7 @@ import type { Typed } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
 import { printLine, tellWaiting } from './output.ts';
 import { readPlacement, targetsWith } from './placement-options.ts';
-import { experimentEvents, Progress } from './progress.ts';
+import { runProgress } from './progress.ts';
 import { repeatingCommand } from './repeating-command.ts';
 import { tellBeforehand, tellLeftovers } from './run-notices.ts';
 import { type FlagRequest, namesLiveHosts, readRunOptions, type RunFlags } from './run-options.ts';
@@ -56,9 +56,9 @@ async function runRequest(typed: Typed, request: FlagRequest, interrupts: Interr
     const { metrics, ...opened } = await open(plan, options, { user, defer, signal: interrupts.stop });
     const remote = await connect();
     const run = { ...plan, ...opened, ...(remote && plan.placeOn(remote)), remote, user, pool };
-    const terminal = new Progress();
     // What a pod prints has a limit, and shall be what it has measured.
-    const shown = experimentEvents(terminal, options.json || (run.part !== undefined && !process.stderr.isTTY));
+    const isQuiet = options.json || (run.part !== undefined && !process.stderr.isTTY);
+    const { terminal, events: shown } = await runProgress(typed.flags, isQuiet);
     const shared = options.cluster && (await import('./run-shared.ts'));
     const events = {
       ...shown,

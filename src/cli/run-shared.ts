@@ -10,13 +10,13 @@ import { loadClasses } from '../collect/machine-evidence.ts';
 import type { Run } from '../library/run/load.ts';
 import { text } from '../troubles/text/guard.gen.ts';
 import { isConfirmed } from './neighbours.ts';
-import type { Progress } from './progress.ts';
+import type { RunProgress } from './progress.ts';
 
 /** A little more than workload `s` writes. */
 const lightBytesMax = 32 * 2 ** 20;
 
 /** Returns the callback for the start of each round. It acts once for each cluster. */
-export function introduceClusters(run: Run, isAgreed: boolean, terminal: Progress, log: Log) {
+export function introduceClusters(run: Run, isAgreed: boolean, terminal: RunProgress, log: Log) {
   const known = new Set<string>();
   const mayAsk = !isAgreed && run.part === undefined && process.stdin.isTTY && process.stderr.isTTY;
   let asking: Promise<unknown> = Promise.resolve(); // a gate starts two clusters at once
@@ -55,7 +55,7 @@ function growthOf(run: Run): number {
   return Math.min(planned, run.options.maxBytes ?? Infinity);
 }
 
-async function confirm(run: Run, cluster: string, terminal: Progress): Promise<void> {
+async function confirm(run: Run, cluster: string, terminal: RunProgress): Promise<void> {
   const bytes = growthOf(run);
   const growth = { bytes: bytes > 0 && bytes < Infinity ? bytes : null, isBound: bytes === run.options.maxBytes };
   terminal.clear();

@@ -20,6 +20,9 @@ export async function startRun(typed: Typed, interrupts: Interrupts): Promise<nu
   }
   const { flags } = typed;
   checkPlacementFlags(flags);
+  const split = ['part', 'parts', 'manifest'].find((name) => flags.has(name));
+  if (split !== undefined && flags.has('json-lines'))
+    throw usage(`--json-lines cannot be combined with --${split}`, 'omit one of them');
   readGate(flags); // it goes with none of the other ways below
   if (['to', 'data', 'raft-snapshot'].some((name) => flags.has(name))) {
     const { checkUpgradeFlags, leavesNetwork, runInOwnNetwork } = await import('./run-upgrade.ts');

@@ -18,7 +18,7 @@ import type { Typed } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
 import { printLine, saved } from './output.ts';
 import { targetsWith } from './placement-options.ts';
-import { experimentEvents, Progress } from './progress.ts';
+import { runProgress } from './progress.ts';
 import { reportSuite, suiteDirectory } from './report-suite.ts';
 import { saveResult } from './run-finish.ts';
 import { tellBeforehand } from './run-notices.ts';
@@ -47,6 +47,7 @@ const otherFlags = [
   'connections',
   'seed',
   'json',
+  'json-lines',
   'junit',
   'all',
   'name',
@@ -76,8 +77,7 @@ export async function suiteCommand(
       interrupts,
     });
   if (resumed && steps.length === 0) return reportSuite(resumed.suite, resumed.directory, options);
-  const terminal = new Progress();
-  const events = experimentEvents(terminal, options.json);
+  const { terminal, events } = await runProgress(typed.flags, options.json);
   return withSession(runs, { user: null, interrupts }, async ({ defer, connect }) => {
     const startedAt = new Date();
     const directory = resumed?.directory ?? (await makeRunDirectory(options.out, plan.suite.name, startedAt));

@@ -5,7 +5,6 @@
  * measured, it throws. It never judges.
  */
 import { nowMs } from '../../base/clock.ts';
-import { formatDurationMs } from '../../base/duration.ts';
 import { Failure } from '../../base/failure.ts';
 import { interrupted } from '../../client/control.ts';
 import type { LoadProgress } from '../load/load-spec.ts';
@@ -71,12 +70,8 @@ export async function runExperiment(
     if (signals.stop.aborted || failure !== null) break;
     if (gaveUp.has(target.name)) continue;
     try {
-      const outcome = await runTurn(
-        spec,
-        { ...turn, leftMs: timeLeftMs(spec, turns.slice(at), nowMs() - startMs) },
-        events,
-        signals,
-      );
+      const leftMs = timeLeft(spec, turns.slice(at), nowMs() - startMs);
+      const outcome = await runTurn(spec, { ...turn, leftMs }, events, signals);
       if (!infos.has(outcome.info.name)) infos.set(outcome.info.name, outcome.info);
       rounds.push(outcome.result);
       failure = outcome.failure === null ? null : failureOf(outcome.failure, spec, turn);
@@ -117,41 +112,38 @@ export function unseen({ name, kind, variant }: Target, { channel }: ExperimentS
 /** The time to stop one server and start the next one. */
 const betweenMs = 3_000;
 
-/** Estimated from the past rounds, or before the first from the plan. Null if the length of a phase is unknown. */
-function timeLeftMs(
+/** The time that the whole command still needs, for a share of the current round that is done. Null if it is unknown. */
+type TimeLeft = (doneShare: number) => number | null;
+
+/** Estimated from the past rounds, or before the first from the plan, in which a phase may have no duration. */
+function timeLeft(
   { targets, workload, rounds, laterMs = 0 }: ExperimentSpec,
   left: readonly Turn[],
   elapsedMs: number,
-): number | null {
+): TimeLeft {
   const done = targets.length * rounds - left.length;
-  if (laterMs === null) return null;
-  if (done > 0) return (elapsedMs / done) * left.length + laterMs;
   const lengths = left.map(({ target }) => {
     const { phases } = targets[target]!.variant?.workload ?? workload;
-    return phases.reduce((sum, { durationMs }) => sum + (durationMs ?? NaN), betweenMs);
+    return done > 0 ? elapsedMs / done : phases.reduce((sum, { durationMs }) => sum + (durationMs ?? NaN), betweenMs);
   });
-  const plannedMs = lengths.reduce((sum, length) => sum + length, laterMs);
-  return Number.isNaN(plannedMs) ? null : plannedMs;
+  const totalMs = lengths.reduce((sum, length) => sum + length, laterMs ?? NaN);
+  return (doneShare) => (Number.isNaN(totalMs) ? null : totalMs - doneShare * lengths[0]!);
 }
 
 function runTurn(
   spec: ExperimentSpec,
-  turn: Turn & { readonly leftMs: number | null },
+  turn: Turn & { readonly leftMs: TimeLeft },
   events: ExperimentEvents,
   signals: Signals,
 ): ReturnType<typeof runRound> {
   const target = spec.targets[turn.target]!;
   const name = target.kind === 'endpoints' && target.variant === null ? firstOf(target.name) : target.name;
-  const left = turn.leftMs === null ? '' : `, ${formatDurationMs(Math.ceil(turn.leftMs / 1e4) * 1e4)} left`;
-  const title =
-    spec.rounds * spec.targets.length === 1
-      ? name + (spec.laterMs ? left : '')
-      : `${name} ${turn.round + 1}/${spec.rounds}${left}`;
+  const title = spec.rounds * spec.targets.length === 1 ? name : `${name} ${turn.round + 1}/${spec.rounds}`;
   const label = `${fileNameOf(target.name)}-round-${turn.round + 1}`;
   const roundEvents: RoundEvents = {
     log: events.log,
     onCluster: events.onCluster,
-    onProgress: (progress) => events.onProgress(title, progress),
+    onProgress: (progress) => events.onProgress(title, { ...progress, leftMs: turn.leftMs(progress.fraction) }),
     onCleanup: (keysRemoved) => events.onCleanup(title, keysRemoved),
   };
   const context = { directory: spec.directory, label, log: events.log, signal: signals.stop };

@@ -6,6 +6,7 @@ import { readFile } from 'node:fs/promises';
 import { cpus } from 'node:os';
 import { nowMs, toUnixMs } from '../../base/clock.ts';
 import type { TlsSettings } from '../../client/channel.ts';
+import type { MemberRow } from '../../collect/member-row.ts';
 import type { Route } from '../../collect/server-calls.ts';
 import { cpuQuotaOf } from '../../metrics/cpu-quota.ts';
 import { createHostSampler, type HostSampler } from '../../metrics/host-sampler.ts';
@@ -98,6 +99,12 @@ export class RoundWatch {
   ): Promise<RoundWatch> {
     const scrapes = meeting === undefined || meeting.part === 1;
     const scraper = new ServerScraper(running.endpoints, tls, routes);
+    // The events of a drill name a member by its port.
+    const listed = running.endpoints.map(({ authority, port }, i) => {
+      const name = running.members?.places[i]?.name ?? running.hosts?.[i]?.name;
+      return { id: String(i), name: name === undefined ? authority : `${name}:${port}` };
+    });
+    if (scrapes) scraper.board.list(listed);
     const [first, host, disks, cpuQuota] = await Promise.all([
       scraper.scrapeAll(),
       createHostSampler(running.directories[0] ?? directory),
@@ -141,6 +148,10 @@ export class RoundWatch {
   get quotaBytes(): number | null {
     const limits = this.quotas.flatMap((quota) => (quota !== null && quota > 0 ? [quota] : []));
     return limits.length === 0 ? null : Math.min(...limits);
+  }
+
+  get members(): readonly MemberRow[] {
+    return this.#scraper.board.rows();
   }
 
   /** The index of a member on the disk that is nearly full. */

@@ -346,7 +346,8 @@ async function sendLoad(
   const firstMeasured = spec.workload.phases.findIndex(({ warmUp }) => !warmUp);
   const loadEnd = new AbortController();
   const loadEvents: LoadEvents = {
-    onProgress: (progress) => events.onProgress(drill?.onProgress(progress) ?? progress),
+    onProgress: (progress) =>
+      events.onProgress({ ...(drill?.onProgress(progress) ?? progress), members: watch.members }),
     onPhaseStart: (index, startMs) => {
       watch.phaseStart(index, startMs);
       if (index !== firstMeasured) return;

@@ -2,6 +2,7 @@
  * The progress display of a load. Lanes count in shared memory, and the main thread reads it a few times a second. The
  * results do not use these counters.
  */
+import { sum } from '../../base/sum.ts';
 import { logLinearIndex, logLinearSize, logLinearQuantile } from '../measure/log-linear.ts';
 import { firstPhase, phaseAt } from '../plan/plan.ts';
 import { plannedRequests } from '../plan/planned-bytes.ts';
@@ -113,6 +114,9 @@ export class LaneCounters {
 /** The assumed time per request in a phase without a duration. Only the progress bar uses it. */
 const guessedMsPerRequest = 0.1;
 
+/** A load reads its progress four times a second, and the p99 is that of one second. */
+const readsOfP99 = 4;
+
 /** Reads the counters of all lanes. */
 export class LoadProgressMeter {
   readonly #workload: Workload;
@@ -120,6 +124,8 @@ export class LoadProgressMeter {
   readonly #parts: number;
   /** The histogram of each lane at the last read. */
   readonly #seen: readonly Uint32Array[];
+  /** The latencies between the last reads, oldest first. */
+  readonly #recent: Uint32Array[] = [];
   #index = 0;
   #startMs = 0;
   #lastMs = 0;
@@ -146,7 +152,7 @@ export class LoadProgressMeter {
     this.#completedLast = this.#completedAtStart;
   }
 
-  /** `nowMs` is the monotonic clock. The rate and the percentile are of the time since the last call. */
+  /** `nowMs` is the monotonic clock. The rate is of the time since the last call. */
   read(nowMs: number): LoadProgress {
     const { phase } = phaseAt(this.#workload, this.#index);
     const completedNow = this.#total((lane) => lane.completed);
@@ -163,8 +169,18 @@ export class LoadProgressMeter {
       completed,
       errors,
       ratePerSec,
+      offeredPerSec: this.#offeredPerSec(phase, nowMs),
       latencyP99Ms: this.#p99Ms(),
     };
+  }
+
+  #offeredPerSec({ arrival, durationMs }: Phase, nowMs: number): number | null {
+    if (arrival.model === 'closed') return null;
+    const { fromPerSec, toPerSec, shape = [1] } = arrival;
+    const share = durationMs === null ? 0 : Math.min(1, Math.max(0, (nowMs - this.#startMs) / durationMs));
+    const factor = shape[Math.min(shape.length - 1, Math.floor(share * shape.length))]!;
+    const meanFactor = sum(shape, (each) => each) / shape.length;
+    return ((fromPerSec + (toPerSec - fromPerSec) * share) * factor) / meanFactor / this.#parts;
   }
 
   #total(count: (lane: LaneCounters) => number): number {
@@ -174,7 +190,9 @@ export class LoadProgressMeter {
   #p99Ms(): number | null {
     const counts = new Uint32Array(logLinearSize);
     this.#lanes.forEach((lane, i) => lane.addLatencySince(this.#seen[i]!, counts));
-    const us = logLinearQuantile(counts, 0.99);
+    const all = this.#recent.reduce((total, earlier) => total.map((count, i) => count + earlier[i]!), counts);
+    if (this.#recent.push(counts) === readsOfP99) this.#recent.shift();
+    const us = logLinearQuantile(all, 0.99);
     return us === null ? null : us / 1e3;
   }
 

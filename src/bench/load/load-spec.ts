@@ -4,6 +4,7 @@
  */
 import type { ChannelSettings } from '../../client/channel.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
+import type { MemberRow } from '../../collect/member-row.ts';
 import type { EarlyEnd, PhaseResult, WatchResult } from '../result/result.ts';
 import type { Workload } from '../workload/workload.ts';
 import type { PhaseReports } from './phase-result.ts';
@@ -103,7 +104,14 @@ export interface LoadProgress {
   readonly errors: number;
   /** The rate since the last progress. */
   readonly ratePerSec: number;
+  /** What the plan asks for now. Null in a closed loop. */
+  readonly offeredPerSec?: number | null;
+  /** Of about the last second. */
   readonly latencyP99Ms: number | null;
+  /** The round adds them from its scrapes. */
+  readonly members?: readonly MemberRow[];
+  /** The experiment adds this estimate for the whole command. Null if there is none. */
+  readonly leftMs?: number | null;
 }
 
 /** The callbacks of a running load. */

@@ -14,8 +14,8 @@ export function runExperimentOn(
   { stop, abandon }: Signals,
 ): Promise<ExperimentOutcome> {
   const targets = spec.targets.map((target) => exposeTarget(target, spec));
-  const { workload, rounds, channel, parent, maxBytes } = spec;
-  return agent.runExperiment({ workload, rounds, channel, parent, maxBytes, targets, user: null }, events, {
+  const { workload, rounds, channel, parent, maxBytes, laterMs = 0 } = spec;
+  return agent.runExperiment({ workload, rounds, channel, parent, maxBytes, laterMs, targets, user: null }, events, {
     stop,
     abandon,
   });

@@ -47,7 +47,8 @@ export async function searchCeiling(
       // The preload and the wait for a backlog grow with the load.
       const [startMs, expectedMs] = [nowMs(), trialMs + (last.ms - trialMs) * Math.max(1, trial / last.value)];
       if (trial > highest || startMs + expectedMs > endMs) throw outOfBounds;
-      const outcome = await sendLoad({ ...run, workload, rounds: 1, laterMs: null }, withoutNews(watchers));
+      const laterMs = run.laterMs === null ? null : (run.laterMs ?? 0) + endMs - startMs - expectedMs;
+      const outcome = await sendLoad({ ...run, workload, rounds: 1, laterMs }, withoutNews(watchers));
       last = { value: trial, ms: nowMs() - startMs };
       return outcome;
     },

@@ -101,7 +101,7 @@ async function runControl(control: Control, setup: Setup): Promise<ExtraLoad | n
       : (run.remote?.generator?.runExperiment ?? runExperiment);
   if (send === null) return null;
   const { targets, rounds, failure } = await send(
-    specOf({ ...run, workload, targets: [target], rounds: 1 }, undefined),
+    specOf({ ...run, workload, targets: [target], rounds: 1, laterMs: null }, undefined),
     { ...events, log: { ...events.log, info: () => {} }, onProgress: (_, load) => events.onProgress(title, load) },
     setup.signals,
   );

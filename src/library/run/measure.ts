@@ -33,7 +33,7 @@ async function search(run: Run, watchers: Watchers): Promise<Measured> {
   const { log } = watchers.events;
   const dbSizeBytes: [number | null, number | null] = [null, null];
   const send: Send = async (load, isFirst) => {
-    const outcome = await sendLoad(load, isFirst ? watchers : withoutNews(watchers));
+    const outcome = await sendLoad({ ...load, laterMs: null }, isFirst ? watchers : withoutNews(watchers));
     watchers.onOutcome?.(outcome);
     dbSizeBytes[0] ??= outcome.rounds[0]?.server.dbSizeBytesBefore ?? null;
     dbSizeBytes[1] = outcome.rounds.at(-1)?.cleanup.dbSizeBytes ?? dbSizeBytes[1];
@@ -67,7 +67,7 @@ async function confirmation(
     const choice = { targets: run.options.targets, clusters: [], isDrill: false, random: Math.random };
     const targets = chooseTargets({ ...choice, variants: [variant], placement: placementOf(run) });
     const titled = { ...events, onProgress: (_: string, load: LoadProgress) => events.onProgress(title, load) };
-    return sendLoad({ ...run, targets, rounds: 1 }, { meters: undefined, events: titled, interrupts });
+    return sendLoad({ ...run, targets, rounds: 1, laterMs: null }, { meters: undefined, events: titled, interrupts });
   };
   return confirmed(outcome, {
     lengthMs: confirmMs,

@@ -65,7 +65,7 @@ export class TuningRounds {
       const minutes = Math.ceil((this.#deadlineUnixMs - Date.now()) / 60_000);
       events.onProgress(text.progress.title({ name: side.name, round: pass + 1, minutes }), load);
     };
-    const once = { ...run, targets, rounds: 1 };
+    const once = { ...run, targets, rounds: 1, laterMs: null };
     try {
       return await sendLoad(once, { ...others, events: { ...events, onProgress } });
     } catch (cause) {
