@@ -18,12 +18,11 @@ round: 8s # the measured time on each new cluster, which includes one compaction
 # Flags have their current names. A version that lacks one skips the candidate, unless you already set its
 # "experimental-" predecessor.
 candidates:
-  # Less frequent garbage collection. The limit keeps a large heap from exhausting the memory. etcd 3.5.8 is the first
-  # version that is built with Go 1.19, which added GOMEMLIMIT.
+  # Less frequent garbage collection. The limit keeps a large heap from exhausting the memory, so neither is tried unless
+  # the memory of your members is known. GOMEMLIMIT needs Go 1.19, with which etcd 3.5 is built since 3.5.8.
   - env: { GOGC: 400, GOMEMLIMIT: 50% }
     goals: [latency, throughput]
     since: 3.5.8
-    caveat: &limit GOMEMLIMIT is half of the memory of a tested member, so scale it if yours have more or less
   - env: { GOGC: 50 }
     goals: [memory]
 
@@ -43,7 +42,7 @@ candidates:
 
   # These undo your own settings, and run only if you have one of them.
   - { ifSet: true, env: { GOGC: 100 } }
-  - { ifSet: true, env: { GOMEMLIMIT: 50% }, goals: [latency, throughput], since: 3.5.8, caveat: *limit }
+  - { ifSet: true, env: { GOMEMLIMIT: 50% }, goals: [latency, throughput], since: 3.5.8 }
   - { ifSet: true, flags: { snapshot-count: 10000 }, caveat: *snapshot }
   - { ifSet: true, flags: { compaction-batch-limit: 1000 } }
   - { ifSet: true, flags: { compaction-sleep-interval: 10ms } }

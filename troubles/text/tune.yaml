@@ -17,6 +17,7 @@ evidence: 'the {metric} was {interval} that of the baseline (98 % interval), in 
 missed: '{isChanged|even with this change|with your settings}, the load misses its thresholds: {thresholds}'
 unconfirmed: 'earlier in this run, fresh rounds did not confirm {candidates}'
 rejected: '{candidate} is ruled out: it {objection}'
+untried: '{untried} {untried|was|were} not tried, because the memory of your members is unknown: pass --config with a memory limit, --ssh with a separate host for each member, or --kube with --resources limits.memory=SIZE'
 objection:
   failed: 'did not complete a round ({reason})'
   memory: 'needed {peakBytes} of the {memoryBytes} of memory that a member has'

@@ -20,9 +20,11 @@ export const tuning = z.object({
   /** The name of the workload that each round sends. */
   load: text,
   withinMs: number,
-  /** The memory that one member may use. */
+  /** The memory that one tested member may use. */
   memoryBytes: number,
   candidates: z.array(candidate).readonly(),
+  /** The names of the candidates that were left out, because the memory of the user's members is unknown. */
+  untried: z.array(text).readonly().optional(),
   /** The winners of the screening, combined, in the last confirmation. Missing if there were none. */
   finalist: candidate.optional(),
   /** The names of the winners whose earlier confirmation failed. */

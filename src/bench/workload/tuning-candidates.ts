@@ -14,12 +14,14 @@ export interface Candidate extends ServerSettings {
 export interface Baseline extends ServerSettings {
   /** The version that runs, and the one that the user's file names. A change must suit both. */
   readonly versions: readonly string[];
-  /** The memory that one member may use. */
-  readonly memoryBytes: number;
+  /** The memory of one of the user's real members. If it is null, a candidate that needs it is `untried` as a whole. */
+  readonly memoryBytes: number | null;
 }
 
+type Selection = Readonly<{ candidates: readonly Candidate[]; untried: readonly string[] }>;
+
 /** If no candidate differs from the baseline, they all remain, and the run measures only the noise. */
-export function candidatesFor(file: Pick<TuningFile, 'goal' | 'candidates'>, baseline: Baseline): readonly Candidate[] {
+export function candidatesFor(file: Pick<TuningFile, 'goal' | 'candidates'>, baseline: Baseline): Selection {
   const fitting = file.candidates.flatMap((candidate) => {
     const settings = candidate.goals.includes(file.goal) ? settingsFor(candidate, baseline) : null;
     return settings === null ? [] : { ...candidate, ...settings };
@@ -36,7 +38,9 @@ export function candidatesFor(file: Pick<TuningFile, 'goal' | 'candidates'>, bas
   });
   const chosen = differing.length > 0 ? differing : fitting.filter(({ ifSet }) => !ifSet);
   const named = chosen.map(({ flags, env, caveat }) => candidateOf({ flags, env }, caveat ? [caveat] : []));
-  return named.filter(({ name }, i) => named.findIndex((other) => other.name === name) === i);
+  const unique = named.filter(({ name }, i) => named.findIndex((other) => other.name === name) === i);
+  const untried = unique.filter(({ env }) => memorySharePattern.test(env['GOMEMLIMIT'] ?? '')).map(({ name }) => name);
+  return { candidates: unique.filter(({ name }) => !untried.includes(name)), untried };
 }
 
 /** One candidate with the settings of all. */
@@ -62,9 +66,8 @@ function settingsFor({ since, before, flags, env }: CandidateFile, baseline: Bas
   });
   if (!baseline.versions.every(isMeant) || named.length < Object.keys(flags).length) return null;
   const { GOMEMLIMIT: limit = '' } = env;
+  if (baseline.memoryBytes === null || !memorySharePattern.test(limit))
+    return { flags: Object.fromEntries(named), env };
   const limitMiB = Math.floor((baseline.memoryBytes * Number.parseInt(limit)) / 100 / 2 ** 20);
-  return {
-    flags: Object.fromEntries(named),
-    env: memorySharePattern.test(limit) ? { ...env, GOMEMLIMIT: `${limitMiB}MiB` } : env,
-  };
+  return { flags: Object.fromEntries(named), env: { ...env, GOMEMLIMIT: `${limitMiB}MiB` } };
 }

@@ -36,14 +36,15 @@ export function tuningAnswer(result: TunedResult): Recommendation {
   const rejected = trials.flatMap(({ candidate, objection }) =>
     objection === null ? [] : text.rejected({ candidate, objection: objection.words }),
   );
-  const { goal, unconfirmed: candidates = [] } = result.tuning;
+  const { goal, unconfirmed: candidates = [], untried = [] } = result.tuning;
   const earlier = candidates.length === 0 ? [] : [text.unconfirmed({ candidates })];
+  const leftOut = untried.length === 0 ? [] : [text.untried({ untried })];
   const { before = null, after = null } = confirmation?.change ?? {};
   const { low = null, high = null, pairs = 0 } = confirmation?.ratio ?? {};
   const price = chosen === null ? [] : priceFor(result, chosen);
   return {
     ...decided,
-    details: [...details, ...missedThresholds(result, chosen), ...earlier, ...rejected],
+    details: [...details, ...missedThresholds(result, chosen), ...earlier, ...rejected, ...leftOut],
     notes: [...notes, ...serverNotes([result])],
     tuning: {
       ...{ outcome, goal, change, before, after, low, high, pairs },

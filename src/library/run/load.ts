@@ -53,6 +53,7 @@ export interface RunContext {
 /** All settings of a run. */
 export interface Run extends RunContext, Pick<RunRequest, 'options' | 'command'> {
   readonly workload: Workload;
+  readonly placement?: RunRequest['placement'];
   /** How the rate was found, if the experiment has a goal. */
   readonly search?: RateSearch | undefined;
   readonly limitLoad?: RunResult['limitLoad'];

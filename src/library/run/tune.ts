@@ -44,16 +44,16 @@ export async function tune(
   log.info(text.progress.start({ goal, load, withinMs }));
   const rounds = new TuningRounds(run, watchers, withinMs);
   await rounds.send([baseline], 0);
-  const memoryBytes = memberMemoryBytes(run, rounds.outcome.targets[0]!.endpoints.length);
+  const [testedBytes, realBytes] = memoryOf(run, rounds.outcome.targets[0]!.endpoints.length);
   const versions = versionsOf(run.config, rounds.outcome.rounds[0]!.server.version);
   const { flags = {}, env = {} } = run.workload;
-  const candidates = candidatesFor(file, { flags, env, versions, memoryBytes });
+  const { candidates, untried } = candidatesFor(file, { flags, env, versions, memoryBytes: realBytes });
   if (candidates.length === 0)
     throw usage(
       `${run.options.workloadFile} has no candidate for the goal "${goal}" that suits this etcd and its settings`,
-      'choose another goal, or add a candidate',
+      untried.length > 0 ? text.untried({ untried }) : 'choose another goal, or add a candidate',
     );
-  let tuning: Tuning = { goal, load, withinMs, memoryBytes, candidates };
+  let tuning: Tuning = { goal, load, withinMs, memoryBytes: testedBytes, candidates, untried };
   if (rounds.left >= candidates.length + 2 * pairsMin) {
     log.info(text.progress.screening({ count: candidates.length, version: versions[0] ?? '' }));
     await rounds.send(candidates, 0);
@@ -117,11 +117,14 @@ async function confirm(rounds: TuningRounds, tuning: Tuning, log: Log): Promise<
   return false;
 }
 
-/** A member's share of its host, or the limit in the user's file if that is lower. */
-function memberMemoryBytes({ remote, config }: Run, members: number): number {
+/** Bytes per member. A share of a host says nothing about real members, nor does a pod limit that bench derived. */
+export function memoryOf({ remote, config, placement }: Run, members: number): [tested: number, real: number | null] {
   const hosts = remote?.survey.hosts;
   const shares = hosts?.map(
     ({ machine, memoryBytes }) => memoryBytes / hosts.filter((other) => other.machine === machine).length,
   ) ?? [Math.min(totalmem(), process.constrainedMemory() || Infinity) / members];
-  return Math.floor(Math.min(...shares, config?.memoryBytes ?? Infinity));
+  const testedBytes = Math.floor(Math.min(...shares, config?.memoryBytes ?? Infinity));
+  const hasOwnHosts = placement?.kind === 'ssh' && new Set(hosts?.map(({ machine }) => machine)).size === hosts?.length;
+  const podBytes = placement?.kind === 'kubernetes' ? placement.resources.member['limits.memory'] : null;
+  return [testedBytes, hasOwnHosts ? testedBytes : (config?.memoryBytes ?? podBytes ?? null)];
 }

@@ -6,14 +6,18 @@ import { parseTuning } from '../../../src/bench/workload/tuning-file.ts';
 import { tuningLoad } from '../../../src/bench/workload/tuning-load.ts';
 import { isSuite, isTuning, readExperiment, readWorkloadText } from '../../../src/bench/workload/workload-file.ts';
 import { noOverrides } from '../../../src/bench/workload/workload-overrides.ts';
+import type { Run } from '../../../src/library/run/load.ts';
+import { memoryOf } from '../../../src/library/run/tune.ts';
 
 const source = await readWorkloadText('tune');
 const parse = (...set: string[]) => parseTuning(source, { ...noOverrides, set });
 
-function names(set: string[], baseline: Partial<Baseline> = {}) {
+function choose(set: string[], baseline: Partial<Baseline> = {}) {
   const defaults = { flags: {}, env: {}, versions: ['3.6.4'], memoryBytes: 2 ** 32 };
-  return candidatesFor(parse(...set), { ...defaults, ...baseline }).map(({ name }) => name);
+  return candidatesFor(parse(...set), { ...defaults, ...baseline });
 }
+
+const names = (...args: Parameters<typeof choose>) => choose(...args).candidates.map(({ name }) => name);
 
 describe('the tuning file', () => {
   it('is neither a suite nor a workload', async () => {
@@ -67,6 +71,21 @@ describe('a candidate', () => {
     expect(names(['goal=throughput'], { versions: ['3.5.1'] }).join()).not.toContain('GOGC');
   });
 
+  it('that needs the unknown memory of a member is left out, together with its GOGC', () => {
+    const { candidates, untried } = choose(['goal=throughput'], { memoryBytes: null });
+    expect(candidates.map(({ name }) => name)).toEqual(['--backend-batch-interval=500ms']);
+    expect(untried).toEqual(['GOGC=400 GOMEMLIMIT=50%']);
+  });
+
+  it.each([
+    ['the memory is known', [], {}],
+    ['it is for another goal', ['goal=memory'], { memoryBytes: null }],
+    ['it is for another version', [], { memoryBytes: null, versions: ['3.5.1'] }],
+    ['its limit is a size', ['candidates=[{env: {GOMEMLIMIT: 1GiB}}]'], { memoryBytes: null }],
+  ])('is not reported as untried if %s', (_, set, baseline) => {
+    expect(choose(set, baseline).untried).toEqual([]);
+  });
+
   it('with ifSet changes only what the baseline sets to another value', () => {
     const undo = 'candidates=[{ifSet: true, flags: {backend-batch-interval: 100ms, backend-batch-limit: 10000}}]';
     expect(names([undo], { flags: { 'backend-batch-limit': '1' } })).toEqual(['--backend-batch-limit=10000']);
@@ -78,6 +97,31 @@ describe('a candidate', () => {
     const env = { GOGC: '100' };
     expect(names(['candidates=[{env: {GOGC: 100}}, {env: {GOGC: 200}}]'], { env })).toEqual(['GOGC=200']);
     expect(names(['candidates=[{env: {GOGC: 100}}]'], { env })).toEqual(['GOGC=100']);
+  });
+});
+
+describe('the memory of a real member', () => {
+  const GiB = 2 ** 30;
+  const on = (placement: object, machines: number[]) => ({
+    placement,
+    remote: { survey: { hosts: machines.map((machine) => ({ machine, memoryBytes: 6 * GiB })) } },
+  });
+  const ssh = (...machines: number[]) => on({ kind: 'ssh' }, machines);
+  const kube = (member: object) => on({ kind: 'kubernetes', resources: { member } }, [1, 2, 3]);
+  const limit = (gib: number) => ({ config: { memoryBytes: gib * GiB } });
+
+  it.each([
+    ['local members', {}, null],
+    ['a file without a limit', { config: { memoryBytes: null } }, null],
+    ['a limit above the memory of this host', limit(4_096), 4_096 * GiB],
+    ['separate hosts', ssh(1, 2, 3), 6 * GiB],
+    ['separate hosts and a lower limit', { ...ssh(1, 2, 3), ...limit(4) }, 4 * GiB],
+    ['separate hosts and a higher limit', { ...ssh(1, 2, 3), ...limit(8) }, 6 * GiB],
+    ['hosts that share a kernel', ssh(1, 1, 3), null],
+    ['pods without a chosen limit', kube({}), null],
+    ['pods with a chosen limit', kube({ 'limits.memory': 4 * GiB }), 4 * GiB],
+  ])('with %s', (_, run, bytes) => {
+    expect(memoryOf(run as Run, 3)[1]).toBe(bytes);
   });
 });
 

@@ -30,7 +30,7 @@ it.each(['3.5.36', '3.6.4', '3.7.4'])('adds no finding to a manifest of etcd %s'
   const baseline = { flags: {}, env: {}, versions: [version], memoryBytes: 2 ** 32 };
   const changes = new Map(
     tuningGoals.flatMap((goal) =>
-      candidatesFor({ goal, candidates }, baseline).map((each) => [each.name, each] as const),
+      candidatesFor({ goal, candidates }, baseline).candidates.map((each) => [each.name, each] as const),
     ),
   );
   expect(changes.size).toBeGreaterThan(7);

@@ -168,6 +168,11 @@ describe('the screening', () => {
     expect([winnersOf(result), outcomeOf(result).outcome]).toEqual([[], 'keep']);
   });
 
+  it('names a candidate that was not tried, and the flag that enables it', () => {
+    const result = tuned({ baseline, [batch.name]: [20, 20] }, { untried: ['GOGC=400 GOMEMLIMIT=50%'] });
+    expect(documentOf(result).recommendation!.details).toEqual([expect.stringMatching(/GOMEMLIMIT=50%.*--config/)]);
+  });
+
   it('does not advise keeping the settings if no candidate could finish a compaction', () => {
     const result = tuned({ baseline, [gc.name]: [{ ms: 10, compacts: false }] });
     expect(outcomeOf(result).outcome).toBe('unfinished');

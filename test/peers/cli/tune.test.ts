@@ -33,6 +33,7 @@ it('stops after one round if the time cannot suffice, and the saved result says 
   expect([code, recommendation!.tuning!.outcome]).toEqual([4, 'unfinished']);
   const { rounds, tuning } = await readResult(directory);
   expect(rounds.map(hasFinishedCompaction)).toEqual([true]);
+  expect(tuning!.untried).toEqual(['GOGC=400 GOMEMLIMIT=50%']);
   expect(tuning!.neededMs).toBeGreaterThan(60_000);
   expect(summaryIn((await bench('report', directory, '--json')).stdout).recommendation).toEqual(recommendation);
 });
