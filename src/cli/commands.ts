@@ -371,4 +371,14 @@ export const commands: readonly Command[] = [
     run: async ({ words }, interrupts) =>
       (await import('./grpc-proxy-command.ts')).grpcProxyCommand(words.slice(1), interrupts),
   },
+  {
+    name: 'completion',
+    usage: 'completion <bash|zsh|fish>',
+    summary: 'Print a shell completion script',
+    description: ['Print a script that makes Tab complete commands, flags, workloads, and problem and check IDs.'],
+    flags: [],
+    examples: [['eval "$(bench completion bash)"', 'Enable completion in the current bash session']],
+    pages: ['docs/install.md'],
+    run: async (typed) => (await import('./completion-command.ts')).completionCommand(typed, commands),
+  },
 ];

@@ -11,8 +11,8 @@ const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 
 /** Programs whose arguments only the shell checks. The list exists to catch misspelled names. */
 const otherPrograms = new Set(
-  `apt-get cat cd chown cp curl diff docker echo etcdutl exec exit export flock grep journalctl kill kubectl ln ls micromamba mkdir mount mountpoint mv
-  prometheus promtool rm scp set sha256sum ssh sync systemctl tar test trap vitest wait [`.split(/\s+/),
+  `apt-get cat cd chown cp curl diff docker echo etcdutl eval exec exit export flock grep journalctl kill kubectl ln ls micromamba mkdir mount mountpoint mv
+  prometheus promtool rm scp set sha256sum source ssh sync systemctl tar test trap vitest wait [`.split(/\s+/),
 );
 
 async function check(invocation: Invocation): Promise<void> {
