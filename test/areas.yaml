@@ -164,6 +164,7 @@ areas:
       - peers/bench/*
       - peers/cli/bad-input
       - peers/cli/cluster
+      - peers/cli/completion
       - peers/cli/gate
       - peers/cli/history
       - peers/cli/interrupt
