@@ -4,7 +4,7 @@ import { withoutFlag } from '../base/shell-line.ts';
 import { profileNamed } from '../checks/profiles.ts';
 import type { CheckRequest } from '../collect/sources/request.ts';
 import { contextFor } from '../library/pipeline.ts';
-import { keepChecking, troubledMs } from '../library/watch/loop.ts';
+import { keepChecking } from '../library/watch/loop.ts';
 import { openWatched } from '../library/watch/open.ts';
 import { TopState } from '../library/watch/top-state.ts';
 import { terminalDialog, withSources } from './check-command.ts';
@@ -18,6 +18,8 @@ import { TopView } from './top-view.ts';
 
 /** A sample costs a member 20 to 35 ms of CPU time, so this keeps it below 2 % of a core. */
 const defaultEvery = '2s';
+/** With three members on this host, a full check costs bench as much CPU time as 15 samples. */
+const calmMs = 2 * 60_000;
 
 /** Returns the exit code of the last check. */
 export function topCommand(typed: Typed, interrupts: Interrupts): Promise<number> {
@@ -53,7 +55,7 @@ async function top(typed: Typed, interrupts: Interrupts): Promise<number> {
   try {
     const listener = isScreen ? view.onScreen() : view.inLines(flags.has('json'), count);
     if (flags.has('traffic')) view.toggleTraffic();
-    await keepChecking(cluster, { everyMs, calmMs: troubledMs }, listener, view.stop);
+    await keepChecking(cluster, { everyMs, calmMs }, listener, view.stop);
   } finally {
     await view.close();
     await cluster.close();

@@ -36,7 +36,7 @@ export function errorCounts(scrape: Exposition): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   const add = (series: string, count: number | null): unknown =>
     count && counts.set(series, count + (counts.get(series) ?? 0));
-  for (const { labels, value } of scrape.samples('grpc_server_handled_total')) {
+  for (const { labels, value } of scrape.nonZero('grpc_server_handled_total')) {
     const { grpc_method: method = '', grpc_code: code = '', grpc_type: type } = labels;
     const isDisconnect = (type !== 'unary' || blockingMethods.includes(method)) && disconnectCodes.includes(code);
     const isNormal = code === 'OK' || isDisconnect || expectedFailures.includes(`${method} ${code}`);

@@ -14,6 +14,13 @@ export interface MemberSample {
   readonly alarms?: readonly string[] | undefined;
 }
 
+/**
+ * The part of a scrape that a periodic sample parses, in a run and in a continuous check. The rest is mostly histogram buckets and
+ * request counters that are 0, and parsing it would take CPU time from a member on the same host.
+ */
+export const sampledLines =
+  /^(?:(?:etcd_disk_(?:wal_fsync|backend_commit)|grpc_server_started|go_memstats_mcache|(?:etcd|process|go_sched)(?!\w*_bucket))_.*|grpc_server_\w+_total\S* [1-9].*)/gm;
+
 export const unknownRates: MemberRates = {
   writesPerSec: null,
   readsPerSec: null,
@@ -89,7 +96,7 @@ export function ratesBetween(before: Exposition, after: Exposition): MemberRates
 /** The completed requests since the member started. Null if its gRPC counters are missing or incomplete. */
 function requests(page: Exposition, counts: (method: string, isOk: boolean) => boolean): number | null {
   if (page.sum('grpc_server_started_total') === null || uncountedIn(page) > 0) return null;
-  return sum(page.samples('grpc_server_handled_total'), ({ labels, value }) =>
-    value > 0 && counts(labels['grpc_method'] ?? '', labels['grpc_code'] === 'OK') ? value : 0,
+  return sum(page.nonZero('grpc_server_handled_total'), ({ labels, value }) =>
+    counts(labels['grpc_method'] ?? '', labels['grpc_code'] === 'OK') ? value : 0,
   );
 }

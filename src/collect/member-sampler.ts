@@ -8,7 +8,7 @@
 import type { Exposition } from '../metrics/exposition.ts';
 import { alarmsIn } from './alarms.ts';
 import { answerAt } from './ask-servers.ts';
-import { isStalled, type MemberSample } from './member-figures.ts';
+import { isStalled, type MemberSample, sampledLines } from './member-figures.ts';
 import type { MetricsFinder } from './metrics-finder.ts';
 import { type Answer, hex, type Place, type ServerCalls } from './server-calls.ts';
 
@@ -45,7 +45,7 @@ export class MemberSampler {
 
   async #sampleOne({ id, place, metrics }: SampledMember): Promise<string> {
     // The scrape comes first, so that an alarm is known no later than the writes that it rejects.
-    const page = (await metrics?.scrape({ id, places: [place] }))?.value ?? null;
+    const page = (await metrics?.scrape({ id, places: [place], lines: sampledLines }))?.value ?? null;
     const answer = await answerAt(place, this.#calls).catch(() => null);
     const before = this.#pages.get(id);
     this.#pages.set(id, page);

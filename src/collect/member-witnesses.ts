@@ -17,6 +17,8 @@ export interface Witness {
   readonly places: readonly Route[];
   /** The URLs that it advertises. Any other place may be a load balancer or a tunnel. */
   readonly listed?: Pick<Member, 'clientURLs' | 'peerURLs'> | undefined;
+  /** Only the lines that this global pattern matches are parsed. */
+  readonly lines?: RegExp;
 }
 
 export function witnessOf({ memberId, place, list }: Answer): Witness {
@@ -32,10 +34,10 @@ const pauseMsMax = 30;
 const scrapeTimeoutMs = 2_000;
 
 /** Scrapes the client URLs on new connections until the right member responds. MetricsFinder also knows the other ports. */
-export async function readPage({ id, places }: Witness): Promise<Seen<Scrape>> {
+export async function readPage({ id, places, lines }: Witness): Promise<Seen<Scrape>> {
   for (let i = 0; ; i++) {
     const place = places[i % places.length]!;
-    const scrape = await scrapeAt(place);
+    const scrape = await scrapeAt(place, lines);
     const own = ofMember(id, scrape, place);
     // The metrics are off, or on another port. One retry covers a dropped connection.
     const isAbsent = serverIdOf(scrape) === null && i >= places.length;
@@ -45,14 +47,15 @@ export async function readPage({ id, places }: Witness): Promise<Seen<Scrape>> {
 }
 
 /** One GET on a new connection. It sends no password or token, and follows no redirect. */
-export async function scrapeAt({ endpoint, tls, host = localHost }: Route): Promise<Seen<Scrape>> {
+export async function scrapeAt({ endpoint, tls, host = localHost }: Route, lines?: RegExp): Promise<Seen<Scrape>> {
   try {
     const timeoutMs = timeoutVia(host, scrapeTimeoutMs);
     const socket = { dial: host.dial, tls: endpoint.secure ? scrapeTlsOptions(endpoint, tls) : null, timeoutMs };
     const { status, body: text } = await httpRequest(endpoint, { ...socket, path: '/metrics', bytesMax });
     if (status !== 200) return unseen(`${endpoint.url}/metrics: HTTP ${status}`);
     const atMs = Date.now();
-    return found(Object.assign(parseExposition(text, atMs), { artifact: { atMs, text } }));
+    const wanted = (lines && text.match(lines)?.join('\n')) ?? text;
+    return found(Object.assign(parseExposition(wanted, atMs), { artifact: { atMs, text } }));
   } catch (thrown) {
     return failureAt(`${endpoint.url}/metrics`, thrown);
   }

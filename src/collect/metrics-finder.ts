@@ -50,7 +50,7 @@ export class MetricsFinder {
   async scrape(member: Witness): Promise<Seen<Scrape>> {
     const known = this.#routes.get(member.id);
     if (known !== undefined) {
-      const scrape = ofMember(member.id, await scrapeAt(known), known);
+      const scrape = ofMember(member.id, await scrapeAt(known, member.lines), known);
       if (scrape.value !== null || scrape.code === 'timeout') return scrape;
       this.#routes.delete(member.id); // it may have restarted with other listeners
     }

@@ -54,7 +54,7 @@ const nothing: Totals = {
 };
 
 function totalsOf(page: Exposition) {
-  const writes = page.samples(handled).flatMap(({ labels, value }) => {
+  const writes = page.nonZero(handled).flatMap(({ labels, value }) => {
     const { grpc_method: method = '', grpc_code: code = '' } = labels;
     return value > 0 && writeMethods.includes(method) ? [{ method, code, count: value }] : [];
   });

@@ -65,6 +65,12 @@ export class Exposition {
     return (this.#samples.get(name) ?? []).map((sample) => ({ labels: labelsOf(sample), value: sample.value }));
   }
 
+  /** The same without those that are 0, which most of etcd's 700 request counters are. */
+  nonZero(name: string): ReturnType<Exposition['samples']> {
+    const samples = (this.#samples.get(name) ?? []).filter(({ value }) => value !== 0);
+    return samples.map((sample) => ({ labels: labelsOf(sample), value: sample.value }));
+  }
+
   /** The histogram with these labels. Adds up all that differ in other labels. */
   histogram(name: string, labels: Labels = {}): Histogram | null {
     const buckets = new Map<number, number>();
@@ -79,7 +85,10 @@ export class Exposition {
     const wanted = Object.entries(labels);
     const all = this.#samples.get(name) ?? [];
     if (wanted.length === 0) return all;
+    // Parsing labels is most of the cost of a scrape. A value without escapes has to be in their text as it is.
+    const literals = wanted.flatMap(([, value]) => (/["\\\n]/.test(value) ? [] : `"${value}"`));
     return all.filter((sample) => {
+      if (!literals.every((literal) => sample.labelText.includes(literal))) return false;
       const have = labelsOf(sample);
       return wanted.every(([label, value]) => have[label] === value);
     });

@@ -6,6 +6,7 @@ import { nowMs } from '../../base/clock.ts';
 import type { TlsSettings } from '../../client/channel.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
 import { MemberBoard } from '../../collect/member-board.ts';
+import { sampledLines } from '../../collect/member-figures.ts';
 import type { Route } from '../../collect/server-calls.ts';
 import { type Exposition, type Histogram, histogramQuantile, histogramSince } from '../../metrics/exposition.ts';
 import { readPaging } from '../../metrics/program-meter.ts';
@@ -18,13 +19,6 @@ import { SmallCalls } from './small-calls.ts';
 const intervalMs = 1_000;
 /** Ten hours with a sample per second. Later samples are dropped. */
 const samplesMax = 36_000;
-
-/**
- * Must match every metric that `serverSample` and the board read. Parsing the rest would take CPU time from the server, and so would
- * the hundreds of request counters that are zero.
- */
-export const sampledLines =
-  /^(?:(?:etcd_disk_(?:wal_fsync|backend_commit)|grpc_server_started|(?:etcd|process|go_sched)(?!\w*_bucket))_.*|grpc_server_handled_total\S* [1-9].*)/gm;
 
 export class ServerScraper {
   /** For the progress view. The members' ids are their places among the endpoints. */

@@ -37,7 +37,7 @@ type Checked = Omit<WatchState, 'current'>;
 type Source = Pick<Watched, 'check' | 'look'>;
 
 /** The time between full checks while something is wrong: at each sample of `--every 30s`, although timers are not exact. */
-export const troubledMs = 29_000;
+const troubledMs = 29_000;
 const checksMax = 3;
 /** The id of the cause while no member responds. */
 export const unreachable = 'unreachable';
