@@ -22,6 +22,7 @@ ci:
     - peers/cli/monitor
     - peers/cli/tune
     - peers/cli/run-config
+    - peers/cli/top
     - peers/browser/report
     - peers/cli/slow-disk
     - hosts/run
@@ -143,6 +144,9 @@ areas:
     etcd: [3.5.36, 3.6.4, 3.7.4]
     tests:
       - peers/cli/tune
+  top:
+    tests:
+      - peers/cli/top
   tune-noise:
     etcd: [3.6.4]
     tests:

@@ -82,13 +82,11 @@ export class TopView {
     print([{ text: `${timeOfDay(frame.atMs)}  ${headline(frame)}` }]);
   }
 
-  #listener(onSample: () => void): WatchListener {
+  #listener(onInterval: () => void): WatchListener {
     return {
-      onSample,
-      onDoubt: (answer) => {
-        this.#model.doubt(answer);
-        this.#draw();
-      },
+      onInterval,
+      onSample: (answer) => this.#model.addSample(answer),
+      onChange: () => (this.#model.hasChanged = true),
       onState: (state, change) => {
         this.#model.update(state, change);
         this.#draw();

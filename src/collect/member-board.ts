@@ -49,10 +49,11 @@ export class MemberBoard {
     const member = this.#members.get(sample.id);
     if (member === undefined) return;
     const { page, status, alarms } = sample;
-    this.#addRates(member, page);
+    const isRestart = member.base !== null && page !== null && hasRestarted(member.base, page);
+    this.#addRates(member, page, isRestart);
     const hasFailed = page === null && status === undefined;
-    if (hasFailed && !member.hasFailed && member.respondedMs !== null)
-      this.#onEvent({ id: 'silent', member: member.name });
+    if (isRestart || (hasFailed !== member.hasFailed && member.respondedMs !== null))
+      this.#onEvent({ id: isRestart ? 'restart' : hasFailed ? 'silent' : 'back', member: member.name });
     member.hasFailed = hasFailed;
     if (hasFailed) return;
     const [levels, before] = [levelsOf(sample), member.levels.role];
@@ -76,10 +77,8 @@ export class MemberBoard {
     return rows.map((row) => ({ ...row, behind: fresh.includes(row) ? lagOf(row, fresh) : null }));
   }
 
-  #addRates(member: Tracked, page: Exposition | null): void {
+  #addRates(member: Tracked, page: Exposition | null, isRestart: boolean): void {
     const { base } = member;
-    const isRestart = base !== null && page !== null && hasRestarted(base, page);
-    if (isRestart) this.#onEvent({ id: 'restart', member: member.name });
     const isComparable = base !== null && page !== null && !isRestart;
     // A check takes extra samples, and rates over a fraction of the interval would be mostly noise.
     if (isComparable && page.readMs - base.readMs < this.#intervalMs / 2) return;

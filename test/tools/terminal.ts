@@ -16,7 +16,15 @@ export class Terminal {
     mkdirSync(bin);
     symlinkSync(main, join(bin, 'bench'));
     const PATH = [bin, dirname(process.execPath), env['PATH'] ?? process.env['PATH']].join(':');
-    const variables = { HOME: this.directory, TERM: 'xterm-256color', LANG: 'C.UTF-8', PS1: '$ ', ...env, PATH };
+    const variables = {
+      HOME: this.directory,
+      TERM: 'xterm-256color',
+      LANG: 'C.UTF-8',
+      PS1: '$ ',
+      HISTFILE: '',
+      ...env,
+      PATH,
+    };
     const shell = ['env', '-i', ...Object.entries(variables).map((pair) => pair.join('=')), 'bash', '--norc'];
     this.#tmux('new-session', '-d', '-x', `${columns}`, '-y', `${rows}`, '-c', this.directory, ...shell);
   }

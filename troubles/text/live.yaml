@@ -7,6 +7,7 @@ events:
   leader: '{member} became the leader'
   leaderless: '{member} has no leader'
   silent: '{member} stopped responding'
+  back: '{member} responds again'
   restart: '{member} has restarted'
   alarm: the {alarm} alarm was raised
   disarm: the {alarm} alarm was disarmed

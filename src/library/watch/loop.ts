@@ -27,9 +27,11 @@ export interface WatchState {
 
 export interface WatchListener {
   /** Called at every interval, also during a full check. It waits at most half an interval for a member that hangs. */
-  onSample?(): void;
-  /** A sample has shown a change, so the last state is out of date until the next one. `answer` is that of the sample. */
-  onDoubt?(answer: Answer | null): void;
+  onInterval?(): void;
+  /** The diagnosis of each complete sample, before any full check has confirmed it. */
+  onSample?(answer: Answer | null): void;
+  /** A member has changed, so the last state is out of date until the next one. */
+  onChange?(): void;
   onState(state: WatchState, change: Change): void | Promise<void>;
 }
 
@@ -52,16 +54,25 @@ export async function keepChecking(
   // Ctrl-Z lets the requests under way time out, so a check that it interrupts has to be repeated.
   let resumptions = 0;
   const onResume = (): void => void resumptions++;
+  let previous: string | null = null;
   const cluster: Source = {
     check: () => source.check(),
-    look: () => source.look().then(({ seen, answer }) => ({ seen: `${resumptions}\n${seen}`, answer })),
+    look: async () => {
+      const look = await source.look();
+      if (previous !== null && look.seen !== previous) listener.onChange?.();
+      previous = look.seen;
+      return { ...look, seen: `${resumptions}\n${look.seen}` };
+    },
   };
   // Samples keep their pace during a full check, which can take many seconds if a member hangs.
   let deliver = (_look: Promise<Look>): void => {};
   const timer = setInterval(() => {
     const look = cluster.look();
     deliver(look);
-    void Promise.race([look, sleep(schedule.everyMs / 2, stop)]).then(() => stop.aborted || listener.onSample?.());
+    const reported = look.then(({ answer }) => listener.onSample?.(answer));
+    void Promise.race([reported, sleep(schedule.everyMs / 2, stop)]).then(
+      () => stop.aborted || listener.onInterval?.(),
+    );
   }, schedule.everyMs);
   process.on('SIGCONT', onResume);
   try {
@@ -92,7 +103,6 @@ async function follow(
     const look = await orAborted(cluster.nextLook(), stop);
     if (look === null) return state;
     const isNews = look.answer?.causes.some(({ id }) => !state.current.some((known) => known.id === id)) ?? false;
-    if (isNews || (seen !== null && look.seen !== seen)) listener.onDoubt?.(look.answer);
     const isDue = nowMs() - state.checkedMs >= (state.current.length === 0 ? calmMs : troubledMs);
     if (isNews || look.seen !== seen || isDue) {
       const before = { causes: state.current, findings: state.answer.findings };
@@ -108,7 +118,9 @@ async function checkUntilSteady(cluster: Source, before: Before, seen: string): 
   for (let checks = 1; ; checks++) {
     const checked = await checkOnce(cluster, before);
     const { seen: now } = await cluster.look();
-    if (now === seen || checks === checksMax || checked.diagnosis === null) return [checked, seen];
+    if (now === seen) return [checked, seen];
+    // The cluster may be back as it was by the next sample, which still has to lead to a check.
+    if (checks === checksMax || checked.diagnosis === null) return [checked, ''];
     seen = now;
   }
 }

@@ -27,13 +27,15 @@ interface CheckedMember {
 export class TopState {
   readonly board: MemberBoard;
   traffic: Traffic | null = null;
+  /** A member has changed since the last check. */
+  hasChanged = false;
   readonly #source: string;
   #state: WatchState | null = null;
   #impact: Impact | null = null;
   #members: readonly CheckedMember[] = [];
   #findings: readonly Entry[] = [];
-  /** What a sample has measured, until a full check has found its cause. Null while the last check is up to date. */
-  #symptoms: readonly Entry[] | null = null;
+  /** What the last sample has measured, until a full check has found the cause. */
+  #symptoms: readonly Entry[] = [];
   #events: readonly Entry[] = [];
 
   constructor(source: string, everyMs: number) {
@@ -55,31 +57,32 @@ export class TopState {
   }
 
   /** The causes of a sample rest on the host data of an earlier check, so only its measurements are shown. */
-  doubt(sampled: Answer | null): void {
-    const known = this.#state?.current.flatMap(({ explains }) => explains) ?? [];
-    const news = sampled?.causes.flatMap(({ explains }) => explains).filter((id) => !known.includes(id)) ?? [];
-    this.#symptoms = (sampled?.findings ?? []).flatMap(({ id, status, members = [], evidence: words }) =>
-      news.includes(id) && (status === 'warn' || status === 'fail')
-        ? { atMs: Date.now(), id, status, members, words }
-        : [],
-    );
+  addSample(sampled: Answer | null): void {
+    if (this.#state === null) return;
+    const news = sampled?.causes.filter(({ id }) => !this.#findings.some((known) => known.id === id)) ?? [];
+    const ids = news.flatMap(({ explains }) => explains).filter((id) => !this.#explains(id));
+    this.#symptoms = (sampled?.findings ?? []).flatMap(({ id, status, members = [], evidence: words }) => {
+      const atMs = this.#symptoms.find((known) => known.id === id)?.atMs ?? Date.now();
+      return ids.includes(id) && (status === 'warn' || status === 'fail') ? { atMs, id, status, members, words } : [];
+    });
   }
 
   update(state: WatchState, { ended }: Change): void {
     if (state.diagnosis !== this.#state?.diagnosis) this.#read(state);
     for (const cause of ended) this.addEvent('resolved', endWords(cause, nowMs()), cause.members);
-    const earlier = [...this.#findings, ...(this.#symptoms ?? [])];
+    const earlier = [...this.#findings, ...this.#symptoms];
     this.#findings = state.current.map(({ id, explains, members, words, isFailing }) => ({
       atMs: earlier.find((entry) => entry.id === id || explains.includes(entry.id))?.atMs ?? Date.now(),
       status: isFailing || (id === unreachable && state.answer.verdict === 'FAIL') ? 'fail' : 'warn',
       ...{ id, members, words },
     }));
     this.#state = state;
-    this.#symptoms = null;
+    this.#symptoms = this.#symptoms.filter(({ id }) => !this.#explains(id));
+    this.hasChanged = false;
   }
 
   frame(): TopFrame {
-    const findings = [...this.#findings, ...(this.#symptoms ?? [])];
+    const findings = [...this.#findings, ...this.#symptoms];
     const rows = this.board.rows();
     const members = rows.map((row) => this.#shown(row, findings));
     const shown = {
@@ -92,12 +95,20 @@ export class TopState {
     };
     if (this.#state === null) return { ...shown, verdict: 'CHECKING', meaning: text.connecting, impact: null };
     // A member that hangs keeps its sample waiting for seconds, in which the last verdict must not stand.
-    const isOutdated = this.#symptoms !== null || rows.some((row) => row.isStale && this.#checked(row)?.hasResponded);
-    if (isOutdated) return { ...shown, verdict: 'CHECKING', meaning: text.checking, impact: null };
+    const isOutdated =
+      this.hasChanged ||
+      this.#symptoms.length > 0 ||
+      rows.some((row) => row.isStale && row.ageMs !== null && this.#checked(row)?.hasResponded);
+    if (isOutdated && this.#state.diagnosis !== null)
+      return { ...shown, verdict: 'CHECKING', meaning: text.checking, impact: null };
     const { verdict, meaning } = this.#state.answer;
     // A slow disk is not over just because nobody writes.
     const isLingering = verdict === 'PASS' && findings.length > 0;
     return { ...shown, verdict: isLingering ? 'WARNING' : verdict, meaning, impact: this.#impact };
+  }
+
+  #explains(findingId: string): boolean {
+    return this.#state?.current.some(({ explains }) => explains.includes(findingId)) ?? false;
   }
 
   #read({ diagnosis }: WatchState): void {

@@ -2,8 +2,6 @@
  * Syncs of a real etcd that get slow while a check looks, and fast again. Limits and delays are far above what a busy machine does to
  * the others.
  */
-import { spawn, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
 import { KV } from '../../../src/api/methods.ts';
 import { utf8 } from '../../../src/base/bytes.ts';
@@ -15,12 +13,13 @@ import { bench, linesOf, start } from '../../tools/bench.ts';
 import { cases, isFullRun } from '../../tools/cases.ts';
 import { discard } from '../../tools/cluster.ts';
 import { type Etcd, startEtcdCluster } from '../../tools/etcd.ts';
+import { slowSyncs } from '../../tools/slow-syncs.ts';
 
 const patient = { timeout: 60_000, interval: 100 };
 let members: Etcd[];
 let client: Client;
 let writes: NodeJS.Timeout | undefined;
-let delay: ChildProcess | null = null;
+let removeDelay: (() => Promise<void>) | null = null;
 
 beforeAll(async () => {
   members = await startEtcdCluster(3);
@@ -38,18 +37,12 @@ afterAll(async () => {
 
 /** Each sync of the member takes 700 ms longer. */
 async function slowDown({ pid }: Etcd): Promise<void> {
-  const injection = ['-e', 'trace=fdatasync', '-e', 'inject=fdatasync:delay_enter=700000'];
-  delay = spawn('strace', ['-f', '-p', String(pid), ...injection], { stdio: ['ignore', 'ignore', 'pipe'] });
-  await once(delay.stderr!, 'data'); // "attached"
+  removeDelay = await slowSyncs(pid, 700);
 }
 
 async function mend(): Promise<void> {
-  if (delay === null) return;
-  const ended = once(delay, 'close');
-  delay.stderr!.resume();
-  delay.kill();
-  await ended;
-  delay = null;
+  await removeDelay?.();
+  removeDelay = null;
 }
 
 function write(): void {

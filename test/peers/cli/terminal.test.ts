@@ -1,9 +1,11 @@
-/** Progress on a real terminal, which script(1) provides. */
+/** Progress on a real terminal, which tmux or script(1) provides. */
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { shellLine } from '../../../src/base/shell-line.ts';
-import { main, onlyRun, resultsFolder, root, start } from '../../tools/bench.ts';
+import type { RunFrame } from '../../../src/report/live/run-frame.ts';
+import { bench, linesOf, main, onlyRun, resultsFolder, root, start } from '../../tools/bench.ts';
+import { Terminal } from '../../tools/terminal.ts';
 
 let out: Awaited<ReturnType<typeof resultsFolder>>;
 beforeEach(async () => {
@@ -19,10 +21,47 @@ async function screenOf(env: NodeJS.ProcessEnv): Promise<string> {
 
 const nameless = Object.fromEntries(Object.entries(process.env).filter(([name]) => name !== 'TERM'));
 
-it('is redrawn in place', async () => {
-  const screen = await screenOf({ ...nameless, TERM: 'xterm' });
-  expect(screen).toMatch(/\rembedded {2}\[█*·*\] .*\x1b\[K/);
-  expect(screen).toMatch(/\x1b\[K[A-Z]+ {2}(\S+ ){6}/);
+it('shows the load, the members and the events of a drill, and leaves only its messages and the summary', async () => {
+  const terminal = new Terminal();
+  onTestFinished(() => terminal.close());
+  const events = `--set 'events=[{at: 3s, do: kill, member: leader, for: 4s}]'`;
+  terminal.type(`bench run leader-loss --target etcd:3 --duration 12s ${events}; echo "code $?"`);
+  const running = await terminal.shows(/^(\S+ +(leader|follower) +\d.*\n){3}/m);
+  expect(running).toMatch(/^\[█*·+\] +\d+ % +\d+ s left\n\nrate +[\d.]+\/s of 300\/s offered .*\np99 +\d/m);
+  await terminal.shows(/^\S+ +no response +– [^]*leader killed/m);
+  terminal.resize(60, 20);
+  terminal.press('Enter');
+  await terminal.shows(/^code \d/m);
+  const left = terminal.screen({ withScrollback: true });
+  expect(left).toMatch(/^leader killed[^]*^[A-Z]+ {2}[^]*^report: /m);
+  expect(left).not.toMatch(/offered|writes\/s|█/);
+  expect(terminal.property('#{alternate_on} #{cursor_flag}')).toBe('0 1');
+});
+
+it('gives the terminal back after Ctrl-Z and after Ctrl-C', async () => {
+  const terminal = new Terminal();
+  onTestFinished(() => terminal.close());
+  terminal.type('bench run s');
+  await terminal.shows(/offered/);
+  terminal.press('C-z');
+  await terminal.shows(/Stopped +bench run/);
+  expect(terminal.property('#{alternate_on} #{cursor_flag}')).toBe('0 1');
+  terminal.type('fg');
+  await terminal.shows(/offered/);
+  terminal.press('C-c');
+  await terminal.shows(/^INTERRUPTED/m);
+  expect(terminal.property('#{alternate_on} #{cursor_flag}')).toBe('0 1');
+});
+
+it('is one JSON line per second with --json-lines, followed by the summary', async () => {
+  const { stdout, stderr } = await bench('run', 's', '--duration=4s', '--json-lines', '--out', out.path);
+  const lines = linesOf(stdout).map((line) => JSON.parse(line) as Partial<RunFrame>);
+  expect(lines.pop()).toHaveProperty('verdict');
+  const [earlier, later] = lines.slice(-3);
+  expect(later!.leftMs).toBeLessThan(earlier!.leftMs!);
+  expect(later!.load).toMatchObject({ offeredPerSec: 150, achievedPerSec: expect.closeTo(150, -2) as number });
+  expect(later!.members).toMatchObject([{ role: 'leader', writesPerSec: expect.closeTo(150, -2) as number }]);
+  expect(stderr).toBe('');
 });
 
 it.each([
