@@ -32,7 +32,7 @@ import { resultOf } from '../library/run/execute.ts';
 import type { TypedFlags } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
 import { whyNoTest } from './neighbours.ts';
-import { experimentEvents, Progress } from './progress.ts';
+import { Progress, runProgress } from './progress.ts';
 import { sendLoad } from '../library/run/load.ts';
 import { planRun } from '../library/run/plan.ts';
 import { defaultOptions } from '../library/run/request.ts';
@@ -136,9 +136,9 @@ async function tryLoad(
   const plan = await planRun({ options, placement: null, source: await readWorkloadText(workloadFile), command: [] });
   const workload = shortened(plan.workload, parseDurationMs(loadTime));
   const run = { ...plan, workload, directory, user: null, startedAt: new Date(), pool: new ThreadPool() };
-  const events = experimentEvents(progress, quiet);
+  const { terminal, events } = await runProgress(quiet);
   for (let loads = 1; ; loads++) {
-    const outcome = await sendLoad(run, { meters: undefined, events, interrupts });
+    const outcome = await sendLoad(run, { meters: undefined, events, interrupts }).finally(() => terminal.clear());
     refuseInterrupted(interrupts);
     const result = await resultOf(run, outcome, null);
     const { evidence, why } = loadEvidence(result);

@@ -1,6 +1,6 @@
 /**
- * Shows progress on stderr: in a terminal one line, which is redrawn; otherwise a new line every few seconds. A narrow terminal shows
- * only the figures. At the end the line is cleared. In a terminal, `bench run` has a whole screen instead (run-view.ts).
+ * Shows progress on stderr: lines that stay, and in a terminal a status line that is redrawn. A load gets a line every few seconds,
+ * or in a terminal the screen of run-view.ts.
  */
 import { nowMs as monotonicMs } from '../base/clock.ts';
 import { formatDurationMs } from '../base/duration.ts';
@@ -8,15 +8,9 @@ import { formatCount, formatPerSecond, roundNonZero } from '../base/figures.ts';
 import type { ExperimentEvents } from '../bench/experiment/experiment.ts';
 import type { LoadProgress } from '../bench/load/load-spec.ts';
 import type { Log } from '../bench/targets/target.ts';
-import type { TypedFlags } from './flags.ts';
 import { columnsOf, isTerminal, quietLog, writeError } from './output.ts';
 
-/** How often a terminal is redrawn, and how often a log gets a line. */
-const redrawMs = 200;
 const lineMs = 5_000;
-const barCellsMax = 24;
-/** A shorter bar is left out. */
-const barCellsMin = 5;
 
 /** The output of the progress. */
 export interface ProgressSink {
@@ -51,13 +45,12 @@ export class Progress {
   /** `title` says which target and round. */
   update(title: string, progress: LoadProgress): void {
     const nowMs = this.#now();
-    if (nowMs - this.#lastMs < (this.#sink.redraws ? redrawMs : lineMs)) return;
+    if (nowMs - this.#lastMs < lineMs) return;
     this.#lastMs = nowMs;
-    if (this.#sink.redraws) this.#redraw(lineOf(title, progress, this.#sink.columns - 1));
-    else this.#sink.write(`${title}  ${describe(progress)}${timeLeftWords(progress)}\n`);
+    this.line(`${title}  ${describe(progress)}`);
   }
 
-  /** A line that stays, above the bar. */
+  /** A line that stays, above the status. */
   line(text: string): void {
     this.clear();
     this.#sink.write(`${text}\n`);
@@ -65,7 +58,9 @@ export class Progress {
 
   /** Shows the current step until the next line. Only in a terminal. */
   status(text: string): void {
-    if (this.#sink.redraws) this.#redraw(text);
+    if (!this.#sink.redraws) return;
+    this.#sink.write(`\r${text.slice(0, Math.max(1, this.#sink.columns - 1))}\x1b[K`);
+    this.#drawn = true;
   }
 
   /** Clears the line. */
@@ -73,14 +68,9 @@ export class Progress {
     if (this.#drawn) this.#sink.write('\r\x1b[K'); // ECMA-48 EL: erase to the end of the line
     this.#drawn = false;
   }
-
-  #redraw(text: string): void {
-    this.#sink.write(`\r${text.slice(0, Math.max(1, this.#sink.columns - 1))}\x1b[K`);
-    this.#drawn = true;
-  }
 }
 
-/** `43 %  measure  14,998/s  p99 3.1 ms  2 errors` */
+/** `43 %  measure  14,998/s  p99 3.1 ms  2 errors  40 s left` */
 export function describe(progress: LoadProgress): string {
   const parts = [
     `${String(Math.round(progress.fraction * 100)).padStart(3)} %`,
@@ -89,40 +79,23 @@ export function describe(progress: LoadProgress): string {
     `p99 ${progress.latencyP99Ms === null ? '-' : formatDurationMs(progress.latencyP99Ms)}`,
   ];
   if (progress.errors > 0) parts.push(formatCount(progress.errors, 'error'));
+  if (progress.leftMs) parts.push(`${formatDurationMs(Math.ceil(progress.leftMs / 1e4) * 1e4)} left`);
   return parts.join('  ');
-}
-
-function timeLeftWords({ leftMs = null }: LoadProgress): string {
-  return leftMs === null ? '' : `  ${formatDurationMs(Math.max(1, Math.ceil(leftMs / 1e4)) * 1e4)} left`;
-}
-
-/** Title, bar and figures in at most `width` characters, as long as the figures fit. */
-function lineOf(title: string, progress: LoadProgress, width: number): string {
-  const figures = describe(progress);
-  const room = width - figures.length - '  '.length;
-  const cells = Math.min(barCellsMax, room - title.length - '[] '.length);
-  if (cells >= barCellsMin) return `${title}  ${bar(progress.fraction, cells)} ${figures}`;
-  if (title.length <= room) return `${title}  ${figures}`;
-  return room > 1 ? `${title.slice(0, room - 1)}…  ${figures}` : figures;
-}
-
-function bar(fraction: number, cells: number): string {
-  const full = Math.round(Math.max(0, Math.min(1, fraction)) * cells);
-  return `[${'█'.repeat(full)}${'·'.repeat(cells - full)}]`;
 }
 
 export type RunProgress = Pick<Progress, 'update' | 'line' | 'status' | 'clear'>;
 
-/** The output of `bench run` until its summary. `isQuiet` leaves only the warnings, unless the user asked for JSON lines. */
-export async function runProgress(flags: TypedFlags, isQuiet: boolean) {
-  const isJson = flags.has('json-lines');
-  const hasView = isJson || (!isQuiet && isTerminal(process.stderr));
-  const terminal: RunProgress = hasView ? new (await import('./run-view.ts')).RunView(isJson) : new Progress();
-  return { terminal, events: experimentEvents(terminal, isQuiet && !isJson) };
+/** The output of a load until its summary. `isQuiet` leaves only the warnings, unless the user has asked for JSON lines. */
+export async function runProgress(
+  isQuiet: boolean,
+  isJsonLines = false,
+): Promise<{ readonly terminal: RunProgress; readonly events: ExperimentEvents }> {
+  const hasView = isJsonLines || (!isQuiet && isTerminal(process.stderr));
+  const terminal = hasView ? new (await import('./run-view.ts')).RunView(isJsonLines) : new Progress();
+  return { terminal, events: experimentEvents(terminal, isQuiet && !isJsonLines) };
 }
 
-/** The callbacks for progress and log lines. */
-export function experimentEvents(progress: RunProgress, quiet: boolean): ExperimentEvents {
+function experimentEvents(progress: RunProgress, quiet: boolean): ExperimentEvents {
   if (quiet) return { log: quietLog, onProgress: () => {}, onCleanup: () => {} };
   const log: Log = {
     info: (line) => progress.line(line),

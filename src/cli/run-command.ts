@@ -58,7 +58,7 @@ async function runRequest(typed: Typed, request: FlagRequest, interrupts: Interr
     const run = { ...plan, ...opened, ...(remote && plan.placeOn(remote)), remote, user, pool };
     // What a pod prints has a limit, and shall be what it has measured.
     const isQuiet = options.json || (run.part !== undefined && !process.stderr.isTTY);
-    const { terminal, events: shown } = await runProgress(typed.flags, isQuiet);
+    const { terminal, events: shown } = await runProgress(isQuiet, typed.flags.has('json-lines'));
     const shared = options.cluster && (await import('./run-shared.ts'));
     const events = {
       ...shown,

@@ -77,7 +77,7 @@ export async function suiteCommand(
       interrupts,
     });
   if (resumed && steps.length === 0) return reportSuite(resumed.suite, resumed.directory, options);
-  const { terminal, events } = await runProgress(typed.flags, options.json);
+  const { terminal, events } = await runProgress(options.json, typed.flags.has('json-lines'));
   return withSession(runs, { user: null, interrupts }, async ({ defer, connect }) => {
     const startedAt = new Date();
     const directory = resumed?.directory ?? (await makeRunDirectory(options.out, plan.suite.name, startedAt));

@@ -6,6 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { styleText } from 'node:util';
 import ansi from 'ansi-escapes';
+import { parseStatFields } from '../metrics/proc-texts.ts';
 import { asAscii, clipped } from '../report/live/layout.ts';
 import type { Line, Size } from '../report/live/words.ts';
 import { columnsOf, setOverlay } from './output.ts';
@@ -69,7 +70,8 @@ export class Screen {
     // The escape sequence of a function key may end in the letter of a command.
     if (keys.startsWith('\x1b')) return;
     // In raw mode the terminal sends no signal. The whole process group has to stop, or the shell would keep waiting for npx.
-    for (const key of keys) key === ctrlZ ? this.#suspend(0) : this.#onKey?.(key);
+    if (keys.includes(ctrlZ)) this.#suspend(0);
+    for (const key of keys) this.#onKey?.(key);
   };
 
   /** Without the listener that `close` removes, the signal stops this process until `fg` or `bg`. */
@@ -86,12 +88,11 @@ export function inLocale(line: string): string {
   return /utf-?8/i.test(LC_ALL || LC_CTYPE || LANG || '') ? line : asAscii(line);
 }
 
-/** Compares the fields `pgrp` and `tpgid` of proc(5). Without /proc, or without a controlling terminal, this is assumed. */
+/** Compares the fields `tpgid` and `pgrp` of proc(5). Without /proc, or without a controlling terminal, this is assumed. */
 function isInForeground(): boolean {
   try {
-    const stat = readFileSync('/proc/self/stat', 'latin1');
-    const [, , group, , , foreground] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    return foreground === group || foreground === '-1';
+    const { field } = parseStatFields(readFileSync('/proc/self/stat', 'latin1'));
+    return field(8) === field(5) || field(8) === -1;
   } catch {
     return true;
   }

@@ -12,16 +12,17 @@ const progress: LoadProgress = {
   latencyP99Ms: 3.14159,
 };
 
-function sink(redraws: boolean, columns = 200) {
+function sink(redraws: boolean) {
   const written: string[] = [];
   const clock = { ms: 0 };
-  const subject = new Progress({ redraws, columns, write: (text) => void written.push(text) }, () => clock.ms);
+  const subject = new Progress({ redraws, columns: 200, write: (text) => void written.push(text) }, () => clock.ms);
   return { written, clock, subject };
 }
 
 describe('progress', () => {
   it.each([
     { changed: {}, text: ' 43 %  load  14,998/s  p99 3.14 ms' },
+    { changed: { leftMs: 31_000 }, text: ' 43 %  load  14,998/s  p99 3.14 ms  40 s left' },
     { changed: { errors: 1 }, text: ' 43 %  load  14,998/s  p99 3.14 ms  1 error' },
     { changed: { warmUp: true, fraction: 1 }, text: '100 %  load (warm-up)  14,998/s  p99 3.14 ms' },
     { changed: { latencyP99Ms: null, ratePerSec: 0, fraction: 0 }, text: '  0 %  load  0/s  p99 -' },
@@ -36,26 +37,9 @@ describe('progress', () => {
     expect(written).toHaveLength(3);
   });
 
-  it.each([
-    { title: 'etcd', columns: 90, begins: /^etcd {2}\[█{10}·{14}\] / },
-    { title: 'etcd', columns: 60, begins: /^etcd {2}\[█+·+\] / },
-    { title: 'http://10.0.0.5:2379 and 2 more', columns: 60, begins: /^http:\/\/10\S* a?…/ },
-    { title: 'etcd', columns: 36, begins: /^ 43 %/ },
-  ])('keeps its figures on a terminal of $columns columns', ({ title, columns, begins }) => {
-    const { written, subject } = sink(true, columns);
-    subject.update(title, progress);
-    const line = /^\r(.*)\x1b\[K$/.exec(written[0]!)![1]!;
-    expect(line).toMatch(begins);
-    expect(line.endsWith(words(progress))).toBe(true);
-    expect(line.length).toBeLessThan(columns);
-  });
-
-  it('is one line redrawn on a terminal, and gone at the end', () => {
-    const { written, clock, subject } = sink(true);
-    subject.update('etcd', progress);
-    clock.ms = 100;
-    subject.update('etcd', progress);
-    expect(written).toHaveLength(1);
+  it('redraws its status on a terminal, and clears it before a line that stays', () => {
+    const { written, subject } = sink(true);
+    subject.status('connecting');
     subject.line('a note');
     expect(written.slice(1)).toEqual(['\r\x1b[K', 'a note\n']);
     subject.clear();

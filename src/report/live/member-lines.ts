@@ -135,6 +135,6 @@ function notesOn(members: readonly ShownMember[]): readonly string[] {
 }
 
 /** For JSON lines, whose readers keep their own history. */
-export function memberFields({ history: _, tone: __, ageMs, ...fields }: ShownMember): object {
-  return { ...fields, ageMs: ageMs && Math.round(ageMs) };
+export function memberFields(member: ShownMember): object {
+  return { ...member, ageMs: member.ageMs && Math.round(member.ageMs), history: undefined, tone: undefined };
 }
