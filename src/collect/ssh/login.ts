@@ -21,6 +21,7 @@ export interface LoginOptions {
   readonly survivesCtrlC?: boolean;
   /** False for a login in the background, whose prompt for a passphrase would compete with a live view for the terminal. */
   readonly mayPrompt?: boolean;
+  readonly keepAliveSeconds?: number;
 }
 
 /** Long enough to type a passphrase or to touch a security key. */
@@ -33,8 +34,7 @@ const validDestination = /^(?!-)(?!.*@-)[\p{L}\p{N}_.:@%+=/[\]-]+$/u;
 /** These take precedence over the user's configuration. */
 const fixedOptions = [
   ...['StrictHostKeyChecking=yes', 'RequestTTY=no', 'PermitLocalCommand=no', 'ControlPersist=no', 'LogLevel=ERROR'],
-  ...['ClearAllForwardings=yes', 'ForwardAgent=no', 'ForwardX11=no', 'Tunnel=no'],
-  ...['ServerAliveInterval=10', 'ServerAliveCountMax=3'],
+  ...['ClearAllForwardings=yes', 'ForwardAgent=no', 'ForwardX11=no', 'Tunnel=no', 'ServerAliveCountMax=3'],
 ];
 
 /** Each applies only if `ssh -G` prints a matching line, because older versions reject options that they do not know. */
@@ -63,7 +63,7 @@ const ignoringCtrlC = ['sh', '-c', 'trap "" INT; exec "$@"', 'sh'];
 export async function logIn(
   destination: string,
   controlPath: string | null,
-  { sudo = true, survivesCtrlC = false, mayPrompt = true }: LoginOptions = {},
+  { sudo = true, survivesCtrlC = false, mayPrompt = true, keepAliveSeconds = 10 }: LoginOptions = {},
 ): Promise<Login> {
   if (!validDestination.test(destination))
     throw new Failure('SSH_DESTINATION', `${JSON.stringify(destination)} is not an ssh destination`, {
@@ -75,7 +75,7 @@ export async function logIn(
     ...fixedOptions,
     ...conditionalOptions.flatMap(([line, option]) => (line.test(configuration) ? option : [])),
     ...(mayPrompt ? [] : ['BatchMode=yes']),
-    `ControlMaster=${controlPath === null ? 'no' : 'yes'}`,
+    ...[`ServerAliveInterval=${keepAliveSeconds}`, `ControlMaster=${controlPath === null ? 'no' : 'yes'}`],
   ];
   const control = controlPath === null ? [] : ['-S', controlPath.replaceAll('%', '%%')];
   const marker = randomUUID();

@@ -1,4 +1,5 @@
 /** A continuous check with `--ssh`. It goes on with the hosts that are connected, and logs in to the others in the background. */
+import { sleep } from '../../base/clock.ts';
 import { ExitCode, Failure } from '../../base/failure.ts';
 import { hostNamesIn, routeOverSsh, sshEvidenceOf, surveySites } from '../../collect/sources/ssh.ts';
 import { connectSsh, type SshHost } from '../../collect/ssh/ssh-host.ts';
@@ -6,39 +7,51 @@ import { readTlsFiles } from '../../collect/tls-files.ts';
 import { watchAsClient } from './client.ts';
 import type { RepeatedCheck, Watched } from './watched.ts';
 
+/** ssh gives up on a silent host after four of these intervals, and a full check has to wait for that. */
+const keepAliveSeconds = 2;
+const loginPauseMs = 5_000;
+
 export async function watchHosts(check: RepeatedCheck): Promise<Watched> {
   const { request, context } = check;
   const given = { tls: await readTlsFiles(request.tls), user: await context.user() };
   const logins = new Logins();
-  const open = async (): Promise<{ readonly state: string; readonly watched: Watched }> => {
-    const { sites, gaps } = await surveySites(hostNamesIn(request.ssh!), request, (name) => logins.get(name));
-    const { command, ...route } = await routeOverSsh(sites, request, given);
-    const beside = () => Promise.resolve({ ssh: sshEvidenceOf(sites, gaps, request) });
-    const watched = watchAsClient({ ...route, beside }, { ...check, request: { ...request, command } });
-    return { state: logins.state, watched };
+  const survey = async () => ({
+    state: logins.state,
+    ...(await surveySites(hostNamesIn(request.ssh!), request, (name) => logins.get(name))),
+  });
+  let surveyed = await survey();
+  const beside = () => Promise.resolve({ ssh: sshEvidenceOf(surveyed.sites, surveyed.gaps, request) });
+  const route = { ...(await routeOverSsh(surveyed.sites, request, given)), beside };
+  const watched = watchAsClient(route, { ...check, request: { ...request, command: route.command } });
+  /** A member behind a broken connection looks as if it were down, so a result counts only if every host responds afterwards. */
+  const requireConnections = async (): Promise<void> => {
+    await Promise.all(surveyed.sites.map(({ host }) => host.shell.ping()));
+    for (const lost of surveyed.sites.flatMap(({ host }) => host.lost() ?? [])) asInconclusive(lost);
   };
-  let opened = await open();
+  const reroute = async (): Promise<void> => {
+    if (logins.state !== surveyed.state) surveyed = await survey();
+    // The route changes in place, so that the members are still sampled while the check looks for them.
+    Object.assign(route, await routeOverSsh(surveyed.sites, request, given));
+  };
   return {
     async check() {
-      logins.retry();
-      if (logins.state !== opened.state) opened = await open().catch(asInconclusive);
-      // After a connection is lost, every member behind it looks as if it were down.
-      return opened.watched.check().finally(() => logins.lostSince(opened.state));
+      await reroute().catch(asInconclusive);
+      return watched.check().finally(requireConnections);
     },
     async look() {
-      const { seen, answer } = await opened.watched.look();
+      logins.retry();
+      const { seen, answer } = await watched.look();
       return { seen: `${logins.state}\n${seen}`, answer };
     },
-    traffic: (timeMs) => opened.watched.traffic(timeMs),
+    traffic: (timeMs) => watched.traffic(timeMs).finally(requireConnections),
     close: () => logins.close(),
   };
 }
 
 /** A failure of ssh says nothing about etcd. */
 function asInconclusive(thrown: unknown): never {
-  throw thrown instanceof Failure
-    ? new Failure(thrown.code, thrown.message, { exitCode: ExitCode.inconclusive })
-    : thrown;
+  if (!(thrown instanceof Failure)) throw thrown;
+  throw new Failure(thrown.code, thrown.message, { exitCode: ExitCode.inconclusive });
 }
 
 class Logins {
@@ -48,25 +61,23 @@ class Logins {
 
   /** Changes whenever a connection is lost or restored. */
   get state(): string {
-    return [this.#reconnections, ...this.#failures().keys()].join();
+    return [this.#reconnections, ...[...this.#hosts.keys()].filter((name) => this.#failureOf(name))].join();
   }
 
   /** Only the first call for a host logs in. Later ones throw its last Failure at once, so that a dead host delays no check. */
   async get(name: string): Promise<SshHost> {
-    if (!this.#hosts.has(name)) this.#hosts.set(name, await connectSsh(name).catch(failureIn));
-    const failure = this.#failures().get(name);
-    if (failure !== undefined) throw failure;
+    if (!this.#hosts.has(name)) this.#hosts.set(name, await connectSsh(name, { keepAliveSeconds }).catch(failureIn));
+    const failure = this.#failureOf(name);
+    if (failure !== null) throw failure;
     return this.#hosts.get(name) as SshHost;
   }
 
+  /** A rejected login is not repeated, because the host might lock the user out. */
   retry(): void {
-    for (const name of this.#failures().keys()) if (!this.#underWay.has(name)) void this.#reconnect(name);
-  }
-
-  /** Throws a Failure if a connection was lost since `state`. */
-  lostSince(state: string): void {
-    const [, ...known] = state.split(',');
-    for (const [name, failure] of this.#failures()) if (!known.includes(name)) asInconclusive(failure);
+    for (const name of this.#hosts.keys()) {
+      const failure = this.#failureOf(name);
+      if (failure !== null && failure.code !== 'SSH_DENIED' && !this.#underWay.has(name)) void this.#reconnect(name);
+    }
   }
 
   async close(): Promise<void> {
@@ -75,20 +86,18 @@ class Logins {
 
   async #reconnect(name: string): Promise<void> {
     this.#underWay.add(name);
-    const [before, host] = [this.#hosts.get(name)!, await connectSsh(name, { mayPrompt: false }).catch(failureIn)];
-    this.#hosts.set(name, host);
-    this.#underWay.delete(name);
-    if (!(host instanceof Failure)) this.#reconnections++;
+    const before = this.#hosts.get(name)!;
     if (!(before instanceof Failure)) await before.close();
+    const host = await connectSsh(name, { keepAliveSeconds, mayPrompt: false }).catch(failureIn);
+    this.#hosts.set(name, host);
+    if (!(host instanceof Failure)) this.#reconnections++;
+    await sleep(loginPauseMs);
+    this.#underWay.delete(name);
   }
 
-  #failures(): ReadonlyMap<string, Failure> {
-    return new Map(
-      [...this.#hosts].flatMap(([name, host]) => {
-        const failure = host instanceof Failure ? host : host.lost();
-        return failure === null ? [] : [[name, failure] as const];
-      }),
-    );
+  #failureOf(name: string): Failure | null {
+    const host = this.#hosts.get(name)!;
+    return host instanceof Failure ? host : host.lost();
   }
 }
 
