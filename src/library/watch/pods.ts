@@ -83,7 +83,7 @@ class WatchedPods implements Watched {
 
   traffic(timeMs: number): Promise<Diagnosis> {
     if (this.#client !== null) return this.#client.watched.traffic(timeMs);
-    throw new Failure('KUBE_PODS', "it needs a client connection, and kubectl cannot provide this etcd's credentials");
+    throw new Failure('KUBE_PODS', 'bench has no client connection; try --cert or --ssh');
   }
 
   async look(): Promise<Look> {
@@ -95,9 +95,10 @@ class WatchedPods implements Watched {
         throw thrown;
       })
       .finally(() => (this.#listing = null));
-    const [pods, ofClient] = await Promise.all([this.#listing, this.#client?.watched.look()]);
+    // Open port-forwards outlast a slow or failing API server, so the samples do not wait for the list.
+    const sampling = this.#client?.watched.look() ?? this.#sample(session, this.#pods);
+    const [pods, { seen, answer }] = await Promise.all([this.#listing, sampling]);
     if (pods === null) return { seen: 'unreachable', answer: null };
-    const { seen, answer } = ofClient ?? (await this.#sample(session, pods));
     return { seen: [...pods.map((pod) => `${instanceOf(pod)} ${pod.state.isReady}`), seen].join('\n'), answer };
   }
 
