@@ -94,6 +94,11 @@ areas:
       - peers/cli/run-config
       - hosts/run-config
       - kubernetes/run-config
+  top-remote:
+    etcd: [3.6.4, 3.7.4]
+    tests:
+      - hosts/top
+      - kubernetes/top
   live:
     etcd: [3.7.4]
     tests:
