@@ -202,7 +202,7 @@ it('shows the clients of remote members, saves a bundle, and leaves no ssh proce
   change('h4', `${watch} &>/dev/null & echo $! >/run/watcher`, 'kill $(</run/watcher)');
   const terminal = await openScreen();
   terminal.press('t');
-  await terminal.shows(/^\/app\/[^]*^192\.0\.2\.4 at h3 /m);
+  await terminal.shows(/^\/app\/[^]*^192\.0\.2\.4( at h3)? +– +[1-9]/m);
   terminal.press('b');
   const [path] = /bench-check-\S+\.tgz/.exec(await terminal.shows(/bench-check-\S+\.tgz/))!;
   await quit(terminal);
