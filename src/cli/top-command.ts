@@ -1,6 +1,8 @@
 /** `bench top`: reads its flags, and connects a continuous check to a view. */
 import { ExitCode, usage } from '../base/failure.ts';
 import { withoutFlag } from '../base/shell-line.ts';
+import { exitCodes } from '../checks/assess/verdict.ts';
+import type { Verdict } from '../checks/assessment.ts';
 import { profileNamed } from '../checks/profiles.ts';
 import type { CheckRequest } from '../collect/sources/request.ts';
 import { contextFor } from '../library/pipeline.ts';
@@ -60,7 +62,9 @@ async function top(typed: Typed, interrupts: Interrupts): Promise<number> {
     await view.close();
     await cluster.close();
   }
-  return model.frame().verdict === 'CHECKING' ? ExitCode.inconclusive : model.state!.answer.exitCode;
+  const { verdict } = model.frame();
+  if (verdict === 'CHECKING') return ExitCode.inconclusive;
+  return model.state!.diagnosis === null ? model.state!.answer.exitCode : exitCodes[verdict as Verdict];
 }
 
 /** The commands in findings and in a bundle repeat the check, with the flags that it shares with `bench top`. */

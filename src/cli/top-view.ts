@@ -50,8 +50,8 @@ export class TopView {
   inLines(isJson: boolean, count: number): WatchListener {
     let printed = 0;
     return this.#listener(() => {
-      // A script that asks for one table expects a verdict in it.
-      if (this.#model.state === null && count < Infinity) return;
+      // A script that asks for one table expects a verdict in it, and the traffic if it has asked for that.
+      if ((this.#model.state === null || this.#model.traffic === text.traffic.sampling) && count < Infinity) return;
       if (isJson) writeJsonLine(topDocument(this.#model.frame()));
       else print(topText(this.#model.frame()));
       this.#model.forgetEvents();
@@ -63,7 +63,7 @@ export class TopView {
     const wasShown = this.#traffic !== null;
     this.#traffic?.abort();
     this.#traffic = wasShown ? null : new AbortController();
-    this.#model.traffic = wasShown ? null : text.traffic.sampling({ timeMs: trafficMs });
+    this.#model.traffic = wasShown ? null : text.traffic.sampling;
     this.#draw();
     if (this.#traffic !== null) void this.#followTraffic(AbortSignal.any([this.stop, this.#traffic.signal]));
   }

@@ -6,6 +6,8 @@ import type { MemberEvent, MemberLevels, MemberRates, MemberRow } from './member
 import { uncountedIn } from './service-counts.ts';
 
 const historyLength = 8;
+/** A member under full load can be late by more than a fraction of a shorter interval. */
+const intervalMsMin = 2_000;
 
 interface Tracked {
   name: string;
@@ -23,6 +25,8 @@ export class MemberBoard {
   /** Called when the members are first known. */
   onList = (): void => {};
   readonly #intervalMs: number;
+  /** Longer than an interval, and shorter than the one and a half after which a frame is drawn without a member. */
+  readonly #staleMs: number;
   readonly #onEvent: (event: MemberEvent) => void;
   #members = new Map<string, Tracked>();
   /** By name, with the time at which a member last reported it. */
@@ -30,12 +34,19 @@ export class MemberBoard {
 
   constructor(intervalMs: number, onEvent: (event: MemberEvent) => void = () => {}) {
     this.#intervalMs = intervalMs;
+    this.#staleMs = 1.4 * Math.max(intervalMs, intervalMsMin);
     this.#onEvent = onEvent;
   }
 
   /** Sets the members and their order. Those that were already known keep their figures. */
   list(members: readonly { readonly id: string; readonly name: string }[]): void {
-    if (this.#members.size === 0) this.onList();
+    const before = [...this.#members].map(([id, { name }]) => ({ id, name }));
+    // A new member has no name until it starts, and the row of a pod does not have the member's id.
+    const only = (some: typeof members, others: typeof members) =>
+      some.filter(({ id, name }) => !others.some((other) => other.id === id || other.name === name));
+    if (before.length === 0) this.onList();
+    else for (const { name } of only(members, before)) this.#onEvent({ id: 'added', member: name });
+    for (const { name } of only(before, members)) this.#onEvent({ id: 'removed', member: name });
     const unseen = { history: [], base: null, gap: null, respondedMs: null, hasFailed: false };
     this.#members = new Map(
       members.map(({ id, name }) => [
@@ -52,7 +63,7 @@ export class MemberBoard {
     const isRestart = member.base !== null && page !== null && hasRestarted(member.base, page);
     this.#addRates(member, page, isRestart);
     const hasFailed = page === null && status === undefined;
-    if (isRestart || (hasFailed !== member.hasFailed && member.respondedMs !== null))
+    if (isRestart || (hasFailed ? !member.hasFailed && member.respondedMs !== null : member.hasFailed))
       this.#onEvent({ id: isRestart ? 'restart' : hasFailed ? 'silent' : 'back', member: member.name });
     member.hasFailed = hasFailed;
     if (hasFailed) return;
@@ -69,7 +80,7 @@ export class MemberBoard {
     const rows = [...this.#members].map(([id, { name, levels, history, gap, respondedMs, hasFailed }]) => {
       const ageMs = respondedMs === null ? null : atMs - respondedMs;
       // A member that hangs fails its sample only after several seconds.
-      const isStale = hasFailed || ageMs === null || ageMs > 1.4 * this.#intervalMs;
+      const isStale = hasFailed || ageMs === null || ageMs > this.#staleMs;
       const current = isStale ? { ...unknownRates, role: null } : (history.at(-1) ?? unknownRates);
       return { id, name, isStale, ageMs, ...levels, ...current, behind: null, gap, history };
     });
@@ -94,7 +105,7 @@ export class MemberBoard {
       this.#alarms.set(alarm, atMs);
     }
     for (const [alarm, reportedMs] of this.#alarms) {
-      if (atMs - reportedMs < 1.4 * this.#intervalMs) continue;
+      if (atMs - reportedMs < this.#staleMs) continue;
       this.#alarms.delete(alarm);
       this.#onEvent({ id: 'disarm', member, alarm });
     }

@@ -41,7 +41,7 @@ export interface MemberRow extends MemberLevels, MemberRates {
 
 /** What changed between two samples of a member. */
 export interface MemberEvent {
-  readonly id: 'leader' | 'leaderless' | 'silent' | 'back' | 'restart' | 'alarm' | 'disarm';
+  readonly id: 'leader' | 'leaderless' | 'silent' | 'back' | 'added' | 'removed' | 'restart' | 'alarm' | 'disarm';
   readonly member: string;
   /** `NOSPACE` or `CORRUPT`. */
   readonly alarm?: string;

@@ -97,6 +97,14 @@ it('reports each change of a member once', () => {
   expect(ids()).toEqual(['leader', 'silent', 'restart', 'silent', 'back']);
 });
 
+it('reports a member that was added or removed, but not one that has got its name', () => {
+  const { board, ids } = boardOf('a');
+  const a = { id: 'a', name: 'a' };
+  for (const name of ['http://b:2380', 'b']) board.list([a, { id: 'b', name }]);
+  board.list([a]);
+  expect(ids()).toEqual(['added', 'removed']);
+});
+
 it('reports an alarm once, although the members apply it at different times', () => {
   const { add, ids } = boardOf('a', 'b');
   add('a', 0, {}, ['NOSPACE']);

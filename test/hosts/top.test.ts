@@ -118,7 +118,7 @@ it('shows the rates, CPU and memory of all members, and a killed leader', async 
   on('h1', 'kill -CONT $(</run/restarter)');
   await top.next(isComplete);
   const events = top.lines().flatMap((frame) => frame.events.map(({ id }) => id));
-  expect(events).toEqual(expect.arrayContaining(['silent', 'leader', 'restart', 'resolved']));
+  expect(events).toEqual(expect.arrayContaining(['silent', 'leader', 'restart']));
 });
 
 it.each([

@@ -52,6 +52,15 @@ describe('a screen of 80 by 24', () => {
   });
 });
 
+it('keeps the figures of the traffic on the screen next to a long prefix', () => {
+  const rates = { writesPerSec: 1_234, createsPerSec: 1, deletesPerSec: 1, bytesPerSec: 1e6, share: 0.5 };
+  const prefixes = ['/app/', '/x'.repeat(100)].map((prefix) => ({ prefix, isKind: false, ...rates }));
+  const writes = { words: '', remedy: null, commands: [], note: null, prefixes, keys: [] };
+  const frame = { ...frameOf(hosts(3)), traffic: { atMs: 0, writes, clients: undefined } };
+  const rows = topScreen(frame, { columns: 79, rows: 24 }).filter(({ text }) => text.endsWith('50 %'));
+  expect(rows.map(({ text }) => stringWidth(text))).toEqual([79, 79]);
+});
+
 it.each([1, 2, 5, 12])('draws into a terminal of %i cells each way', (cells) =>
   expect(topScreen(frameOf(hosts(3), 2), { columns: cells, rows: cells })).toHaveLength(cells),
 );

@@ -1,13 +1,19 @@
 # The live views of "bench top" and "bench run" (src/report/live).
 connecting: Waiting for the first check.
-checking: A sample shows a change, which bench is checking.
+checking:
+  change: A sample shows a change, which bench is checking.
+  leaderless: No member is the leader.
+  silent: '{silent} of {count} {count|member|members} {silent|does|do} not respond{hasLeader||; no leader is in sight}.'
+stillWorks: Writes still work.
 cluster: '{count} {count|member|members}[ of etcd {versions}][, {appliedPerSec} applied]'
 
 events:
   leader: '{member} became the leader'
   leaderless: '{member} has no leader'
-  silent: '{member} stopped responding'
+  silent: no response from {member}
   back: '{member} responds again'
+  added: '{member} was added'
+  removed: '{member} was removed'
   restart: '{member} has restarted'
   alarm: the {alarm} alarm was raised
   disarm: the {alarm} alarm was disarmed
@@ -24,7 +30,7 @@ notes:
   stale: '* Stale: {members}.'
   age: '{member} last responded {ageMs} ago'
   no-metrics: '{members} {members|serves|serve} no metrics here, so rates and latency are unknown.'
-  uncounted: 'Request rates are unknown: the metrics of {members} miss a client listener.'
+  uncounted: '{members}: request rates are unknown, because etcd counts only one listener.'
   narrow: 'Widen the terminal to see {columns}.'
   more: '{count} more {count|line needs|lines need} a taller terminal.'
 
@@ -32,7 +38,7 @@ keys: 'q quit   t {showsTraffic|hide|show} traffic   b save a bundle'
 next: '"bench check" shows the fix'
 
 traffic:
-  sampling: Watching all writes for {timeMs}.
+  sampling: Sampling the traffic, which takes about ten seconds.
   failed: 'The traffic is unknown: {why}.'
 
 run:

@@ -75,7 +75,8 @@ export async function logIn(
     ...fixedOptions,
     ...conditionalOptions.flatMap(([line, option]) => (line.test(configuration) ? option : [])),
     ...(mayPrompt ? [] : ['BatchMode=yes']),
-    ...[`ServerAliveInterval=${keepAliveSeconds}`, `ControlMaster=${controlPath === null ? 'no' : 'yes'}`],
+    `ServerAliveInterval=${keepAliveSeconds}`,
+    `ControlMaster=${controlPath === null ? 'no' : 'yes'}`,
   ];
   const control = controlPath === null ? [] : ['-S', controlPath.replaceAll('%', '%%')];
   const marker = randomUUID();

@@ -20,14 +20,17 @@ export async function watchHosts(check: RepeatedCheck): Promise<Watched> {
     ...(await surveySites(hostNamesIn(request.ssh!), request, (name) => logins.get(name))),
   });
   let surveyed = await survey();
-  const beside = () => Promise.resolve({ ssh: sshEvidenceOf(surveyed.sites, surveyed.gaps, request) });
-  const route = { ...(await routeOverSsh(surveyed.sites, request, given)), beside };
-  const watched = watchAsClient(route, { ...check, request: { ...request, command: route.command } });
   /** A member behind a broken connection looks as if it were down, so a result counts only if every host responds afterwards. */
   const requireConnections = async (): Promise<void> => {
     await Promise.all(surveyed.sites.map(({ host }) => host.shell.ping()));
     for (const lost of surveyed.sites.flatMap(({ host }) => host.lost() ?? [])) asInconclusive(lost);
   };
+  const beside = async () => {
+    await requireConnections();
+    return { ssh: sshEvidenceOf(surveyed.sites, surveyed.gaps, request) };
+  };
+  const route = { ...(await routeOverSsh(surveyed.sites, request, given)), beside };
+  const watched = watchAsClient(route, { ...check, request: { ...request, command: route.command } });
   const reroute = async (): Promise<void> => {
     if (logins.state !== surveyed.state) surveyed = await survey();
     // The route changes in place, so that the members are still sampled while the check looks for them.
@@ -36,7 +39,9 @@ export async function watchHosts(check: RepeatedCheck): Promise<Watched> {
   return {
     async check() {
       await reroute().catch(asInconclusive);
-      return watched.check().finally(requireConnections);
+      return watched
+        .check()
+        .catch((thrown: unknown) => requireConnections().then(() => Promise.reject(thrown as Error)));
     },
     async look() {
       logins.retry();

@@ -28,7 +28,7 @@ export interface WatchState {
 export interface WatchListener {
   /** Called at every interval, also during a full check. It waits at most half an interval for a member that hangs. */
   onInterval?(): void;
-  /** The diagnosis of each complete sample, before any full check has confirmed it. */
+  /** The diagnosis of each sample and each full check, before the cluster has proved steady enough for a new state. */
   onSample?(answer: Answer | null): void;
   /** A member has changed, so the last state is out of date until the next one. */
   onChange?(): void;
@@ -56,7 +56,11 @@ export async function keepChecking(
   const onResume = (): void => void resumptions++;
   let previous: string | null = null;
   const cluster: Source = {
-    check: () => source.check(),
+    check: async () => {
+      const diagnosis = await source.check();
+      listener.onSample?.(diagnosis.answer);
+      return diagnosis;
+    },
     look: async () => {
       const look = await source.look();
       if (previous !== null && look.seen !== previous) listener.onChange?.();
@@ -136,7 +140,7 @@ async function checkOnce(cluster: Source, before: Before | null): Promise<Checke
     return { answer: diagnosis.answer, diagnosis, checkedMs };
   } catch (thrown) {
     if (!(thrown instanceof Failure)) throw thrown;
-    const { message: words, exitCode } = thrown;
+    const { line: words, exitCode } = thrown;
     const verdict = exitCode === ExitCode.inconclusive ? 'INCONCLUSIVE' : 'FAIL';
     if (before === null && verdict === 'FAIL' && exitCode !== ExitCode.unreachable) throw thrown;
     const cause: Cause = { id: unreachable, members: [], words, remedy: null, explains: [], confidence: 'unknown' };

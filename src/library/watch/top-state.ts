@@ -6,6 +6,7 @@ import { type Role, roleOf } from '../../checks/assess/member-table.ts';
 import type { Change } from '../../checks/changes.ts';
 import { reconstructedCluster } from '../../checks/evidence/judge.ts';
 import { withUniqueNames } from '../../checks/view/unique-names.ts';
+import { describeGap } from '../../collect/member-artifacts.ts';
 import { MemberBoard } from '../../collect/member-board.ts';
 import type { MemberEvent, MemberRow } from '../../collect/member-row.ts';
 import type { ShownMember } from '../../report/live/member-lines.ts';
@@ -58,7 +59,7 @@ export class TopState {
 
   /** The causes of a sample rest on the host data of an earlier check, so only its measurements are shown. */
   addSample(sampled: Answer | null): void {
-    if (this.#state === null) return;
+    if (!this.#state?.diagnosis) return;
     const news = sampled?.causes.filter(({ id }) => !this.#findings.some((known) => known.id === id)) ?? [];
     const ids = news.flatMap(({ explains }) => explains).filter((id) => !this.#explains(id));
     this.#symptoms = (sampled?.findings ?? []).flatMap(({ id, status, members = [], evidence: words }) => {
@@ -69,7 +70,9 @@ export class TopState {
 
   update(state: WatchState, { ended }: Change): void {
     if (state.diagnosis !== this.#state?.diagnosis) this.#read(state);
-    for (const cause of ended) this.addEvent('resolved', endWords(cause, nowMs()), cause.members);
+    // The samples have already reported a member that is back.
+    for (const cause of ended.filter(({ id }) => id !== 'members'))
+      this.addEvent('resolved', endWords(cause, nowMs()), cause.members);
     const earlier = [...this.#findings, ...this.#symptoms];
     this.#findings = state.current.map(({ id, explains, members, words, isFailing }) => ({
       atMs: earlier.find((entry) => entry.id === id || explains.includes(entry.id))?.atMs ?? Date.now(),
@@ -77,7 +80,7 @@ export class TopState {
       ...{ id, members, words },
     }));
     this.#state = state;
-    this.#symptoms = this.#symptoms.filter(({ id }) => !this.#explains(id));
+    this.#symptoms = state.diagnosis ? this.#symptoms.filter(({ id }) => !this.#explains(id)) : [];
     this.hasChanged = false;
   }
 
@@ -85,9 +88,10 @@ export class TopState {
     const findings = [...this.#findings, ...this.#symptoms];
     const rows = this.board.rows();
     const members = rows.map((row) => this.#shown(row, findings));
+    const gaps = this.#state?.diagnosis?.evidence.ssh?.gaps ?? [];
     const shown = {
       atMs: Date.now(),
-      source: this.#source,
+      source: [this.#source, ...gaps.map(describeGap)].join('; '),
       members,
       findings,
       events: this.#events,
@@ -99,8 +103,10 @@ export class TopState {
       this.hasChanged ||
       this.#symptoms.length > 0 ||
       rows.some((row) => row.isStale && row.ageMs !== null && this.#checked(row)?.hasResponded);
-    if (isOutdated && this.#state.diagnosis !== null)
-      return { ...shown, verdict: 'CHECKING', meaning: text.checking, impact: null };
+    if (isOutdated && this.#state.diagnosis !== null) {
+      const verdict = findings.some(({ status }) => status === 'fail') ? 'FAIL' : 'CHECKING';
+      return { ...shown, verdict, meaning: checkingWords(rows), impact: null };
+    }
     const { verdict, meaning } = this.#state.answer;
     // A slow disk is not over just because nobody writes.
     const isLingering = verdict === 'PASS' && findings.length > 0;
@@ -138,6 +144,14 @@ export class TopState {
     const role = row.isStale && checked?.hasResponded === false ? checked.role : row.role;
     return { ...row, name, role, tone: statuses.includes('fail') ? 'red' : statuses[0] && 'yellow' };
   }
+}
+
+/** What the rows alone show, for the seconds until a check has found the cause. */
+function checkingWords(rows: readonly MemberRow[]): string {
+  const silent = rows.filter(({ isStale }) => isStale);
+  const hasLeader = rows.some(({ role }) => role === 'leader');
+  if (silent.length > 0) return text.checking.silent({ silent: silent.length, count: rows.length, hasLeader });
+  return hasLeader ? text.checking.change : text.checking.leaderless;
 }
 
 function eventWords({ id, member, alarm = '' }: MemberEvent): string {

@@ -9,7 +9,7 @@ import { capitalized, sentence } from '../answer-words.ts';
 import { clientTable } from '../clients.ts';
 import { textTable, wrapText } from '../text.ts';
 import { trafficTables } from '../traffic.ts';
-import { justified, limited, widthOf } from './layout.ts';
+import { clipped, justified, limited, widthOf } from './layout.ts';
 import { memberFields, memberLines, type ShownMember } from './member-lines.ts';
 import { blank, type Line, type Size, timeOfDay } from './words.ts';
 
@@ -48,15 +48,18 @@ export interface TopFrame {
 const tones: Readonly<Record<string, Line['tone']>> = { FAIL: 'red', fail: 'red', WARNING: 'yellow', warn: 'yellow' };
 /** The table of members leaves this many lines for findings and events, if it can. */
 const entryRowsMin = 6;
+const trafficRowsMin = 12;
+/** Enough for an IPv4 address. */
+const textCellsMin = 15;
 
 /** Fills `size`. Findings come before the traffic, and events get the lines that are left. */
 export function topScreen(frame: TopFrame, { columns, rows }: Size): readonly Line[] {
   const head = headLines(frame, columns);
-  const tableRows = frame.traffic === null ? rows - head.length - entryRowsMin - 3 : 0;
+  const tableRows = rows - head.length - 3 - (frame.traffic === null ? entryRowsMin : trafficRowsMin);
   const above = [...head, ...memberLines(frame.members, { columns, rows: tableRows }), blank];
   const room = Math.max(0, rows - above.length - 1);
   const findings = findingLines(frame, columns, room);
-  const traffic = trafficLines(frame.traffic, room - findings.length);
+  const traffic = trafficLines(frame.traffic, { columns, rows: room - findings.length });
   const events = frame.events.flatMap((event) => entryLines(event, frame, columns));
   const body = [...above, ...findings, ...traffic, ...(traffic.length > 0 ? [blank] : []), ...events];
   const keys = text.keys({ showsTraffic: frame.traffic !== null });
@@ -72,7 +75,7 @@ export function topText(frame: TopFrame): readonly Line[] {
     blank,
     ...findingLines(frame, Infinity, Infinity),
     ...frame.events.flatMap((event) => entryLines(event, frame, Infinity)),
-    ...trafficLines(frame.traffic, Infinity),
+    ...trafficLines(frame.traffic, { columns: Infinity, rows: Infinity }),
     blank,
   ];
 }
@@ -94,7 +97,8 @@ export function topDocument({ atMs, verdict, meaning, impact, members, findings,
 /** The verdict, and what it means for clients. The rows already show which members serve. */
 export function headline({ verdict, meaning, impact }: TopFrame): string {
   if (impact === null) return `${verdict}  ${sentence(meaning)}`;
-  const [writes = ''] = impact.words.split(/(?<=\.) /);
+  const [first = ''] = impact.words.split(/(?<=\.) /);
+  const writes = verdict === 'FAIL' && first === impactText.writes.work ? text.stillWorks : first;
   const { failuresTolerated: failures } = impact;
   const margin = failures === 0 ? impactText.margin.none : failures !== null && impactText.margin.left({ failures });
   return `${verdict}  ${sentences(writes, impact.writes === 'work' && margin)}`;
@@ -140,14 +144,19 @@ function entryLines({ atMs, status, words }: Entry, { members }: TopFrame, colum
 }
 
 /** The prefixes and the clients share the room equally, each with its busiest rows. */
-function trafficLines(traffic: Traffic | null, room: number): readonly Line[] {
+function trafficLines(traffic: Traffic | null, { columns: width, rows: room }: Size): readonly Line[] {
   if (traffic === null) return [];
   if (typeof traffic === 'string') return [blank, { text: traffic }];
   const { atMs, writes, clients } = traffic;
   const section = (words: string, table: Table | undefined, textColumns: number): readonly Line[] => {
     if (table === undefined || table.rows.length === 0) return [{ text: `${timeOfDay(atMs)}  ${sentence(words)}` }];
     const columns = table.columns.map((title, i) => ({ title, align: i < textColumns ? 'left' : 'right' }) as const);
-    const lines = textTable(columns, table.rows, widthOf);
+    // The figures matter more than the end of a long prefix or process name.
+    const figures = table.rows.map((row) => row.slice(textColumns));
+    const figureCells = maxOf(textTable(columns.slice(textColumns), figures).map(widthOf));
+    const textCells = Math.max(textCellsMin, Math.floor((width - figureCells) / textColumns) - 2);
+    const rows = table.rows.map((row) => row.map((cell, i) => (i < textColumns ? clipped(cell, textCells) : cell)));
+    const lines = textTable(columns, rows, widthOf);
     return lines.map((line, i) => ({ text: line, tone: i === 0 ? 'bold' : undefined }));
   };
   const ofClients = clients ? limited(section(clients.words, clientTable(clients), 2), Math.floor(room / 2) - 1) : [];

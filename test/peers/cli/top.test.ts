@@ -65,14 +65,14 @@ it('shows a killed leader, its successor and its return, although only that memb
   const leader = await memberThat(true);
   const terminal = await top(leader);
   await leader.kill();
-  await showsSoon(terminal, new RegExp(`${leader.name} stopped responding`));
+  await showsSoon(terminal, new RegExp(`No response from ${leader.name}`));
   await showsSoon(terminal, /\w+ became the leader/);
-  const screen = await terminal.shows(new RegExp(`^FAIL [^]*fail {2}${leader.name} is down`));
+  const screen = await terminal.shows(new RegExp(`^FAIL {2}Writes still work[^]*fail {2}${leader.name} is down`));
   expect(screen).toMatch(new RegExp(`^${leader.name} +down +– `, 'm'));
   expect(screen).toMatch(new RegExp(`^${leader.name} +[\\d.]+ [KM]iB\\* `, 'm'));
   expect(screen.match(/^\w+ +leader /gm)).toHaveLength(1);
   members[members.indexOf(leader)] = await leader.restart();
-  await terminal.shows(new RegExp(`${leader.name} is back[^]*${leader.name} has restarted`));
+  await terminal.shows(new RegExp(`^(PASS|WARNING) [^]*${leader.name} has restarted`));
   terminal.press('q');
   await expectRestored(terminal);
 });
@@ -119,7 +119,7 @@ if (isFullRun) {
     try {
       expect(await showsSoon(terminal, new RegExp(`^${leader.name} +no response +– `, 'm'))).not.toMatch(/^PASS/);
       await showsSoon(terminal, /became the leader/);
-      const screen = await terminal.shows(new RegExp(`^FAIL [^]*fail {2}${leader.name} hangs`));
+      const screen = await terminal.shows(new RegExp(`^FAIL {2}Writes still work[^]*fail {2}${leader.name} hangs`));
       expect(screen.match(/^\w+ +(leader|follower) +\d/gm)).toHaveLength(2);
     } finally {
       process.kill(leader.pid, 'SIGCONT');
@@ -137,6 +137,18 @@ if (isFullRun) {
       await terminal.shows(/^FAIL {2}Writes (stall|fail)|fail {2}Writes fail/, 50_000);
     } finally {
       await mend();
+    }
+  });
+
+  it.each(['SIGKILL', 'SIGSTOP'] as const)('says at once that a quorum does not respond after %s', async (signal) => {
+    await busyCluster();
+    const terminal = await top(members[0]!);
+    for (const { pid } of members.slice(1)) process.kill(pid, signal);
+    try {
+      await showsSoon(terminal, /^(CHECKING|FAIL) {2}2 of 3 members do not respond/);
+      await terminal.shows(/^FAIL {2}Writes fail/, 50_000);
+    } finally {
+      await Promise.all(members.slice(1).map((member) => member.kill()));
     }
   });
 
