@@ -154,7 +154,8 @@ export function validateFlags(typed: Typed): readonly string[] {
   requireCompanions(typed);
   const request = readRequest(typed);
   const rules = [...conflicts, ...(request.kube && !hasPods(request) ? serviceConflicts : [])];
-  if (request.kube) rules.push([['prometheus', 'ssh'], ['every']]);
+  if (request.kube) rules.push([['prometheus'], ['every']]);
+  if (typed.flags.has('every')) rules.push([['kube'], ['ssh']]);
   rejectConflicts(typed, rules);
   const login = firstGiven(typed, endpointOnlyFlags);
   if (login && request.upgradeTo && !isLive(request)) throw needs(login, 'endpoints');

@@ -30,6 +30,7 @@ export function introduceClusters(run: Run, isAgreed: boolean, terminal: RunProg
       log.warn(text.start.dead({ runs: dead.length, keys: sum(dead, ({ keys }) => keys), command }));
     }
     if (mayAsk && isShared && isHeavy(run)) await (asking = asking.then(() => confirm(run, cluster, terminal)));
+    await asking; // the screen of this load would cover the question about the other cluster
     log.info(text.start.prefix({ prefix: stem, isGuarded }));
   };
 }

@@ -1,8 +1,7 @@
 /** `bench top`: reads its flags, and connects a continuous check to a view. */
 import { ExitCode, usage } from '../base/failure.ts';
+import { redact } from '../base/secrets.ts';
 import { withoutFlag } from '../base/shell-line.ts';
-import { exitCodes } from '../checks/assess/verdict.ts';
-import type { Verdict } from '../checks/assessment.ts';
 import { profileNamed } from '../checks/profiles.ts';
 import type { CheckRequest } from '../collect/sources/request.ts';
 import { contextFor } from '../library/pipeline.ts';
@@ -18,9 +17,9 @@ import { isTerminal } from './output.ts';
 import { wholeNumber } from './run-options.ts';
 import { TopView } from './top-view.ts';
 
-/** A sample costs a member 20 to 35 ms of CPU time, so this keeps it below 2 % of a core. */
+/** The shortest interval that leaves a margin below 2 % of a member's core (docs/benchmarks.md). */
 const defaultEvery = '2s';
-/** With three members on this host, a full check costs bench as much CPU time as 15 samples. */
+/** A full check costs bench as much CPU time as dozens of samples, because it also samples the processes of this host. */
 const calmMs = 2 * 60_000;
 
 /** Returns the exit code of the last check. */
@@ -46,7 +45,7 @@ async function top(typed: Typed, interrupts: Interrupts): Promise<number> {
   const everyMs = everyMsOf(flags.text('every') ?? defaultEvery);
   const count = flags.has('count') ? wholeNumber('--count', flags.text('count')!, { min: 1, max: 2 ** 31 }) : Infinity;
   const [request, profile] = [checkRequestOf(typed), profileNamed(flags.text('profile') ?? 'etcd')];
-  const model = new TopState(sourceOf(request), everyMs);
+  const model = new TopState(redact(sourceOf(request)), everyMs);
   const context = { ...contextFor(terminalDialog(flags)), status: () => {} };
   const cluster = await openWatched({ request, profile, context, board: model.board });
   const view = new TopView(model, cluster, interrupts.stop);
@@ -58,13 +57,19 @@ async function top(typed: Typed, interrupts: Interrupts): Promise<number> {
     const listener = isScreen ? view.onScreen() : view.inLines(flags.has('json'), count);
     if (flags.has('traffic')) view.toggleTraffic();
     await keepChecking(cluster, { everyMs, calmMs }, listener, view.stop);
+    return exitCodeOf(model);
   } finally {
     await view.close();
     await cluster.close();
   }
+}
+
+/** The frame may already show a failure that the last check has not seen. */
+function exitCodeOf(model: TopState): number {
   const { verdict } = model.frame();
   if (verdict === 'CHECKING') return ExitCode.inconclusive;
-  return model.state!.diagnosis === null ? model.state!.answer.exitCode : exitCodes[verdict as Verdict];
+  const { exitCode } = model.state!.answer;
+  return verdict === 'FAIL' && exitCode === ExitCode.pass ? ExitCode.fail : exitCode;
 }
 
 /** The commands in findings and in a bundle repeat the check, with the flags that it shares with `bench top`. */

@@ -25,7 +25,7 @@ export class MemberBoard {
   /** Called when the members are first known. */
   onList = (): void => {};
   readonly #intervalMs: number;
-  /** Longer than an interval, and shorter than the one and a half after which a frame is drawn without a member. */
+  /** A frame waits half an interval for a member that hangs, and must already show it as stale. */
   readonly #staleMs: number;
   readonly #onEvent: (event: MemberEvent) => void;
   #members = new Map<string, Tracked>();
@@ -63,8 +63,10 @@ export class MemberBoard {
     const isRestart = member.base !== null && page !== null && hasRestarted(member.base, page);
     this.#addRates(member, page, isRestart);
     const hasFailed = page === null && status === undefined;
-    if (isRestart || (hasFailed ? !member.hasFailed && member.respondedMs !== null : member.hasFailed))
-      this.#onEvent({ id: isRestart ? 'restart' : hasFailed ? 'silent' : 'back', member: member.name });
+    if (isRestart) this.#onEvent({ id: 'restart', member: member.name });
+    else if (member.hasFailed && !hasFailed) this.#onEvent({ id: 'back', member: member.name });
+    else if (hasFailed && !member.hasFailed && member.respondedMs !== null)
+      this.#onEvent({ id: 'silent', member: member.name });
     member.hasFailed = hasFailed;
     if (hasFailed) return;
     const [levels, before] = [levelsOf(sample), member.levels.role];

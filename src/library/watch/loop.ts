@@ -1,6 +1,7 @@
 /** The schedule of a continuous check: a cheap sample at every interval, and a full check when a sample shows a change. */
 import { nowMs, orAborted, sleep } from '../../base/clock.ts';
 import { ExitCode, Failure } from '../../base/failure.ts';
+import { redact } from '../../base/secrets.ts';
 import type { Answer, Cause } from '../../checks/answer.ts';
 import { type Change, Changes, type CurrentCause } from '../../checks/changes.ts';
 import type { Diagnosis } from '../pipeline.ts';
@@ -140,7 +141,7 @@ async function checkOnce(cluster: Source, before: Before | null): Promise<Checke
     return { answer: diagnosis.answer, diagnosis, checkedMs };
   } catch (thrown) {
     if (!(thrown instanceof Failure)) throw thrown;
-    const { line: words, exitCode } = thrown;
+    const [words, { exitCode }] = [redact(thrown.line), thrown];
     const verdict = exitCode === ExitCode.inconclusive ? 'INCONCLUSIVE' : 'FAIL';
     if (before === null && verdict === 'FAIL' && exitCode !== ExitCode.unreachable) throw thrown;
     const cause: Cause = { id: unreachable, members: [], words, remedy: null, explains: [], confidence: 'unknown' };
