@@ -625,7 +625,7 @@ export const topFlags: readonly Flag[] = [
   ]),
   ...accessFlags,
   ...group('Output', [
-    { name: 'every', value: 'TIME', help: 'The interval between samples, at least 1s. Default: 2s.' },
+    { name: 'every', value: 'TIME', help: 'The interval between samples, at least 1s. Default: 3s.' },
     { name: 'count', value: 'N', help: 'Print N plain tables or JSON lines, and exit.' },
     { name: 'json', value: null, help: 'Print one JSON line per interval.' },
     {

@@ -17,8 +17,8 @@ import { isTerminal } from './output.ts';
 import { wholeNumber } from './run-options.ts';
 import { TopView } from './top-view.ts';
 
-/** The shortest interval that leaves a margin below 2 % of a member's core (docs/benchmarks.md). */
-const defaultEvery = '2s';
+/** As in top(1). Every sample has two TLS handshakes with each member, which are most of its cost. */
+const defaultEvery = '3s';
 /** A full check costs bench as much CPU time as dozens of samples, because it also samples the processes of this host. */
 const calmMs = 2 * 60_000;
 

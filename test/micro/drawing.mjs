@@ -44,4 +44,4 @@ for (let pair = 0; pair < Number(pairs); pair++) {
 const added = results.map(({ dumb, xterm }) => xterm.cores - dumb.cores);
 console.log(`added cores: median ${median(added).toFixed(4)}, at most ${Math.max(...added).toFixed(4)}`);
 for (const figure of ['p50', 'p99', 'schedule slip p99'])
-  console.log(figure, pairedRatio(results.map(({ dumb, xterm }) => [dumb[figure], xterm[figure]])));
+  console.log(figure, pairedRatio(results.map(({ dumb, xterm }) => [xterm[figure], dumb[figure]])));

@@ -17,7 +17,7 @@ import { freePort } from '../../tools/ports.ts';
 import { slowSyncs } from '../../tools/slow-syncs.ts';
 import { Terminal } from '../../tools/terminal.ts';
 
-const intervalMs = 2_000;
+const intervalMs = 3_000;
 let members: Etcd[] = [];
 
 afterEach(() => discard(members.splice(0)));
