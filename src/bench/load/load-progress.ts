@@ -147,6 +147,7 @@ export class LoadProgressMeter {
     this.#index = index;
     this.#startMs = startMs;
     this.#lastMs = startMs;
+    this.#recent.length = 0;
     this.#completedAtStart = this.#total((lane) => lane.completed);
     this.#errorsAtStart = this.#total((lane) => lane.errors);
     this.#completedLast = this.#completedAtStart;

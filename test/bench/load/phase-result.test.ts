@@ -118,10 +118,24 @@ it('progress counts from the start of the phase, shows the last interval, and ad
   lanes[1]!.ended(2000, true);
   lanes[1]!.ended(2000, false);
   expect(meter.read(1500)).toMatchObject({ completed: 2, errors: 1, ratePerSec: 4, fraction: 0.125 });
-  expect(meter.read(1750)).toMatchObject({ completed: 2, ratePerSec: 0, latencyP99Ms: null });
+  expect(meter.read(1750)).toMatchObject({ completed: 2, ratePerSec: 0 });
+  // The p99 covers four reads, and nothing of an earlier phase.
+  expect([1800, 1850, 1900].map((ms) => meter.read(ms).latencyP99Ms === null)).toEqual([false, false, true]);
+  lanes[0]!.ended(900_000, true);
+  meter.read(1950);
   meter.startPhase(1, 2000);
   lanes[0]!.ended(8000, true);
   const progress = meter.read(5000);
   expect(progress).toMatchObject({ completed: 1, errors: 0, fraction: 1 });
   expect(progress.latencyP99Ms).toBeCloseTo(8, 0);
+});
+
+it.each([
+  { what: 'a ramp', rates: { fromPerSec: 100, toPerSec: 500 }, offered: 400 },
+  { what: 'a shape', rates: { fromPerSec: 100, toPerSec: 100, shape: [1, 3] }, offered: 150 },
+])('progress has the rate that $what offers at that moment', ({ rates, offered }) => {
+  const phases = [{ ...phase, durationMs: 1000, arrival: { ...phase.arrival, ...rates } }];
+  const meter = new LoadProgressMeter({ preload: 0, phases } as unknown as Workload, []);
+  meter.startPhase(0, 0);
+  expect(meter.read(750).offeredPerSec).toBe(offered);
 });
