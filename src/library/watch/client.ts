@@ -23,7 +23,7 @@ import { diagnoseEvidence } from '../pipeline.ts';
 import type { RepeatedCheck, Watched } from './watched.ts';
 
 /**
- * Certificates may be renewed meanwhile, so their files are read again before each full check. While the files do not match, as when
+ * Certificates may be renewed meanwhile, so their files are read again at each sample. While the files do not match, as when
  * only one of two has been replaced, the previous ones stay in use.
  */
 export async function watchEndpoints(check: RepeatedCheck): Promise<Watched> {

@@ -32,7 +32,7 @@ export interface TopFrame {
   readonly atMs: number;
   /** How the user has named the cluster. */
   readonly source: string;
-  /** `CHECKING` before the first check, and whenever the last one is out of date. */
+  /** `CHECKING` before the first check, and while the last one is out of date, unless a failure is already known. */
   readonly verdict: Answer['verdict'] | 'CHECKING';
   /** The summary of the check, or what it is waiting for. */
   readonly meaning: string;
