@@ -178,9 +178,12 @@ export interface Disk {
   readonly scheduler?: string | undefined;
 }
 
-/** The planned requests per second of the fastest phase. A ramp counts with its final rate, and a closed loop as 0. */
+/** The planned requests per second of the fastest phase. A ramp counts with its highest rate, and a closed loop as 0. */
 export function peakRate({ phases }: Pick<Workload, 'phases'>): number {
-  return Math.max(...phases.map(({ arrival }) => (arrival.model === 'open' ? arrival.toPerSec : 0)));
+  const rates = phases.flatMap(({ arrival }) =>
+    arrival.model === 'open' ? [arrival.fromPerSec, arrival.toPerSec] : 0,
+  );
+  return Math.max(...rates);
 }
 
 /** Like `peakRate`, but ignoring warm-ups. */

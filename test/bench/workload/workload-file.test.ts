@@ -214,6 +214,18 @@ phases:
   });
 
   it.each([
+    { from: 0, to: 700 },
+    { from: 700, to: 0 },
+  ])('limit a warm-up that ramps from $from to $to requests per second to --rate', ({ from, to }) => {
+    const text = good.replace(
+      'phases:',
+      `phases:\n  - { name: w, warmUp: true, duration: 1s, arrival: { model: open, rate: { from: ${from}, to: ${to} } } }`,
+    );
+    const [warmUp] = withOverrides(text, { rate: '7' }).phases;
+    expect(warmUp!.arrival).toMatchObject({ fromPerSec: from / 100, toPerSec: to / 100 });
+  });
+
+  it.each([
     ['xl', 7],
     ['kubernetes', 7],
     ['leader-loss', 7],
