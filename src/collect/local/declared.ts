@@ -55,12 +55,12 @@ const manifests = '/etc/kubernetes/manifests';
 const namesMax = 16;
 
 /**
- * Lists the files with `etcd` in their name that define etcd's static pod. The kubelet reads every file whose name does
- * not start with a dot, including backups, and runs only one pod of each name.
+ * Lists the files that define etcd's static pod. The kubelet reads every file whose name does not start with a dot,
+ * including backups, and runs only one pod of each name.
  */
 export async function etcdManifests(host: Host): Promise<readonly string[]> {
-  const names = (await host.files.list(manifests).catch(() => [])).filter((name) => /^(?!\.).*etcd/.test(name));
-  const paths = names.slice(0, namesMax).map((name) => `${manifests}/${name}`);
+  const names = (await host.files.list(manifests).catch(() => [])).filter((name) => !name.startsWith('.'));
+  const paths = names.map((name) => `${manifests}/${name}`);
   const texts = await Promise.all(paths.map((path) => filesOn(host).read(path, null)));
   return paths.filter((_, i) => /^ {2}name: "?etcd"?\s*$/m.test(texts[i] ?? ''));
 }

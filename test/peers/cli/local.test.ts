@@ -133,11 +133,14 @@ describe.skipIf(isRefused)(`--endpoints local${isRefused ? ': unshare is refused
     );
   });
 
-  it('finds a copy of the manifest that the kubelet also reads', async () => {
-    const pod = 'kind: Pod\nmetadata:\n  name: etcd\nspec:\n  containers:\n  - command: [etcd, --name=m1]\n';
-    await leave({ '/etc/kubernetes/manifests/etcd.yaml': pod, '/etc/kubernetes/manifests/etcd.yaml.bak': pod });
-    expect(flat(await said('check --endpoints local', ''))).toContain('etcd.yaml.bak each define the etcd pod');
-  });
+  it.each(['etcd.yaml.bak', 'old.yaml'])(
+    'finds %s, a copy of the manifest that the kubelet also reads',
+    async (copy) => {
+      const pod = 'kind: Pod\nmetadata:\n  name: etcd\nspec:\n  containers:\n  - command: [etcd, --name=m1]\n';
+      await leave({ '/etc/kubernetes/manifests/etcd.yaml': pod, [`/etc/kubernetes/manifests/${copy}`]: pod });
+      expect(flat(await said('check --endpoints local', ''))).toContain(`${copy} each define the etcd pod`);
+    },
+  );
 
   /** The JSON document of a check of `--endpoints local` after this script. */
   async function checkAfter(script: string, flags = '') {
