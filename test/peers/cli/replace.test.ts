@@ -71,7 +71,11 @@ cluster('in a cluster of five members of etcd 3.4', etcd34, 5, (of) => {
       const patient = of();
       const endpoints = ['--endpoints', patient.member('infra0').url];
       await Promise.all(['infra3', 'infra4'].map((name) => patient.member(name).kill()));
-      // One of them may have been the leader. A linearizable read succeeds only after the election.
+      // One of them may have been the leader. The refusal then has another reason until the election is over.
+      const early = await bench('fix', 'replace', 'infra1', ...endpoints, '--yes');
+      expect(early.stderr).toMatch(/\[(no-leader|voters-down)\]/);
+      expect(early.code).not.toBe(0);
+      // A linearizable read succeeds only after the election.
       await expect.poll(() => patient.etcdctl('infra0', 'get key'), { timeout: 60_000 }).toBeDefined();
       for (const name of ['infra1', 'infra3']) {
         const alone = await bench('fix', 'replace', name, ...endpoints, '--yes');
