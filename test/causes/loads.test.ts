@@ -29,17 +29,17 @@ table('the cause that bench run reports on three members', () => Cluster.open(3)
       }),
   },
   {
-    what: 'the WAL is synced slowly',
+    what: 'the WAL fsync of the leader is slow',
     cause: ['wal-fsync-latency'],
     run: (cluster) => traced(cluster, 'fdatasync', 200_000),
   },
   {
-    what: 'the backend is written slowly',
+    what: 'backend writes of the leader are slow',
     cause: ['backend-commit-latency'],
     run: (cluster) => traced(cluster, 'pwrite64', 200_000),
   },
   {
-    what: 'bench is stopped',
+    what: 'bench itself is paused',
     cause: ['generator-stopped'],
     run: (cluster) =>
       cluster.run([], async (pid) => {
@@ -49,7 +49,7 @@ table('the cause that bench run reports on three members', () => Cluster.open(3)
       }),
   },
   {
-    what: 'requests time out at once',
+    what: 'the request timeout is only 3 ms',
     cause: ['short-timeout'],
     run: (cluster) => cluster.run(['--set', 'timeout=3ms', ...short], () => {}),
   },
@@ -96,7 +96,7 @@ const smallQuota = ['--quota-backend-bytes=16777216', '--max-request-bytes=10485
 
 table('the cause that bench run reports on one member with a small quota', () => Cluster.open(1, smallQuota), [
   {
-    what: 'somebody else exceeds the quota',
+    what: 'another client exceeds the quota',
     cause: ['space-quota'],
     run: (cluster) =>
       cluster.run([], () =>

@@ -93,7 +93,7 @@ const faults: readonly Fault<Machine>[] = [
       }),
   },
   {
-    what: 'others write to the disk',
+    what: 'other processes write to the disk',
     cause: ['other-writers'],
     run: (machine) =>
       machine.run(['--duration', '6s', '--set', 'thresholds.maxLatency=40ms'], () => {
@@ -103,7 +103,7 @@ const faults: readonly Fault<Machine>[] = [
       }),
   },
   {
-    what: 'the server stands still for a moment',
+    what: 'the server is paused once, for 1 s',
     cause: ['one-moment'],
     run: (machine) =>
       machine.run(['--duration', '10s', '--set', 'thresholds.maxLatency=600ms'], async (pid) => {
@@ -122,7 +122,7 @@ describe.skipIf(disks.refusal !== '')(`on a dedicated disk${disks.refusal === ''
 // Without fsync, because a disk that stalls during the fault would be a second cause, and the verdict rightly names the larger one.
 table('the cause that bench run reports on three members without fsync', () => Cluster.open(3, ['--unsafe-no-fsync']), [
   {
-    what: 'other programs take the CPU',
+    what: 'other processes saturate the CPU',
     cause: ['host-cpu', 'other-programs'],
     run: (cluster) =>
       cluster.run(['--duration', '4s', '--set', 'thresholds.maxLatency=20ms'], async () => {
@@ -143,7 +143,7 @@ table('the cause that bench run reports on three members', () => Cluster.open(3)
     run: (cluster) => cluster.run(['--rate', '25000', '--clients', '1500', '--duration', '3s'], () => {}),
   },
   {
-    what: 'there is one client',
+    what: 'one client is too few for the rate',
     cause: ['clients'],
     run: (cluster) => cluster.run(['--clients', '1', '--set', 'connections=1', '--rate', '1500', ...short], () => {}),
   },

@@ -31,8 +31,8 @@ table('the cause that bench run reports on three members', () => Cluster.open(3)
     cause: ['member-restarted', 'members'],
     run: (cluster) => cluster.run([], async () => cluster.restart((await cluster.byRole())[0])),
   },
-  { what: 'a follower stands still', cause: ['member-silent', 'members'], run: (cluster) => frozen(cluster, 1, 1_500) },
-  { what: 'the leader stands still', cause: ['member-silent', 'members'], run: (cluster) => frozen(cluster, 0, 2_000) },
+  { what: 'a follower is paused', cause: ['member-silent', 'members'], run: (cluster) => frozen(cluster, 1, 1_500) },
+  { what: 'the leader is paused', cause: ['member-silent', 'members'], run: (cluster) => frozen(cluster, 0, 2_000) },
   {
     what: 'two members are killed',
     cause: ['quorum-lost'],
@@ -45,7 +45,7 @@ table('the cause that bench run reports on three members', () => Cluster.open(3)
   },
   {
     // The leader is there, and answers after each time-out: "Unavailable: etcdserver: request timed out".
-    what: 'requests hang, because both followers stand still',
+    what: 'both followers are paused',
     cause: ['quorum-lost', 'member-silent'],
     run: async (cluster) => {
       const [, ...followers] = await cluster.byRole();
@@ -61,7 +61,7 @@ table('the cause that bench run reports on three members', () => Cluster.open(3)
     },
   },
   {
-    what: 'the leader is moved',
+    what: 'leadership is transferred repeatedly',
     cause: ['leader-changes'],
     run: (cluster) =>
       cluster.run(['--set', 'thresholds.maxLatency=50ms'], async () => {
@@ -79,7 +79,7 @@ table('the cause that bench run reports on three members', () => Cluster.open(3)
       }),
   },
   {
-    what: 'the network to one member is cut',
+    what: 'the network to one member stalls',
     cause: ['member-silent', 'members'],
     run: (cluster) =>
       proxied(cluster, async ([proxy]) => {

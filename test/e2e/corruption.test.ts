@@ -37,7 +37,7 @@ it.each([
   { by: 'compactions', flags: ['--feature-gates=CompactHashCheck=true', '--compact-hash-check-time=1s'] },
   { by: 'time', flags: ['--corrupt-check-time=1s'] },
 ])(
-  'a corrupt member is found by the check based on $by, and fails to start with the initial corruption check',
+  'a corrupt member raises an alarm in the check triggered by $by (the "time" case also tests InitialCorruptCheck)',
   async ({ by, flags }) => {
     const members = await startNodeCluster(3, { args: flags });
     const client = clientOf(members[0]!.url);

@@ -57,9 +57,9 @@ describe('the built-in server, as one member or three', () => {
 
 describe('a workload on stdin', () => {
   it.each([
-    { what: 'no YAML', input: 'clients: [', line: /^bench: <stdin>:1:\d+: is not valid YAML/ },
+    { what: 'not valid YAML', input: 'clients: [', line: /^bench: <stdin>:1:\d+: is not valid YAML/ },
     {
-      what: 'larger than a workload may be',
+      what: 'larger than 64 KiB',
       input: 'a'.repeat(70_000),
       line: /^bench: <stdin>:1:1: is longer than 65536/,
     },
@@ -71,8 +71,8 @@ describe('a workload on stdin', () => {
   });
 });
 
-describe('a built-in server that dies', () => {
-  it('during the load ends the load, and fails the run', async () => {
+describe('a built-in server that is killed during the load', () => {
+  it('stops the load early, and fails the run', async () => {
     const run = start(['run', workload, '--duration', '60s', '--out', results.path]);
     await new Promise<void>((resolve) =>
       run.child.stderr!.on('data', (chunk: Buffer) => chunk.includes('%') && resolve()),
@@ -119,7 +119,7 @@ describe('the built-in server exits and its data is removed when bench run', () 
     await nothingLeft();
   });
 
-  it('is killed under npx, whichever sign of that the server notices first', async () => {
+  it('is killed under npx while the server is paused, so that the server finds both stdin closed and its parent gone', async () => {
     const env = { ...process.env, npm_command: 'exec' };
     const run = start(['run', workload, '--duration', '60s', '--out', results.path], { env });
     await expect.poll(isReady, { timeout: 30_000 }).toBe(true);
@@ -138,10 +138,10 @@ describe('the built-in server exits and its data is removed when bench run', () 
   }
 });
 
-describe('a node whose stdin has closed', () => {
+describe('bench node, when its stdin closes,', () => {
   it.each([
-    { what: 'removes the directory that its parent made', stdinMode: (directory: string) => directory, stays: false },
-    { what: 'removes no other directory', stdinMode: () => '1', stays: true },
+    { what: 'removes a data directory marked as temporary', stdinMode: (directory: string) => directory, stays: false },
+    { what: 'keeps an unmarked data directory', stdinMode: () => '1', stays: true },
   ])('$what', async ({ stdinMode, stays }) => {
     const directory = join(results.path, 'data');
     await mkdir(directory, { mode: 0o700 });

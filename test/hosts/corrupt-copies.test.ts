@@ -41,7 +41,7 @@ async function salvageWithGap() {
 }
 
 it.for(['ssh', 'etcdutl'])(
-  'after an incomplete salvage is restored by %s, a repair asks about the keys that the salvage lacked',
+  'after an incomplete salvage is restored via %s, a repair asks before it discards the member with the missing keys',
   async (tool) => {
     await salvageWithGap();
     if (tool === 'ssh') await done('restore backup.db --confirm data-loss', pair);

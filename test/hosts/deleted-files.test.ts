@@ -44,13 +44,13 @@ async function crashAfterRescue() {
   return path;
 }
 
-it('the last copy of the data is rescued, even if that uses the local reserve of free space', async () => {
+it('restore saves a snapshot of members that run on deleted files, even if the local disk is almost full', async () => {
   shrinkStateDirectory();
   unlink(members);
   rescuedIn(await refused('restore'));
 });
 
-it('the local reserve of free space is not used while a quorum still has its files', async () => {
+it('replace saves nothing to an almost full local disk if only one member runs on deleted files', async () => {
   shrinkStateDirectory();
   run(['h3'], 'partition');
   unlink(['h3']);
@@ -59,7 +59,7 @@ it('the local reserve of free space is not used while a quorum still has its fil
   expect(on('laptop', 'find state -type f')).toBe('');
 });
 
-it('the last copy of the data is rescued before the repair is refused because of an unusable host', async () => {
+it('a snapshot of members on deleted files is saved before the repair is refused because of an unusable host', async () => {
   unlink(members);
   const refusal = await refused('restore', [...members, 'h4']);
   expect(refusal).toContain('[no-etcd-on-host]');
@@ -168,7 +168,7 @@ it('restore distinguishes two clusters that both have the default peer URL', asy
   expect(await refused('restore h4.db', ['h1'])).toContain('[foreign-snapshot]');
 });
 
-it('the last copy of the data is rescued even on a host whose configuration makes bench refuse the repair', async () => {
+it('a snapshot of a member on deleted files is saved even if its configuration makes bench refuse the repair', async () => {
   run(['h1', 'h3'], 'kill', 'wipe');
   unlink(['h2']);
   configure('$a ETCD_FORCE_NEW_CLUSTER=true');
@@ -209,7 +209,7 @@ it('restore stops asking about a rescued snapshot once the user has confirmed it
   await done('restore backup.db');
 });
 
-it('defrag rescues the last copy of the data instead of defragmenting it', async () => {
+it('defrag saves a snapshot instead of defragmenting if the data exists only in deleted files', async () => {
   unlink(members);
   const refusal = await refused('defrag');
   expect(refusal).toContain('[defrag-on-deleted-files]');

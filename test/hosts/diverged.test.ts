@@ -47,7 +47,7 @@ it('replace does not trust the hash that etcd cached at the last compaction', as
   expect(values()).toBe('saved');
 });
 
-it('the keys of busy members are compared if their hashes cannot be compared', async () => {
+it('restore and replace refuse to discard diverged members under writes, although their hashes are not comparable', async () => {
   compactAll();
   run(members, 'kill');
   run(['h2', 'h3'], 'wipe', 'start');
@@ -68,7 +68,7 @@ it('replace works on a healthy member while clients delete and compact its newes
   await done('replace h2');
 });
 
-it('the unique keys of a member that has followed a new cluster are found, even after a compaction', async () => {
+it('replace finds the keys that only one member has, after it followed two emptied peers that then compacted', async () => {
   run(members, 'kill');
   run(['h2', 'h3'], 'wipe', 'start');
   await untilServing(['h2', 'h3']);

@@ -19,7 +19,7 @@ it('the timeouts experiment reads the elections from the logs of the remote memb
   expect(sincePauseMs.filter((ms) => ms > 0 && ms < 4_000)).not.toEqual([]);
 });
 
-it('disk-placement compares disks on all hosts', async () => {
+it('disk-placement reports that the unthrottled disk of the remote hosts is faster', async () => {
   for (const host of members) limitDisk(host, '/mnt/a', 60);
   const { text, read } = await run(`disk-placement ${hosts} --disk hdd=/mnt/a --disk ssd=/mnt/b --quick --rounds 3`);
   expect(text).toMatch(/Disk ssd: \/mnt\/b, ext4 on \/dev\/loop/);
@@ -27,7 +27,7 @@ it('disk-placement compares disks on all hosts', async () => {
   expect(read('result.json').targets[0]!.endpoints).toHaveLength(3);
 });
 
-it('shared-host finds that slow disks cannot be shared, and skips I/O priorities that the scheduler ignores', async () => {
+it('shared-host finds that etcd needs a slow disk to itself, and skips I/O priorities that the scheduler ignores', async () => {
   for (const host of members) limitDisk(host, '/mnt/a', 15e6, 'bps');
   const { text, stderr } = await run(`shared-host ${hosts} --disk root=/mnt/a --quick --rounds 1`);
   expect(text).toContain('misses its thresholds with a shared disk, but meets them with a dedicated disk');

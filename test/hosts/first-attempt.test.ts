@@ -39,7 +39,7 @@ beforeAll(() => {
   }
 });
 
-it('a run downloads nothing without being asked, and lists every obstacle before it uploads', async () => {
+it('a run downloads nothing without being asked, and lists every blocking problem before it uploads', async () => {
   drop('h2', 'tcp dport 23791');
   const before = receivedBytes();
   const { code, stderr } = await attempt('s --ssh guest@h1,guest@h2,nobody@h3 --target etcd');

@@ -174,7 +174,7 @@ it('restore does not prefer an empty quorum to a corrupt directory with newer da
 });
 
 it.for(['rm member/wal/*', 'truncate -s 100 member/snap/db'])(
-  'check advises no start of a cluster that has formed anew, after "%s" on the last original member',
+  'check reports diverged data if two emptied members formed a new cluster, after "%s" on the third member',
   async (damage) => {
     for (const host of members) on(host, 'systemctl stop etcd');
     on('h1', `cd ${data}; ${damage}`);
@@ -216,7 +216,7 @@ it('restore does not count a member that started on an emptied directory towards
 });
 
 it.for(['put key newer', 'del key'])(
-  'replace asks about a final "%s" whose commit was recorded only in a lost database',
+  'replace asks before it discards a member with a truncated database, whose last write "%s" its peers lack',
   async (words) => {
     const revert = await saveImages();
     etcdctl('h1', words);
@@ -285,7 +285,7 @@ it('the advice recovers the newest data if only its WAL is missing', async () =>
   expect(etcdctl('h3', 'get key')).toContain('newer');
 });
 
-it('restore does not dismiss a directory that has only a WAL', async () => {
+it('restore advises salvaging a newer data directory that has only a WAL, instead of ignoring it', async () => {
   await crashWithLag();
   on('h1', `rm -r ${data}/member/snap`);
   stopAndCopy();

@@ -168,7 +168,7 @@ it('restore asks before it uses the data of a member that was removed', async ()
   expect(await refused('restore')).toContain('[source-removed]');
 });
 
-it('the long Raft log of a stale member does not hide who has joined since a restore by etcdutl', async () => {
+it('restore names a member that moved after a restore by etcdutl, although its old host has a longer Raft log', async () => {
   await prepareMove();
   for (let i = 0; i < 3; i++) heartbeats('h1');
   etcdctl('h1', 'snapshot save backup.db');
@@ -200,7 +200,7 @@ it('restore explains how to drop a retired host that only an old configuration n
   expect(values(['h3'])).toBe('unrelated');
 });
 
-it('restore remembers the new hosts of an earlier restore, although an omitted member has data again', async () => {
+it('restore reports that --ssh omits a host that an earlier restore added, although the member it replaced has data', async () => {
   await install(['h4']);
   run(['h3', 'h4'], 'kill');
   on(

@@ -30,7 +30,7 @@ async function killAfterInstall(words: string, hosts = members) {
   expect((await fix(`${words} --yes`, hosts).killAt(installed)).stdout).not.toContain('started');
 }
 
-it('the members that an interrupted restore omitted are remembered, both for undo and for resuming', async () => {
+it('after an interrupted restore of one member, undo and restore are refused because of the omitted members', async () => {
   run(['h2', 'h3'], 'kill');
   await killAfterInstall('restore --confirm data-loss', ['h1']);
   for (const words of ['undo', 'restore backup.db'])
@@ -101,7 +101,7 @@ it('undo keeps the new data in place if the old data has been deleted', async ()
   expect(values()).toBe('saved');
 });
 
-it('a cancelled rollback is not started when the same command is later refused for another snapshot', async () => {
+it('the members stay stopped after an interrupted rollback if a retry with a newer snapshot is refused', async () => {
   for (const words of ['put key newer', 'snapshot save newer.db']) etcdctl('h1', words);
   await killAfterInstall('restore backup.db');
   on('laptop', 'mv newer.db backup.db');
@@ -136,7 +136,7 @@ it("restore recovers the old quorum's data, although one host has the data of a 
   expect(values()).toBe('newer');
 });
 
-it('restore stays above the revision of an unfinished restore whose data directories have been emptied', async () => {
+it('restore bumps the revision above that of an unfinished restore whose data directories have been emptied', async () => {
   await killAfterInstall('restore backup.db');
   for (const host of members) on(host, `rm -r ${data}/*`);
   await done('restore backup.db');
@@ -149,7 +149,7 @@ it.for([
   ['install', 'restore backup.db', 'saved'],
   ['install', 'undo', 'newer'],
 ] as const)(
-  'a restore that version 1.0.0 left unfinished after its %s step is ended by "%s"',
+  'a restore that bench 1.0.0 left unfinished after its %s step is resolved by "%s"',
   async ([step, words, value]) => {
     // The journal has fingerprints of exactly these writes.
     for (const each of ['del a', 'del b', 'snapshot save backup.db', 'put key newer']) etcdctl('h1', each);

@@ -112,7 +112,7 @@ it('replace keeps the quorum while a new member cannot join', async () => {
   expect(values()).toBe('newest');
 });
 
-it('restore plans anew after a journal of format 1, with one missing directory and one that root owns', async () => {
+it('restore works despite an unfinished repair in journal format 1, a missing data directory and one that root owns', async () => {
   const journal = readFileSync(new URL('../golden/journals/1.txt', import.meta.url), 'utf8');
   for (const host of members) on(host, `printf '${journal}' >/var/lib/quorumbench-repair`);
   run(['h2', 'h3'], 'kill', 'wipe');
@@ -293,7 +293,7 @@ it('the confirmation from an earlier outage does not apply to the members that a
   await done(`restore ${confirmationIn(await refused('restore --confirm data-loss', ['h1']))}`, ['h1']);
 });
 
-it('a deletion that was the last write is still known after a restore', async () => {
+it('restore reports that a snapshot lacks the last write, a deletion, even after an earlier restore', async () => {
   for (const words of ['put token x', 'snapshot save backup.db', 'del token']) etcdctl('h1', words);
   await sleep(500); // for the commit index to reach the WAL
   run(['h2', 'h3'], 'kill', 'wipe');

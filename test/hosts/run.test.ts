@@ -59,7 +59,7 @@ describe('a suite without --dir and --target', () => {
     }
   });
 
-  it('is rejected if another disk seems to be meant for etcd', async () => {
+  it('is rejected, and suggests --dir, if another disk is mounted at /mnt/etcd', async () => {
     change('h1', 'mkdir /mnt/etcd; mount --bind /mnt/a /mnt/etcd', 'umount /mnt/etcd; rmdir /mnt/etcd');
     mountData();
     const { code, stderr } = await run('short.yaml --ssh ops@h1');

@@ -66,7 +66,7 @@ it('the higher revision of a stopped --force-new-cluster member is not mistaken 
   expect(await refused('restore')).toContain('[data-diverged]');
 });
 
-it('replace looks for the last write of a corrupt member in the WAL of a serving member', async () => {
+it('replace asks about a corrupt member only if its last write is not in the WAL of a serving member', async () => {
   await done('restore backup.db'); // so that the WAL alone cannot rebuild the keys
   const revert = await saveImages();
   for (const words of ['del key', 'alarm list']) etcdctl('h1', words); // the second syncs the commit of the first
@@ -89,7 +89,7 @@ it('restore asks before it rolls back to a snapshot of an earlier cluster with t
   confirmationIn(await refused('restore backup.db'));
 });
 
-it('keys that a rolled-back quorum never had are distinguished from keys that it has deleted', async () => {
+it('replace asks about keys that a rolled-back quorum never had, but not about keys that the quorum has deleted', async () => {
   const revert = await saveImages();
   for (const key of ['order1', 'order2']) etcdctl('h1', `put ${key} x`);
   await sleep(500); // for the commit index to reach the WAL
@@ -198,7 +198,7 @@ it('restore considers the WAL and the revision of a restored cluster whose datab
   expect(revision()).toBeGreaterThan(seen);
 });
 
-it('restore stays above the revision of an earlier restore whose data has been deleted', async () => {
+it('restore bumps the revision above that of an earlier restore whose data has been deleted', async () => {
   run(members, 'kill', 'wipe');
   await done('restore backup.db');
   etcdctl('h1', 'put key newer');
@@ -208,7 +208,7 @@ it('restore stays above the revision of an earlier restore whose data has been d
   expect(revision()).toBeGreaterThan(seen);
 });
 
-it('restore considers a WAL that began with a restore by etcdutl, although the snapshot has a higher index', async () => {
+it('restore reports newer writes in a WAL that began with a restore by etcdutl, although the snapshot has a higher index', async () => {
   for (let i = 0; i < 3; i++) heartbeats('h1');
   etcdctl('h1', 'snapshot save backup.db');
   restoreByHand(members);
@@ -223,7 +223,7 @@ it('restore considers a WAL that began with a restore by etcdutl, although the s
   );
 });
 
-it('restore stays above the revision that an earlier replacement recorded', async () => {
+it('restore bumps the revision above the one that an earlier replacement recorded', async () => {
   restoreByHand(members, '--bump-revision 5000000000 --mark-compacted');
   run(members, 'start');
   await untilServing();

@@ -140,7 +140,7 @@ it('restore asks about the renamed data of a cluster that formed after an earlie
 });
 
 it.for([':', 'truncate -s 100 member.bak/snap/db'])(
-  'replace needs no confirmation after the member directory was renamed, followed by "%s"',
+  'replace needs no confirmation for a renamed member directory without unique writes (after the shell command "%s")',
   async (script) => {
     on('h1', `systemctl stop etcd; cd ${data}; mv member member.bak; ${script}`);
     await untilServing(['h2']);
@@ -152,7 +152,7 @@ it.for([':', 'truncate -s 100 member.bak/snap/db'])(
 );
 
 it.for([':', 'truncate -s 100 member.bak/snap/db'])(
-  'replace asks about a renamed member directory, followed by "%s", if the peers were rolled back',
+  'replace asks about a renamed member directory if the peers were rolled back (after the shell command "%s")',
   async (script) => {
     const revert = await saveImages();
     for (const words of ['put late x', 'put key newer']) etcdctl('h1', words);

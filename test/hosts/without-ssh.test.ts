@@ -59,7 +59,7 @@ it('replace adds no member of another cluster', async () => {
   expect(etcdctl('h4', 'member list')).not.toContain(url('h2', 2380));
 });
 
-it('replace applies the same rules to a host that --ssh omits', async () => {
+it('replace rejects a host that --ssh omits if it runs another cluster, and asks about its data if it is down', async () => {
   await install(['h4']);
   const words = `replace h4=${url('h4', 2380)}`;
   expect(await refused(`${words} --confirm data-loss`)).toContain('[foreign-peer]');
@@ -265,7 +265,7 @@ it.for(['h2.copy', 'backup.db'])(
   },
 );
 
-it('the printed steps ask about a compared directory only if members are omitted, and verify its database', async () => {
+it('the printed steps for a copied data directory ask only if members are omitted, and stop at a different copy', async () => {
   for (const host of members) on(host, 'systemctl stop etcd');
   copyOf('h1');
   const alone = await printedRestore(`h1.copy --initial-cluster h1=${url('h1', 2380)}`);

@@ -20,7 +20,7 @@ it('a lab node has the commands of a real node, and no etcd or etcdutl binary', 
   expect(stdout).toBe('bench\nkubectl\nkubeadm\netcdctl\n');
 });
 
-it('the files of lab nodes are separate until they are copied', async () => {
+it('a file on one lab node is invisible on another until it is copied there', async () => {
   const file = await mustRun('cp1', 'mktemp');
   await mustRun('cp1', `cat >${file}`, { input: 'from cp1' });
   expect((await on('cp2', `test -e ${file}`)).code).toBe(1);

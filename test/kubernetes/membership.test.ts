@@ -59,7 +59,7 @@ it('the check names a scale-down as the cause, with and without quorum', async (
   await waitForMembers();
 });
 
-it('the check names a PersistentVolumeClaim without a volume, and then the lost data', async () => {
+it('the check names an unbound PersistentVolumeClaim, and then the lost data once the pod gets an empty volume', async () => {
   await deleteClaim('etcd-2');
   await expectCause('volume-unbound');
   await provideVolume('etcd-2');
@@ -80,7 +80,7 @@ it('the check names the old claim of a removed member, and the advised steps rej
   await waitForMembers();
 });
 
-it('the check names a scale-up after a member removal, with the old claim and with a new one', async () => {
+it('the check reports that a pod is not a member after a removal and a scale-up, with its old PVC and with a new one', async () => {
   await changeMember('remove');
   await scale(2);
   await scale(3);

@@ -11,7 +11,7 @@ it.for<[name: string, fault: Fault, problem: string, member: string]>([
   ['a crash loop after a typo', misspelledFlag('cp2'), 'unknown-flag', 'cp2'],
   ['an OOM kill', oomKilled('cp3'), 'out-of-memory', 'cp3'],
 ])(
-  'the check names %s at once, and later names either that cause or the missing evidence',
+  'the check names %s at once, and a later check either names it too or suggests --ssh',
   ([, fault, problem, member]) => {
     async function expectLateResult(): Promise<void> {
       await sleep(lateMs);

@@ -148,7 +148,7 @@ it('a run reports and cleans up after Ctrl-C, on nodes whose emptyDirs are noexe
   await untilClean();
 });
 
-it('a run waits out a rate limit of the registry, and reports a claim that is not deleted', async () => {
+it('a run retries an image pull that the registry rate-limits, and warns about a PVC that is not deleted', async () => {
   const image = await failingRegistry(429);
   const run = start('laptop', `${command} --storage-class fast --image ${image} --yes`, {
     terminal: true,
@@ -214,7 +214,7 @@ async function expectObstacles(line: string, obstacles: readonly RegExp[]): Prom
 
 const expectNoObstacle = async (line: string) => expect((await on('laptop', line)).stderr).toContain('add --yes');
 
-it('a run lists all obstacles at once, with commands that remove them', async () => {
+it('a run lists all blocking problems at once, with commands that fix them', async () => {
   await duringTest(
     'kubectl -n bench create quota team --hard=pods=2,limits.cpu=1,requests.storage=1Gi',
     'kubectl label node --all pool-',

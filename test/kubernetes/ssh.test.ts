@@ -33,7 +33,7 @@ describe('bench check --ssh on a healthy cluster', () => {
     await expectNoProcesses();
   });
 
-  it('names the hosts that it could not use, and the command for the other members', async () => {
+  it('names the hosts that it could not check, and prints a command that includes the remaining member', async () => {
     const { stdout } = await on('laptop', 'bench check --ssh cp1,guest@cp2');
     expect(stdout).toContain('guest@cp2 was not checked');
     expect(stdout).toContain('bench check --ssh cp1,guest@cp2,cp3\n');

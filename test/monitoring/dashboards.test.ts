@@ -52,7 +52,7 @@ function startBench(args: readonly string[], input = '') {
 
 const statsOf = (view: DashboardView, ...titles: string[]): string[] => titles.map((title) => statOf(view, title).text);
 
-it('the dashboard says that an idle server has no quota, fsyncs or requests, and then counts RangeStream', async () => {
+it('the dashboard shows "No quota", "No fsyncs" and "No requests" for an idle server, and then its RangeStream calls', async () => {
   const cluster = await startCluster(etcd37, 1, ['--quota-backend-bytes=-1']);
   const open = await monitor({ 'job-with-any-name': cluster.members.map(hostOf) });
   await expect

@@ -87,7 +87,7 @@ const hosts: Readonly<Record<string, () => Promise<Host | SshHost>>> = {
   'busybox, without forwarding': () => connectSsh(sshd.alias('busybox', { server: [sshd.busybox(), noForwarding] })),
 };
 
-describe.each(Object.entries(hosts))('the Host "%s"', (title, connect) => {
+describe.each(Object.entries(hosts))('file, process and network access to a host, using %s', (title, connect) => {
   let host: Host | SshHost;
   beforeAll(async () => void (host = await connect()));
   afterAll(() => ('close' in host ? host.close() : undefined));
@@ -164,7 +164,7 @@ describe.each(Object.entries(hosts))('the Host "%s"', (title, connect) => {
     await expect(host.run(['sleep', '60'], 10)).rejects.toMatchObject({ killed: true });
   });
 
-  it('connects, and carries data in both directions', async () => {
+  it('opens a TCP connection that transfers data in both directions', async () => {
     const socket = await dial(ports.echo, 'localhost');
     // More than the window of an ssh channel, or than a pipe.
     const sent = large.subarray(0, title.includes('without forwarding') ? 200_000 : large.length);
@@ -178,7 +178,7 @@ describe.each(Object.entries(hosts))('the Host "%s"', (title, connect) => {
     expect(Buffer.concat(chunks).equals(sent)).toBe(true);
   });
 
-  it('carries an HTTPS request', async () => {
+  it('opens a connection that works for an HTTPS request', async () => {
     const address = { host: '127.0.0.1', port: ports.https, socketPath: null, authority: 'localhost' };
     const options = { dial: host.dial, tls: { rejectUnauthorized: false }, timeoutMs: 30_000, bytesMax: 99 };
     expect(await httpRequest(address, { ...options, path: '/' })).toMatchObject({ status: 200, body: 'hello' });

@@ -34,7 +34,7 @@ it.each<[string, Alias]>([
   expect(readFileSync(sshd.file('known_hosts'), 'utf8')).toBe(knownHosts);
 });
 
-it('connectSsh says so if the ssh configuration discards host keys', async () => {
+it('connectSsh fails and names UserKnownHostsFile if the ssh configuration discards host keys', async () => {
   const alias = sshd.alias('forgetful', { client: ['UserKnownHostsFile /dev/null', 'StrictHostKeyChecking no'] });
   await expect(connectSsh(alias)).rejects.toHaveProperty('line', expect.stringContaining('UserKnownHostsFile'));
 });

@@ -53,7 +53,7 @@ describe('bench run', () => {
     expect(read('verdict.json').requirements?.recommended.writeIops, text).toBeGreaterThan(2);
   });
 
-  it('does not compare two logical volumes of one disk', async () => {
+  it('rejects disk-placement with two logical volumes of the same disk', async () => {
     const { code, stderr } = await run(`disk-placement --target etcd --ssh h3 --disk a=${directory} --disk b=/mnt/a`);
     expect(stderr).toContain(`${directory} and /mnt/a are volumes on the same device`);
     expect(code).toBe(2);

@@ -20,7 +20,7 @@ async function saidOf(...args: readonly string[]): Promise<string> {
   }
 }
 
-const title = `of two disks, one of them held back${disks.refusal === '' ? '' : `: ${disks.refusal}`}`;
+const title = `with two disks, one of them throttled${disks.refusal === '' ? '' : `: ${disks.refusal}`}`;
 describe.skipIf(disks.refusal !== '')(title, () => {
   // So few clients wait for the disk, not for the machine, however busy that is.
   const load = ['--clients', '8', '--duration', '1s', '--rounds', '5'];

@@ -55,7 +55,7 @@ goal: { p99: 5s, probe: 500ms }
   }
 });
 
-it("a workload can read a page as large as an API server's, and can request a compaction", async () => {
+it('a workload can read an 80 MiB range in one page, as an API server does, and can request a compaction', async () => {
   const out = await resultsFolder();
   const input = `
 clients: 4

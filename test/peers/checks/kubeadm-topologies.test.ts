@@ -116,7 +116,7 @@ describe('the kubeadm restore steps', () => {
     expect(await notesFor(`etcd:\n  ${setup.etcd}:`)).toEqual([text.restore.clients[setup.note]]);
   });
 
-  it('stop and start a host that has only the manifest of etcd', async () => {
+  it('stop and start the static pods on a host whose only manifest is etcd.yaml', async () => {
     startPod('127.0.0.1', 'manifests');
     expect(await run(...kubeadm.stopControlPlane, kubeadm.isStopped, 'ls manifests/ stopped/')).toMatch(
       /stopped.:\netcd.yaml/,

@@ -117,14 +117,14 @@ describe.each(cases([etcd37], [etcd34, etcd37]))('moving the WAL of etcd $versio
           error: /is not a mountpoint/,
         },
         {
-          when: 'the copy differs',
+          when: 'the copied WAL differs',
           prepare: newWalDir,
           fault: 'cp() { command cp "$@" && truncate -s 100 "$WAL_DIR"/*.wal; }',
           error: /\.wal'? differ$/m,
         },
         { when: 'WAL_DIR exists', prepare: () => occupy(newWalDir()), error: /^mkdir: /m },
         {
-          when: 'the original cannot be moved aside',
+          when: 'the original WAL cannot be renamed',
           prepare: () => {
             occupy(join(member.dataDir, 'member/wal.before-move'));
             return newWalDir();

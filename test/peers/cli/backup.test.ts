@@ -67,7 +67,7 @@ it('--backup with --contents reports which prefixes fill a snapshot, without con
 });
 
 it.each<readonly [string, (file: string) => Promise<void>, RegExp]>([
-  ['is cut short', (file) => truncate(file, 40_000), /the file is truncated: it has 39\.1 KiB of \d+ KiB$/],
+  ['is truncated', (file) => truncate(file, 40_000), /the file is truncated: it has 39\.1 KiB of \d+ KiB$/],
   ['is empty', (file) => truncate(file, 0), /the file is empty$/],
   ['has one byte changed', changeByte, /its SHA-256 checksum does not match/],
   ['is not an etcd database', (file) => writeFile(file, 'x'.repeat(9_000)), /not an etcd database$/],
@@ -98,7 +98,7 @@ it.each<readonly [string, string, Partial<BackupEvidence>]>([
     'openssl enc -aes-256-cbc -pbkdf2 -k x -in first.db -out a.enc',
     { unread: 'this compression format is not supported' },
   ],
-])('--backup recognizes a snapshot that is compressed with %s: %s', async (packing, command, known) => {
+])('--backup recognizes the %s format of a snapshot made by: %s', async (packing, command, known) => {
   const inside = await mkdtemp(join(folder, 'packed-'));
   await copyFile(snapshot, join(inside, 'first.db'));
   execFileSync('sh', ['-c', command], { cwd: inside });
@@ -158,7 +158,7 @@ describe('--upgrade-to without a cluster', () => {
     return { code, meaning, ...Object.fromEntries(findings.map(({ id, status }) => [id, status])) };
   }
 
-  it('judges a snapshot of 3.4, and names what was not checked', async () => {
+  it('passes a 3.4 snapshot for 3.5 but not for 3.6, and names what was not checked', async () => {
     const passed = await upgrading('3.5', '--backup', snapshot);
     expect(passed).toMatchObject({
       code: 0,
@@ -174,7 +174,7 @@ describe('--upgrade-to without a cluster', () => {
     });
   });
 
-  it('judges a snapshot together with a configuration, and the bundle gives the same result', async () => {
+  it('fails a good snapshot if --config has a flag that 3.5 rejects, and the bundle gives the same result', async () => {
     const [script, bundle] = [join(folder, 'start.sh'), join(folder, 'upgrade.tar.gz')];
     await writeFile(script, 'etcd --name a --logger=capnslog\n');
     const failed = await upgrading('3.5', '--backup', snapshot, '--config', script, '--bundle', bundle);

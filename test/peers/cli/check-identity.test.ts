@@ -77,12 +77,12 @@ describe('a healthy cluster has no finding', () => {
       endpoints: () => [doors[0]!.url],
     },
     {
-      at: 'tunnels only',
+      at: 'tunnels, with no direct access',
       times: 4,
       prepare: () => doors.forEach((door) => (door.ports = [])),
       endpoints: () => members.map(({ url }) => url),
     },
-  ])('when it is checked at $at, $times times', async ({ times, prepare, endpoints }) => {
+  ])('in $times checks through $at', async ({ times, prepare, endpoints }) => {
     prepare();
     for (let i = 0; i < times; i += 4) {
       const all = await Promise.all([0, 1, 2, 3].map(() => gather(endpoints())));

@@ -57,7 +57,7 @@ it.each(
     `ETCDCTL_CERT=own/me.crt ETCDCTL_KEY=own/me.key bench ${command}`,
     `bench ${command} --cert own/me.crt --key=own/me.key`,
   ]),
-)('%s reads no other client key', async (line) => {
+)('%s reads only the client key that it was given', async (line) => {
   const output = await onHost(line);
   expect(output).toMatch(connected);
   expect(output).toMatch(/read: own\/me.key$/);

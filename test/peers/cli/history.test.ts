@@ -113,12 +113,15 @@ it.each<readonly [string, readonly string[], number | null, object]>([
   ['was restored', ['d1', 'd2', 'd3'], null, { revisionFall: { from: 611_700, to: 500_000 } }],
   ['has the same default member IDs as another cluster', ['f1'], 0, {}],
   ['is younger than a day', ['e1'], null, { growthHours: null }],
-])('gatherHistory computes the database growth of a cluster that %s', async (_, ids, mibPerDay, expected) => {
-  const members = ids.map((id) => ({ id, name: id, metrics }));
-  const history = await gatherHistory(new Client(prometheus.url), members);
-  expect(history).toMatchObject({ failed: {}, ...expected });
-  expect(history.bytesPerDay === null ? null : Math.round(history.bytesPerDay / mib)).toBe(mibPerDay);
-});
+])(
+  'gatherHistory reports the daily database growth, or that it is unknown, for a cluster that %s',
+  async (_, ids, mibPerDay, expected) => {
+    const members = ids.map((id) => ({ id, name: id, metrics }));
+    const history = await gatherHistory(new Client(prometheus.url), members);
+    expect(history).toMatchObject({ failed: {}, ...expected });
+    expect(history.bytesPerDay === null ? null : Math.round(history.bytesPerDay / mib)).toBe(mibPerDay);
+  },
+);
 
 async function checked(...args: readonly string[]): Promise<CheckVerdict> {
   const { stdout, stderr, code } = await bench('check', '--json', '--endpoints', etcd.url, ...args);

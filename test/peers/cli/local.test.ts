@@ -225,10 +225,10 @@ describe.skipIf(isRefused)(`--endpoints local${isRefused ? ': unshare is refused
 
   it.each([
     [
-      'finds clients without TLS in the log of a pod that no cgroup names',
+      'finds clients without TLS in /var/log/pods, although the cgroup of etcd does not identify its pod',
       '/var/log/pods/kube-system_etcd-n_8c3f/etcd',
     ],
-    ['does not call a member healthy if its log cannot show such clients', '/var/log/elsewhere'],
+    ['says that TLS handshakes were not checked if it cannot find the log of the member', '/var/log/elsewhere'],
   ])('%s', async (_, logs) => {
     await leaveKubeadm();
     const { verdict, meaning, causes } = await checkAfter(`

@@ -108,31 +108,34 @@ describe.concurrent('bench never advises removing the only member that has the d
   it.each<Case>([
     ...cases([], [{ release: etcd35, keeper: 'infra0', users: false }]),
     { release: etcd35, keeper: 'infra2', users: true },
-  ])('on etcd $release.version, when $keeper returns late (authentication: $users)', async (given) => {
-    await withLostDisks(given, async (scene, back) => {
-      const { site, others, keeper, access } = scene;
-      await put(others[0]!, ['new-first']);
-      const returning = back();
-      await expectKept(scene, new RegExp(`^${keeper.name} serves no clients, and its data differs from that of`));
+  ])(
+    'on etcd $release.version, when $keeper returns after its peers have restarted empty (authentication: $users)',
+    async (given) => {
+      await withLostDisks(given, async (scene, back) => {
+        const { site, others, keeper, access } = scene;
+        await put(others[0]!, ['new-first']);
+        const returning = back();
+        await expectKept(scene, new RegExp(`^${keeper.name} serves no clients, and its data differs from that of`));
 
-      await put(others[0]!, keysOf('new', 60));
-      await returning;
-      const names = others.map(({ name }) => name).join(' and ');
-      const verdict = await expectKept(
-        scene,
-        new RegExp(
-          `^The data of ${names} differs from that of ${keeper.name}: 30 keys are newer or only on ${keeper.name}, and \\d+ keys? (is|are) newer or only on`,
-          'i',
-        ),
-      );
-      const files = await follow(scene, verdict);
-      const user = given.users ? '--user=root:secret' : '';
-      expect(await site.keys(user)).toEqual(expect.arrayContaining(old));
-      expect((await bench('check', '--all', ...access)).stdout).not.toMatch(/(fail|warn) +corruption/);
-      const rest = await bench('check', '--backup', files.get(others[0]!.name)!);
-      expect(rest.stdout).toMatch(/revision\s+\d+/);
-    });
-  });
+        await put(others[0]!, keysOf('new', 60));
+        await returning;
+        const names = others.map(({ name }) => name).join(' and ');
+        const verdict = await expectKept(
+          scene,
+          new RegExp(
+            `^The data of ${names} differs from that of ${keeper.name}: 30 keys are newer or only on ${keeper.name}, and \\d+ keys? (is|are) newer or only on`,
+            'i',
+          ),
+        );
+        const files = await follow(scene, verdict);
+        const user = given.users ? '--user=root:secret' : '';
+        expect(await site.keys(user)).toEqual(expect.arrayContaining(old));
+        expect((await bench('check', '--all', ...access)).stdout).not.toMatch(/(fail|warn) +corruption/);
+        const rest = await bench('check', '--backup', files.get(others[0]!.name)!);
+        expect(rest.stdout).toMatch(/revision\s+\d+/);
+      });
+    },
+  );
 
   it('when the others have the same keys, but lack its updates', async () => {
     const given = { release: etcd35, keeper: 'infra0', users: false, updates: old.slice(0, 3) };
@@ -144,7 +147,7 @@ describe.concurrent('bench never advises removing the only member that has the d
   });
 
   it.each<Case>([{ release: etcd37, keeper: 'infra1', users: false }])(
-    'on etcd $release.version, where $keeper is treated as the leader and another member exits',
+    'on etcd $release.version, when $keeper returns after its emptied peers have accepted one write',
     async (given) => {
       await withLostDisks(given, async (scene, back) => {
         const { site, others } = scene;

@@ -116,18 +116,18 @@ describe.concurrent('the reported cause of a failing scrape', () => {
   const mistakes = [
     { mistake: 'the gRPC port', cause: 'scrape-grpc-only', isGrpc: true, fields: overTls() },
     { mistake: 'the gRPC port without TLS', cause: 'scrape-grpc-only', isGrpc: true, fields: {} },
-    { mistake: 'a wrong path', cause: 'scrape-not-found', fields: { ...overTls(), metrics_path: '/metric' } },
-    { mistake: 'a low limit', cause: 'scrape-limit', fields: { ...overTls(), sample_limit: 10 } },
+    { mistake: 'a wrong metrics_path', cause: 'scrape-not-found', fields: { ...overTls(), metrics_path: '/metric' } },
+    { mistake: 'a low sample_limit', cause: 'scrape-limit', fields: { ...overTls(), sample_limit: 10 } },
     { mistake: 'plain HTTP', cause: 'scrape-scheme', fields: {} },
     { mistake: 'no CA', cause: 'scrape-server-certificate', fields: overTls({}) },
     {
-      mistake: 'a wrong name',
+      mistake: 'a wrong server_name',
       cause: 'scrape-server-certificate',
       fields: overTls({ ...tlsConfig, server_name: 'x' }),
     },
-    { mistake: 'no certificate', cause: 'scrape-client-certificate', fields: overTls({ ca_file: tls.caFile }) },
+    { mistake: 'no client certificate', cause: 'scrape-client-certificate', fields: overTls({ ca_file: tls.caFile }) },
     {
-      mistake: 'a foreign certificate',
+      mistake: 'an untrusted client certificate',
       cause: 'scrape-client-certificate',
       fields: overTls({ ...tlsConfig, ...foreign }),
     },

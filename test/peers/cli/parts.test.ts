@@ -56,7 +56,7 @@ async function keysPutSince(revision: number): Promise<string[]> {
   return keys.flatMap((key) => /^\/quorumbench\/[0-9a-f]+\/(.*)$/s.exec(key)?.[1] ?? []).sort();
 }
 
-it('the parts of a load together send every planned request exactly once', async () => {
+it('a load that is split with --parts sends every planned request exactly once', async () => {
   const whole = await resultsFolder();
   const parts = await resultsFolder();
   try {
@@ -121,7 +121,7 @@ class Refusing extends Client {
   }
 }
 
-it('the parts keep coordinating when etcd temporarily rejects their requests about each other', async () => {
+it('the parts of a load still synchronize when etcd temporarily rejects their coordination requests', async () => {
   const refusing = new Refusing({ ...connection(), timeoutMs: 10_000 });
   const place = { runId: 'w', path: '/quorumbench/w-parts/', parts: 2, signal: new AbortController().signal };
   const first = await Meeting.join(refusing, { ...place, part: 1 });

@@ -240,9 +240,11 @@ async function startPrometheus({ onTestFinished }: TestContext): Promise<string>
 const within10Percent: unknown = expect.toSatisfy((ratio: number) => Math.abs(ratio - 1) <= 0.1, 'within 10 %');
 
 it.concurrent.for([
-  { name: 'API servers, with their Prometheus', release: etcd36, root: '/registry', prevKv: true },
+  { name: 'API servers, with --prometheus', release: etcd36, root: '/registry', prevKv: true },
   { name: 'watches with previous values', release: etcd34, root: '/shop-production', prevKv: true },
-  ...(turns > 0 ? [{ name: 'watches without them', release: etcd34, root: '/shop-production', prevKv: false }] : []),
+  ...(turns > 0
+    ? [{ name: 'watches without previous values', release: etcd34, root: '/shop-production', prevKv: false }]
+    : []),
 ])(
   'a replay matches the requests and bytes of the recorded load within 10 %: $name',
   { timeout: 300_000 },

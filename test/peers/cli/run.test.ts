@@ -165,7 +165,7 @@ describe('bench run --target etcd', () => {
     expect(await savedVerdict(run)).toMatchObject({ exitCode: 6 });
   });
 
-  it('reports a target that never starts together with one that was measured', async () => {
+  it('reports a target that never starts as INCONCLUSIVE, and still reports the result of the other target', async () => {
     const never = join(out.path, 'etcd.sh');
     await writeFile(never, '#!/bin/sh\nexit 7\n', { mode: 0o755 });
     const results = join(out.path, 'results');
@@ -245,13 +245,13 @@ describe('bench run --target etcd', () => {
 describe('bench report', () => {
   it.each([
     {
-      what: 'newer',
+      what: 'in a newer format',
       text: '{"formatVersion":999}',
       line: /has format 999, but this version of quorumbench reads only formats up to \d+/,
     },
-    { what: 'cut', text: '{"formatVersion":1,', line: /is not JSON/ },
-    { what: 'empty', text: '{}', line: /no formatVersion/ },
-    { what: 'changed', text: '{"formatVersion":1,"tool":{"name":"x"}}', line: /tool\.version is not a string/ },
+    { what: 'truncated', text: '{"formatVersion":1,', line: /is not JSON/ },
+    { what: 'an empty object', text: '{}', line: /no formatVersion/ },
+    { what: 'missing a field', text: '{"formatVersion":1,"tool":{"name":"x"}}', line: /tool\.version is not a string/ },
   ])('rejects in one line a result file that is $what', async ({ text, line }) => {
     await writeFile(join(out.path, 'result.json'), text);
     const ended = await bench('report', out.path);

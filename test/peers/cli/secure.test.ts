@@ -107,18 +107,18 @@ describe('bench run with TLS', () => {
 
   it.each([
     {
-      what: 'without our CA',
+      what: 'without --cacert',
       flags: () => pair('client'),
       line: /x509: certificate signed by unknown authority.*--cacert/,
     },
     {
-      what: 'with another CA',
+      what: 'with the wrong CA in --cacert',
       flags: () => [...ca('other-ca'), ...pair('client')],
       line: /x509: certificate signed by unknown authority/,
     },
     { what: 'without a client certificate', flags: () => ca(), line: /certificate.*--cert and --key/ },
     {
-      what: 'with a certificate of another CA',
+      what: 'with a client certificate of another CA',
       flags: () => [...ca(), ...pair('stranger')],
       line: /client certificate/,
     },
@@ -199,9 +199,9 @@ describe('bench run with authentication enabled', () => {
   });
 
   it.each([
-    { what: 'without one', user: [], line: /user name is empty.*--user/ },
+    { what: 'no --user is given', user: [], line: /user name is empty.*--user/ },
     {
-      what: 'with a wrong password',
+      what: 'the password is wrong',
       user: ['--user', 'root:wrong'],
       line: /rejected the credentials: etcdserver: authentication failed/,
     },
@@ -210,7 +210,7 @@ describe('bench run with authentication enabled', () => {
       user: ['--user', 'poor:secret'],
       line: /denied the request: etcdserver: permission denied/,
     },
-  ])('exits with 2 and one line if the user is unusable: $what', async ({ user, line }) => {
+  ])('exits with 2 and one line if $what', async ({ user, line }) => {
     const ended = await bench('run', s, '--endpoints', etcd.url, ...user, '--out', place('none'));
     expect({ code: ended.code, stdout: ended.stdout, lines: linesOf(ended.stderr).length }).toEqual({
       code: 2,

@@ -199,22 +199,25 @@ describe.concurrent.each(cases([etcd37], [etcd34, etcd35, etcd36, etcd37]))(
       ...{ 'heartbeat-interval': 300, 'election-timeout': 3_000 },
     };
 
-    it.sequential('starts with the settings that remedies name, as flags and in a file', async () => {
-      const file = join(folder, 'etcd.yaml');
-      const lines = fileLines(settings).split(/, | and /);
-      await writeFile(
-        file,
-        [`data-dir: ${folder}/file`, ...lines, ...ownPorts.map((line) => line.join(': '))].join('\n'),
-      );
-      const set = ['--auto-compaction-mode=revision', '--auto-compaction-retention=1000'];
-      const flags = [`--data-dir=${folder}/flags`, ...set, ...ownPorts.map(([name, url]) => `--${name}=${url}`)];
-      for (const args of [[...flags, ...flagWords(settings).split(' ')], [`--config-file=${file}`]]) {
-        const server = new ServerProcess([release.etcd, ...args]);
-        const outcome = await server.waitForLog(/ready to serve client requests/);
-        await server.stop('SIGKILL');
-        expect(outcome, server.log.slice(-3_000)).toBe('matched');
-      }
-    });
+    it.sequential(
+      'starts with the settings that bench advises, both as flags and in a configuration file',
+      async () => {
+        const file = join(folder, 'etcd.yaml');
+        const lines = fileLines(settings).split(/, | and /);
+        await writeFile(
+          file,
+          [`data-dir: ${folder}/file`, ...lines, ...ownPorts.map((line) => line.join(': '))].join('\n'),
+        );
+        const set = ['--auto-compaction-mode=revision', '--auto-compaction-retention=1000'];
+        const flags = [`--data-dir=${folder}/flags`, ...set, ...ownPorts.map(([name, url]) => `--${name}=${url}`)];
+        for (const args of [[...flags, ...flagWords(settings).split(' ')], [`--config-file=${file}`]]) {
+          const server = new ServerProcess([release.etcd, ...args]);
+          const outcome = await server.waitForLog(/ready to serve client requests/);
+          await server.stop('SIGKILL');
+          expect(outcome, server.log.slice(-3_000)).toBe('matched');
+        }
+      },
+    );
   },
 );
 

@@ -66,8 +66,8 @@ it('--json-lines prints progress as one JSON line per second, followed by the su
 
 it.each([
   { what: 'dumb', env: { ...nameless, TERM: 'dumb' } },
-  { what: 'nameless', env: nameless },
-])('progress is printed as plain lines, without control sequences, if the terminal is $what', async ({ env }) => {
+  { what: 'unset', env: nameless },
+])('progress is printed as plain lines, without control sequences, if TERM is $what', async ({ env }) => {
   const screen = await screenOf(env);
   expect(screen).toMatch(/^embedded {2} +\d+ % {2}/m);
   expect(screen.replaceAll('\r\n', '\n')).not.toMatch(/[^\P{Cc}\n]/u);

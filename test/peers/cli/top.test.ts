@@ -111,7 +111,7 @@ it('shows an exceeded quota, and saves a bundle with the same finding', async ()
 });
 
 if (isFullRun) {
-  it('keeps updating the other rows while a member hangs, and withdraws its PASS', async () => {
+  it('keeps updating the other rows while the leader hangs, and no longer shows PASS', async () => {
     await busyCluster();
     const leader = await memberThat(true);
     const terminal = await top(members.find((member) => member !== leader)!);

@@ -135,7 +135,7 @@ describe(
   'each documented upgrade fault is detected, and its printed workaround fixes it',
   { concurrent: !isFullRun },
   () => {
-    it.for(rows)('row $row, $name', { timeout }, async (fault, { expect, onTestFinished }) => {
+    it.for(rows)('fault $row: $name', { timeout }, async (fault, { expect, onTestFinished }) => {
       const cluster = await fault.make();
       onTestFinished(() => cluster.close());
       const to = fault.to.version;
@@ -164,22 +164,26 @@ describe(
     });
 
     if (isFullRun)
-      it('row 3, when the cluster already runs 3.6', { timeout }, async ({ expect, onTestFinished }) => {
-        const cluster = await movedPeers.make();
-        onTestFinished(() => cluster.close());
-        await cluster.roll(etcd36Late);
+      it(
+        'fault 3: peer URLs that 3.5.1 has changed, when the cluster already runs 3.6',
+        { timeout },
+        async ({ expect, onTestFinished }) => {
+          const cluster = await movedPeers.make();
+          onTestFinished(() => cluster.close());
+          await cluster.roll(etcd36Late);
 
-        const before = await look(cluster, '3.7');
-        expect(before.causes.map(({ id }) => id).slice(0, 2)).toEqual(['stored-members', 'replayed-log']);
-        await follow(findingIn(before, 'stored-members'), cluster);
-        await follow(findingIn(before, 'replayed-log'), cluster);
-        await expectPass(cluster, '3.7', 'stored-members', expect);
-        await cluster.roll(etcd37);
-        await expectWhole(cluster, expect);
-      });
+          const before = await look(cluster, '3.7');
+          expect(before.causes.map(({ id }) => id).slice(0, 2)).toEqual(['stored-members', 'replayed-log']);
+          await follow(findingIn(before, 'stored-members'), cluster);
+          await follow(findingIn(before, 'replayed-log'), cluster);
+          await expectPass(cluster, '3.7', 'stored-members', expect);
+          await cluster.roll(etcd37);
+          await expectWhole(cluster, expect);
+        },
+      );
 
     if (isFullRun)
-      it(`row 7, ${usersOf34.name}`, { timeout }, async ({ expect, onTestFinished }) => {
+      it(`fault 7: ${usersOf34.name}`, { timeout }, async ({ expect, onTestFinished }) => {
         const cluster = await usersOf34.make();
         onTestFinished(() => cluster.close());
         const finding = findingIn(await look(cluster, '3.5'), 'upgrade-users');

@@ -66,7 +66,7 @@ it('etcd 3.7 starts with the full set of flags', async () => {
   await etcd.stop();
 });
 
-it('bench node starts with the same flags, and keeps acknowledged writes when it is killed', async () => {
+it('bench node starts with the full set of etcd flags, and keeps acknowledged writes when it is killed', async () => {
   node = await startNode({ args: [...commandLine('node'), `--log-outputs=${folder}/node.log,stderr`] });
   for (const word of ['socket-reuse-port', 'enable-pprof']) expect(node.log()).toContain(`--${word} has no effect`);
   expect(node.log()).toContain('--unsafe-no-fsync: fsync is disabled');

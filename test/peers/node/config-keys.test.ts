@@ -31,7 +31,7 @@ describe.each(programs)('$name', ({ command: [program, ...words] }) => {
       text: 'client-transport-security: {}\nClient-Transport-Security: {Auto-TLS: maybe}\n',
       complaint: /cannot unmarshal string into Go struct field \S*auto-tls of type bool/,
     },
-  ])('resolves keys that differ only in letter case, and uses $what', ({ text, complaint }) => {
+  ])('resolves --config-file keys that differ only in letter case, and uses $what', ({ text, complaint }) => {
     const file = join(folder, 'etcd.yaml');
     writeFileSync(file, text);
     const options = { encoding: 'utf8', env: cleanEnvironment(), cwd: folder, timeout: 30_000 } as const;

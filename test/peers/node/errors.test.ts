@@ -72,7 +72,7 @@ async function errorOf(answer: Promise<unknown>): Promise<readonly [code: number
 
 function answers(mistakes: readonly Mistake[], isConcurrent = false): void {
   it.each(mistakes)(
-    'etcd and bench node return the same error for $says',
+    'etcd and bench node return the expected status for $says',
     { concurrent: isConcurrent },
     async ({ ask, error, errorIn34 = error, codeIn34 }) => {
       const [ofEtcd, ofNode] = await Promise.all([errorOf(ask(etcd)), errorOf(ask(node))]);
@@ -98,19 +98,23 @@ describe('an invalid request', () =>
       ask: asking(KV.Put, { key: utf8('none'), ignore_value: true }),
       error: 'key not found',
     },
-    { says: 'two values', ask: asking(KV.Put, { key, value, ignore_value: true }), error: 'value is provided' },
+    {
+      says: 'a value together with ignore_value',
+      ask: asking(KV.Put, { key, value, ignore_value: true }),
+      error: 'value is provided',
+    },
     {
       says: 'a lease together with ignore_lease',
       ask: asking(KV.Put, { key, lease: 42n, ignore_lease: true }),
       error: 'lease is provided',
     },
     {
-      says: '129 operations',
+      says: 'a transaction with 129 operations',
       ask: asking(KV.Txn, { success: Array.from({ length: 129 }, () => rangeK) }),
       error: 'too many operations in txn request',
     },
     {
-      says: 'a key twice',
+      says: 'a transaction that puts a key twice',
       ask: asking(KV.Txn, { success: [putK, putK] }),
       error: 'duplicate key given in txn request',
     },
@@ -123,7 +127,7 @@ describe('an invalid request', () =>
     { says: 'a compacted revision', ask: asking(KV.Range, { key, revision: 2 }), error: compacted },
     { says: 'a repeated compaction', ask: asking(KV.Compact, { revision: 3 }), error: compacted },
     { says: 'a compaction of a negative revision', ask: asking(KV.Compact, { revision: -1 }), error: compacted },
-    { says: 'a revision to come', ask: asking(KV.Range, { key, revision: 1_000 }), error: future },
+    { says: 'a range at a future revision', ask: asking(KV.Range, { key, revision: 1_000 }), error: future },
     { says: 'a compaction of a future revision', ask: asking(KV.Compact, { revision: 1_000 }), error: future },
     {
       says: 'a put with an unknown lease',
@@ -146,12 +150,12 @@ describe('an invalid request', () =>
       error: 'too large lease TTL',
     },
     {
-      says: 'a large request',
+      says: 'a put above --max-request-bytes',
       ask: asking(KV.Put, { key, value: new Uint8Array(1_600_000) }),
       error: 'request is too large',
     },
     {
-      says: 'a message that is too large',
+      says: 'a message above the gRPC size limit',
       ask: asking(KV.Put, { key, value: new Uint8Array(3_000_000) }),
       error: 'grpc: received message larger than max (3000008 vs. 2097152)',
     },
@@ -247,10 +251,10 @@ describe('without a leader', () => {
       { says: 'a put', ask: asking(KV.Put, { key }), ...late },
       { says: 'a transaction', ask: asking(KV.Txn, { success: [putK] }), ...late },
       { says: 'a compaction', ask: asking(KV.Compact, { revision: 4 }), ...late },
-      { says: 'a grant', ask: asking(Lease.LeaseGrant, { TTL: 60 }), ...late },
-      { says: 'a revocation', ask: asking(Lease.LeaseRevoke, { ID: 42n }), ...late },
-      { says: 'a renewal', ask: streaming(Lease.LeaseKeepAlive, { ID: 42n }), error: 'no leader' },
-      { says: 'the time that a lease has left', ask: asking(Lease.LeaseTimeToLive, { ID: 42n }), error: 'no leader' },
+      { says: 'a lease grant', ask: asking(Lease.LeaseGrant, { TTL: 60 }), ...late },
+      { says: 'a lease revocation', ask: asking(Lease.LeaseRevoke, { ID: 42n }), ...late },
+      { says: 'a lease keep-alive', ask: streaming(Lease.LeaseKeepAlive, { ID: 42n }), error: 'no leader' },
+      { says: 'a LeaseTimeToLive request', ask: asking(Lease.LeaseTimeToLive, { ID: 42n }), error: 'no leader' },
     ],
     true,
   );

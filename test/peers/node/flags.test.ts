@@ -182,7 +182,7 @@ const knownDifferences: readonly {
     mistake: [['--log-level=foo']],
     theirs: { reason: 'panic: unknown level "foo"', code: 2 },
     ours: { reason: 'panic: unrecognized level: "foo"', code: 2 },
-    why: 'docs/development/etcd-facts.md, start-up errors: a log level as 3.5 and later',
+    why: 'docs/development/etcd-facts.md, start-up errors: an unknown log level is worded as in 3.5 and later',
   },
   {
     mistake: [['--name=x'], { ETCD_NAME: 'y' }],
@@ -210,7 +210,7 @@ const knownDifferences: readonly {
         'multiple discovery or bootstrap flags are set. Choose one of "initial-cluster", "discovery-endpoints" or "discovery-srv"',
       code: 1,
     },
-    why: 'docs/development/etcd-facts.md, start-up errors: ways to bootstrap as 3.7',
+    why: 'docs/development/etcd-facts.md, start-up errors: the bootstrap flags are listed as in 3.7',
   },
   {
     mistake: [['--discovery-token=x']],

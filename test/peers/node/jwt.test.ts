@@ -64,13 +64,13 @@ const revision = 3;
 
 it.each([
   { what: 'that is valid', claims: { revision, exp: now + 600 }, reads: 'done' },
-  { what: 'without an end', claims: { revision }, reads: 'done' },
+  { what: 'without an expiry', claims: { revision }, reads: 'done' },
   { what: 'with exp 0', claims: { revision, exp: 0 }, reads: 'done' },
-  { what: 'that has ended', claims: { revision, exp: now - 1 }, reads: 'etcdserver: invalid auth token' },
+  { what: 'that has expired', claims: { revision, exp: now - 1 }, reads: 'etcdserver: invalid auth token' },
   { what: 'that is not valid yet', claims: { revision, nbf: now + 600 }, reads: 'etcdserver: invalid auth token' },
   { what: 'with a string as its expiry', claims: { revision, exp: 'x' }, reads: 'etcdserver: invalid auth token' },
   { what: 'from an older auth revision', claims: { revision: 1 }, reads: 'etcdserver: revision of auth store is old' },
-  { what: 'of a revision to come', claims: { revision: 99 }, reads: 'etcdserver: revision of auth store is old' },
+  { what: 'from a future auth revision', claims: { revision: 99 }, reads: 'etcdserver: revision of auth store is old' },
 ])('etcd and bench node respond the same way to a token $what', async ({ claims, reads }) => {
   const [etcd, node] = await Promise.all(servers.map(({ url }) => answersOf(url, { username: 'root', ...claims })));
   expect(node).toEqual(etcd);

@@ -156,7 +156,7 @@ it("/debug/vars has the same keys as etcd's, and the Raft status", async () => {
   expect((await fetch(`${node.url}/debug/vars`, { method: 'POST' })).status).toBe(405);
 });
 
-describe('Prometheus', () => {
+describe('a Prometheus that scrapes bench node', () => {
   let prometheus: Prometheus;
   beforeAll(async () => {
     prometheus = await startPrometheus(new URL(node.url).host);
@@ -168,7 +168,7 @@ describe('Prometheus', () => {
     ['etcd_mvcc_put_total', puts],
     ['sum(grpc_server_handled_total{grpc_service="etcdserverpb.KV",grpc_method="Put"})', puts + 1],
     ['etcd_server_has_leader', 1],
-  ])('reads %s', (expression, value) =>
+  ])('returns the expected value for %s', (expression, value) =>
     expect.poll(() => prometheus.query(expression), { timeout: 20_000, interval: 200 }).toBe(value),
   );
 

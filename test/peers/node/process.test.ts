@@ -184,7 +184,7 @@ describe('bench node fails to start', () => {
     expect((await fetch(`${node.url}/health`)).status).toBe(200);
   });
 
-  it('if another version wrote its data directory', async () => {
+  it('if its data directory has the format of another quorumbench version', async () => {
     const { words, dataDir } = await place();
     await mkdir(join(dataDir, 'member'), { recursive: true });
     await writeFile(join(dataDir, 'member/format'), 'quorumbench 999\n');

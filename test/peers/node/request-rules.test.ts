@@ -36,6 +36,6 @@ function holds<Q>(method: UnaryMethod<Q, unknown>, cases: readonly RequestCase<Q
   });
 }
 
-describe('etcd 3.4 responds to Put as the table of cases says', () => holds(KV.Put, putCases));
-describe('etcd 3.4 responds to Range as the table of cases says', () => holds(KV.Range, rangeCases));
-describe('etcd 3.4 responds to Txn as the table of cases says', () => holds(KV.Txn, txnCases));
+describe('etcd 3.4 accepts or rejects a Put as our validation cases expect', () => holds(KV.Put, putCases));
+describe('etcd 3.4 accepts or rejects a Range as our validation cases expect', () => holds(KV.Range, rangeCases));
+describe('etcd 3.4 accepts or rejects a Txn as our validation cases expect', () => holds(KV.Txn, txnCases));

@@ -14,19 +14,22 @@ const script = `
 it.each([
   ['::', 'trace=none'],
   ['0.0.0.0', 'inject=socket:error=EAFNOSUPPORT:when=1'],
-])('a listener on [::] binds to %s under strace -e %s', (address, expression) => {
-  const module = new URL('../../../build/wire/bound-socket.js', import.meta.url).href;
-  const words = [
-    '-f',
-    '-qq',
-    '-o',
-    '/dev/null',
-    '-e',
-    expression,
-    process.execPath,
-    '--input-type=module',
-    '-e',
-    script,
-  ];
-  expect(execFileSync('strace', [...words, module], { encoding: 'utf8' })).toBe(`${address}\n`);
-});
+])(
+  'a listener on [::] falls back to IPv4 only without IPv6: it binds to %s under strace -e %s',
+  (address, expression) => {
+    const module = new URL('../../../build/wire/bound-socket.js', import.meta.url).href;
+    const words = [
+      '-f',
+      '-qq',
+      '-o',
+      '/dev/null',
+      '-e',
+      expression,
+      process.execPath,
+      '--input-type=module',
+      '-e',
+      script,
+    ];
+    expect(execFileSync('strace', [...words, module], { encoding: 'utf8' })).toBe(`${address}\n`);
+  },
+);
