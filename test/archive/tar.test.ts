@@ -32,7 +32,7 @@ describe('a tar archive', () => {
   it.each([
     { what: 'truncated inside a header', damaged: archive.subarray(0, 600), words: 'truncated' },
     { what: 'truncated inside a file', damaged: archive.subarray(0, 515), words: 'truncated' },
-    { what: 'changed', damaged: Buffer.from(archive).fill(0x37, 124, 130), words: 'corrupt' },
+    { what: 'corrupt in a header', damaged: Buffer.from(archive).fill(0x37, 124, 130), words: 'corrupt' },
     { what: 'empty', damaged: Buffer.alloc(0), words: 'truncated' },
   ])('that is $what is rejected', ({ damaged, words }) => expect(() => readTar(damaged)).toThrow(words));
 });

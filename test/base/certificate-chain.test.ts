@@ -23,20 +23,24 @@ const unknown = 'x509: certificate signed by unknown authority';
 
 describe('a certificate issued by a root CA', () => {
   it.each<{ what: string; leaf: LeafOptions; use?: CertificateUse; says: string | RegExp }>([
-    { what: 'for both uses', leaf: {}, says: 'good' },
-    { what: 'whose key may only encrypt keys', leaf: { keyUsage: 'keyEncipherment' }, says: 'good' },
-    { what: 'for any use', leaf: { usage: 'any' }, says: 'good' },
+    { what: 'for both client and server authentication', leaf: {}, says: 'good' },
+    { what: 'whose only key usage is keyEncipherment', leaf: { keyUsage: 'keyEncipherment' }, says: 'good' },
+    { what: 'with the extended key usage "any", used by a client', leaf: { usage: 'any' }, says: 'good' },
     {
       what: 'with the extended key usage "any", used by a server',
       leaf: { usage: 'any' },
       use: 'server',
       says: 'good',
     },
-    { what: 'for servers alone', leaf: { usage: 'server' }, says: /incompatible key usage.*not for clients/ },
+    {
+      what: 'for servers only, used by a client',
+      leaf: { usage: 'server' },
+      says: /incompatible key usage.*not for clients/,
+    },
     { what: 'for clients only, used by a server', leaf: { usage: 'client' }, use: 'server', says: /not for servers/ },
     { what: 'that has expired', leaf: { validFromDays: -9, validToDays: -2 }, says: /expired or is not yet valid/ },
     { what: 'that is not valid yet', leaf: { validFromDays: 2 }, says: /expired or is not yet valid/ },
-  ])('$what: $says', async ({ leaf, use, says }) => {
+  ])('$what gets the verification result $says', async ({ leaf, use, says }) => {
     expect(fault([await root.issue(leaf)], root.certPem, use)).toMatch(says);
   });
 });
@@ -59,7 +63,7 @@ describe('a certificate issued by an intermediate CA', () => {
       below: { extension: ['1.2.3.4', '0500'] },
       says: /unhandled critical extension/,
     },
-  ])('$what: $says', async ({ below, says }) => {
+  ])('$what gets the verification result $says', async ({ below, says }) => {
     const inter = await root.intermediate(below);
     expect(fault([await inter.issue(), inter])).toMatch(says);
   });

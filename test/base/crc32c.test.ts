@@ -7,10 +7,10 @@ import { crc32c, crc32cAppend, crc32cByTable, crc32cOfRange, nativeCrc32c } from
 const vectors = [
   { what: '32 zeros', bytes: new Uint8Array(32), crc: 0x8a9136aa },
   { what: '32 times 0xff', bytes: new Uint8Array(32).fill(0xff), crc: 0x62a8ab43 },
-  { what: '0 to 31', bytes: Uint8Array.from({ length: 32 }, (_, i) => i), crc: 0x46dd794e },
-  { what: '31 to 0', bytes: Uint8Array.from({ length: 32 }, (_, i) => 31 - i), crc: 0x113fdb5c },
+  { what: 'the bytes 0 to 31', bytes: Uint8Array.from({ length: 32 }, (_, i) => i), crc: 0x46dd794e },
+  { what: 'the bytes 31 down to 0', bytes: Uint8Array.from({ length: 32 }, (_, i) => 31 - i), crc: 0x113fdb5c },
   { what: 'the standard check string "123456789"', bytes: utf8('123456789'), crc: 0xe3069283 },
-  { what: 'nothing', bytes: new Uint8Array(0), crc: 0 },
+  { what: 'empty input', bytes: new Uint8Array(0), crc: 0 },
 ];
 
 describe('CRC-32C', () => {

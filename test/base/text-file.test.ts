@@ -7,14 +7,14 @@ const bytes = (text: string): Buffer => Buffer.from(text, 'latin1');
 describe('decodeText', () => {
   it.each<[string, Buffer, string]>([
     ['UTF-8', Buffer.from('name: ü'), 'name: ü'],
-    ['a byte-order mark', Buffer.from('\ufeffname: a'), 'name: a'],
-    ['UTF-16 with its mark', utf16('\ufeffname: ü'), 'name: ü'],
+    ['UTF-8 with a byte-order mark', Buffer.from('\ufeffname: a'), 'name: a'],
+    ['UTF-16 with a byte-order mark', utf16('\ufeffname: ü'), 'name: ü'],
     ['big-endian UTF-16', utf16('\ufeffname: ü').swap16(), 'name: ü'],
-    ['line ends of Windows', Buffer.from('a\r\nb\r\n'), 'a\nb\n'],
+    ['Windows line endings', Buffer.from('a\r\nb\r\n'), 'a\nb\n'],
     ['classic Mac OS line endings', Buffer.from('a\rb'), 'a\nb'],
     ['a legacy code page in a comment', bytes('# f\xfcr\nname: a'), '# f\ufffdr\nname: a'],
     ['a legacy code page after a value', bytes('name: a # f\xfcr'), 'name: a # f\ufffdr'],
-    ['nothing', Buffer.alloc(0), ''],
+    ['an empty file', Buffer.alloc(0), ''],
     ['text with a single NUL byte', Buffer.from('a\0b'), 'a\0b'],
   ])('reads %s', (_, content, text) => expect(decodeText(content)).toBe(text));
 });

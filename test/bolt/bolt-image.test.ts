@@ -30,9 +30,9 @@ function readBack(image: BoltImage): BoltFile {
 describe.each([
   { title: 'no record', records: recordsOf(0, 0, 0) },
   { title: 'one small record', records: recordsOf(1, 3, 3) },
-  { title: 'a page', records: recordsOf(30, 100, 100) },
-  { title: 'two levels of branches', records: recordsOf(40_000, 0, 600) },
-  { title: 'values of many pages', records: recordsOf(20, 0, 100_000) },
+  { title: 'about one page of records', records: recordsOf(30, 100, 100) },
+  { title: 'two levels of branch pages', records: recordsOf(40_000, 0, 600) },
+  { title: 'values that span many pages', records: recordsOf(20, 0, 100_000) },
 ])('a bucket with $title', ({ records }) => {
   it('is read back as it was written', () => {
     const others = recordsOf(3, 8, 8);

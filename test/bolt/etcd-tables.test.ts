@@ -30,7 +30,7 @@ describe('the database key of a revision', () => {
     expect(new RevisionKey().read(utf8(text))).toBe(false);
   });
 
-  it('violates an invariant if the revision is beyond 2^53', () => {
+  it('throws when it is read if the revision is beyond 2^53', () => {
     expect(() => readBigEndian64(new Uint8Array(8).fill(255), 0)).toThrow('below 2^53');
   });
 });

@@ -48,15 +48,15 @@ const compacted = (finished: number, scheduled = finished): readonly BoltRecord[
 
 describe('the page walk finds no corruption in an intact database', () => {
   it.each<{ readonly what: string; readonly bytes: Buffer; readonly keys: number | null }>([
-    { what: 'without a key', bytes: database([]), keys: 0 },
+    { what: 'without keys', bytes: database([]), keys: 0 },
     { what: 'with one small page', bytes: database([put(2)]), keys: 1 },
-    { what: 'with two levels of branches', bytes: database(puts(2, 60_000)), keys: 59_999 },
+    { what: 'with two levels of branch pages', bytes: database(puts(2, 60_000)), keys: 59_999 },
     { what: 'with transactions', bytes: database([put(2), put(2, 1), put(3), put(3, 1)]), keys: 4 },
     { what: 'whose only key was deleted', bytes: database([put(2), deletion(3)]), keys: 0 },
     { what: 'that was compacted', bytes: database([put(4), put(7), put(10), put(11)], compacted(9)), keys: 4 },
     { what: 'with a compaction in progress', bytes: database([put(4), put(10)], compacted(3, 9)), keys: null },
     {
-      what: 'with a raised revision',
+      what: 'whose revision was bumped',
       bytes: database([put(2), { key: revisionKey(1_000), value: new Uint8Array(0) }, put(1_001)], compacted(0, 1_000)),
       keys: null,
     },

@@ -98,8 +98,12 @@ describe.each(['grpc-js', 'wire'] as TransportName[])('TLS over %s', (transport)
   });
 
   it.each([
-    ['the lack of a client certificate', async () => ({}), /client certificate/],
-    ['a client certificate of another CA', () => pairOf(otherCa.issue()), /client certificate/],
+    ['that the server requires a client certificate', async () => ({}), /client certificate/],
+    [
+      'that the server rejected a client certificate from another CA',
+      () => pairOf(otherCa.issue()),
+      /client certificate/,
+    ],
     [
       'an expired client certificate',
       () => pairOf(ca.issue({ validFromDays: -9, validToDays: -1 })),

@@ -20,7 +20,7 @@ const uses = pages.flatMap((page) =>
   })),
 );
 
-it('pages ask only for examples that exist', () => {
+it('every example that a page includes is defined', () => {
   expect(uses.filter(({ name }) => !examples.some((example) => example.name === name))).toEqual([]);
 });
 

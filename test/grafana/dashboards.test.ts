@@ -20,7 +20,7 @@ const dashboards = readdirSync(folder).map((path) => {
   return { path, text, dashboard: JSON.parse(text) as DashboardFile };
 });
 
-it('there are dashboards', () => expect(dashboards.length).toBeGreaterThan(0));
+it('at least one dashboard is found', () => expect(dashboards.length).toBeGreaterThan(0));
 
 const provisioning = parse(readFileSync(new URL('../provisioning/datasources/quorumbench.yml', folder), 'utf8')) as {
   readonly datasources: readonly [{ readonly name: string; readonly uid: string }];
@@ -45,7 +45,7 @@ describe.each(dashboards)('the dashboard $path', ({ text, dashboard: { panels, t
     expect(titles(incomplete)).toEqual([]);
   });
 
-  it('takes its data source from the variable', () => {
+  it('takes its data source from the datasource variable', () => {
     const uids = [...text.matchAll(/"uid": "([^"]+)"/g)].map(([, uid]) => uid!);
     expect(new Set(uids.filter((uid) => !uid.startsWith('quorumbench-')))).toEqual(new Set(['${datasource}']));
   });
@@ -67,14 +67,14 @@ describe.each(dashboards)('the dashboard $path', ({ text, dashboard: { panels, t
     expect(titles(shown.filter((panel) => targetsOf(panel).some(({ expr }) => fragile.test(expr))))).toEqual([]);
   });
 
-  it('draws no conclusion from an empty result', () => {
+  it('shows "No data" for an empty query result, instead of implying a state', () => {
     const claims = shown.filter(
       ({ fieldConfig }) => !/^No data($|: .*not scraped)/.test(fieldConfig?.defaults.noValue ?? 'No data'),
     );
     expect(titles(claims)).toEqual([]);
   });
 
-  it('always has a series for the panels that cannot show an empty result', () => {
+  it('has a vector() fallback in the query of each panel that cannot show an empty result', () => {
     const needSeries = shown.filter(
       ({ type, options }) => type === 'state-timeline' || (options as { textMode?: string })?.textMode === 'name',
     );

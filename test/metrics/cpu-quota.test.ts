@@ -23,7 +23,7 @@ describe('the CPU quota of a cgroup', () => {
 
   it.each([
     {
-      what: 'version 2',
+      what: 'cgroup v2',
       cgroup: '0::/system.slice/etcd.service\n',
       groups: ['/sys/fs/cgroup/system.slice/etcd.service', '/sys/fs/cgroup/system.slice', '/sys/fs/cgroup/'],
     },

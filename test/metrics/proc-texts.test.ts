@@ -66,14 +66,11 @@ describe('the parser of /proc/diskstats', () => {
     { name: 'nvme1n1p2', own: 0, writes: 30 },
     { name: 'nvme1n1p2', own: 7, writes: 7 },
     { name: 'nvme2n1', own: 0, writes: 0 },
-  ])(
-    'with NVMe multipath, gives $name with $own writes of its own a total of $writes writes',
-    ({ name, own, writes }) => {
-      const devices = Object.entries({ [name]: own, nvme1c0n1: 10, nvme1c1n1: 20, nvme1c1n11: 40, nvme11c2n1: 80 });
-      const lines = devices.map(([each, count], minor) => `259 ${minor} ${each} 0 0 0 0 ${count} 0 0 0 0 0 0`);
-      expect(parseDiskTimes(lines.join('\n'), '259:0')).toMatchObject({ name, writes });
-    },
-  );
+  ])('with NVMe multipath, reports $writes writes for $name when its own line shows $own', ({ name, own, writes }) => {
+    const devices = Object.entries({ [name]: own, nvme1c0n1: 10, nvme1c1n1: 20, nvme1c1n11: 40, nvme11c2n1: 80 });
+    const lines = devices.map(([each, count], minor) => `259 ${minor} ${each} 0 0 0 0 ${count} 0 0 0 0 0 0`);
+    expect(parseDiskTimes(lines.join('\n'), '259:0')).toMatchObject({ name, writes });
+  });
 
   it('returns null for a line that is too short', () => expect(parseDiskTimes('254 0 vda 1 2 3', '254:0')).toBeNull());
 });

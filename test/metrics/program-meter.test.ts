@@ -25,7 +25,7 @@ async function used(script: string): Promise<ProgramsUse> {
   }
 }
 
-onLinux('names the program that keeps a core busy, but no thread of the kernel', async () => {
+onLinux('reports the process that keeps a core busy, but no kernel threads', async () => {
   const { programs, all } = await used('awk "BEGIN { while (1) i++ }"');
   const busy = programs.find(({ name }) => name.endsWith('awk'));
   expect(busy?.cpuCores).toBeGreaterThan(0);
@@ -33,7 +33,7 @@ onLinux('names the program that keeps a core busy, but no thread of the kernel',
   expect(programs.some(({ name }) => name.startsWith('kworker'))).toBe(false);
 });
 
-onLinux('leaves out what this process has started', async () => {
+onLinux('excludes the children of the measuring process', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'own-'));
   const program = join(directory, 'own-program');
   await writeFile(program, '#!/bin/sh\nread line\n', { mode: 0o755 });
@@ -46,7 +46,7 @@ onLinux('leaves out what this process has started', async () => {
   await rm(directory, { recursive: true });
 });
 
-onLinux('names the program that writes to a disk', async () => {
+onLinux('reports the process that writes to a disk', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'writer-'));
   try {
     const { programs } = await used(`dd if=/dev/zero of=${directory}/file bs=64K count=20000 oflag=dsync`);
@@ -61,17 +61,25 @@ const mebibyte = 1024 ** 2;
 const waits = 'echo; read line';
 
 onLinux.each([
-  { title: 'a child that wrote before', script: `sh -c '$W 8; ${waits}'`, mebibytes: 0 },
-  { title: 'a grandchild that wrote before', script: `sh -c "sh -c '$W 8; ${waits}'; true"`, mebibytes: 0 },
-  { title: 'a child that wrote before and meanwhile', script: `sh -c '$W 8; ${waits}; $W 2'`, mebibytes: 2 },
-  { title: 'a child that was never seen', script: `${waits}; $W 2`, mebibytes: 2 },
+  { title: 'a child process that wrote only before the measurement', script: `sh -c '$W 8; ${waits}'`, mebibytes: 0 },
   {
-    title: 'a program that wrote before under another name',
+    title: 'a grandchild process that wrote only before the measurement',
+    script: `sh -c "sh -c '$W 8; ${waits}'; true"`,
+    mebibytes: 0,
+  },
+  {
+    title: 'a child process that wrote before and during the measurement',
+    script: `sh -c '$W 8; ${waits}; $W 2'`,
+    mebibytes: 2,
+  },
+  { title: 'a child process that started and exited between two samples', script: `${waits}; $W 2`, mebibytes: 2 },
+  {
+    title: 'a process that wrote before the measurement, and then changed its name with exec',
     script: `$W 8; ${waits}; exec $0 -c '${waits}'`,
     mebibytes: 0,
     first: 'sh',
   },
-])('counts $mebibytes MiB for $title', async ({ script, mebibytes, first }) => {
+])('counts $mebibytes MiB of disk writes for $title', async ({ script, mebibytes, first }) => {
   const directory = await mkdtemp(join(tmpdir(), 'parent-'));
   const name = directory.slice(-13); // other tests have shells too
   const program = join(directory, name);

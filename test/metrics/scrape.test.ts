@@ -78,11 +78,11 @@ describe('a scrape', () => {
   it.each<{ what: string; listener: RequestListener; reason: RegExp; timeoutMs?: number }>([
     { what: 'an HTTP error status', listener: (_, response) => response.writeHead(404).end('no'), reason: /HTTP 404$/ },
     {
-      what: 'no metrics',
+      what: 'a response that is not in the Prometheus format',
       listener: (_, response) => response.end('<html>'),
       reason: /line 1 .* is not a valid Prometheus sample$/,
     },
-    { what: 'no answer', listener: () => {}, reason: /no answer within 100 ms$/, timeoutMs: 100 },
+    { what: 'a server that never responds', listener: () => {}, reason: /no answer within 100 ms$/, timeoutMs: 100 },
     {
       what: 'an incomplete response',
       listener: (_, response) => void response.write('up 1\n'),
@@ -91,11 +91,11 @@ describe('a scrape', () => {
     },
     { what: 'a broken connection', listener: (request) => request.socket.destroy(), reason: /socket hang up/ },
     {
-      what: 'too much',
+      what: 'a response over the size limit',
       listener: (_, response) => response.end(Buffer.alloc(scrapeBytesMax + 1, 0x0a)),
       reason: /more than 16777216 bytes$/,
     },
-  ])('gives a reason for $what', async ({ listener, reason, timeoutMs }) => {
+  ])('fails with a reason for $what', async ({ listener, reason, timeoutMs }) => {
     const { target } = await serve(listener);
     const result = await scraper(target, timeoutMs).scrape();
     expect(result.exposition).toBeNull();

@@ -130,7 +130,7 @@ it('a Dockerfile is rejected if its base image has an older glibc than the archi
   expect(imageFault('FROM registry.example.com/base\n', '2.42')).toBeNull();
 });
 
-it('the Job for a load in parts runs as the same user, without privileges', () => {
+it("the Job that splits a load across pods runs as the image's user, without privileges", () => {
   const job = manifestOf({
     ...{ parts: 2, runId: 'x', flags: [], image: 'quorumbench', minutesMax: 1 },
     ...{ workload: { name: 's', text: '' }, secret: { name: 'etcd-client', flags: [] } },

@@ -28,7 +28,7 @@ function hasProse(node: ts.Node): boolean {
   return (isText && english.test(node.text)) || ts.forEachChild(node, hasProse) === true;
 }
 
-it('in src/checks and src/fix, only the files that quote other programs contain sentences', () => {
+it('src/checks and src/fix contain no hard-coded sentences, except in the files that quote other programs', () => {
   const files = ['checks', 'fix'].flatMap((folder) =>
     readdirSync(join(src, folder), { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name)),
   );

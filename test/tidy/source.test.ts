@@ -21,7 +21,7 @@ const text = (path: string) => readFileSync(path, 'utf8');
 const names = (paths: string[]) => paths.map((path) => relative(root, path));
 
 describe('the source code', () => {
-  it('is found by this test', () => {
+  it('has more than 20 files, so that these checks cannot pass vacuously', () => {
     expect(sources.length).toBeGreaterThan(20);
   });
 
@@ -31,7 +31,7 @@ describe('the source code', () => {
     { what: 'a cast to any', pattern: /\bas any\b|as unknown as/ },
     { what: 'a console call', pattern: /\bconsole\.(log|error|warn)\(/ },
     { what: 'a default export', pattern: /^export default/m },
-    { what: 'a barrel', pattern: /^export \* from/m },
+    { what: 'a barrel export (export * from)', pattern: /^export \* from/m },
     { what: 'a citation of a private reference', pattern: /\(reference[:/]/ },
   ])('does not contain $what', ({ pattern }) => {
     expect(names(sources.filter((path) => pattern.test(text(path))))).toEqual([]);

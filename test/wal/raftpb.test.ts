@@ -197,9 +197,9 @@ describe('encodings that other writers may produce', () => {
     { name: 'truncated packed ids', hex: '0a0180', state: null },
     { name: 'a joint configuration', hex: '08011802', state: null },
     { name: 'an unknown field', hex: '0801780528006a0155', state: { voters: [1n], learners: [] } },
-    { name: 'nothing', hex: '', state: { voters: [], learners: [] } },
+    { name: 'empty input', hex: '', state: { voters: [], learners: [] } },
     { name: 'a varint of eleven bytes', hex: '08ffffffffffffffffffff01', state: null },
-    { name: 'a group', hex: '0b0c', state: null },
+    { name: 'a protobuf group', hex: '0b0c', state: null },
     { name: 'field number 0', hex: '0001', state: null },
   ])('a ConfState is decoded or rejected as expected: $name', ({ hex, state }) =>
     expect(readConfState(Buffer.from(hex, 'hex'))).toEqual(state),

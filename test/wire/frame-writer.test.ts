@@ -7,13 +7,13 @@ function pingOf(writer: FrameWriter, byte: number): Uint8Array {
   return writer.take()!;
 }
 
-it('does not overwrite output that was taken but not yet recycled', () => {
+it('the frame writer does not overwrite output that it has handed out until the buffer is recycled', () => {
   const writer = new FrameWriter();
   const taken = Array.from({ length: 2_000 }, (_, i) => pingOf(writer, i & 0xff));
   taken.forEach((bytes, i) => expect([...bytes.subarray(9)]).toEqual(Array(8).fill(i & 0xff)));
 });
 
-it('reuses the same memory after the output has been recycled', () => {
+it('the frame writer reuses the same memory after the buffer has been recycled', () => {
   const writer = new FrameWriter();
   const first = pingOf(writer, 1);
   writer.recycle();
@@ -22,7 +22,7 @@ it('reuses the same memory after the output has been recycled', () => {
   expect(second.byteOffset).toBe(first.byteOffset);
 });
 
-it('does not move pending output when it recycles', () => {
+it('recycling the buffer does not move output that the frame writer has not handed out yet', () => {
   const writer = new FrameWriter();
   const first = pingOf(writer, 1);
   writer.ping(new Uint8Array(8).fill(2), 0, false);

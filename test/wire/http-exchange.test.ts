@@ -141,7 +141,7 @@ describe('a plain HTTP request over HTTP/2', () => {
   });
 
   it.each([
-    { what: 'nothing', parts: [] },
+    { what: 'no parts', parts: [] },
     { what: 'one empty part', parts: [''] },
     { what: 'empty parts among others', parts: ['', 'a', '', 'b', ''] },
   ])('completes when the response body consists of $what', async ({ parts }) => {

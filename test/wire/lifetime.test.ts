@@ -252,7 +252,7 @@ describe('keepalive', () => {
     expect(pings()).toBe(3);
   });
 
-  it('is closed with too_many_pings when the client pings too often', () => {
+  it('pings that are too frequent make the server close the connection with too_many_pings', () => {
     const loop = join({ client: { keepAliveMs: 1_000 } });
     const replies = new Replies();
     loop.pump();

@@ -185,7 +185,7 @@ describe('a message that is sent in parts', () => {
   });
 });
 
-describe('the input gate', () => {
+describe('the input gate (server-wide read backpressure)', () => {
   it('stops all connections from reading while it is closed, and wakes them when it opens', () => {
     const gate = new InputGate();
     const loop = join(() => {}, { server: { gate } });

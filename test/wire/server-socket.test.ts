@@ -91,7 +91,7 @@ async function* chunks(count: number): AsyncGenerator<Uint8Array> {
   }
 }
 
-describe('the input gate', () => {
+describe('the input gate (server-wide read backpressure)', () => {
   it('leaves incoming data in the kernel while it is closed, and resumes reading when it opens', async () => {
     const gate = new InputGate();
     const server = await start({ gate });

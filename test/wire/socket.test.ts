@@ -153,7 +153,7 @@ describe('dial', () => {
   });
 });
 
-it('the pump also reuses its output buffer under TLS, without corrupting the data', async () => {
+it('the socket pump reuses its output buffer under TLS without corrupting the data', async () => {
   const ca = await TestCa.create();
   const { certPem, keyPem } = await ca.issue();
   let text = '';

@@ -78,27 +78,30 @@ describe('GetRequestReader', () => {
 
   it.each<{ says: string; request: DeepPartial<RangeRequest>; isPlain: boolean; serializable?: boolean }>([
     { says: 'one key', request: { key }, isPlain: true },
-    { says: 'serializable', request: { key, serializable: true }, isPlain: true, serializable: true },
+    { says: 'the serializable flag', request: { key, serializable: true }, isPlain: true, serializable: true },
     { says: 'a limit', request: { key, limit: -1 }, isPlain: true },
-    { says: 'a range', request: { key, range_end: utf8('b') }, isPlain: false },
+    { says: 'a range end', request: { key, range_end: utf8('b') }, isPlain: false },
     { says: 'a revision', request: { key, revision: 5 }, isPlain: false },
     { says: 'a sort order', request: { key, sort_order: 1 }, isPlain: false },
     { says: 'a sort target', request: { key, sort_target: 2 }, isPlain: false },
-    { says: 'keys only', request: { key, keys_only: true }, isPlain: false },
+    { says: 'keys_only', request: { key, keys_only: true }, isPlain: false },
     {
-      says: 'the count only',
+      says: 'count_only',
       request: { key, count_only: true, serializable: true },
       isPlain: false,
       serializable: true,
     },
-    { says: 'a filter', request: { key, min_mod_revision: 1 }, isPlain: false },
+    { says: 'a min_mod_revision filter', request: { key, min_mod_revision: 1 }, isPlain: false },
     { says: 'a max_create_revision filter', request: { key, max_create_revision: 1 }, isPlain: false },
-  ])('$says', ({ request, isPlain, serializable }) => {
-    const bytes = KV.Range.request.encode(request);
-    reader.read(bytes);
-    expect([reader.isPlain, reader.serializable]).toEqual([isPlain, serializable ?? false]);
-    expect(bytes.subarray(reader.keyStart, reader.keyEnd)).toEqual(key);
-  });
+  ])(
+    'reads a Range request with $says (eligible for the single-key fast path: $isPlain)',
+    ({ request, isPlain, serializable }) => {
+      const bytes = KV.Range.request.encode(request);
+      reader.read(bytes);
+      expect([reader.isPlain, reader.serializable]).toEqual([isPlain, serializable ?? false]);
+      expect(bytes.subarray(reader.keyStart, reader.keyEnd)).toEqual(key);
+    },
+  );
 
   it('keeps no state from the previous request, and uses the last value of a repeated field', () => {
     reader.read(KV.Range.request.encode({ key, count_only: true, serializable: true }));

@@ -63,9 +63,13 @@ describe('parsing JSON from clients', () => {
     ['accepts enums as numbers', '{"sort_order":1}', { sort_order: 1 }],
     ['accepts integers with an exponent', '{"limit":1e3,"revision":"5.0"}', { limit: 1000, revision: 5 }],
     ['ignores null and unknown fields', '{"key":null,"x":{"y":[1,{"z":"}"}]},"limit":"2"}', { limit: 2 }],
-    ['nothing', 'null', {}],
+    ['accepts null as an empty request', 'null', {}],
     ['ignores text after the first value', '{"limit":2} xx', { limit: 2 }],
-    ['spaces', ' \n{ "limit" :\t2 , "serializable" : true }\r\n', { limit: 2, serializable: true }],
+    [
+      'accepts whitespace between tokens',
+      ' \n{ "limit" :\t2 , "serializable" : true }\r\n',
+      { limit: 2, serializable: true },
+    ],
   ])('%s', (_, json, expected) => {
     expect(rangeOf(json)).toEqual(RangeRequest.fromPartial(expected));
   });

@@ -42,7 +42,7 @@ it('finds every acknowledged write that was lost, and reports when it was acknow
   expect(torn).toMatchObject({ lost: 1, lostKeys: [{ key: keys[3], acknowledgedMs: 1_300 }] });
 });
 
-it('reports the latency of the phase that the events hit, over all of its requests', async () => {
+it('reports the median latency with and without a fault, using only the phase that the fault hit', async () => {
   const bucket = (completed: number, p50Ms: number | null) => ({ completed, errors: 0, p50Ms });
   const phase = (offsetMs: number, buckets: readonly ReturnType<typeof bucket>[]) => ({
     ...{ offsetMs, elapsedMs: 1_000 * buckets.length, warmUp: false, timeline: { bucketMs: 1_000, buckets } },
@@ -66,9 +66,9 @@ it('reports the latency of the phase that the events hit, over all of its reques
 });
 
 it.each([
-  { title: 'that begins just before the event', fromMs: 100, toMs: 650, pauseMs: 400 },
-  { title: 'only after the event', fromMs: 500, toMs: 650, pauseMs: 100 },
-  { title: 'until the end of the load', fromMs: 600, toMs: 2_000, pauseMs: 1_300 },
+  { title: 'including a pause that begins just before the fault', fromMs: 100, toMs: 650, pauseMs: 400 },
+  { title: 'excluding a pause that ended before the fault', fromMs: 500, toMs: 650, pauseMs: 100 },
+  { title: 'including a pause that lasts until the end of the load', fromMs: 600, toMs: 2_000, pauseMs: 1_300 },
 ])('measures the longest write pause $title', ({ fromMs, toMs, pauseMs }) => {
   expect(longestPause(Float64Array.of(10, 90, 490, 590, 600, 700), fromMs, toMs, 2_000)).toBe(pauseMs);
 });

@@ -160,7 +160,7 @@ async function answerOf(search: Search, machine: Machine) {
 describe.each([
   { name: '--search', search: nodes, spreadMax: 1 / 0.75 },
   { name: 'capacity', search: capacity, spreadMax: 1.15 },
-])('$name', ({ search, spreadMax }) => {
+])('a simulated search ($name)', ({ search, spreadMax }) => {
   it('passes only values that a full-length load sustained, in 100 searches with a noisy neighbour', async () => {
     const verdicts: string[] = [];
     for (let seed = 1; seed <= 100; seed++) {

@@ -22,7 +22,7 @@ it('explains that only root may read the member status when permission is denied
   await expect(memberStatus(cluster)).rejects.toMatchObject(refusal);
 });
 
-it('a check also explains that only root may read the status, even though the member list is readable', async () => {
+it('bench check also explains that only root may read the status, even though the member list is readable', async () => {
   const script: Script = new Map();
   answer(script, Maintenance.Status, () => ({ code: Code.PermissionDenied, message: denied }));
   answer(script, Cluster.MemberList, () => ({ header: { cluster_id: 7n, member_id: 1n }, members: [{ ID: 1n }] }));
@@ -33,7 +33,7 @@ it('a check also explains that only root may read the status, even though the me
   await server.stop();
 });
 
-it("logs in if the common name of the client's certificate is not a user", async () => {
+it("falls back to password authentication if the client certificate's user does not exist", async () => {
   const script: Script = new Map();
   answer(script, Maintenance.Status, () => ({
     code: Code.FailedPrecondition,

@@ -222,7 +222,7 @@ describe('choosing the members that get requests', () => {
     isLearner: false,
   });
   const members = [member(1n, 2n), member(2n, 2n), member(3n, 2n)];
-  it('needs the leader\'s position for "leader" and "followers", but not for "all"', () => {
+  it('finds the index of the leader\'s endpoint for "leader" and "followers", and returns null for "all"', () => {
     expect(leaderPlace('all', members)).toBeNull();
     expect(leaderPlace('leader', members)).toBe(1);
     expect(leaderPlace('followers', members)).toBe(1);

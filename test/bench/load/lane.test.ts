@@ -51,7 +51,7 @@ describe('a lane (one load generator thread) in an open loop', () => {
     expect(put!.latency.summary.max).toBeGreaterThan(2000);
   });
 
-  it('reports the requests that it was too late to release', () => {
+  it('counts requests as planned but not released when its thread wakes up long after the schedule ends', () => {
     const bed = new LaneBed({ arrival: open(1000), durationMs: 100 }, { clients: 200 });
     bed.at(0).reply(0);
     // The lane is not woken until long after the end, as on a busy machine.
@@ -217,7 +217,7 @@ describe('whether a failed request is retried', () => {
     { name: 'a write', mix: [put], code: Code.Unavailable, message: 'connection reset', again: false },
     { name: 'a write that was never sent', mix: [put], code: Code.Unavailable, message: notSent, again: true },
     { name: 'a read', mix: [range], code: Code.ResourceExhausted, message: 'too many requests', again: false },
-  ])('$name, after "$message": $again', ({ mix, code, message, again }) => {
+  ])('$name that fails with "$message" is retried: $again', ({ mix, code, message, again }) => {
     const bed = new LaneBed({ count: 1, mix }, { clients: 1 }).at(0).at(200).reply(0, code, message);
     for (let t = 210; t <= 310; t += 10) bed.at(t);
     expect(bed.calls).toHaveLength(again ? 2 : 1);

@@ -131,8 +131,12 @@ it('progress counts from the start of the phase, shows the latest interval, and 
 });
 
 it.each([
-  { what: 'a ramp', rates: { fromPerSec: 100, toPerSec: 500 }, offered: 400 },
-  { what: 'a shape', rates: { fromPerSec: 100, toPerSec: 100, shape: [1, 3] }, offered: 150 },
+  { what: 'a rate ramp', rates: { fromPerSec: 100, toPerSec: 500 }, offered: 400 },
+  {
+    what: 'a rate that varies by weighted intervals',
+    rates: { fromPerSec: 100, toPerSec: 100, shape: [1, 3] },
+    offered: 150,
+  },
 ])('progress shows the rate that $what currently offers', ({ rates, offered }) => {
   const phases = [{ ...phase, durationMs: 1000, arrival: { ...phase.arrival, ...rates } }];
   const meter = new LoadProgressMeter({ preload: 0, phases } as unknown as Workload, []);

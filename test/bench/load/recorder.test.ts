@@ -33,16 +33,16 @@ describe('the phase recorder', () => {
   });
 
   it.each([
-    { how: 'a time-out', code: Code.DeadlineExceeded, waitedMs: 100, counts: true },
-    { how: "etcd's own time-out", code: Code.Unavailable, waitedMs: 5_000, counts: true },
+    { how: 'a client-side timeout', code: Code.DeadlineExceeded, waitedMs: 100, counts: true },
+    { how: 'a server-side timeout', code: Code.Unavailable, waitedMs: 5_000, counts: true },
     {
-      how: "etcd's own time-out, as short as the request timeout",
+      how: 'a server-side timeout that is as short as the request timeout',
       code: Code.Unavailable,
       waitedMs: 200,
       counts: true,
     },
     { how: 'a call that is cancelled after a while', code: Code.Canceled, waitedMs: 700, counts: true },
-    { how: 'a refusal', code: Code.ResourceExhausted, waitedMs: 1, counts: false },
+    { how: 'an immediate rejection', code: Code.ResourceExhausted, waitedMs: 1, counts: false },
     { how: 'a lost connection', code: Code.Unavailable, waitedMs: 20, counts: false },
   ])('includes the duration of $how in the histograms: $counts', ({ code, waitedMs, counts }) => {
     const meters = new LoadMeters();

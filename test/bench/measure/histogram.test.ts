@@ -114,8 +114,8 @@ describe('decodeHistogram', () => {
   it.each([
     { what: 'not base64', base64: '%%%' },
     { what: 'empty', base64: '' },
-    { what: 'cut', base64: whole.base64.slice(0, 40) },
-    { what: 'another format', base64: Buffer.from('a histogram, honestly').toString('base64') },
+    { what: 'truncated', base64: whole.base64.slice(0, 40) },
+    { what: 'in another format', base64: Buffer.from('a histogram, honestly').toString('base64') },
     { what: 'far too long', base64: 'A'.repeat(2_000_000) },
   ])('rejects input that is $what with BROKEN_HISTOGRAM', ({ base64 }) => {
     expect(() => decodeHistogram({ ...whole, base64 })).toThrowError(

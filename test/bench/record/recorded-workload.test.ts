@@ -91,7 +91,7 @@ it('turns a recording into a workload that reveals only the names of built-in Ku
   expect(textOf(recordingOf(kubernetes), true)).toContain('"/registry/acme.com/payrolls"');
 });
 
-it("takes the API servers' reads from Prometheus, and replays a count as a count", () => {
+it("derives reads from the API servers' Prometheus metrics, and keeps count-only reads count-only", () => {
   const kinds = new Map([
     ['pods', kind({ gets: 7, revisions: 2, counts: 3, keyLists: 0.1, lists: 0.5, listed: 100 })],
     ['nodes', kind({ lists: 1, listed: 10 })],
@@ -114,9 +114,14 @@ it("takes the API servers' reads from Prometheus, and replays a count as a count
 
 it.each([
   { what: 'single keys', reads: 100, sentBytes: 110_000, sent: [{ weight: 100, span: 'key' }] },
-  { what: 'some pages', reads: 100, sentBytes: 2_200_000, sent: [{ weight: 4, even: true }, { weight: 96 }] },
-  { what: 'a few whole lists', reads: 2, sentBytes: 4_200_000, sent: [{ weight: 2, limit: 1_975 }] },
-  { what: 'keys that are not there', reads: 100, sentBytes: 4_900, sent: [{ weight: 100, only: 'count' }] },
+  {
+    what: 'single keys and some list pages',
+    reads: 100,
+    sentBytes: 2_200_000,
+    sent: [{ weight: 4, even: true }, { weight: 96 }],
+  },
+  { what: 'a few full lists', reads: 2, sentBytes: 4_200_000, sent: [{ weight: 2, limit: 1_975 }] },
+  { what: 'keys that do not exist', reads: 100, sentBytes: 4_900, sent: [{ weight: 100, only: 'count' }] },
 ])('reproduces the bytes that were read as $what', ({ reads, sentBytes, sent }) => {
   const recording = recordingOf(
     { '/a/b': { keys: 2_000, updates: 3_000 } },
@@ -271,7 +276,7 @@ it.each([
   { name: 'one size', bytes: () => 1_000 },
   { name: 'many sizes', bytes: (i: number) => 500 + ((i * 7_919) % 4_000) },
   { name: 'a few large values', bytes: (i: number) => Math.round(300 * Math.exp(((i * 7_919) % 1_000) / 200)) },
-  { name: 'few bytes', bytes: (i: number) => 10 + Math.round(Math.exp(((i * 7_919) % 1_000) / 250)) },
+  { name: 'very small values', bytes: (i: number) => 10 + Math.round(Math.exp(((i * 7_919) % 1_000) / 250)) },
   { name: 'a mix of small and large values', bytes: (i: number) => (i % 10 < 7 ? 900 : 20_000) },
 ])('replays values with the recorded size distribution: $name', ({ bytes }) => {
   const { prefixes } = parseWorkload(

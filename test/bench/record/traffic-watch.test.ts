@@ -43,7 +43,7 @@ it.each([
   { what: 'keeps up', member: { written: 100, sent: 100, valueBytes: 10 }, watches: 1, seconds: 8.9, gaps: {} },
   // It has 1,000 revisions too few after two seconds, and pauses for one.
   {
-    what: 'is behind',
+    what: 'falls behind the writes',
     member: { written: 1_000, sent: 400, valueBytes: 10 },
     watches: 3,
     seconds: 2.4,

@@ -91,7 +91,7 @@ describe('downloading from a local directory', () => {
     expect(await get()).toBe(path);
   });
 
-  it('provides Node.js', async () => {
+  it('extracts the Node.js binary for the requested architecture', async () => {
     publish(mirror, { ...node, architecture: 'x86_64' }, 'LICENSE');
     const archive = publishArchive(mirror, node, tarGz({ 'node-v24.11.0-linux-arm64/bin/node': 'arm' }));
     expect(readdirSync(dirname(archive))).toEqual([

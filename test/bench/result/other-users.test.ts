@@ -28,20 +28,23 @@ it.each([
   },
   { what: 'bench itself', fullSeconds: 60, busy: 1, says: null },
   { what: 'a server in a neighboring container', unseen: 1.5, fullSeconds: 60, busy: 1, sharesHost: false, says: null },
-])('$what: $says', ({ seen = 0, unseen = 0, fullSeconds, busy, sharesHost = true, says }) => {
-  const { host } = healthy.rounds[0]!;
-  const samples = Array.from({ length: 60 }, (_, i) => ({
-    ...host.samples[0]!,
-    atMs: (i + 1) * 1e3,
-    ...(i < fullSeconds
-      ? { cpuFraction: 1, fullFraction: 1, otherCores: unseen }
-      : { cpuFraction: 0.3, fullFraction: 0, otherCores: 0 }),
-  }));
-  const others = { cpuCores: seen, writtenBytesPerSec: 0 };
-  const { rounds, targets } = run({
-    target: { sharesHost },
-    generator: { hostCpuFraction: busy, stealFraction: 0 },
-    round: { host: { ...host, samples, programs: [], others } },
-  });
-  expect(slowedByOthers(rounds[0]!, targets[0]!, 2)).toEqual(says === null ? null : expect.stringContaining(says));
-});
+])(
+  'with CPU load from $what, the noisy-neighbour warning is: $says',
+  ({ seen = 0, unseen = 0, fullSeconds, busy, sharesHost = true, says }) => {
+    const { host } = healthy.rounds[0]!;
+    const samples = Array.from({ length: 60 }, (_, i) => ({
+      ...host.samples[0]!,
+      atMs: (i + 1) * 1e3,
+      ...(i < fullSeconds
+        ? { cpuFraction: 1, fullFraction: 1, otherCores: unseen }
+        : { cpuFraction: 0.3, fullFraction: 0, otherCores: 0 }),
+    }));
+    const others = { cpuCores: seen, writtenBytesPerSec: 0 };
+    const { rounds, targets } = run({
+      target: { sharesHost },
+      generator: { hostCpuFraction: busy, stealFraction: 0 },
+      round: { host: { ...host, samples, programs: [], others } },
+    });
+    expect(slowedByOthers(rounds[0]!, targets[0]!, 2)).toEqual(says === null ? null : expect.stringContaining(says));
+  },
+);

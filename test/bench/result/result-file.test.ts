@@ -93,7 +93,7 @@ describe('a saved result', () => {
     { path: ['environment'], value: [], fault: 'environment is not an object' },
     { path: ['rounds', 0, 'phases', 0, 'generator', 'scheduleSlip'], value: null, fault: null },
     { path: ['interrupted'], value: 'SIGINT', fault: null },
-  ])('with $path = $value is rejected: $fault', async ({ path, value, fault }) => {
+  ])('with $path = $value gets the schema error: $fault', async ({ path, value, fault }) => {
     const document: unknown = JSON.parse(await readFile(golden(formatVersion), 'utf8'));
     let at = document as Record<string | number, unknown>;
     for (const name of path.slice(0, -1)) at = at[name] as Record<string | number, unknown>;
@@ -158,7 +158,7 @@ describe('a result of format 1', () => {
     expect(command.join(' ')).toBe('npx --no-install bench run s');
   });
 
-  it('that ran to completion has no early end after the upgrade', async () =>
+  it('that ran to completion is not marked as ended early after the format upgrade', async () =>
     expect((await upgraded(null)).rounds[0]!.earlyEnd).toBeNull());
 
   it.each([

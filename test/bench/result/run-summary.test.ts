@@ -165,7 +165,7 @@ describe('the server metrics in a summary', () => {
     { what: 'at the start of the window, compared with the previous scrape,', totals: [3, 3, 4, 4, 4, 4], changes: 1 },
     { what: 'during the drain period', totals: [3, 3, 3, 3, 3, 5], changes: 2 },
     { what: 'whose metric is missing during the window', totals: [3, 3, null, null, null, null], changes: null },
-    { what: 'never counted', totals: [null, null, null], changes: null },
+    { what: 'that no scrape reports', totals: [null, null, null], changes: null },
   ])('count elections $what as $changes leader changes', ({ totals, changes }) => {
     const [summary] = summarizeRun(run(scraped(totals.map((leaderChangesTotal) => ({ leaderChangesTotal })))));
     expect(summary!.server.leaderChanges).toBe(changes);
@@ -242,7 +242,7 @@ it("a member's lag is measured against the applied index that another member had
 });
 
 describe('a percentile curve', () => {
-  it('rises to the maximum, which it places at one in N for N requests', () => {
+  it('rises monotonically, and ends with the maximum latency at the 1-in-N percentile for N requests', () => {
     const curve = percentileCurve(histogram(...Array.from({ length: 1000 }, (_, i) => i + 1)));
     expect(curve[0]!.oneIn).toBe(1);
     expect(curve.at(-1)).toEqual({ oneIn: 1000, ms: 1000 });

@@ -38,7 +38,7 @@ it.each([
     lines: [accepting, 'panic: runtime error: index out of range [3] with length 3', 'goroutine 1 [running]:'],
     kind: 'crashed',
   },
-  { what: 'nothing', lines: [json('info', 'ready to serve client requests', '')], kind: undefined },
+  { what: 'no error in the server log', lines: [json('info', 'ready to serve client requests', '')], kind: undefined },
 ])("classifies a server's exit: $what", ({ how = 'exit code 1', lines, kind }) =>
   expect(endOf(how, lines)?.kind).toBe(kind),
 );

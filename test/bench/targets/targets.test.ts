@@ -118,17 +118,20 @@ describe('choosing targets', () => {
     { targets: ['etcd:5'], outcome: 'etcd:5' },
     { targets: ['etcd@/a'], outcome: 'use --target etcd:3@/a' },
     { targets: ['etcd:1'], outcome: 'use --target etcd:3' },
-  ])('for a drill, $targets gives this target or remedy: $outcome', ({ targets, outcome }) => {
-    const choice = { targets, clusters: [], variants: [], isDrill: true, random: () => 0 };
-    const said = (): string => {
-      try {
-        return chooseTargets(choice)[0]!.name;
-      } catch (thrown) {
-        return (thrown as Failure).remedy ?? '';
-      }
-    };
-    expect(said()).toBe(outcome);
-  });
+  ])(
+    'for a failure drill, the targets $targets yield this cluster or this advice: $outcome',
+    ({ targets, outcome }) => {
+      const choice = { targets, clusters: [], variants: [], isDrill: true, random: () => 0 };
+      const said = (): string => {
+        try {
+          return chooseTargets(choice)[0]!.name;
+        } catch (thrown) {
+          return (thrown as Failure).remedy ?? '';
+        }
+      };
+      expect(said()).toBe(outcome);
+    },
+  );
 
   it.each([
     ['etcd@/opt/my etcd', 'etcd-opt-my-etcd'],
@@ -177,7 +180,7 @@ describe('a member that bench starts', () => {
     expect(cleanEnvironment(given, 'x64')).toEqual({});
   });
 
-  it('gets the variable that etcd 3.4 needs on arm64', () => {
+  it('gets ETCD_UNSUPPORTED_ARCH, which etcd 3.4 needs on arm64', () => {
     expect(cleanEnvironment({}, 'arm64')).toEqual({ ETCD_UNSUPPORTED_ARCH: 'arm64' });
   });
 });

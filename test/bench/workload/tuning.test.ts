@@ -23,12 +23,12 @@ function choose(set: string[], baseline: Partial<Baseline> = {}) {
 const names = (...args: Parameters<typeof choose>) => choose(...args).candidates.map(({ name }) => name);
 
 describe('the tuning file', () => {
-  it('is neither a suite nor a workload', async () => {
+  it('is recognized as a tuning file, not as a suite, and is rejected as a workload', async () => {
     expect([isTuning(source), isSuite(source)]).toEqual([true, false]);
     await expect(readExperiment('tune')).rejects.toMatchObject({ code: 'WORKLOAD' });
   });
 
-  it('keeps its own fields, and passes the others on to the load', () => {
+  it('applies --set to its own fields, and passes other --set values on to the workload', () => {
     expect(parse('goal=memory', 'nodes=500')).toMatchObject({
       goal: 'memory',
       withinMs: 1_200_000,
@@ -36,7 +36,7 @@ describe('the tuning file', () => {
     });
   });
 
-  it('does not apply its parameters to another load', () => {
+  it('does not apply its default workload parameters when another workload is chosen', () => {
     expect(parse('load=recorded.yaml').overrides.set).toEqual([]);
   });
 
@@ -81,10 +81,10 @@ describe('a candidate setting', () => {
   });
 
   it.each([
-    ['the memory is known', [], {}],
+    ['the memory of the members is known', [], {}],
     ['it is for another goal', ['goal=memory'], { memoryBytes: null }],
     ['it is for another version', [], { memoryBytes: null, versions: ['3.5.1'] }],
-    ['its limit is a size', ['candidates=[{env: {GOMEMLIMIT: 1GiB}}]'], { memoryBytes: null }],
+    ['its GOMEMLIMIT is an absolute size', ['candidates=[{env: {GOMEMLIMIT: 1GiB}}]'], { memoryBytes: null }],
   ])('is not reported as untried if %s', (_, set, baseline) => {
     expect(choose(set, baseline).untried).toEqual([]);
   });
@@ -115,7 +115,7 @@ describe('the memory that is available to a production member', () => {
 
   it.each([
     ['local members', {}, null],
-    ['a file without a limit', { config: { memoryBytes: null } }, null],
+    ['a configuration file without a memory limit', { config: { memoryBytes: null } }, null],
     ['a limit above the memory of this host', limit(4_096), 4_096 * GiB],
     ['separate hosts', ssh(1, 2, 3), 6 * GiB],
     ['separate hosts and a lower limit', { ...ssh(1, 2, 3), ...limit(4) }, 4 * GiB],
@@ -146,7 +146,7 @@ describe('the load of a tuning round', () => {
     ['capacity', 'latency'],
     ['cluster-size', 'latency'],
     ['put-max', 'memory'],
-  ])('cannot be %s for the goal %s', async (load, goal) => {
+  ])('is rejected with exit code 2 if it is the workload %s and the goal is %s', async (load, goal) => {
     const experiment = await readExperiment(load);
     expect(() => tuningLoad(experiment, parse(`goal=${goal}`))).toThrow(expect.objectContaining({ exitCode: 2 }));
   });

@@ -48,8 +48,12 @@ describe('variants', () => {
   });
 
   it.each([
-    ['left out', '  - { members: [1, 3, 5], without: [{ members: [3] }] }', '1 member; 5 members'],
-    ['named', '  - { name: small, members: 1 }\n  - { name: large, members: 5 }', 'small; large'],
+    [
+      'a combination that "without" excludes',
+      '  - { members: [1, 3, 5], without: [{ members: [3] }] }',
+      '1 member; 5 members',
+    ],
+    ['explicit names', '  - { name: small, members: 1 }\n  - { name: large, members: 5 }', 'small; large'],
     ['an even number of members', '  - members: 4', /^w.yaml:4:5: variants\[0\].members must be odd, not 4: /],
     [
       'a mistyped flag',
@@ -61,7 +65,11 @@ describe('variants', () => {
       '  - flags: { data-dir: /tmp }',
       /variants\[0\].flags.data-dir cannot be overridden, because bench sets it for each member$/,
     ],
-    ['a wrong value', '  - flags: { election-timeout: 1s }', /election-timeout must be a whole number, not "1s"$/],
+    [
+      'an invalid flag value',
+      '  - flags: { election-timeout: 1s }',
+      /election-timeout must be a whole number, not "1s"$/,
+    ],
     [
       'an invalid workload setting',
       '  - set: { values.size: 1GiB }',
@@ -89,7 +97,7 @@ describe('variants', () => {
     ],
     ['two identical variants', '  - members: 1\n  - members: 1', /variants\[1\] has the duplicate name "1 member"$/],
     [
-      'too many',
+      'more than 16 combinations',
       '  - set: { seed: [1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,16,17] }',
       /expand to 17 combinations, but the maximum is 16/,
     ],

@@ -185,13 +185,13 @@ phases:
     );
   });
 
-  it('of the goal start a rate search if the workload has no thresholds', () => {
+  it('that set goal.p99 start a rate search if the workload has no thresholds', () => {
     const { goal, workload } = parseExperiment(good, 'w.yaml', { ...noOverrides, set: ['goal.p99=50ms'] });
     expect(goal).toMatchObject({ p99Ms: 50 });
     expect(workload.thresholds).toEqual({});
   });
 
-  it('of the goal change what an existing search looks for', () => {
+  it('that set goal.p99 replace the latency goal of an existing rate search', () => {
     const { goal } = parseExperiment(`${good}goal: { p99: 1s }`, 'w.yaml', { ...noOverrides, set: ['goal.p99=50ms'] });
     expect(goal).toMatchObject({ p99Ms: 50 });
   });

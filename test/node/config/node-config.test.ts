@@ -265,7 +265,7 @@ describe('the peer TLS flags', () => {
       { certFile: 'a.crt', dialPair: { certFile: 'b.crt', keyFile: 'b.key' } },
     ],
     [['--peer-auto-tls'], { certFile: 'a.crt', isSelfSigned: false }],
-  ] as const)('%j', async (words, expected) => {
+  ] as const)('%j yield the expected peer TLS configuration', async (words, expected) => {
     expect((await configOf([...pair, ...words])).peerTls).toMatchObject(expected);
   });
 

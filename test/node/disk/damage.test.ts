@@ -89,7 +89,7 @@ describe('recovery of a corrupted WAL that has several segments and a snapshot',
   });
 
   it.each([
-    { what: 'flipped', change: (byte: number) => byte ^ 0xff },
+    { what: 'with all bits flipped', change: (byte: number) => byte ^ 0xff },
     { what: 'with one bit flipped', change: (byte: number) => byte ^ (1 << (byte % 8)) },
     { what: 'with its lowest bit flipped', change: (byte: number) => byte ^ 1 },
     { what: 'zeroed', change: () => 0 },

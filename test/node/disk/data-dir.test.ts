@@ -79,7 +79,7 @@ describe('opening a data directory fails with an explanation', () => {
   const wal = () => join(file(), 'member/wal');
   it.each([
     {
-      what: 'a file',
+      what: 'a file in place of the data directory',
       prepare: () => writeFileSync(file(), ''),
       code: 'DATA_DIR_UNUSABLE',
       text: /a parent path is not a directory/,
@@ -100,7 +100,7 @@ describe('opening a data directory fails with an explanation', () => {
       text: /format "quorumbench 2"; this version supports "quorumbench 1"/,
     },
     {
-      what: 'a directory of etcd',
+      what: 'a directory written by etcd',
       prepare: () => (
         mkdirSync(join(file(), 'member/snap'), { recursive: true }),
         writeFileSync(join(file(), 'member/snap/db'), '')

@@ -93,9 +93,9 @@ it.each([
 });
 
 it.each([
-  { what: 'a text', spoil: () => Buffer.from('not a backend'.repeat(10_000)) },
+  { what: 'a text file', spoil: () => Buffer.from('not a backend'.repeat(10_000)) },
   { what: 'a truncated file', spoil: () => whole.subarray(0, 20_000) },
-  { what: 'zeros', spoil: () => Buffer.alloc(whole.length) },
+  { what: 'a file of zeros', spoil: () => Buffer.alloc(whole.length) },
   { what: 'a file with a corrupt second meta page', spoil: () => Buffer.from(whole).fill(0, 16_384, 16_500) },
 ])('refuses to open $what', ({ spoil }) => {
   const path = join(directory, 'foreign');

@@ -36,7 +36,7 @@ it.each([
   { what: 'two operations that exactly fill a chunk', bytes: chunkBytes / 2 - 12 - 4, count: 2, chunks: 1 },
   { what: 'two operations that do not fit into one chunk', bytes: chunkBytes / 2, count: 2, chunks: 2 },
   { what: 'one operation that is larger than a chunk', bytes: chunkBytes * 2, count: 1, chunks: 1 },
-  { what: 'none', bytes: 0, count: 0, chunks: 0 },
+  { what: 'no operations', bytes: 0, count: 0, chunks: 0 },
 ])('packs operations into the expected number of chunks: $what', ({ bytes, count, chunks }) => {
   const operations = Array.from({ length: count }, (_, i): Operation => ['key', `0000000${i}`, 'ab'.repeat(bytes)]);
   const result = roundTrip(operations);

@@ -62,7 +62,7 @@ const commit = (index: number, term: number): Step => ['commit', index, term];
 
 describe('WAL recovery', () => {
   it.each([
-    { what: 'rise', steps: [entry(1, 1), entry(2, 1), entry(3, 4)], terms: { 1: 1, 2: 1, 3: 4 } },
+    { what: 'increase', steps: [entry(1, 1), entry(2, 1), entry(3, 4)], terms: { 1: 1, 2: 1, 3: 4 } },
     {
       what: 'are those of entries that a later leader rewrote',
       steps: [entry(1, 1), entry(2, 2), entry(3, 2), entry(2, 4), entry(3, 4)],
@@ -100,7 +100,11 @@ describe('WAL recovery', () => {
   });
 
   it.each([
-    { what: 'fall', steps: [entry(1, 1), entry(2, 3), entry(3, 2)], text: 'entry 3 of term 2 follows one of term 3' },
+    {
+      what: 'decrease',
+      steps: [entry(1, 1), entry(2, 3), entry(3, 2)],
+      text: 'entry 3 of term 2 follows one of term 3',
+    },
     {
       what: 'decrease at a replaced entry',
       steps: [entry(1, 1), entry(2, 3), entry(3, 3), entry(3, 2)],

@@ -15,7 +15,7 @@ const resolver: Resolver = {
 };
 
 it.each([
-  { what: 'its address', ipAddresses: ['10.0.0.1'], from: '10.0.0.1', ok: true },
+  { what: "the peer's address", ipAddresses: ['10.0.0.1'], from: '10.0.0.1', ok: true },
   {
     what: "the peer's address, seen through a dual-stack socket,",
     ipAddresses: ['10.0.0.1'],
@@ -24,7 +24,7 @@ it.each([
   },
   { what: "the peer's IPv6 address", ipAddresses: ['fd00::1'], from: 'fd00::1', ok: true },
   { what: 'another address', ipAddresses: ['10.0.0.2'], from: '10.0.0.1', ok: false },
-  { what: 'an address', ipAddresses: ['10.0.0.1'], from: '', ok: false },
+  { what: "an IP address, when the peer's address is unknown,", ipAddresses: ['10.0.0.1'], from: '', ok: false },
   { what: 'no subject alternative names', from: '10.0.0.1', ok: true },
   { what: "a name that resolves to the peer's address", dnsNames: ['etcd-1.example'], from: '10.0.0.1', ok: true },
   {

@@ -8,9 +8,14 @@ const MiB = 2 ** 20;
 
 it.each([
   { what: 'is not compacted for only a few entries', bytes: MiB, neededAfter: 1_200, kept: 1_000 },
-  { what: 'keeps spare entries', bytes: MiB, neededAfter: 9_000, kept: 5_000 },
+  { what: 'keeps recent applied entries so that followers can catch up', bytes: MiB, neededAfter: 9_000, kept: 5_000 },
   { what: 'keeps more entries if a member needs them', bytes: MiB, neededAfter: 2_000, kept: 2_000 },
-  { what: 'keeps no spare entries when it is large', bytes: 100 * MiB, neededAfter: 9_000, kept: 9_000 },
+  {
+    what: 'keeps only the entries that a member needs when it uses much memory',
+    bytes: 100 * MiB,
+    neededAfter: 9_000,
+    kept: 9_000,
+  },
   {
     what: 'keeps no applied entries if it is large and no member needs them',
     bytes: 100 * MiB,
@@ -24,7 +29,7 @@ it.each([
     kept: 2_000,
   },
   {
-    what: 'drops the entries that a member needs when it is far too large',
+    what: 'drops even the entries that a member needs when it uses far too much memory',
     bytes: 600 * MiB,
     neededAfter: 2_000,
     kept: 10_000,

@@ -90,8 +90,8 @@ describe('a put', () => {
 
   // The put's tags and lengths, the request's around it, and a header with an id of 9 bytes: 24.
   it.each([
-    { name: 'too large', valueBytes: 1_572_841, error: etcdErrors.REQUEST_TOO_LARGE },
-    { name: 'exactly at the limit', valueBytes: 1_572_840, error: null },
+    { name: 'one byte over the limit is rejected', valueBytes: 1_572_841, error: etcdErrors.REQUEST_TOO_LARGE },
+    { name: 'exactly the limit is accepted', valueBytes: 1_572_840, error: null },
   ])('is checked against the request size limit: $name', ({ valueBytes, error }) => {
     const world = new MemberWorld().ready();
     const answer = world.put('k', 'v'.repeat(valueBytes));

@@ -9,9 +9,14 @@ function idOf({ low, high }: RequestIds): bigint {
 
 describe('a request ID', () => {
   it.each([
-    { name: 'into the high half', start: 0x00_00ff_ffff_ff00, steps: 256, id: 0x694d_0100_0000_0000n },
-    { name: 'but never into the member ID bits', start: 2 ** 48 - 256, steps: 256, id: 0x694d_0000_0000_0000n },
-  ])('maps back to its queue position when the counter carries $name', ({ start, steps, id }) => {
+    { name: 'carries into the high 32 bits', start: 0x00_00ff_ffff_ff00, steps: 256, id: 0x694d_0100_0000_0000n },
+    {
+      name: 'wraps around, without changing the member ID bits',
+      start: 2 ** 48 - 256,
+      steps: 256,
+      id: 0x694d_0000_0000_0000n,
+    },
+  ])('maps back to its position in the proposal queue when the counter $name', ({ start, steps, id }) => {
     const ids = new RequestIds(member, start);
     for (let i = 0; i < steps; i++) {
       ids.advance();
@@ -21,9 +26,9 @@ describe('a request ID', () => {
   });
 
   it.each([
-    { name: 'an earlier life', other: new RequestIds(member, 1_000) },
+    { name: 'this member before a restart', other: new RequestIds(member, 1_000) },
     { name: 'another member', other: new RequestIds(member + 1n, 2_000) },
-    { name: 'nobody', other: { low: 0, high: 0 } },
+    { name: 'no member (the ID is zero)', other: { low: 0, high: 0 } },
   ])('has no queue position if it comes from $name', ({ other }) => {
     if (other instanceof RequestIds) other.advance();
     expect(new RequestIds(member, 2_000).positionOf(other)).toBe(-1);

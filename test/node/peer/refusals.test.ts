@@ -39,7 +39,7 @@ describe('a connecting peer', () => {
         error: 'the member has been permanently removed from the cluster',
       },
       {
-        name: 'that runs our first version, which has no leases,',
+        name: 'that runs an old, incompatible version of the built-in server',
         stranger: { version: '3.7.1' },
         line: 'failed version compatibility check',
         error: 'incompatible version',

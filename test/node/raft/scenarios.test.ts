@@ -10,7 +10,7 @@ import { played } from './script.ts';
 const directory = join(import.meta.dirname, 'scenarios');
 
 describe('raft scenarios', () => {
-  it.each(readdirSync(directory))('%s', (name) => {
+  it.each(readdirSync(directory))('%s produces its recorded output', (name) => {
     const path = join(directory, name);
     const script = readFileSync(path, 'utf8');
     const now = played(script);

@@ -248,11 +248,11 @@ const servedCalls = [...new Set(recorded.cases.map(({ call }) => call))].filter(
 );
 
 describe.each([
-  { state: 'with space', isFull: false },
+  { state: 'while no alarm is active', isFull: false },
   { state: 'while the NOSPACE alarm is active', isFull: true },
-])('$state', ({ isFull }) => {
+])('with authentication enabled, $state', ({ isFull }) => {
   const log = Player.create(isFull).then(({ rig }) => [...rig.log]);
-  it.each(servedCalls)('%s', async (call) => {
+  it.each(servedCalls)('%s gives each caller the response that was recorded from etcd', async (call) => {
     let player = Player.from(await log);
     for (const each of recorded.cases.filter((one) => one.call === call)) {
       const answers = isFull ? each.nospace : each.answers;

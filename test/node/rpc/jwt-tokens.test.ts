@@ -80,12 +80,12 @@ describe('a JWT that another program issued', () => {
   };
 
   it.each([
-    { what: 'has no end', claims: () => ({}), taken: true },
+    { what: 'has no exp claim', claims: () => ({}), taken: true },
     { what: 'has exp 0, which means no expiry,', claims: () => ({ exp: 0 }), taken: true },
-    { what: 'has ended', claims: () => ({ exp: now() }), taken: false },
+    { what: 'has expired', claims: () => ({ exp: now() }), taken: false },
     { what: 'expires within this second', claims: () => ({ exp: now() + 0.9 }), taken: false },
-    { what: 'has begun', claims: () => ({ nbf: now(), exp: now() + 9 }), taken: true },
-    { what: 'has not begun', claims: () => ({ nbf: now() + 1, exp: now() + 9 }), taken: false },
+    { what: 'has reached its nbf time', claims: () => ({ nbf: now(), exp: now() + 9 }), taken: true },
+    { what: 'has its nbf time in the future', claims: () => ({ nbf: now() + 1, exp: now() + 9 }), taken: false },
     { what: 'has a string as its expiry', claims: () => ({ exp: String(now() + 9) }), taken: false },
     { what: 'has null as its nbf time', claims: () => ({ nbf: null }), taken: false },
   ])('and that $what is accepted: $taken', ({ claims, taken }) => expect(isTaken(claims())).toBe(taken));

@@ -108,18 +108,28 @@ describe('Range', () => {
   const all = { key: Uint8Array.of(0), range_end: Uint8Array.of(0) };
   it.each<{ says: string; request: DeepPartial<RangeRequest>; keys: string; count: number; more?: boolean }>([
     { says: 'all keys', request: all, keys: 'a b c d', count: 4 },
-    { says: 'an interval', request: { key: utf8('b'), range_end: utf8('d') }, keys: 'b c', count: 2 },
-    { says: 'from a key', request: { key: utf8('c'), range_end: Uint8Array.of(0) }, keys: 'c d', count: 2 },
-    { says: 'backwards', request: { key: utf8('d'), range_end: utf8('b') }, keys: '', count: 0 },
+    { says: 'a key interval', request: { key: utf8('b'), range_end: utf8('d') }, keys: 'b c', count: 2 },
+    {
+      says: 'all keys from a given key onwards',
+      request: { key: utf8('c'), range_end: Uint8Array.of(0) },
+      keys: 'c d',
+      count: 2,
+    },
+    { says: 'a range end before the start key', request: { key: utf8('d'), range_end: utf8('b') }, keys: '', count: 0 },
     { says: 'a limit', request: { ...all, limit: 2 }, keys: 'a b', count: 4, more: true },
     { says: 'a limit equal to the number of keys', request: { ...all, limit: 4 }, keys: 'a b c d', count: 4 },
-    { says: 'descending', request: { ...all, sort_order: 2 }, keys: 'd c b a', count: 4 },
-    { says: 'newest first', request: { ...all, sort_order: 2, sort_target: 3 }, keys: 'a d c b', count: 4 },
-    { says: 'only the count', request: { ...all, count_only: true, limit: 1 }, keys: '', count: 4 },
+    { says: 'descending key order', request: { ...all, sort_order: 2 }, keys: 'd c b a', count: 4 },
+    {
+      says: 'descending mod revision order',
+      request: { ...all, sort_order: 2, sort_target: 3 },
+      keys: 'a d c b',
+      count: 4,
+    },
+    { says: 'count_only', request: { ...all, count_only: true, limit: 1 }, keys: '', count: 4 },
     { says: 'an older revision', request: { ...all, revision: 3 }, keys: 'a b', count: 2 },
-    { says: 'a filter', request: { ...all, min_mod_revision: 5 }, keys: 'a d', count: 4 },
-    { says: 'serializable', request: { ...all, serializable: true }, keys: 'a b c d', count: 4 },
-  ])('$says', ({ request, keys, count, more }) => {
+    { says: 'a min_mod_revision filter', request: { ...all, min_mod_revision: 5 }, keys: 'a d', count: 4 },
+    { says: 'a serializable read', request: { ...all, serializable: true }, keys: 'a b c d', count: 4 },
+  ])('returns the expected keys and count for $says', ({ request, keys, count, more }) => {
     const rig = filled(['a', 'b', 'c', 'd', 'a']);
     const { response } = rig.call(KV.Range, request);
     expect([keysOf(response.kvs), response.count, response.more]).toEqual([keys, count, more ?? false]);
@@ -192,7 +202,7 @@ describe('Txn', () => {
 
   it.each([
     { says: 'only reads', success: [range('a')], failure: [range('b')], logged: 0 },
-    { says: 'nothing at all', success: [], failure: [], logged: 0 },
+    { says: 'no operations', success: [], failure: [], logged: 0 },
     { says: 'a put in the branch that is not taken', success: [range('a')], failure: [put('a')], logged: 1 },
     { says: 'reads in a nested transaction', success: [txn([range('a')])], failure: [], logged: 1 },
   ])('with $says appends $logged entries to the Raft log', ({ success, failure, logged }) => {

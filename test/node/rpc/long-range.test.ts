@@ -125,7 +125,7 @@ describe('a large Range request', () => {
     },
   );
 
-  it('waits when too many ranges are being sorted, and then reads the data that is current', () => {
+  it('waits while 64 other ranges are being sorted, and then completes unless it was cancelled', () => {
     const rig = filled(1_500, 10);
     const opened: number[] = [];
     const { mvcc } = rig.state;
@@ -176,7 +176,7 @@ describe('a large Range request', () => {
     expect(cancelled()).toBe(164);
   });
 
-  it('is not alone in yielding: hundreds of small reads are also spread over many event loop turns', () => {
+  it('is not the only read that yields to the event loop: 600 small reads are also spread over many turns', () => {
     const rig = filled(3, 10);
     rig.clock.lookMs = 0.5;
     const replies = new Replies();

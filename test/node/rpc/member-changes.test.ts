@@ -45,8 +45,8 @@ const unstarted = { connectedMs: 0, started: false };
 
 describe('MemberAdd', () => {
   it.each([
-    { title: 'to one member', voters: [], error: null },
-    { title: 'to three members', voters: [up, up], error: null },
+    { title: 'succeeds in a single-member cluster', voters: [], error: null },
+    { title: 'succeeds in a healthy three-member cluster', voters: [up, up], error: null },
     {
       title: 'is rejected while the last added member has not started',
       voters: [unstarted],
@@ -76,7 +76,7 @@ describe('MemberAdd', () => {
 
 describe('MemberRemove', () => {
   it.each([
-    { title: 'of the last one', voters: [], id: self, error: etcdErrors.MEMBER_NOT_ENOUGH_STARTED },
+    { title: 'is rejected for the last member', voters: [], id: self, error: etcdErrors.MEMBER_NOT_ENOUGH_STARTED },
     { title: 'succeeds for a member that is down', voters: [up, down], id: 2n, error: null },
     {
       title: 'is rejected for a healthy member while another is down',

@@ -18,7 +18,7 @@ describe('the backend quota', () => {
     { says: 'accepts a put that just fits', quota: 256 + 1 + 100 + 1, valueBytes: 100, refused: false },
     { says: 'rejects a put that would fill the quota', quota: 256 + 1 + 100, valueBytes: 100, refused: true },
     { says: 'rejects a put without a value that would fill the quota', quota: 257, valueBytes: 0, refused: true },
-    { says: 'none', quota: Infinity, valueBytes: 1_000_000, refused: false },
+    { says: 'accepts a large put when the quota is unlimited', quota: Infinity, valueBytes: 1_000_000, refused: false },
   ])('$says', ({ quota, valueBytes, refused }) => {
     const rig = new RpcRig({ quotaBackendBytes: quota });
     const value = new Uint8Array(valueBytes);

@@ -9,7 +9,7 @@ import { putCases, rangeCases, type RequestCase, txnCases } from './request-case
 import { RpcRig } from './rig.ts';
 
 function holds<Q>(method: UnaryMethod<Q, unknown>, cases: readonly RequestCase<Q>[]): void {
-  it.each(cases)('$says', ({ request, error }) => {
+  it.each(cases)('is accepted or rejected as in etcd: $says', ({ request, error }) => {
     const rig = new RpcRig();
     const { code, message } = rig.call(method, request);
     expect(message).toBe(error === '' ? '' : `etcdserver: ${error}`);

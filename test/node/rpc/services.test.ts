@@ -118,7 +118,12 @@ describe('request metadata', () => {
   ];
 
   it.each([
-    { says: 'hasleader', metadata: [['hasleader', 'true']], leader: 0n, message: 'etcdserver: no leader' },
+    {
+      says: 'hasleader rejects calls if there is no leader',
+      metadata: [['hasleader', 'true']],
+      leader: 0n,
+      message: 'etcdserver: no leader',
+    },
     {
       says: 'hasleader allows calls if there is a leader',
       metadata: [['hasleader', 'true']],
@@ -131,7 +136,7 @@ describe('request metadata', () => {
       leader: 0n,
       message: '',
     },
-    { says: 'none', metadata: [], leader: 0n, message: '' },
+    { says: 'without hasleader allows calls without a leader', metadata: [], leader: 0n, message: '' },
   ] as const)('$says', ({ metadata, leader, message }) => {
     const rig = new RpcRig();
     rig.status.leader = leader;

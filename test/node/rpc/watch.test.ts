@@ -26,9 +26,17 @@ function remove(rig: RpcRig, key: string, end = ''): void {
 
 describe('the start revision of a watch', () => {
   const cases = [
-    { name: 'now', start_revision: 0, first: [] },
-    { name: 'in the past', start_revision: 3, first: ['0 at 4: put b=3@3, put a=4@4'] },
-    { name: 'at the current revision', start_revision: 4, first: ['0 at 4: put a=4@4'] },
+    { name: 'if it is 0, only new events are sent', start_revision: 0, first: [] },
+    {
+      name: 'if it is in the past, the events since then are sent before new ones',
+      start_revision: 3,
+      first: ['0 at 4: put b=3@3, put a=4@4'],
+    },
+    {
+      name: 'if it is the current revision, the event of that revision is sent before new ones',
+      start_revision: 4,
+      first: ['0 at 4: put a=4@4'],
+    },
   ];
   it.each(cases)('$name', ({ start_revision, first }) => {
     const rig = rigWith(['a', 'b', 'a']);

@@ -143,7 +143,7 @@ describe('the initial Raft log', () => {
       applied: 3,
       code: 'LOG_BEHIND_BACKEND',
     },
-    { name: 'the log is gone', log: { existed: false }, applied: 3, code: 'LOG_BEHIND_BACKEND' },
+    { name: 'the log is missing', log: { existed: false }, applied: 3, code: 'LOG_BEHIND_BACKEND' },
     {
       name: 'the log belongs to another backend',
       log: { hardState: { term: 1, vote: 0n, commit: 3 }, entries: entriesOf(1, 1, 1) },

@@ -68,7 +68,7 @@ it.each<{ what: string; listOf: (url: string) => readonly Listed[]; error: RegEx
       /: PeerURLs: no match found for existing member \(7, \[http:\/\/127\.0\.0\.1:2\]\), last resolver error \(<nil>\)$/,
   },
   {
-    what: 'it has run before',
+    what: 'it has already been bootstrapped',
     listOf: (url) => [
       { id: 1, peerURLs: [url] },
       { ...fresh, clientURLs: ['http://127.0.0.1:3'] },

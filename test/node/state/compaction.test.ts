@@ -36,12 +36,15 @@ describe('a compaction', () => {
     { first: 3, then: -1, error: etcdErrors.COMPACTED },
     { first: 3, then: 6, error: null },
     { first: 6, then: 7, error: etcdErrors.FUTURE_REV },
-  ])('to $first, followed by one to $then, fails with $error.message', ({ first, then, error }) => {
-    const machine = fivePuts();
-    expect(machine.apply({ compact: { revision: first } }).error).toBe(null);
-    expect(machine.apply({ compact: { revision: then } }).error).toBe(error);
-    expect(machine.state.mvcc.revision).toBe(6);
-  });
+  ])(
+    'to revision $first, followed by one to $then, succeeds or fails as expected (error: $error.message)',
+    ({ first, then, error }) => {
+      const machine = fivePuts();
+      expect(machine.apply({ compact: { revision: first } }).error).toBe(null);
+      expect(machine.apply({ compact: { revision: then } }).error).toBe(error);
+      expect(machine.state.mvcc.revision).toBe(6);
+    },
+  );
 
   it('to a negative revision is rejected on a store that was never compacted', () => {
     expect(fivePuts().apply({ compact: { revision: -1 } }).error).toBe(etcdErrors.COMPACTED);

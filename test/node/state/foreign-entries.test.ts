@@ -29,7 +29,7 @@ const entryData = fc.oneof(
   fc.tuple(fields, fc.uint8Array({ maxLength: 30 })).map(([field, bytes]) => internalRequest(field, bytes)),
 );
 
-describe('applying foreign Raft entries', () => {
+describe('applying malformed or unexpected Raft entries', () => {
   it('arbitrary bytes cause no crash, and leave two members with identical data', async () => {
     const run = async (all: readonly (readonly [EntryType, Uint8Array])[]) => {
       const machine = new Machine();

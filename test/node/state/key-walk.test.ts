@@ -40,7 +40,7 @@ describe('a walk over the key index', () => {
     { key: 'a', rangeEnd: '', found: '' },
     { key: 'x', rangeEnd: '', found: '' },
   ])(
-    'from $key to [$rangeEnd] finds [$found] when it pauses at every step, and again after a restart',
+    'from $key to [$rangeEnd] finds [$found] when it pauses at every step, and again when it is rewound',
     ({ key, rangeEnd, found }) => {
       const keys = new Keys();
       const walk = new KeyWalk(keys.index, utf8(key), utf8(rangeEnd), revision);

@@ -59,11 +59,15 @@ describe('a lease', () => {
   });
 
   it.each([
-    { name: 'an id that is in use', command: grant(1n), error: etcdErrors.LEASE_EXIST },
-    { name: 'a TTL that is too large', command: grant(2n, 9_000_000_001), error: etcdErrors.LEASE_TTL_TOO_LARGE },
-    { name: 'an unknown lease', command: { revoke: { ID: 2n } }, error: etcdErrors.LEASE_NOT_FOUND },
+    { name: 'a grant with an ID that is in use', command: grant(1n), error: etcdErrors.LEASE_EXIST },
+    {
+      name: 'a grant with a TTL that is too large',
+      command: grant(2n, 9_000_000_001),
+      error: etcdErrors.LEASE_TTL_TOO_LARGE,
+    },
+    { name: 'revoking an unknown lease', command: { revoke: { ID: 2n } }, error: etcdErrors.LEASE_NOT_FOUND },
     { name: 'a put with an unknown lease', command: leased('a', 2n), error: etcdErrors.LEASE_NOT_FOUND },
-  ])('is rejected for $name', ({ command, error }) => {
+  ])('request is rejected: $name', ({ command, error }) => {
     const machine = machineAfter(grant(1n));
     expect(machine.apply(command)).toMatchObject({ error, revision: 1 });
     expect(machine.state.leases.count).toBe(1);

@@ -45,8 +45,8 @@ function withoutNothing(each: ModelCommand, expected: ModelAnswer | null): Model
 }
 
 describe.each([
-  { name: 'the index', newIndex: () => new ArenaKeyIndex() },
-  { name: 'a naive index', newIndex: () => new NaiveKeyIndex() },
+  { name: 'the production key index', newIndex: () => new ArenaKeyIndex() },
+  { name: 'a naive reference index', newIndex: () => new NaiveKeyIndex() },
 ])('the MVCC store on $name', ({ newIndex }) => {
   it('returns the same result as the model for every command and range', () => {
     fc.assert(

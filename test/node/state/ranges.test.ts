@@ -25,7 +25,7 @@ function open(machine: Machine, query: Partial<RangeQuery> = {}): RangeCursor {
 
 describe('a range', () => {
   it.each([
-    { name: 'all', query: {}, value: 'v', leased: lease },
+    { name: 'keys and values', query: {}, value: 'v', leased: lease },
     { name: 'keys only', query: { keysOnly: true }, value: '', leased: 0n },
     { name: 'keys only, sorted by version', query: { keysOnly: true, sortTarget: 'version' }, value: '', leased: 0n },
     { name: 'keys only, sorted by value', query: { keysOnly: true, sortTarget: 'value' }, value: '', leased: lease },

@@ -46,7 +46,7 @@ function nameOf(row: ServerRow | ClientRow): string {
   return `${row.section}: ${row.says}`;
 }
 
-describe.each(pieces)('a server that receives its bytes in %s', (how) => {
+describe.each(pieces)('a server (input chunking: %s)', (how) => {
   it.each(serverRows.map((row) => [nameOf(row), row] as const))('%s', (_, row) => {
     const rig = new ServerRig({ ...row.rig, pieces: how } satisfies RigOptions);
     if (typeof row.send === 'function') row.send(rig);
@@ -55,7 +55,7 @@ describe.each(pieces)('a server that receives its bytes in %s', (how) => {
   });
 });
 
-describe.each(pieces)('a client that receives its bytes in %s', (how) => {
+describe.each(pieces)('a client (input chunking: %s)', (how) => {
   it.each(clientRows.map((row) => [nameOf(row), row] as const))('%s', (_, row) => {
     const rig = new ClientRig({ ...row.rig, pieces: how } satisfies RigOptions);
     for (let i = row.calls ?? 1; i > 0; i--) rig.call();

@@ -85,7 +85,7 @@ const floods: readonly FloodRow[] = [
   },
   {
     limit: 'resetsReceived',
-    says: 'RST_STREAM for streams that are gone',
+    says: 'RST_STREAM for closed streams',
     rig: { limits: { resetsReceived: few } },
     before: unary(1),
     within: times(5, () => resetStream(1, ErrorCode.CANCEL)),
@@ -93,7 +93,7 @@ const floods: readonly FloodRow[] = [
   },
   {
     limit: 'resetsProvoked',
-    says: 'requests that make the server reset (made you reset)',
+    says: 'requests that make the server reset the stream (MadeYouReset)',
     rig: { limits: { resetsProvoked: few } },
     within: times(5, (i) => concat(open(2 * i + 1, '/t.T/Hold'), windowUpdate(2 * i + 1, 0))),
     beyond: concat(open(11, '/t.T/Hold'), windowUpdate(11, 0)),
@@ -107,14 +107,14 @@ const floods: readonly FloodRow[] = [
   },
   {
     limit: 'resetsProvoked',
-    says: 'DATA behind the end',
+    says: 'DATA after END_STREAM',
     rig: { limits: { resetsProvoked: few } },
     within: times(5, (i) => concat(unary(2 * i + 1, 'x', '/t.T/Hold'), data(2 * i + 1, new Uint8Array(1)))),
     beyond: concat(unary(11, 'x', '/t.T/Hold'), data(11, new Uint8Array(1))),
   },
   {
     limit: 'refusals',
-    says: 'streams beyond the limit of streams',
+    says: 'streams beyond the limit on concurrent streams',
     rig: { limits: { refusals: few, concurrentStreamsMax: 0 } },
     within: times(5, (i) => open(2 * i + 1)),
     beyond: open(11),
@@ -174,7 +174,7 @@ const floods: readonly FloodRow[] = [
   },
   {
     limit: 'tinyData',
-    says: 'DATA of one octet on a stream that is gone',
+    says: 'DATA of one octet on a closed stream',
     rig: { limits: { tinyData: few } },
     before: concat(open(1, '/t.T/Echo', { connection: 'x' })),
     within: times(5, () => data(1, Uint8Array.of(0))),
@@ -182,7 +182,7 @@ const floods: readonly FloodRow[] = [
   },
   {
     limit: 'tinyDataBytes',
-    says: 'DATA of one octet less than is tiny',
+    says: 'DATA that is one octet below the size threshold',
     rig: { limits: { tinyData: { perSec: 10, burst: 0 }, tinyDataBytes: 64 } },
     before: concat(sum, data(1, message(new Uint8Array(900)).slice(0, 100))),
     within: times(5, () => data(1, new Uint8Array(64))),
@@ -200,7 +200,7 @@ const floods: readonly FloodRow[] = [
   },
   {
     limit: 'headerBlockBytesMax',
-    says: 'a block over several frames',
+    says: 'an oversized header block that spans several frames',
     rig: { limits: { headerBlockBytesMax: 300 } },
     within: concat(
       headers(1, block(requestHeaders('/t.T/Hold')), 0),
@@ -466,10 +466,10 @@ describe('limits on the memory that a peer can occupy', () => {
 
 describe('timeouts for slow peers', () => {
   it.each([
-    { what: 'no octet at all', send: [] },
+    { what: 'no data', send: [] },
     { what: 'half a preface', send: [Buffer.from('PRI * HT')] },
     { what: 'a preface without SETTINGS', send: [Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n')] },
-  ])('prefaceMs: $what', ({ send }) => {
+  ])('prefaceMs: the server sends GOAWAY after the timeout if it has received $what', ({ send }) => {
     const rig = new ServerRig({ handshake: false, limits: { prefaceMs: 3_000 } });
     rig.send(...send);
     rig.reset();
@@ -491,7 +491,7 @@ describe('timeouts for slow peers', () => {
     { what: 'a truncated frame', send: ping('12345678').slice(0, 12) },
     { what: 'a truncated frame header', send: ping('12345678').slice(0, 3) },
     { what: 'an unfinished header block', send: headers(1, requestHeaders(), 0) },
-  ])('slowFrameMs: $what', ({ send }) => {
+  ])('slowFrameMs: the server sends GOAWAY after the timeout if the peer stalls after $what', ({ send }) => {
     const rig = new ServerRig({ limits: { slowFrameMs: 4_000 } });
     rig.send(send);
     rig.wait(3_900);

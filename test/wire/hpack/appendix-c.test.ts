@@ -140,7 +140,7 @@ describe('RFC 7541 C.4 and C.6 Huffman strings', () => {
     { text: 'https://www.example.com', hex: '9d29ad171863c78f0b97c8e9ae82ae43d3' },
     { text: 'gzip', hex: '9bd9ab' },
     { text: '', hex: '' },
-  ])('"$text"', ({ text, hex }) => {
+  ])('"$text" has the encoding that the RFC gives', ({ text, hex }) => {
     const out = new Uint8Array(64);
     expect(toHex(out.subarray(0, huffmanEncode(text, out, 0)))).toBe(hex);
     const coded = fromHex(hex);

@@ -13,9 +13,9 @@ describe('HpackEncoder', () => {
   it.each([
     { what: 'encodes a field from the static table', field: [':method', 'POST'], hex: '83' },
     { what: 'encodes a name from the static table', field: [':path', 'x'], hex: '440178' },
-    { what: 'a new name', field: ['x', 'y'], hex: '4001780179' },
+    { what: 'encodes a new name as a literal with indexing', field: ['x', 'y'], hex: '4001780179' },
     { what: 'Huffman-codes a string if that is shorter', field: ['x', 'aaaaa'], hex: '400178' + '8418c631ff' },
-    { what: 'an empty value', field: ['x', ''], hex: '40017800' },
+    { what: 'encodes an empty value', field: ['x', ''], hex: '40017800' },
     { what: 'never indexes a secret with a static name (7.1.3)', field: ['authorization', 'y'], hex: '1f080179' },
     { what: 'replaces a code unit beyond latin1', field: ['x', '\u010a'], hex: '400178013f' },
     { what: 'does not index a value that rarely repeats', field: ['content-length', '7'], hex: '0f0d0137' },
@@ -62,7 +62,7 @@ describe('HpackEncoder', () => {
   it.each([
     { what: 'no size update if the table size is unchanged', sizes: [4_096], hex: '82' },
     { what: 'no size update for a size above the one it uses', sizes: [65_536], hex: '82' },
-    { what: 'a smaller one', sizes: [100], hex: '3f45' + '82' },
+    { what: 'a smaller table size', sizes: [100], hex: '3f45' + '82' },
     { what: 'the smallest size, then the final size', sizes: [100, 0, 200], hex: '20' + '3fa901' + '82' },
     {
       what: 'both sizes if the table shrinks and returns to its old size',

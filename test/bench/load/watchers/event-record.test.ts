@@ -20,10 +20,10 @@ const none = { lost: 0, doubled: 0, disordered: 0, compacted: 0 };
 
 describe('the event record', () => {
   it.each([
-    { what: 'has all', events: '5a 6a 7a 7b 9a', fault: {} },
-    { what: 'misses one', events: '5a 7a 7b 9a', fault: { lost: 1 } },
+    { what: 'receives every event', events: '5a 6a 7a 7b 9a', fault: {} },
+    { what: 'misses one event', events: '5a 7a 7b 9a', fault: { lost: 1 } },
     { what: 'misses one event of a transaction', events: '5a 6a 7b 9a', fault: { lost: 1 } },
-    { what: 'gets one twice', events: '5a 6a 6a 7a 7b 9a', fault: { doubled: 1 } },
+    { what: 'receives one event twice', events: '5a 6a 6a 7a 7b 9a', fault: { doubled: 1 } },
     { what: 'receives an old event again', events: '5a 6a 7a 7b 5a 9a', fault: { doubled: 1 } },
     { what: 'receives two events out of order', events: '5a 7a 6a 7b 9a', fault: { disordered: 1 } },
     {
