@@ -22,7 +22,7 @@ it('explains that only root may read the member status when permission is denied
   await expect(memberStatus(cluster)).rejects.toMatchObject(refusal);
 });
 
-it('bench check also explains that only root may read the status, even though the member list is readable', async () => {
+it('bench check also explains that only root may read the status, although the member list is readable', async () => {
   const script: Script = new Map();
   answer(script, Maintenance.Status, () => ({ code: Code.PermissionDenied, message: denied }));
   answer(script, Cluster.MemberList, () => ({ header: { cluster_id: 7n, member_id: 1n }, members: [{ ID: 1n }] }));
