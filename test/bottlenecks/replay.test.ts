@@ -16,7 +16,7 @@ const records = readdirSync(folder).map((name) => {
 });
 
 it.each(records)(
-  'the report of $name fits on a screen, and still names the cause whose relief helped',
+  'the report of the recorded run $name fits on a screen, and names the bottleneck whose removal helped',
   ({ name, cause, helped, result }) => {
     const report = reportOf(parseResult(JSON.stringify(result), name));
     expect(renderRun(report, { width: 100, all: false }).trimEnd().split('\n').length).toBeLessThanOrEqual(22);

@@ -42,13 +42,17 @@ const before = scrape({ update: { fast: 100, slow: 50, errors: 40 } });
 const update = { fast: 120, slow: 50, errors: 40 };
 
 it.each([
-  ['old errors and delays', scrape({ update }), 'PASS'],
+  ['errors and delays from before the first scrape', scrape({ update }), 'PASS'],
   ['slow lists', scrape({ update, list: { slow: 30 }, listWithCount: { slow: 30 } }), 'PASS'],
   ['slow updates', scrape({ update: { ...update, slow: 60 } }), 'WARNING apiserver-latency'],
   ['some errors', scrape({ update: { ...update, errors: 46 } }), 'WARNING apiserver-errors'],
   ['only deletes succeed', scrape({ update: { ...update, errors: 60 }, delete: { fast: 9 } }), 'FAIL apiserver-errors'],
-  ['no write', scrape({ update: { ...update, fast: 100 }, get: { fast: 9 } }), 'INCONCLUSIVE'],
-  ['another API server', scrape({ update: { fast: 900, slow: 900, errors: 900 } }, 1.79832675e9), 'INCONCLUSIVE'],
+  ['reads, but no writes', scrape({ update: { ...update, fast: 100 }, get: { fast: 9 } }), 'INCONCLUSIVE'],
+  [
+    'the second scrape is from another API server',
+    scrape({ update: { fast: 900, slow: 900, errors: 900 } }, 1.79832675e9),
+    'INCONCLUSIVE',
+  ],
   ['no error counter', scrape({ update }).replace(/^etcd_request(s|_errors)_total.*\n/gm, ''), 'INCONCLUSIVE'],
 ])("etcd is judged by the API server's requests between two scrapes: %s", (_name, after, expected) => {
   expect(outcome(evidenceOf([before, after]))).toBe(expected);

@@ -103,7 +103,7 @@ describe('the cause that bench run reports', () => {
   it.each([
     { reason: 'no answer within 900 ms' }, // as in older results
     { reason: 'in other words', kind: 'silent' as const, waitedMs: 900 },
-  ])('is an unresponsive member, even if bench closed its connections to that member: $reason', (failure) => {
+  ])('is an unresponsive member, even if bench closed its connections to it (scrape error: $reason)', (failure) => {
     const event = { endpoint: 'http://b:2379', connections: 17, words: '' };
     const connections = [
       { ...event, kind: 'silent', fromMs: 7_500, toMs: 11_000 },

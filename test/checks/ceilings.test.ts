@@ -91,7 +91,7 @@ it('fsyncs with a short mean duration are not blamed for a backlog', () => {
 it.each([
   [0.32, /^Find out what else runs/],
   [0.95, /^Give the server more CPUs/],
-])('the remedy for a saturated CPU depends on the share that the member uses: %d', (cores, remedy) => {
+])('the remedy for a saturated CPU depends on the share that the member uses: %d of one core', (cores, remedy) => {
   const member = (second: number) => ({ cpuSecondsTotal: cores * second });
   expect(causeOf({ late: always, member }, { cpus: 1, cpusBusyShare: 0.99 })?.remedy).toMatch(remedy);
 });

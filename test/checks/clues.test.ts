@@ -126,8 +126,12 @@ describe('when the member infra3 is down', () => {
       beside: { story: logOf(...endsWith(damaged, 2 * hour), ...endsWith(portTaken, hour)) },
       reasons: taken,
     },
-    { what: 'its settings', beside: { config: configOf('infra3', shortTimeout) }, reasons: ['infra3 election-ratio'] },
-    { what: 'the settings of infra2', beside: { config: configOf('infra2', shortTimeout) }, reasons: [] },
+    {
+      what: 'its configuration',
+      beside: { config: configOf('infra3', shortTimeout) },
+      reasons: ['infra3 election-ratio'],
+    },
+    { what: 'the configuration of infra2', beside: { config: configOf('infra2', shortTimeout) }, reasons: [] },
   ])('the evidence "$what" gives the reasons $reasons', ({ beside, reasons }) => {
     expect(reasonsIn(cluster(down, beside))).toEqual(reasons);
     const { exitCode, causes } = judgeEvidence(cluster(down, beside));
@@ -218,22 +222,38 @@ describe('logs and configuration checked together with a healthy cluster', () =>
   });
 
   it.each([
-    { what: 'clients that are rejected now fail', story: rejected(2_000, 10), ids: [1, 'log-certificate-time'] },
-    { what: 'a few rejections, as of a probe, pass', story: rejected(2_000, 3), ids: [0] },
     {
-      what: 'a peer that responds again passes, though the log knows only its id',
+      what: 'fail if the log shows that client certificates are being rejected now',
+      story: rejected(2_000, 10),
+      ids: [1, 'log-certificate-time'],
+    },
+    {
+      what: 'pass if the log shows only a few rejected connections, as a probe would cause',
+      story: rejected(2_000, 3),
+      ids: [0],
+    },
+    {
+      what: 'pass if an unhealthy peer, which the log names only by its id, responds again',
       story: repeated(2_000, 10, 'prober detected unhealthy status', probeOf('a1')),
       ids: [0],
     },
     {
-      what: 'a peer that is no member any more passes',
+      what: 'pass if the unhealthy peer in the log is no longer a member',
       story: repeated(2_000, 10, 'prober detected unhealthy status', probeOf('b7')),
       ids: [0],
     },
-    { what: 'rejections that have stopped pass', story: rejected(30 * minute, 10), ids: [0] },
-    { what: 'unknown messages pass', story: repeated(2_000, 10, 'the flux capacitor is out of tune', {}), ids: [0] },
     {
-      what: 'a full quota in the log is refuted by the alarm list',
+      what: 'pass if the rejected connections in the log stopped 30 minutes ago',
+      story: rejected(30 * minute, 10),
+      ids: [0],
+    },
+    {
+      what: 'pass if the log repeats an unrecognized message',
+      story: repeated(2_000, 10, 'the flux capacitor is out of tune', {}),
+      ids: [0],
+    },
+    {
+      what: 'pass if the log shows an exceeded quota, but the alarm list is empty',
       story: repeated(2_000, 10, 'message exceeded backend quota; raising alarm', {}),
       ids: [0],
     },
@@ -369,13 +389,13 @@ describe('when no endpoint responds', () => {
 
   it.each([
     { what: 'nothing listens', of: silence('refused', { story }), reasons: ['infra3 port-taken'] },
-    { what: 'a server refuses our certificate', of: silence('clientCertificate', { story }), reasons: [] },
+    { what: 'a server rejects the client certificate', of: silence('clientCertificate', { story }), reasons: [] },
     {
-      what: 'settings for another address',
+      what: 'the configuration is for another address',
       of: silence('refused', { config: configOf('infra2', shortTimeout) }),
       reasons: [],
     },
-  ])('the local evidence gives these reasons if $what: $reasons', ({ of, reasons }) => {
+  ])('and $what, the local log or configuration gives the reasons $reasons', ({ of, reasons }) => {
     expect(reasonsIn(of)).toEqual(reasons);
     expect(judgeEvidence(of).exitCode).toBe(6);
   });

@@ -55,7 +55,7 @@ it.each([
   expect(nextControl(failedLoad(withRuns(recorded(name).result, [0]))!)).toEqual(control);
 });
 
-it('a slow disk still gets a control run after a single member has passed without the lossy links', () => {
+it('a slow disk still gets a control run after a single-member control run, without the lossy links, has passed', () => {
   const load = failedLoad(recorded('slow-disk').result)!;
   const { runs, probes } = load.controls!;
   const links = probes!.links.map((link) => ({ ...link, stalledShare: 0.02 }));

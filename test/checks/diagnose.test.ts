@@ -37,7 +37,7 @@ const nameOf = ({ signal, members }: Abnormal): string => [signal, ...members].j
 
 it.each<{ what: string; all: Observation[]; is: string[] }>([
   {
-    what: 'a chain has one root',
+    what: 'a chain of causes has one root',
     all: [seen('slow-disk', 'a', { roles: ['leader'] }), seen('cpu', 'a'), seen('elections')],
     is: ['cpu@a > slow-disk@a elections'],
   },
@@ -57,7 +57,7 @@ it.each<{ what: string; all: Observation[]; is: string[] }>([
     is: ['cpu@a', 'slow-disk@a'],
   },
   {
-    what: 'what is over does not explain the present',
+    what: 'a cause that has ended does not explain an ongoing problem',
     all: [seen('cpu', 'a', during(0, 60)), seen('slow-disk', 'a')],
     is: ['slow-disk@a', 'cpu@a'],
   },
@@ -67,7 +67,7 @@ it.each<{ what: string; all: Observation[]; is: string[] }>([
     is: ['standstill@a > cut-off@a'],
   },
   {
-    what: 'every missing voter contributes to lost quorum, and ranks by it',
+    what: 'every voter that is down is a cause of the lost quorum, and is ranked by that impact',
     all: [
       seen('cpu', 'a'),
       ...['b', 'c'].map((name) => seen('member-down', name, { roles: ['voter'], effect: 'later' })),
@@ -76,7 +76,7 @@ it.each<{ what: string; all: Observation[]; is: string[] }>([
     is: ['member-down@b > no-majority', 'member-down@c > no-majority', 'no-majority', 'cpu@a'],
   },
   {
-    what: 'a cause must be large enough',
+    what: 'a cause that accounts for only a small share of an effect does not explain it',
     all: [
       seen('cpu', 'a', { shares: { elections: 0.2 } }),
       seen('quota', 'a', { shares: { elections: 0.9 } }),

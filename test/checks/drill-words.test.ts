@@ -52,13 +52,13 @@ const { timeline } = run({}).rounds[0]!.phases.at(-1)!;
 const unavailable = { endpoint, code: 'Unavailable', count: 13 };
 
 it.each([
-  { message: 'etcdserver: leader changed', second: 30, of: 'the second' },
+  { message: 'etcdserver: leader changed', second: 30, of: 'the second event' },
   {
     message: 'etcdserver: request timed out',
     second: 34,
     of: 'the second event, for a request that timed out after it',
   },
-  { message: 'etcdserver: leader changed', second: 12, of: 'the first' },
+  { message: 'etcdserver: leader changed', second: 12, of: 'the first event' },
 ])('a failed request is attributed to the event after which it began to wait: $of', ({ message, second }) => {
   const [first, other] = [
     { ...harmless, fromMs: 10_000, toMs: 10_100 },

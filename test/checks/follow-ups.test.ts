@@ -31,7 +31,7 @@ describe('the plan of follow-up reads', () => {
     ['a healthy cluster', healthy, { kinds: [] }],
     ['a nearly full quota', full, { kinds: ['contents'], followerId: 'a2' }],
     ['a nearly full quota with ongoing writes', changed(full, ['a1'], writing), { kinds: ['traffic', 'contents'] }],
-    ['one that is mostly free pages', withAll(() => sized(1_900, 200)), { kinds: [] }],
+    ['a nearly full quota that is mostly free pages', withAll(() => sized(1_900, 200)), { kinds: [] }],
     ['leaked leases', leaking, { kinds: ['leases'] }],
     [
       'leaked leases and a leader with a large heap',
@@ -47,7 +47,7 @@ describe('the plan of follow-up reads', () => {
     ['a single member', { ...full, members: full.members.slice(0, 1) }, { obstacle: 'no-spare-voter' }],
     ['one follower with a large heap', changed(full, ['a2'], largeHeap), { followerId: 'a3' }],
     ['both followers with a large heap', changed(full, ['a2', 'a3'], largeHeap), { obstacle: 'memory-pressure' }],
-  ])('fits %s', (_, evidence, plan) => {
+  ])('is correct for %s', (_, evidence, plan) => {
     expect(planFollowUps(evidence, { isSwitchedOff: false })).toMatchObject(plan);
   });
 
@@ -82,13 +82,21 @@ describe('the detection of a long-running read', () => {
     scraped(`etcd_mvcc_db_open_read_transactions ${first}`, `etcd_mvcc_db_open_read_transactions ${second}`);
 
   it.each<[string, Partial<MemberEvidence>, string | undefined]>([
-    ['a backup from a member that has grown', { ...sized(900), ...backup }, 'long-read'],
-    ['a backup from a member that is near its quota', { ...sized(1_900), ...backup }, 'long-read'],
-    ['an open transaction on a member that has grown', { ...sized(900), ...transactions(2, 2) }, 'long-read'],
-    ['a short transaction', { ...sized(900), ...transactions(2, 1) }, undefined],
-    ['an ordinary backup', backup, undefined],
-    ['a backup from a fragmented member', { ...sized(900, 280), ...backup }, 'fragmentation'],
-  ])('judges %s', (_, change, trouble) => {
+    ['reports a backup from a member whose database has grown', { ...sized(900), ...backup }, 'long-read'],
+    ['reports a backup from a member that is near its quota', { ...sized(1_900), ...backup }, 'long-read'],
+    [
+      'reports an open transaction on a member whose database has grown',
+      { ...sized(900), ...transactions(2, 2) },
+      'long-read',
+    ],
+    ['ignores a short transaction', { ...sized(900), ...transactions(2, 1) }, undefined],
+    ['ignores an ordinary backup', backup, undefined],
+    [
+      'reports fragmentation instead for a backup from a fragmented member',
+      { ...sized(900, 280), ...backup },
+      'fragmentation',
+    ],
+  ])('%s', (_, change, trouble) => {
     expect(firstCause(changed(healthy, ['a2'], change))?.trouble).toBe(trouble);
   });
 });

@@ -116,7 +116,7 @@ describe.each(blames)('a pause of the load, caused by $who', ({ who, verdict, ca
     },
   );
 
-  it('that causes timeouts and lowers the rate fails both thresholds, and gets the verdict for that pause', () => {
+  it('that causes timeouts and lowers the rate fails both thresholds, but the verdict blames the pause', () => {
     const thresholds = { maxErrorFraction: 0, minRatePerSec: 98 };
     const judged = verdictOf({ pauses: [pause], timeoutMs: 500 }, thresholds);
     expect(judged.thresholds.map(({ status }) => status)).toEqual(['fail', 'fail']);

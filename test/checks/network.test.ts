@@ -60,7 +60,7 @@ it.each<[string, Changes]>([
   ['nothing is wrong', { infra1: local }],
   ['this host is far from all members', { all: far }],
   ['the link of this host loses packets', { all: lossy }],
-  ['the link of this host is narrow', { all: narrow }],
+  ['the link of this host has low bandwidth', { all: narrow }],
   ['this process stalls', { all: starved }],
   ['this process is slow for every member, also the local one', { all: far, infra1: local }],
   ['this process waits for a CPU while it probes one member', { infra1: local, infra3: erratic }],
@@ -68,7 +68,7 @@ it.each<[string, Changes]>([
   ['the peer ports trust another CA', { all: failing('tls-alert'), infra1: local }],
   ['a client URL is behind NAT', { infra1: clientUrl('dropped') }],
   ['one connection took long to open', { infra1: local, infra2: peer({ connectMs: 300 }) }],
-  ['a peer does not read', { infra1: backlog({ receiverLimitedMs: 700 }) }],
+  ['a peer is slow to read from its socket', { infra1: backlog({ receiverLimitedMs: 700 }) }],
   ['a fast link is busy', { infra1: backlog({ ackedBytes: 80e6 }) }],
 ])('the network probes report no problem if %s', (_, changes) => {
   expect(judgeCluster(probed(changes)).causes).toEqual([]);
@@ -192,7 +192,7 @@ it.each([
 
 it.each<[string, (from: string, to: string) => boolean, boolean]>([
   ['only the links of that member break', (from, to) => from === 'a3' || to === 'a3', true],
-  ['it restarts', (_, to) => to === 'a3', false],
+  ['that member restarts', (_, to) => to === 'a3', false],
   ['all links break', () => true, false],
 ])("a member's link is suspected only if that member alone loses all its peers: %s", (_, breaks, expected) => {
   const evidence = withAll(({ id, metrics }) => {

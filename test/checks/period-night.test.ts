@@ -150,11 +150,11 @@ describe('a period is inconclusive', () => {
   const quiet = short(() => false);
 
   it.each<[string, PeriodEvidence]>([
-    ['with a member that is not a target', { ...quiet, members: quiet.members.slice(1) }],
+    ['with a member that Prometheus does not scrape', { ...quiet, members: quiet.members.slice(1) }],
     ['with a member whose scrapes always fail', short((member) => member === 1 && { up: 0, peerActive: 1 })],
     ['with a failed query', { ...quiet, failedQueries: [{ metric: 'up', error: 'timeout' }] }],
     [
-      'without latencies',
+      'without latency metrics',
       { ...quiet, members: quiet.members.map((each) => ({ ...each, series: { hasLeader: each.series.hasLeader! } })) },
     ],
     ['if the data ends early', short((_, minute) => minute > 50 && { up: null, hasLeader: null })],
@@ -193,14 +193,26 @@ it.each<[string, Change, string]>([
 });
 
 it.each<[string, Change, string]>([
-  ['a mass deletion', (_, minute) => minute > 0 && { keys: 100 }, 'WARNING: mass-deletion  confirmed'],
-  ['the cleanup of temporary keys', incident({ keys: 90_000 }, [0, 1, 2]), 'PASS'],
-  ['a member that recounts its keys', incident({ keys: 0 }), 'PASS'],
-  ['rejected tokens', incident({ unauthenticatedWrites: 20 }), 'WARNING: refused-writes  confirmed'],
-  ['tokens that expire at once', (_, minute) => minute === 1 && { unauthenticatedWrites: 20 }, 'PASS'],
-  ['two leaders that commit', incident({ isLeader: 1 }), 'WARNING: separate-cluster cp1,cp2 confirmed'],
-  ['a stalled former leader', incident({ isLeader: 1, commitIndex: 1e6 }), 'PASS'],
-])('the diagnosis of a change in the key count judges %s', (_, change, summary) => {
+  ['reports a mass deletion', (_, minute) => minute > 0 && { keys: 100 }, 'WARNING: mass-deletion  confirmed'],
+  ['ignores the cleanup of temporary keys', incident({ keys: 90_000 }, [0, 1, 2]), 'PASS'],
+  ['ignores a key count that briefly drops to 0 on one member', incident({ keys: 0 }), 'PASS'],
+  [
+    'reports writes whose auth tokens keep being rejected',
+    incident({ unauthenticatedWrites: 20 }),
+    'WARNING: refused-writes  confirmed',
+  ],
+  [
+    'ignores a single burst of rejected auth tokens',
+    (_, minute) => minute === 1 && { unauthenticatedWrites: 20 },
+    'PASS',
+  ],
+  [
+    'reports two leaders that both commit as separate clusters',
+    incident({ isLeader: 1 }),
+    'WARNING: separate-cluster cp1,cp2 confirmed',
+  ],
+  ['ignores a stalled former leader', incident({ isLeader: 1, commitIndex: 1e6 }), 'PASS'],
+])('the diagnosis of a period %s', (_, change, summary) => {
   expect(summaryOf(judge(short(change)))).toBe(summary);
 });
 

@@ -24,7 +24,7 @@ function cluster(...changes: readonly Partial<MemberEvidence>[]): ClusterEvidenc
 describe('mayReplace', () => {
   it.each([
     { when: 'its data differ from those of the others', changes: [{}, {}, otherData], may: true },
-    { when: 'it is away', changes: [{}, {}, away], may: true },
+    { when: 'it is down', changes: [{}, {}, away], may: true },
     {
       when: 'it is unreachable, but another member is still connected to it',
       changes: [{ metrics: hearing }, {}, away],
@@ -54,11 +54,11 @@ describe('the suggested bench fix command', () => {
   });
 
   it.each([
-    { when: 'one is away', changes: [{}, {}, away], names: true },
+    { when: 'one member is down', changes: [{}, {}, away], names: true },
     { when: 'a learner is down', changes: [{}, {}, { ...away, isLearner: true }], names: false },
     { when: 'another member has different data', changes: [{}, otherData, away], names: false },
     { when: 'the other members are not a quorum', changes: [{}, away, away], names: false },
-  ])('offers a replacement ($names) when $when', ({ changes, names }) => {
+  ])('offers a replacement when $when: $names', ({ changes, names }) => {
     const evidence = cluster(...changes);
     const [line = ''] = withFix(guidedReplacement(evidence, evidence.members[2]!)).commands;
     expect(line.includes('bench fix replace infra3 --endpoints')).toBe(names);

@@ -88,14 +88,14 @@ const hanging = at(down, { takesConnections: true });
 
 it.each<[string, ClusterEvidence, ResourceEvidence, string[][]]>([
   ['nothing is wrong', healthy, calm, []],
-  ['a quota slows round trips', slowTrips, quota(19), [['cpu-quota', 'round-trip']]],
-  ['a quota slows fsyncs', fsyncs(60), quota(8), [['cpu-quota', 'wal-fsync-latency']]],
-  ['a quota throttles nearly always', healthy, quota(19), [['cpu-quota']]],
-  ['a quota throttles briefly', healthy, quota(6), []],
-  ['a quota is never reached', fsyncs(60), quota(0), [['wal-fsync-latency']]],
-  ['a quota throttled earlier', fsyncs(60), quota(0, 100), [['wal-fsync-latency'], ['cpu-quota']]],
+  ['a CPU quota slows round trips', slowTrips, quota(19), [['cpu-quota', 'round-trip']]],
+  ['a CPU quota slows fsyncs', fsyncs(60), quota(8), [['cpu-quota', 'wal-fsync-latency']]],
+  ['a CPU quota throttles nearly always', healthy, quota(19), [['cpu-quota']]],
+  ['a CPU quota throttles briefly', healthy, quota(6), []],
+  ['a CPU quota is never reached', fsyncs(60), quota(0), [['wal-fsync-latency']]],
+  ['a CPU quota throttled only before the check', fsyncs(60), quota(0, 100), [['wal-fsync-latency'], ['cpu-quota']]],
   ['a neighbour takes the CPU', fsyncs(60), starved, [['cpu-contention', 'wal-fsync-latency']]],
-  ['starvation does no harm', healthy, starved, []],
+  ['CPU starvation causes no symptom', healthy, starved, []],
   ['the host is merely busy', fsyncs(60), crowded, [['wal-fsync-latency']]],
   ['the hypervisor takes the CPU', slowReads, cpu({ stealShare: 0.6 }), [['cpu-contention']]],
   ['a starved member hangs', hanging, starved, [['cpu-contention', 'quorum-margin', 'members']]],
@@ -317,7 +317,7 @@ describe('a resource that could not be read', () => {
     expect(finding('memory-pressure')?.status).toBe('warn');
   });
 
-  it('can be a disk without I/O statistics, whose check is skipped', () => {
+  it('such as a disk without I/O statistics has its check skipped', () => {
     expect(judged(at(healthy, { resources: { ...calm, disk: null } })).finding('other-writers')?.status).toBe('skip');
   });
 });

@@ -79,7 +79,7 @@ describe('the gRPC counters show only a symptom', () => {
     expect(causes).toMatchObject([{ id, confidence: 'unknown' }]);
   });
 
-  it('which is not reported separately if a member is down', () => {
+  it('and that symptom is not reported separately if a member is down', () => {
     const series = [
       handled('Txn', 'Unavailable', 60),
       ['etcd_network_peer_sent_failures_total{To="a3"}', 0, 30] as const,
@@ -93,7 +93,7 @@ describe('the gRPC counters show no problem', () => {
     ['streams that end', [handled('Watch', 'Unavailable', 90), handled('LeaseKeepAlive', 'Canceled', 90)]],
     ['open streams and held locks', [started('Watch', 500), started('Lock', 20), handled('Lock', 'Canceled', 9)]],
     ['a few expired list tokens', [handled('Range', 'OutOfRange', 6, 900), handled('Range', 'OK', 200, 90_000)]],
-    ['a compaction that lost the race', [handled('Compact', 'OutOfRange', 1, 500)]],
+    ['a compaction of an already compacted revision', [handled('Compact', 'OutOfRange', 1, 500)]],
     ['etcdctl endpoint health without permission', [handled('Range', 'PermissionDenied', 3, 9_000)]],
     ['credentials while authentication is off', [handled('Authenticate', 'FailedPrecondition', 30)]],
     ["the check's own calls", [handled('Status', 'PermissionDenied', 12, 400)]],
@@ -189,14 +189,18 @@ describe('in a 6 s sample of the metrics', () => {
   const users: Series = ['etcd_debugging_auth_revision', 8, 8];
 
   it.each<readonly [string, readonly Series[], string | null]>([
-    ['compacted watches next to a busy watch', [...watches(6, 112), events(100), watchers(1, 1)], 'compacted-revision'],
-    ['denied watches next to an open watch', [...watches(30, 30), users, watchers(1, 1)], 'rejected-requests'],
-    ['short watches without authentication', watches(30, 30), null],
-    ['short watches that are seen open', [...watches(30, 30), users, watchers(0, 3)], null],
-    ['short watches that each get an event', [...watches(30, 60), users, events(30)], null],
-    ['the progress notifications of an API server', [...watches(6, 80), watchers(60, 60)], null],
+    [
+      'reports watches of compacted revisions next to a busy watch',
+      [...watches(6, 112), events(100), watchers(1, 1)],
+      'compacted-revision',
+    ],
+    ['reports denied watches next to an open watch', [...watches(30, 30), users, watchers(1, 1)], 'rejected-requests'],
+    ['ignores short watches if authentication is off', watches(30, 30), null],
+    ['ignores short watches that a scrape shows as open', [...watches(30, 30), users, watchers(0, 3)], null],
+    ['ignores short watches that each get an event', [...watches(30, 60), users, events(30)], null],
+    ['ignores the progress notifications of an API server', [...watches(6, 80), watchers(60, 60)], null],
     ['etcdctl endpoint health', [handled('Range', 'PermissionDenied', 6), handled('Alarm', 'OK', 6)], null],
-  ])('the check judges %s', (_, series, trouble) => {
+  ])('the check %s', (_, series, trouble) => {
     expect(causesOf(sampled(series))).toEqual(trouble === null ? [] : [`rejected-requests ${trouble}`]);
   });
 });

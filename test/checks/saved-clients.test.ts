@@ -48,13 +48,23 @@ describe('clientContribution', () => {
   const burst = (count: number): string => `2026-03-01T10:00:00Z ERROR ${refused}\n`.repeat(count);
   const archive: Partial<SavedEvidence> = { ...healthy, collectors: ['must-gather'] };
   it.each<[string, string, Partial<SavedEvidence>, string]>([
-    ['a pasted error', refused, {}, 'FAIL'],
-    ['a pasted error next to a healthy status', refused, healthy, 'WARNING'],
-    ['sporadic errors in an archive', burst(2), archive, 'PASS'],
-    ['errors long before the end of a log', `${burst(400)}2026-03-01T11:00:00Z ready`, healthy, 'PASS'],
-    ['errors long before the collection', burst(20), { ...archive, collectedAt: '2026-03-02T10:00:00Z' }, 'PASS'],
-    ['persistent errors in an archive without status', burst(20), { collectors: ['must-gather'] }, 'FAIL'],
-  ])('judges %s', (_, text, more, severity) => {
+    ['fails for a pasted client error', refused, {}, 'FAIL'],
+    ['warns about a pasted client error next to a healthy status', refused, healthy, 'WARNING'],
+    ['passes despite sporadic errors in an archive', burst(2), archive, 'PASS'],
+    ['passes despite errors long before the end of a log', `${burst(400)}2026-03-01T11:00:00Z ready`, healthy, 'PASS'],
+    [
+      'passes despite errors long before the archive was collected',
+      burst(20),
+      { ...archive, collectedAt: '2026-03-02T10:00:00Z' },
+      'PASS',
+    ],
+    [
+      'fails for persistent errors in an archive without an endpoint status',
+      burst(20),
+      { collectors: ['must-gather'] },
+      'FAIL',
+    ],
+  ])('%s', (_, text, more, severity) => {
     expect(conclude({ ...diagnosed(inputOf(text, more)), blocks: [], meaning: '' }).verdict).toBe(severity);
   });
 });

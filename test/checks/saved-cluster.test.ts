@@ -59,13 +59,13 @@ describe('the diagnosis of saved etcdctl output', () => {
   it.each<[string, readonly EtcdctlRecord[], string]>([
     ['a healthy cluster', [...list, ...statuses()], 'PASS'],
     ["OpenShift's placeholder URLs", [...list, ...statuses(), health('unixs://10.0.0.1:0', 'timeout')], 'PASS'],
-    ['members that were not asked', [...list, status(2)], 'PASS'],
+    ['members whose status was not requested', [...list, status(2)], 'PASS'],
     ['followers without an errors column', [2, 3].map((n) => status(n, { errors: null })), 'INCONCLUSIVE'],
     ['only a member list', list, 'INCONCLUSIVE'],
     ['rounded ids', [...list, status(1), status(2, { id: '91bc3c398fb3c000', isRounded: true }), status(3)], 'PASS'],
     ['masked addresses', statuses({ endpoint: 'x.x.x.x:2379' }), 'PASS'],
     ['a dead member', [...list, status(1), failed(2), status(3)], 'FAIL member-down cp2'],
-    ['a dead member without a list', [status(1), failed(2), status(3)], 'FAIL member-down 10.0.0.2:2379'],
+    ['a dead member without a member list', [status(1), failed(2), status(3)], 'FAIL member-down 10.0.0.2:2379'],
     ['two dead members', [...list, status(1, leaderless), failed(2), failed(3)], 'FAIL member-down cp2 cp3'],
     [
       'a TLS error at one member',
@@ -91,7 +91,11 @@ describe('the diagnosis of saved etcdctl output', () => {
     ['only an alarm', [noSpace], 'FAIL quota'],
     ['an alarm and failed health checks', [noSpace, ...statuses(), health(url(1), 'timeout')], 'FAIL quota'],
     ['an alarm in a health check', [health(url(1), 'Active Alarm(s): NOSPACE')], 'FAIL quota'],
-    ['an alarm below the quota', [...list, noSpace, ...statuses({ quotaBytes: 2 ** 31 })], 'FAIL alarm-left'],
+    [
+      'a NOSPACE alarm although the database is below the quota',
+      [...list, noSpace, ...statuses({ quotaBytes: 2 ** 31 })],
+      'FAIL alarm-left',
+    ],
     ['two leaders in one term', [status(1), status(2, { isLeader: true })], 'FAIL other-cluster'],
     ['an election between two rows', [status(1), status(2, { isLeader: true, term: 5 })], 'WARNING other-cluster'],
     ['two leaders, many terms apart', [status(1), status(2, { isLeader: true, term: 9 })], 'FAIL other-cluster'],
@@ -101,15 +105,19 @@ describe('the diagnosis of saved etcdctl output', () => {
       'FAIL other-cluster',
     ],
     ['followers of two leaders', [status(2, { leaderId: 'a' }), status(3, { leaderId: 'b' })], 'FAIL other-cluster'],
-    ['a term far ahead', [...list, ...statuses(), status(3, { term: 70 })], 'WARNING cut-off cp3'],
-    ['revisions that follow the index', [1, 2, 3].map((n) => status(n, { revision: 30 * n })), 'PASS'],
+    ['a member whose Raft term is far ahead', [...list, ...statuses(), status(3, { term: 70 })], 'WARNING cut-off cp3'],
     [
-      'revisions that outrun the index',
+      'revisions that differ no more than the Raft index explains',
+      [1, 2, 3].map((n) => status(n, { revision: 30 * n })),
+      'PASS',
+    ],
+    [
+      'revisions that differ more than the Raft index explains',
       [...list, ...statuses({ revision: 9 }), status(3, { revision: 900 })],
       'FAIL unequal-data cp3',
     ],
     [
-      'two revisions at one index',
+      'different revisions at the same applied index',
       [
         ...list,
         ...statuses({ appliedIndex: 50_100, revision: 900 }),
@@ -134,8 +142,12 @@ describe('the diagnosis of saved etcdctl output', () => {
       'FAIL never-started 10.0.0.3:2380',
     ],
     ['a learner', [status(1), status(2, { isLearner: true })], 'WARNING learner-left 10.0.0.2:2379'],
-    ['hashes at unknown revisions', [...statuses(), hash(1, 1, null), hash(2, 2, null)], 'PASS'],
-    ['hashes at one revision', [...list, hash(1, 1, 9), hash(2, 2, 9), hash(3, 1, 9)], 'FAIL unequal-data cp2'],
+    ['different hashes at unknown revisions', [...statuses(), hash(1, 1, null), hash(2, 2, null)], 'PASS'],
+    [
+      'different hashes at the same revision',
+      [...list, hash(1, 1, 9), hash(2, 2, 9), hash(3, 1, 9)],
+      'FAIL unequal-data cp2',
+    ],
   ])('judges %s', (_, records, expected) => {
     expect(summary(judge(records))).toBe(expected);
   });
@@ -147,8 +159,8 @@ describe('a log with a fatal error', () => {
   it.each<[string, readonly EtcdctlRecord[], RegExp]>([
     ['explains a dead member', [...list, status(1), failed(2), status(3)], /^FAIL port-permission cp2$/],
     ['is a failure by itself', [], /^FAIL port-permission/],
-    ['precedes failed requests', [failed(1)], /^FAIL port-permission/],
-    ['counts for a member that was not asked', [status(1)], /^FAIL port-permission/],
+    ['is reported ahead of failed requests', [failed(1)], /^FAIL port-permission/],
+    ['is a failure for a member whose status was not requested', [status(1)], /^FAIL port-permission/],
     ['is resolved if all members are healthy', [...list, ...statuses()], /^PASS$/],
   ])('%s', (_, records, expected) => {
     expect(summary(judge(records, { log }))).toMatch(expected);
@@ -184,7 +196,7 @@ describe('the diagnosis of saved /metrics scrapes', () => {
     ['a disk that has recovered', fsync(5_000, 500) + fsync(6_000, 500), 'PASS'],
     ['distant peers', distantPeer, 'WARNING far-apart'],
     ['a quoted excerpt', '> etcd_server_has_leader 0\r\n', 'FAIL no-leader'],
-    ['a total without an uptime', 'etcd_server_leader_changes_seen_total 40', 'INCONCLUSIVE'],
+    ['a count of leader changes without an uptime', 'etcd_server_leader_changes_seen_total 40', 'INCONCLUSIVE'],
     [
       'a nearly full quota',
       'etcd_mvcc_db_total_size_in_bytes 9e8\netcd_server_quota_backend_bytes 1e9',
@@ -220,11 +232,14 @@ describe('a corrupt member whose log says that it is the only voter', () => {
       true,
     ],
     ['statuses without quorum', [...list, status(1, leaderless), failed(2), failed(3)], false],
-  ])('gets advice for a replacement, not a restore, if the saved %s show a quorum', (_, records, hasQuorum) => {
-    const [reason] = judge(records, { log }).causes.flatMap(({ reasons = [] }) => reasons);
-    expect(reason!.remedy).not.toContain('fix restore');
-    expect(reason!.remedy!.includes('fix replace')).toBe(hasQuorum);
-  });
+  ])(
+    'gets no advice to restore, and advice to replace it only with a quorum, given saved %s',
+    (_, records, hasQuorum) => {
+      const [reason] = judge(records, { log }).causes.flatMap(({ reasons = [] }) => reasons);
+      expect(reason!.remedy).not.toContain('fix restore');
+      expect(reason!.remedy!.includes('fix replace')).toBe(hasQuorum);
+    },
+  );
 });
 
 it('the Raft index of etcd 3.3 is not shown as the applied index', () => {

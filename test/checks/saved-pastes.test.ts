@@ -22,14 +22,14 @@ const list = (...numbers: number[]) =>
   ].join('\n');
 
 it.each([
-  { name: 'a current refusal', lines: [ready, refused], ids: ['client-no-listener'] },
-  { name: 'a refusal during the start', lines: [ready, refused.replace('08:01', '08:00')], ids: [] },
+  { name: 'a recently refused connection', lines: [ready, refused], ids: ['client-no-listener'] },
+  { name: 'a connection refused during startup', lines: [ready, refused.replace('08:01', '08:00')], ids: [] },
   {
-    name: 'a refusal before the API server serves',
+    name: 'a connection refused before the API server serves',
     lines: [ready, refused, 'I0504 08:01:02.000000 1 a.go:1] Serving securely on [::]:6443'],
     ids: [],
   },
-  { name: 'an old refusal', lines: [ready, refused, 'I0504 08:29:00.000000 1 a.go:1] synced'], ids: [] },
+  { name: 'a connection refused long ago', lines: [ready, refused, 'I0504 08:29:00.000000 1 a.go:1] synced'], ids: [] },
   { name: 'an unknown INFO line', lines: [ready, '[INFO] cannot find etcd.prefix'], ids: [] },
   { name: 'a fast health check', lines: [health('9ms')], ids: [] },
   { name: 'a slow health check', lines: [health('4s')], ids: ['health-latency'] },

@@ -70,7 +70,10 @@ describe('after a loss of quorum, bench check --ssh', () => {
   it.for<[string, Evidence]>([
     ['a member runs behind a partition', withMember(lost, 'h2', { startedAt: '2020-01-01T00:00:00Z' })],
     ['a flag is misspelled', recorded('unknown-flag-cp1-cp2-cp3')],
-    ['a vendor runs etcd', JSON.parse(JSON.stringify(lost).replaceAll('/mnt/a/', '/var/lib/k0s/')) as Evidence],
+    [
+      'a distribution (k0s) manages etcd',
+      JSON.parse(JSON.stringify(lost).replaceAll('/mnt/a/', '/var/lib/k0s/')) as Evidence,
+    ],
   ])('does not advise a restore if %s', ([, evidence]) => {
     expect(summaryOf(evidence).commands.join()).not.toContain('fix restore');
   });

@@ -31,8 +31,13 @@ const failing = (fault: UrlFault, more: Change = {}): Change => ({ peer: { fault
 const down = failing('refused');
 
 it.each<[string, Change, string, boolean]>([
-  ['both ports refuse', down, 'peer-down', true],
-  ['only the peer port refuses', failing('refused', { clientPort: 'open' }), 'peer-port-unreachable', false],
+  ['both ports refuse connections', down, 'peer-down', true],
+  [
+    'only the peer port refuses connections',
+    failing('refused', { clientPort: 'open' }),
+    'peer-port-unreachable',
+    false,
+  ],
   ['both ports drop packets', failing('dropped'), 'no-way-between', true],
   ['only the peer port drops packets', failing('dropped', { clientPort: 'refused' }), 'no-way-between', false],
   ['the hostname is unknown', failing('unresolved'), 'peer-without-name', false],
@@ -41,15 +46,15 @@ it.each<[string, Change, string, boolean]>([
   ['another cluster responds', { clusterId: 'c2', listsLocal: false }, 'other-cluster', false],
   ['the peer uses TLS', failing('reset', { hasTls: true }), 'plain-to-tls', false],
   ['the peer has no TLS', { peer: { url: 'https://10.0.0.3:2380' }, hasTls: false }, 'peer-without-tls', false],
-  ['its certificate has expired', { certificateFault: 'expired' }, 'certificate-time', false],
+  ["the peer's certificate has expired", { certificateFault: 'expired' }, 'certificate-time', false],
   [
     'the certificate lacks the source address',
     failing('reset', { uncertifiedSource: '10.0.0.99' }),
     'certificate-name',
     false,
   ],
-  ['the handshake is lost', failing('handshake-lost'), 'path-mtu', false],
-])('the probes name why a running member serves no clients if %s', (_, change, problem, isVague) => {
+  ['the packets of the TLS handshake are lost', failing('handshake-lost'), 'path-mtu', false],
+])('the peer probes explain why a running member serves no clients if %s', (_, change, problem, isVague) => {
   expect(causeOf(down, change)).toMatchObject({ problem, isVague });
 });
 

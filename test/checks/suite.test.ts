@@ -128,12 +128,16 @@ it('sizes that the run could not determine are marked as minimums', () => {
 const trial = (value: number, holds: boolean, more = {}) => ({ value, holds, ...more }) as Probe;
 
 it.each([
-  ['a range', [trial(400, true), trial(800, false), trial(600, true)], { low: 600, high: 800 }],
+  ['passes below a failure', [trial(400, true), trial(800, false), trial(600, true)], { low: 600, high: 800 }],
   ['no failure', [trial(400, true), trial(800, true)], { low: 800, high: null }],
   ['a repeat that passed', [trial(400, false), trial(400, true)], { low: 400, high: null }],
   ['a pass above a failure', [trial(400, false), trial(800, true)], { low: 200, high: 400 }],
-  ['a late generator', [trial(400, true), trial(800, false, { wasOnlyLate: true })], { low: 400, high: null }],
-  ['other processes', [trial(400, false, { othersTook: 'a build' })], null],
+  [
+    'a failure only because the load generator fell behind',
+    [trial(400, true), trial(800, false, { wasOnlyLate: true })],
+    { low: 400, high: null },
+  ],
+  ['a failure while other processes were busy', [trial(400, false, { othersTook: 'a build' })], null],
 ])('the bounds of the maximum load are derived from trials with %s', (_, probes, expected) => {
   const steps = [...pass.steps, { name: 'ceiling', skipped: null }];
   const { verdict, ceiling } = judgeSuite({

@@ -108,7 +108,7 @@ it.each([
   { savedAt: '2026-05-01T11:00:00.000Z', status: 'fail' },
   { savedAt: '2026-04-01T11:00:00.000Z', status: 'warn' },
 ])(
-  'a backup from $savedAt with a different member list gives $status, by whether members have started since',
+  'a backup from $savedAt with a different member list gives $status (only a warning if members have started since)',
   ({ savedAt, status }) => {
     const members = healthy.members.map((each) => ({ ...each, isLearner: true }));
     const stored = found([{ from: { kind: 'backup', file: 'etcd.db', savedAt }, members } as const]);
@@ -140,14 +140,14 @@ describe.each<[string, (cluster: ClusterEvidence) => Partial<ClusterEvidence>]>(
 it.each([
   { what: "kubeadm's own flags", text: kubeadmPod, to: '3.7', status: 'pass', says: 'accepts every setting' },
   {
-    what: 'a key',
+    what: 'a YAML key that the new version ignores',
     text: 'name: a\ndata-dir: /var/lib/etcd\nexperimental-compaction-batch-limit: 50\n',
     to: '3.7',
     status: 'warn',
     says: 'ignored by 3.7: use --compaction-batch-limit',
   },
   {
-    what: 'a value',
+    what: 'a value that the new version rejects',
     text: 'ETCD_V2_DEPRECATION=not-yet\n',
     to: '3.6',
     status: 'fail',

@@ -47,7 +47,7 @@ it.each<[keyof typeof situations, string, string]>([
   ['single', 'Check the network between the members. Retry.', 'Retry.'],
   ['single', 'Check the clocks on both hosts.', 'Check the clocks on this host.'],
   ['without quorum', troubles['alarm-left'].remedy, `${quorumFirst} ${troubles['alarm-left'].remedy}`],
-])('in the situation "%s", the filter changes the remedy "%s"', (situation, remedy, expected) => {
+])('in the situation "%s", withWorkableSteps changes the remedy "%s"', (situation, remedy, expected) => {
   expect(filtered(situation, remedy).remedy).toBe(expected);
 });
 
@@ -62,16 +62,16 @@ it.each<[keyof typeof situations, string, string?]>([
   ['old', 'Run "other-tool --listen-client-http-urls".'],
   ['local', 'Check the network between the members.'],
   ['remote', troubles['alarm-left'].remedy],
-])('in the situation "%s", the filter keeps the remedy "%s"', (situation, remedy, member) => {
+])('in the situation "%s", withWorkableSteps keeps the remedy "%s"', (situation, remedy, member) => {
   expect(filtered(situation, remedy, member).remedy).toBe(remedy);
 });
 
-it('the filter does not assume that a member which is down has the same version as the others', () => {
+it('withWorkableSteps does not assume that a member which is down has the same version as the others', () => {
   expect(filtered('old, with one member down', newFlag, 'infra1').remedy).toBe(newFlag);
   expect(filtered('old, with one member down', newFlag, 'infra2').remedy).not.toBe(newFlag);
 });
 
-it('without quorum, the filter drops a procedure whose first command needs quorum', () => {
+it('without quorum, withWorkableSteps drops a procedure whose first command needs quorum', () => {
   const commands = ['etcdctl --endpoints https://infra1:2379 member remove a2'];
   expect(filtered('remote', 'Remove it.', 'infra2', commands).commands).toEqual(commands);
   expect(filtered('without quorum', 'Remove it.', 'infra2', commands).commands).toEqual([]);
@@ -79,7 +79,7 @@ it('without quorum, the filter drops a procedure whose first command needs quoru
   expect(filtered('without quorum', 'Recover.', 'infra2', recovery).commands).toEqual(recovery);
 });
 
-it("the filter keeps every warning in the catalogue's remedies", () => {
+it("withWorkableSteps keeps every warning in the catalogue's remedies", () => {
   const warnings = Object.values(troubles).flatMap(({ remedy }) =>
     (remedy.match(/(Do not|Never|Delete no|Keep) [^.]*/g) ?? []).map((warning) => ({ remedy, warning })),
   );

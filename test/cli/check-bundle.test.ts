@@ -168,7 +168,7 @@ ExecStart=/opt/etcd-v3.6.1/etcd --discovery-token planted --discovery-endpoints 
 
   it.each([
     { what: 'nothing', bytes: Buffer.alloc(0), words: 'x is not a bench check bundle' },
-    { what: 'a text', bytes: Buffer.from('{}'), words: 'x is not a bench check bundle' },
+    { what: 'uncompressed text', bytes: Buffer.from('{}'), words: 'x is not a bench check bundle' },
     {
       what: 'another archive',
       bytes: gzipSync(writeTar(new Map([['a', '']]), new Date(0))),
@@ -182,7 +182,11 @@ ExecStart=/opt/etcd-v3.6.1/etcd --discovery-token planted --discovery-endpoints 
       words: 'x was written by another version',
     },
     { what: 'no evidence', bytes: evidence('{"benchCheck":3,"kind":"cluster","evidence":{}}'), words: 'x is corrupt' },
-    { what: 'another kind', bytes: evidence('{"benchCheck":3,"kind":"x","evidence":{}}'), words: 'x is corrupt' },
+    {
+      what: 'an unknown kind of evidence',
+      bytes: evidence('{"benchCheck":3,"kind":"x","evidence":{}}'),
+      words: 'x is corrupt',
+    },
   ])('is rejected if the file contains $what', ({ bytes, words }) =>
     expect(() => readBundle(bytes, 'x')).toThrow(words),
   );

@@ -222,7 +222,7 @@ it('reads the logs of a truncated archive, and reports the truncation', async ()
 it.each([
   ['other', 'fail'],
   ['{{ token }}', 'pass'],
-])("compares the cluster token %s with a peer's token: %s", async (token, status) => {
+])('the cluster token %s next to a peer with the token prod gives %s', async (token, status) => {
   const member = (name: string, own: string) =>
     `etcd --name ${name} --initial-cluster a=http://a:2380,b=http://b:2380 --initial-cluster-token '${own}' --listen-peer-urls http://0.0.0.0:2380 --initial-advertise-peer-urls http://${name}:2380\n`;
   const { findings } = judgeEvidence(

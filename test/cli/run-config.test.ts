@@ -101,8 +101,8 @@ describe('reading the --config file', () => {
       'SNAPSHOT_COUNT',
     ],
     ['an invalid Go variable', { 'etcd.env': 'ETCD_NAME=a\nGOMEMLIMIT=4G\n' }, 'GOMEMLIMIT=4G'],
-    ['differing members', { 'compose.yaml': compose(1000, 2000) }, 'snapshot-count'],
-    ['an unread YAML file', unit({ 'config-file': '/nowhere/etcd.yml' }), '/nowhere/etcd.yml'],
+    ['members whose settings differ', { 'compose.yaml': compose(1000, 2000) }, 'snapshot-count'],
+    ['a --config-file that cannot be read', unit({ 'config-file': '/nowhere/etcd.yml' }), '/nowhere/etcd.yml'],
   ])('rejects %s', async (_, files, named) => {
     const reading = read(files);
     await expect(reading).rejects.toThrow(named);
@@ -116,7 +116,7 @@ describe('reading the --config file', () => {
       'snapshot-count',
     ],
     [
-      'an unread file',
+      'an environment file that cannot be read',
       { 'etcd.service': '[Service]\nEnvironmentFile=/nowhere/env\nExecStart=/usr/bin/etcd --name=a\n' },
       '/nowhere/env',
     ],

@@ -21,7 +21,7 @@ it.each([
     slices: [election],
     runs: { '500 ms': 1, '1000 ms': 5 },
   },
-])('confirms $what', async ({ stalls, slices, runs }) => {
+])('the confirmation runs of the timeouts experiment test $what', async ({ stalls, slices, runs }) => {
   const left = [...slices];
   const outcome = await confirmed(
     { targets, rounds, failure: null },

@@ -85,7 +85,7 @@ describe('reading stalls from a server log', () => {
   });
 });
 
-describe('rejected input', () => {
+describe('invalid input to the timeouts experiment', () => {
   const folder = mkdtempSync(join(tmpdir(), 'stalls-'));
   afterAll(() => rmSync(folder, { recursive: true }));
   const [good, truncated] = [golden('bundles-5/cluster.tgz'), join(folder, 'truncated.tgz')];
@@ -109,7 +109,7 @@ describe('rejected input', () => {
       words: ['timeouts', '--endpoints', 'http://127.0.0.1:1', '--set', 'events=[]'],
       line: /cannot be used with --endpoints/,
     },
-  ])('$line', async ({ words, line }) => {
+  ])('exits with code 2 and an error that matches $line', async ({ words, line }) => {
     await expect(plan(...words)).rejects.toMatchObject({ exitCode: 2, line: expect.stringMatching(line) as string });
   });
 });

@@ -31,7 +31,7 @@ it.each([
   ['s m --ssh a,b,c', 'etcd'],
   ['preproduction --ssh a,b,c --target embedded', 'embedded'],
   ['preproduction', 'embedded'],
-])('runs %s against %s', async (line, kind) => {
+])('plans every step of "%s" for the target %s', async (line, kind) => {
   const { steps } = await plan(line);
   expect(new Set(steps.flatMap(({ run }) => run?.targets[0]!.kind ?? []))).toEqual(new Set([kind]));
 });

@@ -63,7 +63,7 @@ const operators = Array.from({ length: 150 }, (_, i) => kind(`group${i}.example.
 describe('sampling a large database', () => {
   it.each<{ what: string; keys: readonly Keys[]; prefix: string; bytes: number }>([
     {
-      what: 'the last kind has the most keys',
+      what: 'the resource kind that sorts last has the most keys',
       keys: [...operators, kind('events', 40_000, 500), kind('wgpolicyk8s.io/policyreports', 200_000, 9_000)],
       prefix: '/registry/wgpolicyk8s.io/policyreports',
       bytes: 1.8e9,

@@ -41,11 +41,11 @@ const cluster = ['events', 'leases', 'pods', 'secrets'].flatMap((kind, nth) =>
 );
 
 it.each([
-  ['none', []],
-  ['one', ['a']],
-  ['kinds of Kubernetes', cluster],
+  ['no keys', []],
+  ['one key', ['a']],
+  ['the keys of a Kubernetes cluster', cluster],
   ['long keys that differ only at the end', Array.from({ length: 500 }, (_, i) => `${'x'.repeat(100)}${i}`)],
-  ['the first and the last', ['\0', '\0\0', '\x7f'.repeat(70)]],
+  ['keys at both ends of the key space', ['\0', '\0\0', '\x7f'.repeat(70)]],
 ])('readKeys reads each key exactly once: %s', (_, keys) => {
   const { seen, sorted } = readAll(keys);
   expect(seen).toEqual(sorted);

@@ -75,8 +75,8 @@ it.each([
   { what: 'cannot have failed', last: [99], isLost: true },
   { what: 'precedes an intact put', last: [99, 20], isLost: true },
   { what: 'names a lease', last: [putOf(99, 0x18, 1)], isLost: false },
-  { what: 'precedes the end of an alarm', last: [99, Uint8Array.of(0x52, 2, 0x08, 2)], isLost: false },
-  { what: 'precedes the end of authentication', last: [99, Uint8Array.of(0x9a, 0x3f, 0)], isLost: false },
+  { what: 'precedes the disarming of an alarm', last: [99, Uint8Array.of(0x52, 2, 0x08, 2)], isLost: false },
+  { what: 'precedes the disabling of authentication', last: [99, Uint8Array.of(0x9a, 0x3f, 0)], isLost: false },
   { what: 'is deleted later', last: [99, Uint8Array.of(0x2a, 3, 0x0a, 1, 99)], isLost: false },
 ])('a put that is only in the WAL, and that $what, counts as lost: $isLost', async ({ last, isLost }) => {
   expect((await damageOf(database(20 + last.length), [...upTo(20), ...last])) !== null).toBe(isLost);
@@ -93,7 +93,7 @@ it('without a WAL, only keys that existed at the compaction revision prove a los
   expect((await readSnapshot(unfinished, unfinished.length)).damage).toBeNull();
 });
 
-it('a corrupt meta page is harmless only if the WAL continues the database', async () => {
+it('a corrupt meta page is harmless only if the WAL has the entries that follow the database', async () => {
   const db = database(20).fill(0, 0, 4_096);
   expect(await damageOf(db, upTo(40))).toBeNull();
   expect(await damageOf(db, [])).toMatch(/meta pages/);

@@ -49,7 +49,11 @@ describe("the URLs that are tried for a member's metrics", () => {
       { at: own, listeners: ['http://127.0.0.1:9000'] },
       ['? http://192.0.2.1:9000', ...conventional],
     ],
-    ['a wildcard listener', { at: own, listeners: ['https://[::]:9979'] }, ['https://192.0.2.1:9979', ...conventional]],
+    [
+      'start with the port of a wildcard listener, on its own host',
+      { at: own, listeners: ['https://[::]:9979'] },
+      ['https://192.0.2.1:9979', ...conventional],
+    ],
     [
       "use only the port of another member's listener",
       { at: own, listeners: ['https://192.0.2.2:9979'] },

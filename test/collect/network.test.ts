@@ -34,13 +34,13 @@ function measure(link: Link): ReturnType<typeof measureTransfer> {
 const mtu = (max: number) => (bytes: number) => (bytes > max ? Infinity : 1);
 
 it.each<[string, Link, [number, number] | null]>([
-  ['a healthy link', () => 1, null],
-  ['VXLAN under Ethernet', mtu(1_450), [1_450, 1_500]],
-  ['jumbo frames on a switch without them', mtu(1_500), [1_500, 4_000]],
-  ['5 kB/s', (bytes) => 1 + bytes / 5, null],
-  ['random loss', (bytes, connection) => mtu(connection === 1 ? 1_300 : 4_000)(bytes), null],
-  ['a member that pauses', (bytes, connection) => (bytes > 0 || connection > 0 ? Infinity : 1), null],
-])('the probe measures the packet size limit of %s', async (_, link, limit) => {
+  ['no limit on a healthy link', () => 1, null],
+  ['the limit of a VXLAN link with an MTU of 1,450', mtu(1_450), [1_450, 1_500]],
+  ['the limit of a switch that drops jumbo frames', mtu(1_500), [1_500, 4_000]],
+  ['no limit on a slow link of 5 kB/s', (bytes) => 1 + bytes / 5, null],
+  ['no limit on a link with random loss', (bytes, connection) => mtu(connection === 1 ? 1_300 : 4_000)(bytes), null],
+  ['no limit if the member pauses', (bytes, connection) => (bytes > 0 || connection > 0 ? Infinity : 1), null],
+])('the path MTU probe finds %s', async (_, link, limit) => {
   const expected = limit && { deliveredBytes: limit[0], lostBytes: limit[1] };
   expect((await measure(link))!.sizeLimit).toEqual(expected);
 });

@@ -39,7 +39,7 @@ it.each<[string, Record<string, number>, string[]]>([
   expect((await obstaclesIn(await directoryWith(files))).map(({ kind }) => kind)).toEqual(kinds);
 });
 
-it('a directory that another user owns is an obstacle, unless it is above a mount', async () => {
+it('a member directory with mode 0700 that another user owns is an obstacle', async () => {
   const root = await directoryWith({ 'snap/db': 1 });
   await chmod(root, 0o777);
   const obstacles = await obstaclesIn(root, { uid: 54_321, groups: [] });

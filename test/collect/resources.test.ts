@@ -290,10 +290,10 @@ ${report(990, 'etcd', limitKb).split('\n').at(-2)}`;
   });
 
   it.each([
-    ['another program', report(990, 'etcdctl', 131_072)],
-    ['an etcd with a larger limit', report(990, 'etcd', 999_999)],
-    ['a kill before the last write', report(800, 'etcd', null)],
-    ['an unreadable log', null],
+    ['a kill of another program', report(990, 'etcdctl', 131_072)],
+    ['a kill of an etcd with a larger memory limit', report(990, 'etcd', 999_999)],
+    ["a kill before the member's last write", report(800, 'etcd', null)],
+    ['an unreadable kernel log', null],
   ])('are not inferred from %s', async (_, log) => {
     expect(await killsIn(log)).toBeNull();
   });

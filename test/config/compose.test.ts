@@ -23,7 +23,7 @@ const cases: [what: string, text: string, found: string, files?: Files][] = [
     { '.env': 'N="b" # b\nO=1' },
   ],
   ['an empty value from .env', service('command: etcd --name ${N:-a}${N-b}'), '--name a', { '.env': 'N=' }],
-  ['a file of variables', service('env_file: e.env'), 'ETCD_NAME=a b', { 'e.env': "ETCD_NAME='a b'" }],
+  ['an env_file', service('env_file: e.env'), 'ETCD_NAME=a b', { 'e.env': "ETCD_NAME='a b'" }],
   [
     'several env_file entries and an inline variable',
     service('env_file: [e.env, {path: f.env}]\nenvironment: {ETCD_C: 3}'),
@@ -40,7 +40,7 @@ const cases: [what: string, text: string, found: string, files?: Files][] = [
     `services:\n  base:\n    build: .\n    environment: [ETCD_A=1, ETCD_B=1]\n  kv:\n    extends: {service: base}\n    image: etcd\n    environment: [ETCD_B=2]`,
     'ETCD_A=1 ETCD_B=2',
   ],
-  ['the first version', 'kv:\n  image: etcd\n  command: --name a', '--name a'],
+  ['version 1 of the Compose format', 'kv:\n  image: etcd\n  command: --name a', '--name a'],
   [
     'docker stack',
     `version: "3.8"\n${service('deploy: {replicas: 1}\ncommand: etcd --name {{.Node}}')}`,

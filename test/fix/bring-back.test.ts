@@ -114,7 +114,7 @@ describe('the selection of keys to restore', () => {
   it.each([
     ['bigthing', '/registry/example.com/big-things/demo/t'],
     ['svc', '/registry/services/specs/demo/t'],
-  ])('the last object of the kind %s is searched for at %s', (kind, key) => {
+  ])('an object of the kind %s is searched for at %s, even if no other object of that kind exists', (kind, key) => {
     const known = [objectKeyOf(keyText(definition.key))!];
     expect(possibleKeys({ kind, namespace: 'demo', name: 't' }, known)).toContain(key);
   });

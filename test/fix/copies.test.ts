@@ -158,7 +158,7 @@ it.for([
   ['a serving cluster that is far ahead', '2a 2b 2c', 0, { ...serving, entriesAfter: 8 }, false],
   ['a serving cluster whose WAL could not be read', '2a 2b 2c', 0, serving, true],
   [
-    'a reverted quorum that has passed its index',
+    'a rolled-back quorum that has passed its index',
     '2a 2b',
     0,
     { ...withWal('2a 3c 3d'), log: null, term: Infinity },

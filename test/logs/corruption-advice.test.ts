@@ -32,7 +32,7 @@ describe.each([
       error: 'database file (/data/member/snap/db) of the backend is missing',
     }),
   },
-])('$fatal', ({ trouble, fatal }) => {
+])('the fatal error $fatal', ({ trouble, fatal }) => {
   it.each([
     { voters: '', advice: ['fix replace', 'no other member', 'backup'] },
     { voters: '1', advice: [fromBackup] },

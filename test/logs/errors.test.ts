@@ -128,10 +128,10 @@ const voters = (second: number, ids: string): string =>
 const alone = start(0, { data: old, term: 3 });
 
 it.each([
-  { what: 'was the only one', lines: [...alone, voters(1, '1')], hasLeft: false },
+  { what: 'was the only voter', lines: [...alone, voters(1, '1')], hasLeft: false },
   { what: 'had three voters', lines: [...alone, voters(1, '1 2 3')], hasLeft: true },
   { what: 'followed another leader', lines: start(0, { data: old, term: 3, leader: 'cccccc' }), hasLeft: true },
-  { what: 'was the last one left', lines: [...alone, voters(1, '1 2'), voters(2, '1')], hasLeft: false },
+  { what: 'was the last voter left', lines: [...alone, voters(1, '1 2'), voters(2, '1')], hasLeft: false },
   { what: 'restarts with empty peers', lines: [...alone, voters(1, '1 2 3')], after: '1 2 3', hasLeft: false },
 ])(
   'advises a restore only as a last resort, because peers may have the data, for a member that $what',
@@ -180,13 +180,16 @@ it.each([
 it.each([
   [[5, 5, 5], ['stopped']],
   [[4, 15, 9], []],
-])('blames a probe only for regular stops: uptimes of %j seconds give %j', (uptimes, troubles) => {
-  const lives = uptimes.flatMap((up, i) => [
-    ...start(i * 30, { data: old, term: 3 + i }),
-    stop(i * 30 + up, 'terminated'),
-  ]);
-  expect(told(...lives).causes.map(({ trouble }) => trouble)).toEqual(troubles);
-});
+])(
+  'blames a liveness probe only for stops at regular intervals: uptimes of %j seconds give %j',
+  (uptimes, troubles) => {
+    const lives = uptimes.flatMap((up, i) => [
+      ...start(i * 30, { data: old, term: 3 + i }),
+      stop(i * 30 + up, 'terminated'),
+    ]);
+    expect(told(...lives).causes.map(({ trouble }) => trouble)).toEqual(troubles);
+  },
+);
 
 it.each([
   ['go.etcd.io/etcd/server/v3/lease.(*lessor).frob(0x0)', 'crash'],

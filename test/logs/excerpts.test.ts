@@ -67,10 +67,10 @@ it.each([
 });
 
 it.each([
-  ['a current flood', 'warn', 400, 0, 1],
+  ['an ongoing flood of warnings', 'warn', 400, 0, 1],
   ['a current unknown error', 'error', 1, 0, 1],
-  ['no single warning', 'warn', 1, 0, 0],
-  ['no flood that has ended', 'warn', 400, 600, 0],
+  ['no isolated warning', 'warn', 1, 0, 0],
+  ['no flood of warnings that has ended', 'warn', 400, 600, 0],
 ])('the check of a live cluster quotes %s from its logs', (_, level, count, ageSeconds, quotes) => {
   const { members } = storyOf(...Array.from({ length: count }, (_, i) => line(i, level, 'failed to frob')));
   expect(new Logs(members, {}, at(count + ageSeconds)).unexplained()).toHaveLength(quotes);

@@ -68,7 +68,7 @@ const peer = '5c1a0f3d2b4e6f70';
 describe('diagnosing a pasted excerpt', () => {
   it.each<Case>([
     [
-      'quoted',
+      'lines quoted with ">"',
       [
         '> $ etcd',
         '> 2021-05-19 19:39:19.537896 C | etcdmain: listen tcp 127.0.0.1:2380: bind: address already in use',
@@ -76,7 +76,7 @@ describe('diagnosing a pasted excerpt', () => {
       'port-taken',
     ],
     [
-      'goreman',
+      'lines with a goreman prefix',
       [
         `13:00:18 etcd2 | 2020-03-01 13:00:18.120001 W | rafthttp: health check for peer ${peer} could not connect: dial tcp 127.0.0.1:12380: i/o timeout`,
       ],
@@ -84,14 +84,14 @@ describe('diagnosing a pasted excerpt', () => {
       /etcd2 .* member 5c1a0f3d2b4e6f70/,
     ],
     [
-      'without a host and a level',
+      'a line without a host and a level',
       [
         'Sep 27 16:24:56   etcd[32979]: member "a" has previously registered with discovery service token (https://d.example.io/1).',
       ],
       'discovery-used',
     ],
     [
-      'without a time',
+      'a line without a timestamp',
       [
         'etcd[4022]: {"level":"warn","caller":"embed/config_logging.go:169","msg":"rejected connection","remote-addr":"10.0.0.9:42176","error":"tls: first record does not look like a TLS handshake"}',
       ],
@@ -99,7 +99,7 @@ describe('diagnosing a pasted excerpt', () => {
       /^In these lines .* at 10\.0\.0\.9 /,
     ],
     [
-      'wrapped',
+      'a wrapped JSON line',
       [
         '{"level":"fatal","ts":"2025-03-04T10:00:01.000Z","caller":"etcdmain/etcd.go:204","msg":"discovery fai',
         'led","error":"couldn\'t find local name \\"infra1\\" in the initial cluster configuration"}',
@@ -496,7 +496,11 @@ describe('without any etcd log line, the output of clients and launchers', () =>
       ],
       /a learner cannot be promoted/,
     ],
-    ['Patroni', ['etcd.EtcdConnectionFailed: No more machines in the cluster'], /Patroni cannot reach any etcd member/],
+    [
+      'a connection error of Patroni',
+      ['etcd.EtcdConnectionFailed: No more machines in the cluster'],
+      /Patroni cannot reach any etcd member/,
+    ],
   ])('reveals the cause: %s', async (_, lines, says) => {
     const { answer, exitCode } = await judged(lines);
     expect(answer).toMatch(says);

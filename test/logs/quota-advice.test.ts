@@ -48,7 +48,10 @@ describe.each([
       { log: 'a defragmentation freed nothing', lines: [alarm, ...defragmented(110, 990)] },
       { log: 'a defragmentation freed nothing on 3.6', lines: [rejected, ...defragmented(110, 990)] },
       { log: 'k3s reports the size', lines: [...k3sStart(999), ...defragmented(101, 999)] },
-      { log: 'RKE2 reports the size, without lines of etcd', lines: [...k3sStart(999), k3sDefragmented(999)] },
+      {
+        log: 'RKE2 reports the size, and there are no etcd log lines',
+        lines: [...k3sStart(999), k3sDefragmented(999)],
+      },
     ],
   },
   {
@@ -63,7 +66,7 @@ describe.each([
     advice: 'check what can be reclaimed',
     remedy: troubles.quota.remedy,
     cases: [
-      { log: 'there are no sizes', lines: [alarm] },
+      { log: 'no database size is logged', lines: [alarm] },
       { log: 'half of the file is unused', lines: k3sStart(500) },
       { log: 'a second compaction freed half', lines: [alarm, compacted(110, 990), compacted(115, 500)] },
       { log: 'a small file was fully in use before the alarm', lines: [compacted(10, 99, 100), alarm] },
@@ -78,7 +81,7 @@ describe.each([
       { log: 'a retry succeeded', lines: [alarm, failed(noSpace), ...defragmented(120, 100)] },
     ],
   },
-])('$advice', ({ remedy, cases }) => {
+])('the remedy for an exceeded quota is to $advice', ({ remedy, cases }) => {
   it.each(cases)('when $log', ({ lines }) => {
     expect(diagnose(lines)).toMatchObject({ exitCode: 1, remedy, causes: { 0: { trouble: 'quota', holds: true } } });
   });

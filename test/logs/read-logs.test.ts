@@ -107,7 +107,7 @@ it('reads only the start of an oversized line, reports that, and uses little mem
 
 describe('rejects with a one-line error', () => {
   it.each([
-    ['what is not there', 'nothing.log', null, 'no such file or directory'],
+    ['a file that does not exist', 'nothing.log', null, 'no such file or directory'],
     ['a truncated archive', 'b.gz', gzipSync(text).subarray(0, 60), 'the gzip data is truncated'],
   ])('%s', async (_, name, content, why) => {
     const path = content === null ? join(folder, name) : saved(name, content);

@@ -20,9 +20,9 @@ function told(...lines: readonly string[]): LogDocument {
 }
 
 it.each([
-  { what: 'a message', lines: [frob(2)], says: /unrecognized warning \(failed to frob: no frob 2\)\./ },
+  { what: 'a single message', lines: [frob(2)], says: /unrecognized warning \(failed to frob: no frob 2\)\./ },
   {
-    what: 'equal ones',
+    what: 'a repeated message',
     lines: [frob(2), frob(3), frob(4)],
     says: /unrecognized warning 3 times \(failed to frob: /,
   },
@@ -32,7 +32,7 @@ it.each([
     says: /unrecognized error \(frobbed 17 in vain\)\. 2 more kinds/,
   },
   {
-    what: 'text of 3.4',
+    what: 'a message in the text format of 3.4',
     lines: ['2026-12-20 18:45:20.000000 W | etcdserver: failed to frob 12 (no frob)'],
     says: /unrecognized warning \(failed to frob 12 \(no frob\)\)\./,
   },

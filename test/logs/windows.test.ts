@@ -158,14 +158,18 @@ describe('when a follower is killed after another member has left', () => {
   const replacement = [...start(20), elected(21, b), lastLine];
 
   it.each([
-    ['only its own log shows its removal', { 'old.log': [elected(10, old), removal], infra1: replacement }, 0],
-    ['it was replaced', { infra1: [elected(10, old), stop(12), ...replacement] }, 0],
     [
-      'its replacement never had a leader',
+      'adds no outage if only its own log shows its removal',
+      { 'old.log': [elected(10, old), removal], infra1: replacement },
+      0,
+    ],
+    ['adds no outage if it was replaced', { infra1: [elected(10, old), stop(12), ...replacement] }, 0],
+    [
+      'adds an outage if its replacement never had a leader',
       { infra1: [elected(10, old), stop(12), ...start(20), raft(21, `${b} no leader at term 7`), lastLine] },
       1,
     ],
-  ])('the number of outages is correct if %s', (_, logs, count) => {
+  ])('the departed member %s', (_, logs, count) => {
     expect(toldOf(storyOf({ infra0, infra2, ...logs })).outages).toHaveLength(count);
   });
 });

@@ -111,7 +111,7 @@ describe('parseClientErrors', () => {
     expect(JSON.stringify(errors)).not.toContain('hunter2');
   });
 
-  it.each(['a', 'a.', 'error="', ': ', '1'])('reads long lines of %j', (piece) => {
+  it.each(['a', 'a.', 'error="', ': ', '1'])('finds one error in a line that repeats %j 50,000 times', (piece) => {
     expect(errorsIn(`ERROR etcd: ${piece.repeat(50_000)}`)).toHaveLength(1);
   });
 });
@@ -135,7 +135,7 @@ describe('parseClientHints', () => {
     ['Unable to connect to the server: x509: certificate has expired', 'a.txt', []],
     ['https://10.0.0.5:6443: x509: certificate has expired', 'a.txt', []],
     ['Finds out why etcd is slow.', 'README.md', []],
-  ])('reads %s in %s', (text, path, expected) => {
+  ])('returns a hint only for a problem with etcd: %s in %s', (text, path, expected) => {
     expect(parseClientHints(text, path).items.map(({ trouble }) => trouble)).toEqual(expected);
   });
 });

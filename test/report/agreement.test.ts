@@ -88,8 +88,8 @@ function saved(before: RunResult, after: RunResult): readonly RunResult[] {
 const reports: readonly (readonly [what: string, ...results: RunResult[]])[] = [
   ...scenarios.map((scenario) => [scenario, sampleResult(scenario)] as const),
   ['two unsteady targets', unsteady(two)],
-  ['disks', comparedDisks()],
-  ['timeouts', comparedTimeouts(quiet, quiet)],
+  ['a comparison of disks', comparedDisks()],
+  ['a comparison of election timeouts', comparedTimeouts(quiet, quiet)],
   ['a load after a slow preload', afterSlowPreload()],
   ['a search', searchedNodes(2_000)],
   ['a search that found nothing', failedSearch()],

@@ -44,7 +44,7 @@ describe('a terminal of 80 columns by 24 rows', () => {
     expect(textOf(lines).match(/#\d/g)).toHaveLength(4);
   });
 
-  it('counts the findings that do not fit, and the plain text output has them all', () => {
+  it('shows how many findings do not fit, and the plain text output has them all', () => {
     const frame = frameOf(hosts(7), 20);
     const screen = textOf(topScreen(frame, { columns: 79, rows: 24 }));
     expect(screen.match(/#\d+/g)!.length + Number(/^(\d+) more/m.exec(screen)![1])).toBe(20);

@@ -8,11 +8,11 @@ import { textTable, wrapText } from '../../src/report/text.ts';
 import { workloadFacts } from '../../src/report/sections/setting.ts';
 import { sampleResult } from '../tools/sample-result.ts';
 
-describe('html', () => {
+describe('the html template tag', () => {
   it.each([
-    { what: 'text', markup: html`<b>${'<i>&"\''}</b>`, text: '<b>&lt;i&gt;&amp;&quot;&#39;</b>' },
+    { what: 'text escaped', markup: html`<b>${'<i>&"\''}</b>`, text: '<b>&lt;i&gt;&amp;&quot;&#39;</b>' },
     { what: 'numbers', markup: html`${1}${0}`, text: '10' },
-    { what: 'nothing', markup: html`a${null}${false}b`, text: 'ab' },
+    { what: 'null and false as nothing', markup: html`a${null}${false}b`, text: 'ab' },
     { what: 'lists', markup: html`${['<', html`<br />`, [1]]}`, text: '&lt;<br />1' },
     { what: 'trusted markup unescaped', markup: html`${trusted('<hr>')}`, text: '<hr>' },
   ])('renders $what', ({ markup, text }) => expect(markup.text).toBe(text));

@@ -10,10 +10,10 @@ const killed = (atSec: number) => ({ atSec, names: ['1 leader killed', '1'] });
 const led = (atSec: number) => ({ atSec, names: ['new leader', ''] });
 
 it.each([
-  { title: 'alone', marks: [killed(30)], names: ['1 leader killed'] },
-  { title: 'far apart', marks: [killed(10), led(40)], names: ['1 leader killed', 'new leader'] },
-  { title: 'close together', marks: [killed(30), killed(35), led(36)], names: ['1 leader killed', '1', ''] },
+  { title: 'a single mark', marks: [killed(30)], names: ['1 leader killed'] },
+  { title: 'marks far apart', marks: [killed(10), led(40)], names: ['1 leader killed', 'new leader'] },
+  { title: 'marks close together', marks: [killed(30), killed(35), led(36)], names: ['1 leader killed', '1', ''] },
   { title: 'a mark next to an existing label', marks: [killed(4)], names: ['1'] },
-])('chooses labels that fit the marks: $title', ({ marks, names }) => {
+])('the labels of timeline marks are shortened only where they would not fit: $title', ({ marks, names }) => {
   expect(fittingNames(marks, { layout, endSec: 60, taken: [{ atSec: 1, name: 'warm-up' }] })).toEqual(names);
 });

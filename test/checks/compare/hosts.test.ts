@@ -22,14 +22,34 @@ const withSurvey = (placement: typeof survey) => ({ ...result, targets: [{ ...re
 const warningsOf = (placement: typeof survey) => compareHosts(withSurvey(placement), true)!.warnings.join('; ');
 
 it.each([
-  ['all links of a host', /h2/, { roundTripMs: 5 }, /^h2 is the weakest host: a network round trip[^;]*$/],
-  ['one link', /h[12]>h[12]/, { roundTripMs: 5 }, /^a network round trip between h1 and h2 takes 5 ms/],
-  ['one direction', /h1>h2/, { roundTripMs: 5 }, /^$/],
-  ['all links equally', /./, { roundTripMs: 5 }, /^$/],
-  ['a difference below 1 ms', /h2/, { roundTripMs: 0.9 }, /^$/],
-  ['a clock', /h1>h3/, { clockAheadMs: 3_000 }, /^the clock of h3 is 3 s ahead of that of h1/],
-  ['a clock whose offset is within the round-trip uncertainty', /./, { clockAheadMs: 1_200, roundTripMs: 900 }, /^$/],
-])('the host comparison attributes a network fault on %s', (_, pairs, change, expected) =>
+  [
+    'blames the host whose links are all slow',
+    /h2/,
+    { roundTripMs: 5 },
+    /^h2 is the weakest host: a network round trip[^;]*$/,
+  ],
+  [
+    'names both ends of a single slow link',
+    /h[12]>h[12]/,
+    { roundTripMs: 5 },
+    /^a network round trip between h1 and h2 takes 5 ms/,
+  ],
+  ['ignores a delay that is measured in only one direction', /h1>h2/, { roundTripMs: 5 }, /^$/],
+  ['blames no host if all links are equally slow', /./, { roundTripMs: 5 }, /^$/],
+  ['ignores round trips that differ by less than 1 ms', /h2/, { roundTripMs: 0.9 }, /^$/],
+  [
+    'reports a clock that is 3 s ahead',
+    /h1>h3/,
+    { clockAheadMs: 3_000 },
+    /^the clock of h3 is 3 s ahead of that of h1/,
+  ],
+  [
+    'ignores a clock offset that is within the round-trip uncertainty',
+    /./,
+    { clockAheadMs: 1_200, roundTripMs: 900 },
+    /^$/,
+  ],
+])('the host comparison %s', (_, pairs, change, expected) =>
   expect(warningsOf(withLinks(pairs, change))).toMatch(expected),
 );
 

@@ -64,11 +64,15 @@ it('the text labels targets by version, JSON and metrics keep the typed names, a
 });
 
 it.each([
-  { what: 'slower syncs', after: withServer(slow, { fsyncMs: 30 }), remedy: /^etcd 3.7.1 waits longer for WAL fsync/ },
-  { what: 'no reason', after: slow, remedy: /^to find out why etcd 3.7.1 is worse/ },
-  { what: 'a gain', after: roundsAt([2, 2, 2.01]), remedy: /^etcd 3.7.1 is better on this workload/ },
-  { what: 'no difference', after: roundsAt([1.01, 1, 1]), remedy: /no reason to prefer either/ },
-])('the advice after a comparison of two targets matches $what', ({ after, remedy }) => {
+  {
+    what: 'worse because of slower fsyncs',
+    after: withServer(slow, { fsyncMs: 30 }),
+    remedy: /^etcd 3.7.1 waits longer for WAL fsync/,
+  },
+  { what: 'worse for no known reason', after: slow, remedy: /^to find out why etcd 3.7.1 is worse/ },
+  { what: 'better', after: roundsAt([2, 2, 2.01]), remedy: /^etcd 3.7.1 is better on this workload/ },
+  { what: 'no different', after: roundsAt([1.01, 1, 1]), remedy: /no reason to prefer either/ },
+])('the advice after a comparison of two targets fits a second target that is $what', ({ after, remedy }) => {
   expect(judgeRun(inTurns(usual, after)).remedy).toMatch(remedy);
 });
 

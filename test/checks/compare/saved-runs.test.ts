@@ -85,7 +85,7 @@ describe('--fail-if-worse 10% on saved runs', () => {
     },
     { what: 'about the same', runs: [usual, faster([1.02, 1.03, 1.01])], exitCode: 0, words: /^after is not worse by/ },
     {
-      what: 'rounds that differ',
+      what: 'rounds that vary widely',
       runs: [usual, faster([1.2, 0.7, 0.9])],
       exitCode: 4,
       words: /^it is unclear whether .*: .* to .* times$/,

@@ -46,7 +46,7 @@ describe('a kubeadm configuration', () => {
     ['listen-client-urls: "https://10.0.0.1:2379"', 'warn'],
     // The API server then connects there.
     ['listen-client-urls: "https://10.0.0.1:2379", advertise-client-urls: "https://10.0.0.1:2379"', 'pass'],
-  ])('must make etcd listen at the address that the API server connects to: %s', async (args, status) => {
+  ])('gets a warning unless etcd listens at the address that the API server connects to: %s', async (args, status) => {
     const text = `kind: ClusterConfiguration\netcd: { local: { extraArgs: { ${args} } } }\n`;
     const { findings } = await verdictOn(text, 'a.yaml');
     expect(findings.find(({ id }) => id === 'listen-urls')).toMatchObject({ status });
@@ -146,7 +146,7 @@ describe('a k3s or RKE2 configuration', () => {
     ['https://$IP:2379', 'warn'],
     ['https://10.0.0.1:2379,https://127.0.0.1:2379', 'pass'],
     ['https://0.0.0.0:2379', 'pass'],
-  ])('must make etcd listen on localhost: %s', async (urls, status) => {
+  ])('gets a warning unless etcd listens on localhost: %s', async (urls, status) => {
     const { findings } = await verdictOn(`etcd-arg: ['listen-client-urls=${urls}']\n`, 'a.yaml');
     expect(findings.find(({ id }) => id === 'listen-urls')).toMatchObject({ status });
   });

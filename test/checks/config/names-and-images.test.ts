@@ -48,7 +48,7 @@ const kept: readonly Kept[] = [
     says: { 'initial-cluster': 'a member "kv-0"' },
   },
   {
-    what: 'Kubernetes does not',
+    what: 'Kubernetes does not expand $(HOSTNAME)',
     path: 'kv.yaml',
     text: pods(`[etcd, --name=$(HOSTNAME), ${retention}]`),
     says: { 'ignored-settings': 'kv.yaml:4: --name: etcd receives $(HOSTNAME) unexpanded' },

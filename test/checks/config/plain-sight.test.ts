@@ -32,7 +32,7 @@ describe('etcd settings in a file of an unknown format', () => {
     ['kv.yaml', 'kv:\n  args: [--name=a, --log-level=info]\n'],
     ['rules.yaml', 'kind: Rule\nspec:\n  advice: Set --election-timeout=300 on all, or ETCD_ELECTION_TIMEOUT=300.\n'],
     ['README.md', 'Give it these:\n```\nETCD_NAME: a\n```\n'],
-  ])('are recognized only if at least one setting is specific to etcd: %s', async (path, text) => {
+  ])('are not recognized in %s, which has only generic flags or mentions settings in prose', async (path, text) => {
     await expect(launchesOf(path, text)).rejects.toMatchObject({ code: 'CONFIG' });
   });
 

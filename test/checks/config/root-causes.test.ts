@@ -55,10 +55,10 @@ describe('the headline of a configuration check', () => {
 describe('a correct configuration file', () => {
   it.each([
     ['a name that looks like an exponent', 'etcd.yml', member('e1')],
-    ['a stock value that is overridden', 'etcd.conf', 'ETCD_NAME=default\nETCD_NAME=a\n'],
+    ['a default value that a later line overrides', 'etcd.conf', 'ETCD_NAME=default\nETCD_NAME=a\n'],
     ['a quoted number', 'kubeadm.yaml', kubeadm('"5000"')],
     ['an ExecStart that is reset', 'etcd.service', unit('', 'ExecStart=\nExecStart=/usr/bin/etcd --name b')],
-    ['a variable of systemd', 'etcd.service', unit('--data-dir ${STATE_DIRECTORY}', 'StateDirectory=etcd')],
+    ['a variable that systemd sets', 'etcd.service', unit('--data-dir ${STATE_DIRECTORY}', 'StateDirectory=etcd')],
     ['a Service for another pod', 'pods.yaml', pod('a') + pod('b') + service],
   ])('gets no false finding for %s', async (_, path, text) => {
     const ids = troublesOf(await verdictOn(text, path)).map(({ id }) => id);

@@ -108,7 +108,7 @@ describe('a configuration file', () => {
     ]);
   });
 
-  it('may be a template', () => {
+  it('may be a template, whose templated values count as unknown', () => {
     const configFile = yaml('{{- if .Values.tls }}\nname: {{ .Release.Name }}-0\n{{- end }}\ndata-dir: /d\n');
     const settings = settingsOf(launch({ configFile }));
     expect(settings.brokenFile).toBeNull();

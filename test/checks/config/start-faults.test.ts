@@ -118,7 +118,7 @@ describe('the check predicts that etcd does not start', () => {
     expect(faultsOf({ words, version: 'v3.4.31' })).toEqual([]);
   });
 
-  it('for the first time if its name is missing from --initial-cluster', () => {
+  it('as a new member if its name is missing from --initial-cluster', () => {
     const faults = faultsOf({ words: '--name=a --initial-cluster=b=http://10.0.0.5:2380' });
     expect(faults).toMatchObject([{ isOfFirstStart: true, names: ['initial-cluster', 'name'] }]);
   });

@@ -74,7 +74,7 @@ describe('a systemd unit', () => {
     { path: 'kv.service.j2', program: './etcd', files: {}, says: null },
     { path: 'kv.service', program: '/bin/sh -c "exec etcd', files: {}, says: 'systemd expects balanced quotes' },
     { path: 'kv.service', program: `/usr/bin/env A="it's \\"a\\"" etcd`, files: {}, says: null },
-  ])('fails if it is installed and its binary is missing: $path, $program', async ({ path, program, files, says }) => {
+  ])('fails only if systemd could not run its command: $path, $program', async ({ path, program, files, says }) => {
     const { findings } = await verdictOn(unit(`ExecStart=${program} --name a`), path, files);
     const { status, evidence } = findings.find(({ id }) => id === 'start')!;
     expect(status).toBe(says === null ? 'pass' : 'fail');

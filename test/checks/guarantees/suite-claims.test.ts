@@ -138,7 +138,7 @@ it.each<[Step['change'][], string]>([
   [['ofRate'], 'are ready for workload xl with rateFactor=0.1'],
   [['byShortening'], 'passed the checks for workload xl (tested for 2 s)'],
   [['none', 'toEditedCopy'], 'passed the checks for workload xl and workload copy.yaml'],
-])('a suite report names the workload that actually ran after the changes %s', async (list, claim) => {
+])('a suite report names the workload that actually ran if its steps modify it: %s', async (list, claim) => {
   const { verdict } = await runSuite(list.map((change, i) => step(`step${i}`, change)));
   expect(verdict.meaning).toContain(claim);
 });

@@ -52,8 +52,13 @@ describe('judgePods', () => {
     ['ready pods that could not be probed', onAll({ probe: unprobed }), 'INCONCLUSIVE'],
     ['ready pods whose ports are not on localhost', onAll({ probe: { ...unprobed, port: 'refused' } }), 'INCONCLUSIVE'],
     ['a failed tunnel to a member that its peers reach', { cp2: { probe: unprobed } }, 'INCONCLUSIVE'],
-    ['a stale pod', { cp2: stopped }, 'FAIL', 'member-down cp2'],
-    ['a stale pod that is not ready', { cp2: { ...stopped, pod: { isReady: false } } }, 'FAIL', 'member-down cp2'],
+    ['a stopped member whose pod still shows as ready', { cp2: stopped }, 'FAIL', 'member-down cp2'],
+    [
+      'a stopped member whose pod is not ready',
+      { cp2: { ...stopped, pod: { isReady: false } } },
+      'FAIL',
+      'member-down cp2',
+    ],
     ['a member without a pod', { cp2: { ...stopped, pod: null } }, 'FAIL', 'member-down 5b657f20e43803e'],
     ['a removed member that lingers in the metrics', onAll({ series: { [knownPeer('cp1', 'abc')]: 0 } }), 'PASS'],
     [
@@ -90,7 +95,7 @@ describe('judgePods', () => {
     ],
     ['an OOM kill', { cp2: oomKilled }, 'FAIL', 'member-down cp2 out-of-memory'],
     [
-      'a stale pod with a tiny memory limit',
+      'a stopped member with a tiny memory limit as likely out of memory',
       { cp2: { ...stopped, usage: { memoryLimitBytes: 12 * 2 ** 20 } } },
       ...['FAIL', 'member-down cp2 out-of-memory likely'],
     ],
@@ -110,9 +115,18 @@ describe('judgePods', () => {
       'cpu-quota cp2',
     ],
     ['a CPU limit that is rarely reached', { cp2: throttled(0.01, monthMs) }, 'PASS'],
-    ['a limit that only the check uses up', { cp2: throttled(0.01, monthMs, saturated) }, 'PASS'],
+    [
+      'a CPU limit that is reached only during the check as harmless',
+      { cp2: throttled(0.01, monthMs, saturated) },
+      'PASS',
+    ],
     ['recent throttling of a slow member', { cp2: throttled(0.4, minuteMs, slow) }, 'WARNING', 'cpu-quota cp2'],
-    ['a slow member at its limit', { cp2: throttled(null, 0, { ...slow, ...saturated }) }, 'WARNING', 'cpu-quota cp2'],
+    [
+      'a slow member at its CPU limit',
+      { cp2: throttled(null, 0, { ...slow, ...saturated }) },
+      'WARNING',
+      'cpu-quota cp2',
+    ],
     [
       'old throttling, which does not explain a slow member',
       { cp2: throttled(0.4, monthMs, slow) },

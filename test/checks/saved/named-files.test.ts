@@ -62,13 +62,13 @@ describe('slow-request traces of the API server', () => {
   });
 
   it.each([
-    ['the slowest call', [update('7.5s'), update('8.500100200s'), update('3s')], ['8.5 s']],
-    ['a step of a request', [step], ['6.5 s']],
-    ['a call in a long log', [update('8500ms'), ...routine], ['8.5 s']],
-    ['no call that is only a little slow', [update('612ms')], []],
-    ['no large list', [own('List(recursive=true) etcd3', '3s')], []],
-    ['no slow webhook', [own('Call validating webhook', '9s')], []],
-  ])('show %s', (_, lines, expected) => {
+    ['give the duration of the slowest etcd call', [update('7.5s'), update('8.500100200s'), update('3s')], ['8.5 s']],
+    ['give the duration of a slow step of a request', [step], ['6.5 s']],
+    ['are found in a long log', [update('8500ms'), ...routine], ['8.5 s']],
+    ['are ignored if the call is only a little slow', [update('612ms')], []],
+    ['are ignored for a recursive list', [own('List(recursive=true) etcd3', '3s')], []],
+    ['are ignored for a slow webhook', [own('Call validating webhook', '9s')], []],
+  ])('%s', (_, lines, expected) => {
     expect(errorsIn(...lines).map(({ what }) => what)).toEqual(expected);
   });
 });

@@ -71,9 +71,15 @@ describe('a healthy log passes, and counts as one member', () => {
         healthy,
         'May 04 08:01:00 h dockerd[9]: 2026/05/04 08:01:00 http: superfluous call',
       ],
-      'an error only has the name of the pod': [ready(1), klog('"Failed to create" err="pods etcd-m1 already exists"')],
-      'an error only has the namespace': [ready(1), klog('Failed to create "00_etcd-cm.yaml": no "openshift-etcd"')],
-      'an error only has a path': [ready(1), "ls: cannot access '/certs/etcd': No such file or directory"],
+      'an error mentions etcd only in a pod name': [
+        ready(1),
+        klog('"Failed to create" err="pods etcd-m1 already exists"'),
+      ],
+      'an error mentions etcd only in the names of a manifest and a namespace': [
+        ready(1),
+        klog('Failed to create "00_etcd-cm.yaml": no "openshift-etcd"'),
+      ],
+      'an error mentions etcd only in a path': [ready(1), "ls: cannot access '/certs/etcd': No such file or directory"],
       'one watch was compacted': [ready(1), klog('etcdserver: mvcc: required revision has been compacted')],
       'a starting member retried at once': [
         begin(0),
@@ -107,7 +113,7 @@ const iostat = (wait: string) => [
 
 it.each([
   [
-    'the error before a generic one',
+    'the specific error that precedes a generic fatal error',
     [
       begin(0),
       line(1, 'error', 'problem loading JWT options', { error: 'open /k.pem: permission denied' }),
@@ -116,7 +122,7 @@ it.each([
     /^FAIL [^.]*cannot load .*permission denied\)\. Impact/,
   ],
   [
-    'the last distinct errors',
+    'the last distinct errors before a fatal error',
     [begin(0), ['odd', 'odd', 'odder'].map((error) => line(1, 'error', 'step failed', { error })), fatal('gave up')],
     /Evidence Just before, it logged "step failed: odd" and "step failed: odder"/,
   ],
@@ -132,7 +138,7 @@ it.each([
     /^WARNING .* defragmentation for 16 s(?!.*not found)/,
   ],
   [
-    'the number at the end of a second problem',
+    'the measured value of a second problem without truncating it',
     [healthy, line(800, 'warn', 'slow fdatasync', { took: '2s' }), slow(1800, '9s')],
     /WAL fsync took 2 s \(a paused process or VM has the same effect\)/,
   ],
@@ -151,22 +157,22 @@ it.each([
     /connection refused at 10.0.0.2:2380\), so m1 had no quorum, and was killed before it was ready/,
   ],
   [
-    'each of many callers',
+    'the number of addresses whose connections were rejected',
     Array.from({ length: 30 }, (_, i) => plainHttp(i, `${i % 2 ? '192.0.2' : '203.0.113'}.${i}`)),
     /from 30 unrelated/,
   ],
   [
-    'stale members',
+    'several members with the same peer URL',
     [1, 2, 3].map((i) => `${i}00000000000000a, started, m1, http://10.0.0.1:2380, http://10.0.0.1:2379`),
     /^FAIL the member list has 3 members on 1 peer URL/,
   ],
   [
-    'Helm values',
+    'a bad compaction retention in Helm values',
     ['replicaCount: 3', 'autoCompactionMode: revision', 'autoCompactionRetention: 1'],
     /keeps 1 revision/,
   ],
   [
-    'a YAML 1.1 boolean',
+    'only a warning for a pod manifest with the YAML 1.1 boolean True',
     [
       'apiVersion: v1',
       'kind: Pod',

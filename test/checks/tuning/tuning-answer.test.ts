@@ -88,7 +88,11 @@ describe('the confirmation stage of bench run tune', () => {
   it.each([
     ['a gain in the screening stage that does not repeat', steady(20), around(20)],
     ['a significant gain below 5 %', steady(20), steady(19.6)],
-    ['a mean gain whose interval includes none', steady(20), around(15, {}, [0.5, 2, 0.6, 1.7, 1, 0.5, 2, 1])],
+    [
+      'a mean gain whose confidence interval includes zero',
+      steady(20),
+      around(15, {}, [0.5, 2, 0.6, 1.7, 1, 0.5, 2, 1]),
+    ],
     ['a gain that needs nearly all memory', steady(20), around(10, { rssBytes: 900 * MiB })],
     ['a gain with more elections', steady(20), around(10, { elections: 1 })],
     ['a gain from postponing the compaction', steady(20), around(10, { compacts: false })],
@@ -99,16 +103,16 @@ describe('the confirmation stage of bench run tune', () => {
   });
 
   it.each([
-    ['within the thresholds', 20, 80, 'change'],
-    ['across a threshold', 80, 120, 'keep'],
-    ['at a threshold that the baseline misses as much', 120, 120, 'change'],
-    ['further beyond a threshold that the baseline misses', 120, 240, 'keep'],
-  ])('judges a memory saving when the latency is %s', (_, beforeMs, afterMs, outcome) => {
+    ['accepts a memory saving if the latency stays within the thresholds', 20, 80, 'change'],
+    ['rejects a memory saving if the latency crosses a threshold', 80, 120, 'keep'],
+    ['accepts a memory saving if the baseline misses the latency threshold by as much', 120, 120, 'change'],
+    ['rejects a memory saving that misses the latency threshold by more than the baseline', 120, 240, 'keep'],
+  ])('%s', (_, beforeMs, afterMs, outcome) => {
     const result = confirmed(steady(beforeMs), steady(afterMs, { rssBytes: 50 * MiB }), { goal: 'memory' });
     expect(outcomeOf(result).outcome).toBe(outcome);
   });
 
-  it('is futile without a gain, or if the remaining time cannot settle it', () => {
+  it('counts as futile if there is no gain, or too little time remains for a conclusive result', () => {
     const noisy = confirmationSoFar(confirmed(steady(20), around(15, {}, [0.5, 2, 0.6, 1.7, 1, 0.5, 2, 1])));
     expect([isFutile(noisy!, 2), isFutile(noisy!, 100)]).toEqual([true, false]);
     expect(isFutile(confirmationSoFar(confirmed(steady(20), around(21)))!, 100)).toBe(true);

@@ -119,7 +119,7 @@ describe('the search for etcd pods', () => {
   it.each([
     { denied: 'openshift-etcd', gaps: [] },
     { denied: 'pods', gaps: [{ evidence: 'pods', right: 'list pods' }] },
-  ])('reports a missing permission only for kube-system: $denied', async ({ denied, gaps }) => {
+  ])('reports a missing permission only for kube-system (forbidden request: $denied)', async ({ denied, gaps }) => {
     const session = sessionWith({ [denied]: forbidden('list pods') });
     expect(await findEtcdPods(session, { namespace: null, selector: null })).toEqual([]);
     expect(session.gaps).toMatchObject(gaps);
@@ -204,7 +204,7 @@ describe('the collector of pod evidence', () => {
     expect(kube.statefulSet).toEqual({ name: 'db', replicas: 2, firstOrdinal: 0, createError });
   });
 
-  it('learns from a rejected log request why a pod with a stale mirror pod does not start', async () => {
+  it('learns of an image pull error from a rejected log request if the mirror pod is stale', async () => {
     const declined = new KubectlError(
       'container "etcd" in pod "etcd-cp1" is waiting to start: trying and failing to pull image',
     );

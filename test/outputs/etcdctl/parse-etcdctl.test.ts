@@ -183,7 +183,7 @@ describe('other formats', () => {
     'etcdctl\n12, started, backup, daily, false\nhttp://a:2379, 200',
     '{"endpoint":"/api","health":true}',
     `${row}\nxxxxxxxx, started, m2, https://b:2380, https://b:2379`,
-  ])('leaves %j alone', (text) => {
+  ])('leaves %j unparsed', (text) => {
     expect(parseEtcdctl(text, 'paste.txt')).toEqual({ items: [], rest: text });
   });
 
