@@ -172,7 +172,7 @@ describe('a Prometheus that scrapes bench node', () => {
     expect.poll(() => prometheus.query(expression), { timeout: 20_000, interval: 200 }).toBe(value),
   );
 
-  it('sees a put within two scrapes', async () => {
+  it('sees a new put in a later scrape', async () => {
     await client.unary(KV.Put, { key: utf8('late'), value: utf8('v') });
     await expect.poll(() => prometheus.query('etcd_mvcc_put_total'), { timeout: 10_000 }).toBe(puts + 1);
   });
