@@ -14,7 +14,7 @@ it.each([
   ['more than 5,000 documents', 10_001, 'name: etcd\n---\n'.repeat(5_001).slice(11)],
   ['more than 60,000 values', 60_001, 'name: etcd\n'.repeat(60_001)],
   ['more than 60,000 values', 1, `list: [${'1,'.repeat(60_001)}]`],
-])('rejects %s at line %i', async (what, line, text) => {
+])('a YAML file with %s is rejected before it is parsed, with an error at line %i', async (what, line, text) => {
   expect(excessIn(text)).toEqual({ line, what });
   expect(parseConfigYaml(text)).toMatchObject({ fault: { line, isLimit: true } });
   await expect(launchesIn(text, 'etcd.yaml', amongFiles([]))).rejects.toThrow(
@@ -22,7 +22,7 @@ it.each([
   );
 });
 
-it('accepts kubectl output with hundreds of objects', () => {
+it('the YAML size limits accept kubectl output with hundreds of objects', () => {
   const object = `---\nkind: Pod\nmetadata:\n  name: a\nspec:\n${'  - {name: a, value: "*"}\n'.repeat(30)}`;
   expect(excessIn(object.repeat(800))).toBeNull();
   expect(excessIn(JSON.stringify(Array(8_000).fill({ kind: 'Pod', name: 'a' }), null, 1))).toBeNull();

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { readCorpus } from './corpus.ts';
 import { targets } from './targets.ts';
 
-it.each(targets)('$name handles every input of its corpus without throwing', (target) => {
+it.each(targets)('the fuzz target $name handles every input of its saved corpus without throwing', (target) => {
   const inputs = [...readCorpus(target.name), ...target.seeds.map((seed, i) => [`seed ${i}`, seed] as const)];
   expect(inputs.length).toBeGreaterThan(0);
   for (const [name, input] of inputs) expect(() => target.run(input.slice()), name).not.toThrow();

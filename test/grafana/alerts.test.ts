@@ -5,7 +5,7 @@ import { validateFlags } from '../../src/cli/check-options.ts';
 import { checkFlags, monitorFlags } from '../../src/cli/command-flags.ts';
 import { parseWords } from '../../src/cli/flags.ts';
 
-it.each(alerts)('the alert $name names a valid bench command', ({ diagnose }) => {
+it.each(alerts)('the Prometheus alert $name suggests a valid bench command for its diagnosis', ({ diagnose }) => {
   const expanded = diagnose.replace(/\{\{ (with .*?|end) \}\}/g, '').replace(/\{\{.*?\}\}/g, 'VALUE');
   const commands = [...expanded.matchAll(/bench (check|monitor) ([^()]+)/g)];
   expect(commands).not.toEqual([]);

@@ -92,7 +92,7 @@ const faults: { name: string; inject: () => unknown; says: string; args?: string
 const anonymous = new Map(Object.entries({ hostname: 'host', kernel: 'Linux' }));
 
 it.each(faults)(
-  'the headline names the injected fault $name',
+  'with the injected fault $name, the headline of a benchmark run says $says',
   { timeout: 400_000 },
   async ({ name, inject, says, args }) => {
     await inject();
@@ -106,7 +106,7 @@ it.each(faults)(
   },
 );
 
-it('every control run is tried for an impossible threshold, and no hardware purchase is advised', async () => {
+it('a run that misses an impossible latency threshold tries every control run to find the bottleneck, and advises no hardware purchase', async () => {
   const { code, text, read } = await run(
     `s ${hosts} --duration 3s --rounds 1 --rate 50 --set thresholds.maxP50=0.01ms`,
   );

@@ -5,7 +5,7 @@ useLab();
 
 const hosts = '--ssh h1,h2,h3 --target etcd';
 
-it('workload xl reports no weak host among equal hosts', async () => {
+it('a run of the workload "xl" on three equal hosts reports no weak host', async () => {
   const { read } = await run(`xl ${hosts} --dir /mnt/a --duration 4s`);
   expect(read('verdict.json').placement).toMatchObject({ weak: [], warnings: [] });
 });
@@ -19,7 +19,7 @@ it('the timeouts experiment reads the elections from the logs of the remote memb
   expect(sincePauseMs.filter((ms) => ms > 0 && ms < 4_000)).not.toEqual([]);
 });
 
-it('disk-placement reports that the unthrottled disk of the remote hosts is faster', async () => {
+it('the disk-placement experiment reports that the unthrottled disk of the remote hosts is faster', async () => {
   for (const host of members) limitDisk(host, '/mnt/a', 60);
   const { text, read } = await run(`disk-placement ${hosts} --disk hdd=/mnt/a --disk ssd=/mnt/b --quick --rounds 3`);
   expect(text).toMatch(/Disk ssd: \/mnt\/b, ext4 on \/dev\/loop/);
@@ -27,14 +27,14 @@ it('disk-placement reports that the unthrottled disk of the remote hosts is fast
   expect(read('result.json').targets[0]!.endpoints).toHaveLength(3);
 });
 
-it('shared-host finds that etcd needs a slow disk to itself, and skips I/O priorities that the scheduler ignores', async () => {
+it('the shared-host experiment finds that etcd needs a slow disk to itself, and skips I/O priorities that the scheduler ignores', async () => {
   for (const host of members) limitDisk(host, '/mnt/a', 15e6, 'bps');
   const { text, stderr } = await run(`shared-host ${hosts} --disk root=/mnt/a --quick --rounds 1`);
   expect(text).toContain('misses its thresholds with a shared disk, but meets them with a dedicated disk');
   expect(stderr).toMatch(/skipped: a low-priority neighbour: .* is "none", which ignores priorities/);
 });
 
-it('shared-host runs a neighbour in the idle I/O class under mq-deadline', async () => {
+it('the shared-host experiment runs a neighbour in the idle I/O class under mq-deadline', async () => {
   const scheduler = '/sys/dev/block/$(findmnt -rno MAJ:MIN /mnt/a)/queue/scheduler';
   for (const host of members) change(host, `echo mq-deadline >${scheduler}`, `echo none >${scheduler}`);
   const light = [0, 1].map((i) => `--set variants.${i}.neighbour.writes=2MiB/s`).join(' ');
@@ -49,7 +49,7 @@ it('shared-host runs a neighbour in the idle I/O class under mq-deadline', async
 it.each([
   [50, 'The load meets its thresholds with Events in the same etcd'],
   [2_500, 'but meets them with Events in another etcd'],
-])('separate-events decides whether %d Events per second need their own etcd', async (rate, advice) => {
+])('the separate-events experiment decides whether %d Events per second need their own etcd', async (rate, advice) => {
   // Without a limit, a fast machine also sustains the storm, with 0.4 cores per member.
   for (const host of members) limitCpu(host, 0.25);
   const { text } = await run(`separate-events ${hosts} --dir /mnt/a --quick --rounds 1 --set eventsPerSec=${rate}`);
@@ -63,7 +63,7 @@ it('the capacity search runs on remote hosts', async () => {
   expect(read('result.json').search!.probes).toContainEqual(expect.objectContaining({ holds: true }));
 });
 
-it('lagging-watcher makes watchers lag on a remote member', async () => {
+it('the lagging-watcher experiment makes watchers lag on a remote member', async () => {
   const times = ['events[0].at=2s', 'events[0].for=4s', 'events[1].at=8s', 'events[1].for=3s'];
   const sets = ['preload=20000', 'values.size=4KiB', ...times];
   const { read } = await run(
@@ -73,7 +73,7 @@ it('lagging-watcher makes watchers lag on a remote member', async () => {
   expect(read('result.json').rounds[0]!.drill!.events).toMatchObject([lagged, lagged]);
 });
 
-it('leader-loss kills, pauses and stops the leader of the built-in server, with the load on another host', async () => {
+it('the leader-loss experiment kills, pauses and stops the leader of the built-in server, with the load on another host', async () => {
   const { read } = await run('leader-loss --ssh h1,h2,h3 --load-from h4 --dir /mnt/a');
   const events = ['kill', 'pause', 'stop'].map((action) => ({
     action,

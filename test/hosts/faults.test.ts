@@ -22,7 +22,7 @@ it.each<{ fault: string; resource: string; inject: (host: string) => unknown }>(
   { fault: 'a CPU limit', resource: 'cpu', inject: (host: string) => limitCpu(host, 0.2) },
   { fault: 'a delayed link', resource: 'network', inject: (host: string) => delayToPeers(host, 20) },
   { fault: 'low bandwidth', resource: 'network', inject: limitBandwidth },
-])('a run names the host with $fault', async ({ resource, inject }) => {
+])('a benchmark run on three hosts names the one with $fault as the weak host', async ({ resource, inject }) => {
   const host = anyHost();
   await inject(host);
   const { text, read } = await run(`${load} --rounds 1`);
@@ -34,10 +34,13 @@ it.each([
   { match: 'tcp dport 23791', line: 'h. cannot reach HOST at .* port 23791 \\(no response\\)' },
   { match: 'tcp dport 23790', line: 'h. cannot reach HOST at .* port 23790' },
   { match: 'tcp dport 23791 meta length gt 1400', line: 'from h. to HOST are lost.*MTU' },
-])('a run names both ends of the link in one line if a host drops $match', async ({ match, line }) => {
-  const host = anyHost();
-  drop(host, match);
-  const { code, stderr } = await run(load);
-  expect(stderr).toMatch(new RegExp(`^.*${line.replace('HOST', host)}.*\n$`));
-  expect(code).toBe(6);
-});
+])(
+  'a run fails with one line that names both ends of the link if a firewall drops packets that match $match',
+  async ({ match, line }) => {
+    const host = anyHost();
+    drop(host, match);
+    const { code, stderr } = await run(load);
+    expect(stderr).toMatch(new RegExp(`^.*${line.replace('HOST', host)}.*\n$`));
+    expect(code).toBe(6);
+  },
+);

@@ -16,11 +16,15 @@ const loads = [
 ];
 
 describe.each(Object.entries(faults))('with %s on every member', (_, inject) => {
-  it.each(loads)('another client keeps its lease during the load %s', { timeout: 600_000 }, async (load) => {
-    startCluster();
-    const hasLease = startBystander();
-    members.forEach(inject);
-    const { read } = await run(`${load} ${live} --ssh h1,h2,h3`);
-    expect([hasLease(), read('result.json').rounds[0]!.guard]).toEqual([true, expect.anything()]);
-  });
+  it.each(loads)(
+    'another client of the live cluster keeps its lease during "bench run %s"',
+    { timeout: 600_000 },
+    async (load) => {
+      startCluster();
+      const hasLease = startBystander();
+      members.forEach(inject);
+      const { read } = await run(`${load} ${live} --ssh h1,h2,h3`);
+      expect([hasLease(), read('result.json').rounds[0]!.guard]).toEqual([true, expect.anything()]);
+    },
+  );
 });

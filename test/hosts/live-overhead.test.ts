@@ -12,18 +12,21 @@ useLab();
 it.each([
   ['m --duration 4s', 'p99'],
   ['put-max --duration 4s --set clients=50 --set connections=10 --set values.size=64 --max-bytes 100MB', 'throughput'],
-] as const)('the guard does not stop a sustainable load in ten pairs of runs of %s', async (load, figure) => {
-  startCluster();
-  const values = { on: [] as number[], off: [] as number[] };
-  for (let pair = 0; pair < 10; pair++) {
-    for (const mode of pair % 2 === 0 ? (['on', 'off'] as const) : (['off', 'on'] as const)) {
-      const { read } = await run(`${load} --set phases[0].duration=1s ${live} --guard ${mode}`);
-      const { earlyEnd, phases } = read('result.json').rounds[0]!;
-      expect(earlyEnd).toBeNull();
-      const { latency, completed, elapsedMs } = phases.at(-1)!;
-      values[mode].push(figure === 'p99' ? latency.summary.p99! : (1e3 * completed) / elapsedMs);
+] as const)(
+  'the overload guard never stops the sustainable load "bench run %s" on a live cluster, in ten runs with the guard and ten without',
+  async (load, figure) => {
+    startCluster();
+    const values = { on: [] as number[], off: [] as number[] };
+    for (let pair = 0; pair < 10; pair++) {
+      for (const mode of pair % 2 === 0 ? (['on', 'off'] as const) : (['off', 'on'] as const)) {
+        const { read } = await run(`${load} --set phases[0].duration=1s ${live} --guard ${mode}`);
+        const { earlyEnd, phases } = read('result.json').rounds[0]!;
+        expect(earlyEnd).toBeNull();
+        const { latency, completed, elapsedMs } = phases.at(-1)!;
+        values[mode].push(figure === 'p99' ? latency.summary.p99! : (1e3 * completed) / elapsedMs);
+      }
     }
-  }
-  for (const [mode, all] of Object.entries(values))
-    console.log(`${figure}, guard ${mode}: ${median(all)} (${Math.min(...all)} to ${Math.max(...all)})`);
-});
+    for (const [mode, all] of Object.entries(values))
+      console.log(`${figure}, guard ${mode}: ${median(all)} (${Math.min(...all)} to ${Math.max(...all)})`);
+  },
+);

@@ -27,7 +27,7 @@ it.each([
   ['the leader changes', () => etcdctl(`move-leader ${/^(\w+), started, h2,/m.exec(etcdctl('member list'))![1]}`)],
   ['a follower is killed', () => on('h3', 'pkill -9 -x etcd')],
   ['a follower is paused', () => on('h3', 'pkill -STOP -x etcd')],
-])('the guard stops the load within three seconds when %s', async (_, act) => {
+])('the overload guard stops the load within three seconds when %s', async (_, act) => {
   startCluster();
   const started = startRun(`s --endpoints ${endpoints.split(',')[0]} --json`);
   await untilKeys('/quorumbench/.runs/');
@@ -43,7 +43,7 @@ it.each([
   expect(Date.parse(round!.startedAt) + offsetMs + scheduledMs - actedMs).toBeLessThan(3_000);
 });
 
-it('the guard is off by default on an empty cluster, and --guard on enables it', async () => {
+it('the overload guard is off by default on an empty cluster, and --guard on enables it', async () => {
   startCluster({ isEmpty: true });
   members.forEach(faults['a CPU limit']);
   const endOf = async (flags: string) =>

@@ -21,7 +21,7 @@ useLab({ systemd: true });
 beforeEach(installWithBackup);
 
 it.for(['corrupt', 'wipe'] as const)(
-  'restore names newer data that a replacement moved aside, after the fault "%s"',
+  'restore names newer data that a member replacement moved aside, after the fault "%s" hits the data of every member',
   async (fault) => {
     etcdctl('h1', 'put key newer');
     await done('replace h2');

@@ -136,7 +136,7 @@ it('replace removes a learner that an earlier attempt has left at the old addres
   expect([values(['h4']), voters()]).toEqual(['before', ['h1', 'h2', 'h4']]);
 });
 
-it('the printed commands resume an interrupted restore', async () => {
+it('the commands that bench prints resume an interrupted restore', async () => {
   run(['h2', 'h3'], 'kill', 'corrupt');
   await fix('restore --yes').killAt(/^2\. stopped/m);
   expect((await causesOn(members))[0]!.id).toBe('unfinished-repair');
@@ -144,21 +144,24 @@ it('the printed commands resume an interrupted restore', async () => {
   expect(values()).toBe('before');
 });
 
-it.for([1, 3])('the printed commands rebuild %i corrupt databases from their WALs', async (count) => {
-  const hosts = members.slice(0, count);
-  await install(hosts);
-  await write('logged', hosts);
-  run(hosts, 'kill');
-  for (const host of hosts)
-    on(host, `dd if=/dev/zero of=${data}/member/snap/db bs=4k count=8 conv=notrunc status=none`);
-  run(hosts, 'start');
-  const ssh = `--ssh ${hosts.join()}`;
-  await vi.waitFor(() => hosts.map((host) => on(host, 'grep -q "invalid database" /var/log/etcd.log')), 20_000);
-  expect((await follow(`check ${ssh}`)).commands).toEqual([`check ${ssh}`, `fix restore ${ssh}`]);
-  expect(values(hosts)).toBe('logged');
-});
+it.for([1, 3])(
+  'the commands that bench prints rebuild the corrupt database of a %i-member cluster from the WAL',
+  async (count) => {
+    const hosts = members.slice(0, count);
+    await install(hosts);
+    await write('logged', hosts);
+    run(hosts, 'kill');
+    for (const host of hosts)
+      on(host, `dd if=/dev/zero of=${data}/member/snap/db bs=4k count=8 conv=notrunc status=none`);
+    run(hosts, 'start');
+    const ssh = `--ssh ${hosts.join()}`;
+    await vi.waitFor(() => hosts.map((host) => on(host, 'grep -q "invalid database" /var/log/etcd.log')), 20_000);
+    expect((await follow(`check ${ssh}`)).commands).toEqual([`check ${ssh}`, `fix restore ${ssh}`]);
+    expect(values(hosts)).toBe('logged');
+  },
+);
 
-it('the printed commands restore a backup on new hosts', async () => {
+it('the commands that bench prints restore a backup on new hosts', async () => {
   etcdctl('h1', 'snapshot save backup.db');
   lose(members);
   await prepareEmpty(['h4']);

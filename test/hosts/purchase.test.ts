@@ -13,7 +13,7 @@ it.each([
   ['nodes=200', { ...smallest, writeIops: 2_000 }],
   ['load=s', { ...smallest, writeIops: 2_000 }],
 ])(
-  'hosts limited to the recommended hardware pass the suite with %s',
+  'hosts limited to the recommended hardware pass the benchmark suite with the setting %s',
   { timeout: 1_500_000 },
   async (setting, limits) => {
     for (const host of members) {

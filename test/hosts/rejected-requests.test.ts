@@ -68,7 +68,7 @@ it('replace does not promote a learner that rejects an old request, and a restor
 });
 
 it.for([etcd35, etcd37])(
-  'replace compares the data of a learner on $version, although a learner accepts no login',
+  'with authentication enabled on etcd $version, replace compares the data of a learner, although a learner accepts no login',
   async ({ etcd }) => {
     await install(members, { binary: etcd });
     addUsers();

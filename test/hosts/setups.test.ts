@@ -288,7 +288,7 @@ it('replace does not stop a healthy member while the disk of another member is f
 });
 
 it.for([/The old data/, /stopped h2/])(
-  "replace does not remove a member of an idle cluster if another member's disk stalls at the step %s",
+  "replace does not remove a member of an idle cluster if another member's disk stalls once replace prints %s",
   async (line) => {
     const replace = fix('replace h2 --yes').meanwhileAt(line, () => limitDisk('h3', '/mnt/a', 1, 'bps'));
     expect(await expectExit(1, replace)).not.toContain('removed h2');

@@ -32,12 +32,15 @@ it.for([
   ['etcd/member', 'truncate -s 100 snap/db; for f in wal/*.wal; do mv $f $f.bak; done'],
   ['before-20200101000000', 'mv ../member ../before-20200101000000'],
   ['db.gz', 'gzip <snap/db >../db.gz; rm -r ../member'],
-])('restore asks about later writes in a stray copy called %s', async ([name, script]) => {
-  heartbeats('h1');
-  on('h1', `systemctl stop etcd; cd ${data}/member; ${script}`);
-  run(['h2', 'h3'], 'kill', 'wipe');
-  expect(copiesIn(await refused('restore backup.db'))).toContainEqual(expect.stringMatching(`^h1:.*/${name}$`));
-});
+])(
+  'restoring a backup needs a confirmation if newer writes exist in a manual copy of member data named "%s"',
+  async ([name, script]) => {
+    heartbeats('h1');
+    on('h1', `systemctl stop etcd; cd ${data}/member; ${script}`);
+    run(['h2', 'h3'], 'kill', 'wipe');
+    expect(copiesIn(await refused('restore backup.db'))).toContainEqual(expect.stringMatching(`^h1:.*/${name}$`));
+  },
+);
 
 it('restore asks about later writes in a backup directory', async () => {
   heartbeats('h1');
@@ -140,7 +143,7 @@ it('restore asks about the renamed data of a cluster that formed after an earlie
 });
 
 it.for([':', 'truncate -s 100 member.bak/snap/db'])(
-  'replace needs no confirmation for a renamed member directory without unique writes (after the shell command "%s")',
+  'replace needs no confirmation for a renamed member directory without unique writes, whether its database is intact or truncated (case %$)',
   async (script) => {
     on('h1', `systemctl stop etcd; cd ${data}; mv member member.bak; ${script}`);
     await untilServing(['h2']);
@@ -152,7 +155,7 @@ it.for([':', 'truncate -s 100 member.bak/snap/db'])(
 );
 
 it.for([':', 'truncate -s 100 member.bak/snap/db'])(
-  'replace asks about a renamed member directory if the peers were rolled back (after the shell command "%s")',
+  'replace asks about a renamed member directory if the peers were rolled back, whether its database is intact or truncated (case %$)',
   async (script) => {
     const revert = await saveImages();
     for (const words of ['put late x', 'put key newer']) etcdctl('h1', words);

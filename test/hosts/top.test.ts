@@ -101,7 +101,7 @@ async function quit(terminal: Terminal) {
   expect(sshProcesses()).toBe('');
 }
 
-it('shows the rates, CPU and memory of all members, and a killed leader', async () => {
+it('bench top shows the rates, CPU and memory of all members, and a killed leader', async () => {
   startWriter();
   const top = startTop();
   const healthy = await top.next((frame) => isComplete(frame) && frame.members.some((row) => row.writesPerSec! > 0));
@@ -128,7 +128,7 @@ it.each([
   ['is killed', 'h1'],
   ['goes silent', 'h1'],
   ['goes silent', 'h3'],
-])('blames no member if ssh %s on %s, and reconnects', async (fault, host) => {
+])('bench top blames no member if ssh %s on %s, and reconnects', async (fault, host) => {
   const top = startTop();
   await top.next(isComplete);
   const from = top.lines().length;
@@ -149,7 +149,7 @@ it.each([
   expect(others.filter(({ isStale }) => isStale)).toEqual([]);
 });
 
-it('is inconclusive while all hosts are silent, and recovers', async () => {
+it('bench top is inconclusive while all hosts are silent, and recovers', async () => {
   const top = startTop();
   await top.next(isComplete);
   const restore = silenceSsh(members);
@@ -159,7 +159,7 @@ it('is inconclusive while all hosts are silent, and recovers', async () => {
   expectNoBlame(top.lines());
 });
 
-it('reports a host that has lost its network as a member that is down, and keeps sampling the others', async () => {
+it('bench top reports a host that has lost its network as a member that is down, and keeps sampling the others', async () => {
   const top = startTop();
   await top.next(isComplete);
   const from = top.lines().length;
@@ -170,7 +170,7 @@ it('reports a host that has lost its network as a member that is down, and keeps
   expect(frames.flatMap((frame) => frame.members.filter(({ name, isStale }) => isStale && name !== 'h3'))).toEqual([]);
 });
 
-it('starts without an unreachable host, and uses it once it is back', async () => {
+it('bench top starts without an unreachable host, and uses it once it is back', async () => {
   const restore = silenceSsh(['h1'], 'reject');
   const top = startTop();
   await top.next(isComplete);
@@ -182,14 +182,14 @@ it('starts without an unreachable host, and uses it once it is back', async () =
   expectNoBlame(top.lines());
 });
 
-it('exits with one line if no host is usable at the start', async () => {
+it('bench top exits with one line if no host is usable at the start', async () => {
   const { code, stdout, stderr } = await startBench('top --ssh h4').ended;
   expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
   expect(stderr).toMatch(/^bench: .*h4.*\n$/);
   expect(sshProcesses()).toBe('');
 });
 
-it('does not retry a login that was rejected', async () => {
+it('bench top does not retry a login that was rejected', async () => {
   const top = follow<TopFrame>('top --ssh h1,h2,nobody-here@h3');
   const connections = () => on('h3', 'nft list ruleset').match(/packets (\d+)/)![1];
   await top.next(isComplete);
@@ -198,7 +198,7 @@ it('does not retry a login that was rejected', async () => {
   expect(connections()).toBe('0');
 });
 
-it('shows the clients of remote members, saves a bundle, and leaves no ssh process', async () => {
+it('bench top shows the clients of remote members, saves a bundle, and leaves no ssh process', async () => {
   startWriter();
   // Only a client that stays connected is listed. This one is not on the first host.
   const watch = `${etcd37.etcdctl} --endpoints http://192.0.2.3:2379 watch /app/counter`;
@@ -215,7 +215,7 @@ it('shows the clients of remote members, saves a bundle, and leaves no ssh proce
   expect(passed.map(({ id }) => id)).toEqual(expect.arrayContaining(['members', 'leader']));
 });
 
-it('quits at once during a login to a silent host', async () => {
+it('bench top quits at once during a login to a silent host', async () => {
   const terminal = await openScreen();
   silenceSsh(['h3'], 'ct state new drop');
   killSession('h3');
@@ -223,7 +223,7 @@ it('quits at once during a login to a silent host', async () => {
   await quit(terminal);
 });
 
-it('keeps its connections through Ctrl-Z and fg', async () => {
+it('bench top keeps its connections through Ctrl-Z and fg', async () => {
   const terminal = await openScreen();
   const before = sshProcesses();
   terminal.press('C-z');

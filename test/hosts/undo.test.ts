@@ -51,7 +51,7 @@ it('a rollback aborts if a colleague starts the cluster that the rollback has st
 });
 
 it.for([false, true])(
-  'restore asks before it uses an incomplete salvage (a lagging member is intact: %s)',
+  'restore asks before it uses a snapshot that was only partly salvaged from a corrupt database (an intact but lagging member exists: %s)',
   async (hasIntact) => {
     for (let i = 0; i < 30; i++) etcdctl('h1', `put old${i} ${'x'.repeat(1_000)}`);
     etcdctl('h1', 'snapshot save backup.db');
@@ -155,7 +155,7 @@ it('undo returns to the data of the member that was serving, not of two that an 
   expect(values()).toBe('newer');
 });
 
-it('after a restore was undone by hand, the members are restored again, so that the revision does not drop', async () => {
+it('if pre-restore data was put back by hand and a second restore is interrupted, undo leaves the members stopped, and a new restore bumps the revision', async () => {
   await done('restore backup.db');
   run(members, 'kill', 'wipe');
   for (const host of members) on(host, `mv ${data}/before-*/member ${data}`);

@@ -249,7 +249,7 @@ const copyOf = (host: string) =>
   on(host, `rm -rf ${host}.copy; cp -r ${data} ${host}.copy; cp ${data}/member/snap/db db`);
 
 it.for(['h2.copy', 'backup.db'])(
-  'the printed steps ask before they replace data that was not compared with %s',
+  'the printed steps for a manual restore from %s ask before they replace member data that bench has not compared with that source',
   async (source) => {
     on('h2', 'systemctl stop etcd');
     await untilServing(['h1', 'h3']);
@@ -284,7 +284,7 @@ it.for([
   ['mount point', 'member/wal'],
   ['link', 'member/snap'],
   ['link', 'member/wal'],
-])('the printed steps restore through a %s at %s, and keep the old files', async ([kind, part]) => {
+])('the printed steps for a manual restore work with a %s at %s, and keep the old files', async ([kind, part]) => {
   etcdctl('h1', 'put key newer');
   run(members, 'kill');
   const [path, volume] = [`${data}/${part}`, '/mnt/b/volume'];

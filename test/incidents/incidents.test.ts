@@ -59,14 +59,19 @@ function storyOf(title: string): Story {
   };
 }
 
+/** The quoted ids of a case's injected faults, for its test name. */
+const faultsIn = (files: ReadonlyMap<string, string>): string =>
+  (JSON.parse(files.get('story.json')!) as Story).faults.map(({ id }) => `"${id}"`).join(' plus ');
+
 const right = { wrong: null, harm: null };
 
 describe('an incident that was once diagnosed wrongly is now diagnosed correctly', () => {
-  it.each([...cases.keys()])('%s', (title) => {
-    const story = storyOf(title);
-    expect(judge(story, 'log', null)).toEqual(right);
-    if (story.live.document !== null) expect(judge(story, 'live', null)).toEqual(right);
-  });
+  for (const [title, files] of cases)
+    it(`after the injected fault ${faultsIn(files)} (recorded case "${title}")`, () => {
+      const story = storyOf(title);
+      expect(judge(story, 'log', null)).toEqual(right);
+      if (story.live.document !== null) expect(judge(story, 'live', null)).toEqual(right);
+    });
 
   it('no pasteable command changes the address of a member that is only behind a firewall', () => {
     const { findings } = storyOf('a firewall is no new address').live.document!;
@@ -80,7 +85,7 @@ describe('an incident that was once diagnosed wrongly is now diagnosed correctly
   });
 });
 
-describe('the judge of diagnoses', () => {
+describe('the scoring of diagnoses against the injected faults', () => {
   const story = storyOf('a paused leader that keeps its connections');
   const [paused] = story.faults[0]!.members;
   const other = story.facts[0].find(({ name }) => name !== paused)!.name;

@@ -44,7 +44,7 @@ it.each<[text: string, problem: TroubleId]>([
     fatal('failed to resolve http://a:2380 to match --initial-cluster=a=http://a:2380 (lookup a: no such host)'),
     'unknown-name',
   ],
-])('finds the cause in %s', (text, problem) => {
+])('log diagnosis finds the problem $1 in the pasted text $0', (text, problem) => {
   expect(judged(text).causes[0]?.trouble).toBe(problem);
 });
 
@@ -57,7 +57,7 @@ it.each([
   }),
   '[talos] service[etcd](Running): Health check failed: context deadline exceeded',
   'goroutine 7 [select]:\ngo.etcd.io/bbolt.(*DB).freepages(0xc0)',
-])('blames no member for %s', (text) => {
+])('log diagnosis is inconclusive, and blames no member, for the pasted text %j', (text) => {
   expect(judged(text)).toMatchObject({ causes: [], exitCode: 4 });
 });
 
@@ -81,7 +81,7 @@ it.each([
   ['agreement among raft nodes before linearized reading', /Raft agreement/],
   ['process raft request', /WAL fsync/],
   ['range keys from bolt db', /9,000 keys under "\/registry\/pods"/],
-])('names the slowest step of a request trace: "%s"', (step, words) => {
+])('log diagnosis explains a slow request trace by its slowest step, "%s"', (step, words) => {
   const detail = '{range_begin:/registry/pods/a; response_count:9000; }';
   const steps = ["trace[1] 'compare'  (duration: 1ms)", `trace[1] '${step}'  (duration: 1.8s)`];
   expect(judged(json('info', 'trace[1] range', { detail, duration: '1.9s', steps })).answer).toMatch(words);
@@ -90,6 +90,6 @@ it.each([
 it.each([
   json('warn', 'request stats', { 'time spent': '420ms' }),
   json('info', 'aaaaaa snapshot failed, resumed sending replication messages to bbbbbb [next = 5]'),
-])('does not call %s healthy', (line) => {
+])('log diagnosis does not report "No problems" for the line %s', (line) => {
   expect(judged(line).answer).not.toContain('No problems');
 });

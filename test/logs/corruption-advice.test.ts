@@ -32,17 +32,18 @@ describe.each([
       error: 'database file (/data/member/snap/db) of the backend is missing',
     }),
   },
-])('the fatal error $fatal', ({ trouble, fatal }) => {
-  it.each([
-    { voters: '', advice: ['fix replace', 'no other member', 'backup'] },
-    { voters: '1', advice: [fromBackup] },
-    { voters: '1 2 3', advice: ['quorum', 'fix replace', 'backup'] },
-  ])('with the voters ($voters) leads to the advice $advice', ({ voters, advice }) => {
-    const cause = causeIn(fatal, voters);
-    expect(cause.trouble).toBe(trouble);
-    expect(cause.remedy).not.toContain(fromOwnDatabase);
-    for (const each of advice) expect(cause.remedy).toContain(each);
-  });
+])('the remedy for the fatal error $fatal', ({ trouble, fatal }) => {
+  for (const { where, voters, advice } of [
+    { where: 'if the log does not list the voters', voters: '', advice: ['fix replace', 'no other member', 'backup'] },
+    { where: 'in a single-member cluster', voters: '1', advice: [fromBackup] },
+    { where: 'in a three-member cluster', voters: '1 2 3', advice: ['quorum', 'fix replace', 'backup'] },
+  ])
+    it(`mentions "${advice.join('", "')}" ${where}, and no restore from the member's own database`, () => {
+      const cause = causeIn(fatal, voters);
+      expect(cause.trouble).toBe(trouble);
+      expect(cause.remedy).not.toContain(fromOwnDatabase);
+      for (const each of advice) expect(cause.remedy).toContain(each);
+    });
 });
 
 it('a single-member cluster is advised to recover from its own database if its WAL is corrupt', () => {

@@ -50,23 +50,23 @@ it.each([
   ['proxyconnect tcp: dial tcp 10.0.0.1:3128: connect: connection refused', 'peer-proxy'],
   ['proxyconnect tcp: x509: certificate signed by unknown authority', 'certificate-ca'],
   ['rpc error: code = ResourceExhausted desc = grpc: message too large (4316856106 bytes)', 'huge-response'],
-])('the error %s is diagnosed as %s, even inside an unknown or a harmless message', (error, trouble) => {
+])('the logged error "%s" is diagnosed as "%s", even inside an unknown or a harmless message', (error, trouble) => {
   for (const message of ['failed to frob', 'failed to revoke lease'])
     expect(told(...healthy, line(5, 'warn', message, { error })).causes).toMatchObject([{ trouble }]);
 });
 
-it('fails the check for a repeated error in a full log, but not for a single one', () => {
+it('log diagnosis fails the check for a repeated error in a full log, but not for a single one', () => {
   const failure = (i: number): string => line(5 + i, 'warn', 'failed to frob', { error: 'input/output error' });
   expect(told(...healthy, failure(0)).exitCode).toBe(0);
   expect(told(...healthy, ...times(3, failure)).exitCode).toBe(1);
 });
 
-it('does not blame DNS for the reverse lookup of a rejected caller', () => {
+it('log diagnosis does not blame DNS for the reverse lookup of a rejected caller', () => {
   const error = 'tls: "10.0.0.9" does not match any of DNSNames ["a"] (lookup 9.0.0.10.in-addr.arpa.: no such host)';
   expect(told(...healthy, line(5, 'warn', 'rejected connection', { error })).causes).toEqual([]);
 });
 
-it('quotes a harmless message only if it floods the log', () => {
+it('log diagnosis quotes a harmless message only if it floods the log', () => {
   const warning = (i: number): string => line(5 + i, 'warn', 'failed to lock file', { error: 'frob is busy' });
   expect(told(...healthy, ...times(5, warning)).answer).toMatch(/^No problems found/);
   expect(told(...healthy, ...times(600, warning)).answer).toMatch(
@@ -74,7 +74,7 @@ it('quotes a harmless message only if it floods the log', () => {
   );
 });
 
-it('treats the canceled watches of a busy cluster as routine', () => {
+it('log diagnosis treats the canceled watches of a busy cluster as routine', () => {
   const canceled = (i: number): string =>
     line(5 + i, 'warn', 'failed to send watch response to gRPC stream', { error: 'context canceled' });
   expect(told(...healthy, ...times(600, canceled)).answer).toMatch(/^No problems found/);
@@ -83,7 +83,7 @@ it('treats the canceled watches of a busy cluster as routine', () => {
 it.each([
   ['client', 'a client at 10.0.0.6'],
   ['peer', 'a peer at 10.0.0.6'],
-])('says whose certificate expired on the %s port, and when', (port, who) => {
+])('log diagnosis says whose certificate expired on the %s port, and when', (port, who) => {
   const error =
     'x509: certificate has expired or is not yet valid: current time 2026-03-01T10:00:00Z is after 2026-02-27T08:00:00Z';
   const { answer } = told(
@@ -95,7 +95,7 @@ it.each([
 
 const old = { index: 900, revision: 800 };
 
-it.each([
+for (const { what, later, found } of [
   { what: 'a restart', later: start(200, { data: old, term: 4 }), found: [] },
   { what: 'a replacement', later: start(200, { id: 'bbbbbb', leader: 'cccccc', term: 3 }), found: [] },
   { what: 'a lost data directory', later: start(200), found: [{ trouble: 'restarted-empty', holds: true }] },
@@ -119,9 +119,10 @@ it.each([
     later: start(200, { data: { index: 1, revision: 500 } }),
     found: [{ trouble: 'revision-fall', holds: false }],
   },
-])("compares a member's successive starts to detect lost data: $what", ({ later, found }) => {
-  expect(told(...start(0, { data: old, term: 3 }), stop(100), ...later).causes).toMatchObject(found);
-});
+])
+  it(`log diagnosis compares a member's successive starts, and reports ${found.length > 0 ? 'lost data' : 'no problem'} after ${what}`, () => {
+    expect(told(...start(0, { data: old, term: 3 }), stop(100), ...later).causes).toMatchObject(found);
+  });
 
 const voters = (second: number, ids: string): string =>
   line(second, 'info', `aaaaaa switched to configuration voters=(${ids})`);
@@ -134,7 +135,7 @@ it.each([
   { what: 'was the last voter left', lines: [...alone, voters(1, '1 2'), voters(2, '1')], hasLeft: false },
   { what: 'restarts with empty peers', lines: [...alone, voters(1, '1 2 3')], after: '1 2 3', hasLeft: false },
 ])(
-  'advises a restore only as a last resort, because peers may have the data, for a member that $what',
+  'a member that restarted without its data is advised to restore only as a last resort, because peers may have the data: the member $what',
   ({ lines, after = '1', hasLeft }) => {
     const { causes } = told(...lines, stop(100), ...start(200).toSpliced(2, 0, voters(200, after)));
     expect(causes).toMatchObject([
@@ -151,15 +152,18 @@ it.each([
 it.each([
   ['start operation timed out. Terminating.', true],
   ["State 'stop-sigterm' timed out. Killing.", false],
-])('"%s" is a start timeout: %s', (message, isStart) => {
-  const journal = [message, "Failed with result 'timeout'."].map(
-    (each) => `Mar 01 10:01:30 h systemd[1]: etcd.service: ${each}`,
-  );
-  for (const lines of [journal, [...start(0), ...journal]])
-    expect(JSON.stringify(told(...lines)).includes('start timeout')).toBe(isStart);
-});
+])(
+  'log diagnosis decides whether the systemd message "%s" means that the start of etcd timed out: %s',
+  (message, isStart) => {
+    const journal = [message, "Failed with result 'timeout'."].map(
+      (each) => `Mar 01 10:01:30 h systemd[1]: etcd.service: ${each}`,
+    );
+    for (const lines of [journal, [...start(0), ...journal]])
+      expect(JSON.stringify(told(...lines)).includes('start timeout')).toBe(isStart);
+  },
+);
 
-it('names the flag that changed before a problem began', () => {
+it('log diagnosis names the flag that changed before a problem began', () => {
   const { answer } = told(
     ...start(0, { fields: { 'quota-backend-bytes': 8e9 } }),
     stop(100),
@@ -172,16 +176,19 @@ it('names the flag that changed before a problem began', () => {
 it.each([
   [[300, 600, 900, 1200], true],
   [[300, 400, 900, 1200], false],
-])('decides whether bursts at the seconds %j are periodic: %s', (seconds, isRegular) => {
-  const { answer } = told(...healthy, ...seconds.map((at) => line(at, 'warn', 'slow fdatasync', { took: '2s' })));
-  expect(answer.includes('scheduled job')).toBe(isRegular);
-});
+])(
+  'log diagnosis suspects a scheduled job only if slow fsyncs are periodic (at the seconds %j: %s)',
+  (seconds, isRegular) => {
+    const { answer } = told(...healthy, ...seconds.map((at) => line(at, 'warn', 'slow fdatasync', { took: '2s' })));
+    expect(answer.includes('scheduled job')).toBe(isRegular);
+  },
+);
 
 it.each([
   [[5, 5, 5], ['stopped']],
   [[4, 15, 9], []],
 ])(
-  'blames a liveness probe only for stops at regular intervals: uptimes of %j seconds give %j',
+  'log diagnosis reports repeated SIGTERMs only after equal uptimes, as from a liveness probe: uptimes of %j seconds give the problems %j',
   (uptimes, troubles) => {
     const lives = uptimes.flatMap((up, i) => [
       ...start(i * 30, { data: old, term: 3 + i }),
@@ -194,12 +201,12 @@ it.each([
 it.each([
   ['go.etcd.io/etcd/server/v3/lease.(*lessor).frob(0x0)', 'crash'],
   ['go.etcd.io/bbolt.(*freelist).read(0xc000, 0x7f)', 'damaged-database'],
-])('classifies a panic without context by its stack frame %s', (frame, trouble) => {
+])('a panic with only the stack frame %s is diagnosed as "%s"', (frame, trouble) => {
   const panic = 'panic: runtime error: index out of range [7] with length 2';
   expect(told(panic, '', 'goroutine 1 [running]:', frame).causes).toMatchObject([{ trouble }]);
 });
 
-it('reads a JSON array of log records, even if it is truncated', () => {
+it('log diagnosis reads a JSON array of log records, even if it is truncated', () => {
   const records = [line(0, 'warn', 'request cluster ID mismatch'), line(1, 'info', 'a } in a string')];
   const array = JSON.stringify(
     records.map((each) => JSON.parse(each) as unknown),
@@ -215,12 +222,12 @@ it.each([
   ['token signature is invalid: crypto/ecdsa: verification error', ['token-signature']],
   ['Token is expired', ['old-token']],
   ['token contains an invalid number of segments', []],
-])('reads the JWT error "%s" as %j', (error, troubles) => {
+])('the logged JWT error "%s" is diagnosed as the problems %j', (error, troubles) => {
   const { causes } = told(line(0, 'warn', 'failed to parse a JWT token', { error }));
   expect(causes.map(({ trouble }) => trouble)).toEqual(troubles);
 });
 
-it("does not report a client's panic as a crash of etcd", () => {
+it("log diagnosis does not report a client's panic as a crash of etcd", () => {
   const [cause] = told(line(0, 'info', 'saved snapshot'), 'panic: etcdserver: mvcc: database space exceeded').causes;
   expect(cause).toMatchObject({ trouble: 'quota', words: expect.not.stringMatching(/crashed|come back/) as string });
 });
@@ -245,18 +252,18 @@ it.each([
   },
   { when: 'after a slow fsync', before: [slowSync(999)], after: [], first: 'standstill-in-sync' },
   { when: 'between distant slow fsyncs', before: [slowSync(100)], after: [slowSync(2_000)], first: 'lost-leader' },
-])('a leader that steps down $when is reported as $first', ({ before, after, first }) => {
+])('log diagnosis names the problem $first first for a leader that steps down $when', ({ before, after, first }) => {
   const lines = [...before, ...stepDown(1_000), elected(1_005), ...after, compaction(3_000)];
   const timeOf = (each: string): number => Date.parse((JSON.parse(each) as { ts: string }).ts);
   expect(told(...healthy, ...lines.sort((a, b) => timeOf(a) - timeOf(b))).causes[0]!.trouble).toBe(first);
 });
 
-it('reports no outage across a compaction, because a compaction is a successful write', () => {
+it('log diagnosis reports no outage across a compaction, because a compaction is a successful write', () => {
   const { outages } = told(...healthy, ...stepDown(100), compaction(400), elected(9_000));
   expect(Math.max(...outages.map(({ seconds }) => seconds))).toBeLessThan(3);
 });
 
-it('reports the connections of port scanners as a single warning', () => {
+it('log diagnosis reports the connections of port scanners as a single warning', () => {
   const error = (i: number) =>
     i % 2 ? "tls: client didn't provide a certificate" : 'tls: first record does not look like a TLS handshake';
   const scans = times(8, (i) =>

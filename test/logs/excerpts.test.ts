@@ -29,10 +29,13 @@ it.each([
   ['dial tcp: lookup HOST on 10.0.0.10:53: no such host', /:00 the hostnames b and c of .* do not resolve/],
   ['dial tcp HOST:2380: i/o timeout', /:00 a firewall or the network drops peer traffic to b:2380 and c:2380/],
   ['dial tcp HOST:2380: connect: connection refused', /are not running.* refused at b:2380 and c:2380/],
-])('starts the diagnosis with the cause if all peers fail with "%s"', (error, words) => {
-  const probes = ['b', 'c'].map((host) => probe(host.repeat(6), error.replace('HOST', host)));
-  expect(headline(...campaign(49), ...probes)).toMatch(words);
-});
+])(
+  'the diagnosis of a log excerpt starts with the network cause if connections to all peers fail with "%s"',
+  (error, words) => {
+    const probes = ['b', 'c'].map((host) => probe(host.repeat(6), error.replace('HOST', host)));
+    expect(headline(...campaign(49), ...probes)).toMatch(words);
+  },
+);
 
 it('infers a lost quorum from a term far above the log term, unless a peer answers', () => {
   expect(headline(...campaign(7))).toMatch(/member bbbbbb is down or unreachable \(43 election terms/);
@@ -60,11 +63,14 @@ it.each([
   ['A tick missed to fire. Node blocks too long!', {}],
   ['finished scheduled compaction', { took: '48s' }],
   ['lost TCP streaming connection with remote peer', { 'remote-peer-id': 'bbbbbb', error: 'read tcp: i/o timeout' }],
-])('explains an excerpt with "%s", and still exits with code 0', (message, fields) => {
-  const { meaning, exitCode } = judgeLogs(storyOf(line(0, 'warn', message, fields)));
-  expect(meaning).not.toMatch(/No problems found/);
-  expect(exitCode).toBe(0);
-});
+])(
+  'log diagnosis explains the single warning "%s" instead of reporting no problems, and still exits with code 0',
+  (message, fields) => {
+    const { meaning, exitCode } = judgeLogs(storyOf(line(0, 'warn', message, fields)));
+    expect(meaning).not.toMatch(/No problems found/);
+    expect(exitCode).toBe(0);
+  },
+);
 
 it.each([
   ['an ongoing flood of warnings', 'warn', 400, 0, 1],

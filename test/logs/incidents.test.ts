@@ -142,13 +142,20 @@ const incidents: readonly (readonly [incident: string, cause: string])[] = [
   ['3.4-json no-state', 'removed m2'],
 ];
 
-describe('the diagnosis names the injected fault first', () => {
-  it.each(incidents)('%s: %s', (incident, cause) => {
-    const verdict = judged(incident);
-    expect(found(verdict), verdict.answer).toBe(cause);
-  });
+function describeCause(cause: string): string {
+  const [id, member] = cause.split(' ');
+  if (id === 'nothing') return 'no problem';
+  return `the cause "${id!}"${member === undefined ? '' : ` on member ${member}`}`;
+}
 
-  it('and the list of cases covers every recorded incident', () => {
+describe('the diagnosis of logs from a real cluster', () => {
+  for (const [incident, cause] of incidents)
+    it(`names ${describeCause(cause)} for the recorded incident "${incident.split(' ')[1]!}" on etcd ${incident.split(' ')[0]!}`, () => {
+      const verdict = judged(incident);
+      expect(found(verdict), verdict.answer).toBe(cause);
+    });
+
+  it('is tested for every recorded incident', () => {
     expect([...recorded.keys()].sort()).toEqual(incidents.map(([incident]) => incident).sort());
   });
 });
@@ -200,7 +207,7 @@ describe('when a terminal has truncated the log lines', () => {
   const cut: Wrap = (line) => (line.length > 200 ? `${line.slice(0, 200)}>` : line);
 
   it.each(['3.5 kill-leader', '3.5 cpu', '3.5 slow-disk', '3.5 lost-data'])(
-    'the diagnosis of %s is unchanged',
+    'the diagnosis of the recorded incident "%s" is unchanged',
     (incident) => {
       expect(found(judged(incident, cut))).toBe(new Map(incidents).get(incident));
     },
@@ -248,7 +255,7 @@ describe('the log of a single member', () => {
 
   // A leader that is to stop hands over. The others do not see why.
   it.each(incidents.filter(([, cause]) => cause === 'nothing'))(
-    'shows no problem for the harmless incident %s',
+    'shows no problem for the harmless recorded incident "%s"',
     (incident) => {
       expect(['m0', 'm1', 'm2'].map((member) => alone(incident, member))).toEqual(['nothing', 'nothing', 'nothing']);
     },
@@ -338,7 +345,7 @@ describe('log lines of other programs explain why etcd stopped', () => {
     ['m1 kubelet[900]: Container etcd failed liveness probe, will be restarted', 'failed-probe'],
     ['m1 systemd[1]: etcd.service: Main process exited, code=killed, status=9/KILL', 'killed'],
     ['m1 microk8s.daemon-etcd[981]: flag provided but not defined: -enable-v2', 'start'],
-  ])('%s', (line, cause) => {
+  ])('the journal line "%s" gives the cause "%s"', (line, cause) => {
     const reader = new LogStoryReader();
     const take = reader.file('m1', savedMs);
     const wrapped = (each: string, program: string): string => `Dec 20 15:22:02 m1 ${program}: ${each}`;

@@ -9,7 +9,7 @@ const start = line('info', 0, 'starting an etcd server', { 'etcd-version': '3.7.
 const closing = [line('info', 2, 'closing etcd server'), line('info', 3, 'closed etcd server')];
 const fatal = (msg: string, error: string): string => line('fatal', 1, msg, { error });
 
-it.each([
+for (const { what, lines, problem, says } of [
   {
     what: 'a full disk, logged on the same line as an LMDB error',
     lines: [
@@ -73,15 +73,16 @@ it.each([
     problem: 'no-room',
     says: 'snapshot',
   },
-  { what: 'none after a clean shutdown', lines: closing, problem: undefined, says: 'No problems found' },
-])('diagnoses the fatal error: $what', ({ lines, problem, says }) => {
-  const reader = new LogStoryReader();
-  const take = reader.file('infra1', Date.UTC(2026, 11, 20, 19));
-  for (const each of [start, ...lines]) take(each);
-  const { answer, causes } = toldOf(reader.story);
-  expect(causes[0]?.trouble).toBe(problem);
-  expect(answer).toContain(says);
-});
+  { what: 'a clean shutdown and no fatal error', lines: closing, problem: undefined, says: 'No problems found' },
+])
+  it(`the diagnosis says "${says}" for a server log with ${what}`, () => {
+    const reader = new LogStoryReader();
+    const take = reader.file('infra1', Date.UTC(2026, 11, 20, 19));
+    for (const each of [start, ...lines]) take(each);
+    const { answer, causes } = toldOf(reader.story);
+    expect(causes[0]?.trouble).toBe(problem);
+    expect(answer).toContain(says);
+  });
 
 it('a crash of a program other than etcd is ignored', () => {
   const reader = new LogStoryReader();

@@ -28,7 +28,7 @@ async function expectProblem(...[, lines, problem, facts]: Case): Promise<void> 
 const fatal = (error: string, msg = 'discovery failed'): string =>
   JSON.stringify({ level: 'fatal', ts: '2025-03-04T10:00:01.000Z', caller: 'etcdmain/etcd.go:204', msg, error });
 
-describe('explains why etcd did not start', () => {
+describe('log diagnosis explains why etcd did not start', () => {
   it.each<[error: string, problem: TroubleId, facts?: RegExp]>([
     ['listen tcp 10.0.0.5:2380: bind: address already in use', 'port-taken', /port 10\.0\.0\.5:2380/],
     ['listen tcp 10.0.0.5:2380: bind: cannot assign requested address', 'no-such-address', /address 10\.0\.0\.5:2380/],
@@ -46,7 +46,7 @@ describe('explains why etcd did not start', () => {
     ['wal: max entry size limit exceeded', 'damaged-log'],
     ["failed to find database snapshot file (snap: snapshot file doesn't exist)", 'snapshot-without-database'],
     ['expected IP in URL for binding (http://etcd-1:2380)', 'name-for-binding'],
-  ])('%s', async (error, problem, facts) => {
+  ])('the fatal error "%s" is the problem "%s"', async (error, problem, facts) => {
     const { answer, causes, exitCode } = await judged([fatal(error)]);
     expect(causes[0]?.trouble).toBe(problem);
     if (facts !== undefined) expect(answer).toMatch(facts);
@@ -163,7 +163,7 @@ describe('diagnosing a pasted excerpt', () => {
       /member 2a0965170762fd09, the leader.* at least 1\.5 s/,
     ],
     [
-      'none for brief events that healthy clusters also have',
+      'brief events that healthy clusters also have',
       [
         `2021-05-04 10:00:01.000001 W | rafthttp: health check for peer ${peer} could not connect: dial tcp 10.0.0.5:2380: connect: connection refused`,
         `2021-05-04 10:00:02.000001 I | rafthttp: peer ${peer} became active`,
@@ -303,7 +303,7 @@ describe('diagnosing a pasted excerpt', () => {
       'stopped',
       /infra1 .* 50 s after each of 3 starts/,
     ],
-  ])('names the cause: %s', expectProblem);
+  ])('names the right cause, if there is one, given %s', expectProblem);
 
   it('finds an OOM kill in a kernel journal that uses local time', async () => {
     const inJournal = (line: string): string => `Mar 04 11:00:0${/00:0(\d)/.exec(line)![1]!} a etcd[7]: ${line}`;
@@ -431,12 +431,15 @@ it.each([
     `Jul 02 12:22:31 m1 etcd[6]: became active\nJul 02 12:22:32 m1 kernel: etcd invoked oom-killer: gfp_mask=0x14000c0`,
     /memory/,
   ],
-])('reports which resource a member ran out of: %s', async (id, line, remedy) => {
-  const { causes } = await judged(line);
-  expect(causes).toMatchObject([{ id, remedy: expect.stringMatching(remedy) as unknown }]);
-});
+])(
+  'log diagnosis reports resource exhaustion as "%s", with a remedy, for the log text %j',
+  async (id, line, remedy) => {
+    const { causes } = await judged(line);
+    expect(causes).toMatchObject([{ id, remedy: expect.stringMatching(remedy) as unknown }]);
+  },
+);
 
-describe('reads a log that was saved', () => {
+describe('log diagnosis reads a log that was saved', () => {
   const line = '10月 03 22:42:07 a etcd[7]: listen tcp 10.0.0.5:2380: bind: address already in use';
   const old = (month: number[]): Buffer =>
     Buffer.concat([Buffer.from('10'), Buffer.from(month), Buffer.from(line.slice(3))]);
@@ -450,7 +453,7 @@ describe('reads a log that was saved', () => {
   });
 });
 
-describe('reads JSON that is spread over several lines', () => {
+describe('log diagnosis reads JSON log records that are spread over several lines', () => {
   const token = { level: 'info', ts: '2025-03-04T10:00:01.000Z', caller: 'auth/simple_token.go:170' };
   const spread = (object: object): string => JSON.stringify(object).replaceAll(',"', ',\n  "');
 
@@ -474,14 +477,14 @@ it('reads text whose line breaks were lost and that was then rewrapped at arbitr
   expect(answer).toMatch(/disk .*3\.5 s/);
 });
 
-describe('reads the log format of etcd 2.x', () => {
+describe('log diagnosis reads the log format of etcd 2.x', () => {
   it.each([
     [
       '2015/03/01 10:00:00 rafthttp: streaming request ignored (cluster ID mismatch got 1a2b3c4d5e6f want 6f5e4d3c2b1a)',
       'other-cluster',
     ],
     ['2015/03/01 10:00:00 etcd: listen tcp 192.0.2.5:2380: bind: cannot assign requested address', 'no-such-address'],
-  ])('%s', async (line, problem) => {
+  ])('the line "%s" is the problem "%s"', async (line, problem) => {
     expect((await judged([line])).causes[0]?.trouble).toBe(problem);
   });
 });
@@ -513,7 +516,7 @@ describe('without any etcd log line, the output of clients and launchers', () =>
   });
 });
 
-describe('does not call a short excerpt healthy', () => {
+describe('log diagnosis finds a problem in a short excerpt', () => {
   it.each<Case>([
     [
       'with a truncated line about a rejected connection',
@@ -539,11 +542,11 @@ describe('does not call a short excerpt healthy', () => {
   ])('%s', expectProblem);
 });
 
-describe('distinguishes a corrupt WAL from an etcd version that wrongly rejects intact ones', () => {
+describe('a WAL CRC mismatch is blamed on a known bug in etcd 3.3.21, and otherwise on corruption', () => {
   it.each([
     ['3.3.21', /3\.3\.21 has a bug .*3\.3\.22 fixes it/],
     ['3.3.20', /WAL in member\/wal is corrupt/],
-  ])('%s', async (version, says) => {
+  ])('in a log of etcd %s', async (version, says) => {
     const head = 'Mar 01 10:00:00 infra1 etcd[812]:';
     const { answer } = await judged([`${head} etcd Version: ${version}`, `${head} walpb: crc mismatch`]);
     expect(answer).toMatch(says);

@@ -35,7 +35,7 @@ function saved(name: string, content: string | Buffer): string {
 const answer = async (...paths: string[]): Promise<string> => toldOf(await readLogs(paths, () => {})).answer;
 const full = expect.stringMatching(/^At 15:22:11 the database reached its quota[^.;]*\.$/) as string;
 
-describe('reads a saved log', () => {
+describe('log diagnosis reads a saved log file', () => {
   it.each([
     ['text', text],
     ['gzip', gzipSync(text)],
@@ -67,7 +67,7 @@ it.each([
     ['1.log', '2.log'],
     ['1', '2'],
   ],
-])('names the unnamed members in the files %j as %j', async (files, names) => {
+])('if the log files %j contain no member names, the members are called %j', async (files, names) => {
   const line = '2026-12-20 15:22:11.000000 W | wal: sync duration of 2.4s, expected less than 1s';
   const { members } = await readLogs(
     files.map((file) => saved(file, line)),
@@ -105,7 +105,7 @@ it('reads only the start of an oversized line, reports that, and uses little mem
   expect(mostBytes).toBeLessThan(lineBytes / 2);
 });
 
-describe('rejects with a one-line error', () => {
+describe('log diagnosis rejects unreadable input with a one-line error', () => {
   it.each([
     ['a file that does not exist', 'nothing.log', null, 'no such file or directory'],
     ['a truncated archive', 'b.gz', gzipSync(text).subarray(0, 60), 'the gzip data is truncated'],
@@ -131,7 +131,7 @@ describe('input that is about etcd but is not its server log', () => {
     ['export', 'MESSAGE=slow\n_COMM=etcd\n_SYSTEMD_UNIT=etcd.service', 'journalctl -o export'],
     ['csv', '"2026-03-01","a","etcd","{""msg"":""slow""}"', 'CSV'],
     ['json', '{"service":"etcd","state":"running"}', 'JSON objects'],
-  ])('is identified as such: %s', async (name, content, what) => {
+  ])('is identified as $2, with advice on which input to provide', async (name, content, what) => {
     const verdict = toldOf(await readLogs([saved(`form-${name}.log`, content)], () => {}));
     expect(verdict.answer).toContain(what);
     expect(verdict.remedy).toMatch(/^(Provide|Export) /);

@@ -23,23 +23,36 @@ function remedyIn(lines: readonly string[], origin = 'etcd'): string {
   return toldOf(reader.story).causes[0]!.remedy!;
 }
 
-it.each([
-  { name: 'k3s', lines: [started('/var/lib/rancher/k3s/server/db/etcd'), lost] },
-  { name: 'k3s', lines: [`Dec 20 18:45:00 node1 k3s[812]: ${lost}`] },
-  { name: 'RKE2', lines: [started('/var/lib/rancher/rke2/server/db/etcd'), lost] },
-  { name: 'k0s', lines: [started('/var/lib/k0s/etcd'), lost] },
-  { name: 'kubeadm', lines: [running('--cert-file=/etc/kubernetes/pki/etcd/server.crt'), lost] },
-  { name: 'Talos', lines: [running('--cert-file=/system/secrets/etcd/server.crt'), lost] },
-  { name: 'OpenShift', lines: [running('--cert-file=/etc/kubernetes/static-pod-certs/secrets/x.crt'), lost] },
-  { name: 'kubespray', lines: [running('--cert-file=/etc/ssl/etcd/ssl/member-node1.pem'), lost] },
-  { name: "Bitnami's chart", lines: [started('/bitnami/etcd/data'), lost] },
-])('the remedy refers to $name when the log has $lines.0', ({ name, lines }) => {
-  const remedy = remedyIn(lines);
-  expect(remedy).toContain(`managed by ${name}.`);
-  expect(remedy.includes('prints the commands')).toBe(name === 'kubeadm');
-  expect(remedy).toContain('https://');
-  expect(remedy).not.toMatch(/--initial-cluster|member add|move away/);
-});
+for (const { name, clue, lines } of [
+  { name: 'k3s', clue: 'data directory', lines: [started('/var/lib/rancher/k3s/server/db/etcd'), lost] },
+  { name: 'k3s', clue: 'journal prefix', lines: [`Dec 20 18:45:00 node1 k3s[812]: ${lost}`] },
+  { name: 'RKE2', clue: 'data directory', lines: [started('/var/lib/rancher/rke2/server/db/etcd'), lost] },
+  { name: 'k0s', clue: 'data directory', lines: [started('/var/lib/k0s/etcd'), lost] },
+  {
+    name: 'kubeadm',
+    clue: 'certificate path',
+    lines: [running('--cert-file=/etc/kubernetes/pki/etcd/server.crt'), lost],
+  },
+  { name: 'Talos', clue: 'certificate path', lines: [running('--cert-file=/system/secrets/etcd/server.crt'), lost] },
+  {
+    name: 'OpenShift',
+    clue: 'certificate path',
+    lines: [running('--cert-file=/etc/kubernetes/static-pod-certs/secrets/x.crt'), lost],
+  },
+  {
+    name: 'kubespray',
+    clue: 'certificate path',
+    lines: [running('--cert-file=/etc/ssl/etcd/ssl/member-node1.pem'), lost],
+  },
+  { name: "Bitnami's chart", clue: 'data directory', lines: [started('/bitnami/etcd/data'), lost] },
+])
+  it(`the remedy for a member that lost its data is specific to ${name} if the ${clue} in the log reveals that distribution`, () => {
+    const remedy = remedyIn(lines);
+    expect(remedy).toContain(`managed by ${name}.`);
+    expect(remedy.includes('prints the commands')).toBe(name === 'kubeadm');
+    expect(remedy).toContain('https://');
+    expect(remedy).not.toMatch(/--initial-cluster|member add|move away/);
+  });
 
 it('the remedy names several possible distributions for a pod that the kubelet runs', () => {
   const remedy = remedyIn([started('/var/lib/etcd'), lost], 'etcd-node1');

@@ -9,7 +9,7 @@ it.each([
   ['drops a panic in etcdctl itself', [command], false],
   ['keeps a panic of etcdctl while it reads a database file', [bolt, command], true],
   ['keeps a panic of the server', ['go.etcd.io/etcd/etcdserver.(*EtcdServer).apply(0x0)'], true],
-])('%s', (_, frames, isKept) => {
+])('the cleanup of pasted log text %s', (_, frames, isKept) => {
   const lines = normalizePaste([panic, '', 'goroutine 1 [running]:', ...frames].join('\n'));
   expect(lines.includes('panic: ')).toBe(isKept);
 });

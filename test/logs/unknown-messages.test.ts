@@ -36,14 +36,17 @@ it.each([
     lines: ['2026-12-20 18:45:20.000000 W | etcdserver: failed to frob 12 (no frob)'],
     says: /unrecognized warning \(failed to frob 12 \(no frob\)\)\./,
   },
-])('reports unrecognized warnings: $what', ({ lines, says }) => {
-  const { answer, exitCode, causes } = told(start, ready, ...lines);
-  expect({ exitCode, causes }).toEqual({ exitCode: 0, causes: [] });
-  expect(answer).toMatch(/^infra1 logged an unrecognized .* Nothing else in the etcd log /);
-  expect(answer).toMatch(says);
-});
+])(
+  'log diagnosis quotes warnings that it does not recognize, and still exits with code 0, given $what',
+  ({ lines, says }) => {
+    const { answer, exitCode, causes } = told(start, ready, ...lines);
+    expect({ exitCode, causes }).toEqual({ exitCode: 0, causes: [] });
+    expect(answer).toMatch(/^infra1 logged an unrecognized .* Nothing else in the etcd log /);
+    expect(answer).toMatch(says);
+  },
+);
 
-it('recognizes the warnings that a healthy etcd logs', () => {
+it('log diagnosis recognizes the warnings that a healthy etcd logs', () => {
   const lines = [
     line(2, 'warn', 'simple token is not cryptographically signed'),
     line(3, 'warn', 'failed to find remote peer in cluster'),
@@ -52,7 +55,7 @@ it('recognizes the warnings that a healthy etcd logs', () => {
   expect(told(start, ready, ...lines).answer).toMatch(/^No problems found/);
 });
 
-it('reports that a member never became ready', () => {
+it('log diagnosis reports that a member never became ready', () => {
   expect(told(start, line(9, 'info', 'opened backend db')).answer).toMatch(
     /infra1 ends before it was ready, 9 s after/,
   );
@@ -60,7 +63,7 @@ it('reports that a member never became ready', () => {
   expect(told(start, stopped).answer).toMatch(/^At 18:45:19 infra1 was stopped by .* 9 s after startup/);
 });
 
-it('reports what a startup is waiting for, unless the startup then continued', () => {
+it('log diagnosis reports what a startup is waiting for, unless the startup then continued', () => {
   const sign = line(2, 'warn', 'failed to resolve URL Host', { error: 'lookup infra2.example.com: no such host' });
   expect(told(start, sign)).toMatchObject({
     exitCode: 1,
@@ -70,7 +73,7 @@ it('reports what a startup is waiting for, unless the startup then continued', (
   expect(told(start, sign, line(3, 'info', 'ready to serve client requests')).answer).toMatch(/^No problems found/);
 });
 
-it("reports a member's warning with advice, and does not fail the check for it", () => {
+it("log diagnosis reports a member's warning with advice, and does not fail the check for it", () => {
   const quota = line(2, 'warn', 'quota exceeds the maximum value', { 'quota-size-bytes': 2e10 });
   expect(told(start, ready, quota)).toMatchObject({
     exitCode: 0,

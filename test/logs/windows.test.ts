@@ -22,7 +22,7 @@ it.each(['3.4', '3.5', '3.7'])(
   },
 );
 
-it('does not report a member that reconnects after a snapshot, and then has nothing to log', () => {
+it('log diagnosis does not report a member that reconnects after a snapshot, and then has nothing to log', () => {
   const { logs, busy } = recorded('3.7');
   const [fromMs, toMs] = busy.at(-1)!;
   const reader = new LogStoryReader();
@@ -35,7 +35,7 @@ it('does not report a member that reconnects after a snapshot, and then has noth
   expect(toldOf(reader.story).causes.map(({ words }) => words)).toEqual([]);
 });
 
-it('gives only a lower bound for an outage if the only log ends as its paused leader resumes', () => {
+it('log diagnosis gives only a lower bound for an outage if the only log ends as its paused leader resumes', () => {
   const reader = new LogStoryReader();
   [
     'raft2027/01/03 15:49:42 INFO: raft.node: cd20bf980c1c3bd6 elected leader cd20bf980c1c3bd6 at term 7',
@@ -56,19 +56,19 @@ const info = (second: number, message: string) => `2027-01-03 15:49:${second.toF
 const start = (at: number) => [info(at, 'etcdmain: etcd Version: 3.4.23'), info(at, 'embed: name = infra1')];
 const lastLine = info(59.5, 'mvcc: store.index: compact 279');
 
-it('reports no partition if the logs begin during a leadership transfer', () => {
+it('log diagnosis reports no partition if the logs begin during a leadership transfer', () => {
   const elected = (id: string) => [raft(50, `${id} elected leader ${b} at term 4`), lastLine];
   const infra2 = [raft(50, `${c} lost leader ${a} at term 4`), ...elected(c)];
   expect(toldOf(storyOf({ infra0: elected(a), infra1: elected(b), infra2 })).causes).toEqual([]);
 });
 
-it('attributes a start without an id to the current id of a replaced member', () => {
+it('log diagnosis attributes a start without an id to the current id of a replaced member', () => {
   const life = (at: number, id: string) => [...start(at), raft(at + 1, `${id} elected leader ${a} at term 4`)];
   const { members } = storyOf({ infra1: [...life(10, b), ...life(20, c), ...start(30)] });
   expect(Object.fromEntries(members.map(({ id, lives }) => [id, lives.length]))).toEqual({ [b]: 1, [c]: 2 });
 });
 
-it('gives only a lower bound for an outage if the other logs begin after the stall of the leader', () => {
+it('log diagnosis gives only a lower bound for an outage if the other logs begin after the stall of the leader', () => {
   const infra1 = [
     raft(42, `${b} elected leader ${b} at term 7`),
     info(49.8, `etcdserver: failed to send out heartbeat on time (exceeded the 100ms timeout for 3.8s, to ${a})`),
@@ -80,17 +80,20 @@ it('gives only a lower bound for an outage if the other logs begin after the sta
 it.each([
   [55, 1.5],
   [57, 2.5],
-])('does not overstate an election from second 55 to %d in a log with whole seconds', (elected, seconds) => {
-  const infra2 = [
-    raft(40, `${c} elected leader ${a} at term 7`),
-    raft(55, `${c} lost leader ${a} at term 8`),
-    raft(elected, `${c} elected leader ${b} at term 9`),
-    lastLine,
-  ];
-  expect(toldOf(storyOf({ infra2 })).outages).toMatchObject([{ seconds }]);
-});
+])(
+  'log diagnosis does not overstate an election from second 55 to %d in a log with whole seconds',
+  (elected, seconds) => {
+    const infra2 = [
+      raft(40, `${c} elected leader ${a} at term 7`),
+      raft(55, `${c} lost leader ${a} at term 8`),
+      raft(elected, `${c} elected leader ${b} at term 9`),
+      lastLine,
+    ];
+    expect(toldOf(storyOf({ infra2 })).outages).toMatchObject([{ seconds }]);
+  },
+);
 
-it('reports a wrong member ID unless it is brief and the peer then connects', () => {
+it('log diagnosis reports a wrong member ID unless it is brief and the peer then connects', () => {
   const mismatch = (at: number) => info(at, `rafthttp: streaming request ignored (ID mismatch got ${b} want ${c})`);
   const active = info(45.8, `rafthttp: peer ${a} became active`);
   const causes = (...infra1: string[]) => toldOf(storyOf({ infra1 })).causes;
@@ -99,14 +102,14 @@ it('reports a wrong member ID unless it is brief and the peer then connects', ()
   expect(causes(mismatch(20), mismatch(45.7), active)).toHaveLength(1);
 });
 
-it('does not say that a removed member keeps connecting if it was rejected only once', () => {
+it('log diagnosis does not say that a removed member keeps connecting if it was rejected only once', () => {
   const rejected = (at: number) =>
     `2027-01-03 15:49:${at}.714000 W | rafthttp: rejected the stream from peer ${b} since it was removed`;
   expect(toldOf(storyOf({ infra2: [rejected(39), lastLine] })).causes).toEqual([]);
   expect(toldOf(storyOf({ infra2: [rejected(39), rejected(55), lastLine] })).causes).toHaveLength(1);
 });
 
-it('does not count the voters of an old configuration that a starting member replays', () => {
+it('log diagnosis does not count the voters of an old configuration that a starting member replays', () => {
   const voters = (second: number, ...ids: string[]) =>
     `raft2027/01/03 15:49:${second} INFO: ${b} switched to configuration voters=(${ids.map((id) => BigInt(`0x${id}`)).join(' ')})`;
   const count = (...lines: string[]) => {
@@ -116,7 +119,7 @@ it('does not count the voters of an old configuration that a starting member rep
   expect([count(), count(info(31, 'embed: ready to serve client requests'))]).toEqual([3, 1]);
 });
 
-it('separates a replaced member from its successor if the log begins with the removal', () => {
+it('log diagnosis separates a replaced member from its successor if the log begins with the removal', () => {
   const infra1 = [
     info(20.6, 'etcdserver: the member has been permanently removed from the cluster').replace(' I ', ' E '),
     info(20.7, `rafthttp: peer ${a} became inactive (message send to peer failed)`),
@@ -125,7 +128,7 @@ it('separates a replaced member from its successor if the log begins with the re
   expect(storyOf({ infra1 }).members.flatMap(({ lives }) => lives)).toHaveLength(2);
 });
 
-it('separates two processes if the log begins with a shutdown', () => {
+it('log diagnosis separates two processes if the log begins with a shutdown', () => {
   const infra1 = [
     info(20.6, 'pkg/osutil: received terminated signal, shutting down...'),
     info(20.7, `rafthttp: peer ${a} became inactive (message send to peer failed)`),
@@ -174,7 +177,7 @@ describe('when a follower is killed after another member has left', () => {
   });
 });
 
-it('reports no second outage when a paused leader resumes and steps down', () => {
+it('log diagnosis reports no second outage when a paused leader resumes and steps down', () => {
   const infra1 = [
     raft(42, `${b} elected leader ${b} at term 7`),
     info(48.99, `etcdserver: failed to send out heartbeat on time (exceeded the 100ms timeout for 3.8s, to ${a})`),
@@ -184,7 +187,7 @@ it('reports no second outage when a paused leader resumes and steps down', () =>
   expect(toldOf(storyOf({ infra1 })).outages).toMatchObject([{ seconds: 1, isAtLeast: true }]);
 });
 
-it('does not derive the time of a kill from a lost connection that was then restored', () => {
+it('log diagnosis does not derive the time of a kill from a lost connection that was then restored', () => {
   const infra1 = [
     raft(40, `${b} elected leader ${a} at term 7`),
     info(42, 'mvcc: store.index: compact 9'),
@@ -198,7 +201,7 @@ it('does not derive the time of a kill from a lost connection that was then rest
   expect(clusterStoryOf(storyOf({ infra1, infra2 }).members).ends).toMatchObject([{ isExact: false }]);
 });
 
-it('does not blame a stall on the kill that follows it', () => {
+it('log diagnosis does not blame a stall on the kill that follows it', () => {
   const infra1 = [
     ...start(35),
     info(36, 'embed: ready to serve client requests'),
@@ -209,7 +212,7 @@ it('does not blame a stall on the kill that follows it', () => {
   expect(toldOf(storyOf({ infra1 })).causes.map(({ id }) => id)).toEqual(['standstill', 'killed']);
 });
 
-it('reports an outage in which the logs begin, although the members restart soon after it', () => {
+it('log diagnosis reports an outage in which the logs begin, although the members restart soon after it', () => {
   const log = (id: string) => [
     `raft2027/01/03 15:49:40 INFO: ${id} became candidate at term 7`,
     raft(43, `${id} elected leader ${a} at term 8`),

@@ -19,14 +19,30 @@ const sysfs = {
   files: { list: async (path: string) => slaves[path.split('/')[4]!] ?? [] },
 };
 
-it.each([
-  { device: 'sda', whole: 'sda', disks: ['sda'] },
-  { device: 'thin', whole: 'sda', disks: ['sda'] },
-  { device: 'onRaid', whole: 'md0', disks: ['sda', 'sdb'] },
-  { device: 'cycle', whole: 'cycle', disks: ['cycle'] },
-])('$device is stored on $disks', async ({ device, ...expected }) => {
-  expect(await storageOf(device, sysfs)).toEqual(expected);
-});
+for (const { title, device, ...expected } of [
+  { title: 'a plain disk resolves to itself', device: 'sda', whole: 'sda', disks: ['sda'] },
+  {
+    title: 'a thin volume with data and metadata on one partition resolves to the disk of that partition',
+    device: 'thin',
+    whole: 'sda',
+    disks: ['sda'],
+  },
+  {
+    title: 'a volume on a RAID partition resolves to both disks of the array',
+    device: 'onRaid',
+    whole: 'md0',
+    disks: ['sda', 'sdb'],
+  },
+  {
+    title: 'a device that sysfs lists as its own backing device resolves to itself, without looping',
+    device: 'cycle',
+    whole: 'cycle',
+    disks: ['cycle'],
+  },
+])
+  it(`in the lookup of physical disks, ${title}`, async () => {
+    expect(await storageOf(device, sysfs)).toEqual(expected);
+  });
 
 it('treats the datasets of a ZFS pool as one device', async () => {
   const [pool, dataset, other] = await Promise.all(

@@ -11,13 +11,13 @@ throttled_usec 15200000
 `;
 
 describe('the CPU quota of a cgroup', () => {
-  it.each([
+  for (const { limit, cores } of [
     { limit: '50000 100000\n', cores: 0.5 },
     { limit: 'max 100000\n', cores: null },
     { limit: '-1 100000', cores: null },
-  ])('$limit is $cores cores', ({ limit, cores }) =>
-    expect(parseCpuQuota({ stat, limit })).toEqual({ cores, periods: 940, heldBack: 310 }),
-  );
+  ])
+    it(`is ${cores === null ? 'unlimited' : `${cores} cores`} if the limit file contains "${limit.trim()}"`, () =>
+      expect(parseCpuQuota({ stat, limit })).toEqual({ cores, periods: 940, heldBack: 310 }));
 
   it('is unknown when the limit file is empty', () => expect(parseCpuQuota({ stat, limit: ' ' })).toBeNull());
 
@@ -37,10 +37,13 @@ describe('the CPU quota of a cgroup', () => {
     expect(groupsIn(cgroup)).toEqual(groups),
   );
 
-  it.each(['/../etcd.service', '/unmounted'])('is unknown for the invisible cgroup %s', async (path) => {
-    const read = (file: string) => Promise.resolve(file === '/proc/7/cgroup' ? `0::${path}\n` : '');
-    expect(await cpuQuotaOf(7, read)).toBeNull();
-  });
+  it.each(['/../etcd.service', '/unmounted'])(
+    'is unknown if the files of the cgroup %s are not visible',
+    async (path) => {
+      const read = (file: string) => Promise.resolve(file === '/proc/7/cgroup' ? `0::${path}\n` : '');
+      expect(await cpuQuotaOf(7, read)).toBeNull();
+    },
+  );
 
   it.runIf(process.platform === 'linux')('can be read for this process', async () =>
     expect(await cpuQuotaOf('self')).not.toBeNull(),

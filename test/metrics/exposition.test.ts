@@ -15,7 +15,7 @@ const before = parseExposition(recorded('etcd-3.4.23-before'));
 const after = parseExposition(recorded('etcd-3.4.23-after'));
 
 describe('metrics recorded from etcd 3.4.23', () => {
-  it.each([
+  for (const { name, value, type } of [
     { name: 'etcd_server_has_leader', value: 1, type: 'gauge' },
     { name: 'etcd_server_quota_backend_bytes', value: 2_147_483_648, type: 'gauge' },
     { name: 'etcd_mvcc_put_total', value: 1207, type: 'counter' },
@@ -23,10 +23,11 @@ describe('metrics recorded from etcd 3.4.23', () => {
     { name: 'etcd_disk_wal_fsync_duration_seconds', value: null, type: 'histogram' },
     { name: 'go_gc_duration_seconds', value: 2.7883e-5, type: 'summary' },
     { name: 'etcd_no_such_metric', value: null, type: null },
-  ])('$name is $value', ({ name, value, type }) => {
-    expect(after.value(name)).toBe(value);
-    expect(after.type(name)).toBe(type);
-  });
+  ])
+    it(`${name} is parsed ${type === null ? 'as absent' : `as a ${type} with ${value === null ? 'no single value' : `the value ${value}`}`}`, () => {
+      expect(after.value(name)).toBe(value);
+      expect(after.type(name)).toBe(type);
+    });
 
   it('samples can be selected and summed by their labels', () => {
     const name = 'grpc_server_handled_total';
@@ -68,7 +69,7 @@ describe('the parser of the Prometheus text format', () => {
     { line: 'up{a="é,{}="} 7', labels: { a: 'é,{}=' }, value: 7 },
     { line: 'up{a="\u2028\r\\\u2029"} 8', labels: { a: '\u2028\r\\\u2029' }, value: 8 },
     { line: 'up 9007199254740993', labels: {}, value: 9007199254740992 },
-  ])('parses $line', ({ line, labels, value }) => {
+  ])('parses the sample line $line', ({ line, labels, value }) => {
     const exposition = parseExposition(`# HELP up is\n# any comment\n\n${line}\r\nlast_line 1`);
     expect(exposition.value('up', labels)).toBe(value);
     expect(exposition.sampleCount).toBe(2);
@@ -78,7 +79,7 @@ describe('the parser of the Prometheus text format', () => {
     expect(parseExposition('up NaN\n').value('up')).toBeNaN();
   });
 
-  it.each([
+  for (const line of [
     'up',
     'up one',
     '1up 1',
@@ -102,9 +103,10 @@ describe('the parser of the Prometheus text format', () => {
     '<html><body>not found</body></html>',
     `up{a="${'x'.repeat(expositionLimits.lineCharsMax)}"} 1`,
     `up{${'a="",'.repeat(expositionLimits.labelsMax + 1)}} 1`,
-  ])('rejects %.40s, and names the line', (line) => {
-    expect(() => parseExposition(`ok 1\n${line}\n`)).toThrow(/^line 2 of the metrics /);
-  });
+  ])
+    it(`rejects the invalid sample line ${JSON.stringify(line.slice(0, 40))}${line.length > 40 ? ` (cut from ${line.length} characters)` : ''}, and reports its line number`, () => {
+      expect(() => parseExposition(`ok 1\n${line}\n`)).toThrow(/^line 2 of the metrics /);
+    });
 
   it('rejects more samples than any server has', () => {
     expect(() => parseExposition('up 1\n'.repeat(expositionLimits.samplesMax + 1))).toThrow(Failure);

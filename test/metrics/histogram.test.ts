@@ -19,7 +19,7 @@ const ten = histogram([
 ]);
 
 describe('histogram quantiles', () => {
-  it.each([
+  for (const { q, value } of [
     { q: 0, value: 0 },
     { q: 0.25, value: 0.5 },
     { q: 0.5, value: 1 },
@@ -27,11 +27,11 @@ describe('histogram quantiles', () => {
     { q: 0.9, value: 2 },
     { q: 0.95, value: 2 },
     { q: 1, value: 2 },
-  ])('interpolates the $q quantile of ten values', ({ q, value }) =>
-    expect(histogramQuantile(q, ten)).toBeCloseTo(value, 12),
-  );
+  ])
+    it(`the ${q} quantile of 5 values up to 1, 4 up to 2 and 1 above 2 is estimated as ${value}`, () =>
+      expect(histogramQuantile(q, ten)).toBeCloseTo(value, 12));
 
-  it.each([
+  for (const { what, of, value } of [
     {
       what: 'no observations',
       of: histogram([
@@ -40,7 +40,7 @@ describe('histogram quantiles', () => {
       ]),
       value: null,
     },
-    { what: 'only +Inf', of: histogram([[Infinity, 3]]), value: null },
+    { what: 'only a +Inf bucket', of: histogram([[Infinity, 3]]), value: null },
     {
       what: 'all observations above the last bound',
       of: histogram([
@@ -66,7 +66,9 @@ describe('histogram quantiles', () => {
       ]),
       value: 2,
     },
-  ])('handles the edge case: $what', ({ of, value }) => expect(histogramQuantile(0.5, of)).toBe(value));
+  ])
+    it(`the median of a histogram with ${what} is ${value ?? 'unknown'}`, () =>
+      expect(histogramQuantile(0.5, of)).toBe(value));
 });
 
 it('a quantile of the observations between two scrapes lies in the same bucket as the exact quantile', () => {

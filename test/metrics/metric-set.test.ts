@@ -102,28 +102,29 @@ describe('the OpenMetrics output', () => {
 });
 
 describe('a histogram', () => {
-  it.each([
+  for (const { value, le } of [
     { value: 0, le: 0.001 },
     { value: 0.001, le: 0.001 },
     { value: 0.0011, le: 0.002 },
     { value: 8.192, le: 8.192 },
     { value: 9, le: Infinity },
-  ])('counts $value in the bucket le=$le', async ({ value, le }) => {
-    const meter = new HistogramMeter(exponentialBounds(0.001, 2, 14));
-    meter.observe(value);
-    const set = setAt({ now: 0 });
-    set.histogram('took_seconds', 'Time.', meter);
-    const histogram = parseExposition(await set.render()).histogram('took_seconds')!;
-    const first = histogram.cumulative.findIndex((count) => count === 1);
-    expect(histogram.bounds[first]).toBe(le);
-    expect(histogram.sum).toBe(value);
-  });
+  ])
+    it(`counts an observation of ${value} in the bucket le=${le}`, async () => {
+      const meter = new HistogramMeter(exponentialBounds(0.001, 2, 14));
+      meter.observe(value);
+      const set = setAt({ now: 0 });
+      set.histogram('took_seconds', 'Time.', meter);
+      const histogram = parseExposition(await set.render()).histogram('took_seconds')!;
+      const first = histogram.cumulative.findIndex((count) => count === 1);
+      expect(histogram.bounds[first]).toBe(le);
+      expect(histogram.sum).toBe(value);
+    });
 
   it.each([
     { bounds: exponentialBounds(0.001, 2, 14), last: 8.192, length: 14 },
     { bounds: exponentialBounds(0.0001, 2, 20), last: 52.4288, length: 20 },
     { bounds: exponentialBounds(100, 2, 14), last: 819_200, length: 14 },
-  ])('has $length bounds up to $last', ({ bounds, last, length }) => {
+  ])('with $length bucket bounds that double from $bounds.0 has the last bound $last', ({ bounds, last, length }) => {
     expect(bounds).toHaveLength(length);
     expect(bounds.at(-1)).toBe(last);
   });

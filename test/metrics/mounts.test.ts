@@ -25,8 +25,9 @@ describe('the mount that contains a path', () => {
     { path: '/var/lib/my disk/wal', fileSystem: 'btrfs', source: '/dev/sdc', deviceId: '0:40' },
     { path: '/srv/x', fileSystem: 'ext4', source: '/dev/sdd', deviceId: '8:33' },
     { path: '/half/x', fileSystem: 'ext4', source: '/dev/vda', deviceId: '254:0' },
-  ])('for $path has the file system $fileSystem', ({ path, ...expected }) =>
-    expect(mountOf(path, mountinfo)).toMatchObject(expected),
+  ])(
+    'is found in a sample mount table: $path is on $source, with the file system $fileSystem',
+    ({ path, ...expected }) => expect(mountOf(path, mountinfo)).toMatchObject(expected),
   );
 
   it('is unknown without a mount table', () => expect(mountOf('/', '')).toBeNull());

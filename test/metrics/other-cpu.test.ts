@@ -8,19 +8,20 @@ function after(seconds: number, { busy = 0, interrupts = 0, own = 0, pid = 7 } =
   return { host, own: new Map([[pid, own]]) };
 }
 
-it.each([
+for (const { what, used, limit = null, cores } of [
   { what: 'another process and a small load', used: { busy: 2, own: 0.2 }, cores: 1.75 },
   { what: "the kernel's work for a large load", used: { busy: 2, own: 1.4, interrupts: 0.3 }, cores: 0 },
   { what: 'another process and a load at its CPU limit', used: { busy: 2, own: 0.5 }, limit: 0.5, cores: 0 },
   { what: 'another process and a load below its CPU limit', used: { busy: 2, own: 0.2 }, limit: 0.5, cores: 1.75 },
   { what: 'a restarted server', used: { busy: 2, own: 0.1, pid: 8 }, cores: 0 },
-])('with $what, other processes are measured at $cores cores', ({ used, limit = null, cores }) => {
-  const meter = new OtherCpuMeter(limit, 2);
-  expect(meter.sample(after(0))).toBeNull();
-  expect(meter.sample(after(1, used))!.otherCores).toBeCloseTo(cores);
-});
+])
+  it(`the CPU use of processes other than the benchmark is measured as ${cores} cores, given ${what}`, () => {
+    const meter = new OtherCpuMeter(limit, 2);
+    expect(meter.sample(after(0))).toBeNull();
+    expect(meter.sample(after(1, used))!.otherCores).toBeCloseTo(cores);
+  });
 
-it('detects a CPU burst that the mean over a second would hide', () => {
+it('the meter of CPU use by other processes detects a CPU burst that the mean over a second would hide', () => {
   const meter = new OtherCpuMeter(null, 2);
   meter.sample(after(0));
   for (const seconds of [0.2, 0.4, 0.6, 0.8]) meter.look(after(seconds, { busy: Math.min(0.8, 2 * seconds) }));

@@ -46,31 +46,33 @@ describe('the parser of /proc/stat', () => {
     expect(parseCpuTimes('cpu 1 2 3 4\n')).toEqual({ busy: 6, interrupts: 0, ioWait: 0, steal: 0, total: 10 });
   });
 
-  it.each(['', 'cpu0 1 2 3 4\n', 'cpu 1 2 3\n', 'cpu 1 2 x 4\n', 'cpu 1 -2 3 4\n'])('returns null for %j', (text) =>
-    expect(parseCpuTimes(text)).toBeNull(),
+  it.each(['', 'cpu0 1 2 3 4\n', 'cpu 1 2 3\n', 'cpu 1 2 x 4\n', 'cpu 1 -2 3 4\n'])(
+    'returns null for the malformed content %j',
+    (text) => expect(parseCpuTimes(text)).toBeNull(),
   );
 });
 
 describe('the parser of /proc/diskstats', () => {
-  it.each([
+  for (const { device, expected } of [
     { device: '254:0', expected: { name: 'vda', writes: 37173, writtenBytes: 4199664 * 512, busyMs: 16076 } },
     { device: '254:1', expected: { name: 'vda1', writes: 5, writtenBytes: 3584, busyMs: 10 } },
     { device: '254:2', expected: null },
     { device: '54:0', expected: null },
-  ])('looks up the device $device', ({ device, expected }) =>
-    expect([parseDiskTimes(diskstats, device)]).toMatchObject([expected]),
-  );
+  ])
+    it(`returns ${expected === null ? 'null for the unlisted' : `the write counters of ${expected.name} for the`} device number ${device}`, () =>
+      expect([parseDiskTimes(diskstats, device)]).toMatchObject([expected]));
 
-  it.each([
+  for (const { name, own, writes } of [
     { name: 'nvme1n1', own: 0, writes: 30 },
     { name: 'nvme1n1p2', own: 0, writes: 30 },
     { name: 'nvme1n1p2', own: 7, writes: 7 },
     { name: 'nvme2n1', own: 0, writes: 0 },
-  ])('with NVMe multipath, reports $writes writes for $name when its own line shows $own', ({ name, own, writes }) => {
-    const devices = Object.entries({ [name]: own, nvme1c0n1: 10, nvme1c1n1: 20, nvme1c1n11: 40, nvme11c2n1: 80 });
-    const lines = devices.map(([each, count], minor) => `259 ${minor} ${each} 0 0 0 0 ${count} 0 0 0 0 0 0`);
-    expect(parseDiskTimes(lines.join('\n'), '259:0')).toMatchObject({ name, writes });
-  });
+  ])
+    it(`with NVMe multipath, adds up the paths of a device only if its own counter is 0: ${name} with a counter of ${own} has ${writes} writes`, () => {
+      const devices = Object.entries({ [name]: own, nvme1c0n1: 10, nvme1c1n1: 20, nvme1c1n11: 40, nvme11c2n1: 80 });
+      const lines = devices.map(([each, count], minor) => `259 ${minor} ${each} 0 0 0 0 ${count} 0 0 0 0 0 0`);
+      expect(parseDiskTimes(lines.join('\n'), '259:0')).toMatchObject({ name, writes });
+    });
 
   it('returns null for a line that is too short', () => expect(parseDiskTimes('254 0 vda 1 2 3', '254:0')).toBeNull());
 });

@@ -25,7 +25,7 @@ async function used(script: string): Promise<ProgramsUse> {
   }
 }
 
-onLinux('reports the process that keeps a core busy, but no kernel threads', async () => {
+onLinux('the per-process usage meter reports the process that keeps a core busy, but no kernel threads', async () => {
   const { programs, all } = await used('awk "BEGIN { while (1) i++ }"');
   const busy = programs.find(({ name }) => name.endsWith('awk'));
   expect(busy?.cpuCores).toBeGreaterThan(0);
@@ -33,7 +33,7 @@ onLinux('reports the process that keeps a core busy, but no kernel threads', asy
   expect(programs.some(({ name }) => name.startsWith('kworker'))).toBe(false);
 });
 
-onLinux('excludes the children of the measuring process', async () => {
+onLinux('the per-process usage meter excludes the children of the measuring process', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'own-'));
   const program = join(directory, 'own-program');
   await writeFile(program, '#!/bin/sh\nread line\n', { mode: 0o755 });
@@ -46,7 +46,7 @@ onLinux('excludes the children of the measuring process', async () => {
   await rm(directory, { recursive: true });
 });
 
-onLinux('reports the process that writes to a disk', async () => {
+onLinux('the per-process usage meter reports the process that writes to a disk', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'writer-'));
   try {
     const { programs } = await used(`dd if=/dev/zero of=${directory}/file bs=64K count=20000 oflag=dsync`);
@@ -60,7 +60,7 @@ const mebibyte = 1024 ** 2;
 /** Each script says when it is ready, and waits for a line. `$W n` writes n MiB. */
 const waits = 'echo; read line';
 
-onLinux.each([
+for (const { title, script, mebibytes, first } of [
   { title: 'a child process that wrote only before the measurement', script: `sh -c '$W 8; ${waits}'`, mebibytes: 0 },
   {
     title: 'a grandchild process that wrote only before the measurement',
@@ -79,29 +79,30 @@ onLinux.each([
     mebibytes: 0,
     first: 'sh',
   },
-])('counts $mebibytes MiB of disk writes for $title', async ({ script, mebibytes, first }) => {
-  const directory = await mkdtemp(join(tmpdir(), 'parent-'));
-  const name = directory.slice(-13); // other tests have shells too
-  const program = join(directory, name);
-  await symlink('/bin/sh', program);
-  await writeFile(join(directory, 'write'), `exec dd if=/dev/zero of=${directory}/$$ bs=1M count=$1 status=none`);
-  const env = { ...process.env, W: `sh ${directory}/write` };
-  const shell = spawn(first ?? program, ['-c', `${script}; ${waits}`, program], {
-    env,
-    stdio: ['pipe', 'pipe', 'inherit'],
+])
+  onLinux(`the per-process usage meter counts ${mebibytes} MiB of disk writes for ${title}`, async () => {
+    const directory = await mkdtemp(join(tmpdir(), 'parent-'));
+    const name = directory.slice(-13); // other tests have shells too
+    const program = join(directory, name);
+    await symlink('/bin/sh', program);
+    await writeFile(join(directory, 'write'), `exec dd if=/dev/zero of=${directory}/$$ bs=1M count=$1 status=none`);
+    const env = { ...process.env, W: `sh ${directory}/write` };
+    const shell = spawn(first ?? program, ['-c', `${script}; ${waits}`, program], {
+      env,
+      stdio: ['pipe', 'pipe', 'inherit'],
+    });
+    const exit = once(shell, 'exit');
+    const lines = createInterface(shell.stdout)[Symbol.asyncIterator]();
+    try {
+      await lines.next();
+      const meter = new ProgramMeter(0, -1);
+      shell.stdin.write('\n');
+      await lines.next();
+      const written = meter.finish(1_000, 10_000).programs.find((each) => each.name === name)?.writtenBytesPerSec;
+      expect(Math.round(written! / mebibyte)).toBe(mebibytes);
+    } finally {
+      shell.stdin.end();
+      await exit;
+      await rm(directory, { recursive: true });
+    }
   });
-  const exit = once(shell, 'exit');
-  const lines = createInterface(shell.stdout)[Symbol.asyncIterator]();
-  try {
-    await lines.next();
-    const meter = new ProgramMeter(0, -1);
-    shell.stdin.write('\n');
-    await lines.next();
-    const written = meter.finish(1_000, 10_000).programs.find((each) => each.name === name)?.writtenBytesPerSec;
-    expect(Math.round(written! / mebibyte)).toBe(mebibytes);
-  } finally {
-    shell.stdin.end();
-    await exit;
-    await rm(directory, { recursive: true });
-  }
-});

@@ -115,7 +115,7 @@ describe('the default settings', () => {
   });
 });
 
-describe('the command line', () => {
+describe("the built-in server's command line", () => {
   const cases: readonly (readonly [words: readonly string[], expected: Partial<NodeConfig>])[] = [
     [['-name', 'x'], { name: 'x', dataDir: 'x.etcd', initialCluster: 'x=http://localhost:2380' }],
     [['--name=x', '-name=y'], { name: 'y' }],
@@ -179,7 +179,7 @@ describe('the command line', () => {
       { dataDir: 'd', walDir: 'w', advertiseClientUrls: ['http://127.0.0.1:1'] },
     ],
   ];
-  it.each(cases)('accepts %j', async (words, expected) => {
+  it.each(cases)('accepts the arguments %j, and the configuration then includes %O', async (words, expected) => {
     expect(await configOf(words)).toMatchObject(expected);
   });
 
@@ -223,7 +223,7 @@ describe("a syntax error on the command line exits with code 2 and Go's error me
     [['--initial-cluster-state=foo'], /^invalid value "foo" for flag -initial-cluster-state: invalid value$/],
     [['--feature-gates=Foo=true'], /: unrecognized feature gate: Foo$/],
     [['--feature-gates=LeaseCheckpoint'], /: missing bool value for LeaseCheckpoint$/],
-  ])('%j', async (words, message) => {
+  ])('for the arguments %j', async (words, message) => {
     const { failure } = await read(words);
     expect(failure).toMatchObject({ shape: 'usage', exitCode: 2 });
     expect(failure!.message).toMatch(message);
@@ -265,7 +265,7 @@ describe('the peer TLS flags', () => {
       { certFile: 'a.crt', dialPair: { certFile: 'b.crt', keyFile: 'b.key' } },
     ],
     [['--peer-auto-tls'], { certFile: 'a.crt', isSelfSigned: false }],
-  ] as const)('%j yield the expected peer TLS configuration', async (words, expected) => {
+  ] as const)('%j, added to a peer certificate and key, give the settings %j', async (words, expected) => {
     expect((await configOf([...pair, ...words])).peerTls).toMatchObject(expected);
   });
 
@@ -370,7 +370,7 @@ describe('an invalid or contradictory configuration exits with code 1', () => {
     ['verify', ['--log-outputs=default,stderr'], 'multi logoutput for "default" is not supported yet'],
     ['verify', ['--config-file=/nonexist.yaml'], 'open /nonexist.yaml: no such file or directory'],
     ['verify', ['--config-file=/'], 'read /: is a directory'],
-  ] as const)('%s: %j', async (shape, words, message) => {
+  ] as const)('for the arguments $1, with the error $2', async (shape, words, message) => {
     expect((await read(words)).failure).toEqual({ shape, message, exitCode: 1 });
   });
 
@@ -487,9 +487,12 @@ describe('environment variables', () => {
       'verify',
       '--advertise-client-urls is required when --listen-client-urls is set explicitly',
     ],
-  ])('%j is rejected together with --name=x', async (environment, shape, message) => {
-    expect((await read(['--name=x'], environment)).failure).toEqual({ shape, message, exitCode: 1 });
-  });
+  ])(
+    '%j, with --name=x on the command line, fail the startup with the error $2',
+    async (environment, shape, message) => {
+      expect((await read(['--name=x'], environment)).failure).toEqual({ shape, message, exitCode: 1 });
+    },
+  );
 
   it('cause a warning if they are unknown, and ETCD_VERSION is ignored', async () => {
     const { notices } = await read(['--name=x'], {
@@ -554,7 +557,7 @@ describe('a configuration file', () => {
     ['listen-client-urls: http://127.0.0.1:1\nListen-Client-URLs: bad\nadvertise-client-urls: http://a:1', {}],
     ['client-transport-security:\n  cert-file: ""\n  auto-tls: false\n', {}],
     ["listen-client-urls: ''\n", { advertiseClientUrls: ['http://localhost:2379'] }],
-  ])('may contain %j', async (text, expected) => {
+  ])('with the content %j is accepted, and the configuration then includes %j', async (text, expected) => {
     expect(await configOf(['--config-file', file(text)])).toMatchObject(expected);
   });
 

@@ -166,16 +166,17 @@ describe('the directory lock', () => {
     expect(readdirSync(directory)).toEqual([]);
   });
 
-  it.each([
-    { pid: '0x\n', held: false },
-    { pid: '-1\n', held: false },
-    { pid: `${2 ** 22 + 1}\n`, held: false }, // above what Linux gives out
-    { pid: `${process.ppid}\n`, held: true },
-    { pid: `${process.pid}\n`, held: true },
-  ])('falls back to a pid file without abstract sockets (pid $pid, locked: $held)', async ({ pid, held }) => {
-    writeFileSync(join(directory, 'lock'), pid);
-    const attempt = lockDirectory(directory, 'darwin');
-    if (held) await expect(attempt).rejects.toMatchObject({ code: 'DIRECTORY_LOCKED' });
-    else await (await attempt).release();
-  });
+  for (const { what, pid, held } of [
+    { what: 'malformed text', pid: '0x\n', held: false },
+    { what: 'a negative pid', pid: '-1\n', held: false },
+    { what: 'the pid of no process', pid: `${2 ** 22 + 1}\n`, held: false }, // above what Linux gives out
+    { what: 'the pid of another running process', pid: `${process.ppid}\n`, held: true },
+    { what: 'the pid of this process', pid: `${process.pid}\n`, held: true },
+  ])
+    it(`is a pid file on macOS, and counts as ${held ? 'held' : 'free'} if that file contains ${what}`, async () => {
+      writeFileSync(join(directory, 'lock'), pid);
+      const attempt = lockDirectory(directory, 'darwin');
+      if (held) await expect(attempt).rejects.toMatchObject({ code: 'DIRECTORY_LOCKED' });
+      else await (await attempt).release();
+    });
 });

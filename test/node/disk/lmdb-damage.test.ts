@@ -70,7 +70,7 @@ it.each([
   { what: 'first byte of the value', offset: 0 },
   { what: 'last byte of the value', offset: 999 },
   { what: 'checksum', offset: -checksumBytes + 3 },
-])('rejects a record whose $what was corrupted', async ({ offset }) => {
+])('the LMDB backend rejects a record whose $what was corrupted', async ({ offset }) => {
   await withSpoiled(offset, (storage) => {
     const failure = failureOf(() => storage.get('key', keyOf(spoiled)));
     expect(failure.code).toBe('BACKEND_DAMAGED');
@@ -97,13 +97,13 @@ it.each([
   { what: 'a truncated file', spoil: () => whole.subarray(0, 20_000) },
   { what: 'a file of zeros', spoil: () => Buffer.alloc(whole.length) },
   { what: 'a file with a corrupt second meta page', spoil: () => Buffer.from(whole).fill(0, 16_384, 16_500) },
-])('refuses to open $what', ({ spoil }) => {
+])('the LMDB backend refuses to open $what', ({ spoil }) => {
   const path = join(directory, 'foreign');
   writeFileSync(path, spoil());
   expect(failureOf(() => openStorage(path)).line).toMatch(/foreign: the backend cannot be opened: not a backend/);
 });
 
-it('treats an empty file as a new database', async () => {
+it('the LMDB backend treats an empty file as a new database', async () => {
   const path = join(directory, 'empty');
   writeFileSync(path, '');
   const storage = openStorage(path);

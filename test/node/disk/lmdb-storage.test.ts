@@ -47,19 +47,23 @@ function scan(table: Table, from = '', to: string | null = null, limit = Infinit
 }
 
 if (isFullRun)
-  it('measures the commit duration on the disk, excluding delays from a busy event loop', { retry: 3 }, async () => {
-    const transaction = storage.begin();
-    transaction.put('key', utf8('a'), utf8('1'));
-    const took = new Promise<number>((resolve) => transaction.commit((_error, seconds) => resolve(seconds)));
-    const busyMs = 500;
-    const startMs = performance.now();
-    while (performance.now() - startMs < busyMs);
-    const seconds = await took;
-    expect(seconds).toBeGreaterThan(0);
-    expect(seconds).toBeLessThan(busyMs / 1e3);
-  });
+  it(
+    'the LMDB backend measures the commit duration on the disk, excluding delays from a busy event loop',
+    { retry: 3 },
+    async () => {
+      const transaction = storage.begin();
+      transaction.put('key', utf8('a'), utf8('1'));
+      const took = new Promise<number>((resolve) => transaction.commit((_error, seconds) => resolve(seconds)));
+      const busyMs = 500;
+      const startMs = performance.now();
+      while (performance.now() - startMs < busyMs);
+      const seconds = await took;
+      expect(seconds).toBeGreaterThan(0);
+      expect(seconds).toBeLessThan(busyMs / 1e3);
+    },
+  );
 
-it('exports a point-in-time snapshot as an etcd database file, followed by its hash', async () => {
+it('the LMDB backend exports a point-in-time snapshot as an etcd database file, followed by its hash', async () => {
   const many = Array.from({ length: 3_000 }, (_, i): Operation => [
     'key',
     String(i).padStart(17, '0'),
@@ -86,7 +90,7 @@ it('exports a point-in-time snapshot as an etcd database file, followed by its h
   expect(read('key', 'later')).toBe('');
 });
 
-it("computes etcd's hash of all tables, which does not depend on the member's position in the Raft log", async () => {
+it("the LMDB backend computes etcd's hash of all tables, which does not depend on the member's position in the Raft log", async () => {
   await commit([
     ['key', 'a', '1'],
     ['lease', 'b', '2'],
@@ -110,7 +114,7 @@ it("computes etcd's hash of all tables, which does not depend on the member's po
   expect(hash).toBe(crc32c(Buffer.from([...order, 'metaconfState3'].join(''))));
 });
 
-it('keeps tables separate, and returns null for a missing key', async () => {
+it('the LMDB backend keeps tables separate, and returns null for a missing key', async () => {
   expect(
     await commit([
       ['key', 'a', '1'],
@@ -126,7 +130,7 @@ it('keeps tables separate, and returns null for a missing key', async () => {
   ]);
 });
 
-it('applies operations in order, and only when the transaction commits', async () => {
+it('the LMDB backend applies operations in order, and only when the transaction commits', async () => {
   await commit([['key', 'a', 'old']]);
   const pending = commit([
     ['key', 'a', 'new'],
@@ -138,22 +142,23 @@ it('applies operations in order, and only when the transaction commits', async (
   expect([read('key', 'a'), read('key', 'b')]).toEqual(['new', null]);
 });
 
-it.each([
+for (const { from, to, limit, keys } of [
   { from: '', to: null, limit: Infinity, keys: ['a=1', 'b=2', 'c=3'] },
   { from: 'b', to: null, limit: Infinity, keys: ['b=2', 'c=3'] },
   { from: 'a', to: 'c', limit: Infinity, keys: ['a=1', 'b=2'] },
   { from: '', to: null, limit: 2, keys: ['a=1', 'b=2'] },
   { from: 'x', to: null, limit: 2, keys: [] },
-])('scans from $from to $to with a limit of $limit', async ({ from, to, limit, keys }) => {
-  await commit([
-    ['key', 'c', '3'],
-    ['key', 'a', '1'],
-    ['key', 'b', '2'],
-  ]);
-  expect(scan('key', from, to, limit)).toEqual(keys);
-});
+])
+  it(`the LMDB backend, with the keys a, b and c, returns ${keys.join(', ') || 'nothing'} for a scan from ${from || 'the start'} to ${to ?? 'the end'} with ${limit === Infinity ? 'no limit' : `a limit of ${limit}`}`, async () => {
+    await commit([
+      ['key', 'c', '3'],
+      ['key', 'a', '1'],
+      ['key', 'b', '2'],
+    ]);
+    expect(scan('key', from, to, limit)).toEqual(keys);
+  });
 
-it('keeps committed data across a reopen, in a file that only its owner can read', async () => {
+it('the LMDB backend keeps committed data across a reopen, in a file that only its owner can read', async () => {
   await commit([['key', 'a', '1']]);
   await storage.close();
   storage = openStorage(join(directory, 'db'));
@@ -161,14 +166,14 @@ it('keeps committed data across a reopen, in a file that only its owner can read
   expect(statSync(join(directory, 'db')).mode & 0o777).toBe(0o600);
 });
 
-it('reports the number of bytes in use', async () => {
+it('the LMDB backend reports the number of bytes in use', async () => {
   const before = storage.sizeInUseBytes;
   await commit(Array.from({ length: 1000 }, (_, i) => ['key', `key${i}`, 'v'.repeat(1000)] as const));
   expect(storage.sizeInUseBytes - before).toBeGreaterThan(1_000_000);
   expect(storage.sizeInUseBytes).toBeLessThanOrEqual(storage.sizeBytes);
 });
 
-it('defragments while reads, writes and a copy are in progress', async () => {
+it('the LMDB backend defragments while reads, writes and a copy are in progress', async () => {
   const path = join(directory, 'db');
   const keys = Array.from({ length: 1000 }, (_, i) => `key${i}`);
   let commits = 0;
@@ -194,7 +199,7 @@ it('defragments while reads, writes and a copy are in progress', async () => {
   expect(statSync(path).mode & 0o777).toBe(0o600);
 });
 
-it('stays intact and usable when the defragmented copy cannot be written', async () => {
+it('the LMDB backend stays intact and usable when the defragmented copy cannot be written', async () => {
   await commit([['key', 'a', '1']]);
   mkdirSync(join(directory, 'db.tmp')); // in the way of the copy
   await expect(storage.defragment()).rejects.toThrow();
@@ -202,7 +207,7 @@ it('stays intact and usable when the defragmented copy cannot be written', async
   expect(scan('key')).toEqual(['a=1', 'b=2']);
 });
 
-it('does not mistake an error from a scan callback for corruption', async () => {
+it('the LMDB backend does not mistake an error from a scan callback for corruption', async () => {
   await commit([['key', 'a', '1']]);
   expect(() =>
     storage.scan('key', new Uint8Array(0), null, () => {
@@ -211,7 +216,7 @@ it('does not mistake an error from a scan callback for corruption', async () => 
   ).toThrow(RangeError);
 });
 
-it('stores values correctly when the caller reuses their buffer immediately', async () => {
+it('the LMDB backend stores values correctly when the caller reuses their buffer immediately', async () => {
   const value = utf8('first');
   const transaction = storage.begin();
   transaction.put('key', utf8('a'), value);
@@ -220,7 +225,7 @@ it('stores values correctly when the caller reuses their buffer immediately', as
   expect(read('key', 'a')).toBe('first');
 });
 
-it('allows one transaction at a time, and rejects operations after its commit', async () => {
+it('the LMDB backend allows one transaction at a time, and rejects operations after its commit', async () => {
   const transaction = storage.begin();
   expect(() => storage.begin()).toThrow('one write transaction at a time');
   transaction.put('key', utf8('a'), utf8('1'));
@@ -228,10 +233,10 @@ it('allows one transaction at a time, and rejects operations after its commit', 
   expect(() => transaction.put('key', utf8('b'), utf8('2'))).toThrow('nothing is written after the commit');
 });
 
-it.each([0, 4_027])('rejects a key of %d bytes', (length) => {
+it.each([0, 4_027])('the LMDB backend rejects a key of %d bytes', (length) => {
   expect(() => storage.begin().put('key', new Uint8Array(length), utf8('1'))).toThrow('a key of the backend');
 });
 
-it('commits an empty transaction', async () => {
+it('the LMDB backend commits an empty transaction', async () => {
   expect(await commit([])).toBeNull();
 });

@@ -23,7 +23,7 @@ function roundTrip(operations: readonly Operation[]): { seen: Operation[]; chunk
 const hex = (minLength: number, maxLength: number) =>
   fc.uint8Array({ minLength, maxLength }).map((bytes) => Buffer.from(bytes).toString('hex'));
 
-it('operations that are packed into chunks are read back unchanged and in order', () => {
+it('database operations that are packed into chunks for the LMDB writer are read back unchanged and in order', () => {
   const operation = fc.tuple(fc.constantFrom(...tables), hex(1, 40), fc.option(hex(0, 200)));
   fc.assert(
     fc.property(fc.array(operation, { maxLength: 50 }), (operations) => {
@@ -32,16 +32,17 @@ it('operations that are packed into chunks are read back unchanged and in order'
   );
 });
 
-it.each([
+for (const { what, bytes, count, chunks } of [
   { what: 'two operations that exactly fill a chunk', bytes: chunkBytes / 2 - 12 - 4, count: 2, chunks: 1 },
   { what: 'two operations that do not fit into one chunk', bytes: chunkBytes / 2, count: 2, chunks: 2 },
   { what: 'one operation that is larger than a chunk', bytes: chunkBytes * 2, count: 1, chunks: 1 },
   { what: 'no operations', bytes: 0, count: 0, chunks: 0 },
-])('packs operations into the expected number of chunks: $what', ({ bytes, count, chunks }) => {
-  const operations = Array.from({ length: count }, (_, i): Operation => ['key', `0000000${i}`, 'ab'.repeat(bytes)]);
-  const result = roundTrip(operations);
-  expect(result.chunks).toBe(chunks);
-  expect(result.seen.map(([, key, value]) => [key, value!.length / 2])).toEqual(
-    operations.map(([, key]) => [key, bytes]),
-  );
-});
+])
+  it(`the LMDB writer packs ${what} into ${chunks} ${chunks === 1 ? 'chunk' : 'chunks'}`, () => {
+    const operations = Array.from({ length: count }, (_, i): Operation => ['key', `0000000${i}`, 'ab'.repeat(bytes)]);
+    const result = roundTrip(operations);
+    expect(result.chunks).toBe(chunks);
+    expect(result.seen.map(([, key, value]) => [key, value!.length / 2])).toEqual(
+      operations.map(([, key]) => [key, bytes]),
+    );
+  });

@@ -69,7 +69,10 @@ async function checkRun(seed: number, imagesPerEvent: number): Promise<number> {
 describe('after a power loss, the WAL has every acknowledged entry and none that was never appended', () => {
   const imagesPerEvent = cases(2, 6);
 
-  it.each(Array.from({ length: cases(4, 10) }, (_, i) => i + 1))('seed %i', async (seed) => {
-    expect(await checkRun(seed, imagesPerEvent)).toBeGreaterThanOrEqual(150 * imagesPerEvent);
-  });
+  it.each(Array.from({ length: cases(4, 10) }, (_, i) => i + 1))(
+    'in a simulated run with the random seed %i',
+    async (seed) => {
+      expect(await checkRun(seed, imagesPerEvent)).toBeGreaterThanOrEqual(150 * imagesPerEvent);
+    },
+  );
 });

@@ -66,7 +66,7 @@ const entry = (index: number, bytes = 300): Entry => ({
   data: new Uint8Array(bytes).fill(index),
 });
 
-it('recovers appended entries that span several segments', async () => {
+it('the WAL store recovers appended entries that span several segments', async () => {
   const first = await open();
   expect(first.restored).toMatchObject({ existed: false, entries: [], memberId: 0xcafe_0000_0000_0001n });
   for (let i = 1; i <= 50; i++) {
@@ -88,7 +88,7 @@ it('recovers appended entries that span several segments', async () => {
 
 const snapshotAt = (index: number) => ({ index, term: 1, confState: { voters: [7n], learners: [] } });
 
-it('purges old segments and snapshots, but keeps what recovery from the newest snapshot needs', async () => {
+it('the WAL store purges old segments and snapshots, but keeps what recovery from the newest snapshot needs', async () => {
   const first = await open();
   for (let i = 1; i <= 200; i++) {
     first.log.append({
@@ -110,7 +110,7 @@ it('purges old segments and snapshots, but keeps what recovery from the newest s
   await log.close();
 });
 
-it('waits for a snapshot in progress before it closes', async () => {
+it('the WAL store waits for a snapshot in progress before it closes', async () => {
   const first = await open();
   const hardState = { term: 1, vote: 7n, commit: 1 };
   first.log.append({ number: 1, entries: [entry(1)], hardState, mustSync: true });
@@ -124,7 +124,7 @@ it('waits for a snapshot in progress before it closes', async () => {
   await second.log.close();
 });
 
-it('truncates a torn record, saves a copy of the file, and continues', async () => {
+it('the WAL store truncates a torn record, saves a copy of the file, and continues', async () => {
   const first = await open();
   first.log.append({ number: 1, entries: [entry(1), entry(2)], hardState: null, mustSync: true });
   await first.log.close();
@@ -142,20 +142,20 @@ it('truncates a torn record, saves a copy of the file, and continues', async () 
   await third.log.close();
 });
 
-it('fails with WAL_UNUSABLE when a file is in place of the WAL directory', async () => {
+it('the WAL store fails with WAL_UNUSABLE when a file is in place of the WAL directory', async () => {
   writeFileSync(join(directory, 'wal'), '');
   await expect(open()).rejects.toMatchObject({ code: 'WAL_UNUSABLE', exitCode: 1 });
 });
 
-it('rejects a directory that has snapshots but no WAL', async () => {
+it('the WAL store rejects a directory that has snapshots but no WAL', async () => {
   mkdirSync(join(directory, 'snap'));
   writeFileSync(join(directory, 'snap', '0000000000000001-0000000000000009.snap'), '');
   await expect(open()).rejects.toMatchObject({ code: 'WAL_DAMAGED' });
 });
 
-describe('the number of segments that can be purged', () => {
+describe('of five WAL segments that start at the indexes 0, 10, 20, 30 and 40', () => {
   const segments = [0, 10, 20, 30, 40].map((firstIndex, sequence) => ({ sequence, firstIndex }));
-  it.each([
+  for (const { keepAfter, kept, count } of [
     { keepAfter: 0, kept: 1, count: 0 },
     { keepAfter: 8, kept: 1, count: 0 },
     { keepAfter: 9, kept: 1, count: 1 }, // entry 10 is the first of the second
@@ -163,7 +163,8 @@ describe('the number of segments that can be purged', () => {
     { keepAfter: 1000, kept: 1, count: 4 },
     { keepAfter: 1000, kept: 3, count: 2 },
     { keepAfter: 1000, kept: 9, count: 0 },
-  ])('when entries after $keepAfter and at least $kept segments are kept, is $count', ({ keepAfter, kept, count }) => {
-    expect(superfluousSegments(segments, keepAfter, kept)).toBe(count);
-  });
+  ])
+    it(`${count} can be purged if the entries after index ${keepAfter} and at least ${kept} of the segments must be kept`, () => {
+      expect(superfluousSegments(segments, keepAfter, kept)).toBe(count);
+    });
 });

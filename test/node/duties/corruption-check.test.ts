@@ -9,7 +9,7 @@ const good = { hash: 1, compactedRevision: 5 };
 const bad = { hash: 2, compactedRevision: 5 };
 const self = new RpcRig().status.memberId;
 
-it.each([
+for (const { title, own, others, found } of [
   { title: 'reports no member if all hashes are equal', own: good, others: [good, good], found: [] },
   { title: 'reports the member whose hash differs', own: good, others: [good, bad], found: [2n] },
   { title: 'reports the leader if the others agree with each other', own: bad, others: [good, good], found: [self] },
@@ -21,21 +21,22 @@ it.each([
     others: [{ hash: 3, compactedRevision: 9 }],
     found: [],
   },
-])('$title', async ({ own, others, found }) => {
-  const rig = new RpcRig();
-  for (const id of [self, ...others.map((_, i) => BigInt(i + 1))]) {
-    const context = utf8(`{"id":${id},"peerURLs":["http://m${id}:2380"]}`);
-    rig.changeMember({ type: 0, nodeId: id, context }, { onApplied: () => {}, onFailed: () => {} });
-  }
-  rig.settle();
-  const line = (): void => {};
-  await new CorruptionCheck({
-    requests: rig,
-    clock: rig.clock,
-    logger: { debug: line, info: line, warn: line, error: line, fatal: line },
-    ownHash: () => Promise.resolve({ ...own, revision: 9 }),
-    hashOf: ([url = '']) => Promise.resolve(others[Number(/m(\d+)/.exec(url)?.[1]) - 1] ?? null),
-  }).check();
-  rig.settle();
-  expect(rig.state.alarms).toEqual(found.map((memberID) => ({ memberID, alarm: AlarmType.CORRUPT })));
-});
+])
+  it(`the leader's corruption check ${title}`, async () => {
+    const rig = new RpcRig();
+    for (const id of [self, ...others.map((_, i) => BigInt(i + 1))]) {
+      const context = utf8(`{"id":${id},"peerURLs":["http://m${id}:2380"]}`);
+      rig.changeMember({ type: 0, nodeId: id, context }, { onApplied: () => {}, onFailed: () => {} });
+    }
+    rig.settle();
+    const line = (): void => {};
+    await new CorruptionCheck({
+      requests: rig,
+      clock: rig.clock,
+      logger: { debug: line, info: line, warn: line, error: line, fatal: line },
+      ownHash: () => Promise.resolve({ ...own, revision: 9 }),
+      hashOf: ([url = '']) => Promise.resolve(others[Number(/m(\d+)/.exec(url)?.[1]) - 1] ?? null),
+    }).check();
+    rig.settle();
+    expect(rig.state.alarms).toEqual(found.map((memberID) => ({ memberID, alarm: AlarmType.CORRUPT })));
+  });

@@ -14,7 +14,7 @@ const resolver: Resolver = {
     address === '10.0.0.1' ? Promise.resolve('a.etcd-1.example.') : Promise.reject(new Error('none')),
 };
 
-it.each([
+for (const { what, ipAddresses = [], dnsNames = [], from, ok } of [
   { what: "the peer's address", ipAddresses: ['10.0.0.1'], from: '10.0.0.1', ok: true },
   {
     what: "the peer's address, seen through a dual-stack socket,",
@@ -24,7 +24,7 @@ it.each([
   },
   { what: "the peer's IPv6 address", ipAddresses: ['fd00::1'], from: 'fd00::1', ok: true },
   { what: 'another address', ipAddresses: ['10.0.0.2'], from: '10.0.0.1', ok: false },
-  { what: "an IP address, when the peer's address is unknown,", ipAddresses: ['10.0.0.1'], from: '', ok: false },
+  { what: 'an IP address', ipAddresses: ['10.0.0.1'], from: '', ok: false },
   { what: 'no subject alternative names', from: '10.0.0.1', ok: true },
   { what: "a name that resolves to the peer's address", dnsNames: ['etcd-1.example'], from: '10.0.0.1', ok: true },
   {
@@ -43,14 +43,12 @@ it.each([
     from: '10.0.0.1',
     ok: false,
   },
-])(
-  'a certificate with $what is accepted from the address $from: $ok',
-  async ({ ipAddresses = [], dnsNames = [], from, ok }) => {
+])
+  it(`a peer certificate with ${what} is ${ok ? 'accepted' : 'rejected'} on a connection from ${from || 'an unknown address'}`, async () => {
     const { raw, subjectAltName } = new X509Certificate((await ca.issue({ ipAddresses, dnsNames })).certPem);
     const fault = await addressFault({ raw, subjectaltname: subjectAltName }, from, resolver);
     expect(fault === null).toBe(ok);
-  },
-);
+  });
 
 it('a certificate that names only a workload URI, and no host, is accepted from any address', async () => {
   const { raw } = new X509Certificate((await ca.issue({ ipAddresses: [], dnsNames: [] })).certPem);

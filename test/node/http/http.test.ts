@@ -103,7 +103,7 @@ describe('/version', () => {
   });
 });
 
-describe('routing', () => {
+describe("the built-in server's HTTP routing", () => {
   it.each([
     ['GET', '/nosuch', 404, '404 page not found\n'],
     ['GET', '/health/', 404, '404 page not found\n'],
@@ -145,55 +145,76 @@ describe('/health', () => {
     (...raised: AlarmType[]) =>
     (w: World): void =>
       void (w.alarms = raised);
-  it.each<[string, (w: World) => void, string]>([
-    ['/health', () => {}, ''],
-    ['/health', alarms(AlarmType.NOSPACE, AlarmType.CORRUPT), 'ALARM NOSPACE'],
-    ['/health?exclude=NOSPACE', alarms(AlarmType.NOSPACE), ''],
-    ['/health?exclude=NOSPACE', alarms(AlarmType.NOSPACE, AlarmType.CORRUPT), 'ALARM CORRUPT'],
-    ['/health?exclude=NOSPACE&exclude=CORRUPT', alarms(AlarmType.NOSPACE, AlarmType.CORRUPT), ''],
-    ['/health', alarms(9 as AlarmType), 'ALARM UNKNOWN'],
-    ['/health', noLeader, 'RAFT NO LEADER'],
-    ['/health?serializable=true', noLeader, ''],
-    ['/health?serializable=1', noLeader, 'RAFT NO LEADER'],
-    ['/health', (w) => (w.indexError = etcdErrors.TIMEOUT), 'RANGE ERROR:etcdserver: request timed out'],
-    ['/health?serializable=true', (w) => (w.indexError = etcdErrors.TIMEOUT), ''],
+  const cases: readonly (readonly [when: string, path: string, prepare: (w: World) => void, reason: string])[] = [
+    ['on a healthy member', '/health', () => {}, ''],
+    ['with NOSPACE and CORRUPT alarms', '/health', alarms(AlarmType.NOSPACE, AlarmType.CORRUPT), 'ALARM NOSPACE'],
+    ['with a NOSPACE alarm', '/health?exclude=NOSPACE', alarms(AlarmType.NOSPACE), ''],
     [
+      'with NOSPACE and CORRUPT alarms',
+      '/health?exclude=NOSPACE',
+      alarms(AlarmType.NOSPACE, AlarmType.CORRUPT),
+      'ALARM CORRUPT',
+    ],
+    [
+      'with NOSPACE and CORRUPT alarms',
+      '/health?exclude=NOSPACE&exclude=CORRUPT',
+      alarms(AlarmType.NOSPACE, AlarmType.CORRUPT),
+      '',
+    ],
+    ['with an alarm of an unknown type', '/health', alarms(9 as AlarmType), 'ALARM UNKNOWN'],
+    ['without a leader', '/health', noLeader, 'RAFT NO LEADER'],
+    ['without a leader', '/health?serializable=true', noLeader, ''],
+    ['without a leader', '/health?serializable=1', noLeader, 'RAFT NO LEADER'],
+    [
+      'when ReadIndex times out',
+      '/health',
+      (w) => (w.indexError = etcdErrors.TIMEOUT),
+      'RANGE ERROR:etcdserver: request timed out',
+    ],
+    ['when ReadIndex times out', '/health?serializable=true', (w) => (w.indexError = etcdErrors.TIMEOUT), ''],
+    [
+      'when local reads fail',
       '/health?serializable=true',
       (w) => (w.readError = etcdErrors.CORRUPT),
       `RANGE ERROR:${etcdErrors.CORRUPT.message}`,
     ],
-  ])('%s (case %#) reports "%s"', async (path, prepare, reason) => {
-    prepare(world);
-    const answer = await ask(path);
-    const body = `{"health":"${reason === '' ? 'true' : 'false'}","reason":"${reason}"}`;
-    expect([answer.status, answer.body]).toEqual(reason === '' ? [200, body] : [503, `${body}\n`]);
-    expect(answer.headers['content-type']).toBe('text/plain; charset=utf-8');
-    expect([health.successes, health.failures]).toEqual(reason === '' ? [1, 0] : [0, 1]);
-    expect(world.openCursors).toBe(0);
-  });
+  ];
+  for (const [when, path, prepare, reason] of cases)
+    it(`${when}, GET ${path} reports ${reason === '' ? 'a healthy member' : `the failure "${reason}"`}`, async () => {
+      prepare(world);
+      const answer = await ask(path);
+      const body = `{"health":"${reason === '' ? 'true' : 'false'}","reason":"${reason}"}`;
+      expect([answer.status, answer.body]).toEqual(reason === '' ? [200, body] : [503, `${body}\n`]);
+      expect(answer.headers['content-type']).toBe('text/plain; charset=utf-8');
+      expect([health.successes, health.failures]).toEqual(reason === '' ? [1, 0] : [0, 1]);
+      expect(world.openCursors).toBe(0);
+    });
 });
 
 describe('/livez and /readyz', () => {
-  it.each<[string, (w: World) => void, number, string]>([
-    ['/livez', () => {}, 200, 'ok\n'],
-    ['/livez?verbose', () => {}, 200, '[+]serializable_read ok\nok\n'],
-    ['/livez/serializable_read', () => {}, 200, 'ok\n'],
-    ['/readyz', () => {}, 200, 'ok\n'],
+  it.each<[string, string, (w: World) => void, number, string]>([
+    ['on a healthy member', '/livez', () => {}, 200, 'ok\n'],
+    ['on a healthy member', '/livez?verbose', () => {}, 200, '[+]serializable_read ok\nok\n'],
+    ['on a healthy member', '/livez/serializable_read', () => {}, 200, 'ok\n'],
+    ['on a healthy member', '/readyz', () => {}, 200, 'ok\n'],
     [
+      'on a healthy member',
       '/readyz?verbose=false',
       () => {},
       200,
       '[+]data_corruption ok\n[+]serializable_read ok\n[+]linearizable_read ok\n[+]non_learner ok\nok\n',
     ],
     [
+      'with a CORRUPT alarm',
       '/readyz?verbose&exclude=data_corruption&exclude=linearizable_read&exclude=nosuch',
       (w) => (w.alarms = [AlarmType.CORRUPT]),
       200,
       '[+]serializable_read ok\n[+]non_learner ok\nok\n',
     ],
-    ['/readyz', (w) => (w.alarms = [AlarmType.NOSPACE]), 200, 'ok\n'],
-    ['/livez', (w) => (w.isLearner = true), 200, 'ok\n'],
+    ['with a NOSPACE alarm', '/readyz', (w) => (w.alarms = [AlarmType.NOSPACE]), 200, 'ok\n'],
+    ['on a learner', '/livez', (w) => (w.isLearner = true), 200, 'ok\n'],
     [
+      'on a learner with a CORRUPT alarm and a ReadIndex timeout',
       '/readyz?exclude=serializable_read',
       (w) => {
         w.alarms = [AlarmType.CORRUPT];
@@ -203,14 +224,21 @@ describe('/livez and /readyz', () => {
       503,
       '[-]data_corruption failed: alarm activated: CORRUPT\n[-]linearizable_read failed: etcdserver: request timed out\n[-]non_learner failed: not supported for learner\n\n',
     ],
-    ['/readyz/non_learner', (w) => (w.isLearner = true), 503, '[-]non_learner failed: not supported for learner\n\n'],
     [
+      'on a learner',
+      '/readyz/non_learner',
+      (w) => (w.isLearner = true),
+      503,
+      '[-]non_learner failed: not supported for learner\n\n',
+    ],
+    [
+      'when local reads fail',
       '/livez',
       (w) => (w.readError = etcdErrors.CORRUPT),
       503,
       `[-]serializable_read failed: ${etcdErrors.CORRUPT.message}\n\n`,
     ],
-  ])('%s returns the expected result (case %#)', async (path, prepare, status, body) => {
+  ])('%s, GET %s returns status $3 and the body $4', async (_, path, prepare, status, body) => {
     prepare(world);
     expect(await ask(path)).toMatchObject({ status, body });
   });
@@ -258,15 +286,18 @@ describe('a request from a browser', () => {
     ['https://a.b:443', 'https://a.b:443'],
     ['https://a.b', undefined],
     ['', undefined],
-  ])('with the origin "%s" is allowed or denied according to --cors', async (origin, allowed) => {
-    const handler = open({ corsOrigins: ['https://a.b:443'] });
-    const answer = await ask('/health', { handler, headers: [['Origin', origin]] });
-    expect(answer.status).toBe(200);
-    expect(answer.headers['access-control-allow-origin']).toBe(allowed);
-    expect(answer.headers['access-control-allow-methods']).toBe(
-      allowed === undefined ? undefined : 'POST, GET, OPTIONS, PUT, DELETE',
-    );
-  });
+  ])(
+    'with the origin "%s" gets CORS headers only if that is exactly the --cors value https://a.b:443',
+    async (origin, allowed) => {
+      const handler = open({ corsOrigins: ['https://a.b:443'] });
+      const answer = await ask('/health', { handler, headers: [['Origin', origin]] });
+      expect(answer.status).toBe(200);
+      expect(answer.headers['access-control-allow-origin']).toBe(allowed);
+      expect(answer.headers['access-control-allow-methods']).toBe(
+        allowed === undefined ? undefined : 'POST, GET, OPTIONS, PUT, DELETE',
+      );
+    },
+  );
 
   it.each([
     ['good', 200],
@@ -274,7 +305,7 @@ describe('a request from a browser', () => {
     ['[::1]:2379', 200],
     ['evil.example:2379', 421],
     ['', 421],
-  ])('for the host "%s" gets status %i under --host-whitelist', async (host, status) => {
+  ])('with the Host header "%s" gets status %i under --host-whitelist=good,::1', async (host, status) => {
     const handler = open({ hostWhitelist: ['good', '::1'] });
     expect((await ask('/health', { handler, headers: [['Host', host]] })).status).toBe(status);
   });

@@ -322,16 +322,17 @@ describe('when the TLS files change, the server', () => {
   });
 });
 
-it.each([
+for (const { names, allowed, ok } of [
   { names: ['web.example'], allowed: ['web.example'], ok: true },
   { names: ['*.web.example'], allowed: ['a.web.example'], ok: true },
   { names: ['other.example'], allowed: ['web.example'], ok: false },
   { names: ['b.example'], allowed: ['a.example', 'b.example'], ok: true },
-])('a certificate for $names is accepted when the allowed names are $allowed: $ok', async ({ names, allowed, ok }) => {
-  const server = await serve(await configOf({}, { ...strict(), allowedHostnames: allowed }));
-  const { answer } = await ask(server, identity(await ca.issue({ commonName: 'web', dnsNames: names })));
-  expect(answer.includes('hello')).toBe(ok);
-});
+])
+  it(`a client certificate for ${names.join(', ')} is ${ok ? 'accepted' : 'rejected'} if the server allows only ${allowed.join(' and ')}`, async () => {
+    const server = await serve(await configOf({}, { ...strict(), allowedHostnames: allowed }));
+    const { answer } = await ask(server, identity(await ca.issue({ commonName: 'web', dnsNames: names })));
+    expect(answer.includes('hello')).toBe(ok);
+  });
 
 it('the server accepts clients without a certificate if none is required, even with a revocation list', async () => {
   const crlFile = file(await ca.revoke([]));
@@ -340,7 +341,7 @@ it('the server accepts clients without a certificate if none is required, even w
 });
 
 describe('TLS versions and cipher suites', () => {
-  it.each([
+  for (const { changes, client, ok } of [
     { changes: { minVersion: 'TLSv1.3' }, client: { maxVersion: 'TLSv1.2' }, ok: false },
     { changes: { minVersion: 'TLSv1.3' }, client: {}, ok: true },
     { changes: { maxVersion: 'TLSv1.2' }, client: { minVersion: 'TLSv1.3' }, ok: false },
@@ -355,10 +356,11 @@ describe('TLS versions and cipher suites', () => {
       client: { ciphers: 'ECDHE-ECDSA-AES128-GCM-SHA256' },
       ok: false,
     },
-  ] as const)('a server with $changes accepts a client with $client: $ok', async ({ changes, client, ok }) => {
-    const { answer } = await ask(await serve(await configOf({}, changes)), client);
-    expect(answer.includes('hello')).toBe(ok);
-  });
+  ] as const)
+    it(`a server with ${JSON.stringify(changes)} ${ok ? 'accepts' : 'rejects'} a client with ${Object.keys(client).length === 0 ? 'default settings' : JSON.stringify(client)}`, async () => {
+      const { answer } = await ask(await serve(await configOf({}, changes)), client);
+      expect(answer.includes('hello')).toBe(ok);
+    });
 
   it.each([
     ['TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256', 'ECDHE-RSA-AES128-GCM-SHA256'],

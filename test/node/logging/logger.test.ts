@@ -55,15 +55,15 @@ describe('a log line', () => {
 
   const circular: Record<string, unknown> = {};
   circular['self'] = circular;
-  it.each<[fields: LogFields, text: string]>([
-    [{ id: 0xffffffffffffffffn }, '"id":"18446744073709551615"'],
-    [{ error: new Error('broken') }, '"error":"broken"'],
-    [{ quota: Infinity, share: NaN }, '"quota":"Infinity","share":"NaN"'],
-    [{ gone: undefined, there: null }, '"there":null'],
-    [{ circular }, '"circular":"?"'],
-    [{ text: '\u2028\ud800' }, '"text":"\u2028\\ud800"'],
-    [{}, ''],
-  ])('can contain any field value (case %#)', async (fields, text) => {
+  it.each<[what: string, fields: LogFields, text: string]>([
+    ['a 64-bit integer', { id: 0xffffffffffffffffn }, '"id":"18446744073709551615"'],
+    ['an Error', { error: new Error('broken') }, '"error":"broken"'],
+    ['Infinity and NaN', { quota: Infinity, share: NaN }, '"quota":"Infinity","share":"NaN"'],
+    ['undefined and null', { gone: undefined, there: null }, '"there":null'],
+    ['a circular object', { circular }, '"circular":"?"'],
+    ['a line separator and a lone surrogate', { text: '\u2028\ud800' }, '"text":"\u2028\\ud800"'],
+    ['nothing', {}, ''],
+  ])('is valid JSON when its fields contain %s', async (_, fields, text) => {
     const [line] = await linesOf((logger) => logger.info('m', fields));
     expect(line!.replace(/^.*"msg":"m"/, '')).toBe(text === '' ? '}' : `,${text}}`);
     expect(JSON.parse(line!)).toMatchObject({ msg: 'm' });
@@ -92,7 +92,7 @@ describe('the log level', () => {
     ['error', 'err ftl'],
     ['panic', 'ftl'],
     ['fatal', 'ftl'],
-  ])('%s lets through: %s', async (level, shown) => {
+  ])('"%s" writes only messages of that severity or higher (%s)', async (level, shown) => {
     const lines = await linesOf(
       (logger) => {
         logger.debug('dbg');

@@ -48,27 +48,28 @@ const txn = (count: number) => ({
   },
 });
 
-it.each([
+for (const { what, commands, flushes } of [
   { what: '99 small puts', commands: puts(99, 10), flushes: false },
   { what: '100 small puts', commands: puts(100, 10), flushes: true },
   { what: 'two transactions of 50 puts', commands: [txn(50), txn(50)], flushes: true },
   { what: '5 puts of 1 MiB', commands: puts(5, MiB), flushes: false },
   { what: '7 puts of 1 MiB', commands: puts(7, MiB), flushes: true },
-])('with a batch limit of 100 operations, $what trigger a flush: $flushes', ({ commands, flushes }) => {
-  const machine = Machine.manual();
-  const ignore = () => {};
-  const flusher = new Flusher({
-    state: machine.state,
-    clock: new MemoryClock(),
-    logger: { debug: ignore, info: ignore, warn: ignore, error: ignore, fatal: ignore },
-    intervalMs: 500,
-    operationsMax: 100,
-    commitSeconds: { observe: ignore },
-    onFlushed: ignore,
-    onFailed: ignore,
+])
+  it(`with a batch limit of 100 operations, ${what} ${flushes ? 'trigger a' : 'trigger no'} backend flush`, () => {
+    const machine = Machine.manual();
+    const ignore = () => {};
+    const flusher = new Flusher({
+      state: machine.state,
+      clock: new MemoryClock(),
+      logger: { debug: ignore, info: ignore, warn: ignore, error: ignore, fatal: ignore },
+      intervalMs: 500,
+      operationsMax: 100,
+      commitSeconds: { observe: ignore },
+      onFlushed: ignore,
+      onFailed: ignore,
+    });
+    for (const command of commands) machine.apply(command);
+    flusher.check();
+    machine.endFlush();
+    expect(machine.state.flushedIndex).toBe(flushes ? commands.length : 0);
   });
-  for (const command of commands) machine.apply(command);
-  flusher.check();
-  machine.endFlush();
-  expect(machine.state.flushedIndex).toBe(flushes ? commands.length : 0);
-});

@@ -227,7 +227,7 @@ it('a candidate persists its own vote before it requests votes, so that a crash 
   ]);
 });
 
-describe('a violated invariant stops the process', () => {
+describe('Raft throws a "broken invariant" error', () => {
   const hardState = { term: 1, vote: 0n, commit: 1 };
   const sound: Restored = {
     hardState,
@@ -251,7 +251,7 @@ describe('a violated invariant stops the process', () => {
     },
     { name: 'a commit index beyond the log', restored: { hardState: { ...hardState, commit: 2 } } },
     { name: 'an applied index beyond the commit index', restored: { hardState: { ...hardState, commit: 0 } } },
-  ])('$name', ({ restored }) => {
+  ])('when it starts from stored state with $name', ({ restored }) => {
     expect(() => new Raft(plainConfig, { ...sound, ...restored })).toThrow('broken invariant');
   });
 
@@ -259,7 +259,7 @@ describe('a violated invariant stops the process', () => {
     { name: 'a sync of entries that were never handed to storage', input: { kind: 'persisted', number: 1 } },
     { name: 'an apply of entries that were never handed out', input: { kind: 'applied', index: 2, confState: null } },
     { name: 'a compaction of entries that are not applied', input: { kind: 'compact', keepAfter: 2 } },
-  ])('$name', ({ input }) => {
+  ])('when it is notified of $name', ({ input }) => {
     expect(() => new Raft(plainConfig, sound).step(input)).toThrow('broken invariant');
   });
 });
@@ -289,14 +289,15 @@ it('a follower splits the proposals that it forwards into messages within the si
 
 describe('a follower that has lost its connection to the leader', () => {
   // Without that it would wait for 10 to 19 ticks.
-  it.each([
+  for (const { id, after } of [
     { id: 1n, after: 11 },
     { id: 3n, after: 12 },
-  ])('campaigns in a staggered order: member $id after $after ticks', ({ id, after }) => {
-    const raft = follower({ ...plainConfig, id, seed: 7 });
-    raft.step({ kind: 'unreachable', id: 2n });
-    let ticks = 0;
-    for (; raft.role.role === 'follower' && ticks < 20; ticks++) raft.step({ kind: 'tick' });
-    expect(ticks).toBe(after);
-  });
+  ])
+    it(`campaigns in a staggered order: member ${id} after ${after} ticks`, () => {
+      const raft = follower({ ...plainConfig, id, seed: 7 });
+      raft.step({ kind: 'unreachable', id: 2n });
+      let ticks = 0;
+      for (; raft.role.role === 'follower' && ticks < 20; ticks++) raft.step({ kind: 'tick' });
+      expect(ticks).toBe(after);
+    });
 });
