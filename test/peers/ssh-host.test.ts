@@ -81,13 +81,15 @@ function rustCoreutils(): string {
 const noForwarding = 'AllowTcpForwarding no';
 const hosts: Readonly<Record<string, () => Promise<Host | SshHost>>> = {
   'the local host': () => Promise.resolve(localHost),
-  'dash and coreutils': () => connectSsh(sshd.alias('dash')),
-  'Rust coreutils': () => connectSsh(sshd.alias('rust', { server: [rustCoreutils()] })),
-  'bash below tcsh, without forwarding': () => connectSsh(sshd.alias('bash', { server: [bashAsSh(), noForwarding] })),
-  'busybox, without forwarding': () => connectSsh(sshd.alias('busybox', { server: [sshd.busybox(), noForwarding] })),
+  'an SSH host with dash and coreutils': () => connectSsh(sshd.alias('dash')),
+  'an SSH host with Rust coreutils': () => connectSsh(sshd.alias('rust', { server: [rustCoreutils()] })),
+  'an SSH host with bash below tcsh, without forwarding': () =>
+    connectSsh(sshd.alias('bash', { server: [bashAsSh(), noForwarding] })),
+  'an SSH host with busybox, without forwarding': () =>
+    connectSsh(sshd.alias('busybox', { server: [sshd.busybox(), noForwarding] })),
 };
 
-describe.each(Object.entries(hosts))('file, process and network access to a host, using %s', (title, connect) => {
+describe.each(Object.entries(hosts))('file, process and network access to %s', (title, connect) => {
   let host: Host | SshHost;
   beforeAll(async () => void (host = await connect()));
   afterAll(() => ('close' in host ? host.close() : undefined));
@@ -127,18 +129,18 @@ describe.each(Object.entries(hosts))('file, process and network access to a host
   });
 
   it.each([
-    ['stat', 'missing', 'ENOENT'],
-    ['stat', 'dangling', 'ENOENT'],
-    ['stat', 'loop', 'ELOOP'],
-    ['lstat', 'large/x', 'ENOTDIR'],
-    ['list', 'missing', 'ENOENT'],
-    ['list', 'large', 'ENOTDIR'],
-    ['link', 'large', 'EINVAL'],
-    ['link', 'missing', 'ENOENT'],
-    ['realpath', 'dangling', 'ENOENT'],
-    ['statfs', 'missing', 'ENOENT'],
-    ['stat', 'nul\0', 'ERR_INVALID_ARG_VALUE'],
-  ] as const)('fails to %s %j with %s', async (operation, name, code) => {
+    ['stat', 'a missing file', 'ENOENT', 'missing'],
+    ['stat', 'a dangling symlink', 'ENOENT', 'dangling'],
+    ['stat', 'a symlink loop', 'ELOOP', 'loop'],
+    ['lstat', 'a path below a regular file', 'ENOTDIR', 'large/x'],
+    ['list', 'a missing directory', 'ENOENT', 'missing'],
+    ['list', 'a regular file', 'ENOTDIR', 'large'],
+    ['link', 'a file that is not a symlink', 'EINVAL', 'large'],
+    ['link', 'a missing file', 'ENOENT', 'missing'],
+    ['realpath', 'a dangling symlink', 'ENOENT', 'dangling'],
+    ['statfs', 'a missing file', 'ENOENT', 'missing'],
+    ['stat', 'a name with a NUL byte', 'ERR_INVALID_ARG_VALUE', 'nul\0'],
+  ] as const)('the file operation %s on %s fails with %s', async (operation, _path, code, name) => {
     await expect(host.files[operation](at(name))).rejects.toMatchObject({ code });
   });
 

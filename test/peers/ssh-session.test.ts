@@ -22,13 +22,21 @@ afterEach(() => {
 });
 afterAll(() => rmSync(sshd.directory, { recursive: true }));
 
-it.each<[string, Alias]>([
-  ['SSH_HOST_KEY_UNKNOWN', { client: ['HostKeyAlias unknown', 'StrictHostKeyChecking accept-new', 'LogLevel QUIET'] }],
-  ['SSH_HOST_KEY_CHANGED', { client: ['HostKeyAlias changed', 'StrictHostKeyChecking no'] }],
-  ['SSH_DENIED', { client: [`IdentityFile ${sshd.file('other')}`] }],
-  ['SSH_UNREACHABLE', { client: ['ProxyCommand none', 'HostName 127.0.0.1', 'Port 1'] }],
-  ['SSH_LOGIN', { server: ['ForceCommand echo This account is currently not available.'] }],
-])('connectSsh fails with %s, and leaves known_hosts unchanged', async (code, alias) => {
+it.each<[string, string, Alias]>([
+  [
+    'SSH_HOST_KEY_UNKNOWN',
+    'the host key is unknown',
+    { client: ['HostKeyAlias unknown', 'StrictHostKeyChecking accept-new', 'LogLevel QUIET'] },
+  ],
+  [
+    'SSH_HOST_KEY_CHANGED',
+    'the host key has changed',
+    { client: ['HostKeyAlias changed', 'StrictHostKeyChecking no'] },
+  ],
+  ['SSH_DENIED', 'the server rejects the key of the user', { client: [`IdentityFile ${sshd.file('other')}`] }],
+  ['SSH_UNREACHABLE', 'the port is closed', { client: ['ProxyCommand none', 'HostName 127.0.0.1', 'Port 1'] }],
+  ['SSH_LOGIN', 'the account has no shell', { server: ['ForceCommand echo This account is currently not available.'] }],
+])('connectSsh fails with %s if %s, and leaves known_hosts unchanged', async (code, _cause, alias) => {
   const knownHosts = readFileSync(sshd.file('known_hosts'), 'utf8');
   await expect(connectSsh(sshd.alias(code.toLowerCase(), alias))).rejects.toMatchObject({ code, exitCode: 6 });
   expect(readFileSync(sshd.file('known_hosts'), 'utf8')).toBe(knownHosts);
@@ -51,7 +59,7 @@ it('connectSsh reports that ssh is not installed', async () => {
   await expect(connectSsh('cp1')).rejects.toMatchObject({ code: 'SSH_MISSING', exitCode: 2 });
 });
 
-it('a session logs in once, whatever the ssh configuration and the shell profile do', async () => {
+it('an SSH session logs in once, whatever the ssh configuration and the shell profile do', async () => {
   const client = [
     ...['RemoteCommand top', 'RequestTTY force', 'SessionType none', 'StdinNull yes', 'ForkAfterAuthentication yes'],
     ...[
@@ -77,7 +85,7 @@ it('a session logs in once, whatever the ssh configuration and the shell profile
   expect(readFileSync(sshd.file(`${name}.log`), 'utf8').match(/Accepted publickey/g)).toHaveLength(1);
 });
 
-it('a session reads as the login user if sudo is not allowed', async () => {
+it('an SSH session reads as the login user if sudo is not allowed', async () => {
   const asNobody = 'ForceCommand exec setpriv --reuid 65534 --regid 65534 --clear-groups sh -c "$SSH_ORIGINAL_COMMAND"';
   mkdirSync(sshd.file('private'), { mode: 0o700 });
   const host = await connectSsh(sshd.alias('nobody', { server: [asNobody] }));
@@ -89,7 +97,7 @@ it('a session reads as the login user if sudo is not allowed', async () => {
   await host.close();
 });
 
-it('a session reads other files while one read hangs, and leaves no process after close', async () => {
+it('an SSH session reads other files while one read hangs, and leaves no process after close', async () => {
   execFileSync('mkfifo', [sshd.file('fifo')]);
   const host = await connectSsh(sshd.alias('hung'));
   const [hung, other] = ['fifo', 'public'].map((name) => host.read(sshd.file(name)));
@@ -99,7 +107,7 @@ it('a session reads other files while one read hangs, and leaves no process afte
   await expect.poll(() => sshd.processes('hung')).toEqual([]);
 });
 
-it('a session reports a dropped connection, and leaves no process on the host', async () => {
+it('an SSH session reports a dropped connection, and leaves no process on the host', async () => {
   const host = await connectSsh(sshd.alias('dropped'));
   const running = host.run(['sh', '-c', `touch ${sshd.file('started')}; sleep 60; :`], 60_000);
   await expect.poll(() => existsSync(sshd.file('started'))).toBe(true);
@@ -115,7 +123,7 @@ it('an upload to a full disk is reported as such, not as a dropped connection', 
   await expect(uploading).rejects.toHaveProperty('line', expect.stringContaining('No space left on device'));
 });
 
-it('a session forwards connections even if no control socket can be created', async () => {
+it('an SSH session forwards connections even if no control socket can be created', async () => {
   vi.stubEnv('TMPDIR', sshd.file('missing'));
   const host = await connectSsh(sshd.alias('uncontrolled'));
   const server = createServer((socket) => socket.end('hello'));

@@ -99,12 +99,15 @@ const reports: readonly (readonly [what: string, ...results: RunResult[]])[] = [
 
 const cases = reports.map(([what, ...results]) => ({ what, results }));
 
-it.each(cases)('the report of $what shows the same value wherever a metric appears', async ({ results }) => {
-  const figures = await figuresTwice(...results.map(reportOf));
-  expect(figures.size).toBeGreaterThanOrEqual(5 * results.at(-1)!.targets.length);
-  for (const [what, values] of figures)
-    expect([...values.keys()], `${what}: ${JSON.stringify([...values])}`).toHaveLength(1);
-});
+it.each(cases)(
+  'a benchmark report shows the same value wherever a metric appears (sample result $what)',
+  async ({ results }) => {
+    const figures = await figuresTwice(...results.map(reportOf));
+    expect(figures.size).toBeGreaterThanOrEqual(5 * results.at(-1)!.targets.length);
+    for (const [what, values] of figures)
+      expect([...values.keys()], `${what}: ${JSON.stringify([...values])}`).toHaveLength(1);
+  },
+);
 
 it('the consistency check detects a metric that appears with two different values', async () => {
   const figures = await figuresTwice({
@@ -115,7 +118,7 @@ it('the consistency check detects a metric that appears with two different value
   expect([...figures.get('etcd: worst fsync')!.values()]).toEqual([['cause', 'wal-fsync-latency']]);
 });
 
-it('a trial of a search has the same values that the report shows, even with several rounds and phases', async () => {
+it('a trial of a capacity search has the same values that the report shows, even with several rounds and phases', async () => {
   const load = sampleResult('pass');
   const [round] = load.rounds;
   const [quick, slow] = [round!.phases[1]!, sampleResult('slow-disk').rounds[0]!.phases[1]!];

@@ -7,7 +7,7 @@ import { reportOf, sampleReport } from '../tools/sample-report.ts';
 import { sampleResult, scenarios } from '../tools/sample-result.ts';
 import { renderText } from '../tools/sample-report.ts';
 
-it('tables fit in 80 columns, however long the names are', () => {
+it('in a report, tables fit in 80 columns, however long the names are', () => {
   const result = sampleResult('pass');
   const name = Array.from({ length: 5 }, (_, i) => `https://etcd-${i}.example.com:2379`).join(',');
   const long = {
@@ -41,7 +41,7 @@ it('the report shows the metrics of each phase if there are several phases', () 
   expect(renderText(sampleReport('pass'))).not.toMatch(firstPhase);
 });
 
-it('the only advice is about other processes when they used much of the host', () => {
+it('in a report, the only advice is about other processes when they used much of the host', () => {
   const result = sampleResult('slow-disk');
   const others = { cpuCores: 1.25, writtenBytesPerSec: 0 };
   const programs = [{ name: 'cc1plus', cpuCores: 1.2, writtenBytesPerSec: 0 }];
@@ -51,7 +51,7 @@ it('the only advice is about other processes when they used much of the host', (
   expect(/<p>([^<]+)<\/p>/.exec(next)?.[1]).toBe('Stop the other processes, and repeat the run.');
 });
 
-it('the automatic retry of a load is labelled "repeat"', () => {
+it('in a report, the automatic retry of a load is labelled "repeat"', () => {
   const result = sampleResult('pass');
   const [target] = result.targets;
   const twice = { ...result, targets: [target!, { ...target!, name: 'etcd, once more', confirms: 'etcd' }] };
@@ -62,19 +62,22 @@ it('the report shows the name of the run, if it has one', () => {
   expect(renderHtml(reportOf({ ...sampleResult('pass'), name: 'before <b>' }))).toContain('<b>before &lt;b&gt;</b>');
 });
 
-it.each([
-  { text: 'etcd carries this load.', bold: 'etcd carries this load.' },
+for (const { what, text, bold } of [
+  { what: 'a whole short sentence', text: 'etcd carries this load.', bold: 'etcd carries this load.' },
   {
+    what: 'only the part before a colon',
     text: 'Whether after is worse by more than 10 % is not sure: 8,120/s instead of 11,300/s, 0.3 to 0.74 times.',
     bold: 'Whether after is worse by more than 10 % is not sure: ',
   },
   {
+    what: 'only the part before a parenthesis',
     text: 'etcd 3.6.4 has 1.26 times the p99 of etcd 3.7.1 (one round each: --rounds 5 shows how sure that is).',
     bold: 'etcd 3.6.4 has 1.26 times the p99 of etcd 3.7.1 ',
   },
-  { text: `${'word '.repeat(30)}end.`, bold: '' },
-])('only "$bold" is set in large type in a headline, and no word is lost', ({ text, bold }) => {
-  const markup = headline(text).text.replaceAll('\u00a0', ' ');
-  expect(/^<h1>([^<]*)/.exec(markup)![1]).toBe(bold);
-  expect(markup.replace(/<[^>]+>/g, '')).toBe(text);
-});
+  { what: 'no part of a long sentence without a break', text: `${'word '.repeat(30)}end.`, bold: '' },
+])
+  it(`the headline of an HTML report keeps all its words, and sets ${what} in large type`, () => {
+    const markup = headline(text).text.replaceAll('\u00a0', ' ');
+    expect(/^<h1>([^<]*)/.exec(markup)![1]).toBe(bold);
+    expect(markup.replace(/<[^>]+>/g, '')).toBe(text);
+  });

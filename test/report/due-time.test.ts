@@ -23,22 +23,22 @@ const round = stalledRound();
 const secondsOfSpikes = (shown: typeof round) =>
   bucketPoints(whenDue(shown), 'maxMs').flatMap(([atSec, ms]) => (ms! > 1_000 ? Math.floor(atSec) : []));
 
-it('plots latency and failures at the time when the request was due', () => {
+it('the timeline chart plots latency and failures at the time when each request was scheduled to be sent', () => {
   expect([hasDueTimes(round), secondsOfSpikes(round)]).toEqual([true, [10]]);
   const [phase] = round.phases;
   expect(errorsWhenDue(phase!).failed.indexOf(1) * phase!.dueTimeline!.bucketMs).toBe(10_000);
 });
 
-it('plots a result from version 1.0.0, which has no due times, as it was saved', () => {
+it('the timeline chart plots a result of version 1.0.0, which has no scheduled send times, at its saved times', () => {
   const saved = { ...round, phases: round.phases.map((phase) => ({ ...phase, dueTimeline: undefined })) };
   expect([hasDueTimes(saved), secondsOfSpikes(saved)]).toEqual([false, [15]]);
 });
 
 it.each([
-  ['a slow fsync that ended with it', 15_500, 4_800, [10]],
-  ['a slow fsync at another time', 25_500, 4_800, []],
-  ['an fsync that is too short to explain it', 15_500, 300, []],
-])('labels a latency spike only if an fsync explains it: %s', (_, atMs, walFsyncP99Ms, seconds) => {
+  ['is labelled with a slow fsync that ended at the same time', 15_500, 4_800, [10]],
+  ['is not labelled with a slow fsync that happened at another time', 25_500, 4_800, []],
+  ['is not labelled with an fsync that is too short to explain it', 15_500, 300, []],
+])('on the timeline chart, a latency spike %s', (_, atMs, walFsyncP99Ms, seconds) => {
   const series = round.server.series.map((each) => ({
     ...each,
     samples: [{ ...each.samples[0]!, atMs, walFsyncP99Ms }],
@@ -47,16 +47,20 @@ it.each([
   expect(marks.map(({ atSec }) => Math.floor(atSec))).toEqual(seconds);
 });
 
-it('labels a spike with the member that did not respond', () => {
+it('the timeline chart labels a latency spike with the member that did not respond', () => {
   const { endpoint } = round.server.series[0]!;
   const outage = { round: 0, endpoint, kind: 'silent', led: true, fromMs: 10_000, toMs: 15_000 } as const;
   expect(spikeMarks(whenDue(round), true, [], [outage]).map(({ atSec }) => Math.floor(atSec))).toEqual([10]);
 });
 
 it.each([
-  ['busy during the spike', (second: number) => second >= 10 && second < 15, [10]],
-  ['busy throughout, which explains no spike', () => true, []],
-])('labels a spike only if other processes filled the CPUs just then: %s', (_, isFull, seconds) => {
+  [
+    'is attributed to other processes that saturated the CPUs only during the spike',
+    (second: number) => second >= 10 && second < 15,
+    [10],
+  ],
+  ['is not attributed to other processes that saturated the CPUs throughout the run', () => true, []],
+])('on the timeline chart, a latency spike %s', (_, isFull, seconds) => {
   const samples = Array.from({ length: 30 }, (_sample, second) => ({
     ...round.host.samples[0]!,
     ...{ atMs: 1e3 * (second + 1), cpuFraction: isFull(second) ? 1 : 0.3, otherCores: isFull(second) ? 1.5 : 0 },

@@ -34,8 +34,8 @@ const textOf = (lines: readonly { readonly text: string }[]): string => lines.ma
 const hosts = (count: number): ShownMember[] =>
   Array.from({ length: count }, (_, i) => member(`etcd-ip-10-0-1-${i}.eu-west-1.compute.internal`));
 
-describe('a terminal of 80 columns by 24 rows', () => {
-  it.each([1, 3, 5, 7])('shows all %i members with long names, and all four findings', (count) => {
+describe('the live cluster view in a terminal of 80 columns by 24 rows', () => {
+  it.each([1, 3, 5, 7])('shows every member of a %i-member cluster with long names, and all four findings', (count) => {
     const lines = topScreen(frameOf(hosts(count), 4), { columns: 79, rows: 24 });
     expect(lines).toHaveLength(24);
     const rows = lines.filter(({ text }) => /^etcd-ip-10-0-1-\d +follower +15,000 .*84\.5 ms/.test(text));
@@ -52,7 +52,7 @@ describe('a terminal of 80 columns by 24 rows', () => {
   });
 });
 
-it('keeps the traffic rates on the screen next to a long prefix', () => {
+it('the live view keeps the traffic rates on the screen next to a long prefix', () => {
   const rates = { writesPerSec: 1_234, createsPerSec: 1, deletesPerSec: 1, bytesPerSec: 1e6, share: 0.5 };
   const prefixes = ['/app/', '/x'.repeat(100)].map((prefix) => ({ prefix, isKind: false, ...rates }));
   const writes = { words: '', remedy: null, commands: [], note: null, prefixes, keys: [] };
@@ -61,23 +61,31 @@ it('keeps the traffic rates on the screen next to a long prefix', () => {
   expect(rows.map(({ text }) => stringWidth(text))).toEqual([79, 79]);
 });
 
-it.each([1, 2, 5, 12])('draws into a tiny terminal of %i columns and rows', (cells) =>
+it.each([1, 2, 5, 12])('the live view draws exactly one line per row in a tiny square terminal of size %i', (cells) =>
   expect(topScreen(frameOf(hosts(3), 2), { columns: cells, rows: cells })).toHaveLength(cells),
 );
 
-it('aligns the columns after names with double-width characters', () => {
+it('the live view aligns the columns after names with double-width characters', () => {
   const [, ...lines] = memberLines([member('节点一'), member('cp2')], { columns: Infinity, rows: Infinity });
   expect(new Set(lines.map(({ text }) => stringWidth(text))).size).toBe(1);
   expect(new Set(lines.map(({ text }) => asAscii(text).length)).size).toBe(1);
 });
 
-it.each(['\x1b[2J', '\x9b2J', '\r', '\n', '\u2028', '\u202e'])(
-  'replaces the control sequence %j with printable text',
-  (sequence) => expect(clipped(`a${sequence}b`, 80)).toMatch(/^a\?[ -~]*b$/),
+it.each([
+  ['an ANSI escape sequence', '\x1b[2J'],
+  ['an 8-bit CSI sequence', '\x9b2J'],
+  ['a carriage return', '\r'],
+  ['a line feed', '\n'],
+  ['a Unicode line separator', '\u2028'],
+  ['a right-to-left override', '\u202e'],
+])('the live view replaces %s with printable text', (_, sequence) =>
+  expect(clipped(`a${sequence}b`, 80)).toMatch(/^a\?[ -~]*b$/),
 );
 
-it.each([
+for (const { values, floor, bars } of [
   { values: [0, 5, 10], floor: 1, bars: ' ▁▅█' },
   { values: [1, null, 1], floor: 100, bars: ' ▁ ▁' },
   { values: [99, 0, 0, 0, 1], floor: 1, bars: '▁▁▁█' },
-])('draws $values as the sparkline $bars', ({ values, floor, bars }) => expect(sparkline(values, 4, floor)).toBe(bars));
+])
+  it(`the values ${JSON.stringify(values)} are drawn as the four-column sparkline "${bars}"`, () =>
+    expect(sparkline(values, 4, floor)).toBe(bars));

@@ -29,11 +29,14 @@ function matrix(factors: readonly number[]): RunResult {
 it.each([
   { factors: [0.75, 1.7], says: 'Not sure yet whether old and new differ: 12 of 12 loads need more --rounds' },
   { factors: [0.999, 1.001], says: 'old and new differ by at most 10 % under 12 loads' },
-])('the verdict on a matrix of loads says: $says', ({ factors, says }) => {
-  expect(reportOf(matrix(factors)).verdict.meaning).toContain(says);
-});
+])(
+  'if two targets are compared under 12 loads, with speedups of $factors in two rounds, the verdict says $says',
+  ({ factors, says }) => {
+    expect(reportOf(matrix(factors)).verdict.meaning).toContain(says);
+  },
+);
 
-it('shows every setting of each load, and its confidence interval', () => {
+it('the report of two targets under a matrix of loads shows the settings and the confidence interval of each load', () => {
   const report = reportOf(matrix([0.75, 1.7]));
   expect(renderText(report)).toMatch(/values.size +clients +reads .* interval\n +256B +32 +0.125 /);
   expect(renderHtml(report)).toMatch(/<td[^>]*>values.size=16KiB, +clients=512, +reads=8 on new</);

@@ -52,7 +52,7 @@ it.each([
     says: [/WAL fsync p99 – not measured/],
     notes: ['Not measured: WAL fsync latency. The server reported no values in this run.'],
   },
-])('opens the report of $what with its verdict, key metrics and timeline', ({ result, charts, says, notes }) => {
+])('the report of $what begins with its verdict, key metrics and timeline', ({ result, charts, says, notes }) => {
   const [open = ''] = renderHtml(reportOf(result)).split('<details class="part">');
   const [, timeline = ''] = open.split('<h2>Timeline</h2>');
   const text = open.replace(/<(style|script|svg)\b.*?<\/\1>|<[^>]+>/gs, ' ').replace(/\s+/g, ' ');
@@ -62,7 +62,7 @@ it.each([
   for (const pattern of says) expect(text).toMatch(pattern);
 });
 
-it('shows no empty metrics or charts for a run that was interrupted during its preload', () => {
+it('the report shows no empty metrics or charts for a run that was interrupted during its preload', () => {
   const result = sampleResult('pass');
   const rounds = result.rounds.map((round) => ({ ...round, phases: [] }));
   expect(renderHtml(reportOf({ ...result, rounds, interrupted: 'SIGINT' }))).not.toMatch(
@@ -74,4 +74,6 @@ it.each([
   { source: 'own', name: 'quorumbench' },
   { source: "etcd's tuning guide; own", name: "etcd's tuning guide; quorumbench" },
   { source: "etcd's own tests", name: "etcd's own tests" },
-])('shows the source "$source" as "$name"', ({ source, name }) => expect(sourceName(source)).toBe(name));
+])('a threshold whose source is stored as $source is credited to $name in the report', ({ source, name }) =>
+  expect(sourceName(source)).toBe(name),
+);

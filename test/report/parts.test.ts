@@ -44,14 +44,15 @@ describe('commandLine', () => {
   });
 });
 
-describe('axes', () => {
-  it.each([
+describe('chart axes', () => {
+  for (const { rough, step } of [
     { rough: 0.7, step: 1 },
     { rough: 1.2, step: 2 },
     { rough: 30, step: 50 },
     { rough: 61, step: 100 },
     { rough: 0, step: 1 },
-  ])('a rough step of $rough is rounded up to $step', ({ rough, step }) => expect(niceStep(rough)).toBe(step));
+  ])
+    it(`a computed tick interval of ${rough} is rounded up to ${step}`, () => expect(niceStep(rough)).toBe(step));
 
   it.each([
     { values: [2, 40], min: 2, max: 50 },
@@ -59,7 +60,7 @@ describe('axes', () => {
     { values: [0.3], min: 0.2, max: 0.5 },
     { values: [5], min: 5, max: 10 },
     { values: [], min: 1, max: 10 },
-  ])('a logarithmic axis covers the values $values', ({ values, min, max }) => {
+  ])('a logarithmic axis for the values $values has a non-empty range that covers them', ({ values, min, max }) => {
     const axis = logAxis(values, String);
     expect(axis['max']).toBeGreaterThan(axis['min'] as number);
     if (values.length > 0) expect(axis).toMatchObject({ min, max });
@@ -78,7 +79,7 @@ describe('axes', () => {
   });
 });
 
-describe('spreading labels apart', () => {
+describe('spreading overlapping chart labels apart', () => {
   it('keeps their order and a minimum distance, and stays inside the plot when there is room', () => {
     fc.assert(
       fc.property(fc.array(fc.double({ min: 0, max: 100, noNaN: true }), { maxLength: 7 }), (wanted) => {
@@ -112,7 +113,7 @@ describe('terminal text', () => {
   });
 });
 
-describe('the description of a workload', () => {
+describe('the report describes the phases, keys and values of a workload in words', () => {
   const { workload } = sampleResult('pass');
   const facts = (changes: object): Readonly<Record<string, string>> =>
     Object.fromEntries(workloadFacts({ ...workload, ...changes }));
@@ -147,10 +148,10 @@ describe('the description of a workload', () => {
       words: '256 B after the prefix, 1,000 keys, zipfian (theta 0.99), 9 preloaded',
     },
     { said: facts({ values: { kind: 'uniform', minBytes: 10, maxBytes: 2048 } })['values'], words: '10 B to 2 KiB' },
-  ])('reads "$words"', ({ said, words }) => expect(said).toBe(words));
+  ])('such as $words', ({ said, words }) => expect(said).toBe(words));
 });
 
-describe('the short names of members', () => {
+describe('the short member names in a report', () => {
   it.each([
     { endpoints: ['https://10.0.0.5:2379', 'https://10.0.1.5:2379'], names: ['10.0.0.5', '10.0.1.5'] },
     { endpoints: ['http://127.0.0.1:2379', 'http://127.0.0.1:2381'], names: [':2379', ':2381'] },
@@ -162,7 +163,7 @@ describe('the short names of members', () => {
       names: ['…10-0-12-115', '…10-0-12-116'],
     },
     { endpoints: ['http://localhost:2379'], names: ['localhost'] },
-  ])('with the endpoints $endpoints are $names', ({ endpoints, names }) =>
+  ])('are $names for the endpoints $endpoints', ({ endpoints, names }) =>
     expect(memberNames(endpoints)).toEqual(names),
   );
 });

@@ -37,7 +37,7 @@ function answerWith(...incidents: Incident[]): Answer {
 
 const terminal = (answer: Answer): string => renderAnswer(answer, { width: 100, all: false });
 
-it('lists every incident in chronological order', () => {
+it('the terminal report of a time period lists every incident in chronological order', () => {
   expect(
     terminal(answerWith(slowDisk, noLeader))
       .trimEnd()
@@ -52,13 +52,13 @@ it('lists every incident in chronological order', () => {
   ]);
 });
 
-it('describes ongoing incidents first, and then the others in chronological order', () => {
+it('the terminal report of a time period describes ongoing incidents first, and then the others in chronological order', () => {
   const later: Incident = { ...noLeader, ...span(300, 301), title: 'Crash loop' };
   const ongoing: Incident = { ...noLeader, ...span(700, 720), title: 'OOM kill', isOngoing: true };
   expect(terminal(answerWith(later, noLeader, ongoing))).toMatch(/of OOM kill.*of No leader.*of Crash loop/s);
 });
 
-it('does not repeat the time of a single incident', () => {
+it('the terminal report of a time period does not repeat the time of a single incident', () => {
   expect(terminal(answerWith(noLeader))).not.toContain('start (UTC)');
 });
 

@@ -26,21 +26,21 @@ const saved = new URL('golden/result.json', import.meta.url);
 describe('a saved result', () => {
   const input = reportOf(parseResult(readFileSync(saved, 'utf8'), 'result.json'));
 
-  it('renders to the golden page', async () => {
+  it('renders to an HTML report that matches the golden file', async () => {
     await expect(renderHtml(input)).toMatchFileSnapshot('golden/report.html');
   });
 
-  it('renders to the golden text', async () => {
+  it('renders to a text report that matches the golden file', async () => {
     await expect(renderText(input)).toMatchFileSnapshot('golden/report.txt');
   });
 });
 
-describe('every scenario', () => {
-  it.each(scenarios)('%s renders to its golden text', async (scenario) => {
+describe('the sample benchmark result', () => {
+  it.each(scenarios)('"%s" renders to a text report that matches its golden file', async (scenario) => {
     await expect(renderText(sampleReport(scenario))).toMatchFileSnapshot(`golden/${scenario}.txt`);
   });
 
-  it.each(scenarios)('%s renders a page that loads no external resources', (scenario) => {
+  it.each(scenarios)('"%s" renders to an HTML report that loads no external resources', (scenario) => {
     const page = pageOf(scenario);
     expect(page).not.toMatch(/<(?:script|img|iframe|object|embed|audio|video|source)[^>]+src=/i);
     expect(page).not.toMatch(/@import|url\((?!#)/i);

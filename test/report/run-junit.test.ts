@@ -16,30 +16,37 @@ function xmlOf(result: RunResult): string {
   return runJunit(result, verdict, decidingLoad(result, verdict));
 }
 
-it.each([
-  { what: 'PASS', changes: {}, rate: 'pass', max: 'pass', verdict: 'pass' },
-  { what: 'FAIL', changes: { phase: slow }, rate: 'pass', max: 'failure', verdict: 'failure' },
-  { what: 'INVALID', changes: { phase: late }, rate: 'pass', max: 'skipped', verdict: 'error' },
+for (const { what, changes, rate, max, verdict } of [
+  { what: 'passes', changes: {}, rate: 'pass', max: 'pass', verdict: 'pass' },
+  { what: 'is too slow', changes: { phase: slow }, rate: 'pass', max: 'failure', verdict: 'failure' },
   {
-    what: 'a FAIL with a late load generator',
+    what: 'is invalid because the load generator was late',
+    changes: { phase: late },
+    rate: 'pass',
+    max: 'skipped',
+    verdict: 'error',
+  },
+  {
+    what: 'misses its rate with a late load generator',
     changes: { phase: { ...late, completed: 3_000 } },
     ...{ rate: 'failure', max: 'skipped', verdict: 'failure' },
   },
-])('has the expected test case results for a run that is $what', ({ changes, rate, max, verdict }) => {
-  expect(junitCases(xmlOf(run({ thresholds, ...changes })))).toEqual({
-    's on etcd: rate': rate,
-    's on etcd: latency-max': max,
-    's: verdict': verdict,
+])
+  it(`the JUnit report of a run that ${what} marks the rate check "${rate}", the latency check "${max}" and the verdict "${verdict}"`, () => {
+    expect(junitCases(xmlOf(run({ thresholds, ...changes })))).toEqual({
+      's on etcd: rate': rate,
+      's on etcd: latency-max': max,
+      's: verdict': verdict,
+    });
   });
-});
 
-it('repeats the values in the text of a failure, because some CI systems show nothing else', () => {
+it('the JUnit report repeats the values in the text of a failure, because some CI systems show nothing else', () => {
   const xml = xmlOf(run({ thresholds, phase: slow }));
   expect(xml).toContain('tests="3" failures="2" errors="0" skipped="0"');
   expect(xml).toContain('">900 ms; threshold: up to 500 ms (maxLatency)');
 });
 
-it('has the same test cases if the load was repeated automatically', () => {
+it('the JUnit report has the same test cases if the load was repeated automatically', () => {
   const [first, second] = [run({ thresholds, phase: late }), run({ thresholds })];
   const name = 'etcd, once more';
   const targets = [first.targets[0]!, { ...first.targets[0]!, name, confirms: 'etcd' }];
@@ -51,7 +58,7 @@ it.each([
   { afterMs: 20, verdict: 'failure' },
   { afterMs: 2, verdict: 'pass' },
 ])(
-  'with --fail-if-worse, the comparison decides the result instead of the thresholds: $verdict',
+  'with --fail-if-worse, the JUnit report skips the thresholds, and its verdict is $verdict if latency goes from 2 ms to $afterMs ms',
   ({ afterMs, verdict }) => {
     const saved = (name: string, ms: number) => {
       const rounds = [1, 1.01, 0.99, 1.02, 0.98].map((factor, round) => {
@@ -68,7 +75,7 @@ it.each([
   },
 );
 
-it('escapes markup in names', () => {
+it('the JUnit report escapes markup in names', () => {
   const hostile = hostileResult();
   const xml = xmlOf({ ...hostile, workload: { ...hostile.workload, thresholds } });
   expect(xml).not.toMatch(/<script|<img|[^\P{Cc}\n]/u);

@@ -18,20 +18,20 @@ function load(path: string) {
 const summaryOf = (input: ReturnType<typeof load>, width = 1_000) => renderRun(input, { width, all: false });
 const xl = load('golden/runs/cpu-bound-xl');
 
-it('blames the CPUs for a throughput ceiling, and not a slow fsync after the load', () => {
+it('the report of a run blames the CPUs for a throughput ceiling, and not a slow fsync after the load', () => {
   expect(summaryOf(xl)).toMatch(/^FAIL .* 5,061 of 15,000 puts\/s .*: the CPUs are the bottleneck\n/);
   expect(summaryOf(xl)).not.toMatch(/fsync|SSD|warn/);
   expect(xl.verdict.targets[0]!.causes.map(({ id }) => id)).toEqual(['host-cpu']);
 });
 
-it('counts unsent requests at the time when they were due, separately from errors', () => {
+it('the report of a run counts unsent requests at the time when they were due, separately from errors', () => {
   expect(summaryOf(xl)).toContain('137,799 never sent');
   expect(renderText(xl)).not.toMatch(/DeadlineExceeded|too many errors/);
   const { unsent, failed } = errorsByBucket(xl.result.rounds[0]!.phases[1]!);
   expect([unsent.findIndex(Boolean), unsent.findLastIndex(Boolean), Math.max(...failed)]).toEqual([58, 149, 0]);
 });
 
-it('marks the failing values in HTML, and shows the chart of the cause expanded', () => {
+it('the report of a run marks the failing values in HTML, and shows the chart of the cause expanded', () => {
   const page = renderHtml(xl);
   const marked = [...page.matchAll(/<dt>([^<]*)<\/dt>\s*<dd class="bad">/g)].map(([, label]) => label);
   expect(marked).toEqual(['throughput', 'max latency', 'standard deviation', 'never sent']);
@@ -41,18 +41,21 @@ it('marks the failing values in HTML, and shows the chart of the cause expanded'
 it.each([
   ['compaction', /own compaction blocked writes for 2\.97 s/, /paused VM|did not respond/, 'compaction, 2.97 s'],
   ['defragmentation', /took 7\.27 s/, /hung for up to|election/, '1. leader defragmented in 7.27 s'],
-])('attributes a stall to the %s, and gives its duration on the server', (name, right, wrong, mark) => {
-  const input = load(`golden/runs/${name}`);
-  expect(summaryOf(input)).toMatch(right);
-  expect(renderText(input, { width: 1_000 })).not.toMatch(wrong);
-  expect(timeFrame(input.result.rounds[0]!, input.curves[0]!).events.map(({ names }) => names[0])).toEqual([mark]);
-});
+])(
+  'the report of a run attributes a stall to the %s that caused it, and says how long that took on the server',
+  (name, right, wrong, mark) => {
+    const input = load(`golden/runs/${name}`);
+    expect(summaryOf(input)).toMatch(right);
+    expect(renderText(input, { width: 1_000 })).not.toMatch(wrong);
+    expect(timeFrame(input.result.rounds[0]!, input.curves[0]!).events.map(({ names }) => names[0])).toEqual([mark]);
+  },
+);
 
-it('calls a disk slower if the whole confidence interval of the ratio is below 1', () => {
+it('the report of a run calls a disk slower if the whole confidence interval of the ratio is below 1', () => {
   expect(summaryOf(load('golden/runs/slower-wal-disk'))).toMatch(/^MEASURED +Keep the WAL .* is slower, with 0\.89/);
 });
 
-it('estimates what a run of the built-in server implies for etcd', () => {
+it('the report of a run estimates what a run of the built-in server implies for etcd', () => {
   expect(summaryOf(load('docs/examples/recorded/run-s'))).toMatch(
     /enough CPU: an estimated .*\n.*run s --target etcd\n/,
   );
@@ -65,13 +68,13 @@ it('estimates what a run of the built-in server implies for etcd', () => {
   expect(firstLine(load('docs/examples/recorded/run-s').result)).not.toContain('probably');
 });
 
-it('does not count cores that other processes used as available to etcd', () => {
+it('the report of a run does not count cores that other processes used as available to etcd', () => {
   // Of 2 CPUs, the load generator used 0.2 cores, and everything else 0.62.
   expect(summaryOf(load('docs/examples/recorded/run-s'))).toContain('left 1.2 for the server');
 });
 
 it.each(['run-s', 'run-xl', 'timeouts', 'disk-placement', 'leader-loss', 'gate'])(
-  'the summary of %s fits on one screen',
+  'the terminal summary of the recorded example run "%s" fits on one screen',
   (name) => {
     const footerLines = 3;
     const lines = summaryOf(load(`docs/examples/recorded/${name}`), 80)
@@ -81,6 +84,6 @@ it.each(['run-s', 'run-xl', 'timeouts', 'disk-placement', 'leader-loss', 'gate']
   },
 );
 
-it('prints no control character from a name', () => {
+it('the report of a run prints no control character from a name', () => {
   expect(summaryOf(reportOf(hostileResult()))).not.toMatch(/[^\P{Cc}\n]/u);
 });

@@ -16,15 +16,15 @@ it.each<Changes & { what: string }>([
   { what: 'rate', phase: { completed: 1_000 } },
   { what: 'errors', phase: { errors: { Unavailable: 600 } } },
   { what: 'crash', round: { earlyEnd: { reason: 'server-ended', words: 'etcd exited' } } },
-])('charts the round that is worst because of its $what', (worst) => {
+])('of three benchmark rounds, the HTML report charts the one that is worst because of its $what', (worst) => {
   expect(pageOf({}, { phase: p99(110) }, worst)).toContain('round 3 of 3, the worst round.');
 });
 
-it('charts a typical round if all pass', () => {
+it('if all rounds pass, the HTML report charts the one whose throughput is closest to the mean', () => {
   expect(pageOf({}, { phase: p99(50) })).toContain('round 1 of 2, whose throughput is closest to the mean.');
 });
 
-it('names the leader among remote members, and charts their hosts', () => {
+it('the HTML report names the leader among remote members, and charts their hosts', () => {
   const { server, host } = healthy.rounds[0]!;
   const series = ['h1', 'h2'].map((name) => ({
     ...server.series[0]!,
@@ -38,7 +38,7 @@ it('names the leader among remote members, and charts their hosts', () => {
   expect(page).toContain('CPU usage of the load generator');
 });
 
-it('charts only the first run and the last 15 of many saved runs, and says so', () => {
+it('the HTML report charts only the first run and the last 15 of many saved runs, and says so', () => {
   const runs = Array.from({ length: 18 }, (_, i) => ({ name: `run-${i + 1}`, result: run({}) }));
   const page = renderHtml(reportOf(sideBySide(runs)));
   const charted = [...page.matchAll(/<summary>(run-\d+)<\/summary>/g)].map(([, name]) => name);

@@ -24,7 +24,7 @@ it.each([
     says: 'not sure',
     red: 2,
   },
-])('the banner is green only if the requested value is sustained: $says', ({ probes, tone, says, red }) => {
+])('the sizing report for 1,000 nodes has a $tone banner when its result is $says', ({ probes, tone, says, red }) => {
   const goal = { p99Ms: 100, errorFraction: 0.01, probeMs: 20_000 };
   const parameter = { name: 'nodes', value: 1000, unit: '1,000 <nodes>' };
   const input = reportOf({ ...sampleResult('pass'), search: { goal, parameter, probes } });

@@ -21,8 +21,11 @@ function soak(minutes: number): RunResult {
 it.each([
   { minutes: 120, counts: { compaction: 24, snapshot: 7, defragmentation: 2 } },
   { minutes: 480, counts: { compaction: 96, snapshot: 28, defragmentation: 10 } },
-])('charts every maintenance operation of a soak of $minutes minutes, by its kind', ({ minutes, counts }) => {
-  const page = renderHtml(reportOf(soak(minutes)));
-  const { strips } = JSON.parse(/\{"end":[^<]+/.exec(page)![0]) as { strips: [string, unknown[]][][] };
-  expect(Object.fromEntries(strips.flat().map(([name, points]) => [name, points.length]))).toMatchObject(counts);
-});
+])(
+  'the HTML report of a $minutes minute soak test charts every compaction, snapshot and defragmentation',
+  ({ minutes, counts }) => {
+    const page = renderHtml(reportOf(soak(minutes)));
+    const { strips } = JSON.parse(/\{"end":[^<]+/.exec(page)![0]) as { strips: [string, unknown[]][][] };
+    expect(Object.fromEntries(strips.flat().map(([name, points]) => [name, points.length]))).toMatchObject(counts);
+  },
+);

@@ -14,6 +14,6 @@ it.each([
   { title: 'marks far apart', marks: [killed(10), led(40)], names: ['1 leader killed', 'new leader'] },
   { title: 'marks close together', marks: [killed(30), killed(35), led(36)], names: ['1 leader killed', '1', ''] },
   { title: 'a mark next to an existing label', marks: [killed(4)], names: ['1'] },
-])('the labels of timeline marks are shortened only where they would not fit: $title', ({ marks, names }) => {
+])('event labels above a timeline chart are shortened only where they would overlap: $title', ({ marks, names }) => {
   expect(fittingNames(marks, { layout, endSec: 60, taken: [{ atSec: 1, name: 'warm-up' }] })).toEqual(names);
 });

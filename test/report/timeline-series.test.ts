@@ -36,7 +36,7 @@ it('an error that occurs after the measured period is drawn at the time when it 
   expect(ratePoints(round, ({ offered }) => offered, 'scheduledMs')).toHaveLength(2);
 });
 
-describe('the CPU cores that a member used', () => {
+describe('the charted values of the CPU cores that a member used', () => {
   const [first] = sampleResult('pass').rounds;
   const [single] = first!.server.series;
 

@@ -4,7 +4,7 @@ import { tradeOffChart } from '../../src/report/charts/trade-off-chart.ts';
 
 const axes = { x: { title: 'puts per second', unit: 'count' }, y: { title: 'p99', unit: 'ms' } } as const;
 
-it('puts each label at the height of its own bar, on a side that is free', () => {
+it('the throughput-versus-latency chart puts each label at the height of its own bar, on a side that is free', () => {
   const point = { chosen: false, low: 100, high: 900, x: 500 };
   const { text } = tradeOffChart({
     ...axes,

@@ -69,13 +69,13 @@ function walDirectory(): string {
 }
 
 it.each<[name: string, file: Buffer, key: string, doubt: string | null]>([
-  ['a compacted tree', database(compacted), 'k4', null],
-  ['an unfinished compaction', database(1), 'k4', 'outdated'],
-  ['a stale root page that is the first leaf', withLeafAsTop(3), 'k2', 'outdated'],
-  ['a stale root page that is a later leaf', withLeafAsTop(4), 'k4', 'outdated'],
-  ['a stale root page that is a later branch', withoutFirstChild(), 'k4', 'outdated'],
-  ['a stale root page with no revision gap up to the compaction', withLeafAsTop(6), 'k8', null],
-])('recovers a key, and marks it as doubtful only where needed: %s', async (_, file, key, doubt) => {
+  ['as certain, given a finished compaction', database(compacted), 'k4', null],
+  ['as possibly outdated, given an unfinished compaction', database(1), 'k4', 'outdated'],
+  ['as possibly outdated, given a stale root page that is the first leaf', withLeafAsTop(3), 'k2', 'outdated'],
+  ['as possibly outdated, given a stale root page that is a later leaf', withLeafAsTop(4), 'k4', 'outdated'],
+  ['as possibly outdated, given a stale root page that is a later branch', withoutFirstChild(), 'k4', 'outdated'],
+  ['as certain, given a stale root page with no revision gap up to the compaction', withLeafAsTop(6), 'k8', null],
+])('salvage of a database with a lost leaf page recovers an older key %s', async (_, file, key, doubt) => {
   const { keys, doubts } = await salvage(file, file.length, walDirectory());
   expect([keys.includes(key), doubts.get(key) ?? null]).toEqual([true, doubt]);
 });

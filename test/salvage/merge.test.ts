@@ -119,7 +119,7 @@ async function recover(steps: readonly Step[]): Promise<readonly (string | null)
   return [found ? utf8Text(found.value) : null, result.doubts.get('k') ?? null];
 }
 
-it.each<[name: string, steps: Step[], value: string | null, doubt: string | null]>([
+const cases: readonly [name: string, steps: Step[], value: string | null, doubt: string | null][] = [
   ['a stale update', [failed(2, 'bad')], 'old', null],
   ['a stale deletion', [failed(2, null)], 'old', null],
   ['the creation of an existing key', [stored(3, 'new'), failed(0, 'bad')], 'new', null],
@@ -134,6 +134,11 @@ it.each<[name: string, steps: Step[], value: string | null, doubt: string | null
   ['a lost update', [lost(3, 'new'), failed(3, 'bad'), other('a'), other('b')], 'new', 'unconfirmed'],
   ['a lost deletion', [lost(3, null), other('a'), other('b')], null, 'deleted'],
   ['a lost creation after an expiry', [stored(3, 'a', { lease: 7n }), revoke, lost(0, 'b')], 'b', 'unconfirmed'],
-])('recovers the expected value from a WAL with %s', async (_, steps, value, doubt) =>
-  expect(await recover(steps)).toEqual([value, doubt]),
-);
+];
+
+for (const [name, steps, value, doubt] of cases) {
+  const result = value === null ? 'omits the key' : `recovers the ${value === 'old' ? 'original' : 'newer'} value`;
+  const mark = doubt === null ? '' : `, and marks it as "${doubt}"`;
+  it(`salvage of a corrupt database whose WAL has ${name}: ${result}${mark}`, async () =>
+    expect(await recover(steps)).toEqual([value, doubt]));
+}

@@ -13,13 +13,13 @@ for (const [link, target] of Object.entries({ alias: 'data', snap: 'data/member/
 afterAll(() => rmSync(folder, { recursive: true }));
 
 it.each([
-  ['snap/x.db', 'data', true],
-  ['snap/../x.db', 'data', true],
-  ['data/x.db', 'alias', true],
-  ['disk/x.db', 'data', true],
-  ['wal/x.db', 'data', true],
-  ['data-copy/x.db', 'data', false],
-  ['x.db', 'alias', false],
-])('--out %s is inside the data directory %s: %s', async (out, directory, isInside) =>
+  ['through a symlink into the data directory as inside that directory', 'snap/x.db', 'data', true],
+  ['with .. after a symlink into the data directory as inside that directory', 'snap/../x.db', 'data', true],
+  ['in the real data directory as inside it, if the directory is given as a symlink', 'data/x.db', 'alias', true],
+  ['in the target of the member/wal symlink as inside the data directory', 'disk/x.db', 'data', true],
+  ['in a separate WAL directory as inside the data directory', 'wal/x.db', 'data', true],
+  ['in a sibling directory with the same name prefix as outside the data directory', 'data-copy/x.db', 'data', false],
+  ['next to a symlink to the data directory as outside that directory', 'x.db', 'alias', false],
+])('salvage treats an --out path %s', async (_, out, directory, isInside) =>
   expect(await isInDataDirectory(at(out), at(directory), at('wal'))).toBe(isInside),
 );

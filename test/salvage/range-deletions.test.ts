@@ -4,7 +4,7 @@ import { indexRangeDeletions } from '../../src/salvage/range-deletions.ts';
 
 const keys = fc.string({ unit: fc.constantFrom('\0', 'a', 'b', '\xff'), minLength: 1, maxLength: 3 });
 
-it('the index of range deletions finds the same deletion as a linear search', () => {
+it('in salvage, the index of DeleteRange requests finds the same deletion for a key as a linear search', () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(keys, keys)), keys, (ranges, wanted) => {
       const deletions = ranges.map(([key, rangeEnd], i) => ({ index: i + 1, key, rangeEnd }));

@@ -31,13 +31,13 @@ function database(compacted: number): Buffer {
 
 const recover = (file: Buffer) => salvage(file, file.length, 'no-such-wal');
 
-it('recovers keys without the meta pages, and marks every key as possibly outdated without a WAL', async () => {
+it('salvage recovers the keys of a database whose meta pages are zeroed, and without a WAL marks all as possibly outdated', async () => {
   const { keys, doubts } = await recover(database(31).fill(0, 0, 8_192));
   expect([keys.length, doubts.size]).toEqual([60, 60]);
   expect(new Set(doubts.values())).toEqual(new Set(['outdated']));
 });
 
-it('by default omits keys from before a compaction that no tree refers to', async () => {
+it('by default, salvage omits keys that are older than the last compaction and that no B+tree refers to', async () => {
   const file = database(31);
   const result = await recover(file.fill(0, file.length - 8_192, file.length - 4_096));
   const count = (includesDeleted: boolean) =>
@@ -46,7 +46,7 @@ it('by default omits keys from before a compaction that no tree refers to', asyn
   expect(result.missing[0]).toEqual([2, 31]);
 });
 
-it('never invents a key when bytes are corrupted', async () => {
+it('salvage never returns more keys than were written when random bytes of the database are corrupted', async () => {
   const [random, intact] = [createRandom(1), database(31)];
   for (let round = 0; round < 100; round++) {
     const file = Buffer.from(intact);

@@ -33,8 +33,9 @@ async function isCorrupt(value: Uint8Array, offset = 0, damage: Buffer = Buffer.
   return (await salvage(file, file.length, 'no-such-wal')).doubts.get('k') === 'corrupt';
 }
 
-it.each(Object.entries(values))('accepts an intact value: %s', async (_, value) =>
-  expect(await isCorrupt(value)).toBe(false),
+it.each(Object.entries(values))(
+  'salvage does not mark an intact value as corrupt (sample value "%s")',
+  async (_, value) => expect(await isCorrupt(value)).toBe(false),
 );
 
 it.each([
@@ -45,6 +46,6 @@ it.each([
   ['encrypted', 'zeroed sectors', 4_608, Buffer.alloc(1_024)],
   ['small', 'a zeroed sector', 512, Buffer.alloc(512)],
   ['small', 'a zeroed end', 1_536, Buffer.alloc(1_024)],
-] as const)('reports a corrupt value: %s, %s', async (name, _, offset, damage) =>
+] as const)('salvage marks the sample value "%s" as corrupt if it contains %s', async (name, _, offset, damage) =>
   expect(await isCorrupt(values[name], offset, damage)).toBe(true),
 );

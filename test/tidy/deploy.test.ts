@@ -35,12 +35,15 @@ interface Workload {
   readonly spec: { readonly template?: Pod; readonly jobTemplate?: { readonly spec: { readonly template: Pod } } };
 }
 
-it.each(['cronjob', 'cronjob-try'])("%s runs as the image's user, without privileges, and is not retried", (name) => {
-  const template = { spec: { ...restricted, restartPolicy: 'Never' } };
-  expect(parse(deployed(`check/${name}.yaml`))).toMatchObject({
-    spec: { jobTemplate: { spec: { backoffLimit: 0, template } } },
-  });
-});
+it.each(['cronjob', 'cronjob-try'])(
+  "the CronJob in check/%s.yaml runs as the image's user, without privileges, and is not retried",
+  (name) => {
+    const template = { spec: { ...restricted, restartPolicy: 'Never' } };
+    expect(parse(deployed(`check/${name}.yaml`))).toMatchObject({
+      spec: { jobTemplate: { spec: { backoffLimit: 0, template } } },
+    });
+  },
+);
 
 it('the default kustomization checks the cluster, and saves no snapshot to a node', () => {
   const { resources } = parse(deployed('check/kustomization.yaml')) as { resources: readonly string[] };

@@ -19,7 +19,7 @@ const declared = (Object.keys(troubles) as TroubleId[]).map((id) => ({
 const examples = declared.flatMap(({ id, trouble }) => trouble.examples.map((example) => ({ id, example })));
 
 it.each(declared.flatMap(({ id, trouble }) => (trouble.client?.examples ?? []).map((example) => ({ id, example }))))(
-  '$id is found in the client message: $example',
+  'the problem $id is recognized in the client message $example',
   ({ id, example }) => {
     expect(troubleIn(example)?.id).toBe(id);
   },
@@ -39,7 +39,7 @@ it('patterns for client errors are not applied to server logs', () => {
 const isEnd = (log: Trouble['log']) => log?.['last-words'] !== undefined || log?.outside !== undefined;
 
 it.each(examples.filter(({ id }) => isEnd(troubles[id].log)))(
-  '$id is diagnosed from the fatal log line: $example',
+  'the problem $id is diagnosed from the fatal log line $example',
   ({ id, example }) => {
     const reader = new LogStoryReader();
     reader.file('infra1', Date.UTC(2026, 2))(example);
@@ -48,7 +48,7 @@ it.each(examples.filter(({ id }) => isEnd(troubles[id].log)))(
 );
 
 it.each(examples.filter(({ id }) => troubles[id].error !== undefined))(
-  '$id is recognized in the error: $example',
+  'the problem $id is recognized in the error message $example',
   ({ id, example }) => {
     expect(errorIn(example)?.id).toBe(id);
   },
@@ -64,7 +64,7 @@ it.each(
     const { log, effect } = troubles[id];
     return log?.tells !== undefined && log['last-words'] === undefined && effect !== 'none' && !signs.has(id);
   }),
-)('$id is diagnosed from the log line: $example', ({ id, example }) => {
+)('the problem $id is diagnosed from the log line $example', ({ id, example }) => {
   const reader = new LogStoryReader();
   reader.file('infra1', Date.UTC(2026, 2))(example);
   expect(toldOf(reader.story).causes).toMatchObject([{ trouble: id }]);

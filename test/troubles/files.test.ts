@@ -10,7 +10,7 @@ const sources = new Map(names.sort().map((name) => [name, readFileSync(new URL(n
 const manual = readFileSync(new URL('../../docs/reference/checks.md', import.meta.url), 'utf8');
 
 it.each([...files(sources, manual)])(
-  '%s is up to date with the files in troubles (run npm run troubles)',
+  'the generated file %s is up to date with its sources in troubles/ (run npm run troubles)',
   (path, text) => {
     expect(readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8')).toBe(text);
   },
@@ -51,17 +51,20 @@ it.each([
     says: /other\.yaml:7: "disk sleeps deeply" also appears at troubles\/disk\.yaml:7/,
   },
   { what: 'invalid YAML', text: `${good}  x: [`, says: /disk\.yaml:1\d: / },
-])('$what is reported with its line and a remedy', ({ text, says }) => {
-  const other = good.replaceAll('disk sleeps', 'disk sleeps deeply');
-  const read = () =>
-    files(
-      new Map([
-        ['disk.yaml', text],
-        ['other.yaml', other],
-      ]),
-    );
-  expect(read).toThrow(says);
-});
+])(
+  'a problem definition in troubles/ with $what is rejected with a message that locates the mistake',
+  ({ text, says }) => {
+    const other = good.replaceAll('disk sleeps', 'disk sleeps deeply');
+    const read = () =>
+      files(
+        new Map([
+          ['disk.yaml', text],
+          ['other.yaml', other],
+        ]),
+      );
+    expect(read).toThrow(says);
+  },
+);
 
 it('the longer of two overlapping patterns wins, whatever the order of the files', () => {
   const long = good.replaceAll('disk sleeps', 'disk sleeps deeply');
@@ -121,6 +124,9 @@ it.each([
     text: rule.replace('title', 'titel'),
     says: /titel: no such field; src\/troubles\/rule\.ts/,
   },
-])('a check with $what is reported with its line and a remedy', ({ text, says }) => {
-  expect(() => withRule(text)).toThrow(says);
-});
+])(
+  'a check definition in troubles/ with $what is rejected with a message that explains the mistake',
+  ({ text, says }) => {
+    expect(() => withRule(text)).toThrow(says);
+  },
+);

@@ -14,6 +14,6 @@ it.each<[string, Record<string, Value>, string]>([
   ['down[ ({why})][ on {members}]', { why: '', members: [] }, 'down'],
   ['down[ ({why})] at [::1]', { why: 0 }, 'down (0) at [::1]'],
   ['{name} is {state}', { name: '[{state}] $&', state: 'up' }, '[{state}] $& is up'],
-])('the template %s is rendered with the values %j', (text, values, sentence) =>
+])('the message template "%s" with the values %j renders as "%s"', (text, values, sentence) =>
   expect(template<string>(text)(values)).toBe(sentence),
 );

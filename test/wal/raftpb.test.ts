@@ -113,7 +113,7 @@ const messages: Kind<Message> = {
 };
 
 function checksOf<T>({ name, bytes, write, read, any }: Kind<T>): void {
-  describe(name, () => {
+  describe(`the protobuf encoding of a Raft ${name}`, () => {
     it('survives a round trip, and has the predicted size', () => {
       fc.assert(
         fc.property(any, fc.nat(20), (value, at) => {
@@ -158,7 +158,7 @@ const recorded = {
   hardState: '080210cdd2918bd2b881cf8e011804',
 };
 
-describe('the codecs agree with bytes from a real etcd', () => {
+describe('our raftpb codecs agree with bytes from a real etcd', () => {
   const member = 0x8e9e05c52164694dn;
 
   it('for the configuration change that adds the first member', () => {
@@ -191,8 +191,8 @@ function hexOf<T>(kind: Kind<T>, value: T): string {
   return Buffer.from(bytes).toString('hex');
 }
 
-describe('encodings that other writers may produce', () => {
-  it.each([
+describe('decoding unusual raftpb encodings', () => {
+  for (const { name, hex, state } of [
     { name: 'packed ids', hex: '0a03018001', state: { voters: [1n, 128n], learners: [] } },
     { name: 'truncated packed ids', hex: '0a0180', state: null },
     { name: 'a joint configuration', hex: '08011802', state: null },
@@ -201,9 +201,9 @@ describe('encodings that other writers may produce', () => {
     { name: 'a varint of eleven bytes', hex: '08ffffffffffffffffffff01', state: null },
     { name: 'a protobuf group', hex: '0b0c', state: null },
     { name: 'field number 0', hex: '0001', state: null },
-  ])('a ConfState is decoded or rejected as expected: $name', ({ hex, state }) =>
-    expect(readConfState(Buffer.from(hex, 'hex'))).toEqual(state),
-  );
+  ])
+    it(`a ConfState with ${name} is ${state === null ? 'rejected' : 'decoded'}`, () =>
+      expect(readConfState(Buffer.from(hex, 'hex'))).toEqual(state));
 
   it.each([
     { name: 'an unknown entry type', hex: '0803' },

@@ -19,16 +19,33 @@ const v2 = (method: string, path = ''): Uint8Array =>
   Uint8Array.of(8, 7, ...field(2, utf8(method)), ...field(3, utf8(path)));
 const putOfV3 = field(4, field(1, utf8('QGET')));
 
-it.each([
-  { data: v2('QGET'), is: { method: 'QGET', isOwn: false } },
-  { data: v2('PUT', '/0/members/8e9e05c52164694d/attributes'), is: { method: 'PUT', isOwn: true } },
-  { data: v2('PUT', '/1/0/version'), is: { method: 'PUT', isOwn: false } },
-  { data: field(2, v2('PUT', '/0/version')), is: { method: 'PUT', isOwn: true } },
-  { data: putOfV3, is: null },
-  { data: v2('QGET').subarray(0, 6), is: null },
-])('the v2 request in an entry is recognized as $is', ({ data, is }) => expect(v2RequestIn(data)).toEqual(is));
+for (const { what, data, is } of [
+  {
+    what: 'a v2 QGET is recognized as the v2 request of a client',
+    data: v2('QGET'),
+    is: { method: 'QGET', isOwn: false },
+  },
+  {
+    what: 'a v2 PUT of member attributes is recognized as an internal v2 request of etcd',
+    data: v2('PUT', '/0/members/8e9e05c52164694d/attributes'),
+    is: { method: 'PUT', isOwn: true },
+  },
+  {
+    what: 'a v2 PUT of a user key is recognized as the v2 request of a client',
+    data: v2('PUT', '/1/0/version'),
+    is: { method: 'PUT', isOwn: false },
+  },
+  {
+    what: 'a wrapped v2 PUT of the cluster version is recognized as an internal v2 request of etcd',
+    data: field(2, v2('PUT', '/0/version')),
+    is: { method: 'PUT', isOwn: true },
+  },
+  { what: 'a v3 put of the key QGET is not mistaken for a v2 request', data: putOfV3, is: null },
+  { what: 'a truncated v2 request is not recognized as a v2 request', data: v2('QGET').subarray(0, 6), is: null },
+])
+  it(`in a WAL entry, ${what}`, () => expect(v2RequestIn(data)).toEqual(is));
 
-it('counts the v2 store keys that etcd 3.6 rejects, excluding members, hidden keys and empty user directories', () => {
+it('v2KeysIn counts the v2 store keys that etcd 3.6 rejects, excluding members, hidden keys and empty user directories', () => {
   const folder = (Children: object): object => ({ Children });
   const count = (keys: object, users: object): number =>
     v2KeysIn(
@@ -82,16 +99,16 @@ const three = [
   [3, putOfV3],
 ] as const;
 
-it('the replay starts after the Raft snapshot', async () =>
+it('the WAL replay starts after the Raft snapshot', async () =>
   expect(await leave(three, { named: 2, files: [2] })).toEqual([1]));
 
-it('the replay skips a snapshot file that the WAL does not refer to, as etcd does', async () =>
+it('the WAL replay skips a snapshot file that the WAL does not refer to, as etcd does', async () =>
   expect(await leave(three, { named: 1, files: [1, 3] })).toEqual([2, 'QGET']));
 
-it('the replay drops entries that a new leader has replaced', async () =>
+it('the WAL replay drops entries that a new leader has replaced', async () =>
   expect(await leave([...three, [2, putOfV3]], {})).toEqual([2, 'PUT']));
 
-it('the replay stops before a record that is only partly written', async () =>
+it('the WAL replay stops before a record that is only partly written', async () =>
   expect(await leave(three, { cutBytes: 12 })).toEqual([2, 'PUT', 'QGET']));
 
 it('reading a directory without a WAL fails', () =>

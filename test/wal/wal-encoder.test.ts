@@ -80,7 +80,7 @@ describe('the WAL encoder', () => {
       expect(at - batch.cuts[i]!.at).toBeGreaterThanOrEqual(1000);
   });
 
-  it.each([
+  for (const { what, steps, commit } of [
     { what: 'not yet being written', steps: (encoder: WalEncoder) => void encoder, commit: 0 },
     { what: 'in flight', steps: (encoder: WalEncoder) => encoder.onWriting(), commit: 0 },
     { what: 'on the disk', steps: (encoder: WalEncoder) => (encoder.onWriting(), encoder.onPersisted()), commit: 5 },
@@ -94,14 +94,15 @@ describe('the WAL encoder', () => {
       steps: (encoder: WalEncoder) => (encoder.onWriting(), encoder.entry(entry(4, 0, 2)), encoder.onPersisted()),
       commit: 3,
     },
-  ])('limits the commit index to $commit when its 5 entries are $what', ({ steps, commit }) => {
-    const batch = new Batch();
-    const encoder = encoderOf(batch);
-    for (let i = 1; i <= 5; i++) encoder.entry(entry(i));
-    steps(encoder);
-    encoder.state({ term: 2, vote: 1n, commit: 5 });
-    expect(commits(batch)).toEqual([commit]);
-  });
+  ])
+    it(`records a commit index of 5 as ${commit} when the 5 entries are ${what}`, () => {
+      const batch = new Batch();
+      const encoder = encoderOf(batch);
+      for (let i = 1; i <= 5; i++) encoder.entry(entry(i));
+      steps(encoder);
+      encoder.state({ term: 2, vote: 1n, commit: 5 });
+      expect(commits(batch)).toEqual([commit]);
+    });
 
   it('rejects an entry that would leave a gap in the log', () => {
     expect(() => encoderOf(new Batch()).entry(entry(2))).toThrow('the log is contiguous');

@@ -383,7 +383,7 @@ const steps = fc.array(
   { minLength: 1, maxLength: 60, size: 'max' },
 );
 
-it('every call ends exactly once, with its own response, for any order of events', () => {
+it('every gRPC call ends exactly once, with its own response, for any order of client and server events', () => {
   fc.assert(
     fc.property(limits, limits, steps, (client, server, all) => {
       const world = new World(client, server);

@@ -31,35 +31,39 @@ function join(probe: Probe, options: ConstructorParameters<typeof Loopback>[0] =
   return new Loopback({ ...options, server: { ...options.server, routes } });
 }
 
-describe('a streaming call', () => {
-  it.each([0, 1, 4, 11, 1000])('carries messages in both directions when bytes arrive %i at a time', (chunkBytes) => {
-    const probe = new Probe();
-    const loop = join(probe, { chunkBytes });
-    const recorder = new Recorder();
-    const stream = loop.client.openStream(
-      '/s.S/Chat',
-      { timeoutMs: 0, metadata: [['x-a', 'b']] },
-      recorder,
-      loop.nowMs,
-    );
-    stream.send(Buffer.alloc(3));
-    stream.send(Buffer.alloc(0));
-    loop.pump();
-    expect(probe.call!.metadata).toContainEqual(['x-a', 'b']);
-    probe.call!.sendHeaders([['x-c', 'd']]);
-    probe.call!.send(Buffer.alloc(40_000));
-    stream.send(Buffer.alloc(70_000));
-    stream.end();
-    loop.pump();
-    expect(probe.events).toEqual(['message 3', 'message 0', 'message 70000', 'half-close']);
-    probe.call!.send(Buffer.alloc(1));
-    probe.call!.end(Code.NotFound, 'naïve 100%', [['x-e', 'f']]);
-    loop.pump();
-    expect(recorder.headers).toEqual([['x-c', 'd']]);
-    expect(recorder.messages.map((m) => m.length)).toEqual([40_000, 1]);
-    expect(recorder.end).toEqual({ code: Code.NotFound, message: 'naïve 100%', trailers: [['x-e', 'f']] });
-    expect([loop.client.pinnedBytes, loop.server.pinnedBytes]).toEqual([0, 0]);
-  });
+/** A chunk size of 0 delivers the bytes without splitting them. */
+const delivered = (chunkBytes: number): string => (chunkBytes === 0 ? 'unsplit' : `in ${chunkBytes}-byte chunks`);
+
+describe('a streaming gRPC call', () => {
+  for (const chunkBytes of [0, 1, 4, 11, 1000])
+    it(`carries messages in both directions when the bytes arrive ${delivered(chunkBytes)}`, () => {
+      const probe = new Probe();
+      const loop = join(probe, { chunkBytes });
+      const recorder = new Recorder();
+      const stream = loop.client.openStream(
+        '/s.S/Chat',
+        { timeoutMs: 0, metadata: [['x-a', 'b']] },
+        recorder,
+        loop.nowMs,
+      );
+      stream.send(Buffer.alloc(3));
+      stream.send(Buffer.alloc(0));
+      loop.pump();
+      expect(probe.call!.metadata).toContainEqual(['x-a', 'b']);
+      probe.call!.sendHeaders([['x-c', 'd']]);
+      probe.call!.send(Buffer.alloc(40_000));
+      stream.send(Buffer.alloc(70_000));
+      stream.end();
+      loop.pump();
+      expect(probe.events).toEqual(['message 3', 'message 0', 'message 70000', 'half-close']);
+      probe.call!.send(Buffer.alloc(1));
+      probe.call!.end(Code.NotFound, 'naïve 100%', [['x-e', 'f']]);
+      loop.pump();
+      expect(recorder.headers).toEqual([['x-c', 'd']]);
+      expect(recorder.messages.map((m) => m.length)).toEqual([40_000, 1]);
+      expect(recorder.end).toEqual({ code: Code.NotFound, message: 'naïve 100%', trailers: [['x-e', 'f']] });
+      expect([loop.client.pinnedBytes, loop.server.pinnedBytes]).toEqual([0, 0]);
+    });
 
   it('signals backpressure to the sender, and signals when it may continue', () => {
     const probe = new Probe();
@@ -153,21 +157,23 @@ describe('a streaming call', () => {
 const echo: UnaryHandler = (call, request) => call.reply(request);
 const routes = { ...noRoutes, unary: new Map([['/s.S/Echo', echo]]) };
 
-describe('a unary call', () => {
-  it.each([0, 1, 2, 3, 5, 7, 9, 13, 100, 1000])('gets its response when bytes arrive %i at a time', (chunkBytes) => {
-    const loop = new Loopback({ chunkBytes, server: { routes } });
-    const replies = new Replies();
-    for (let i = 0; i < 5; i++) loop.client.unary('/s.S/Echo', Buffer.alloc(i * 50, i), plain, i, replies, loop.nowMs);
-    loop.pump();
-    expect(replies.all.map((r) => r.code)).toEqual([0, 0, 0, 0, 0]);
-    expect(replies.all.map((r) => Buffer.compare(r.payload, Buffer.alloc(r.token * 50, r.token)))).toEqual([
-      0, 0, 0, 0, 0,
-    ]);
-    expect(loop.client.openCalls).toBe(0);
-    expect(loop.server.openCalls).toBe(0);
-    expect(loop.server.pinnedBytes).toBe(0);
-    expect(loop.client.pinnedBytes).toBe(0);
-  });
+describe('a unary gRPC call', () => {
+  for (const chunkBytes of [0, 1, 2, 3, 5, 7, 9, 13, 100, 1000])
+    it(`gets its response when the bytes arrive ${delivered(chunkBytes)}`, () => {
+      const loop = new Loopback({ chunkBytes, server: { routes } });
+      const replies = new Replies();
+      for (let i = 0; i < 5; i++)
+        loop.client.unary('/s.S/Echo', Buffer.alloc(i * 50, i), plain, i, replies, loop.nowMs);
+      loop.pump();
+      expect(replies.all.map((r) => r.code)).toEqual([0, 0, 0, 0, 0]);
+      expect(replies.all.map((r) => Buffer.compare(r.payload, Buffer.alloc(r.token * 50, r.token)))).toEqual([
+        0, 0, 0, 0, 0,
+      ]);
+      expect(loop.client.openCalls).toBe(0);
+      expect(loop.server.openCalls).toBe(0);
+      expect(loop.server.pinnedBytes).toBe(0);
+      expect(loop.client.pinnedBytes).toBe(0);
+    });
 
   it('can return a message that is larger than every flow-control window', () => {
     const loop = new Loopback({
@@ -191,7 +197,7 @@ describe('a unary call', () => {
   it.each([
     { method: '/s.S/Nope', message: 'unknown method Nope for service s.S' },
     { method: '/t.T/Nope', message: 'unknown service t.T' },
-  ])('to $method fails with Unimplemented', ({ method, message }) => {
+  ])('to the unknown method $method fails with Unimplemented', ({ method, message }) => {
     const loop = new Loopback({ server: { routes } });
     const replies = new Replies();
     loop.client.unary(method, Buffer.alloc(3), plain, 1, replies, loop.nowMs);

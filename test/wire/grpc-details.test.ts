@@ -8,8 +8,8 @@ import { binBytes, binValue, metadataFault, metadataValue } from '../../src/wire
 import { Code, codeOfHttpStatus, percentDecode, percentEncode } from '../../src/wire/status.ts';
 import { TokenBucket } from '../../src/wire/limits.ts';
 
-describe('grpc-timeout', () => {
-  it.each([
+describe('the grpc-timeout header', () => {
+  for (const { text, ms } of [
     { text: '90m', ms: 90 },
     { text: '2S', ms: 2_000 },
     { text: '3M', ms: 180_000 },
@@ -25,7 +25,9 @@ describe('grpc-timeout', () => {
     { text: '1 m', ms: NaN },
     { text: '1.5S', ms: NaN },
     { text: '1s', ms: NaN },
-  ])('$text is $ms ms', ({ text, ms }) => expect(parseTimeout(text)).toBe(ms));
+  ])
+    it(`with the value "${text}" is ${Number.isNaN(ms) ? 'invalid' : `parsed as ${ms} ms`}`, () =>
+      expect(parseTimeout(text)).toBe(ms));
 
   it('is formatted with at most eight digits, and is never shorter than requested', () => {
     fc.assert(
@@ -38,13 +40,13 @@ describe('grpc-timeout', () => {
   });
 });
 
-describe('grpc-message', () => {
+describe('the codec of the grpc-message header', () => {
   it.each([
     { plain: 'all fine', coded: 'all fine' },
     { plain: '100%', coded: '100%25' },
     { plain: 'a\nb', coded: 'a%0Ab' },
     { plain: 'é☃', coded: '%C3%A9%E2%98%83' },
-  ])('percent-encodes and decodes $plain', ({ plain, coded }) => {
+  ])('percent-encodes $plain as $coded, and decodes it again', ({ plain, coded }) => {
     expect(percentEncode(plain)).toBe(coded);
     expect(percentDecode(coded)).toBe(plain);
   });
@@ -56,7 +58,7 @@ describe('grpc-message', () => {
   });
 });
 
-describe('metadata', () => {
+describe('gRPC metadata', () => {
   it('carries bytes in -bin values', () => {
     fc.assert(
       fc.property(fc.uint8Array(), (bytes) => {
@@ -82,7 +84,7 @@ describe('metadata', () => {
     expect(metadataValue([], 'b')).toBe(null);
   });
 
-  it.each([
+  for (const { name, value, sound } of [
     { name: 'x-ok', value: 'fine', sound: true },
     { name: 'X-Capital', value: '', sound: false },
     { name: ':path', value: '/', sound: false },
@@ -91,9 +93,9 @@ describe('metadata', () => {
     { name: 'x', value: 'a\r\nb: c', sound: false },
     { name: 'x', value: ' blank', sound: false },
     { name: 'x', value: 'é', sound: false },
-  ])('is validated: name $name, value $value', ({ name, value, sound }) =>
-    expect(metadataFault([[name, value]]) === '').toBe(sound),
-  );
+  ])
+    it(`is ${sound ? 'accepted' : 'rejected'} with the name "${name}" and the value ${JSON.stringify(value)}`, () =>
+      expect(metadataFault([[name, value]]) === '').toBe(sound));
 });
 
 describe('status code mapping', () => {
@@ -139,7 +141,7 @@ describe('a token bucket', () => {
   });
 });
 
-describe('a message reader', () => {
+describe('the reader of length-prefixed gRPC messages', () => {
   const reader = (bytesMax = 100_000, account = new ByteAccount(1e9, new ByteBudget(1e9))) => ({
     account,
     reader: new MessageReader(bytesMax, account),

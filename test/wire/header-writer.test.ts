@@ -13,7 +13,7 @@ function framesOf(bytes: Uint8Array): { type: number; length: number }[] {
   return frames;
 }
 
-it('splits a cached header block into several frames after the peer lowers its maximum frame size', () => {
+it('the HTTP/2 header writer splits a cached header block into several frames after the peer lowers its maximum frame size', () => {
   const out = new FrameWriter();
   const headers = new HeaderWriter(out, 65_536);
   const template = new HeaderTemplate([['authorization', 'ab%'.repeat(12_000)]]);

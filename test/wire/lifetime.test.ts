@@ -25,7 +25,7 @@ function call(loop: Loopback, replies: Replies, method = 'Hold', options = plain
   return loop.client.unary(`/s.S/${method}`, Buffer.alloc(bytes), options, replies.all.length, replies, loop.nowMs);
 }
 
-describe('deadlines', () => {
+describe('gRPC deadlines', () => {
   it('end a call on the client', () => {
     const loop = join();
     const replies = new Replies();
@@ -41,10 +41,10 @@ describe('deadlines', () => {
   });
 
   it.each([
-    { atMs: 248, code: Code.Canceled },
-    { atMs: 249, code: Code.DeadlineExceeded },
-    { atMs: 252, code: Code.DeadlineExceeded },
-  ])('of 250 ms: a stream that the server cancels after $atMs ms ends with status $code', ({ atMs, code }) => {
+    { atMs: 248, status: 'Canceled', code: Code.Canceled },
+    { atMs: 249, status: 'DeadlineExceeded', code: Code.DeadlineExceeded },
+    { atMs: 252, status: 'DeadlineExceeded', code: Code.DeadlineExceeded },
+  ])('of 250 ms: a stream that the server cancels after $atMs ms ends with the status $status', ({ atMs, code }) => {
     const loop = join();
     const replies = new Replies();
     call(loop, replies, 'Hold', { timeoutMs: 250, metadata: [] });
@@ -121,7 +121,7 @@ describe("the peer's limit on concurrent streams", () => {
   });
 });
 
-describe('closing a connection', () => {
+describe('closing a gRPC connection', () => {
   it('lets a server finish the calls that it has accepted', () => {
     const loop = join();
     const replies = new Replies();
@@ -177,7 +177,7 @@ describe('closing a connection', () => {
     expect(loop.client.finished).toBe(true);
   });
 
-  it.each(['transportClosed', 'abort'] as const)('with %s fails every call with the given reason', (how) => {
+  it.each(['transportClosed', 'abort'] as const)('by calling %s() fails every call with the given reason', (how) => {
     const loop = join({ server: { limits: { concurrentStreamsMax: 1 } } });
     const replies = new Replies();
     loop.pump();
@@ -212,7 +212,7 @@ describe('closing a connection', () => {
   });
 });
 
-describe('keepalive', () => {
+describe('HTTP/2 keepalive', () => {
   it('pings a silent server only while a call is open, and eventually disconnects', () => {
     const loop = join({ client: { keepAliveMs: 10_000, keepAliveTimeoutMs: 1_000 }, server: { keepAliveMinMs: 0 } });
     const replies = new Replies();

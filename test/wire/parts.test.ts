@@ -61,27 +61,28 @@ function join(handler: UnaryHandler, options: LoopbackOptions = {}): Loopback {
 
 const empty = new Uint8Array(0);
 
-describe('a message that is sent in parts', () => {
-  it.each([
+describe('a gRPC response that is sent in parts', () => {
+  for (const { messageBytes, partBytes, window } of [
     { messageBytes: 0, partBytes: 10, window: 65_535 },
     { messageBytes: 1, partBytes: 1, window: 65_535 },
     { messageBytes: 65_530, partBytes: 65_530, window: 65_535 },
     { messageBytes: 65_531, partBytes: 65_531, window: 65_535 },
     { messageBytes: 100_000, partBytes: 7_000, window: 100 },
     { messageBytes: 1_500_000, partBytes: 60_000, window: 1_000_000 },
-  ])('arrives intact: $messageBytes bytes in parts of $partBytes', ({ messageBytes, partBytes, window }) => {
-    const pourer = new Pourer(messageBytes, partBytes);
-    const limits = { streamWindowBytes: window, messageBytesMax: 10_000_000 };
-    const loop = join(pourer.handler, { client: { limits } });
-    const replies = new Replies();
-    loop.client.unary('/s.S/Pour', empty, plain, 1, replies, loop.nowMs);
-    loop.pump();
-    expect(replies.all[0]?.message).toBe('');
-    expect(Buffer.compare(replies.all[0]!.payload, numbers(0, messageBytes))).toBe(0);
-    expect([loop.client.openCalls, loop.server.openCalls]).toEqual([0, 0]);
-    expect([loop.client.pinnedBytes, loop.server.pinnedBytes]).toEqual([0, 0]);
-    expect(loop.server.counters.messagesSent).toBe(1);
-  });
+  ])
+    it(`arrives intact if ${messageBytes} bytes are sent in ${partBytes}-byte parts`, () => {
+      const pourer = new Pourer(messageBytes, partBytes);
+      const limits = { streamWindowBytes: window, messageBytesMax: 10_000_000 };
+      const loop = join(pourer.handler, { client: { limits } });
+      const replies = new Replies();
+      loop.client.unary('/s.S/Pour', empty, plain, 1, replies, loop.nowMs);
+      loop.pump();
+      expect(replies.all[0]?.message).toBe('');
+      expect(Buffer.compare(replies.all[0]!.payload, numbers(0, messageBytes))).toBe(0);
+      expect([loop.client.openCalls, loop.server.openCalls]).toEqual([0, 0]);
+      expect([loop.client.pinnedBytes, loop.server.pinnedBytes]).toEqual([0, 0]);
+      expect(loop.server.counters.messagesSent).toBe(1);
+    });
 
   it('pauses when its reader stops, and buffers no more than the high watermarks allow', () => {
     const pourer = new Pourer(10_000_000, 10_000);
@@ -109,7 +110,11 @@ describe('a message that is sent in parts', () => {
     expect(replies.all[0]?.payload.length).toBe(600_000);
   });
 
-  it.each(['cancel', 'deadline', 'lost'] as const)('notifies its sender when the call ends early: %s', (how) => {
+  it.each([
+    ['the client cancels the call', 'cancel'],
+    ['the deadline expires', 'deadline'],
+    ['the connection is lost', 'lost'],
+  ] as const)('notifies its sender when %s', (_, how) => {
     const pourer = new Pourer(10_000_000, 10_000);
     const loop = join(pourer.handler, { client: { limits: { streamWindowBytes: 1_000, messageBytesMax: 1e8 } } });
     // The window stays shut: the client's half is fed by hand.

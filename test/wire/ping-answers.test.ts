@@ -39,7 +39,7 @@ function call(connection: Http2ClientConnection, nowMs: number): void {
   connection.unary('/a/b', new Uint8Array(1), { timeoutMs: 0, metadata: [] }, 0, { onReply: () => {} }, nowMs);
 }
 
-describe('a PING acknowledgement', () => {
+describe('an HTTP/2 PING acknowledgement (which can be delayed to share a write with a call)', () => {
   it('is sent immediately when no delay is configured', () => {
     const connection = connected(0, 3 * prompt);
     connection.receive(ping(7), 2);

@@ -97,7 +97,7 @@ describe('a random client-server exchange', () => {
 /** Windows of one octet need as many updates as octets. */
 const windowUpdates = { perSec: 1e9, burst: 1e9 };
 
-describe('codecs', () => {
+describe('for random input to the HTTP/2 and gRPC codecs', () => {
   it('a grpc-timeout round trip never shortens the timeout, and lengthens it by at most one unit', () => {
     fc.assert(
       fc.property(fc.double({ min: 1e-3, max: 1e12, noNaN: true }), (ms) => {
@@ -125,7 +125,7 @@ describe('codecs', () => {
     );
   });
 
-  it('-bin values survive a round trip, with or without padding', () => {
+  it('binary (-bin) metadata values survive a round trip, with or without padding', () => {
     fc.assert(
       fc.property(fc.uint8Array(), (bytes) => {
         expect(new Uint8Array(binBytes(binValue(bytes)))).toEqual(bytes);
@@ -134,7 +134,7 @@ describe('codecs', () => {
     );
   });
 
-  it('messages survive a round trip, however their frames are split', () => {
+  it('gRPC messages survive a round trip, however their frames are split', () => {
     fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 400 })), fc.integer({ min: 1, max: 500 }), (payloads, cut) => {
         const account = new ByteAccount(1e6, new ByteBudget(1e6));
@@ -152,7 +152,7 @@ describe('codecs', () => {
     );
   });
 
-  it('frames are read back as they were written', () => {
+  it('SETTINGS, PING, RST_STREAM, WINDOW_UPDATE and GOAWAY frames are read back as they were written', () => {
     const settings = fc.array(fc.tuple(fc.integer({ min: 0, max: 0xffff }), fc.integer({ min: 0, max: 0xffffffff })));
     const streamId = fc.integer({ min: 0, max: 0x7fffffff });
     fc.assert(

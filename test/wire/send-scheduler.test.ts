@@ -168,7 +168,7 @@ const steps = fc.array(
   { maxLength: 40, size: 'max' },
 );
 
-it('DATA is sent completely, in order, and as soon as the flow-control windows allow', () => {
+it('the HTTP/2 send scheduler sends DATA completely, in order, and as soon as the flow-control windows allow', () => {
   fc.assert(
     fc.property(steps, (all) => {
       const world = new World();

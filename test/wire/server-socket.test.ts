@@ -169,19 +169,22 @@ describe('an address that is bound before it is served', () => {
 });
 
 describe('a port that serves several protocols', () => {
-  it.each(['wire', 'grpc-js'] as TransportName[])('serves gRPC to %s', async (transport) => {
-    const server = await start();
-    const channel = await connected(`127.0.0.1:${server.port}`, transport);
-    expect(await call(channel, '/test.Echo/Unary', 'hello')).toEqual({ code: 0, message: '', payload: 'hello' });
-    expect((await call(channel, '/test.Echo/None', '')).code).toBe(12);
-    const { stream, messages, ended } = openRecorded(channel, '/test.Echo/Bidi');
-    stream.send(Buffer.from('x'.repeat(100_000)));
-    stream.end();
-    expect((await ended).code).toBe(0);
-    expect(messages.map((each) => each.length)).toEqual([100_000]);
-    await call(channel, '/test.Echo/Who', '');
-    expect(lastPeer).toMatch(/^127\.0\.0\.1:\d+$/);
-  });
+  it.each(['wire', 'grpc-js'] as TransportName[])(
+    'serves gRPC to a client that uses the transport "%s"',
+    async (transport) => {
+      const server = await start();
+      const channel = await connected(`127.0.0.1:${server.port}`, transport);
+      expect(await call(channel, '/test.Echo/Unary', 'hello')).toEqual({ code: 0, message: '', payload: 'hello' });
+      expect((await call(channel, '/test.Echo/None', '')).code).toBe(12);
+      const { stream, messages, ended } = openRecorded(channel, '/test.Echo/Bidi');
+      stream.send(Buffer.from('x'.repeat(100_000)));
+      stream.end();
+      expect((await ended).code).toBe(0);
+      expect(messages.map((each) => each.length)).toEqual([100_000]);
+      await call(channel, '/test.Echo/Who', '');
+      expect(lastPeer).toMatch(/^127\.0\.0\.1:\d+$/);
+    },
+  );
 
   it('serves HTTP/1.1', async () => {
     const server = await start();

@@ -81,7 +81,7 @@ const settingsFrame = Buffer.from([0, 0, 0, 4, 0, 0, 0, 0, 0]);
 const cleanups: (() => void)[] = [];
 afterEach(() => cleanups.splice(0).forEach((cleanup) => cleanup()));
 
-describe('dial', () => {
+describe('dialing an HTTP/2 server', () => {
   it("sends the preface, and resolves when the peer's settings arrive", async () => {
     const got: Buffer[] = [];
     const server = await tcp((socket) => {
@@ -177,7 +177,7 @@ it('the socket pump reuses its output buffer under TLS without corrupting the da
   expect(text === sent).toBe(true);
 });
 
-describe('the pump between a socket and a connection', () => {
+describe('the pump that moves bytes between a socket and an HTTP/2 connection', () => {
   it('writes to the socket once per event loop turn, however many writes were queued', async () => {
     const { connection, dialed, server } = await ready();
     const written = countWrites(dialed);

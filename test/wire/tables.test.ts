@@ -4,7 +4,7 @@ import { HeadCache } from '../../src/wire/heads.ts';
 import { SendQueue } from '../../src/wire/http2-stream.ts';
 import { Ended, StreamTable } from '../../src/wire/stream-table.ts';
 
-describe('the stream table', () => {
+describe('the table of HTTP/2 streams', () => {
   it('behaves like a Map for any sequence of opened and closed streams', () => {
     const steps = fc.array(fc.record({ open: fc.nat(9), closeAt: fc.double({ min: 0, max: 0.999, noNaN: true }) }), {
       maxLength: 600,

@@ -129,7 +129,7 @@ function clientOf(url: string): Client {
   });
 }
 
-describe('a range of 12 MB', () => {
+describe('a key range with 12 MB of data', () => {
   beforeAll(async () => {
     for (const url of [pair.etcdUrl, pair.nodeUrl]) {
       const client = clientOf(url);

@@ -149,18 +149,21 @@ function steady(value: Json): Json {
 }
 
 describe('the JSON gateways of etcd and bench node give the same response', () => {
-  it.each(rows)('$what', async ({ path, body, count = 1, headers = {}, hasOtherWords = false, statusIn37 }) => {
-    const urls = [...etcds, node].map(({ url }) => url + path);
-    const answers = await Promise.all(urls.map((url) => askGateway(url, body, { count, headers })));
-    const seen = answers.map((answer) => ({
-      status: answer.status,
-      headers: hasOtherWords ? [] : comparedHeaders.map((name) => answer.headers.get(name)),
-      messages: hasOtherWords ? answer.messages.length : answer.messages.map(steady),
-    }));
-    const [old, newer, ours] = seen;
-    expect(ours).toEqual({ ...newer, ...(statusIn37 === undefined ? {} : { status: statusIn37 }) });
-    expect(newer!.status).toBe(old!.status === 412 ? 400 : old!.status); // for FailedPrecondition in Debian's 3.4
-  });
+  it.each(rows)(
+    'to a POST to $path ($what)',
+    async ({ path, body, count = 1, headers = {}, hasOtherWords = false, statusIn37 }) => {
+      const urls = [...etcds, node].map(({ url }) => url + path);
+      const answers = await Promise.all(urls.map((url) => askGateway(url, body, { count, headers })));
+      const seen = answers.map((answer) => ({
+        status: answer.status,
+        headers: hasOtherWords ? [] : comparedHeaders.map((name) => answer.headers.get(name)),
+        messages: hasOtherWords ? answer.messages.length : answer.messages.map(steady),
+      }));
+      const [old, newer, ours] = seen;
+      expect(ours).toEqual({ ...newer, ...(statusIn37 === undefined ? {} : { status: statusIn37 }) });
+      expect(newer!.status).toBe(old!.status === 412 ? 400 : old!.status); // for FailedPrecondition in Debian's 3.4
+    },
+  );
 });
 
 /** Debian's package; its own default path is that of etcd 3.2. */

@@ -69,7 +69,7 @@ async function seenByJs(url: string): Promise<unknown[]> {
   return seen;
 }
 
-describe('with one member, leases and locks behave as on etcd', () => {
+describe('leases and locks behave the same on a single bench node as on etcd', () => {
   let pair: Pair;
   beforeAll(async () => {
     pair = await startPair();

@@ -47,7 +47,7 @@ afterAll(async () => {
 
 const scrape = async (url: string): Promise<string> => (await fetch(`${url}/metrics`)).text();
 
-describe('the metrics of bench node', () => {
+describe(`in the metrics of bench node after ${puts} puts, a range, a delete and a rejected put`, () => {
   const unary = (method: string): Record<string, string> => ({
     grpc_type: 'unary',
     grpc_service: 'etcdserverpb.KV',
@@ -77,7 +77,9 @@ describe('the metrics of bench node', () => {
     ['etcd_server_range_duration_seconds_count', { success: 'true' }, 1],
     ['etcd_server_feature_enabled', { name: 'FastLeaseKeepAlive', stage: 'BETA' }, 1],
     ['etcd_mvcc_db_open_read_transactions', {}, 0],
-  ])('%s %o is %d', (name, labels, value) => expect(parseExposition(text).value(name, labels)).toBe(value));
+  ])('%s with the labels %j is %d', (name, labels, value) =>
+    expect(parseExposition(text).value(name, labels)).toBe(value),
+  );
 
   it.each(['etcd_disk_wal_fsync_duration_seconds', 'etcd_disk_wal_write_duration_seconds'])(
     '%s counts at least one observation per put',
@@ -98,7 +100,7 @@ describe('the metrics of bench node', () => {
   });
 });
 
-describe('compared with etcd', () => {
+describe('in the /metrics of bench node, compared with those of etcd', () => {
   it('every shared metric has the same type, labels and buckets, in the same order', () => {
     const [ours, theirs] = [shapes(text), shapes(etcdText)];
     const common = [...ours.keys()].filter((name) => theirs.has(name));
@@ -168,7 +170,7 @@ describe('a Prometheus that scrapes bench node', () => {
     ['etcd_mvcc_put_total', puts],
     ['sum(grpc_server_handled_total{grpc_service="etcdserverpb.KV",grpc_method="Put"})', puts + 1],
     ['etcd_server_has_leader', 1],
-  ])('returns the expected value for %s', (expression, value) =>
+  ])('evaluates the query %s to %d', (expression, value) =>
     expect.poll(() => prometheus.query(expression), { timeout: 20_000, interval: 200 }).toBe(value),
   );
 

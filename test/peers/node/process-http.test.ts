@@ -31,6 +31,11 @@ interface Question {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
+function describeRequest({ path, method = 'GET', headers = {} }: Question): string {
+  const fields = Object.entries(headers).map(([name, value]) => ` with the header "${name}: ${value}"`);
+  return `${method} ${path}${fields.join('')}`;
+}
+
 function ask(port: number, { path, method = 'GET', headers = {} }: Question): Promise<Answer> {
   return new Promise((resolve, reject) => {
     const asked = request({ host: '127.0.0.1', port, path, method, headers, agent: false }, (response) => {
@@ -59,7 +64,7 @@ function asOld(answer: Answer): Answer {
 }
 
 describe('the client URL of bench node', () => {
-  it.each<Question>([
+  const cases: readonly Question[] = [
     { path: '/health' },
     { path: '/health?serializable=true' },
     { path: '/health', method: 'POST' },
@@ -77,10 +82,12 @@ describe('the client URL of bench node', () => {
     { path: '/health', method: 'OPTIONS', headers: { origin: 'http://other:80' } },
     { path: '/health', headers: { host: 'good' } },
     { path: '/health', headers: { host: 'good:1' } },
-  ])('responds as etcd does: $method $path $headers', async (question) => {
-    const theirs = await ask(etcd.clientPort, question);
-    expect(asOld(await ask(node.clientPort, question))).toEqual(theirs);
-  });
+  ];
+  for (const question of cases)
+    it(`responds as etcd does to ${describeRequest(question)}`, async () => {
+      const theirs = await ask(etcd.clientPort, question);
+      expect(asOld(await ask(node.clientPort, question))).toEqual(theirs);
+    });
 
   it.each([
     { path: '/health', headers: { host: 'evil.example' } },
@@ -112,15 +119,17 @@ describe('the client URL of bench node', () => {
 });
 
 describe('the metrics URL of bench node', () => {
-  it.each<Question>([
+  const cases: readonly Question[] = [
     { path: '/health' },
     { path: '/health', method: 'POST' },
     { path: '/version' },
     { path: '/v3/kv/range', method: 'POST' },
-  ])('responds as etcd does: $method $path', async (question) => {
-    const theirs = await ask(metricsPort.etcd, question);
-    expect(asOld(await ask(metricsPort.node, question))).toEqual(theirs);
-  });
+  ];
+  for (const question of cases)
+    it(`responds as etcd does to ${describeRequest(question)}`, async () => {
+      const theirs = await ask(metricsPort.etcd, question);
+      expect(asOld(await ask(metricsPort.node, question))).toEqual(theirs);
+    });
 
   it('serves the metrics that the client URL serves too', async () => {
     for (const port of [metricsPort.node, node.clientPort]) {

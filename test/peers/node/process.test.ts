@@ -193,7 +193,7 @@ describe('bench node fails to start', () => {
     expect(startFailure(stderr)).toMatch(/was written by another version \(format "quorumbench 999"/);
   });
 
-  it.each(['file', 'file/below'])('if its data directory is not a directory: %s', async (path) => {
+  it.each(['file', 'file/below'])('if --data-dir=%s is a regular file or a path below one', async (path) => {
     await writeFile(join(folder, 'file'), 'x');
     const { code, stderr } = await run([`--data-dir=${path}`]);
     const error = `${path === 'file' ? 'readdirent' : 'open'} ${path}: not a directory`;
@@ -231,7 +231,7 @@ describe('bench node fails to start', () => {
   });
 });
 
-describe('an informational flag', () => {
+describe('bench node with the informational flag', () => {
   it.each([
     ['--help', /^Usage:[^]*--name 'default'/],
     ['--version', /^etcd Version: 3\.7\.1\nGit SHA: .*\nGo Version: .*\nGo OS\/Arch: .*\n$/],

@@ -15,9 +15,12 @@ beforeAll(async () => {
 });
 afterAll(() => pair.stop());
 
-it.each(['etcdUrl', 'nodeUrl'] as const)(
-  'the server at %s rejects puts above the quota, and accepts them again after the recovery procedure',
-  async (which) => {
+it.each([
+  ['etcd', 'etcdUrl'],
+  ['bench node', 'nodeUrl'],
+] as const)(
+  '%s rejects puts above the quota, and accepts them again after compaction, defragmentation and alarm disarm',
+  async (_server, which) => {
     const grpc = new RawGrpc(new URL(pair[which]).host);
     const put = (bytes: number) =>
       grpc.unary(KV.Put.path, KV.Put.request.encode({ key: utf8('a'), value: new Uint8Array(bytes) }));

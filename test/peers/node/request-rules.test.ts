@@ -21,21 +21,24 @@ afterAll(async () => {
   await etcd.stop();
 });
 
+const outcomeOf = (error: string): string => (error === '' ? 'accepted' : `rejected with "${error}"`);
+
 function holds<Q>(method: UnaryMethod<Q, unknown>, cases: readonly RequestCase<Q>[]): void {
   const asked = cases.filter((each) => each.errorIn34 !== null);
-  it.each(asked)('for a request with $says', async ({ request, error, errorIn34 }) => {
-    const answer = await grpc.unary(method.path, method.request.encode(request)).then(
-      () => '',
-      (thrown: { details: string; code: number }) => {
-        expect(thrown.code).toBe(codeBefore36(thrown.details));
-        return thrown.details;
-      },
-    );
-    const expected = errorIn34 ?? error;
-    expect(answer).toBe(expected === '' ? '' : `etcdserver: ${expected}`);
-  });
+  for (const { says, request, error, errorIn34 } of asked)
+    it(`${says}: ${outcomeOf(errorIn34 ?? error)}`, async () => {
+      const answer = await grpc.unary(method.path, method.request.encode(request)).then(
+        () => '',
+        (thrown: { details: string; code: number }) => {
+          expect(thrown.code).toBe(codeBefore36(thrown.details));
+          return thrown.details;
+        },
+      );
+      const expected = errorIn34 ?? error;
+      expect(answer).toBe(expected === '' ? '' : `etcdserver: ${expected}`);
+    });
 }
 
-describe('etcd 3.4 accepts or rejects a Put as our validation cases expect', () => holds(KV.Put, putCases));
-describe('etcd 3.4 accepts or rejects a Range as our validation cases expect', () => holds(KV.Range, rangeCases));
-describe('etcd 3.4 accepts or rejects a Txn as our validation cases expect', () => holds(KV.Txn, txnCases));
+describe('how etcd 3.4 validates a Put request', () => holds(KV.Put, putCases));
+describe('how etcd 3.4 validates a Range request', () => holds(KV.Range, rangeCases));
+describe('how etcd 3.4 validates a Txn request', () => holds(KV.Txn, txnCases));

@@ -39,7 +39,7 @@ const requests = {
 };
 
 it.each(Object.entries(requests))(
-  '--max-request-bytes rejects the same sizes as etcd: %s',
+  'with --max-request-bytes, bench node rejects %s requests of the same sizes as etcd does',
   async (_name, requestOf) => {
     const answers = await Promise.all(
       clients.map(async (client) => {

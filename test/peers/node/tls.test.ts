@@ -56,18 +56,21 @@ async function run(program: string, ...words: readonly string[]): Promise<string
 
 const identity = [`--cert=${place('client.crt')}`, `--key=${place('client.key')}`];
 
-it.each([etcd34, etcd35])('etcdctl $version is served only with a client certificate', async ({ etcdctl }) => {
-  const flags = [
-    `--endpoints=https://${address}`,
-    `--cacert=${place('ca.crt')}`,
-    '--dial-timeout=2s',
-    '--command-timeout=3s',
-  ];
-  expect(await run(etcdctl, ...flags, ...identity, 'put', 'a', 'b')).toBe('OK');
-  expect(await run(etcdctl, ...flags, 'put', 'a', 'c')).toMatch(/deadline exceeded/);
-  expect(await run(etcdctl, ...flags, ...identity, 'get', 'a', '--print-value-only')).toBe('b');
-  expect(await run(etcdctl, ...flags, ...identity, 'endpoint', 'health', '--cluster')).toMatch(/is healthy/);
-});
+it.each([etcd34, etcd35])(
+  'bench node with mutual TLS serves etcdctl $version only if it has a client certificate',
+  async ({ etcdctl }) => {
+    const flags = [
+      `--endpoints=https://${address}`,
+      `--cacert=${place('ca.crt')}`,
+      '--dial-timeout=2s',
+      '--command-timeout=3s',
+    ];
+    expect(await run(etcdctl, ...flags, ...identity, 'put', 'a', 'b')).toBe('OK');
+    expect(await run(etcdctl, ...flags, 'put', 'a', 'c')).toMatch(/deadline exceeded/);
+    expect(await run(etcdctl, ...flags, ...identity, 'get', 'a', '--print-value-only')).toBe('b');
+    expect(await run(etcdctl, ...flags, ...identity, 'endpoint', 'health', '--cluster')).toMatch(/is healthy/);
+  },
+);
 
 it('a rejected TLS client is logged with the same message as in etcd', async () => {
   await writePair('foreign', await TestCa.create());

@@ -122,7 +122,7 @@ describe('etcdctl prints the same for bench node as for etcd', () => {
     '--user=al:x get ab',
     `${asRoot} auth disable`,
     'get ab',
-  ])('%s', async (command) => {
+  ])('for "etcdctl %s" (step %$ of an authentication scenario)', async (command) => {
     const [ofEtcd, ofNode] = await Promise.all(
       [pair.etcdUrl, pair.nodeUrl].map((url) => ctlOf({ url })(...command.split(' '))),
     );

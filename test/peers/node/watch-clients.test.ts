@@ -25,7 +25,7 @@ for e in events:
     print(type(e).__name__, e.key.decode(), e.value.decode(), e.mod_revision, flush=True)
 `;
 
-describe('with one member, a watch prints the same as on etcd', () => {
+describe('a watch prints the same on a single bench node as on etcd', () => {
   let pair: Pair;
   /** How often the last value is in the history. */
   let rounds = 0;
@@ -63,7 +63,7 @@ describe('with one member, a watch prints the same as on etcd', () => {
     },
   ];
 
-  it.each(programs)('$name', async ({ start, lines }) => {
+  it.each(programs)('with the client $name', async ({ start, lines }) => {
     const [ofEtcd, ofNode] = [pair.etcdUrl, pair.nodeUrl].map(start) as [Program, Program];
     for (const program of [ofEtcd, ofNode]) for (const line of lines) program.type(line);
     for (const url of [pair.etcdUrl, pair.nodeUrl]) {

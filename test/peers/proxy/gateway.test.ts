@@ -65,9 +65,12 @@ it.each([
   ['--listen-addr=bad'],
   ['--endpoints='],
   ['--endpoints=127.0.0.1:2399', '--listen-addr=127.0.0.1:2399'],
-])('reports the same error as etcd gateway for %s', async (...words) => {
-  const ours = await bench('gateway', 'start', ...words);
-  const real = await execute(etcd37.etcd, ['gateway', 'start', ...words]).catch((thrown: unknown) => thrown);
-  const { code, stdout } = real as { readonly code: number; readonly stdout: string };
-  expect({ code: ours.code, stdout: ours.stdout.trim() }).toEqual({ code, stdout: stdout.trim() });
-});
+])(
+  'bench gateway start fails with the same error as etcd gateway for arguments that begin with %s',
+  async (...words) => {
+    const ours = await bench('gateway', 'start', ...words);
+    const real = await execute(etcd37.etcd, ['gateway', 'start', ...words]).catch((thrown: unknown) => thrown);
+    const { code, stdout } = real as { readonly code: number; readonly stdout: string };
+    expect({ code: ours.code, stdout: ours.stdout.trim() }).toEqual({ code, stdout: stdout.trim() });
+  },
+);

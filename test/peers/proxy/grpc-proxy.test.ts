@@ -26,7 +26,7 @@ async function etcdctl(address: string, ...words: readonly string[]): Promise<Sa
   );
 }
 
-describe('the proxy in front of etcd 3.7', () => {
+describe('bench grpc-proxy in front of etcd 3.7', () => {
   let members: readonly Etcd[] = [];
   let proxy: StartedProxy;
   beforeAll(async () => {
@@ -38,7 +38,7 @@ describe('the proxy in front of etcd 3.7', () => {
     await discard(members);
   });
 
-  it('serves etcdctl', () => servesEtcdctl(proxy.address));
+  it('forwards the put, get, lock and lease commands of etcdctl, and their errors', () => servesEtcdctl(proxy.address));
 
   it('responds to watches as a member does, also when clients share them', async () => {
     const direct = new Watching(clientTo(members[0]!.url));
@@ -47,7 +47,7 @@ describe('the proxy in front of etcd 3.7', () => {
   });
 });
 
-describe('the proxy in front of bench node', () => {
+describe('bench grpc-proxy in front of bench node', () => {
   let node: BenchNode;
   let proxy: StartedProxy;
   beforeAll(async () => {
@@ -59,7 +59,7 @@ describe('the proxy in front of bench node', () => {
     await node.stop();
   });
 
-  it('serves etcdctl', () => servesEtcdctl(proxy.address));
+  it('forwards the put, get, lock and lease commands of etcdctl, and their errors', () => servesEtcdctl(proxy.address));
 
   it('responds to watches as a member does', async () => {
     await sameWatches(new Watching(clientTo(node.url)), [new Watching(clientTo(proxy.address))]);

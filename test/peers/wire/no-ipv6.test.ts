@@ -12,24 +12,21 @@ const script = `
   await bound.close();`;
 
 it.each([
-  ['::', 'trace=none'],
-  ['0.0.0.0', 'inject=socket:error=EAFNOSUPPORT:when=1'],
-])(
-  'a listener on [::] falls back to IPv4 only without IPv6: it binds to %s under strace -e %s',
-  (address, expression) => {
-    const module = new URL('../../../build/wire/bound-socket.js', import.meta.url).href;
-    const words = [
-      '-f',
-      '-qq',
-      '-o',
-      '/dev/null',
-      '-e',
-      expression,
-      process.execPath,
-      '--input-type=module',
-      '-e',
-      script,
-    ];
-    expect(execFileSync('strace', [...words, module], { encoding: 'utf8' })).toBe(`${address}\n`);
-  },
-);
+  ['::', 'with IPv6', 'trace=none'],
+  ['0.0.0.0', 'without IPv6', 'inject=socket:error=EAFNOSUPPORT:when=1'],
+])('a listener for all addresses binds to %s on a kernel %s', (address, _kernel, expression) => {
+  const module = new URL('../../../build/wire/bound-socket.js', import.meta.url).href;
+  const words = [
+    '-f',
+    '-qq',
+    '-o',
+    '/dev/null',
+    '-e',
+    expression,
+    process.execPath,
+    '--input-type=module',
+    '-e',
+    script,
+  ];
+  expect(execFileSync('strace', [...words, module], { encoding: 'utf8' })).toBe(`${address}\n`);
+});

@@ -47,11 +47,12 @@ async function withstand(attacks: readonly Attack[]): Promise<void> {
   expect(report.heldBytes - before.heldBytes).toBeLessThan(16 * mebibyte);
 }
 
-describe('a server under attack', () => {
-  it.each(quickAttacks.map((attack) => [`${attack.name} (${attack.against})`, attack] as const))(
-    'withstands %s',
-    (_, attack) => withstand([attack]),
-  );
+describe('our HTTP/2 server under attack', () => {
+  it.each(
+    quickAttacks.map(
+      (attack) => [`"${attack.name}" (${attack.against.replace(/^(?=\d{4} )/, 'RFC ')})`, attack] as const,
+    ),
+  )('keeps serving other clients within bounded memory during the attack %s', (_, attack) => withstand([attack]));
 
   it(`withstands the slow attacks: ${slowAttacks.map((attack) => attack.name).join(', ')}`, () =>
     withstand(slowAttacks));

@@ -5,6 +5,7 @@
  */
 import { describe, expect, it, vi } from 'vitest';
 import type { Metadata } from '../../../src/wire/contract.ts';
+import { codeName } from '../../../src/wire/status.ts';
 import { Flag, headers } from '../frames.ts';
 import { clientCallRows, clientConnectionRows, clientGrpcRows } from './client-rows.ts';
 import { ClientRig, type Rig, type RigOptions, ServerRig } from './rig.ts';
@@ -35,7 +36,10 @@ const serverRows: readonly ServerRow[] = [
 ];
 const clientRows: readonly ClientRow[] = [...clientConnectionRows, ...clientCallRows, ...clientGrpcRows];
 
-const pieces = ['whole', 'octets'] as const;
+const pieces = [
+  ['in one piece', 'whole'],
+  ['byte by byte', 'octets'],
+] as const;
 
 function check(rig: Rig, row: ServerRow | ClientRow): void {
   expect(rig.lines).toEqual(row.expect);
@@ -46,8 +50,28 @@ function nameOf(row: ServerRow | ClientRow): string {
   return `${row.section}: ${row.says}`;
 }
 
-describe.each(pieces)('a server (input chunking: %s)', (how) => {
-  it.each(serverRows.map((row) => [nameOf(row), row] as const))('%s', (_, row) => {
+/** The errors and statuses among the lines that a row expects, in words. */
+function outcomesOf(row: ServerRow | ClientRow): string[] {
+  const outcomes = row.expect.flatMap((line) => {
+    const [kind, first, second] = line.split(' ');
+    if (kind === 'GOAWAY') return [`GOAWAY with ${first!}`];
+    if (kind === 'RST_STREAM') return [`RST_STREAM with ${second!}`];
+    if (kind === 'call') return [`call status ${second!}`];
+    if (line === 'SETTINGS ACK') return [line];
+    const status = / grpc (\d+)/.exec(line)?.[1];
+    return status === undefined ? [] : [`gRPC status ${codeName(Number(status))}`];
+  });
+  return [...new Set(outcomes)];
+}
+
+function titleOf(row: ServerRow | ClientRow): string {
+  const outcomes = outcomesOf(row);
+  const expected = outcomes.length === 0 ? '' : `; expects ${outcomes.join(', ')}`;
+  return `${row.says} (${row.section.replace(/^(\d{4}) /, 'RFC $1, section ')})${expected}`;
+}
+
+describe.each(pieces)('protocol conformance of our HTTP/2 server (input arrives %s)', (_delivery, how) => {
+  it.each(serverRows.map((row) => [titleOf(row), row] as const))('%s', (_, row) => {
     const rig = new ServerRig({ ...row.rig, pieces: how } satisfies RigOptions);
     if (typeof row.send === 'function') row.send(rig);
     else rig.send(row.send);
@@ -55,8 +79,8 @@ describe.each(pieces)('a server (input chunking: %s)', (how) => {
   });
 });
 
-describe.each(pieces)('a client (input chunking: %s)', (how) => {
-  it.each(clientRows.map((row) => [nameOf(row), row] as const))('%s', (_, row) => {
+describe.each(pieces)('protocol conformance of our HTTP/2 client (input arrives %s)', (_delivery, how) => {
+  it.each(clientRows.map((row) => [titleOf(row), row] as const))('%s', (_, row) => {
     const rig = new ClientRig({ ...row.rig, pieces: how } satisfies RigOptions);
     for (let i = row.calls ?? 1; i > 0; i--) rig.call();
     if (row.rig?.handshake !== false) rig.reset();

@@ -210,9 +210,9 @@ const floods: readonly FloodRow[] = [
   },
 ];
 
-describe('frame rate limits', () => {
-  it.each(floods.map((row) => [`${row.limit}: ${row.says}`, row] as const))(
-    'exceeding the limit closes the connection: %s',
+describe('HTTP/2 frame rate limits', () => {
+  it.each(floods.map((row) => [`${row.says} (limit ${row.limit})`, row] as const))(
+    'the server closes the connection when a client exceeds the limit with %s',
     (_, row) => {
       const rig = new ServerRig(row.rig);
       if (row.before !== undefined) rig.send(row.before);
@@ -225,7 +225,7 @@ describe('frame rate limits', () => {
   );
 
   it.each(['pings', 'settings', 'priorities', 'windowUpdates'] as const)(
-    'the limit for %s also protects a client from a flooding server',
+    'the limit "%s" also protects a client from a flooding server',
     (limit) => {
       const flood = {
         pings: ping('12345678'),
@@ -317,7 +317,7 @@ describe('the keepalive policy that etcd enforces (too_many_pings)', () => {
   });
 });
 
-describe('header limits', () => {
+describe('HTTP/2 header limits', () => {
   it.each([
     { limit: 'headerListBytesMax', limits: { headerListBytesMax: 400 }, more: { x: 'y'.repeat(200) } },
     { limit: 'headerFieldsMax', limits: { headerFieldsMax: 7 }, more: { a: 'b', c: 'd' } },

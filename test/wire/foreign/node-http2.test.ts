@@ -214,11 +214,11 @@ describe('our client works with a node:http2 server that', () => {
   });
 
   it.each([
-    { code: constants.NGHTTP2_REFUSED_STREAM, status: 14 },
-    { code: constants.NGHTTP2_CANCEL, status: 1 },
-    { code: constants.NGHTTP2_ENHANCE_YOUR_CALM, status: 8 },
-    { code: constants.NGHTTP2_INTERNAL_ERROR, status: 13 },
-  ])('resets the stream with $code, which becomes status $status', async ({ code, status }) => {
+    { error: 'REFUSED_STREAM', code: constants.NGHTTP2_REFUSED_STREAM, name: 'Unavailable', status: 14 },
+    { error: 'CANCEL', code: constants.NGHTTP2_CANCEL, name: 'Canceled', status: 1 },
+    { error: 'ENHANCE_YOUR_CALM', code: constants.NGHTTP2_ENHANCE_YOUR_CALM, name: 'ResourceExhausted', status: 8 },
+    { error: 'INTERNAL_ERROR', code: constants.NGHTTP2_INTERNAL_ERROR, name: 'Internal', status: 13 },
+  ])('resets the stream with $error, which becomes the gRPC status $name', async ({ code, status }) => {
     await serve((stream) => stream.close(code));
     expect((await call(channel, '/t.T/Echo', 'x')).code).toBe(status);
   });

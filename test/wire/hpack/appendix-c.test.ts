@@ -8,20 +8,23 @@ import { fromHex, toHex } from './hex.ts';
 
 const options = { tableBytesMax: 4_096, listBytesMax: 65_536, fieldCountMax: 100 };
 
-describe('RFC 7541 C.1 integers', () => {
+describe('the HPACK integer examples of RFC 7541', () => {
   it.each([
     { section: 'C.1.1', value: 10, prefixBits: 5, hex: '0a' },
     { section: 'C.1.2', value: 1337, prefixBits: 5, hex: '1f9a0a' },
     { section: 'C.1.3', value: 42, prefixBits: 8, hex: '2a' },
-  ])('$section: $value with $prefixBits bits is $hex', ({ value, prefixBits, hex }) => {
-    const bytes = fromHex(hex);
-    expect(readInteger({ bytes, at: 0, end: bytes.length }, prefixBits)).toBe(value);
-    const out = new Uint8Array(8);
-    expect(toHex(out.subarray(0, writeInteger(out, 0, { pattern: 0, prefixBits }, value)))).toBe(hex);
-  });
+  ])(
+    '$value with a prefix of $prefixBits bits encodes to hex $hex, and decodes again (section $section)',
+    ({ value, prefixBits, hex }) => {
+      const bytes = fromHex(hex);
+      expect(readInteger({ bytes, at: 0, end: bytes.length }, prefixBits)).toBe(value);
+      const out = new Uint8Array(8);
+      expect(toHex(out.subarray(0, writeInteger(out, 0, { pattern: 0, prefixBits }, value)))).toBe(hex);
+    },
+  );
 });
 
-describe('RFC 7541 C.2 representations', () => {
+describe('the HPACK decoder, given a single header field from RFC 7541', () => {
   it.each<{ section: string; hex: string; headers: Metadata }>([
     {
       section: 'C.2.1 literal with indexing',
@@ -39,7 +42,7 @@ describe('RFC 7541 C.2 representations', () => {
       headers: [['password', 'secret']],
     },
     { section: 'C.2.4 indexed', hex: '82', headers: [[':method', 'GET']] },
-  ])('$section', ({ hex, headers }) => {
+  ])('returns the headers that the RFC lists for example $section', ({ hex, headers }) => {
     const block = fromHex(hex);
     expect(new HpackDecoder(options).decode(block, 0, block.length).headers).toEqual(headers);
   });
@@ -75,7 +78,7 @@ const thirdResponse: Metadata = [
   ['set-cookie', 'foo=ASDJKHQKBZXOQWEOPIUAXQWEOIU; max-age=3600; version=1'],
 ];
 
-describe('RFC 7541 C.3 to C.6 conversations', () => {
+describe('the HPACK decoder, given a series of header blocks from RFC 7541', () => {
   it.each<{ section: string; tableBytesMax: number; blocks: string[]; lists: Metadata[] }>([
     {
       section: 'C.3 requests without Huffman',
@@ -121,14 +124,14 @@ describe('RFC 7541 C.3 to C.6 conversations', () => {
       ],
       lists: [firstResponse, secondResponse, thirdResponse],
     },
-  ])('$section', ({ tableBytesMax, blocks, lists }) => {
+  ])('returns the headers that the RFC lists for example $section', ({ tableBytesMax, blocks, lists }) => {
     const decoder = new HpackDecoder({ ...options, tableBytesMax });
     const decoded = blocks.map(fromHex).map((block) => decoder.decode(block, 0, block.length).headers);
     expect(decoded).toEqual(lists);
   });
 });
 
-describe('RFC 7541 C.4 and C.6 Huffman strings', () => {
+describe('HPACK Huffman coding (RFC 7541 C.4 and C.6)', () => {
   it.each([
     { text: 'www.example.com', hex: 'f1e3c2e5f23a6ba0ab90f4ff' },
     { text: 'no-cache', hex: 'a8eb10649cbf' },
@@ -140,7 +143,7 @@ describe('RFC 7541 C.4 and C.6 Huffman strings', () => {
     { text: 'https://www.example.com', hex: '9d29ad171863c78f0b97c8e9ae82ae43d3' },
     { text: 'gzip', hex: '9bd9ab' },
     { text: '', hex: '' },
-  ])('"$text" has the encoding that the RFC gives', ({ text, hex }) => {
+  ])('encodes the string $text as hex $hex, and decodes it again', ({ text, hex }) => {
     const out = new Uint8Array(64);
     expect(toHex(out.subarray(0, huffmanEncode(text, out, 0)))).toBe(hex);
     const coded = fromHex(hex);

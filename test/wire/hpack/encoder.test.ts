@@ -17,14 +17,14 @@ describe('HpackEncoder', () => {
     { what: 'Huffman-codes a string if that is shorter', field: ['x', 'aaaaa'], hex: '400178' + '8418c631ff' },
     { what: 'encodes an empty value', field: ['x', ''], hex: '40017800' },
     { what: 'never indexes a secret with a static name (7.1.3)', field: ['authorization', 'y'], hex: '1f080179' },
-    { what: 'replaces a code unit beyond latin1', field: ['x', '\u010a'], hex: '400178013f' },
+    { what: 'replaces a character outside Latin-1 with a question mark', field: ['x', '\u010a'], hex: '400178013f' },
     { what: 'does not index a value that rarely repeats', field: ['content-length', '7'], hex: '0f0d0137' },
   ] as const)('$what', ({ field, hex }) => {
     expect(encode(new HpackEncoder(), [field])).toBe(hex);
   });
 
   it.each(['authorization', 'proxy-authorization', 'cookie', 'set-cookie', 'token'])(
-    'never indexes %s, however often it comes (RFC 7541 7.1.3)',
+    'never indexes the secret in "%s", however often the header is sent (RFC 7541 7.1.3)',
     (name) => {
       const encoder = new HpackEncoder();
       const first = encode(encoder, [[name, 'secret']]);

@@ -12,7 +12,7 @@ const decode = (decoder: HpackDecoder, hex: string) => {
 /** A field of 4,063 octets with overhead, learned by one block: each later octet `be` stands for it. */
 const learnLarge = '400178' + '7fbf1e' + '61'.repeat(4_030);
 
-describe('listBytesMax (RFC 9113 6.5.2)', () => {
+describe('the HPACK decoder with a limit on the size of a header list (listBytesMax, RFC 9113 6.5.2)', () => {
   it('truncates an HPACK bomb, and still counts its full size', () => {
     const decoder = new HpackDecoder({ ...options, fieldCountMax: 100_000 });
     decode(decoder, learnLarge);
@@ -37,7 +37,7 @@ describe('listBytesMax (RFC 9113 6.5.2)', () => {
   });
 });
 
-describe('fieldCountMax', () => {
+describe('the HPACK decoder with a limit on the number of header fields (fieldCountMax)', () => {
   it('allows exactly the limit, and truncates a list with one field more', () => {
     const decoder = new HpackDecoder({ ...options, fieldCountMax: 3 });
     expect(decode(decoder, '828282')).toMatchObject({ tooLarge: false });
@@ -47,7 +47,7 @@ describe('fieldCountMax', () => {
   });
 });
 
-describe('the dynamic table', () => {
+describe('the HPACK dynamic table', () => {
   it('never exceeds its size, and evicts the oldest entries first', () => {
     const table = new DynamicTable(34 * 3);
     for (let i = 0; i < 100; i++) {
@@ -78,7 +78,7 @@ describe('the dynamic table', () => {
   });
 });
 
-describe('repeated header blocks', () => {
+describe('header blocks that the HPACK decoder receives repeatedly', () => {
   it('yield the same cached object while the table is unchanged', () => {
     const decoder = new HpackDecoder(options);
     const first = decode(decoder, '8286');

@@ -80,17 +80,17 @@ describe('the HPACK decoder rejects', () => {
       hex: '3fe21f',
       reason: 'table size update is above the limit',
     },
-  ])('$section $says', ({ hex, reason }) => {
+  ])('a header block with $says (RFC 7541, section $section)', ({ hex, reason }) => {
     expect(() => decode(hex)).toThrow(new HpackError(reason));
   });
 
-  it('9113 4.3.1 a block without the size update that is required after the table limit was lowered', () => {
+  it('a block without the size update that is required after the table limit was lowered (RFC 9113, section 4.3.1)', () => {
     const decoder = new HpackDecoder(options);
     decoder.setTableBytesMax(100);
     expect(() => decode('82', decoder)).toThrow(new HpackError('table size update is missing'));
   });
 
-  it('9113 4.3.1 a cached block without the required size update', () => {
+  it('a cached block without the required size update (RFC 9113, section 4.3.1)', () => {
     const decoder = new HpackDecoder(options);
     decode('82', decoder);
     decode('82', decoder);
@@ -98,7 +98,7 @@ describe('the HPACK decoder rejects', () => {
     expect(() => decode('82', decoder)).toThrow(new HpackError('table size update is missing'));
   });
 
-  it('4.2 a size update that skips the smaller of two limit changes', () => {
+  it('a size update that skips the smaller of two limit changes (RFC 7541, section 4.2)', () => {
     const decoder = new HpackDecoder(options);
     decoder.setTableBytesMax(0);
     decoder.setTableBytesMax(4_096);
@@ -108,7 +108,7 @@ describe('the HPACK decoder rejects', () => {
 
 describe('the HPACK decoder accepts', () => {
   it.each<{ section: string; says: string; hex: string; headers: Metadata }>([
-    { section: '3.1', says: 'the empty block', hex: '', headers: [] },
+    { section: '3.1', says: 'no bytes', hex: '', headers: [] },
     { section: '4.2', says: 'two size updates at the beginning', hex: '203fe11f82', headers: [[':method', 'GET']] },
     { section: '4.4', says: 'an entry larger than the table', hex: '204001610162', headers: [['a', 'b']] },
     {
@@ -128,25 +128,25 @@ describe('the HPACK decoder accepts', () => {
         ['a', 'c'],
       ],
     },
-  ])('$section $says', ({ hex, headers }) => {
+  ])('a header block with $says (RFC 7541, section $section)', ({ hex, headers }) => {
     expect(decode(hex).headers).toEqual(headers);
   });
 
-  it('4.3 a smaller table size, which evicts the oldest entries and invalidates their indexes', () => {
+  it('a smaller table size, which evicts the oldest entries and invalidates their indexes (RFC 7541, section 4.3)', () => {
     const decoder = new HpackDecoder(options);
     decode('4001610162' + '4001630164', decoder); // a: b, then c: d, of 34 octets each
     expect(decode('3f03' + 'be', decoder).headers).toEqual([['c', 'd']]);
     expect(() => decode('bf', decoder)).toThrow(new HpackError('index beyond the tables'));
   });
 
-  it('9113 4.3.1 a block without a size update when the table is already small enough', () => {
+  it('a block without a size update when the table is already small enough (RFC 9113, section 4.3.1)', () => {
     const decoder = new HpackDecoder(options);
     decode('3f03', decoder);
     decoder.setTableBytesMax(100);
     expect(decode('82', decoder).headers).toEqual([[':method', 'GET']]);
   });
 
-  it('4.2 a size update to the smaller of two limits, followed by one to the final limit', () => {
+  it('a size update to the smaller of two limits, followed by one to the final limit (RFC 7541, section 4.2)', () => {
     const decoder = new HpackDecoder(options);
     decoder.setTableBytesMax(0);
     decoder.setTableBytesMax(4_096);

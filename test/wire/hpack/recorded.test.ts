@@ -19,8 +19,8 @@ const file = join(import.meta.dirname, 'golden/nghttp2.json');
 const conversations = JSON.parse(readFileSync(file, 'utf8')) as Conversation[];
 const options = { tableBytesMax: 4_096, listBytesMax: 65_536, fieldCountMax: 100 };
 
-describe('blocks recorded from nghttp2', () => {
-  it.each(conversations)('are decoded correctly: $name', ({ blocks }) => {
+describe('HPACK header blocks recorded from nghttp2', () => {
+  it.each(conversations)('are decoded to the original headers (recording $name)', ({ blocks }) => {
     const decoder = new HpackDecoder(options);
     for (const { headers, hex } of blocks) {
       const block = fromHex(hex);
@@ -28,14 +28,17 @@ describe('blocks recorded from nghttp2', () => {
     }
   });
 
-  it.each(conversations)('are at most a fifth longer when our encoder encodes them: $name', ({ blocks }) => {
-    const encoder = new HpackEncoder();
-    let ours = 0;
-    let theirs = 0;
-    for (const { headers, hex } of blocks) {
-      ours += encoder.encode(headers, new Uint8Array(encodedBoundBytes(headers)), 0);
-      theirs += hex.length / 2;
-    }
-    expect(ours).toBeLessThan(theirs * 1.2);
-  });
+  it.each(conversations)(
+    'grow by less than a fifth when our encoder encodes the same headers (recording $name)',
+    ({ blocks }) => {
+      const encoder = new HpackEncoder();
+      let ours = 0;
+      let theirs = 0;
+      for (const { headers, hex } of blocks) {
+        ours += encoder.encode(headers, new Uint8Array(encodedBoundBytes(headers)), 0);
+        theirs += hex.length / 2;
+      }
+      expect(ours).toBeLessThan(theirs * 1.2);
+    },
+  );
 });
