@@ -76,7 +76,7 @@ describe('parseClientErrors', () => {
       '[pod/etcd-0/etcd] \u001b[38;5;6metcd \u001b[38;5;5m10:00:00.12 \u001b[0m\u001b[38;5;1mERROR\u001b[0m ==> Something new happened',
       { platform: 'bitnami', trouble: null, message: 'Something new happened' },
     ],
-  ])('reads %s', (_, text, expected) => {
+  ])('finds and classifies the etcd error in client output: %s', (_, text, expected) => {
     expect(errorsIn(text)[0]).toMatchObject(expected);
   });
 
@@ -89,7 +89,7 @@ describe('parseClientErrors', () => {
     '        echo "ERROR: failed to start etcd"',
     '# HELP etcd_server_proposals_failed_total The number of proposals that failed to commit.',
     '[etcd] Creating static Pod manifest for local etcd in "/etc/kubernetes/manifests"',
-  ])('ignores %s', (text) => {
+  ])('finds no etcd client error in the line: %s', (text) => {
     expect(errorsIn(text)).toEqual([]);
   });
 
@@ -117,7 +117,7 @@ describe('parseClientErrors', () => {
 });
 
 it.each(['{"log":"ready\\n"}', '{"log":"ready","stream":"stderr"}', 'kube.etcd\t{"log":"ready"}'])(
-  "a timestamp and a tab before %s are stripped as a log collector's wrapper",
+  'the message and timestamp are unwrapped from a log collector line made of a timestamp, a tab and %s',
   (record) => {
     expect(new Unwrapper(0).unwrap(`2026-03-01T10:00:00+00:00\t${record}`)).toMatchObject({
       text: 'ready',
@@ -128,14 +128,19 @@ it.each(['{"log":"ready\\n"}', '{"log":"ready","stream":"stderr"}', 'kube.etcd\t
 
 describe('parseClientHints', () => {
   it.each([
-    ['transport: authentication handshake failed: x509: certificate has expired', 'a.txt', ['certificate-time']],
-    ['etcd-0   Unhealthy   HTTP probe returned 503', 'a.txt', [null]],
-    ['[FIRING:1] etcdHighFsyncDurations', 'a.txt', [null]],
-    ['etcd-0   Healthy   ok', 'a.txt', []],
-    ['Unable to connect to the server: x509: certificate has expired', 'a.txt', []],
-    ['https://10.0.0.5:6443: x509: certificate has expired', 'a.txt', []],
-    ['Finds out why etcd is slow.', 'README.md', []],
-  ])('returns a hint only for a problem with etcd: %s in %s', (text, path, expected) => {
+    [
+      'a hint of an etcd problem',
+      'transport: authentication handshake failed: x509: certificate has expired',
+      'a.txt',
+      ['certificate-time'],
+    ],
+    ['a hint of an etcd problem', 'etcd-0   Unhealthy   HTTP probe returned 503', 'a.txt', [null]],
+    ['a hint of an etcd problem', '[FIRING:1] etcdHighFsyncDurations', 'a.txt', [null]],
+    ['no hint of an etcd problem', 'etcd-0   Healthy   ok', 'a.txt', []],
+    ['no hint of an etcd problem', 'Unable to connect to the server: x509: certificate has expired', 'a.txt', []],
+    ['no hint of an etcd problem', 'https://10.0.0.5:6443: x509: certificate has expired', 'a.txt', []],
+    ['no hint of an etcd problem', 'Finds out why etcd is slow.', 'README.md', []],
+  ])('finds %s in the text "%s" of the file %s', (_, text, path, expected) => {
     expect(parseClientHints(text, path).items.map(({ trouble }) => trouble)).toEqual(expected);
   });
 });

@@ -7,6 +7,6 @@ const valid = 'etcd_server_has_leader 1\netcd_disk_wal_fsync_duration_seconds_bu
 it.each([
   ...['NaN', '+Inf', '-1', '1e999'].map((value) => `etcd_mvcc_db_total_size_in_bytes ${value}`),
   'etcd_disk_wal_fsync_duration_seconds_bucket{le="1e308"} 5',
-])('drops only the impossible sample %s, and keeps the rest of the scrape', (line) => {
+])('parsing a /metrics scrape drops only the impossible sample %s, and keeps the rest of the scrape', (line) => {
   expect(parseScrapes(`${valid}\n${line}`).items).toEqual([{ atMs: null, text: valid }]);
 });

@@ -9,8 +9,8 @@ import { played } from './script.ts';
 
 const directory = join(import.meta.dirname, 'scenarios');
 
-describe('raft scenarios', () => {
-  it.each(readdirSync(directory))('%s produces its recorded output', (name) => {
+describe('the Raft state machine', () => {
+  it.each(readdirSync(directory))('produces the recorded output when it runs the scenario script %s', (name) => {
     const path = join(directory, name);
     const script = readFileSync(path, 'utf8');
     const now = played(script);

@@ -209,7 +209,7 @@ function keysIn(value: unknown): string[] {
   return [...own, ...Object.values(value).flatMap(keysIn)];
 }
 
-it('no call reads or changes a key without permission', () => {
+it('with random roles and requests, no user can read or change a key without permission', () => {
   // A second permission for the same range would replace the first.
   const selector = ({ key: begin, end }: Permission): string => `${begin} ${end}`;
   const permissions = fc.uniqueArray(permission, { maxLength: 4, selector });

@@ -252,21 +252,24 @@ describe.each([
   { state: 'while the NOSPACE alarm is active', isFull: true },
 ])('with authentication enabled, $state', ({ isFull }) => {
   const log = Player.create(isFull).then(({ rig }) => [...rig.log]);
-  it.each(servedCalls)('%s gives each caller the response that was recorded from etcd', async (call) => {
-    let player = Player.from(await log);
-    for (const each of recorded.cases.filter((one) => one.call === call)) {
-      const answers = isFull ? each.nospace : each.answers;
-      for (const [reply, callers] of Object.entries(withOldTokens(answers ?? {}))) {
-        for (const caller of callers.split(' ')) {
-          if (!player.isFresh) player = Player.from(await log);
-          const answer = await player.play(each, caller);
-          expect({ case: each.case, caller, answer }).toEqual({
-            case: each.case,
-            caller,
-            answer: recorded.replies[reply],
-          });
+  it.each(servedCalls)(
+    '%s allows or denies each kind of user with the same response that was recorded from etcd',
+    async (call) => {
+      let player = Player.from(await log);
+      for (const each of recorded.cases.filter((one) => one.call === call)) {
+        const answers = isFull ? each.nospace : each.answers;
+        for (const [reply, callers] of Object.entries(withOldTokens(answers ?? {}))) {
+          for (const caller of callers.split(' ')) {
+            if (!player.isFresh) player = Player.from(await log);
+            const answer = await player.play(each, caller);
+            expect({ case: each.case, caller, answer }).toEqual({
+              case: each.case,
+              caller,
+              answer: recorded.replies[reply],
+            });
+          }
         }
       }
-    }
-  });
+    },
+  );
 });

@@ -18,7 +18,7 @@ function callsOf(rig: RpcRig): InnerCalls {
   return new InnerCalls(routesOf(rig.service));
 }
 
-describe('an in-process unary call', () => {
+describe('a unary gRPC call from the server to its own services', () => {
   it('resolves with the response, even if the response is sent in parts', async () => {
     const rig = new RpcRig();
     const calls = callsOf(rig);
@@ -51,7 +51,7 @@ it('an in-process call rejects a message that is too large to buffer, and stops 
   expect(call).toMatchObject({ cancelled: true });
 });
 
-describe('an in-process stream', () => {
+describe('a gRPC stream from the server to its own services', () => {
   it('passes messages both ways until it is cancelled', () => {
     const rig = new RpcRig();
     const seen: string[] = [];

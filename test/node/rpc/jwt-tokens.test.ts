@@ -79,16 +79,18 @@ describe('a JWT that another program issued', () => {
     return tokensWith(keysFor('HS256')).infoOf(`${text}.${signature}`) !== null;
   };
 
-  it.each([
+  const claimCases = [
     { what: 'has no exp claim', claims: () => ({}), taken: true },
-    { what: 'has exp 0, which means no expiry,', claims: () => ({ exp: 0 }), taken: true },
+    { what: 'has exp 0, which means no expiry', claims: () => ({ exp: 0 }), taken: true },
     { what: 'has expired', claims: () => ({ exp: now() }), taken: false },
     { what: 'expires within this second', claims: () => ({ exp: now() + 0.9 }), taken: false },
     { what: 'has reached its nbf time', claims: () => ({ nbf: now(), exp: now() + 9 }), taken: true },
     { what: 'has its nbf time in the future', claims: () => ({ nbf: now() + 1, exp: now() + 9 }), taken: false },
     { what: 'has a string as its expiry', claims: () => ({ exp: String(now() + 9) }), taken: false },
     { what: 'has null as its nbf time', claims: () => ({ nbf: null }), taken: false },
-  ])('and that $what is accepted: $taken', ({ claims, taken }) => expect(isTaken(claims())).toBe(taken));
+  ];
+  for (const { what, claims, taken } of claimCases)
+    it(`is ${taken ? 'accepted' : 'rejected'} if it ${what}`, () => expect(isTaken(claims())).toBe(taken));
 
   it('is accepted once its validity period has begun', () => {
     const begins = now() + 5;
@@ -104,7 +106,7 @@ it('rejects a forged JWT that uses the public key as an HMAC secret', async () =
   expect(tokensWith(keysFor('RS256')).infoOf(forged)).toBeNull();
 });
 
-it('can verify tokens but not issue them when there is no private key', async () => {
+it('a server without a private key can verify JWTs, but cannot issue them', async () => {
   const tokens = tokensWith({ ...keysFor('ES256'), privateKey: null });
   expect(tokens.infoOf(await tokenOf(tokensWith(keysFor('ES256'))))).not.toBeNull();
   expect(await tokens.issue('al', 7)).toMatchObject({ message: 'auth: token signing attempted with verify-only key' });
@@ -117,7 +119,7 @@ it.each([
   { says: 'RS256 needs an rsa key', keys: { ...keysFor('ES256'), method: 'RS256' } },
   { says: 'ES384 needs a secp384r1 key', keys: { ...keysFor('ES256'), method: 'ES384' } },
   { says: 'pub-key does not match priv-key', keys: { ...keysFor('ES256'), publicKey: otherKey() } },
-])('rejects unusable keys: $says', ({ says, keys }) => {
+])('an unusable JWT key configuration is rejected with the error $says', ({ says, keys }) => {
   expect(() => tokensWith(keys)).toThrow(says);
 });
 

@@ -3,7 +3,7 @@ import { compareBytes } from '../../../src/base/bytes.ts';
 import { createRandom } from '../../../src/base/random.ts';
 import { type KeyRange, KeyRanges } from '../../../src/node/rpc/watch/key-ranges.ts';
 
-it('finds exactly the ranges that contain a key, while ranges are added and removed', () => {
+it('a lookup in a set of key ranges finds exactly the ranges that contain a key, while ranges are added and removed', () => {
   const random = createRandom(7);
   const keyOf = (): Uint8Array => Uint8Array.from({ length: 1 + random.below(2) }, () => random.below(6));
   const tree = new KeyRanges();

@@ -57,7 +57,7 @@ describe('Put', () => {
   });
 
   it.each([etcdErrors.STOPPED, etcdErrors.REQUEST_TOO_LARGE, etcdErrors.TIMEOUT])(
-    'and the other writes return the error of a failed proposal: $message',
+    'returns the error $message if its Raft proposal fails with it, and so do DeleteRange, Txn and Compact',
     (failure) => {
       const rig = new RpcRig();
       rig.failure = failure;
@@ -200,17 +200,19 @@ describe('Txn', () => {
     ]);
   });
 
-  it.each([
+  const loggingCases = [
     { says: 'only reads', success: [range('a')], failure: [range('b')], logged: 0 },
     { says: 'no operations', success: [], failure: [], logged: 0 },
     { says: 'a put in the branch that is not taken', success: [range('a')], failure: [put('a')], logged: 1 },
     { says: 'reads in a nested transaction', success: [txn([range('a')])], failure: [], logged: 1 },
-  ])('with $says appends $logged entries to the Raft log', ({ success, failure, logged }) => {
-    const rig = filled(['a']);
-    const { response } = rig.call(KV.Txn, { success, failure });
-    expect(response).toMatchObject({ header: { ...header, revision: 2 }, succeeded: true });
-    expect(rig.log.length - 1).toBe(logged);
-  });
+  ];
+  for (const { says, success, failure, logged } of loggingCases)
+    it(`with ${says} appends ${logged === 0 ? 'no' : 'one'} entry to the Raft log`, () => {
+      const rig = filled(['a']);
+      const { response } = rig.call(KV.Txn, { success, failure });
+      expect(response).toMatchObject({ header: { ...header, revision: 2 }, succeeded: true });
+      expect(rig.log.length - 1).toBe(logged);
+    });
 
   it('waits for a read index if it is read-only, unless all of its reads are serializable', () => {
     const rig = filled(['a']);

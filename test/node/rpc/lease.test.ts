@@ -284,9 +284,8 @@ describe('lease checkpoints', () => {
     expect(timeOf(rig, 1n)).toBe(1_001);
   });
 
-  it.each([true, false])(
-    'do not shorten a lease that was renewed afterwards (checkpoints enabled: %s)',
-    (hasCheckpoints) => {
+  for (const hasCheckpoints of [true, false])
+    it(`do not shorten a lease that was renewed afterwards, on a server with checkpoints ${hasCheckpoints ? 'on' : 'off'}`, () => {
       const rig = new RpcRig({ hasCheckpoints });
       leased(rig, 1n, [], 1_000);
       rig.apply({ checkpoint: { term: rig.status.term, ids: [1n], secondsLeft: [10] } });
@@ -296,8 +295,7 @@ describe('lease checkpoints', () => {
       expect(renewals.told).toEqual(['1: 1000 @1']);
       replaceLeader(rig);
       expect(timeOf(rig, 1n)).toBe(1_001);
-    },
-  );
+    });
 
   it('are ignored if they come from a leader that was replaced', () => {
     const rig = new RpcRig({ hasCheckpoints: true });

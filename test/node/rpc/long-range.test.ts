@@ -51,7 +51,7 @@ describe('a large Range request', () => {
     { count: 500, valueBytes: 2_000, window: 100_000 },
     { count: 3, valueBytes: 400_000, window: 65_535 },
     { count: 70, valueBytes: 900, window: 65_535 },
-  ])('for $count values of $valueBytes bytes arrives intact through a flow-control window of $window', (row) => {
+  ])('for $count values of $valueBytes bytes arrives intact through a flow-control window of $window bytes', (row) => {
     const rig = filled(row.count, row.valueBytes, { streamWindowBytes: row.window });
     const { response } = rig.call(KV.Range, all);
     expect([response.kvs.length, response.count, response.more]).toEqual([row.count, row.count, false]);
@@ -208,13 +208,13 @@ describe('a large Range request', () => {
     expect(rig.methods.messagesSent[row]).toBe(0);
   });
 
-  it.each([
-    { compacted: 4_000, minutes: 4, code: 0 },
-    { compacted: 4_000, minutes: 6, code: 13 },
-    { compacted: 2_001, minutes: 60, code: 0 },
-  ])(
-    'that is read for $minutes minutes, during a compaction to $compacted, ends with code $code',
-    async ({ compacted, minutes, code }) => {
+  const slowReads = [
+    { outcome: 'completes', compacted: 4_000, minutes: 4, code: 0 },
+    { outcome: 'is aborted', compacted: 4_000, minutes: 6, code: 13 },
+    { outcome: 'completes', compacted: 2_001, minutes: 60, code: 0 },
+  ];
+  for (const { outcome, compacted, minutes, code } of slowReads)
+    it(`at revision 2001 ${outcome} if its client stalls for ${minutes} minutes during a compaction to revision ${compacted}`, async () => {
       const rig = filled(2_000, 1_000, { streamWindowBytes: 100_000 });
       const { replies } = stuck(rig); // at revision 2,001
       for (let i = 0; i < 2_000; i++) rig.apply({ put: { key: keyOf(i) } });
@@ -224,8 +224,7 @@ describe('a large Range request', () => {
       expect(replies.all).toMatchObject([{ code }]); // reset: nothing follows half a message
       await rig.finishWork();
       expect(rig.state.mvcc.counters.compactedRevisions).toBe(compacted - 2_001);
-    },
-  );
+    });
 
   it('is aborted when it reaches a corrupt record', async () => {
     const rig = filled(2_000, 1_000, { streamWindowBytes: 10_000 });

@@ -66,10 +66,10 @@ describe('MemberAdd', () => {
   });
 
   it.each([
-    { urls: [], error: etcdErrors.MEMBER_BAD_URLS },
-    { urls: ['new:2380'], error: etcdErrors.MEMBER_BAD_URLS },
-    { urls: [`http://m${self}:2380`], error: etcdErrors.PEER_URL_EXIST },
-  ])('rejects the peer URLs $urls', ({ urls, error }) => {
+    { what: 'an empty list of peer URLs', urls: [], error: etcdErrors.MEMBER_BAD_URLS },
+    { what: 'a peer URL without a scheme', urls: ['new:2380'], error: etcdErrors.MEMBER_BAD_URLS },
+    { what: 'the peer URL of an existing member', urls: [`http://m${self}:2380`], error: etcdErrors.PEER_URL_EXIST },
+  ])('rejects $what', ({ urls, error }) => {
     expect(clusterOf({ voters: [] }).call(Cluster.MemberAdd, { peerURLs: urls }).message).toBe(error.message);
   });
 });

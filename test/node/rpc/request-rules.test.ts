@@ -9,14 +9,15 @@ import { putCases, rangeCases, type RequestCase, txnCases } from './request-case
 import { RpcRig } from './rig.ts';
 
 function holds<Q>(method: UnaryMethod<Q, unknown>, cases: readonly RequestCase<Q>[]): void {
-  it.each(cases)('is accepted or rejected as in etcd: $says', ({ request, error }) => {
-    const rig = new RpcRig();
-    const { code, message } = rig.call(method, request);
-    expect(message).toBe(error === '' ? '' : `etcdserver: ${error}`);
-    expect(code).toBe(error === '' ? 0 : etcdErrorOf(message)?.grpc);
-    const row = rig.methods.rowOf(method.path);
-    expect([rig.methods.started[row], rig.methods.handled[row * 17 + code]]).toEqual([1, 1]);
-  });
+  for (const { says, request, error } of cases)
+    it(`is ${error === '' ? 'accepted' : `rejected with "${error}"`}, as in etcd, for this request: ${says}`, () => {
+      const rig = new RpcRig();
+      const { code, message } = rig.call(method, request);
+      expect(message).toBe(error === '' ? '' : `etcdserver: ${error}`);
+      expect(code).toBe(error === '' ? 0 : etcdErrorOf(message)?.grpc);
+      const row = rig.methods.rowOf(method.path);
+      expect([rig.methods.started[row], rig.methods.handled[row * 17 + code]]).toEqual([1, 1]);
+    });
 }
 
 describe('Put', () => holds(KV.Put, putCases));
@@ -24,23 +25,22 @@ describe('Range', () => holds(KV.Range, rangeCases));
 describe('Txn', () => holds(KV.Txn, txnCases));
 
 describe('--max-txn-ops', () => {
-  it.each([
+  const limitCases = [
     { operationsMax: 1, operations: 1, error: '' },
     { operationsMax: 1, operations: 2, error: 'etcdserver: too many operations in txn request' },
     { operationsMax: 10_000, operations: 10_000, error: '' },
-  ])(
-    'a limit of $operationsMax is applied to a transaction with $operations operations',
-    ({ operationsMax, operations, error }) => {
+  ];
+  for (const { operationsMax, operations, error } of limitCases)
+    it(`set to ${operationsMax} ${error === '' ? 'accepts' : 'rejects'} a transaction whose number of puts is ${operations}`, () => {
       const rig = new RpcRig({ maxTxnOps: operationsMax });
       const success = Array.from({ length: operations }, (_, i) => ({
         request: { $case: 'request_put', value: { key: Buffer.from(`k${i}`) } } as const,
       }));
       expect(rig.call(KV.Txn, { success }).message).toBe(error);
-    },
-  );
+    });
 });
 
-describe('a malformed request is rejected', () => {
+describe('a request that is not valid protobuf is rejected with an unmarshalling error', () => {
   it.each<{ method: UnaryMethod<unknown, unknown>; bytes: number[] }>([
     { method: KV.Put, bytes: [0x0a, 5, 1] },
     { method: KV.Range, bytes: [0x0a, 5, 1] },
@@ -48,7 +48,7 @@ describe('a malformed request is rejected', () => {
     { method: KV.Txn, bytes: [0x0a] },
     { method: KV.DeleteRange, bytes: [0] },
     { method: KV.Compact, bytes: [0x08, 0xff] },
-  ])('$method.name with the bytes $bytes', ({ method, bytes }) => {
+  ])('for the method $method.name and the message bytes $bytes', ({ method, bytes }) => {
     const rig = new RpcRig();
     const { code, message } = rig.call(method, Uint8Array.from(bytes));
     expect([code, message]).toEqual([13, expect.stringMatching(/^grpc: error unmarshalling request: /)]);

@@ -108,7 +108,7 @@ describe('the gRPC health service', () => {
   });
 });
 
-describe('request metadata', () => {
+describe('gRPC request metadata', () => {
   const calls: readonly (readonly [UnaryMethod<unknown, unknown>, object])[] = [
     [KV.Put, { key: utf8('a') }],
     [KV.Range, { key: utf8('a'), serializable: true }],
@@ -162,7 +162,7 @@ describe('request metadata', () => {
   });
 });
 
-describe('the per-method counters', () => {
+describe('the per-method gRPC metrics', () => {
   it('count calls by status code, and record their duration when that is enabled', () => {
     const rig = new RpcRig({ withLatencies: true });
     rig.clock.lookMs = 30;

@@ -162,11 +162,14 @@ describe('the initial Raft log', () => {
 });
 
 describe('the cluster version', () => {
-  it.each([
+  const currentVersions = [
     { current: null, raises: true },
     { current: '3.6.0', raises: true },
     { current: '3.7.0', raises: false },
     { current: '3.10.0', raises: false },
     { current: 'gibberish', raises: true },
-  ])('is raised from $current: $raises', ({ current, raises }) => expect(raisesClusterVersion(current)).toBe(raises));
+  ];
+  for (const { current, raises } of currentVersions)
+    it(`is ${raises ? 'raised' : 'not changed'} to that of the server if it is ${current === null ? 'not set' : `"${current}"`}`, () =>
+      expect(raisesClusterVersion(current)).toBe(raises));
 });

@@ -35,17 +35,40 @@ function run(args: readonly string[]): Promise<End> {
 }
 
 // 10 s: a machine under load; without the way out it would be 30.
-it.each([
-  { closing: 'closed', disk: 'idle', loop: 'turns', end: { code: 7, signal: null } },
-  { closing: 'failed', disk: 'idle', loop: 'turns', end: { code: 7, signal: null } },
-  { closing: 'never', disk: 'idle', loop: 'turns', end: { code: null, signal: 'SIGKILL' } },
-  { closing: 'closed', disk: 'stuck', loop: 'turns', end: { code: null, signal: 'SIGKILL' } },
-  { closing: 'closed', disk: 'idle', loop: 'stands', end: { code: null, signal: 'SIGKILL' } },
-])(
-  'the process exits within 10 s (closing: $closing, disk: $disk, event loop: $loop)',
-  async ({ closing, disk, loop, end }) => {
+const shutdowns = [
+  { when: 'after a clean shutdown', closing: 'closed', disk: 'idle', loop: 'turns', end: { code: 7, signal: null } },
+  {
+    when: 'after a shutdown that fails',
+    closing: 'failed',
+    disk: 'idle',
+    loop: 'turns',
+    end: { code: 7, signal: null },
+  },
+  {
+    when: 'if the shutdown never finishes',
+    closing: 'never',
+    disk: 'idle',
+    loop: 'turns',
+    end: { code: null, signal: 'SIGKILL' },
+  },
+  {
+    when: 'if a disk operation hangs',
+    closing: 'closed',
+    disk: 'stuck',
+    loop: 'turns',
+    end: { code: null, signal: 'SIGKILL' },
+  },
+  {
+    when: 'if the event loop is blocked',
+    closing: 'closed',
+    disk: 'idle',
+    loop: 'stands',
+    end: { code: null, signal: 'SIGKILL' },
+  },
+];
+for (const { when, closing, disk, loop, end } of shutdowns)
+  it(`a stopping server process ${end.signal === null ? 'exits' : 'kills itself'} within 10 s ${when}`, async () => {
     const { afterMs, ...how } = await run([closing, disk, loop]);
     expect(how).toEqual(end);
     expect(afterMs).toBeLessThan(10_000);
-  },
-);
+  });

@@ -58,15 +58,17 @@ describe('a start with --force-new-cluster', () => {
     expect(beginning.restored.entries.slice(0, 3)).toEqual(entries.slice(0, 3));
   });
 
-  it.each([
+  const learnerCases = [
     { what: 'is', entries: [11, 12].map(putAt), learners: [own] },
     { what: 'becomes', entries: [putAt(11), changeAt(12, addLearnerNode, own)], learners: [] },
-  ])('promotes the member to a voter if it $what a learner', ({ entries, learners }) => {
-    const beginning = forced(entries, { voters: [7n], learners });
-    expect(addedBy(beginning)).toEqual(['13: add 5', '14: remove 7']);
-    const { context } = readConfChange(beginning.bootstrap!.entries[0]!.data)!;
-    expect(JSON.parse(utf8Text(context))).toEqual({ isPromote: true });
-  });
+  ];
+  for (const { what, entries, learners } of learnerCases)
+    it(`promotes the member to a voter if it ${what} a learner`, () => {
+      const beginning = forced(entries, { voters: [7n], learners });
+      expect(addedBy(beginning)).toEqual(['13: add 5', '14: remove 7']);
+      const { context } = readConfChange(beginning.bootstrap!.entries[0]!.data)!;
+      expect(JSON.parse(utf8Text(context))).toEqual({ isPromote: true });
+    });
 
   it('commits the entries that an earlier forced start wrote before it was killed', () => {
     const entries = [putAt(11), putAt(12), changeAt(13, removeNode, 7n), changeAt(14, removeNode, 8n)];

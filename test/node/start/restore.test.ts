@@ -80,17 +80,25 @@ it.each<[string, Table, Uint8Array, intact: Uint8Array, corrupt: Uint8Array]>([
     hex('8000000000000002 5f 0000000000000000'),
   ],
   ['a key with an overlong number', 'key', revisionKey(2), keyValue, hex(`0a0161 1802 30${'ff'.repeat(10)}01`)],
-])('detects %s', (_, table, key, intact, corrupt) => {
+])('the record check of a restore reports %s in a backup as corrupt', (_, table, key, intact, corrupt) => {
   expect(isIntactRecord(table, key, intact)).toBe(true);
   expect(isIntactRecord(table, key, corrupt)).toBe(false);
 });
 
-it.each<[StoredRecord, string]>([
-  [truncatedLease, truncatedLeaseError],
-  [['alarm', hex('0801 10'), hex('')], 'record 080110 in bucket "alarm" is corrupt: restore another snapshot'],
-  [['authUsers', text('root'), hex('ff')], 'record "root" in bucket "authUsers" is corrupt: restore another snapshot'],
-  [['lease', Buffer.alloc(2_000, 'k'), hex('')], 'table "lease" has a key of 2000 bytes'],
-])('names the corrupt record, and creates no directory (case %#)', async (record, error) => {
+it.each<[string, StoredRecord, string]>([
+  ['a truncated lease', truncatedLease, truncatedLeaseError],
+  [
+    'a truncated alarm',
+    ['alarm', hex('0801 10'), hex('')],
+    'record 080110 in bucket "alarm" is corrupt: restore another snapshot',
+  ],
+  [
+    'a corrupt user',
+    ['authUsers', text('root'), hex('ff')],
+    'record "root" in bucket "authUsers" is corrupt: restore another snapshot',
+  ],
+  ['an oversized lease key', ['lease', Buffer.alloc(2_000, 'k'), hex('')], 'table "lease" has a key of 2000 bytes'],
+])('restoring a backup with %s fails, names the record, and creates no directory', async (_, record, error) => {
   await expectRejected(restore(databaseWith(record), `--wal-dir=${join(directory, 'wal')}`), error);
   expect(readdirSync(directory)).toEqual(['backup.db']);
 });
@@ -104,7 +112,7 @@ it('a failed restore leaves an existing data directory empty, so that another ba
   expect(readdirSync(join(dataDir, 'member/snap'))).toEqual(['0000000000000001.snap.db']);
 });
 
-it("also checks the records of a backup that is in the built-in server's own format", async () => {
+it("a restore also checks the records of a backup that is in the built-in server's own format", async () => {
   const path = join(directory, 'backend');
   const storage = openStorage(path);
   const transaction = storage.begin();
@@ -116,7 +124,7 @@ it("also checks the records of a backup that is in the built-in server's own for
   expect(existsSync(dataDir)).toBe(false);
 });
 
-it('rejects a corrupt applied index, which is needed to compare a database with its WAL', async () => {
+it('a restore rejects a corrupt applied index, which is needed to compare a database with its WAL', async () => {
   for (const name of ['snap', 'wal']) mkdirSync(join(directory, name));
   const path = databaseWith(['meta', text('consistent_index'), hex('ff00000000000001')], join(directory, 'snap/db'));
   await expectRejected(
@@ -125,7 +133,7 @@ it('rejects a corrupt applied index, which is needed to compare a database with 
   );
 });
 
-it('deletes nothing from a data directory that already has data', async () => {
+it('a restore deletes nothing from a data directory that already has data', async () => {
   const files = ['format', 'snap/db'];
   mkdirSync(join(dataDir, 'member/snap'), { recursive: true });
   for (const file of files) writeFileSync(join(dataDir, 'member', file), 'quorumbench 1\n');

@@ -33,8 +33,8 @@ class Starts {
   };
 }
 
-describe('a member that receives a snapshot', () => {
-  it('during startup restarts internally as often as needed before it serves', async () => {
+describe('a member that receives a Raft snapshot', () => {
+  it('restarts in-process as often as needed before it serves, if snapshots arrive during startup', async () => {
     const starts = new Starts({ outdatedFirst: 2 });
     const node = await startRestartingNode(starts.next, logger);
     expect(starts.events).toEqual(['start 1', 'stop 1', 'start 2', 'stop 2', 'start 3']);
@@ -42,7 +42,7 @@ describe('a member that receives a snapshot', () => {
     expect(await node.ended).toEqual({ kind: 'stopped' });
   });
 
-  it('while serving restarts internally, and keeps running until it is stopped', async () => {
+  it('restarts in-process if it was already serving, and keeps running until it is stopped', async () => {
     const starts = new Starts();
     const node = await startRestartingNode(starts.next, logger);
     starts.end({ kind: 'outdated' });

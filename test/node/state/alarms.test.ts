@@ -29,13 +29,14 @@ const commands: Record<string, Command> = {
 describe('an alarm', () => {
   it.each([
     {
+      alarmName: 'NOSPACE',
       type: AlarmType.NOSPACE,
       error: etcdErrors.NO_SPACE,
       refused: Object.keys(commands).filter((name) => name.includes('put')),
     },
-    { type: AlarmType.CORRUPT, error: etcdErrors.CORRUPT, refused: Object.keys(commands) },
+    { alarmName: 'CORRUPT', type: AlarmType.CORRUPT, error: etcdErrors.CORRUPT, refused: Object.keys(commands) },
   ])(
-    'of type $type rejects the same requests as etcd with $error.message until it is disarmed',
+    'of type $alarmName rejects the same requests as etcd with $error.message until it is disarmed',
     ({ type, error, refused }) => {
       for (const [name, command] of Object.entries(commands)) {
         const machine = new Machine();
@@ -90,14 +91,17 @@ describe('the quota cost of a request', () => {
   const range: DeepPartial<RequestOp> = { request: { $case: 'request_range', value: { key: new Uint8Array(1) } } };
 
   it.each([
-    { txn: {}, cost: 0 },
-    { txn: { success: [put(0)] }, cost: 266 },
-    { txn: { success: [put(1), range, put(2)] }, cost: 535 },
-    { txn: { success: [put(1)], failure: [put(90)] }, cost: 356 },
-    { txn: { failure: [nested, {}] }, cost: 271 },
-  ] as { txn: DeepPartial<TxnRequest>; cost: number }[])('is $cost bytes for a transaction', ({ txn, cost }) => {
-    expect(txnCostBytes(KV.Txn.request.decode(KV.Txn.request.encode(txn)))).toBe(cost);
-  });
+    { what: 'no operations', txn: {}, cost: 0 },
+    { what: 'one put', txn: { success: [put(0)] }, cost: 266 },
+    { what: 'two puts and a range', txn: { success: [put(1), range, put(2)] }, cost: 535 },
+    { what: 'a larger put in its failure branch', txn: { success: [put(1)], failure: [put(90)] }, cost: 356 },
+    { what: 'a nested put', txn: { failure: [nested, {}] }, cost: 271 },
+  ] as { what: string; txn: DeepPartial<TxnRequest>; cost: number }[])(
+    'is $cost bytes for a transaction with $what',
+    ({ txn, cost }) => {
+      expect(txnCostBytes(KV.Txn.request.decode(KV.Txn.request.encode(txn)))).toBe(cost);
+    },
+  );
 
   it('is the size of a put plus a fixed overhead', () => expect(putCostBytes(256, 1024)).toBe(1536));
 });

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { SliceSort } from '../../../src/node/state/collected-range.ts';
 
-it('the incremental sort gives the same stable order as Array.sort, for any slice size', () => {
+it('the incremental sort gives the same stable order as Array.sort, however little work it may do per step', () => {
   const numbers = fc.array(fc.integer({ min: 0, max: 9 }), { maxLength: 70 });
   fc.assert(
     fc.property(numbers, fc.integer({ min: 1, max: 50 }), (all, budget) => {

@@ -73,18 +73,21 @@ describe('a compaction that a crash interrupts at any point', () => {
     { versions: 9_000, slicesPerFlush: 1 },
     { versions: 9_999, slicesPerFlush: 4 },
     { versions: 12_000, slicesPerFlush: 4 },
-  ])('leaves a deleted key deleted ($versions versions, $slicesPerFlush slices per flush)', async (shape) => {
-    let machine = Machine.manual();
-    for (let i = 0; i < shape.versions; i++) machine.apply(put('a', `${i}`));
-    machine.apply({ delete: { key: utf8('a') } });
-    const { revision } = machine.apply(put('b', 'x'));
-    machine.apply({ compact: { revision } });
-    for (let kill = 0; kill < 4; kill++) {
-      for (let slice = 0; slice < shape.slicesPerFlush; slice++) machine.state.work();
-      await machine.flush();
-      machine = machine.restarted(false);
-      expect(machine.range().kvs.map((kv) => utf8Text(kv.key))).toEqual(['b']);
-    }
-    expect(machine.storedChanges()).toEqual([`${revision} b x`]);
-  });
+  ])(
+    'does not resurrect a deleted key that had $versions version(s), with a crash after every $slicesPerFlush batch(es)',
+    async (shape) => {
+      let machine = Machine.manual();
+      for (let i = 0; i < shape.versions; i++) machine.apply(put('a', `${i}`));
+      machine.apply({ delete: { key: utf8('a') } });
+      const { revision } = machine.apply(put('b', 'x'));
+      machine.apply({ compact: { revision } });
+      for (let kill = 0; kill < 4; kill++) {
+        for (let slice = 0; slice < shape.slicesPerFlush; slice++) machine.state.work();
+        await machine.flush();
+        machine = machine.restarted(false);
+        expect(machine.range().kvs.map((kv) => utf8Text(kv.key))).toEqual(['b']);
+      }
+      expect(machine.storedChanges()).toEqual([`${revision} b x`]);
+    },
+  );
 });

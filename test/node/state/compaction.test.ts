@@ -28,7 +28,7 @@ function opened(machine: Machine, revision: number): RangeCursor {
 }
 
 describe('a compaction', () => {
-  it.each([
+  const repeatedCompactions = [
     { first: 0, then: 0, error: etcdErrors.COMPACTED },
     { first: 0, then: 1, error: null },
     { first: 3, then: 3, error: etcdErrors.COMPACTED },
@@ -36,15 +36,14 @@ describe('a compaction', () => {
     { first: 3, then: -1, error: etcdErrors.COMPACTED },
     { first: 3, then: 6, error: null },
     { first: 6, then: 7, error: etcdErrors.FUTURE_REV },
-  ])(
-    'to revision $first, followed by one to $then, succeeds or fails as expected (error: $error.message)',
-    ({ first, then, error }) => {
+  ];
+  for (const { first, then, error } of repeatedCompactions)
+    it(`to revision ${then}, after one to revision ${first} in a store at revision 6, ${error === null ? 'succeeds' : `fails with "${error.message}"`}`, () => {
       const machine = fivePuts();
       expect(machine.apply({ compact: { revision: first } }).error).toBe(null);
       expect(machine.apply({ compact: { revision: then } }).error).toBe(error);
       expect(machine.state.mvcc.revision).toBe(6);
-    },
-  );
+    });
 
   it('to a negative revision is rejected on a store that was never compacted', () => {
     expect(fivePuts().apply({ compact: { revision: -1 } }).error).toBe(etcdErrors.COMPACTED);

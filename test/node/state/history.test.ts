@@ -15,7 +15,7 @@ function historyOf({ state }: Machine, from: number, isWhole: boolean): string[]
   return seen;
 }
 
-it('the history returns every change once and in order, at every stage of a flush', () => {
+it('reading the MVCC history from a revision returns every change once and in order, at every stage of a backend flush', () => {
   const machine = Machine.manual();
   const expected: string[] = [];
   const check = (): void => {

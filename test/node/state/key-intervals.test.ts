@@ -21,7 +21,7 @@ function isIn({ begin, end, isSingle }: Added, each: string): boolean {
   return isSingle ? each === begin : each >= begin && (end === null || each < end);
 }
 
-it('a set of intervals covers a key exactly when one of its intervals does', () => {
+it('a set of key intervals reports a key as covered if and only if one of the added intervals contains the key', () => {
   fc.assert(
     fc.property(intervals, intervals, (first, second) => {
       const all = intervalsOf(first);

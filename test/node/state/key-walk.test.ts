@@ -28,8 +28,8 @@ class Keys {
   }
 }
 
-describe('a walk over the key index', () => {
-  it.each([
+describe('an iterator over a key index with the live keys b, c, d and e', () => {
+  const keyRanges = [
     { key: 'a', rangeEnd: '\0', found: 'bcde' },
     { key: 'a', rangeEnd: 'd', found: 'bc' },
     { key: 'aa', rangeEnd: 'c', found: 'b' },
@@ -39,9 +39,9 @@ describe('a walk over the key index', () => {
     { key: 'c', rangeEnd: '', found: 'c' },
     { key: 'a', rangeEnd: '', found: '' },
     { key: 'x', rangeEnd: '', found: '' },
-  ])(
-    'from $key to [$rangeEnd] finds [$found] when it pauses at every step, and again when it is rewound',
-    ({ key, rangeEnd, found }) => {
+  ];
+  for (const { key, rangeEnd, found } of keyRanges)
+    it(`finds ${found.split('').join(', ') || 'nothing'} for key "${key}" and range_end ${JSON.stringify(rangeEnd)}, when paused at every step and after a rewind`, () => {
       const keys = new Keys();
       const walk = new KeyWalk(keys.index, utf8(key), utf8(rangeEnd), revision);
       keys.reuse();
@@ -56,8 +56,7 @@ describe('a walk over the key index', () => {
         expect(texts).toBe(found);
         walk.restart();
       }
-    },
-  );
+    });
 
   it('finds the right keys when the index changes after a restart of the walk', () => {
     const keys = new Keys();

@@ -61,7 +61,7 @@ function read(cursor: RangeCursor, between: () => void): string[] {
   return kvs.map((kv) => `${utf8Text(kv.key)} ${utf8Text(kv.value)} ${kv.mod_revision} ${kv.version}`);
 }
 
-it('a range returns one consistent revision, whatever happens between its slices', () => {
+it('a range that is read in several steps returns one consistent revision, whatever changes the store between the steps', () => {
   fc.assert(
     fc.property(
       fc.array(step, { maxLength: 20 }),

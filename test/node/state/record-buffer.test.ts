@@ -25,7 +25,7 @@ function fill(buffer: RecordBuffer, all: readonly { skipped: number; lengths: re
   return { expected, last: main };
 }
 
-describe('a record buffer', () => {
+describe('the in-memory buffer of MVCC records', () => {
   it('finds exactly the stored records by revision, even after it is reused', () => {
     fc.assert(
       fc.property(revisions, revisions, (once, again) => {

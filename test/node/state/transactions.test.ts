@@ -54,7 +54,7 @@ describe('a transaction', () => {
       ops: [putOp('b'), txnOp({ success: [rangeOp('a', 4)] })],
       error: etcdErrors.FUTURE_REV,
     },
-  ])('with $name changes nothing', ({ ops, error }) => {
+  ])('with $name fails and changes nothing', ({ ops, error }) => {
     const machine = machineWithA();
     expect(machine.apply({ txn: { success: ops } })).toEqual({ error, revision: 3, response: null });
     expect(machine.range().count).toBe(1);

@@ -18,12 +18,12 @@ function output(version: string, state: string, command: string): string {
   return section.split(`$ etcdctl ${command}\n`)[1]!.split(/^(?:\$|===) /m)[0]!;
 }
 
-describe.each(['3.4', '3.5', '3.6', '3.7'])('etcdctl %s', (version) => {
+describe.each(['3.4', '3.5', '3.6', '3.7'])('parsing the output of etcdctl %s', (version) => {
   const read = (state: string, command: string): readonly EtcdctlRecord[] =>
     parse(`$ etcdctl ${command}\n${output(version, state, command)}`);
 
-  describe.each(['simple', 'table', 'json', 'fields'])('-w %s', (format) => {
-    it('reads the status, with exact ids', () => {
+  describe.each(['simple', 'table', 'json', 'fields'])('in the format -w %s', (format) => {
+    it('reads endpoint status, with exact member IDs', () => {
       const records = read('nospace', `endpoint status -w ${format}`).filter((record) => record.kind === 'status');
       const ids = output(version, 'nospace', 'endpoint status -w simple').match(/\b[\da-f]{14,16}\b/g);
       expect(records.map(({ id }) => id)).toEqual(ids);
@@ -87,7 +87,7 @@ describe.each(['3.4', '3.5', '3.6', '3.7'])('etcdctl %s', (version) => {
     ['a compose prefix', eachLine((line) => `etcd-1  | ${line}`)],
     ['an Ansible list', (text) => JSON.stringify({ stdout_lines: text.split('\n') }, null, 4)],
     ['an Ansible result', (stdout) => `fatal: [cp1]: FAILED! => ${JSON.stringify({ cmd: ['sh'], stdout })}`],
-  ])('reads tables with %s', (_, mangle) => {
+  ])('reads pasted tables with %s', (_, mangle) => {
     for (const text of [
       output(version, 'nospace', 'endpoint status -w table'),
       output(version, 'learner', 'member list -w table'),
@@ -96,7 +96,7 @@ describe.each(['3.4', '3.5', '3.6', '3.7'])('etcdctl %s', (version) => {
     }
   });
 
-  it('detects ids that were rounded', () => {
+  it('detects member IDs that were rounded', () => {
     const pretty = JSON.stringify(JSON.parse(output(version, 'healthy', 'endpoint status -w json')), null, 2);
     expect(parse(pretty)).toMatchObject(Array(3).fill({ kind: 'status', isRounded: true }));
   });
@@ -107,7 +107,7 @@ describe.each(['3.4', '3.5', '3.6', '3.7'])('etcdctl %s', (version) => {
   });
 });
 
-describe('other formats', () => {
+describe('the parser for pasted etcdctl output', () => {
   const id = '8e9e05c52164694d';
   const row = `${id}, started, m1, https://<node 1>:2380, https://x.x.x.x:2379`;
   it.each<[string, string, object[]]>([
@@ -158,7 +158,7 @@ describe('other formats', () => {
       [{ alarms: [{ memberId: id, name: 'NOSPACE' }] }],
     ],
     ['an alarm list with empty output', '[root@cp1 ~]# etcdctl \\\n  alarm list\n[root@cp1 ~]#', noAlarms],
-  ])('reads %s', (_, text, expected) => {
+  ])('extracts records from this kind of input: %s', (_, text, expected) => {
     expect(parse(text)).toMatchObject(expected);
   });
 
@@ -183,7 +183,7 @@ describe('other formats', () => {
     'etcdctl\n12, started, backup, daily, false\nhttp://a:2379, 200',
     '{"endpoint":"/api","health":true}',
     `${row}\nxxxxxxxx, started, m2, https://b:2380, https://b:2379`,
-  ])('leaves %j unparsed', (text) => {
+  ])('extracts no record from the text %j', (text) => {
     expect(parseEtcdctl(text, 'paste.txt')).toEqual({ items: [], rest: text });
   });
 

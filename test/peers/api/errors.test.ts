@@ -35,11 +35,12 @@ afterAll(async () => {
 
 interface Mistake {
   readonly key: EtcdErrorKey;
+  readonly methodName: string;
   readonly make: () => Promise<Buffer>;
 }
 
 function mistake<Q>(expected: EtcdErrorKey, method: Method<Q, unknown>, request: DeepPartial<Q>): Mistake {
-  return { key: expected, make: () => call(method, request) };
+  return { key: expected, methodName: method.name, make: () => call(method, request) };
 }
 
 const putK = { request: { $case: 'request_put', value: { key } } } as const;
@@ -65,8 +66,16 @@ const mistakes: readonly Mistake[] = [
   mistake('REQUEST_TOO_LARGE', KV.Put, { key, value: new Uint8Array(1_600_000) }),
   mistake('MEMBER_BAD_URLS', Cluster.MemberAdd, { peerURLs: ['nonsense'] }),
   mistake('MEMBER_NOT_FOUND', Cluster.MemberRemove, { ID: 7n }),
-  { key: 'PEER_URL_EXIST', make: async () => call(Cluster.MemberAdd, { peerURLs: (await peerUrl()).peerURLs }) },
-  { key: 'MEMBER_NOT_LEARNER', make: async () => call(Cluster.MemberPromote, { ID: (await peerUrl()).ID }) },
+  {
+    key: 'PEER_URL_EXIST',
+    methodName: 'MemberAdd',
+    make: async () => call(Cluster.MemberAdd, { peerURLs: (await peerUrl()).peerURLs }),
+  },
+  {
+    key: 'MEMBER_NOT_LEARNER',
+    methodName: 'MemberPromote',
+    make: async () => call(Cluster.MemberPromote, { ID: (await peerUrl()).ID }),
+  },
   mistake('BAD_LEADER_TRANSFEREE', Maintenance.MoveLeader, { targetID: 7n }),
   mistake('ROOT_USER_NOT_EXIST', Auth.AuthEnable, {}),
   mistake('USER_ALREADY_EXIST', Auth.UserAdd, { name: 'alice', password: 'p' }),
@@ -82,17 +91,14 @@ const mistakes: readonly Mistake[] = [
 ];
 
 describe('a real etcd returns the code and message in our error table', () => {
-  it.each(mistakes.map((each, i) => ({ ...each, name: `${i} ${each.key}` })))(
-    'for the invalid request $name',
-    async ({ key: expected, make }) => {
-      const error = (await make().then(
-        () => null,
-        (thrown: unknown) => thrown,
-      )) as ServiceError;
-      expect(error?.details).toBe(etcdErrors[expected].message);
-      expect(error.code).toBe(codeBefore36(error.details));
-    },
-  );
+  it.each(mistakes)('for a $methodName request that causes the error $key', async ({ key: expected, make }) => {
+    const error = (await make().then(
+      () => null,
+      (thrown: unknown) => thrown,
+    )) as ServiceError;
+    expect(error?.details).toBe(etcdErrors[expected].message);
+    expect(error.code).toBe(codeBefore36(error.details));
+  });
 
   it('except that the Lock service replaces the gRPC code with Unknown', async () => {
     const error = (await call(Lock.Lock, { name: key, lease: 7n }).catch((thrown: unknown) => thrown)) as ServiceError;

@@ -181,8 +181,8 @@ it('setup: the key, lease, user and role that the other tests need can be create
 });
 
 describe('gRPC and the JSON gateway return the same response', () => {
-  it.each(rows.map((each, i) => ({ ...each, name: `${i} ${each.path}` })))(
-    'for request $name',
+  it.each(rows.map((each) => ({ ...each, name: each.path.split('/').at(-1), fields: Object.keys(each.request) })))(
+    'for a $name request that sets the fields $fields',
     async ({ path, at, request }) => {
       const method = methodByPath.get(path)!;
       const bytes = method.request.encode(request);

@@ -51,7 +51,7 @@ async function walk(path: string, limits: Partial<Limits> = {}, wants = everythi
   return { files, unreadable };
 }
 
-describe('entriesOf on intact inputs', () => {
+describe('the archive reader, on intact input,', () => {
   const long = `${'namespace/'.repeat(15)}current.log`;
   const files = { a: 'one', empty: '', [long]: noise };
   const expected = { '/a': 'one', '/empty': '', [`/${long}`]: noise };
@@ -69,21 +69,30 @@ describe('entriesOf on intact inputs', () => {
     ['xz in tar.xz', () => saved(xz(tar({ a: xz('one'), b: noise }))), { '/a': 'one', '/b': noise }],
     ['tar.gz in zip', () => saved(zip({ a: gzipSync(tar({ b: gzipSync('one') })) })), { '/a/b': 'one' }],
     ['zip in tar', () => saved(tar({ a: zip({ b: 'one' }), c: 'two' })), { '/a/b': 'one', '/c': 'two' }],
-    ['.. in tar', () => saved(writeTar(new Map([['/../a\x1b', 'one']]), new Date())), { '/../a?': 'one' }],
-    ['.. in zip', () => saved(shell('cd d && zip -q z ../a && cat z.zip', { a: '1', 'd/b': '' })), { '/../a': '1' }],
+    [
+      'a tar entry whose path contains ".."',
+      () => saved(writeTar(new Map([['/../a\x1b', 'one']]), new Date())),
+      { '/../a?': 'one' },
+    ],
+    [
+      'a zip entry whose path contains ".."',
+      () => saved(shell('cd d && zip -q z ../a && cat z.zip', { a: '1', 'd/b': '' })),
+      { '/../a': '1' },
+    ],
   ])('reads %s', async (_, input, files) => {
     expect(await walk(input())).toEqual({ files, unreadable: [] });
   });
 
-  it.each(['tar -cf - .', 'zip -qry z . && cat z.zip', null])(
-    'skips links and AppleDouble files: %s',
-    async (command) => {
-      const cwd = directoryOf({ a: 'one', '._a': 'attributes' });
-      fs.symlinkSync('a', join(cwd, 'link'));
-      const input = command === null ? cwd : saved(execFileSync('sh', ['-c', command], { cwd }));
-      expect((await walk(input)).files).toEqual({ '/a': 'one' });
-    },
-  );
+  it.each<[string, string | null]>([
+    ['a tar archive', 'tar -cf - .'],
+    ['a zip archive', 'zip -qry z . && cat z.zip'],
+    ['a directory', null],
+  ])('skips links and AppleDouble files in %s', async (_, command) => {
+    const cwd = directoryOf({ a: 'one', '._a': 'attributes' });
+    fs.symlinkSync('a', join(cwd, 'link'));
+    const input = command === null ? cwd : saved(execFileSync('sh', ['-c', command], { cwd }));
+    expect((await walk(input)).files).toEqual({ '/a': 'one' });
+  });
 
   it('reads a zip from a pipe', async () => {
     const pipe = join(root, 'pipe');
@@ -97,24 +106,24 @@ describe('entriesOf on intact inputs', () => {
     expect(await walk(input, {}, (path) => path.endsWith('/b'))).toEqual({ files: { '/b': 'two' }, unreadable: [] });
   });
 
-  it.each([tar, zip])(
-    'skips the unread rest of an entry, and closes the input when iteration stops (case %#)',
-    async (pack) => {
-      const input = saved(pack({ a: gzipSync(noise), b: xz(noise), c: noise, d: noise }));
-      const descriptors = (): number => fs.readdirSync('/dev/fd').length;
-      const before = descriptors();
-      const starts: string[] = [];
-      for await (const entry of entriesOf(input, everything)) {
-        const first = await entry.read()[Symbol.asyncIterator]().next();
-        if (starts.push(String(first.value).slice(0, 9)) === 3) break;
-      }
-      expect(starts).toEqual(Array(3).fill(noise.slice(0, 9)));
-      await vi.waitFor(() => expect(descriptors()).toBeLessThanOrEqual(before), { interval: 5 });
-    },
-  );
+  it.each([
+    ['tar', tar],
+    ['zip', zip],
+  ] as const)('skips the unread rest of a %s entry, and closes the input when iteration stops', async (_, pack) => {
+    const input = saved(pack({ a: gzipSync(noise), b: xz(noise), c: noise, d: noise }));
+    const descriptors = (): number => fs.readdirSync('/dev/fd').length;
+    const before = descriptors();
+    const starts: string[] = [];
+    for await (const entry of entriesOf(input, everything)) {
+      const first = await entry.read()[Symbol.asyncIterator]().next();
+      if (starts.push(String(first.value).slice(0, 9)) === 3) break;
+    }
+    expect(starts).toEqual(Array(3).fill(noise.slice(0, 9)));
+    await vi.waitFor(() => expect(descriptors()).toBeLessThanOrEqual(before), { interval: 5 });
+  });
 });
 
-describe('entriesOf on broken inputs', () => {
+describe('the archive reader, on corrupt input,', () => {
   const archive = tar({ a: 'one', b: noise });
 
   it.each([
@@ -162,23 +171,33 @@ function overlapping(): Buffer {
   return Buffer.concat([bytes.subarray(0, -22), bytes.subarray(end.readUInt32LE(16), -22), end]);
 }
 
-describe('entriesOf on unsupported inputs', () => {
+describe('the archive reader, on unsupported input,', () => {
   const zeros = Buffer.alloc(900_000);
 
-  it.each<[string, () => string | Buffer, Partial<Limits>]>([
-    ['talosctl support --no-encryption', () => 'age-encryption.org/v1\n-> X25519 ', {}],
-    ['talosctl support --no-encryption', () => '-----BEGIN AGE ENCRYPTED FILE-----\n', {}],
-    ['zstd -d', () => Buffer.from('28b52ffd00', 'hex'), {}],
-    ['7z x', () => Buffer.from('377abcaf271c', 'hex'), {}],
-    ['encrypted zip', () => zip({ a: 'one' }, '-P secret'), {}],
-    ['overlapping', overlapping, {}],
-    ['more than 1 file', () => tar({ a: '', b: '' }), { entries: 1 }],
-    ['unpacks to more than', () => zip({ a: noise }), { unpackedBytes: 1000 }],
-    ['200 times its size', () => gzipSync(tar({ zeros })), { exemptBytes: 0 }],
-    ['200 times its size', () => xz(zeros), { exemptBytes: 0 }],
-    ['nested layers', () => gzipSync(gzipSync(gzipSync('one'))), { layers: 2 }],
-    ['nested zip', () => gzipSync(zip({ a: 'one' })), { bufferedZipBytes: 10 }],
-  ])('fails with a message that contains "%s"', async (words, input, limits) => {
+  it.each<[string, string, () => string | Buffer, Partial<Limits>]>([
+    ['an age-encrypted file', 'talosctl support --no-encryption', () => 'age-encryption.org/v1\n-> X25519 ', {}],
+    [
+      'an armored age-encrypted file',
+      'talosctl support --no-encryption',
+      () => '-----BEGIN AGE ENCRYPTED FILE-----\n',
+      {},
+    ],
+    ['a zstd file', 'zstd -d', () => Buffer.from('28b52ffd00', 'hex'), {}],
+    ['a 7z archive', '7z x', () => Buffer.from('377abcaf271c', 'hex'), {}],
+    ['a password-protected zip', 'encrypted zip', () => zip({ a: 'one' }, '-P secret'), {}],
+    ['a zip whose entries share data', 'overlapping', overlapping, {}],
+    ['an archive with too many files', 'more than 1 file', () => tar({ a: '', b: '' }), { entries: 1 }],
+    ['an archive above the size limit', 'unpacks to more than', () => zip({ a: noise }), { unpackedBytes: 1000 }],
+    ['a gzip bomb', '200 times its size', () => gzipSync(tar({ zeros })), { exemptBytes: 0 }],
+    ['an xz bomb', '200 times its size', () => xz(zeros), { exemptBytes: 0 }],
+    ['too many layers of gzip', 'nested layers', () => gzipSync(gzipSync(gzipSync('one'))), { layers: 2 }],
+    [
+      'a compressed zip that is too large to buffer',
+      'nested zip',
+      () => gzipSync(zip({ a: 'one' })),
+      { bufferedZipBytes: 10 },
+    ],
+  ])('rejects %s with a message that contains "%s"', async (_, words, input, limits) => {
     const line = expect.stringContaining(words) as string;
     await expect(walk(saved(input()), limits)).rejects.toMatchObject({ exitCode: 2, line });
   });

@@ -47,7 +47,7 @@ it('no acknowledged write is lost when the leader is partitioned and a follower 
 });
 
 it.each(['etcd:3', 'embedded:3'])(
-  'a leader of %s that is partitioned in one direction is replaced, with TLS between members',
+  'in a drill with --target %s, a leader that is partitioned in one direction is replaced, with TLS between members',
   async (target) => {
     const cut = (when: string, direction: string) =>
       `{${when}, do: cut, member: leader, direction: ${direction}, for: 2500ms}`;

@@ -11,7 +11,7 @@ import { readResult } from '../../../src/bench/result/result-file.ts';
 import { startEtcd } from '../../tools/etcd.ts';
 import { bench, onlyRun, resultsFolder, root, start } from '../../tools/bench.ts';
 
-it('--max-bytes is shared by all rounds', async () => {
+it('the write budget of --max-bytes is shared by all rounds of a run', async () => {
   const [etcd, out] = await Promise.all([startEtcd(), resultsFolder()]);
   try {
     const bounds = ['--max-bytes', '6MB', '--rounds', '3', '--set', 'phases[0].duration=1ms'];

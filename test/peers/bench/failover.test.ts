@@ -110,7 +110,7 @@ const eventsAt = ({ connections }: PhaseResult, place: number): string[] => [
   ...new Set(connections.filter(({ endpoint }) => endpoint === members[place]!.url).map(({ kind }) => kind)),
 ];
 
-describe.each<TransportName>(['wire', 'grpc-js'])('with the transport %s', (transport) => {
+describe.each<TransportName>(['wire', 'grpc-js'])('during a load over the gRPC transport "%s"', (transport) => {
   it('a killed follower loses only the writes in flight, and gets requests again when it returns', async () => {
     const victim = await follower();
     const phase = await load({

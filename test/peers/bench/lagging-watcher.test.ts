@@ -29,7 +29,7 @@ const savedEvents = async () => (JSON.parse(await saved('result.json')) as RunRe
 const both = [`etcd:3@${etcd37.etcd}`, 'etcd:3', 'embedded:3'].map((target) => ({ target, planned: [stall, replay] }));
 
 it.each(cases([{ target: 'etcd:3', planned: [stall] }], both))(
-  '$target reports slow watchers in its metrics during the drill',
+  'a drill that stalls watchers makes the server metrics report slow watchers, with --target $target',
   async ({ target, planned }) => {
     const { code, stderr } = await (
       planned.includes(replay) ? drill(target, 7, planned, history) : drill(target, 4, planned)
@@ -46,7 +46,7 @@ it.each(cases([{ target: 'etcd:3', planned: [stall] }], both))(
 );
 
 if (isFullRun) {
-  it('the drill is inconclusive if the events fit into the buffers, so that no watcher lags', async () => {
+  it('the lagging-watcher drill is inconclusive if the events fit into the buffers, so that no watcher lags', async () => {
     const few = {
       values: { size: '8B' },
       phases: [{ name: 'drill', arrival: { model: 'open', rate: 5 }, duration: '4s' }],
@@ -74,7 +74,7 @@ if (isFullRun) {
     expect(await savedEvents()).toMatchObject([{ error: null }, { error: null }]);
   });
 
-  it('the drill leaves no process and no data when it is interrupted while watchers lag', async () => {
+  it('the lagging-watcher drill leaves no process and no data when it is interrupted while watchers lag', async () => {
     const events = [stall, { ...replay, at: '2500ms' }].map((event) => ({ ...event, for: '20s' }));
     const { child, ended } = drill('etcd:3', 30, events, history);
     let logged = '';

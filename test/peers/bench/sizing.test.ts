@@ -21,7 +21,7 @@ async function run(workload: string, ...flags: string[]) {
 const [older, newer] = [`--target=etcd@${etcd36.etcd}`, `--target=etcd@${etcd37.etcd}`];
 
 it.each(['wire', 'grpc-js'])(
-  'a RangeStream load over %s succeeds on etcd 3.7 and the built-in server, and fails on 3.6',
+  'a RangeStream load over the gRPC transport "%s" succeeds on etcd 3.7 and the built-in server, and fails on 3.6',
   async (transport) => {
     const lists = `{clients: 2, keys: {count: 3000}, preload: 3000, phases: [
     {name: list, count: 10, mix: [{op: range, span: prefix, stream: true, rate: 10}]}]}`;

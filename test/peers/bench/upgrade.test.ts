@@ -99,7 +99,7 @@ it(
   },
 );
 
-describe('a rehearsal on copies of members that etcd 3.5.1 has promoted', () => {
+describe('an upgrade rehearsal on copied data directories of learners that etcd 3.5.1 has promoted', () => {
   let cluster: RollingCluster;
   let plan: RehearsalPlan & { readonly data: Readonly<Record<string, string>> };
   let whileRunning: Awaited<ReturnType<typeof bench>>;
@@ -195,17 +195,19 @@ describe('a rehearsal on copies of members that etcd 3.5.1 has promoted', () => 
   });
 });
 
-it.each([
+const usageErrors = [
   { words: ['upgrade'], says: 'add --to /path' },
   { words: ['leader-loss', '--to=etcd'], says: '"do: kill" cannot be used in an upgrade' },
   { words: ['s', '--data=a=b'], says: '--data applies only to an upgrade rehearsal' },
   { words: ['s', '--to=etcd', '--endpoints=127.0.0.1:1'], says: '--to applies only to servers that bench starts' },
   { words: ['upgrade', `--to=${process.execPath}`], says: 'does not contain an etcd 3 version' },
   { words: ['upgrade', `--target=etcd@${etcd35.etcd}`, '--to=etcd'], says: 'is 3.4.23, which is older than 3.5.1' },
-])('bench run $words is rejected as a usage error', async ({ words, says }) => {
-  const { code, stderr } = await bench('run', ...words, `--out=${await newFolder()}`);
-  expect([code, stderr]).toEqual([2, expect.stringContaining(says)]);
-});
+];
+for (const { words, says } of usageErrors)
+  it(`bench run ${words.join(' ')} exits with a usage error that says: ${says}`, async () => {
+    const { code, stderr } = await bench('run', ...words, `--out=${await newFolder()}`);
+    expect([code, stderr]).toEqual([2, expect.stringContaining(says)]);
+  });
 
 const causes = [
   'reverted-learners',
@@ -218,8 +220,8 @@ const causes = [
 ];
 
 if (isFullRun)
-  describe.each(upgradeFaults)('the known upgrade fault: $name', (fault) => {
-    it('is found by a rehearsal, and is gone after its workaround', { timeout: wholeMs }, async () => {
+  describe.each(upgradeFaults)('the known etcd upgrade failure that is caused by $name', (fault) => {
+    it('is found by an upgrade rehearsal, and is gone after its workaround', { timeout: wholeMs }, async () => {
       const [cluster, out] = [await fault.make(), await newFolder()];
       onTestFinished(() => cluster.close());
       const found = await rehearse({ from: fault.from, to: fault.to, data: await cluster.stopAll(), out });

@@ -20,20 +20,23 @@ async function run(target: string, workload: string) {
   return { round: round!, stdout };
 }
 
-it.each(['etcd', 'embedded'])('each watcher gets the events of its prefix once, from %s', async (target) => {
-  const keys = 'keys: {size: 20B, count: 50}, values: {size: 8B}';
-  const { round } = await run(
-    target,
-    `preload: 0, prefixes: {a: {${keys}, preload: 50}, b: {${keys}}}, watchers: {count: 3, prefixes: [a], prevKv: true},
+it.each(['etcd', 'embedded'])(
+  'each watcher gets the events of its prefix exactly once, in a load with --target %s',
+  async (target) => {
+    const keys = 'keys: {size: 20B, count: 50}, values: {size: 8B}';
+    const { round } = await run(
+      target,
+      `preload: 0, prefixes: {a: {${keys}, preload: 50}, b: {${keys}}}, watchers: {count: 3, prefixes: [a], prevKv: true},
      phases: [{name: load, arrival: {model: open, rate: 100}, count: 200,
        mix: [{op: put, prefix: a}, {op: txn, puts: 3, prefix: a}, {op: put, prefix: b}]}]`,
-  );
-  const [phase] = round.phases;
-  const [puts, txns] = phase!.operations.map(({ completed }) => completed);
-  expect(phase!.events!.count).toBe(3 * (puts! + 3 * txns!));
-  expect(round.watch).toMatchObject({ ...whole, watchers: 3, events: phase!.events!.count + 3 });
-  expect(phase!.events!.latency.summary.p50).toBeGreaterThan(0);
-});
+    );
+    const [phase] = round.phases;
+    const [puts, txns] = phase!.operations.map(({ completed }) => completed);
+    expect(phase!.events!.count).toBe(3 * (puts! + 3 * txns!));
+    expect(round.watch).toMatchObject({ ...whole, watchers: 3, events: phase!.events!.count + 3 });
+    expect(phase!.events!.latency.summary.p50).toBeGreaterThan(0);
+  },
+);
 
 it('8,000 deletions in one revision, caused by an expired lease, are not mistaken for duplicate events', async () => {
   const { round } = await run(
@@ -47,7 +50,7 @@ it('8,000 deletions in one revision, caused by an expired lease, are not mistake
 });
 
 it.each(['etcd:3', 'embedded:3'])(
-  'watchers of %s resume on another member when theirs is killed, and miss no event',
+  'with --target %s, watchers resume on another member when theirs is killed, and miss no event',
   async (target) => {
     const { round, stdout } = await run(
       target,

@@ -117,32 +117,35 @@ async function expectToFit(page: Page, widthPx: number): Promise<void> {
 }
 
 /** One page for all of it: to open one takes longer than to look at it. */
-describe.each([...names, ...suites.map((name) => `suite-${name}`)])('the report of %s', (name) => {
-  it('loads no external resource, keeps charts in their boxes, and has enough text contrast', async () => {
-    await open(name, wide, async ({ page, requests, complaints }) => {
-      await page.mouse.move(600, 500);
-      await expectToFit(page, 1180);
-      for (const colorScheme of ['light', 'dark'] as const) {
-        await page.emulateMedia({ colorScheme });
-        const { seen, faint } = await measured<Contrast>(page, 'contrast');
-        expect(seen).toBeGreaterThan(100);
-        expect(faint, colorScheme).toEqual([]);
-      }
-      expect(requests.filter((url) => !url.startsWith('data:'))).toEqual([fileOf(name)]);
-      expect(complaints).toEqual([]);
+describe.each([...names, ...suites.map((name) => `suite-${name}`)])(
+  'in a browser, the HTML report of the sample run "%s"',
+  (name) => {
+    it('loads no external resource, keeps charts in their boxes, and has enough text contrast', async () => {
+      await open(name, wide, async ({ page, requests, complaints }) => {
+        await page.mouse.move(600, 500);
+        await expectToFit(page, 1180);
+        for (const colorScheme of ['light', 'dark'] as const) {
+          await page.emulateMedia({ colorScheme });
+          const { seen, faint } = await measured<Contrast>(page, 'contrast');
+          expect(seen).toBeGreaterThan(100);
+          expect(faint, colorScheme).toEqual([]);
+        }
+        expect(requests.filter((url) => !url.startsWith('data:'))).toEqual([fileOf(name)]);
+        expect(complaints).toEqual([]);
+      });
     });
-  });
 
-  it('fits a phone screen and an A4 page, without clipping the verdict or any command', () =>
-    open(name, phone, async ({ page }) => {
-      await expectToFit(page, 390);
-      await page.setViewportSize(paper);
-      await page.emulateMedia({ media: 'print' });
-      expect(await measured(page, 'clipped')).toEqual([]);
-      const sheet = "document.querySelector('.sheet')?.getBoundingClientRect().bottom ?? 0";
-      expect(await page.evaluate<number>(sheet)).toBeLessThanOrEqual(paper.height);
-    }));
-});
+    it('fits a phone screen and an A4 page, without clipping the verdict or any command', () =>
+      open(name, phone, async ({ page }) => {
+        await expectToFit(page, 390);
+        await page.setViewportSize(paper);
+        await page.emulateMedia({ media: 'print' });
+        expect(await measured(page, 'clipped')).toEqual([]);
+        const sheet = "document.querySelector('.sheet')?.getBoundingClientRect().bottom ?? 0";
+        expect(await page.evaluate<number>(sheet)).toBeLessThanOrEqual(paper.height);
+      }));
+  },
+);
 
 it('the helpers of this test detect faint text, overlapping labels and clipped text', async () => {
   await open('pass', wide, async ({ page }) => {

@@ -105,16 +105,18 @@ describe('the kubeadm restore steps', () => {
     return checkRestore(plan, hosts as unknown as RepairHosts, [member], true);
   }
 
-  it.each([
+  const topologies = [
     { etcd: 'local', hasApiServer: true, note: 'kubeadm' },
     { etcd: 'local', hasApiServer: false, note: 'kubernetes' },
     { etcd: 'external', hasApiServer: false, note: 'kubernetes' },
     { etcd: 'external', hasApiServer: true, note: 'kubernetes' },
-  ] as const)('for $etcd etcd include the note for $note (API server: $hasApiServer)', async (setup) => {
-    startPod('127.0.0.1', 'manifests');
-    if (setup.hasApiServer) await run('touch manifests/kube-apiserver.yaml');
-    expect(await notesFor(`etcd:\n  ${setup.etcd}:`)).toEqual([text.restore.clients[setup.note]]);
-  });
+  ] as const;
+  for (const setup of topologies)
+    it(`include the ${setup.note === 'kubeadm' ? 'kubeadm' : 'generic Kubernetes'} note about clients for ${setup.etcd} etcd on a host ${setup.hasApiServer ? 'with' : 'without'} an API server`, async () => {
+      startPod('127.0.0.1', 'manifests');
+      if (setup.hasApiServer) await run('touch manifests/kube-apiserver.yaml');
+      expect(await notesFor(`etcd:\n  ${setup.etcd}:`)).toEqual([text.restore.clients[setup.note]]);
+    });
 
   it('stop and start the static pods on a host whose only manifest is etcd.yaml', async () => {
     startPod('127.0.0.1', 'manifests');

@@ -141,7 +141,7 @@ describe.each(cases([etcd37], [etcd34, etcd37]))('moving the WAL of etcd $versio
       expect([member.dataDir, walDir].map(listing)).toEqual(before);
     });
 
-    it('and the member then starts as before', async () => {
+    it('so the member starts with all its keys after these failures', async () => {
       member = await member.restart();
       expect(await countKeys(member)).toBe(10);
     });

@@ -104,7 +104,7 @@ async function deployed(script: string, place: string, day: string): Promise<str
 
 // These three mostly wait, because the check of a cluster looks for three seconds.
 it.concurrent(
-  '--try restores the newest backup of a cluster, and says so in the headline, in JSON and in a bundle',
+  'bench check --backup --try restores the newest backup of a cluster, and says so in the headline, in JSON and in a bundle',
   async () => {
     const bundle = join(folder, 'bundle.tar.gz');
     const { meaning, told, restore } = await tried([
@@ -124,7 +124,7 @@ it.concurrent(
 );
 
 it.concurrent(
-  '--try writes nothing for a snapshot that is corrupt, from another cluster, or larger than the free space',
+  'bench check --backup --try writes nothing for a snapshot that is corrupt, from another cluster, or larger than the free space',
   async () => {
     const TMPDIR = mkdtempSync(join(folder, 'untouched-'));
     const before = statSync(TMPDIR).mtimeMs;
@@ -165,14 +165,14 @@ it.concurrent('the nightly systemd unit runs a test restore on Sundays, and so d
   expect(monday).toMatch(/1 member of etcd(?!.*restores in)/);
 });
 
-it('--try uses bench node if etcd is not installed, and accepts a compressed copy without a checksum', async () => {
+it('bench check --backup --try uses bench node if etcd is not installed, and accepts a compressed copy without a checksum', async () => {
   const packed = written('copy.db.gz', gzipSync(readFileSync(snapshot).subarray(0, -32)));
   expect((await tried([packed], { PATH: folder })).told).toMatch(
     /^pass: .* with bench node: 12 keys, .* etcd was not found in PATH$/,
   );
 });
 
-it('--try fails if the restored server returns a value that differs from the snapshot', async () => {
+it('bench check --backup --try fails if the restored server returns a value that differs from the snapshot', async () => {
   const other = changed('other.db', Buffer.from('the-last-value'), Buffer.from('the-lost-value'));
   const restoresOther = `[ $1 = version ] || { shift 3; set -- snapshot restore ${other} "$@"; }; exec ${realEtcdctl} "$@"`;
   expect(await tried([snapshot], pathWith({ etcdctl: restoresOther, etcd: `exec ${realEtcd} "$@"` }))).toMatchObject({
@@ -181,7 +181,7 @@ it('--try fails if the restored server returns a value that differs from the sna
   });
 });
 
-it("--try fails an intact snapshot that etcd rejects, and keeps etcd's error text out of a bundle", async () => {
+it("bench check --backup --try fails an intact snapshot that etcd rejects, and keeps etcd's error text out of a bundle", async () => {
   const id = Buffer.alloc(11, 0x08); // the first field of the lease's record
   const field = id.subarray(0, writeVarint64(id, 1, BigInt(`0x${lease}`)));
   const bundle = join(folder, 'refused.tar.gz');
@@ -191,7 +191,7 @@ it("--try fails an intact snapshot that etcd rejects, and keeps etcd's error tex
   expect(gunzipSync(readFileSync(bundle)).toString()).not.toContain('Unmarshal lease');
 });
 
-it('--try does not blame the backup if etcd does not start even without it', async () => {
+it('bench check --backup --try does not blame the backup if etcd does not start even without it', async () => {
   const broken = `[ $1 = --version ] && exec ${realEtcd} --version; echo "no such machine"; exit 1`;
   expect(await tried([snapshot], pathWith({ etcd: broken }))).toMatchObject({
     verdict: 'INCONCLUSIVE',
@@ -206,7 +206,7 @@ function signalling(signal: string, log = '/dev/null'): { readonly PATH: string 
   });
 }
 
-it('--try keeps the restored data private, and still finds the keys of a lease that ends during the test', async () => {
+it('bench check --backup --try keeps the restored data private, and still finds the keys of a lease that ends during the test', async () => {
   const log = join(folder, 'flags');
   const { child, ended } = startTry([snapshot], signalling('STOP', log));
   try {
@@ -228,13 +228,13 @@ it('--try keeps the restored data private, and still finds the keys of a lease t
   expect(JSON.parse((await ended).stdout)).toMatchObject({ verdict: 'PASS', restore: { keys: 12, isSame: true } });
 });
 
-it('--try removes its files and server after Ctrl-C, and the earlier tests have left nothing behind', async () => {
+it('bench check --backup --try removes its files and server after Ctrl-C, and the earlier tests have left nothing behind', async () => {
   expect(await startTry([snapshot], signalling('INT')).ended).toMatchObject({ code: 130, stdout: '' });
   expect([readdirSync(temporary), serversBelow(temporary)]).toEqual([[], []]);
 });
 
 // The last one, because it changes the cluster.
-it('--try reads a backup with authentication enabled, and warns about an alarm in it', async () => {
+it('bench check --backup --try reads a backup with authentication enabled, and warns about an alarm in it', async () => {
   etcdctl(['user', 'add', 'root:secret']);
   etcdctl(['user', 'grant-role', 'root', 'root']);
   etcdctl(['auth', 'enable']);

@@ -50,7 +50,7 @@ async function checked(...args: readonly string[]): Promise<Record<string, strin
   );
 }
 
-it('--backup reports how many revisions an intact snapshot is behind its cluster', async () => {
+it('bench check --backup reports how many revisions an intact snapshot is behind its cluster', async () => {
   expect(await checked(folder, '--endpoints', etcd.url)).toEqual({
     age: `pass: ${snapshot} is 0 minutes old`,
     integrity: expect.stringMatching(/^pass: .* KiB, and its sha256 matches$/) as string,
@@ -58,7 +58,7 @@ it('--backup reports how many revisions an intact snapshot is behind its cluster
   });
 });
 
-it('--backup with --contents reports which prefixes fill a snapshot, without contacting a cluster', async () => {
+it('bench check --backup with --contents reports which prefixes fill a snapshot, without contacting a cluster', async () => {
   const { stdout } = await bench('check', '--json', '--backup', snapshot, '--contents');
   expect((JSON.parse(stdout) as CheckVerdict).contents?.prefixes).toMatchObject([
     { prefix: '/registry/events', keys: 29, revisions: 51 },
@@ -71,7 +71,7 @@ it.each<readonly [string, (file: string) => Promise<void>, RegExp]>([
   ['is empty', (file) => truncate(file, 0), /the file is empty$/],
   ['has one byte changed', changeByte, /its SHA-256 checksum does not match/],
   ['is not an etcd database', (file) => writeFile(file, 'x'.repeat(9_000)), /not an etcd database$/],
-])('--backup fails a snapshot that %s', async (_, damage, words) => {
+])('bench check --backup fails a snapshot that %s', async (_, damage, words) => {
   const file = join(folder, 'damaged');
   await copyFile(snapshot, file);
   await damage(file);
@@ -98,7 +98,7 @@ it.each<readonly [string, string, Partial<BackupEvidence>]>([
     'openssl enc -aes-256-cbc -pbkdf2 -k x -in first.db -out a.enc',
     { unread: 'this compression format is not supported' },
   ],
-])('--backup recognizes the %s format of a snapshot made by: %s', async (packing, command, known) => {
+])('bench check --backup recognizes the %s format of a snapshot made by: %s', async (packing, command, known) => {
   const inside = await mkdtemp(join(folder, 'packed-'));
   await copyFile(snapshot, join(inside, 'first.db'));
   execFileSync('sh', ['-c', command], { cwd: inside });
@@ -108,7 +108,7 @@ it.each<readonly [string, string, Partial<BackupEvidence>]>([
   await rm(inside, { recursive: true });
 });
 
-it('--backup reads the members in snapshots of etcd 3.4 and 3.5, and recognizes an etcd v2 backup', async () => {
+it('bench check --backup reads the members in snapshots of etcd 3.4 and 3.5, and recognizes an etcd v2 backup', async () => {
   const newer = await startEtcd({ binary: etcd35.etcd });
   const file = join(folder, 'newer');
   execFileSync(etcd35.etcdctl, [`--endpoints=${newer.url}`, 'snapshot', 'save', file], { stdio: 'pipe' });
@@ -126,7 +126,7 @@ it('--backup reads the members in snapshots of etcd 3.4 and 3.5, and recognizes 
   await Promise.all([rm(file), rm(`${folder}/v2`, { recursive: true })]);
 });
 
-it('--backup picks the newest snapshot in a directory, and fails a snapshot that is 8 days old', async () => {
+it('bench check --backup picks the newest snapshot in a directory, and fails a snapshot that is 8 days old', async () => {
   const weekAgo = Date.now() / 1e3 - 8 * 86_400;
   const old = join(folder, 'old.db');
   await copyFile(snapshot, old);
@@ -135,7 +135,7 @@ it('--backup picks the newest snapshot in a directory, and fails a snapshot that
   expect((await checked(old))['age']).toBe(`fail: ${old} is 8 days old`);
 });
 
-it('--backup finds the newest snapshot among other files and in subdirectories', async () => {
+it('bench check --backup finds the newest snapshot among other files and in subdirectories', async () => {
   const mixed = await mkdtemp(join(folder, 'mixed-'));
   const command = `mkdir night && cp ../first.db . && gzip -c first.db > night/full-1 && tar czf manifests.tar.gz /etc/hostname
     echo '{}' | gzip > delta-1.gz; cp first.db next.db.part; touch -d '2 days ago' first.db; touch -d '1 day ago' night/full-1`;
@@ -144,13 +144,13 @@ it('--backup finds the newest snapshot among other files and in subdirectories',
   await rm(mixed, { recursive: true });
 });
 
-it('--backup fails for a directory without a snapshot', async () => {
+it('bench check --backup fails for a directory without a snapshot', async () => {
   const empty = await mkdtemp(join(folder, 'empty-'));
   await writeFile(join(empty, 'notes.txt'), 'none yet');
   expect((await checked(empty))['age']).toBe(`fail: ${empty} contains no snapshot (*.db)`);
 });
 
-describe('--upgrade-to without a cluster', () => {
+describe('bench check --upgrade-to without a cluster', () => {
   async function upgrading(to: string, ...args: readonly string[]) {
     const { stdout, stderr, code } = await bench('check', '--json', '--upgrade-to', to, ...args);
     expect(stderr).toBe('');

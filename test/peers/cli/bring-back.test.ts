@@ -100,7 +100,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-it('bring-back restores owners first, waits for the controller manager to restart, and resumes after Ctrl-C', async () => {
+it('bench fix bring-back restores Kubernetes owner objects first, waits for the controller manager to restart, and resumes after Ctrl-C', async () => {
   const deployment = { kind: 'Deployment', namespace: 'shop', name: 'web' };
   const replicaSet = { kind: 'ReplicaSet', namespace: 'shop', name: 'web-1', owners: [ownerOf(deployment)] };
   const pod = { kind: 'Pod', namespace: 'shop', name: 'web-1-a', owners: [ownerOf(replicaSet)] };
@@ -133,7 +133,7 @@ it('bring-back restores owners first, waits for the controller manager to restar
   await expect(historyOf(large.client, 'deployment/shop/web', whole)).rejects.toThrow(`revision ${whole} is compacted`);
 });
 
-it('bring-back suggests the last revision before keys were deleted one by one', async () => {
+it('bench fix bring-back suggests the last revision before keys were deleted one by one', async () => {
   const names = ['a', 'b', 'c'].map((name) => `found/${name}`);
   const noise = (): Promise<number> =>
     small.put(
@@ -150,7 +150,7 @@ it('bring-back suggests the last revision before keys were deleted one by one', 
   await expect(historyOf(small.client, 'found/a', null)).rejects.toThrow('no deletion of found/a was found');
 });
 
-it('bring-back ignores expired keys when it suggests a revision, although 3.7 lists keys without their lease', async () => {
+it('bench fix bring-back ignores expired keys when it suggests a revision, although 3.7 lists keys without their lease', async () => {
   const { ID } = await large.client.unary(Lease.LeaseGrant, { TTL: 3_600 });
   await large.put([['mixed/config', utf8('old')]]);
   for (const name of ['a', 'b', 'c']) await large.client.unary(KV.Put, { key: utf8(`mixed/lock-${name}`), lease: ID });
@@ -161,7 +161,7 @@ it('bring-back ignores expired keys when it suggests a revision, although 3.7 li
   await expect(historyOf(large.client, 'mixed/', null)).rejects.toThrow(words);
 });
 
-it('bring-back does not write a custom resource in a version that its CRD has dropped', async () => {
+it('bench fix bring-back does not write a custom resource in a version that its CRD has dropped', async () => {
   const definition = (name: string): Pair => [
     '/registry/apiextensions.k8s.io/customresourcedefinitions/zones.example.com',
     utf8(JSON.stringify({ apiVersion: 'apiextensions.k8s.io/v1beta1', spec: { versions: [{ name }] } })),
@@ -174,7 +174,7 @@ it('bring-back does not write a custom resource in a version that its CRD has dr
   expect([code, JSON.parse(stdout)]).toMatchObject([1, { back: [], away: [{ id: 'version-gone' }] }]);
 });
 
-it('bring-back restores 500 of 20,000 objects while other clients write, and changes nothing else', async () => {
+it('bench fix bring-back restores 500 of 20,000 objects while other clients write, and changes nothing else', async () => {
   const namespaces = ['demo', ...Array.from({ length: 39 }, (_, i) => `demo${i}`)];
   const kinds = ['ConfigMap', 'Pod', 'Deployment'];
   const shapes = namespaces.flatMap((namespace) => [
@@ -225,7 +225,7 @@ it('bring-back restores 500 of 20,000 objects while other clients write, and cha
   expect(lines(after, false) === lines(before, false)).toBe(true);
 });
 
-it('bring-back respects lowered request limits, and overwrites nothing that was written after its plan', async () => {
+it('bench fix bring-back respects lowered request limits, and overwrites nothing that was written after its plan', async () => {
   await small.put(
     Array.from({ length: 40 }, (_, i): Pair => [`app/${i}`, Buffer.alloc(30_000, i)]),
     4,
@@ -267,7 +267,7 @@ it('bench ctl get --from prints the same for a snapshot as for the live cluster'
   }
 });
 
-it('bring-back writes nothing from a snapshot that is corrupt, from another cluster, or too large for the quota', async () => {
+it('bench fix bring-back writes nothing from a snapshot that is corrupt, from another cluster, or too large for the quota', async () => {
   await small.put(
     Array.from({ length: 30 }, (_, i): Pair => [`big/${i}`, Buffer.alloc(100_000)]),
     1,
@@ -289,7 +289,7 @@ it('bring-back writes nothing from a snapshot that is corrupt, from another clus
   await Promise.all(refusals);
 });
 
-it('bring-back works with --user root when authentication is enabled', async () => {
+it('bench fix bring-back works with --user root when authentication is enabled', async () => {
   const revision = await small.put([['own/a', utf8('1')]]);
   await small.delete('own/');
   for (const words of ['user add root:secret', 'user grant-role root root', 'auth enable'])

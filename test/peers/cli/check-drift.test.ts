@@ -32,7 +32,7 @@ async function checksIn(script: string): Promise<CheckVerdict[]> {
     .map((line) => JSON.parse(line) as CheckVerdict);
 }
 
-it('the check fails when the data directory is deleted or replaced under a running member', async () => {
+it('bench check fails when the data directory is deleted or replaced under a running member', async () => {
   const [intact, replaced, deleted] = await checksIn(`
     cluster=m1=http://192.0.2.1:2380; member 1; ready 1; check
     mv m1 old; cp -a old m1; check
@@ -51,17 +51,17 @@ it('the check fails when the data directory is deleted or replaced under a runni
 
 const three = 'cluster=m1=http://192.0.2.1:2380,m2=http://192.0.2.2:2380,m3=http://192.0.2.3:2380';
 
-it('the check names the flag in which one member differs', async () => {
+it('bench check names the flag in which one member differs', async () => {
   const [result] = await checksIn(`${three}; member 1; member 2; member 3 --max-txn-ops 1000; ready 1; ready 3; check`);
   expect(result!.causes).toContainEqual(expect.objectContaining({ id: 'unequal-flags', members: ['m3'] }));
 });
 
-it('the check names the HTTP proxy that keeps members from forming a cluster', async () => {
+it('bench check names the HTTP proxy that keeps members from forming a cluster', async () => {
   const [result] = await checksIn(`${three}; (export HTTP_PROXY=http://192.0.2.1:3128; member 1); sleep 2; check`);
   expect(result!.causes[0]!.words).toMatch(/^m1 connects to 192.0.2.2 and 192.0.2.3 through a proxy/);
 });
 
-it('the check names the stale peer URLs of a member that waits for a quorum', async () => {
+it('bench check names the stale peer URLs of a member that waits for a quorum', async () => {
   const [result] = await checksIn(`
     cluster=m1=http://192.0.2.1:2380,m2=http://192.0.2.2:2380
     member 1; first=$!; member 2; ready 1; ready 2; kill -9 $first $!; wait
@@ -70,7 +70,7 @@ it('the check names the stale peer URLs of a member that waits for a quorum', as
   expect(result!.causes[0]).toMatchObject({ id: 'unreachable', reasons: [{ from: 'probe', id: 'peer-url' }] });
 });
 
-it('the check reports that another process holds the lock on the database', async () => {
+it('bench check reports that another process holds the lock on the database', async () => {
   const [result] = await checksIn(`
     cluster=m1=http://192.0.2.1:2380; member 1; ready 1; kill -9 $!; wait
     flock m1/member/snap/db sleep 60 >/dev/null &
@@ -78,7 +78,7 @@ it('the check reports that another process holds the lock on the database', asyn
   expect(result!.causes[0]).toMatchObject({ id: 'unreachable', reasons: [{ from: 'probe', id: 'data-locked' }] });
 });
 
-it('the check fails for a member that skipped writes, even while clients keep writing', async () => {
+it('bench check fails for a member that skipped writes, even while clients keep writing', async () => {
   // The bug of etcd 3.5.0 to 3.5.2: the database has a newer consistent index than its data.
   const forge = `const db = fs.readFileSync('old.db'), key = 'consistent_index';
     for (let i = 0; (i = db.indexOf(key, i)) >= 0; i += key.length) db.writeBigUInt64BE(BigInt(process.argv[1]), i + key.length);

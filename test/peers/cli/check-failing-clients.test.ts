@@ -82,7 +82,7 @@ describe.each(cases([etcd37], [etcd34, etcd35, etcd36, etcd37]))(
       ['longTransaction', 1_000, 'refusals refused-writes'],
     ] as const;
     it.each(cases([first, ...others.slice(0, 4)], [first, ...others]))(
-      'reports a client that sends the failing request %s every %i ms',
+      'reports a client whose requests keep failing (request kind "%s", sent every %i ms)',
       async (name, ms, expected) => {
         const verdict = await checkDuring(
           { [name]: ms },

@@ -82,7 +82,7 @@ describe('a healthy cluster has no finding', () => {
       prepare: () => doors.forEach((door) => (door.ports = [])),
       endpoints: () => members.map(({ url }) => url),
     },
-  ])('in $times checks through $at', async ({ times, prepare, endpoints }) => {
+  ])('in $times runs of bench check that connect through $at', async ({ times, prepare, endpoints }) => {
     prepare();
     for (let i = 0; i < times; i += 4) {
       const all = await Promise.all([0, 1, 2, 3].map(() => gather(endpoints())));
@@ -163,22 +163,29 @@ describe('a tunnel to a member with TLS', () => {
   });
   afterAll(() => rm(folder, { recursive: true }));
 
-  it.each([
-    { names: 'the names of its own URL', ipAddresses: ['127.0.0.9'], fits: true },
-    { names: 'other names', ipAddresses: ['127.0.0.8'], fits: false },
-  ])("is verified against the member's own URL, when the certificate has $names", async ({ ipAddresses, fits }) => {
-    const { certPem, keyPem } = await ca.issue({ dnsNames: [], ipAddresses });
-    const tls = { certFile: join(folder, 'crt'), keyFile: join(folder, 'key') };
-    await Promise.all([writeFile(tls.certFile, certPem), writeFile(tls.keyFile, keyPem)]);
-    const etcd = await startEtcd({ tls, advertised: ['https://127.0.0.9:1'] });
-    const asked = gather([etcd.url], { tls: { ...defaultTls, caPem: ca.certPem } });
-    try {
-      if (fits) expect(statesIn(await asked)).toEqual(['infra0 up']);
-      else await expect(asked).rejects.toThrow('certificate is valid for 127.0.0.8, not 127.0.0.1');
-    } finally {
-      await etcd.stop();
-    }
-  });
+  const certificateCases = [
+    {
+      outcome: 'accepted',
+      names: "the address of the member's advertised URL",
+      ipAddresses: ['127.0.0.9'],
+      fits: true,
+    },
+    { outcome: 'rejected', names: 'only an unrelated address', ipAddresses: ['127.0.0.8'], fits: false },
+  ];
+  for (const { outcome, names, ipAddresses, fits } of certificateCases)
+    it(`is ${outcome} if the server certificate has ${names}`, async () => {
+      const { certPem, keyPem } = await ca.issue({ dnsNames: [], ipAddresses });
+      const tls = { certFile: join(folder, 'crt'), keyFile: join(folder, 'key') };
+      await Promise.all([writeFile(tls.certFile, certPem), writeFile(tls.keyFile, keyPem)]);
+      const etcd = await startEtcd({ tls, advertised: ['https://127.0.0.9:1'] });
+      const asked = gather([etcd.url], { tls: { ...defaultTls, caPem: ca.certPem } });
+      try {
+        if (fits) expect(statesIn(await asked)).toEqual(['infra0 up']);
+        else await expect(asked).rejects.toThrow('certificate is valid for 127.0.0.8, not 127.0.0.1');
+      } finally {
+        await etcd.stop();
+      }
+    });
 });
 
 it('a password is sent to a loopback URL only if the user gave that URL', async () => {

@@ -38,7 +38,7 @@ async function causesIn(script: string): Promise<(CheckVerdict['causes'][number]
   return lines.map((line) => (JSON.parse(line) as CheckVerdict).causes[0]);
 }
 
-it('the check predicts why a stopped member would not start, and prefers a fatal error in syslog', async () => {
+it('bench check predicts why a stopped member would not start, and prefers a fatal error in syslog', async () => {
   const causes = await causesIn(`
     etcd="${etcd37.etcd} --name m1 --data-dir $PWD/m1"
     unit $etcd; check
@@ -61,7 +61,7 @@ it('the check predicts why a stopped member would not start, and prefers a fatal
   ]);
 });
 
-it('the check names the TLS file that a running member cannot load', async () => {
+it('bench check names the TLS file that a running member cannot load', async () => {
   const [intact, noClient, mismatched, missing] = await causesIn(`
     mkdir own; pair own/a; pair b '-CA own/a.crt -CAkey own/a.key -addext basicConstraints=CA:FALSE'
     cp own/a.crt ca.crt; mv own/a.key own/secret; scheme=https; cluster=m1=http://127.0.0.1:2380
@@ -75,7 +75,7 @@ it('the check names the TLS file that a running member cannot load', async () =>
   expect(missing!.words).toContain('own/a.crt does not exist');
 });
 
-it('the check fails a member that runs separately from its configured peers, but not one whose peers are gone', async () => {
+it('bench check fails a member that runs separately from its configured peers, but not one whose peers are gone', async () => {
   const [alone, apart] = await causesIn(`
     cluster=m1=http://127.0.0.1:2380; member 1; ready 1; kill -9 $!; wait; rm m1.log
     cluster=$cluster,m2=http://127.0.0.2:2380,m3=http://127.0.0.3:2380; member 1; ready 1; check
@@ -84,7 +84,7 @@ it('the check fails a member that runs separately from its configured peers, but
   expect(apart).toMatchObject({ id: 'separate-cluster', members: ['m1'] });
 });
 
-it('the check contacts the peers of a member that is down, and ignores peers that do not list it', async () => {
+it('bench check contacts the peers of a member that is down, and ignores peers that do not list it', async () => {
   const [configured, stored, unlisted, withoutQuorum] = await causesIn(`
     cluster=m1=http://127.0.0.1:2380,m2=http://127.0.0.2:2380,m3=http://127.0.0.3:2380
     member 1; first=$!; member 2; second=$!; member 3; ready 1; ready 2; ready 3; kill $first; wait $first
@@ -103,7 +103,7 @@ it('the check contacts the peers of a member that is down, and ignores peers tha
   expect(withoutQuorum).toMatchObject({ id: 'members', members: ['m1', 'm2'] });
 });
 
-it('the check reports a member that exits after it has sent its status', async () => {
+it('bench check reports a member that exits after it has sent its status', async () => {
   const proxy = `net.createServer((client) => {
     const server = net.connect(2379, "127.0.0.1").on("error", () => client.destroy());
     client.on("error", () => {}).on("data", (data) => data.includes("GET /metrics") && child_process.exec("kill -9 $!"));

@@ -83,7 +83,7 @@ describe.skipIf(refusal !== '')(`CPU limits${refusal}`, () => {
   });
 });
 
-it('the check finds the process of a paused member by its socket, and suggests kill -CONT', async () => {
+it('bench check finds the process of a paused member by its socket, and suggests kill -CONT', async () => {
   const { pid, name } = members[2]!;
   process.kill(pid, 'SIGSTOP');
   const { causes, findings } = await check();

@@ -68,7 +68,7 @@ it('the check skips a client URL whose hostname is not in the certificate', asyn
 });
 
 it.each(['log_output', 'use_pty LOG_OUTPUT:'])(
-  'no private key appears in the I/O log of sudo with the policy %s',
+  'bench check --ssh leaks no private key into the I/O log of sudo with the sudoers options "%s"',
   async (policy) => {
     // The log also has the command line of this script, so the pattern must not match itself.
     const decoded = `zcat -f io/*/*/*/stdout | while read -r id data rest; do echo $data | base64 -d 2>/dev/null; done`;
@@ -83,6 +83,6 @@ it.each(['log_output', 'use_pty LOG_OUTPUT:'])(
 it.each([
   ['use_pty,log_input', 'https'],
   ['log_output', 'http'],
-])('bench check --ssh works through sudo with the policy %s if etcd uses %s', async (policy, scheme) => {
+])('bench check --ssh works through sudo with the sudoers options "%s" if etcd uses %s', async (policy, scheme) => {
   expect(await onHost(`sudoers ${policy}; bench check --ssh sudoer`, `${scheme}://127.0.0.1:2379`)).toMatch(connected);
 });

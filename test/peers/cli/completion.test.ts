@@ -69,10 +69,13 @@ describe.concurrent.each([
   });
   afterAll(() => rmSync(home, { recursive: true, force: true }));
 
-  it.each(cases.map((each, i) => ({ ...each, i })))('completes $line', ({ word, i }) => {
-    // The shells differ in whether a directory keeps its final slash.
-    expect(words[i]?.replace(/\/$/, '')).toBe(word);
-  });
+  it.each(cases.map((each, i) => ({ ...each, i })))(
+    'on the line $line leaves $word as the last word',
+    ({ word, i }) => {
+      // The shells differ in whether a directory keeps its final slash.
+      expect(words[i]?.replace(/\/$/, '')).toBe(word);
+    },
+  );
 
   it('executes nothing that was typed or listed', () => expect(existsSync(join(home, 'ran'))).toBe(false));
 });

@@ -59,7 +59,7 @@ it.each([
   { name: 'etcd', start: startEtcd, more: [] },
   { name: 'bench node', start: startNode, more: ['--show-keys'] }, // which is for logs alone
 ])(
-  '--contents names the resource that fills $name and its most written key, but saves no key in files',
+  'bench check --contents names the resource that fills $name and its most written key, but saves no key in files',
   async ({ start, more }) => {
     const server = await start();
     const folder = await mkdtemp(join(tmpdir(), 'qb-contents-'));

@@ -40,7 +40,7 @@ describe('with --listen-client-http-urls', () => {
   });
   afterAll(() => etcd.stop());
 
-  it('the check finds the metrics URL in the flags of the process, and reports reads of a compacted revision', async () => {
+  it('bench check finds the metrics URL in the flags of the process, and reports reads of a compacted revision', async () => {
     const client = clientOf(etcd.url);
     await client.unary(KV.Put, { key });
     const { header } = await client.unary(KV.Put, { key });

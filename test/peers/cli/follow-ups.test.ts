@@ -32,7 +32,7 @@ async function check(...args: readonly string[]): Promise<CheckVerdict> {
 
 const value = new Uint8Array(100_000);
 
-it('the check names the client that repeatedly lists a large prefix', async () => {
+it('bench check names the client that repeatedly lists a large prefix', async () => {
   for (let i = 0; i < 30; i++) await client.unary(KV.Put, { key: utf8(`/app/lists/planted-${i}`), value });
   const end = new AbortController();
   const listing = (async () => {
@@ -44,7 +44,7 @@ it('the check names the client that repeatedly lists a large prefix', async () =
   expect(causes.find(({ explains }) => explains.includes('bulk-reads'))!.words).toContain(`process ${process.pid})`);
 });
 
-it('the check names the prefix whose history fills the quota, unless follow-ups are switched off', async () => {
+it('bench check names the prefix whose history fills the quota, unless follow-ups are switched off', async () => {
   const overwrite = async (): Promise<void> => {
     for (let i = 0; i < 300; i++) await client.unary(KV.Put, { key: utf8('/app/status/planted'), value });
   };

@@ -68,7 +68,7 @@ it.each([
   [['s', '--target', 'etcd', '--target', 'etcd', '--within', '3'], /not a duration from 15s to 2h/],
   [['leader-loss', '--target', 'etcd:3', '--target', 'etcd:3'], /is a drill/],
   [['xl', '--target', 'etcd', '--target', 'etcd', '--within', '20m'], /quota.*shorter --within/],
-])('--fail-if-worse rejects the arguments %j in one line', async (words, line) => {
+])('bench run --fail-if-worse exits with a one-line usage error for the arguments %j', async (words, line) => {
   const { code, stdout, stderr } = await bench(...gate(...words));
   expect([code, stdout, linesOf(stderr).at(-1)]).toEqual([2, '', expect.stringMatching(line)]);
   expect(serversBelow(out.path)).toEqual([]);

@@ -107,21 +107,18 @@ function scraping({ url }: Etcd): object {
 }
 
 it.each<readonly [string, readonly string[], number | null, object]>([
-  ['grows', ['a1'], 240, { growthHours: 168, revisionFall: null }],
-  ['got a new member yesterday', ['b1', 'b2'], 0, { growthHours: 168, revisionFall: null }],
-  ['was restarted, and had a large import', ['c1'], 0, { revisionFall: null }],
-  ['was restored', ['d1', 'd2', 'd3'], null, { revisionFall: { from: 611_700, to: 500_000 } }],
-  ['has the same default member IDs as another cluster', ['f1'], 0, {}],
-  ['is younger than a day', ['e1'], null, { growthHours: null }],
-])(
-  'gatherHistory reports the daily database growth, or that it is unknown, for a cluster that %s',
-  async (_, ids, mibPerDay, expected) => {
-    const members = ids.map((id) => ({ id, name: id, metrics }));
-    const history = await gatherHistory(new Client(prometheus.url), members);
-    expect(history).toMatchObject({ failed: {}, ...expected });
-    expect(history.bytesPerDay === null ? null : Math.round(history.bytesPerDay / mib)).toBe(mibPerDay);
-  },
-);
+  ['grows is 240 MiB per day', ['a1'], 240, { growthHours: 168, revisionFall: null }],
+  ['got a new member yesterday is zero', ['b1', 'b2'], 0, { growthHours: 168, revisionFall: null }],
+  ['had a restart and a single large import is zero', ['c1'], 0, { revisionFall: null }],
+  ['was restored is unknown', ['d1', 'd2', 'd3'], null, { revisionFall: { from: 611_700, to: 500_000 } }],
+  ['shares its default member IDs with another cluster is zero', ['f1'], 0, {}],
+  ['is younger than a day is unknown', ['e1'], null, { growthHours: null }],
+])('from Prometheus history, the database growth of a cluster that %s', async (_, ids, mibPerDay, expected) => {
+  const members = ids.map((id) => ({ id, name: id, metrics }));
+  const history = await gatherHistory(new Client(prometheus.url), members);
+  expect(history).toMatchObject({ failed: {}, ...expected });
+  expect(history.bytesPerDay === null ? null : Math.round(history.bytesPerDay / mib)).toBe(mibPerDay);
+});
 
 async function checked(...args: readonly string[]): Promise<CheckVerdict> {
   const { stdout, stderr, code } = await bench('check', '--json', '--endpoints', etcd.url, ...args);

@@ -22,7 +22,7 @@ const isRefused = spawnSync('unshare', [...alone, 'mount', '--bind', '/etc', '/e
 
 type Leaf = 'server' | 'client' | 'other' | 'ended' | 'early' | 'peer' | 'strange';
 
-describe.skipIf(isRefused)(`--endpoints local${isRefused ? ': unshare is refused here' : ''}`, () => {
+describe.skipIf(isRefused)(`bench check --endpoints local${isRefused ? ': unshare is refused here' : ''}`, () => {
   let folder = '';
   let pems: Readonly<Record<'ca' | Leaf, { certPem: string; keyPem?: string }>>;
   beforeAll(async () => {
@@ -158,13 +158,16 @@ describe.skipIf(isRefused)(`--endpoints local${isRefused ? ': unshare is refused
     });
   const displaced = { exitCode: 1, causes: [{ id: 'displaced-member', trouble: 'port-taken' }] };
 
-  it.each(['', '--log rival.log'])('fails for a static pod whose port another etcd is using: %s', async (flags) => {
-    const command = JSON.stringify(['etcd', ...rival().split(' ')]);
-    const pod = `kind: Pod\nmetadata:\n  name: etcd\nspec:\n  containers:\n  - command: ${command}\n`;
-    await leave({ '/etc/kubernetes/manifests/etcd.yaml': pod });
-    const document = await checkAfter(`${startHolder()}; ${etcd37.etcd} ${rival()} 2>rival.log`, flags);
-    expect({ ...document, causes: document.causes.slice(0, 1) }).toMatchObject(displaced);
-  });
+  it.each(['', '--log rival.log'])(
+    'fails for a static pod whose port another etcd is using, with the extra flags "%s"',
+    async (flags) => {
+      const command = JSON.stringify(['etcd', ...rival().split(' ')]);
+      const pod = `kind: Pod\nmetadata:\n  name: etcd\nspec:\n  containers:\n  - command: ${command}\n`;
+      await leave({ '/etc/kubernetes/manifests/etcd.yaml': pod });
+      const document = await checkAfter(`${startHolder()}; ${etcd37.etcd} ${rival()} 2>rival.log`, flags);
+      expect({ ...document, causes: document.causes.slice(0, 1) }).toMatchObject(displaced);
+    },
+  );
 
   it('fails for a unit that could not start because another etcd is using its port', async () => {
     await leaveRivalUnit();

@@ -109,7 +109,7 @@ describe.concurrent('bench never advises removing the only member that has the d
     ...cases([], [{ release: etcd35, keeper: 'infra0', users: false }]),
     { release: etcd35, keeper: 'infra2', users: true },
   ])(
-    'on etcd $release.version, when $keeper returns after its peers have restarted empty (authentication: $users)',
+    'on etcd $release.version, when that member returns after its peers have restarted empty (authentication enabled: $users)',
     async (given) => {
       await withLostDisks(given, async (scene, back) => {
         const { site, others, keeper, access } = scene;
@@ -147,7 +147,7 @@ describe.concurrent('bench never advises removing the only member that has the d
   });
 
   it.each<Case>([{ release: etcd37, keeper: 'infra1', users: false }])(
-    'on etcd $release.version, when $keeper returns after its emptied peers have accepted one write',
+    'on etcd $release.version, when that member returns after its emptied peers have accepted one write',
     async (given) => {
       await withLostDisks(given, async (scene, back) => {
         const { site, others } = scene;

@@ -226,14 +226,22 @@ describe('the output directory of bench monitor', () => {
   });
 
   it.each([
-    { code: 2, args: () => [] },
-    { code: 2, args: () => [plain.url] },
-    { code: 2, args: () => [...accessTo(plain), '--name', 'Prod EU'] },
-    { code: 2, args: () => [...accessTo(plain), '--prometheus', 'localhost:9090'] },
-    { code: 2, args: () => [...accessTo(plain), '--out', tls.caFile] },
-    { code: 6, args: () => [...accessTo(plain), '--prometheus', plain.url] },
-    { code: 6, args: () => ['--endpoints', split.url] },
-  ])('is not written after bad input (case %#), which exits with $code and one line', async ({ code, args }) => {
+    { what: 'no arguments', code: 2, args: () => [] },
+    { what: 'a positional URL', code: 2, args: () => [plain.url] },
+    { what: 'an invalid --name', code: 2, args: () => [...accessTo(plain), '--name', 'Prod EU'] },
+    {
+      what: 'a --prometheus URL without a scheme',
+      code: 2,
+      args: () => [...accessTo(plain), '--prometheus', 'localhost:9090'],
+    },
+    { what: 'an --out that is a file', code: 2, args: () => [...accessTo(plain), '--out', tls.caFile] },
+    {
+      what: 'a --prometheus URL that points to etcd',
+      code: 6,
+      args: () => [...accessTo(plain), '--prometheus', plain.url],
+    },
+    { what: 'a TLS endpoint without --cacert', code: 6, args: () => ['--endpoints', split.url] },
+  ])('is not written for $what, and the command exits with $code and a one-line error', async ({ code, args }) => {
     const cwd = newFolder();
     const ended = await start(['monitor', ...args()], { cwd }).ended;
     expect(ended).toMatchObject({ code, stdout: '' });

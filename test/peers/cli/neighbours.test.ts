@@ -68,21 +68,23 @@ describe('before a test load on a host that runs etcd', () => {
     expect(findings.find(({ id }) => id === 'sync-rate')?.status).toBe('skip');
   });
 
-  it.each([
-    { answer: 'n\n', ends: 'INCONCLUSIVE' },
-    { answer: '\x03', ends: 'interrupted' },
-    { answer: 'y\n', ends: 'testing the disk' },
-  ])('the check asks on a terminal, and the answer $answer leads to $ends', async ({ answer, ends }) => {
-    const check = shellLine([process.execPath, main, 'check', '--no-load', '--quick', '--dir', folder]);
-    const child = spawn('script', ['-qec', check, '/dev/null']);
-    const ended = new Promise((resolve) => child.once('close', resolve));
-    let screen = '';
-    child.stdout.on('data', (chunk: Buffer) => (screen += chunk.toString()));
-    await expect.poll(() => screen).toContain('[y/N]');
-    child.stdin.write(answer);
-    await expect.poll(() => screen).toContain(ends);
-    child.kill();
-    await ended;
-    await expect.poll(() => readdir(folder)).toEqual(['k3s-server']);
-  });
+  const promptCases = [
+    { outcome: '"n" gives INCONCLUSIVE', answer: 'n\n', ends: 'INCONCLUSIVE' },
+    { outcome: 'Ctrl-C interrupts the check', answer: '\x03', ends: 'interrupted' },
+    { outcome: '"y" starts the disk test', answer: 'y\n', ends: 'testing the disk' },
+  ];
+  for (const { outcome, answer, ends } of promptCases)
+    it(`bench check asks for confirmation on a terminal, and ${outcome}`, async () => {
+      const check = shellLine([process.execPath, main, 'check', '--no-load', '--quick', '--dir', folder]);
+      const child = spawn('script', ['-qec', check, '/dev/null']);
+      const ended = new Promise((resolve) => child.once('close', resolve));
+      let screen = '';
+      child.stdout.on('data', (chunk: Buffer) => (screen += chunk.toString()));
+      await expect.poll(() => screen).toContain('[y/N]');
+      child.stdin.write(answer);
+      await expect.poll(() => screen).toContain(ends);
+      child.kill();
+      await ended;
+      await expect.poll(() => readdir(folder)).toEqual(['k3s-server']);
+    });
 });

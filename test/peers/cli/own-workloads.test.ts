@@ -29,13 +29,16 @@ it.each([
   { name: 'sessions', ids: ['rate', 'error-rate', 'latency-p50', 'latency-p99'] },
   { name: 'discovery', ids: ['latency-p90', 'latency-max', 'event-latency-p99'] },
   { name: 'import', ids: ['rate', 'error-rate', 'latency-p999', 'latency-stddev'] },
-])('the JUnit report of $name has test cases for $ids, and for the verdict', async ({ name, ids }) => {
-  const { code, xml } = await runOf(name, name);
-  const cases = junitCases(xml);
-  expect(Object.keys(cases).map((each) => each.split(': ').at(-1))).toEqual([...ids, 'verdict']);
-  // Which verdict it is depends on this machine.
-  expect(cases[`${name}: verdict`]).toBe(code === 0 ? 'pass' : code === 1 ? 'failure' : 'error');
-});
+])(
+  'the JUnit report of the workload $name has test cases for its criteria $ids, and for the verdict',
+  async ({ name, ids }) => {
+    const { code, xml } = await runOf(name, name);
+    const cases = junitCases(xml);
+    expect(Object.keys(cases).map((each) => each.split(': ').at(-1))).toEqual([...ids, 'verdict']);
+    // Which verdict it is depends on this machine.
+    expect(cases[`${name}: verdict`]).toBe(code === 0 ? 'pass' : code === 1 ? 'failure' : 'error');
+  },
+);
 
 it('a server that rejects the load fails on any host, also in the JUnit report of the saved run', async () => {
   const tooLarge = ['--set', 'prefixes.sessions.values.size=1600KiB', '--set', 'users=60'];

@@ -164,46 +164,48 @@ describe.concurrent.each(cases([etcd37], [etcd35, etcd37]))(
   },
 );
 
-describe.skipIf(refusal !== '').concurrent(`a defragmentation on a full disk that bench cannot see ${refusal}`, () => {
-  it.each(['bench fix', 'the pasted commands'])(
-    'crashes at most one follower of 3.5.1 with %s, and never breaks the quorum',
-    (how) =>
-      withCluster(etcd35, 3, async (site, client) => {
-        await fill(client, 1_200);
-        await confine(site, 4 * mib);
-        const repair = async (): Promise<string> => {
-          const { text } = await bench(site, how === 'bench fix' ? 'fix space --yes' : 'check --all', true);
-          return how === 'bench fix' ? text : text + (await paste(site, text));
-        };
-        // The test reaches the cluster at this member, and the leader is defragmented last.
-        const { header } = await client.unary(Maintenance.Status, {});
-        for (const { url } of site.members)
-          await site.shell(`etcdctl --endpoints=${url} move-leader ${header!.member_id.toString(16)} || true`);
-        expect(oneLine(await repair())).toMatch(/df -h DATA-DIR .* restart that member/);
-        expect(await respondingMembers(site)).toBe(2);
-        expect(oneLine(await repair())).toMatch(/disk-space if the disk has enough free space/);
-        expect(await respondingMembers(site)).toBe(2);
-      }),
-  );
+describe
+  .skipIf(refusal !== '')
+  .concurrent(`a defragmentation on a full disk whose free space bench cannot measure ${refusal}`, () => {
+    it.each(['bench fix', 'the pasted commands'])(
+      'crashes at most one follower of 3.5.1 with %s, and never breaks the quorum',
+      (how) =>
+        withCluster(etcd35, 3, async (site, client) => {
+          await fill(client, 1_200);
+          await confine(site, 4 * mib);
+          const repair = async (): Promise<string> => {
+            const { text } = await bench(site, how === 'bench fix' ? 'fix space --yes' : 'check --all', true);
+            return how === 'bench fix' ? text : text + (await paste(site, text));
+          };
+          // The test reaches the cluster at this member, and the leader is defragmented last.
+          const { header } = await client.unary(Maintenance.Status, {});
+          for (const { url } of site.members)
+            await site.shell(`etcdctl --endpoints=${url} move-leader ${header!.member_id.toString(16)} || true`);
+          expect(oneLine(await repair())).toMatch(/df -h DATA-DIR .* restart that member/);
+          expect(await respondingMembers(site)).toBe(2);
+          expect(oneLine(await repair())).toMatch(/disk-space if the disk has enough free space/);
+          expect(await respondingMembers(site)).toBe(2);
+        }),
+    );
 
-  it.each(cases([etcd37], [etcd35Late, etcd36, etcd37]))(
-    'does not crash a single member of $etcd, and so needs no confirmation',
-    (release) =>
-      withCluster(release, 1, async (site, client) => {
-        await fill(client, 1_200);
-        await confine(site, 4 * mib);
-        const { text, code } = await bench(site, 'fix space --yes', true);
-        expect(code, text).toBe(1);
-        expect(oneLine(text)).toMatch(/defragmenting infra0 failed: .*no space left/);
-        expect(await respondingMembers(site)).toBe(1);
-      }),
-  );
+    it.each(cases([etcd37], [etcd35Late, etcd36, etcd37]))(
+      'does not crash a single member of etcd $version, and so needs no confirmation',
+      (release) =>
+        withCluster(release, 1, async (site, client) => {
+          await fill(client, 1_200);
+          await confine(site, 4 * mib);
+          const { text, code } = await bench(site, 'fix space --yes', true);
+          expect(code, text).toBe(1);
+          expect(oneLine(text)).toMatch(/defragmenting infra0 failed: .*no space left/);
+          expect(await respondingMembers(site)).toBe(1);
+        }),
+    );
 
-  it('needs a confirmation for a single member of 3.4.23', () =>
-    withCluster(etcd34, 1, async (site, client) => {
-      await fill(client, 100);
-      expect(await bench(site, 'fix space --yes', true)).toMatchObject({ code: 2 });
-      expect(await bench(site, 'fix space --yes --confirm disk-space', true)).toMatchObject({ code: 0 });
-      await site.etcdctl('put a b');
-    }));
-});
+    it('needs a confirmation for a single member of 3.4.23', () =>
+      withCluster(etcd34, 1, async (site, client) => {
+        await fill(client, 100);
+        expect(await bench(site, 'fix space --yes', true)).toMatchObject({ code: 2 });
+        expect(await bench(site, 'fix space --yes --confirm disk-space', true)).toMatchObject({ code: 0 });
+        await site.etcdctl('put a b');
+      }));
+  });

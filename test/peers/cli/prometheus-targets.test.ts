@@ -130,14 +130,22 @@ const lineOf = (found: Promise<unknown>): Promise<unknown> => found.catch(({ lin
 
 // For each member: its name, ID, number of targets, node_exporter and container.
 it.each([
-  ['kubePrometheusStack', [1, 2, 3].map((n) => `etcd-cp${n} a${n} 1 10.0.0.${n}:9100 etcd-cp${n}/etcd`)],
-  ['openShift', [1, 2, 3].map((n) => `etcd-m${n} a${n} 1 m${n} etcd-m${n}/etcd`)],
-  ['rancher', [1, 2, 3].map((n) => `10.0.0.${n}:2381 a${n} 1 10.0.0.${n}:9796 etcd-cp${n}/etcd`)],
-  ['aks', ['e1 null 1', 'e2 null 1', 'e3 null 1']],
-  ['moved', ['etcd-1 a1 2', 'etcd-2 a2 2 w2', 'etcd-3 a3 2 w3']],
-  ['twoJobs', ['h1:2379 a1 1', 'h2:2379 a2 1', 'h3:2379 a3 1']],
-  ['replicas', ['h1 a1 2', 'h2 a2 1', 'h3 a3 1']],
-])('findCluster finds the members in the label layout %s', async (env, expected) => {
+  [
+    'the labels of kube-prometheus-stack',
+    'kubePrometheusStack',
+    [1, 2, 3].map((n) => `etcd-cp${n} a${n} 1 10.0.0.${n}:9100 etcd-cp${n}/etcd`),
+  ],
+  ['the labels of OpenShift', 'openShift', [1, 2, 3].map((n) => `etcd-m${n} a${n} 1 m${n} etcd-m${n}/etcd`)],
+  [
+    'the labels of Rancher',
+    'rancher',
+    [1, 2, 3].map((n) => `10.0.0.${n}:2381 a${n} 1 10.0.0.${n}:9796 etcd-cp${n}/etcd`),
+  ],
+  ['the labels of AKS', 'aks', ['e1 null 1', 'e2 null 1', 'e3 null 1']],
+  ['pods whose addresses have changed', 'moved', ['etcd-1 a1 2', 'etcd-2 a2 2 w2', 'etcd-3 a3 2 w3']],
+  ['two jobs that scrape the same members', 'twoJobs', ['h1:2379 a1 1', 'h2:2379 a2 1', 'h3:2379 a3 1']],
+  ['series from two Prometheus replicas', 'replicas', ['h1 a1 2', 'h2 a2 1', 'h3 a3 1']],
+])('findCluster finds the etcd members in a Prometheus that has %s', async (_, env, expected) => {
   const { members } = await find({ env: [env] });
   const described = members.map(({ name, id, etcd: targets, node, container: containers }) =>
     [
@@ -150,18 +158,37 @@ it.each([
 });
 
 it.each([
-  ['oneJob', '--match instance=h1:4002 --match instance=h2:4002 --match instance=h3:4002 (3 members)'],
-  ['sites', "--match 'cluster=us west' (3 members) or --match env=sites --match cluster=eu (3 members)"],
-  ['sameIds', '--match job=x (3 members) or --match env=sameIds --match job=y (3 members)'],
-  ['defaults', '--match instance=h1 (1 member) or --match env=defaults --match instance=h2 (1 member)'],
-  ['mixed', 'repeat --match instance=INSTANCE for each member of one cluster, out of x1, x2, x3, y1, y2, y3'],
-])('findCluster asks which cluster is meant in the label layout %s', async (env, choices) => {
+  [
+    'two clusters in one job',
+    'oneJob',
+    '--match instance=h1:4002 --match instance=h2:4002 --match instance=h3:4002 (3 members)',
+  ],
+  [
+    'two clusters that differ only in a cluster label',
+    'sites',
+    "--match 'cluster=us west' (3 members) or --match env=sites --match cluster=eu (3 members)",
+  ],
+  [
+    'two clusters with the same member IDs in different jobs',
+    'sameIds',
+    '--match job=x (3 members) or --match env=sameIds --match job=y (3 members)',
+  ],
+  [
+    'two single members with the default member ID',
+    'defaults',
+    '--match instance=h1 (1 member) or --match env=defaults --match instance=h2 (1 member)',
+  ],
+  [
+    'two clusters with the same member IDs in one job',
+    'mixed',
+    'repeat --match instance=INSTANCE for each member of one cluster, out of x1, x2, x3, y1, y2, y3',
+  ],
+])('findCluster asks the user to choose a cluster with --match if Prometheus has %s', async (_, env, choices) => {
   expect(await lineOf(find({ env: [env] }))).toContain(choices);
 });
 
-it.each([false, true])(
-  'findCluster finds pods that moved in the last window (the server rounds times: %s)',
-  async (rounds) => {
+for (const rounds of [false, true])
+  it(`findCluster finds pods that moved at the end of the period, if Prometheus ${rounds ? 'rounds' : 'does not round'} query times to the step`, async () => {
     const client = new Client(prometheus.url);
     const query = client.query.bind(client);
     if (rounds)
@@ -177,8 +204,7 @@ it.each([false, true])(
       new Map([['env', ['moved']]]),
     );
     expect(members.map(({ etcd: targets }) => targets.length)).toEqual([2, 2, 2]);
-  },
-);
+  });
 
 it('--match selects a cluster by its instance labels', async () => {
   const { members } = await find({ env: ['mixed'], instance: ['y1', 'y2', 'y3'] });

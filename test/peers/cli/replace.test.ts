@@ -99,7 +99,7 @@ cluster('in a cluster of five members of etcd 3.4', etcd34, 5, (of) => {
 describe.concurrent.each(cases([etcd37], [etcd34, etcd35Late, etcd36, etcd37]))(
   'authentication on etcd $version',
   (release) => {
-    cluster(`with passwords on ${release.version}`, release, 3, (of) => {
+    cluster(`with password authentication in a ${release.version} cluster`, release, 3, (of) => {
       it.sequential('an ordinary user can check the cluster, but only root can replace a member', async () => {
         const patient = of();
         const urls = ['infra0', 'infra1', 'infra2'].map((each) => patient.member(each).url).join();

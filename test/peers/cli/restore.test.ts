@@ -82,7 +82,7 @@ describe.concurrent('the printed restore procedure', () => {
   });
 
   it.each(cases([etcd34], [etcd34, etcd37]))(
-    'restores a single member of $version whose WAL is corrupt',
+    'restores a single member of etcd $version whose WAL is corrupt',
     async (release) => {
       await withSite(await Site.start(release, 1), async (site) => {
         for (const key of saved) await site.etcdctl(`put ${key} x`);
@@ -142,7 +142,7 @@ describe.concurrent('after a lost quorum', () => {
     { release: etcd35, ownWal: false, user: root },
     { release: etcd37, ownWal: true, user: '' },
   ])(
-    'a lagging survivor on $release.version is restored with a higher revision, and the others join it',
+    'a lagging survivor on etcd $release.version is restored with a higher revision, and the others join it',
     async ({ release, ownWal, user }) => {
       // The database is written only when etcd stops in order, so after a kill the writes are in the WAL alone.
       const args = ['--backend-batch-interval=1h', '--bcrypt-cost=4'];

@@ -52,47 +52,50 @@ function goVariablesOf(pid: number): string {
 const releases = cases([etcd36], [etcd35Late, etcd36, etcd37]);
 const matrix = releases.flatMap((release) => Object.entries(forms).map(([name, form]) => ({ ...release, name, form })));
 
-it.each(matrix)('etcd $version starts with the printed change to $name', async ({ etcd, version, name, form }) => {
-  const directory = newDirectory();
-  const [client, peer] = [`http://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`];
-  const prefix = version === '3.5' ? 'experimental-' : '';
-  const path = join(directory, name);
-  const before = {
-    ...{ name: 'a', 'data-dir': join(directory, 'data'), 'initial-cluster': `a=${peer}` },
-    ...{ 'listen-client-urls': client, 'advertise-client-urls': client },
-    ...{ 'listen-peer-urls': peer, 'initial-advertise-peer-urls': peer },
-    ...{ 'heartbeat-interval': '20', 'election-timeout': '200', 'snapshot-count': '20000', 'log-level': 'debug' },
-    // 3.6 knows both names, and does not start with both.
-    [`${version === '3.7' ? '' : 'experimental-'}compaction-batch-limit`]: '1000',
-  };
-  writeFileSync(path, form(before, /\d+\.\d+\.\d+/.exec(etcd)![0]));
-  const known = await problemsIn(path);
+it.each(matrix)(
+  'etcd $version starts after the printed tuning steps are applied to its configuration file $name',
+  async ({ etcd, version, name, form }) => {
+    const directory = newDirectory();
+    const [client, peer] = [`http://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`];
+    const prefix = version === '3.5' ? 'experimental-' : '';
+    const path = join(directory, name);
+    const before = {
+      ...{ name: 'a', 'data-dir': join(directory, 'data'), 'initial-cluster': `a=${peer}` },
+      ...{ 'listen-client-urls': client, 'advertise-client-urls': client },
+      ...{ 'listen-peer-urls': peer, 'initial-advertise-peer-urls': peer },
+      ...{ 'heartbeat-interval': '20', 'election-timeout': '200', 'snapshot-count': '20000', 'log-level': 'debug' },
+      // 3.6 knows both names, and does not start with both.
+      [`${version === '3.7' ? '' : 'experimental-'}compaction-batch-limit`]: '1000',
+    };
+    writeFileSync(path, form(before, /\d+\.\d+\.\d+/.exec(etcd)![0]));
+    const known = await problemsIn(path);
 
-  const flags = {
-    ...{ 'snapshot-count': '5000', 'backend-batch-limit': '1000', 'backend-batch-interval': '20ms' },
-    ...{ [`${prefix}compaction-batch-limit`]: '7', [`${prefix}compaction-sleep-interval`]: '300ms' },
-  };
-  const env: Record<string, string> = name === 'etcd.conf.yml' ? {} : { GOGC: '400', GOMEMLIMIT: '1GiB' };
-  followSteps(path, applySteps({ flags, env }, await readServerConfig(path)));
-  expect(known).toEqual(expect.arrayContaining([...(await problemsIn(path))]));
+    const flags = {
+      ...{ 'snapshot-count': '5000', 'backend-batch-limit': '1000', 'backend-batch-interval': '20ms' },
+      ...{ [`${prefix}compaction-batch-limit`]: '7', [`${prefix}compaction-sleep-interval`]: '300ms' },
+    };
+    const env: Record<string, string> = name === 'etcd.conf.yml' ? {} : { GOGC: '400', GOMEMLIMIT: '1GiB' };
+    followSteps(path, applySteps({ flags, env }, await readServerConfig(path)));
+    expect(known).toEqual(expect.arrayContaining([...(await problemsIn(path))]));
 
-  const launch = launchOf(name, path);
-  const server = new ServerProcess([etcd, ...launch.args], { env: { ...cleanEnvironment(), ...launch.env } });
-  onTestFinished(async () => void (await server.stop('SIGKILL')));
-  await server.ready(/serving client traffic/);
-  expect(server.log).toContain('"snapshot-count":5000');
-  expect(server.log).toContain('"batch limit":1000');
-  expect(server.log).toContain('"batch interval":"20ms"');
-  if ('GOGC' in env) expect(goVariablesOf(server.pid)).toBe('GOGC=400,GOMEMLIMIT=1GiB');
+    const launch = launchOf(name, path);
+    const server = new ServerProcess([etcd, ...launch.args], { env: { ...cleanEnvironment(), ...launch.env } });
+    onTestFinished(async () => void (await server.stop('SIGKILL')));
+    await server.ready(/serving client traffic/);
+    expect(server.log).toContain('"snapshot-count":5000');
+    expect(server.log).toContain('"batch limit":1000');
+    expect(server.log).toContain('"batch interval":"20ms"');
+    if ('GOGC' in env) expect(goVariablesOf(server.pid)).toBe('GOGC=400,GOMEMLIMIT=1GiB');
 
-  // etcd does not log the compaction settings. 16 revisions make three batches of 7, with two pauses.
-  const post = (method: string, body: object) =>
-    fetch(`${client}/v3/kv/${method}`, { method: 'POST', body: JSON.stringify(body) }).then((reply) => reply.text());
-  for (let i = 0; i < 16; i++) await post('put', { key: 'YQ==' });
-  const startMs = performance.now();
-  await post('compaction', { revision: 17, physical: true });
-  expect(performance.now() - startMs).toBeGreaterThan(550);
-});
+    // etcd does not log the compaction settings. 16 revisions make three batches of 7, with two pauses.
+    const post = (method: string, body: object) =>
+      fetch(`${client}/v3/kv/${method}`, { method: 'POST', body: JSON.stringify(body) }).then((reply) => reply.text());
+    for (let i = 0; i < 16; i++) await post('put', { key: 'YQ==' });
+    const startMs = performance.now();
+    await post('compaction', { revision: 17, physical: true });
+    expect(performance.now() - startMs).toBeGreaterThan(550);
+  },
+);
 
 const brief = ['--duration', '1s', '--rounds', '1', '--no-controls'];
 const load =

@@ -112,34 +112,45 @@ describe.each([etcd35, etcd36, etcd37])('bench fix salvage on data of etcd $vers
   }, 180_000);
   afterAll(() => cluster.close());
 
-  it.each(Object.keys(damages))('reports no wrong key as certain after the damage "%s"', async (name) => {
-    const shares: [all: number, byDefault: number][] = [];
-    for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
-      writeFileSync(path('member/snap/db'), damages[name]!(versions, createRandom(seed)));
-      const { result, chunks } = await withSalvage(path(''), null, (found) =>
-        Promise.resolve({ result: found, chunks: Array.from(found.snapshot(true), (chunk) => Buffer.from(chunk)) }),
-      );
-      const snapshot = BoltFile.open(Buffer.concat(chunks))!;
-      const keys = Array.from(snapshot.records('key'), (record) => KeyValue.decode(record.value)).map(
-        ({ key, value }) => {
-          const text = Buffer.from(key).toString();
-          return { text, isRight: truth.get(text)?.value.equals(value) ?? null, doubt: result.doubts.get(text) };
-        },
-      );
-      const right = keys.filter(({ isRight }) => isRight);
-      expect.soft(keys.filter(({ isRight, doubt }) => !isRight && !doubt).slice(0, 3), `seed ${seed}`).toEqual([]);
-      if (result.isComplete) expect.soft(right.length, `seed ${seed}`).toBe(truth.size);
-      shares.push([right.length / truth.size, right.filter(({ doubt }) => doubt !== 'deleted').length / truth.size]);
-    }
-    if (process.env['SHOW'])
-      console.log(
-        release.version,
-        name,
-        shares.map((pair) => pair.map((share) => (100 * share).toFixed(1)).join('/')).join(' '),
-      );
-    if (['meta', 'branch', 'recent writes', 'old file'].includes(name))
-      expect(Math.min(...shares.map(([all]) => all))).toBeGreaterThanOrEqual(0.99);
-  });
+  const corruptions: Record<string, string> = {
+    meta: 'meta pages are zeroed',
+    branch: 'a branch page is zeroed',
+    'recent writes': 'recent page writes are lost',
+    'writes of a compaction': 'page writes around a compaction are lost',
+    leaf: 'a leaf page is zeroed',
+    'any pages': '20 random pages are zeroed',
+    truncation: 'the database is truncated',
+    'old file': 'the database is replaced by an older copy',
+  };
+  for (const name of Object.keys(damages))
+    it(`flags every wrongly recovered key as uncertain after ${corruptions[name] ?? name}`, async () => {
+      const shares: [all: number, byDefault: number][] = [];
+      for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
+        writeFileSync(path('member/snap/db'), damages[name]!(versions, createRandom(seed)));
+        const { result, chunks } = await withSalvage(path(''), null, (found) =>
+          Promise.resolve({ result: found, chunks: Array.from(found.snapshot(true), (chunk) => Buffer.from(chunk)) }),
+        );
+        const snapshot = BoltFile.open(Buffer.concat(chunks))!;
+        const keys = Array.from(snapshot.records('key'), (record) => KeyValue.decode(record.value)).map(
+          ({ key, value }) => {
+            const text = Buffer.from(key).toString();
+            return { text, isRight: truth.get(text)?.value.equals(value) ?? null, doubt: result.doubts.get(text) };
+          },
+        );
+        const right = keys.filter(({ isRight }) => isRight);
+        expect.soft(keys.filter(({ isRight, doubt }) => !isRight && !doubt).slice(0, 3), `seed ${seed}`).toEqual([]);
+        if (result.isComplete) expect.soft(right.length, `seed ${seed}`).toBe(truth.size);
+        shares.push([right.length / truth.size, right.filter(({ doubt }) => doubt !== 'deleted').length / truth.size]);
+      }
+      if (process.env['SHOW'])
+        console.log(
+          release.version,
+          name,
+          shares.map((pair) => pair.map((share) => (100 * share).toFixed(1)).join('/')).join(' '),
+        );
+      if (['meta', 'branch', 'recent writes', 'old file'].includes(name))
+        expect(Math.min(...shares.map(([all]) => all))).toBeGreaterThanOrEqual(0.99);
+    });
 
   it('flags a zeroed sector in an old value, and prefers intact records to failed transactions', async () => {
     const file = Buffer.from(versions.current);

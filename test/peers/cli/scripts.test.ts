@@ -25,9 +25,14 @@ afterAll(async () => {
 });
 
 // A search tries a rate again when others take the machine.
-it.each(await readdir(scripts))('the user script %s still works', { timeout: 300_000 }, async (script) => {
-  const env = { ...process.env, PATH: `${folder}${delimiter}${process.env['PATH']}`, ENDPOINT: etcd.url };
-  const { code, stdout, stderr } = await start([join(scripts, script)], { program: ['bash'], env, cwd: folder }).ended;
-  expect(code, stderr).toBe(0);
-  expect(stdout).not.toBe('');
-});
+it.each(await readdir(scripts))(
+  'the sample shell script %s, which parses the --json output of bench, succeeds',
+  { timeout: 300_000 },
+  async (script) => {
+    const env = { ...process.env, PATH: `${folder}${delimiter}${process.env['PATH']}`, ENDPOINT: etcd.url };
+    const { code, stdout, stderr } = await start([join(scripts, script)], { program: ['bash'], env, cwd: folder })
+      .ended;
+    expect(code, stderr).toBe(0);
+    expect(stdout).not.toBe('');
+  },
+);

@@ -80,7 +80,7 @@ it.each(scenarios.slice(0, cases(1, Infinity)))(
 
 if (isFullRun)
   it.each(['busy', 'idle'])(
-    '--every reports when a slow disk began and when it was resolved, in a cluster that is %s',
+    'bench check --every reports when a slow disk began and when it was resolved, in a cluster that is %s',
     async (load) => {
       const watch = start(['check', '--profile', 'alerts', '--endpoints', members[0]!.url, '--every', '2s']);
       let text = '';

@@ -50,7 +50,7 @@ describe('a load generator that is starved of CPU', () => {
     // As many clients as requests are due after the stop: none waits for a client, which would be the server's delay.
     { arrival: '{model: open, rate: 200}', clients: 300 },
     { arrival: '{model: closed}', clients: 4 },
-  ])('makes the run INVALID, never FAIL: $arrival', async ({ arrival, clients }) => {
+  ])('makes the run INVALID, never FAIL, with the arrival model $arrival', async ({ arrival, clients }) => {
     const path = await workload([
       `clients: ${clients}`,
       ...small,

@@ -91,18 +91,20 @@ it('closing the terminal interrupts the run, which exits with 130', async () => 
   }
 });
 
-it.each([
+const stdinCommands = [
   { args: ['check', '--log', '-'], what: 'the log' },
   { args: ['run', '-'], what: 'the workload' },
-])('a command that reads from the terminal says so, instead of seeming to hang: $args', async ({ args, what }) => {
-  const terminal = start(['-qec', shellLine([process.execPath, main, ...args]), '/dev/null'], {
-    program: ['script'],
-    env: { ...nameless, TERM: 'xterm' },
+];
+for (const { args, what } of stdinCommands)
+  it(`bench ${args.join(' ')} says that it reads ${what} from the terminal, instead of seeming to hang`, async () => {
+    const terminal = start(['-qec', shellLine([process.execPath, main, ...args]), '/dev/null'], {
+      program: ['script'],
+      env: { ...nameless, TERM: 'xterm' },
+    });
+    const told = new Promise<string>((resolve) =>
+      terminal.child.stdout!.once('data', (chunk: Buffer) => resolve(String(chunk))),
+    );
+    expect(await told).toContain(`reading ${what} from this terminal: paste it, then press Enter and Ctrl-D`);
+    terminal.child.kill();
+    await terminal.ended;
   });
-  const told = new Promise<string>((resolve) =>
-    terminal.child.stdout!.once('data', (chunk: Buffer) => resolve(String(chunk))),
-  );
-  expect(await told).toContain(`reading ${what} from this terminal: paste it, then press Enter and Ctrl-D`);
-  terminal.child.kill();
-  await terminal.ended;
-});

@@ -60,7 +60,7 @@ async function expectRestored(terminal: Terminal): Promise<void> {
   await terminal.shows(/^icanon echo$/m);
 }
 
-it('shows a killed leader, its successor and its return, although only that member is in --endpoints', async () => {
+it('bench top shows a killed leader, its successor and its return, although only that member is in --endpoints', async () => {
   await busyCluster();
   const leader = await memberThat(true);
   const terminal = await top(leader);
@@ -77,7 +77,7 @@ it('shows a killed leader, its successor and its return, although only that memb
   await expectRestored(terminal);
 });
 
-it('shows a slow disk in the row of its member, and as a finding', async () => {
+it('bench top shows a slow disk in the row of its member, and as a finding', async () => {
   await busyCluster();
   const follower = await memberThat(false);
   const terminal = await top(members[0]!);
@@ -91,7 +91,7 @@ it('shows a slow disk in the row of its member, and as a finding', async () => {
   }
 });
 
-it('shows an exceeded quota, and saves a bundle with the same finding', async () => {
+it('bench top shows an exceeded quota, and saves a bundle with the same finding', async () => {
   const client = await busyCluster(3, { args: ['--quota-backend-bytes=8388608'] });
   const terminal = await top(members[0]!);
   const value = Buffer.alloc(1_400_000);
@@ -111,7 +111,7 @@ it('shows an exceeded quota, and saves a bundle with the same finding', async ()
 });
 
 if (isFullRun) {
-  it('keeps updating the other rows while the leader hangs, and no longer shows PASS', async () => {
+  it('bench top keeps updating the other rows while the leader hangs, and no longer shows PASS', async () => {
     await busyCluster();
     const leader = await memberThat(true);
     const terminal = await top(members.find((member) => member !== leader)!);
@@ -127,7 +127,7 @@ if (isFullRun) {
     await showsSoon(terminal, new RegExp(`${leader.name} responds again`));
   });
 
-  it('no longer says that writes work when the disk stalls, although the member responds', async () => {
+  it('bench top no longer says that writes work when the disk stalls, although the member responds', async () => {
     await busyCluster(1);
     const terminal = await top(members[0]!);
     const mend = await slowSyncs(members[0]!.pid, 60_000);
@@ -140,19 +140,22 @@ if (isFullRun) {
     }
   });
 
-  it.each(['SIGKILL', 'SIGSTOP'] as const)('says at once that a quorum does not respond after %s', async (signal) => {
-    await busyCluster();
-    const terminal = await top(members[0]!);
-    for (const { pid } of members.slice(1)) process.kill(pid, signal);
-    try {
-      await showsSoon(terminal, /^(CHECKING|FAIL) {2}2 of 3 members do not respond/);
-      await terminal.shows(/^FAIL {2}Writes fail/, 50_000);
-    } finally {
-      await Promise.all(members.slice(1).map((member) => member.kill()));
-    }
-  });
+  it.each(['SIGKILL', 'SIGSTOP'] as const)(
+    'bench top says at once that a quorum does not respond after %s',
+    async (signal) => {
+      await busyCluster();
+      const terminal = await top(members[0]!);
+      for (const { pid } of members.slice(1)) process.kill(pid, signal);
+      try {
+        await showsSoon(terminal, /^(CHECKING|FAIL) {2}2 of 3 members do not respond/);
+        await terminal.shows(/^FAIL {2}Writes fail/, 50_000);
+      } finally {
+        await Promise.all(members.slice(1).map((member) => member.kill()));
+      }
+    },
+  );
 
-  it('reconnects after all members were down', async () => {
+  it('bench top reconnects after all members were down', async () => {
     await busyCluster(1);
     const terminal = await top(members[0]!);
     await members[0]!.kill();
@@ -161,7 +164,7 @@ if (isFullRun) {
     await terminal.shows(/^(PASS|WARNING) [^]*reachable again/);
   });
 
-  it('shows the busiest prefixes and clients on request', async () => {
+  it('bench top shows the busiest prefixes and clients on request', async () => {
     await busyCluster(1);
     const terminal = await top(members[0]!);
     terminal.press('t');
@@ -170,7 +173,7 @@ if (isFullRun) {
     await terminal.shows(/^(?![^]*\/app\/jobs)/);
   });
 
-  it('fits seven members into an 80x24 terminal, and adapts to a resize', async () => {
+  it('bench top fits seven members into an 80x24 terminal, and adapts to a resize', async () => {
     await busyCluster(7);
     const terminal = await top(members[0]!);
     const small = await terminal.shows(/Widen the terminal/);
@@ -182,18 +185,20 @@ if (isFullRun) {
     await showsSoon(terminal, /^member +role +fsync p99$[^]*^q quit/m);
   });
 
-  it.each([
-    { env: {}, hasColors: true, isAscii: false },
-    { env: { NO_COLOR: '1' }, hasColors: false, isAscii: false },
-    { env: { LC_ALL: 'C' }, hasColors: true, isAscii: true },
-  ])('chooses colours and characters according to the environment $env', async ({ env, hasColors, isAscii }) => {
-    await busyCluster(1);
-    const terminal = await top(members[0]!, env);
-    expect(terminal.screen({ withColors: true }).includes('\x1b[')).toBe(hasColors);
-    expect(/^[ -~\n]*$/.test(terminal.screen())).toBe(isAscii);
-  });
+  const styleCases = [
+    { style: 'colours and Unicode by default', env: {}, hasColors: true, isAscii: false },
+    { style: 'no colours with NO_COLOR=1', env: { NO_COLOR: '1' }, hasColors: false, isAscii: false },
+    { style: 'only ASCII with LC_ALL=C', env: { LC_ALL: 'C' }, hasColors: true, isAscii: true },
+  ];
+  for (const { style, env, hasColors, isAscii } of styleCases)
+    it(`bench top uses ${style}`, async () => {
+      await busyCluster(1);
+      const terminal = await top(members[0]!, env);
+      expect(terminal.screen({ withColors: true }).includes('\x1b[')).toBe(hasColors);
+      expect(/^[ -~\n]*$/.test(terminal.screen())).toBe(isAscii);
+    });
 
-  it('shows control sequences in the name of a member as text', async () => {
+  it('bench top shows control sequences in the name of a member as text', async () => {
     const name = 'a\x1b]2;title\x07\x9b2J';
     const peer = `http://127.0.0.1:${await freePort()}`;
     const flags = [`--listen-peer-urls=${peer}`, `--initial-advertise-peer-urls=${peer}`];
@@ -207,7 +212,7 @@ if (isFullRun) {
       );
   });
 
-  describe('the terminal', () => {
+  describe('the terminal mode that bench top changes', () => {
     it.each(['SIGTERM', 'SIGQUIT'] as const)('is restored after %s', async (signal) => {
       await busyCluster(1);
       const terminal = await top(members[0]!);
@@ -230,7 +235,7 @@ if (isFullRun) {
     });
   });
 
-  describe('outside a terminal', () => {
+  describe('bench top outside a terminal', () => {
     it('prints one JSON line per interval, with correct rates, and adds nothing to the Raft log', async () => {
       const client = await busyCluster();
       const endpoints = ['--endpoints', members[0]!.url];

@@ -135,7 +135,7 @@ describe(
   'each documented upgrade fault is detected, and its printed workaround fixes it',
   { concurrent: !isFullRun },
   () => {
-    it.for(rows)('fault $row: $name', { timeout }, async (fault, { expect, onTestFinished }) => {
+    it.for(rows)('for the fault caused by $name', { timeout }, async (fault, { expect, onTestFinished }) => {
       const cluster = await fault.make();
       onTestFinished(() => cluster.close());
       const to = fault.to.version;
@@ -165,7 +165,7 @@ describe(
 
     if (isFullRun)
       it(
-        'fault 3: peer URLs that 3.5.1 has changed, when the cluster already runs 3.6',
+        'for the fault caused by peer URLs that 3.5.1 has changed, when the cluster already runs 3.6',
         { timeout },
         async ({ expect, onTestFinished }) => {
           const cluster = await movedPeers.make();
@@ -183,7 +183,7 @@ describe(
       );
 
     if (isFullRun)
-      it(`fault 7: ${usersOf34.name}`, { timeout }, async ({ expect, onTestFinished }) => {
+      it(`for the fault caused by ${usersOf34.name}`, { timeout }, async ({ expect, onTestFinished }) => {
         const cluster = await usersOf34.make();
         onTestFinished(() => cluster.close());
         const finding = findingIn(await look(cluster, '3.5'), 'upgrade-users');

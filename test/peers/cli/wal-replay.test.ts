@@ -139,9 +139,8 @@ async function start(release: Release) {
 
 // Older versions have bugs that the replay does not imitate: see the limits in docs/reference/salvage-method.md.
 describe.each([etcd35Late, etcd36, etcd37])('replaying the WAL of etcd $version', (release) => {
-  it.each([false, true])(
-    'recovers an intact directory exactly (authentication: %s)',
-    async (hasAuth) => {
+  for (const hasAuth of [false, true])
+    it(`recovers the exact contents of an intact data directory, with authentication ${hasAuth ? 'enabled' : 'disabled'}`, async () => {
       const { url, etcdctl, save, restore, replayFrom } = await start(release);
       const requests = new Requests(createRandom(seed + Number(hasAuth)));
       for (const name of ['root', 'app'])
@@ -169,12 +168,10 @@ describe.each([etcd35Late, etcd36, etcd37])('replaying the WAL of etcd $version'
         }
       }
       expect(contentOf(save()).revision).toBeGreaterThan(rounds);
-    },
-    300_000,
-  );
+    }, 300_000);
 });
 
-it('the replay trusts values that predate the WAL, although a client repeats an older put', async () => {
+it('the WAL replay of bench fix salvage trusts values that predate the WAL, although a client repeats an older put', async () => {
   const { etcdctl, save, restore, replayFrom } = await start(etcd37);
   for (const line of ['put status up', 'put a 1', 'put b 2']) etcdctl(line);
   await restore();
@@ -187,7 +184,7 @@ it('the replay trusts values that predate the WAL, although a client repeats an 
 });
 
 it.for([etcd35, etcd37])(
-  'the replay recovers a database of $version that was compacted at the revision of a deletion',
+  'the WAL replay of bench fix salvage recovers a database of etcd $version that was compacted at the revision of a deletion',
   async (release) => {
     const { etcdctl, save, restore, replayFrom } = await start(release);
     for (const line of ['put a 1', 'put b 2', 'put c 3']) etcdctl(line);
@@ -206,7 +203,7 @@ it.for([etcd35, etcd37])(
 );
 
 it.for(['etcd-cluster', 'other-ids'])(
-  'the replay skips no write after a backup was copied over the database (%s)',
+  'the WAL replay of bench fix salvage skips no write after a backup was copied over the database of a cluster with the token "%s"',
   async (token) => {
     const { etcdctl, save, restore, replayFrom } = await start(etcd37);
     await restore();
@@ -219,7 +216,7 @@ it.for(['etcd-cluster', 'other-ids'])(
   },
 );
 
-it('the replay keeps a transaction that 3.5.1 accepted, although later versions deny it', async () => {
+it('the WAL replay of bench fix salvage keeps a transaction that 3.5.1 accepted, although later versions deny it', async () => {
   const { url, etcdctl, save, replayFrom } = await start(etcd35);
   const grants = ['role add app', 'role grant-permission app write key', 'user grant-role app app'];
   for (const line of ['user add root:secret', 'user add app:secret', ...grants, 'put a 1', 'auth enable'])
@@ -242,7 +239,7 @@ it('the replay keeps a transaction that 3.5.1 accepted, although later versions 
 });
 
 it.for([etcd34, etcd35, etcd37])(
-  'the replay flags only the keys whose value depends on the permission checks of $version',
+  'the WAL replay of bench fix salvage flags only the keys whose value depends on the permission checks of etcd $version',
   async (release) => {
     const { url, etcdctl, save, replayFrom } = await start(release);
     const grants = ['role add app', 'role grant-permission app write mine', 'user grant-role app app'];
@@ -275,7 +272,7 @@ it.for([etcd34, etcd35, etcd37])(
   },
 );
 
-it('the replay hashes the plaintext passwords in a WAL of 3.4', async () => {
+it('the WAL replay of bench fix salvage hashes the plaintext passwords in a WAL of 3.4', async () => {
   const { etcdctl, replayFrom } = await start(etcd34);
   for (const line of ['user add root:secret', 'put a 1']) etcdctl(line);
   const [user] = BoltFile.open((await replayFrom(Buffer.alloc(0))).file)!.records('authUsers');

@@ -67,7 +67,7 @@ function watch(...flags: readonly string[]): { readonly run: Started; readonly l
   return { run, lines: () => linesOf(text) };
 }
 
-it('--every keeps running while all members are down, and is rejected without --endpoints', async () => {
+it('bench check --every keeps running while all members are down, and is rejected without --endpoints', async () => {
   const { run, lines } = watch();
   await vi.waitFor(() => expect(lines()).not.toHaveLength(0), patient);
   await Promise.all(members.map((member) => member.stop(true)));
@@ -83,7 +83,7 @@ it('--every keeps running while all members are down, and is rejected without --
   ]);
 });
 
-it('--every reports each change once', { timeout: 300_000 }, async () => {
+it('bench check --every reports each change in the health of a cluster once', { timeout: 300_000 }, async () => {
   const text = watch();
   const json = watch('--json', '--metrics-listen', metrics);
   let seen = 0;

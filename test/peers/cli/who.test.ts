@@ -22,7 +22,7 @@ import { etcd37 } from '../../tools/releases.ts';
 
 const execute = promisify(execFile);
 
-describe('--traffic names a local client that', () => {
+describe('bench check --traffic names a local client that', () => {
   let etcd: Etcd;
   let client: Client;
   beforeAll(async () => {
@@ -113,22 +113,24 @@ function opened(port: number): Promise<Socket> {
 const alone = ['--map-root-user', '--net', '--pid', '--fork', '--kill-child', '--mount-proc'];
 const isRefused = spawnSync('unshare', [...alone, 'nsenter', '--net=/proc/self/ns/net', 'true']).status !== 0;
 
-describe.skipIf(isRefused)(`in network namespaces${isRefused ? ': unshare is refused here' : ''}`, () => {
-  let folder = '';
-  beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'qb-who-'));
-    // A PATH without ss.
-    for (const program of ['sh', 'node']) {
-      const { stdout } = await execute('sh', ['-c', `command -v ${program}`]);
-      await symlink(program === 'node' ? process.execPath : stdout.trim(), join(folder, program));
-    }
-  });
-  afterAll(() => rm(folder, { recursive: true }));
+describe.skipIf(isRefused)(
+  `bench check --traffic across network namespaces${isRefused ? ': unshare is refused here' : ''}`,
+  () => {
+    let folder = '';
+    beforeAll(async () => {
+      folder = await mkdtemp(join(tmpdir(), 'qb-who-'));
+      // A PATH without ss.
+      for (const program of ['sh', 'node']) {
+        const { stdout } = await execute('sh', ['-c', `command -v ${program}`]);
+        await symlink(program === 'node' ? process.execPath : stdout.trim(), join(folder, program));
+      }
+    });
+    afterAll(() => rm(folder, { recursive: true }));
 
-  it('names a client of an etcd in a container, from outside and from inside', async () => {
-    const check = `node ${main} check --json --endpoints http://10.0.7.2:2379 --traffic=1s`;
-    // The processes of the container do not see those outside.
-    const inside = `
+    it('names a client of an etcd in a container, from outside and from inside', async () => {
+      const check = `node ${main} check --json --endpoints http://10.0.7.2:2379 --traffic=1s`;
+      // The processes of the container do not see those outside.
+      const inside = `
       until ip link set inner up 2>/dev/null; do sleep 0.1; done
       ip link set lo up; ip address add 10.0.7.2/24 dev inner
       ${etcd37.etcd} --data-dir ${folder}/data --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://10.0.7.2:2379 >${folder}/log 2>&1 &
@@ -137,7 +139,7 @@ describe.skipIf(isRefused)(`in network namespaces${isRefused ? ': unshare is ref
       ip route add default via 10.0.7.1; PATH=${folder} ${check} >${folder}/without-ss
       ${etcd37.etcdctl} put /registry/masterleases/10.0.7.1 x >${folder}/log
       ${check} >${folder}/kubernetes; touch ${folder}/end`;
-    const outside = `
+      const outside = `
       ip link set lo up
       unshare --net --pid --fork --kill-child --mount-proc sh -c '${inside.replaceAll("'", `'\\''`)}' &
       container=$!; until [ "$(readlink /proc/$container/ns/net)" != "$(readlink /proc/$$/ns/net)" ]; do sleep 0.1; done
@@ -147,20 +149,21 @@ describe.skipIf(isRefused)(`in network namespaces${isRefused ? ': unshare is ref
       ${etcd37.etcdctl} --endpoints http://10.0.7.2:2379 watch / --prefix >/dev/null &
       sleep 0.5; ${check}; touch ${folder}/outside
       until [ -e ${folder}/end ]; do sleep 0.1; done`;
-    const { stdout } = await execute('unshare', [...alone, 'sh', '-c', outside], {
-      timeout: 60_000,
-      killSignal: 'SIGKILL',
+      const { stdout } = await execute('unshare', [...alone, 'sh', '-c', outside], {
+        timeout: 60_000,
+        killSignal: 'SIGKILL',
+      });
+      const clientIn = (text: string): unknown => (JSON.parse(text) as CheckVerdict).clients?.clients;
+      const one = { member: 'default', address: '10.0.7.1', connections: 1, opened: 0, ended: 0 };
+      const carried = { bytesInPerSec: expect.any(Number) as number, bytesOutPerSec: expect.any(Number) as number };
+      const unseen = { ...one, ...carried, program: null, pid: null, processes: null };
+      expect(clientIn(stdout)).toMatchObject([{ ...one, ...carried, program: 'etcdctl', processes: 1, what: null }]);
+      const told = async (name: string): Promise<unknown> => clientIn(await readFile(join(folder, name), 'utf8'));
+      expect(await told('kubernetes')).toEqual([{ ...unseen, what: 'probably an API server' }]);
+      const withoutBytes = { bytesInPerSec: null, bytesOutPerSec: null };
+      expect(await told('without-ss')).toEqual([
+        { ...unseen, ...withoutBytes, what: 'NAT, with other clients behind it' },
+      ]);
     });
-    const clientIn = (text: string): unknown => (JSON.parse(text) as CheckVerdict).clients?.clients;
-    const one = { member: 'default', address: '10.0.7.1', connections: 1, opened: 0, ended: 0 };
-    const carried = { bytesInPerSec: expect.any(Number) as number, bytesOutPerSec: expect.any(Number) as number };
-    const unseen = { ...one, ...carried, program: null, pid: null, processes: null };
-    expect(clientIn(stdout)).toMatchObject([{ ...one, ...carried, program: 'etcdctl', processes: 1, what: null }]);
-    const told = async (name: string): Promise<unknown> => clientIn(await readFile(join(folder, name), 'utf8'));
-    expect(await told('kubernetes')).toEqual([{ ...unseen, what: 'probably an API server' }]);
-    const withoutBytes = { bytesInPerSec: null, bytesOutPerSec: null };
-    expect(await told('without-ss')).toEqual([
-      { ...unseen, ...withoutBytes, what: 'NAT, with other clients behind it' },
-    ]);
-  });
-});
+  },
+);

@@ -116,7 +116,7 @@ async function withSite(release: Release, args: readonly string[], use: (site: S
 }
 
 it.concurrent.for(cases([etcd37], [etcd34, etcd35, etcd37]))(
-  'the member of $version with the best data is restored alone, with every acknowledged write',
+  'after a crash of an etcd $version cluster, restoring only the member with the best data keeps every acknowledged write',
   (release) =>
     withSite(release, lagging, async (site) => {
       const acknowledged = await killUnderLoad(site, 700, 0);

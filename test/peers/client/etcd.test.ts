@@ -34,7 +34,7 @@ describe('the client, without TLS or authentication', () => {
   });
   afterAll(() => etcd.stop());
 
-  describe.each(transports)('over the transport %s', (transport) => {
+  describe.each(transports)('over the gRPC transport "%s"', (transport) => {
     let client: Client;
     beforeAll(() => {
       client = clientOf([etcd.url], transport);
@@ -169,7 +169,7 @@ describe('the client, without TLS or authentication', () => {
   });
 });
 
-describe('authentication', () => {
+describe('authentication of the client', () => {
   let etcd: Etcd;
   const user = { name: 'root', password: 'secret' };
   beforeAll(async () => {
@@ -182,7 +182,7 @@ describe('authentication', () => {
   });
   afterAll(() => etcd.stop());
 
-  it.each(transports)('works over %s, also after the token has expired', async (transport) => {
+  it.each(transports)('works over the gRPC transport "%s", also after the token has expired', async (transport) => {
     const client = clientOf([etcd.url], transport, { user });
     await client.unary(KV.Put, { key: bytes('k'), value: bytes('v') });
     const token = await client.metadata();
@@ -192,7 +192,7 @@ describe('authentication', () => {
     await client.close();
   });
 
-  it.each(transports)('reports a missing user and a wrong password over %s', async (transport) => {
+  it.each(transports)('reports a missing user and a wrong password over the gRPC transport "%s"', async (transport) => {
     const nobody = clientOf([etcd.url], transport);
     await expect(nobody.unary(KV.Put, { key: bytes('k') })).rejects.toMatchObject({
       code: 3,
@@ -207,7 +207,7 @@ describe('authentication', () => {
   });
 });
 
-describe('TLS', () => {
+describe('TLS in the client', () => {
   let directory: string;
   let ca: TestCa;
   let client: KeyPair;
@@ -246,35 +246,44 @@ describe('TLS', () => {
     }
   }
 
-  it.each(transports)('works over %s, with and without a client certificate', async (transport) => {
-    const pair = { certPem: client.certPem, keyPem: client.keyPem };
-    expect(await attempt(secured.url, transport, { caPem: ca.certPem })).toBeGreaterThan(0);
-    expect(await attempt(mutual.url, transport, { caPem: ca.certPem, ...pair })).toBeGreaterThan(0);
-  });
+  it.each(transports)(
+    'works over the gRPC transport "%s", with and without a client certificate',
+    async (transport) => {
+      const pair = { certPem: client.certPem, keyPem: client.keyPem };
+      expect(await attempt(secured.url, transport, { caPem: ca.certPem })).toBeGreaterThan(0);
+      expect(await attempt(mutual.url, transport, { caPem: ca.certPem, ...pair })).toBeGreaterThan(0);
+    },
+  );
 
-  it.each(transports)('reports which certificate or scheme is wrong over %s', async (transport) => {
-    const stranger = await (await TestCa.create('another')).issue({ usage: 'client' });
-    const pair = { certPem: stranger.certPem, keyPem: stranger.keyPem };
-    expect(await attempt(secured.url, transport, {})).toMatchObject({ kind: 'certificate' });
-    for (const offered of [{}, pair]) {
-      const failure = await attempt(mutual.url, transport, { caPem: ca.certPem, ...offered });
-      expect(failure).toBeInstanceOf(ConnectFailure);
-      expect(failure).toMatchObject({ kind: 'clientCertificate' });
-    }
-    const plain = await attempt(secured.url.replace('https', 'http'), transport, null);
-    expect(plain).toMatchObject({ code: 14, remedy: expect.stringContaining('https://') as string });
-  });
+  it.each(transports)(
+    'reports which certificate or scheme is wrong over the gRPC transport "%s"',
+    async (transport) => {
+      const stranger = await (await TestCa.create('another')).issue({ usage: 'client' });
+      const pair = { certPem: stranger.certPem, keyPem: stranger.keyPem };
+      expect(await attempt(secured.url, transport, {})).toMatchObject({ kind: 'certificate' });
+      for (const offered of [{}, pair]) {
+        const failure = await attempt(mutual.url, transport, { caPem: ca.certPem, ...offered });
+        expect(failure).toBeInstanceOf(ConnectFailure);
+        expect(failure).toMatchObject({ kind: 'clientCertificate' });
+      }
+      const plain = await attempt(secured.url.replace('https', 'http'), transport, null);
+      expect(plain).toMatchObject({ code: 14, remedy: expect.stringContaining('https://') as string });
+    },
+  );
 
-  it.each(transports)('reports an https:// endpoint that does not use TLS over %s', async (transport) => {
-    const plain = await startEtcd();
-    onTestFinished(() => plain.stop());
-    const failure = await attempt(plain.url.replace('http', 'https'), transport, { caPem: ca.certPem });
-    expect(failure).toMatchObject({ kind: 'protocol', why: expect.stringContaining('not speak TLS') as string });
-  });
+  it.each(transports)(
+    'reports an https:// endpoint that does not use TLS over the gRPC transport "%s"',
+    async (transport) => {
+      const plain = await startEtcd();
+      onTestFinished(() => plain.stop());
+      const failure = await attempt(plain.url.replace('http', 'https'), transport, { caPem: ca.certPem });
+      expect(failure).toMatchObject({ kind: 'protocol', why: expect.stringContaining('not speak TLS') as string });
+    },
+  );
 });
 
 describe('with three members', () => {
-  it.each(transports)('the client fails over to another member, over %s', async (transport) => {
+  it.each(transports)('the client fails over to another member, over the gRPC transport "%s"', async (transport) => {
     const cluster = await startEtcdCluster(3);
     onTestFinished(async () => {
       await Promise.all(cluster.map((member) => member.stop()));

@@ -91,8 +91,8 @@ function comparable(text: string): string {
     .replace(/\b[\da-f]{12,16}\b/g, 'HEX');
 }
 
-describe.each(names)('bench ctl prints what etcdctl prints: %s', (name) => {
-  it.each(groups[name].map((line, i) => ({ line, i })))('$line', ({ i }) => {
+describe.each(names)('bench ctl has the same output and exit code as etcdctl, in the test script "%s"', (name) => {
+  it.each(groups[name].map((line, i) => ({ line, i })))('for the line $line', ({ i }) => {
     const { theirs, ours } = printed.get(name)!;
     expect(theirs[i]!.code).not.toBe('');
     expect(ours[i]).toEqual(theirs[i]);

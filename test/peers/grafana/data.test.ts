@@ -140,18 +140,19 @@ interface Target {
   readonly refId: string;
 }
 
-it.each(['etcd', 'node'] as const)('every panel and alert query returns data for the cluster "%s"', async (cluster) => {
-  const known = new Set<string>(missing[cluster]);
-  let left = queriesOf(cluster).filter(({ name }) => !known.has(name));
-  expect(left.length).toBeGreaterThan(50);
-  const grpc = new RawGrpc(new URL((cluster === 'etcd' ? etcds : nodes)[0]!.url).host);
-  const withoutData = async (): Promise<readonly string[]> => {
-    await expect(grpc.unary(KV.Put.path, KV.Put.request.encode({}))).rejects.toThrow('key is not provided');
-    // A comparison drops NaN.
-    const counts = await Promise.all(left.map(({ expr }) => prometheus.query(`count((${expr}) > -Inf)`)));
-    left = left.filter((_, i) => counts[i] === null);
-    return left.map(({ name }) => name);
-  };
-  await expect.poll(withoutData, { timeout: 30_000, interval: 1_000 }).toEqual([]);
-  grpc.close();
-});
+for (const cluster of ['etcd', 'node'] as const)
+  it(`every Grafana panel and alert query returns data for a cluster of ${cluster === 'etcd' ? 'etcd' : 'bench node'} members, except for known gaps`, async () => {
+    const known = new Set<string>(missing[cluster]);
+    let left = queriesOf(cluster).filter(({ name }) => !known.has(name));
+    expect(left.length).toBeGreaterThan(50);
+    const grpc = new RawGrpc(new URL((cluster === 'etcd' ? etcds : nodes)[0]!.url).host);
+    const withoutData = async (): Promise<readonly string[]> => {
+      await expect(grpc.unary(KV.Put.path, KV.Put.request.encode({}))).rejects.toThrow('key is not provided');
+      // A comparison drops NaN.
+      const counts = await Promise.all(left.map(({ expr }) => prometheus.query(`count((${expr}) > -Inf)`)));
+      left = left.filter((_, i) => counts[i] === null);
+      return left.map(({ name }) => name);
+    };
+    await expect.poll(withoutData, { timeout: 30_000, interval: 1_000 }).toEqual([]);
+    grpc.close();
+  });

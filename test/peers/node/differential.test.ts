@@ -101,14 +101,14 @@ describe('etcd and bench node', () => {
   );
 
   it.each(['Put', 'Range', 'DeleteRange', 'Txn', 'Compact', 'LeaseGrant', 'LeaseRevoke'])(
-    'were compared on enough successful %s requests',
+    'got enough successful %s requests in the random comparison for it to be meaningful',
     (name) =>
       expect(outcomes.get(`${name} 0`) ?? 0).toBeGreaterThan(
         ((name === 'Compact' || name.startsWith('Lease') ? 1 : 5) * operationsPerSeed * seeds) / 250,
       ),
   );
 
-  it.each(errorsMet)('were compared on the error %s at least once', (name) =>
+  it.each(errorsMet)('returned the error %s at least once in the random comparison', (name) =>
     expect([...outcomes.keys()].some((each) => each.endsWith(etcdErrors[name].message))).toBe(true),
   );
 

@@ -162,7 +162,7 @@ describe.skipIf(mountRefusal !== null)(`on a disk of 8 MiB${because(mountRefusal
     await expectKept(outcome, dataDir);
   });
 
-  const slowWrite = `fills up while a write of the backend does not come back${because(traceRefusal)}`;
+  const slowWrite = `the node exits and keeps every acknowledged write if the disk fills up while a backend fsync hangs${because(traceRefusal)}`;
   it.skipIf(traceRefusal !== null)(slowWrite, async () => {
     const dataDir = join(disk, 'data');
     const trace = join(root, 'trace-full');
@@ -180,7 +180,7 @@ describe.skipIf(traceRefusal !== null)(`a failed fsync${because(traceRefusal)}`,
   it.each([
     { what: 'log', file: 'wal/0000000000000000-0000000000000000.wal' },
     { what: 'backend', file: 'snap/db' },
-  ])('of the $what is fatal, and is not retried', async ({ what, file }) => {
+  ])('of the file $file makes bench node exit with 1, and is not retried', async ({ what, file }) => {
     const dataDir = mkdtempSync(join(root, 'sync-'));
     const trace = join(root, `trace-${what}`);
     const outcome = await loadToDeath(dataDir, straceOf(trace, join(dataDir, 'member', file), 'error=EIO:when=20'));

@@ -71,18 +71,19 @@ async function errorOf(answer: Promise<unknown>): Promise<readonly [code: number
 }
 
 function answers(mistakes: readonly Mistake[], isConcurrent = false): void {
-  it.each(mistakes)(
-    'etcd and bench node return the expected status for $says',
-    { concurrent: isConcurrent },
-    async ({ ask, error, errorIn34 = error, codeIn34 }) => {
-      const [ofEtcd, ofNode] = await Promise.all([errorOf(ask(etcd)), errorOf(ask(node))]);
-      const [codeOfEtcd, text] = ofEtcd;
-      expect(text.replace('etcdserver: ', '')).toBe(errorIn34);
-      expect(codeOfEtcd).toBe(codeIn34 ?? codeBefore36(text) ?? codeOfEtcd);
-      if (error === errorIn34) expect(ofNode).toEqual([etcdErrorOf(text)?.grpc ?? codeOfEtcd, text]);
-      else expect(ofNode).toEqual([etcdErrorOf(`etcdserver: ${error}`)?.grpc, `etcdserver: ${error}`]);
-    },
-  );
+  for (const { says, ask, error, errorIn34 = error, codeIn34 } of mistakes)
+    it(
+      `bench node ${error === '' ? `serves ${says}` : `fails ${says} with "${error}"`}, ${error === errorIn34 ? 'as etcd does' : 'unlike etcd 3.4'}`,
+      { concurrent: isConcurrent },
+      async () => {
+        const [ofEtcd, ofNode] = await Promise.all([errorOf(ask(etcd)), errorOf(ask(node))]);
+        const [codeOfEtcd, text] = ofEtcd;
+        expect(text.replace('etcdserver: ', '')).toBe(errorIn34);
+        expect(codeOfEtcd).toBe(codeIn34 ?? codeBefore36(text) ?? codeOfEtcd);
+        if (error === errorIn34) expect(ofNode).toEqual([etcdErrorOf(text)?.grpc ?? codeOfEtcd, text]);
+        else expect(ofNode).toEqual([etcdErrorOf(`etcdserver: ${error}`)?.grpc, `etcdserver: ${error}`]);
+      },
+    );
 }
 
 const compacted = 'mvcc: required revision has been compacted';
@@ -206,7 +207,7 @@ describe.each([
     refused: ['put', 'txn', 'grant', 'delete', 'compact', 'revoke'],
     served: ['serializable range'],
   },
-])('while an alarm rejects requests with "$error"', ({ alarm, error, refused, served }) => {
+])('while an alarm rejects requests with $error', ({ alarm, error, refused, served }) => {
   const asks: Readonly<Record<string, Ask>> = {
     put: asking(KV.Put, { key, value }),
     txn: asking(KV.Txn, { success: [putK] }),
@@ -220,8 +221,16 @@ describe.each([
   beforeAll(() => both(Maintenance.Alarm, { action: 1, memberID: 1n, alarm }));
   afterAll(() => both(Maintenance.Alarm, { action: 2, memberID: 1n, alarm }));
   answers([
-    ...refused.map((says) => ({ says, ask: asks[says]!, error })),
-    ...served.map((says) => ({ says, ask: asks[says]!, error: '' })),
+    ...refused.map((says) => ({
+      says: `a ${says.replace(/grant|revoke/, 'lease $&')} request`,
+      ask: asks[says]!,
+      error,
+    })),
+    ...served.map((says) => ({
+      says: `a ${says.replace(/grant|revoke/, 'lease $&')} request`,
+      ask: asks[says]!,
+      error: '',
+    })),
   ]);
 });
 

@@ -259,7 +259,7 @@ describe('etcdctl 3.4 prints the same for bench node as for etcd', () => {
       { line: 'watch w --rev=9 -- echo seen', until: 'seen\nseen\nseen' },
       { line: 'watch w --rev=1' },
       { line: 'watch -i', input: 'nonsense\n' },
-    ])('$line', async (step) => {
+    ])('with the command $line', async (step) => {
       const [ofEtcd, ofNode] = await both(step);
       expect(ofNode).toEqual(ofEtcd);
     });

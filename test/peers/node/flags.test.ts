@@ -63,8 +63,8 @@ beforeAll(async () => {
   port.peer = await freePort();
 });
 
-function startable(...words: readonly string[]): () => string[] {
-  return () => {
+function startable(...words: readonly string[]): (() => string[]) & { readonly flags: readonly string[] } {
+  const all = (): string[] => {
     const client = `http://127.0.0.1:${port.client}`;
     const peer = `http://127.0.0.1:${port.peer}`;
     return [
@@ -78,9 +78,16 @@ function startable(...words: readonly string[]): () => string[] {
       ...words.map((word) => word.replaceAll('PEER', peer)),
     ];
   };
+  return Object.assign(all, { flags: words });
 }
 
-type Mistake = readonly [words: readonly string[] | (() => string[]), env?: NodeJS.ProcessEnv];
+type Mistake = readonly [words: readonly string[] | ReturnType<typeof startable>, env?: NodeJS.ProcessEnv];
+
+/** The variables and flags of a mistake, quoted for a test name. */
+function labelOf([words, env = {}]: Mistake): string {
+  const variables = Object.entries(env).map(([name, value]) => `${name}=${value ?? ''}`);
+  return JSON.stringify([...variables, ...(typeof words === 'function' ? words.flags : words)].join(' '));
+}
 
 const mistakes: readonly Mistake[] = [
   [['--nosuch']],
@@ -145,10 +152,12 @@ const mistakes: readonly Mistake[] = [
 ];
 
 describe('etcd and bench node report the same error', () => {
-  it.each(mistakes.map((mistake) => ({ mistake })))('for $mistake', async ({ mistake: [words, env = {}] }) => {
-    const typed = typeof words === 'function' ? words() : words;
-    expect(await complaintOf(node, typed, env)).toEqual(await complaintOf(etcd, typed, env));
-  });
+  for (const mistake of mistakes)
+    it(`when started with ${labelOf(mistake)}`, async () => {
+      const [words, env = {}] = mistake;
+      const typed = typeof words === 'function' ? words() : words;
+      expect(await complaintOf(node, typed, env)).toEqual(await complaintOf(etcd, typed, env));
+    });
 
   it('for a port that is in use', async () => {
     const server = createServer();
@@ -221,10 +230,12 @@ const knownDifferences: readonly {
 ];
 
 describe('where etcd versions report different errors, bench node follows the newest', () => {
-  it.each(knownDifferences)('$mistake.0: $why', async ({ mistake: [words, env = {}], theirs, ours }) => {
-    const typed = typeof words === 'function' ? words() : words;
-    expect(await complaintOf(etcd, typed, env)).toEqual(theirs);
-    expect(await complaintOf(node, typed, env)).toEqual(ours);
-    expect(ours).not.toEqual(theirs);
-  });
+  for (const { mistake, theirs, ours, why } of knownDifferences)
+    it(`when started with ${labelOf(mistake)} (see ${why})`, async () => {
+      const [words, env = {}] = mistake;
+      const typed = typeof words === 'function' ? words() : words;
+      expect(await complaintOf(etcd, typed, env)).toEqual(theirs);
+      expect(await complaintOf(node, typed, env)).toEqual(ours);
+      expect(ours).not.toEqual(theirs);
+    });
 });

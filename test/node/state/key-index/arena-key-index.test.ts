@@ -121,11 +121,11 @@ function keysOf(index: KeyIndex): string[] {
 const families: Record<string, (random: Random, size: number) => string> = {
   'decimal numbers behind a prefix': (random, size) =>
     `/registry/pods/default/${String(random.below(size)).padStart(8, '0')}`,
-  'the same letter, again and again': (random, size) => 'a'.repeat(1 + random.below(size)),
-  'few bytes, extremes and zeros': (random) =>
+  'repetitions of one letter': (random, size) => 'a'.repeat(1 + random.below(size)),
+  'short mixes of 0x00, 0x01, "a" and 0xff': (random) =>
     Array.from({ length: 1 + random.below(12) }, () => '\x00\x01a\xff'[random.below(4)]).join(''),
-  'zeros only': (random, size) => '\x00'.repeat(1 + random.below(Math.min(size, 300))),
-  'long runs before the difference': (random, size) =>
+  'runs of zero bytes': (random, size) => '\x00'.repeat(1 + random.below(Math.min(size, 300))),
+  'identical for hundreds of bytes': (random, size) =>
     'x'.repeat(random.below(2) * 500) + 'y'.repeat(400) + random.below(size).toString(36),
   'random bytes': (random) => {
     const bytes = Buffer.alloc(1 + random.below(40));
@@ -136,7 +136,7 @@ const families: Record<string, (random: Random, size: number) => string> = {
     '/a/b/c/d/e/f/g/h/'.slice(0, 1 + random.below(17)) + String(random.below(size)).slice(0, random.below(4)),
 };
 
-describe.each(Object.keys(families))('a key index with %s', (family) => {
+describe.each(Object.keys(families))('a key index whose keys are %s', (family) => {
   const draw = families[family]!;
 
   it('matches a simple model, including old revisions, deletions and incremental compactions', () => {
@@ -261,7 +261,7 @@ describe('the memory use of the key index', () => {
   });
 });
 
-describe('a key', () => {
+describe('in the key index, a key', () => {
   it.each([1, 255, 256, 257, 65_528, 65_529, 1 << 20])('of %i bytes is found among similar keys', (size) => {
     const index = new ArenaKeyIndex();
     const base = 'k'.repeat(size - 1);
@@ -370,19 +370,22 @@ it.each([
   { history: '2 3! 5 6! 8', at: 5, left: '5 6! 8' },
   { history: '2 3! 5 6 7!', at: 8, left: '' },
   { history: '5', at: 5, left: '5' },
-])('compacting the history $history to revision $at leaves [$left]', ({ history, at, left }) => {
-  const index = new ArenaKeyIndex();
-  const slot = index.ensure(bytesOf('k'), 0, 1);
-  const revisions = history.split(' ');
-  for (const text of revisions) index.append(slot, parseInt(text), 0, text.endsWith('!'), 0);
-  const removed: string[] = [];
-  const onRemoved = (main: number, _sub: number, isTombstone: boolean) =>
-    removed.push(`${main}${isTombstone ? '!' : ''}`);
-  for (let cursor = 0; cursor >= 0;) cursor = index.compact(at, cursor, 1, onRemoved);
-  expect(revisions.filter((text) => !removed.includes(text)).join(' ')).toBe(left);
-  expect(index.find(bytesOf('k'), 0, 1)).toBe(left === '' ? -1 : slot);
-  for (let told = 1; told < removed.length; told++) {
-    const stored = revisions.filter((text) => !removed.slice(0, told).includes(text));
-    for (let revision = at; revision < 10; revision++) expect(seen(stored, revision)).toBe(seen(revisions, revision));
-  }
-});
+])(
+  'compacting a key with the revisions $history (! marks a deletion) to revision $at keeps the revisions $left',
+  ({ history, at, left }) => {
+    const index = new ArenaKeyIndex();
+    const slot = index.ensure(bytesOf('k'), 0, 1);
+    const revisions = history.split(' ');
+    for (const text of revisions) index.append(slot, parseInt(text), 0, text.endsWith('!'), 0);
+    const removed: string[] = [];
+    const onRemoved = (main: number, _sub: number, isTombstone: boolean) =>
+      removed.push(`${main}${isTombstone ? '!' : ''}`);
+    for (let cursor = 0; cursor >= 0;) cursor = index.compact(at, cursor, 1, onRemoved);
+    expect(revisions.filter((text) => !removed.includes(text)).join(' ')).toBe(left);
+    expect(index.find(bytesOf('k'), 0, 1)).toBe(left === '' ? -1 : slot);
+    for (let told = 1; told < removed.length; told++) {
+      const stored = revisions.filter((text) => !removed.slice(0, told).includes(text));
+      for (let revision = at; revision < 10; revision++) expect(seen(stored, revision)).toBe(seen(revisions, revision));
+    }
+  },
+);
