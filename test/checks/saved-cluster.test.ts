@@ -58,22 +58,34 @@ function summary(answer: Answer): string {
 describe('the diagnosis of saved etcdctl output', () => {
   it.each<[string, readonly EtcdctlRecord[], string]>([
     ['a healthy cluster', [...list, ...statuses()], 'PASS'],
-    ["OpenShift's placeholder URLs", [...list, ...statuses(), health('unixs://10.0.0.1:0', 'timeout')], 'PASS'],
-    ['members whose status was not requested', [...list, status(2)], 'PASS'],
-    ['followers without an errors column', [2, 3].map((n) => status(n, { errors: null })), 'INCONCLUSIVE'],
-    ['only a member list', list, 'INCONCLUSIVE'],
-    ['rounded ids', [...list, status(1), status(2, { id: '91bc3c398fb3c000', isRounded: true }), status(3)], 'PASS'],
-    ['masked addresses', statuses({ endpoint: 'x.x.x.x:2379' }), 'PASS'],
-    ['a dead member', [...list, status(1), failed(2), status(3)], 'FAIL member-down cp2'],
-    ['a dead member without a member list', [status(1), failed(2), status(3)], 'FAIL member-down 10.0.0.2:2379'],
-    ['two dead members', [...list, status(1, leaderless), failed(2), failed(3)], 'FAIL member-down cp2 cp3'],
     [
-      'a TLS error at one member',
+      "a cluster with OpenShift's placeholder URLs",
+      [...list, ...statuses(), health('unixs://10.0.0.1:0', 'timeout')],
+      'PASS',
+    ],
+    ['a cluster with members whose status was not requested', [...list, status(2)], 'PASS'],
+    ['followers, printed without an errors column,', [2, 3].map((n) => status(n, { errors: null })), 'INCONCLUSIVE'],
+    ['a member list alone', list, 'INCONCLUSIVE'],
+    [
+      'members whose ids were rounded',
+      [...list, status(1), status(2, { id: '91bc3c398fb3c000', isRounded: true }), status(3)],
+      'PASS',
+    ],
+    ['members whose addresses were masked', statuses({ endpoint: 'x.x.x.x:2379' }), 'PASS'],
+    ['a cluster with a dead member', [...list, status(1), failed(2), status(3)], 'FAIL member-down cp2'],
+    ['a dead member, without a member list,', [status(1), failed(2), status(3)], 'FAIL member-down 10.0.0.2:2379'],
+    [
+      'a cluster with two dead members',
+      [...list, status(1, leaderless), failed(2), failed(3)],
+      'FAIL member-down cp2 cp3',
+    ],
+    [
+      'a cluster with a TLS error at one member',
       [...list, status(1), failed(2, 'tls: bad certificate'), status(3)],
       'WARNING client-certificate-rejected',
     ],
     [
-      'an expired certificate behind a timeout',
+      'a member with an expired certificate behind a timeout',
       [
         ...list,
         status(1),
@@ -85,22 +97,22 @@ describe('the diagnosis of saved etcdctl output', () => {
       ],
       'FAIL certificate-time',
     ],
-    ['only timeouts', [failed(1), failed(2), failed(3)], 'INCONCLUSIVE no-answer'],
-    ['a partitioned member', [...list, status(1), status(2, leaderless), status(3)], 'FAIL cut-off cp2'],
-    ['no leader', statuses(leaderless), 'FAIL no-leader'],
-    ['only an alarm', [noSpace], 'FAIL quota'],
-    ['an alarm and failed health checks', [noSpace, ...statuses(), health(url(1), 'timeout')], 'FAIL quota'],
-    ['an alarm in a health check', [health(url(1), 'Active Alarm(s): NOSPACE')], 'FAIL quota'],
+    ['requests that all timed out', [failed(1), failed(2), failed(3)], 'INCONCLUSIVE no-answer'],
+    ['a cluster with a partitioned member', [...list, status(1), status(2, leaderless), status(3)], 'FAIL cut-off cp2'],
+    ['a cluster without a leader', statuses(leaderless), 'FAIL no-leader'],
+    ['a NOSPACE alarm alone', [noSpace], 'FAIL quota'],
+    ['a NOSPACE alarm and failed health checks', [noSpace, ...statuses(), health(url(1), 'timeout')], 'FAIL quota'],
+    ['a health check that reports a NOSPACE alarm', [health(url(1), 'Active Alarm(s): NOSPACE')], 'FAIL quota'],
     [
       'a NOSPACE alarm although the database is below the quota',
       [...list, noSpace, ...statuses({ quotaBytes: 2 ** 31 })],
       'FAIL alarm-left',
     ],
     ['two leaders in one term', [status(1), status(2, { isLeader: true })], 'FAIL other-cluster'],
-    ['an election between two rows', [status(1), status(2, { isLeader: true, term: 5 })], 'WARNING other-cluster'],
-    ['two leaders, many terms apart', [status(1), status(2, { isLeader: true, term: 9 })], 'FAIL other-cluster'],
+    ['two leaders, one term apart,', [status(1), status(2, { isLeader: true, term: 5 })], 'WARNING other-cluster'],
+    ['two leaders, many terms apart,', [status(1), status(2, { isLeader: true, term: 9 })], 'FAIL other-cluster'],
     [
-      'two leaders, many entries apart',
+      'two leaders, many entries apart,',
       [status(1, { index: 90 }), status(2, { isLeader: true, term: 5 })],
       'FAIL other-cluster',
     ],
@@ -126,7 +138,7 @@ describe('the diagnosis of saved etcdctl output', () => {
       'FAIL unequal-data cp2',
     ],
     [
-      'a write during the request',
+      'revisions that differ by one at the same applied index',
       [
         ...list,
         ...statuses({ appliedIndex: 50_100, revision: 900 }),
@@ -134,26 +146,34 @@ describe('the diagnosis of saved etcdctl output', () => {
       ],
       'WARNING unequal-data cp2',
     ],
-    ['two cluster ids', [status(1, { clusterId: 'a' }), status(2, { clusterId: 'b' })], 'FAIL other-cluster'],
-    ['a large lag', [...list, ...statuses(), status(3, { appliedIndex: 7 })], 'WARNING member-behind cp3'],
     [
-      'an unstarted member',
+      'members with two cluster ids',
+      [status(1, { clusterId: 'a' }), status(2, { clusterId: 'b' })],
+      'FAIL other-cluster',
+    ],
+    [
+      'a member that lags far behind',
+      [...list, ...statuses(), status(3, { appliedIndex: 7 })],
+      'WARNING member-behind cp3',
+    ],
+    [
+      'a cluster with an unstarted member',
       [listed(1), listed(2), listed(3, ''), status(1), status(2)],
       'FAIL never-started 10.0.0.3:2380',
     ],
-    ['a learner', [status(1), status(2, { isLearner: true })], 'WARNING learner-left 10.0.0.2:2379'],
+    ['a cluster with a learner', [status(1), status(2, { isLearner: true })], 'WARNING learner-left 10.0.0.2:2379'],
     ['different hashes at unknown revisions', [...statuses(), hash(1, 1, null), hash(2, 2, null)], 'PASS'],
     [
       'different hashes at the same revision',
       [...list, hash(1, 1, 9), hash(2, 2, 9), hash(3, 1, 9)],
       'FAIL unequal-data cp2',
     ],
-  ])('judges %s', (_, records, expected) => {
+  ])('of %s gives the verdict and cause $2', (_, records, expected) => {
     expect(summary(judge(records))).toBe(expected);
   });
 });
 
-describe('a log with a fatal error', () => {
+describe("next to saved etcdctl output, a member's log with a fatal error", () => {
   const log = '2026-03-01 10:00:00.000001 C | etcdmain: listen tcp 0.0.0.0:443: bind: permission denied';
 
   it.each<[string, readonly EtcdctlRecord[], RegExp]>([
@@ -195,14 +215,14 @@ describe('the diagnosis of saved /metrics scrapes', () => {
     ['a disk that was slow between two scrapes', fsync(1e6, 0) + fsync(1e6, 50), 'WARNING slow-disk etcd'],
     ['a disk that has recovered', fsync(5_000, 500) + fsync(6_000, 500), 'PASS'],
     ['distant peers', distantPeer, 'WARNING far-apart'],
-    ['a quoted excerpt', '> etcd_server_has_leader 0\r\n', 'FAIL no-leader'],
+    ['no leader, in a quoted excerpt,', '> etcd_server_has_leader 0\r\n', 'FAIL no-leader'],
     ['a count of leader changes without an uptime', 'etcd_server_leader_changes_seen_total 40', 'INCONCLUSIVE'],
     [
       'a nearly full quota',
       'etcd_mvcc_db_total_size_in_bytes 9e8\netcd_server_quota_backend_bytes 1e9',
       'WARNING quota-near',
     ],
-  ])('judges %s', (_, metrics, expected) => {
+  ])('that show %s gives the verdict and cause $2', (_, metrics, expected) => {
     expect(summary(judge([], { metrics }))).toBe(expected);
   });
 
@@ -225,21 +245,22 @@ describe('a corrupt member whose log says that it is the only voter', () => {
     .join('\n');
 
   it.each([
-    ['statuses', [...list, status(1), status(2), failed(3)], true],
+    ['is to be replaced if saved statuses show a quorum', [...list, status(1), status(2), failed(3)], true],
     [
-      'health checks',
+      'is to be replaced if saved health checks show a quorum',
       [...list, health(url(1), null), health(url(2), null), health(url(3), 'connection refused')],
       true,
     ],
-    ['statuses without quorum', [...list, status(1, leaderless), failed(2), failed(3)], false],
-  ])(
-    'gets no advice to restore, and advice to replace it only with a quorum, given saved %s',
-    (_, records, hasQuorum) => {
-      const [reason] = judge(records, { log }).causes.flatMap(({ reasons = [] }) => reasons);
-      expect(reason!.remedy).not.toContain('fix restore');
-      expect(reason!.remedy!.includes('fix replace')).toBe(hasQuorum);
-    },
-  );
+    [
+      'is not to be replaced if saved statuses show no quorum',
+      [...list, status(1, leaderless), failed(2), failed(3)],
+      false,
+    ],
+  ])('gets no advice to restore, and %s', (_, records, hasQuorum) => {
+    const [reason] = judge(records, { log }).causes.flatMap(({ reasons = [] }) => reasons);
+    expect(reason!.remedy).not.toContain('fix restore');
+    expect(reason!.remedy!.includes('fix replace')).toBe(hasQuorum);
+  });
 });
 
 it('the Raft index of etcd 3.3 is not shown as the applied index', () => {

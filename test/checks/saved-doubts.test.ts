@@ -19,14 +19,24 @@ const row = (n: number, size: string): string =>
 const json = '[{"endpoint":"10.0.0.1:2379","health":true,"took":"2ms"},{"endpoint":"10.0.0.2:2379","hea';
 
 it.each([
-  [healthy, 'PASS', ''],
-  [`${healthy}Error: could not rename db.part`, 'INCONCLUSIVE', 'could not rename db.part'],
-  [`${healthy}cp: db: Permission denied`, 'INCONCLUSIVE', 'cp: db: Permission denied'],
-  [json, 'INCONCLUSIVE', 'truncated'],
-  [row(1, '90 MB') + row(2, '90 MB').slice(0, 45), 'INCONCLUSIVE', 'truncated'],
-  [row(1, '900 MB') + row(2, '880 MB'), 'PASS', ''],
-  [row(1, '900 MB') + row(2, '500 MB'), 'INCONCLUSIVE', 'hashkv'],
-])('the saved output %j gets the verdict %s', async (paste, verdict, remark) => {
+  ['a healthy endpoint', healthy, 'PASS', ''],
+  [
+    'a healthy endpoint and an unknown error',
+    `${healthy}Error: could not rename db.part`,
+    'INCONCLUSIVE',
+    'could not rename db.part',
+  ],
+  [
+    'a healthy endpoint and a "Permission denied" from cp',
+    `${healthy}cp: db: Permission denied`,
+    'INCONCLUSIVE',
+    'cp: db: Permission denied',
+  ],
+  ['truncated JSON', json, 'INCONCLUSIVE', 'truncated'],
+  ['a truncated status row', row(1, '90 MB') + row(2, '90 MB').slice(0, 45), 'INCONCLUSIVE', 'truncated'],
+  ['database sizes of 900 MB and 880 MB', row(1, '900 MB') + row(2, '880 MB'), 'PASS', ''],
+  ['database sizes of 900 MB and 500 MB', row(1, '900 MB') + row(2, '500 MB'), 'INCONCLUSIVE', 'hashkv'],
+])('saved etcdctl output with %s gets the verdict $2', async (_, paste, verdict, remark) => {
   const path = join(directory, 'paste.txt');
   writeFileSync(path, paste);
   const intake = new Intake();

@@ -35,7 +35,7 @@ it.each([
   { name: 'a slow health check', lines: [health('4s')], ids: ['health-latency'] },
   { name: 'member lists that differ', lines: [list(1, 2, 3), list(1, 2), list(1, 2, 3)], ids: ['saved-member-lists'] },
   { name: 'a member that joins', lines: [list(1, 2), list(1, 2, 3), list(1, 2, 3)], ids: [] },
-])('a pasted text with $name gives the causes $ids', async ({ lines, ids }) => {
+])('the diagnosis of pasted output that shows $name reports the causes $ids', async ({ lines, ids }) => {
   const path = join(folder, 'paste.txt');
   writeFileSync(path, lines.join('\n'));
   expect(judgeEvidence(await collectFrom(path)).causes.map(({ id }) => id)).toEqual(ids);

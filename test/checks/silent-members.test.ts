@@ -69,15 +69,40 @@ function judge(kind: SilenceEvidence['kind'], all: readonly State[]) {
   });
 }
 
-it.each<[SilenceEvidence['kind'], State[], string[]]>([
-  ['refused', ['typo', 'typo', 'typo'], ['cp1,cp2,cp3 unknown-flag']],
-  ['timeout', ['waiting', 'typo', 'full'], ['cp2 unknown-flag', 'cp3 disk-full', 'cp1 peer-down']],
-  ['refused', ['typo', 'waiting', 'typo'], ['cp1,cp3 unknown-flag', 'cp2 peer-down']],
-  ['refused', ['stopped', 'silent', 'full'], ['cp3 disk-full', 'cp1 ', 'cp2 ']],
-  ['refused', ['stopped', 'stopped', 'stopped'], ['cp1,cp2,cp3 ']],
-  ['refused', ['stopped', 'expired', 'expired'], ['cp2,cp3 certificate-time', 'cp1 ']],
-  ['timeout', ['silent', 'silent', 'silent'], [' ']],
-])('when all members are down, each gets its own reason: %s, %j', (kind, all, expected) => {
+it.each<[string, SilenceEvidence['kind'], State[], string[]]>([
+  [
+    'gives one cause for three members with the same misspelled flag',
+    'refused',
+    ['typo', 'typo', 'typo'],
+    ['cp1,cp2,cp3 unknown-flag'],
+  ],
+  [
+    'gives separate causes for a misspelled flag, a full disk and a member that waits for its peers',
+    'timeout',
+    ['waiting', 'typo', 'full'],
+    ['cp2 unknown-flag', 'cp3 disk-full', 'cp1 peer-down'],
+  ],
+  [
+    'groups two members with a misspelled flag, and lists the one that waits for them separately',
+    'refused',
+    ['typo', 'waiting', 'typo'],
+    ['cp1,cp3 unknown-flag', 'cp2 peer-down'],
+  ],
+  [
+    'names a full disk first, and lists a stopped and a silent member separately',
+    'refused',
+    ['stopped', 'silent', 'full'],
+    ['cp3 disk-full', 'cp1 ', 'cp2 '],
+  ],
+  ['gives one cause for three stopped members', 'refused', ['stopped', 'stopped', 'stopped'], ['cp1,cp2,cp3 ']],
+  [
+    'groups two members with expired certificates, and lists a stopped one separately',
+    'refused',
+    ['stopped', 'expired', 'expired'],
+    ['cp2,cp3 certificate-time', 'cp1 '],
+  ],
+  ['gives one cause without a reason if all three run but time out', 'timeout', ['silent', 'silent', 'silent'], [' ']],
+])('when no member responds, the report %s', (_, kind, all, expected) => {
   const { causes, findings, exitCode } = judge(kind, all);
   const reasonsOf = ({ reasons = [] }: (typeof causes)[number]) => [...new Set(reasons.map(({ id }) => id))];
   expect(causes.map((cause) => `${cause.members.join()} ${reasonsOf(cause).join()}`)).toEqual(expected);

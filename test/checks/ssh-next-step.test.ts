@@ -27,9 +27,17 @@ describe('after a loss of quorum, bench check --ssh', () => {
   });
 
   it.for([
-    ['unknown-flag-cp1-cp2-cp3', true],
-    ['unknown-flag-cp2', false],
-  ] as const)('for %s advises comparing the data directories before starting a member: %s', ([name, expected]) => {
+    [
+      'advises comparing the data directories first if a misspelled flag stopped all three members',
+      'unknown-flag-cp1-cp2-cp3',
+      true,
+    ],
+    [
+      'does not advise comparing the data directories if a misspelled flag stopped only one member',
+      'unknown-flag-cp2',
+      false,
+    ],
+  ] as const)('%s', ([, name, expected]) => {
     expect(summaryOf(recorded(name)).advice.join().includes('bench fix restore --ssh cp1,cp2,cp3')).toBe(expected);
   });
 
@@ -38,29 +46,24 @@ describe('after a loss of quorum, bench check --ssh', () => {
   });
 
   it.for([
-    [[], 1e6, true],
-    [['crash'], 1e6, true],
-    [['damaged-log'], 1e6, true],
-    [['stopped-once'], null, true],
-    [['stopped-once'], 1e6, false],
-    [['disk-full'], 0, false],
-    [['certificate-file'], 1e6, false],
-  ] as const)(
-    'with the reasons %j and a database of %s bytes on h2 advises a restore: %s',
-    ([ids, databaseBytes, expected]) => {
-      const evidence = withMember(lost, 'h2', { exit: { kills: null, podKills: 0, limit: null, databaseBytes } });
-      const cluster = lost.cluster!;
-      const answer = assessCluster(cluster);
-      const reasons = ids.map(
-        (id) => ({ member: 'h2', from: 'log', id, words: '', proof: null, remedy: null }) as const,
-      );
-      const { findings } = withHostNames(
-        { ...answer, causes: [{ ...answer.causes[0]!, reasons }] },
-        { ...evidence, cluster },
-      );
-      expect(findings.some(({ commands }) => commands.includes(restore))).toBe(expected);
-    },
-  );
+    ['advises a restore if a member with a database is down for no known reason', [], 1e6, true],
+    ['advises a restore if a member with a database has crashed', ['crash'], 1e6, true],
+    ['advises a restore if a member has a corrupt WAL', ['damaged-log'], 1e6, true],
+    ['advises a restore if a member was stopped and no database size is known', ['stopped-once'], null, true],
+    ['advises no restore if a member was only stopped and still has its database', ['stopped-once'], 1e6, false],
+    ['advises no restore if a member is down because its disk is full', ['disk-full'], 0, false],
+    ['advises no restore if a member is down because of a certificate file', ['certificate-file'], 1e6, false],
+  ] as const)('%s', ([, ids, databaseBytes, expected]) => {
+    const evidence = withMember(lost, 'h2', { exit: { kills: null, podKills: 0, limit: null, databaseBytes } });
+    const cluster = lost.cluster!;
+    const answer = assessCluster(cluster);
+    const reasons = ids.map((id) => ({ member: 'h2', from: 'log', id, words: '', proof: null, remedy: null }) as const);
+    const { findings } = withHostNames(
+      { ...answer, causes: [{ ...answer.causes[0]!, reasons }] },
+      { ...evidence, cluster },
+    );
+    expect(findings.some(({ commands }) => commands.includes(restore))).toBe(expected);
+  });
 
   it('advises keeping a member without data stopped, but not stopping one that still runs', () => {
     const evidence = withMember(lost, 'h2', { startedAt: '2020-01-01T00:00:00Z' });
@@ -142,25 +145,53 @@ describe('an unfinished repair', () => {
     withMember(recorded(name), member, { unfinishedRepair });
 
   it.for([
-    ['cpu-quota-cp2', 'WARNING'],
-    ['unknown-flag-cp2', 'FAIL'],
-    ['unknown-flag-cp1-cp2-cp3', 'FAIL'],
-  ] as const)('is the suggested next step for %s', ([name, word]) => {
+    ['one member is CPU-throttled', 'cpu-quota-cp2', 'WARNING'],
+    ['one member is down with a misspelled flag', 'unknown-flag-cp2', 'FAIL'],
+    ['all members are down with a misspelled flag', 'unknown-flag-cp1-cp2-cp3', 'FAIL'],
+  ] as const)('is the suggested next step, even if %s', ([, name, word]) => {
     const summary = summaryOf(interrupted(name));
     expect(summary).toMatchObject({ word, commands: [unfinishedRepair] });
     expect(summary.advice.join()).toContain('bench fix undo --ssh cp1,cp2,cp3');
   });
 
   it.for([
-    ['bench fix replace cp2=https://10.0.0.4:2380 --ssh cp1,cp2', true],
-    ['bench fix undo --from cp1 --ssh cp1,cp2,cp3', true],
-    ['bench fix restore old.db --yes --ssh cp1,cp2,cp3', false],
-    ['bench fix restore --confirm=data-loss --ssh cp1', false],
-    ['bench fix restore $(id) --ssh cp1,cp2,cp3', false],
-    ['bench fix restore --ssh cp1,cp2,cp3;id', false],
-    ['bench fix restore --ssh cp1,elsewhere', false],
-    ['id; bench fix restore --ssh cp1', false],
-  ] as const)('offers the command "%s" from the repair journal: %s', ([command, isOffered]) => {
+    [
+      'a plain bench fix replace command is offered as the next command',
+      'bench fix replace cp2=https://10.0.0.4:2380 --ssh cp1,cp2',
+      true,
+    ],
+    [
+      'a plain bench fix undo command is offered as the next command',
+      'bench fix undo --from cp1 --ssh cp1,cp2,cp3',
+      true,
+    ],
+    [
+      'a command with --yes is not offered as the next command',
+      'bench fix restore old.db --yes --ssh cp1,cp2,cp3',
+      false,
+    ],
+    [
+      'a command with --confirm=data-loss is not offered as the next command',
+      'bench fix restore --confirm=data-loss --ssh cp1',
+      false,
+    ],
+    [
+      'a command with a shell substitution is not offered as the next command',
+      'bench fix restore $(id) --ssh cp1,cp2,cp3',
+      false,
+    ],
+    [
+      'a second shell command appended is not offered as the next command',
+      'bench fix restore --ssh cp1,cp2,cp3;id',
+      false,
+    ],
+    [
+      'a command for a host that was not checked is not offered as the next command',
+      'bench fix restore --ssh cp1,elsewhere',
+      false,
+    ],
+    ['a shell command before bench is not offered as the next command', 'id; bench fix restore --ssh cp1', false],
+  ] as const)('whose journal has %s', ([, command, isOffered]) => {
     const evidence = withMember(recorded('unknown-flag-cp2'), 'cp2', { unfinishedRepair: command });
     expect(summaryOf(evidence).commands).toEqual(isOffered ? [command] : []);
   });

@@ -58,10 +58,10 @@ it('the same file on two hosts is distinguished by a host prefix, and setting va
 });
 
 it.for([
-  [['b'], 'ops@two'],
-  [['c'], 'ops@one'],
-  [['a', 'b'], 'ops@one and ops@two'],
-] as const)('the report names the host from which the members %j were checked', ([names, hosts]) => {
+  ['a member on the second host was checked from that host', ['b'], 'ops@two'],
+  ['a member on neither host was checked from the first host', ['c'], 'ops@one'],
+  ['members on both hosts were checked from both', ['a', 'b'], 'ops@one and ops@two'],
+] as const)('with --ssh to two hosts, the report says that %s', ([, names, hosts]) => {
   const cluster = { ...evidence.cluster!, members: names.map((name) => ({ ...evidence.cluster!.members[0]!, name })) };
   const ssh = { hosts: ['ops@one', 'ops@two'], gaps: [], command: [] };
   expect(vantageOf(withVantages(cluster, { ...joined, ssh }).members)).toBe(hosts);

@@ -58,17 +58,14 @@ describe('stalls of the load generator', () => {
     { what: 'a closed loop that would have been fast enough', model: 'closed', completed: 15_000, verdict: 'INVALID' },
     { what: 'a closed loop that would still have been too slow', model: 'closed', completed: 14_000, verdict: 'FAIL' },
     { what: 'an open loop, which catches up', model: 'open', completed: 15_000, verdict: 'FAIL' },
-  ] as const)(
-    'make a missed rate INVALID only if they explain it: $what is $verdict',
-    ({ model, completed, verdict }) => {
-      const result = run({ stoodStillMs: 2510 }, { model, planned: completed, released: completed, completed });
-      const judged = judgedRate(result, 2000);
-      expect(judged.verdict).toBe(verdict);
-      // The generator is never the reason for a FAIL.
-      expect(judged.targets[0]!.causes.some(({ id }) => id === 'generator-stopped')).toBe(verdict === 'INVALID');
-      expect(judged.cause.includes('stalled for 2.51 s')).toBe(verdict === 'INVALID');
-    },
-  );
+  ] as const)('in $what give a run that missed its rate the verdict $verdict', ({ model, completed, verdict }) => {
+    const result = run({ stoodStillMs: 2510 }, { model, planned: completed, released: completed, completed });
+    const judged = judgedRate(result, 2000);
+    expect(judged.verdict).toBe(verdict);
+    // The generator is never the reason for a FAIL.
+    expect(judged.targets[0]!.causes.some(({ id }) => id === 'generator-stopped')).toBe(verdict === 'INVALID');
+    expect(judged.cause.includes('stalled for 2.51 s')).toBe(verdict === 'INVALID');
+  });
 
   it('are added up, however short each one was', () => {
     const many = { ...noSlip, eventLoopLagMsMax: 30, stoodStillMs: 1000 };
@@ -98,9 +95,13 @@ describe('stalls of the load generator', () => {
   });
 
   it.each([
-    { slipMs: 70, why: /stalled for 70 ms/ },
-    { slipMs: 300, why: /more than bench can send/ },
-  ])('of at most 71 ms explain only a schedule slip of similar length: $slipMs ms', ({ slipMs, why }) => {
+    { label: 'are named as the reason for requests sent 70 ms late', slipMs: 70, why: /stalled for 70 ms/ },
+    {
+      label: 'are not named as the reason for requests sent 300 ms late',
+      slipMs: 300,
+      why: /more than bench can send/,
+    },
+  ])('of at most 71 ms $label', ({ slipMs, why }) => {
     const stopped = { eventLoopLagMsMax: 71, stoodStillMs: 70, scheduleSlip: hundredOf(slipMs) };
     const result = run(stopped, { latency: hundredOf(310), fromRelease: hundredOf(10) });
     const thresholds = { maxLatencyMs: 300 };

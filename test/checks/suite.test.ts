@@ -39,13 +39,16 @@ it('exceeding a published limit fails a suite only if the limit is marked as bin
   expect(judgeSuite({ ...strict, binding: ['fsync-p99'] })).toMatchObject({ exitCode: 1, deciding: 'fsync-p99' });
 });
 
-it.each(pass.steps.map(({ name }) => name))('a suite is inconclusive if the step %s was skipped', (missing) => {
-  const steps = pass.steps.map(({ name }) => ({ name, skipped: name === missing ? 'it was killed' : null }));
-  const runs = new Map([...pass.runs].filter(([name]) => name !== missing));
-  const verdict = judgeSuite({ ...pass, steps, runs, idle: missing === 'hosts' ? null : pass.idle });
-  expect(verdict.verdict).toBe('INCONCLUSIVE');
-  expect(suiteJunit(verdict)).toContain('<error');
-});
+it.each(pass.steps.map(({ name }) => name))(
+  'a benchmark suite is inconclusive if its step "%s" was skipped',
+  (missing) => {
+    const steps = pass.steps.map(({ name }) => ({ name, skipped: name === missing ? 'it was killed' : null }));
+    const runs = new Map([...pass.runs].filter(([name]) => name !== missing));
+    const verdict = judgeSuite({ ...pass, steps, runs, idle: missing === 'hosts' ? null : pass.idle });
+    expect(verdict.verdict).toBe('INCONCLUSIVE');
+    expect(suiteJunit(verdict)).toContain('<error');
+  },
+);
 
 it('a suite is inconclusive if the data was on tmpfs', async () => {
   const suite = await open('pass', (json) => json.replaceAll('"ext4"', '"tmpfs"'));
@@ -128,17 +131,29 @@ it('sizes that the run could not determine are marked as minimums', () => {
 const trial = (value: number, holds: boolean, more = {}) => ({ value, holds, ...more }) as Probe;
 
 it.each([
-  ['passes below a failure', [trial(400, true), trial(800, false), trial(600, true)], { low: 600, high: 800 }],
-  ['no failure', [trial(400, true), trial(800, true)], { low: 800, high: null }],
-  ['a repeat that passed', [trial(400, false), trial(400, true)], { low: 400, high: null }],
-  ['a pass above a failure', [trial(400, false), trial(800, true)], { low: 200, high: 400 }],
   [
-    'a failure only because the load generator fell behind',
+    'the highest passed and the lowest failed trial as its bounds',
+    [trial(400, true), trial(800, false), trial(600, true)],
+    { low: 600, high: 800 },
+  ],
+  ['no upper bound if no trial failed', [trial(400, true), trial(800, true)], { low: 800, high: null }],
+  [
+    'no upper bound if a failed trial passed when repeated',
+    [trial(400, false), trial(400, true)],
+    { low: 400, high: null },
+  ],
+  [
+    'the failed rate as the upper bound, even if a higher rate passed',
+    [trial(400, false), trial(800, true)],
+    { low: 200, high: 400 },
+  ],
+  [
+    'no upper bound if a trial failed only because the load generator fell behind',
     [trial(400, true), trial(800, false, { wasOnlyLate: true })],
     { low: 400, high: null },
   ],
-  ['a failure while other processes were busy', [trial(400, false, { othersTook: 'a build' })], null],
-])('the bounds of the maximum load are derived from trials with %s', (_, probes, expected) => {
+  ['no bounds if a trial failed while other processes were busy', [trial(400, false, { othersTook: 'a build' })], null],
+])("a suite's search for the maximum load reports %s", (_, probes, expected) => {
   const steps = [...pass.steps, { name: 'ceiling', skipped: null }];
   const { verdict, ceiling } = judgeSuite({
     ...pass,

@@ -12,16 +12,24 @@ const lost = { ...away, status: unseen('the port-forward to infra3 failed: lost 
 const down = withDown(healthy, 2);
 
 it.each<[string, ClusterEvidence, readonly string[]]>([
-  ['a failed tunnel', withMember(2, () => lost), []],
-  ['a stalled tunnel', withMember(2, () => ({ ...lost, takesConnections: true })), []],
+  ['does not blame a member for a failed tunnel', withMember(2, () => lost), []],
+  ['does not blame a member for a stalled tunnel', withMember(2, () => ({ ...lost, takesConnections: true })), []],
   [
-    'a failed tunnel to a member that its peers do not reach either',
+    'reports a member as down if its tunnel failed and its peers cannot reach it either',
     { ...down, members: down.members.map((each, i) => (i === 2 ? { ...each, ...lost } : each)) },
     ['members', 'quorum-margin'],
   ],
-  ['a slow clock probe', withMember(2, () => ({ clockAheadMs: found(1_900), clockErrorMs: 2_000 })), []],
-  ['a wrong clock', withMember(2, () => ({ clockAheadMs: found(9_000), clockErrorMs: 2_000 })), ['clocks']],
-])("a check through a tunnel reports only the cluster's own problems, given %s", (_, evidence, expected) => {
+  [
+    'ignores a clock offset that is within the uncertainty of a slow probe',
+    withMember(2, () => ({ clockAheadMs: found(1_900), clockErrorMs: 2_000 })),
+    [],
+  ],
+  [
+    'reports a clock offset that exceeds the uncertainty of the probe',
+    withMember(2, () => ({ clockAheadMs: found(9_000), clockErrorMs: 2_000 })),
+    ['clocks'],
+  ],
+])('a cluster check through tunnels %s', (_, evidence, expected) => {
   const { findings } = judgeCluster({ ...evidence, isTunneled: true });
   expect(findings.filter(({ status }) => status === 'warn' || status === 'fail').map(({ id }) => id)).toEqual(expected);
 });

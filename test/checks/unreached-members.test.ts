@@ -8,7 +8,12 @@ import { away, withMember } from './cluster-cases.ts';
 it.each([
   ['timed out', 'no-client-served'],
   ['x509: certificate signed by unknown authority', 'certificate-ca'],
-] as const)('a member whose status request fails with "%s" gets the problem and remedy of %s', (error, trouble) => {
-  const { findings } = judgeCluster(withMember(2, () => ({ ...away, status: unseen(error), takesConnections: true })));
-  expect(findings.find(({ id }) => id === 'members')).toMatchObject({ trouble, remedy: troubles[trouble].remedy });
-});
+] as const)(
+  'a member that accepts connections, but whose status request fails with "%s", is diagnosed with the problem "%s" and its remedy',
+  (error, trouble) => {
+    const { findings } = judgeCluster(
+      withMember(2, () => ({ ...away, status: unseen(error), takesConnections: true })),
+    );
+    expect(findings.find(({ id }) => id === 'members')).toMatchObject({ trouble, remedy: troubles[trouble].remedy });
+  },
+);

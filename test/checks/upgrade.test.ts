@@ -57,7 +57,9 @@ it.each([
   ['v3.6.14', '3.6.14'],
   ['3.7', '3.7'],
   ...['3.3', '3.8', '3', '3.6.', '3.6.1-rc.0', ''].map((text) => [text, null]),
-])('the upgrade target %s is parsed as %s', (text, target) => expect(targetOf(text!)).toBe(target));
+])('parsing the target version %j of an upgrade gives %j (null means invalid)', (text, target) =>
+  expect(targetOf(text!)).toBe(target),
+);
 
 it.each([
   ['3.4.23', '3.5', 'pass', 'upgraded to 3.5'],
@@ -71,20 +73,23 @@ it.each([
   ['3.6.4', '3.7', 'fail', 'to 3.6.11 or a later 3.6, then to 3.7'],
   ['3.3.27', '3.7', 'fail', 'to 3.4, then to 3.5.32 or a later 3.5, then to 3.6.11 or a later 3.6, then to 3.7'],
   ['3.6.14', '3.5', 'fail', 'is a downgrade'],
-])('the check of the upgrade path from %s to %s gives %s', (versions, to, status, says) => {
+])('checking the upgrade of members at version %s to %s gives the status "%s"', (versions, to, status, says) => {
   const finding = findingOf(subjectOf(running(...versions.split(' ')), to), 'upgrade-route');
   expect(finding.status).toBe(status);
   expect(`${finding.evidence} ${finding.remedy}`).toContain(says);
 });
 
 it.each([
-  { from: '3.5.33', to: '3.6', has: { ownV2Requests: 3 }, status: 'pass' },
-  { from: '3.5.33', to: '3.7', has: { ownV2Requests: 3 }, status: 'pass' },
-  { from: '3.6.14', to: '3.7', has: { ownV2Requests: 3 }, status: 'fail' },
-  { from: '3.5.33', to: '3.6', has: { v2Requests: { SYNC: 900 } }, status: 'fail' },
-])('a Raft log with $has in an upgrade from $from to $to gives $status', ({ from, to, has, status }) => {
-  expect(findingOf(subjectOf(running(from), to, replays(has)), 'replayed-log').status).toBe(status);
-});
+  { label: 'v2 requests that etcd itself wrote', from: '3.5.33', to: '3.6', has: { ownV2Requests: 3 }, status: 'pass' },
+  { label: 'v2 requests that etcd itself wrote', from: '3.5.33', to: '3.7', has: { ownV2Requests: 3 }, status: 'pass' },
+  { label: 'v2 requests that etcd itself wrote', from: '3.6.14', to: '3.7', has: { ownV2Requests: 3 }, status: 'fail' },
+  { label: 'v2 SYNC requests', from: '3.5.33', to: '3.6', has: { v2Requests: { SYNC: 900 } }, status: 'fail' },
+])(
+  'the check of an upgrade from $from to $to gives $status if the Raft log has $label',
+  ({ from, to, has, status }) => {
+    expect(findingOf(subjectOf(running(from), to, replays(has)), 'replayed-log').status).toBe(status);
+  },
+);
 
 it('on 3.4, the remedy for v2 requests in the Raft log is to reach 3.5 first, not to force a Raft snapshot', () => {
   const finding = findingOf(subjectOf(running('3.4.23'), '3.6', replays({ v2Requests: { QGET: 9 } })), 'replayed-log');
@@ -105,10 +110,10 @@ it('the upgrade check names the members whose data it could not read', () => {
 });
 
 it.each([
-  { savedAt: '2026-05-01T11:00:00.000Z', status: 'fail' },
-  { savedAt: '2026-04-01T11:00:00.000Z', status: 'warn' },
+  { label: 'after the members started', savedAt: '2026-05-01T11:00:00.000Z', status: 'fail' },
+  { label: 'before the members started', savedAt: '2026-04-01T11:00:00.000Z', status: 'warn' },
 ])(
-  'a backup from $savedAt with a different member list gives $status (only a warning if members have started since)',
+  'the upgrade check gives $status if a backup lists the voters as learners, and was saved $label',
   ({ savedAt, status }) => {
     const members = healthy.members.map((each) => ({ ...each, isLearner: true }));
     const stored = found([{ from: { kind: 'backup', file: 'etcd.db', savedAt }, members } as const]);
@@ -130,7 +135,7 @@ describe.each<[string, (cluster: ClusterEvidence) => Partial<ClusterEvidence>]>(
       }),
     }),
   ],
-])('a problem with %s', (id, change) => {
+])('a cluster that fails the "%s" check', (id, change) => {
   const subject = subjectOf({ ...running('3.6.14'), ...change(running('3.6.14')) }, '3.7');
   it('fails the upgrade check', () => expect(findingOf(subject, id).status).toBe('fail'));
   it('makes bench fix upgrade refuse to start', () =>
@@ -153,7 +158,7 @@ it.each([
     status: 'fail',
     says: 'prevents 3.6 from starting',
   },
-])('the check of the settings for an upgrade, given $what, gives $status', async ({ text, to, status, says }) => {
+])('checking a configuration with $what before an upgrade to $to gives $status', async ({ text, to, status, says }) => {
   const configurations = (await launchesOf('etcd.conf', text, {})).map(settingsOf);
   const finding = findingOf({ ...subjectOf(running('3.5.33'), to), configurations }, 'upgrade-settings');
   expect(finding).toMatchObject({ status, evidence: expect.stringContaining(says) as string });
@@ -199,18 +204,21 @@ describe('the upgrade check of files, without a live cluster', () => {
       settings: 'pass',
     },
     { text: 'docker run bitnami/etcd:3.5 etcd --name a', to: '3.6', verdict: 'PASS', route: 'skip', settings: 'pass' },
-  ])('judges upgrading "$text" to $to as $verdict', async ({ text, to, verdict, route, settings }) => {
-    const configurations = (await launchesOf('etcd.sh', `${text}\n`, {})).map(settingsOf);
-    const config = { checkedAt, name: 'etcd.sh', configurations, leftOut: null };
-    const answer = judgeUpgradeOfFiles({ checkedAt, config, upgrade: { ...nothing, to } });
-    expect(answer.verdict).toBe(verdict);
-    expect(statusesOf(answer)).toMatchObject({
-      'upgrade-route': route,
-      'upgrade-settings': settings,
-      'replayed-log': 'skip',
-    });
-    expect(answer.meaning).toMatch(/not checked: cluster health.*--endpoints/);
-  });
+  ])(
+    'gives $verdict for an upgrade to $to of a member started with $text',
+    async ({ text, to, verdict, route, settings }) => {
+      const configurations = (await launchesOf('etcd.sh', `${text}\n`, {})).map(settingsOf);
+      const config = { checkedAt, name: 'etcd.sh', configurations, leftOut: null };
+      const answer = judgeUpgradeOfFiles({ checkedAt, config, upgrade: { ...nothing, to } });
+      expect(answer.verdict).toBe(verdict);
+      expect(statusesOf(answer)).toMatchObject({
+        'upgrade-route': route,
+        'upgrade-settings': settings,
+        'replayed-log': 'skip',
+      });
+      expect(answer.meaning).toMatch(/not checked: cluster health.*--endpoints/);
+    },
+  );
 
   it('is inconclusive if no file could be judged', () => {
     const backup = { checkedAt, backup: unseen('no snapshot'), contents: null };
@@ -218,24 +226,52 @@ describe('the upgrade check of files, without a live cluster', () => {
   });
 
   it.each([
-    { clusterVersion: '3.5', learners: 0, ports: [1, 2, 3], status: 'skip', trouble: undefined },
-    { clusterVersion: '3.5', learners: 1, ports: [1, 2, 3], status: 'warn', trouble: 'reverted-learners' },
-    { clusterVersion: '3.5', learners: 2, ports: [1, 2, 3], status: 'fail', trouble: 'reverted-learners' },
-    { clusterVersion: '3.6', learners: 2, ports: [1, 2, 3], status: 'skip', trouble: undefined },
-    { clusterVersion: '3.5', learners: 0, ports: [1, 2, 1], status: 'fail', trouble: 'former-members' },
-  ])('judges a backup of $clusterVersion with $learners learners and the peer ports $ports as $status', (each) => {
-    const { clusterVersion, learners, ports, status, trouble } = each;
-    const members = ports.map((port, i) => ({ id: `a${i}`, peerUrls: [`http://a:${port}`], isLearner: i < learners }));
-    const saved = { file: 'etcd.db', savedAt: checkedAt };
-    const file = found({ ...unknownContent, ...saved, hasHash: true, bytes: 4096, packing: null, unread: null });
-    const stored = found([{ from: { kind: 'backup', ...saved }, members } as const]);
-    const upgrade = { ...nothing, to: '3.6', stored, clusterVersion };
-    const { findings } = judgeUpgradeOfFiles({
-      checkedAt,
-      backup: { checkedAt, backup: file, contents: null },
-      upgrade,
-    });
-    const finding = findings.find(({ id }) => id === 'stored-members')!;
-    expect([finding.status, finding.trouble]).toEqual([status, trouble]);
-  });
+    { label: 'three voters', clusterVersion: '3.5', learners: 0, ports: [1, 2, 3], status: 'skip', trouble: undefined },
+    {
+      label: 'one learner',
+      clusterVersion: '3.5',
+      learners: 1,
+      ports: [1, 2, 3],
+      status: 'warn',
+      trouble: 'reverted-learners',
+    },
+    {
+      label: 'two learners',
+      clusterVersion: '3.5',
+      learners: 2,
+      ports: [1, 2, 3],
+      status: 'fail',
+      trouble: 'reverted-learners',
+    },
+    { label: 'two learners', clusterVersion: '3.6', learners: 2, ports: [1, 2, 3], status: 'skip', trouble: undefined },
+    {
+      label: 'two members on the same peer URL',
+      clusterVersion: '3.5',
+      learners: 0,
+      ports: [1, 2, 1],
+      status: 'fail',
+      trouble: 'former-members',
+    },
+  ])(
+    'gives the member list the status $status for an upgrade to 3.6 from a $clusterVersion backup with $label',
+    (each) => {
+      const { clusterVersion, learners, ports, status, trouble } = each;
+      const members = ports.map((port, i) => ({
+        id: `a${i}`,
+        peerUrls: [`http://a:${port}`],
+        isLearner: i < learners,
+      }));
+      const saved = { file: 'etcd.db', savedAt: checkedAt };
+      const file = found({ ...unknownContent, ...saved, hasHash: true, bytes: 4096, packing: null, unread: null });
+      const stored = found([{ from: { kind: 'backup', ...saved }, members } as const]);
+      const upgrade = { ...nothing, to: '3.6', stored, clusterVersion };
+      const { findings } = judgeUpgradeOfFiles({
+        checkedAt,
+        backup: { checkedAt, backup: file, contents: null },
+        upgrade,
+      });
+      const finding = findings.find(({ id }) => id === 'stored-members')!;
+      expect([finding.status, finding.trouble]).toEqual([status, trouble]);
+    },
+  );
 });

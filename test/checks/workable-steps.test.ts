@@ -39,30 +39,77 @@ function filtered(situation: keyof typeof situations, remedy: string, member = '
 const onItsHost = 'Check the disk: run "bench check --endpoints local" on its host. Then retry.';
 const newFlag = 'Set --listen-client-http-urls.';
 
-it.each<[keyof typeof situations, string, string]>([
-  ['remote', 'Run "bench check --endpoints ..." to find the cause.', nothingLeft],
-  ['remote', 'Wait. Run "bench check --endpoints ..." to find the cause. Retry.', 'Wait. Retry.'],
-  ['local', onItsHost, 'Check the disk. Then retry.'],
-  ['old', newFlag, missingFlag({ flag: '--listen-client-http-urls', versions: ['3.4.23'] })],
-  ['single', 'Check the network between the members. Retry.', 'Retry.'],
-  ['single', 'Check the clocks on both hosts.', 'Check the clocks on this host.'],
-  ['without quorum', troubles['alarm-left'].remedy, `${quorumFirst} ${troubles['alarm-left'].remedy}`],
-])('in the situation "%s", withWorkableSteps changes the remedy "%s"', (situation, remedy, expected) => {
+it.each<[string, keyof typeof situations, string, string]>([
+  [
+    'if its only step is to run the check that just ran, a fallback text replaces it',
+    'remote',
+    'Run "bench check --endpoints ..." to find the cause.',
+    nothingLeft,
+  ],
+  [
+    'the step to run the check that just ran is dropped, and the other steps stay',
+    'remote',
+    'Wait. Run "bench check --endpoints ..." to find the cause. Retry.',
+    'Wait. Retry.',
+  ],
+  [
+    'the step to check on the host is dropped if the check already ran there',
+    'local',
+    onItsHost,
+    'Check the disk. Then retry.',
+  ],
+  [
+    'advice to set a flag that etcd 3.4 lacks is replaced by a note that the flag is missing',
+    'old',
+    newFlag,
+    missingFlag({ flag: '--listen-client-http-urls', versions: ['3.4.23'] }),
+  ],
+  [
+    'advice about the network between members is dropped for a single member',
+    'single',
+    'Check the network between the members. Retry.',
+    'Retry.',
+  ],
+  [
+    '"both hosts" becomes "this host" for a single member',
+    'single',
+    'Check the clocks on both hosts.',
+    'Check the clocks on this host.',
+  ],
+  [
+    'without quorum, advice to disarm an alarm is preceded by advice to restore quorum',
+    'without quorum',
+    troubles['alarm-left'].remedy,
+    `${quorumFirst} ${troubles['alarm-left'].remedy}`,
+  ],
+])('a remedy is adapted to the cluster: %s', (_, situation, remedy, expected) => {
   expect(filtered(situation, remedy).remedy).toBe(expected);
 });
 
-it.each<[keyof typeof situations, string, string?]>([
-  ['logs', 'Run "bench check --endpoints ..." to find the cause.'],
-  ['remote', 'Run "bench check --endpoints ..." against the other members.'],
-  ['remote', 'Run "bench check --endpoints ... --traffic" to find the client.'],
-  ['remote', onItsHost],
-  ['local', onItsHost, 'infra2'],
-  ['remote', newFlag],
-  ['remote', 'Remove the flag. "bench check --config FILE" lists all such flags.'],
-  ['old', 'Run "other-tool --listen-client-http-urls".'],
-  ['local', 'Check the network between the members.'],
-  ['remote', troubles['alarm-left'].remedy],
-])('in the situation "%s", withWorkableSteps keeps the remedy "%s"', (situation, remedy, member) => {
+it.each<[string, keyof typeof situations, string, string?]>([
+  [
+    'the advice to check the live cluster if only logs were read',
+    'logs',
+    'Run "bench check --endpoints ..." to find the cause.',
+  ],
+  ['the advice to check the other members', 'remote', 'Run "bench check --endpoints ..." against the other members.'],
+  [
+    'the advice to repeat the check with --traffic',
+    'remote',
+    'Run "bench check --endpoints ... --traffic" to find the client.',
+  ],
+  ['the advice to check on the host if the check ran remotely', 'remote', onItsHost],
+  ['the advice to check on the host of another member', 'local', onItsHost, 'infra2'],
+  ['the advice to set a flag that the running version has', 'remote', newFlag],
+  [
+    'the advice to run bench check --config',
+    'remote',
+    'Remove the flag. "bench check --config FILE" lists all such flags.',
+  ],
+  ['a flag that etcd 3.4 lacks if it belongs to another program', 'old', 'Run "other-tool --listen-client-http-urls".'],
+  ['the advice about the network if there are several members', 'local', 'Check the network between the members.'],
+  ['the advice to disarm an alarm if there is a quorum', 'remote', troubles['alarm-left'].remedy],
+])('adapting a remedy to the cluster keeps %s', (_, situation, remedy, member) => {
   expect(filtered(situation, remedy, member).remedy).toBe(remedy);
 });
 

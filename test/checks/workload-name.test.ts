@@ -9,7 +9,7 @@ it.each([
   [['--set thresholds.maxP99=1s'], 's with thresholds.maxP99=1s'],
   [['--set namespaces=3'], 's with namespaces=3'],
   [['--set values.size=4KiB', '--set thresholds.maxP99=1s'], 's (modified)'],
-])('with the overrides %j, the headline calls the workload "%s"', (overrides, name) => {
+])('when the workload "s" is run with %j, the headline of the report calls it "%s"', (overrides, name) => {
   const headline = (maxP99Ms: number): string =>
     judgeRun(run({ thresholds: { maxP99Ms }, run: { overrides } })).meaning;
   expect(headline(100)).toContain(`sustains workload ${name} on this host`);

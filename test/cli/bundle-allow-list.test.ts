@@ -70,7 +70,7 @@ const lines = {
 };
 
 describe('logs in a bundle', () => {
-  it.each(Object.entries(lines))('contain no secret from %s', async (_, line) => {
+  it.each(Object.entries(lines))('do not leak a secret planted in %s', async (_, line) => {
     const story = storyOf([['etcd.log', line]]);
     const config = await configOf('name: a\ndata-dir: /d\n');
     expect(plantedIn(bundleOf({ story }))).toEqual([]);
@@ -149,7 +149,7 @@ const configurations = {
 };
 
 describe('a configuration in a bundle', () => {
-  it.each(Object.entries(configurations))('contains no secret from %s', async (_, text) => {
+  it.each(Object.entries(configurations))('does not leak a secret planted in %s', async (_, text) => {
     const config = await configOf(text);
     expect(config.configurations).not.toEqual([]);
     expect(plantedIn(bundleOf({ config: config }))).toEqual([]);
@@ -157,10 +157,13 @@ describe('a configuration in a bundle', () => {
     expect(plantedIn(bundleOf({ checkedAt, config }))).toEqual([]);
   });
 
-  it.each(configCases)('gets the same diagnosis as the original: $what', async ({ text }) => {
-    const of = withoutSecrets({ config: await configOf(text) });
-    expect(diagnosisOf(forOthers(of))).toEqual(diagnosisOf(of));
-  });
+  it.each(configCases)(
+    'gets the same diagnosis after redaction as before (sample configuration $what)',
+    async ({ text }) => {
+      const of = withoutSecrets({ config: await configOf(text) });
+      expect(diagnosisOf(forOthers(of))).toEqual(diagnosisOf(of));
+    },
+  );
 });
 
 it('a bundle keeps all samples of a scrape, but only the label values that etcd itself defines', () => {

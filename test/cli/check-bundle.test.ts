@@ -44,7 +44,7 @@ describe('a bundle that an earlier version saved', () => {
     ['directories', 'PASS'],
     ['directory', 'WARNING'],
     ['tried', 'PASS'],
-  ])('%s still gets the verdict %s', (name, word) => {
+  ])('is still readable: the recorded file %s.tgz gets the verdict %s', (name, word) => {
     const bytes = readFileSync(new URL(`../golden/bundles/${name}.tgz`, import.meta.url));
     const of = readBundle(bytes, name);
     expect(judgeEvidence(of).verdict).toBe(word);
@@ -102,11 +102,19 @@ it('the missing evidence in a bundle of format 4 gets reason codes', () => {
 });
 
 it.each([
-  ['open missing.key: no such file or directory', 'open missing.key: no such file or directory'],
-  ['open server.key: permission denied', 'open server.key: permission denied'],
-  ['request.key: no', 'request.key: xxxxx'],
-  ['key:"no such file"', 'key:xxxxx'],
-])('masks %s as %s', (line, masked) => {
+  [
+    'keeps the file name in "open missing.key: no such file or directory"',
+    'open missing.key: no such file or directory',
+    'open missing.key: no such file or directory',
+  ],
+  [
+    'keeps the file name in "open server.key: permission denied"',
+    'open server.key: permission denied',
+    'open server.key: permission denied',
+  ],
+  ['masks the value in "request.key: no"', 'request.key: no', 'request.key: xxxxx'],
+  ['masks a quoted key that reads like a file error', 'key:"no such file"', 'key:xxxxx'],
+])('redacting key names for a bundle %s', (_, line, masked) => {
   expect(masker([])(line)).toBe(masked);
 });
 
@@ -114,7 +122,7 @@ describe('a bundle', () => {
   it.each([
     ...clusterCases.map(({ what, evidence }) => ({ what, of: { cluster: evidence, host: null } as const })),
     ...machineCases.map(({ what, evidence }) => ({ what, of: { machine: evidence } as const })),
-  ])('gives the same report when it is read back: $what', ({ of }) => {
+  ])('that is written and read back gives the same report as the original evidence (scenario $what)', ({ of }) => {
     const shown = withoutSecrets(of);
     expect(judgeEvidence(readBundle(packed(shown), 'x'))).toEqual(judgeEvidence(of));
   });
@@ -145,21 +153,24 @@ ExecStart=/opt/etcd-v3.6.1/etcd --discovery-token planted --discovery-endpoints 
     ['4711', 'fail', 'initial-cluster-token: xxxxx: etcd expects a quoted string here: "xxxxx"'],
     ['"4711"', 'pass', 'accepts every value'],
     ['[4711]', 'fail', 'initial-cluster-token: []: etcd expects a quoted string'],
-  ])('keeps the YAML type of a token that it masks: %s', async (token, status, words) => {
-    const config = await configOf(`name: a\ndata-dir: /d\ninitial-cluster-token: ${token}\n`);
-    const { findings } = judgeEvidence(withoutSecrets(config));
-    const found = findings.find(({ id }) => id === 'start')!;
-    expect(found.status).toBe(status);
-    expect(found.evidence).toContain(words);
-    expect(found.evidence).not.toContain('4711');
-  });
+  ])(
+    'masks the YAML value initial-cluster-token: %s but keeps its type, so the startup check still gives "%s"',
+    async (token, status, words) => {
+      const config = await configOf(`name: a\ndata-dir: /d\ninitial-cluster-token: ${token}\n`);
+      const { findings } = judgeEvidence(withoutSecrets(config));
+      const found = findings.find(({ id }) => id === 'start')!;
+      expect(found.status).toBe(status);
+      expect(found.evidence).toContain(words);
+      expect(found.evidence).not.toContain('4711');
+    },
+  );
 
   it.each([
     { what: 'events fill the database', kind: '/registry/events' },
     { what: 'the quota fills with what a lock writes', kind: '/registry/leases' },
     { what: 'a member differs, and has a key that the others lack', kind: '/registry/pods' },
     { what: 'a slow disk has to write what an operator reports', kind: '/registry/argoproj.io/workflows' },
-  ])('names Kubernetes resource kinds, but no other prefix or key: $what', ({ what, kind }) => {
+  ])('names the Kubernetes resource kind $kind, but no private prefix or key (scenario $what)', ({ what, kind }) => {
     const { evidence } = clusterCases.find((each) => each.what === what)!;
     const files = readTar(gunzipSync(packed(forOthers({ cluster: evidence, host: null }))));
     for (const text of files.values()) expect(text).not.toContain('planted');

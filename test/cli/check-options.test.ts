@@ -17,7 +17,7 @@ it.each([
   ['--kube --prometheus P --every 30s', '--every cannot be combined with --prometheus'],
   ['--contents', '--contents needs --endpoints'],
   ['--log etcd.log --try', '--try needs --backup'],
-])('rejects %s', (line, message) => {
+])('bench check rejects "%s" with the error "%s"', (line, message) => {
   expect(() => validateFlags(typed(line))).toThrow(message);
 });
 
@@ -31,7 +31,7 @@ it.each([
   ['--kube -n milvus --prometheus http://P --prometheus-cacert ca.crt', true],
   ['etcd.log --prometheus P', true],
   ['--kube --prometheus P --since 12h', true],
-])('accepts %s', (line, expected) => {
+])('bench check accepts the arguments "%s"', (line, expected) => {
   expect(validateFlags(typed(line))).toEqual([]);
   expect(hasPeriod(readRequest(typed(line)))).toBe(expected);
 });
@@ -40,11 +40,11 @@ it.each([
   ['--config FILE --hash --traffic --for xl', ['hash', 'traffic', 'for']],
   ['--ssh cp1 --metrics-url URL', ['metrics-url']],
   ['--backup FILE --contents --cacert ca.crt', ['cacert']],
-])('names the flags that have no effect in %s', (line, unused) => {
+])('for bench check %s, the flags %j are reported as having no effect', (line, unused) => {
   expect(validateFlags(typed(line))).toEqual(unused);
 });
 
-it('reads short flags', () => {
+it('bench check reads short flags', () => {
   const { flags } = typed('-n milvus -l=app=etcd');
   expect([flags.text('namespace'), flags.text('selector')]).toEqual(['milvus', 'app=etcd']);
 });

@@ -78,7 +78,7 @@ describe('a cluster-info dump', () => {
   });
 });
 
-describe('an archive', () => {
+describe('an archive of saved diagnostics', () => {
   const logs = 'namespaces/openshift-etcd/pods/etcd-cp1/etcd/etcd/logs';
   const files = {
     [`${logs}/current.log`]: compaction(20),
@@ -114,17 +114,17 @@ describe('an archive', () => {
   });
 });
 
-it('reads a configuration and a log from one UTF-16 paste', async () => {
+it('bench check FILE reads a configuration and a log from one UTF-16 paste', async () => {
   const paste = `My settings:\n\`\`\`yaml\nname: cp1\ndata-dir: /d\n\`\`\`\n\`\`\`\n\u001b[1m${log('cp1')}\`\`\`\n`;
   const { saved, story } = await read(file('paste', Buffer.from(`\ufeff${paste.replaceAll('\n', '\r\n')}`, 'utf16le')));
   expect([saved.files[0]?.uses, story?.lines]).toEqual([['log', 'config'], 3]);
 });
 
 it.each([
-  ['10:10:30', true],
-  ['10:05:00', false],
-  ['08:00:00', false],
-])('attributes an OOM kill at %s to the member only if its log ends there', async (time, isAttributed) => {
+  ['is attributed to the member whose log ends at that time', '10:10:30', true],
+  ['is not attributed to a member that kept logging afterwards', '10:05:00', false],
+  ['is not attributed to a member whose log is from hours later', '08:00:00', false],
+])('an OOM kill in a saved kernel log %s', async (_, time, isAttributed) => {
   const kill = `2026-03-01T${time}+00:00 cp1 kernel: Out of memory: Killed process 812 (etcd) total-vm:9kB, anon-rss:3kB\n`;
   const { story } = await read(file('kern.log', kill), file('etcd.log', log('cp1')));
   expect(story?.members.map(({ entries }) => entries.some(({ kind }) => kind === 'out-of-memory'))).toEqual([
@@ -132,7 +132,7 @@ it.each([
   ]);
 });
 
-it('does not validate a configuration whose values were masked', async () => {
+it('bench check FILE does not validate a configuration whose values were masked', async () => {
   const { config, saved } = await read(
     file('m.env', 'ETCD_LISTEN_PEER_URLS=https://x.x.x.x:2380\n'),
     file('m.log', log('a')),
@@ -140,7 +140,7 @@ it('does not validate a configuration whose values were masked', async () => {
   expect([config, saved.files[0]?.problem]).toEqual([undefined, expect.stringContaining('masked') as string]);
 });
 
-it('checks a snapshot as a backup, even among other files', async () => {
+it('bench check FILE checks a snapshot as a backup, even among other files', async () => {
   const snapshot = file('s.db', Buffer.concat([Buffer.alloc(16), Buffer.from('edda0ced', 'hex')]));
   expect((await resolveFiles(typed(snapshot, '--try'))).flags.all('backup')).toEqual([snapshot]);
   expect(Object.keys(await collectFrom(snapshot, file('s.log', log('a'))))).toEqual(
@@ -148,7 +148,7 @@ it('checks a snapshot as a backup, even among other files', async () => {
   );
 });
 
-it('replays a bundle whatever its file name, but not together with other inputs', async () => {
+it('bench check FILE replays a bundle whatever its file name, but not together with other inputs', async () => {
   const logFile = file('r.log', log('a'));
   const evidence = { story: await readLogs([logFile], () => {}) } as const;
   const bytes = writeBundle(evidence, judgeEvidence(evidence));
@@ -159,35 +159,43 @@ it('replays a bundle whatever its file name, but not together with other inputs'
 });
 
 it.each([
-  [() => [file('web.log', 'GET / 200\n')], 'nothing about etcd was recognized'],
-  [() => [file('empty', '')], 'it is empty'],
-  [() => [file('cycle.yaml', 'data-dir: /d\nname: &a [*a]\n')], 'nothing about etcd was recognized'],
+  ['a log that is not about etcd', () => [file('web.log', 'GET / 200\n')], 'nothing about etcd was recognized'],
+  ['an empty file', () => [file('empty', '')], 'it is empty'],
   [
+    'YAML with a circular alias',
+    () => [file('cycle.yaml', 'data-dir: /d\nname: &a [*a]\n')],
+    'nothing about etcd was recognized',
+  ],
+  [
+    'JSON that is nested 50,000 levels deep',
     () => [
       file('deep', list('PodList', [{ name: 'etcd', x: 0 }]).replace(': 0', `: ${'['.repeat(5e4)}${']'.repeat(5e4)}`)),
     ],
     'nothing about etcd was recognized',
   ],
-  [() => [join(folder, 'missing')], 'no such file or directory'],
-])('rejects unusable input (%#)', async (words, message) => {
+  ['a file that does not exist', () => [join(folder, 'missing')], 'no such file or directory'],
+])('bench check FILE exits with code 2 for %s', async (_, words, message) => {
   await expect(collectFrom(...words())).rejects.toMatchObject({
     exitCode: 2,
     message: expect.stringContaining(message) as string,
   });
 });
 
-it('limits the total size of the records from all files', () => {
+it('bench check FILE limits the total size of the records from all files', () => {
   const records = new SavedRecords(100);
   const parse = (): string => records.parse(records.open('m', null, null), 'etcd_server_has_leader 1', ['scrapes']);
   parse();
   expect(() => [parse(), parse()]).toThrow('of metrics and command output');
 });
 
-it.each(['-u root:canary', '--user root:canary'])('hides the password in a quoted etcdctl %s', async (flag) => {
-  const { saved } = await read(file('failed.txt', `command etcdctl ${flag} failed: etcdserver: no leader\n`));
-  expect(saved.clientErrors).toHaveLength(1);
-  expect(JSON.stringify(saved)).not.toContain('canary');
-});
+it.each(['-u root:canary', '--user root:canary'])(
+  'bench check FILE hides the password when saved output quotes "etcdctl %s"',
+  async (flag) => {
+    const { saved } = await read(file('failed.txt', `command etcdctl ${flag} failed: etcdserver: no leader\n`));
+    expect(saved.clientErrors).toHaveLength(1);
+    expect(JSON.stringify(saved)).not.toContain('canary');
+  },
+);
 
 describe('a rotated log that is compressed', () => {
   const packed = gzipSync(log('cp1'));
@@ -206,7 +214,7 @@ describe('a rotated log that is compressed', () => {
   });
 });
 
-it('reads the logs of a truncated archive, and reports the truncation', async () => {
+it('bench check FILE reads the logs of a truncated archive, and reports the truncation', async () => {
   const files = new Map(['cp1', 'cp2'].map((name) => [`${name}.log`, log(name).repeat(10)]));
   const reasons: (string | undefined)[] = [];
   const path = file('cut.tar', writeTar(files, new Date()).subarray(0, 4_000));
@@ -222,11 +230,14 @@ it('reads the logs of a truncated archive, and reports the truncation', async ()
 it.each([
   ['other', 'fail'],
   ['{{ token }}', 'pass'],
-])('the cluster token %s next to a peer with the token prod gives %s', async (token, status) => {
-  const member = (name: string, own: string) =>
-    `etcd --name ${name} --initial-cluster a=http://a:2380,b=http://b:2380 --initial-cluster-token '${own}' --listen-peer-urls http://0.0.0.0:2380 --initial-advertise-peer-urls http://${name}:2380\n`;
-  const { findings } = judgeEvidence(
-    await collectFrom('--config', file('start.sh', `#!/bin/sh\n${member('a', 'prod')}${member('b', token)}`)),
-  );
-  expect(findings.find(({ id }) => id === 'one-cluster')?.status).toBe(status);
-});
+])(
+  'the check that two members form one cluster, with --initial-cluster-token "prod" and "%s", gives "%s"',
+  async (token, status) => {
+    const member = (name: string, own: string) =>
+      `etcd --name ${name} --initial-cluster a=http://a:2380,b=http://b:2380 --initial-cluster-token '${own}' --listen-peer-urls http://0.0.0.0:2380 --initial-advertise-peer-urls http://${name}:2380\n`;
+    const { findings } = judgeEvidence(
+      await collectFrom('--config', file('start.sh', `#!/bin/sh\n${member('a', 'prod')}${member('b', token)}`)),
+    );
+    expect(findings.find(({ id }) => id === 'one-cluster')?.status).toBe(status);
+  },
+);

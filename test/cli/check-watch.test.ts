@@ -62,7 +62,7 @@ async function watched(
   expect(checks).toBe(results.length);
 }
 
-it('reports a problem that only the quick samples show, without running a full check each time', async () => {
+it('bench check --every reports a problem that only the quick samples show, without running a full check each time', async () => {
   const slowDisk: Answer = {
     ...healthy,
     verdict: 'WARNING',
@@ -78,16 +78,16 @@ it('reports a problem that only the quick samples show, without running a full c
   );
 });
 
-it('does not report the result of a check during which the cluster changed', () =>
+it('bench check --every does not report the result of a check during which the cluster changed', () =>
   watched(
     [healthy, { ...ailing, causes: [{ ...down, id: 'leader', words: 'nobody leads' }] }, ailing],
     /members\n.* B is down\n$/,
   ));
 
-it('reports a change that happened while the first check ran', () =>
+it('bench check --every reports a change that happened while the first check ran', () =>
   watched([healthy, ailing], /Healthy: 2 members\n.* B is down\n$/));
 
-it('does not report a problem as resolved while the cluster is unreachable', () =>
+it('bench check --every does not report a problem as resolved while the cluster is unreachable', () =>
   watched(
     [ailing, new Failure('UNREACHABLE', 'cannot reach b'), healthy],
     /B is down\n\S+ {2}Cannot reach b\n\S+ {2}The cluster is reachable again\n\S+ {2}B is back\n/,

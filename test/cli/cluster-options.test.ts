@@ -20,11 +20,11 @@ it.each([
   { words: ['--etcd', '--members', '5'], shape: { members: 5, port: 23_791, server: 'etcd', tls: false } },
   { words: ['--tls'], shape: { members: 3, port: 23_791, server: 'embedded', tls: true } },
   { words: ['--port=4000', '--etcd=/opt/etcd'], shape: { members: 3, port: 4_000, server: 'etcd', tls: false } },
-])('the flags $words select the cluster $shape', async ({ words, shape }) =>
+])('bench cluster with the flags $words plans a local cluster with $shape', async ({ words, shape }) =>
   expect(await settle(words)).toEqual(shape),
 );
 
-it('gives the members predictable ports that are all distinct', async () => {
+it('bench cluster gives the members predictable ports that are all distinct', async () => {
   expect(portsOf(await settle([]))).toEqual([
     { clientPort: 23_791, peerPort: 23_801 },
     { clientPort: 23_792, peerPort: 23_802 },
@@ -34,7 +34,7 @@ it('gives the members predictable ports that are all distinct', async () => {
   expect(new Set(ports).size).toBe(18);
 });
 
-it('takes omitted options from an existing cluster directory, and rejects flags that contradict it', async () => {
+it('bench cluster takes omitted options from an existing cluster directory, and rejects flags that contradict it', async () => {
   const shape = await settle(['--members', '5', '--etcd', '--port', '4000']);
   await saveShape(shape, folder);
   expect(await settle([], folder)).toEqual(shape);

@@ -14,11 +14,11 @@ async function offered(line: string): Promise<{ paths: string; words: string[] }
   return { paths, words: candidates.map(([word]) => word) };
 }
 
-it.each(['', 'help '])('"%s" offers every command', async (line) => {
+it.each(['', 'help '])('shell completion after "bench %s" offers every command', async (line) => {
   expect(await offered(line)).toEqual({ paths: 'none', words: commands.map(({ name }) => name) });
 });
 
-it('offers exactly the flags of each command and subcommand', async () => {
+it('shell completion offers exactly the flags of each command and subcommand', async () => {
   for (const command of commands.filter(({ parsesItself }) => parsesItself !== true)) {
     for (const topic of command.subcommands ?? [command]) {
       const line = topic === command ? `${command.name} -` : `${command.name} ${topic.name} -`;
@@ -28,7 +28,7 @@ it('offers exactly the flags of each command and subcommand', async () => {
   }
 });
 
-it('offers the workloads that bench run accepts, and files', async () => {
+it('shell completion offers the workloads that bench run accepts, and files', async () => {
   const { paths, words } = await offered('run --target etcd --json ');
   expect(words.toSorted()).toEqual([...shippedWorkloads, ...shippedSuites, ...shippedTunings].toSorted());
   expect(paths).toBe('files');
@@ -43,7 +43,7 @@ it.each([
   { line: 'explain ', has: 'data-locked', lacks: 'cluster' },
   { line: 'explain --json ', has: 'wal-fsync-latency', lacks: '--json' },
   { line: 'ctl ', has: 'member', lacks: 'run' },
-])('"$line" offers $has, and not $lacks', async ({ line, has, lacks }) => {
+])('shell completion of the arguments $line offers $has, and not $lacks', async ({ line, has, lacks }) => {
   const { words } = await offered(line);
   expect(words).toContain(has);
   expect(words).not.toContain(lacks);
@@ -54,7 +54,9 @@ it.each([
   ['check --for ', ['s', 'm', 'l', 'xl']],
   ['run --transport=g', ['--transport=wire', '--transport=grpc-js']],
   ['completion ', ['bash', 'zsh', 'fish']],
-])('"%s" offers %j', async (line, words) => expect(await offered(line)).toEqual({ paths: 'none', words }));
+])('shell completion after "bench %s" offers %j', async (line, words) =>
+  expect(await offered(line)).toEqual({ paths: 'none', words }),
+);
 
 it.each([
   ['check ', 'files'],
@@ -78,14 +80,16 @@ it.each([
   ['check -n ', 'none'],
   ['check --unknown=', 'none'],
   ['unknown ', 'none'],
-])('"%s" offers only paths: %s', async (line, paths) => expect(await offered(line)).toEqual({ paths, words: [] }));
+])('shell completion after "bench %s" offers no words, and these paths: %s', async (line, paths) =>
+  expect(await offered(line)).toEqual({ paths, words: [] }),
+);
 
-it('describes a flag with the first sentence of its help', async () => {
+it('shell completion describes a flag with the first sentence of its help', async () => {
   const { candidates } = await complete(commands, ['check', '--']);
   expect(candidates).toContainEqual(['--cert', 'Client certificate (PEM)']);
 });
 
-it.each(['completion', 'completion tcsh', 'completion bash zsh'])('"%s" is a usage error', async (line) => {
+it.each(['completion', 'completion tcsh', 'completion bash zsh'])('"bench %s" is a usage error', async (line) => {
   await expect(dispatch(line.split(' '), new Interrupts(() => 0))).rejects.toMatchObject({
     exitCode: 2,
     remedy: 'pass bash, zsh or fish',

@@ -89,7 +89,7 @@ describe('the files that a configuration refers to', () => {
     ['../p*/a.env', ['../patterns/a.env']],
     ['a.env', ['a.env']],
     ['c*', []],
-  ])('can be matched with the pattern %s', async (pattern, found) => {
+  ])('are selected by glob: the pattern %s matches %j', async (pattern, found) => {
     await write({ 'patterns/a.env': '', 'patterns/b1.env': '', 'patterns/b2.env': '', 'patterns/.h.env': '' });
     expect(await filesAround(join(root, 'patterns/x')).match(pattern)).toEqual(found);
   });
@@ -166,14 +166,15 @@ describe('scanning a directory', () => {
 
 it.each([
   [
+    'reported in a script with a shebang line, which they break',
     '#!/bin/bash\r\netcd --name a\r\n',
     [
       '#!/bin/bash has a Windows line ending (CRLF), so Linux cannot find the interpreter and the script does not start',
     ],
   ],
-  ['#!/bin/bash\netcd --name a\n', []],
-  ['etcd --name a\r\n', []],
-])('reports Windows line endings only if they keep a script from starting: %j', async (text, said) => {
+  ['not reported in a script with Unix line endings', '#!/bin/bash\netcd --name a\n', []],
+  ['not reported in a script without a shebang line', 'etcd --name a\r\n', []],
+])('Windows line endings (CRLF) are %s', async (_, text, said) => {
   const { configurations } = await configurationsIn(Buffer.from(text), '/nowhere/kv.sh');
   expect(configurations[0]?.dropped.map((line) => line.text.split(':')[0])).toEqual(said);
 });

@@ -62,7 +62,7 @@ it.each([
   { url: 'http://h:2381/other', line: 'is not the URL of a metrics listener' },
   { url: 'http://user:se,cret@h:2381', line: 'is not the URL of a metrics listener' },
   { url: 'http://h:2381,', line: 'is not the URL of a metrics listener' },
-])('--metrics-url $url: $line', async ({ url, line }) => {
+])('validating --metrics-url $url gives the result $line', async ({ url, line }) => {
   const told = await lineOf(readClusterAccess(typed('--endpoints', 'h:1', '--metrics-url', url).flags));
   expect(told).toContain(line);
   expect(told).not.toContain('cret');
@@ -83,7 +83,7 @@ describe('the TLS flags', () => {
     { cert: 'good.crt', key: 'ca.crt', line: '--key ca.crt contains no valid private key' },
     { cert: 'good.crt', key: 'locked.key', line: '--key locked.key is encrypted' },
     { cert: 'old.crt', key: 'old.key', line: '--cert old.crt expired on ' },
-  ])('--cert $cert with --key $key: $line', async ({ cert, key, line }) => {
+  ])('are validated: --cert $cert with --key $key gives the result $line', async ({ cert, key, line }) => {
     expect(await read(['--cert', cert], ['--key', key])).toContain(line);
   });
 
@@ -114,7 +114,7 @@ describe("etcdctl's variables", () => {
   const taken = (...words: readonly string[]) => withEtcdctlVariables(typed(...words), environment);
 
   it.each([{ words: [] }, { words: ['--target', 'etcd'] }])(
-    'do not select a cluster on their own: $words',
+    'do not select a cluster without --endpoints, given the arguments $words',
     ({ words }) => {
       const { flags } = taken(...words);
       expect([flags.has('endpoints'), flags.has('user'), flags.variables]).toEqual([false, false, []]);
@@ -170,7 +170,9 @@ describe('a password', () => {
     { words: ['--password-file', 'p'], line: 'needs --user' },
     { words: ['--user', 'root', '--password-file', 'no-such-file'], line: 'cannot be read' },
     { words: ['--user', ':x'], line: 'has an empty user name' },
-  ])('is rejected for $words: $line', async ({ words, line }) => expect(await lineOf(user(words))).toContain(line));
+  ])('given as $words is rejected with an error that says $line', async ({ words, line }) =>
+    expect(await lineOf(user(words))).toContain(line),
+  );
 });
 
 it.each([['--kube'], ['--ssh', 'cp1']])("%s uses etcdctl's variables, unless a flag is set", (...source) => {

@@ -54,7 +54,7 @@ describe('help', () => {
     { words: ['fix', '--to', '3.6', 'upgrade', '-h'], text: /Usage:\n {2}bench fix upgrade / },
     { words: ['version'], text: /^quorumbench \d+\.\d+\.\d+/ },
     { words: ['--version'], text: /^quorumbench \d+\.\d+\.\d+/ },
-  ])('is printed for $words', async ({ words, text }) => {
+  ])('or the version is printed, with exit code 0, for the arguments $words', async ({ words, text }) => {
     const printed = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
     expect(await dispatch(words, new Interrupts(() => 0))).toBe(0);
     const [shown] = printed.mock.calls[0]!;
@@ -145,7 +145,7 @@ it.each([
   ['500MB', 5e8],
   ['1.5GiB', 1.5 * 1024 ** 3],
   ['10kib', 10_240],
-])('%s is %i bytes', (text, bytes) => expect(byteSize('--max-bytes', text)).toBe(bytes));
+])('the size "%s" in a flag is parsed as %i bytes', (text, bytes) => expect(byteSize('--max-bytes', text)).toBe(bytes));
 
 it.each(['', '0', '-1', '1XB', 'MB', '0.1B', '9e9', '99999999GiB'])('"%s" is rejected as a size', (text) =>
   expect(() => byteSize('--max-bytes', text)).toThrow(Failure),

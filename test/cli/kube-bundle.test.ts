@@ -24,12 +24,12 @@ function bundleOf(evidence: Evidence): Buffer {
   return writeBundle(shared, judgeEvidence(shared));
 }
 
-it('hides credentials from every report, and key names from HTML reports', () => {
+it('bench check --kube hides credentials from every report, and key names from HTML reports', () => {
   expect(JSON.stringify(withoutSecrets(withMessage('etcdctl --user root:canary get')))).not.toContain('canary');
   expect(JSON.stringify(withoutHotKeys(withMessage('get /registry/secrets/default/canary')))).not.toContain('canary');
 });
 
-it("writes format 7 without the user's name, context, file paths or text that is not allow-listed", () => {
+it("bench check --kube writes a bundle of format 7 without the user's name, context, file paths or text that is not allow-listed", () => {
   const pods = withMessage('User "canary" cannot get resource');
   const kubectl = ['kubectl', '--context=canary', '--kubeconfig=/srv/canary'];
   const kube = { ...pods.kube, kubectl, note: 'canary' };
@@ -44,13 +44,16 @@ it("writes format 7 without the user's name, context, file paths or text that is
 it.each([
   ['ALARM NOSPACE', 'quota', 2 ** 31],
   ['ALARM CORRUPT', 'unequal-data', 4e6],
-])('keeps the reason %s of a failed health check', (reason, trouble, bytes) => {
-  const series = { etcd_mvcc_db_total_size_in_bytes: bytes };
-  const evidence = probedPods(onAll({ probe: { health: { isHealthy: false, reason } }, series }));
-  expect(judgeEvidence(readBundle(bundleOf(evidence), 'x')).causes[0]).toMatchObject({ trouble });
-});
+])(
+  "a bundle of bench check --kube keeps the reason %s of a pod's failed health check, so the cause is still diagnosed",
+  (reason, trouble, bytes) => {
+    const series = { etcd_mvcc_db_total_size_in_bytes: bytes };
+    const evidence = probedPods(onAll({ probe: { health: { isHealthy: false, reason } }, series }));
+    expect(judgeEvidence(readBundle(bundleOf(evidence), 'x')).causes[0]).toMatchObject({ trouble });
+  },
+);
 
-it('reads the recorded bundle of a misspelled flag on a kubeadm cluster', () => {
+it('bench check reads the recorded bundle of a misspelled flag on a kubeadm cluster', () => {
   const evidence = readBundle(readFileSync(new URL('../golden/bundles-7/pods.tgz', import.meta.url)), 'x');
   const answer = judgeEvidence(evidence);
   expect(answer.causes[0]).toMatchObject({ trouble: 'member-down', members: ['cp2'], reasons: [{ member: 'cp2' }] });

@@ -20,7 +20,7 @@ it.each([
   ['put-max', 'requests.cpu=2,requests.memory=2Gi'],
   ['capacity', 'requests.cpu=2,requests.memory=2Gi'],
   ['m --resources limits.cpu=0.5,requests.memory=1.5Gi', 'requests.cpu=500m,requests.memory=1536Mi,limits.cpu=500m'],
-])('a member pod for %s gets the resources %s', async (line, resources) => {
+])('with --kube, "bench run %s" gives each member pod the resources %s', async (line, resources) => {
   expect(formatResources(resourcesOf(await podPlan(line), 'member')[0])).toBe(resources);
 });
 
@@ -31,9 +31,9 @@ it.each([
   ['--load-resources limits.memory=512m', 'is not valid'],
   ['--resources requests.cpu=2,limits.cpu=1', 'requests.cpu exceeds limits.cpu'],
   ['--run-as-user 0', '--run-as-user "0"'],
-])('rejects %s', (flags, message) => expect(podPlan(`m ${flags}`)).rejects.toThrow(message));
+])('bench run --kube rejects "%s"', (flags, message) => expect(podPlan(`m ${flags}`)).rejects.toThrow(message));
 
-it('opts every pod out of Istio sidecars and Karpenter consolidation', async () => {
+it('bench run --kube opts every pod out of Istio sidecars and Karpenter consolidation', async () => {
   for (const { spec } of jobsOf(await podPlan('m')))
     expect(spec.template.metadata).toMatchObject({
       labels: { 'sidecar.istio.io/inject': 'false' },

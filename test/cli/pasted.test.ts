@@ -7,7 +7,7 @@ describe('a command that was pasted from a web page', () => {
   const commands = ['run s', 'check', 'explain x', 'record a', 'fix space', 'report a', 'cluster', 'node'];
 
   it.each([...commands, 'gateway start', 'grpc-proxy start', 'ctl get a', ''])(
-    'bench %s reports a typographic dash in front of a flag',
+    'is rejected if a flag after "bench %s" starts with a typographic dash',
     async (command) => {
       const flag = command.startsWith('explain') ? 'json' : 'endpoints';
       for (const dash of ['—', '–', '-–', '——']) {
@@ -23,9 +23,12 @@ describe('a command that was pasted from a web page', () => {
     ['run', '“my.yaml”'],
     ['check', '--user', '„root:secret“'],
     ['ctl', '--endpoints=”127.0.0.1:1”', 'get', 'a'],
-  ])('reports curly quotes without printing the quoted text: %s %s %s', async (...words) => {
-    expect(await answerTo(words)).toMatch(/^2: (an argument|the value of --\w+) is in curly quotes [^:]*: ' or "$/);
-  });
+  ])(
+    'is rejected if "bench %s %s …" has an argument in curly quotes, and the error omits the quoted text',
+    async (...words) => {
+      expect(await answerTo(words)).toMatch(/^2: (an argument|the value of --\w+) is in curly quotes [^:]*: ' or "$/);
+    },
+  );
 
   it('is rejected if --prefix has a typographic dash, so that del does not delete a range of keys', async () => {
     expect(await answerTo(['ctl', '--endpoints=127.0.0.1:1', 'del', 'a', '—prefix'])).toContain('type --prefix');

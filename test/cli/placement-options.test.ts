@@ -40,23 +40,25 @@ it.each([
   ['leader-loss --ssh a', 'needs 3 members'],
   ['cluster-size --ssh a,b,c', 'needs 5 members'],
   ['capacity --kube --storage-class a --storage-class b', 'cannot also compare'],
-])('rejects %s before it connects', (line, message) => expect(plan(line)).rejects.toThrow(message));
+])('"bench run %s" is rejected before it connects, with an error that says "%s"', (line, message) =>
+  expect(plan(line)).rejects.toThrow(message),
+);
 
 it.each([
   ['xl --ssh a,b,c,d,e --target etcd', 5, ['etcd:5']],
   ['capacity --kube --storage-class gp3', 1, ['embedded:3']],
   ['m --kube --storage-class gp3 --storage-class io2', 3, ['gp3', 'io2']],
-])('plans the rounds and targets for %s', async (line, rounds, names) => {
+])('"bench run %s" plans %i round(s) on the targets %j', async (line, rounds, names) => {
   expect(await plan(line)).toMatchObject({ rounds, targets: names.map((name) => ({ name })) });
 });
 
-it('prints Jobs that expire, without using kubectl', async () => {
+it('bench run prints Kubernetes Jobs that expire, without using kubectl', async () => {
   const { stdout } = await bench(...'run m --kube --kubeconfig /nowhere -n bench --manifest'.split(' '));
   const job = { metadata: { namespace: 'bench' }, spec: { activeDeadlineSeconds: 90, ttlSecondsAfterFinished: 0 } };
   expect(parseAllDocuments(stdout).map((document) => document.toJS() as unknown)).toMatchObject([job, job, job, job]);
 });
 
-it('splits the kubernetes workload into parts, whose pods leave out its compaction', async () => {
+it('bench run splits the kubernetes workload into parts, whose pods leave out its compaction', async () => {
   expect(await partsJob(typed('kubernetes --manifest --parts 2 --endpoints http://etcd:2379'))).toMatchObject({
     parts: 2,
   });

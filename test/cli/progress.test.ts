@@ -21,12 +21,24 @@ function sink(redraws: boolean) {
 
 describe('the progress display', () => {
   it.each([
-    { changed: {}, text: ' 43 %  load  14,998/s  p99 3.14 ms' },
-    { changed: { leftMs: 31_000 }, text: ' 43 %  load  14,998/s  p99 3.14 ms  40 s left' },
-    { changed: { errors: 1 }, text: ' 43 %  load  14,998/s  p99 3.14 ms  1 error' },
-    { changed: { warmUp: true, fraction: 1 }, text: '100 %  load (warm-up)  14,998/s  p99 3.14 ms' },
-    { changed: { latencyP99Ms: null, ratePerSec: 0, fraction: 0 }, text: '  0 %  load  0/s  p99 -' },
-  ])('shows $text', ({ changed, text }) => expect(words({ ...progress, ...changed })).toBe(text));
+    { label: 'a running load', changed: {}, text: ' 43 %  load  14,998/s  p99 3.14 ms' },
+    {
+      label: 'a load with a known remaining time',
+      changed: { leftMs: 31_000 },
+      text: ' 43 %  load  14,998/s  p99 3.14 ms  40 s left',
+    },
+    { label: 'a load with one error', changed: { errors: 1 }, text: ' 43 %  load  14,998/s  p99 3.14 ms  1 error' },
+    {
+      label: 'a finished warm-up',
+      changed: { warmUp: true, fraction: 1 },
+      text: '100 %  load (warm-up)  14,998/s  p99 3.14 ms',
+    },
+    {
+      label: 'a load without any response yet',
+      changed: { latencyP99Ms: null, ratePerSec: 0, fraction: 0 },
+      text: '  0 %  load  0/s  p99 -',
+    },
+  ])('formats $label as $text', ({ changed, text }) => expect(words({ ...progress, ...changed })).toBe(text));
 
   it('prints a line every five seconds when the output is not a terminal', () => {
     const { written, clock, subject } = sink(false);

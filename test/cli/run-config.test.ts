@@ -199,7 +199,7 @@ describe('planning a run with --config', () => {
   });
 });
 
-describe('notes about the database size', () => {
+describe('the notes on server settings', () => {
   function resultWith(bytes: number, kind: string, workload: object = {}): RunResult {
     const sample = sampleResult('pass');
     const json = JSON.stringify(sample).replaceAll(/"dbSizeBytes":\d+/g, `"dbSizeBytes":${bytes}`);
@@ -209,20 +209,44 @@ describe('notes about the database size', () => {
   }
 
   it.each([
-    { gib: 3, kind: 'etcd', workload: {}, count: 1 },
-    { gib: 1, kind: 'etcd', workload: {}, count: 0 },
-    { gib: 3, kind: 'endpoints', workload: {}, count: 0 },
-    { gib: 3, kind: 'etcd', workload: { flags: { 'quota-backend-bytes': '-1' } }, count: 0 },
-    { gib: 1, kind: 'embedded', workload: { env: { GOGC: '200' } }, count: 1 },
-    { gib: 1, kind: 'etcd', workload: { env: { GOGC: '200' } }, count: 0 },
-  ])('$gib GiB on $kind with $workload gives $count notes', ({ gib, kind, workload, count }) => {
+    { label: 'warn if 3 GiB of data exceed the default quota of etcd', gib: 3, kind: 'etcd', workload: {}, count: 1 },
+    { label: 'are omitted for 1 GiB of data on etcd', gib: 1, kind: 'etcd', workload: {}, count: 0 },
+    {
+      label: 'are omitted for 3 GiB of data on an existing cluster',
+      gib: 3,
+      kind: 'endpoints',
+      workload: {},
+      count: 0,
+    },
+    {
+      label: 'are omitted for 3 GiB of data if the quota is disabled',
+      gib: 3,
+      kind: 'etcd',
+      workload: { flags: { 'quota-backend-bytes': '-1' } },
+      count: 0,
+    },
+    {
+      label: 'warn that GOGC does not apply to the built-in server',
+      gib: 1,
+      kind: 'embedded',
+      workload: { env: { GOGC: '200' } },
+      count: 1,
+    },
+    {
+      label: 'are omitted if GOGC is set for etcd',
+      gib: 1,
+      kind: 'etcd',
+      workload: { env: { GOGC: '200' } },
+      count: 0,
+    },
+  ])('after a run $label', ({ gib, kind, workload, count }) => {
     const result = resultWith(gib * 2 ** 30, kind, workload);
     expect(serverNotes([result, result])).toHaveLength(count);
     expect(judgeRun(result).notes).toEqual(expect.arrayContaining([...serverNotes([result])]));
   });
 });
 
-describe('applySteps', () => {
+describe('the guide to applying tuned settings', () => {
   const change = { flags: { 'snapshot-count': '5000', 'backend-batch-interval': '10ms' }, env: { GOGC: '400' } };
   const count = { name: 'a', 'data-dir': '/a', 'snapshot-count': '77' };
   const extraArgs = ['- {name: snapshot-count, value: "5000"}', '- {name: backend-batch-interval, value: "10ms"}'];
@@ -275,7 +299,7 @@ describe('applySteps', () => {
         'add-variable': ['GOGC: "400"'],
       },
     },
-  ])('prints the change for $form', async ({ files, edits }) => {
+  ])('lists the exact lines to add and replace in $form', async ({ files, edits }) => {
     const steps = applySteps(change, await read(files));
     if (process.env['SHOW']) console.log(steps.flatMap(({ text, lines }) => [text, ...lines]).join('\n'));
     expect(Object.fromEntries(steps.map(({ id, lines }) => [id, lines]))).toEqual({

@@ -7,21 +7,30 @@ import { confirmationRound, election, quiet, stallsOf, sweepOf } from '../tools/
 const { targets, rounds, roundsAsked } = sweepOf([{ timeoutMs: 500 }, { timeoutMs: 1_000 }, { timeoutMs: 2_000 }]);
 
 it.each([
-  { what: 'the defaults', slices: [], runs: { '1000 ms': 5 } },
-  { what: 'a longer timeout once the defaults fail', slices: [quiet, election], runs: { '1000 ms': 2, '2000 ms': 5 } },
+  { what: 'the default timeout', slices: [], runs: { '1000 ms': 5 } },
   {
-    what: 'nothing more once all timeouts have failed',
+    what: 'a longer timeout once the default causes an election',
+    slices: [quiet, election],
+    runs: { '1000 ms': 2, '2000 ms': 5 },
+  },
+  {
+    what: 'no further timeout once all have caused elections',
     slices: [election, quiet, election],
     runs: { '1000 ms': 1, '2000 ms': 2 },
   },
-  { what: 'a shorter timeout that a bundle justifies', stalls: stallsOf(), slices: [], runs: { '500 ms': 5 } },
   {
-    what: 'the defaults once the shorter timeout fails',
+    what: 'a shorter timeout if the stalls in a bundle allow it',
+    stalls: stallsOf(),
+    slices: [],
+    runs: { '500 ms': 5 },
+  },
+  {
+    what: 'the default timeout once the shorter one causes an election',
     stalls: stallsOf(),
     slices: [election],
     runs: { '500 ms': 1, '1000 ms': 5 },
   },
-])('the confirmation runs of the timeouts experiment test $what', async ({ stalls, slices, runs }) => {
+])('after comparing election timeouts, bench runs confirmation rounds for $what', async ({ stalls, slices, runs }) => {
   const left = [...slices];
   const outcome = await confirmed(
     { targets, rounds, failure: null },

@@ -42,20 +42,38 @@ describe('bench run --manifest', () => {
   });
 
   it.each([
-    { flags: {}, words: '--manifest needs --endpoints' },
+    { label: 'a missing --endpoints', flags: {}, words: '--manifest needs --endpoints' },
     {
+      label: 'localhost among the endpoints',
       flags: { endpoints: '10.0.0.5:2379,localhost:2379' },
       words: 'inside a pod, http://localhost:2379 refers to the pod itself',
     },
-    { flags: { endpoints: 'https://[::1]:2379' }, words: 'refers to the pod itself' },
-    { flags: { endpoints: [endpoints, '10.0.1.5:2379'] }, words: '--manifest supports only one cluster' },
-    { flags: { endpoints, rounds: '3' }, words: '--rounds cannot be used with --manifest' },
-    { flags: { endpoints, parts: '0' }, words: '--parts "0" is not a whole number' },
-    { flags: { endpoints, parts: '51' }, words: '51 parts need at least 102 connections' },
-    { flags: { endpoints, prefix: '/registry' }, words: 'is used by Kubernetes' },
-    { flags: { endpoints, set: 'clients=none' }, words: '--set clients=none' },
-    { flags: { endpoints }, workload: 'leader-loss', words: 'cannot be split into parts' },
-  ])('reports a mistake before any pod starts: $words', async ({ flags, workload, words }) => {
+    {
+      label: 'the IPv6 loopback address as an endpoint',
+      flags: { endpoints: 'https://[::1]:2379' },
+      words: 'refers to the pod itself',
+    },
+    {
+      label: 'two clusters',
+      flags: { endpoints: [endpoints, '10.0.1.5:2379'] },
+      words: '--manifest supports only one cluster',
+    },
+    { label: '--rounds', flags: { endpoints, rounds: '3' }, words: '--rounds cannot be used with --manifest' },
+    { label: '--parts 0', flags: { endpoints, parts: '0' }, words: '--parts "0" is not a whole number' },
+    {
+      label: 'more parts than the connections allow',
+      flags: { endpoints, parts: '51' },
+      words: '51 parts need at least 102 connections',
+    },
+    { label: 'the key prefix /registry', flags: { endpoints, prefix: '/registry' }, words: 'is used by Kubernetes' },
+    { label: 'an invalid --set value', flags: { endpoints, set: 'clients=none' }, words: '--set clients=none' },
+    {
+      label: 'a workload that cannot be split across pods',
+      flags: { endpoints },
+      workload: 'leader-loss',
+      words: 'cannot be split into parts',
+    },
+  ])('rejects $label before any pod starts', async ({ flags, workload, words }) => {
     await expect(jobFor(flags, workload)).rejects.toThrow(words);
   });
 });

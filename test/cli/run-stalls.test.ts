@@ -32,11 +32,14 @@ it.each([
     isComplete: true,
     says: '13 minutes: slowest WAL fsync 4.1 s to 39.36 s (10.58.0.2:2381), 141 late heartbeats',
   },
-])('reads the stalls of $bundle', async ({ bundle, isComplete, says }) => {
-  const { stalls } = await plan('timeouts', '--stalls-from', golden(bundle));
-  expect(describeBundle(stalls!)).toContain(`covers at least ${says}`);
-  expect(stalls!.isComplete).toBe(isComplete);
-});
+])(
+  'bench run timeouts --stalls-from reads the slowest WAL fsync from the recorded bundle $bundle',
+  async ({ bundle, isComplete, says }) => {
+    const { stalls } = await plan('timeouts', '--stalls-from', golden(bundle));
+    expect(describeBundle(stalls!)).toContain(`covers at least ${says}`);
+    expect(stalls!.isComplete).toBe(isComplete);
+  },
+);
 
 it('a saved scrape covers the uptime of its member, and does not count as a complete cluster', () => {
   const text = `process_start_time_seconds 1000
@@ -85,7 +88,7 @@ describe('reading stalls from a server log', () => {
   });
 });
 
-describe('invalid input to the timeouts experiment', () => {
+describe('the experiment that compares election timeouts', () => {
   const folder = mkdtempSync(join(tmpdir(), 'stalls-'));
   afterAll(() => rmSync(folder, { recursive: true }));
   const [good, truncated] = [golden('bundles-5/cluster.tgz'), join(folder, 'truncated.tgz')];
@@ -94,22 +97,37 @@ describe('invalid input to the timeouts experiment', () => {
 
   it.each([
     {
+      label: 'a bundle without a WAL fsync histogram',
       words: from(golden('bundles/config.tgz')),
       line: /config.tgz has no WAL fsync histogram.*; create a bundle with/,
     },
-    { words: from(truncated), line: /truncated.tgz is corrupt; create a bundle with/ },
-    { words: from(import.meta.filename), line: /is not a bench check bundle; create a bundle with/ },
+    { label: 'a truncated bundle', words: from(truncated), line: /truncated.tgz is corrupt; create a bundle with/ },
     {
+      label: 'a file that is not a bundle',
+      words: from(import.meta.filename),
+      line: /is not a bench check bundle; create a bundle with/,
+    },
+    {
+      label: 'a bundle file that does not exist',
       words: from(join(folder, 'missing')),
       line: /missing cannot be read: no such file or directory; create a bundle/,
     },
-    { words: ['s', '--stalls-from', good], line: /applies only to a workload that compares election timeouts/ },
-    { words: ['timeouts', '--endpoints', 'http://127.0.0.1:1'], line: /needs a cluster that bench starts/ },
     {
+      label: '--stalls-from with another workload',
+      words: ['s', '--stalls-from', good],
+      line: /applies only to a workload that compares election timeouts/,
+    },
+    {
+      label: 'an existing cluster in --endpoints',
+      words: ['timeouts', '--endpoints', 'http://127.0.0.1:1'],
+      line: /needs a cluster that bench starts/,
+    },
+    {
+      label: '--endpoints, even with fault injection turned off',
       words: ['timeouts', '--endpoints', 'http://127.0.0.1:1', '--set', 'events=[]'],
       line: /cannot be used with --endpoints/,
     },
-  ])('exits with code 2 and an error that matches $line', async ({ words, line }) => {
+  ])('exits with code 2 and explains why, given $label', async ({ words, line }) => {
     await expect(plan(...words)).rejects.toMatchObject({ exitCode: 2, line: expect.stringMatching(line) as string });
   });
 });

@@ -15,15 +15,18 @@ it.each([
   ['--set nodes=500', '500 Kubernetes nodes'],
   ['--set load=m --rate 500', 'workload m at 500/s'],
   ['--set load=workloads/s.yaml --quick', 'workload s.yaml'],
-])('plans the suite with %s as ordinary runs', async (flags, load) => {
-  const suite = await plan(`preproduction --ssh a,b,c --target etcd ${flags}`);
-  expect(suite.load).toBe(load);
-  expect(sum(suite.steps, (step) => step.estimatedMs)).toBeLessThan(18 * 60_000);
-  for (const { command, workload, rounds } of suite.steps.flatMap(({ run }) => run ?? [])) {
-    const alone = await planRun(await readRequest(typed(command.slice(command.indexOf('run') + 1))));
-    expect(alone).toMatchObject({ workload, rounds, placement: { size: 3 } });
-  }
-});
+])(
+  'the preproduction suite with "%s" plans steps that can each be repeated as an ordinary bench run',
+  async (flags, load) => {
+    const suite = await plan(`preproduction --ssh a,b,c --target etcd ${flags}`);
+    expect(suite.load).toBe(load);
+    expect(sum(suite.steps, (step) => step.estimatedMs)).toBeLessThan(18 * 60_000);
+    for (const { command, workload, rounds } of suite.steps.flatMap(({ run }) => run ?? [])) {
+      const alone = await planRun(await readRequest(typed(command.slice(command.indexOf('run') + 1))));
+      expect(alone).toMatchObject({ workload, rounds, placement: { size: 3 } });
+    }
+  },
+);
 
 it.each([
   ['preproduction --ssh a,b,c', 'etcd'],
@@ -31,12 +34,12 @@ it.each([
   ['s m --ssh a,b,c', 'etcd'],
   ['preproduction --ssh a,b,c --target embedded', 'embedded'],
   ['preproduction', 'embedded'],
-])('plans every step of "%s" for the target %s', async (line, kind) => {
+])('"bench run %s" plans every step of the suite for the target "%s"', async (line, kind) => {
   const { steps } = await plan(line);
   expect(new Set(steps.flatMap(({ run }) => run?.targets[0]!.kind ?? []))).toEqual(new Set([kind]));
 });
 
-it('gives every step the server flags, and a higher rate only to the headroom step', async () => {
+it('a suite gives every step the server flags, and a higher rate only to the headroom step', async () => {
   const { steps } = await plan('preproduction --set load=m --rate 200 --set flags.election-timeout=2000');
   const loads = steps.flatMap(({ run }) => run?.workload ?? []);
   expect(loads.map(({ flags }) => flags?.['election-timeout'])).toEqual(Array(6).fill('2000'));
@@ -46,20 +49,23 @@ it('gives every step the server flags, and a higher rate only to the headroom st
 it.each([
   ['--set nodes=200', 400, 'nodes'],
   ['--set load=m --set rateFactor=0.5', 2, 'rateFactor'],
-])('starts the ceiling search for %s at the configured load', async (flags, doubled, name) => {
-  const { steps, neededPerSec } = await plan(`preproduction ${flags}`);
-  const { parameter } = steps.at(-1)!;
-  expect(parameter).toMatchObject({ name, value: doubled / 2 });
-  expect(measuredRate(parameter!.at(doubled / 2))).toBe(neededPerSec);
-  expect(measuredRate(parameter!.at(doubled)) / neededPerSec).toBeCloseTo(2, 0);
-});
+])(
+  'the preproduction suite with "%s" starts its search for the maximum load at the configured load',
+  async (flags, doubled, name) => {
+    const { steps, neededPerSec } = await plan(`preproduction ${flags}`);
+    const { parameter } = steps.at(-1)!;
+    expect(parameter).toMatchObject({ name, value: doubled / 2 });
+    expect(measuredRate(parameter!.at(doubled / 2))).toBe(neededPerSec);
+    expect(measuredRate(parameter!.at(doubled)) / neededPerSec).toBeCloseTo(2, 0);
+  },
+);
 
-it('skips the ceiling search with --quick, and runs a ceiling step without a duration as a plain load', async () => {
+it('a suite skips the search for the maximum load with --quick, and runs that step without a duration as a plain load', async () => {
   expect((await plan('preproduction --quick')).steps.map(({ name }) => name)).not.toContain('ceiling');
   expect((await plan('preproduction --set steps.ceiling={}')).steps.at(-1)).not.toHaveProperty('parameter');
 });
 
-it('combines several workloads into a suite', async () => {
+it('bench run combines several workloads into a suite', async () => {
   const { steps, neededPerSec } = await plan('capacity m m');
   expect([steps.map(({ name }) => name), neededPerSec]).toEqual([['capacity', 'm', 'step3-m'], 1_000]);
 });
@@ -82,7 +88,7 @@ it.each([
   ['--set load=m --set nodes=5', 'workload m has no parameter "nodes"'],
   ['--set binding=disk', 'must be one of'],
   ['--set steps.load.needs=headroom', 'an earlier run'],
-])('rejects %s', (flags, message) =>
+])('"bench run preproduction %s" is rejected with an error that says "%s"', (flags, message) =>
   expect(plan(`preproduction ${flags}`)).rejects.toHaveProperty('line', expect.stringContaining(message)),
 );
 

@@ -28,7 +28,7 @@ function bundleOf(evidence: Evidence): Buffer {
 const causesOf = (of: Evidence): unknown =>
   judgeEvidence(of).causes.map(({ id, trouble, members }) => ({ id, trouble, members }));
 
-it('lists the files and the time of collection in the JSON document', () => {
+it('bench check FILE lists the files and the time of collection in the JSON document', () => {
   const evidence: Evidence = { ...host };
   expect(documentOf(evidence, judgeEvidence(evidence))).toMatchObject({
     collectedAt,
@@ -44,19 +44,19 @@ it.each([
   'https://root:canary@10.0.0.1:2379',
   'Authorization: Bearer canary123',
   'kubeadm join canary.0123456789abcdef',
-])('hides the credential in %s from every report', (line) => {
+])('a credential in the saved error line "%s" is hidden from every report', (line) => {
   expect(JSON.stringify(withoutSecrets(withError(line))).replace(/\/(srv|mnt)\/canary/g, '')).not.toContain('canary');
 });
 
 it.each(['failed to get /registry/secrets/default/private', 'request key:"private" timed out'])(
-  'hides the key name in %s from HTML reports and bundles',
+  'the key name in the saved error line "%s" is hidden from HTML reports and bundles',
   (line) => {
     for (const reduce of [withoutHotKeys, forOthers])
       expect(JSON.stringify(reduce(withError(line)))).not.toContain('private');
   },
 );
 
-it('writes a bundle without directories, labels or text that is not allow-listed, which gives the same causes', () => {
+it('bench check FILE writes a bundle without directories, labels or text that is not allow-listed, which gives the same causes', () => {
   const text = '# canary\netcd_server_has_leader 1\nrest_client_requests_total{host="canary"} 1\n';
   const unlisted = { note: 'canary', labels: { 'app/canary': 1 } };
   const saved = { ...host.saved, ...unlisted, scrapes: [{ file: 0, atMs: null, text }] };
@@ -67,7 +67,7 @@ it('writes a bundle without directories, labels or text that is not allow-listed
   expect(causesOf(readBundle(bundle, 'x'))).toEqual(causesOf(evidence));
 });
 
-it('reads the recorded bundle of format 6', () => {
+it('bench check reads the recorded bundle of format 6', () => {
   const evidence = readBundle(readFileSync(new URL('../golden/bundles-6/saved.tgz', import.meta.url)), 'x');
   const problems = judgeEvidence(evidence).causes.map(({ trouble }) => trouble);
   expect(problems.toSorted()).toEqual(['disk-full', 'out-of-memory', 'slow-disk']);

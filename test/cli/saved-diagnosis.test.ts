@@ -26,7 +26,7 @@ const paste = (...lines: string[]): Promise<Answer> => check('paste.txt', `${lin
 const remarksOf = ({ blocks }: Answer): Remarks[] => blocks.filter((block) => block.kind === 'remarks');
 const commandsOf = (answer: Answer): string[] => remarksOf(answer).flatMap(({ commands = [] }) => commands);
 
-describe('a must-gather', () => {
+describe('the check of an OpenShift must-gather', () => {
   const ids = [1, 2, 3];
   const url = (id: number, port = 2379): string => `https://10.0.0.${id}:${port}`;
   const header = (id: number): object => ({ cluster_id: 7, member_id: id, revision: 900, raft_term: 4 });
@@ -75,17 +75,17 @@ describe('a must-gather', () => {
   });
 });
 
-describe('a paste', () => {
+describe('pasted output', () => {
   it('that is healthy gets one suggested command', async () => {
     const answer = await paste('https://10.0.0.1:2379 is healthy: successfully committed proposal: took = 9.1ms');
     expect([answer.verdict, commandsOf(answer)]).toEqual(['PASS', ['sudo bench check --endpoints local']]);
   });
 
   it.each([
-    ['Feb 20 10:01:09', 'FAIL'],
-    ['Feb 20 15:00:00', 'WARNING'],
-    ['Mar 12 10:01:02', 'INCONCLUSIVE'],
-  ])('of a kernel log that continues until %s after an OOM kill gets the verdict %s', async (end, verdict) => {
+    ['seconds', 'Feb 20 10:01:09', 'FAIL'],
+    ['five hours', 'Feb 20 15:00:00', 'WARNING'],
+    ['three weeks', 'Mar 12 10:01:02', 'INCONCLUSIVE'],
+  ])('of a kernel log that ends %s after an OOM kill of etcd gets the verdict $2', async (_, end, verdict) => {
     const answer = await paste(
       'Feb 20 10:01:02 cp1 kernel: Out of memory: Killed process 1234 (etcd) total-vm:11234567kB, anon-rss:3456789kB',
       `${end} cp1 kernel: IPv6: ADDRCONF(NETDEV_CHANGE): cali123: link becomes ready`,
@@ -189,12 +189,15 @@ it('asks for the log of a member that is down, if a dump has an error in place o
 const goldenLogs = new URL('../golden/released/logs/', import.meta.url);
 const goldenLog = (name: string): string => readFileSync(new URL(name, goldenLogs), 'utf8');
 
-it.each(readdirSync(goldenLogs))('the JUnit report of %s agrees with the exit code', async (name) => {
-  const answer = await check(name, goldenLog(name));
-  const results = Object.values(junitCases(checkJunit(answer)));
-  expect(results).not.toEqual([]);
-  expect(results.includes('failure')).toBe(answer.exitCode === 1);
-});
+it.each(readdirSync(goldenLogs))(
+  'the JUnit report for the recorded log %s has a failure exactly if the exit code is 1',
+  async (name) => {
+    const answer = await check(name, goldenLog(name));
+    const results = Object.values(junitCases(checkJunit(answer)));
+    expect(results).not.toEqual([]);
+    expect(results.includes('failure')).toBe(answer.exitCode === 1);
+  },
+);
 
 it('the JUnit report of an inconclusive check has an error', async () => {
   const answer = await paste('Error from server: etcdserver: request timed out');
@@ -205,7 +208,7 @@ it('the JUnit report of an inconclusive check has an error', async () => {
 it.each([
   ['etcd.log', goldenLog('quota.log').replace('"name":"infra1"', '"name":"a\\nINJECTED"')],
   ['etcd.yaml', 'name: "a\\nINJECTED"\ndata-dir: "/tmp/a\\nINJECTED"\ninitial-cluster: b=http://10.0.0.1:2380\n'],
-])('a newline in a name in %s does not start a line of the report', async (name, content) => {
+])('a newline in a member name in %s cannot inject a line into the report', async (name, content) => {
   const report = renderAnswer(await check(name, content), { width: 100, all: true });
   expect(report).toContain('INJECTED');
   expect(report).not.toMatch(/^INJECTED/m);

@@ -16,7 +16,7 @@ import { call, openRecorded, plain, startCall } from './calls.ts';
 
 const transports: TransportName[] = ['grpc-js', 'wire'];
 
-describe.each(transports)('a channel over %s', (transport) => {
+describe.each(transports)('a gRPC channel on the "%s" transport', (transport) => {
   const settings = {
     ...defaultChannelSettings,
     transport,
@@ -36,13 +36,16 @@ describe.each(transports)('a channel over %s', (transport) => {
     server.stop();
   });
 
-  it.each([0, 1, 300, 70_000, 3_000_000])('echoes %i bytes', async (size) => {
-    const request = 'x'.repeat(size);
-    const reply = await call(channel, '/test.Echo/Unary', request);
-    expect(reply.code).toBe(0);
-    expect(reply.message).toBe('');
-    expect(reply.payload === request).toBe(true);
-  });
+  it.each([0, 1, 300, 70_000, 3_000_000])(
+    'sends a request of %i bytes to an echo server, and gets it back intact',
+    async (size) => {
+      const request = 'x'.repeat(size);
+      const reply = await call(channel, '/test.Echo/Unary', request);
+      expect(reply.code).toBe(0);
+      expect(reply.message).toBe('');
+      expect(reply.payload === request).toBe(true);
+    },
+  );
 
   it('copies the request before the call returns', async () => {
     const request = Buffer.from('before');

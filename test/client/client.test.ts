@@ -30,7 +30,7 @@ afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
 });
 
-describe.each(['grpc-js', 'wire'] as TransportName[])('the client over %s', (transport) => {
+describe.each(['grpc-js', 'wire'] as TransportName[])('the etcd client on the "%s" transport', (transport) => {
   function clientOf(ports: readonly number[], options: Partial<ClientOptions> = {}): Client {
     const client = new Client({
       endpoints: ports.map((port) => parseEndpoint(`127.0.0.1:${port}`)),
@@ -89,7 +89,7 @@ describe.each(['grpc-js', 'wire'] as TransportName[])('the client over %s', (tra
     { name: 'no leader', failure: noLeader },
     { name: 'leader changed', failure: unavailable('etcdserver: leader changed') },
     { name: 'timed out', failure: unavailable('etcdserver: request timed out') },
-  ])('never retries a write that reached the server: $name', async ({ failure }) => {
+  ])('never retries a write that the server failed with $name', async ({ failure }) => {
     const server = await serve((script) => answer(script, KV.Put, () => failure));
     const other = await serve((script) => answer(script, KV.Put, () => ({})));
     await expect(clientOf([server.port, other.port]).unary(KV.Put, {})).rejects.toMatchObject({ code: 14 });

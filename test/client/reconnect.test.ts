@@ -90,7 +90,7 @@ describe('a reconnecting channel', () => {
   });
 });
 
-describe.each<TransportName>(['wire', 'grpc-js'])('failover over %s', (transport) => {
+describe.each<TransportName>(['wire', 'grpc-js'])('endpoint failover on the "%s" transport', (transport) => {
   async function over(ports: readonly number[], order?: readonly number[]) {
     const events: string[] = [];
     const endpoints = ports.map((port) => parseEndpoint(`127.0.0.1:${port}`));

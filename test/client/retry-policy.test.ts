@@ -16,24 +16,48 @@ const write = { repeatable: false, unseen: false, hadToken: true, hasUser: true 
 const read = { ...write, repeatable: true };
 
 describe('the retry policy', () => {
-  it.each<[code: Code, message: string, call: Omit<FailedCall, 'code' | 'message'>, remedy: string]>([
-    [Code.Unavailable, 'etcdserver: no leader', read, 'elsewhere'],
-    [Code.Unavailable, 'etcdserver: leader changed', read, 'elsewhere'],
-    [Code.Unavailable, 'connection reset', read, 'elsewhere'],
-    [Code.Unavailable, 'etcdserver: no leader', write, 'give up'],
-    [Code.Unavailable, 'connection reset', write, 'give up'],
-    [Code.Unavailable, 'refused', { ...write, unseen: true }, 'elsewhere'],
-    [Code.DeadlineExceeded, 'context deadline exceeded', read, 'give up'],
-    [Code.Canceled, 'context canceled', read, 'give up'],
-    [Code.Unknown, 'etcdserver: too many requests', read, 'give up'],
-    [Code.ResourceExhausted, 'etcdserver: mvcc: database space exceeded', read, 'give up'],
-    [Code.Unauthenticated, 'etcdserver: invalid auth token', write, 'refresh'],
-    [Code.InvalidArgument, 'etcdserver: revision of auth store is old', write, 'refresh'],
-    [Code.Unauthenticated, 'etcdserver: invalid auth token', { ...write, hasUser: false }, 'give up'],
-    [Code.InvalidArgument, 'etcdserver: user name is empty', { ...write, hadToken: false }, 'refresh'],
-    [Code.InvalidArgument, 'etcdserver: user name is empty', write, 'give up'],
-    [Code.PermissionDenied, 'etcdserver: permission denied', read, 'give up'],
-  ])('for code %i, message "%s" and call %o decides: %s', (code, message, call, remedy) => {
+  it.each<[label: string, code: Code, message: string, call: Omit<FailedCall, 'code' | 'message'>, remedy: string]>([
+    ['retries on another endpoint when a read', Code.Unavailable, 'etcdserver: no leader', read, 'elsewhere'],
+    ['retries on another endpoint when a read', Code.Unavailable, 'etcdserver: leader changed', read, 'elsewhere'],
+    ['retries on another endpoint when a read', Code.Unavailable, 'connection reset', read, 'elsewhere'],
+    ['gives up when a write', Code.Unavailable, 'etcdserver: no leader', write, 'give up'],
+    ['gives up when a write', Code.Unavailable, 'connection reset', write, 'give up'],
+    [
+      'retries on another endpoint when a write that was never sent',
+      Code.Unavailable,
+      'refused',
+      { ...write, unseen: true },
+      'elsewhere',
+    ],
+    ['gives up when a read', Code.DeadlineExceeded, 'context deadline exceeded', read, 'give up'],
+    ['gives up when a read', Code.Canceled, 'context canceled', read, 'give up'],
+    ['gives up when a read', Code.Unknown, 'etcdserver: too many requests', read, 'give up'],
+    ['gives up when a read', Code.ResourceExhausted, 'etcdserver: mvcc: database space exceeded', read, 'give up'],
+    ['fetches a new auth token when a write', Code.Unauthenticated, 'etcdserver: invalid auth token', write, 'refresh'],
+    [
+      'fetches a new auth token when a write',
+      Code.InvalidArgument,
+      'etcdserver: revision of auth store is old',
+      write,
+      'refresh',
+    ],
+    [
+      'gives up when a write without a configured user',
+      Code.Unauthenticated,
+      'etcdserver: invalid auth token',
+      { ...write, hasUser: false },
+      'give up',
+    ],
+    [
+      'fetches a new auth token when a write without a token',
+      Code.InvalidArgument,
+      'etcdserver: user name is empty',
+      { ...write, hadToken: false },
+      'refresh',
+    ],
+    ['gives up when a write with a token', Code.InvalidArgument, 'etcdserver: user name is empty', write, 'give up'],
+    ['gives up when a read', Code.PermissionDenied, 'etcdserver: permission denied', read, 'give up'],
+  ])('%s fails with gRPC code %i, "%s"', (_, code, message, call, remedy) => {
     expect(remedyFor({ ...call, code, message })).toBe(remedy);
   });
 
@@ -62,41 +86,40 @@ describe('the retry policy', () => {
   });
 
   it.each([
-    ['call not sent: http://127.0.0.1:1: connection refused', true],
-    ['the server sent GOAWAY NO_ERROR "graceful_stop"', true],
-    ['stream terminated by RST_STREAM with error code: REFUSED_STREAM', true],
-    ['Stream refused by server', true],
-    ['stream terminated by RST_STREAM with error code: CANCEL', false],
-    ['connection closed by the peer', false],
-    ['etcdserver: no leader', false],
-  ])('treats "%s" as never processed by the server: %s', (message, unseen) => expect(wasNotSent(message)).toBe(unseen));
+    ['never processed', 'call not sent: http://127.0.0.1:1: connection refused', true],
+    ['never processed', 'the server sent GOAWAY NO_ERROR "graceful_stop"', true],
+    ['never processed', 'stream terminated by RST_STREAM with error code: REFUSED_STREAM', true],
+    ['never processed', 'Stream refused by server', true],
+    ['may have processed', 'stream terminated by RST_STREAM with error code: CANCEL', false],
+    ['may have processed', 'connection closed by the peer', false],
+    ['may have processed', 'etcdserver: no leader', false],
+  ])('concludes that the server %s a call that failed with "%s"', (_, message, unseen) =>
+    expect(wasNotSent(message)).toBe(unseen),
+  );
 });
 
-describe('a call that the server may have processed', () => {
+describe('when a GOAWAY frame and a broken socket interrupt two calls', () => {
   const settings = Uint8Array.of(0, 0, 0, 4, 0, 0, 0, 0, 0);
   const goaway = (lastId: number): Uint8Array => Uint8Array.of(0, 0, 8, 7, 0, 0, 0, 0, 0, 0, 0, 0, lastId, 0, 0, 0, 0);
 
   it.each([
-    { lastId: 1, unseen: [false, true] },
-    { lastId: 3, unseen: [false, false] },
-    { lastId: 0, unseen: [true, true] },
-  ])(
-    'is never reported as unsent (two calls, GOAWAY with last stream $lastId, then a broken socket)',
-    ({ lastId, unseen }) => {
-      const messages: string[] = [];
-      const options = { nowMs: 0, onOutput: () => {}, authority: 'a', secure: false };
-      const connection = new Http2ClientConnection(options);
-      connection.receive(settings, 1);
-      const sink = { onReply: (token: number, _code: number, message: string) => void (messages[token] = message) };
-      for (const token of [0, 1]) {
-        connection.unary('/a/b', new Uint8Array(1), { timeoutMs: 0, metadata: [] }, token, sink, 1);
-      }
-      connection.takeOutput();
-      connection.receive(goaway(lastId), 2);
-      connection.transportClosed('connection closed by the peer');
-      expect(messages.map(wasNotSent)).toEqual(unseen);
-    },
-  );
+    { label: 'only the call after the last stream ID is reported as unsent', lastId: 1, unseen: [false, true] },
+    { label: 'neither is reported as unsent if the last stream ID covers both', lastId: 3, unseen: [false, false] },
+    { label: 'both are reported as unsent if the last stream ID is 0', lastId: 0, unseen: [true, true] },
+  ])('$label', ({ lastId, unseen }) => {
+    const messages: string[] = [];
+    const options = { nowMs: 0, onOutput: () => {}, authority: 'a', secure: false };
+    const connection = new Http2ClientConnection(options);
+    connection.receive(settings, 1);
+    const sink = { onReply: (token: number, _code: number, message: string) => void (messages[token] = message) };
+    for (const token of [0, 1]) {
+      connection.unary('/a/b', new Uint8Array(1), { timeoutMs: 0, metadata: [] }, token, sink, 1);
+    }
+    connection.takeOutput();
+    connection.receive(goaway(lastId), 2);
+    connection.transportClosed('connection closed by the peer');
+    expect(messages.map(wasNotSent)).toEqual(unseen);
+  });
 });
 
 describe('the backoff delay', () => {
@@ -108,10 +131,10 @@ describe('the backoff delay', () => {
   });
 
   it.each([
-    { random: 0, ms: 800 },
-    { random: 0.5, ms: 1_000 },
-    { random: 0.999_999_999, ms: 1_200 },
-  ])('has a jitter of up to 20 percent: $ms ms', ({ random, ms }) => {
+    { label: 'the lowest', random: 0, ms: 800 },
+    { label: 'the middle', random: 0.5, ms: 1_000 },
+    { label: 'the highest', random: 0.999_999_999, ms: 1_200 },
+  ])('of 1 s has a jitter of up to 20 percent: $label random number gives $ms ms', ({ random, ms }) => {
     expect(new Backoff(grpcBackoff, () => random).nextMs()).toBeCloseTo(ms, 3);
   });
 

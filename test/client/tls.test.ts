@@ -30,7 +30,7 @@ afterAll(async () => {
   for (const cleanup of cleanups) await cleanup();
 });
 
-describe.each(['grpc-js', 'wire'] as TransportName[])('TLS over %s', (transport) => {
+describe.each(['grpc-js', 'wire'] as TransportName[])('a TLS client on the "%s" transport', (transport) => {
   /** 'ok', or the failure. */
   async function attempt(url: string, tls: Partial<TlsSettings> | null): Promise<string | ConnectFailure> {
     const settings = tls === null ? null : { ...noTls, ...tls };
@@ -47,12 +47,12 @@ describe.each(['grpc-js', 'wire'] as TransportName[])('TLS over %s', (transport)
   }
 
   it.each<[name: string, host: string, tls: Partial<TlsSettings>]>([
-    ['by name', 'localhost', {}],
-    ['by address', '127.0.0.1', {}],
-    ['by an overridden server name', '127.0.0.1', { serverName: 'localhost' }],
+    ['that matches the host name', 'localhost', {}],
+    ['that matches the IP address', '127.0.0.1', {}],
+    ['that matches an overridden server name', '127.0.0.1', { serverName: 'localhost' }],
     ['for any name when verification is off', '127.0.0.1', { serverName: 'nobody', insecureSkipVerify: true }],
     ['from any CA when verification is off', '127.0.0.1', { caPem: null, insecureSkipVerify: true }],
-  ])('accepts a certificate %s', async (_name, host, tls) => {
+  ])('accepts a server certificate %s', async (_name, host, tls) => {
     const port = await echo({ cert: server.certPem, key: server.keyPem });
     expect(await attempt(`https://${host}:${port}`, { caPem: ca.certPem, ...tls })).toBe('ok');
   });

@@ -14,19 +14,39 @@ async function certificateWith(leaf: LeafOptions): Promise<X509Certificate> {
 }
 
 it.each<{ what: string; leaf: LeafOptions; host: string; lacks: readonly string[] }>([
-  { what: 'a matching IP address', leaf: {}, host: '127.0.0.1', lacks: [] },
-  { what: 'a name that matches a wildcard', leaf: { dnsNames: ['*.etcd.lan'] }, host: 'infra1.etcd.lan', lacks: [] },
-  { what: 'another address', leaf: {}, host: '10.0.0.5', lacks: ['the name 10.0.0.5'] },
-  { what: 'any use', leaf: { usage: 'any', keyUsage: 'keyEncipherment' }, host: 'localhost', lacks: [] },
-  { what: 'client authentication only', leaf: { usage: 'client' }, host: 'localhost', lacks: ['the use as a server'] },
-  { what: 'server authentication only', leaf: { usage: 'server' }, host: 'localhost', lacks: ['the use as a client'] },
+  { what: 'accepts a matching IP address', leaf: {}, host: '127.0.0.1', lacks: [] },
   {
-    what: 'a name that appears only in its CN',
+    what: 'accepts a name that matches a wildcard',
+    leaf: { dnsNames: ['*.etcd.lan'] },
+    host: 'infra1.etcd.lan',
+    lacks: [],
+  },
+  { what: 'reports a missing IP address', leaf: {}, host: '10.0.0.5', lacks: ['the name 10.0.0.5'] },
+  {
+    what: 'accepts the extended key usage "any"',
+    leaf: { usage: 'any', keyUsage: 'keyEncipherment' },
+    host: 'localhost',
+    lacks: [],
+  },
+  {
+    what: 'reports that it allows only client authentication',
+    leaf: { usage: 'client' },
+    host: 'localhost',
+    lacks: ['the use as a server'],
+  },
+  {
+    what: 'reports that it allows only server authentication',
+    leaf: { usage: 'server' },
+    host: 'localhost',
+    lacks: ['the use as a client'],
+  },
+  {
+    what: 'reports a name that appears only in the CN',
     leaf: commonNameAlone,
     host: 'infra1.lan',
     lacks: ['the subject alternative name infra1.lan (the CN does not count)'],
   },
-])('lacksForPeers lists what peers would reject in a certificate: $what', async ({ leaf, host, lacks }) => {
+])('the check of a peer certificate $what', async ({ leaf, host, lacks }) => {
   expect(lacksForPeers(await certificateWith(leaf), host)).toEqual(lacks);
 });
 

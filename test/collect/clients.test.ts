@@ -11,11 +11,23 @@ const figures = 'cubic wscale:7,7 rto:204 bytes_sent:999 bytes_acked:5000 bytes_
 const title = 'State  Recv-Q  Send-Q  Local Address:Port  Peer Address:Port  Process';
 
 it.each([
-  ['with brackets', `${title}\nESTAB 0 0 [::ffff:10.0.0.5]:2379 [::ffff:10.0.0.9]:41234 \n\t ${figures}\n`, '10.0.0.9'],
-  ['without brackets', `${title}\nESTAB 0 0 ::ffff:10.0.0.5:2379 ::ffff:10.0.0.9:41234\n\t ${figures}\n`, '10.0.0.9'],
-  ['in one line', `${title}\nESTAB 0 0 10.0.0.5:2379 10.0.0.9:41234 ${figures}\n`, '10.0.0.9'],
-  ['with an interface', `ESTAB 0 0 10.0.0.5%eth0:2379 10.0.0.9:41234\n\t ${figures}\n`, '10.0.0.9'],
-])('parseBytes reads the output of ss %s', (_, text, client) => {
+  [
+    'with IPv6 addresses in brackets',
+    `${title}\nESTAB 0 0 [::ffff:10.0.0.5]:2379 [::ffff:10.0.0.9]:41234 \n\t ${figures}\n`,
+    '10.0.0.9',
+  ],
+  [
+    'with IPv6 addresses without brackets',
+    `${title}\nESTAB 0 0 ::ffff:10.0.0.5:2379 ::ffff:10.0.0.9:41234\n\t ${figures}\n`,
+    '10.0.0.9',
+  ],
+  ['with one line per socket', `${title}\nESTAB 0 0 10.0.0.5:2379 10.0.0.9:41234 ${figures}\n`, '10.0.0.9'],
+  [
+    'with an interface suffix in the address',
+    `ESTAB 0 0 10.0.0.5%eth0:2379 10.0.0.9:41234\n\t ${figures}\n`,
+    '10.0.0.9',
+  ],
+])('the bytes per connection are parsed from ss output %s', (_, text, client) => {
   expect([...parseBytes(text)]).toEqual([[`${client} 41234 10.0.0.5 2379`, { in: 70, out: 5_000 }]]);
 });
 
@@ -49,7 +61,9 @@ it.each([
   [['sh', '-c', 'login secret; run.sh'], 'sh'],
   [['nginx: worker process'], 'nginx'],
   [['kube-apiserver', '--etcd-servers=https://127.0.0.1:2379'], 'kube-apiserver'],
-])('the command line %j is shown as %s, without its secrets', (words, name) => expect(programName(words)).toBe(name));
+])('a client process with the command line %j is shown as "%s", without its secrets', (words, name) =>
+  expect(programName(words)).toBe(name),
+);
 
 const connection = (id: string, out: number, more: Partial<Connection> = {}): Connection => {
   return { id, address: '10.0.0.9', program: null, bytes: { in: 1, out }, unreadBytes: 0, ...more };

@@ -94,7 +94,7 @@ describe('sampling a large database', () => {
       prefix: '\\x01\\xff',
       bytes: 1e9,
     },
-  ])('finds the largest prefix if $what', async ({ keys, prefix, bytes }) => {
+  ])('finds the key prefix that uses the most space if $what', async ({ keys, prefix, bytes }) => {
     const { client, cost, keys: count } = database(keys);
     const contents = (await sampleContents(client, new UntimedBudget(), -1))!;
     expect(contents.keys).toBe(count);
@@ -104,7 +104,7 @@ describe('sampling a large database', () => {
     expect(cost.visited).toBeLessThan(12 * count);
   });
 
-  it.each([1, 50])('stops if request %i is slow, and then estimates nothing', async (slowFrom) => {
+  it.each([1, 50])('stops, and gives no estimate, if etcd becomes slow at request number %i', async (slowFrom) => {
     const { client, cost } = database([kind('events', 20_000, 500)], slowFrom);
     const budget = new UntimedBudget();
     expect(await sampleContents(client, budget, -1)).toBeNull();

@@ -19,7 +19,7 @@ it.each([
     `${forbidden} nodes "cp1" ${user} get resource "nodes/proxy" in API group "" at the cluster scope`,
   ],
   ['get /metrics', `${forbidden} forbidden: User "nobody" cannot get path "/metrics"`],
-])('classifyError names the missing permission "%s"', (right, stderr) => {
+])('the missing permission "%s" is extracted from a Forbidden error of kubectl', (right, stderr) => {
   expect(classifyError(`${stderr}\n`)).toMatchObject({ kind: 'forbidden', right });
 });
 
@@ -55,23 +55,26 @@ it.each([
     'error: You must be logged in to the server (the server has asked for the client to provide credentials ( pods/log etcd-cp2))',
   ],
   ['other', 'Error: etcdserver: request timed out\ncommand terminated with exit code 1'],
-])('classifyError returns %s for: %s', (kind, stderr) => {
+])('a kubectl error is classified as "%s" if it reads %j', (kind, stderr) => {
   expect(classifyError(`${stderr}\n`)).toMatchObject({ kind, right: null });
 });
 
 it.each([
   [
+    'an expired token',
     'Token has expired and refresh failed\nUnable to connect to the server: getting credentials: exec: executable sh failed with exit code 255',
     'executable sh failed with exit code 255: Token has expired and refresh failed',
   ],
   [
+    'a missing credential plugin',
     'Unable to connect to the server: getting credentials: exec: executable kubelogin not found\n\nIt looks like you are trying to use a client-go credential plugin that is not installed.',
     'executable kubelogin not found',
   ],
   [
+    'a closed connection',
     'E1226 23:12:36.852292    4823 memcache.go:265] "Unhandled Error" err="couldn\'t get current server API group list"\nUnable to connect to the server: EOF',
     'EOF',
   ],
-])('classifyError reduces a multi-line error to one line: %s', (stderr, message) => {
+])('a multi-line kubectl error about %s is reduced to the line $2', (_, stderr, message) => {
   expect(classifyError(stderr).message).toBe(message);
 });

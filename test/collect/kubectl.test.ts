@@ -38,9 +38,12 @@ it.each([
   ['KUBECONFIG', 2, { 'config view': fails('error: current-context must exist in order to minify') }],
   ['KUBE_LOGIN', 2, { '/version': unauthorized }],
   ['KUBE_UNREACHABLE', 6, { '/version': fails('Unable to connect to the server: EOF') }],
-])('opening kubectl fails with %s before any other request is sent', async (code, exitCode, responses) => {
-  await expect(open(responses)).rejects.toMatchObject({ code, exitCode });
-});
+])(
+  'connecting with kubectl stops with the error %s and exit code %i if its first checks fail',
+  async (code, exitCode, responses) => {
+    await expect(open(responses)).rejects.toMatchObject({ code, exitCode });
+  },
+);
 
 it('the error suggests --ssh if no API server can reach its etcd', async () => {
   const kubectl = await open({ '/pods': etcdTimeout, '/readyz': etcdTimeout });
@@ -71,7 +74,7 @@ it('a kubectl process that does not respond is stopped', async () => {
 it.each([
   ['', 'unset'],
   ['/opt/lib', '/opt/lib'],
-])("kubectl runs with the user's original LD_LIBRARY_PATH '%s'", async (original, expected) => {
+])("kubectl runs with the user's original LD_LIBRARY_PATH (%j), not with that of bench", async (original, expected) => {
   vi.stubEnv('BENCH_USER_LD_LIBRARY_PATH', original);
   vi.stubEnv('LD_LIBRARY_PATH', '/quorumbench/lib');
   const kubectl = await open({ '/pods': 'echo "${LD_LIBRARY_PATH-unset}"' });

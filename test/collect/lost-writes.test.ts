@@ -72,13 +72,25 @@ it.each([
 });
 
 it.each([
-  { what: 'cannot have failed', last: [99], isLost: true },
-  { what: 'precedes an intact put', last: [99, 20], isLost: true },
-  { what: 'names a lease', last: [putOf(99, 0x18, 1)], isLost: false },
-  { what: 'precedes the disarming of an alarm', last: [99, Uint8Array.of(0x52, 2, 0x08, 2)], isLost: false },
-  { what: 'precedes the disabling of authentication', last: [99, Uint8Array.of(0x9a, 0x3f, 0)], isLost: false },
-  { what: 'is deleted later', last: [99, Uint8Array.of(0x2a, 3, 0x0a, 1, 99)], isLost: false },
-])('a put that is only in the WAL, and that $what, counts as lost: $isLost', async ({ last, isLost }) => {
+  { what: 'counts as lost if it cannot have failed', last: [99], isLost: true },
+  { what: 'counts as lost if a later put is intact', last: [99, 20], isLost: true },
+  { what: 'does not count as lost if it names a lease', last: [putOf(99, 0x18, 1)], isLost: false },
+  {
+    what: 'does not count as lost if an alarm is disarmed later',
+    last: [99, Uint8Array.of(0x52, 2, 0x08, 2)],
+    isLost: false,
+  },
+  {
+    what: 'does not count as lost if authentication is disabled later',
+    last: [99, Uint8Array.of(0x9a, 0x3f, 0)],
+    isLost: false,
+  },
+  {
+    what: 'does not count as lost if its key is deleted later',
+    last: [99, Uint8Array.of(0x2a, 3, 0x0a, 1, 99)],
+    isLost: false,
+  },
+])('a put that is in the WAL but not in the database $what', async ({ last, isLost }) => {
   expect((await damageOf(database(20 + last.length), [...upTo(20), ...last])) !== null).toBe(isLost);
 });
 

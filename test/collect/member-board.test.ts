@@ -73,9 +73,9 @@ describe("a member's row in bench top", () => {
   });
 
   it.each([
-    { what: 'a member that was only sampled earlier', applied: 20_000, behind: 0 },
-    { what: 'a member that lags', applied: 15_000, behind: 5_000 },
-  ])('shows a lag of $behind entries for $what', ({ applied, behind }) => {
+    { what: 'no lag for a member that was only sampled earlier', applied: 20_000, behind: 0 },
+    { what: 'a lag of 5000 entries for a member that is behind', applied: 15_000, behind: 5_000 },
+  ])('shows $what', ({ applied, behind }) => {
     const { board, add } = boardOf('a', 'b');
     for (const id of ['a', 'b']) add(id, 0);
     add('b', 2_000, { applied });
@@ -90,14 +90,14 @@ describe("a member's row in bench top", () => {
   });
 });
 
-it('the board reports each change of a member once', () => {
+it('bench top reports each change of a member once', () => {
   const { add, ids } = boardOf('a');
   const samples = [{}, { isLeader: 1 }, { isLeader: 1 }, null, null, { started: 2_000 }, null, { started: 2_000 }];
   samples.forEach((values, i) => add('a', i * 2_000, values));
   expect(ids()).toEqual(['leader', 'silent', 'restart', 'silent', 'back']);
 });
 
-it('the board reports a member that was added or removed, but not one that has only received its name', () => {
+it('bench top reports a member that was added or removed, but not one that has only received its name', () => {
   const { board, ids } = boardOf('a');
   const a = { id: 'a', name: 'a' };
   for (const name of ['http://b:2380', 'b']) board.list([a, { id: 'b', name }]);
@@ -105,7 +105,7 @@ it('the board reports a member that was added or removed, but not one that has o
   expect(ids()).toEqual(['added', 'removed']);
 });
 
-it('the board reports an alarm once, although the members apply it at different times', () => {
+it('bench top reports an alarm once, although the members apply it at different times', () => {
   const { add, ids } = boardOf('a', 'b');
   add('a', 0, {}, ['NOSPACE']);
   add('b', 1, {}, []);
@@ -116,9 +116,9 @@ it('the board reports an alarm once, although the members apply it at different 
 });
 
 it.each([
-  { later: { pending: 3 }, stalled: true },
-  { later: { pending: 3, applied: 1 }, stalled: false },
-  { later: { pending: 0 }, stalled: false },
-])('isStalled with the later sample $later returns $stalled', ({ later, stalled }) =>
+  { label: 'is stalled if it applies nothing between two samples', later: { pending: 3 }, stalled: true },
+  { label: 'is not stalled if it applies an entry', later: { pending: 3, applied: 1 }, stalled: false },
+  { label: 'is not stalled once none are pending', later: { pending: 0 }, stalled: false },
+])('a member with pending proposals $label', ({ later, stalled }) =>
   expect(isStalled(page(0, { pending: 1 }), page(2_000, later))).toBe(stalled),
 );

@@ -60,11 +60,11 @@ it('a local address is not mistaken for an address of a remote host', async () =
 });
 
 it.for([
-  ['https://192.0.2.11:2379', 'cp1'],
-  ['https://192.0.2.12:2380', 'cp2'],
-  ['https://192.0.2.13:2379', 'cp1'],
-  ['https://127.0.0.1:2379', 'cp1'],
-] as const)('with several hosts, %s is dialed from %s', async ([url, expected]) => {
+  ['an address of cp1', 'https://192.0.2.11:2379', 'cp1'],
+  ['an address of cp2', 'https://192.0.2.12:2380', 'cp2'],
+  ['an address of neither host', 'https://192.0.2.13:2379', 'cp1'],
+  ['a loopback address', 'https://127.0.0.1:2379', 'cp1'],
+] as const)('with the SSH hosts cp1 and cp2, %s is dialed from $2', async ([, url, expected]) => {
   const { remote } = await remoteHost(0);
   const hosts = [1, 2].map((n) => ({
     ...localHost,

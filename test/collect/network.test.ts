@@ -79,10 +79,15 @@ it('conntrackOf sums the dropped packets of all CPUs', async () => {
 });
 
 it.each([
-  [400, 'CommonName of client sending a request against gateway will be ignored', 'gateway-common-name'],
-  [400, '{"message":"etcdserver: user name is empty"}', undefined],
-  [404, '404 page not found', undefined],
-])('problemInResponse identifies the problem behind the HTTP response %i %s', (status, body, problem) => {
+  [
+    "the gateway's rejection of a certificate with a CN is diagnosed",
+    400,
+    'CommonName of client sending a request against gateway will be ignored',
+    'gateway-common-name',
+  ],
+  ['no problem is diagnosed', 400, '{"message":"etcdserver: user name is empty"}', undefined],
+  ['no problem is diagnosed', 404, '404 page not found', undefined],
+])('%s from the HTTP response %i "%s"', (_, status, body, problem) => {
   expect(problemInResponse(status, body)).toBe(problem);
 });
 

@@ -28,14 +28,26 @@ function obstaclesIn(root: string, account: Account | null = null): Promise<read
 }
 
 it.each<[string, Record<string, number>, string[]]>([
-  ['a new member', {}, []],
-  ['intact data', { 'wal/0.wal': 1, 'snap/1.snap': 1, 'snap/db': 1 }, []],
-  ['a database that the WAL can rebuild', { 'wal/0.wal': 1, 'snap/db': 0 }, []],
-  ['a first start that failed', { 'snap/db': 16_384 }, []],
-  ['an empty database', { 'wal/0.wal': 1, 'snap/1.snap': 1, 'snap/db': 0 }, ['emptyDatabase']],
-  ['a missing database', { 'wal/0.wal': 1, 'snap/1.snap': 1 }, ['noDatabase']],
-  ['a missing WAL', { 'snap/db': 100_000 }, ['noWal']],
-])('the startup obstacles are found for a data directory with %s', async (_, files, kinds) => {
+  ['that is empty does not prevent etcd from starting', {}, []],
+  ['with intact data does not prevent etcd from starting', { 'wal/0.wal': 1, 'snap/1.snap': 1, 'snap/db': 1 }, []],
+  [
+    'with an empty database that the WAL can rebuild does not prevent etcd from starting',
+    { 'wal/0.wal': 1, 'snap/db': 0 },
+    [],
+  ],
+  ['left by a failed first start does not prevent etcd from starting', { 'snap/db': 16_384 }, []],
+  [
+    'with a Raft snapshot and an empty database is reported as preventing startup',
+    { 'wal/0.wal': 1, 'snap/1.snap': 1, 'snap/db': 0 },
+    ['emptyDatabase'],
+  ],
+  [
+    'with a Raft snapshot and no database is reported as preventing startup',
+    { 'wal/0.wal': 1, 'snap/1.snap': 1 },
+    ['noDatabase'],
+  ],
+  ['with a database and no WAL is reported as preventing startup', { 'snap/db': 100_000 }, ['noWal']],
+])('a data directory %s', async (_, files, kinds) => {
   expect((await obstaclesIn(await directoryWith(files))).map(({ kind }) => kind)).toEqual(kinds);
 });
 
@@ -53,21 +65,21 @@ it('isMissing does not follow a symlink that a container would resolve different
   expect(await isMissing(localHost, { root, below: 'a.crt' })).toBe(true);
 });
 
-it.each<[number, Account, boolean]>([
-  [0o600, { uid: 1, groups: [] }, true],
-  [0o640, { uid: 3, groups: [2] }, true],
-  [0o640, { uid: 3, groups: [] }, false],
-  [0o640, { uid: 3, groups: null }, true],
-  [0o604, { uid: 3, groups: [2] }, false],
-])('permits applies the file mode %d to the account %o', (mode, account, isAllowed) => {
+it.each<[string, number, Account, boolean]>([
+  ['lets the owner read a file with mode 0600', 0o600, { uid: 1, groups: [] }, true],
+  ['lets a group member read a file with mode 0640', 0o640, { uid: 3, groups: [2] }, true],
+  ['does not let another user read a file with mode 0640', 0o640, { uid: 3, groups: [] }, false],
+  ['assumes that a user with unknown groups can read a file with mode 0640', 0o640, { uid: 3, groups: null }, true],
+  ['does not let a group member read a file with mode 0604', 0o604, { uid: 3, groups: [2] }, false],
+])('the file permission check %s', (_, mode, account, isAllowed) => {
   expect(permits({ uid: 1, gid: 2, mode }, account, read)).toBe(isAllowed);
 });
 
 it.each([
-  ['Mar  1 10:00:00 node etcd[7]: ready', true],
-  ['2026-03-01T10:00:00.1+00:00 node etcd: ready', true],
-  ['Mar  1 10:00:00 node systemd[1]: etcd.service: Failed with result', true],
-  ['Mar  1 10:00:00 node kubelet[9]: cannot reach etcd: connection refused', false],
-])('the syslog filter selects only lines about etcd: %s', (line, isSelected) => {
+  ['selects', 'Mar  1 10:00:00 node etcd[7]: ready', true],
+  ['selects', '2026-03-01T10:00:00.1+00:00 node etcd: ready', true],
+  ['selects', 'Mar  1 10:00:00 node systemd[1]: etcd.service: Failed with result', true],
+  ['skips', 'Mar  1 10:00:00 node kubelet[9]: cannot reach etcd: connection refused', false],
+])('the syslog filter for etcd.service %s the line "%s"', (_, line, isSelected) => {
   expect(syslogLinesOf('etcd.service').test(line)).toBe(isSelected);
 });

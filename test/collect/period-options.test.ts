@@ -16,7 +16,7 @@ it.each<[Record<string, string>, string]>([
   [{ until: '2026-03-09' }, '03-08T12:00 03-09T00:00'],
   [{ since: '2026-03-09 22:00 UTC', until: '2026-03-10T03:00:00+01:00' }, '03-09T22:00 03-10T02:00'],
   [{ since: String(now - 600), until: '2026-03-11' }, '03-10T07:50 03-10T08:00'],
-])('the flags %j select the period %s', (flags, expected) => {
+])('at 08:00 on March 10, the --since/--until values %j select the start and end %s', (flags, expected) => {
   expect(period(flags)).toBe(expected);
 });
 
@@ -29,7 +29,7 @@ it.each<[Record<string, string>, string]>([
   [{ since: '1h', until: '2h' }, '--since 1h is not before --until 2h'],
   [{ since: '5s' }, 'shorter than 30 s'],
   [{ since: '32d' }, 'longer than 31 days'],
-])('the invalid period %j is rejected', (flags, message) => {
+])('the --since/--until values %j are rejected with an error that says "%s"', (flags, message) => {
   expect(() => period(flags)).toThrow(message);
 });
 

@@ -36,11 +36,15 @@ function gather(respond: (query: string) => Promise<Series[]>): Promise<PeriodEv
 }
 
 it.each([
-  ['a reset', [series('one', [7, 9, 1, 4])], [0, 2, 1, 3]],
-  ['a gap', [series('one', [7, null, null, 12])], [0, null, null, 5]],
-  ['duplicate targets', [series('one', [7, 9, null, null]), series('two', [7, 9, 10, 10])], [0, 2, 1, 0]],
-  ["another cluster's target", [series('other', [1, 2, 3, 4])], undefined],
-])('the increases of a counter are computed despite %s', async (_, found, increases) => {
+  ['is computed across a counter reset', [series('one', [7, 9, 1, 4])], [0, 2, 1, 3]],
+  ['is computed across a gap in the samples', [series('one', [7, null, null, 12])], [0, null, null, 5]],
+  [
+    'is counted once if two targets scrape the same member',
+    [series('one', [7, 9, null, null]), series('two', [7, 9, 10, 10])],
+    [0, 2, 1, 0],
+  ],
+  ['is not taken from a target of another cluster', [series('other', [1, 2, 3, 4])], undefined],
+])("a Prometheus counter's increase per step %s", async (_, found, increases) => {
   const { members } = await gather((query) => Promise.resolve(query.includes('slow_apply') ? found : []));
   expect(members[0]!.series.slowApplies).toEqual(increases);
 });
@@ -104,9 +108,9 @@ it('queryWindows gets the requested windows from a server that rounds times to t
 });
 
 it.each([
-  ['https://prometheus', 'HTTPS_PROXY'],
-  ['http://prometheus', undefined],
-  ['https://localhost', undefined],
-])('ignoredProxy names the proxy variable that is set for %s, but that bench does not use', (url, name) => {
+  ['reports that it ignores the proxy', 'https://prometheus', 'HTTPS_PROXY'],
+  ['does not mention the proxy', 'http://prometheus', undefined],
+  ['does not mention the proxy', 'https://localhost', undefined],
+])('with HTTPS_PROXY set, bench %s for the Prometheus URL %s', (_, url, name) => {
   expect(ignoredProxy(new URL(url), { HTTPS_PROXY: 'http://proxy' })).toBe(name);
 });

@@ -74,31 +74,48 @@ it('the token is removed from an error message that repeats it', async () => {
 });
 
 it.each([
-  ['prometheus-token-file', 'hush', 'cannot read the file in --prometheus-token-file'],
-  ['prometheus-token-file', file('two', 'Bearer hush'), 'does not contain a bearer token'],
-  ['prometheus-header', 'Authorization hush', 'not a valid HTTP header'],
-  ['prometheus-header', 'A: hush\r\nB: b', 'not a valid HTTP header'],
-  ['prometheus-cacert', file('ca', 'hush'), 'contains no certificate'],
-])('an invalid --%s is rejected without quoting the secret (case %#)', async (flag, value, message) => {
+  ['a path that cannot be read', 'prometheus-token-file', 'hush', 'cannot read the file in --prometheus-token-file'],
+  [
+    'a file that is not a bare token',
+    'prometheus-token-file',
+    file('two', 'Bearer hush'),
+    'does not contain a bearer token',
+  ],
+  ['a header without a colon', 'prometheus-header', 'Authorization hush', 'not a valid HTTP header'],
+  ['a header with a line break', 'prometheus-header', 'A: hush\r\nB: b', 'not a valid HTTP header'],
+  ['a file without a certificate', 'prometheus-cacert', file('ca', 'hush'), 'contains no certificate'],
+])('%s in --%s is rejected without quoting the secret', async (_, flag, value, message) => {
   const thrown = await client({ prometheus: ['http://127.0.0.1'], [flag]: [value] }).catch((error: Error) => error);
   expect((thrown as Error).message).toContain(message);
   expect((thrown as Error).message).not.toContain('hush');
 });
 
 it.each([
-  ['--prometheus|http://me:hush@p|--hash', '--hash'],
-  ['--prometheus=http://p?key=hush|--hash', '--hash'],
-  ['--prometheus|http://p|--prometheus-header|X-Key: hush=|--prometheus-cacert|ca', ''],
-  ['--prometheus|http://p|--prometheus-header=X-Key: hush', ''],
-  ['--prometheus|http://p|--prometheus-header|@file', '--prometheus|http://p|--prometheus-header|@file'],
-])('the arguments %s are repeated without Prometheus secrets as "%s"', (words, repeated) => {
+  ['drops a Prometheus URL with a password', '--prometheus|http://me:hush@p|--hash', '--hash'],
+  ['drops a Prometheus URL with a query parameter', '--prometheus=http://p?key=hush|--hash', '--hash'],
+  [
+    'drops all Prometheus flags if a header is given inline',
+    '--prometheus|http://p|--prometheus-header|X-Key: hush=|--prometheus-cacert|ca',
+    '',
+  ],
+  [
+    'drops all Prometheus flags if a header is given as --prometheus-header=VALUE',
+    '--prometheus|http://p|--prometheus-header=X-Key: hush',
+    '',
+  ],
+  [
+    'keeps the Prometheus flags if the header is read from a file',
+    '--prometheus|http://p|--prometheus-header|@file',
+    '--prometheus|http://p|--prometheus-header|@file',
+  ],
+])('when bench prints its own command line, it %s', (_, words, repeated) => {
   expect(withoutPrometheusSecrets(words.split('|')).join('|')).toBe(repeated);
 });
 
 it.each([
   [200, ['POST']],
   [405, ['POST', 'GET']],
-])('a long query is sent by POST; after the status %i, the methods used are %j', async (status, methods) => {
+])('a long Prometheus query whose POST gets HTTP %i is sent with the methods %j', async (status, methods) => {
   const { url, seen } = await serve(({ method }) => [method === 'POST' ? status : 200, empty[1]]);
   const query = `up{a="${'x'.repeat(5_000)}"}`;
   await new Prometheus(url).query(query, { time: 7 });
@@ -138,11 +155,15 @@ it.each<[Record<string, string>[], string]>([
 });
 
 it.each([
-  ['monitoring/prometheus', { namespace: 'monitoring', name: 'prometheus', port: null, prefix: '' }],
-  ['mimir/gateway:http/prometheus/', { namespace: 'mimir', name: 'gateway', port: 'http', prefix: '/prometheus' }],
-  ['http://prometheus:9090', null],
-  ['a/b/../../secrets', null],
-  ['a/b?watch=1', null],
-])('parseServiceName parses the Kubernetes Service %s', (name, service) => {
+  ['bench accepts', 'monitoring/prometheus', { namespace: 'monitoring', name: 'prometheus', port: null, prefix: '' }],
+  [
+    'bench accepts',
+    'mimir/gateway:http/prometheus/',
+    { namespace: 'mimir', name: 'gateway', port: 'http', prefix: '/prometheus' },
+  ],
+  ['bench does not accept', 'http://prometheus:9090', null],
+  ['bench does not accept', 'a/b/../../secrets', null],
+  ['bench does not accept', 'a/b?watch=1', null],
+])('%s %s as the NAMESPACE/NAME of a Prometheus Service', (_, name, service) => {
   expect(parseServiceName(name)).toEqual(service);
 });

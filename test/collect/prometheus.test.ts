@@ -56,6 +56,6 @@ it.each([
   ['/odd', 'HTTP 200, and the body is not a Prometheus API response'],
   ['/grafana', 'HTTP 401, Unauthorized'],
   ['/mimir', 'HTTP 422, the query time range exceeds the limit'],
-])('the error explains why %s is not a working Prometheus API', async (path, why) => {
+])('a query to a wrong or failing Prometheus URL (path %s) fails with the explanation "%s"', async (path, why) => {
   await expect(at(path).query('up', { time: 7 })).rejects.toThrow(why);
 });

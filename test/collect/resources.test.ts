@@ -65,32 +65,38 @@ describe('cgroups', () => {
   const v1Mount = (root: string) => `31 1 0:27 ${root} /sys/fs/cgroup/cpu,cpuacct rw - cgroup cgroup rw,cpu,cpuacct\n`;
 
   it.each([
-    ['v2', '0::/a/b', v2Mount, '', ['/sys/fs/cgroup/a/b', '/sys/fs/cgroup/a', '/sys/fs/cgroup']],
+    ['found with cgroup v2', '0::/a/b', v2Mount, '', ['/sys/fs/cgroup/a/b', '/sys/fs/cgroup/a', '/sys/fs/cgroup']],
     [
-      'hybrid',
+      'found with hybrid cgroup v1 and v2',
       '3:cpu,cpuacct:/a\n0::/b',
       v2Mount + v1Mount('/'),
       '',
       ['/sys/fs/cgroup/cpu,cpuacct/a', '/sys/fs/cgroup/cpu,cpuacct'],
     ],
-    ['v1 inside Docker', '3:cpu,cpuacct:/docker/1', v1Mount('/docker/1'), '', ['/sys/fs/cgroup/cpu,cpuacct']],
     [
-      'another namespace',
+      'found with cgroup v1 inside Docker',
+      '3:cpu,cpuacct:/docker/1',
+      v1Mount('/docker/1'),
+      '',
+      ['/sys/fs/cgroup/cpu,cpuacct'],
+    ],
+    [
+      'found from another cgroup namespace',
       '0::/../b',
       v2Mount,
       v2Mount.replace(' / ', ' /../b '),
       [join('/proc/7/root', 'sys/fs/cgroup')],
     ],
     [
-      'a host service, from a container in the same slice',
+      'found for a host service, from a container in the same slice',
       '0::/../etcd',
       v2Mount,
       v2Mount.replace(' / ', ' /../.. '),
       ['/slice/etcd', '/slice', ''].map((path) => join('/proc/7/root', 'sys/fs/cgroup', path)),
     ],
-    ['not readable', '0::/../b', v2Mount, v2Mount.replace(' / ', ' /../b '), []],
-    ['not mounted', '0::/a', '', '', []],
-  ])("the directories of a process's cgroup are found: %s", async (_, cgroup, ours, theirs, directories) => {
+    ['not found if they cannot be read', '0::/../b', v2Mount, v2Mount.replace(' / ', ' /../b '), []],
+    ['not found if no cgroup file system is mounted', '0::/a', '', '', []],
+  ])("the directories of a process's cgroup are %s", async (_, cgroup, ours, theirs, directories) => {
     const host = hostWith({
       '/proc/7/cgroup': cgroup,
       '/proc/self/mountinfo': ours,
@@ -107,12 +113,12 @@ describe('cgroups', () => {
     ['0::/system.slice/docker-0123456789abcdef.scope', { kind: 'container', name: '0123456789ab' }],
     ['0::/system.slice/backup.service', { kind: 'unit', name: 'backup.service' }],
     ['0::/user.slice/user-0.slice/session-1.scope', null],
-  ])('the pod, container or unit that owns %s is identified', async (cgroup, owner) => {
+  ])('the owner of the cgroup %s is identified as %j', async (cgroup, owner) => {
     expect(await ownerOf(hostWith({ [`/var/log/pods/batch_report-1_${uid}/0.log`]: '' }), cgroup)).toEqual(owner);
   });
 });
 
-describe('on cgroup v2, the meter', () => {
+describe('on cgroup v2, the resource measurement of an etcd process', () => {
   it('reports the CPU quota that throttles, even if it is not the smallest', async () => {
     const limits = { [`${container}/cpu.max`]: '20000 100000', [`${pod}/cpu.max`]: '50000 100000' };
     const cpu = await measure(
@@ -181,16 +187,32 @@ describe('on cgroup v2, the meter', () => {
   });
 
   it.concurrent.each([
-    ['S', { [`${pod}/cgroup.freeze`]: '1\n' }, { halt: { kind: 'frozen', file: `${pod}/cgroup.freeze` } }],
-    ['T', {}, { halt: { kind: 'stopped' } }],
-    ['D', { '/proc/7/task/7/wchan': 'io_schedule' }, { halt: null, stuck: { on: 'disk' }, blockedShare: 1 }],
-    ['S', { '/proc/7/task/7/wchan': 'anon_pipe_write' }, { stuck: { on: 'pipe' } }],
     [
+      'a frozen cgroup',
+      'S',
+      { [`${pod}/cgroup.freeze`]: '1\n' },
+      { halt: { kind: 'frozen', file: `${pod}/cgroup.freeze` } },
+    ],
+    ['a stopped process (state T)', 'T', {}, { halt: { kind: 'stopped' } }],
+    [
+      'a thread that is blocked on disk I/O',
+      'D',
+      { '/proc/7/task/7/wchan': 'io_schedule' },
+      { halt: null, stuck: { on: 'disk' }, blockedShare: 1 },
+    ],
+    [
+      'a thread that is blocked on a pipe',
+      'S',
+      { '/proc/7/task/7/wchan': 'anon_pipe_write' },
+      { stuck: { on: 'pipe' } },
+    ],
+    [
+      'the use of 19 of the 20 PIDs in pids.max',
       'S',
       { [`${pod}/pids.max`]: '20\n', [`${pod}/pids.current`]: '19\n' },
       { stuck: null, limit: { used: 19, max: 20 } },
     ],
-  ])('classifies a thread in the state %s with the files %j', async (state, files, expected) => {
+  ])('reports %s', async (_, state, files, expected) => {
     expect(await measure(meterThreads, { '/proc/7/task/7/stat': `7 (a) b) ${state} 1`, ...files })).toMatchObject(
       expected,
     );
@@ -257,9 +279,19 @@ describe('OOM kills', () => {
   }
 
   it.each([
-    [report(800, 'etcd', 131_072) + report(990, 'etcd', 131_072), 2, { of: 'cgroup', limitBytes: 2 ** 27 }],
-    [report(980, 'java', 64) + report(990, 'etcd', null), 1, { of: 'host', limitBytes: null, anonymousBytes: 2_048 }],
-  ])('are read from the kernel log (case %#)', async (log, count, last) => {
+    [
+      'two kills at the cgroup limit',
+      report(800, 'etcd', 131_072) + report(990, 'etcd', 131_072),
+      2,
+      { of: 'cgroup', limitBytes: 2 ** 27 },
+    ],
+    [
+      'one kill on a host without free memory',
+      report(980, 'java', 64) + report(990, 'etcd', null),
+      1,
+      { of: 'host', limitBytes: null, anonymousBytes: 2_048 },
+    ],
+  ])('are read from the kernel log: %s', async (_, log, count, last) => {
     expect(await killsIn(log)).toMatchObject({ count, last: { ...last, ageSeconds: 10 } });
   });
 
@@ -304,24 +336,21 @@ it('deviceId decodes a device number into major:minor', () => {
 });
 
 it.each([
-  ['its listening socket', 'http://10.0.0.5:2380', false, 7],
-  ['its advertised URL', 'https://etcd-1:2380', false, 7],
-  ['the same port on another address', 'http://10.0.0.6:2380', true, null],
-  ['a loopback URL', 'http://127.0.0.1:2380', true, 7],
-  ['a loopback URL of a remote cluster', 'http://127.0.0.1:2380', false, null],
-])(
-  'a member without metrics is matched to a process only by a reliable address: %s',
-  async (_, url, isClusterHere, pid) => {
-    const listener = (address: string) => `0: ${address}:094C 00000000:0000 0A 0:0 0:0 0 0 0 42\n`;
-    const host = hostWith({
-      '/proc/7/net/tcp': listener('0500000A') + listener('0100007F'),
-      '/proc/7/environ': 'ETCD_INITIAL_ADVERTISE_PEER_URLS=https://etcd-1:2380\0',
-    });
-    const etcd = { pid: 7, name: 'etcd', files: { database: '', log: '', sockets: new Set(['42']) } };
-    const found = await processOf(host, { startedAtSeconds: null, peerUrls: [url], isClusterHere }, [etcd]);
-    expect(found?.pid ?? null).toBe(pid);
-  },
-);
+  ['matched to the process that listens on its peer URL', 'http://10.0.0.5:2380', false, 7],
+  ['matched to the process that advertises its peer URL', 'https://etcd-1:2380', false, 7],
+  ['not matched to a process with the same port on another address', 'http://10.0.0.6:2380', true, null],
+  ['matched by a loopback URL if the cluster is local', 'http://127.0.0.1:2380', true, 7],
+  ['not matched by a loopback URL if the cluster is remote', 'http://127.0.0.1:2380', false, null],
+])('a member without metrics is %s', async (_, url, isClusterHere, pid) => {
+  const listener = (address: string) => `0: ${address}:094C 00000000:0000 0A 0:0 0:0 0 0 0 42\n`;
+  const host = hostWith({
+    '/proc/7/net/tcp': listener('0500000A') + listener('0100007F'),
+    '/proc/7/environ': 'ETCD_INITIAL_ADVERTISE_PEER_URLS=https://etcd-1:2380\0',
+  });
+  const etcd = { pid: 7, name: 'etcd', files: { database: '', log: '', sockets: new Set(['42']) } };
+  const found = await processOf(host, { startedAtSeconds: null, peerUrls: [url], isClusterHere }, [etcd]);
+  expect(found?.pid ?? null).toBe(pid);
+});
 
 it('a local process is not assigned to a remote member that started in the same clock tick', async () => {
   const host = hostWith({

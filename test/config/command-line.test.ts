@@ -28,7 +28,7 @@ describe('a command line', () => {
     ['daemon --name etcd --delay 10 -- etcd --name a'],
     ['taskset -c 0,1 etcd --name a'],
     ['/docker-entrypoint.sh etcd --name a'],
-  ])("yields etcd's arguments: %s", (line) => {
+  ])('such as "%s" is recognized as starting etcd with --name a', (line) => {
     expect(textsAfter(line.split(' '))).toEqual(['--name', 'a']);
   });
 
@@ -40,7 +40,7 @@ describe('a command line', () => {
     ['sudo -u etcd etcdctl get a'],
     ['chown -R etcd /var/lib/etcd'],
     ['sh /start-etcd.sh'],
-  ])('does not start etcd: %s', (line) => {
+  ])('such as "%s" is not mistaken for starting etcd', (line) => {
     expect(textsAfter(line.split(' '))).toBeNull();
   });
 });
@@ -72,7 +72,7 @@ describe('a shell script', () => {
     { text: 'start() {\n  etcd --name=a "$@"\n}\nstart', args: ['--name=a'] },
     { text: 'etcd --name=first & sleep 1; kill $!; exec etcd --name=second', args: ['--name=second'] },
     { text: 'mkdir -p /var/lib/etcd; until etcdctl endpoint health; do sleep 1; done', args: null },
-  ])("yields etcd's arguments: $text", ({ text, args }) => {
+  ])('with the text $text is found to pass etcd the arguments $args', ({ text, args }) => {
     expect(script(text)).toEqual(args);
   });
 

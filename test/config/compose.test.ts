@@ -10,11 +10,15 @@ const cases: [what: string, text: string, found: string, files?: Files][] = [
   ['a command as a list', service('command: [etcd, --name, a]'), '--name a'],
   ['flags without the binary name', service('command: --name a'), '--name a'],
   ['a folded command', service('command: >\n  etcd\n  --name a'), '--name a'],
-  ['a script', service('entrypoint: sh -c\ncommand:\n  - exec etcd --name $$NODE'), '--name $NODE'],
+  ['an inline shell script', service('entrypoint: sh -c\ncommand:\n  - exec etcd --name $$NODE'), '--name $NODE'],
   ['an entry point', service('entrypoint: /usr/local/bin/etcd\ncommand: --name a'), '--name a'],
   ['variables as a list', service('environment:\n  - ETCD_NAME=a\n  - ETCD_X'), 'ETCD_NAME=a ETCD_X=${ETCD_X}'],
   ['variables as a map', service('environment:\n  ETCD_NAME: a\n  ETCD_DEBUG: true'), 'ETCD_DEBUG=true ETCD_NAME=a'],
-  ['a default', service('command: etcd --name ${N:-a} --data-dir ${D-${E:-/d}}'), '--name a --data-dir /d'],
+  [
+    'variables with default values',
+    service('command: etcd --name ${N:-a} --data-dir ${D-${E:-/d}}'),
+    '--name a --data-dir /d',
+  ],
   ['a required variable', service('command: etcd --name ${N:?no name}'), '--name ${N:?no name}'],
   [
     'a value from .env',
@@ -78,7 +82,7 @@ describe('reading a compose file', () => {
     ]);
   });
 
-  it.each(cases)('finds how etcd is started with %s', async (_, text, found, files) =>
+  it.each(cases)("extracts etcd's flags and variables from a file that uses %s", async (_, text, found, files) =>
     expect(await startsIn('stack.yml', text, files)).toEqual([found]),
   );
 

@@ -49,24 +49,59 @@ describe('a readiness probe', () => {
   const health = 'httpGet: { path: /health, port: 2379 }';
   const service = (spec: string): string => `kind: Service\nmetadata: { name: kv }\nspec: { ${spec} }\n---\n`;
   it.each([
-    { probe: health, gate: { isInOrder: true, isHidden: false, line: 11 } },
-    { probe: 'exec: { command: [sh, -c, "etcdctl endpoint health"] }', gate: { isInOrder: true } },
-    { probe: health, before: service('clusterIP: None'), gate: { isInOrder: true, isHidden: true } },
     {
+      label: 'on /health is reported as blocking an ordered StatefulSet until there is a quorum',
+      probe: health,
+      gate: { isInOrder: true, isHidden: false, line: 11 },
+    },
+    {
+      label: 'that runs etcdctl endpoint health is reported as blocking an ordered StatefulSet',
+      probe: 'exec: { command: [sh, -c, "etcdctl endpoint health"] }',
+      gate: { isInOrder: true },
+    },
+    {
+      label: 'on /health is reported as blocking ordered pods and hiding them from a headless Service',
+      probe: health,
+      before: service('clusterIP: None'),
+      gate: { isInOrder: true, isHidden: true },
+    },
+    {
+      label: 'on /health is reported as hiding parallel pods from a headless Service',
       probe: health,
       policy: 'Parallel',
       before: service('clusterIP: None'),
       gate: { isInOrder: false, isHidden: true },
     },
-    { probe: health, policy: 'Parallel', before: service('publishNotReadyAddresses: true'), gate: null },
-    { probe: health, policy: 'Parallel', gate: null },
-    { probe: 'httpGet: { path: "/health?serializable=true" }', gate: null },
-    { probe: 'tcpSocket: { port: 2379 }', gate: null },
-    { probe: 'exec: { command: [etcdctl, endpoint, status] }', gate: null },
-  ])(
-    'is checked for whether it makes pods wait for quorum: $probe, $policy $before',
-    async ({ probe, policy = 'OrderedReady', before = '', gate }) => {
-      const text = `kind: StatefulSet
+    {
+      label: 'on /health is harmless with parallel pods and publishNotReadyAddresses',
+      probe: health,
+      policy: 'Parallel',
+      before: service('publishNotReadyAddresses: true'),
+      gate: null,
+    },
+    {
+      label: 'on /health is harmless with parallel pods and no Service',
+      probe: health,
+      policy: 'Parallel',
+      gate: null,
+    },
+    {
+      label: 'on /health?serializable=true is harmless, because it needs no quorum',
+      probe: 'httpGet: { path: "/health?serializable=true" }',
+      gate: null,
+    },
+    {
+      label: 'on a TCP socket is harmless, because it needs no quorum',
+      probe: 'tcpSocket: { port: 2379 }',
+      gate: null,
+    },
+    {
+      label: 'that runs etcdctl endpoint status is harmless, because it needs no quorum',
+      probe: 'exec: { command: [etcdctl, endpoint, status] }',
+      gate: null,
+    },
+  ])('$label', async ({ probe, policy = 'OrderedReady', before = '', gate }) => {
+    const text = `kind: StatefulSet
 metadata: { name: kv }
 spec:
   replicas: 3
@@ -78,11 +113,10 @@ spec:
         - image: etcd
           readinessProbe: { ${probe} }
 `;
-      const [launch] = await launchesIn(before + text);
-      if (gate === null) expect(launch).not.toHaveProperty('gate');
-      else expect(launch).toMatchObject({ gate });
-    },
-  );
+    const [launch] = await launchesIn(before + text);
+    if (gate === null) expect(launch).not.toHaveProperty('gate');
+    else expect(launch).toMatchObject({ gate });
+  });
 });
 
 describe('the environment variables of a pod', () => {
@@ -142,10 +176,14 @@ spec:
     'kind: ConfigMap\nmetadata: { name: settings }\ndata:\n  etcd.yaml: |\n    name: a\n    data-dir: /d\n---';
 
   it.each([
-    { volume: 'configMap: { name: settings }' },
-    { volume: 'projected: { sources: [{ configMap: { name: settings } }] }' },
-    { volume: 'configMap: { name: settings }', mount: 'mountPath: /etc/etcd/etcd.yaml, subPath: etcd.yaml' },
-  ])('is read from a ConfigMap: $volume $mount', async ({ volume, mount }) => {
+    { label: 'as a volume', volume: 'configMap: { name: settings }' },
+    { label: 'as a projected volume', volume: 'projected: { sources: [{ configMap: { name: settings } }] }' },
+    {
+      label: 'with a subPath',
+      volume: 'configMap: { name: settings }',
+      mount: 'mountPath: /etc/etcd/etcd.yaml, subPath: etcd.yaml',
+    },
+  ])('is read from a ConfigMap that is mounted $label', async ({ volume, mount }) => {
     const [launch] = await launchesIn(map + pod(volume, mount));
     expect(launch!.configFile).toEqual({ text: 'name: a\ndata-dir: /d\n', file: 'a.yaml', line: 5 });
   });
@@ -174,10 +212,13 @@ spec:
   const map =
     'kind: ConfigMap\nmetadata: { name: scripts }\ndata:\n  start: |\n    set -e\n    exec etcd --name "$1"\n---';
 
-  it.each([['/run/start, a'], ['sh, -o, pipefail, /run/start, a']])('is read from a ConfigMap: %s', async (command) => {
-    const [launch] = await launchesIn(map + pod(command));
-    expect(wordsOf(launch!)).toEqual(['6: --name', '6: a']);
-  });
+  it.each([['/run/start, a'], ['sh, -o, pipefail, /run/start, a']])(
+    'is read from a ConfigMap if the command is [%s]',
+    async (command) => {
+      const [launch] = await launchesIn(map + pod(command));
+      expect(wordsOf(launch!)).toEqual(['6: --name', '6: a']);
+    },
+  );
 
   it('makes the configuration partial if it is inside the image', async () => {
     expect(await launchesIn(pod('/start.sh'))).toMatchObject([{ partOf: 'the script /start.sh', version: '3.6' }]);
@@ -192,7 +233,7 @@ it('a patch for a pod counts as a partial configuration', async () => {
   expect(await launchesIn(patch('resources: {}'))).toEqual([]);
 });
 
-describe('whether an etcd belongs to the Kubernetes control plane', () => {
+describe('an etcd manifest', () => {
   const pod = (metadata: string, flag = '--name=a', kind = 'Pod'): string => {
     const spec = `{ containers: [{ command: [etcd, ${flag}] }] }`;
     return `kind: ${kind}\nmetadata: ${metadata}\nspec: ${kind === 'Pod' ? spec : `{ template: { spec: ${spec} } }`}\n`;
@@ -200,14 +241,42 @@ describe('whether an etcd belongs to the Kubernetes control plane', () => {
   const apiServer = 'kind: Pod\nspec: { containers: [{ image: registry.k8s.io/kube-apiserver:v1.33.0 }] }\n';
 
   it.each([
-    { text: pod('{ name: etcd, namespace: kube-system }'), ofKubernetes: true },
-    { text: pod('{ labels: { component: etcd, tier: control-plane } }'), ofKubernetes: true },
-    { text: pod('{ name: etcd }', '--cert-file=/etc/kubernetes/pki/etcd/server.crt'), ofKubernetes: true },
-    { text: `${pod('{ name: etcd }')}---\n${apiServer}`, ofKubernetes: true },
-    { text: pod('{ name: etcd }'), ofKubernetes: false },
-    { text: pod('{ name: calico-etcd, namespace: kube-system }', '--name=a', 'DaemonSet'), ofKubernetes: false },
-    { text: pod('{ name: db, namespace: kube-system }', '--name=a', 'StatefulSet'), ofKubernetes: false },
-  ])('is recognized from $text', async ({ text, ofKubernetes }) => {
+    {
+      label: 'counts as the Kubernetes control plane if it is the pod etcd in kube-system',
+      text: pod('{ name: etcd, namespace: kube-system }'),
+      ofKubernetes: true,
+    },
+    {
+      label: 'counts as the Kubernetes control plane if it has the label tier: control-plane',
+      text: pod('{ labels: { component: etcd, tier: control-plane } }'),
+      ofKubernetes: true,
+    },
+    {
+      label: 'counts as the Kubernetes control plane if it uses certificates in /etc/kubernetes/pki',
+      text: pod('{ name: etcd }', '--cert-file=/etc/kubernetes/pki/etcd/server.crt'),
+      ofKubernetes: true,
+    },
+    {
+      label: 'counts as the Kubernetes control plane if it is next to a kube-apiserver pod',
+      text: `${pod('{ name: etcd }')}---\n${apiServer}`,
+      ofKubernetes: true,
+    },
+    {
+      label: 'does not count as the Kubernetes control plane only because the pod is called etcd',
+      text: pod('{ name: etcd }'),
+      ofKubernetes: false,
+    },
+    {
+      label: 'does not count as the Kubernetes control plane if it is the DaemonSet calico-etcd in kube-system',
+      text: pod('{ name: calico-etcd, namespace: kube-system }', '--name=a', 'DaemonSet'),
+      ofKubernetes: false,
+    },
+    {
+      label: 'does not count as the Kubernetes control plane if it is a StatefulSet in kube-system',
+      text: pod('{ name: db, namespace: kube-system }', '--name=a', 'StatefulSet'),
+      ofKubernetes: false,
+    },
+  ])('$label', async ({ text, ofKubernetes }) => {
     expect((await launchesIn(text))[0]).toMatchObject({ ofKubernetes });
   });
 });
@@ -228,18 +297,24 @@ describe('a ConfigMap without a pod', () => {
 });
 
 it.each([
-  { text: 'apiVersion: v1\nkind: Service\n', kind: /^a Kubernetes Service: pass the manifest of the etcd pod/ },
   {
+    label: 'a Kubernetes Service',
+    text: 'apiVersion: v1\nkind: Service\n',
+    kind: /^a Kubernetes Service: pass the manifest of the etcd pod/,
+  },
+  {
+    label: 'a Helm template',
     text: 'apiVersion: v1\nkind: Pod\n{{- if .Values.a }}\n{{- end }}\n',
     kind: /^a Helm chart's template: .*helm template/,
   },
-  { text: 'kind: Pod\n{% if a %}\nspec: b\n{% endif %}\n', kind: /^a template:/ },
+  { label: 'a template', text: 'kind: Pod\n{% if a %}\nspec: b\n{% endif %}\n', kind: /^a template:/ },
   {
+    label: 'invalid YAML',
     text: 'kind: Pod\nspec:\n  containers:\n  - name: a\n   image: b\n',
     kind: /^invalid YAML at line [45] \(.+\): correct/,
   },
-  { text: 'image: { tag: v3 }\nreplicaCount: 3\n', kind: /^a Helm chart's values/ },
-  { text: 'name: s\nphases: []\n', kind: /^a workload file for `bench run`/ },
-])('the kind of the unusable input $text is explained', async ({ text, kind }) => {
+  { label: 'Helm values', text: 'image: { tag: v3 }\nreplicaCount: 3\n', kind: /^a Helm chart's values/ },
+  { label: 'a workload file', text: 'name: s\nphases: []\n', kind: /^a workload file for `bench run`/ },
+])('a file without an etcd configuration is identified in the error as $label', async ({ text, kind }) => {
   expect(await kindOf(text)).toMatch(kind);
 });

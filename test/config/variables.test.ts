@@ -25,7 +25,9 @@ describe('an environment file', () => {
     ['ETCD_NAME=a\nETCD_NAME=b', 'b'],
     ['ETCD_NAME=a\r\nOTHER=b\r\n', 'a'],
     [`ETCD_NAME=it's\nOTHER=it's`, "it's"],
-  ])('with %j sets the value %j', (text, value) => expect(valuesOf(text)).toMatchObject({ ETCD_NAME: value }));
+  ])('with the text %j sets ETCD_NAME to %j', (text, value) =>
+    expect(valuesOf(text)).toMatchObject({ ETCD_NAME: value }),
+  );
 
   it.each([
     ['export ETCD_NAME=a', 'export ETCD_NAME=a: systemd ignores lines that start with export'],
@@ -56,7 +58,14 @@ describe('an environment file', () => {
       'nothing',
     ],
     ['systemd if a unit refers to it', 'etcd.conf', exported, { 'etcd.service': unit }, [], 'dropped'],
-    ['an init script or systemd', '/etc/default/etcd', exported, {}, ['ETCD_NAME=a # the first'], 'exported'],
+    [
+      'an init script or systemd if it is /etc/default/etcd',
+      '/etc/default/etcd',
+      exported,
+      {},
+      ['ETCD_NAME=a # the first'],
+      'exported',
+    ],
     [
       'an unknown reader if nothing identifies one',
       'etcd.env',

@@ -65,7 +65,7 @@ it.each([
   'npm run tests',
   'node no-such-script.mjs',
   'kubeclt get pods',
-])('this test would detect the invalid command "%s"', async (text) => {
+])('the check of commands in the docs rejects the invalid command "%s"', async (text) => {
   const [program = '', ...args] = text.split(' ');
   expect(await errorsIn([{ page: 'README.md', text, isInline: false, program, args }])).toHaveLength(1);
 });

@@ -20,7 +20,7 @@ const uses = pages.flatMap((page) =>
   })),
 );
 
-it('every example that a page includes is defined', () => {
+it('every example that a docs page includes is defined', () => {
   expect(uses.filter(({ name }) => !examples.some((example) => example.name === name))).toEqual([]);
 });
 
@@ -29,11 +29,11 @@ it('no page has the same example twice, because only the first would be compared
   expect(places).toEqual([...new Set(places)]);
 });
 
-it('every example is on a page', () => {
+it('every defined example appears on a docs page', () => {
   expect(examples.map(({ name }) => name).filter((name) => !uses.some((use) => use.name === name))).toEqual([]);
 });
 
-it.each(examples)('pages show the current output of $name', async (example) => {
+it.each(examples)('the docs show the output that bench currently prints for the example $name', async (example) => {
   const output = await render(example);
   expect(output).not.toBe('');
   for (const { page } of uses.filter(({ name }) => name === example.name))

@@ -30,15 +30,18 @@ it.each([
   ['SIGTERM', 'main.js check --kube --every 30s'],
   ['SIGHUP', 'main.js check --ssh cp1'],
   ['SIGTERM', 'kubectl-plugin.js -n milvus'],
-] as const)('bench exits with one line after %s, and leaves no child process: %s', async (signal, line) => {
-  writeFileSync(pidFile, '');
-  const [script, ...args] = line.split(' ');
-  const bench = spawn(process.execPath, [join(import.meta.dirname, '../../dist/cli', script!), ...args], {
-    env: { PATH: directory },
-  });
-  const ended = Promise.all([text(bench.stderr), once(bench, 'close')]);
-  await expect.poll(started, { timeout: 60_000 }).not.toEqual([]);
-  bench.kill(signal);
-  expect(await ended).toEqual(['bench: interrupted\n', [130, null]]);
-  await expect.poll(() => started().filter(isRunning)).toEqual([]);
-});
+] as const)(
+  'on %s, "%s" prints "interrupted", exits with code 130 and leaves no child process',
+  async (signal, line) => {
+    writeFileSync(pidFile, '');
+    const [script, ...args] = line.split(' ');
+    const bench = spawn(process.execPath, [join(import.meta.dirname, '../../dist/cli', script!), ...args], {
+      env: { PATH: directory },
+    });
+    const ended = Promise.all([text(bench.stderr), once(bench, 'close')]);
+    await expect.poll(started, { timeout: 60_000 }).not.toEqual([]);
+    bench.kill(signal);
+    expect(await ended).toEqual(['bench: interrupted\n', [130, null]]);
+    await expect.poll(() => started().filter(isRunning)).toEqual([]);
+  },
+);

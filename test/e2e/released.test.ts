@@ -41,7 +41,7 @@ const saved = 'test/bench/result/golden/result-v4.json';
 const bench = (command: string): Promise<Ended> => start(command.split(' '), { cwd: folder }).ended;
 
 it.each(documents)(
-  'bench $command still prints every field of the first release',
+  'the JSON output of bench $command still has every field that it had in the first release',
   async ({ command, exitCode, file, document }) => {
     const { code, stdout } = await bench(command);
     expect(code).toBe(exitCode);

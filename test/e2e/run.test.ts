@@ -97,11 +97,35 @@ describe('the built-in server exits and its data is removed when bench run', () 
   const isReady = (): boolean => logsBelow(results.path).includes('ready to serve client requests');
 
   it.each([
-    { signal: 'SIGTERM', code: 130, target: 'embedded', when: 'starts', moment: isStarting },
-    { signal: 'SIGINT', code: 130, target: 'embedded:3', when: 'serves', moment: isReady },
-    { signal: 'SIGKILL', code: null, target: 'embedded:3', when: 'starts', moment: isStarting },
-    { signal: 'SIGKILL', code: null, target: 'embedded', when: 'serves', moment: isReady },
-  ] as const)('gets $signal while $target $when', async ({ signal, code, target, moment }) => {
+    {
+      label: 'a single member is starting',
+      signal: 'SIGTERM',
+      code: 130,
+      target: 'embedded',
+      moment: isStarting,
+    },
+    {
+      label: 'a three-member cluster is serving',
+      signal: 'SIGINT',
+      code: 130,
+      target: 'embedded:3',
+      moment: isReady,
+    },
+    {
+      label: 'a three-member cluster is starting',
+      signal: 'SIGKILL',
+      code: null,
+      target: 'embedded:3',
+      moment: isStarting,
+    },
+    {
+      label: 'a single member is serving',
+      signal: 'SIGKILL',
+      code: null,
+      target: 'embedded',
+      moment: isReady,
+    },
+  ] as const)('gets $signal while $label', async ({ signal, code, target, moment }) => {
     const run = start(['run', workload, '--target', target, '--duration', '60s', '--out', results.path]);
     await expect.poll(moment, { timeout: 30_000 }).toBe(true);
     run.child.kill(signal);

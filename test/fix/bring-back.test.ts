@@ -133,7 +133,7 @@ describe('the selection of keys to restore', () => {
   });
 });
 
-describe('owner references', () => {
+describe('when deleted Kubernetes objects are restored from a backup', () => {
   it('an owner that was never deleted needs no restart of the controller manager', async () => {
     const plan = await planned('deployment/demo/web', family, family.slice(0, 3));
     expect(plan).toEqual({ first: ['pods/demo/web-1-a'], afterRestart: [], away: {} });
@@ -172,71 +172,79 @@ const volume = (policy: string): KeyValue =>
 const nodePort = fieldOf(1, Uint8Array.of(5 * 8, 0x80, 0xeb, 0x01));
 
 it.each([
-  { what: 'a key with a lease', lost: { ...pair('/lock', ''), lease: 7n }, id: 'lease' },
-  { what: 'an object with a deletionTimestamp', lost: stored({ ...web, deleted }), id: 'deletion-timestamp' },
-  { what: 'an object whose namespace is gone', lost: stored(web), gone: [stored(demo)], id: 'namespace-gone' },
+  { what: 'skips a key with a lease', lost: { ...pair('/lock', ''), lease: 7n }, id: 'lease' },
+  { what: 'skips an object with a deletionTimestamp', lost: stored({ ...web, deleted }), id: 'deletion-timestamp' },
+  { what: 'skips an object whose namespace is gone', lost: stored(web), gone: [stored(demo)], id: 'namespace-gone' },
   {
-    what: 'an object whose namespace is terminating',
+    what: 'skips an object whose namespace is terminating',
     lost: stored(web),
     now: [stored({ ...demo, deleted })],
     id: 'namespace-terminating',
   },
-  { what: 'a custom resource without its definition', lost: thing, gone: [definition], id: 'crd-gone' },
-  { what: 'a volume that would be deleted', lost: volume('Delete'), gone: [stored(claim)], id: 'claim-gone' },
+  { what: 'skips a custom resource without its definition', lost: thing, gone: [definition], id: 'crd-gone' },
   {
-    what: 'a volume whose claim was recreated',
+    what: 'skips a volume with the Delete policy whose claim is gone',
+    lost: volume('Delete'),
+    gone: [stored(claim)],
+    id: 'claim-gone',
+  },
+  {
+    what: 'skips a volume whose claim was recreated',
     lost: volume('Delete'),
     now: [stored({ ...claim, uid: 'd' })],
     id: 'claim-gone',
   },
-  { what: 'a volume whose claim exists again', lost: volume('Delete'), now: [stored(claim)] },
-  { what: 'a volume with the Retain policy', lost: volume('Retain') },
+  { what: 'restores a volume whose claim exists again', lost: volume('Delete'), now: [stored(claim)] },
+  { what: 'restores a volume with the Retain policy', lost: volume('Retain') },
   {
-    what: 'a Secret encrypted with a retired key',
+    what: 'skips a Secret encrypted with a retired key',
     lost: secret('a', 'key1'),
     now: [secret('b', 'key10')],
     id: 'encryption',
   },
   {
-    what: 'a Secret whose encryption key only another kind uses',
+    what: 'skips a Secret whose encryption key only another kind uses',
     lost: secret('a', 'key1'),
     now: [{ ...secret('b', 'key1'), key: utf8('/registry/configmaps/demo/b') }],
     id: 'encryption',
   },
   {
-    what: 'an unencrypted object among encrypted ones',
+    what: 'skips an unencrypted object among encrypted ones',
     lost: stored({ ...web, kind: 'Secret' }),
     now: [secret('b', 'key1')],
     id: 'encryption',
   },
   {
-    what: 'a Secret whose encryption key is still in use',
+    what: 'restores a Secret whose encryption key is still in use',
     lost: secret('a', 'key1'),
     now: [...Array.from({ length: 40 }, (_, i) => secret(`b${i}`, 'key2')), secret('c', 'key1')],
   },
   {
-    what: 'a Service whose cluster IP is taken',
+    what: 'skips a Service whose cluster IP is taken',
     lost: service('a', fieldOf(3, '10.96.0.7')),
     now: [service('b', fieldOf(18, '10.96.0.7'))],
     id: 'address-taken',
   },
   {
-    what: 'a Service whose node port is taken',
+    what: 'skips a Service whose node port is taken',
     lost: service('a', nodePort),
     now: [service('b', nodePort)],
     id: 'address-taken',
   },
   {
-    what: 'a second headless Service',
+    what: 'restores a second headless Service',
     lost: service('a', fieldOf(3, 'None')),
     now: [service('b', fieldOf(3, 'None'))],
   },
-])('the plan restores $what unless there is a reason to skip it: $id', async ({ lost, gone = [], now = [], id }) => {
-  const { first, away } = await planned(keyText(lost.key), [lost, ...gone, ...now], now);
-  expect([first.length, Object.values(away)]).toEqual(id === undefined ? [1, []] : [0, [id]]);
-});
+])(
+  'when it recovers deleted keys from a backup, bench fix bring-back $what',
+  async ({ lost, gone = [], now = [], id }) => {
+    const { first, away } = await planned(keyText(lost.key), [lost, ...gone, ...now], now);
+    expect([first.length, Object.values(away)]).toEqual(id === undefined ? [1, []] : [0, [id]]);
+  },
+);
 
-describe('checks that depend on the content of a value', () => {
+describe('when safety depends on the content of a value, bench fix bring-back', () => {
   const encrypted = (kv: KeyValue, text = 'old'): KeyValue => ({
     ...kv,
     value: utf8(`k8s:enc:aescbc:v1:key1:${text}`),
@@ -259,68 +267,68 @@ describe('checks that depend on the content of a value', () => {
   const [hiddenThing, hiddenIp, hiddenCrd] = [encrypted(thing), encrypted(ip), encrypted(definition)];
 
   it.each([
-    { what: 'an encrypted volume', lost: disk, now: [sibling(disk)], id: 'claim-unknown' },
-    { what: 'a volume with an encrypted claim', lost: volume('Delete'), now: [data], id: 'claim-unknown' },
-    { what: 'a retained volume with an encrypted claim', lost: volume('Retain'), now: [data] },
+    { what: 'skips an encrypted volume', lost: disk, now: [sibling(disk)], id: 'claim-unknown' },
+    { what: 'skips a volume with an encrypted claim', lost: volume('Delete'), now: [data], id: 'claim-unknown' },
+    { what: 'restores a retained volume with an encrypted claim', lost: volume('Retain'), now: [data] },
     {
-      what: 'an encrypted Service next to a newer Service',
+      what: 'skips an encrypted Service next to a newer Service',
       lost: hiddenIp,
       now: [sibling(hiddenIp)],
       id: 'address-unknown',
     },
     {
-      what: 'an encrypted Service next to an older Service',
+      what: 'restores an encrypted Service next to an older Service',
       lost: hiddenIp,
       then: [sibling(hiddenIp)],
       now: [sibling(hiddenIp)],
     },
     {
-      what: 'a Service next to a newer encrypted Service',
+      what: 'skips a Service next to a newer encrypted Service',
       lost: ip,
       now: [service('b'), sibling(hiddenIp)],
       id: 'address-unknown',
     },
     {
-      what: 'an object in a version that its CRD dropped',
+      what: 'skips an object in a version that its CRD dropped',
       lost: thing,
       then: [crd('v1')],
       now: [crd('v2')],
       id: 'version-gone',
     },
     {
-      what: 'an object in a version that its protobuf-encoded CRD dropped',
+      what: 'skips an object in a version that its protobuf-encoded CRD dropped',
       lost: thing,
       now: [protobufCrd('v2')],
       id: 'version-gone',
     },
     {
-      what: 'an object in a version that is listed but not served',
+      what: 'restores an object in a version that is listed but not served',
       lost: thing,
       then: [crd('v1')],
       now: [crd('v1', 'v2')],
     },
     {
-      what: 'an encrypted object whose CRD dropped a version',
+      what: 'skips an encrypted object whose CRD dropped a version',
       lost: hiddenThing,
       then: [crd('v1', 'v2')],
       now: [crd('v2'), sibling(hiddenThing)],
       id: 'version-unknown',
     },
     {
-      what: 'an encrypted object whose CRD added a version',
+      what: 'restores an encrypted object whose CRD added a version',
       lost: hiddenThing,
       then: [crd('v1')],
       now: [crd('v1', 'v2'), sibling(hiddenThing)],
     },
     {
-      what: 'an object whose encrypted CRD changed',
+      what: 'skips an object whose encrypted CRD changed',
       lost: thing,
       then: [hiddenCrd],
       now: [encrypted(definition, 'new')],
       id: 'version-unknown',
     },
-    { what: 'an object whose encrypted CRD did not change', lost: thing, then: [hiddenCrd], now: [hiddenCrd] },
-  ])('the plan restores $what unless there is a reason to skip it: $id', async ({ lost, then = [], now, id }) => {
+    { what: 'restores an object whose encrypted CRD did not change', lost: thing, then: [hiddenCrd], now: [hiddenCrd] },
+  ])('$what', async ({ lost, then = [], now, id }) => {
     const { first, away } = await planned(keyText(lost.key), [lost, ...then], now);
     expect([first.length, Object.values(away)]).toEqual(id === undefined ? [1, []] : [0, [id]]);
   });
@@ -340,7 +348,7 @@ it.each([
   { count: 300, bytes: 10, sizes: [128, 128, 44] },
   { count: 3, bytes: 200_000, sizes: [2, 1] },
   { count: 2, bytes: 1_400_000, sizes: [1, 1] },
-])('$count values of $bytes bytes are written in transactions of $sizes keys', ({ count, bytes, sizes }) => {
+])('$count restored values of $bytes bytes are written in transactions of $sizes keys', ({ count, bytes, sizes }) => {
   const lost = Array.from({ length: count }, (_, i) => lostOf(pair(`k${i}`, new Uint8Array(bytes))));
   expect([...batchesOf(lost)].map((batch) => batch.length)).toEqual(sizes);
 });

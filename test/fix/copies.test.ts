@@ -89,9 +89,12 @@ it.for([
   ['a restore from before a deletion', after('a=1 b=1 b'), restored(after('a=1 b=1')), 0],
   ['a restore from before all keys were deleted', after('a=1 b=1 a b'), restored(after('a=1')), 0],
   ['the undo of a restore after a deletion', after('b', restored(after('a=1 b=1'))), after('a=1 b=1'), 0],
-] as const)('lossOf finds lost writes if the survivor is %s', ([, copy, survivor, keys]) => {
-  expect(lossOf(copy, survivor)).toEqual({ keys, isCertain: true });
-});
+] as const)(
+  'discarding a copy of the data is reported as losing writes if the data that is kept is %s',
+  ([, copy, survivor, keys]) => {
+    expect(lossOf(copy, survivor)).toEqual({ keys, isCertain: true });
+  },
+);
 
 it('an uncommitted write may be dropped only if the survivor has a later term', () => {
   const deposed = { ...after('a=1 b=1'), committedRevision: 2 };
@@ -150,25 +153,85 @@ function withWal(entries: string, { from = 1, uncommitted = 0 } = {}): Copy {
 const serving = { ...empty, term: Infinity, index: 9 };
 
 it.for([
-  ['a replica that is ahead', '2a 2b 2c', 0, withWal('2a 2b 2c 2d'), false],
-  ['a replica that got a Raft snapshot', '2a 2b 2c', 0, withWal('2c', { from: 3 }), false],
-  ['a later leader that replaced an uncommitted write', '2a 2b 2c', 1, withWal('2a 2b 3d'), false],
-  ['a snapshot of the same entry', '2a 2b 2c', 0, { ...after('a=1'), term: 0, index: 3 }, false],
-  ['a snapshot that shares only its index', '2a 2b 2c', 0, { ...empty, term: 0, index: 3 }, true],
-  ['a serving cluster that is far ahead', '2a 2b 2c', 0, { ...serving, entriesAfter: 8 }, false],
-  ['a serving cluster whose WAL could not be read', '2a 2b 2c', 0, serving, true],
+  ['loses nothing if the data that is kept is a replica that is ahead', '2a 2b 2c', 0, withWal('2a 2b 2c 2d'), false],
   [
-    'a rolled-back quorum that has passed its index',
+    'loses nothing if the data that is kept is a replica that got a Raft snapshot',
+    '2a 2b 2c',
+    0,
+    withWal('2c', { from: 3 }),
+    false,
+  ],
+  [
+    'loses nothing if the data that is kept is a later leader that replaced an uncommitted write',
+    '2a 2b 2c',
+    1,
+    withWal('2a 2b 3d'),
+    false,
+  ],
+  [
+    'loses nothing if the data that is kept is a snapshot of the same entry',
+    '2a 2b 2c',
+    0,
+    { ...after('a=1'), term: 0, index: 3 },
+    false,
+  ],
+  [
+    'may lose writes if the data that is kept is a snapshot that shares only its index',
+    '2a 2b 2c',
+    0,
+    { ...empty, term: 0, index: 3 },
+    true,
+  ],
+  [
+    'loses nothing if the data that is kept is a serving cluster that is far ahead',
+    '2a 2b 2c',
+    0,
+    { ...serving, entriesAfter: 8 },
+    false,
+  ],
+  [
+    'may lose writes if the data that is kept is a serving cluster whose WAL could not be read',
+    '2a 2b 2c',
+    0,
+    serving,
+    true,
+  ],
+  [
+    'may lose writes if the data that is kept is a rolled-back quorum that has passed its index',
     '2a 2b',
     0,
     { ...withWal('2a 3c 3d'), log: null, term: Infinity },
     true,
   ],
-  ['a deposed leader with a longer log', '2a 3b', 0, withWal('2a 2c 2d 2e'), true],
-  ['a follower that lacks a write whose commit was not synced', '2a 2b 2c', 1, withWal('2a 2b'), true],
-  ['a log from before a restore by etcdutl', '2a 2b 2c', 0, withWal('2x 2y', { from: 50 }), true],
-  ['a snapshot from before a restore by etcdutl', '2a 2b 2c', 0, { ...empty, term: 0, index: 50 }, true],
-] as const)('lossOf compares the WAL of a corrupt database with %s', ([, entries, uncommitted, survivor, isLost]) => {
+  [
+    'may lose writes if the data that is kept is a deposed leader with a longer log',
+    '2a 3b',
+    0,
+    withWal('2a 2c 2d 2e'),
+    true,
+  ],
+  [
+    'may lose writes if the data that is kept is a follower that lacks a write whose commit was not synced',
+    '2a 2b 2c',
+    1,
+    withWal('2a 2b'),
+    true,
+  ],
+  [
+    'may lose writes if the data that is kept is a log from before a restore by etcdutl',
+    '2a 2b 2c',
+    0,
+    withWal('2x 2y', { from: 50 }),
+    true,
+  ],
+  [
+    'may lose writes if the data that is kept is a snapshot from before a restore by etcdutl',
+    '2a 2b 2c',
+    0,
+    { ...empty, term: 0, index: 50 },
+    true,
+  ],
+] as const)('discarding a corrupt member, judged by its WAL, %s', ([, entries, uncommitted, survivor, isLost]) => {
   const corrupt = {
     ...withWal(entries, { uncommitted }),
     keys: survivor.keys,
@@ -189,9 +252,9 @@ it('an uncommitted update does not hide committed updates that a rolled-back quo
 });
 
 it.for([
-  ['has every write', '2n 2a 2b 2d', null],
-  ['has only the later writes', '2n 2a 2x 2d', { keys: 1, isCertain: true }],
-] as const)("a deleted and compacted key is judged by the survivor's WAL, which %s", ([, entries, loss]) => {
+  ["is not a loss if that member's WAL has every write", '2n 2a 2b 2d', null],
+  ["is a loss if that member's WAL lacks the write of the key", '2n 2a 2x 2d', { keys: 1, isCertain: true }],
+] as const)('a key that the surviving member has deleted and compacted %s', ([, entries, loss]) => {
   const { keys, history, revision } = after('a=1 b=1 a=2');
   const copy = { ...withWal('2n 2a 2b 2d'), keys, history, revision, committedRevision: revision };
   const later = after('a=1 b=1 a=2 b');
@@ -204,13 +267,38 @@ it.for([
 });
 
 it.for([
-  ['the same users', { changes: 4, hash: 'a' }, withWal('2a 2b'), null],
-  ['later changes', { changes: 6, hash: 'b' }, withWal('2a 2b 2c'), null],
-  ['fewer changes, although the users are the same again', { changes: 2, hash: 'a' }, withWal('2a'), true],
-  ['the same number of changes, but different ones', { changes: 4, hash: 'b' }, withWal('2a 2b'), true],
-  ['more changes, but another WAL', { changes: 6, hash: 'b' }, withWal('2a 3x 3y'), false],
-  ['more changes, but another cluster ID', { changes: 6, hash: 'a' }, { ...empty, clusterId: 'b' }, false],
-] as const)('lossOf compares users and roles with a survivor that has %s', ([, auth, survivor, isCertain]) => {
+  ['loses no users or roles if the survivor has the same users', { changes: 4, hash: 'a' }, withWal('2a 2b'), null],
+  [
+    'loses no users or roles if the survivor has later auth changes',
+    { changes: 6, hash: 'b' },
+    withWal('2a 2b 2c'),
+    null,
+  ],
+  [
+    'loses auth changes if the survivor has fewer, although the users are the same again',
+    { changes: 2, hash: 'a' },
+    withWal('2a'),
+    true,
+  ],
+  [
+    'loses auth changes if the survivor has as many, but different ones',
+    { changes: 4, hash: 'b' },
+    withWal('2a 2b'),
+    true,
+  ],
+  [
+    'may lose auth changes if the survivor has more, but another WAL',
+    { changes: 6, hash: 'b' },
+    withWal('2a 3x 3y'),
+    false,
+  ],
+  [
+    'may lose auth changes if the survivor has more, but another cluster ID',
+    { changes: 6, hash: 'a' },
+    { ...empty, clusterId: 'b' },
+    false,
+  ],
+] as const)('discarding a copy of the data %s', ([, auth, survivor, isCertain]) => {
   const loss = lossOf(
     { ...withWal('2a 2b'), auth: { changes: 4, hash: 'a', passwordHash: '' } },
     { ...survivor, auth: { ...auth, passwordHash: '' } },

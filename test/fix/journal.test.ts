@@ -15,17 +15,20 @@ import { readSnapshotFile } from '../../src/fix/ssh/read-copy.ts';
 const golden = (format: number | string, kind = 'journals') =>
   readFileSync(new URL(`../golden/${kind}/${format}.txt`, import.meta.url), 'utf8');
 
-it('a journal of format 1 is read as a command without details', () => {
+it('a repair journal of format 1 is read as a command without details', () => {
   expect(parseJournal(golden(1))).toEqual({ command: golden(1).trim(), details: null });
 });
 
-it.for(['2', '2-supersedes'])('a journal of format %s is read, without its redundant "supersedes" field', (name) => {
-  expect(formatJournal(parseJournal(golden(name))!)).toBe(
-    golden(name)
-      .trim()
-      .replace(/"supersedes":"\d+",/, ''),
-  );
-});
+it.for(['2', '2-supersedes'])(
+  'the recorded repair journal "%s" (format 2) is read and written back unchanged, except for a "supersedes" field',
+  (name) => {
+    expect(formatJournal(parseJournal(golden(name))!)).toBe(
+      golden(name)
+        .trim()
+        .replace(/"supersedes":"\d+",/, ''),
+    );
+  },
+);
 
 it('the marker of an incomplete salvage is read from a snapshot', async () => {
   const { salvages } = await readSnapshotFile(new URL('../golden/incomplete-salvage.db', import.meta.url).pathname);

@@ -59,7 +59,7 @@ const printed = cases.flatMap(({ what, evidence }) =>
 );
 
 it.each(printed)(
-  '$what: the finding $id prints the same steps that "bench fix $words.0" runs',
+  'bench check prints the same repair steps that bench fix $words.0 runs (finding $id, scenario $what)',
   ({ evidence, words, lines }) => {
     const [procedure, ...names] = words;
     const unique = withUniqueNames(evidence);
@@ -67,7 +67,7 @@ it.each(printed)(
   },
 );
 
-it('the cases above cover every repair procedure', () => {
+it('the scenarios that compare bench check with bench fix cover every repair procedure', () => {
   expect(new Set(printed.map(({ words: [procedure] }) => procedure))).toEqual(new Set(Object.keys(procedures)));
   expect(printed.map(({ what }) => what)).toEqual(
     expect.arrayContaining(cases.slice(-5).map(({ what }) => what)) as readonly string[],
@@ -96,10 +96,10 @@ it("a compaction keeps an hour of history if the members' metrics show how many 
 });
 
 it.each([
-  ['3.5.1', ['--user', 'root'], true],
-  ['3.5.1', [], false],
-  ['3.5.6', ['--user', 'root'], false],
-])('a replaced member of etcd %s with %j needs a restart: %s', (version, flags, isNeeded) => {
+  ['include a restart on etcd 3.5.1 with authentication', '3.5.1', ['--user', 'root'], true],
+  ['include no restart on etcd 3.5.1 without authentication', '3.5.1', [], false],
+  ['include no restart on etcd 3.5.6 with authentication', '3.5.6', ['--user', 'root'], false],
+])('the steps to replace a member %s', (_, version, flags, isNeeded) => {
   const evidence = { ...withAll(() => newStatus({ version })), command: ['bench', 'check', ...flags] };
   const { steps } = replaceProcedure(evidence, ['infra2'], []);
   expect(printSteps(evidence, steps).join().includes('restart')).toBe(isNeeded);

@@ -15,14 +15,17 @@ describe('the table of etcd flags', () => {
     expect(new Set(keys).size).toBe(keys.length);
   });
 
-  it.each(flags.filter(({ kind }) => kind !== 'ignored'))('--$name accepts its own default value', (flag) => {
-    const values = new FlagValues();
-    expect(values.assign(flag, flag.defaultText)).toBeNull();
-    expect(values.differs(flag)).toBe(false);
-  });
+  it.each(flags.filter(({ kind }) => kind !== 'ignored'))(
+    'has a default for the flag $name that parses, and does not count as a change',
+    (flag) => {
+      const values = new FlagValues();
+      expect(values.assign(flag, flag.defaultText)).toBeNull();
+      expect(values.differs(flag)).toBe(false);
+    },
+  );
 
   it.each(flags.filter(({ kind }) => kind !== 'ignored' && kind !== 'urls'))(
-    '--$name set to its default gives a valid configuration',
+    'has a default for the flag $name that gives a valid server configuration',
     async (flag) => {
       // etcd refuses an empty cipher suite, though it has none by default.
       if (['version', 'config-file', 'data-dir', 'cipher-suites'].includes(flag.name)) return;

@@ -6,10 +6,10 @@ import { expect, it, onTestFinished } from 'vitest';
 import { collectionPlan } from '../../../src/checks/advice/collection-plans.ts';
 
 it.each([
-  [{ ETCD_ROOT_PASSWORD: 'a b' }, 'root:a b'],
-  [{ ETCD_ROOT_PASSWORD_FILE: 'password' }, 'root:c$d'],
-  [{}, 'none'],
-])('the suggested etcdctl command authenticates in a Bitnami pod with the variables %j', (variables, user) => {
+  ['logs in as root with the password in ETCD_ROOT_PASSWORD', { ETCD_ROOT_PASSWORD: 'a b' }, 'root:a b'],
+  ['logs in as root with the password in ETCD_ROOT_PASSWORD_FILE', { ETCD_ROOT_PASSWORD_FILE: 'password' }, 'root:c$d'],
+  ['sets no user if no password variable is set', {}, 'none'],
+])('in a Bitnami pod, the suggested etcdctl command %s', (_, variables, user) => {
   const cwd = mkdtempSync(join(tmpdir(), 'qb-plan-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   writeFileSync(join(cwd, 'password'), 'c$d\n');

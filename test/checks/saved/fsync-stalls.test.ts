@@ -8,7 +8,7 @@ it.each([
   [30, 100_000, 1],
   [3, 1_000, 0],
   [30, 10_000_000, 0],
-])('fsync stalls are a finding only if they are frequent enough: %i stalls in %i fsyncs', (stalls, total, expected) => {
+])('%i WAL fsyncs slower than 512 ms among %i fsyncs give %i finding(s) about stalls', (stalls, total, expected) => {
   const bucket = 'etcd_disk_wal_fsync_duration_seconds_bucket';
   const last = parseExposition(`${bucket}{le="0.512"} ${total - stalls}\n${bucket}{le="+Inf"} ${total}\n`);
   const member = { name: 'a', metrics: { first: null, last } } as ObservedMember;

@@ -21,7 +21,7 @@ async function causesOf(...lines: string[]) {
 
 const errorsIn = (...lines: string[]) => parseClientErrors(lines.join('\n'), 'paste.txt').items;
 
-describe('a startup error', () => {
+describe('a startup error in a saved Talos or k3s log', () => {
   const talos = (message: string, node = '192.0.2.33') => `${node}: [talos] ${message}`;
   const waits = talos('etcd is waiting to join the cluster, if this node is the first node in the cluster, please run');
   const start = 'service[etcd](Running): Started task etcd (PID 3100) for container etcd';
@@ -125,11 +125,15 @@ describe('an etcd configuration passed as a file argument', () => {
   const service = (name: string, rest: string) => `  ${name}: { image: "quay.io/coreos/etcd:v3.6.4", ${rest} }`;
   const server = service('store', 'command: [etcd, --data-dir=/data]');
   it.each([
-    ['a helper next to a server', [server, service('seed', 'command: [/tools/seed.sh]')], 1],
-    ['a script alone', [service('store', 'command: [/setup.sh]')], 1],
-    ['a start script next to a server', [server, service('b', 'command: [/start-etcd.sh]')], 2],
-    ['a script with settings', [server, service('b', 'command: [/setup.sh], environment: [ETCD_NAME=b]')], 2],
-  ])('has the right number of etcd servers in a Compose file with %s', async (_, services, count) => {
+    ['a helper service next to a server', [server, service('seed', 'command: [/tools/seed.sh]')], 1],
+    ['only a service that runs a script', [service('store', 'command: [/setup.sh]')], 1],
+    ['a service that runs start-etcd.sh next to a server', [server, service('b', 'command: [/start-etcd.sh]')], 2],
+    [
+      'a service with a script and ETCD_NAME next to a server',
+      [server, service('b', 'command: [/setup.sh], environment: [ETCD_NAME=b]')],
+      2,
+    ],
+  ])('that is a Compose file with %s yields $2 etcd server(s)', async (_, services, count) => {
     const { config } = await collectFrom(fileWith('compose.yml', 'services:', ...services));
     expect(config?.configurations).toHaveLength(count);
   });

@@ -94,7 +94,7 @@ const unbound =
 const mountFailure =
   '3m  Warning  FailedMount  pod/etcd-0  MountVolume.SetUp failed for volume "certs" : secret "certs" not found';
 
-describe('parsePods', () => {
+describe('the parser of saved kubectl output', () => {
   const oomKilled = pod(backOff, exit(oom));
   it.each([
     ['JSON', json(oomKilled)],
@@ -103,17 +103,23 @@ describe('parsePods', () => {
     ['a truncated list', json(list(oomKilled, oomKilled)).slice(0, -200)],
     ['YAML documents', `${stringify(manifest)}---\n${stringify(oomKilled)}`],
     ['a YAML list', stringify(list(manifest, oomKilled), { indentSeq: false, aliasDuplicateObjects: false })],
-    ['a quote with CRLF', stringify(oomKilled).replace(/^(.*)\n/gm, '>   $1\r\n')],
-  ])('reads %s', (_, text) => {
+    ['quoted YAML with CRLF line endings', stringify(oomKilled).replace(/^(.*)\n/gm, '>   $1\r\n')],
+  ])('reads an etcd pod from %s', (_, text) => {
     const { items } = parsePods(text);
     expect(items).toMatchObject([{ memberName: 'cp1', addresses: ['10.0.0.1'], restarts: 7, memoryLimit: '256Mi' }]);
     expect(JSON.stringify(items)).not.toContain('hunter2');
   });
 
   it.each([
-    ['a manifest', stringify(manifest)],
-    ['a client', json({ ...pod(running), spec: { containers: [{ ...server, command: ['sleep', 'infinity'] }] } })],
-    ['mistyped fields', json({ metadata: { name: 'etcd-0' }, spec: 1, status: { containerStatuses: [null, 3] } })],
+    ['a manifest without a status', stringify(manifest)],
+    [
+      'a pod that only runs sleep',
+      json({ ...pod(running), spec: { containers: [{ ...server, command: ['sleep', 'infinity'] }] } }),
+    ],
+    [
+      'JSON whose fields have the wrong types',
+      json({ metadata: { name: 'etcd-0' }, spec: 1, status: { containerStatuses: [null, 3] } }),
+    ],
     ...[
       'etcd-guard-cp1',
       'etcd-quorum-guard-85b4c88c96-nmk5g',
@@ -121,8 +127,8 @@ describe('parsePods', () => {
       'my-etcd-pre-upgrade-x7c85',
       'etcd-backup-29012345-abcde',
       'kube-apiserver-etcd-1',
-    ].map((name) => [name, `${name}  0/1  Error  3  5d`]),
-  ])('ignores %s', (_, text) => {
+    ].map((name) => [`a row for the pod ${name}`, `${name}  0/1  Error  3  5d`]),
+  ])('finds no etcd pod in %s', (_, text) => {
     expect(parsePods(text)).toEqual({ items: [], rest: text });
   });
 
@@ -132,7 +138,7 @@ describe('parsePods', () => {
   });
 });
 
-describe('podContribution', () => {
+describe('the diagnosis of saved kubectl output', () => {
   it.each([
     ['a healthy pod', [json(pod(running)), json(probe(503))], ['pass pods']],
     ['a current OOM kill', [json(pod(backOff, exit(oom)))], ['fail out-of-memory']],
@@ -141,17 +147,17 @@ describe('podContribution', () => {
     ['a reboot', [json(pod(running, { restartCount: 9 }, exit({ reason: 'Unknown', exitCode: 255 })))], ['pass pods']],
     ['a crash loop', [json(pod(backOff, exit({ exitCode: 1 })))], ['fail crash-loop']],
     ['a failing probe', [json(pod(backOff)), json(list(probe(503), killing))], ['fail probe-restarts']],
-    ['a wrong probe', [json(pod(backOff)), json(list(probe(404), killing))], ['fail wrong-probe']],
+    ['a probe that gets HTTP 404', [json(pod(backOff)), json(list(probe(404), killing))], ['fail wrong-probe']],
     [
       'a sandbox that keeps stopping',
       [json(pod(backOff, exit({ exitCode: 0 }))), json({ ...event('SandboxChanged', ''), count: 4 })],
       ['fail sandbox-restarts'],
     ],
-    ['events alone', [json(list(probe(503), killing))], ['warn probe-restarts']],
-    ['harmless events alone', [json(probe(503))], []],
-    ['a termination message', [described(crashed)], ['fail port-taken']],
-    ['an excerpt of kubectl describe', [`  etcd:\n    Container ID:  x\n${crashed}`], ['fail port-taken']],
-    ['an unbound claim', [described('', unbound)], ['fail volume-unbound']],
+    ['only the events of a failing probe', [json(list(probe(503), killing))], ['warn probe-restarts']],
+    ['only harmless events', [json(probe(503))], []],
+    ['a termination message about a port in use', [described(crashed)], ['fail port-taken']],
+    ['a crash in an excerpt of kubectl describe', [`  etcd:\n    Container ID:  x\n${crashed}`], ['fail port-taken']],
+    ['an unbound volume claim', [described('', unbound)], ['fail volume-unbound']],
     ['a mount failure', ['etcd-0  0/1  ContainerCreating  0  9m', mountFailure], ['fail volume-mount']],
     ['a mount failure that is over', [mountFailure, '1m  Normal  Started  pod/etcd-0  Started container etcd'], []],
     ['an image pull error', ['apps  my-etcd-0  0/1  ImagePullBackOff  0  9m'], ['fail image-pull']],
@@ -166,14 +172,14 @@ describe('podContribution', () => {
       ['fail out-of-memory', 'fail pod-not-running', 'fail too-few-pods'],
     ],
     [
-      'an earlier container in crictl',
+      'a running and an earlier exited container in crictl',
       [
         'aaaaaaaaaaaaa  a9e7e6b294baf  2 hours ago  Running  etcd  1  ccccccccccccc  etcd-cp1',
         'bbbbbbbbbbbbb  a9e7e6b294baf  3 days ago   Exited   etcd  0  ddddddddddddd  etcd-cp1',
       ],
       ['pass pods'],
     ],
-  ])('judges %s', (_, texts, expected) => {
+  ])('that shows %s gives the findings $2', (_, texts, expected) => {
     expect(results(...texts)).toEqual(expected);
   });
 

@@ -46,7 +46,7 @@ const plainHttp = (second: number, address: string) =>
   });
 const klog = (message: string) => `E0504 08:13:00.000000 1 a.go:1] ${message}`;
 
-describe('a healthy log passes, and counts as one member', () => {
+describe('bench check FILE passes a healthy log, and counts one member,', () => {
   it.each(
     Object.entries({
       'the older container comes second': [
@@ -98,7 +98,7 @@ describe('a healthy log passes, and counts as one member', () => {
       ],
       'the host was off overnight': [healthy, begin(50_000), ready(50_001)],
     }),
-  )('in the case: %s', async (_, lines) => {
+  )('even if %s', async (_, lines) => {
     expect(screenOf(await collect(lines))).toMatch(/^PASS No problems found .* of 1 member\)/);
   });
 });
@@ -196,8 +196,13 @@ it.each([
 });
 
 it.each([
-  [checkPerf, /^PASS .* 150 writes\/s, slowest request 200 ms .* bench run capacity /],
   [
+    'a passing etcdctl check perf gets PASS',
+    checkPerf,
+    /^PASS .* 150 writes\/s, slowest request 200 ms .* bench run capacity /,
+  ],
+  [
+    'etcdctl check perf with errors and too low a throughput gets FAIL',
     [
       '$ etcdctl check perf --load=l',
       'FAIL: ERROR(etcdserver: request timed out) -> 7',
@@ -205,22 +210,40 @@ it.each([
     ],
     /^FAIL .* 900 of 8,000 writes\/s, 7 errors .* bench run l /,
   ],
-  [checkPerf.with(1, 'Slowest request took too long: 0.9s'), /^FAIL .* 900 ms \(limit 500 ms\).* bench run s /],
   [
+    'etcdctl check perf with too slow a request gets FAIL',
+    checkPerf.with(1, 'Slowest request took too long: 0.9s'),
+    /^FAIL .* 900 ms \(limit 500 ms\).* bench run s /,
+  ],
+  [
+    'the etcd benchmark tool gets PASS with its read rate',
     ['benchmark --clients=50 range a', ' Stddev: 0.1 secs.', ' Requests/sec: 1200.4', ' 99% in 0.0500 secs.'],
     /^PASS .* 1,200 reads\/s .* 50 ms; .* bench run range-max --clients 50 /,
   ],
   [
+    'fio with a p99 fsync of 5 ms gets PASS',
     ['fio-3.28', 'sync percentiles (usec):', '| 99.00th=[ 5000]'],
     /^PASS .* 5 ms, and the limit is 10 ms .* bench run s /,
   ],
-  [checkPerf.slice(0, 1), /^INCONCLUSIVE etcdctl check perf was cut off/],
-  [[...iostat('40,0'), ...iostat('1,5')], /^INCONCLUSIVE writes to sda took 1.5 ms/],
-  [['fio-3.1'], /^INCONCLUSIVE the fio output has no/],
-  [iostat('1,5'), /^INCONCLUSIVE writes to sda took 1.5 ms/],
-  [iostat('0,0'), /^INCONCLUSIVE iostat shows no write latency on sda/],
-  [iostat('40,0'), /^WARNING writes to sda took 40 ms .* bench run s /],
-])('the result of the etcdctl check perf output %j is reported, also from a bundle', async (lines, expected) => {
+  [
+    'etcdctl check perf that is truncated gets INCONCLUSIVE',
+    checkPerf.slice(0, 1),
+    /^INCONCLUSIVE etcdctl check perf was cut off/,
+  ],
+  [
+    'iostat whose last sample shows 1.5 ms writes gets INCONCLUSIVE',
+    [...iostat('40,0'), ...iostat('1,5')],
+    /^INCONCLUSIVE writes to sda took 1.5 ms/,
+  ],
+  ['fio without results gets INCONCLUSIVE', ['fio-3.1'], /^INCONCLUSIVE the fio output has no/],
+  ['iostat with 1.5 ms writes gets INCONCLUSIVE', iostat('1,5'), /^INCONCLUSIVE writes to sda took 1.5 ms/],
+  [
+    'iostat without a write latency gets INCONCLUSIVE',
+    iostat('0,0'),
+    /^INCONCLUSIVE iostat shows no write latency on sda/,
+  ],
+  ['iostat with 40 ms writes gets WARNING', iostat('40,0'), /^WARNING writes to sda took 40 ms .* bench run s /],
+])('saved output of %s, also when it is read from a bundle', async (_, lines, expected) => {
   const evidence = await collect(lines);
   for (const each of [evidence, forOthers(evidence)]) expect(screenOf(each)).toMatch(expected);
 });
@@ -231,18 +254,34 @@ it('only the code blocks of a Markdown document are read', async () => {
 });
 
 it.each([
-  ['Error: etcdserver: mvcc: database space exceeded', 'quota', 1],
-  [klog('dial tcp 10.0.0.1:2379: connect: connection refused'), 'no-listener', 4],
-  [klog('10.0.0.1:2379: remote error: tls: bad certificate'), 'client-certificate-rejected', 1],
-  [fatal('open wal error: open /d/0.wal: permission denied'), 'data-permission', 1],
+  ['"database space exceeded" means a full quota', 'Error: etcdserver: mvcc: database space exceeded', 'quota', 1],
   [
+    '"connection refused" means that nothing listens',
+    klog('dial tcp 10.0.0.1:2379: connect: connection refused'),
+    'no-listener',
+    4,
+  ],
+  [
+    '"tls: bad certificate" means a rejected client certificate',
+    klog('10.0.0.1:2379: remote error: tls: bad certificate'),
+    'client-certificate-rejected',
+    1,
+  ],
+  [
+    '"open wal error: permission denied" means wrong permissions on the data',
+    fatal('open wal error: open /d/0.wal: permission denied'),
+    'data-permission',
+    1,
+  ],
+  [
+    '"failed to update storage version" is harmless',
     line(1, 'error', 'failed to update storage version', {
       error: 'cannot detect storage schema version: missing confstate information',
     }),
     null,
     0,
   ],
-])('bench check FILE, bench check --log and bench explain agree on %s', async (message, problem, exitCode) => {
+])('bench check FILE, bench check --log and bench explain agree that %s', async (_, message, problem, exitCode) => {
   const [asFile, asLog] = [await collect([message]), await collect([message], 'm1.txt', '--log')];
   for (const answer of [judgeEvidence(asFile), judgeEvidence(asLog)])
     expect([answer.causes[0]?.trouble ?? null, answer.exitCode]).toEqual([problem, exitCode]);

@@ -46,7 +46,7 @@ async function podOf(spec: Spec, name = 'etcd-0'): Promise<FoundPod> {
   return { namespace, name, object, container: 'etcd', state: fromPod(object)!, launch };
 }
 
-describe('the credential lookup', async () => {
+describe('the lookup of client credentials for an etcd pod', async () => {
   const ca = await TestCa.create();
   // Expired, which the check has to report instead of failing.
   const { certPem, keyPem } = await ca.issue({ usage: 'any', validFromDays: -9, validToDays: -1 });
@@ -127,7 +127,7 @@ describe('the credential lookup', async () => {
       { mounts: { '/etc/etcd/tls/client': secret('client'), '/etc/etcd/tls/etcd-ca': { configMap: { name: 'ca' } } } },
       ['configmaps/ca', 'secrets/client'],
     ],
-  ])('reads the client certificate of %s', async (name, spec, expected) => {
+  ])('finds the client certificate where %s stores it', async (name, spec, expected) => {
     const { access, requests } = await open({ flags, ...spec });
     const caPem = name === 'Kamaji' ? null : ca.certPem; // that Secret also has the CA's key
     expect(access?.tls).toEqual({ caPem, certPem, keyPem, serverName: null, insecureSkipVerify: caPem === null });
@@ -145,13 +145,13 @@ describe('the credential lookup', async () => {
     expect([access, gaps.map(({ reason }) => reason)]).toEqual([null, reasons]);
   });
 
-  it.each<[readonly string[], boolean]>([
-    [['--client-cert-auth'], true],
-    [['--client-cert-auth', '--name=a'], true],
-    [['--client-cert-auth=1'], true],
-    [['--client-cert-auth', '--client-cert-auth=false'], false],
-    [['--peer-client-cert-auth'], false],
-  ])('decides from the flags %j whether a client certificate is needed: %s', async (given, expected) => {
+  it.each<[string, readonly string[], boolean]>([
+    ['requires a', ['--client-cert-auth'], true],
+    ['requires a', ['--client-cert-auth', '--name=a'], true],
+    ['requires a', ['--client-cert-auth=1'], true],
+    ['requires no', ['--client-cert-auth', '--client-cert-auth=false'], false],
+    ['requires no', ['--peer-client-cert-auth'], false],
+  ])('concludes that etcd %s client certificate from the flags %j', async (_, given, expected) => {
     expect(credentialSourcesOf(await podOf({ flags: given })).needsCertificate).toBe(expected);
   });
 

@@ -117,9 +117,17 @@ describe('the search for etcd pods', () => {
   });
 
   it.each([
-    { denied: 'openshift-etcd', gaps: [] },
-    { denied: 'pods', gaps: [{ evidence: 'pods', right: 'list pods' }] },
-  ])('reports a missing permission only for kube-system (forbidden request: $denied)', async ({ denied, gaps }) => {
+    {
+      label: 'does not report a forbidden request in the namespace openshift-etcd',
+      denied: 'openshift-etcd',
+      gaps: [],
+    },
+    {
+      label: 'reports the missing permission if listing pods in kube-system is forbidden',
+      denied: 'pods',
+      gaps: [{ evidence: 'pods', right: 'list pods' }],
+    },
+  ])('$label', async ({ denied, gaps }) => {
     const session = sessionWith({ [denied]: forbidden('list pods') });
     expect(await findEtcdPods(session, { namespace: null, selector: null })).toEqual([]);
     expect(session.gaps).toMatchObject(gaps);
@@ -158,13 +166,43 @@ describe('the collector of pod evidence', () => {
   }
 
   it.each([
-    { what: 'no limits', limits: {}, page: forbidden('get nodes/proxy'), runs: true },
-    { what: 'unmeasured limits', limits: { cpu: '2' }, page: forbidden('get nodes/proxy'), runs: false },
-    { what: 'measured headroom', limits: { cpu: '2', memory: '1Gi' }, page: cadvisor(1, 5e7), runs: true },
-    { what: 'a current overload', limits: { cpu: '1' }, page: cadvisor(1, 5e7), runs: false },
-    { what: 'throttling', limits: { cpu: '2' }, page: cadvisor(900, 5e7), runs: false },
-    { what: 'little free memory', limits: { memory: '1Gi' }, page: cadvisor(0, 1e9), runs: false },
-  ])('runs etcdctl only where it is harmless: $what', async ({ limits, page, runs }) => {
+    {
+      what: 'runs etcdctl in a pod without resource limits',
+      limits: {},
+      page: forbidden('get nodes/proxy'),
+      runs: true,
+    },
+    {
+      what: 'does not run etcdctl in a pod with a CPU limit and unknown usage',
+      limits: { cpu: '2' },
+      page: forbidden('get nodes/proxy'),
+      runs: false,
+    },
+    {
+      what: 'runs etcdctl in a pod with measured headroom',
+      limits: { cpu: '2', memory: '1Gi' },
+      page: cadvisor(1, 5e7),
+      runs: true,
+    },
+    {
+      what: 'does not run etcdctl in a pod that is near its CPU limit',
+      limits: { cpu: '1' },
+      page: cadvisor(1, 5e7),
+      runs: false,
+    },
+    {
+      what: 'does not run etcdctl in a CPU-throttled pod',
+      limits: { cpu: '2' },
+      page: cadvisor(900, 5e7),
+      runs: false,
+    },
+    {
+      what: 'does not run etcdctl in a pod with little free memory',
+      limits: { memory: '1Gi' },
+      page: cadvisor(0, 1e9),
+      runs: false,
+    },
+  ])('$what', async ({ limits, page, runs }) => {
     const scrapes = [0, 1].map((seconds) => ({
       atMs: seconds * 1e3,
       text: `process_cpu_seconds_total ${seconds * 0.9}`,
@@ -193,16 +231,19 @@ describe('the collector of pod evidence', () => {
   it.each([
     ['FailedCreate', 'exceeded quota'],
     ['SuccessfulCreate', null],
-  ])('reads the StatefulSet of a missing pod after %s', async (reason, createError) => {
-    const object = replica('db', 0, {
-      command: ['etcd', '--initial-cluster=db-0=http://db-0:2380,db-1=http://db-1:2380'],
-    });
-    const { kube } = await gather(object, open, {
-      'statefulsets/db': '{"spec":{"replicas":2}}',
-      'kind=StatefulSet': [{ reason, message: 'exceeded quota' }],
-    });
-    expect(kube.statefulSet).toEqual({ name: 'db', replicas: 2, firstOrdinal: 0, createError });
-  });
+  ])(
+    'reads the StatefulSet of a missing pod, and after a %s event records the creation error %j',
+    async (reason, createError) => {
+      const object = replica('db', 0, {
+        command: ['etcd', '--initial-cluster=db-0=http://db-0:2380,db-1=http://db-1:2380'],
+      });
+      const { kube } = await gather(object, open, {
+        'statefulsets/db': '{"spec":{"replicas":2}}',
+        'kind=StatefulSet': [{ reason, message: 'exceeded quota' }],
+      });
+      expect(kube.statefulSet).toEqual({ name: 'db', replicas: 2, firstOrdinal: 0, createError });
+    },
+  );
 
   it('learns of an image pull error from a rejected log request if the mirror pod is stale', async () => {
     const declined = new KubectlError(
@@ -264,9 +305,14 @@ describe('the probe of a pod', () => {
   }
 
   it.each([
-    { version: '3.4.37', paths: ['/metrics'], health: null },
-    { version: '3.6.4', paths: ['/metrics', '/health'], health: { isHealthy: false, reason: 'ALARM NOSPACE' } },
-  ])('requests /health only if that does not write to the Raft log: $version', async ({ version, paths, health }) => {
+    { label: 'skips /health, which would write to the Raft log', version: '3.4.37', paths: ['/metrics'], health: null },
+    {
+      label: 'requests both /metrics and /health',
+      version: '3.6.4',
+      paths: ['/metrics', '/health'],
+      health: { isHealthy: false, reason: 'ALARM NOSPACE' },
+    },
+  ])('of etcd $version $label', async ({ version, paths, health }) => {
     const requested: unknown[] = [];
     const server = createServer(({ url }, response) => {
       requested.push(url);
@@ -279,13 +325,22 @@ describe('the probe of a pod', () => {
 
   it.each([
     {
+      label: 'the connection is refused inside the pod',
       stderr:
         'an error occurred forwarding 41745 -> 2381: error forwarding port 2381 to pod 3f1c, uid : failed to execute portforward in network namespace "host": failed to connect to localhost:2381 inside namespace "3f1c", IPv4: dial tcp4 127.0.0.1:2381: connect: connection refused',
       expected: { port: 'refused', gaps: 0 },
     },
-    { stderr: 'error: lost connection to pod', expected: { port: 'unknown', gaps: 1 } },
-    { stderr: 'dial tcp 192.0.2.12:10250: connect: connection refused', expected: { port: 'unknown', gaps: 1 } },
-  ])('does not mistake a broken tunnel for a closed port: $expected.port', async ({ stderr, expected }) => {
+    {
+      label: 'the port-forward loses its connection',
+      stderr: 'error: lost connection to pod',
+      expected: { port: 'unknown', gaps: 1 },
+    },
+    {
+      label: 'the kubelet refuses the connection',
+      stderr: 'dial tcp 192.0.2.12:10250: connect: connection refused',
+      expected: { port: 'unknown', gaps: 1 },
+    },
+  ])('reports the port as $expected.port if $label', async ({ stderr, expected }) => {
     const port = await listen(createServer().on('connection', (socket) => socket.destroy()));
     expect(await sample(port, Promise.resolve(stderr))).toMatchObject(expected);
   });

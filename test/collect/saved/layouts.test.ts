@@ -23,7 +23,7 @@ it.each([
   ['b/cluster-resources/pods/logs/milvus/milvus-etcd-0/etcd-previous.log', 'member', null],
   ['b/host-collectors/run-host/journalctl-k0s.txt', 'journal', null],
   ['notes/status.txt', 'unknown', null],
-])('the archive file %s is read in the role %s', (path, role, node) => {
+])('in a support archive, the file %s is classified as "%s" input', (path, role, node) => {
   expect(placeOf(`a.tgz/${path}`, 'a.tgz')).toMatchObject({ role, node });
 });
 
@@ -39,12 +39,12 @@ it.each([
   `${sos}/proc/1/status`,
   'dump/kube-system/coredns-1/logs.txt',
   'pki/etcd/server.key',
-])('the archive file %s is skipped', (path) => {
+])('in a support archive, the file %s is skipped as irrelevant', (path) => {
   expect(placeOf(`a.tgz/${path}`, 'a.tgz').role).toBe('skip');
 });
 
 it.each(['lifeguard-cp1', 'monitoring-cp1', 'dc-backup-2', 'proxy-pool-x7k2b', 'prod-etcd-a1b2c'])(
-  'words in the node name %s do not affect the role of a file',
+  "in a support archive, words in the node name %s do not change which files count as etcd's logs",
   (node) => {
     const roleOf = (path: string): string => placeOf(`a.tgz/${path}`, 'a.tgz').role;
     const pods = [`etcd-${node}`, `kube-apiserver-${node}`, `kube-scheduler-${node}`, 'etcd-defrag-29461920-x7k2b'];
@@ -71,6 +71,6 @@ it.each([
   ['10.5.0.2/service-logs/etcd.log', 'talos'],
   [`${sos}/sos_commands/etcd/x`, 'sos'],
   ['notes/status.txt', null],
-])('the path %s is attributed to the collector %s', (path, collector) => {
+])('the tool that made a support archive is inferred from the path %s: %j', (path, collector) => {
   expect(collectorOf(path)).toBe(collector);
 });

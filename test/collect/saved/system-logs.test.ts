@@ -11,12 +11,18 @@ const own = line('etcd', 1) + line('etcd', 2);
 const mixed = line('other', 0) + own;
 const [journal, unit] = ['logs/journalctl_--no-pager', 'etcd/journalctl_--no-pager_--unit_etcd'];
 
-it.each<Record<string, string>>([
-  { [`sos_commands/${journal}`]: mixed, [`sos_commands/${journal}_--boot`]: line('etcd', 2) },
-  { [`sos_strings/${journal}.tailed`]: mixed },
-  { 'var/log/syslog': mixed },
-  { [`sos_strings/${unit}.tailed`]: own, [`sos_commands/${journal}`]: line('etcd', 2) },
-])('each etcd log line in an sos report is read exactly once (case %#)', async (files) => {
+it.each<[string, Record<string, string>]>([
+  [
+    'a full journal and a journal of the last boot',
+    { [`sos_commands/${journal}`]: mixed, [`sos_commands/${journal}_--boot`]: line('etcd', 2) },
+  ],
+  ['only a truncated journal', { [`sos_strings/${journal}.tailed`]: mixed }],
+  ['only /var/log/syslog', { 'var/log/syslog': mixed }],
+  [
+    "the journal of etcd's unit and a full journal",
+    { [`sos_strings/${unit}.tailed`]: own, [`sos_commands/${journal}`]: line('etcd', 2) },
+  ],
+])('each etcd log line is read exactly once from an sos report with %s', async (_, files) => {
   const folder = mkdtempSync(join(tmpdir(), 'qb-sos-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   for (const [name, content] of Object.entries(files)) {
