@@ -130,7 +130,7 @@ describe('a server that responds after 5 ms', () => {
     { arrival: constant(500), transport: 'wire' },
     { arrival: poisson(500), transport: 'wire' },
   ] as const)(
-    'has its median latency reported accurately with $arrival.spacing spacing over $transport',
+    'has its median latency reported accurately when requests have $arrival.spacing spacing and use the gRPC transport $transport',
     async ({ arrival, transport }, context) => {
       const trial: Trial = { behaviour: { kind: 'delay', ms: 5 }, arrival, durationMs: 2000, clients: 50, transport };
       // This server has no tail of its own. Its slowest replies are those that the host delayed, also on their way back.

@@ -47,10 +47,10 @@ describe('the proto files', () => {
   });
 });
 
-describe.each(names)('%s', (name) => {
+describe.each(names)('the protobuf message %s', (name) => {
   const message = arbitraryMessage(schema, name);
 
-  it('survives a round trip, whatever unknown fields surround it', () => {
+  it('is unchanged after encoding and decoding, even with unknown fields around it', () => {
     fc.assert(
       fc.property(message, fc.constantFrom(...unknownFields), (original, unknown) => {
         const bytes = encode(name, original);
@@ -102,7 +102,7 @@ function fieldOf(message: AnyMessage, field: ProtoField): unknown {
   return field.oneof === null ? message[field.name] : (message[field.oneof] as { value: unknown }).value;
 }
 
-describe('the 64-bit fields', () => {
+describe('the 64-bit protobuf fields', () => {
   const max = Number.MAX_SAFE_INTEGER;
   const values = [
     0n,
@@ -125,15 +125,18 @@ describe('the 64-bit fields', () => {
       expect(identity.test(field.name), `${message}.${field.name}`).toBe(!field.asNumber);
   });
 
-  it.each(wide.map(({ message, field }) => ({ what: `${message}.${field.name}`, message, field })))(
-    '$what is decoded exactly as a bigint, or clamped to a safe number',
-    ({ message, field }) => {
+  for (const { what, message, field } of wide.map(({ message, field }) => ({
+    what: `${message}.${field.name}`,
+    message,
+    field,
+  }))) {
+    it(`${what} is decoded ${field.asNumber ? 'as a number, clamped to the safe integer range' : 'exactly, as a bigint'}`, () => {
       for (const value of values) {
         const bytes = Uint8Array.from([...varint(BigInt(field.number) << 3n), ...varint(value)]);
         const exact = field.type === 'uint64' ? BigInt.asUintN(64, value) : value;
         const clamped = exact > max ? max : exact < -max ? -max : Number(exact);
         expect(fieldOf(decode(message, bytes), field)).toBe(field.asNumber ? clamped : exact);
       }
-    },
-  );
+    });
+  }
 });

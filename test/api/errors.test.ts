@@ -3,7 +3,7 @@ import { etcdErrorKey, etcdErrorOf, etcdErrors } from '../../src/api/errors.ts';
 
 const rows = Object.entries(etcdErrors);
 
-describe('the error table', () => {
+describe("the table of etcd's errors", () => {
   it('has all 63 errors of etcd, and 7 that etcd passes through unmapped', () => {
     const own = rows.filter(([, row]) => row.message.startsWith('etcdserver: '));
     expect(own.length).toBe(63);
@@ -21,7 +21,7 @@ describe('the error table', () => {
     { message: 'etcdserver: user name is empty', key: 'USER_EMPTY', grpc: 3 },
     { message: 'etcdserver: invalid auth token', key: 'INVALID_AUTH_TOKEN', grpc: 16 },
     { message: 'context deadline exceeded', key: 'PROPOSAL_DEADLINE_EXCEEDED', grpc: 4 },
-  ])('maps $message to $key', ({ message, key, grpc }) => {
+  ])('maps the message $message to the error $key with gRPC code $grpc', ({ message, key, grpc }) => {
     expect(etcdErrorKey(message)).toBe(key);
     expect(etcdErrorOf(message)?.grpc).toBe(grpc);
   });

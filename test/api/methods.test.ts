@@ -3,7 +3,7 @@ import { utf8, utf8Text } from '../../src/base/bytes.ts';
 import { DecodeError } from '../../src/api/proto-reader.ts';
 import { KV, Lease, methodByPath, Watch } from '../../src/api/methods.ts';
 
-describe('the method table', () => {
+describe('the table of gRPC methods', () => {
   it('has every RPC once, under its path', () => {
     expect(methodByPath.size).toBe(51);
     for (const [path, method] of methodByPath) expect(path).toBe(`/${method.service}/${method.name}`);
@@ -16,13 +16,16 @@ describe('the method table', () => {
     { path: '/etcdserverpb.Maintenance/Snapshot', client: false, server: true, since: '3.4' },
     { path: '/v3lockpb.Lock/Lock', client: false, server: false, since: '3.4' },
     { path: '/grpc.health.v1.Health/Check', client: false, server: false, since: '3.4' },
-  ])('has the streaming modes and the first etcd version of $path', ({ path, client, server, since }) => {
-    const method = methodByPath.get(path);
-    expect(method).toMatchObject({ clientStreaming: client, serverStreaming: server, since });
-  });
+  ])(
+    'lists $path with client streaming $client and server streaming $server, available since etcd $since',
+    ({ path, client, server, since }) => {
+      const method = methodByPath.get(path);
+      expect(method).toMatchObject({ clientStreaming: client, serverStreaming: server, since });
+    },
+  );
 });
 
-describe('a codec', () => {
+describe('a protobuf codec', () => {
   it('has the name of its message, and fills in defaults for omitted fields', () => {
     expect(KV.Put.request.name).toBe('etcdserverpb.PutRequest');
     const decoded = KV.Put.request.decode(KV.Put.request.encode({ key: utf8('k'), lease: 2n ** 62n }));

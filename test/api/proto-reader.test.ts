@@ -7,8 +7,8 @@ const nines = (count: number) => Array<number>(count).fill(0xff);
 
 describe('the protobuf reader rejects', () => {
   it.each([
-    { what: 'field 0', bytes: [0x00], message: 'illegal tag at byte 1' },
-    { what: 'field 0 with a length', bytes: [0x02, 0x00], message: 'illegal tag at byte 1' },
+    { what: 'a tag with field number 0', bytes: [0x00], message: 'illegal tag at byte 1' },
+    { what: 'a length-delimited field with number 0', bytes: [0x02, 0x00], message: 'illegal tag at byte 1' },
     { what: 'a tag of 36 bits', bytes: [0x88, 0x80, 0x80, 0x80, 0x80, 0x01, 0], message: 'illegal tag at byte 6' },
     { what: 'wire type 6', bytes: [0x0e], message: 'illegal wire type 6 at byte 1' },
     { what: 'wire type 7', bytes: [0x0f], message: 'illegal wire type 7 at byte 1' },
@@ -128,7 +128,7 @@ function withHead(tag: number, content: Uint8Array): Uint8Array {
   return concatBytes([Uint8Array.from([tag, ...length, rest]), content]);
 }
 
-describe('nesting', () => {
+describe('in a protobuf message, nesting', () => {
   it("of transactions is accepted up to etcd's default limit", () => {
     let txn = KV.Txn.request.decode(nestedTxn(128));
     let depth = 1;
@@ -150,7 +150,7 @@ describe('nesting', () => {
 });
 
 describe('clamping 64-bit integers to safe numbers', () => {
-  it.each([
+  for (const { low, high, signed, unsigned } of [
     { low: 0, high: 0, signed: 0, unsigned: 0 },
     { low: -1, high: 0, signed: 2 ** 32 - 1, unsigned: 2 ** 32 - 1 },
     { low: 2 ** 32 - 1, high: 0, signed: 2 ** 32 - 1, unsigned: 2 ** 32 - 1 },
@@ -159,13 +159,15 @@ describe('clamping 64-bit integers to safe numbers', () => {
     { low: 0, high: 0x20_0000, signed: Number.MAX_SAFE_INTEGER, unsigned: Number.MAX_SAFE_INTEGER },
     { low: 0, high: -0x8000_0000, signed: Number.MIN_SAFE_INTEGER, unsigned: Number.MAX_SAFE_INTEGER },
     { low: 1, high: -0x20_0000, signed: Number.MIN_SAFE_INTEGER, unsigned: Number.MAX_SAFE_INTEGER },
-  ])('handles the high and low words $high:$low', ({ low, high, signed, unsigned }) => {
-    expect(clampInt64(low, high)).toBe(signed);
-    expect(clampUint64(low, high)).toBe(unsigned);
-  });
+  ]) {
+    it(`the 32-bit halves ${high} (high) and ${low} (low) give ${signed} as int64 and ${unsigned} as uint64`, () => {
+      expect(clampInt64(low, high)).toBe(signed);
+      expect(clampUint64(low, high)).toBe(unsigned);
+    });
+  }
 });
 
-it('a reader can be reused after an error', () => {
+it('a protobuf reader can be reused after an error', () => {
   const reader = new ProtoReader(Uint8Array.of(0x0a, 5));
   reader.begin(undefined);
   reader.tag();

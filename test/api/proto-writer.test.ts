@@ -6,25 +6,48 @@ import { ProtoWriter } from '../../src/api/proto-writer.ts';
 const hex = (writer: ProtoWriter): string => Buffer.from(writer.finish()).toString('hex');
 
 describe('the protobuf writer', () => {
-  it.each([
-    { write: (w: ProtoWriter) => w.uint32(0), bytes: '00' },
-    { write: (w: ProtoWriter) => w.uint32(300), bytes: 'ac02' },
-    { write: (w: ProtoWriter) => w.uint32(0xffff_ffff), bytes: 'ffffffff0f' },
-    { write: (w: ProtoWriter) => w.int32(-1), bytes: 'ffffffffffffffffff01' },
-    { write: (w: ProtoWriter) => w.int64(-1), bytes: 'ffffffffffffffffff01' },
-    { write: (w: ProtoWriter) => w.int64(-1n), bytes: 'ffffffffffffffffff01' },
-    { write: (w: ProtoWriter) => w.int64(-(2n ** 63n)), bytes: '80808080808080808001' },
-    { write: (w: ProtoWriter) => w.int64(Number.MAX_SAFE_INTEGER), bytes: 'ffffffffffffff0f' },
+  for (const { label, write, bytes } of [
+    { label: 'the uint32 0', write: (w: ProtoWriter) => w.uint32(0), bytes: '00' },
+    { label: 'the uint32 300', write: (w: ProtoWriter) => w.uint32(300), bytes: 'ac02' },
+    { label: 'the largest uint32', write: (w: ProtoWriter) => w.uint32(0xffff_ffff), bytes: 'ffffffff0f' },
+    { label: 'the int32 -1', write: (w: ProtoWriter) => w.int32(-1), bytes: 'ffffffffffffffffff01' },
     {
+      label: 'the int64 -1, given as a number,',
+      write: (w: ProtoWriter) => w.int64(-1),
+      bytes: 'ffffffffffffffffff01',
+    },
+    {
+      label: 'the int64 -1, given as a bigint,',
+      write: (w: ProtoWriter) => w.int64(-1n),
+      bytes: 'ffffffffffffffffff01',
+    },
+    { label: 'the smallest int64', write: (w: ProtoWriter) => w.int64(-(2n ** 63n)), bytes: '80808080808080808001' },
+    {
+      label: 'the largest safe integer',
+      write: (w: ProtoWriter) => w.int64(Number.MAX_SAFE_INTEGER),
+      bytes: 'ffffffffffffff0f',
+    },
+    {
+      label: 'the smallest safe integer',
       write: (w: ProtoWriter) => w.int64(Number.MIN_SAFE_INTEGER),
       bytes: '81808080808080f0ff01',
     },
-    { write: (w: ProtoWriter) => w.int64(2 ** 32), bytes: '8080808010' },
-    { write: (w: ProtoWriter) => w.uint64(2n ** 64n - 1n), bytes: 'ffffffffffffffffff01' },
-    { write: (w: ProtoWriter) => w.bool(true).bool(false), bytes: '0100' },
-    { write: (w: ProtoWriter) => w.string('é\ud800'), bytes: '05c3a9efbfbd' },
-    { write: (w: ProtoWriter) => w.fork().uint32(1).fork().join().join(), bytes: '020100' },
-  ])('writes the expected bytes $bytes', ({ write, bytes }) => expect(hex(write(new ProtoWriter()))).toBe(bytes));
+    { label: 'the int64 2^32', write: (w: ProtoWriter) => w.int64(2 ** 32), bytes: '8080808010' },
+    { label: 'the largest uint64', write: (w: ProtoWriter) => w.uint64(2n ** 64n - 1n), bytes: 'ffffffffffffffffff01' },
+    { label: 'true and then false', write: (w: ProtoWriter) => w.bool(true).bool(false), bytes: '0100' },
+    {
+      label: 'a string with an accent and a lone surrogate',
+      write: (w: ProtoWriter) => w.string('é\ud800'),
+      bytes: '05c3a9efbfbd',
+    },
+    {
+      label: 'two nested messages',
+      write: (w: ProtoWriter) => w.fork().uint32(1).fork().join().join(),
+      bytes: '020100',
+    },
+  ]) {
+    it(`encodes ${label} as the hex bytes ${bytes}`, () => expect(hex(write(new ProtoWriter()))).toBe(bytes));
+  }
 
   it.each([127, 128, 16_383, 16_384, 2_097_151, 2_097_152])(
     'writes the length prefix of a message of %d bytes',
@@ -51,7 +74,7 @@ describe('the protobuf writer', () => {
     (w: ProtoWriter) => w.int32(2 ** 31),
     (w: ProtoWriter) => w.join(),
     (w: ProtoWriter) => w.fork().finish(),
-  ])('rejects a value that does not fit its field: %s', (write) => {
+  ])('throws on an invalid value or an unbalanced fork/join: %s', (write) => {
     expect(() => write(new ProtoWriter())).toThrow(AssertionFailure);
   });
 

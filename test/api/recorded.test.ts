@@ -24,10 +24,13 @@ describe('messages recorded between etcdctl and etcd', () => {
     expect(new Set(recorded.map(({ message }) => message)).size).toBe(52);
   });
 
-  it.each(recorded)('the codecs agree with the recorded $message of $command', ({ message, hex, json }) => {
-    const type = messageTypes.get(message)!;
-    const decoded = type.decode(Buffer.from(hex, 'hex'));
-    expect(gatewayJson(schema, message, decoded)).toEqual(json);
-    expect(Buffer.from(type.encode(decoded).finish()).toString('hex')).toBe(hex);
-  });
+  it.each(recorded)(
+    'the $message of the etcdctl command $command decodes to the recorded fields, and encodes back to the same bytes',
+    ({ message, hex, json }) => {
+      const type = messageTypes.get(message)!;
+      const decoded = type.decode(Buffer.from(hex, 'hex'));
+      expect(gatewayJson(schema, message, decoded)).toEqual(json);
+      expect(Buffer.from(type.encode(decoded).finish()).toString('hex')).toBe(hex);
+    },
+  );
 });

@@ -2,16 +2,18 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareBytes, copyBytes, equalBytes, prefixEnd, utf8, utf8Text } from '../../src/base/bytes.ts';
 
-describe('prefixEnd', () => {
-  it.each([
+describe('prefixEnd, which computes the range_end of a key prefix,', () => {
+  for (const { prefix, end } of [
     { prefix: [0x61], end: [0x62] },
     { prefix: [0x61, 0xff], end: [0x62] },
     { prefix: [0xff, 0xff], end: [0] },
     { prefix: [], end: [0] },
     { prefix: [0x61, 0x00], end: [0x61, 0x01] },
-  ])('of $prefix is $end', ({ prefix, end }) => {
-    expect([...prefixEnd(Uint8Array.from(prefix))]).toEqual(end);
-  });
+  ]) {
+    it(`turns the bytes [${prefix.join(', ')}] into [${end.join(', ')}]`, () => {
+      expect([...prefixEnd(Uint8Array.from(prefix))]).toEqual(end);
+    });
+  }
 
   it('does not modify its argument, even if it is a Buffer', () => {
     const prefix = Buffer.from('pods/');

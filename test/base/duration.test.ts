@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { formatDurationMs, parseDurationMs } from '../../src/base/duration.ts';
 
 describe('parseDurationMs', () => {
-  it.each([
+  for (const { text, ms } of [
     { text: '0', ms: 0 },
     { text: '60s', ms: 60_000 },
     { text: '1m30s', ms: 90_000 },
@@ -16,9 +16,11 @@ describe('parseDurationMs', () => {
     { text: '1s ', ms: null },
     { text: 's', ms: null },
     { text: '1d', ms: null },
-  ])('parses $text as $ms ms', ({ text, ms }) => {
-    expect(parseDurationMs(text)).toBe(ms);
-  });
+  ]) {
+    it(`${ms === null ? `rejects "${text}" as an invalid duration` : `parses "${text}" as ${ms} ms`}`, () => {
+      expect(parseDurationMs(text)).toBe(ms);
+    });
+  }
 });
 
 describe('formatDurationMs', () => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { createRandom, mixSeed } from '../../src/base/random.ts';
 
-it('gives the same numbers for the same seed, and different numbers for another seed', () => {
+it('the seeded random generator gives the same numbers for the same seed, and different numbers for another seed', () => {
   const draw = (seed: number) =>
     Array.from(
       { length: 8 },
@@ -14,7 +14,7 @@ it('gives the same numbers for the same seed, and different numbers for another 
   expect(draw(7)).not.toEqual(draw(8));
 });
 
-it('has the mean and variance of a uniform distribution over 100,000 floats', () => {
+it('the seeded random generator has the mean and variance of a uniform distribution over 100,000 floats', () => {
   const random = createRandom(1);
   let sum = 0;
   let squares = 0;
@@ -29,7 +29,7 @@ it('has the mean and variance of a uniform distribution over 100,000 floats', ()
   expect(squares / 100_000 - mean * mean).toBeCloseTo(1 / 12, 2);
 });
 
-it('produces every byte value at every position', () => {
+it('the seeded random generator produces every byte value at every position', () => {
   const random = createRandom(3);
   const bytes = new Uint8Array(7);
   const seen = bytes.map(() => 0);

@@ -12,13 +12,13 @@ async function connect<Service extends object>(service: Service) {
   return { server, client, there, back, remote: await client.peerService<Service>() };
 }
 
-it('transfers values that JSON cannot represent', async () => {
+it('an RPC connection to a remote process transfers values that JSON cannot represent', async () => {
   const { remote } = await connect({ echo: async (value: unknown) => value });
   const value = { text: 'ä\n'.repeat(1e5), bytes: Buffer.from([0, 255]), numbers: [Infinity, NaN, 1] };
   expect(await remote.echo(value)).toEqual(value);
 });
 
-it('transfers callbacks and abort signals', async () => {
+it('an RPC connection to a remote process transfers callbacks and abort signals', async () => {
   const { remote } = await connect({
     async wait(signal: AbortSignal, onWaiting: () => void) {
       onWaiting();
@@ -31,7 +31,7 @@ it('transfers callbacks and abort signals', async () => {
   expect(await remote.wait(AbortSignal.abort('early'), () => {})).toBe('early');
 });
 
-it('passes a remote Failure on unchanged, and adds the host name to any other error', async () => {
+it('an RPC connection to a remote process passes a remote Failure on unchanged, and adds the host name to any other error', async () => {
   const { remote } = await connect({
     refuse: () => Promise.reject(new Failure('DISK', 'full', { remedy: 'free it' })),
     crash: () => Promise.reject(new Error('EIO')),
@@ -40,7 +40,7 @@ it('passes a remote Failure on unchanged, and adds the host name to any other er
   await expect(remote.crash()).rejects.toThrow('h1: EIO');
 });
 
-it('fails all calls and aborts all signals when the peer prints a line that is not a message', async () => {
+it('an RPC connection to a remote process fails all calls and aborts all signals when the peer prints a line that is not a message', async () => {
   const { remote, back } = await connect({ end: new AbortController().signal, hang: () => new Promise(() => {}) });
   const call = remote.hang();
   back.write('Killed\n');
@@ -49,7 +49,7 @@ it('fails all calls and aborts all signals when the peer prints a line that is n
   expect(remote.end.aborted).toBe(true);
 });
 
-it('stays open while it is idle, and closes when the peer stops sending altogether', async () => {
+it('an RPC connection to a remote process stays open while it is idle, and closes when the peer stops sending altogether', async () => {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   onTestFinished(() => void vi.useRealTimers());
   const { server, there } = await connect({});

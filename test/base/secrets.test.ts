@@ -24,7 +24,7 @@ it.each([
   '--initial-cluster vault-secret=https://vault-secret:2380,b=https://b:2380 dial tcp vault-secret:2380',
   'ssh://admin@cp1:22',
   'PASS: Throughput is 150 writes/s',
-])('redaction keeps %s', (text) => {
+])('secret redaction leaves text without a secret unchanged: %s', (text) => {
   expect(redact(text)).toBe(text);
 });
 
@@ -35,7 +35,7 @@ it.each([
   ['ssh://me:pw@h1', 'ssh://xxxxx@h1'],
   ['password="the quick fox" failed', 'password="xxxxx" failed'],
   ['a=http://me:pw@h1:2380,b=http://me:pw@h2:2380', 'a=http://xxxxx@h1:2380,b=http://xxxxx@h2:2380'],
-])('redaction hides only the secret in %s', (text, shown) => {
+])('secret redaction turns %j into %j', (text, shown) => {
   expect(redact(text)).toBe(shown);
 });
 
@@ -70,7 +70,7 @@ it.each([
     '-----BEGIN ',
   ],
   ...['eyJ', 'eyJ-', '--user ', 'user add -a ', '"data":{', 'A_KEY=/', 'token=xxxxx', '-----END '],
-])('redaction takes linear time for a long line of %j', (piece) => {
+])('secret redaction finishes within 5 s on 200 kB lines that repeat %j', (piece) => {
   const startedMs = performance.now();
   for (const start of ['', 'token=', 'token="', '-----BEGIN ']) redact(start + piece.repeat(200_000 / piece.length));
   // Quadratic time would be minutes.

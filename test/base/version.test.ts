@@ -11,7 +11,7 @@ it('orders versions numerically, with pre-releases before their release', () => 
 });
 
 it.each(['3.5.21-0', 'v3.5.21-k3s1', '3.5.21-debian-12-r5', '3.5.21+build', '3.5.21 (old)'])(
-  '%s is a build of 3.5.21',
+  'the version string "%s" compares as equal to 3.5.21',
   (text) => expect(compareVersions(text, '3.5.21')).toBe(0),
 );
 
@@ -21,7 +21,9 @@ it.each([
   ['3.5-alpine', '3.5'],
   ['3', null],
   ['', null],
-])('the minor version of "%s" is %s', (text, minor) => expect(minorVersionOf(text)).toBe(minor));
+])('extracting major.minor from the version string "%s" returns %s', (text, minor) =>
+  expect(minorVersionOf(text)).toBe(minor),
+);
 
 it.each([
   ['3.6.0-rc.1', '3.6', true],
@@ -29,10 +31,14 @@ it.each([
   ['3.5', '3.5.17', true],
   ['4.0.0', '3.6.14', true],
   [null, '3.0', false],
-])('%s is at least %s: %s', (text, oldest, is) => expect(isAtLeast(text, oldest)).toBe(is));
+])('the check whether version %s is at least %s returns %s', (text, oldest, is) =>
+  expect(isAtLeast(text, oldest)).toBe(is),
+);
 
 it.each([
   ['3.7.1', '3.8.0-alpha.0', 1],
   ['3.8.1', '3.10.0', 2],
   ['3.7.1', '4.0.0', NaN],
-])('the distance from %s to %s is %d minor versions', (from, to, steps) => expect(minorSteps(from, to)).toBe(steps));
+])('counting the minor versions from %s to %s returns %d', (from, to, steps) =>
+  expect(minorSteps(from, to)).toBe(steps),
+);

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { BoltFile } from '../../src/bolt/bolt-file.ts';
 import { BoltImage } from '../../src/bolt/bolt-image.ts';
 
-it('throws instead of reading records from a page that contains garbage', () => {
+it('the bbolt reader throws instead of reading records from a page that contains garbage', () => {
   const file = Buffer.concat([...new BoltImage([{ name: 'key', records: () => [] }]).chunks()]);
   const database = BoltFile.open(file)!;
   const { rootPage, pageBytes } = database.layout;

@@ -33,7 +33,7 @@ describe.each([
   { title: 'about one page of records', records: recordsOf(30, 100, 100) },
   { title: 'two levels of branch pages', records: recordsOf(40_000, 0, 600) },
   { title: 'values that span many pages', records: recordsOf(20, 0, 100_000) },
-])('a bucket with $title', ({ records }) => {
+])('a bbolt bucket with $title', ({ records }) => {
   it('is read back as it was written', () => {
     const others = recordsOf(3, 8, 8);
     const file = readBack(new BoltImage([bucket('alarm', []), bucket('key', records), bucket('meta', others)]));
@@ -49,7 +49,7 @@ describe.each([
 });
 
 it.each([100, 1_500, 2_100, 4_200, 20_000])(
-  'values of %i bytes fill more than 85 percent of the file',
+  'a generated bbolt file with values of %i bytes uses more than 85 percent of its size for records',
   (valueBytes) => {
     const records = recordsOf(3_000, valueBytes, valueBytes);
     const elementBytes = 16 + records[0]!.key.length + valueBytes;

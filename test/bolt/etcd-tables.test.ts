@@ -5,7 +5,7 @@ import { readBigEndian64, RevisionKey } from '../../src/bolt/etcd-tables.ts';
 
 const revision = fc.tuple(fc.maxSafeNat(), fc.nat(2 ** 32 - 1), fc.boolean());
 
-describe('the database key of a revision', () => {
+describe('the bbolt key that encodes a revision', () => {
   it('survives a round trip, and sorts in revision order', () => {
     const key = new RevisionKey();
     fc.assert(
@@ -26,9 +26,12 @@ describe('the database key of a revision', () => {
     expect(hex(new RevisionKey().write(2, 0, true))).toBe('00000000000000025f000000000000000074');
   });
 
-  it.each(['', '0123456789abcdefg', '01234567_01234567x', '01234567_01234567tt'])('is rejected if it is %j', (text) => {
-    expect(new RevisionKey().read(utf8(text))).toBe(false);
-  });
+  it.each(['', '0123456789abcdefg', '01234567_01234567x', '01234567_01234567tt'])(
+    'is rejected if its length or a marker byte is wrong, as in %j',
+    (text) => {
+      expect(new RevisionKey().read(utf8(text))).toBe(false);
+    },
+  );
 
   it('throws when it is read if the revision is beyond 2^53', () => {
     expect(() => readBigEndian64(new Uint8Array(8).fill(255), 0)).toThrow('below 2^53');

@@ -26,17 +26,23 @@ function shown(records: Iterable<Uint8Array>): string[] {
   );
 }
 
-it.each([
-  { writes: [], live: [] },
-  { writes: ['a=1', 'b=1', 'a=2'], live: ['b=1', 'a=2'] },
-  { writes: ['a=1', 'b=1', 'a'], live: ['b=1'] },
-  { writes: ['a=1', 'a', 'a=3'], live: ['a=3'] },
-  { writes: ['a', 'b=', '', 'c=1'], live: ['b=', 'c=1'] },
-])('after the writes $writes, the live keys are $live', ({ writes, live }) => {
-  expect(shown(liveRecords(databaseAfter(writes)))).toEqual(live);
-});
+for (const { label, writes, live } of [
+  { label: 'are empty if nothing was written', writes: [], live: [] },
+  { label: 'have only the latest value of an overwritten key', writes: ['a=1', 'b=1', 'a=2'], live: ['b=1', 'a=2'] },
+  { label: 'omit a deleted key', writes: ['a=1', 'b=1', 'a'], live: ['b=1'] },
+  { label: 'include a key that was deleted and then recreated', writes: ['a=1', 'a', 'a=3'], live: ['a=3'] },
+  {
+    label: 'include an empty value, but no tombstone or --bump-revision marker',
+    writes: ['a', 'b=', '', 'c=1'],
+    live: ['b=', 'c=1'],
+  },
+]) {
+  it(`the live keys that are read from a bbolt file ${label}`, () => {
+    expect(shown(liveRecords(databaseAfter(writes)))).toEqual(live);
+  });
+}
 
-it('omits the keys that the filter rejects', () => {
+it('reading the live keys of a bbolt file omits those that a filter rejects', () => {
   const records = liveRecords(databaseAfter(['a=1', 'b=1', 'b=2']), (key) => utf8Text(key) === 'b');
   expect(shown(records)).toEqual(['b=2']);
 });

@@ -46,7 +46,7 @@ const compacted = (finished: number, scheduled = finished): readonly BoltRecord[
   { key: metaKeys.scheduledCompaction, value: revisionKey(scheduled) },
 ];
 
-describe('the page walk finds no corruption in an intact database', () => {
+describe('the bbolt integrity check finds no corruption in an intact database', () => {
   it.each<{ readonly what: string; readonly bytes: Buffer; readonly keys: number | null }>([
     { what: 'without keys', bytes: database([]), keys: 0 },
     { what: 'with one small page', bytes: database([put(2)]), keys: 1 },
@@ -76,7 +76,7 @@ function free(bytes: Buffer, page: number): void {
   pageOf(bytes, 2).writeBigUInt64LE(BigInt(page), 16);
 }
 
-describe('the page walk reports corruption', () => {
+describe('the bbolt integrity check reports corruption', () => {
   it.each<{ readonly what: string; readonly spoil: (bytes: Buffer) => unknown; readonly damage: RegExp }>([
     { what: 'a leaf was lost', spoil: (bytes) => pageOf(bytes, 20).fill(0), damage: /^page 20 is empty$/ },
     {
@@ -145,7 +145,7 @@ function keyAt(bytes: Buffer, page: number, record: number): number {
   return element + pageOf(bytes, page).readUInt32LE(element + 4);
 }
 
-it('and terminates when a branch page refers to itself', async () => {
+it('the bbolt integrity check reports a cycle, and terminates, when a branch page refers to itself', async () => {
   const bytes = database(puts(2, 2_000));
   const { pages } = BoltFile.open(bytes)!.layout;
   for (let page = firstLeaf; page < pages; page++) {

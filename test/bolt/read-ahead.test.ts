@@ -21,7 +21,7 @@ function fileWith(content: Buffer): number {
 }
 
 it.each([readAhead, readInOrder])(
-  "returns the file's bytes for reads in any order, including reads past the end",
+  "a buffered file reader (%$ of 2) returns the file's bytes for reads in any order, including reads past the end",
   (readerOf) => {
     const content = randomBytes(300_000);
     const file = fileWith(content);
@@ -34,7 +34,7 @@ it.each([readAhead, readInOrder])(
   },
 );
 
-it('scans every record, whether its leaf page is smaller or larger than the read-ahead window', () => {
+it('a scan of a bbolt file returns every record, whether its leaf page is smaller or larger than the read-ahead window', () => {
   const records = Array.from({ length: 3_000 }, (_, i) => ({
     key: revisionKey(i + 2),
     value: randomBytes(i === 1_000 ? 5_000_000 : i % 500 === 0 ? 100_000 : i),
@@ -47,7 +47,7 @@ it('scans every record, whether its leaf page is smaller or larger than the read
   expect(matches).toEqual(records.map(() => true));
 });
 
-it('gives the same hash for a file as for its content, and passes on a read error from the thread', async () => {
+it('the snapshot hash of a file equals that of the same bytes in memory, and a read error in the hashing thread is passed on', async () => {
   const content = randomBytes(600_000);
   expect(await hashOf(fileWith(content), 599_968)).toEqual(await hashOf(content, 599_968));
   const folder = openSync(tmpdir(), 'r');

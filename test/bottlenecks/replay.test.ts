@@ -16,7 +16,7 @@ const records = readdirSync(folder).map((name) => {
 });
 
 it.each(records)(
-  'the report of the recorded run $name fits on a screen, and names the bottleneck whose removal helped',
+  'the report of a recorded, resource-limited benchmark fits in 22 lines, and blames the limit if lifting it helped (file $name)',
   ({ name, cause, helped, result }) => {
     const report = reportOf(parseResult(JSON.stringify(result), name));
     expect(renderRun(report, { width: 100, all: false }).trimEnd().split('\n').length).toBeLessThanOrEqual(22);
@@ -25,7 +25,7 @@ it.each(records)(
 );
 
 it.each(records.filter(({ helped }) => helped))(
-  '$name gets the same cause when it is the failing load of a capacity search',
+  'a capacity search whose failing load is a recorded benchmark reports its known bottleneck, $cause (file $name)',
   (record) => {
     const result = parseResult(JSON.stringify(record.result), record.name);
     const { workload, targets, rounds } = oneLoad(result, 0);

@@ -7,7 +7,7 @@ import { eventually } from '../tools/cluster.ts';
 import { Cluster, signal, sleep } from './cluster.ts';
 import { later, short, table } from './faults.ts';
 
-table('the cause that bench run reports on three members', () => Cluster.open(3), [
+table('on three members, bench run reports the listed cause when', () => Cluster.open(3), [
   {
     what: 'values are too large',
     cause: ['request-too-large'],
@@ -69,7 +69,7 @@ table('the cause that bench run reports on three members', () => Cluster.open(3)
 
 const benchUser = ['--user', 'bench:secret'];
 
-table('the cause that bench run reports on one member with authentication', () => Cluster.open(1), [
+table('on one member with authentication, bench run reports the listed cause when', () => Cluster.open(1), [
   {
     what: 'the user may only read',
     cause: ['permission-denied'],
@@ -94,7 +94,7 @@ table('the cause that bench run reports on one member with authentication', () =
 
 const smallQuota = ['--quota-backend-bytes=16777216', '--max-request-bytes=10485760'];
 
-table('the cause that bench run reports on one member with a small quota', () => Cluster.open(1, smallQuota), [
+table('on one member with a small quota, bench run reports the listed cause when', () => Cluster.open(1, smallQuota), [
   {
     what: 'another client exceeds the quota',
     cause: ['space-quota'],

@@ -72,20 +72,23 @@ const incidents: readonly Incident[] = [
   { what: 'nothing is wrong', run: () => Promise.resolve(/^No problems found/) },
 ];
 
-it.concurrent.each(incidents)('the logs alone reveal the fault: $what', async ({ run, args = [] }) => {
-  const cluster = await Cluster.open(3, args);
-  try {
-    const ended: Etcd[] = [];
-    const answer = await run(cluster, ended);
-    await sleep(6_000); // members tell every 5 s that another one is away
-    const input = [...new Set([...ended, ...cluster.members])].map((member) => member.log()).join('\n');
-    const { stdout, stderr } = await start(['check', '--log', '-', '--json'], { input }).ended;
-    expect(stderr).toBe('');
-    expect((JSON.parse(stdout) as { readonly answer: string }).answer).toMatch(answer);
-  } finally {
-    await cluster.close();
-  }
-});
+it.concurrent.each(incidents)(
+  'bench check --log diagnoses a three-member cluster correctly from its logs alone when $what',
+  async ({ run, args = [] }) => {
+    const cluster = await Cluster.open(3, args);
+    try {
+      const ended: Etcd[] = [];
+      const answer = await run(cluster, ended);
+      await sleep(6_000); // members tell every 5 s that another one is away
+      const input = [...new Set([...ended, ...cluster.members])].map((member) => member.log()).join('\n');
+      const { stdout, stderr } = await start(['check', '--log', '-', '--json'], { input }).ended;
+      expect(stderr).toBe('');
+      expect((JSON.parse(stdout) as { readonly answer: string }).answer).toMatch(answer);
+    } finally {
+      await cluster.close();
+    }
+  },
+);
 
 /** When no member took a write, in Unix milliseconds. */
 interface Pause {

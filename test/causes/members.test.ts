@@ -5,7 +5,7 @@ import { Cluster, signal, sleep } from './cluster.ts';
 import { later, short, table } from './faults.ts';
 import { TcpProxy } from '../tools/tcp-proxy.ts';
 
-table('the cause that bench run reports on three members', () => Cluster.open(3), [
+table('on three members, bench run reports one of the listed causes when', () => Cluster.open(3), [
   {
     what: 'a follower is killed',
     cause: ['member-down', 'members'],

@@ -46,15 +46,19 @@ it.each([
   ['slow lists', scrape({ update, list: { slow: 30 }, listWithCount: { slow: 30 } }), 'PASS'],
   ['slow updates', scrape({ update: { ...update, slow: 60 } }), 'WARNING apiserver-latency'],
   ['some errors', scrape({ update: { ...update, errors: 46 } }), 'WARNING apiserver-errors'],
-  ['only deletes succeed', scrape({ update: { ...update, errors: 60 }, delete: { fast: 9 } }), 'FAIL apiserver-errors'],
+  [
+    'only deletes succeeding',
+    scrape({ update: { ...update, errors: 60 }, delete: { fast: 9 } }),
+    'FAIL apiserver-errors',
+  ],
   ['reads, but no writes', scrape({ update: { ...update, fast: 100 }, get: { fast: 9 } }), 'INCONCLUSIVE'],
   [
-    'the second scrape is from another API server',
+    'the second scrape from another API server',
     scrape({ update: { fast: 900, slow: 900, errors: 900 } }, 1.79832675e9),
     'INCONCLUSIVE',
   ],
   ['no error counter', scrape({ update }).replace(/^etcd_request(s|_errors)_total.*\n/gm, ''), 'INCONCLUSIVE'],
-])("etcd is judged by the API server's requests between two scrapes: %s", (_name, after, expected) => {
+])('judging etcd from two scrapes of the API server metrics, with %s, gives $2', (_name, after, expected) => {
   expect(outcome(evidenceOf([before, after]))).toBe(expected);
 });
 
@@ -74,7 +78,7 @@ it.each([
   ['aks', 'PASS'],
   [null, 'PASS'],
 ] as const)(
-  'a 5.5 GB database is a warning only if the provider documents a size limit: %s',
+  'a 5.5 GB database is a warning only if the provider documents a size limit, so the provider %s gives %s',
   (distribution, expected) => {
     const after = `${scrape({ update })}apiserver_storage_size_bytes{storage_cluster_id="etcd-0"} 5.5e+09\n`;
     expect(outcome(evidenceOf([before, after], { distribution }))).toBe(expected);

@@ -46,12 +46,11 @@ it('a brief slowdown is a PASS, without advice to buy hardware, if the repeat of
   expect(JSON.stringify(verdict.targets[0])).not.toContain('SSD');
 });
 
-it.each([
+for (const { first, second, verdicts, p99s } of [
   { first: once, second: well, verdicts: ['PASS', 'FAIL'], p99s: [well, once] },
   { first: once, second: once, verdicts: ['FAIL', 'FAIL'], p99s: [once, once] },
-])(
-  'the JSON summary of a repeated load has one target, with the values of the deciding run: $verdicts',
-  async ({ first, second, verdicts, p99s }) => {
+]) {
+  it(`after a failed load whose repeat is a ${verdicts[0]}, the JSON summary has one target, with the values of the repeat`, async () => {
     const result = twice(first, second);
     const { targets, otherLoad, ...summary } = jsonSummary(
       result,
@@ -67,22 +66,45 @@ it.each([
     expect(loads.map(({ latencyMs }) => latencyMs.max)).toEqual([decided, other]);
     const metrics = await savedMetrics(decidingPart(result), 'x');
     expect(metrics).not.toContain('once more');
-  },
-);
+  });
+}
 
-it.each([
-  { first: stopped, second: once, verdict: 'FAIL', exitCode: 1 },
-  { first: stopped, second: well, verdict: 'PASS', exitCode: 0 },
-  { first: stopped, second: stopped, verdict: 'INVALID', exitCode: 3 },
-  { first: once, second: stopped, verdict: 'INVALID', exitCode: 3 },
-])(
-  'the repeat decides the verdict if the load generator stalled in either run: $verdict',
-  ({ first, second, ...expected }) => {
+for (const { label, first, second, ...expected } of [
+  {
+    label: 'the load generator stalled in the first run, and the repeat fails',
+    first: stopped,
+    second: once,
+    verdict: 'FAIL',
+    exitCode: 1,
+  },
+  {
+    label: 'the load generator stalled in the first run, and the repeat passes',
+    first: stopped,
+    second: well,
+    verdict: 'PASS',
+    exitCode: 0,
+  },
+  {
+    label: 'the load generator stalled in both runs',
+    first: stopped,
+    second: stopped,
+    verdict: 'INVALID',
+    exitCode: 3,
+  },
+  {
+    label: 'the first run failed, and the load generator stalled in the repeat',
+    first: once,
+    second: stopped,
+    verdict: 'INVALID',
+    exitCode: 3,
+  },
+]) {
+  it(`when a load is repeated, the verdict is ${expected.verdict} if ${label}`, () => {
     const result = twice(first, second);
     expect(documentOf(result)).toMatchObject(expected);
     expect(decidingLoad(result, documentOf(result))).toBe(1);
-  },
-);
+  });
+}
 
 it('a brief slowdown is a FAIL if it recurs in the repeat', () => {
   expect(documentOf(twice(once, once))).toMatchObject({ verdict: 'FAIL', exitCode: 1 });

@@ -8,14 +8,31 @@ function judged(scene: Scene) {
 
 describe('the cause that bench run reports', () => {
   const late = [8, 10] as const;
-  it.each(lateCases)('for slow requests with $what is $cause', ({ scene, cause }) => {
-    const { verdict, causes } = judged(scene);
-    // It may pass without these.
-    expect(verdict).toBe({ 'cpu-steal': 'INCONCLUSIVE', 'generator-stopped': 'INVALID' }[cause ?? ''] ?? 'FAIL');
-    expect(causes.map(({ id }) => id)).toEqual(cause === null ? [] : [cause]);
-  });
+  // The labels of the shared cases are also keys in golden files, so the terse ones are spelled out here.
+  const spelledOut: Readonly<Record<string, string>> = {
+    'a slow fsync then': 'slow WAL fsyncs at the same time',
+    'one that is too small': 'a WAL fsync delay that is too small to explain them',
+    'one at another time': 'slow WAL fsyncs at a different time',
+    'one that is always so slow': 'WAL fsyncs that are equally slow while requests are fast',
+    'a slow commit': 'slow backend commits',
+    steal: '60 percent CPU steal',
+    'a little steal': 'a constant 3 percent CPU steal',
+    'a full host, but far too long': 'a CPU-saturated host, if the delays are too long for CPU waits',
+    'a host that is always full': 'a host whose CPUs are also saturated while requests are fast',
+    'a stop of bench': 'a pause of the load generator',
+    'too much for the server': 'a constant backlog of pending proposals',
+  };
+  for (const { what, scene, cause } of lateCases) {
+    const situation = spelledOut[what] ?? what.replace('a full host', 'a CPU-saturated host');
+    it(`for slow requests with ${situation} is ${cause === null ? 'left undetermined' : `"${cause}"`}`, () => {
+      const { verdict, causes } = judged(scene);
+      // It may pass without these.
+      expect(verdict).toBe({ 'cpu-steal': 'INCONCLUSIVE', 'generator-stopped': 'INVALID' }[cause ?? ''] ?? 'FAIL');
+      expect(causes.map(({ id }) => id)).toEqual(cause === null ? [] : [cause]);
+    });
+  }
 
-  it.each(refusalCases)('for the error "$message" is $cause', ({ message, code, cause }) => {
+  it.each(refusalCases)('for requests that fail with $message is $cause', ({ message, code, cause }) => {
     const full = { host: () => ({ cpuFraction: 1 }) };
     const { causes, parts } = judged({ ...full, failures: [{ message, code, count: 9 }] });
     expect(causes).toMatchObject([{ id: cause, explains: [{ kind: 'failed', share: 1 }] }]);
@@ -103,30 +120,32 @@ describe('the cause that bench run reports', () => {
   it.each([
     { reason: 'no answer within 900 ms' }, // as in older results
     { reason: 'in other words', kind: 'silent' as const, waitedMs: 900 },
-  ])('is an unresponsive member, even if bench closed its connections to it (scrape error: $reason)', (failure) => {
-    const event = { endpoint: 'http://b:2379', connections: 17, words: '' };
-    const connections = [
-      { ...event, kind: 'silent', fromMs: 7_500, toMs: 11_000 },
-      { ...event, kind: 'lost', fromMs: 11_000, toMs: 11_050 },
-    ] as const;
-    const failures = [{ message: 'keepalive ping failed', count: 17, seconds: [{ second: 11, count: 17 }] }];
-    const result = runWith({ failures, phase: { connections } });
-    const [round] = result.rounds;
-    const series = round!.server.series.map((each) => {
-      const away = each.endpoint === event.endpoint ? [8_500, 9_500, 10_500, 11_500] : [];
-      const samples = each.samples.filter(({ atMs }) => away.length === 0 || atMs < 8_000 || atMs > 12_000);
-      return { ...each, samples, failures: away.map((atMs) => ({ atMs, ...failure })) };
-    });
-    const rounds = [{ ...round!, server: { ...round!.server, series } }];
-    expect(documentOf({ ...result, rounds }).targets[0]!.causes).toMatchObject([{ id: 'member-silent' }]);
-  });
+  ])(
+    'is an unresponsive member, even if bench closed its connections to it (whatever the wording of the scrape error, here $reason)',
+    (failure) => {
+      const event = { endpoint: 'http://b:2379', connections: 17, words: '' };
+      const connections = [
+        { ...event, kind: 'silent', fromMs: 7_500, toMs: 11_000 },
+        { ...event, kind: 'lost', fromMs: 11_000, toMs: 11_050 },
+      ] as const;
+      const failures = [{ message: 'keepalive ping failed', count: 17, seconds: [{ second: 11, count: 17 }] }];
+      const result = runWith({ failures, phase: { connections } });
+      const [round] = result.rounds;
+      const series = round!.server.series.map((each) => {
+        const away = each.endpoint === event.endpoint ? [8_500, 9_500, 10_500, 11_500] : [];
+        const samples = each.samples.filter(({ atMs }) => away.length === 0 || atMs < 8_000 || atMs > 12_000);
+        return { ...each, samples, failures: away.map((atMs) => ({ atMs, ...failure })) };
+      });
+      const rounds = [{ ...round!, server: { ...round!.server, series } }];
+      expect(documentOf({ ...result, rounds }).targets[0]!.causes).toMatchObject([{ id: 'member-silent' }]);
+    },
+  );
 
-  it.each([
+  for (const { fsyncs, isRestart } of [
     { fsyncs: 600, isRestart: false },
     { fsyncs: 5, isRestart: true },
-  ])(
-    'is a restart only if the counters reset with the new start time (500 fsyncs, then $fsyncs): $isRestart',
-    ({ fsyncs, isRestart }) => {
+  ]) {
+    it(`is ${isRestart ? 'a' : 'not a'} restart if the start time of a member changes and its fsync counter goes from 500 to ${fsyncs}`, () => {
       const endpoint = 'http://b:2379';
       const { causes } = judged({
         failures: [{ message: 'keepalive ping failed', count: 2, seconds: [{ second: 10, count: 2 }] }],
@@ -137,8 +156,8 @@ describe('the cause that bench run reports', () => {
             : { startedAtSeconds: 1_000, walFsyncsTotal: 500 },
       });
       expect(causes.some(({ id }) => id === 'member-restarted')).toBe(isRestart);
-    },
-  );
+    });
+  }
 
   it.each([
     { what: 'the next scrape finds a new process', newFromSecond: 10, cause: 'member-restarted' },

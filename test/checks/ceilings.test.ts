@@ -33,7 +33,7 @@ it.each([
   ['cpu-quota', throttled],
   ['single-thread', { busiestThreadCores: 0.97 }],
   ['server-cpu', { cpus: 1, cpusBusyShare: 0.99 }],
-])('%s is reported as the cause of a throughput ceiling, but not of a short stall', (id, usage) => {
+])('the CPU limit "%s" is reported as the cause of a throughput ceiling, but not of a short stall', (id, usage) => {
   expect(causeOf({ late: always }, usage)?.id).toBe(id);
   expect(causeOf({ late }, usage)).toBeUndefined();
 });
@@ -66,11 +66,16 @@ it('page faults are blamed for a slow compaction only if they account for most o
 });
 
 it.each([
-  ['3.7.4', null, '--memory-mlock'],
-  ['3.5.36', null, '--experimental-memory-mlock'],
-  ['3.4.23', null, undefined],
-  ['3.7.4', { file: 'memory.max', bytes: 1e9, hits: 0 }, undefined],
-])('the remedy for page faults on etcd %s with the memory limit %j names the flag %s', (version, memoryLimit, flag) => {
+  ['suggests --memory-mlock on etcd 3.7', '3.7.4', null, '--memory-mlock'],
+  ['suggests --experimental-memory-mlock on etcd 3.5', '3.5.36', null, '--experimental-memory-mlock'],
+  ['suggests no mlock flag on etcd 3.4', '3.4.23', null, undefined],
+  [
+    'suggests no mlock flag if the member has a cgroup memory limit',
+    '3.7.4',
+    { file: 'memory.max', bytes: 1e9, hits: 0 },
+    undefined,
+  ],
+])('the remedy for page faults %s', (_, version, memoryLimit, flag) => {
   expect(/--\S*mlock/.exec(causeOf(compaction(49_539), { memoryLimit }, version)!.remedy)?.[0]).toBe(flag);
 });
 
@@ -91,13 +96,13 @@ it('fsyncs with a short mean duration are not blamed for a backlog', () => {
 it.each([
   [0.32, /^Find out what else runs/],
   [0.95, /^Give the server more CPUs/],
-])('the remedy for a saturated CPU depends on the share that the member uses: %d of one core', (cores, remedy) => {
+])('the remedy for a saturated CPU of which the member uses the fraction %d matches %s', (cores, remedy) => {
   const member = (second: number) => ({ cpuSecondsTotal: cores * second });
   expect(causeOf({ late: always, member }, { cpus: 1, cpusBusyShare: 0.99 })?.remedy).toMatch(remedy);
 });
 
 it.each([{ loginsTotal: 8 }, { responseBytesTotal: 50e6 }, { writesTotal: 3_000 }])(
-  'other clients (%j per second) are blamed for a throughput ceiling, but not for a stall or on an idle member',
+  'other clients that raise a server counter by %j per second are blamed for a throughput ceiling, but not for a stall or on an idle member',
   (rates) => {
     const at = (cpuSecondsTotal: number) => (second: number) =>
       Object.fromEntries(Object.entries({ ...rates, cpuSecondsTotal }).map(([name, rate]) => [name, rate * second]));

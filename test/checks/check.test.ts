@@ -19,28 +19,36 @@ const size: Check<Seen<number>> = check({
 const silent = [{ name: 'c', missing: 'HTTP 404' }];
 
 it.each<[what: string, seen: Seen<number>, finding: object]>([
-  ['passes', found(9), { status: 'pass', evidence: 'it has 9', effect: 'later', remedy: null, source: 'own' }],
   [
-    'fails, with the effect and remedy that it declares',
+    'that passes yields a finding with its evidence and no remedy',
+    found(9),
+    { status: 'pass', evidence: 'it has 9', effect: 'later', remedy: null, source: 'own' },
+  ],
+  [
+    'that finds a problem yields a warning with the effect and remedy that the check declares',
     found(11),
     { status: 'warn', effect: 'slow', remedy: 'Make it smaller.' },
   ],
-  ['is skipped without its evidence', unseen('not known'), { status: 'skip', evidence: 'not known', remedy: null }],
   [
-    'is skipped, and says how to get the evidence',
+    'whose evidence is unavailable is reported as skipped',
+    unseen('not known'),
+    { status: 'skip', evidence: 'not known', remedy: null },
+  ],
+  [
+    'that is skipped says how to get the missing evidence',
     { value: null, missing: 'not asked', remedy: 'Ask.' },
     { status: 'skip', evidence: 'not asked', remedy: 'Ask.' },
   ],
   [
-    'lacks the evidence of one member, and names that member',
+    'that lacks the evidence of one member names that member',
     foundExcept(9, silent),
     { evidence: 'it has 9; unknown for c (HTTP 404)' },
   ],
   [
-    'throws, which is reported as an error',
+    'that throws is reported with the status "error"',
     found(-1),
     { status: 'error', evidence: expect.stringContaining('no size') as string, remedy: null },
   ],
-])('judgeAll builds the finding of a check that %s', (_, seen, finding) => {
+])('a health check %s', (_, seen, finding) => {
   expect(judgeAll([size], seen)).toMatchObject([finding]);
 });

@@ -27,7 +27,7 @@ it.each([
   ['x509: certificate signed by unknown authority', 'certificate-ca'],
   ['write backup.db.part: no space left on device', 'client-host-error'],
   ['rpc error: code = Unknown desc = no space left on device', 'disk-full'],
-])('the client-side error %s is diagnosed as %s', (error, expected) => {
+])('the client-side error $0 is diagnosed as the problem $1', (error, expected) => {
   expect(fromClientSide(troubleIn(error)!.id, error)).toBe(expected);
 });
 

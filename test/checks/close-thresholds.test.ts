@@ -25,14 +25,16 @@ function summary(changes: Partial<TargetSummary>): TargetSummary {
   return { ...summarizeRun(sampleResult('pass'))[0]!, ...changes };
 }
 
-it.each([
+for (const { ms, holds, evidence } of [
   { ms: 50, holds: true, evidence: '50 ms' },
   { ms: 50.04, holds: false, evidence: '50.05 ms' },
-])('a p50 of $ms ms meets a threshold of 50 ms: $holds', ({ ms, holds, evidence }) => {
-  const latency = latencies(ms);
-  const [outcome] = judgeThresholds({ maxP50Ms: 50 }, summary({ latency, fromRelease: latency }));
-  expect(outcome).toMatchObject({ holds, finding: { evidence } });
-});
+]) {
+  it(`a median latency of ${ms} ms ${holds ? 'meets' : 'misses'} a threshold of 50 ms`, () => {
+    const latency = latencies(ms);
+    const [outcome] = judgeThresholds({ maxP50Ms: 50 }, summary({ latency, fromRelease: latency }));
+    expect(outcome).toMatchObject({ holds, finding: { evidence } });
+  });
+}
 
 it('an error rate just above its threshold is printed with enough digits to differ from the threshold', () => {
   const [outcome] = judgeThresholds({ maxErrorFraction: 0.01 }, summary({ errors: 1040, errorFraction: 0.0104 }));
@@ -44,13 +46,12 @@ it('a rate just below its threshold is printed with enough digits to differ from
   expect(outcome).toMatchObject({ holds: false, finding: { evidence: '449.99/s' } });
 });
 
-it.each([
+for (const { holds, ...rates } of [
   { offeredPerSec: 280, achievedPerSec: 278, holds: true },
   { offeredPerSec: 280, achievedPerSec: 252, holds: false },
   { offeredPerSec: 280, achievedPerSec: 50, holds: false },
-])(
-  'achieving $achievedPerSec/s of the offered $offeredPerSec/s meets a minimum rate of 90 %: $holds',
-  ({ holds, ...rates }) => {
+]) {
+  it(`achieving ${rates.achievedPerSec}/s of the offered ${rates.offeredPerSec}/s ${holds ? 'meets' : 'misses'} a minimum rate of 90 percent in a workload with two phases`, () => {
     // As when a count ends the second phase after half a second, which the file's durations do not show.
     const text = `clients: 1
 phases:
@@ -59,32 +60,34 @@ phases:
 thresholds: { minRate: 90% }`;
     const [outcome] = judgeThresholds(parseWorkload(text, 'w').thresholds, summary(rates));
     expect(outcome).toMatchObject({ holds, finding: { figure: { limit: 252 } } });
-  },
-);
+  });
+}
 
 describe('the note that a PASS has little headroom', () => {
   const result = sampleResult('pass'); // a p99 of 7.63 ms at 150/s
   const withLimits = (thresholds: Thresholds) => ({ ...result, workload: { ...result.workload, thresholds } });
 
-  it.each([
+  for (const { thresholds, words } of [
     { thresholds: { maxP99Ms: 8 }, words: 'p99 was 7.63 ms, against a limit of 8 ms' },
     { thresholds: { minRatePerSec: 140 }, words: null },
     { thresholds: { minRateFraction: 0.99 }, words: null },
     { thresholds: { maxP99Ms: 9 }, words: null },
-  ])('appears only close to a latency limit; with $thresholds it says: $words', ({ thresholds, words }) => {
-    const input = reportOf(withLimits(thresholds));
-    const { verdict, meaning, cause } = documentOf(input.result);
-    expect({ verdict, isClose: meaning.endsWith(', with little headroom') }).toEqual({
-      verdict: 'PASS',
-      isClose: words !== null,
+  ]) {
+    it(`${words === null ? 'is omitted' : 'appears'} for a p99 of 7.63 ms at 150/s with the thresholds ${JSON.stringify(thresholds)}`, () => {
+      const input = reportOf(withLimits(thresholds));
+      const { verdict, meaning, cause } = documentOf(input.result);
+      expect({ verdict, isClose: meaning.endsWith(', with little headroom') }).toEqual({
+        verdict: 'PASS',
+        isClose: words !== null,
+      });
+      const { cause: inJson } = jsonSummary(input.result, input.summaries, documentOf(input.result), '');
+      const places = [cause, inJson, renderText(input, { width: 1000 }), renderHtml(input).replaceAll('\u00a0', ' ')];
+      for (const place of places) {
+        if (words === null) expect(place).not.toMatch(/little headroom/i);
+        else expect(place).toMatch(new RegExp(`little headroom: ${words}`, 'i'));
+      }
     });
-    const { cause: inJson } = jsonSummary(input.result, input.summaries, documentOf(input.result), '');
-    const places = [cause, inJson, renderText(input, { width: 1000 }), renderHtml(input).replaceAll('\u00a0', ' ')];
-    for (const place of places) {
-      if (words === null) expect(place).not.toMatch(/little headroom/i);
-      else expect(place).toMatch(new RegExp(`little headroom: ${words}`, 'i'));
-    }
-  });
+  }
 
   it('comes with a line for the limit in the latency chart', () => {
     const [, picture = ''] = renderHtml(reportOf(withLimits({ maxP99Ms: 8 }))).split('<h3>Latency</h3>');

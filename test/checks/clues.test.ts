@@ -132,11 +132,14 @@ describe('when the member infra3 is down', () => {
       reasons: ['infra3 election-ratio'],
     },
     { what: 'the configuration of infra2', beside: { config: configOf('infra2', shortTimeout) }, reasons: [] },
-  ])('the evidence "$what" gives the reasons $reasons', ({ beside, reasons }) => {
-    expect(reasonsIn(cluster(down, beside))).toEqual(reasons);
-    const { exitCode, causes } = judgeEvidence(cluster(down, beside));
-    expect([exitCode, causes[0]]).toMatchObject([1, { id: 'members', members: ['infra3'], confidence: 'confirmed' }]);
-  });
+  ])(
+    'and bench check also reads $what, the reasons that it reports for the outage are $reasons',
+    ({ beside, reasons }) => {
+      expect(reasonsIn(cluster(down, beside))).toEqual(reasons);
+      const { exitCode, causes } = judgeEvidence(cluster(down, beside));
+      expect([exitCode, causes[0]]).toMatchObject([1, { id: 'members', members: ['infra3'], confidence: 'confirmed' }]);
+    },
+  );
 
   it('replacing it is advised only if its data is corrupt', () => {
     const commands = (error: string): string =>
@@ -343,26 +346,27 @@ describe('a check of logs and a configuration, without a live cluster', () => {
   });
 });
 
-it.each([
+for (const { path, command } of [
   { path: '/var/lib/rancher/rke2/server/tls/etcd/server-client.crt', command: 'systemctl restart rke2-server' },
   { path: '/etc/etcd/server.crt', command: undefined },
-])('the remedy for an expiring certificate at $path is the command $command', ({ path, command }) => {
-  const ending = withMember(2, ({ certificates: [shown] }) => ({
-    certificates: [{ ...shown!, port: 'client', validTo: '2026-05-03T08:15:00.000Z' }],
-  }));
-  const { findings } = judgeEvidence(cluster(ending, { config: configOf('infra3', `--cert-file=${path}`) }));
-  const { evidence, commands } = findings.find(({ id }) => id === 'certificates')!;
-  expect(evidence).toContain(`${path} expires on 2026-05-03 at 08:15 UTC`);
-  expect(commands.at(-1)).toBe(command);
-});
+]) {
+  it(`the remedy for an expiring certificate at ${path} ${command === undefined ? 'has no command' : `ends with "${command}"`}`, () => {
+    const ending = withMember(2, ({ certificates: [shown] }) => ({
+      certificates: [{ ...shown!, port: 'client', validTo: '2026-05-03T08:15:00.000Z' }],
+    }));
+    const { findings } = judgeEvidence(cluster(ending, { config: configOf('infra3', `--cert-file=${path}`) }));
+    const { evidence, commands } = findings.find(({ id }) => id === 'certificates')!;
+    expect(evidence).toContain(`${path} expires on 2026-05-03 at 08:15 UTC`);
+    expect(commands.at(-1)).toBe(command);
+  });
+}
 
-it.each([
+for (const { subject, down, renewals } of [
   { subject: 'CN=infra3', down: false, renewals: 3 },
   { subject: 'CN=infra3', down: true, renewals: 0 },
   { subject: 'CN=etcd-ca', down: false, renewals: 0 },
-])(
-  'the remedy renews $subject with kubeadm on $renewals nodes (a member is down: $down)',
-  ({ subject, down, renewals }) => {
+]) {
+  it(`the remedy for the expiring certificate ${subject} runs "kubeadm certs renew" on ${renewals} nodes when ${down ? 'a member is down' : 'all members are up'}`, () => {
     const ending = withMember(2, ({ certificates: [shown] }) => ({
       certificates: [{ ...shown!, subject, issuer: 'CN=etcd-ca', port: 'client', validTo: '2026-05-03T08:15:00.000Z' }],
     }));
@@ -370,8 +374,8 @@ it.each([
     const config = configOf('infra3', '--cert-file=/etc/kubernetes/pki/etcd/server.crt');
     const { commands } = judgeEvidence(cluster(evidence, { config })).findings.find(({ id }) => id === 'certificates')!;
     expect(commands.filter((line) => line.includes('kubeadm certs renew all'))).toHaveLength(renewals);
-  },
-);
+  });
+}
 
 describe('when no endpoint responds', () => {
   const silence = (kind: SilenceEvidence['kind'], beside: MemberArtifacts): Evidence => ({
@@ -395,10 +399,13 @@ describe('when no endpoint responds', () => {
       of: silence('refused', { config: configOf('infra2', shortTimeout) }),
       reasons: [],
     },
-  ])('and $what, the local log or configuration gives the reasons $reasons', ({ of, reasons }) => {
-    expect(reasonsIn(of)).toEqual(reasons);
-    expect(judgeEvidence(of).exitCode).toBe(6);
-  });
+  ])(
+    'and $what, the reasons that bench check takes from the local log or configuration are $reasons',
+    ({ of, reasons }) => {
+      expect(reasonsIn(of)).toEqual(reasons);
+      expect(judgeEvidence(of).exitCode).toBe(6);
+    },
+  );
 
   it('keys that appear in a log are removed from the evidence that is shared', () => {
     const fields = {
@@ -456,7 +463,7 @@ it('a CA file that changed after etcd started explains a rejected client certifi
 it.each([
   ['127.0.0.1', 1],
   ['0.0.0.0', 0],
-])('a member that listens on %s gets a remark only if other hosts cannot connect to that address', (address, count) => {
+])('a member that listens on %s gets %i remark(s) that other hosts cannot connect to it', (address, count) => {
   const config = configOf('infra3', `--listen-client-urls=https://${address}:2379`);
   expect(clientAccess(healthy, { ...here(healthy.checkedAt), config })).toHaveLength(count);
 });
@@ -483,13 +490,10 @@ describe('facts that are reported without needing a known cause', () => {
   it.each([
     [0, ['restart-loop']],
     [5 * minute, []],
-  ])(
-    'a running member is reported as in a restart loop only if the restarts are recent (ended %d ms ago)',
-    (ms, ids) => {
-      const story = logOf(...runs(ms + 40_000, ms + 30_000, ms + 20_000, ms + 10_000).slice(0, -1));
-      expect(judgeEvidence(cluster(healthy, { story })).causes.map(({ id }) => id)).toEqual(ids);
-    },
-  );
+  ])('a running member whose repeated restarts ended %d ms ago gets the causes %j', (ms, ids) => {
+    const story = logOf(...runs(ms + 40_000, ms + 30_000, ms + 20_000, ms + 10_000).slice(0, -1));
+    expect(judgeEvidence(cluster(healthy, { story })).causes.map(({ id }) => id)).toEqual(ids);
+  });
 
   it('a static pod that is stopped after each start is reported as a likely cgroup driver mismatch', () => {
     const logged = logOf(...runs(20_000, 10_000));
@@ -522,10 +526,13 @@ describe('facts that are reported without needing a known cause', () => {
     ['--initial-advertise-peer-urls=https://infra3:2390', /2390, but the member list has https:..infra3:2380/],
     ['--quota-backend-bytes=9000000000', /9000000000, but in the running process/],
     ['--initial-cluster=infra3=https://infra3:2380', /^$/],
-  ])('the configured %s is compared with the running cluster', (flag, expected) => {
-    const { findings } = judgeEvidence(cluster(healthy, { config: configOf('infra3', flag) }));
-    expect(findings.find(({ id }) => id === 'declared-state')?.evidence ?? '').toMatch(expected);
-  });
+  ])(
+    'comparing the configured %s with the running cluster reports a difference only if there is one',
+    (flag, expected) => {
+      const { findings } = judgeEvidence(cluster(healthy, { config: configOf('infra3', flag) }));
+      expect(findings.find(({ id }) => id === 'declared-state')?.evidence ?? '').toMatch(expected);
+    },
+  );
 });
 
 it("the HTTP proxy of a member without a leader is blamed only if the member's peers are running", () => {

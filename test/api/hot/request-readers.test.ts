@@ -22,7 +22,7 @@ function seen(bytes: Uint8Array): object {
   };
 }
 
-describe('PutRequestReader', () => {
+describe('the fast decoder for Put requests', () => {
   it('reads the same values as the generated decoder', () => {
     const request = fc.record({
       key: fc.uint8Array({ maxLength: 300 }),
@@ -72,7 +72,7 @@ describe('PutRequestReader', () => {
   });
 });
 
-describe('GetRequestReader', () => {
+describe('the fast decoder for Range requests', () => {
   const reader = new GetRequestReader();
   const key = utf8('a key');
 
@@ -94,7 +94,7 @@ describe('GetRequestReader', () => {
     { says: 'a min_mod_revision filter', request: { key, min_mod_revision: 1 }, isPlain: false },
     { says: 'a max_create_revision filter', request: { key, max_create_revision: 1 }, isPlain: false },
   ])(
-    'reads a Range request with $says (eligible for the single-key fast path: $isPlain)',
+    'decodes a Range request with $says, and reports whether it is a plain single-key read ($isPlain)',
     ({ request, isPlain, serializable }) => {
       const bytes = KV.Range.request.encode(request);
       reader.read(bytes);

@@ -35,9 +35,9 @@ function requestIn(target: Uint8Array, at: number, end: number, bytes: number): 
   return target.subarray(at, end);
 }
 
-describe('varints', () => {
+describe('the protobuf varint', () => {
   it.each([0, 1, 127, 128, 16_383, 16_384, 2_097_151, 2_097_152, 268_435_455, 268_435_456, 2 ** 32 - 1])(
-    '%d is written with the predicted length, and decodes to the same value',
+    '%d is written in as many bytes as varintBytes predicts, and decodes to the same value',
     (n) => {
       const target = new Uint8Array(8);
       const end = writeVarint(target, 0, n);

@@ -27,8 +27,8 @@ function refusal(name: string, json: string): string {
   }
 }
 
-describe('every message type', () => {
-  it.each([...messageTypes.keys()])('%s survives a JSON round trip', (name) => {
+describe('the protobuf message', () => {
+  it.each([...messageTypes.keys()])('%s is unchanged after conversion to JSON and back', (name) => {
     const codec = messageTypes.get(name)!;
     fc.assert(
       fc.property(arbitraryMessage(schema, name), (message) => {
@@ -83,27 +83,55 @@ describe('parsing JSON from clients', () => {
   });
 
   it.each([
-    ['', 'unexpected EOF'],
-    ['{"key":"Zm9', 'unexpected EOF'],
-    ['{key:5}', "invalid character 'k' looking for beginning of object key string"],
-    ['{"limit":5,}', "invalid character '}' looking for beginning of object key string"],
-    ['{"limit" 5}', "invalid character '5' after object key"],
-    ['{"limit":5 "x":1}', `invalid character '"' after object key:value pair`],
-    ['{"limit":x}', "invalid character 'x' looking for beginning of value"],
-    ['{"x":[1 2]}', "invalid character '2' after array element"],
-    ['[]', 'proto: syntax error (line 1:1): unexpected token ['],
-    ['{"key":"@@"}', 'proto: (line 1:8): invalid value for bytes field key: "@@"'],
-    ['{"key":"abcde"}', 'proto: (line 1:8): invalid value for bytes field key: "abcde"'],
-    [`{"key":"${'@'.repeat(5_000)}"}`, `proto: (line 1:8): invalid value for bytes field key: "${'@'.repeat(99)}…`],
-    [' {"key":5}', 'proto: (line 1:8): invalid value for bytes field key: 5'],
-    ['{"key":"YQ==",\n "limit":"x"}', 'proto: (line 2:10): invalid value for int64 field limit: "x"'],
-    ['{"limit":9223372036854775808}', 'proto: (line 1:10): invalid value for int64 field limit: 9223372036854775808'],
-    ['{"limit":1.5}', 'proto: (line 1:10): invalid value for int64 field limit: 1.5'],
-    ['{"serializable":"true"}', 'proto: (line 1:17): invalid value for bool field serializable: "true"'],
-    ['{"sort_order":true}', 'proto: (line 1:15): invalid value for enum field sort_order: true'],
-    [`{"x":${'['.repeat(100_000)}`, 'exceeded max depth'],
-    [`{"x":${'{"x":'.repeat(100_000)}`, 'exceeded max depth'],
-  ])('rejects %.40s', (json, message) => {
+    ['an empty body', '', 'unexpected EOF'],
+    ['a truncated string', '{"key":"Zm9', 'unexpected EOF'],
+    ['an unquoted field name', '{key:5}', "invalid character 'k' looking for beginning of object key string"],
+    ['a trailing comma', '{"limit":5,}', "invalid character '}' looking for beginning of object key string"],
+    ['a missing colon', '{"limit" 5}', "invalid character '5' after object key"],
+    ['a missing comma between fields', '{"limit":5 "x":1}', `invalid character '"' after object key:value pair`],
+    ['a bare word as a value', '{"limit":x}', "invalid character 'x' looking for beginning of value"],
+    ['a missing comma in an array', '{"x":[1 2]}', "invalid character '2' after array element"],
+    ['an array as the request', '[]', 'proto: syntax error (line 1:1): unexpected token ['],
+    [
+      'a key with characters that are not base64',
+      '{"key":"@@"}',
+      'proto: (line 1:8): invalid value for bytes field key: "@@"',
+    ],
+    [
+      'a base64 key of impossible length',
+      '{"key":"abcde"}',
+      'proto: (line 1:8): invalid value for bytes field key: "abcde"',
+    ],
+    [
+      'a key of 5,000 invalid characters',
+      `{"key":"${'@'.repeat(5_000)}"}`,
+      `proto: (line 1:8): invalid value for bytes field key: "${'@'.repeat(99)}…`,
+    ],
+    ['a number as a key', ' {"key":5}', 'proto: (line 1:8): invalid value for bytes field key: 5'],
+    [
+      'text as an integer on the second line',
+      '{"key":"YQ==",\n "limit":"x"}',
+      'proto: (line 2:10): invalid value for int64 field limit: "x"',
+    ],
+    [
+      'an integer beyond 64 bits',
+      '{"limit":9223372036854775808}',
+      'proto: (line 1:10): invalid value for int64 field limit: 9223372036854775808',
+    ],
+    ['a fraction as an integer', '{"limit":1.5}', 'proto: (line 1:10): invalid value for int64 field limit: 1.5'],
+    [
+      'a string as a boolean',
+      '{"serializable":"true"}',
+      'proto: (line 1:17): invalid value for bool field serializable: "true"',
+    ],
+    [
+      'a boolean as an enum',
+      '{"sort_order":true}',
+      'proto: (line 1:15): invalid value for enum field sort_order: true',
+    ],
+    ['100,000 nested arrays', `{"x":${'['.repeat(100_000)}`, 'exceeded max depth'],
+    ['100,000 nested objects', `{"x":${'{"x":'.repeat(100_000)}`, 'exceeded max depth'],
+  ])('rejects %s with a specific error message', (_, json, message) => {
     expect(refusal(range, json)).toBe(message);
   });
 

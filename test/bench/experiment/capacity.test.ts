@@ -37,27 +37,29 @@ function roundOf({ phases: [phase] }: Workload, slower: number): RoundResult {
   return { ...sample, phases: [served] };
 }
 
-it.each([
-  { title: 'the highest rate that meets the goal', slower: 1, from: 4_600, to: 5_000 },
+for (const { title, slower, from, to } of [
+  { title: 'the highest rate that meets the latency goal', slower: 1, from: 4_600, to: 5_000 },
   { title: 'a lower rate if the full-length run is slower than the trials', slower: 1.2, from: 3_700, to: 4_200 },
-])('the rate search finds $title', async ({ slower, from, to }) => {
-  const measure = (load: Workload) => Promise.resolve(roundOf(load, slower));
-  const found = await searchRate({
-    workload,
-    goal,
-    measure,
-    roundsOf: (round) => [round],
-    ...quiet,
+]) {
+  it(`the search for the maximum request rate finds ${title}`, async () => {
+    const measure = (load: Workload) => Promise.resolve(roundOf(load, slower));
+    const found = await searchRate({
+      workload,
+      goal,
+      measure,
+      roundsOf: (round) => [round],
+      ...quiet,
+    });
+    const arrival = found.workload.phases[0]!.arrival;
+    const rate = arrival.model === 'open' ? arrival.fromPerSec : 0;
+    expect(rate).toBeGreaterThanOrEqual(from);
+    expect(rate).toBeLessThanOrEqual(to);
+    expect(found.search.probes.filter(({ confirms }) => confirms !== true).length).toBeLessThanOrEqual(9);
+    expect(found.search.probes).toContainEqual(
+      expect.objectContaining({ ratePerSec: rate, holds: true, confirms: true }),
+    );
   });
-  const arrival = found.workload.phases[0]!.arrival;
-  const rate = arrival.model === 'open' ? arrival.fromPerSec : 0;
-  expect(rate).toBeGreaterThanOrEqual(from);
-  expect(rate).toBeLessThanOrEqual(to);
-  expect(found.search.probes.filter(({ confirms }) => confirms !== true).length).toBeLessThanOrEqual(9);
-  expect(found.search.probes).toContainEqual(
-    expect.objectContaining({ ratePerSec: rate, holds: true, confirms: true }),
-  );
-});
+}
 
 it('the rate search repeats a trial that failed because of a brief latency spike', async () => {
   let tries = 0;

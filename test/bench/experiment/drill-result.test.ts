@@ -27,7 +27,7 @@ function clusterOf(keys: readonly string[]) {
   return { cluster: { unary }, members: [{ url: 'http://a', unary }] };
 }
 
-it('finds every acknowledged write that was lost, and reports when it was acknowledged', async () => {
+it('a failure drill finds every acknowledged write that was lost, and reports when it was acknowledged', async () => {
   const keys = keysOf(5);
   const log = { indexes: Float64Array.of(0, 1, 2, 3, 4), atUs: Float64Array.of(0, 1e5, 2e5, 3e5, 4e5) };
   const outcome = {
@@ -42,7 +42,7 @@ it('finds every acknowledged write that was lost, and reports when it was acknow
   expect(torn).toMatchObject({ lost: 1, lostKeys: [{ key: keys[3], acknowledgedMs: 1_300 }] });
 });
 
-it('reports the median latency with and without a fault, using only the phase that the fault hit', async () => {
+it('a failure drill reports the median latency with and without a fault, using only the phase that the fault hit', async () => {
   const bucket = (completed: number, p50Ms: number | null) => ({ completed, errors: 0, p50Ms });
   const phase = (offsetMs: number, buckets: readonly ReturnType<typeof bucket>[]) => ({
     ...{ offsetMs, elapsedMs: 1_000 * buckets.length, warmUp: false, timeline: { bucketMs: 1_000, buckets } },
@@ -65,10 +65,12 @@ it('reports the median latency with and without a fault, using only the phase th
   expect(medianLatencyMs(outcome.phases, 7_300, 7_310)).toBe(5);
 });
 
-it.each([
+for (const { title, fromMs, toMs, pauseMs } of [
   { title: 'including a pause that begins just before the fault', fromMs: 100, toMs: 650, pauseMs: 400 },
   { title: 'excluding a pause that ended before the fault', fromMs: 500, toMs: 650, pauseMs: 100 },
   { title: 'including a pause that lasts until the end of the load', fromMs: 600, toMs: 2_000, pauseMs: 1_300 },
-])('measures the longest write pause $title', ({ fromMs, toMs, pauseMs }) => {
-  expect(longestPause(Float64Array.of(10, 90, 490, 590, 600, 700), fromMs, toMs, 2_000)).toBe(pauseMs);
-});
+]) {
+  it(`a failure drill measures the longest pause in writes, ${title}`, () => {
+    expect(longestPause(Float64Array.of(10, 90, 490, 590, 600, 700), fromMs, toMs, 2_000)).toBe(pauseMs);
+  });
+}

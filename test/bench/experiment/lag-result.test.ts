@@ -34,7 +34,7 @@ function measured(slow: readonly (number | null)[], earlier: readonly EventResul
   return withWatcherLag([...earlier, event], [phase], series).at(-1)!;
 }
 
-it('compares the period before the event with the period in which the watcher lags', () => {
+it('the lagging-watcher drill compares latency and memory before and while the watcher lags', () => {
   expect(measured([0, 0, 0, 1, 1, 1, 0])).toMatchObject({
     error: null,
     lag: {
@@ -45,11 +45,11 @@ it('compares the period before the event with the period in which the watcher la
   });
 });
 
-it('ends the lag period when the watcher has caught up', () => {
+it('the lagging-watcher drill ends the lag period when the watcher has caught up', () => {
   expect(measured([0, 0, 1, 0, 0, 0, 0]).lag).toMatchObject({ laggedMs: 2_000, during: { maxMs: 40 } });
 });
 
-it('has no baseline while an earlier event is still in effect', () => {
+it('the lagging-watcher drill reports no baseline values if an earlier injected fault was still in effect', () => {
   const { lag } = measured([0, 0, 1, 1, 1, 1, 0], [{ ...event, action: 'slow', fromMs: 0, toMs: 3_000 }]);
   expect(lag!.before).toEqual({ p50Ms: null, maxMs: null, rssBytes: null, othersRssBytes: null });
 });
@@ -61,12 +61,19 @@ function verdictOn(measuredEvent: EventResult): string {
   return documentOf(run({ round: { drill: { ...drill, equalAfterMs: 1 } }, run: { workload } })).targets[0]!.verdict;
 }
 
-it.each([
+for (const { name, slow, laggedMs, verdict } of [
   { name: 'the watcher lagged', slow: [0, 0, 1, 1, 1, 1, 0], laggedMs: 4_000, verdict: 'MEASURED' },
   { name: 'only another member had a slow watcher', slow: [0, 0, 0, 0, 0, 0, 0], laggedMs: 0, verdict: 'INCONCLUSIVE' },
   { name: 'another watcher was already slow', slow: [1, 1, 1, 1, 1, 1, 1], laggedMs: 0, verdict: 'INCONCLUSIVE' },
-  { name: 'the metric is missing', slow: [null, null, null, null], laggedMs: undefined, verdict: 'INCONCLUSIVE' },
-])('gives the verdict $verdict if $name', ({ slow, laggedMs, verdict }) => {
-  const result = measured(slow);
-  expect([result.lag?.laggedMs, verdictOn(result)]).toEqual([laggedMs, verdict]);
-});
+  {
+    name: 'the slow-watcher metric is missing',
+    slow: [null, null, null, null],
+    laggedMs: undefined,
+    verdict: 'INCONCLUSIVE',
+  },
+]) {
+  it(`the lagging-watcher drill gives the verdict ${verdict} if ${name}`, () => {
+    const result = measured(slow);
+    expect([result.lag?.laggedMs, verdictOn(result)]).toEqual([laggedMs, verdict]);
+  });
+}

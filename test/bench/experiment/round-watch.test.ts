@@ -2,11 +2,18 @@
 import { expect, it } from 'vitest';
 import { cpuSecondsBetween } from '../../../src/bench/experiment/round-watch.ts';
 
-it.each([
-  { what: 'three running members', begins: [1, 1, 1], ends: [5, 6, 7], seconds: 15 },
-  { what: 'a restarted member, although the total rose', begins: [1, 1, 1], ends: [5, 6, 0.5], seconds: null },
-  { what: 'a member that is down', begins: [1, 1], ends: [5, null], seconds: null },
-  { what: 'no known member', begins: [], ends: [], seconds: null },
-])('the CPU time in seconds for $what is $seconds', ({ begins, ends, seconds }) => {
-  expect(cpuSecondsBetween(begins, ends)).toBe(seconds);
-});
+for (const { what, begins, ends, seconds } of [
+  { what: 'if all three kept running', begins: [1, 1, 1], ends: [5, 6, 7], seconds: 15 },
+  {
+    what: 'if one restarted, even though the sum of the counters rose',
+    begins: [1, 1, 1],
+    ends: [5, 6, 0.5],
+    seconds: null,
+  },
+  { what: 'if one is down at the end', begins: [1, 1], ends: [5, null], seconds: null },
+  { what: 'if no member is known', begins: [], ends: [], seconds: null },
+]) {
+  it(`the CPU time that the members used in a benchmark round is ${seconds === null ? 'unknown' : 'the sum of their counter increases'} ${what}`, () => {
+    expect(cpuSecondsBetween(begins, ends)).toBe(seconds);
+  });
+}

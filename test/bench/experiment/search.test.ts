@@ -38,64 +38,71 @@ function search(
   });
 }
 
-it.each([
+for (const { title, first, tries, whole, answer, ...limits } of [
   {
-    title: 'double the value until a trial fails',
+    title: 'doubles the load until a short trial fails, and then bisects',
     first: 1_000,
     tries: [1000, 2000, 4000, 3000, 2500, 2300],
     whole: [2300, 2500],
     answer: 2300,
   },
   {
-    title: 'the first value again if it fails, in case the servers were cold',
+    title: 'repeats its first trial if it fails, in case the servers were cold',
     first: 4_000,
     tries: [4000, 4000, 2000, 3000, 2500, 2300],
     whole: [2300, 2500],
     answer: 2300,
   },
   {
-    title: 'lower values if the full-length run fails',
+    title: 'tries lower loads if the full-length run fails after a short trial passed',
     first: 1_000,
     wholeMax: 2_000,
     whole: [2300, 2100, 1700, 1900, 2000],
     answer: 2000,
   },
   {
-    title: 'higher values if the full-length run sustains more than a trial',
+    title: 'tries higher loads if full-length runs sustain more than the short trials did',
     first: 1_000,
     wholeMax: 2_700,
     whole: [2300, 2500, 3100, 2800, 2600],
     answer: 2600,
   },
   {
-    title: 'no value above the trial result on an existing cluster',
+    title: 'runs no full-length load above the best short trial on an existing cluster',
     first: 1_000,
     wholeMax: 2_700,
     climbs: false,
     whole: [2300],
     answer: 2300,
   },
-  { title: 'the exact value that the user asked about', first: 1_750, wholeMax: 1_750, answer: 1750 },
-])('the search tries $title', async ({ first, tries, whole, answer, ...limits }) => {
-  const { search: found, outcome } = await search(first, limits);
-  const valuesOf = (isWhole: boolean) =>
-    found.probes.flatMap(({ value, confirms = false }) => (confirms === isWhole ? value : []));
-  expect(outcome).toBe(answer);
-  if (tries !== undefined) expect(valuesOf(false)).toEqual(tries);
-  if (whole !== undefined) expect(valuesOf(true)).toEqual(whole);
-});
+  {
+    title: 'returns the exact starting value, unrounded, if that is the limit',
+    first: 1_750,
+    wholeMax: 1_750,
+    answer: 1750,
+  },
+]) {
+  it(`the search for the highest sustainable load ${title}`, async () => {
+    const { search: found, outcome } = await search(first, limits);
+    const valuesOf = (isWhole: boolean) =>
+      found.probes.flatMap(({ value, confirms = false }) => (confirms === isWhole ? value : []));
+    expect(outcome).toBe(answer);
+    if (tries !== undefined) expect(valuesOf(false)).toEqual(tries);
+    if (whole !== undefined) expect(valuesOf(true)).toEqual(whole);
+  });
+}
 
 it('the search keeps the last full-length load that passed when --max-bytes stops the next one', async () => {
   const { search: found, outcome } = await search(1_000, { wholeLoadsPaid: 1 });
   expect([outcome, found.notTried]).toEqual([2_300, '--max-bytes was used up']);
 });
 
-it('the search reports why it did not try a higher value', async () => {
+it('the search for the highest sustainable load reports why it did not try a higher value', async () => {
   const { search: found, outcome } = await search(1_000, { takenMax: 1_500 });
   expect([outcome, found.notTried]).toEqual([1_500, 'no more keys']);
 });
 
-it('the search has no result when no trial passes', async () => {
+it('the search for the highest sustainable load has no result when no trial passes', async () => {
   const { search: found, outcome } = await search(2_000_000_000);
   expect(outcome).toBeLessThan(0);
   expect(found.probes.some(({ holds, confirms }) => holds || confirms === true)).toBe(false);

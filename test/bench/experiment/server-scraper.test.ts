@@ -9,7 +9,7 @@ import { SmallCalls } from '../../../src/bench/experiment/small-calls.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { parseExposition } from '../../../src/metrics/exposition.ts';
 
-it('records no sample for a scrape that the server answered from its cache', async () => {
+it('the metrics scraper records no sample for a scrape that the server answered from its cache', async () => {
   const cpuSeconds = [1, 1, 3, 3];
   const server = createServer((_, response) => response.end(`process_cpu_seconds_total ${cpuSeconds.shift()}\n`));
   server.listen({ port: 0, host: '127.0.0.1' });
@@ -29,7 +29,7 @@ it('records no sample for a scrape that the server answered from its cache', asy
   }
 });
 
-it('measures the round trip to a metrics listener, which has no /version', async () => {
+it('the metrics scraper measures the round trip to a metrics listener, which has no /version', async () => {
   const server = createServer((_, response) => response.writeHead(404).end()).listen({ port: 0, host: '127.0.0.1' });
   await once(server, 'listening');
   const calls = new SmallCalls(parseEndpoint(`http://127.0.0.1:${(server.address() as AddressInfo).port}`), null);
@@ -41,7 +41,7 @@ it('measures the round trip to a metrics listener, which has no /version', async
   await vi.waitFor(() => expect(calls.takeFastestMs()).not.toBeNull(), 4_000);
 });
 
-it('gets the same sample from the selected metric lines as from the full scrape', () => {
+it('the metrics scraper gets the same sample from the selected metric lines as from the full scrape', () => {
   const pages = ['after', 'before'].map((name) =>
     readFileSync(new URL(`../../metrics/recorded/etcd-3.4.23-${name}.txt`, import.meta.url), 'utf8'),
   );

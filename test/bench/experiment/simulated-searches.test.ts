@@ -158,9 +158,9 @@ async function answerOf(search: Search, machine: Machine) {
 }
 
 describe.each([
-  { name: '--search', search: nodes, spreadMax: 1 / 0.75 },
-  { name: 'capacity', search: capacity, spreadMax: 1.15 },
-])('a simulated search ($name)', ({ search, spreadMax }) => {
+  { name: 'value of a --search parameter', search: nodes, spreadMax: 1 / 0.75 },
+  { name: 'request rate', search: capacity, spreadMax: 1.15 },
+])('on a simulated host, the search for the highest sustainable $name', ({ search, spreadMax }) => {
   it('passes only values that a full-length load sustained, in 100 searches with a noisy neighbour', async () => {
     const verdicts: string[] = [];
     for (let seed = 1; seed <= 100; seed++) {

@@ -30,14 +30,17 @@ async function cleanUp(cluster: FakeCluster, changed: Partial<CleanupJob> = {}):
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'hrtime'] }));
 afterEach(() => void vi.useRealTimers());
 
-describe('the cleanup after a round', () => {
-  it.each([0, 1, 499, 500, 501, 5_000, 5_001, 12_345])('deletes its %i keys and no others', async (count) => {
-    const cluster = clusterWith(count);
-    const result = await cleanUp(cluster);
-    expect(result).toMatchObject({ keysRemoved: count, keysLeft: 0, error: null });
-    expect([...cluster.keys].sort()).toEqual([...others].sort());
-    expect(cluster.largestDelete).toBeLessThanOrEqual(500);
-  });
+describe('the cleanup after a benchmark round', () => {
+  it.each([0, 1, 499, 500, 501, 5_000, 5_001, 12_345])(
+    'deletes the keys that the round wrote (%i of them), and no others',
+    async (count) => {
+      const cluster = clusterWith(count);
+      const result = await cleanUp(cluster);
+      expect(result).toMatchObject({ keysRemoved: count, keysLeft: 0, error: null });
+      expect([...cluster.keys].sort()).toEqual([...others].sort());
+      expect(cluster.largestDelete).toBeLessThanOrEqual(500);
+    },
+  );
 
   it('deletes in smaller batches when the keys are long', async () => {
     const cluster = clusterWith(30);
@@ -102,23 +105,25 @@ describe('the cleanup after a round', () => {
 });
 
 describe('the etcdctl command for deleting leftover keys manually', () => {
-  it.each([
+  for (const { typed, variables } of [
     { typed: [], variables: [] },
     { typed: ['--cacert', 'ca.crt', '--json'], variables: ['ETCDCTL_CACERT=ca.crt'] },
     { typed: ['--key=k', '--cert=c', '--out', 'x'], variables: ['ETCDCTL_CERT=c', 'ETCDCTL_KEY=k'] },
     { typed: ['--user', 'root:se:cret'], variables: ['ETCDCTL_USER=root'] },
     { typed: ['--user=root:secret'], variables: ['ETCDCTL_USER=root'] },
     { typed: ['--insecure-skip-tls-verify'], variables: ['ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true'] },
-  ])('turns the flags $typed into the variables $variables', ({ typed, variables }) => {
-    const command = ['bench', 'run', 'w.yaml', ...typed];
-    expect(removalCommand(prefix, ['http://a:2379', 'http://b:2379'], command)).toEqual([
-      'env',
-      'ETCDCTL_ENDPOINTS=http://a:2379,http://b:2379',
-      ...variables,
-      'etcdctl',
-      'del',
-      '--prefix',
-      prefix,
-    ]);
-  });
+  ]) {
+    it(`gets ${variables.join(' ') || 'only the endpoints'} in its environment if bench ran with ${typed.join(' ') || 'no flags'}`, () => {
+      const command = ['bench', 'run', 'w.yaml', ...typed];
+      expect(removalCommand(prefix, ['http://a:2379', 'http://b:2379'], command)).toEqual([
+        'env',
+        'ETCDCTL_ENDPOINTS=http://a:2379,http://b:2379',
+        ...variables,
+        'etcdctl',
+        'del',
+        '--prefix',
+        prefix,
+      ]);
+    });
+  }
 });

@@ -14,7 +14,7 @@ const refusal = {
   line: `etcd 3.5.28 to 3.5.31 and 3.6.0 to 3.6.11 allow only root to read the member status: ${denied}; use --user root, or upgrade etcd`,
 };
 
-it('explains that only root may read the member status when permission is denied', async () => {
+it('a Status call that fails with "permission denied" is explained: only root may read the member status', async () => {
   const cluster = new FakeCluster();
   cluster.before = () => {
     throw new StatusError(Code.PermissionDenied, denied);
@@ -33,7 +33,7 @@ it('bench check also explains that only root may read the status, although the m
   await server.stop();
 });
 
-it("falls back to password authentication if the client certificate's user does not exist", async () => {
+it("bench falls back to password authentication if the client certificate's user does not exist", async () => {
   const script: Script = new Map();
   answer(script, Maintenance.Status, () => ({
     code: Code.FailedPrecondition,

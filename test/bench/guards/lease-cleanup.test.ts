@@ -24,7 +24,7 @@ function clusterOf(leases: Set<bigint>, stuck: ReadonlySet<bigint> = new Set()):
   };
 }
 
-it('revokes the leases that any lane of the round granted, and no other leases', async () => {
+it('the cleanup after a benchmark round revokes the leases that any load generator thread granted, and no other leases', async () => {
   const others = [1n, 7_587_862_094_509_211_911n, ...idsOf('/quorumbench/0123456789abcdee/', 20)];
   const ours = [...idsOf(prefix, 50), ...idsOf(prefix, 50, 1)];
   expect(new Set(ours).size).toBe(100);
@@ -34,7 +34,7 @@ it('revokes the leases that any lane of the round granted, and no other leases',
   expect([...leases]).toEqual(others);
 });
 
-it('reports how many leases are left, or null if that is unknown', async () => {
+it('the lease cleanup after a benchmark round reports how many leases are left, or null if that is unknown', async () => {
   const ours = idsOf(prefix, 20);
   const signal = new AbortController().signal;
   expect(await revokeLeases(clusterOf(new Set(ours), new Set(ours.slice(3, 6))), prefix, signal)).toBe(3);

@@ -71,23 +71,29 @@ async function refusal(
 describe('the estimate of the bytes that a workload writes', () => {
   // 20 bytes of prefix, keys of 256, values of at most 1,000: two revisions fit into a page, and ten tombstones.
   const perPut = 2_068 + 414;
-  it.each([
+  for (const { what, phases, puts } of [
     { what: 'the rate multiplied by the duration', phases: [phase({})], puts: 1_000 },
-    { what: 'the mean of a ramp', phases: [phase({ arrival: open(0, 200) })], puts: 1_000 },
-    { what: 'the request count, if that is lower', phases: [phase({ count: 7 })], puts: 7 },
+    { what: 'the mean rate if the rate ramps up', phases: [phase({ arrival: open(0, 200) })], puts: 1_000 },
+    { what: 'the request count, if that is lower than rate times duration', phases: [phase({ count: 7 })], puts: 7 },
     {
       what: 'the request count of a closed loop',
       phases: [phase({ arrival: closed, durationMs: null, count: 500 })],
       puts: 500,
     },
-    { what: 'the share of puts', phases: [phase({ mix: [put, { ...range, weight: 3 }] })], puts: 250 },
+    {
+      what: 'the share of puts in the operation mix',
+      phases: [phase({ mix: [put, { ...range, weight: 3 }] })],
+      puts: 250,
+    },
     { what: 'every put of a transaction', phases: [phase({ mix: [{ op: 'txn', weight: 1, puts: 3 }] })], puts: 3_000 },
     { what: 'zero puts for a read-only workload', phases: [phase({ arrival: closed, mix: [range] })], puts: 0 },
-    { what: 'all phases', phases: [phase({}), phase({ warmUp: true })], puts: 2_000 },
-  ])('is based on $what', ({ phases, puts }) => {
-    expect(plannedBytes(workload(phases), 20)).toBe(puts * perPut);
-    expect(isUnbounded(workload(phases))).toBe(false);
-  });
+    { what: 'all phases, including the warm-up', phases: [phase({}), phase({ warmUp: true })], puts: 2_000 },
+  ]) {
+    it(`is based on ${what}`, () => {
+      expect(plannedBytes(workload(phases), 20)).toBe(puts * perPut);
+      expect(isUnbounded(workload(phases))).toBe(false);
+    });
+  }
 
   it("uses each prefix's own sizes and preload", () => {
     const pods = { ...workload([]), values: { kind: 'fixed', bytes: 9_000 }, preload: 10 } as const;
@@ -114,10 +120,12 @@ describe('key prefixes that production systems use', () => {
     ['/registry2', null],
     ['/my/registry', null],
     ['/quorumbench/', null],
-  ])('%s belongs to %s', (prefix, owner) => expect(productionOwner(prefix)).toBe(owner));
+  ])('looking up which system owns the prefix %s returns %s', (prefix, owner) =>
+    expect(productionOwner(prefix)).toBe(owner),
+  );
 
   it.each(['', '/', '//', '/registry', '/calico/x', 'x'.repeat(513)])(
-    '"%s" is rejected as the parent prefix of a run',
+    'a benchmark refuses to write its keys under the prefix "%s"',
     async (parent) => expect(await refusal(() => checkParent(parent))).toMatchObject({ code: 'PREFIX', exitCode: 2 }),
   );
 
@@ -163,13 +171,16 @@ describe('the preflight check', () => {
     expect(await refusal(run(cluster))).toMatchObject({ code: 'NO_LEADER', exitCode: 6 });
   });
 
-  it.each(['/mine/x', '/mine', '/mine2'])('rejects the parent prefix /mine when the key %s exists', async (key) => {
-    const cluster = new FakeCluster();
-    cluster.put('/other', key);
-    const refused = await refusal(run(cluster, { parent: '/mine' }));
-    expect(refused).toMatchObject({ code: 'PREFIX', exitCode: 2 });
-    expect(refused.line).toContain(key);
-  });
+  it.each(['/mine/x', '/mine', '/mine2'])(
+    'refuses to write benchmark keys under /mine when the key %s already exists',
+    async (key) => {
+      const cluster = new FakeCluster();
+      cluster.put('/other', key);
+      const refused = await refusal(run(cluster, { parent: '/mine' }));
+      expect(refused).toMatchObject({ code: 'PREFIX', exitCode: 2 });
+      expect(refused.line).toContain(key);
+    },
+  );
 
   it('rejects an unbounded closed loop on an existing cluster, but not on a server that bench started', async () => {
     const endless = workload([phase({ arrival: closed })]);
@@ -187,7 +198,7 @@ describe('the preflight check', () => {
     { what: 'the default quota', quota: null, dbSize: 2 * 1024 ** 3 - 1_000_000 },
     { what: 'a small quota', quota: 1_000_000, dbSize: 0 },
     { what: 'a database that is full', quota: 8e9, dbSize: 9e9 },
-  ])('rejects a workload that does not fit, given $what', async ({ quota, dbSize }) => {
+  ])('rejects a workload that would exceed the backend quota, given $what', async ({ quota, dbSize }) => {
     const cluster = new FakeCluster();
     cluster.status.dbSize = dbSize;
     expect(await refusal(run(cluster, {}, quota))).toMatchObject({ code: 'HEADROOM', exitCode: 2 });

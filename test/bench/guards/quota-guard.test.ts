@@ -31,32 +31,32 @@ function watched(writers = 1) {
 
 const applied = { raftIndex: 9, raftAppliedIndex: 9 };
 
-it('counts a write as in flight until the database size changes after the write was applied', async () => {
+it('the guard that keeps a benchmark within the backend quota counts a write as in flight until the database size changes after the write was applied', async () => {
   const { allowanceAfter } = watched();
   expect(await allowanceAfter({ ...applied, dbSize: 50 })).toBe(900 / 2 - 100);
   expect(await allowanceAfter({ ...applied, dbSize: 50, dbSizeInUse: 40 })).toBe(900 / 2);
 });
 
-it('reserves quota for a write until a lagging follower has applied it, even if its database has grown', async () => {
+it('the quota guard of a benchmark reserves space for a write until a lagging follower has applied it, even if its database has grown', async () => {
   const { allowanceAfter } = watched();
   const behind = { raftIndex: 5, raftAppliedIndex: 5 };
   await allowanceAfter(applied, behind);
   expect(await allowanceAfter({ ...applied, dbSize: 50 }, { ...behind, dbSize: 50 })).toBe(900 / 2 - 100);
 });
 
-it('keeps the last known limit of a member that is down', async () => {
+it('the guard that keeps a benchmark within the backend quota keeps the last known limit of a member that is down', async () => {
   const { allowanceAfter } = watched();
   await allowanceAfter(applied, null);
   expect(await allowanceAfter({ ...applied, dbSize: 50 }, null)).toBe(950 / 2 - 100);
 });
 
-it('divides the headroom among the writers, and reserves space for the cleanup', async () => {
+it('the guard that keeps a benchmark within the backend quota divides the headroom among the writers, and reserves space for the cleanup', async () => {
   const { written, allowanceAfter } = watched(2);
   written.cleanup = 50;
   expect(await allowanceAfter({ dbSize: 50 })).toBe((900 / 2 - 50) / 2 - 100);
 });
 
-it('reads the quota from the status, then from the metrics, and otherwise assumes one', () => {
+it('the guard that keeps a benchmark within the backend quota reads the quota from the status, then from the metrics, and otherwise assumes one', () => {
   const quota = (dbSizeQuota: number, metric: number | null) =>
     reportedQuota(StatusResponse.fromPartial({ dbSizeQuota }), metric);
   expect([quota(7, null), quota(0, 8), quota(-1, null), quota(0, -1), quota(0, null)]).toEqual([

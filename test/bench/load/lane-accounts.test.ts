@@ -135,7 +135,7 @@ function expectBalance(report: LaneReport): void {
   expect(report.fromRelease.count).toBe(timed);
 }
 
-it('a lane always finishes, and its request counts add up, under any sequence of events', () => {
+it('a load generator thread always finishes, and its request counts add up, under any random sequence of responses and delays', () => {
   const places = fc.record({
     clients: fc.integer({ min: 1, max: 20 }),
     index: fc.integer({ min: 0, max: lanes - 1 }),

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ClientQueue, ReleaseLog } from '../../../src/bench/load/lane-queues.ts';
 
-it("the release log returns each request's release time in FIFO order", () => {
+it("the load generator's log of the times at which requests were released for sending returns them in FIFO order", () => {
   const step = fc.oneof(
     fc.record({ add: fc.integer({ min: 0, max: 5 }) }),
     fc.record({ take: fc.integer({ min: 0, max: 5 }) }),
@@ -21,7 +21,7 @@ it("the release log returns each request's release time in FIFO order", () => {
   );
 });
 
-it('a full release log adds further requests to its newest batch, and loses none', () => {
+it("when the load generator's log of request release times is full, further requests join its newest batch, and none is lost", () => {
   const log = new ReleaseLog(2);
   log.add(10, 1);
   log.add(20, 2);
@@ -32,7 +32,7 @@ it('a full release log adds further requests to its newest batch, and loses none
   expect(() => log.take()).toThrow('something was released');
 });
 
-it('the client queue is a ring buffer that holds each client at most once', () => {
+it('the queue of clients in a load generator thread is a ring buffer that holds each client at most once', () => {
   const queue = new ClientQueue(3);
   for (const client of [2, 0, 1]) queue.push(client);
   expect(() => queue.push(0)).toThrow('no client is queued twice');

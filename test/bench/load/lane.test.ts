@@ -64,7 +64,7 @@ describe('a lane (one load generator thread) in an open loop', () => {
   });
 });
 
-it('a saturated lane releases only what it can send, and counts waiting for a client as generator delay', () => {
+it('a saturated load generator thread releases only what it can send, and counts waiting for a client as generator delay', () => {
   const bed = new LaneBed({ arrival: open(1000), durationMs: 20 }, { clients: 2 });
   bed.run.exhausted = true;
   for (let t = 0; t <= 10; t++) bed.at(t); // 11 are due, two are sent
@@ -76,7 +76,7 @@ it('a saturated lane releases only what it can send, and counts waiting for a cl
 });
 
 it.each([300, null])(
-  'a saturated lane does not wait forever for a client (20 Poisson requests, duration %s ms)',
+  'a saturated load generator thread finishes even if none of its 20 requests gets a response (time limit in ms: %s)',
   (durationMs) => {
     const arrival = { ...open(1000), spacing: 'poisson' } as const;
     const bed = new LaneBed({ arrival, durationMs, count: 20 }, { clients: 2 });
@@ -86,7 +86,7 @@ it.each([300, null])(
   },
 );
 
-describe('a lane in a closed loop', () => {
+describe('a load generator thread in a closed loop', () => {
   it('sends a new request after each response, until it reaches its request count', () => {
     const bed = new LaneBed({ count: 4 });
     bed.at(0);
@@ -118,7 +118,7 @@ describe('a lane in a closed loop', () => {
   });
 });
 
-describe('when requests fail, a lane', () => {
+describe('when requests fail, a load generator thread', () => {
   it('pauses the client before its next request, and never recurses', () => {
     const bed = new LaneBed({ durationMs: 1000 });
     bed.failing = Code.Unavailable;
@@ -159,7 +159,7 @@ describe('when requests fail, a lane', () => {
   });
 });
 
-describe('while a lane has no connection', () => {
+describe('while a load generator thread has no connection', () => {
   const ready = (bed: LaneBed, connected: boolean): LaneBed => {
     bed.connected = connected;
     return bed;
@@ -207,29 +207,31 @@ describe('while a lane has no connection', () => {
   });
 });
 
-describe('whether a failed request is retried', () => {
+describe('in the load generator', () => {
   const range = { op: 'range', weight: 1, serializable: false, limit: 0, span: 'key' } as const;
   const put = { op: 'put', weight: 1 } as const;
   const notSent = 'call not sent: connection refused';
 
-  it.each([
+  for (const { name, mix, code, message, again } of [
     { name: 'a read', mix: [range], code: Code.Unavailable, message: 'connection reset', again: true },
     { name: 'a write', mix: [put], code: Code.Unavailable, message: 'connection reset', again: false },
     { name: 'a write that was never sent', mix: [put], code: Code.Unavailable, message: notSent, again: true },
     { name: 'a read', mix: [range], code: Code.ResourceExhausted, message: 'too many requests', again: false },
-  ])('$name that fails with "$message" is retried: $again', ({ mix, code, message, again }) => {
-    const bed = new LaneBed({ count: 1, mix }, { clients: 1 }).at(0).at(200).reply(0, code, message);
-    for (let t = 210; t <= 310; t += 10) bed.at(t);
-    expect(bed.calls).toHaveLength(again ? 2 : 1);
-    if (!again) return expect(bed.done.failures).toMatchObject([{ message, count: 1 }]);
-    expect(bed.calls[1]!.timeoutMs).toBe(700); // what is left of the second
-    bed.reply(1).at(320);
-    expect(bed.done).toMatchObject({ sent: 1, completed: 1, errors: {}, failures: [] });
-    expect(bed.done.members).toMatchObject([{ sent: [2], completed: [1], failed: [1] }]);
-  });
+  ]) {
+    it(`${name} that fails with "${message}" is ${again ? 'retried' : 'not retried'}`, () => {
+      const bed = new LaneBed({ count: 1, mix }, { clients: 1 }).at(0).at(200).reply(0, code, message);
+      for (let t = 210; t <= 310; t += 10) bed.at(t);
+      expect(bed.calls).toHaveLength(again ? 2 : 1);
+      if (!again) return expect(bed.done.failures).toMatchObject([{ message, count: 1 }]);
+      expect(bed.calls[1]!.timeoutMs).toBe(700); // what is left of the second
+      bed.reply(1).at(320);
+      expect(bed.done).toMatchObject({ sent: 1, completed: 1, errors: {}, failures: [] });
+      expect(bed.done.members).toMatchObject([{ sent: [2], completed: [1], failed: [1] }]);
+    });
+  }
 });
 
-describe('a lane whose thread was stalled', () => {
+describe('a load generator thread that was stalled', () => {
   it('reports the total stall time since the start of the phase', () => {
     const bed = new LaneBed({ durationMs: 200 }, { clients: 1 }).at(-50);
     for (let i = 0; i < 4; i++) bed.at(i * 50 + 30).reply(i); // each 50 ms but the first, of which 10 are a tick's
@@ -263,7 +265,7 @@ it('an open loop ends when its byte budget is used up, and queued requests still
   expect(bed.done.timeline.offered[0]).toBe(6);
 });
 
-it('a stopped lane counts requests that were queued for longer than the request timeout as timeouts', () => {
+it('a stopped load generator thread counts requests that were queued for longer than the request timeout as timeouts', () => {
   const bed = new LaneBed({ arrival: open(10), durationMs: 10_000 }, { clients: 1 });
   for (let t = 0; t <= 1500; t += 100) bed.at(t); // 16 are due, one is sent and never answered
   bed.run.stop(0);
@@ -272,7 +274,7 @@ it('a stopped lane counts requests that were queued for longer than the request 
   expect(ended(bed.done)).toEqual([6, 6, 6]);
 });
 
-it('a stopped lane sends nothing more, waits for its grace period, and keeps its measurements', () => {
+it('a stopped load generator thread sends nothing more, waits for its grace period, and keeps its measurements', () => {
   const bed = new LaneBed({ arrival: open(1000), durationMs: 1000 }, { clients: 1 });
   bed.at(0).at(5);
   bed.run.stop(100 * ms);
@@ -290,7 +292,7 @@ it('a stopped lane sends nothing more, waits for its grace period, and keeps its
   expect(hanging.done.errors).toEqual({ Canceled: 2 });
 });
 
-describe('an update operation', () => {
+describe('a compare-and-swap update by the load generator', () => {
   const keys = { sizeBytes: { kind: 'fixed', bytes: 8 }, count: 1, order: 'uniform', zipfTheta: 0.9 } as const;
   const mix = [{ op: 'update', weight: 1 }] as const;
   const header = (revision: number) => ({ header: { revision } });
@@ -329,7 +331,7 @@ describe('an update operation', () => {
   });
 });
 
-describe('leases', () => {
+describe("the load generator's leases", () => {
   const granted = (ID: bigint, TTL = 60): Uint8Array => Lease.LeaseGrant.response.encode({ ID, TTL });
   const idOf = ({ request }: { request: Uint8Array }): bigint => Lease.LeaseGrant.request.decode(request).ID;
 
@@ -409,7 +411,7 @@ it('a paginated list reads all pages, and counts as one latency', () => {
   expect(bed.done.operations[0]!.latency.summary.max).toBe(5);
 });
 
-describe('a preload', () => {
+describe('preloading keys before a benchmark', () => {
   it('gets no further than 4,000 puts ahead of a member that does not respond', () => {
     const bed = new LaneBed({ count: 10_000, isPreload: true }).at(0);
     for (let call = 1; call < bed.calls.length; call++) bed.reply(call);

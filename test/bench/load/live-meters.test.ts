@@ -13,7 +13,7 @@ const open = (rate: number): OpenArrival => ({ model: 'open', spacing: 'constant
 const put = 0;
 const shown = ({ meters }: LaneBed): number[] => [meters.due, meters.inFlight, meters.completed[put]!];
 
-describe('the live metrics of a lane', () => {
+describe('the live metrics of a load generator thread', () => {
   it('track the due, in-flight and completed requests of an open loop', () => {
     const bed = new LaneBed({ arrival: open(100), durationMs: 30 });
     expect(shown(bed)).toEqual([0, 0, 0]);
@@ -30,7 +30,7 @@ describe('the live metrics of a lane', () => {
     expect(bed.meters.delay.observations).toBe(3);
   });
 
-  it('count a request as due even when the lane is too busy to release it', () => {
+  it('count a request as due even when the thread is too busy to send it', () => {
     const bed = new LaneBed({ arrival: open(1000), durationMs: 100 }, { clients: 1 });
     bed.run.exhausted = true;
     bed.at(0).at(50);
@@ -57,7 +57,7 @@ describe('the live metrics of a lane', () => {
   });
 });
 
-it('the live metrics are summed over all lanes and rounds, separately for each target', () => {
+it('the live metrics are summed over all load generator threads and rounds, separately for each target', () => {
   const run = new RunMeters(['a', 'b'], 3);
   for (let round = 0; round < 2; round++) {
     for (const buffer of run.buffersOf('a')!) new LoadMeters(buffer).ended(put, Code.OK, 2_000, 1_000);

@@ -16,19 +16,18 @@ afterEach(async () => {
 });
 
 describe('the pool of load generator threads', () => {
-  it.each([
+  for (const { warm, connections, lanes } of [
     { warm: true, connections: 100, lanes: 2 },
     { warm: true, connections: 1, lanes: 1 },
     { warm: false, connections: 100, lanes: 2 },
     { warm: false, connections: 1, lanes: 1 },
-  ])(
-    'of size 2 (started early: $warm) provides $lanes lanes for $connections connections',
-    ({ warm, connections, lanes }) => {
+  ]) {
+    it(`hands out ${lanes} of its 2 threads for ${connections} connection(s) when it starts them ${warm ? 'in advance' : 'on demand'}`, () => {
       const pool = new ThreadPool(2);
       if (warm) pool.start();
       expect(take(pool, connections).lanes).toHaveLength(lanes);
-    },
-  );
+    });
+  }
 
   it('never hands out the same thread twice', () => {
     const pool = new ThreadPool(2);

@@ -129,27 +129,37 @@ const channelOf = (transport: TransportName) =>
   ({ transport, tls: null, connectTimeoutMs: 20_000, keepAliveMs: 0, maxReceiveBytes: 1e6 }) as const;
 
 /** They time a load of a second, which a busy machine cannot always send. */
-describe('a load', () => {
+describe('a benchmark load', () => {
   it.each([
     { transport: 'wire', lanes: 3 },
     { transport: 'grpc-js', lanes: 2 },
-  ] as const)('sends each planned request once, over $transport with $lanes lanes', async ({ transport, lanes }) => {
-    tokens.clear();
-    const changes = { channel: channelOf(transport), token: 'secret.1' };
-    const { outcome, keys, marks } = await send(workloadOf([phaseOf({})]), changes, never, lanes);
-    const [phase] = outcome.phases;
-    expect(outcome.earlyEnd).toBeNull();
-    expect(phase).toMatchObject({ planned: 120, released: 120, sent: 120, completed: 120, errors: {}, model: 'open' });
-    expect(phase!.latency.count).toBe(120);
-    expect(phase!.generator.lanes).toBe(lanes);
-    expect(phase!.timeline.buckets.reduce((sum, bucket) => sum + bucket.completed, 0)).toBe(120);
-    expect(keys.size).toBe(120);
-    for (const key of keys.keys()) expect(key).toMatch(/^\/bench\/t\/[0-o]{20}$/);
-    expect(marks).toEqual(['start 0', 'end 0']);
-    expect([...tokens]).toEqual(['secret.1']);
-  });
+  ] as const)(
+    'sends each planned request once, over the gRPC transport $transport from $lanes threads',
+    async ({ transport, lanes }) => {
+      tokens.clear();
+      const changes = { channel: channelOf(transport), token: 'secret.1' };
+      const { outcome, keys, marks } = await send(workloadOf([phaseOf({})]), changes, never, lanes);
+      const [phase] = outcome.phases;
+      expect(outcome.earlyEnd).toBeNull();
+      expect(phase).toMatchObject({
+        planned: 120,
+        released: 120,
+        sent: 120,
+        completed: 120,
+        errors: {},
+        model: 'open',
+      });
+      expect(phase!.latency.count).toBe(120);
+      expect(phase!.generator.lanes).toBe(lanes);
+      expect(phase!.timeline.buckets.reduce((sum, bucket) => sum + bucket.completed, 0)).toBe(120);
+      expect(keys.size).toBe(120);
+      for (const key of keys.keys()) expect(key).toMatch(/^\/bench\/t\/[0-o]{20}$/);
+      expect(marks).toEqual(['start 0', 'end 0']);
+      expect([...tokens]).toEqual(['secret.1']);
+    },
+  );
 
-  it('puts the same keys regardless of the number of lanes and the arrival model', async () => {
+  it('puts the same keys regardless of the number of threads and the arrival model', async () => {
     const counted = phaseOf({ durationMs: null, count: 150 });
     const one = await send(workloadOf([counted]));
     const three = await send(workloadOf([{ ...counted, arrival: open(1000, 'poisson') }]), {}, never, 3);
@@ -208,7 +218,7 @@ describe('a load', () => {
   });
 });
 
-describe('a load ends early', () => {
+describe('a benchmark load ends early', () => {
   it('at its byte budget, which it never exceeds', async () => {
     const perPut = 9 + 20 + 100 + 1024;
     const closed = phaseOf({ arrival: { model: 'closed' }, durationMs: 5000 });

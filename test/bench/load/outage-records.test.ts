@@ -15,7 +15,7 @@ import { LaneBed } from '../../tools/lane-bed.ts';
 
 const second = 1e6;
 
-describe('a lane', () => {
+describe('a load generator thread', () => {
   it('counts requests per member and per second, and keeps the error messages', () => {
     const bed = new LaneBed({ durationMs: 3000 });
     bed.at(0).at(500).reply(0).at(1200).reply(1, Code.ResourceExhausted, 'etcdserver: request is too large');
@@ -36,7 +36,7 @@ describe('a lane', () => {
     ]);
   });
 
-  it('reports a member that does not respond for half a second, unless the lane itself was stalled', () => {
+  it('reports a member that does not respond for half a second, unless the thread itself was stalled', () => {
     const bed = new LaneBed({ durationMs: 10_000 });
     bed.at(0).at(900).reply(0).reply(1); // the lane stood still until the replies came
     for (let ms = 910; ms < 3000; ms += 10) bed.at(ms);
@@ -50,14 +50,14 @@ describe('a lane', () => {
   });
 });
 
-describe('failure records', () => {
+describe('the counts of failed requests per error message', () => {
   const failed = (...messages: string[]) => {
     const recorder = new FailureRecorder();
     messages.forEach((message, i) => recorder.failed('a', Code.Unavailable, message, i * second));
     return recorder.report();
   };
 
-  it('are summed across lanes', () => {
+  it('are summed across load generator threads', () => {
     expect(mergeFailures([failed('x', 'x', 'y'), failed('y', 'x')])).toMatchObject([
       {
         message: 'x',

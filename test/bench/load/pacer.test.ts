@@ -24,7 +24,7 @@ function pacedBy(rate: number, lanes: number, lateUs: number, stopAtUs = Infinit
   return wakeUps;
 }
 
-it('wakes the lane of each request when it is due', () => {
+it('the pacer wakes the responsible load generator thread when each request is due', () => {
   expect(pacedBy(200, 2, 0)).toEqual([
     { lane: 0, atUs: 2000 },
     { lane: 1, atUs: 7000 },
@@ -33,11 +33,11 @@ it('wakes the lane of each request when it is due', () => {
   ]);
 });
 
-it('does not accumulate delay when its wake-ups are late', () => {
+it('the pacer of the load generator does not accumulate delay when its wake-ups are late', () => {
   expect(pacedBy(200, 1, 150).map(({ atUs }) => atUs)).toEqual([2150, 7150, 12_150, 17_150]);
 });
 
-it('at high rates wakes each lane with due requests once per interval', () => {
+it('at high rates, the pacer wakes each load generator thread once per interval, not once per request', () => {
   const wakeUps = pacedBy(100_000, 3, 0);
   expect(wakeUps.length).toBeLessThanOrEqual(3 * (20_000 / wakeIntervalUs + 1));
   expect(new Set(wakeUps.map(({ lane }) => lane))).toEqual(new Set([0, 1, 2]));
@@ -45,6 +45,6 @@ it('at high rates wakes each lane with due requests once per interval', () => {
   expect(times.every((atUs, i) => i === 0 || atUs - times[i - 1]! >= wakeIntervalUs)).toBe(true);
 });
 
-it('wakes no more lanes after it is stopped', () => {
+it('a stopped pacer wakes no more load generator threads', () => {
   expect(pacedBy(200, 1, 0, 11_000).map(({ atUs }) => atUs)).toEqual([2000, 7000]);
 });

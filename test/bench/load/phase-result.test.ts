@@ -50,8 +50,8 @@ function laneReport(latenciesUs: readonly number[], changes: Partial<LanePhaseRe
   };
 }
 
-describe('the result of a phase', () => {
-  it('is the sum of its lanes, with merged histograms and the worst generator health', () => {
+describe('the result of a benchmark phase', () => {
+  it('is the sum over the load generator threads, with merged histograms and the worst generator health', () => {
     const parts = [laneReport([1000, 2000]), laneReport([9000])];
     const result = phaseResult(phase, parts, context);
     expect(result).toMatchObject({ planned: 5, released: 3, sent: 3, completed: 3, requestBytes: 30, offsetMs: 5 });
@@ -103,7 +103,7 @@ describe('the result of a phase', () => {
   });
 });
 
-it('progress counts from the start of the phase, shows the latest interval, and accumulates over phases', () => {
+it('the progress display counts from the start of the phase, shows the latest interval, and accumulates over phases', () => {
   const workload = {
     preload: 0,
     phases: [
@@ -137,7 +137,7 @@ it.each([
     rates: { fromPerSec: 100, toPerSec: 100, shape: [1, 3] },
     offered: 150,
   },
-])('progress shows the rate that $what currently offers', ({ rates, offered }) => {
+])('the progress display shows the rate that $what currently offers', ({ rates, offered }) => {
   const phases = [{ ...phase, durationMs: 1000, arrival: { ...phase.arrival, ...rates } }];
   const meter = new LoadProgressMeter({ preload: 0, phases } as unknown as Workload, []);
   meter.startPhase(0, 0);

@@ -8,7 +8,7 @@ import { Code } from '../../../src/wire/status.ts';
 const put = 0;
 const range = 1;
 
-describe('the phase recorder', () => {
+describe('the latency recorder of a benchmark phase', () => {
   it('records latency, time since release and service time separately for each operation', () => {
     const recorder = new PhaseRecorder(false, [{ op: 'put' }, { op: 'range' }]);
     recorder.released(0, 250);
@@ -32,7 +32,7 @@ describe('the phase recorder', () => {
     expect(report.slip).toMatchObject({ count: 2, clamped: 0, summary: { max: 0.25 } });
   });
 
-  it.each([
+  for (const { how, code, waitedMs, counts } of [
     { how: 'a client-side timeout', code: Code.DeadlineExceeded, waitedMs: 100, counts: true },
     { how: 'a server-side timeout', code: Code.Unavailable, waitedMs: 5_000, counts: true },
     {
@@ -44,22 +44,24 @@ describe('the phase recorder', () => {
     { how: 'a call that is cancelled after a while', code: Code.Canceled, waitedMs: 700, counts: true },
     { how: 'an immediate rejection', code: Code.ResourceExhausted, waitedMs: 1, counts: false },
     { how: 'a lost connection', code: Code.Unavailable, waitedMs: 20, counts: false },
-  ])('includes the duration of $how in the histograms: $counts', ({ code, waitedMs, counts }) => {
-    const meters = new LoadMeters();
-    const recorder = new PhaseRecorder(false, [{ op: 'put' }], ['http://127.0.0.1:1'], meters, 200_000);
-    const us = waitedMs * 1e3;
-    recorder.members.sent(0, 0);
-    recorder.members.ended(0, code, us, us);
-    expect(recorder.ended(put, code, us, us, us, us)).toBe(counts);
-    const { operations, fromRelease, timeline, members } = recorder.report();
-    const slowest = counts ? waitedMs : null;
-    expect(operations[0]).toMatchObject({ errors: 1, latency: { summary: { max: slowest } } });
-    expect(operations[0]!.service.summary.max).toBe(slowest);
-    expect(fromRelease.summary.max).toBe(slowest);
-    expect(Math.max(...mergeTimelines([timeline]).buckets.map(({ maxMs }) => maxMs ?? 0))).toBe(slowest ?? 0);
-    expect(Math.max(0, ...members[0]!.waitedMs)).toBe(slowest ?? 0);
-    expect(meters.operations[put]!.latency.observations).toBe(counts ? 1 : 0);
-  });
+  ]) {
+    it(`${counts ? 'includes' : 'omits'} the duration of ${how} in the latency histograms`, () => {
+      const meters = new LoadMeters();
+      const recorder = new PhaseRecorder(false, [{ op: 'put' }], ['http://127.0.0.1:1'], meters, 200_000);
+      const us = waitedMs * 1e3;
+      recorder.members.sent(0, 0);
+      recorder.members.ended(0, code, us, us);
+      expect(recorder.ended(put, code, us, us, us, us)).toBe(counts);
+      const { operations, fromRelease, timeline, members } = recorder.report();
+      const slowest = counts ? waitedMs : null;
+      expect(operations[0]).toMatchObject({ errors: 1, latency: { summary: { max: slowest } } });
+      expect(operations[0]!.service.summary.max).toBe(slowest);
+      expect(fromRelease.summary.max).toBe(slowest);
+      expect(Math.max(...mergeTimelines([timeline]).buckets.map(({ maxMs }) => maxMs ?? 0))).toBe(slowest ?? 0);
+      expect(Math.max(0, ...members[0]!.waitedMs)).toBe(slowest ?? 0);
+      expect(meters.operations[put]!.latency.observations).toBe(counts ? 1 : 0);
+    });
+  }
 
   it('counts errors by status code, and adds only requests that hung to the histograms', () => {
     const recorder = new PhaseRecorder(false, [{ op: 'put' }]);
@@ -104,7 +106,7 @@ describe('the phase recorder', () => {
   });
 });
 
-it('merging the recordings of several lanes gives the same histogram as a single recorder', () => {
+it('merging the recordings of several load generator threads gives the same histogram as a single recorder', () => {
   const whole = new PhaseRecorder(false, [{ op: 'put' }]);
   const parts = [0, 1, 2].map(() => new PhaseRecorder(false, [{ op: 'put' }]));
   for (let i = 0; i < 3000; i++) {

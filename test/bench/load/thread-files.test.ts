@@ -15,7 +15,7 @@ function loadedBy(file: URL, seen = new Set<string>()): readonly string[] {
 }
 
 it.each(['load/lane-thread', 'load/pacer-thread', 'load/watchers/watch-thread', 'targets/peer-thread'])(
-  '%s does not import the parser for workload files',
+  'the worker thread script %s does not import the parser for workload files',
   (name) => {
     const texts = loadedBy(builtFile(`bench/${name}.js`));
     expect(texts.length).toBeGreaterThan(1);

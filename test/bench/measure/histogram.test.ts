@@ -27,7 +27,7 @@ describe('LatencyRecorder', () => {
     expect(Object.values(empty.summary)).toEqual([null, null, null, null, null, null, null]);
   });
 
-  it.each([
+  for (const { values, maxMs, clamped } of [
     { values: [0.2], maxMs: 0.001, clamped: 1 },
     { values: [-5], maxMs: 0.001, clamped: 1 },
     { values: [1], maxMs: 0.001, clamped: 0 },
@@ -35,12 +35,14 @@ describe('LatencyRecorder', () => {
     { values: [90_000_000], maxMs: 90_000, clamped: 0 },
     { values: [highestUs], maxMs: highestUs / 1e3, clamped: 0 },
     { values: [highestUs + 1, 2 * highestUs], maxMs: (2 * highestUs) / 1e3, clamped: 2 },
-  ])('records $values with a maximum of $maxMs ms and $clamped clamped values', ({ values, maxMs, clamped }) => {
-    const encoded = recorded(values);
-    expect(encoded.count).toBe(values.length);
-    expect(encoded.summary.max).toBe(maxMs);
-    expect(encoded.clamped).toBe(clamped);
-  });
+  ]) {
+    it(`given ${values.join(' and ')} µs, reports a maximum of ${maxMs} ms and counts ${clamped} value(s) as outside its range`, () => {
+      const encoded = recorded(values);
+      expect(encoded.count).toBe(values.length);
+      expect(encoded.summary.max).toBe(maxMs);
+      expect(encoded.clamped).toBe(clamped);
+    });
+  }
 
   it('reports a percentile beyond its range as the maximum, so that no threshold passes by accident', () => {
     const minute = 60_000_000;

@@ -7,7 +7,7 @@ import {
   logLinearValue,
 } from '../../../src/bench/measure/log-linear.ts';
 
-it('a bucket represents a value to within 1.6 %', () => {
+it('a bucket of the log-linear latency histogram represents a value to within 1.6 %', () => {
   fc.assert(
     fc.property(fc.integer({ min: 0, max: 60_000_000 }), (us) => {
       expect(Math.abs(logLinearValue(logLinearIndex(us)) - us)).toBeLessThanOrEqual(us / 62);
@@ -15,7 +15,7 @@ it('a bucket represents a value to within 1.6 %', () => {
   );
 });
 
-it('bucket indexes never decrease as the value grows, and skip no bucket', () => {
+it('the bucket indexes of the log-linear histogram never decrease as the value grows, and skip no bucket', () => {
   const jumps = new Set<number>();
   for (let us = 1; us < 100_000; us++) jumps.add(logLinearIndex(us) - logLinearIndex(us - 1));
   expect([...jumps].sort()).toEqual([0, 1]);
@@ -28,9 +28,11 @@ it.each([
   [60_000_000, logLinearSize - 1],
   [1e12, logLinearSize - 1],
   [Infinity, logLinearSize - 1],
-])('the value %f falls into bucket %i', (us, index) => expect(logLinearIndex(us)).toBe(index));
+])('the latency histogram clamps %f µs to its first or last bucket (index %i)', (us, index) =>
+  expect(logLinearIndex(us)).toBe(index),
+);
 
-it('a quantile from the buckets matches the quantile of the sorted values', () => {
+it('a quantile from the log-linear histogram matches the quantile of the sorted values', () => {
   fc.assert(
     fc.property(
       fc.array(fc.integer({ min: 0, max: 1_000_000 }), { minLength: 1 }),

@@ -33,8 +33,9 @@ function coverage(t: number, degreesOfFreedom: number): number {
 }
 
 describe("Student's t", () => {
-  it.each([1, 2, 3, 5, 10, 20, 30])('gives a 95 %% interval with %i degrees of freedom', (degreesOfFreedom) =>
-    expect(coverage(studentT95(degreesOfFreedom), degreesOfFreedom)).toBeCloseTo(0.95, 4),
+  it.each([1, 2, 3, 5, 10, 20, 30])(
+    'gives a critical value that covers 95 percent of the distribution for %i degrees of freedom',
+    (degreesOfFreedom) => expect(coverage(studentT95(degreesOfFreedom), degreesOfFreedom)).toBeCloseTo(0.95, 4),
   );
   it('stays conservative beyond its table, and is infinite for zero degrees of freedom', () => {
     expect(studentT95(1000)).toBe(2.042);
@@ -42,7 +43,7 @@ describe("Student's t", () => {
   });
 });
 
-describe('the ratio of paired rounds', () => {
+describe('the ratio between two targets, computed from pairs of benchmark rounds,', () => {
   it('has no confidence interval for one pair', () =>
     expect(pairedRatio([[10, 10]])).toEqual({ value: 1, low: null, high: null }));
 
@@ -82,7 +83,7 @@ describe('the ratio of paired rounds', () => {
     fc.assert(property, { numRuns: 300 });
   });
 
-  it.each([
+  for (const { pairs } of [
     { pairs: [] },
     { pairs: [[1, 0]] },
     {
@@ -98,7 +99,10 @@ describe('the ratio of paired rounds', () => {
         [4, 2],
       ],
     },
-  ] as { pairs: [number, number][] }[])('is null for $pairs', ({ pairs }) => expect(pairedRatio(pairs)).toBeNull());
+  ] as { pairs: [number, number][] }[]) {
+    it(`is null if there are no pairs or a value is zero: ${JSON.stringify(pairs)}`, () =>
+      expect(pairedRatio(pairs)).toBeNull());
+  }
 });
 
 describe('the alternating (ABBA) order of rounds', () => {
@@ -106,12 +110,13 @@ describe('the alternating (ABBA) order of rounds', () => {
     abbaOrder(targets, rounds)
       .map(({ target, round }) => `${'ABC'[target]}${round}`)
       .join(' ');
-  it.each([
+  for (const { targets, rounds, order } of [
     { targets: 1, rounds: 3, order: 'A0 A1 A2' },
     { targets: 2, rounds: 1, order: 'A0 B0' },
     { targets: 2, rounds: 4, order: 'A0 B0 B1 A1 A2 B2 B3 A3' },
     { targets: 3, rounds: 2, order: 'A0 B0 C0 C1 B1 A1' },
-  ])('for $targets targets and $rounds rounds is $order', ({ targets, rounds, order }) =>
-    expect(letters(targets, rounds)).toBe(order),
-  );
+  ]) {
+    it(`runs ${targets} target(s) for ${rounds} round(s) as ${order} (letter: target, digit: round)`, () =>
+      expect(letters(targets, rounds)).toBe(order));
+  }
 });

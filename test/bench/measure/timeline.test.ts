@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { mergeTimelines, TimelineRecorder } from '../../../src/bench/measure/timeline.ts';
 import { cases } from '../../tools/cases.ts';
 
-describe('a timeline', () => {
+describe('the request timeline of a benchmark', () => {
   it('counts offered requests at their scheduled time and finished ones at their end, with percentiles', () => {
     const recorder = new TimelineRecorder();
     recorder.offered(50_000);
@@ -44,7 +44,7 @@ describe('a timeline', () => {
     );
   });
 
-  it('merged from several lanes equals that of one lane that recorded everything', () => {
+  it('merged from several load generator threads equals that of one thread that recorded everything', () => {
     const event = fc.record({
       atUs: fc.oneof(fc.integer({ min: -1000, max: 70_000_000 }), fc.integer({ min: 0, max: 500_000_000 })),
       latencyUs: fc.integer({ min: 1, max: 70_000_000 }),

@@ -26,8 +26,8 @@ function read(yaml: string) {
   return { configMap, spec, pod: spec.template.spec, args: spec.template.spec.containers[0].args };
 }
 
-describe('the Kubernetes manifest for a load that is split into parts', () => {
-  it('is a Job with one pod per part, and failed pods are not replaced', () => {
+describe('the Kubernetes manifest for a load that is split across several pods', () => {
+  it('is a Job with one pod per part of the load, and failed pods are not replaced', () => {
     const { spec, configMap, args } = read(manifestOf(job));
     expect(spec).toMatchObject({ completionMode: 'Indexed', completions: 8, parallelism: 8, backoffLimitPerIndex: 0 });
     expect(spec).toMatchObject({ activeDeadlineSeconds: 600, template: { spec: { restartPolicy: 'Never' } } });
@@ -43,16 +43,18 @@ describe('the Kubernetes manifest for a load that is split into parts', () => {
     expect(args).toEqual(expect.arrayContaining(['--cacert=/secret/ca.crt', '--password-file=/secret/password']));
   });
 
-  it.each([
+  for (const { name, expected } of [
     { name: 'xl', expected: 'bench-xl-7f3a' },
     { name: 'My load (new)', expected: 'bench-my-load-new-7f3a' },
     { name: '负载', expected: 'bench-7f3a' },
     { name: `${'a'.repeat(29)}-${'b'.repeat(70)}`, expected: `bench-${'a'.repeat(29)}-7f3a` },
-  ])('has a valid Kubernetes name for the workload "$name"', ({ name, expected }) => {
-    const named = { ...job, workload: { ...job.workload, name } };
-    expect(jobName(named)).toBe(expected);
-    expect(Object.keys(read(manifestOf(named)).configMap.data)[0]).toMatch(/^[a-z0-9-]+\.yaml$/);
-  });
+  ]) {
+    it(`names the Job ${expected} for a workload called "${name}"`, () => {
+      const named = { ...job, workload: { ...job.workload, name } };
+      expect(jobName(named)).toBe(expected);
+      expect(Object.keys(read(manifestOf(named)).configMap.data)[0]).toMatch(/^[a-z0-9-]+\.yaml$/);
+    });
+  }
 
   it('preserves flags and workload text that YAML or Kubernetes would otherwise reinterpret', () => {
     const flags = ['on', '1_000', '12:30:00', '~', 'a: b #c', ' x\n', '$(HOSTNAME) $$', '\tx', 'a\u2028b', '\ufeff'];

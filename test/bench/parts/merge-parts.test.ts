@@ -12,10 +12,10 @@ const merged = (...reports: readonly PartReport[]): RunResult => mergeParts(read
 const roundOf = ({ rounds }: RunResult) => rounds[0]!;
 const loadOf = (result: RunResult) => roundOf(result).phases[1]!;
 
-describe('the merged result of a load that is split into parts', () => {
+describe('the merged result of a load that is split across several processes (parts)', () => {
   const whole = merged(first, second, third);
 
-  it('equals the result of one process that ran all lanes', () => {
+  it('equals the result of one process that ran all load generator threads', () => {
     expect(checkResultShape(whole)).toBeNull();
     samplePhases.forEach((phase, at) => {
       const lanes = [first, second, third].flatMap(({ phases }) => phases[at]!.lanes);
@@ -63,7 +63,7 @@ describe('the merged result of a load that is split into parts', () => {
   });
 });
 
-describe('merging incomplete parts', () => {
+describe('merging the incomplete results of a load that is split across processes (parts)', () => {
   it('omits a part that sent no report, and a part whose report is unreadable', () => {
     const result = mergeParts({
       ...readPartsOf(3, [first]),

@@ -15,8 +15,8 @@ const partsIn = (text: string): readonly number[] => read(text).reports.map(({ p
 const each = (text: string, wrap: (line: string, at: number) => string): string =>
   text.trimEnd().split('\n').map(wrap).join('\n');
 
-describe('the log lines in which parts report their results', () => {
-  it('contain everything that the lanes measured', () => {
+describe('the log lines in which the processes (parts) of a distributed load report their results', () => {
+  it('contain everything that the load generator threads measured', () => {
     const found = read(printed.join(''));
     expect(found).toMatchObject({ runId: '7f3a', parts: 3, unreadable: new Map() });
     const phasesOf = (all: readonly PartReport[]) => all.map(({ phases }) => phases);
@@ -31,10 +31,13 @@ describe('the log lines in which parts report their results', () => {
   });
 
   it.each([
-    { of: 'kubectl --prefix', wrap: (line: string, at: number) => `[pod/bench-xl-7f3a-${at}/bench] ${line}` },
-    { of: '--timestamps, with CRLF', wrap: (line: string) => `2026-03-01T10:00:00.123456789Z ${line}\r` },
+    { of: 'kubectl logs --prefix', wrap: (line: string, at: number) => `[pod/bench-xl-7f3a-${at}/bench] ${line}` },
+    { of: 'kubectl logs --timestamps, with CRLF', wrap: (line: string) => `2026-03-01T10:00:00.123456789Z ${line}\r` },
     { of: 'journalctl', wrap: (line: string) => `Mar 01 10:00:00 host-a bench[311]: ${line}` },
-    { of: "Docker's files", wrap: (line: string) => JSON.stringify({ log: `${line}\n`, stream: 'stdout' }) },
+    {
+      of: 'the JSON log driver of Docker',
+      wrap: (line: string) => JSON.stringify({ log: `${line}\n`, stream: 'stdout' }),
+    },
     { of: 'a terminal with colours', wrap: (line: string) => `\u001b[32mbench\u001b[0m | \u001b[1m${line}\u001b[0m` },
   ])('are found in the output of $of', ({ wrap }) => {
     expect(partsIn(`a line before\n${each(printed.join(''), wrap)}\nbench: the end\n`)).toEqual([1, 2, 3]);
@@ -60,7 +63,7 @@ describe('the log lines in which parts report their results', () => {
     { what: 'no result lines', text: 'etcd is up\n', words: 'the log has no line that begins with "bench-part"' },
     { what: 'only truncated lines', text: each(first, (line) => line.slice(0, 1_000)), words: 'corrupt or truncated' },
     {
-      what: 'different runs',
+      what: 'lines from different runs',
       text: first + partLines({ ...reports[1]!, runId: '81bc' }),
       words: '7f3a (3 parts) and 81bc',
     },

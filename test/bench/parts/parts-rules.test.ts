@@ -11,12 +11,12 @@ it.each([
   ['variants: [{ members: [1, 3] }]', 'with variants'],
   ['goal: { p99: 50ms }', 'that searches for a rate'],
   ['rounds: 3', 'with 3 rounds'],
-])('a workload with %s cannot be split into parts', (more, what) => {
+])('a workload with "%s" cannot be split across several load generator processes', (more, what) => {
   const experiment = parseExperiment(load(more), 'w.yaml');
   expect(() => refuseUnfit(experiment, 2)).toThrow(`a workload ${what} cannot be split into parts`);
 });
 
-it('a workload needs at least one connection for every lane of every part', () => {
+it('a workload that is split across processes needs at least one connection for every load generator thread', () => {
   const experiment = parseExperiment(load(''), 'w.yaml');
   expect(() => refuseUnfit(experiment, 4)).not.toThrow();
   expect(() => refuseUnfit(experiment, 5)).toThrow('5 parts need at least 10 connections, but the workload has 8');

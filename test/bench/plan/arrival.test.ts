@@ -18,20 +18,19 @@ function timesOf(arrival: OpenArrival, durationMs: number | null, count: number 
 
 const rates = fc.record({ from: fc.integer({ min: 0, max: 5000 }), to: fc.integer({ min: 1, max: 5000 }) });
 
-describe('constant spacing', () => {
-  it.each([
+describe('a request schedule with constant spacing', () => {
+  for (const { rate, durationMs, count, times } of [
     { rate: 4, durationMs: 1000, count: null, times: [0, 250_000, 500_000, 750_000] },
     { rate: 4, durationMs: 1001, count: null, times: [0, 250_000, 500_000, 750_000, 1_000_000] },
     { rate: 4, durationMs: null, count: 2, times: [0, 250_000] },
     { rate: 4, durationMs: 1000, count: 2, times: [0, 250_000] },
     { rate: 4, durationMs: 300, count: 100, times: [0, 250_000] },
     { rate: 0.5, durationMs: 1000, count: null, times: [0] },
-  ])(
-    'schedules $rate requests per second (duration: $durationMs ms, count: $count)',
-    ({ rate, durationMs, count, times }) => {
+  ]) {
+    it(`at ${rate}/s, with ${durationMs === null ? 'no time limit' : `a limit of ${durationMs} ms`} and ${count === null ? 'no request limit' : `at most ${count} requests`}, has ${times.length} evenly spaced request(s)`, () => {
       expect(timesOf(open(rate, rate), durationMs, count)).toEqual(times);
-    },
-  );
+    });
+  }
 
   it('has no rounding error at the end of a long schedule', () => {
     const schedule = createSchedule(open(15_000, 15_000), { durationMs: 60_000, count: null, seed: 1 });
@@ -40,19 +39,18 @@ describe('constant spacing', () => {
     expect(schedule.lengthUs).toBe(60e6);
   });
 
-  it.each([
+  for (const { from, to, count, lengthUs } of [
     { from: 0, to: 1000, count: null, lengthUs: 4e6 },
     { from: 500, to: 1000, count: null, lengthUs: 4e6 },
     { from: 1000, to: 0, count: null, lengthUs: 4e6 },
     { from: 0, to: 1000, count: 500, lengthUs: 2e6 },
     { from: 1000, to: 0, count: 5000, lengthUs: 4e6 },
-  ])(
-    'on a 4 s ramp from $from to $to per second (count: $count) lasts $lengthUs µs',
-    ({ from, to, count, lengthUs }) => {
+  ]) {
+    it(`on a 4 s ramp from ${from} to ${to} per second, with ${count === null ? 'no request limit' : `at most ${count} requests`}, lasts ${lengthUs / 1e6} s`, () => {
       const schedule = createSchedule(open(from, to), { durationMs: 4000, count, seed: 1 });
       expect(schedule.lengthUs).toBeCloseTo(lengthUs, 3);
-    },
-  );
+    });
+  }
 
   it('on a ramp schedules the integral of the rate, in order and never past the end', () => {
     fc.assert(
@@ -84,7 +82,7 @@ describe('constant spacing', () => {
   });
 });
 
-describe('Poisson spacing', () => {
+describe('a request schedule with Poisson spacing', () => {
   const times = timesOf(open(1000, 1000, 'poisson'), 60_000, null, 7);
   const gaps = times.map((timeUs, i) => timeUs - (times[i - 1] ?? 0));
 
@@ -105,7 +103,7 @@ describe('Poisson spacing', () => {
     expect(variance / mean).toBeLessThan(1.3);
   });
 
-  it('follows a ramp', () => {
+  it('follows a rate that ramps', () => {
     const ramp = timesOf(open(0, 2000, 'poisson'), 30_000, null, 3);
     expect(ramp.length / 30_000).toBeCloseTo(1, 1);
     expect(ramp.filter((timeUs) => timeUs < 15e6).length / ramp.length).toBeCloseTo(1 / 4, 1);
@@ -150,7 +148,7 @@ it('no request is scheduled after the end that its schedule reports', () => {
   );
 });
 
-it('the schedules of all lanes together equal the schedule of a single lane', () => {
+it('the request schedules of all load generator threads together equal the schedule of a single thread', () => {
   fc.assert(
     fc.property(
       fc.constantFrom('constant' as const, 'poisson' as const),
@@ -171,7 +169,7 @@ it('the schedules of all lanes together equal the schedule of a single lane', ()
 });
 
 it.each(['constant', 'poisson'] as const)(
-  'a rate shape distributes requests with %s spacing in proportion to its weights',
+  'a rate that varies by weighted intervals gives each interval its share of the requests, with %s spacing',
   (spacing) => {
     const times = timesOf({ ...open(5000, 5000, spacing), shape: [0, 3, 0.5, 0.5] }, 4000, null);
     const inPart = [0, 1, 2, 3].map((part) => times.filter((timeUs) => Math.floor(timeUs / 1e6) === part).length);

@@ -24,18 +24,21 @@ it.each([
   ['create', KV.Put, 'request_put'],
   ['delete', KV.DeleteRange, 'request_delete_range'],
   ['delete-oldest', KV.DeleteRange, 'request_delete_range'],
-] as const)('%s with inTxn wraps the same request in a transaction that compares its key', (op, method, $case) => {
-  const [plain, inTxn] = [encoderOf(`op: ${op}`), encoderOf(`op: ${op}, inTxn: true`)];
-  for (let index = 0; index < 40; index++) {
-    const value = method.request.decode(plain.encode(index, 0));
-    expect(KV.Txn.request.decode(inTxn.encode(index, 0))).toMatchObject({
-      compare: [{ key: value.key, target_union: { $case: 'version', value: -1 } }],
-      success: [{ request: { $case, value } }],
-      failure: [],
-    });
-    expect(inTxn.method).toBe(KV.Txn.path);
-  }
-});
+] as const)(
+  'the workload operation "%s" with inTxn: true sends its usual request inside a Txn that compares the key',
+  (op, method, $case) => {
+    const [plain, inTxn] = [encoderOf(`op: ${op}`), encoderOf(`op: ${op}, inTxn: true`)];
+    for (let index = 0; index < 40; index++) {
+      const value = method.request.decode(plain.encode(index, 0));
+      expect(KV.Txn.request.decode(inTxn.encode(index, 0))).toMatchObject({
+        compare: [{ key: value.key, target_union: { $case: 'version', value: -1 } }],
+        success: [{ request: { $case, value } }],
+        failure: [],
+      });
+      expect(inTxn.method).toBe(KV.Txn.path);
+    }
+  },
+);
 
 it('a put with inTxn grants its lease outside the transaction, and does not mistake the Txn response for a grant', () => {
   const encoder = encoderOf('op: put, inTxn: true, lease: { ttl: 60s, keys: 10 }');

@@ -14,7 +14,7 @@ function keyOf(source: KeySource, index: number, sub = 0): string {
   return utf8Text(target.subarray(0, source.write(target, 0, source.numberOf(index, sub))));
 }
 
-describe('numbered keys', () => {
+describe('the numbered keys of a workload', () => {
   it.each([
     { order: 'sequential' as const, numbers: [0, 1, 2, 999, 0] },
     { order: 'uniform' as const, numbers: null },
@@ -80,7 +80,7 @@ describe('numbered keys', () => {
   });
 });
 
-describe('random keys', () => {
+describe('the random keys of a workload', () => {
   const random: KeySpace = { ...numbered, sizeBytes: { kind: 'fixed', bytes: 12 }, count: null };
 
   it('are distinct for every request and for every key of a transaction', () => {

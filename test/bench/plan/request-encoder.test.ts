@@ -43,8 +43,8 @@ const everything: MixEntry[] = [
   { op: 'txn', weight: 2, puts: 3 },
 ];
 
-describe('a request plan', () => {
-  it('is the same in every lane, and differs by seed, phase and request', () => {
+describe('the planned request sequence of a benchmark', () => {
+  it('is the same in every load generator thread, and differs by seed, phase and request', () => {
     const bytesOf = (workload: Workload, index: number): string =>
       Buffer.from(encoderOf(workload).encoder.encode(index, 0)).toString('hex');
     const workload = workloadOf(everything);
@@ -66,7 +66,7 @@ describe('a request plan', () => {
   });
 
   it.each(['count', 'keys'] as const)(
-    'spaces a read with "even" and "only: %s" evenly, at exactly its share',
+    'makes exactly every 128th request a %s-only read if that read has "even: true" and 1/128 of the weight',
     (only) => {
       const read = { op: 'range', weight: 1, serializable: false, limit: 0, span: 'prefix', only, even: true } as const;
       const { encoder, plan } = encoderOf(workloadOf([{ op: 'put', weight: 127 }, read]));
@@ -89,7 +89,7 @@ describe('a request plan', () => {
   });
 });
 
-describe('encoded requests', () => {
+describe("the load generator's encoded requests", () => {
   const { encoder, plan } = encoderOf(workloadOf(everything));
   const data = plan.data[0]!; // all entries have the same
   const keyOf = (index: number, sub: number): Uint8Array => {
@@ -216,7 +216,7 @@ it('operations on a named prefix use its keys and values, after its own preload'
   }
 });
 
-it('an update is a compare-and-put with a get as fallback, and each key belongs to one lane', () => {
+it('an update is a compare-and-put with a get as fallback, and each key belongs to one load generator thread', () => {
   const { keys } = workloadOf([]);
   const workload = workloadOf([{ op: 'update', weight: 1 }], { keys: { ...keys, count: 20, order: 'uniform' } });
   const lanes = [0, 1, 2].map((lane) => {
@@ -237,7 +237,7 @@ it('an update is a compare-and-put with a get as fallback, and each key belongs 
   expect(new Set(lanes.flatMap((each) => [...each])).size).toBe(20);
 });
 
-it('while keys are created and the oldest are deleted, all other operations of any lane use existing keys', () => {
+it('while keys are created and the oldest are deleted, all other operations of any load generator thread use existing keys', () => {
   const { keys } = workloadOf([]);
   const preload = 40;
   const mix: MixEntry[] = [

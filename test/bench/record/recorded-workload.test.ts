@@ -70,7 +70,7 @@ const kubernetes = {
   '/board/salaries': { keys: 500 },
 };
 
-it('turns a recording into a workload that reveals only the names of built-in Kubernetes kinds', () => {
+it('bench record turns a recording into a workload that reveals only the names of built-in Kubernetes kinds', () => {
   const text = textOf(recordingOf(kubernetes, { requests: { ...requests, events: 174, sentBytes: 795_000 } }));
   expect(text).not.toMatch(/acme|payroll|board|salar|registry|default/);
   const { prefixes, phases, watchers } = parseWorkload(text, 'monday.yaml');
@@ -91,7 +91,7 @@ it('turns a recording into a workload that reveals only the names of built-in Ku
   expect(textOf(recordingOf(kubernetes), true)).toContain('"/registry/acme.com/payrolls"');
 });
 
-it("derives reads from the API servers' Prometheus metrics, and keeps count-only reads count-only", () => {
+it("bench record derives reads from the API servers' Prometheus metrics, and keeps count-only reads count-only", () => {
   const kinds = new Map([
     ['pods', kind({ gets: 7, revisions: 2, counts: 3, keyLists: 0.1, lists: 0.5, listed: 100 })],
     ['nodes', kind({ lists: 1, listed: 10 })],
@@ -112,7 +112,7 @@ it("derives reads from the API servers' Prometheus metrics, and keeps count-only
   ]);
 });
 
-it.each([
+for (const { what, reads, sentBytes, sent } of [
   { what: 'single keys', reads: 100, sentBytes: 110_000, sent: [{ weight: 100, span: 'key' }] },
   {
     what: 'single keys and some list pages',
@@ -122,17 +122,19 @@ it.each([
   },
   { what: 'a few full lists', reads: 2, sentBytes: 4_200_000, sent: [{ weight: 2, limit: 1_975 }] },
   { what: 'keys that do not exist', reads: 100, sentBytes: 4_900, sent: [{ weight: 100, only: 'count' }] },
-])('reproduces the bytes that were read as $what', ({ reads, sentBytes, sent }) => {
-  const recording = recordingOf(
-    { '/a/b': { keys: 2_000, updates: 3_000 } },
-    { requests: { ...requests, reads, sentBytes } },
-  );
-  const rounded = readsOf(recording).map((read) => ({ ...read, weight: Math.round(read.weight) }));
-  expect(rounded).toMatchObject(sent);
-  expect(textOf(recording)).not.toMatch(/A replay has .* bytes out/);
-});
+]) {
+  it(`a workload derived from recorded traffic reproduces the read volume when clients read ${what}`, () => {
+    const recording = recordingOf(
+      { '/a/b': { keys: 2_000, updates: 3_000 } },
+      { requests: { ...requests, reads, sentBytes } },
+    );
+    const rounded = readsOf(recording).map((read) => ({ ...read, weight: Math.round(read.weight) }));
+    expect(rounded).toMatchObject(sent);
+    expect(textOf(recording)).not.toMatch(/A replay has .* bytes out/);
+  });
+}
 
-it('reports by how much a replay differs from the recording', () => {
+it('bench record reports by how much a replay differs from the recording', () => {
   // Each transaction has put ten keys, and reads have brought more than is stored.
   const more = { requests: { ...requests, all: 6, reads: 1, transactions: 5, sentBytes: 100_000 } };
   const cluster = { '/a/b': { keys: 20, updates: 3_000 } };
@@ -155,12 +157,47 @@ function look(hasPrevious: boolean, lists: number): Look {
 }
 
 it.each([
-  { prefix: '/a/b', hasPrevious: true, lists: [0, 1, 0, 2, 1, 0], prevKv: true, isKnown: true },
-  { prefix: '/a/b', hasPrevious: false, lists: [0, 1, 0, 2, 1, 0], prevKv: false, isKnown: true },
-  { prefix: '/a/b', hasPrevious: true, lists: [1, 1, 1, 2, 1, 1], prevKv: false, isKnown: false },
-  { prefix: '/registry/pods/a', hasPrevious: true, lists: [1, 1, 1, 2, 1, 1], prevKv: true, isKnown: true },
-  { prefix: '/registry/pods/a', hasPrevious: false, lists: [0, 1, 0, 2, 1, 0], prevKv: false, isKnown: true },
-])('infers prevKv for watches on $prefix (previous values: $hasPrevious, concurrent lists: $lists)', (row) => {
+  {
+    label: 'the bytes sent show that events include previous values',
+    prefix: '/a/b',
+    hasPrevious: true,
+    lists: [0, 1, 0, 2, 1, 0],
+    prevKv: true,
+    isKnown: true,
+  },
+  {
+    label: 'the bytes sent show that events omit previous values',
+    prefix: '/a/b',
+    hasPrevious: false,
+    lists: [0, 1, 0, 2, 1, 0],
+    prevKv: false,
+    isKnown: true,
+  },
+  {
+    label: 'continuous list requests hide the size of the events',
+    prefix: '/a/b',
+    hasPrevious: true,
+    lists: [1, 1, 1, 2, 1, 1],
+    prevKv: false,
+    isKnown: false,
+  },
+  {
+    label: 'continuous list requests hide the size of the events, but the keys belong to Kubernetes',
+    prefix: '/registry/pods/a',
+    hasPrevious: true,
+    lists: [1, 1, 1, 2, 1, 1],
+    prevKv: true,
+    isKnown: true,
+  },
+  {
+    label: 'the bytes sent show that events omit previous values, even for Kubernetes keys',
+    prefix: '/registry/pods/a',
+    hasPrevious: false,
+    lists: [0, 1, 0, 2, 1, 0],
+    prevKv: false,
+    isKnown: true,
+  },
+])('a workload derived from recorded traffic gives its watches prevKv: $prevKv if $label', (row) => {
   const more = {
     requests: { ...requests, events: 100 },
     looks: row.lists.map((lists) => look(row.hasPrevious, lists)),
@@ -170,7 +207,7 @@ it.each([
   expect(text.includes('unknown whether watches request previous values')).toBe(!row.isKnown);
 });
 
-it('excludes Kubernetes events from the watched prefixes first, because API servers do not watch them', () => {
+it('bench record excludes Kubernetes events from the watched prefixes first, because API servers do not watch them', () => {
   const cluster = {
     '/registry/events/a': { keys: 9, updates: 1_800 },
     '/registry/pods/a': { keys: 9, updates: 1_200 },
@@ -179,7 +216,7 @@ it('excludes Kubernetes events from the watched prefixes first, because API serv
   expect(parseWorkload(text, 'monday.yaml').watchers).toMatchObject({ count: 3, prefixes: ['pods'] });
 });
 
-it('watches only some prefixes if too few watch events were recorded for all of them', () => {
+it('a workload derived from recorded traffic watches only some prefixes if too few watch events were recorded for all of them', () => {
   const cluster = { '/a/b': { keys: 9, updates: 2_400 }, '/a/c': { keys: 9, updates: 600 } };
   const { watchers } = parseWorkload(
     textOf(recordingOf(cluster, { requests: { ...requests, events: 10 } })),
@@ -247,12 +284,12 @@ it.each<{
     what: 'a prefix for each key',
     cluster: Object.fromEntries(Array.from({ length: 3_000 }, (_, i) => [`/${i}/x`, { creates: 1 }])),
   },
-])('produces a valid workload from $what', ({ cluster, more = {} }) => {
+])('a valid workload is derived from recorded traffic that has $what', ({ cluster, more = {} }) => {
   const workload = parseWorkload(textOf(recordingOf(cluster, more)), 'monday.yaml');
   expect(workload.phases[0]!.mix.every(({ weight }) => weight > 0)).toBe(true);
 });
 
-it('reproduces the write rate over time, excluding periods that were not recorded', () => {
+it('a workload derived from recorded traffic reproduces the write rate over time, excluding periods that were not recorded', () => {
   // 100 writes a second, 300 in the second half. Nothing was watched from 10 to 20 s.
   const writesBySecond = new Map(
     Array.from({ length: 60 }, (_, second) => [second, second < 30 ? 100 : 300] as const).filter(
@@ -272,29 +309,31 @@ it('reproduces the write rate over time, excluding periods that were not recorde
   expect(at(0.25)).toBeCloseTo(1, 1);
 });
 
-it.each([
+for (const { name, bytes } of [
   { name: 'one size', bytes: () => 1_000 },
   { name: 'many sizes', bytes: (i: number) => 500 + ((i * 7_919) % 4_000) },
   { name: 'a few large values', bytes: (i: number) => Math.round(300 * Math.exp(((i * 7_919) % 1_000) / 200)) },
   { name: 'very small values', bytes: (i: number) => 10 + Math.round(Math.exp(((i * 7_919) % 1_000) / 250)) },
   { name: 'a mix of small and large values', bytes: (i: number) => (i % 10 < 7 ? 900 : 20_000) },
-])('replays values with the recorded size distribution: $name', ({ bytes }) => {
-  const { prefixes } = parseWorkload(
-    textOf(recordingOf({ '/a/b': { keys: 9, updates: 2_000, bytes } })),
-    'monday.yaml',
-  );
-  const spec = prefixes!['prefix-1']!.values;
-  const count = 2_000;
-  const figuresOf = (sizes: readonly number[]) => {
-    const sorted = sizes.toSorted((a, b) => a - b);
-    return [sizes.reduce((sum, size) => sum + size, 0) / count, sorted[0.5 * count]!, sorted[0.99 * count]!];
-  };
-  const recorded = figuresOf(Array.from({ length: count }, (_, i) => bytes(i)));
-  const replayed = figuresOf(Array.from({ length: count }, (_, i) => pickBytes(spec, (i / count) * 2 ** 32)));
-  recorded.forEach((figure, i) => expect(Math.abs(replayed[i]! / figure - 1)).toBeLessThan(0.1));
-});
+]) {
+  it(`a workload derived from recorded traffic matches the mean, median and p99 value size within 10 percent, for ${name}`, () => {
+    const { prefixes } = parseWorkload(
+      textOf(recordingOf({ '/a/b': { keys: 9, updates: 2_000, bytes } })),
+      'monday.yaml',
+    );
+    const spec = prefixes!['prefix-1']!.values;
+    const count = 2_000;
+    const figuresOf = (sizes: readonly number[]) => {
+      const sorted = sizes.toSorted((a, b) => a - b);
+      return [sizes.reduce((sum, size) => sum + size, 0) / count, sorted[0.5 * count]!, sorted[0.99 * count]!];
+    };
+    const recorded = figuresOf(Array.from({ length: count }, (_, i) => bytes(i)));
+    const replayed = figuresOf(Array.from({ length: count }, (_, i) => pickBytes(spec, (i / count) * 2 ** 32)));
+    recorded.forEach((figure, i) => expect(Math.abs(replayed[i]! / figure - 1)).toBeLessThan(0.1));
+  });
+}
 
-it('reproduces the mean value size when two sizes are about equally frequent', () => {
+it('a workload derived from recorded traffic reproduces the mean value size when two sizes are about equally frequent', () => {
   const bytes = (i: number): number => (i % 100 < 49 ? 900 : 20_000);
   const text = textOf(recordingOf({ '/a/b': { keys: 9, updates: 2_000, bytes } }));
   const spec = parseWorkload(text, 'monday.yaml').prefixes!['prefix-1']!.values;
@@ -302,13 +341,13 @@ it('reproduces the mean value size when two sizes are about equally frequent', (
   expect(replayed.reduce((sum, size) => sum + size, 0) / 1_000 / (0.49 * 900 + 0.51 * 20_000)).toBeCloseTo(1, 1);
 });
 
-it('does not reveal the exact size of the largest value', () => {
+it('a workload derived from recorded traffic does not reveal the exact size of the largest value', () => {
   const bytes = (i: number): number => (i === 77 ? 54_321 : 1_000 + i);
   const text = textOf(recordingOf({ '/a/b': { keys: 200, updates: 200, bytes } }));
   expect(text).toContain('max: 64KiB');
   expect(text).not.toMatch(/54[.,]?3|53KiB/);
 });
 
-it('produces no workload for an idle cluster', () => {
+it('bench record produces no workload for an idle cluster', () => {
   expect(recordedWorkload(recordingOf({ '/a/b': { keys: 9 } }), { name: 'monday', showKeys: false })).toBeNull();
 });

@@ -17,7 +17,7 @@ it.each([
   { listeners: 'some', counted: { Txn: 100, Range: 50 }, uncounted: 850 },
   { listeners: 'none', counted: { Txn: 0, Range: 0 }, uncounted: 1_000 },
 ])(
-  'infers 400 reads from 1,000 requests and 600 writes when etcd counts methods on $listeners of its listeners',
+  'traffic recording infers 400 reads from 1,000 requests and 600 writes when etcd has per-method gRPC metrics for $listeners of its listeners',
   ({ counted, uncounted }) => {
     const counts = countsBetween([[page(0, { Txn: 0, Range: 0 }), page(1_000, counted)]]);
     expect(withUncounted(counts, 600)).toMatchObject({ all: 1_000, reads: 400, uncounted });

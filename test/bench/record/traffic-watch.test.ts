@@ -58,7 +58,7 @@ it.each([
     gaps: { rate: 3 },
   },
 ])(
-  'the recorded period and its gaps are correct for a watch that $what',
+  'when the watch that records traffic $what, it covers $seconds of 8.9 seconds, and still measures the true write rate',
   async ({ member, watches, seconds, gaps }) => {
     const [requests, stop, seen]: [DeepPartial<WatchRequest>[], AbortController, number[]] = [
       [],

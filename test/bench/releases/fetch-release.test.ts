@@ -58,7 +58,9 @@ describe('versions and download URLs', () => {
     ['3.6', null],
     ['./3.6.4', null],
     ['3.6.4/etcd', null],
-  ])('the version in %s is %s', (text, version) => expect(versionIn(text)).toBe(version));
+  ])('parsing the argument %s as an etcd version to download returns %s', (text, version) =>
+    expect(versionIn(text)).toBe(version),
+  );
 
   it('uses the official URLs by default', () => {
     expect(new Mirror(etcd, {}).describe('F')).toBe('https://github.com/etcd-io/etcd/releases/download/v3.6.4/F');
@@ -78,18 +80,21 @@ describe('versions and download URLs', () => {
   });
 });
 
-describe('downloading from a local directory', () => {
-  it.each(['DIR', 'DIR/v3.6.4', 'file://DIR'])('%s: caches only the executables', async (value) => {
-    publishArchive(mirror, etcd, intact);
-    vi.stubEnv('BENCH_ETCD_MIRROR', value.replace('DIR', mirror));
-    expect(isCached(etcd)).toBe(false);
-    const path = await get();
-    expect(readFileSync(path, 'utf8')).toBe('server');
-    expect(statSync(path).mode & 0o700).toBe(0o700);
-    expect(readdirSync(cache, { recursive: true })).toEqual([top, `${top}/etcd`, `${top}/etcdutl`]);
-    rmSync(mirror, { recursive: true });
-    expect(await get()).toBe(path);
-  });
+describe('downloading a release from a local mirror directory', () => {
+  it.each(['DIR', 'DIR/v3.6.4', 'file://DIR'])(
+    'caches only the executables when BENCH_ETCD_MIRROR has the form %s',
+    async (value) => {
+      publishArchive(mirror, etcd, intact);
+      vi.stubEnv('BENCH_ETCD_MIRROR', value.replace('DIR', mirror));
+      expect(isCached(etcd)).toBe(false);
+      const path = await get();
+      expect(readFileSync(path, 'utf8')).toBe('server');
+      expect(statSync(path).mode & 0o700).toBe(0o700);
+      expect(readdirSync(cache, { recursive: true })).toEqual([top, `${top}/etcd`, `${top}/etcdutl`]);
+      rmSync(mirror, { recursive: true });
+      expect(await get()).toBe(path);
+    },
+  );
 
   it('extracts the Node.js binary for the requested architecture', async () => {
     publish(mirror, { ...node, architecture: 'x86_64' }, 'LICENSE');
@@ -108,17 +113,37 @@ describe('downloading from a local directory', () => {
     expect(readFileSync(await get(release), 'utf8')).toBe('server');
   });
 
-  it.each<[string, () => unknown]>([
-    [`copy ${top}.tar.gz and SHA256SUMS from`, () => {}],
-    ['does not match its checksum', () => appendFileSync(publishArchive(mirror, etcd, intact), '\0')],
-    ['has no checksum for', () => publishArchive(mirror, { ...etcd, architecture: 'aarch64' }, intact)],
-    ['truncated', () => publishArchive(mirror, etcd, intact.subarray(0, -20))],
-    ['contains a path with "../"', () => publishArchive(mirror, etcd, tarGz({ [`${top}/etcd`]: 'a', '../b': 'b' }))],
-    [`does not contain ${top}/etcd`, () => publishArchive(mirror, etcd, tarGz({ [`${top}/etcdctl`]: 'a' }))],
-    ['cannot write to', () => writeFileSync(dirname(cache), '')],
-    ['a directory with the release files', () => vi.stubEnv('BENCH_ETCD_MIRROR', publishArchive(mirror, etcd, intact))],
-    ['nor an existing directory', () => rmSync(mirror, { recursive: true })],
-  ])('fails with "%s"', async (message, prepare) => {
+  it.each<[string, string, () => unknown]>([
+    ['the mirror is empty', `copy ${top}.tar.gz and SHA256SUMS from`, () => {}],
+    [
+      'the archive was modified',
+      'does not match its checksum',
+      () => appendFileSync(publishArchive(mirror, etcd, intact), '\0'),
+    ],
+    [
+      'the mirror has only another architecture',
+      'has no checksum for',
+      () => publishArchive(mirror, { ...etcd, architecture: 'aarch64' }, intact),
+    ],
+    ['the archive is cut short', 'truncated', () => publishArchive(mirror, etcd, intact.subarray(0, -20))],
+    [
+      'the archive has a path outside its directory',
+      'contains a path with "../"',
+      () => publishArchive(mirror, etcd, tarGz({ [`${top}/etcd`]: 'a', '../b': 'b' })),
+    ],
+    [
+      'the archive lacks the etcd binary',
+      `does not contain ${top}/etcd`,
+      () => publishArchive(mirror, etcd, tarGz({ [`${top}/etcdctl`]: 'a' })),
+    ],
+    ['the cache directory cannot be created', 'cannot write to', () => writeFileSync(dirname(cache), '')],
+    [
+      'the mirror is a file',
+      'a directory with the release files',
+      () => vi.stubEnv('BENCH_ETCD_MIRROR', publishArchive(mirror, etcd, intact)),
+    ],
+    ['the mirror does not exist', 'nor an existing directory', () => rmSync(mirror, { recursive: true })],
+  ])('fails if %s, with an error that contains "%s"', async (_, message, prepare) => {
     prepare();
     expect(await failureOf(get())).toContain(message);
   });
@@ -132,7 +157,7 @@ describe('downloading from a local directory', () => {
   });
 });
 
-describe('downloading from a mirror URL', () => {
+describe('downloading a release from a mirror URL', () => {
   const basic = `Basic ${btoa('me:secret/')}`;
   const withLogin = (address: string): string => `http://me:secret%2F@${address}`;
   beforeEach(() => void publishArchive(mirror, etcd, intact));
@@ -183,14 +208,34 @@ describe('downloading from a mirror URL', () => {
     expect(readdirSync(cache)).toEqual([top]);
   });
 
-  it.each<[string, RequestListener]>([
-    ['HTTP 404 Not Found; check the version number', (_, response) => response.writeHead(404).end()],
-    ['is not a list of checksums', (_, response) => response.end('<html>Sign in</html>')],
-    ['valid credentials', (_, response) => response.writeHead(401).end()],
-    ['more than 10 redirects', (_, response) => response.writeHead(302, { location: '/' }).end()],
-    ['the file is larger than', (_, response) => response.end(Buffer.alloc(2 ** 21))],
-    ['the connection closed before the download was complete', partialArchive('close')],
-  ])('fails with "%s"', async (message, listener) => {
+  it.each<[string, string, RequestListener]>([
+    [
+      'the server responds with 404',
+      'HTTP 404 Not Found; check the version number',
+      (_, response) => response.writeHead(404).end(),
+    ],
+    [
+      'the server responds with a login page',
+      'is not a list of checksums',
+      (_, response) => response.end('<html>Sign in</html>'),
+    ],
+    ['the server responds with 401', 'valid credentials', (_, response) => response.writeHead(401).end()],
+    [
+      'the server redirects in a loop',
+      'more than 10 redirects',
+      (_, response) => response.writeHead(302, { location: '/' }).end(),
+    ],
+    [
+      'the server sends an oversized file',
+      'the file is larger than',
+      (_, response) => response.end(Buffer.alloc(2 ** 21)),
+    ],
+    [
+      'the server closes the connection early',
+      'the connection closed before the download was complete',
+      partialArchive('close'),
+    ],
+  ])('fails if %s, with an error that contains "%s"', async (_, message, listener) => {
     await serve(listener);
     const line = await failureOf(get());
     expect(line).toContain(message);

@@ -16,7 +16,7 @@ const unscheduled = (message: string): Pod => ({
 const provisioned = event('job-x-data-1', 'ProvisioningSucceeded', 'Successfully provisioned volume');
 
 it.each(['had volume node affinity conflict', "didn't match PersistentVolume's node affinity"])(
-  'suggests changing the volume binding mode if the nodes %s',
+  'the diagnosis of a pod that does not start suggests changing the volume binding mode if the nodes %s',
   (why) => {
     const { message, remedy } = obstacleOf([unscheduled(`0/3 nodes are available: 3 node(s) ${why}`)], [provisioned]);
     expect(message).toContain(why);
@@ -24,14 +24,14 @@ it.each(['had volume node affinity conflict', "didn't match PersistentVolume's n
   },
 );
 
-it('quotes the event of the PersistentVolumeClaim that is still pending', () => {
+it('the diagnosis of a pod that does not start quotes the event of the PersistentVolumeClaim that is still pending', () => {
   const events = [event('job-x-data-2', 'ExternalProvisioning', 'Waiting for a volume'), provisioned];
   expect(obstacleOf([unscheduled('pod has unbound immediate PersistentVolumeClaims')], events).message).toContain(
     'Waiting for a volume',
   );
 });
 
-it('ignores an earlier rejection of the pod once the Job has created it', () => {
+it('the diagnosis of a pod that does not start ignores an earlier rejection of the pod once the Job has created it', () => {
   const events = [event('job', 'FailedCreate', 'Operation cannot be fulfilled on resourcequotas')];
   expect(obstacleOf([], events).message).toContain('rejected a pod');
   expect(obstacleOf([unscheduled('3 Insufficient cpu')], events).message).toContain('Insufficient cpu');

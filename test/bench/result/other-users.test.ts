@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { slowedByOthers } from '../../../src/bench/result/other-users.ts';
 import { healthy, run } from '../../checks/run-cases.ts';
 
-it.each([
+for (const { what, seen = 0, unseen = 0, fullSeconds, busy, sharesHost = true, says } of [
   {
     what: 'a process that occasionally saturates the CPUs',
     seen: 0.4,
@@ -28,9 +28,8 @@ it.each([
   },
   { what: 'bench itself', fullSeconds: 60, busy: 1, says: null },
   { what: 'a server in a neighboring container', unseen: 1.5, fullSeconds: 60, busy: 1, sharesHost: false, says: null },
-])(
-  'with CPU load from $what, the noisy-neighbour warning is: $says',
-  ({ seen = 0, unseen = 0, fullSeconds, busy, sharesHost = true, says }) => {
+]) {
+  it(`CPU load from ${what} during a benchmark gives ${says === null ? 'no noisy-neighbour warning' : `a noisy-neighbour warning that contains "${says}"`}`, () => {
     const { host } = healthy.rounds[0]!;
     const samples = Array.from({ length: 60 }, (_, i) => ({
       ...host.samples[0]!,
@@ -46,5 +45,5 @@ it.each([
       round: { host: { ...host, samples, programs: [], others } },
     });
     expect(slowedByOthers(rounds[0]!, targets[0]!, 2)).toEqual(says === null ? null : expect.stringContaining(says));
-  },
-);
+  });
+}

@@ -35,9 +35,9 @@ async function failureOf(asked: () => unknown): Promise<string> {
   return 'accepted';
 }
 
-describe('a saved result', () => {
+describe('a saved benchmark result', () => {
   it.each(Array.from({ length: formatVersion }, (_, i) => i + 1))(
-    'of format %i is read, judged and rendered',
+    'in file format %i can still be read, given a verdict and printed as a report',
     async (version) => {
       const result = await readResult(golden(version));
       expect(result.formatVersion).toBe(formatVersion);
@@ -63,7 +63,7 @@ describe('a saved result', () => {
     expect(await readResult(folder)).toEqual(result);
   });
 
-  it.each([
+  for (const { text, line } of [
     { text: '', line: /cannot read the result x: it is not JSON/ },
     { text: '[]', line: /it is not an object/ },
     { text: 'null', line: /it is not an object/ },
@@ -72,11 +72,12 @@ describe('a saved result', () => {
     { text: '{"formatVersion":1.5}', line: /no formatVersion/ },
     { text: `{"formatVersion":${formatVersion + 1}}`, line: /reads only formats up to/ },
     { text: '{"formatVersion":1}', line: /tool is not an object/ },
-  ])('that contains "$text" is rejected with a one-line error', async ({ text, line }) =>
-    expect(await failureOf(() => parseResult(text, 'x'))).toMatch(line),
-  );
+  ]) {
+    it(`whose file ${text === '' ? 'is empty' : `contains only ${text}`} is rejected with a one-line error`, async () =>
+      expect(await failureOf(() => parseResult(text, 'x'))).toMatch(line));
+  }
 
-  it.each([
+  for (const { path, value, fault } of [
     {
       path: ['rounds', 0, 'phases', 0, 'latency', 'summary', 'p99'],
       value: 'x',
@@ -93,13 +94,15 @@ describe('a saved result', () => {
     { path: ['environment'], value: [], fault: 'environment is not an object' },
     { path: ['rounds', 0, 'phases', 0, 'generator', 'scheduleSlip'], value: null, fault: null },
     { path: ['interrupted'], value: 'SIGINT', fault: null },
-  ])('with $path = $value gets the schema error: $fault', async ({ path, value, fault }) => {
-    const document: unknown = JSON.parse(await readFile(golden(formatVersion), 'utf8'));
-    let at = document as Record<string | number, unknown>;
-    for (const name of path.slice(0, -1)) at = at[name] as Record<string | number, unknown>;
-    at[path.at(-1)!] = value;
-    expect(checkResultShape(document)).toBe(fault);
-  });
+  ]) {
+    it(`with ${path.join('.')} set to ${JSON.stringify(value)} ${fault === null ? 'passes the schema check' : `fails the schema check with "${fault}"`}`, async () => {
+      const document: unknown = JSON.parse(await readFile(golden(formatVersion), 'utf8'));
+      let at = document as Record<string | number, unknown>;
+      for (const name of path.slice(0, -1)) at = at[name] as Record<string | number, unknown>;
+      at[path.at(-1)!] = value;
+      expect(checkResultShape(document)).toBe(fault);
+    });
+  }
 
   it('passes the schema check as the writer produces it', async () => {
     const document: unknown = JSON.parse(await readFile(golden(formatVersion), 'utf8'));
@@ -107,19 +110,19 @@ describe('a saved result', () => {
   });
 });
 
-it.each(shippedWorkloads)('the result schema preserves every field of the workload %s', async (name) => {
+it.each(shippedWorkloads)('the result schema preserves every field of the built-in workload "%s"', async (name) => {
   const workload = await readWorkload(name);
   expect(runResult.shape.workload.parse(workload)).toEqual(workload); // the reports of parts are read with this schema
 });
 
-describe('a result of format 1', () => {
+describe('a benchmark result saved in the old file format 1', () => {
   const upgraded = async (stoppedBecause: unknown): Promise<RunResult> => {
     const document = JSON.parse(await readFile(golden(1), 'utf8')) as { rounds: object[] };
     const rounds = document.rounds.map((round) => ({ ...round, stoppedBecause }));
     return parseResult(JSON.stringify({ ...document, rounds }), 'x');
   };
 
-  it.each([
+  for (const { words, reason, verdict } of [
     { words: 'the server ended with signal SIGKILL', reason: 'server-ended', verdict: 'FAIL' },
     { words: 'all connections were lost', reason: 'connections-lost', verdict: 'INCONCLUSIVE' },
     { words: '12 puts of the preload failed: Unavailable', reason: 'preload-failed', verdict: 'INCONCLUSIVE' },
@@ -132,24 +135,28 @@ describe('a result of format 1', () => {
       verdict: 'INCONCLUSIVE',
     },
     { words: 'interrupted', reason: 'interrupted', verdict: 'PASS' },
-  ])('that ended early because "$words" gets the verdict $verdict', async ({ words, reason, verdict }) => {
-    const result = await upgraded(words);
-    expect(result.rounds[0]!.earlyEnd).toEqual({ reason, words });
-    expect(judgeRun(result).verdict).toBe(verdict);
-  });
+  ]) {
+    it(`whose recorded reason for ending early is "${words}" gets the verdict ${verdict}`, async () => {
+      const result = await upgraded(words);
+      expect(result.rounds[0]!.earlyEnd).toEqual({ reason, words });
+      expect(judgeRun(result).verdict).toBe(verdict);
+    });
+  }
 
-  it.each([
+  for (const { command, asked, verdict } of [
     { command: ['--rounds', '2'], asked: 2, verdict: 'PASS' },
     { command: ['--rounds=3', '--json'], asked: 3, verdict: 'INCONCLUSIVE' },
     { command: ['--rounds', '3'], asked: 3, verdict: 'INCONCLUSIVE' },
     { command: [], asked: 1, verdict: 'PASS' },
-  ])('with two rounds and the flags $command gets the verdict $verdict', async ({ command, asked, verdict }) => {
-    const document = JSON.parse(await readFile(golden(1), 'utf8')) as object;
-    const typed = ['bench', 'run', 's.yaml', ...command];
-    const result = parseResult(JSON.stringify({ ...document, command: typed }), 'x');
-    expect(result).toMatchObject({ roundsAsked: asked, failure: null });
-    expect(judgeRun(result).verdict).toBe(verdict);
-  });
+  ]) {
+    it(`that has two rounds, from a command that asked for ${asked} (${command.join(' ') || 'the default'}), gets the verdict ${verdict}`, async () => {
+      const document = JSON.parse(await readFile(golden(1), 'utf8')) as object;
+      const typed = ['bench', 'run', 's.yaml', ...command];
+      const result = parseResult(JSON.stringify({ ...document, command: typed }), 'x');
+      expect(result).toMatchObject({ roundsAsked: asked, failure: null });
+      expect(judgeRun(result).verdict).toBe(verdict);
+    });
+  }
 
   it('gets --no-install in its npx command, so that a rerun cannot install a package', async () => {
     const document = JSON.parse(await readFile(golden(1), 'utf8')) as object;
@@ -165,7 +172,7 @@ describe('a result of format 1', () => {
     { rounds: 7, fault: /rounds is not a list/ },
     { rounds: [7], fault: /rounds\[0\] is not an object/ },
     { rounds: [{ stoppedBecause: 7 }], fault: /rounds\[0\]\.round is not a number/ },
-  ])('whose rounds are $rounds is rejected', async ({ rounds, fault }) => {
+  ])('whose "rounds" field has the invalid value $rounds is rejected', async ({ rounds, fault }) => {
     const document = JSON.parse(await readFile(golden(1), 'utf8')) as object;
     expect(await failureOf(() => parseResult(JSON.stringify({ ...document, rounds }), 'x'))).toMatch(fault);
   });
@@ -174,7 +181,7 @@ describe('a result of format 1', () => {
     expect(await failureOf(() => upgraded(7))).toMatch(/rounds\[0\]\.earlyEnd is not an object/));
 });
 
-describe('format upgrades', () => {
+describe('upgrades of the result file format', () => {
   const steps = [
     (old: Readonly<Record<string, unknown>>) => ({ ...old, b: old['a'] }),
     (old: Readonly<Record<string, unknown>>) => ({ ...old, c: [old['b']] }),
@@ -183,7 +190,9 @@ describe('format upgrades', () => {
     { from: { formatVersion: 1, a: 7 }, to: { formatVersion: 3, a: 7, b: 7, c: [7] } },
     { from: { formatVersion: 2, b: 8 }, to: { formatVersion: 3, b: 8, c: [8] } },
     { from: { formatVersion: 3, x: 1 }, to: { formatVersion: 3, x: 1 } },
-  ])('convert $from one version at a time', ({ from, to }) => expect(upgradeDocument(from, 3, steps)).toEqual(to));
+  ])('convert the document $from to $to, one version at a time', ({ from, to }) =>
+    expect(upgradeDocument(from, 3, steps)).toEqual(to),
+  );
 
   it('reject a format that is newer than this version supports', async () =>
     expect(await failureOf(() => upgradeDocument({ formatVersion: 4 }, 3, steps))).toBe(

@@ -80,16 +80,18 @@ describe('the summary of a run', () => {
     expect(summary).toMatchObject({ errors: 10, errorFraction: 0.1 });
   });
 
-  it.each([
+  for (const { models, model, offered, behind } of [
     { models: ['open'] as const, model: 'open', offered: true, behind: true },
     { models: ['closed'] as const, model: 'closed', offered: false, behind: false },
     { models: ['open', 'closed'] as const, model: 'mixed', offered: false, behind: true },
-  ])('of phases with the arrival models $models has the model $model', ({ models, model, offered, behind }) => {
-    const [summary] = summarizeRun(run(phases(...models.map((each) => ({ model: each })))));
-    expect(summary!.model).toBe(model);
-    expect(summary!.offeredPerSec !== null).toBe(offered);
-    expect(summary!.generator.behindFraction !== null).toBe(behind);
-  });
+  ]) {
+    it(`reports the load model "${model}" for ${models.join('-loop and ')}-loop phases`, () => {
+      const [summary] = summarizeRun(run(phases(...models.map((each) => ({ model: each })))));
+      expect(summary!.model).toBe(model);
+      expect(summary!.offeredPerSec !== null).toBe(offered);
+      expect(summary!.generator.behindFraction !== null).toBe(behind);
+    });
+  }
 
   it('has separate values for each phase when a closed loop and a fixed rate follow each other', () => {
     const busy = { ...perSec(10_000), name: 'busy', model: 'closed', latency: histogram(263) } as const;
@@ -160,16 +162,18 @@ describe('the server metrics in a summary', () => {
     expect(summary!.server.walFsyncP99Ms).toEqual({ median: 8, max: 400 });
   });
 
-  it.each([
+  for (const { what, totals, changes } of [
     { what: 'before the measured window', totals: [3, 4, 4, 4, 4, 4], changes: 0 },
-    { what: 'at the start of the window, compared with the previous scrape,', totals: [3, 3, 4, 4, 4, 4], changes: 1 },
+    { what: 'at the start of the window, compared with the previous scrape', totals: [3, 3, 4, 4, 4, 4], changes: 1 },
     { what: 'during the drain period', totals: [3, 3, 3, 3, 3, 5], changes: 2 },
     { what: 'whose metric is missing during the window', totals: [3, 3, null, null, null, null], changes: null },
     { what: 'that no scrape reports', totals: [null, null, null], changes: null },
-  ])('count elections $what as $changes leader changes', ({ totals, changes }) => {
-    const [summary] = summarizeRun(run(scraped(totals.map((leaderChangesTotal) => ({ leaderChangesTotal })))));
-    expect(summary!.server.leaderChanges).toBe(changes);
-  });
+  ]) {
+    it(`report ${changes ?? 'an unknown number of'} leader change(s) for elections ${what}`, () => {
+      const [summary] = summarizeRun(run(scraped(totals.map((leaderChangesTotal) => ({ leaderChangesTotal })))));
+      expect(summary!.server.leaderChanges).toBe(changes);
+    });
+  }
 
   /** Half a second from 100 ms on. */
   const short = (samples: readonly Partial<ServerSample>[]): RunResult =>
@@ -207,15 +211,17 @@ describe('the server metrics in a summary', () => {
     expect(summarizeRun(run(changed, unknown))[0]!.server.leaderChanges).toBe(1);
   });
 
-  it.each([
+  for (const { totals, steps } of [
     { totals: [1, 1, 3], steps: [[2000, 2]] },
     { totals: [5, 0, 1], steps: [[2000, 1]] }, // a restart starts the counter anew
     { totals: [1, null, 2], steps: [[2000, 1]] },
     { totals: [null, null], steps: [] },
-  ])('turn the counter values $totals into the increments $steps', ({ totals, steps }) => {
-    const samples = totals.map((leaderChangesTotal, i) => ({ ...sample, atMs: i * 1000, leaderChangesTotal }));
-    expect(increments(samples, 'leaderChangesTotal').map(({ toMs, by }) => [toMs, by])).toEqual(steps);
-  });
+  ]) {
+    it(`turn the per-second counter samples ${JSON.stringify(totals)} into ${steps.length === 0 ? 'no increments' : `the [time in ms, increase] pairs ${JSON.stringify(steps)}`}`, () => {
+      const samples = totals.map((leaderChangesTotal, i) => ({ ...sample, atMs: i * 1000, leaderChangesTotal }));
+      expect(increments(samples, 'leaderChangesTotal').map(({ toMs, by }) => [toMs, by])).toEqual(steps);
+    });
+  }
 });
 
 it('each member of a cluster is summarized separately, from its metrics during the measurement', () => {
@@ -253,10 +259,11 @@ describe('a percentile curve', () => {
     expect(Math.abs(p90!.ms - 900)).toBeLessThanOrEqual(1);
   });
 
-  it.each([
+  for (const { values, points } of [
     { values: [], points: 0 },
     { values: [7], points: 1 },
-  ])('of $values has $points points', ({ values, points }) =>
-    expect(percentileCurve(histogram(...values))).toHaveLength(points),
-  );
+  ]) {
+    it(`has ${points} point(s) for a histogram of ${values.length} latency value(s)`, () =>
+      expect(percentileCurve(histogram(...values))).toHaveLength(points));
+  }
 });

@@ -5,7 +5,7 @@ import { savedMetrics } from '../../../src/bench/result/saved-metrics.ts';
 import { histogramQuantile, observations, parseExposition } from '../../../src/metrics/exposition.ts';
 import { sampleResult, scenarios } from '../../tools/sample-result.ts';
 
-describe.each(scenarios)('the OpenMetrics export of the result "%s"', (scenario) => {
+describe.each(scenarios)('the OpenMetrics export of the sample benchmark result named "%s"', (scenario) => {
   const result = sampleResult(scenario);
   const summaries = summarizeRun(result);
 

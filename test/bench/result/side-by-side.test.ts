@@ -8,7 +8,7 @@ import { searchedNodes } from '../../tools/sample-comparisons.ts';
 import { sampleResult } from '../../tools/sample-result.ts';
 import { documentOf } from '../../tools/sample-report.ts';
 
-it('shows the targets of all runs, and notes that their rounds did not alternate', () => {
+it('the comparison of saved runs shows the targets of all runs, and notes that their rounds did not alternate', () => {
   const result = sampleResult('pass');
   const both = sideBySide([
     { name: 'old', result },
@@ -21,7 +21,7 @@ it('shows the targets of all runs, and notes that their rounds did not alternate
   expect(documentOf(both).recommendation!.notes![0]).toContain('took place at different times');
 });
 
-it("states which run's thresholds apply if they differ", () => {
+it("the comparison of saved runs states which run's thresholds apply if they differ", () => {
   const result = sampleResult('pass');
   const both = sideBySide([
     { name: 'old', result },
@@ -30,7 +30,7 @@ it("states which run's thresholds apply if they differ", () => {
   expect(documentOf(both).recommendation!.details[0]).toContain('the verdicts below use those of old');
 });
 
-it('compares each target with the target of the same name in the other run', () => {
+it('the comparison of saved runs compares each target with the target of the same name in the other run', () => {
   const result = sampleResult('two-targets');
   const both = sideBySide([
     { name: 'old', result },
@@ -40,7 +40,7 @@ it('compares each target with the target of the same name in the other run', () 
   expect([...pairs]).toEqual(result.targets.map(({ name }) => `old ${name} / new ${name}`));
 });
 
-it('computes ratios from the displayed values, because the rounds of two runs are not paired', () => {
+it('the comparison of saved runs computes ratios from the displayed values, because the rounds of two runs are not paired', () => {
   const result = sampleResult('two-targets');
   const [target] = result.targets;
   const rounds = result.rounds.filter((round) => round.target === target!.name);
@@ -62,7 +62,7 @@ it('computes ratios from the displayed values, because the rounds of two runs ar
   expect(both.ratios[0]!.value).toBeCloseTo(Math.cbrt((9_000 * 18_110 * 40_000) / (18_800 * 18_900 * 3_000)), 10);
 });
 
-it('compares searches that found different values, provided that they had the same goal', () => {
+it('the comparison of saved runs accepts capacity searches that found different values, provided that they had the same goal', () => {
   const both = (a: RunResult, b: RunResult) =>
     sideBySide([
       { name: 'old', result: a },
@@ -80,7 +80,7 @@ it('compares searches that found different values, provided that they had the sa
   );
 });
 
-describe('two runs', () => {
+describe('two saved benchmark runs', () => {
   const result = sampleResult('pass');
   const { workload } = result;
   const both = (change: Partial<Workload>) =>

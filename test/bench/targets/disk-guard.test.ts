@@ -6,7 +6,7 @@ import { DiskGuard, refuseFullDisks } from '../../../src/bench/targets/disk-guar
 
 const members = ['a', 'b', 'c'].map((name) => join(tmpdir(), 'not-there-yet', `${name}.data`));
 
-it('rejects a load that does not fit on the disk, and reports the required and the free space', async () => {
+it('the disk space guard rejects a load that does not fit on the disk, and reports the required and the free space', async () => {
   const { bfree, bsize } = statfsSync(tmpdir());
   await expect(refuseFullDisks(members, bfree * bsize)).rejects.toThrow(
     /^the disk of .* has [\d.,]+ \w+ free, but 3 members need at least [\d.,]+ \w+$/,
@@ -14,7 +14,7 @@ it('rejects a load that does not fit on the disk, and reports the required and t
   await expect(refuseFullDisks(members, 1e6)).resolves.toBeUndefined();
 });
 
-it('lets a load continue while there is free space', async () => {
+it('the disk space guard lets a load continue while there is free space', async () => {
   const guard = await DiskGuard.open(members);
   await guard.look();
   expect(guard.full.aborted).toBe(false);

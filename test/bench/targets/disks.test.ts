@@ -11,7 +11,7 @@ let folder = '';
 beforeAll(async () => void (folder = await mkdtemp(join(tmpdir(), 'disks-'))));
 afterAll(() => rm(folder, { recursive: true }));
 
-describe('--disk', () => {
+describe('the flag --disk NAME=DIR', () => {
   it('identifies the mount behind a directory, and leaves no files there', async () => {
     const [disk] = await readDisks([`a=${folder}`]);
     expect(disk).toMatchObject({ name: 'a', directory: folder });
@@ -19,15 +19,25 @@ describe('--disk', () => {
     expect(await readdir(folder)).toEqual([]);
   });
 
-  it.each([
-    { texts: ['FOLDER'], why: /expected NAME=DIR/ },
-    { texts: ['a=FOLDER/none'], why: /^--disk a=.*: no such file or directory$/ },
-    { texts: ['a=FOLDER', 'a=FOLDER'], why: /the disk name a is already in use/ },
-    { texts: ['a=FOLDER', 'b=FOLDER'], why: /^--disk b=.*: it is on the same device as a: / },
-    { texts: ['a=/proc'], why: /^--disk a=\/proc: / },
-  ])('rejects $texts', async ({ texts, why }) => {
-    await expect(readDisks(texts.map((text) => text.replace('FOLDER', folder)))).rejects.toThrow(why);
-  });
+  for (const { label, texts, why } of [
+    { label: 'a value without NAME=', texts: ['FOLDER'], why: /expected NAME=DIR/ },
+    {
+      label: 'a directory that does not exist',
+      texts: ['a=FOLDER/none'],
+      why: /^--disk a=.*: no such file or directory$/,
+    },
+    { label: 'the same disk name twice', texts: ['a=FOLDER', 'a=FOLDER'], why: /the disk name a is already in use/ },
+    {
+      label: 'two disks on the same device',
+      texts: ['a=FOLDER', 'b=FOLDER'],
+      why: /^--disk b=.*: it is on the same device as a: /,
+    },
+    { label: '/proc as a disk', texts: ['a=/proc'], why: /^--disk a=\/proc: / },
+  ]) {
+    it(`rejects ${label}`, async () => {
+      await expect(readDisks(texts.map((text) => text.replace('FOLDER', folder)))).rejects.toThrow(why);
+    });
+  }
 
   it('rejects a file in place of a directory', async () => {
     const file = join(folder, 'file');

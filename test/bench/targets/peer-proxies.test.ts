@@ -69,7 +69,7 @@ async function echoMs(socket: Socket, withinMs = 2_000): Promise<number | null> 
   return Promise.race([answered, sleep(withinMs).then(() => null)]);
 }
 
-describe.each(['in clear text', 'over TLS'])('%s', (how) => {
+describe.each(['in clear text', 'over TLS'])('the fault-injection proxy for peer traffic %s', (how) => {
   beforeAll(async () => {
     if (how === 'in clear text') return;
     const authority = await certificateAuthority(1);
@@ -156,7 +156,7 @@ describe.each(['in clear text', 'over TLS'])('%s', (how) => {
   });
 });
 
-it('the proxy thread reports a port that is already in use', async () => {
+it('the thread of the fault-injection proxies reports a port that is already in use', async () => {
   const { port } = await startEcho();
   const open = () => PeerNetwork.open([{ own: port, advertised: port }], { rttMs: 0, jitterMs: 0 }, 1);
   await expect(open()).rejects.toMatchObject({ code: 'PORT_TAKEN' });

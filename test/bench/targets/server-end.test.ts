@@ -6,8 +6,8 @@ const json = (level: string, msg: string, error: string): string =>
   JSON.stringify({ level, ts: '2026-12-20T18:45:28.380Z', caller: 'cli/node-command.ts:237', msg, error });
 const accepting = '2026-12-20 18:45:00.000000 W | embed: accept tcp 127.0.0.1:2379: accept4: too many open files';
 
-it.each([
-  { what: 'killed after an unrelated error', how: 'signal SIGKILL', lines: [accepting], kind: 'killed' },
+for (const { what, how = 'exit code 1', lines, kind } of [
+  { what: 'a SIGKILL after an unrelated error', how: 'signal SIGKILL', lines: [accepting], kind: 'killed' },
   {
     what: 'a full disk',
     lines: ['2026-12-20 18:45:10.332967 C | mvcc/backend: cannot commit tx (write /d/db: no space left on device)'],
@@ -33,12 +33,13 @@ it.each([
     kind: 'no-memory',
   },
   {
-    what: 'a crash',
+    what: 'a Go panic',
     how: 'exit code 2',
     lines: [accepting, 'panic: runtime error: index out of range [3] with length 3', 'goroutine 1 [running]:'],
     kind: 'crashed',
   },
   { what: 'no error in the server log', lines: [json('info', 'ready to serve client requests', '')], kind: undefined },
-])("classifies a server's exit: $what", ({ how = 'exit code 1', lines, kind }) =>
-  expect(endOf(how, lines)?.kind).toBe(kind),
-);
+]) {
+  it(`the exit of a server is ${kind === undefined ? 'left unclassified' : `classified as "${kind}"`} given ${what}`, () =>
+    expect(endOf(how, lines)?.kind).toBe(kind));
+}

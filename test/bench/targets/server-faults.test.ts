@@ -19,6 +19,6 @@ it.each([
   ['{"level":"warn","msg":"failed","error":"etcdserver: permission denied"}', undefined],
   ['{"level":"warn","msg":"apply","error":"auth: permission denied"}', undefined],
   ['{"level":"info","msg":"closing etcd server"}', undefined],
-])('classifies the log line %s', (line, kind) => {
+])('the server log line $0 indicates the host fault $1', (line, kind) => {
   expect(faultIn(['{"level":"info","msg":"ready"}', line, 'goroutine 1 [running]:'])?.kind).toBe(kind);
 });

@@ -21,19 +21,21 @@ afterEach(async () => {
   await rm(folder, { recursive: true });
 });
 
-describe('the ports for started servers', () => {
-  it.each([
+describe('the ports for servers that bench starts', () => {
+  for (const { ephemeral, ranges } of [
     { ephemeral: { low: 32_768, high: 60_999 }, ranges: '10000-29999 61000-65535' },
     { ephemeral: { low: 49_152, high: 65_535 }, ranges: '10000-29999 32768-49151' },
     { ephemeral: { low: 1_024, high: 60_999 }, ranges: '61000-65535' },
     { ephemeral: { low: 20_000, high: 65_535 }, ranges: '10000-19999' },
     { ephemeral: { low: 1_024, high: 65_535 }, ranges: '10000-29999 32768-65535' },
-  ])('avoid NodePorts and, if possible, the ephemeral range $ephemeral', ({ ephemeral, ranges }) => {
-    const ports = candidatePorts(ephemeral);
-    const starts = ports.filter((port, i) => ports[i - 1] !== port - 1);
-    const ends = ports.filter((port, i) => ports[i + 1] !== port + 1);
-    expect(starts.map((start, i) => `${start}-${ends[i]}`).join(' ')).toBe(ranges);
-  });
+  ]) {
+    it(`are taken from ${ranges}, to avoid NodePorts and, if possible, the ephemeral range ${ephemeral.low}-${ephemeral.high}`, () => {
+      const ports = candidatePorts(ephemeral);
+      const starts = ports.filter((port, i) => ports[i - 1] !== port - 1);
+      const ends = ports.filter((port, i) => ports[i + 1] !== port + 1);
+      expect(starts.map((start, i) => `${start}-${ends[i]}`).join(' ')).toBe(ranges);
+    });
+  }
 
   it('are free and distinct', async () => {
     const [taken, one, other] = [await listening(), await listening(), await listening()];
@@ -77,7 +79,7 @@ describe('executables', () => {
   });
 });
 
-describe('choosing targets', () => {
+describe('choosing benchmark targets', () => {
   const choose = (targets: readonly string[], endpoints: readonly string[] = []) =>
     chooseTargets({
       targets,
@@ -96,8 +98,9 @@ describe('choosing targets', () => {
     { targets: [], endpoints: ['a:1,b'], names: ['http://a:1,http://b:2379'] },
     { targets: [], endpoints: ['a:1', 'b:1', 'a:1'], names: ['http://a:1', 'http://b:1', 'http://a:1#2'] },
     { targets: ['etcd:3'], endpoints: ['a:1'], names: ['http://a:1', 'etcd:3'] },
-  ])('the targets $targets and endpoints $endpoints select $names', ({ targets, endpoints, names }) =>
-    expect(choose(targets, endpoints).map((target) => target.name)).toEqual(names),
+  ])(
+    'the --target values $targets and --endpoints values $endpoints give targets named $names',
+    ({ targets, endpoints, names }) => expect(choose(targets, endpoints).map((target) => target.name)).toEqual(names),
   );
 
   it.each([
@@ -109,18 +112,17 @@ describe('choosing targets', () => {
     }),
     { targets: ['Etcd'], endpoints: [], line: /--target "Etcd" is unknown/ },
     { targets: Array.from({ length: 17 }, () => 'etcd'), endpoints: [], line: /at most 16/ },
-  ])('the targets $targets and endpoints $endpoints are rejected', ({ targets, endpoints, line }) =>
+  ])('the --target values $targets are rejected with the error $line', ({ targets, endpoints, line }) =>
     expect(() => choose(targets, endpoints)).toThrow(line),
   );
 
-  it.each([
+  for (const { targets, outcome } of [
     { targets: [], outcome: 'embedded:3' },
     { targets: ['etcd:5'], outcome: 'etcd:5' },
     { targets: ['etcd@/a'], outcome: 'use --target etcd:3@/a' },
     { targets: ['etcd:1'], outcome: 'use --target etcd:3' },
-  ])(
-    'for a failure drill, the targets $targets yield this cluster or this advice: $outcome',
-    ({ targets, outcome }) => {
+  ]) {
+    it(`a failure drill with ${targets.length === 0 ? 'no --target' : `--target ${targets.join(' ')}`} ${outcome.startsWith('use ') ? `is rejected with the advice "${outcome}"` : `runs on the cluster ${outcome}`}`, () => {
       const choice = { targets, clusters: [], variants: [], isDrill: true, random: () => 0 };
       const said = (): string => {
         try {
@@ -130,15 +132,15 @@ describe('choosing targets', () => {
         }
       };
       expect(said()).toBe(outcome);
-    },
-  );
+    });
+  }
 
   it.each([
     ['etcd@/opt/my etcd', 'etcd-opt-my-etcd'],
     ['http://a:1,http://[::1]:2', 'http-a-1-http-1-2'],
     ['../../..', 'target'],
     ['', 'target'],
-  ])('"%s" is called %s in file names', (name, file) => expect(fileNameOf(name)).toBe(file));
+  ])('the target name "%s" becomes "%s" in file names', (name, file) => expect(fileNameOf(name)).toBe(file));
 });
 
 it.each([
@@ -148,7 +150,9 @@ it.each([
   ['unix:///tmp/s', true],
   ['http://203.0.113.9:1', false],
   ['http://etcd.example:1', false],
-])('%s is on this host: %s', (url, here) => expect(isOnThisHost(parseEndpoint(url))).toBe(here));
+])('the check whether the endpoint %s is on the local host returns %s', (url, here) =>
+  expect(isOnThisHost(parseEndpoint(url))).toBe(here),
+);
 
 describe('a member that bench starts', () => {
   it('uses default flags except for its name, directory, URLs, cluster and quota', () => {

@@ -34,7 +34,7 @@ function rareOf(workload: Workload): readonly string[] {
 const lists = [125, 250].flatMap((second) => [`list of nodes at ${second}`, `list of pods at ${second}`]);
 
 it.each([500, 1_000, 5_000])(
-  'the workload for %d nodes has two rounds of lists and one compaction, and fits within the quota',
+  'the Kubernetes workload for %d nodes has two rounds of lists and one compaction, and fits within the quota',
   (nodes) => {
     const { workload } = at(nodes);
     expect(rareOf(workload)).toEqual([...lists, 'compact at 300']);
@@ -42,7 +42,7 @@ it.each([500, 1_000, 5_000])(
   },
 );
 
-it("the workload never compacts a user's existing cluster", () => {
+it("the Kubernetes workload never compacts a user's existing cluster", () => {
   const whole = at(1_000);
   expect(() => checkGuards({ ...guards, workload: whole.workload, disposable: false })).toThrow(
     'this workload runs compactions',
@@ -52,7 +52,7 @@ it("the workload never compacts a user's existing cluster", () => {
   expect([rareOf(workload), leftOut]).toEqual([lists, [expect.stringContaining('compact')]]);
 });
 
-it('a short trial gets a proportional share of the list pages, and one compaction', () => {
+it('a shortened trial of the Kubernetes workload gets a proportional share of the list pages, and one compaction', () => {
   const { workload } = at(12_000);
   expect(rareOf(shortened(workload, 20_000))).toEqual([
     ...[3, 7, 10, 14, 17].map((second) => `page of pods at ${second}`),

@@ -48,18 +48,18 @@ describe('the tuning file', () => {
     '{env: {GOMEMLIMIT: 4GB}}',
     '{env: {GOMEMLIMIT: 150%}}',
     '{goals: [memory]}',
-  ])('rejects the candidate %s', (candidate) => {
+  ])('is rejected with exit code 2 if it lists the invalid or unsafe candidate setting %s', (candidate) => {
     expect(() => parse(`candidates=[${candidate}]`)).toThrow(expect.objectContaining({ exitCode: 2 }));
   });
 });
 
-describe('a candidate setting', () => {
+describe('a candidate setting for bench run tune', () => {
   const sleep = 'candidates=[{flags: {compaction-sleep-interval: 50ms}}]';
 
   it.each([
     [['3.7.4'], ['--compaction-sleep-interval=50ms']],
     [['3.5.36'], []],
-  ])('never adds an experimental flag to the versions %j', (versions, expected) => {
+  ])('is tried only where its flag is not experimental: on etcd %j, the flags tried are %j', (versions, expected) => {
     expect(names([sleep], { versions })).toEqual(expected);
   });
 
@@ -85,7 +85,7 @@ describe('a candidate setting', () => {
     ['it is for another goal', ['goal=memory'], { memoryBytes: null }],
     ['it is for another version', [], { memoryBytes: null, versions: ['3.5.1'] }],
     ['its GOMEMLIMIT is an absolute size', ['candidates=[{env: {GOMEMLIMIT: 1GiB}}]'], { memoryBytes: null }],
-  ])('is not reported as untried if %s', (_, set, baseline) => {
+  ])('is not listed as skipped for lack of a known memory size if %s', (_, set, baseline) => {
     expect(choose(set, baseline).untried).toEqual([]);
   });
 
@@ -123,18 +123,21 @@ describe('the memory that is available to a production member', () => {
     ['hosts that share a kernel', ssh(1, 1, 3), null],
     ['pods without a chosen limit', kube({}), null],
     ['pods with a chosen limit', kube({ 'limits.memory': 4 * GiB }), 4 * GiB],
-  ])('is derived correctly for %s', (_, run, bytes) => {
+  ])('in bytes (null if unknown), for %s, is $2', (_, run, bytes) => {
     expect(memoryOf(run as Run, 3)[1]).toBe(bytes);
   });
 });
 
 describe('the load of a tuning round', () => {
-  it.each(['kubernetes', 'xl', 'mixed', 'put-max'])('%s lasts one round, and compacts once', async (load) => {
-    const workload = tuningLoad(await readExperiment(load), parse());
-    expect(measuredMs(workload)).toBeCloseTo(8_000);
-    expect(workload.maintenance).toEqual({ compactMs: 1_000, once: true });
-    expect(workload.phases.flatMap(({ mix }) => mix.map(({ op }) => op))).not.toContain('compact');
-  });
+  it.each(['kubernetes', 'xl', 'mixed', 'put-max'])(
+    'derived from the workload "%s" is shortened to the round duration, and compacts once',
+    async (load) => {
+      const workload = tuningLoad(await readExperiment(load), parse());
+      expect(measuredMs(workload)).toBeCloseTo(8_000);
+      expect(workload.maintenance).toEqual({ compactMs: 1_000, once: true });
+      expect(workload.phases.flatMap(({ mix }) => mix.map(({ op }) => op))).not.toContain('compact');
+    },
+  );
 
   it('is a closed loop when the goal is throughput', async () => {
     const { phases } = tuningLoad(await readExperiment('kubernetes'), parse('goal=throughput'));
@@ -146,8 +149,11 @@ describe('the load of a tuning round', () => {
     ['capacity', 'latency'],
     ['cluster-size', 'latency'],
     ['put-max', 'memory'],
-  ])('is rejected with exit code 2 if it is the workload %s and the goal is %s', async (load, goal) => {
-    const experiment = await readExperiment(load);
-    expect(() => tuningLoad(experiment, parse(`goal=${goal}`))).toThrow(expect.objectContaining({ exitCode: 2 }));
-  });
+  ])(
+    'is rejected with exit code 2 if the workload "%s" is chosen for the tuning goal "%s", which it does not suit',
+    async (load, goal) => {
+      const experiment = await readExperiment(load);
+      expect(() => tuningLoad(experiment, parse(`goal=${goal}`))).toThrow(expect.objectContaining({ exitCode: 2 }));
+    },
+  );
 });

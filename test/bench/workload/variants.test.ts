@@ -21,7 +21,7 @@ function lineOf(text: string, overrides = {}): string {
   }
 }
 
-describe('variants', () => {
+describe('the variants of a workload', () => {
   it('are all combinations of the listed values, and are named after what differs', () => {
     const text = '  - members: [1, 3]\n    flags: { heartbeat-interval: [50, 100], snapshot-count: 1000 }';
     const variants = variantsOf(text);
@@ -49,59 +49,71 @@ describe('variants', () => {
 
   it.each([
     [
-      'a combination that "without" excludes',
+      'omit a combination that "without" excludes',
       '  - { members: [1, 3, 5], without: [{ members: [3] }] }',
       '1 member; 5 members',
     ],
-    ['explicit names', '  - { name: small, members: 1 }\n  - { name: large, members: 5 }', 'small; large'],
-    ['an even number of members', '  - members: 4', /^w.yaml:4:5: variants\[0\].members must be odd, not 4: /],
     [
-      'a mistyped flag',
+      'use the names that the file gives them',
+      '  - { name: small, members: 1 }\n  - { name: large, members: 5 }',
+      'small; large',
+    ],
+    [
+      'are rejected if they have an even number of members',
+      '  - members: 4',
+      /^w.yaml:4:5: variants\[0\].members must be odd, not 4: /,
+    ],
+    [
+      'are rejected if they have a mistyped flag',
       '  - flags: { heartbeat-intervall: 50 }',
       /variants\[0\].flags.heartbeat-intervall is not an etcd flag: did you mean heartbeat-interval/,
     ],
     [
-      'a flag that bench sets itself',
+      'are rejected if they have a flag that bench sets itself',
       '  - flags: { data-dir: /tmp }',
       /variants\[0\].flags.data-dir cannot be overridden, because bench sets it for each member$/,
     ],
     [
-      'an invalid flag value',
+      'are rejected if they have an invalid flag value',
       '  - flags: { election-timeout: 1s }',
       /election-timeout must be a whole number, not "1s"$/,
     ],
     [
-      'an invalid workload setting',
+      'are rejected if they have an invalid workload setting',
       '  - set: { values.size: 1GiB }',
       /variants\[0\].set.values.size must be a size from 0 to /,
     ],
     [
-      'all combinations excluded',
+      'are rejected if all combinations are excluded',
       '  - { members: 1, without: [{ members: 1 }] }',
       /variants exclude every combination/,
     ],
     [
-      'five members with four disks',
+      'are rejected if they have five members with four disks',
       '  - { members: 5, memberDisks: [1, 1, 1, 2] }',
       /^w.yaml:4:\d+: variants\[0\].memberDisks must list one disk per member, but lists 4: the variant has 5 members$/,
     ],
     [
-      'two conflicting data locations',
+      'are rejected if they have two conflicting data locations',
       '  - { members: 1, data: 1, memberDisks: [1] }',
       /memberDisks cannot be combined with data, wal or neighbour$/,
     ],
     [
-      'a leader that is not a member',
+      'are rejected if they have a leader that is not a member',
       '  - { members: 3, leader: 5 }',
       /variants\[0\].leader must be the number of a member, not 5: the variant has 3 members$/,
     ],
-    ['two identical variants', '  - members: 1\n  - members: 1', /variants\[1\] has the duplicate name "1 member"$/],
     [
-      'more than 16 combinations',
+      'are rejected if two are identical',
+      '  - members: 1\n  - members: 1',
+      /variants\[1\] has the duplicate name "1 member"$/,
+    ],
+    [
+      'are rejected if they have more than 16 combinations',
       '  - set: { seed: [1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,16,17] }',
       /expand to 17 combinations, but the maximum is 16/,
     ],
-  ])('are named or rejected as expected: %s', (_what, text, said) => {
+  ])('%s', (_what, text, said) => {
     if (typeof said === 'string') expect(lineOf(text)).toBe(said);
     else expect(lineOf(text)).toMatch(said);
   });

@@ -77,12 +77,22 @@ describe('a valid workload file', () => {
   });
 
   it.each([
-    { arrival: '', perSec: 40, spacing: 'constant' },
-    { arrival: '    arrival: { model: open, spacing: poisson }\n', perSec: 40, spacing: 'poisson' },
-    { arrival: '    arrival: { model: open, rate: 100 }\n', perSec: 100, spacing: 'constant' },
-    { arrival: '', rate: '20', perSec: 20, spacing: 'constant' },
+    { label: 'no arrival section', arrival: '', perSec: 40, spacing: 'constant' },
+    {
+      label: 'Poisson spacing without an overall rate',
+      arrival: '    arrival: { model: open, spacing: poisson }\n',
+      perSec: 40,
+      spacing: 'poisson',
+    },
+    {
+      label: 'an overall rate of 100',
+      arrival: '    arrival: { model: open, rate: 100 }\n',
+      perSec: 100,
+      spacing: 'constant',
+    },
+    { label: '--rate 20', arrival: '', rate: '20', perSec: 20, spacing: 'constant' },
   ])(
-    'sums the rates of its operations, unless an overall rate is given: $arrival$rate',
+    'with operations at 30/s and 10/s runs at $perSec requests per second, given $label',
     ({ arrival, rate, ...expected }) => {
       const text = good.replace('    arrival: { model: open, rate: 100 }\n', arrival);
       const overrides = { ...noOverrides, rate: rate ?? null };
@@ -133,7 +143,9 @@ variants: [{ set: { nodes: [10, 20] } }]`;
 });
 
 describe('an invalid workload file gives a one-line error with the location, the problem and what is allowed', () => {
-  it.each(badWorkloads)('%s', (_what, text, place) => expect(verdictOn(text).slice(0, place.length)).toBe(place));
+  it.each(badWorkloads)('for the mistake labelled "%s", the error begins with $2', (_what, text, place) =>
+    expect(verdictOn(text).slice(0, place.length)).toBe(place),
+  );
 
   it('even with excessive size, nesting depth or aliases', () => {
     expect(verdictOn('a'.repeat(70_000))).toBe('w.yaml:1:1: is longer than 65536 characters');
@@ -154,7 +166,7 @@ describe('an invalid workload file gives a one-line error with the location, the
   });
 });
 
-describe('command-line overrides', () => {
+describe('command-line overrides of a workload', () => {
   const withOverrides = (text: string, overrides: Partial<OverrideTexts>) =>
     parseWorkload(text, 'w.yaml', { ...noOverrides, ...overrides });
 
@@ -162,20 +174,23 @@ describe('command-line overrides', () => {
     { overrides: { rate: '200' }, warm: 20, main: 200 },
     { overrides: { set: ['phases[1].arrival.rate=7'] }, warm: 20, main: 7 },
     { overrides: { rate: '200', set: ['phases[0].arrival.rate=7'] }, warm: 7, main: 200 },
-  ])('$overrides changes only one use of a YAML anchor', ({ overrides, warm, main }) => {
-    const text = `clients: 10
+  ])(
+    'such as $overrides can give different rates to two phases that share a YAML anchor',
+    ({ overrides, warm, main }) => {
+      const text = `clients: 10
 phases:
   - { name: warm, warmUp: true, duration: 1s, arrival: &load { model: open, rate: 20 } }
   - { name: main, duration: 1s, arrival: *load }
 `;
-    const rates = withOverrides(text, overrides).phases.map(({ arrival }) => arrival);
-    expect(rates).toMatchObject([{ fromPerSec: warm }, { fromPerSec: main }]);
-  });
+      const rates = withOverrides(text, overrides).phases.map(({ arrival }) => arrival);
+      expect(rates).toMatchObject([{ fromPerSec: warm }, { fromPerSec: main }]);
+    },
+  );
 
   it.each([
     { set: ['goal.p99=50ms'], thresholds: { maxP99Ms: 50, maxLatencyMs: 900 } },
     { set: ['goal={p99: 50ms, errors: 1%}'], thresholds: { maxP99Ms: 50, maxErrorFraction: 0.01, maxLatencyMs: 900 } },
-  ])('$set adds a threshold to a workload that already has thresholds', ({ set, thresholds }) => {
+  ])('such as --set $set add a threshold to a workload that already has thresholds', ({ set, thresholds }) => {
     const limited = `${good}thresholds: { maxLatency: 900ms }`;
     const { goal, workload } = parseExperiment(limited, 'w.yaml', { ...noOverrides, set });
     expect(goal).toBeNull();
@@ -213,17 +228,19 @@ phases:
     expect(load).toMatchObject({ durationMs: 9000, arrival: { fromPerSec: 7 } });
   });
 
-  it.each([
+  for (const { from, to } of [
     { from: 0, to: 700 },
     { from: 700, to: 0 },
-  ])('limit a warm-up that ramps from $from to $to requests per second to --rate', ({ from, to }) => {
-    const text = good.replace(
-      'phases:',
-      `phases:\n  - { name: w, warmUp: true, duration: 1s, arrival: { model: open, rate: { from: ${from}, to: ${to} } } }`,
-    );
-    const [warmUp] = withOverrides(text, { rate: '7' }).phases;
-    expect(warmUp!.arrival).toMatchObject({ fromPerSec: from / 100, toPerSec: to / 100 });
-  });
+  ]) {
+    it(`scale down a warm-up that ramps from ${from} to ${to} requests per second, so that it peaks at --rate`, () => {
+      const text = good.replace(
+        'phases:',
+        `phases:\n  - { name: w, warmUp: true, duration: 1s, arrival: { model: open, rate: { from: ${from}, to: ${to} } } }`,
+      );
+      const [warmUp] = withOverrides(text, { rate: '7' }).phases;
+      expect(warmUp!.arrival).toMatchObject({ fromPerSec: from / 100, toPerSec: to / 100 });
+    });
+  }
 
   it.each([
     ['xl', 7],
@@ -231,17 +248,20 @@ phases:
     ['leader-loss', 7],
     ['separate-events', 7],
     ['lease-storm', null], // its warm-up creates the sessions
-  ])('limit the warm-up of %s to --rate', async (name, expected) => {
-    const warmUpRates = async (rate: string | null) => {
-      const { workload, variants } = await readExperiment(name, { ...noOverrides, rate });
-      return [{ workload }, ...variants].map((each) =>
-        Math.round(peakRate({ phases: each.workload.phases.slice(0, 1) })),
-      );
-    };
-    const own = await warmUpRates(null);
-    expect(Math.min(...own)).toBeGreaterThan(7);
-    expect(await warmUpRates('7')).toEqual(own.map((rate) => expected ?? rate));
-  });
+  ])(
+    'limit the warm-up of the workload "%s" to --rate, unless the warm-up creates lease sessions',
+    async (name, expected) => {
+      const warmUpRates = async (rate: string | null) => {
+        const { workload, variants } = await readExperiment(name, { ...noOverrides, rate });
+        return [{ workload }, ...variants].map((each) =>
+          Math.round(peakRate({ phases: each.workload.phases.slice(0, 1) })),
+        );
+      };
+      const own = await warmUpRates(null);
+      expect(Math.min(...own)).toBeGreaterThan(7);
+      expect(await warmUpRates('7')).toEqual(own.map((rate) => expected ?? rate));
+    },
+  );
 
   it('reduce the connections when they reduce the clients', () => {
     expect(withOverrides(`${good}connections: 8`, { clients: '3' })).toMatchObject({ clients: 3, connections: 3 });
@@ -261,7 +281,7 @@ phases:
     });
   });
 
-  it.each(badOverrides)('%o is rejected', (overrides, place) =>
+  it.each(badOverrides)('are rejected if they are invalid: %j', (overrides, place) =>
     expect(verdictOn(good, overrides).slice(0, place.length)).toBe(place),
   );
 
@@ -269,7 +289,7 @@ phases:
     { overrides: { clients: '0' }, more: false },
     { overrides: { duration: '5' }, more: false },
     { overrides: { clients: '0', seed: 'x' }, more: true },
-  ])('$overrides is reported once per invalid flag, however many fields the flag sets', ({ overrides, more }) => {
+  ])('such as $overrides give one error per invalid flag, however many fields the flag sets', ({ overrides, more }) => {
     const second = '  - {name: more, arrival: {model: closed}, duration: 2s}\n';
     expect(verdictOn(`${good}${second}connections: 8`, overrides).endsWith('(and 1 more)')).toBe(more);
   });
@@ -308,21 +328,24 @@ describe('the shipped workloads', () => {
     { name: 'm', rate: 1000, clients: 200 },
     { name: 'l', rate: 8000, clients: 500 },
     { name: 'xl', rate: 15_000, clients: 1000 },
-  ])('$name matches the load $name of etcdctl check perf, after a warm-up', async ({ name, rate, clients }) => {
-    const workload = await readWorkload(name);
-    const arrival = { model: 'open', spacing: 'constant', fromPerSec: rate, toPerSec: rate };
-    const mix = [{ op: 'put' }];
-    expect(workload).toMatchObject({
-      clients,
-      keys: { sizeBytes: { kind: 'fixed', bytes: 256 }, count: null },
-      values: { kind: 'fixed', bytes: 1024 },
-      phases: [
-        { warmUp: true, durationMs: 2_000, arrival, mix },
-        { warmUp: false, durationMs: 60_000, arrival, mix },
-      ],
-      thresholds: { minRateFraction: 0.9, maxLatencyMs: 500, maxStddevMs: 100, maxErrorFraction: 0 },
-    });
-  });
+  ])(
+    'the workload $name matches the etcdctl check perf load of the same name, after a warm-up',
+    async ({ name, rate, clients }) => {
+      const workload = await readWorkload(name);
+      const arrival = { model: 'open', spacing: 'constant', fromPerSec: rate, toPerSec: rate };
+      const mix = [{ op: 'put' }];
+      expect(workload).toMatchObject({
+        clients,
+        keys: { sizeBytes: { kind: 'fixed', bytes: 256 }, count: null },
+        values: { kind: 'fixed', bytes: 1024 },
+        phases: [
+          { warmUp: true, durationMs: 2_000, arrival, mix },
+          { warmUp: false, durationMs: 60_000, arrival, mix },
+        ],
+        thresholds: { minRateFraction: 0.9, maxLatencyMs: 500, maxStddevMs: 100, maxErrorFraction: 0 },
+      });
+    },
+  );
 
   it('have an up-to-date schema for editors (regenerate it with node tools/workload-schema.mjs)', () => {
     const saved = readFileSync(new URL('workload.schema.json', workloads), 'utf8');

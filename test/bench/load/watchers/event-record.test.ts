@@ -18,8 +18,8 @@ function feed(...watchers: readonly string[]): { record: EventRecord; accounts: 
 const faults = ({ lost, doubled, disordered, compacted }: EventAccount) => ({ lost, doubled, disordered, compacted });
 const none = { lost: 0, doubled: 0, disordered: 0, compacted: 0 };
 
-describe('the event record', () => {
-  it.each([
+describe('the check of watch event delivery', () => {
+  for (const { what, events, fault } of [
     { what: 'receives every event', events: '5a 6a 7a 7b 9a', fault: {} },
     { what: 'misses one event', events: '5a 7a 7b 9a', fault: { lost: 1 } },
     { what: 'misses one event of a transaction', events: '5a 6a 7b 9a', fault: { lost: 1 } },
@@ -31,17 +31,19 @@ describe('the event record', () => {
       events: '9a 6a 6a',
       fault: { lost: 3, disordered: 1, doubled: 1 },
     },
-  ])('counts the faults of a watcher that $what', ({ events, fault }) => {
-    const whole = '5a 6a 7a 7b 9a';
-    for (const order of [
-      [whole, events, whole],
-      [events, whole, whole],
-    ]) {
-      const { record, accounts } = feed(...order);
-      record.finish([]);
-      expect(accounts.map(faults)).toEqual(order.map((each) => ({ ...none, ...(each === events && fault) })));
-    }
-  });
+  ]) {
+    it(`counts the lost, duplicate and out-of-order events of a watcher that ${what}`, () => {
+      const whole = '5a 6a 7a 7b 9a';
+      for (const order of [
+        [whole, events, whole],
+        [events, whole, whole],
+      ]) {
+        const { record, accounts } = feed(...order);
+        record.finish([]);
+        expect(accounts.map(faults)).toEqual(order.map((each) => ({ ...none, ...(each === events && fault) })));
+      }
+    });
+  }
 
   it('does not count events as lost that were compacted before the watcher could request them', () => {
     const record = new EventRecord();
@@ -56,7 +58,7 @@ describe('the event record', () => {
   });
 });
 
-it('the event record detects acknowledged puts that no watcher received', () => {
+it('the check of watch event delivery detects acknowledged puts that no watcher received', () => {
   const { record } = feed('5a 6a 8a', '5a 6a 8a');
   const [one, other] = [new RevisionSet(), new RevisionSet()];
   for (const revision of [8, 5]) one.add(revision);
@@ -64,7 +66,7 @@ it('the event record detects acknowledged puts that no watcher received', () => 
   expect(record.finish([one.bits(), other.bits()])).toEqual({ count: 1, first: 7, after: 1 });
 });
 
-it('the event record counts exactly, whichever watcher is ahead and however long the run is', () => {
+it('the check of watch event delivery counts exactly, whichever watcher is ahead and however long the run is', () => {
   const plan = fc.record({ seed: fc.integer(), watchers: fc.integer({ min: 2, max: 5 }) });
   fc.assert(
     fc.property(plan, ({ seed, watchers }) => {
@@ -98,7 +100,7 @@ it('the event record counts exactly, whichever watcher is ahead and however long
   );
 });
 
-it('the event record discards events that all watchers have received, and still detects faults', () => {
+it('the check of watch event delivery discards events that all watchers have received, and still detects faults', () => {
   const record = new EventRecord();
   const accounts = [record.open(), record.open()];
   for (let revision = 1; revision <= 400_000; revision++) {

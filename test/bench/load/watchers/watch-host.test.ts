@@ -126,7 +126,7 @@ const faultsOf = ({ result }: WatchReport) => {
   return { lost, doubled, disordered, compacted, untold, first: faults[0]?.watcher };
 };
 
-it('detects events that one watcher misses, receives twice, or receives out of order', async () => {
+it('the watch load generator detects events that one watcher misses, receives twice, or receives out of order', async () => {
   const member = await new Member().start();
   const whole = [101, 102, 103, 104, 105];
   const sent = [whole, [101, 103, 104, 105], [101, 102, 102, 103, 104, 105], [101, 102, 104, 103, 105]];
@@ -142,7 +142,7 @@ it('detects events that one watcher misses, receives twice, or receives out of o
   expect(latency.summary.p50).toBeGreaterThanOrEqual(dueMs);
 });
 
-it('opens idle streams, which request progress like the others, but are not counted as watchers', async () => {
+it('the watch load generator opens idle streams, which request progress like the others, but are not counted as watchers', async () => {
   const member = await new Member().start();
   const watching = await watch([member], '{count: 2, streams: 1, idleStreams: 3, progress: 20ms}');
   expect(member.streams.map(({ starts }) => starts.length).sort()).toEqual([1, 1, 1, 2]);
@@ -150,7 +150,7 @@ it('opens idle streams, which request progress like the others, but are not coun
   expect((await watching.finish([[]])).result).toMatchObject({ watchers: 2, streams: 4, lost: 0 });
 });
 
-it('resumes at another member, after the last received event, when a watch stream ends', async () => {
+it('the watch load generator resumes at another member, after the last received event, when a watch stream ends', async () => {
   const members = await Promise.all([new Member().start(), new Member().start()]);
   const [first, second] = members;
   first.onWatch = (stream, watch) => stream.send(watch, 101, 102);
@@ -165,7 +165,7 @@ it('resumes at another member, after the last received event, when a watch strea
   expect(report.result).toMatchObject({ events: 5, resumed: [{ words: 'etcdserver: no leader', count: 1 }] });
 });
 
-it('resumes after a compaction, and reports the events that it missed', async () => {
+it('the watch load generator resumes after a compaction, and reports the events that it missed', async () => {
   const member = await new Member().start();
   member.onWatch = (stream, watch) => {
     if (watch === 0) stream.send(watch, 101, 102, 103, 104);
@@ -179,7 +179,7 @@ it('resumes after a compaction, and reports the events that it missed', async ()
   expect(faultsOf(report)).toMatchObject({ lost: 0, doubled: 0, compacted: 2 });
 });
 
-it("reports the server's reason for rejecting a watch", async () => {
+it("the watch load generator reports the server's reason for rejecting a watch", async () => {
   const member = await new Member().start();
   const refused = 'rpc error: code = PermissionDenied desc = etcdserver: permission denied';
   member.onWatch = (stream) => stream.respond({ watch_id: -1n, created: true, canceled: true, cancel_reason: refused });
